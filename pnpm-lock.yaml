@@ -84,6 +84,9 @@ catalogs:
     commander:
       specifier: 14.0.3
       version: 14.0.3
+    croner:
+      specifier: 11.2.0
+      version: 11.2.0
     csv-parse:
       specifier: 7.0.3
       version: 7.0.3
@@ -177,6 +180,9 @@ importers:
       commander:
         specifier: 14.0.3
         version: 14.0.3
+      croner:
+        specifier: 11.2.0
+        version: 11.2.0
       csv-parse:
         specifier: 7.0.3
         version: 7.0.3
@@ -359,6 +365,9 @@ importers:
       '@holdfast/item-store':
         specifier: workspace:*
         version: link:../../packages/item-store
+      '@holdfast/job-queue':
+        specifier: workspace:*
+        version: link:../../packages/job-queue
       '@holdfast/lock-client':
         specifier: workspace:*
         version: link:../../packages/lock-client
@@ -407,6 +416,9 @@ importers:
       commander:
         specifier: 'catalog:'
         version: 14.0.3
+      croner:
+        specifier: 'catalog:'
+        version: 11.2.0
       csv-parse:
         specifier: 'catalog:'
         version: 7.0.3
@@ -781,6 +793,29 @@ importers:
         version: 4.1.12(@opentelemetry/api@1.9.1)(@types/node@20.19.43)(@vitest/coverage-v8@4.1.12)(vite@8.3.8(@types/node@20.19.43)(jiti@2.7.0)(yaml@2.9.1))
     publishDirectory: node_modules/.staged
 
+  packages/job-queue:
+    dependencies:
+      '@holdfast/environment':
+        specifier: workspace:*
+        version: link:../environment
+      '@holdfast/item-store':
+        specifier: workspace:*
+        version: link:../item-store
+    devDependencies:
+      '@holdfast/tsconfig':
+        specifier: workspace:*
+        version: link:../../tooling/tsconfig
+      '@types/node':
+        specifier: 'catalog:'
+        version: 20.19.43
+      typescript:
+        specifier: 'catalog:'
+        version: 7.0.2
+      vitest:
+        specifier: 'catalog:'
+        version: 4.1.12(@opentelemetry/api@1.9.1)(@types/node@20.19.43)(@vitest/coverage-v8@4.1.12)(vite@8.3.8(@types/node@20.19.43)(jiti@2.7.0)(yaml@2.9.1))
+    publishDirectory: node_modules/.staged
+
   packages/level:
     dependencies:
       abstract-level:
@@ -920,6 +955,9 @@ importers:
       '@holdfast/item-store':
         specifier: workspace:*
         version: link:../item-store
+      '@holdfast/job-queue':
+        specifier: workspace:*
+        version: link:../job-queue
       '@holdfast/lock-client':
         specifier: workspace:*
         version: link:../lock-client
@@ -1153,6 +1191,9 @@ importers:
       '@holdfast/item-store':
         specifier: workspace:*
         version: link:../item-store
+      '@holdfast/job-queue':
+        specifier: workspace:*
+        version: link:../job-queue
       '@holdfast/lock-client':
         specifier: workspace:*
         version: link:../lock-client
@@ -1819,6 +1860,9 @@ importers:
       '@holdfast/item-store':
         specifier: workspace:^
         version: link:../../packages/item-store
+      '@holdfast/job-queue':
+        specifier: workspace:*
+        version: link:../../packages/job-queue
       '@holdfast/member':
         specifier: workspace:^
         version: link:../../packages/member
@@ -3816,6 +3860,10 @@ packages:
   cron-parser@5.10.7:
     resolution: {integrity: sha512-ST6Y7vq40qyah/5sGTKpj2DpABiRL9khy8xC+amICUXbwAWXzzzWs11wxyV/hG+SVQHMLyUKRxBZpqElsJo8+Q==}
     engines: {node: '>=18'}
+
+  croner@11.2.0:
+    resolution: {integrity: sha512-+Aq6/3KuXdJLKVS7sjykUMyqgfIOogCJwcaqhB/6QU/toTrOnEWNhr5EPblhms5Wx+rlOr63N9m7al6lQR0NrQ==}
+    engines: {node: '>=18.0'}
 
   cross-spawn@7.0.6:
     resolution: {integrity: sha512-uV2QOWP2nWzsy2aMp8aRibhi9dlzF5Hgh5SHaB9OiTGEyDTiJJyx0uy51QXdyWbtAHNua4XJzUKca3OzKUd3vA==}
@@ -7962,6 +8010,8 @@ snapshots:
   cron-parser@5.10.7:
     dependencies:
       luxon: 3.7.2
+
+  croner@11.2.0: {}
 
   cross-spawn@7.0.6:
     dependencies:

@@ -49,6 +49,7 @@ catalog:
   classic-level: 3.0.0
   cli-progress: 3.12.0
   commander: 14.0.3
+  croner: 11.2.0
   csv-parse: 7.0.3
   express: 5.3.0
   express-rate-limit: 8.7.6

@@ -279,18 +279,21 @@ export type {
   WhenFull,
 } from "./open/options.ts";
 export type { PastItems } from "./open/past.ts";
-export type { AddedJob } from "./open/queue/adding.ts";
+export type { AddedJob } from "./open/queue/new-job.ts";
 export type { Job, JobHandler } from "./open/queue/attempts.ts";
-export type { FailedJob } from "./open/queue/failed-jobs.ts";
 export type {
   AddJobOptions,
   FailedJobsOptions,
   JobOptions,
   JobRules,
+  ListJobsOptions,
   QueueOptions,
+  ScheduleOptions,
   WorkOptions,
 } from "./open/queue/options.ts";
-export type { JobCounts, Queue, QueueTransaction } from "./open/queue/queue.ts";
+export type { JobCounts, JobInfo, JobPage, JobState } from "@holdfast/job-queue";
+export type { FailedJob, Queue, QueueTransaction, ScheduleInfo } from "./open/queue/queue.ts";
+export { UnrecoverableError } from "./open/queue/unrecoverable-error.ts";
 export type { QueueWorker } from "./open/queue/worker.ts";
 export type { DatabaseEvents } from "./open/shared-volume.ts";
 export type { Joinable, Transaction } from "./open/transaction-types.ts";
@@ -302,6 +305,7 @@ export { ReopeningError } from "./volume/lasting/errors.ts";
 export { makeVolume, type MakeVolumeOptions } from "./volume/make-volume.ts";
 export type { DatabaseStatus, ProcessStatus } from "./volume/monitoring/health.ts";
 export type { Overview } from "./volume/monitoring/overview.ts";
+export type { QueueStatus } from "./volume/monitoring/queues.ts";
 export { openVolume, type OpenVolumeOptions } from "./volume/open-volume.ts";
 export { Volume } from "./volume/volume.ts";
 export { openOrigin } from "./volume/origins/open-origin.ts";

@@ -196,3 +196,12 @@ export { shownKey } from "./values/shown-key.ts";
 export { checkAwaited, warnOfLostFields } from "./values/slips.ts";
 export { type JournalGap, type SalvagedJournal, salvageJournal } from "./damage/salvage-journal.ts";
 export type * from "./values/item-calls.ts";
+export {
+  callProcedure,
+  type ProcedureAnswer,
+  procedureItemsOf,
+  textReadsOf,
+} from "./procedures/call-procedure.ts";
+export type { ProcedureItems, ProcedureResult, TextItem, TextReads } from "./procedures/procedure.ts";
+export type { Waker } from "./procedures/wakes.ts";
+export { mayWrite, WakeReply, WakeRequest } from "./served/messages.ts";

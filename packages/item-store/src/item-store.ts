@@ -24,6 +24,7 @@ import { LOCK_MODE_NUMBERS, type LockMode } from "@holdfast/lock-protocol/intern
 import { readLifetime } from "@holdfast/segment/internal";
 import { checkKey, copyRange, type Key, type KeyRange } from "@holdfast/wire-format/internal";
 import { checkStoreOptions, guardedTransaction, ownOperations, ownScanOptions } from "./arguments.ts";
+import { datasetOfGate } from "./datasets/dataset-locks.ts";
 import { DatasetGates } from "./datasets/gates.ts";
 import { IdPools } from "./datasets/id-pools.ts";
 import { CacheBudget, type CacheLimits } from "./cache-budget.ts";
@@ -46,6 +47,7 @@ import type { ScanItem } from "./page.ts";
 import { Past } from "./past/past.ts";
 import { PastItems } from "./past/past-items.ts";
 import type { StoreManifestView, StorePorts } from "./ports.ts";
+import { Wakes } from "./procedures/wakes.ts";
 import { type Lookup, type ReadCache, UNKNOWN } from "./read-cache.ts";
 import { Reads } from "./reads.ts";
 import type { Receipt } from "./receipt.ts";
@@ -55,6 +57,7 @@ import { type ScanAttempt, type ShortScan, tryShortScan } from "./scans/short-sc
 import { SparedSegments } from "./scans/spared-segments.ts";
 import { SegmentLookup } from "./segment-lookup.ts";
 import { Executor } from "./served/executor.ts";
+import type { ProcedureCall } from "./served/messages.ts";
 import { Router } from "./served/router.ts";
 import { Shipping } from "./served/shipping.ts";
 import { WriteOrder } from "./served/write-order.ts";
@@ -131,6 +134,8 @@ export class ItemStore {
   readonly reaper: Reaper | undefined;
   /** Reads changes for watchers; undefined without their port. */
   readonly logReader: LogReader | undefined;
+  /** The callers of the procedure that wait for writes; for {@link Dataset}. */
+  readonly wakes: Wakes;
   readonly #ports: StorePorts;
   readonly #meter: CallMeter;
   readonly #journal: Journal;
@@ -176,6 +181,7 @@ export class ItemStore {
     this.#ports = ports;
     this.#meter = ports.meter ?? new CallMeter(ports.clock);
     this.directory = ports.directory;
+    this.wakes = new Wakes(ports.server);
     this.gates = new DatasetGates({ locks: ports.locks, settled: () => this.settled() });
     this.#turns = new Turns(ports.clock);
     this.#journal = new Journal({
@@ -263,7 +269,10 @@ export class ItemStore {
       queueBytesMax: options.queueBytesMax ?? COMMIT_QUEUE_BYTES_MAX,
       checkCommitted: () => ports.checkCommitted(),
       cut: () => ports.cut?.() ?? 0,
-      publish: (group) => this.#publisher.committed(group),
+      publish: (group) => {
+        this.#publisher.committed(group);
+        for (const { items } of group) this.#executor.sleepers.committed(items.operations);
+      },
       onLifetime: (stored) => {
         this.#hasOwnedRows ||= readLifetime(stored).owner !== undefined;
         this.reaper?.wake();
@@ -492,6 +501,18 @@ export class ItemStore {
     return this.#meter.time("transaction", this.#meter.begin(), shipped);
   }
 
+  /** Has the server run the procedure; for {@link Dataset}. Resolves with its reply, or undefined if nothing was written. */
+  shipCall(call: ProcedureCall, signal: AbortSignal | undefined): Promise<Uint8Array | undefined> {
+    if (this.#isOver) return this.#refuse();
+    const shipped = this.#router.call(call, this.#ranges.of(call.key), signal);
+    return this.#meter.time("transaction", this.#meter.begin(), shipped);
+  }
+
+  /** The factor by which the server is starved; for {@link Dataset}. */
+  slowdown(): number {
+    return this.#ports.server?.slowdown ?? 1;
+  }
+
   /** A copy of operations, checked against this store's limits. @throws as {@link transact} does for their size. */
   copyOf(operations: readonly Operation[]): readonly Operation[] {
     return ownOperations(operations, this.#itemsBytesMax, this.#valueBytesMax);
@@ -695,13 +716,20 @@ export class ItemStore {
     // W19. Nothing is written or cached under a span.
     if (this.#router.spans.revoked(lock)) return this.#cache.refuseRunningReads();
     const range = this.#router.parts.revoked(lock);
-    if (to === "null") this.gates.revoked(range.start);
-    if (to === "null") this.#logs.revoked(range.start);
+    if (to === "null") this.#givingUp(range);
     await this.#memtables.flushRange(range);
     if (to !== "null") return;
     this.#cache.drop(range, this.#ranges);
     this.#publisher.revoked(range);
+    this.#executor.sleepers.revoked(range.start);
     this.#checkFailure();
+  }
+
+  #givingUp({ start }: KeyRange): void {
+    this.gates.revoked(start);
+    this.#logs.revoked(start);
+    const dataset = datasetOfGate({ start });
+    if (dataset !== undefined) this.wakes.wake(dataset);
   }
 
   /** Ends the reads under a server's locks. Call it before the member reports to a new server. */
@@ -751,6 +779,7 @@ export class ItemStore {
     this.#executor.close();
     this.#follower.close();
     this.#commits.close(new StoreClosedError());
+    this.wakes.wakeAll();
     await this.#shipping.settled();
     await this.#commits.settled(this.#commits.position);
     this.#checkFailure();
@@ -776,6 +805,7 @@ export class ItemStore {
     const receipt = this.#claimReceipt(error);
     this.#shipping.relyOn(receipt);
     this.#commits.fail(error, receipt);
+    this.wakes.wakeAll();
     this.#memtables.ended();
   }
 

@@ -13,9 +13,10 @@ import type { JournalHalf } from "./journal.ts";
 import type { LifetimePorts } from "./lifetimes/types.ts";
 import type { CallMeter } from "./metering/call-meter.ts";
 import type { PastPorts } from "./past/ports.ts";
+import type { Procedure } from "./procedures/procedure.ts";
 import type { Receipt } from "./receipt.ts";
 import type { OperationExecutor } from "./served/executor.ts";
-import type { OperateReply, OperateRequest } from "./served/messages.ts";
+import type { OperateReply, OperateRequest, WakeReply, WakeRequest } from "./served/messages.ts";
 import type { WatchPorts } from "./watch/ports.ts";
 
 /** A lock that is held until it is released. */
@@ -52,6 +53,8 @@ export interface StoreServer {
   ): Promise<StoreLockHold | undefined>;
   /** Sends an operation, and repeats it at later servers until one answers. */
   operate(request: OperateRequest): Promise<OperateReply>;
+  /** Waits until the server wakes this member, or for some time. It rejects only when the membership has ended. */
+  awaitWake?(request: WakeRequest): Promise<WakeReply>;
   /** The factor by which turns and other times of policy are longer, because the server is starved. Default 1. */
   readonly slowdown?: number;
   /** True if this member is the server and serves the range. */
@@ -135,6 +138,8 @@ export interface StorePorts extends RetiredOptions {
   readonly locks: StoreLocks;
   /** Without it every call takes its locks. */
   readonly server?: StoreServer;
+  /** What this store runs for the requests of other members while it serves them. */
+  readonly procedure?: Procedure;
   /** Measures the calls of a store that has a server. */
   readonly meter?: CallMeter;
   /** Without it the store has no snapshots. */

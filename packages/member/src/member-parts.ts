@@ -31,6 +31,7 @@ import {
   LONG_VALUE_BYTES_MAX,
   type Receipt,
 } from "@holdfast/item-store/internal";
+import { executeQueueRequest } from "@holdfast/job-queue/internal";
 import type { NamedLockClient } from "@holdfast/lock-client";
 import type { Respond } from "@holdfast/net-reliable";
 import { ObjectCommand, PinReport } from "@holdfast/object-store/internal";
@@ -455,6 +456,7 @@ export class MemberParts {
         random,
         locks: this.#locks,
         server: this.#operations,
+        procedure: executeQueueRequest,
         directory: this.directory,
         past: new SnapshotClient(link, this.#manifest, (restore) => this.runs.restore(restore)),
         lifetimes: { owners: this.itemOwners, log, reapsSegments: () => this.reapsSegments },

@@ -8,6 +8,7 @@ export * from "./calls/item-calls.ts";
 export * from "./calls/local-identity.ts";
 export * from "./calls/lock-calls.ts";
 export * from "./calls/object-calls.ts";
+export * from "./calls/queue-calls.ts";
 export * from "./calls/range-calls.ts";
 export * from "./calls/restore-calls.ts";
 export * from "./calls/snapshot-calls.ts";

@@ -158,3 +158,6 @@ export const LOCAL_LIMITS: ListenerLimits = {
   // It takes a fraction of a second.
   step: { itemsMax: 16_384, bytesMax: 32 * MIB },
 };
+
+/** The jobs that one call retries or removes. */
+export const QUEUE_IDS_MAX = 256;

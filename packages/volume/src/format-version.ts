@@ -11,7 +11,7 @@ export { RELEASE } from "./release.ts";
 export const RELEASE_BYTES_MAX = 30;
 
 /** The format version that this code writes. */
-export const FORMAT_VERSION = 3;
+export const FORMAT_VERSION = 4;
 
 /** The first format version: its volumes name neither a version in their state nor a release. */
 export const FIRST_FORMAT_VERSION = 1;
@@ -27,3 +27,9 @@ export const SECOND_FORMAT_VERSION = 2;
 
 /** The format hash in the super block of a volume of {@link SECOND_FORMAT_VERSION}. */
 export const SECOND_FORMAT_HASH = 0x7071_7680_5cc6_1ff2n;
+
+/** The format version whose queues have no priorities, no schedules and no index of their ids. */
+export const THIRD_FORMAT_VERSION = 3;
+
+/** The format hash in the super block of a volume of {@link THIRD_FORMAT_VERSION}. */
+export const THIRD_FORMAT_HASH = 0xd119_3d61_de7a_2fdfn;

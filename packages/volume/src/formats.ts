@@ -19,6 +19,8 @@ import {
   OperateReply,
   OperateRequest,
   CatalogEntry,
+  WakeReply,
+  WakeRequest,
 } from "@holdfast/item-store/internal";
 import { BeaconCall, Challenge, Greeting, Sighting, Welcome } from "@holdfast/net-reliable/internal";
 import { OBJECT_MESSAGE_FORMATS, OBJECT_TREE_FORMATS } from "@holdfast/object-store/internal";
@@ -116,6 +118,8 @@ export const MESSAGE_FORMATS: readonly Format[] = [
   ...SNAPSHOT_MESSAGE_FORMATS,
   OperateRequest,
   OperateReply,
+  WakeRequest,
+  WakeReply,
   FollowRequest,
   FollowReply,
   LookRequest,

@@ -76,6 +76,7 @@ export const Command = {
   follow: 240,
   look: 241,
   unfollow: 242,
+  awaitWake: 243,
 } as const;
 
 /** Why a request was refused; travels in the frame's error field. Numbers below are those of locks. */

@@ -41,6 +41,8 @@ import {
   RELEASE_BYTES_MAX,
   SECOND_FORMAT_HASH,
   SECOND_FORMAT_VERSION,
+  THIRD_FORMAT_HASH,
+  THIRD_FORMAT_VERSION,
 } from "./format-version.ts";
 import { ProcessRecord } from "./process-record.ts";
 import { renewCommand } from "./remedies.ts";
@@ -134,6 +136,7 @@ const NOT_OURS: ReadonlySet<BlockErrorCode> = new Set([
 const EARLIER_FORMAT_HASHES: ReadonlyMap<number, bigint> = new Map([
   [FIRST_FORMAT_VERSION, FIRST_FORMAT_HASH],
   [SECOND_FORMAT_VERSION, SECOND_FORMAT_HASH],
+  [THIRD_FORMAT_VERSION, THIRD_FORMAT_HASH],
 ]);
 
 /** A super block, and which of its copies were damaged. */

@@ -16,6 +16,7 @@ import { addGrowCommand } from "./commands/grow-options.ts";
 import { addItemCommands } from "./commands/item-options.ts";
 import { addLockCommand } from "./commands/lock-options.ts";
 import { addObjectCommands } from "./commands/object-options.ts";
+import { addQueueCommands } from "./commands/queue-options.ts";
 import { addRepairCommand } from "./commands/repair-options.ts";
 import { addReplicateCommands } from "./replicate/replicate-options.ts";
 import { addRunCommand } from "./commands/run-options.ts";
@@ -114,6 +115,7 @@ function makeProgram(isJson: boolean, exit: (code: number) => void): Command {
   addGrowCommand(program);
   addItemCommands(program);
   addBulkCommands(program, exit);
+  addQueueCommands(program);
   addObjectCommands(program, URL_TEXT);
   addLockCommand(program, URL_TEXT, exit);
   common(program.command("locks").description("show the holders and waiters of named locks"))

@@ -4,6 +4,7 @@ import { checkText, type SignalOptions, strictOptionsOf } from "@holdfast/enviro
 import { cancellable } from "@holdfast/object-store/internal";
 import { hasOnlyLedger, isLedgerName } from "./limits/ledger-name.ts";
 import { type DatabaseStatus, healthOf } from "../volume/monitoring/health.ts";
+import { readQueues, sourceOfMember } from "../volume/monitoring/queues.ts";
 import type { QueueOptions } from "./queue/options.ts";
 import { openQueue, type Queue } from "./queue/queue.ts";
 import { saveBackup, type SavedBackup, type SaveOptions } from "./backup.ts";
@@ -102,14 +103,13 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
     return saveBackup(this.#scope, path, options);
   }
 
-  /** Health, size, processes, last backup and recent errors, as `holdfast status` shows them. */
+  /** Health, size, processes, last backup, recent errors and queues, as `holdfast status` shows them. */
   async status(options?: SignalOptions): Promise<DatabaseStatus> {
     const signal = onlySignal(options);
     const { lasting, found } = this.#scope.shared;
-    const status = await this.#scope.call(() =>
-      lasting.repeat((volume) => volume.status({ signal }), signal),
-    );
-    const health = healthOf(status, found.url);
+    const look = async (volume: Volume): Promise<DatabaseStatus> =>
+      healthOf(await volume.status({ signal }), found.url, await readQueues(sourceOfMember(volume, signal)));
+    const health = await this.#scope.call(() => lasting.repeat(look, signal));
     return found.free === undefined ? health : { ...health, location: MEMORY };
   }
 

@@ -95,6 +95,7 @@ export { BlockError, FrameError, MessageError } from "@holdfast/wire-format";
 export { FileError } from "../text/errors.ts";
 export { FullError, LocationError } from "./errors.ts";
 export { DatasetFullError } from "./limits/errors.ts";
+export { UnrecoverableError } from "./queue/unrecoverable-error.ts";
 export { FenceAgentError } from "../volume/fencing/open-fence-agent.ts";
 export { FenceSetupError } from "../volume/fencing/fence-setup-error.ts";
 export { ReopeningError } from "../volume/lasting/errors.ts";

@@ -66,6 +66,25 @@ describe.each(["0.3.0-dev"])("in a folder of release %s", (release) => {
       expect(await mail.counts()).toEqual({ waiting: 0, delayed: 1, active: 0, failed: 0, done: 8 });
     }));
 
+  test("its jobs are found, replaced and removed by their ids", () =>
+    withFolder(async (db) => {
+      const mail = await db.queue<{ to: string }>("mail");
+      await mail.add({ to: "urgent" }, { id: "urgent", priority: 1 });
+
+      await db.transaction((own) => own.in(mail).add({ to: "near" }, { id: "far", replace: true }));
+
+      const ids = ["done", "failed", "retried", "active", "first", "far", "urgent"];
+      const states = await Promise.all(ids.map(async (id) => (await mail.get(id))?.state));
+      expect(states).toEqual([undefined, "failed", "delayed", "active", "waiting", "waiting", "waiting"]);
+      expect([await mail.remove("first"), await mail.remove("due")]).toEqual([true, true]);
+      expect((await mail.list("waiting")).jobs.map(({ data }) => data.to)).toEqual([
+        "urgent",
+        "second",
+        "near",
+      ]);
+      expect(await mail.counts()).toEqual({ waiting: 3, delayed: 1, active: 1, failed: 1, done: 1 });
+    }));
+
   test("a full dataset refuses or drops its oldest items, as its stored limit says", () =>
     withFolder(async (db) => {
       const [uploads, recent] = [await db.dataset("uploads"), await db.dataset("recent")];

@@ -15,6 +15,8 @@ import { AliveTally, type SeenAlive } from "../lifetimes/seen-alive.ts";
 import { type CachedRange, LOCK_PREFIX_BYTES } from "../lock-ranges.ts";
 import { isSameValue, readAtOneMoment } from "../one-moment.ts";
 import type { ScanItem } from "../page.ts";
+import { ProcedureExecutor } from "../procedures/procedure-executor.ts";
+import { Sleepers } from "../procedures/sleepers.ts";
 import { type Lookup, UNKNOWN } from "../read-cache.ts";
 import { MomentTaker } from "../scans/moment-taker.ts";
 import { firstPage, type ScanSources } from "../scans/scan.ts";
@@ -26,7 +28,6 @@ import { KeptKeys } from "./kept-keys.ts";
 import {
   DECLINED,
   OperateOutcome,
-  type OperateRequest,
   type Shipment,
   type ShipmentResult,
   SHIPPED_BYTES_MAX,
@@ -36,7 +37,7 @@ import {
 import { RoundPace } from "./round-pace.ts";
 import type { Place } from "./name-queues.ts";
 import { type LockedWrite, type NamedItem, Rounds, type RoundSources, type Verdict } from "./rounds.ts";
-import { ownerOfSlot, SLOT_RANGE, slotItem, SLOTS_PER_MEMBER } from "./slots.ts";
+import { ownerOfSlot, type Slot, SLOT_RANGE, slotItem, SLOTS_PER_MEMBER } from "./slots.ts";
 import { LogRows } from "../watch/log-rows.ts";
 
 /** From this many failures on, a turn starts from committed values: a tentative one may never come true. */
@@ -63,15 +64,13 @@ export interface OperationExecutor {
   readonly logRows: LogRows;
   /** The feed for followers. */
   readonly feed?: Pick<Publisher, "follow" | "look" | "unfollow" | "end">;
+  /** The members that wait for writes. */
+  readonly sleepers?: Pick<Sleepers, "listen" | "take" | "forget" | "end">;
   /**
    * @param slot - Where a write is recorded. A caller in this process needs none.
    * @throws what ended the store during a write, whose outcome is unknown.
    */
-  execute(
-    shipment: Shipment,
-    caller: OperationCaller,
-    slot?: Pick<OperateRequest, "slot" | "sequence">,
-  ): Promise<ShipmentResult>;
+  execute(shipment: Shipment, caller: OperationCaller, slot?: Slot): Promise<ShipmentResult>;
   /** Makes later operations wait for the writes that are submitted by now (D9). */
   drain(): void;
   /** Deletes the slots of all but the `members`, a set that the server keeps up to date (D8). */
@@ -101,7 +100,7 @@ interface Work {
   readonly failureCount: number | undefined;
 }
 
-interface Tentative {
+interface Tentative extends Operation {
   readonly value: Uint8Array | undefined;
   readonly verdict: Promise<Verdict>;
 }
@@ -110,6 +109,8 @@ interface Tentative {
 export class Executor implements OperationExecutor {
   readonly logRows: LogRows;
   readonly feed: Publisher;
+  readonly sleepers: Sleepers;
+  readonly #procedures: ProcedureExecutor;
   readonly #sources: ExecutorSources;
   readonly #pace: RoundPace;
   readonly #rounds: Rounds;
@@ -125,17 +126,23 @@ export class Executor implements OperationExecutor {
     this.#pace = new RoundPace(sources.ports.clock, sources.ports.device);
     this.#rounds = new Rounds(sources, this.#pace);
     this.#kept = new KeptKeys(sources.ports.clock, () => sources.ports.server?.slowdown ?? 1);
+    this.sleepers = new Sleepers(sources.ranges);
+    this.#procedures = new ProcedureExecutor(sources, {
+      turns: this.#kept.queues,
+      sleepers: this.sleepers,
+      expected: (item) => this.#expected(item),
+      admitted: () => this.#tentative.values(),
+      isLive: (caller) => this.#isLive(caller),
+      admit: (run) => this.#admit({ ...run, ranges: [], alive: undefined, failureCount: undefined }),
+      confirm: (reads, caller) => this.#confirmReads(reads, caller),
+    });
   }
 
   get isOpen(): boolean {
     return this.#isOpen;
   }
 
-  execute(
-    shipment: Shipment,
-    caller: OperationCaller,
-    slot?: Pick<OperateRequest, "slot" | "sequence">,
-  ): Promise<ShipmentResult> {
+  execute(shipment: Shipment, caller: OperationCaller, slot?: Slot): Promise<ShipmentResult> {
     const { commits } = this.#sources;
     const begin = (): Promise<ShipmentResult> => this.#begin(shipment, caller, slot);
     return commits.isSettled(this.#drainedPosition)
@@ -152,13 +159,15 @@ export class Executor implements OperationExecutor {
       usesReserve = false,
       isIncrement,
       scan,
+      call,
       failureCount,
       turn,
     }: Shipment,
     caller: OperationCaller,
-    slot: Pick<OperateRequest, "slot" | "sequence"> | undefined,
+    slot: Slot | undefined,
   ): Promise<ShipmentResult> {
     if (!this.#isLive(caller)) return Promise.resolve(DECLINED);
+    if (call !== undefined) return this.#procedures.execute(call, caller, slot);
     if (scan !== undefined)
       return this.#confirmed(this.#scan(scan, caller), caller).then((result) => result ?? DECLINED);
     const work = {
@@ -254,11 +263,7 @@ export class Executor implements OperationExecutor {
   }
 
   /** D26: a transaction that runs here, on the value that the admitted writes leave. */
-  async #increment(
-    work: Work,
-    names: readonly string[],
-    slot: Pick<OperateRequest, "slot" | "sequence"> | undefined,
-  ): Promise<ShipmentResult> {
+  async #increment(work: Work, names: readonly string[], slot: Slot | undefined): Promise<ShipmentResult> {
     const {
       caller,
       writes: [write],
@@ -340,7 +345,8 @@ export class Executor implements OperationExecutor {
       if (error instanceof HoldfastError) caller.onError(error);
       end(error instanceof HoldfastError ? "declined" : { error });
     };
-    for (const { name, value } of writes) this.#tentative.set(name, { value, verdict: verdict.promise });
+    for (const { name, key, value } of writes)
+      this.#tentative.set(name, { key, value, verdict: verdict.promise });
     this.#sources.onWrite();
     try {
       const itemsBytes = checkedSizeBytes(writes, this.#sources.itemsBytesMax());
@@ -452,6 +458,13 @@ export class Executor implements OperationExecutor {
       items: items === undefined || shippedBytes(items) > SHIPPED_BYTES_MAX ? [] : items,
       turn: isKept ? this.#kept.keep(place, failureCount) : undefined,
     };
+  }
+
+  async #confirmReads(reads: readonly NamedItem[], caller: OperationCaller): Promise<Verdict> {
+    await this.#awaitTentative(reads);
+    const items = await this.#confirmed(this.#atOneMoment(reads, caller), caller);
+    if (items === undefined) return "declined";
+    return items.every(({ value }, index) => isSameValue(value, reads[index]?.value)) ? "done" : "conflict";
   }
 
   async #awaitTentative(reads: readonly NamedItem[]): Promise<void> {

@@ -44,7 +44,14 @@ export interface ShippedScan extends KeyRange {
   readonly lockCount?: number | undefined;
 }
 
-/** What the server is asked to do: a scan, or reads and writes. */
+/** A request for the procedure. */
+export interface ProcedureCall {
+  /** Any key of the lock range that it works on. */
+  readonly key: Key;
+  readonly request: Uint8Array;
+}
+
+/** What the server is asked to do: a scan, the procedure, or reads and writes. */
 export interface Shipment {
   /** Keys with the values that the caller saw. Writes happen only if these still hold. */
   readonly reads: readonly Operation[];
@@ -58,6 +65,8 @@ export interface Shipment {
   /** True if the writes count as deletions on a full volume. */
   readonly usesReserve?: boolean | undefined;
   readonly scan?: ShippedScan | undefined;
+  /** The only item of the answer has the reply. */
+  readonly call?: ProcedureCall | undefined;
   /** Failed runs of the transaction so far. Undefined: the caller wants no turn after a conflict. */
   readonly failureCount?: number | undefined;
   /** The turn that the caller has. */
@@ -175,6 +184,9 @@ export const OperateRequest: MessageCodec<OperateRequest> = message("OperateRequ
   inherited: optional(array(keyKind, ITEMS_MAX)),
   usesReserve: optional(bool),
   isIncrement: optional(bool),
+  call: optional(
+    message<ProcedureCall>("ProcedureCall", { key: keyKind, request: binary(SHIPPED_BYTES_MAX) }),
+  ),
 });
 
 /** Codec of its answer. */
@@ -192,6 +204,34 @@ export const OperateReply: MessageCodec<OperateReply> = message("OperateReply", 
     OFFERED_PARTS_MAX,
   ),
 });
+
+/** The most datasets in one {@link WakeReply}. */
+export const WOKEN_DATASETS_MAX = 4096;
+
+/** Waits until the member is woken. A server of another term answers at once. */
+export interface WakeRequest {
+  readonly term: bigint;
+}
+
+/** Codec of that request. */
+export const WakeRequest: MessageCodec<WakeRequest> = message("WakeRequest", { term: uint64 });
+
+/** The datasets in which keys that the member has waited for may have changed. */
+export interface WakeReply {
+  readonly term: bigint;
+  readonly datasets: readonly bigint[];
+}
+
+/** Codec of that answer. */
+export const WakeReply: MessageCodec<WakeReply> = message("WakeReply", {
+  term: uint64,
+  datasets: array(uint64, WOKEN_DATASETS_MAX),
+});
+
+/** True if an operation may write. */
+export function mayWrite({ writes, call }: Shipment): boolean {
+  return writes.length > 0 || call !== undefined;
+}
 
 /** True if the server should be asked to do this. The items of a range do not travel, but the server reads them while other writes wait. */
 export function isShippable({ reads, writes, ranges = [], alive }: Shipment): boolean {

@@ -20,6 +20,7 @@ import {
   isShippable,
   OperateOutcome,
   type OperateReply,
+  type ProcedureCall,
   type Shipment,
   type ShipmentResult,
   STARVING_FAILURES,
@@ -223,6 +224,20 @@ export class Router {
       signal,
     );
     return outcome === OperateOutcome.done ? items[0] : undefined;
+  }
+
+  /** D27. Resolves with the reply of the procedure; undefined if nothing was written. */
+  async call(
+    call: ProcedureCall,
+    range: CachedRange,
+    signal: AbortSignal | undefined,
+  ): Promise<Uint8Array | undefined> {
+    for (let round = 1; round <= ROUNDS_MAX; round += 1) {
+      const { outcome, items } = await this.#commit({ reads: [], writes: [], call }, [range], signal);
+      if (outcome !== OperateOutcome.otherTerm)
+        return outcome === OperateOutcome.done ? items[0]?.value : undefined;
+    }
+    return undefined;
   }
 
   /** The lock, or undefined if the range is served. */

@@ -13,7 +13,13 @@ import { OutcomeUnknownError } from "../errors.ts";
 import type { StoreServer } from "../ports.ts";
 import type { Receipt } from "../receipt.ts";
 import type { TransactionSources } from "../transactions/transaction.ts";
-import { OperateOutcome, type OperateReply, type OperateRequest, type Shipment } from "./messages.ts";
+import {
+  mayWrite,
+  OperateOutcome,
+  type OperateReply,
+  type OperateRequest,
+  type Shipment,
+} from "./messages.ts";
 import { itemsInSlot, slotKey } from "./slots.ts";
 import { Window } from "./window.ts";
 
@@ -59,7 +65,7 @@ export class Shipping {
     { shipment, signal, gather }: Departure,
     inherited: readonly Key[],
   ): Promise<OperateReply> {
-    const isWrite = shipment.writes.length > 0;
+    const isWrite = mayWrite(shipment);
     const window = isWrite || shipment.failureCount !== undefined ? this.#slots : this.#reads;
     const slot = window.tryTake() ?? (await window.take(shipment.turn === undefined ? "ordinary" : "urgent"));
     try {
@@ -68,7 +74,7 @@ export class Shipping {
       this.#sources.check();
       checkLive(signal, "the operation");
       this.#sequence += 1n;
-      const { reads, ranges, alive, writes, usesReserve, isIncrement, scan, failureCount, turn } =
+      const { reads, ranges, alive, writes, usesReserve, isIncrement, scan, call, failureCount, turn } =
         gather?.() ?? shipment;
       const term = this.#sources.ports.term();
       const request = {
@@ -79,6 +85,7 @@ export class Shipping {
         usesReserve,
         isIncrement,
         scan,
+        call,
         failureCount,
         turn,
         inherited,

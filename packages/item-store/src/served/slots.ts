@@ -1,6 +1,6 @@
 /*
  * Slots: the items that record which shipped writes were executed (D6). The value of a slot is the sequence number of its last operation,
- * followed by the former value of a counter that it has incremented. Only the slot's own process reads that value.
+ * followed by the former value of a counter that it has incremented, or the reply of its procedure. Only the slot's own process reads that value.
  *
  *   OFFSET  SIZE  MEANING
  *        0     1  zone, 3
@@ -27,12 +27,11 @@ const wordView = new DataView(word.buffer);
 /** All slots of all members. */
 export const SLOT_RANGE: KeyRange = lockRangeOf(slotKey(0n, 0));
 
+/** Where a write is recorded. */
+export type Slot = Pick<OperateRequest, "slot" | "sequence">;
+
 /** The item that proves that an operation was executed. */
-export function slotItem(
-  rid: bigint,
-  { slot, sequence }: Pick<OperateRequest, "slot" | "sequence">,
-  result?: Uint8Array,
-): Operation {
+export function slotItem(rid: bigint, { slot, sequence }: Slot, result?: Uint8Array): Operation {
   wordView.setBigUint64(0, sequence, true);
   const value = new Uint8Array(word.length + (result?.length ?? 0));
   value.set(word);
@@ -42,13 +41,14 @@ export function slotItem(
 
 /** The items of the answer that a slot's value stands for; undefined unless it proves that this operation was executed. */
 export function itemsInSlot(
-  { sequence, writes, isIncrement }: OperateRequest,
+  { sequence, writes, isIncrement, call }: OperateRequest,
   value: Uint8Array | undefined,
 ): readonly Operation[] | undefined {
   if (value === undefined || value.length < word.length) return undefined;
   word.set(value.subarray(0, word.length));
   if (wordView.getBigUint64(0, true) !== sequence) return undefined;
   const before = value.length > word.length ? value.subarray(word.length) : undefined;
+  if (call !== undefined) return [{ key: call.key, value: before ?? new Uint8Array() }];
   return isIncrement === true ? writes.map(({ key }) => ({ key, value: before })) : [];
 }
 

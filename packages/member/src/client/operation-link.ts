@@ -3,7 +3,14 @@
  * server in this process.
  */
 import { type Deferred, deferred, type Logger } from "@holdfast/environment";
-import { OperateReply, OperateRequest, type OperationExecutor, type StoreServer } from "@holdfast/item-store";
+import {
+  OperateReply,
+  OperateRequest,
+  type OperationExecutor,
+  type StoreServer,
+  WakeReply,
+  WakeRequest,
+} from "@holdfast/item-store/internal";
 import type { LockMode, LockRange } from "@holdfast/lock-protocol";
 import type { NearServer, OperationHost } from "@holdfast/server";
 import { Command } from "@holdfast/volume/internal";
@@ -45,6 +52,10 @@ export class OperationLink implements StoreServer, OperationHost {
     return this.#options.link
       .request(Command.operate, OperateRequest.encode(request))
       .then((body) => OperateReply.decode(body));
+  }
+
+  async awaitWake(request: WakeRequest): Promise<WakeReply> {
+    return WakeReply.decode(await this.#options.link.request(Command.awaitWake, WakeRequest.encode(request)));
   }
 
   isServedHere(range: LockRange): boolean {

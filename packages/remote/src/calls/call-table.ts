@@ -3,6 +3,7 @@ import * as datasetCalls from "./dataset-calls.ts";
 import * as itemCalls from "./item-calls.ts";
 import * as lockCalls from "./lock-calls.ts";
 import * as objectCalls from "./object-calls.ts";
+import * as queueCalls from "./queue-calls.ts";
 import * as rangeCalls from "./range-calls.ts";
 import * as restoreCalls from "./restore-calls.ts";
 import * as snapshotCalls from "./snapshot-calls.ts";
@@ -20,6 +21,7 @@ const MODULES = [
   itemCalls,
   lockCalls,
   objectCalls,
+  queueCalls,
   rangeCalls,
   restoreCalls,
   snapshotCalls,

@@ -127,6 +127,7 @@ export class Advice {
   consider(rid: bigint, shipment: Shipment): Pick<OperateReply, "served" | "parts"> & { isLogged: boolean } {
     const now = this.#context.clock.now();
     for (const start of shipment.inherited ?? []) this.#policy.inherit(this.#ranges.of(start).range, now);
+    if (shipment.call !== undefined) return this.#considerCall(shipment.call.key, now);
     const uses = this.#usesOf(shipment, now);
     for (const use of uses) {
       if ((shipment.failureCount ?? 0) >= STARVING_FAILURES) this.#policy.serve(use.range, "starving", now);
@@ -159,6 +160,13 @@ export class Advice {
     const now = this.#context.clock.now();
     for (const keys of read)
       this.#policy.used(rid, { range: this.#ranges.of(keys.start).range, keys, isWrite: false }, now);
+  }
+
+  /** The server executes a procedure in any case. Its range is served so that transactions there do not take the lock away. */
+  #considerCall(key: Key, now: number): ReturnType<Advice["consider"]> {
+    const { range } = this.#ranges.of(key);
+    this.#policy.called(range, now);
+    return { isLogged: false, served: this.isServed(range) ? [range.start] : [], parts: [] };
   }
 
   /** True if a watched dataset is written. Even its only writer would otherwise take a lock from the server for each read. */

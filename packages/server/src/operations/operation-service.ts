@@ -4,6 +4,8 @@
  */
 import {
   type Aborter,
+  type Cancel,
+  deferred,
   HoldfastError,
   invariant,
   makeAborter,
@@ -14,6 +16,7 @@ import {
   FollowRequest,
   LookReply,
   LookRequest,
+  mayWrite,
   OperateOutcome,
   OperateReply,
   OperateRequest,
@@ -22,12 +25,17 @@ import {
   type Shipment,
   type ShipmentResult,
   SLOTS_PER_MEMBER,
+  WakeReply,
+  WakeRequest,
 } from "@holdfast/item-store/internal";
 import type { LockRange } from "@holdfast/lock-protocol";
 import { Command, EMPTY_BODY, type ServedRangeStatus } from "@holdfast/volume/internal";
 import type { DirectHandler, Handler, Service, ServiceContext } from "../service.ts";
 import { Advice } from "./advice.ts";
 import type { NearServer, OperationHost } from "./operation-host.ts";
+
+/** A wait ends after this time, so that a member whose callers have all gone has no request left. */
+const WAKE_WAIT_MS_MAX = 60_000;
 
 /** The operations of one reign. */
 export class OperationService implements Service, NearServer {
@@ -47,6 +55,10 @@ export class OperationService implements Service, NearServer {
       Command.look,
       async (_rid, body) =>
         LookReply.encode(this.#feed?.look(LookRequest.decode(body)) ?? { piece: undefined }),
+    ],
+    [
+      Command.awaitWake,
+      async (rid, body) => WakeReply.encode(await this.#awaitWake(rid, WakeRequest.decode(body))),
     ],
     [
       Command.unfollow,
@@ -72,6 +84,8 @@ export class OperationService implements Service, NearServer {
   readonly #members: Set<bigint> = new Set();
   /** The owners of the slots that the present sweep leaves alone. */
   #spared: Set<bigint> | undefined;
+  /** Ends each member's wait for writes. */
+  readonly #waits: Map<bigint, Cancel> = new Map();
   #executor: OperationExecutor | undefined;
   /** Undefined until this reign has written a slot. */
   #sweeping: Promise<void> | undefined;
@@ -97,6 +111,8 @@ export class OperationService implements Service, NearServer {
   /** D9: what the member has not got into the journal's queue by now is dropped. */
   memberGone(rid: bigint): void {
     this.#feed?.unfollow(rid);
+    this.#executor?.sleepers?.forget(rid);
+    this.#waits.get(rid)?.();
     const caller = this.#callers.get(rid);
     if (caller === undefined) return;
     this.#callers.delete(rid);
@@ -116,6 +132,8 @@ export class OperationService implements Service, NearServer {
     this.#isClosed = true;
     this.#host?.detach(this);
     this.#executor?.feed?.end();
+    this.#executor?.sleepers?.end();
+    for (const end of this.#waits.values()) end();
     for (const { aborter } of this.#callers.values()) aborter.abort();
   }
 
@@ -131,12 +149,13 @@ export class OperationService implements Service, NearServer {
     if (!this.#canServe) return emptyReply(OperateOutcome.declined);
     const { served, parts, isLogged } = this.#advice.consider(rid, shipment);
     // Old advice must not take a lock away from a member that uses it alone.
-    if (served.length === 0 && !isLogged) return emptyReply(OperateOutcome.delegated, parts);
+    if (served.length === 0 && !isLogged && shipment.call === undefined)
+      return emptyReply(OperateOutcome.delegated, parts);
     return this.#run(this.#callerOf(rid), shipment, slot).then(
       ({ outcome, items, turn }) => ({ outcome, items, turn, served, parts }),
       (error: unknown) => {
         // D10: an unknown outcome is no answer. The end of the reign leaves the request to the next server.
-        if (shipment.writes.length > 0 || this.#executor === undefined) this.#context.onFatal(error);
+        if (mayWrite(shipment) || this.#executor === undefined) this.#context.onFatal(error);
         throw error;
       },
     );
@@ -162,6 +181,26 @@ export class OperationService implements Service, NearServer {
     }
   }
 
+  /** D28. */
+  async #awaitWake(rid: bigint, request: WakeRequest): Promise<WakeReply> {
+    const { leadership, clock } = this.#context;
+    const { term } = leadership;
+    if (request.term !== term) return { term, datasets: [] };
+    if (this.#executor === undefined && this.#host !== undefined) await this.#awaitExecutor(term);
+    // The store outlives reigns, and a later one may have its sleepers by now.
+    if (this.#isClosed) return { term, datasets: [] };
+    const sleepers = this.#executor?.sleepers;
+    const over = deferred<void>();
+    const end = (): void => over.resolve();
+    const cancelTimer = clock.at(clock.now() + WAKE_WAIT_MS_MAX, end);
+    this.#waits.set(rid, end);
+    sleepers?.listen(rid, end);
+    await over.promise;
+    cancelTimer();
+    this.#waits.delete(rid);
+    return { term, datasets: sleepers?.take(rid) ?? [] };
+  }
+
   #operate(rid: bigint, request: OperateRequest): Promise<OperateReply> {
     if (request.term !== this.#context.leadership.term) return emptyReply(OperateOutcome.otherTerm);
     if (request.slot >= SLOTS_PER_MEMBER) throw new RangeError(`there is no slot ${request.slot}`);
@@ -175,7 +214,7 @@ export class OperationService implements Service, NearServer {
   ): Promise<ShipmentResult> {
     if (this.#executor === undefined)
       return this.#awaitExecutor(caller.term).then(() => this.#run(caller, shipment, slot));
-    if (shipment.writes.length > 0 && slot !== undefined && this.#sweeping === undefined) this.#sweepSoon();
+    if (mayWrite(shipment) && slot !== undefined && this.#sweeping === undefined) this.#sweepSoon();
     return this.#executor.execute(shipment, caller, slot);
   }
 

@@ -50,7 +50,7 @@ export interface RangeUse {
   readonly isWrite: boolean;
 }
 
-type ServingReason = "contended" | "starving" | "crossed" | "inherited" | "watched";
+type ServingReason = "contended" | "starving" | "crossed" | "inherited" | "watched" | "called";
 
 /** A change of a range's state, with its reason. */
 export type RangeChange =
@@ -73,6 +73,7 @@ export class RangePolicy {
   readonly #servings: Map<string, Serving> = new Map();
   readonly #slowdown: () => number;
   #splitCount = 0n;
+  #listedMs = -Infinity;
 
   /** @param slowdown - The factor by which more evidence is needed to end the serving of a range. */
   constructor(
@@ -136,6 +137,24 @@ export class RangePolicy {
     history.apartMs =
       now - history.splitMs < MEMORY_MS ? doubledPause(history.apartMs, MEMORY_MS) : APART_MS_MIN;
     this.#onChange(range, { state: "served", reason });
+  }
+
+  /** A procedure works on this range. Such ranges take at most half of the places, because there may be any number of them. */
+  called(range: LockRange, now: number): void {
+    const serving = this.find(range, now);
+    if (serving !== undefined && serving.parts === undefined) {
+      serving.operationCount += 1;
+      serving.writtenMs = now;
+      serving.alone = undefined;
+      serving.spans = new Spans(now);
+      return;
+    }
+    // Silent ranges are forgotten only when they are looked at.
+    if (this.#servings.size >= SERVED_RANGES_MAX / 2 && now - this.#listedMs >= SILENCE_MS) {
+      this.#listedMs = now;
+      this.list(now);
+    }
+    if (this.#servings.size < SERVED_RANGES_MAX / 2) this.serve(range, "called", now);
   }
 
   /** True if the range has been served in this reign. */

@@ -49,7 +49,9 @@ export async function upgradeVolume(options: UpgradeOptions): Promise<void> {
       await device.write(blockOffset(address), block, { isDurable: true });
   }
   await committer.mutate((trees) => {
-    const tokenEpoch = tokenEpochOfTerm(leadership.term);
+    // Format 3 has an epoch already.
+    const [recorded = 0n, least] = [committer.committed.tokenEpoch, tokenEpochOfTerm(leadership.term)];
+    const tokenEpoch = recorded > least ? recorded : least;
     trees.amend({ formatVersion: FORMAT_VERSION, release: RELEASE, tokenEpoch });
     // Later formats have limits already, and their terms may be laps ahead.
     if (formatVersion === FIRST_FORMAT_VERSION) leadership.limit(firstLimits(region, leadership.term));

@@ -3,6 +3,7 @@ import { type Finding, lineAt, type SourceFile } from "../tree.ts";
 /** Rows of the storage layer; a package imports from rows below its own only. */
 const ROW: ReadonlyMap<string, number> = new Map([
   ["on-demand", 4],
+  ["job-queue", 4],
   ["item-store", 3],
   ["object-store", 3],
   ["compaction", 2],

@@ -16,6 +16,8 @@ import { makeVolumeBy } from "../../volume/make-volume.ts";
 import { fullnessWarnings } from "../../volume/monitoring/fullness.ts";
 import { hungWarnings } from "../../volume/monitoring/warnings.ts";
 import { healthOf } from "../../volume/monitoring/health.ts";
+import { readQueues } from "../../volume/monitoring/queues.ts";
+import { sourceOfAccess } from "../reach/queue-source.ts";
 import { defaultName } from "../../volume/node-member.ts";
 import { noticeLog } from "../../volume/notices.ts";
 import { withEnding } from "../ending.ts";
@@ -99,7 +101,7 @@ export async function runStatus(
     const space = showsSpace ? await access.call(measureSpace, { isExact: false }) : undefined;
     const warnings = warningsOf(status, url);
     // This command does not count as one of the user's processes.
-    const whole = healthOf(status, url);
+    const whole = healthOf(status, url, await readQueues(sourceOfAccess(access)));
     const health = { ...whole, processes: whole.processes.filter((process) => !isOwn(process)) };
     const members = status.members.filter((member) => !isOwn(member));
     const name = givenLabel(label) === "" ? "" : ` "${label}"`;

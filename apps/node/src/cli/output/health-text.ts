@@ -3,17 +3,18 @@ import type { DatabaseStatus, ProcessStatus } from "../../volume/monitoring/heal
 import { formatDuration } from "../../text/duration.ts";
 import { formatSize } from "../../text/size.ts";
 import { timeText } from "../../text/text-table.ts";
+import { queuesLines } from "./queue-text.ts";
 
 /** The parts of a {@link DatabaseStatus} that the lines show. */
 export interface Health extends Pick<
   DatabaseStatus,
-  "problems" | "sizeBytes" | "usedBytes" | "recentErrors"
+  "problems" | "sizeBytes" | "usedBytes" | "recentErrors" | "queues"
 > {
   readonly processes: readonly Pick<ProcessStatus, "isConnected">[];
   readonly lastBackupMs?: number | undefined;
 }
 
-/** Health, size, processes, backup and errors. */
+/** Health, size, processes, queues, backup and errors. */
 export function healthLines(health: Health, nowMs: number): readonly string[] {
   const { problems, sizeBytes, usedBytes, processes, lastBackupMs, recentErrors } = health;
   const ago = (timeMs: number): string => `${formatDuration(Math.max(0, nowMs - timeMs))} ago`;
@@ -23,6 +24,7 @@ export function healthLines(health: Health, nowMs: number): readonly string[] {
     ...problems.map((problem) => `  ${problem}`),
     `size      ${formatSize(usedBytes)} used of ${formatSize(sizeBytes)}`,
     `processes ${processes.length || "none"}${missingCount === 0 ? "" : `, ${missingCount} not connected`}`,
+    ...queuesLines(health.queues ?? []),
     `backup    ${lastBackupMs === undefined ? "none recorded" : `${ago(lastBackupMs)}, at ${timeText(lastBackupMs)}`}`,
     `errors    ${recentErrors.reduce((sum, { count }) => sum + count, 0) || "none"} recently`,
     ...recentErrors.map(

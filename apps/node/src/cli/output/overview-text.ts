@@ -5,6 +5,7 @@ import type { Claimant, Overview } from "../../volume/monitoring/overview.ts";
 import { formatDuration } from "../../text/duration.ts";
 import { formatSize } from "../../text/size.ts";
 import { tableLines } from "../../text/text-table.ts";
+import { QUEUE_HEAD, queueRow } from "./queue-text.ts";
 
 type Row = readonly string[];
 
@@ -66,8 +67,9 @@ function memberRows({ members }: Overview): readonly Row[] {
 }
 
 function holdingLines({ holdings, timeMs }: Overview): readonly string[] {
-  const { marks = [], caches = [], datasets = [], stores = [] } = holdings ?? {};
+  const { marks = [], caches = [], datasets = [], stores = [], queues = [] } = holdings ?? {};
   return [
+    ...table(QUEUE_HEAD, queues.map(queueRow)),
     ...table(
       ["COPY OF", "JOB", "LAG"],
       marks.map(({ dataset, job = "(received here)", target, createdMs }) => [

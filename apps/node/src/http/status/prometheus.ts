@@ -1,5 +1,6 @@
 /* An overview in the text format of Prometheus. Every member gives the figures of the whole cluster. */
 import { BUCKET_BOUNDS_MS, CALL_KINDS, callsIn, type Tally } from "@holdfast/item-store/internal";
+import { JOB_STATES } from "@holdfast/job-queue/internal";
 import { type Metric, metricsText, type Sample } from "./metrics-text.ts";
 import {
   type CacheOverview,
@@ -14,7 +15,7 @@ export function prometheusText(fsid: string | undefined, overview: Overview | un
     ["up", "1 if this member got an answer from a server.", overview === undefined ? 0 : 1],
     ...(overview === undefined
       ? []
-      : [ofCluster, ofCalls, ofSpace, ofCopies, ofCaches].flatMap((of) => of(overview))),
+      : [ofCluster, ofCalls, ofSpace, ofCopies, ofCaches, ofQueues].flatMap((of) => of(overview))),
   ];
   return metricsText(metrics, fsid === undefined ? {} : { volume: fsid });
 }
@@ -142,5 +143,27 @@ function ofCaches({ holdings }: Overview): readonly Metric[] {
     ["cache_fetched_bytes_total", "Bytes that a cache has fetched.", each("fetchedBytes")],
     ["cache_evicted_bytes_total", "Bytes that a cache has evicted.", each("evictedBytes")],
     ["cache_retries_total", "Fetches that were tried again.", each("retriesCount")],
+  ];
+}
+
+function ofQueues({ holdings }: Overview): readonly Metric[] {
+  const { queues = [] } = holdings ?? {};
+  const each = (valueOf: (queue: (typeof queues)[number]) => number): readonly Sample[] =>
+    queues.map((queue) => [{ queue: queue.name }, valueOf(queue)]);
+  return [
+    [
+      "queue_jobs",
+      "Jobs of a queue by state.",
+      queues.flatMap((queue) =>
+        JOB_STATES.map((state): Sample => [{ queue: queue.name, state }, queue[state]]),
+      ),
+    ],
+    ["queue_done_jobs_total", "Jobs that were done.", each(({ done }) => done)],
+    [
+      "queue_oldest_waiting_seconds",
+      "Age of the job that has been due for longest.",
+      each(({ oldestWaitingMs }) => oldestWaitingMs / 1000),
+    ],
+    ["queue_paused", "1 while a queue is paused.", each(({ isPaused }) => Number(isPaused))],
   ];
 }

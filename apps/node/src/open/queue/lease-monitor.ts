@@ -1,96 +1,126 @@
 /*
  * Returns the jobs of other workers: at once when their process has ended, and after their lease when it is only silent.
  *
- * Membership is no evidence here, because a busy process may be evicted and still live. Silence is measured by the polls of this
- * process, so a pause of the whole machine ends no lease, and clocks need not agree.
+ * Membership is no evidence here, because a busy process may be evicted and still live. Silence is measured by the looks of this process, so
+ * a pause of the whole machine or of the database ends no lease, and clocks need not agree.
  */
-import { type Deferred, deferred, sleep } from "@holdfast/environment";
-import { cancellable } from "@holdfast/object-store/internal";
+import { onAbort, sleep } from "@holdfast/environment/internal";
+import { type Ask, type Claim, claimKey, parsed } from "@holdfast/job-queue/internal";
 import { nodeClock } from "@holdfast/platform-node";
 import type { Items } from "../items.ts";
-import { QueueState } from "./queue-state.ts";
+import { Alarm } from "./alarm.ts";
+import { RENEWALS_PER_LEASE } from "./lease.ts";
 import type { Presence } from "./presence.ts";
-import { type Claim, claimKey, type Head, parsed, RENEWALS_PER_LEASE } from "./records.ts";
-import type { Settler } from "./settler.ts";
+import type { Fullness } from "./requests.ts";
 
-/** The polling interval while other workers have jobs. */
+/** The interval of looks at the processes of other workers, while they have jobs. */
 const LOOK_EVERY_MS = 200;
 
-/** A longer time between two polls was a pause of this process. */
+/** A claim is read again so often within its lease. */
+const READS_PER_LEASE = 20;
+
+/** A longer time between two looks was a pause of this process, or of the database. */
 const COUNTED_MS_MAX = 1000;
+
+/** What a monitor works with. */
+export interface MonitorParts {
+  readonly items: Items<string>;
+  readonly ask: Ask;
+  readonly fullness: Fullness;
+  readonly presence: Presence;
+  readonly signal: AbortSignal;
+}
+
+/** Another worker. */
+interface Watched {
+  claim: Claim | undefined;
+  readAtMs: number;
+  silentMs: number;
+}
 
 /** The part of one worker that watches the leases of the others. */
 export class LeaseMonitor {
-  readonly #items: Items<string>;
-  readonly #presence: Presence;
-  readonly #settler: Settler;
-  #others: readonly string[] = [];
-  #silences: ReadonlyMap<string, { readonly beat: number; readonly silentMs: number }> = new Map();
+  readonly #parts: MonitorParts;
+  readonly #alarm: Alarm = new Alarm();
+  #others: Map<string, Watched> = new Map();
+  #slowdown = 1;
   #lookedAtMs = 0;
-  #needed: Deferred<void> | undefined;
 
-  constructor(items: Items<string>, presence: Presence, settler: Settler) {
-    this.#items = items;
-    this.#presence = presence;
-    this.#settler = settler;
+  constructor(parts: MonitorParts) {
+    this.#parts = parts;
+    onAbort(parts.signal, this.#alarm.ring);
   }
 
-  /** Takes each new head. */
-  see({ workers }: Head): void {
-    this.#others = workers.filter((worker) => worker !== this.#presence.worker);
-    if (this.#others.length > 0) this.#needed?.resolve();
+  /** Takes the workers that a step has found with jobs, and the factor by which the server is starved. */
+  see(workers: readonly string[], slowdown: number): void {
+    const known = this.#others;
+    this.#slowdown = slowdown;
+    if (workers.length + known.size === 0) return;
+    this.#others = new Map(
+      workers.map((worker) => [
+        worker,
+        known.get(worker) ?? { claim: undefined, readAtMs: -Infinity, silentMs: 0 },
+      ]),
+    );
+    this.#alarm.ring();
   }
 
-  /** Waits until a poll is due, and polls. */
-  async next(signal: AbortSignal): Promise<void> {
-    if (this.#others.length === 0)
-      await cancellable((this.#needed = deferred()).promise, signal, "the wait for other workers");
-    await sleep(nodeClock, LOOK_EVERY_MS, signal);
-    const others = this.#others;
-    const texts = await this.#items.getMany(others.map(claimKey), { signal });
-    const claims = others.flatMap((worker, index) => {
-      const claim = parsed<Claim>(texts[index]);
-      return claim === undefined ? [] : { worker, claim };
-    });
-    this.#count(claims);
-    for (const { worker, claim } of claims) {
-      const error = await this.#verdict(worker, claim);
-      if (error !== undefined) await this.#reclaim(worker, { beat: claim.beat, error, signal });
+  /** Waits until a look is due, and looks. */
+  async next(): Promise<void> {
+    this.#alarm.reset();
+    if (this.#others.size === 0) return await this.#alarm.wait(Infinity);
+    await sleep(nodeClock, LOOK_EVERY_MS, this.#parts.signal);
+    this.#alarm.reset();
+    const passedMs = Math.min(COUNTED_MS_MAX, nodeClock.now() - this.#lookedAtMs) / this.#slowdown;
+    this.#lookedAtMs = nodeClock.now();
+    for (const other of this.#others.values()) other.silentMs += this.#counted(other, passedMs);
+    await this.#read();
+    for (const [worker, other] of Array.from(this.#others)) {
+      const { claim } = other;
+      const error = claim && (await this.#verdict(claim, other.silentMs));
+      if (claim === undefined || error === undefined) continue;
+      const { ask, fullness, signal } = this.#parts;
+      await fullness.despite((isFull) =>
+        ask("reclaim", { worker, beat: claim.beat, error, isFull }, { signal }),
+      );
+      other.readAtMs = -Infinity;
     }
   }
 
-  #count(claims: readonly { readonly worker: string; readonly claim: Claim }[]): void {
-    const passedMs = Math.min(COUNTED_MS_MAX, nodeClock.now() - this.#lookedAtMs);
-    this.#lookedAtMs = nodeClock.now();
-    this.#silences = new Map(
-      claims.map(({ worker, claim: { beat } }) => {
-        const before = this.#silences.get(worker);
-        return [worker, { beat, silentMs: before?.beat === beat ? before.silentMs + passedMs : 0 }];
-      }),
+  /** The handlers of a worker may compute one after the other, without a turn of the event loop. So each of its jobs has a whole lease. */
+  #counted({ claim, silentMs }: Watched, passedMs: number): number {
+    if (claim === undefined) return 0;
+    const isLate = silentMs > claim.leaseMs / RENEWALS_PER_LEASE;
+    return isLate && this.#parts.presence.isComputing(claim) ? passedMs / claim.keys.length : passedMs;
+  }
+
+  async #read(): Promise<void> {
+    const { items, signal } = this.#parts;
+    const nowMs = nodeClock.now();
+    const due = [...this.#others].filter(
+      ([, { claim, readAtMs }]) => nowMs - readAtMs >= (claim?.leaseMs ?? 0) / READS_PER_LEASE,
     );
+    if (due.length === 0) return;
+    const texts = await items.getMany(
+      due.map(([worker]) => claimKey(worker)),
+      { signal },
+    );
+    for (const [index, [worker, other]] of due.entries()) {
+      const claim = parsed<Claim>(texts[index]);
+      if (claim?.beat !== other.claim?.beat) other.silentMs = 0;
+      Object.assign(other, { claim, readAtMs: nowMs });
+      // If a step has told of the worker meanwhile, its claim may be newer than this read.
+      if (claim === undefined && !this.#alarm.hasRung) this.#others.delete(worker);
+    }
   }
 
   /** Why the worker loses its jobs; undefined if it keeps them. */
-  async #verdict(worker: string, { process, leaseMs }: Claim): Promise<string | undefined> {
+  async #verdict(claim: Claim, silentMs: number): Promise<string | undefined> {
+    const { process, leaseMs } = claim;
     const name = `the process of the job's worker (${process.hostName}/${process.pid})`;
-    if (await this.#presence.isGone(worker, process)) return `${name} has ended`;
+    if (await this.#parts.presence.isGone(claim)) return `${name} has ended`;
     // Its pause may have begun just before a renewal.
-    const isOver = (this.#silences.get(worker)?.silentMs ?? 0) > leaseMs + leaseMs / RENEWALS_PER_LEASE;
+    const isOver = silentMs > leaseMs + leaseMs / RENEWALS_PER_LEASE;
     return isOver ? `${name} was silent for more than ${leaseMs} ms` : undefined;
-  }
-
-  async #reclaim(
-    worker: string,
-    { beat, error, signal }: { readonly beat: number; readonly error: string; readonly signal: AbortSignal },
-  ): Promise<void> {
-    await this.#settler.commit(async (transaction, isFull) => {
-      const state = await QueueState.read(transaction, { worker, isFull });
-      const { claim } = state;
-      if (claim?.beat !== beat) return;
-      for (const job of await state.tickets(claim.keys))
-        state.settle(job, { type: "crashed", reason: { error }, wasAlone: job.key === claim.aloneKey });
-      state.setClaim(undefined);
-      state.save();
-    }, signal);
   }
 }

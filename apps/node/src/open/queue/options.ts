@@ -1,6 +1,7 @@
 /* The options of a queue's calls. Unknown ones are refused. */
 import {
   type Check,
+  checkBoolean,
   checkFunction,
   checkSignal,
   checkText,
@@ -11,16 +12,22 @@ import {
   outOfRange,
   type SignalOptions,
 } from "@holdfast/environment/internal";
+import { JOB_STATES, type JobState } from "@holdfast/job-queue/internal";
+import { checkedLater } from "../options.ts";
 import type { Transaction } from "../transaction-types.ts";
 
-/** How a job is retried and remembered. */
+/** How a job is run, retried and remembered. */
 export interface JobRules {
-  /** How often the job is started before it fails. Default 3. */
+  /** How often the job is started before it fails. A start counts also if its process dies. Default 3. */
   readonly attempts?: number | undefined;
   /** The pause before the first retry, in milliseconds. Each further one is twice as long, up to an hour. Default 1,000. */
   readonly backoffMs?: number | undefined;
   /** The id stays taken for this many milliseconds after the job is done. Default 0. */
   readonly keepIdMs?: number | undefined;
+  /** A whole number from -100 to 100. Jobs with a higher one start first. Default 0. */
+  readonly priority?: number | undefined;
+  /** An attempt that takes longer than this many milliseconds fails, and its signal aborts. By default the worker's option applies. */
+  readonly timeoutMs?: number | undefined;
 }
 
 /** How to open a queue. The rules are the defaults of the jobs that this handle adds. */
@@ -32,6 +39,10 @@ export interface JobOptions extends JobRules {
   readonly delayMs?: number | undefined;
   /** Text of 1 to 256 characters. Nothing is added while a job with this id waits, runs or is kept as failed. */
   readonly id?: string | undefined;
+  /** True: the job takes the place of the one with its id, unless that is running. */
+  readonly replace?: boolean | undefined;
+  /** True: if the job with this id is running, this one follows it. If that has failed or is done, this one is added. */
+  readonly runAgain?: boolean | undefined;
 }
 
 /** How to add a job. */
@@ -46,6 +57,8 @@ export interface WorkOptions extends SignalOptions {
   readonly concurrency?: number | undefined;
   /** A process that is paused for longer than this loses its jobs; in milliseconds, at least 1,000. Default 60,000. */
   readonly leaseMs?: number | undefined;
+  /** The time limit of the attempts whose jobs have none, in milliseconds. By default there is no limit. */
+  readonly timeoutMs?: number | undefined;
   /** Gets the errors of the database, after which the worker tries again. By default they are warnings of the process. */
   readonly onError?: ((error: Error) => void) | undefined;
   /** Closes the worker cleanly. */
@@ -60,8 +73,35 @@ export interface FailedJobsOptions extends SignalOptions {
   readonly limit?: number | undefined;
 }
 
-/** The longest pause between two attempts, unless the first one is longer. */
-export const BACKOFF_MS_MAX: number = 3_600_000;
+/** Which jobs to list. */
+export interface ListJobsOptions extends SignalOptions {
+  /** That of the page before. */
+  readonly cursor?: string | undefined;
+  /** The most jobs in the page; 1 to 10,000. Default 100. */
+  readonly limit?: number | undefined;
+}
+
+/** When a schedule adds a job, and which. It needs either `cron` or `everyMs`. */
+export interface ScheduleOptions<Data = unknown> extends JobRules, SignalOptions {
+  /** Minute, hour, day, month and weekday, as in a crontab. A sixth field before them has the second. */
+  readonly cron?: string | undefined;
+  /** Ticks at each multiple of this many milliseconds since 1970; at least 100. */
+  readonly everyMs?: number | undefined;
+  /** The zone of `cron`, such as "Europe/Berlin". Default "UTC". */
+  readonly timeZone?: string | undefined;
+  /** The data of each job. Default `null`. */
+  readonly data?: Data | undefined;
+}
+
+/** The states of a queue have an entry for each priority that was ever used. */
+const PRIORITY_MAX = 100;
+
+/** A tick costs a commit. */
+const EVERY_MS_MIN = 100;
+
+const CRON_LENGTH_MAX = 1000;
+
+const PAGE_JOBS_MAX = 10_000;
 
 /** A century. Due times then keep the width that their keys have. */
 const DURATION_MS_MAX = 100 * 365 * 24 * 3_600_000;
@@ -77,7 +117,7 @@ const LEASE_MS_MIN = 1000;
 
 const NAME = /^[a-z\d][\w.-]{0,199}$/i;
 
-/** Accepts the name of a queue, which is a part of its dataset's name. */
+/** Accepts the name of a queue, which is a part of its dataset's name, or that of a schedule, which is a part of ids. */
 export const checkQueueName: Check = (name, value) => {
   checkText(name, value);
   if (!NAME.test(value))
@@ -91,10 +131,27 @@ export const checkJobId: Check = (name, value) => {
     throw outOfRange(name, `text of 1 to ${ID_LENGTH_MAX} characters`, value);
 };
 
+/** Accepts the state of a job. */
+export function checkJobState(name: string, value: unknown): asserts value is JobState {
+  checkText(name, value);
+  if (!JOB_STATES.some((state) => state === value))
+    throw outOfRange(name, '"waiting", "delayed", "active" or "failed"', value);
+}
+
+const checkCron: Check = (name, value) => {
+  checkText(name, value);
+  if (value.length > CRON_LENGTH_MAX)
+    throw outOfRange(name, `text of at most ${CRON_LENGTH_MAX} characters`, value);
+};
+
+const checkTimeout: Check = numberIn(1, DURATION_MS_MAX);
+
 const RULES: OptionChecks<JobRules> = {
   attempts: integerIn(1, Number.MAX_SAFE_INTEGER),
   backoffMs: numberIn(0, DURATION_MS_MAX),
   keepIdMs: integerIn(0, DURATION_MS_MAX),
+  priority: integerIn(-PRIORITY_MAX, PRIORITY_MAX),
+  timeoutMs: checkTimeout,
 };
 
 /** The checks of {@link QueueOptions}. */
@@ -104,6 +161,8 @@ export const QUEUE_OPTIONS: OptionChecks<QueueOptions> = { ...RULES, signal: che
 export const JOB_OPTIONS: OptionChecks<JobOptions> = {
   delayMs: numberIn(0, DURATION_MS_MAX),
   id: checkJobId,
+  replace: checkBoolean,
+  runAgain: checkBoolean,
   ...RULES,
 };
 
@@ -118,6 +177,7 @@ export const ADD_OPTIONS: OptionChecks<AddJobOptions> = {
 export const WORK_OPTIONS: OptionChecks<WorkOptions> = {
   concurrency: integerIn(1, CONCURRENCY_MAX),
   leaseMs: numberIn(LEASE_MS_MIN, DURATION_MS_MAX),
+  timeoutMs: checkTimeout,
   onError: checkFunction,
   signal: checkSignal,
 };
@@ -126,5 +186,22 @@ export const WORK_OPTIONS: OptionChecks<WorkOptions> = {
 export const FAILED_OPTIONS: OptionChecks<FailedJobsOptions> = {
   after: checkJobId,
   limit: integerIn(0, Infinity),
+  signal: checkSignal,
+};
+
+/** The checks of {@link ListJobsOptions}. */
+export const LIST_OPTIONS: OptionChecks<ListJobsOptions> = {
+  cursor: checkText,
+  limit: integerIn(1, PAGE_JOBS_MAX),
+  signal: checkSignal,
+};
+
+/** The checks of {@link ScheduleOptions}. */
+export const SCHEDULE_OPTIONS: OptionChecks<ScheduleOptions> = {
+  cron: checkCron,
+  everyMs: integerIn(EVERY_MS_MIN, DURATION_MS_MAX),
+  timeZone: checkText,
+  data: checkedLater,
+  ...RULES,
   signal: checkSignal,
 };

@@ -1,26 +1,34 @@
 /*
- * Adds jobs outside of transactions. Those that gather during one commit share the next, so they keep their order and never conflict.
+ * Adds, removes and retries jobs outside of transactions. The changes that gather during one request share the next, so they keep their order.
  *
- * A write that waits for space holds the queue's lock until it is refused. If a program kept adding to a full database, the workers
- * would get one step between two refusals, although only they make room. So after a refusal the producer backs off while they have
- * jobs.
+ * A write that waits for space holds up the queue until it is refused. If a program kept adding to a full database, the workers would get
+ * one step between two refusals, although only they make room. So after a refusal the producer backs off while they have jobs.
  */
-import { checkLive, KIB, sleep } from "@holdfast/environment/internal";
+import { checkLive, type Gathering, KIB, sleep } from "@holdfast/environment/internal";
+import {
+  bytesIn,
+  type Change,
+  changeJobs,
+  dataKey,
+  HEAD_KEY,
+  headOf,
+  LATER_KEY,
+  type NewJob,
+  TAIL_KEY,
+} from "@holdfast/job-queue/internal";
 import { nodeClock } from "@holdfast/platform-node";
-import { SHORTAGES } from "../errors.ts";
 import { hasCode } from "../../text/errors.ts";
+import { SHORTAGES } from "../errors.ts";
 import { Items } from "../items.ts";
 import { CallLine, Lanes } from "../order/call-line.ts";
 import { Scope } from "../scope.ts";
 import type { ItemsParts } from "../transaction-types.ts";
-import { type AddedJob, enqueue, type NewJob, storeData } from "./adding.ts";
-import { retryConflicts } from "./retry-conflicts.ts";
-import { dataKey, HEAD_KEY, headOf, LATER_KEY, TAIL_KEY } from "./records.ts";
+import { askOf } from "./requests.ts";
 
-/** A batch should stay below the 256 KiB that the server commits for another process. A larger job goes alone. */
+/** As JSON, a batch should stay below the 256 KiB that the server takes from another process. A larger job goes alone. */
 const BATCH_BYTES_MAX = 128 * KIB;
 
-/** The approximate size of a job without its data. */
+/** The approximate size of a job without its id and its data. */
 const TICKET_BYTES = 256;
 
 /**
@@ -36,40 +44,55 @@ const LOOK_EVERY_MS = 100;
 /** The producer of one handle. */
 export class Producer {
   readonly #parts: ItemsParts<string>;
-  /** For the commits. They are parts of calls that have their place, and that a closing handle waits for. */
-  readonly #items: Items<string>;
-  readonly #lanes: Lanes<NewJob> = new Lanes(
-    {
-      commit: (jobs, signal) => this.#commit(jobs, signal),
-      maySplit: () => false,
-      bytesMax: BATCH_BYTES_MAX,
-    },
-    "one",
-  );
+  readonly #adding: Lanes<Change> = lanesOf((changes, signal) => this.#commitAdded(changes, signal));
+  /** A full database takes these, so they must not share a request with new jobs. */
+  readonly #others: Lanes<Change> = lanesOf((changes) => this.#commit(changes));
   #awayUntilMs = -Infinity;
 
   constructor(parts: ItemsParts<string>) {
     this.#parts = parts;
-    const inner = { ...parts, scope: new Scope(parts.scope.shared), line: new CallLine() };
-    this.#items = new Items(parts.identity.name, inner);
   }
 
-  /** Resolves when the job is durable. */
-  add(job: NewJob, signal: AbortSignal | undefined): Promise<AddedJob> {
+  /** Resolves when the job is durable; with false if its id is taken. */
+  add(job: NewJob, signal: AbortSignal | undefined): Promise<boolean> {
+    const keys = [job.isDelayed === true ? LATER_KEY : TAIL_KEY, dataKey(job.id)];
+    return this.#enter(this.#adding, keys, { add: job }, signal);
+  }
+
+  /** Resolves with false if there is no such job. */
+  change(verb: "remove" | "retry", id: string, signal: AbortSignal | undefined): Promise<boolean> {
+    const keys = [HEAD_KEY, dataKey(id), ...(verb === "retry" ? [TAIL_KEY] : [])];
+    return this.#enter(this.#others, keys, verb === "remove" ? { remove: id } : { retry: id }, signal);
+  }
+
+  #enter(
+    lanes: Lanes<Change>,
+    keys: readonly string[],
+    step: Change,
+    signal: AbortSignal | undefined,
+  ): Promise<boolean> {
     const { scope, line } = this.#parts;
-    const keys = [job.isDelayed ? LATER_KEY : TAIL_KEY, dataKey(job.ticket.id)];
-    const write = { step: job, sizeBytes: TICKET_BYTES + Buffer.byteLength(job.text), signal };
     // The results are those of the commit.
-    return scope.call(() => line.write(keys, this.#lanes, write) as Promise<AddedJob>);
+    return scope.call(
+      () => line.write(keys, lanes, { step, sizeBytes: sizeOf(step), signal }) as Promise<boolean>,
+    );
   }
 
-  async #commit(jobs: readonly NewJob[], signal: AbortSignal | undefined): Promise<readonly AddedJob[]> {
+  #commit(changes: readonly Change[]): Promise<readonly boolean[]> {
+    const sizeBytes = changes.reduce((sum, each) => sum + sizeOf(each), 0);
+    return changeJobs(askOf(this.#parts, sizeBytes), changes);
+  }
+
+  async #commitAdded(
+    changes: readonly Change[],
+    signal: AbortSignal | undefined,
+  ): Promise<readonly boolean[]> {
     // The write meets the same error, and passes it on.
     if (nodeClock.now() < this.#awayUntilMs) await Promise.allSettled([this.#stayAway()]);
     checkLive(signal, "adding the job");
     const begunAtMs = nodeClock.now();
     try {
-      return await this.#write(jobs);
+      return await this.#commit(changes);
     } catch (error) {
       const nowMs = nodeClock.now();
       if (hasCode(error, ...SHORTAGES))
@@ -79,22 +102,24 @@ export class Producer {
   }
 
   async #stayAway(): Promise<void> {
-    while (nodeClock.now() < this.#awayUntilMs && headOf(await this.#items.get(HEAD_KEY)).activeCount > 0)
+    const parts = this.#parts;
+    // These reads are part of a call that has its place, and that a closing handle waits for.
+    const items = new Items(parts.identity.name, {
+      ...parts,
+      scope: new Scope(parts.scope.shared),
+      line: new CallLine(),
+    });
+    while (nodeClock.now() < this.#awayUntilMs && headOf(await items.get(HEAD_KEY)).activeCount > 0)
       await sleep(nodeClock, LOOK_EVERY_MS);
     this.#awayUntilMs = -Infinity;
   }
+}
 
-  #write(jobs: readonly NewJob[]): Promise<readonly AddedJob[]> {
-    return retryConflicts(this.#items, async (transaction) => {
-      // One request for all ids; the transaction then knows them.
-      await transaction.getMany(jobs.flatMap((job) => (job.isNamed ? dataKey(job.ticket.id) : [])));
-      const added: AddedJob[] = [];
-      for (const job of jobs) added.push(await storeData(transaction, job));
-      await enqueue(
-        transaction,
-        jobs.filter((_job, index) => added[index]?.isNew),
-      );
-      return added;
-    });
-  }
+function lanesOf(commit: Gathering<Change>["commit"]): Lanes<Change> {
+  return new Lanes({ commit, maySplit: () => false, bytesMax: BATCH_BYTES_MAX }, "one");
+}
+
+function sizeOf(change: Change): number {
+  if ("add" in change) return TICKET_BYTES + bytesIn(change.add.id) + Buffer.byteLength(change.add.text);
+  return TICKET_BYTES + bytesIn("remove" in change ? change.remove : change.retry);
 }

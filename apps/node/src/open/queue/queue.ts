@@ -1,49 +1,69 @@
-/* The handle of a job queue. A queue is a dataset below "queues"; records.ts has its items. */
+/* The handle of a job queue. A queue is a dataset below "queues"; the package job-queue has its records and their changes. */
 import {
   checkFunction,
   checkLive,
   type SignalOptions,
   strictOptionsOf,
 } from "@holdfast/environment/internal";
+import { type TextReads, textReadsOf } from "@holdfast/item-store/internal";
+import {
+  type Ask,
+  countsOf,
+  cursorOf,
+  dataKey,
+  failedKey,
+  findJob,
+  HEAD_KEY,
+  headOf,
+  INDEX_KEY,
+  indexQueue,
+  isWholeIndex,
+  type JobCounts,
+  type JobInfo,
+  type JobPage,
+  type JobState,
+  LATER_KEY,
+  listJobs,
+  listSchedules,
+  QUEUES_DATASET,
+  scheduleKey,
+  TAIL_KEY,
+} from "@holdfast/job-queue/internal";
+import { cancellable } from "@holdfast/object-store/internal";
+import { nodeClock } from "@holdfast/platform-node";
 import { Items } from "../items.ts";
-import { type ItemsParts, JOIN, type Joinable, type Joining } from "../transaction-types.ts";
+import { jsonTextOf } from "../json-text.ts";
 import { openItems } from "../open-dataset.ts";
 import { onlySignal } from "../options.ts";
-import { CallLine } from "../order/call-line.ts";
 import type { Scope } from "../scope.ts";
-import { type AddedJob, enqueue, newJob, storeData } from "./adding.ts";
+import { type ItemsParts, JOIN, type Joinable, type Joining } from "../transaction-types.ts";
 import type { JobHandler } from "./attempts.ts";
-import { type FailedJob, listFailed, removeFailed, retryFailed } from "./failed-jobs.ts";
-import { retryConflicts } from "./retry-conflicts.ts";
+import { type AddedJob, newJob, rulesOf } from "./new-job.ts";
 import {
   ADD_OPTIONS,
   type AddJobOptions,
   checkJobId,
+  checkJobState,
   checkQueueName,
   FAILED_OPTIONS,
   type FailedJobsOptions,
   JOB_OPTIONS,
   type JobOptions,
   type JobRules,
+  LIST_OPTIONS,
+  type ListJobsOptions,
   QUEUE_OPTIONS,
   type QueueOptions,
+  SCHEDULE_OPTIONS,
+  type ScheduleOptions,
   WORK_OPTIONS,
   type WorkOptions,
 } from "./options.ts";
 import { Producer } from "./producer.ts";
-import { HEAD_KEY, headOf, LATER_KEY, laterOf, TAIL_KEY, tailOf } from "./records.ts";
+import { askOf } from "./requests.ts";
+import { timingOf } from "./timing.ts";
+import { addWithin } from "./within-transaction.ts";
 import { type QueueWorker, Worker } from "./worker.ts";
-
-/** The jobs of a queue by their state, at one moment. */
-export interface JobCounts {
-  readonly waiting: number;
-  /** Added with a delay or before a retry, until a worker takes them. */
-  readonly delayed: number;
-  readonly active: number;
-  readonly failed: number;
-  /** Since the queue was made. */
-  readonly done: number;
-}
 
 /** A queue within a transaction. */
 export interface QueueTransaction<Data = unknown> {
@@ -51,7 +71,34 @@ export interface QueueTransaction<Data = unknown> {
   add(data: Data, options?: JobOptions): Promise<AddedJob>;
 }
 
-/** A durable queue of jobs. Each job runs at least once, in one of the workers of any process. */
+/** A job that is not tried again by itself. */
+export interface FailedJob<Data = unknown> {
+  readonly id: string;
+  readonly data: Data;
+  /** How often it was started. */
+  readonly attempts: number;
+  /** The message of its last error, or how its process ended. */
+  readonly error: string;
+  /** The stack of that error. */
+  readonly stack?: string;
+  /** Milliseconds since 1970. */
+  readonly failedAtMs: number;
+}
+
+/** A schedule of a queue. It has either `cron` and `timeZone`, or `everyMs`. */
+export interface ScheduleInfo<Data = unknown> {
+  readonly name: string;
+  readonly cron?: string;
+  readonly timeZone?: string;
+  readonly everyMs?: number;
+  readonly data: Data;
+  /** Its first tick that has no job yet, in milliseconds since 1970. */
+  readonly nextAtMs: number;
+}
+
+const DEFAULT_PAGE_JOBS = 100;
+
+/** A durable queue of jobs. Each job runs in one of the workers of any process. */
 export class Queue<Data = unknown> {
   readonly name: string;
   readonly #parts: ItemsParts<string>;
@@ -79,66 +126,119 @@ export class Queue<Data = unknown> {
   work(handler: JobHandler<Data>, options?: WorkOptions): QueueWorker {
     checkFunction("handler", handler);
     const own = strictOptionsOf<WorkOptions>(options, WORK_OPTIONS);
-    const { scope, identity } = this.#parts;
-    scope.check();
-    // A worker waits for no call of the program: on a full database, these wait for the room that it makes.
-    const items = new Items(identity.name, { ...this.#parts, line: new CallLine() });
-    return new Worker({ name: this.name, scope, items }, handler, own);
+    this.#parts.scope.check();
+    return new Worker(this.#parts, handler, own);
   }
 
   /** Counts the jobs. Its cost does not depend on their number. */
   async counts(options?: SignalOptions): Promise<JobCounts> {
-    const [headText, tail, later] = await retryConflicts(
-      this.#items,
-      (transaction) => transaction.getMany([HEAD_KEY, TAIL_KEY, LATER_KEY]),
-      onlySignal(options),
-    );
-    const head = headOf(headText);
-    return {
-      waiting: tailOf(tail) - head.next + head.returned.length,
-      delayed: laterOf(later).count,
-      active: head.activeCount,
-      failed: head.failedCount,
-      done: head.doneCount,
-    };
+    const signal = onlySignal(options);
+    const keys = [HEAD_KEY, TAIL_KEY, LATER_KEY];
+    return countsOf(await this.#items.transaction((transaction) => transaction.getMany(keys), { signal }));
+  }
+
+  /** The job with this id; undefined if there is none, or it is done. */
+  async get(id: string, options?: SignalOptions): Promise<JobInfo<Data> | undefined> {
+    checkJobId("id", id);
+    const signal = onlySignal(options);
+    const items = this.#reads(signal);
+    const [data, failure, index] = await items.getMany([dataKey(id), failedKey(id), INDEX_KEY]);
+    if (data === undefined) return undefined;
+    if (failure === undefined && !isWholeIndex(index)) await this.#write([INDEX_KEY], indexQueue, signal);
+    return await findJob(items, id);
+  }
+
+  /** A page of the jobs in one state. Waiting jobs come in the order in which they would start, and failed ones in that of their ids. */
+  async list(state: JobState, options?: ListJobsOptions): Promise<JobPage<Data>> {
+    checkJobState("state", state);
+    const {
+      cursor,
+      limit = DEFAULT_PAGE_JOBS,
+      signal,
+    } = strictOptionsOf<ListJobsOptions>(options, LIST_OPTIONS);
+    return await listJobs(this.#reads(signal), { state, cursor, limit });
   }
 
   /** The failed jobs, in the order of their ids. */
   async failed(options?: FailedJobsOptions): Promise<FailedJob<Data>[]> {
-    return await listFailed(this.#items, strictOptionsOf<FailedJobsOptions>(options, FAILED_OPTIONS));
+    const { after, limit = Infinity, signal } = strictOptionsOf<FailedJobsOptions>(options, FAILED_OPTIONS);
+    const cursor = after === undefined ? undefined : cursorOf("failed", 0, `${failedKey(after)}\0`);
+    const { jobs } = await listJobs<Data>(this.#reads(signal), { state: "failed", cursor, limit });
+    return jobs.map(({ id, data, attempts, failedAtMs = 0, error = "", stack }) => ({
+      id,
+      data,
+      attempts,
+      failedAtMs,
+      error,
+      ...(stack !== undefined && { stack }),
+    }));
   }
 
   /** Lets a failed job wait again, with all its attempts; false if no such job has failed. */
   async retry(id: string, options?: SignalOptions): Promise<boolean> {
     checkJobId("id", id);
-    return await retryConflicts(
-      this.#items,
-      (transaction) => retryFailed(transaction, id),
-      onlySignal(options),
-    );
+    return await this.#producer.change("retry", id, onlySignal(options));
   }
 
-  /** Deletes a failed job; false if no such job has failed. */
+  /** Deletes a job that waits, is delayed or has failed; false if there is no such job, or it is running. */
   async remove(id: string, options?: SignalOptions): Promise<boolean> {
     checkJobId("id", id);
-    return await retryConflicts(
-      this.#items,
-      (transaction) => removeFailed(transaction, id),
-      onlySignal(options),
-    );
+    return await this.#producer.change("remove", id, onlySignal(options));
+  }
+
+  /** Keeps the workers of all processes from taking jobs, also after a restart. Running jobs go on, and jobs can be added. */
+  async pause(options?: SignalOptions): Promise<void> {
+    await this.#write([HEAD_KEY], (ask) => ask("pause", true), onlySignal(options));
+  }
+
+  /** Ends a pause. */
+  async resume(options?: SignalOptions): Promise<void> {
+    await this.#write([HEAD_KEY], (ask) => ask("pause", false), onlySignal(options));
+  }
+
+  /** True between `pause` and `resume`. */
+  async isPaused(options?: SignalOptions): Promise<boolean> {
+    return headOf(await this.#items.get(HEAD_KEY, options)).isPaused === true;
+  }
+
+  /** Adds one job at each tick, while any process has a worker. Every process may make the same call; a call with other options changes the schedule. */
+  async schedule(name: string, options: ScheduleOptions<Data>): Promise<void> {
+    checkQueueName("name", name);
+    const own = strictOptionsOf<ScheduleOptions>(options, SCHEDULE_OPTIONS);
+    const rules = rulesOf(own, this.#defaults);
+    const schedule = {
+      name,
+      ...timingOf(own, nodeClock.wallMs()),
+      rules,
+      text: jsonTextOf(own.data ?? null, "data"),
+    };
+    await this.#write([scheduleKey(name)], (ask) => ask("schedule", schedule), own.signal);
+  }
+
+  /** Ends a schedule; false if there is none of this name. The jobs that it has added stay. */
+  async unschedule(name: string, options?: SignalOptions): Promise<boolean> {
+    checkQueueName("name", name);
+    return (await this.#write([scheduleKey(name)], (ask) => ask("unschedule", name), onlySignal(options)))
+      .reply;
+  }
+
+  /** The schedules, in the order of their names. */
+  async schedules(options?: SignalOptions): Promise<ScheduleInfo<Data>[]> {
+    const schedules = await listSchedules(this.#reads(onlySignal(options)));
+    return schedules.map(({ name, timing, text, nextAtMs }) => ({
+      name,
+      ...timing,
+      data: JSON.parse(text),
+      nextAtMs,
+    }));
   }
 
   /** @internal */
   [JOIN](joining: Joining): QueueTransaction<Data> {
-    const part = this.#items[JOIN](joining);
+    const within = { transaction: this.#items[JOIN](joining), later: joining.later, queue: this.#parts };
     return {
-      add: (data, options) => {
-        const job = newJob(data, strictOptionsOf<JobOptions>(options, JOB_OPTIONS), this.#defaults);
-        return joining.later.add(
-          () => storeData(part, job),
-          ({ isNew }) => enqueue(part, isNew ? [job] : []),
-        );
-      },
+      add: (data, options) =>
+        addWithin(within, newJob(data, strictOptionsOf<JobOptions>(options, JOB_OPTIONS), this.#defaults)),
     };
   }
 
@@ -146,7 +246,28 @@ export class Queue<Data = unknown> {
     const { transaction, signal, ...own } = strictOptionsOf<AddJobOptions>(options, ADD_OPTIONS);
     checkLive(signal, "adding the job");
     if (transaction !== undefined) return transaction.in(this).add(data, own);
-    return this.#producer.add(newJob(data, own, this.#defaults), signal);
+    const job = newJob(data, own, this.#defaults);
+    return this.#producer.add(job, signal).then((isNew) => ({ id: job.id, isNew }));
+  }
+
+  #reads(signal: AbortSignal | undefined): TextReads {
+    const items = this.#items;
+    return textReadsOf({
+      getMany: (keys) => items.getMany(keys, { signal }),
+      scan: (range) => items.scan({ ...range, signal }),
+    });
+  }
+
+  /** A request that was cancelled keeps its place until it has ended. */
+  #write<R>(
+    keys: readonly string[],
+    send: (ask: Ask) => Promise<R>,
+    signal: AbortSignal | undefined,
+  ): Promise<R> {
+    const { scope, line } = this.#parts;
+    checkLive(signal, "the call on the queue");
+    const written = scope.call(() => line.alone(keys, () => send(askOf(this.#parts)), { signal }));
+    return cancellable(written, signal, "the call on the queue");
   }
 }
 
@@ -161,6 +282,6 @@ export async function openQueue<Data>(
 ): Promise<Queue<Data>> {
   checkQueueName("name", name);
   const { signal, ...defaults } = strictOptionsOf<QueueOptions>(options, QUEUE_OPTIONS);
-  const parts = await openItems<string>(scope, `queues/${name}`, { encoding: "text", signal });
+  const parts = await openItems<string>(scope, `${QUEUES_DATASET}/${name}`, { encoding: "text", signal });
   return new Queue(name, parts, defaults);
 }

@@ -1,100 +1,126 @@
 /*
- * A worker: it makes one step at a time, whenever a handler has ended, the queue has changed or a time has come.
+ * A worker: it makes one step at a time, whenever a handler has ended, the server has woken it or a time has come.
  *
  * All outcomes that gather during one step share the next, which also takes their successors. A job thus costs at most one commit while
- * others wait. Without jobs a worker only waits for its watch.
+ * others wait. Without jobs a worker sends nothing.
  */
 import {
   type Cancel,
-  type Deferred,
-  deferred,
   doublingPause,
   onAbort,
   type SignalOptions,
   sleep,
 } from "@holdfast/environment/internal";
 import { queueMicrotask } from "@holdfast/environment/real-time";
+import type { Waker } from "@holdfast/item-store/internal";
+import type { Ask, StepRequest } from "@holdfast/job-queue/internal";
 import { nodeClock } from "@holdfast/platform-node";
 import { hasCode } from "../../text/errors.ts";
-import type { Items } from "../items.ts";
+import { Items } from "../items.ts";
 import { onlySignal } from "../options.ts";
-import type { Scope } from "../scope.ts";
+import { CallLine } from "../order/call-line.ts";
+import type { ItemsParts } from "../transaction-types.ts";
+import { Alarm, DUE_WAIT_MS_MAX } from "./alarm.ts";
 import { Attempts, type JobHandler } from "./attempts.ts";
-import type { WorkOptions } from "./options.ts";
+import { Isolation } from "./isolation.ts";
+import { Lease } from "./lease.ts";
 import { LeaseMonitor } from "./lease-monitor.ts";
-import { OWN_PROCESS, Presence } from "./presence.ts";
-import { HEAD_KEY, headOf, RENEWALS_PER_LEASE, STATE_PREFIX, TAIL_KEY, tailOf } from "./records.ts";
-import { Settler } from "./settler.ts";
-import { SoloCoordinator } from "./solo-coordinator.ts";
-import { type Step, step, type StepRequest } from "./step.ts";
+import type { WorkOptions } from "./options.ts";
+import { Presence, randomName } from "./presence.ts";
+import { askOf, Fullness } from "./requests.ts";
+import { Ticker } from "./ticker.ts";
 
 /** Runs the jobs of a queue, and keeps its process alive until it is closed. */
 export interface QueueWorker extends AsyncDisposable {
   /**
    * Takes no more jobs, and resolves when the running ones have ended and their outcomes are durable. When `signal` aborts, it gives them
-   * back instead: their signals abort, and their attempts do not count. A handler must not wait for this call.
+   * back instead: their signals abort, and their attempts do not count. But a job with `attempts: 1` that has begun fails. A handler must not wait for this call.
    */
   close(options?: SignalOptions): Promise<void>;
 }
 
-/** The queue of a worker. */
-export interface WorkerParts {
-  readonly name: string;
-  readonly scope: Scope;
-  readonly items: Items<string>;
-}
+/** A step without what changes when it is sent again. */
+type Wish = Omit<StepRequest, "claimant" | "isFull">;
 
 const DEFAULT_LEASE_MS = 60_000;
+
+/** The share of a lease in which handlers may begin without a turn of the event loop. */
+const TURN_SHARE = 1 / 16;
+
+/** The jobs that one step takes, so that they fit its answer. */
+const TAKEN_MAX = 256;
 
 /** The pauses after errors of the database. */
 const PAUSE_FIRST_MS = 100;
 const PAUSE_MS_MAX = 10_000;
 
-/** Timers stop while a machine sleeps, but due times pass. */
-const DUE_WAIT_MS_MAX = 60_000;
+/** After a step that the server has not executed, nobody wakes the worker. It looks again after this time. */
+const UNWATCHED_MS = 250;
 
 /** Starts to work when it is made. */
 export class Worker<Data> implements QueueWorker {
-  readonly #parts: WorkerParts;
+  readonly #name: string = randomName();
   readonly #concurrency: number;
-  readonly #leaseMs: number;
   readonly #onError: (error: Error) => void;
+  readonly #ask: Ask;
+  readonly #fullness: Fullness = new Fullness();
+  readonly #alarm: Alarm = new Alarm();
+  readonly #lease: Lease;
   readonly #attempts: Attempts<Data>;
-  readonly #presence: Presence = new Presence();
-  readonly #settler: Settler;
+  readonly #presence: Presence;
   readonly #leaseMonitor: LeaseMonitor;
-  readonly #solo: SoloCoordinator;
+  readonly #ticker: Ticker;
+  readonly #isolation: Isolation;
+  readonly #waker: Waker;
   readonly #ending: AbortController = new AbortController();
   readonly #ended: Promise<void>;
   #state: "working" | "closing" | "giving-back" = "working";
-  #woken: Deferred<void> = deferred();
-  #last: Pick<Step, "hasSolo" | "nextDueAtMs"> = { hasSolo: false, nextDueAtMs: Infinity };
-  #soloKey: string | undefined;
+  #stepsCount = 0;
+  /** The step that is under way, or has failed and may have taken effect. It is sent again until it has an answer. */
+  #unanswered: Wish | undefined;
   #isTaking = false;
-  /** True after a step that has failed, and may have taken effect. */
-  #isUnsure = false;
-  #renewAtMs = Infinity;
-  #beat = 0;
-  #seenTail = 0;
+  /** From this time on, what the last step has told may be outdated. */
+  #staleAtMs = -Infinity;
+  #dueAtMs = Infinity;
+  #hasSolo = false;
+  #soloKey: string | undefined;
 
-  constructor(parts: WorkerParts, handler: JobHandler<Data>, options: WorkOptions) {
-    const { scope, items } = parts;
-    const wake = (): void => this.#woken.resolve();
-    this.#parts = parts;
-    this.#concurrency = options.concurrency ?? 1;
-    this.#leaseMs = options.leaseMs ?? DEFAULT_LEASE_MS;
+  constructor(parts: ItemsParts<string>, handler: JobHandler<Data>, options: WorkOptions) {
+    const { scope, identity } = parts;
+    const { concurrency = 1, leaseMs = DEFAULT_LEASE_MS, timeoutMs } = options;
+    const { signal } = this.#ending;
+    // A worker waits for no call of the program: on a full database, these wait for the room that it makes.
+    const items = new Items(identity.name, { ...parts, line: new CallLine() });
+    this.#concurrency = concurrency;
     this.#onError = options.onError ?? ((error) => process.emitWarning(error));
-    this.#attempts = new Attempts(items, handler, wake);
-    this.#settler = new Settler(items);
-    this.#leaseMonitor = new LeaseMonitor(items, this.#presence, this.#settler);
-    this.#solo = new SoloCoordinator({ wake, isQuiet: () => this.#isQuiet });
+    this.#ask = askOf(parts);
+    this.#lease = new Lease(leaseMs);
+    this.#attempts = new Attempts({
+      items,
+      handler,
+      timeoutMs,
+      turnMs: TURN_SHARE * leaseMs,
+      isClaimCertain: () => this.#lease.isCertain,
+      onChange: () => this.#changed(),
+    });
+    this.#presence = Presence.join(scope.shared);
+    this.#leaseMonitor = new LeaseMonitor({
+      items,
+      ask: this.#ask,
+      fullness: this.#fullness,
+      presence: this.#presence,
+      signal,
+    });
+    this.#ticker = new Ticker(this.#ask, signal);
+    this.#isolation = new Isolation({ wake: this.#alarm.ring, isQuiet: () => this.#isQuiet });
+    this.#waker = { wake: () => this.#outdate(), signal };
     const cancels: readonly Cancel[] = [
       scope.shared.lasting.hold(),
       scope.addUser(() => this.close()),
       onAbort(options.signal, () => this.#stop("closing")),
     ];
     this.#ended = scope
-      .wait(undefined, (signal) => this.#run(signal))
+      .wait(undefined, (closed) => this.#run(closed))
       .finally(() => cancels.forEach((cancel) => cancel()));
     // `onError` has had the error, and `close` passes it on.
     void Promise.allSettled([this.#ended]);
@@ -111,39 +137,53 @@ export class Worker<Data> implements QueueWorker {
   }
 
   get #isQuiet(): boolean {
-    return !this.#isTaking && this.#attempts.handlersCount === 0;
+    return !this.#isTaking && this.#attempts.placesCount === 0;
   }
 
   get #freeCount(): number {
-    return this.#state === "working" ? this.#concurrency - this.#attempts.handlersCount : 0;
+    return this.#state === "working" ? this.#concurrency - this.#attempts.placesCount : 0;
   }
 
   #stop(state: "closing" | "giving-back"): void {
     if (this.#state !== "giving-back") this.#state = state;
-    this.#woken.resolve();
+    this.#alarm.ring();
+  }
+
+  #outdate(): void {
+    this.#staleAtMs = -Infinity;
+    this.#alarm.ring();
+  }
+
+  /** A step needs turns of the event loop, and the next handler may compute before those. A renewal leaves at once. */
+  #changed(): void {
+    this.#alarm.ring();
+    if (!this.#lease.isSilent || !this.#attempts.hasJobs) return;
+    const renewal = { worker: this.#name, beat: this.#lease.send().beat };
+    // The next step meets the same error, and reports it.
+    void Promise.allSettled([this.#ask("renew", renewal, { signal: this.#ending.signal })]);
   }
 
   /** `closed` aborts if the handle closes without waiting for this worker. */
   async #run(closed: AbortSignal): Promise<void> {
     const { signal } = this.#ending;
     const unwatch = onAbort(closed, () => this.#ending.abort());
-    onAbort(signal, () => this.#woken.resolve());
+    onAbort(signal, this.#alarm.ring);
+    this.#alarm.ring();
     const helpers = Promise.allSettled([
-      this.#repeat(() => this.#watch(signal)),
-      this.#repeat(() => this.#leaseMonitor.next(signal)),
+      this.#repeat(() => this.#ticker.next()),
+      this.#repeat(() => this.#leaseMonitor.next()),
     ]);
     let mayHaveClaim = true;
     try {
       await this.#repeat(() => this.#next(signal));
-      mayHaveClaim = this.#attempts.hasJobs || this.#isUnsure;
+      mayHaveClaim = this.#attempts.hasJobs || this.#unanswered !== undefined;
     } finally {
       unwatch();
       this.#ending.abort();
       this.#attempts.giveBack();
-      this.#solo.leave();
+      this.#isolation.leave();
       await helpers;
-      if (mayHaveClaim) this.#presence.leaveBehind();
-      else await this.#presence.close();
+      await this.#presence.leave(mayHaveClaim);
     }
   }
 
@@ -158,8 +198,8 @@ export class Worker<Data> implements QueueWorker {
         if (signal.aborted) return;
         // The database throws only Errors. An exception of the listener is an uncaught exception of the program.
         queueMicrotask(() => this.#onError(error as Error));
-        this.#woken.resolve();
-        const isWaitedFor = this.#state !== "working" && this.#attempts.running.size === 0;
+        this.#outdate();
+        const isWaitedFor = this.#state !== "working" && this.#attempts.runningCount === 0;
         if (isWaitedFor || hasCode(error, "ERR_HOLDFAST_DATASET_DESTROYED")) throw error;
         failuresCount += 1;
         const pauseMs = doublingPause(failuresCount, PAUSE_FIRST_MS, PAUSE_MS_MAX);
@@ -168,101 +208,87 @@ export class Worker<Data> implements QueueWorker {
     }
   }
 
-  /** The watch begins before the step that it causes, so no change is missed. */
-  async #watch(signal: AbortSignal): Promise<void> {
-    const { items, scope, name } = this.#parts;
-    const watcher = items.watch({ prefix: STATE_PREFIX, signal });
-    try {
-      await watcher.ready;
-      await this.#presence.open(scope.shared, name, signal);
-      const [headText, tailText] = await items.getMany([HEAD_KEY, TAIL_KEY], { signal });
-      const first = headOf(headText);
-      this.#seenTail = tailOf(tailText);
-      this.#leaseMonitor.see(first);
-      this.#woken.resolve();
-      // New jobs must not wait for it: it needs the thread pool, which may be full. It logs its own failures.
-      void this.#presence.tidy(first);
-      for await (const changes of watcher.pages()) {
-        const change = changes.findLast(({ key }) => key === HEAD_KEY);
-        const head = change && headOf(change.value);
-        if (head !== undefined) this.#leaseMonitor.see(head);
-        const tail = changes.findLast(({ key }) => key === TAIL_KEY);
-        if (tail !== undefined) this.#seenTail = tailOf(tail.value);
-        const hasNews = changes.some(({ key }) => key !== HEAD_KEY) || (head?.returned.length ?? 0) > 0;
-        if (this.#last.hasSolo || (hasNews && this.#freeCount > 0)) this.#woken.resolve();
-      }
-    } catch (error) {
-      if (!hasCode(error, "ERR_HOLDFAST_WATCH_EXPIRED")) throw error;
-    } finally {
-      watcher.close();
-    }
-  }
-
   async #next(signal: AbortSignal): Promise<void> {
-    const woken = this.#woken;
-    await woken.promise.finally(nodeClock.at(this.#deadlineMs(), () => woken.resolve()));
+    await this.#alarm.wait(this.#deadlineMs());
     // Handlers that end in the same turn share the step.
     await nodeClock.yield();
-    this.#woken = deferred();
+    this.#alarm.reset();
+    if (this.#state === "working" && !this.#presence.isOpen) await this.#presence.open(signal);
     if (this.#state === "giving-back") this.#attempts.giveBack();
-    const request = this.#request();
-    const isNeeded =
-      request.wanted !== 0 || request.ended.length > 0 || request.isRenewalDue || this.#last.hasSolo;
-    if (isNeeded || this.#isUnsure) await this.#step(request, signal);
-    const wantsSolo = this.#last.hasSolo && this.#freeCount > 0;
-    if (wantsSolo) this.#solo.reserve();
-    else if (this.#soloKey === undefined) this.#solo.release();
-    this.#solo.notify();
+    this.#reviewIsolation();
+    const wish = this.#unanswered ?? this.#wish();
+    if (wish !== undefined) await this.#step(wish, signal);
+    this.#reviewIsolation();
     const isIdle = this.#state === "giving-back" || (this.#state === "closing" && this.#isQuiet);
     if (isIdle && !this.#attempts.hasJobs) this.#ending.abort();
   }
 
-  #deadlineMs(): number {
-    const nowMs = nodeClock.now();
-    const renewAtMs = this.#attempts.hasJobs ? this.#renewAtMs : Infinity;
-    if (this.#freeCount === 0 || this.#soloKey !== undefined) return renewAtMs;
-    const { hasSolo, nextDueAtMs } = this.#last;
-    if (hasSolo || nextDueAtMs === Infinity || this.#solo.allowance !== "any")
-      return Math.min(renewAtMs, this.#solo.deadlineMs);
-    return Math.min(renewAtMs, nowMs + Math.min(DUE_WAIT_MS_MAX, nextDueAtMs - nodeClock.wallMs()));
+  #reviewIsolation(): void {
+    if (this.#soloKey !== undefined && !this.#attempts.isRunning(this.#soloKey)) this.#soloKey = undefined;
+    const wantsMore = this.#hasSolo && this.#freeCount > 0;
+    this.#isolation.review({ isRunning: this.#soloKey !== undefined, wantsMore });
+    if (wantsMore) this.#isolation.reserve();
   }
 
-  #request(): StepRequest {
-    const { running, ended } = this.#attempts;
-    if (this.#soloKey !== undefined && !running.has(this.#soloKey)) this.#soloKey = undefined;
-    const mayTake = this.#presence.isOpen && this.#freeCount > 0 && this.#soloKey === undefined;
-    const wanted = { any: this.#freeCount, solo: "solo", none: 0 } as const;
-    this.#beat += 1;
+  #deadlineMs(): number {
+    const nowMs = nodeClock.now();
+    const renewAtMs = this.#attempts.hasJobs ? nowMs + this.#lease.dueInMs : Infinity;
+    if (this.#state !== "working") return renewAtMs;
+    const mayTake = this.#freeCount > 0 && this.#isolation.allowance === "any";
+    const soloAtMs = this.#hasSolo ? this.#isolation.restUntilMs : Infinity;
+    return Math.min(
+      renewAtMs,
+      Math.max(nowMs, this.#staleAtMs),
+      mayTake ? Math.min(this.#dueAtMs, soloAtMs) : Infinity,
+    );
+  }
+
+  /** Undefined if no step is needed. */
+  #wish(): Wish | undefined {
+    const { allowance, restUntilMs } = this.#isolation;
+    const nowMs = nodeClock.now();
+    const wantedCount = Math.min(this.#freeCount, { any: TAKEN_MAX, solo: 1, none: 0 }[allowance]);
+    const isRenewalDue = this.#attempts.hasJobs && this.#lease.dueInMs <= 0;
+    const isStale = this.#state === "working" && nowMs >= this.#staleAtMs;
+    if (wantedCount === 0 && this.#attempts.endedCount === 0 && !isRenewalDue && !isStale) return undefined;
+    const solo = allowance === "solo" ? "take" : nowMs < restUntilMs ? "pass" : "wait";
+    this.#stepsCount += 1;
     return {
-      worker: this.#presence.worker,
-      claim: { process: OWN_PROCESS, leaseMs: this.#leaseMs, beat: this.#beat },
-      ended,
-      running,
-      wanted: mayTake ? wanted[this.#solo.allowance] : 0,
-      seenTail: this.#seenTail,
-      soloKey: this.#soloKey,
-      isOnlyWorker: this.#solo.isOnlyWorker,
-      isRenewalDue: running.size > 0 && nodeClock.now() >= this.#renewAtMs,
+      worker: this.#name,
+      number: this.#stepsCount,
+      ...this.#attempts.report(),
+      wantedCount,
+      solo,
+      isRenewalDue,
     };
   }
 
-  async #step(request: StepRequest, signal: AbortSignal): Promise<void> {
-    const begunAtMs = nodeClock.now();
-    this.#isTaking = true;
-    this.#isUnsure = true;
-    try {
-      const result = await this.#settler.commit(
-        (transaction, isFull) => step(transaction, request, isFull),
-        signal,
-      );
-      this.#attempts.confirm(request.ended.length, result.kept);
-      this.#attempts.start(result.taken);
-      this.#last = result;
-      this.#isUnsure = false;
-      if (request.wanted === "solo") this.#soloKey = result.taken[0]?.key;
-      if (result.isRenewed) this.#renewAtMs = begunAtMs + this.#leaseMs / RENEWALS_PER_LEASE;
-    } finally {
-      this.#isTaking = false;
+  async #step(wish: Wish, signal: AbortSignal): Promise<void> {
+    const isRepeated = this.#unanswered !== undefined;
+    const { sentAtMs, ...own } = this.#lease.send();
+    const claimant = { ...this.#presence.own, ...own };
+    this.#unanswered = wish;
+    this.#isTaking = wish.wantedCount > 0;
+    this.#staleAtMs = Infinity;
+    const { reply, wasShipped, slowdown } = await this.#fullness
+      .despite((isFull) => this.#ask("step", { ...wish, claimant, isFull }, { waker: this.#waker, signal }))
+      .finally(() => (this.#isTaking = false));
+    const { taken, dueInMs = Infinity } = reply;
+    const nowMs = nodeClock.now();
+    this.#unanswered = undefined;
+    if (reply.isRenewed) this.#lease.renewed({ ...own, sentAtMs });
+    this.#attempts.confirm(wish.ended.length, reply.lost);
+    this.#attempts.start(taken);
+    this.#leaseMonitor.see(reply.others, slowdown);
+    this.#ticker.see(reply.tickInMs);
+    this.#hasSolo = reply.hasSolo;
+    this.#dueAtMs = dueInMs === Infinity ? Infinity : nowMs + Math.min(dueInMs, DUE_WAIT_MS_MAX);
+    if (!wasShipped) this.#staleAtMs = Math.min(this.#staleAtMs, nowMs + UNWATCHED_MS);
+    if (wish.solo === "take" && taken[0] !== undefined) {
+      this.#soloKey = taken[0].key;
+      this.#isolation.begun();
     }
+    const hasLeftOver = taken.length === TAKEN_MAX || reply.lost.length + this.#attempts.endedCount > 0;
+    if (isRepeated || hasLeftOver) this.#alarm.ring();
   }
 }

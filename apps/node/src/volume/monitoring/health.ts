@@ -2,6 +2,7 @@
 import { BLOCK_BYTES, withoutSecrets } from "@holdfast/environment";
 import type { RecentError, StatusReply } from "@holdfast/volume";
 import { locationOf } from "../files/volume-in-folder.ts";
+import type { QueuesStatus, QueueStatus } from "./queues.ts";
 import { problemsOf } from "./warnings.ts";
 
 /** The state of a database. It is plain JSON; times are milliseconds since 1970. */
@@ -22,6 +23,8 @@ export interface DatabaseStatus {
   readonly lastBackupMs?: number;
   /** The warnings and errors of the serving process in the last day, newest first. */
   readonly recentErrors: readonly RecentError[];
+  /** Its queues of jobs, those with the most failed ones first; absent if it has none. */
+  readonly queues?: readonly QueueStatus[];
 }
 
 /** A process that has a database open. */
@@ -35,9 +38,9 @@ export interface ProcessStatus {
 }
 
 /** The health from a server's status, or of a volume that no process has open. */
-export function healthOf(status: StatusReply, url: string): DatabaseStatus {
+export function healthOf(status: StatusReply, url: string, jobs?: QueuesStatus): DatabaseStatus {
   const { totalBlocks, freeBlocks, server, lastBackupMs, recentErrors = [] } = status;
-  const problems = problemsOf(status, url);
+  const problems = [...problemsOf(status, url), ...(jobs?.problems ?? [])];
   // Without a server, the recorded members are those that were killed.
   const members = server === 0n ? [] : status.members;
   return {
@@ -49,5 +52,6 @@ export function healthOf(status: StatusReply, url: string): DatabaseStatus {
     processes: members.map(({ rid, name, isConnected }) => ({ name, isServer: rid === server, isConnected })),
     ...(lastBackupMs === undefined ? {} : { lastBackupMs }),
     recentErrors,
+    ...(jobs !== undefined && jobs.queues.length > 0 && { queues: jobs.queues }),
   };
 }

@@ -25,6 +25,7 @@ import type {
   Overview,
   SpaceOverview,
 } from "./overview.ts";
+import { readQueues, sourceOfMember } from "./queues.ts";
 import { RateHistory } from "./rates.ts";
 import { reused } from "./reused.ts";
 import { warningsOf } from "./warnings.ts";
@@ -53,7 +54,7 @@ export class Monitor {
     () => this.#count(),
     (tookMs) => Math.min(HOLDINGS_REST.maxMs, Math.max(HOLDINGS_REST.minMs, HOLDINGS_REST.factor * tookMs)),
   );
-  #counted: { readonly holdings?: Holdings; readonly warning?: string } = {};
+  #counted: { readonly holdings?: Holdings; readonly warnings?: readonly string[] } = {};
   #elections: readonly Election[] = [];
 
   /** @param url - Of the member's device. The page asks for no credentials, so it shows only the end of a path. */
@@ -87,7 +88,7 @@ export class Monitor {
     this.#noteElections(names);
     const { release, votes, termsUsed, termsMax, levels } = status;
     const { segmentsCount = 0, objectsCount = 0, lostItemsCount = 0 } = status.damage ?? {};
-    const { holdings, warning = [] } = this.#counted;
+    const { holdings, warnings = [] } = this.#counted;
     return {
       timeMs,
       fsid: hexId(member.fsid),
@@ -95,7 +96,7 @@ export class Monitor {
       location: this.#location,
       lastBackupMs: status.lastBackupMs,
       recentErrors: status.recentErrors ?? [],
-      warnings: warningsOf(status, locks).concat(warning),
+      warnings: warningsOf(status, locks).concat(warnings),
       ...(status.damage && { damage: { segmentsCount, objectsCount, lostItemsCount } }),
       server: {
         name: names.get(status.server) ?? hexId(status.server),
@@ -121,12 +122,13 @@ export class Monitor {
 
   async #count(): Promise<void> {
     try {
-      this.#counted = { holdings: await countHoldings(this.#member) };
+      const { queues, problems } = await readQueues(sourceOfMember(this.#member));
+      this.#counted = { holdings: await countHoldings(this.#member, queues), warnings: problems };
     } catch (error) {
       if (!(error instanceof HoldfastError)) throw error;
       // A damaged segment must not hide the members and the locks.
       this.#counted = {
-        warning: `Datasets and stores cannot be counted (${error.code}): see the server's log.`,
+        warnings: [`Datasets and stores cannot be counted (${error.code}): see the server's log.`],
       };
     }
   }

@@ -2,6 +2,7 @@
 import type { CallKind, Tally } from "@holdfast/item-store";
 import type { Inventory, RecentError } from "@holdfast/volume";
 import type { CacheStatus } from "@holdfast/object-store";
+import type { QueueStatus } from "./queues.ts";
 
 /** The data of the status page, the metrics and `holdfast status --watch`. */
 export interface Overview {
@@ -145,6 +146,9 @@ export interface Holdings extends Inventory {
   readonly stores: readonly { readonly name: string; readonly usedBytes: number }[];
   readonly storesCount: number;
   readonly caches: readonly CacheOverview[];
+  /** Those with the most failed jobs first, and then those with the oldest waiting one. */
+  readonly queues?: readonly QueueStatus[];
+  readonly queuesCount?: number;
 }
 
 /** A cache of objects. Its origin and its messages are left out, since they may name private addresses. */

@@ -224,7 +224,7 @@ describe("workers", () => {
   });
 
   test("a close that is cancelled gives the jobs back, and their attempts do not count", async () => {
-    const { mail } = await queueIn(":memory:", { attempts: 1 });
+    const { mail } = await queueIn(":memory:", { attempts: 2 });
     const started = deferred<Job>();
     const worker = mail.work((job) => new Promise(() => started.resolve(job)));
     await mail.add(1);
@@ -234,6 +234,46 @@ describe("workers", () => {
 
     expect([signal.aborted, await mail.counts()]).toEqual([true, { ...NO_JOBS, waiting: 1 }]);
     expect(await new Promise((resolve) => mail.work(resolve))).toMatchObject({ attempt: 1 });
+  });
+
+  test("a job with one attempt is not started again after a close that has given it back", async () => {
+    const { mail } = await queueIn(":memory:", { attempts: 1 });
+    const started = deferred<void>();
+    const worker = mail.work(() => new Promise(() => started.resolve()));
+    await mail.add(1);
+    await started.promise;
+
+    await worker.close({ signal: AbortSignal.abort() });
+
+    expect(await mail.counts()).toEqual({ ...NO_JOBS, failed: 1 });
+    expect(await mail.failed()).toMatchObject([{ attempts: 1, error: expect.stringContaining("closed") }]);
+  });
+
+  test("workers take the jobs of more queues than can be watched", { tags: "long" }, async () => {
+    const db = await openHere(await newFolder());
+    const queues = await Promise.all(Array.from({ length: 300 }, (_, index) => db.queue(`of-${index}`)));
+    let doneCount = 0;
+    for (const queue of queues) queue.work(() => (doneCount += 1));
+
+    for (const queue of queues) await queue.add(0);
+
+    await until(() => doneCount === queues.length);
+    expect(await db.watch().ready).toEqual(expect.any(String));
+  });
+
+  test("an idle worker is woken by a job that is too long for the server, and by one of a transaction", async () => {
+    const { db, mail } = await queueIn<string>(await newFolder());
+    const lengths: number[] = [];
+    mail.work(({ data }) => lengths.push(data.length));
+
+    for (const length of [1, 300_000, 60_000]) {
+      await mail.add("x".repeat(length));
+      await drained(mail);
+      await db.transaction((own) => own.in(mail).add("x".repeat(length + 1)));
+      await drained(mail);
+    }
+
+    expect(lengths).toEqual([1, 2, 300_000, 300_001, 60_000, 60_001]);
   });
 
   test("a database that closes without waiting aborts the signals of its jobs", async () => {

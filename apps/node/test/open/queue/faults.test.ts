@@ -172,8 +172,8 @@ test(
     const { db, mail } = await queueIn(folder);
     const other = await db.queue("other");
     await mail.add(0, { id: "poison", attempts: 2 });
-    await mail.add(0, { id: "beside", attempts: 1 });
-    await other.add(0, { id: "elsewhere", attempts: 1 });
+    await mail.add(0, { id: "beside", attempts: 2 });
+    await other.add(0, { id: "elsewhere", attempts: 2 });
     const text = `
     let startsCount = 0;
     const handler = async ({ id, attempt }) => {
@@ -199,6 +199,105 @@ test(
     expect(ledger(folder, "start").filter((id) => id === "poison")).toHaveLength(2);
   },
 );
+
+test("a job with one attempt starts once, also if its process dies beside other jobs and workers", async () => {
+  const folder = await newFolder();
+  const { mail } = await queueIn(folder, { attempts: 1 });
+  await Promise.all(["a", "b"].map((id) => mail.add(0, { id })));
+  const worker = program(
+    folder,
+    `(await db.queue("other")).work(() => {}); ${HANG.replace(/\);$/, ", { concurrency: 2 });")}`,
+  );
+  expect([await worker.line(), await worker.line()]).toEqual(["a", "b"]);
+  const started: string[] = [];
+
+  worker.child.kill("SIGKILL");
+  mail.work(({ id }) => started.push(id));
+
+  expect([await drained(mail), started]).toEqual([{ ...NO_JOBS, failed: 2 }, []]);
+});
+
+test(
+  "a job that two deploys have interrupted may wait for a job of another queue",
+  { tags: "long" },
+  async () => {
+    const folder = await newFolder();
+    const { db, mail } = await queueIn(folder);
+    await mail.add(0, { id: "film" });
+    for (let count = 0; count < 2; count += 1) {
+      const deployed = program(folder, HANG);
+      await deployed.line();
+      deployed.child.kill("SIGTERM");
+      await deployed.exit();
+    }
+    const other = await db.queue("other");
+    const served = deferred<void>();
+
+    other.work(() => served.resolve());
+    mail.work(() => other.add(0).then(() => served.promise));
+
+    expect(await drained(mail)).toEqual({ ...NO_JOBS, done: 1 });
+  },
+);
+
+test.each([
+  ["at once", ""],
+  ["after a timer", "await sleep(50);"],
+])(
+  "jobs that block %s, each for less than the lease and together for more, run once",
+  { tags: "long" },
+  async (_when, wait) => {
+    const folder = await newFolder();
+    const { mail } = await queueIn(folder);
+    await Promise.all(Array.from({ length: 24 }, (_, index) => mail.add(index)));
+    program(
+      folder,
+      `mail.work(async ({ id }) => {
+        note("start " + id); ${wait}
+        Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 400);
+      }, { concurrency: 24, leaseMs: 5000 });`,
+    );
+    await until(() => ledger(folder, "start").length > 0);
+    const taken: string[] = [];
+
+    mail.work(({ id }) => taken.push(id));
+
+    expect([await drained(mail), taken]).toEqual([{ ...NO_JOBS, done: 24 }, []]);
+  },
+);
+
+test("no handler begins for a job that its worker has lost while it computed", { tags: "long" }, async () => {
+  const folder = await newFolder();
+  const { mail } = await queueIn(folder);
+  await Promise.all(["first", "second", "third"].map((id) => mail.add(0, { id, attempts: 5 })));
+  const blocked = program(
+    folder,
+    `const worker = mail.work(({ id }) => { note("start " + id); ${COMPUTE} void worker.close(); }, { concurrency: 3, leaseMs: 1000 });`,
+  );
+  await until(() => ledger(folder, "start").length > 0);
+  mail.work(() => {});
+  await drained(mail);
+
+  letGo(folder);
+
+  expect([await blocked.exit(), ledger(folder, "start")]).toEqual([0, ["first"]]);
+});
+
+test("an idle worker is woken under a new server", { tags: "long" }, async () => {
+  const folder = await newFolder();
+  const server = program(folder, `console.log("open"); process.stdin.resume();`);
+  await server.line();
+  const { mail } = await queueIn(folder);
+  mail.work(() => {});
+  await mail.add(0);
+  await drained(mail);
+
+  server.child.kill("SIGKILL");
+  await server.exit();
+  await mail.add(0);
+
+  expect(await drained(mail)).toEqual({ ...NO_JOBS, done: 2 });
+});
 
 test("a worker keeps its process alive until it is closed", { tags: "long" }, async () => {
   const folder = await newFolder();

@@ -16,6 +16,7 @@ import {
   summary,
 } from "./cluster-sections.ts";
 import { type Content, type Markup, markup } from "./markup.ts";
+import { queuesSection } from "./queue-section.ts";
 import {
   cachesSection,
   levelsSection,
@@ -48,6 +49,7 @@ const SECTIONS: readonly (readonly [
   draw: (overview: Overview) => Markup | undefined,
 ])[] = [
   ["errors", "Recent errors", "whole", errorsSection],
+  ["queues", "Queues", "whole", queuesSection],
   ["members", "Members", "whole", membersSection],
   ["calls", "Rates and latencies", "whole", callsSection],
   ["locks", "Locks", "half", locksSection],

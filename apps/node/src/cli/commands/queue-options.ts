@@ -1,0 +1,64 @@
+/* The options of `holdfast queue`. The implementations are loaded on demand. */
+import { type Command, Option } from "commander";
+import { parseCount } from "../../text/size.ts";
+import { common, type CommonOptions, reachOf } from "../options/common-options.ts";
+
+const QUEUE_TEXT = "the name of a queue";
+
+const CHANGES = [
+  ["retry", "let failed jobs wait again, with all their attempts"],
+  ["remove", "delete jobs that wait, are delayed or have failed"],
+] as const;
+
+const PAUSES = [
+  ["pause", "keep all workers from taking jobs"],
+  ["resume", "end a pause"],
+] as const;
+
+const load = (): Promise<typeof import("./queue.ts")> => import("./queue.ts");
+
+/** Adds the commands on queues to the program. */
+export function addQueueCommands(program: Command): void {
+  const queue = program.command("queue").description("list, show, retry and remove jobs; pause queues");
+  common(queue.command("list").description("list the queues, or the jobs of one"))
+    .argument("[queue]", QUEUE_TEXT)
+    .addOption(
+      new Option("--state <state>", "only these jobs").choices(["waiting", "delayed", "active", "failed"]),
+    )
+    .option("--limit <count>", "the most jobs of each state", "100")
+    .option("--cursor <cursor>", "go on after an earlier list of that state")
+    .action(async (url: string, name: string | undefined, flags: CommonOptions & ListFlags) => {
+      const limit = parseCount("--limit", flags.limit, { least: 1, most: 10_000 });
+      const { state, cursor } = flags;
+      return (await load()).runQueueList({ url, name, reach: reachOf(flags) }, { state, cursor, limit });
+    });
+  common(queue.command("show").description("show a job with its data and its error"))
+    .argument("<queue>", QUEUE_TEXT)
+    .argument("<id>", "the id of a job")
+    .action(async (url: string, name: string, id: string, flags: CommonOptions) =>
+      (await load()).runQueueShow({ url, name, reach: reachOf(flags) }, id),
+    );
+  for (const [verb, description] of CHANGES)
+    common(queue.command(verb).description(description))
+      .argument("<queue>", QUEUE_TEXT)
+      .argument("[ids...]", "the ids of jobs")
+      .option("--failed", "all failed jobs, in place of ids")
+      .action(async (url: string, name: string, ids: string[], flags: CommonOptions & { failed?: boolean }) =>
+        (await load()).runQueueChange(
+          { url, name, reach: reachOf(flags) },
+          { verb, ids, isAllFailed: flags.failed === true },
+        ),
+      );
+  for (const [verb, description] of PAUSES)
+    common(queue.command(verb).description(description))
+      .argument("<queue>", QUEUE_TEXT)
+      .action(async (url: string, name: string, flags: CommonOptions) =>
+        (await load()).runQueuePause({ url, name, reach: reachOf(flags) }, verb === "pause"),
+      );
+}
+
+interface ListFlags {
+  readonly state?: "waiting" | "delayed" | "active" | "failed";
+  readonly limit: string;
+  readonly cursor?: string;
+}

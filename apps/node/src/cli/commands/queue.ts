@@ -1,0 +1,214 @@
+/* `holdfast queue`. */
+import type { TextReads } from "@holdfast/item-store/internal";
+import {
+  findJob,
+  INDEX_KEY,
+  isWholeIndex,
+  JOB_STATES,
+  type JobInfo,
+  type JobPage,
+  type JobState,
+  listJobs,
+  QUEUES_DATASET,
+} from "@holdfast/job-queue/internal";
+import { changeQueue, pauseQueue, QUEUE_IDS_MAX } from "@holdfast/remote/internal";
+import type { CommandAccess } from "../../access/command-access.ts";
+import { UsageError } from "../../text/errors.ts";
+import { tableLines, timeText } from "../../text/text-table.ts";
+import { rawByteIn } from "../../text/typed-words.ts";
+import { counted } from "../../volume/monitoring/figures.ts";
+import { readQueues } from "../../volume/monitoring/queues.ts";
+import { NotFoundError } from "../exit-codes.ts";
+import { print, printWarning } from "../output/output.ts";
+import { QUEUE_HEAD, queueRow } from "../output/queue-text.ts";
+import { sourceOfAccess } from "../reach/queue-source.ts";
+import { type ReachOptions, withAccess, withReadAccess } from "../reach/reach.ts";
+
+/** A queue of a volume. */
+export interface QueueTarget<Name = string> {
+  readonly url: string;
+  readonly name: Name;
+  readonly reach: ReachOptions;
+}
+
+/** Which jobs to list. */
+export interface JobListing {
+  readonly state: JobState | undefined;
+  readonly cursor: string | undefined;
+  readonly limit: number;
+}
+
+/** Which jobs to change. */
+export interface JobChoice {
+  readonly verb: "retry" | "remove";
+  readonly ids: readonly string[];
+  readonly isAllFailed: boolean;
+}
+
+const ID_LENGTH_MAX = 256;
+
+/** The characters of data or of an error in a row of a list. */
+const SHOWN_LENGTH_MAX = 60;
+
+/** Lists all queues, or the jobs of one. */
+export function runQueueList(
+  { url, name, reach }: QueueTarget<string | undefined>,
+  { state, cursor, limit }: JobListing,
+): Promise<void> {
+  if (name === undefined && state !== undefined) throw new UsageError("--state needs the name of a queue");
+  if (state === undefined && cursor !== undefined) throw new UsageError("--cursor needs --state");
+  return withReadAccess(url, reach, async (access) => {
+    if (name === undefined) {
+      const { queues, problems } = await readQueues(sourceOfAccess(access));
+      for (const problem of problems) printWarning(reach.isJson, problem);
+      const sorted = queues.toSorted((a, b) => (a.name < b.name ? -1 : 1));
+      const lines = sorted.length === 0 ? ["no queues"] : tableLines([QUEUE_HEAD, ...sorted.map(queueRow)]);
+      return await print(reach.isJson, { queues: sorted }, lines);
+    }
+    const items = await readsOf(access, name);
+    const pages: (JobPage & { readonly state: JobState })[] = [];
+    for (const each of state === undefined ? JOB_STATES : [state])
+      pages.push({ state: each, ...(await listJobs(items, { state: each, cursor, limit })) });
+    const jobs = pages.flatMap((page) => page.jobs);
+    const unfinished = pages.filter((page) => page.cursor !== undefined);
+    await print(
+      reach.isJson,
+      { queue: name, jobs, cursors: Object.fromEntries(unfinished.map((page) => [page.state, page.cursor])) },
+      [
+        ...(jobs.length === 0
+          ? ["no jobs"]
+          : tableLines([
+              ["ID", "STATE", "PRIORITY", "STARTS", "TIME", "ERROR OR DATA"],
+              ...jobs.map(jobRow),
+            ])),
+        ...unfinished.map((page) => `more jobs: --state ${page.state} --cursor ${page.cursor}`),
+      ],
+    );
+  });
+}
+
+/** Shows one job. */
+export function runQueueShow({ url, name, reach }: QueueTarget, id: string): Promise<void> {
+  checkIds([id]);
+  return withReadAccess(url, reach, async (access) => {
+    const items = await readsOf(access, name);
+    const job = (await findJob(items, id)) ?? (await findUnindexed(items, id));
+    if (job === undefined)
+      throw new NotFoundError(`the queue "${name}" has no job ${JSON.stringify(id)}, or it is done`);
+    const { state, priority, attempts, dueAtMs, schedule, failedAtMs, error, stack, data } = job;
+    await print(reach.isJson, { queue: name, ...job }, [
+      `id        ${id}`,
+      `state     ${state}`,
+      `priority  ${priority}`,
+      `starts    ${attempts}`,
+      `due       ${timeText(dueAtMs)}`,
+      ...(schedule === undefined ? [] : [`schedule  ${schedule}`]),
+      ...(failedAtMs === undefined ? [] : [`failed    ${timeText(failedAtMs)}`, `error     ${error}`]),
+      ...(stack?.split("\n").map((line) => `  ${line}`) ?? []),
+      `data      ${JSON.stringify(data)}`,
+    ]);
+  });
+}
+
+/** Retries or removes jobs. It fails after the others if a job that was named is not there. */
+export function runQueueChange(
+  { url, name, reach }: QueueTarget,
+  { verb, ids, isAllFailed }: JobChoice,
+): Promise<void> {
+  if (isAllFailed === ids.length > 0) throw new UsageError("name the ids of jobs, or give --failed");
+  checkIds(ids);
+  return withAccess(url, reach, async (access) => {
+    const items = await readsOf(access, name);
+    const [changed, missing]: [string[], string[]] = [[], []];
+    for await (const some of isAllFailed ? failedIds(items) : portionsOf([...new Set(ids)])) {
+      const request = { dataset: { name: datasetOf(name) }, ids: some, isRemoval: verb === "remove" };
+      const { outcomes } = await access.call(changeQueue, request);
+      for (const [index, id] of some.entries()) (outcomes[index] === true ? changed : missing).push(id);
+    }
+    const past = verb === "retry" ? "retried" : "removed";
+    await print(reach.isJson, { queue: name, [past]: changed }, [
+      `${past} ${counted(changed.length, "job")}`,
+    ]);
+    if (isAllFailed || missing.length === 0) return;
+    const kind = verb === "retry" ? "failed" : "waiting, delayed or failed";
+    throw new NotFoundError(
+      `the queue "${name}" has no ${kind} job ${missing.map((id) => JSON.stringify(id)).join(", ")}`,
+    );
+  });
+}
+
+/** Pauses a queue, or resumes it. */
+export function runQueuePause({ url, name, reach }: QueueTarget, isPaused: boolean): Promise<void> {
+  return withAccess(url, reach, async (access) => {
+    await readsOf(access, name);
+    await access.call(pauseQueue, { dataset: { name: datasetOf(name) }, isPaused });
+    await print(reach.isJson, { queue: name, isPaused }, [
+      `${isPaused ? "paused" : "resumed"} queue "${name}"`,
+    ]);
+  });
+}
+
+function datasetOf(name: string): string {
+  return `${QUEUES_DATASET}/${name}`;
+}
+
+async function readsOf(access: CommandAccess, name: string): Promise<TextReads> {
+  if (!(await access.datasets()).includes(datasetOf(name)))
+    throw new NotFoundError(
+      `there is no queue ${JSON.stringify(name)}: "holdfast queue list" names the queues`,
+    );
+  return await sourceOfAccess(access).readsOf(datasetOf(name));
+}
+
+/** A command that only reads does not give a queue of format 3 its index. */
+async function findUnindexed(items: TextReads, id: string): Promise<JobInfo | undefined> {
+  if (isWholeIndex((await items.getMany([INDEX_KEY]))[0])) return undefined;
+  for (const state of JOB_STATES)
+    for await (const jobs of pagesOf(items, state)) {
+      const job = jobs.find((each) => each.id === id);
+      if (job !== undefined) return job;
+    }
+  return undefined;
+}
+
+async function* pagesOf(items: TextReads, state: JobState): AsyncGenerator<readonly JobInfo[]> {
+  let cursor: string | undefined;
+  do {
+    const page = await listJobs(items, { state, cursor, limit: QUEUE_IDS_MAX });
+    ({ cursor } = page);
+    yield page.jobs;
+  } while (cursor !== undefined);
+}
+
+async function* failedIds(items: TextReads): AsyncGenerator<readonly string[]> {
+  for await (const jobs of pagesOf(items, "failed")) if (jobs.length > 0) yield jobs.map(({ id }) => id);
+}
+
+function* portionsOf(ids: readonly string[]): Generator<readonly string[]> {
+  for (let from = 0; from < ids.length; from += QUEUE_IDS_MAX) yield ids.slice(from, from + QUEUE_IDS_MAX);
+}
+
+function checkIds(ids: readonly string[]): void {
+  if (ids.some((id) => id === "" || id.length > ID_LENGTH_MAX || rawByteIn(id) !== undefined))
+    throw new UsageError(`the id of a job is text of 1 to ${ID_LENGTH_MAX} characters`);
+}
+
+function jobRow({
+  id,
+  state,
+  priority,
+  attempts,
+  dueAtMs,
+  failedAtMs,
+  error,
+  data,
+}: JobInfo): readonly string[] {
+  const text = error ?? JSON.stringify(data);
+  const shown =
+    text.length > SHOWN_LENGTH_MAX
+      ? `${Array.from(text.slice(0, SHOWN_LENGTH_MAX + 1))
+          .slice(0, -2)
+          .join("")}…`
+      : text;
+  return [id, state, String(priority), String(attempts), timeText(failedAtMs ?? dueAtMs), shown];
+}

@@ -1,0 +1,30 @@
+/* The wait of one of a worker's loops. */
+import { type Deferred, deferred } from "@holdfast/environment";
+import { nodeClock } from "@holdfast/platform-node";
+
+/** Timers stop while a machine sleeps, but due times pass. So a wait for such a time lasts at most this long. */
+export const DUE_WAIT_MS_MAX: number = 60_000;
+
+/** A ring is never lost: one that comes between two waits ends the next. */
+export class Alarm {
+  /** True if it has rung since the last reset. */
+  hasRung = false;
+  #rung: Deferred<void> = deferred();
+
+  readonly ring = (): void => {
+    this.hasRung = true;
+    this.#rung.resolve();
+  };
+
+  /** Resolves at a ring, or when the clock has reached the deadline. Call {@link Alarm.reset} before looking at what has changed. */
+  async wait(deadlineMs: number): Promise<void> {
+    const cancel = deadlineMs === Infinity ? undefined : nodeClock.at(deadlineMs, this.ring);
+    await this.#rung.promise;
+    cancel?.();
+  }
+
+  reset(): void {
+    this.hasRung = false;
+    this.#rung = deferred();
+  }
+}

@@ -1,0 +1,68 @@
+/*
+ * The lease of one worker on its jobs. Others take them only after a silence that is longer than the lease in its claim.
+ *
+ * The lease grows with the time that steps take, so a slow machine does not make finished jobs run again.
+ */
+import type { Claimant } from "@holdfast/job-queue/internal";
+import { nodeClock } from "@holdfast/platform-node";
+
+/** A worker writes its claim this many times within a lease. */
+export const RENEWALS_PER_LEASE: number = 4;
+
+/** A lease grows to at most this many times its setting. */
+const STRETCH_MAX = 16;
+
+/** A request that may write the claim. */
+export interface Renewal extends Pick<Claimant, "leaseMs" | "beat"> {
+  readonly sentAtMs: number;
+}
+
+/** Its times include those in which the machine was suspended. */
+export class Lease {
+  readonly #leastMs: number;
+  #lengthMs: number;
+  #beat = 0;
+  #sentAtMs = -Infinity;
+  #renewedAtMs = -Infinity;
+  #certainUntilMs = -Infinity;
+
+  constructor(leastMs: number) {
+    this.#leastMs = leastMs;
+    this.#lengthMs = leastMs;
+  }
+
+  /** True if no other worker can have taken the jobs. */
+  get isCertain(): boolean {
+    return elapsedMs() < this.#certainUntilMs;
+  }
+
+  /** The time until a step should renew the claim; 0 or less if that is due. */
+  get dueInMs(): number {
+    return this.#renewedAtMs + this.#leastMs / RENEWALS_PER_LEASE - elapsedMs();
+  }
+
+  /** True if the worker has sent nothing since a renewal became due. */
+  get isSilent(): boolean {
+    return elapsedMs() - this.#sentAtMs >= this.#leastMs / RENEWALS_PER_LEASE;
+  }
+
+  /** A request leaves. Its lease may be shorter than the last one. */
+  send(): Renewal {
+    this.#beat += 1;
+    this.#sentAtMs = elapsedMs();
+    this.#certainUntilMs = Math.min(this.#certainUntilMs, this.#sentAtMs + this.#lengthMs);
+    return { leaseMs: this.#lengthMs, beat: this.#beat, sentAtMs: this.#sentAtMs };
+  }
+
+  /** A step has written the claim. */
+  renewed({ leaseMs, sentAtMs }: Renewal): void {
+    const neededMs = Math.ceil(RENEWALS_PER_LEASE * (elapsedMs() - sentAtMs));
+    this.#renewedAtMs = sentAtMs;
+    this.#certainUntilMs = sentAtMs + leaseMs;
+    this.#lengthMs = Math.min(STRETCH_MAX * this.#leastMs, Math.max(this.#leastMs, neededMs));
+  }
+}
+
+function elapsedMs(): number {
+  return nodeClock.elapsed?.() ?? nodeClock.now();
+}

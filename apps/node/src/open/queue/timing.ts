@@ -1,0 +1,79 @@
+/* The times at which a schedule ticks. */
+import { outOfRange } from "@holdfast/environment/internal";
+import type { DueSchedule, Tick, Timing } from "@holdfast/job-queue/internal";
+import { Cron } from "croner";
+import type { ScheduleOptions } from "./options.ts";
+
+/** A tick that is no later than this gets a job of its own. After a longer gap, all missed ticks share one. */
+const LATE_MS_MAX = 60_000;
+
+/** The jobs of one commit. */
+const TICKS_MAX = 16;
+
+const CRON_TEXT = 'five fields of cron, such as "30 2 * * MON-FRI", or six with seconds first';
+
+/** The timing that options ask for, and its first tick. @throws TypeError or RangeError with the cause. */
+export function timingOf(
+  { cron, everyMs, timeZone }: ScheduleOptions,
+  nowMs: number,
+): { readonly timing: Timing; readonly nextAtMs: number } {
+  if (cron !== undefined && everyMs === undefined)
+    return cronTimingOf({ cron, timeZone: timeZone ?? "UTC" }, nowMs);
+  if (cron !== undefined || everyMs === undefined)
+    throw new TypeError("a schedule needs either cron or everyMs");
+  if (timeZone !== undefined) throw new TypeError("timeZone goes with cron: everyMs counts elapsed time");
+  return { timing: { everyMs }, nextAtMs: multipleAfter(nowMs, everyMs) };
+}
+
+/** The ticks of a schedule that get a job now. */
+export function ticksOf(seen: DueSchedule, nowMs: number): Tick {
+  const after = nextTickOf(seen.timing);
+  if (nowMs - seen.nextAtMs > LATE_MS_MAX) return { seen, timesMs: [seen.nextAtMs], nextAtMs: after(nowMs) };
+  const timesMs: number[] = [];
+  let nextAtMs: number | undefined = seen.nextAtMs;
+  for (
+    ;
+    nextAtMs !== undefined && nextAtMs <= nowMs && timesMs.length < TICKS_MAX;
+    nextAtMs = after(nextAtMs)
+  )
+    timesMs.push(nextAtMs);
+  return { seen, timesMs, nextAtMs };
+}
+
+function cronTimingOf(timing: Extract<Timing, { cron: string }>, nowMs: number): ReturnType<typeof timingOf> {
+  const { cron, timeZone } = timing;
+  try {
+    new Date(nowMs).toLocaleString("en", { timeZone });
+  } catch (cause) {
+    throw Object.assign(
+      outOfRange("timeZone", 'the name of a time zone, such as "Europe/Berlin"', timeZone),
+      { cause },
+    );
+  }
+  // The library would take a date for a single tick.
+  if (cron.includes(":")) throw outOfRange("cron", CRON_TEXT, cron);
+  const verdict = Cron.validate(cron, cronOptionsOf(timeZone));
+  if (!verdict.valid)
+    throw new RangeError(
+      `${outOfRange("cron", CRON_TEXT, cron).message}: ${verdict.message.replace(/^Cron\w*: /, "")}`,
+    );
+  const nextAtMs = nextTickOf(timing)(nowMs);
+  if (nextAtMs === undefined) throw outOfRange("cron", "a time that occurs", cron);
+  return { timing, nextAtMs };
+}
+
+/** Gives the first tick after a time; undefined if there is none. */
+function nextTickOf(timing: Timing): (afterMs: number) => number | undefined {
+  if ("everyMs" in timing) return (afterMs) => multipleAfter(afterMs, timing.everyMs);
+  const cron = new Cron(timing.cron, cronOptionsOf(timing.timeZone));
+  return (afterMs) => cron.nextRun(new Date(afterMs))?.getTime();
+}
+
+/** As in Vixie cron, only a time with a wildcard or a step is skipped or repeated when the clocks change. */
+function cronOptionsOf(timezone: string): NonNullable<Parameters<typeof Cron.validate>[1]> {
+  return { timezone, mode: "5-or-6-parts", fixedTimeRule: "no-wildcard" };
+}
+
+function multipleAfter(timeMs: number, everyMs: number): number {
+  return (Math.floor(timeMs / everyMs) + 1) * everyMs;
+}

@@ -1,0 +1,45 @@
+/* Adds jobs within the transaction of a user. It runs the code that the server runs for `add`, on the items of that transaction. */
+import { procedureItemsOf, type ProcedureItems } from "@holdfast/item-store/internal";
+import { Changes, indexQueue, lacksIndex, type NewJob } from "@holdfast/job-queue/internal";
+import { nodeClock } from "@holdfast/platform-node";
+import type { LaterWork } from "../later-work.ts";
+import type { DatasetParts, Transaction } from "../transaction-types.ts";
+import type { AddedJob } from "./new-job.ts";
+import { askOf } from "./requests.ts";
+
+interface Part {
+  readonly items: ProcedureItems;
+  readonly changes: Changes;
+}
+
+/** All handles of one queue share their changes within a run. */
+const partsOfRuns: WeakMap<LaterWork, Map<bigint, Part>> = new WeakMap();
+
+/** The job is added if the run commits. */
+export function addWithin(
+  {
+    transaction,
+    later,
+    queue,
+  }: { readonly transaction: Transaction<string>; readonly later: LaterWork; readonly queue: DatasetParts },
+  job: NewJob,
+): Promise<AddedJob> {
+  const parts = partsOfRuns.get(later) ?? new Map<bigint, Part>();
+  const { items, changes } = parts.get(queue.identity.id) ?? partOf(transaction);
+  partsOfRuns.set(later, parts.set(queue.identity.id, { items, changes }));
+  const begin = async (): Promise<AddedJob> => {
+    if (await lacksIndex(items, [{ add: job }])) {
+      await indexQueue(askOf(queue));
+      // This run has read that there is no index, so it cannot commit. The next run finds one.
+      return { id: job.id, isNew: true };
+    }
+    return { id: job.id, isNew: await changes.make({ add: job }) };
+  };
+  return later.add(begin, () => changes.finish());
+}
+
+function partOf(transaction: Transaction<string>): Part {
+  // Only the user's own writes decide whether a full database takes the transaction.
+  const items = procedureItemsOf(transaction, { nowMs: nodeClock.wallMs(), useReserve: () => {} });
+  return { items, changes: new Changes(items) };
+}

@@ -1,0 +1,46 @@
+/*
+ * A procedure is a transaction that travels as a request, and runs at the server (D27 in docs/protocols/served-ranges.md). Every member
+ * has the same one. It works on the text items of one lock range.
+ */
+
+/** An item with a text key and a text value. */
+export interface TextItem {
+  readonly key: string;
+  readonly value: string;
+}
+
+/** The first `limit` items from one key to another. Both bounds are included. */
+export interface TextRange {
+  readonly from: string;
+  readonly to: string;
+  readonly limit: number;
+}
+
+/** Reads text items. */
+export interface TextReads {
+  getMany(keys: readonly string[]): Promise<readonly (string | undefined)[]>;
+  /** At the server a range is not validated. So a procedure first reads a key that changes with each change of the range. */
+  scan(range: TextRange): Promise<readonly TextItem[]>;
+}
+
+/** What one run of a procedure works with. Reads see the earlier writes of the run. */
+export interface ProcedureItems extends TextReads {
+  /** The wall clock at the start of the run. */
+  readonly nowMs: number;
+  put(key: string, value: string, expiresMs?: number): void;
+  delete(key: string): void;
+  /** Lets the run commit on a full volume, as deletions do. Its writes must not make the data larger. */
+  useReserve(): void;
+}
+
+/** The result of a run. */
+export interface ProcedureResult {
+  readonly reply: string;
+  /** True if the request may be executed twice. Otherwise the reply is stored with the writes, and should be short. */
+  readonly isRepeatable?: boolean;
+  /** The caller is woken at the next write to one of these keys. The run has read them. */
+  readonly wakeKeys?: readonly string[];
+}
+
+/** It may run several times for one request, so it has no other effects than its writes. */
+export type Procedure = (items: ProcedureItems, request: string) => Promise<ProcedureResult>;

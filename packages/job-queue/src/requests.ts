@@ -1,0 +1,108 @@
+/* The procedure of queues: a table of requests, which travel as JSON. */
+import type { ProcedureItems, ProcedureResult } from "@holdfast/item-store/internal";
+import { type Change, Changes, chosenIdOf, lacksIndex } from "./changes.ts";
+import { indexJobs } from "./index-jobs.ts";
+import { dataKey, LATER_KEY, type Schedule, TAIL_KEY, TICKS_KEY } from "./records.ts";
+import {
+  type DueSchedules,
+  dueSchedules,
+  removeSchedule,
+  setSchedule,
+  type Tick,
+  tick,
+} from "./schedules.ts";
+import { States } from "./states.ts";
+import { type Reclaim, reclaim, renew, type Step, step, type StepRequest } from "./step.ts";
+
+/** The input and the reply of each request. */
+export interface QueueRequests {
+  /** The reply has a digit for each change: 1 if it has changed something. */
+  readonly change: readonly [readonly Change[], string];
+  readonly step: readonly [StepRequest, Step];
+  readonly renew: readonly [Omit<Reclaim, "error">, null];
+  readonly reclaim: readonly [Reclaim, null];
+  readonly pause: readonly [boolean, null];
+  readonly schedule: readonly [Schedule, null];
+  readonly unschedule: readonly [string, boolean];
+  readonly due: readonly [null, DueSchedules];
+  readonly tick: readonly [Tick, null];
+  readonly index: readonly [null, boolean];
+}
+
+/** The reply to changes that need the index of a queue first. */
+export const UNINDEXED = "unindexed";
+
+/** The name of a request. */
+export type QueueVerb = keyof QueueRequests;
+
+type Handlers = {
+  readonly [Verb in QueueVerb]: (
+    items: ProcedureItems,
+    input: QueueRequests[Verb][0],
+  ) => Promise<QueueRequests[Verb][1]>;
+};
+
+const HANDLERS: Handlers = {
+  change,
+  step,
+  renew,
+  reclaim,
+  pause,
+  schedule: setSchedule,
+  unschedule: removeSchedule,
+  due: dueSchedules,
+  tick,
+  index: indexJobs,
+};
+
+/** The requests that may be executed twice. The others take effect exactly once. */
+export const REPEATABLE_VERBS: ReadonlySet<QueueVerb> = new Set([
+  "step",
+  "renew",
+  "reclaim",
+  "due",
+  "tick",
+  "index",
+]);
+
+/** The keys that wake a worker without room, and one with room. */
+const WAKING_ALL = [TICKS_KEY];
+const WAKING_IDLE = [TICKS_KEY, TAIL_KEY, LATER_KEY];
+
+/** Runs one request on the items of a queue. Every member has this as its procedure. */
+export async function executeQueueRequest(items: ProcedureItems, text: string): Promise<ProcedureResult> {
+  // Only `askQueue` makes requests.
+  const [verb, input] = JSON.parse(text) as readonly [QueueVerb, never];
+  const reply = await HANDLERS[verb](items, input);
+  const result = { reply: JSON.stringify(reply), isRepeatable: REPEATABLE_VERBS.has(verb) };
+  if (verb !== "step") return result;
+  const [{ wantedCount }, { taken }] = [input as StepRequest, reply as Step];
+  return { ...result, wakeKeys: taken.length < wantedCount ? WAKING_IDLE : WAKING_ALL };
+}
+
+/** Makes all changes or none. The reply is {@link UNINDEXED} if one of them needs the index first. */
+async function change(items: ProcedureItems, changes: readonly Change[]): Promise<string> {
+  const ids = changes.flatMap(chosenIdOf);
+  // They are fetched together, and the run knows them afterwards.
+  if (ids.length > 1) await items.getMany(ids.map(dataKey));
+  if (await lacksIndex(items, changes)) return UNINDEXED;
+  const run = new Changes(items);
+  let reply = "";
+  for (const each of changes) reply += Number(await run.make(each));
+  await run.finish();
+  // A ticket is no larger than a failure.
+  if (changes.every((each) => !("add" in each))) items.useReserve();
+  return reply;
+}
+
+async function pause(items: ProcedureItems, isPaused: boolean): Promise<null> {
+  const states = new States(items);
+  const { head } = await states.read("head", "ticks");
+  if (isPaused === (head.isPaused === true)) return null;
+  head.isPaused = isPaused || undefined;
+  // The second wakes all workers.
+  states.changed("head", "ticks");
+  states.save();
+  items.useReserve();
+  return null;
+}

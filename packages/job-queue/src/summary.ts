@@ -1,0 +1,29 @@
+/* Sums a queue up for those who operate it. */
+import type { TextReads } from "@holdfast/item-store/internal";
+import { waitingSections } from "./listing.ts";
+import { endOf, HEAD_KEY, LATER_KEY, STATE_PREFIX, TAIL_KEY } from "./records.ts";
+import { countsOf, headOf, type JobCounts } from "./states.ts";
+
+/** The state of a queue. */
+export interface QueueSummary extends JobCounts {
+  readonly isPaused: boolean;
+  /** How long the job that has been due for longest has waited, in milliseconds; 0 if none is due. */
+  readonly oldestWaitingMs: number;
+}
+
+/** The returned jobs that are looked at. They have no order by time. */
+const RETURNED_LOOKS_MAX = 100;
+
+/** Its cost grows with the number of priorities, and not with that of the jobs. */
+export async function summaryOf(items: TextReads, nowMs: number): Promise<QueueSummary> {
+  // A scan has one moment, also outside of a transaction.
+  const rows = await items.scan({ from: STATE_PREFIX, to: endOf(STATE_PREFIX), limit: 16 });
+  const states = [HEAD_KEY, TAIL_KEY, LATER_KEY].map((key) => rows.find((row) => row.key === key)?.value);
+  const { waiting, delayed } = waitingSections(items, states);
+  const counts = countsOf(states);
+  let oldestMs = nowMs;
+  for (const [index, section] of [...waiting, ...(counts.delayed === 0 ? [] : delayed)].entries())
+    for (const { ticket } of await section.read("", index === 0 ? RETURNED_LOOKS_MAX : 1))
+      oldestMs = Math.min(oldestMs, ticket.dueAtMs);
+  return { ...counts, isPaused: headOf(states[0]).isPaused === true, oldestWaitingMs: nowMs - oldestMs };
+}

@@ -1,0 +1,51 @@
+/* The changes that an operator makes to a queue of jobs. Looking at jobs needs only the calls that read items. */
+import { askQueue, changeJobs } from "@holdfast/job-queue";
+import { array, bool, message, string } from "@holdfast/wire-format/internal";
+import { QUEUE_IDS_MAX } from "../limits.ts";
+import { DatasetName } from "../messages/item-messages.ts";
+import { Nothing } from "../messages/kinds.ts";
+import { toWrite } from "../rights.ts";
+import type { Call } from "./call.ts";
+
+/** An id has 256 characters of up to three bytes. */
+const ID_BYTES_MAX = 768;
+
+/** Retries or removes jobs, all in one commit. An outcome is false if there was no such job. */
+export const changeQueue: Call<
+  { dataset: DatasetName; ids: readonly string[]; isRemoval: boolean },
+  { outcomes: readonly boolean[] }
+> = {
+  command: 246,
+  kind: "write",
+  isBulk: true,
+  request: message("ChangeQueue", {
+    dataset: DatasetName,
+    ids: array(string(ID_BYTES_MAX), QUEUE_IDS_MAX),
+    isRemoval: bool,
+  }),
+  reply: message("QueueChanged", { outcomes: array(bool, QUEUE_IDS_MAX) }),
+  needs: ({ dataset }) => [toWrite("dataset", dataset.name)],
+  async run({ dataset, ids, isRemoval }, { client, signal }) {
+    const ask = askQueue(await client.inOrder(client.openings.dataset(dataset)));
+    return {
+      outcomes: await changeJobs(
+        ask,
+        ids.map((id) => (isRemoval ? { remove: id } : { retry: id })),
+        signal,
+      ),
+    };
+  },
+};
+
+/** Pauses a queue, or resumes it. */
+export const pauseQueue: Call<{ dataset: DatasetName; isPaused: boolean }, object> = {
+  command: 247,
+  kind: "write",
+  request: message("PauseQueue", { dataset: DatasetName, isPaused: bool }),
+  reply: Nothing,
+  needs: ({ dataset }) => [toWrite("dataset", dataset.name)],
+  async run({ dataset, isPaused }, { client, signal }) {
+    await askQueue(await client.inOrder(client.openings.dataset(dataset)))("pause", isPaused, { signal });
+    return {};
+  },
+};
