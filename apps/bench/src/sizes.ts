@@ -95,6 +95,13 @@ export interface QueueSizes {
   readonly concurrency: number;
 }
 
+/** Work of the backlog suite. */
+export interface BacklogSizes extends Pick<QueueSizes, "durationMs" | "concurrency"> {
+  /** The waiting jobs of the long queue, and its delayed ones. */
+  readonly jobsCount: number;
+  readonly queuesCount: number;
+}
+
 /** Work of the sessions suite. */
 export interface SessionsSizes {
   /** Sessions of one server, in turn. */
@@ -144,6 +151,7 @@ export interface Sizes {
   readonly cache: CacheSizes;
   readonly contention: ContentionSizes;
   readonly queue: QueueSizes;
+  readonly backlog: BacklogSizes;
   readonly large: LargeSizes;
   readonly snapshots: SnapshotsSizes;
   readonly sessions: SessionsSizes;
@@ -172,6 +180,7 @@ export const FULL_SIZES: Sizes = {
   failover: { runs: 30, loadMs: 400, volumeBytes: 1024n * MIB },
   contention: { durationMs: 4000, volumeBytes: 512n * MIB },
   queue: { durationMs: 800, waitingCounts: [300, 30_000], processes: 4, concurrency: 16 },
+  backlog: { durationMs: 2000, concurrency: 16, jobsCount: 1_000_000, queuesCount: 2000 },
   large: {
     count: 5_000_000,
     isShuffled: false,
@@ -220,6 +229,7 @@ export const QUICK_SIZES: Sizes = {
   failover: { runs: 3, loadMs: 400, volumeBytes: 1024n * MIB },
   contention: { durationMs: 1000, volumeBytes: 256n * MIB },
   queue: { durationMs: 500, waitingCounts: [300], processes: 4, concurrency: 16 },
+  backlog: { durationMs: 500, concurrency: 16, jobsCount: 50_000, queuesCount: 200 },
   large: {
     count: 1_000_000,
     isShuffled: false,

@@ -13,6 +13,7 @@ import { measureMessaging } from "./messaging/messaging-suite.ts";
 import { measureMixes } from "./mixes/mixes-suite.ts";
 import { measureObjects } from "./objects/objects-suite.ts";
 import { measureOpen } from "./open/open-suite.ts";
+import { measureBacklog } from "./queue/backlog-suite.ts";
 import { measureQueue } from "./queue/queue-suite.ts";
 import { measureReplication } from "./replication/replication-suite.ts";
 import { measureSessions } from "./sessions/sessions-suite.ts";
@@ -29,6 +30,7 @@ export type SuiteName =
   | "locks"
   | "contention"
   | "queue"
+  | "backlog"
   | "items"
   | "reads"
   | "level"
@@ -53,6 +55,7 @@ export const SUITES: Readonly<Record<SuiteName, (sizes: Sizes) => Promise<readon
   locks: ({ locks, runs }) => measureLocks(locks, runs),
   contention: ({ contention, runs }) => measureContention(contention, runs),
   queue: ({ queue, runs }) => measureQueue(queue, runs),
+  backlog: ({ backlog, runs }) => measureBacklog(backlog, runs),
   items: ({ items, runs }) => measureItems(items, runs),
   reads: ({ reads, runs }) => measureReads(reads, runs),
   level: ({ level, runs }) => measureLevel(level, runs),
@@ -78,6 +81,7 @@ export const SUITE_NAMES: readonly SuiteName[] = [
   "locks",
   "contention",
   "queue",
+  "backlog",
   "items",
   "reads",
   "level",

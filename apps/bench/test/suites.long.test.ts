@@ -35,6 +35,7 @@ const TINY: Sizes = {
   failover: { runs: 1, loadMs: 50, volumeBytes: 64n * MIB },
   contention: { durationMs: 5, volumeBytes: 64n * MIB },
   queue: { durationMs: 5, waitingCounts: [10], processes: 2, concurrency: 2 },
+  backlog: { durationMs: 5, concurrency: 2, jobsCount: 10, queuesCount: 3 },
   large: {
     count: 300,
     isShuffled: true,
@@ -111,6 +112,7 @@ const PEERS: Readonly<Record<SuiteName, readonly string[]>> = {
   light: hasRedis() ? ["Redis, fsync always"] : [],
   contention: ["separate prefixes", ...(hasRedis() ? ["Redis WATCH, fsync always"] : [])],
   queue: hasRedis() ? ["BullMQ, fsync always"] : [],
+  backlog: ["a short queue"],
   cache: hasNginx() ? ["nginx"] : [],
   failover: hasEtcd() ? ["etcd, leader killed"] : [],
   replication:

@@ -28,6 +28,7 @@ import { SNAPSHOT_MUTATIONS } from "./snapshot-mutations.ts";
 import { LIFETIME_MUTATIONS } from "./lifetime-mutations.ts";
 import { NAMED_LOCK_MUTATIONS } from "./named-lock-mutations.ts";
 import { TIME_MUTATIONS } from "./time-mutations.ts";
+import { QUEUE_MUTATIONS } from "./queue-mutations.ts";
 import { WATCH_MUTATIONS } from "./watch-mutations.ts";
 
 /** All mutations, grouped by package. */
@@ -266,6 +267,7 @@ export const MUTATIONS: readonly Mutation[] = [
   ...SERVED_MUTATIONS,
   ...FOLLOWING_MUTATIONS,
   ...WATCH_MUTATIONS,
+  ...QUEUE_MUTATIONS,
   {
     rule: "answer-before-commit",
     omission: "the server answers before the record of the effect is committed",

@@ -6,6 +6,8 @@ export { Crew, CrewMember, nameOfOwn, type Place, placeOnLoopback, sharedNow } f
 export { type FetcherKillsOptions, type FetcherKillsVerdict, killFetchers } from "./filling/kill-fetchers.ts";
 export type { Gaps, Kills } from "./filling/kill-times.ts";
 export { installPackage, moduleBeside } from "./install-package.ts";
+export { JobJudge, type JobNote, type JobVerdict } from "./jobs/job-judge.ts";
+export { shakeQueues } from "./jobs/shake-queues.ts";
 export { killLoop, type KillLoopOptions, type KillLoopResult } from "./kill-loop.ts";
 export { Ledger } from "./ledger.ts";
 export * from "./loop-devices.ts";

@@ -245,6 +245,7 @@ function argumentsFor(seed: bigint, parsed: SimulateArguments): string {
     ...(parsed.snapshots === undefined ? [] : [`--snapshots ${parsed.snapshots}`]),
     ...(parsed.transactions === undefined ? [] : [`--transactions ${parsed.transactions}`]),
     ...(parsed.isForWatchers ? ["--watchers"] : []),
+    ...(parsed.isForQueue ? ["--queue"] : []),
     ...(parsed.remoteCount > 0 ? [`--clients ${parsed.remoteCount}`] : []),
     ...(parsed.hasMixedTimes ? ["--mixed-times"] : []),
     ...(chaosMs === undefined ? [] : [`--chaos ${chaosMs}`]),

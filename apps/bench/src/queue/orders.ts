@@ -20,3 +20,6 @@ export interface Outcome {
 
 /** The data of each job: about 100 bytes. */
 export const DATA: { readonly text: string } = { text: "v".repeat(90) };
+
+/** In place of an order: asks for the resident bytes of the process. */
+export const MEMORY_QUESTION = "memory";

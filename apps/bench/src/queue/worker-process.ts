@@ -5,7 +5,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { Queue, Worker } from "bullmq";
 import { open } from "holdfast";
 import { parentGone, say } from "../child.ts";
-import { DATA, type Order, type Outcome } from "./orders.ts";
+import { DATA, MEMORY_QUESTION, type Order, type Outcome } from "./orders.ts";
 
 /** Starts a worker, and resolves with the function that closes it. */
 type Start = (order: Order, onJob: () => void) => Promise<() => Promise<void>>;
@@ -28,10 +28,13 @@ const STARTS: Readonly<Record<Order["store"], Start>> = {
   },
 };
 
-const [folder = "", redisSocket = ""] = process.argv.slice(2);
+const [folder = "", redisSocket = "", idleCount = "0"] = process.argv.slice(2);
 const db = await open(folder);
+for (let index = 0; index < Number(idleCount); index += 1)
+  (await db.queue(`idle-${index}`)).work(() => fail("an idle queue had a job"), { onError: fail });
 process.on("message", (line) => {
-  obey(JSON.parse(String(line)) as Order).then((outcome) => say(JSON.stringify(outcome)), fail);
+  if (line === MEMORY_QUESTION) say(String(process.memoryUsage.rss()));
+  else obey(JSON.parse(String(line)) as Order).then((outcome) => say(JSON.stringify(outcome)), fail);
 });
 say("ready");
 await parentGone();

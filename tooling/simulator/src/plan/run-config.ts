@@ -115,6 +115,8 @@ export interface RunConfig {
   readonly lockerCount: number;
   /** True: each member watches a dataset that all of them write. */
   readonly isWatched: boolean;
+  /** True: each member adds, removes and works on the jobs of one queue. */
+  readonly hasQueue: boolean;
   readonly objects: ObjectsConfig;
   readonly snapshots: SnapshotsConfig;
   readonly transactions: TransactionsConfig;
@@ -190,6 +192,7 @@ export function drawConfig(random: RandomStream, wishes: ConfigWishes): RunConfi
     remoteCount: wishes.remoteCount ?? 0,
     lockerCount: random.fork("lockers").pick([0, 0, 1, 2]) ?? 0,
     isWatched: random.fork("watchers").chance(RARE) && volume.sizeMiB === USUAL_MIB && damage !== "anything",
+    hasQueue: false,
     objects: NO_OBJECTS,
     snapshots: NO_SNAPSHOTS,
     transactions: NO_TRANSACTIONS,
@@ -202,7 +205,7 @@ export function drawConfig(random: RandomStream, wishes: ConfigWishes): RunConfi
 export function hasItems(config: RunConfig): boolean {
   const { load, contenderCount, transactions } = config;
   const writerCount = load.clientCount + load.visitorCount + contenderCount + transactions.clientCount;
-  return writerCount > 0 || config.isWatched || hasSnapshots(config);
+  return writerCount > 0 || config.isWatched || config.hasQueue || hasSnapshots(config);
 }
 
 /** False if no client takes snapshots. */

@@ -36,6 +36,8 @@ export interface PlanWishes extends ConfigWishes {
   readonly transactions?: TransactionLoadKind | undefined;
   /** True: the run has watchers, and little else. */
   readonly isForWatchers?: boolean | undefined;
+  /** True: the run has a queue of jobs, and little else. */
+  readonly isForQueue?: boolean | undefined;
 }
 
 /** Of so many seeds one has long faults. Such a run costs as much as a few others. */
@@ -53,6 +55,8 @@ const OUTLASTING_THINK_MS = 400;
 
 /** So long it may go on before everything is healed. */
 const BEHIND_LONG_PAUSE_MS = 1500;
+
+const QUEUE_SHARE = 0.25;
 
 /** The share of the runs without contending clients that have the load of transactions. */
 const TRANSACTIONS_SHARE = 0.4;
@@ -76,7 +80,9 @@ function aroundLoads(drawn: RunConfig, random: RandomStream, wishes: PlanWishes)
   if (drawn.remoteCount > 0) return aroundRemoteClients(drawn, random, wishes);
   if (hasLongFaults(random.fork("is-long"), wishes))
     return aroundLongFaults(drawn, random.fork("long"), wishes);
-  if (wishes.isForWatchers === true) return aroundWatchers(drawn, random, wishes);
+  if (wishes.isForWatchers === true) return around({ ...drawn, isWatched: true }, random, wishes);
+  if (wishes.isForQueue === true)
+    return around({ ...drawn, isWatched: false, hasQueue: true }, random, wishes);
   if (wishes.snapshots === "mainly") return aroundSnapshots(drawn, random, wishes);
   if ((wishes.transactions ?? "none") !== "none") return aroundTransactions(drawn, random, wishes);
   const objects = drawObjects(random.fork("objects"), wishes.objects);
@@ -85,6 +91,7 @@ function aroundLoads(drawn: RunConfig, random: RandomStream, wishes: PlanWishes)
   const config = {
     ...(hasFewItems ? withFewItems(drawn, random.fork("items")) : drawn),
     objects,
+    hasQueue: mayHaveQueue(drawn, wishes) && random.fork("queue").chance(QUEUE_SHARE),
     snapshots: drawSnapshots(
       random.fork("snapshots"),
       wishes.snapshots ?? (isForObjects ? "none" : undefined),
@@ -119,20 +126,40 @@ function aroundLoads(drawn: RunConfig, random: RandomStream, wishes: PlanWishes)
   };
 }
 
+/** A seed draws a queue only if nothing is said about its loads. */
+function mayHaveQueue(
+  { volume, damage }: RunConfig,
+  { objects, snapshots, transactions }: PlanWishes,
+): boolean {
+  return (
+    (objects ?? snapshots ?? transactions) === undefined && volume.sizeMiB === USUAL_MIB && damage === "none"
+  );
+}
+
 /** A seed draws long faults only if no faults, no length and no load are asked for. */
 function hasLongFaults(random: RandomStream, wishes: PlanWishes): boolean {
-  const { faults, chaosMs, objects, snapshots, transactions, isForWatchers = false } = wishes;
+  const {
+    faults,
+    chaosMs,
+    objects,
+    snapshots,
+    transactions,
+    isForWatchers = false,
+    isForQueue = false,
+  } = wishes;
   if (faults !== undefined) return faults.some(isLong);
   const hasLoad =
-    isForWatchers || [objects, snapshots, transactions].some((load = "none") => load !== "none");
+    isForWatchers ||
+    isForQueue ||
+    [objects, snapshots, transactions].some((load = "none") => load !== "none");
   return !hasLoad && chaosMs === undefined && random.chance(1 / LONG_ONE_IN);
 }
 
-function aroundWatchers(drawn: RunConfig, random: RandomStream, wishes: PlanWishes): Omit<RunPlan, "seed"> {
+/** For a load that needs the usual volume, and no damage. */
+function around(drawn: RunConfig, random: RandomStream, wishes: PlanWishes): Omit<RunPlan, "seed"> {
   const config: RunConfig = {
     ...withFewItems(drawn, random.fork("items")),
     volume: { ...drawn.volume, sizeMiB: USUAL_MIB },
-    isWatched: true,
     damage: "none",
   };
   const { chaosMs, damage } = config;

@@ -49,6 +49,7 @@ import type { LandingWrite } from "../world/landings.ts";
 import type { SimulatedPorts } from "../world/ports.ts";
 import type { SimulatedProcess } from "../world/process.ts";
 import { SimulatedKernels } from "../world/shared-files.ts";
+import { QueueLoad } from "../queues/queue-load.ts";
 import { WatchLoad } from "../watches/watch-load.ts";
 import { ageVolume, GONE } from "./aged-volume.ts";
 import type {
@@ -90,6 +91,7 @@ export class MemberCluster implements Cluster {
   #datasets: DatasetLoad | undefined;
   #lockLoad: LockLoad | undefined;
   #watchLoad: WatchLoad | undefined;
+  #queueLoad: QueueLoad | undefined;
   #kernels: SimulatedKernels | undefined;
   #sideId: bigint | undefined;
   #unfinished: readonly string[] | undefined;
@@ -108,6 +110,7 @@ export class MemberCluster implements Cluster {
     this.#datasets = new DatasetLoad(world, () => this.#judges?.shadow.newest?.image.datasets ?? []);
     this.#lockLoad = new LockLoad(world);
     this.#watchLoad = new WatchLoad(world);
+    this.#queueLoad = new QueueLoad(world);
     this.#kernels = new SimulatedKernels(world.random.fork("kernels"), (point) => world.counters.add(point));
   }
 
@@ -126,6 +129,7 @@ export class MemberCluster implements Cluster {
       ...(this.#datasets?.leftovers() ?? []),
       ...(this.#lockLoad?.leftovers() ?? []),
       ...(this.#watchLoad?.leftovers() ?? []),
+      ...(this.#queueLoad?.leftovers() ?? []),
     ];
   }
 
@@ -284,7 +288,8 @@ export class MemberCluster implements Cluster {
     process.rid = member.rid;
     this.#datasets?.join(member, ports.clock);
     this.#lockLoad?.start({ process, clock: ports.clock, locks: member.namedLocks });
-    this.#watchLoad?.join({ member, process, clock: ports.clock });
+    for (const load of [this.#watchLoad, this.#queueLoad])
+      load?.join({ member, process, clock: ports.clock });
     if ((this.#world?.config.remoteCount ?? 0) > 0)
       await serveRemoteClients(member, process.host, options.ports);
     const objects = { stores: member, process, clock: ports.clock };

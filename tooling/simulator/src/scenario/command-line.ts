@@ -33,6 +33,7 @@ export interface SimulateArguments {
   readonly snapshots: SnapshotLoadKind | undefined;
   readonly transactions: TransactionLoadKind | undefined;
   readonly isForWatchers: boolean;
+  readonly isForQueue: boolean;
   readonly hasMixedTimes: boolean;
   /** Clients without the disk that may write. */
   readonly remoteCount: number;
@@ -78,6 +79,7 @@ export const USAGE: string = `simulate [options]
   --snapshots LOAD  none, cuts, copies, both, or mainly: both and little else (drawn by the seed; none with --break)
   --transactions LOAD  none, or little else: mainly, cached, served, split, scans (drawn by the seed; none with --break)
   --watchers        watchers in every run, and little else
+  --queue           a queue of jobs in every run, and little else
   --clients N       N clients without the disk in every run, one more that may only read, and little else (0)
   --mixed-times     members with different times in every run (drawn by the seed)
   --chaos MS        length of the chaos, or of each long fault, in virtual milliseconds (drawn by the seed)
@@ -127,6 +129,7 @@ export function parseSimulateArguments(args: readonly string[]): SimulateArgumen
     historyPath: values.history,
     isJson: values.json === true,
     isForWatchers: values.watchers === true,
+    isForQueue: values.queue === true,
     hasMixedTimes: values["mixed-times"] === true,
     remoteCount: parseCount("--clients", values.clients ?? "0", 0),
     isVerbose: values.verbose === true,
@@ -179,6 +182,7 @@ interface OptionValues {
   readonly "require-coverage"?: boolean | undefined;
   readonly json?: boolean | undefined;
   readonly watchers?: boolean | undefined;
+  readonly queue?: boolean | undefined;
   readonly "mixed-times"?: boolean | undefined;
   readonly verbose?: boolean | undefined;
   readonly help?: boolean | undefined;
@@ -212,6 +216,7 @@ function readOptions(args: readonly string[]): OptionValues {
         "require-coverage": { type: "boolean" },
         json: { type: "boolean" },
         watchers: { type: "boolean" },
+        queue: { type: "boolean" },
         "mixed-times": { type: "boolean" },
         verbose: { type: "boolean" },
         help: { type: "boolean", short: "h" },

@@ -62,11 +62,12 @@ function runOnce(seed: bigint, options: SeedOptions): Promise<ScenarioResult> {
     options.arguments;
   const run = { cluster: options.makeCluster(), onLog: options.onLog, eventsMax, traceLinesMax };
   if (plan !== undefined) return runPlan(plan, run);
-  const { isForWatchers, hasMixedTimes, remoteCount, transactions } = options.arguments;
+  const { isForWatchers, isForQueue, hasMixedTimes, remoteCount, transactions } = options.arguments;
   return runScenario({
     ...run,
     seed,
     isForWatchers,
+    isForQueue,
     hasMixedTimes,
     remoteCount,
     membersMin,

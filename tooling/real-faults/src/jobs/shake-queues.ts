@@ -1,0 +1,80 @@
+/* Kills and stops the processes that use two queues, and judges their notes. */
+import { type ChildProcess, fork } from "node:child_process";
+import { once } from "node:events";
+import { appendFileSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { fileURLToPath } from "node:url";
+import { open } from "holdfast";
+import { until } from "../until.ts";
+import { JobJudge, type JobNote, type JobVerdict } from "./job-judge.ts";
+
+const PROGRAM = fileURLToPath(new URL("../../dist/jobs/job-process.js", import.meta.url));
+
+const PROCESSES_COUNT = 4;
+const CALM_MS = 2000;
+
+/** Longer than a lease, and than the time after which a member is evicted. */
+const STOP_MS = 3500;
+
+/** The database and the notes are made in `directory`. */
+export async function shakeQueues(directory: string, durationMs: number): Promise<JobVerdict> {
+  const [folder, notes] = [join(directory, "data"), join(directory, "notes")];
+  const children: ChildProcess[] = [];
+  const start = async (): Promise<void> => {
+    const child = fork(PROGRAM, [folder, notes], { execArgv: [] });
+    children.push(child);
+    await answerOf(child);
+  };
+  try {
+    while (children.length < PROCESSES_COUNT) await start();
+    // The oldest process is often the server.
+    for (let [endMs, count] = [performance.now() + durationMs, 0]; performance.now() < endMs; count += 1) {
+      await sleep(CALM_MS);
+      const [victim] = children.splice(count % 3 === 0 ? 0 : Math.floor(PROCESSES_COUNT * Math.random()), 1);
+      if (victim !== undefined) children.push(victim);
+      if (victim === undefined || !(await disturb(victim, notes, count % 4 === 1 ? "SIGSTOP" : "SIGKILL")))
+        continue;
+      children.pop();
+      await start();
+    }
+    await Promise.all(children.map((child) => child.send("stop") && answerOf(child)));
+    return await judge(folder, notes);
+  } finally {
+    for (const child of children) child.kill("SIGKILL");
+  }
+}
+
+/** It is noted before and after, so that a job that starts in between counts as disturbed. True if the process has ended. */
+async function disturb(child: ChildProcess, notes: string, signal: "SIGSTOP" | "SIGKILL"): Promise<boolean> {
+  if (child.exitCode !== null) throw new Error(`a process has ended by itself, with ${child.exitCode}`);
+  const line = `${JSON.stringify({ type: "disturbed", pid: child.pid ?? 0 } satisfies JobNote)}\n`;
+  appendFileSync(notes, line);
+  child.kill(signal);
+  await (signal === "SIGKILL" ? once(child, "exit") : sleep(STOP_MS));
+  appendFileSync(notes, line);
+  child.kill("SIGCONT");
+  return signal === "SIGKILL";
+}
+
+async function judge(folder: string, notes: string): Promise<JobVerdict> {
+  await using db = await open(folder);
+  const [jobs, versions] = [await db.queue("jobs"), await db.queue("versions")];
+  await jobs.unschedule("tick");
+  await jobs.resume();
+  for (const queue of [jobs, versions])
+    await until(`the end of all jobs in ${queue.name}`, async () => {
+      const { waiting, delayed, active } = await queue.counts();
+      return waiting + delayed + active === 0;
+    });
+  const all = new JobJudge();
+  for (const line of readFileSync(notes, "utf8").trimEnd().split("\n")) all.take(JSON.parse(line) as JobNote);
+  return all.verdict(await jobs.counts(), new Set((await jobs.failed()).map(({ id }) => id)));
+}
+
+function answerOf(child: ChildProcess): Promise<void> {
+  return new Promise((resolve, reject) => {
+    const fail = (): void => reject(new Error(`a process has ended by itself, with ${child.exitCode}`));
+    child.once("exit", fail).once("message", () => resolve(void child.off("exit", fail)));
+  });
+}
