@@ -20,6 +20,8 @@ export interface Gathering<Step> {
   maySplit(error: unknown, steps: readonly Step[]): boolean;
   /** Steps share a commit up to this sum of their sizes. A larger step goes alone. */
   readonly bytesMax: number;
+  /** Awaited before the first commit, so that more steps can join it. Without it, only those of the same microtask do. */
+  gather?(): Promise<void>;
   /** Awaited after a commit that was not the only work, so that its callers can join the next one. */
   pause?(): Promise<void>;
 }
@@ -65,8 +67,7 @@ export class Gatherer<Step> {
 
   async #run(): Promise<void> {
     this.#isRunning = true;
-    // The calls of one turn share the first commit.
-    await Promise.resolve();
+    await this.#gathering.gather?.();
     this.#firstBytes = Infinity;
     while (this.#waiting.size > 0) {
       const round = this.#takeRound();

@@ -116,7 +116,9 @@ export class Producer {
 }
 
 function lanesOf(commit: Gathering<Change>["commit"]): Lanes<Change> {
-  return new Lanes({ commit, maySplit: () => false, bytesMax: BATCH_BYTES_MAX }, "one");
+  // Handlers and requests run in callbacks of their own. Those of one turn share a commit.
+  const gather = (): Promise<void> => nodeClock.yield();
+  return new Lanes({ commit, gather, maySplit: () => false, bytesMax: BATCH_BYTES_MAX }, "one");
 }
 
 function sizeOf(change: Change): number {
