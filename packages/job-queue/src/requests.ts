@@ -76,7 +76,8 @@ export async function executeQueueRequest(items: ProcedureItems, text: string): 
   const reply = await HANDLERS[verb](items, input);
   const result = { reply: JSON.stringify(reply), isRepeatable: REPEATABLE_VERBS.has(verb) };
   if (verb !== "step") return result;
-  const [{ wantedCount }, { taken }] = [input as StepRequest, reply as Step];
+  const { wantedCount }: StepRequest = input;
+  const { taken } = reply as Step;
   return { ...result, wakeKeys: taken.length < wantedCount ? WAKING_IDLE : WAKING_ALL };
 }
 

@@ -101,6 +101,7 @@ export async function tick(items: ProcedureItems, { seen, timesMs, nextAtMs }: T
   const changes = new Changes(items, states);
   const { name, rules, text } = schedule;
   for (const dueAtMs of timesMs) {
+    // oxlint-disable-next-line no-restricted-globals -- it formats a given time, and reads no clock
     const id = `${name}@${new Date(dueAtMs).toISOString()}`;
     await changes.make({ add: { id, rules, dueAtMs, text, schedule: name, isNamed: true } });
   }

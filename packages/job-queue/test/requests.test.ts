@@ -35,6 +35,7 @@ test.each([1, 2, 3, 4, 5])(
       queue.nowMs += 1000;
       const [id, kind] = [`job-${draw(25)}`, draw(10)];
       const isRunning = running.some((job) => job.id === id);
+      let outcomes: readonly [told: unknown, expected: unknown];
       if (kind < 6) {
         const delayMs = draw(2) * (1000 * draw(20) + 1 + round);
         const entry = { priority: draw(3) - 1, dueAtMs: queue.nowMs + delayMs, isDelayed: delayMs > 0 };
@@ -44,18 +45,19 @@ test.each([1, 2, 3, 4, 5])(
           replaces: kind < 3,
         });
         const isNew = !isRunning && (kind < 3 || !model.has(id));
-        expect(await changeJobs(queue.ask, [{ add: job }])).toEqual([isNew]);
+        outcomes = [await changeJobs(queue.ask, [{ add: job }]), [isNew]];
         if (isNew) model.set(id, entry);
-      } else if (kind < 8) expect(await changeJobs(queue.ask, [{ remove: id }])).toEqual([model.delete(id)]);
+      } else if (kind < 8) outcomes = [await changeJobs(queue.ask, [{ remove: id }]), [model.delete(id)]];
       else {
         const wantedCount = draw(4);
         const due = [...model].filter(([, { dueAtMs }]) => dueAtMs <= queue.nowMs);
         due.sort(([, a], [, b]) => b.priority - a.priority || a.dueAtMs - b.dueAtMs);
         doneCount += running.length;
         ({ taken: running } = await queue.step({ ended: endedAs({ type: "done" }, running), wantedCount }));
-        expect(running.map((job) => job.id)).toEqual(due.slice(0, wantedCount).map(([each]) => each));
+        outcomes = [running.map((job) => job.id), due.slice(0, wantedCount).map(([each]) => each)];
         for (const job of running) model.delete(job.id);
       }
+      expect(outcomes[0]).toEqual(outcomes[1]);
       const delayed = [...model.values()].filter(({ isDelayed }) => isDelayed).length;
       const oldestMs = Math.min(queue.nowMs, ...Array.from(model.values(), ({ dueAtMs }) => dueAtMs));
       expect(await summaryOf(queue.items, queue.nowMs)).toMatchObject({

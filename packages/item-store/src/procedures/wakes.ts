@@ -52,8 +52,9 @@ export class Wakes {
 
   async #listen(): Promise<void> {
     const server = this.#server;
+    if (server?.awaitWake === undefined) return;
     this.#isListening = true;
-    while (server?.awaitWake !== undefined && this.#byDataset.size > 0) {
+    while (this.#byDataset.size > 0) {
       const [answer] = await Promise.allSettled([server.awaitWake({ term: this.#term })]);
       if (answer.status === "rejected") {
         // The membership has ended. The next requests of the callers get that error.

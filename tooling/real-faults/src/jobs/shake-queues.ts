@@ -38,7 +38,8 @@ export async function shakeQueues(directory: string, durationMs: number): Promis
       children.pop();
       await start();
     }
-    await Promise.all(children.map((child) => child.send("stop") && answerOf(child)));
+    for (const child of children) child.send("stop");
+    await Promise.all(children.map(answerOf));
     return await judge(folder, notes);
   } finally {
     for (const child of children) child.kill("SIGKILL");

@@ -115,9 +115,12 @@ export class Producer {
   }
 }
 
+/** Handlers and requests run in callbacks of their own. Those of one turn share a commit. */
+function gather(): Promise<void> {
+  return nodeClock.yield();
+}
+
 function lanesOf(commit: Gathering<Change>["commit"]): Lanes<Change> {
-  // Handlers and requests run in callbacks of their own. Those of one turn share a commit.
-  const gather = (): Promise<void> => nodeClock.yield();
   return new Lanes({ commit, gather, maySplit: () => false, bytesMax: BATCH_BYTES_MAX }, "one");
 }
 

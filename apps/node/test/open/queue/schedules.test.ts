@@ -56,9 +56,9 @@ test("the same timing keeps the next tick, and another one moves it", async () =
   await mail.schedule("a", { cron: "0 3 * * *", timeZone: "Asia/Tokyo" });
 
   expect(same).toEqual({ ...first, data: 1 });
-  const [{ nextAtMs = 0, ...moved } = {}] = await mail.schedules();
-  expect([moved, new Date(nextAtMs).getUTCHours()]).toEqual([
-    { name: "a", cron: "0 3 * * *", timeZone: "Asia/Tokyo", data: null },
+  const [moved] = await mail.schedules();
+  expect([moved, new Date(Number(moved?.nextAtMs)).getUTCHours()]).toEqual([
+    { name: "a", cron: "0 3 * * *", timeZone: "Asia/Tokyo", data: null, nextAtMs: expect.any(Number) },
     18,
   ]);
 });
