@@ -26,7 +26,7 @@ export interface NewJob {
   readonly isNamed?: boolean | undefined;
   /** It takes the place of a job with its id that is not active. */
   readonly replaces?: boolean | undefined;
-  /** It follows an active job with its id, and takes the place of one that has ended. */
+  /** It follows an active job with its id, gives its data to a waiting one, and takes the place of one that has ended. */
   readonly runsAgain?: boolean | undefined;
   readonly schedule?: string | undefined;
 }
@@ -91,7 +91,7 @@ export class Changes {
       const [former, state] = await this.#find(id);
       const mustFollow = state === "active" || (!replaces && former?.ticket.hasSuccessor === true);
       if (former !== undefined && mustFollow) return runsAgain && this.#follow(former, entry, text);
-      if (!replaces && (state === "waiting" || state === "delayed")) return false;
+      if (former !== undefined && !replaces && state !== "failed") return this.#update(former, text);
       if (former !== undefined) await this.#takeOut(former, state);
     }
     this.#items.put(dataKey(id), text);
@@ -139,6 +139,13 @@ export class Changes {
     if (ticket.hasSuccessor !== true)
       this.#items.put(key, recordText(key, { ...ticket, hasSuccessor: true }));
     return true;
+  }
+
+  /** The job has yet to start, so it is the further run. It keeps its place, and nothing is added. */
+  #update({ key, ticket }: Located, text: string): false {
+    this.#items.put(dataKey(ticket.id), text);
+    this.#items.put(key, recordText(key, { ...ticket, dataLength: text.length }));
+    return false;
   }
 
   /** Deletes the ticket of a job that is not active, with its successor. */

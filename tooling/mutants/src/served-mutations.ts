@@ -110,8 +110,8 @@ export const SERVED_MUTATIONS: readonly Mutation[] = [
     edits: [
       {
         file: `${SERVED}/write-order.ts`,
-        text: "this.#queues.enter([...names, ...this.#lanesOf(call)], { call })",
-        replacement: "this.#queues.enter([], { call })",
+        text: "this.#queues.enter(names, new Set([write]))",
+        replacement: "this.#queues.enter([], new Set([write]))",
       },
     ],
   },

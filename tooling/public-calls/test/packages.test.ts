@@ -435,7 +435,7 @@ describe("item-store", async () => {
     isShortOfSpace parseJournalHalf replayJournal salvageJournal verifyJournal visitItems writeSegments PastItems unknownBase
     begun checkIdCount checkSnapshotDatasets ownOptions ownStrictOptions propertiesOf wantedBase wantedSnapshot
     checkAwaited codecOf countRange datasetBeside deleteRange encodeWith identityOf obstacleOf readingView storeOf warnOfLostFields writesSettled
-    checkStep incrementTogether
+    checkStep incrementTogether callProcedure mayWrite procedureItemsOf textReadsOf
   `,
   );
 });

@@ -157,7 +157,7 @@ export class ProcedureExecutor {
 
   #runSources({ signal }: OperationCaller): RunSources {
     const { lifetimes, ports, ranges, reads, unleased } = this.#sources;
-    const fetch = async (key: Key): Promise<Uint8Array | undefined> => {
+    const committed = async (key: Key): Promise<Uint8Array | undefined> => {
       const range = ranges.of(key);
       const hold =
         ports.locks.tryAcquire(range.range, "read") ??
@@ -168,7 +168,7 @@ export class ProcedureExecutor {
         hold.release();
       }
     };
-    const fetchRange = async (range: KeyRange, limit: number): Promise<readonly Operation[]> => {
+    const committedIn = async (range: KeyRange, limit: number): Promise<readonly Operation[]> => {
       const rows: Operation[] = [];
       for (let left: KeyRange | undefined = range; left !== undefined && rows.length < limit;) {
         const scan: Scan = {
@@ -185,6 +185,6 @@ export class ProcedureExecutor {
       return rows;
     };
     const { expected, admitted } = this.#admission;
-    return { lifetimes, expected, admitted, fetch, fetchRange };
+    return { lifetimes, expected, admitted, committed, committedIn };
   }
 }

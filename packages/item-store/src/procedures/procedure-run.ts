@@ -19,9 +19,9 @@ export interface RunSources {
   /** The admitted writes that are not committed. */
   admitted(): Iterable<Operation>;
   /** The committed value of a key. */
-  fetch(key: Key): Promise<Uint8Array | undefined>;
+  committed(key: Key): Promise<Uint8Array | undefined>;
   /** The first committed rows of a range. */
-  fetchRange(range: KeyRange, limit: number): Promise<readonly Operation[]>;
+  committedIn(range: KeyRange, limit: number): Promise<readonly Operation[]>;
 }
 
 /** The items of one run. */
@@ -40,16 +40,16 @@ export class ProcedureRun implements ProcedureItems {
   }
 
   async getMany(keys: readonly string[]): Promise<readonly (string | undefined)[]> {
-    const fetching: Promise<void>[] = [];
+    const loading: Promise<void>[] = [];
     for (const text of keys) {
       if (this.writes.has(text) || this.reads.has(text)) continue;
       const item = this.#itemOf(text, undefined);
       const value = this.#sources.expected(item);
       if (value !== UNKNOWN)
         this.reads.set(text, { name: item.name, key: item.key, value: value && copyBytes(value) });
-      else fetching.push(this.#fetch(text, item));
+      else loading.push(this.#load(text, item));
     }
-    if (fetching.length > 0) await Promise.all(fetching);
+    if (loading.length > 0) await Promise.all(loading);
     return keys.map((text) => this.#textOf((this.writes.get(text) ?? this.reads.get(text))?.value));
   }
 
@@ -59,7 +59,7 @@ export class ProcedureRun implements ProcedureItems {
     const newer = [...this.#sources.admitted(), ...this.writes.values()].filter(({ key }) =>
       rangeHas(range, key),
     );
-    const committed = await this.#sources.fetchRange(range, limit + newer.length);
+    const committed = await this.#sources.committedIn(range, limit + newer.length);
     const rows = new Map([...committed, ...newer].map((row) => [keyName(row.key), row]));
     const items: TextItem[] = [];
     for (const row of [...rows.values()].sort((a, b) => compareBytes(a.key, b.key))) {
@@ -81,8 +81,8 @@ export class ProcedureRun implements ProcedureItems {
     this.usesReserve = true;
   }
 
-  async #fetch(text: string, item: NamedItem): Promise<void> {
-    const value = await this.#sources.fetch(item.key);
+  async #load(text: string, item: NamedItem): Promise<void> {
+    const value = await this.#sources.committed(item.key);
     if (!this.reads.has(text)) this.reads.set(text, { ...item, value: value && copyBytes(value) });
   }
 

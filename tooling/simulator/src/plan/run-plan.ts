@@ -80,9 +80,7 @@ function aroundLoads(drawn: RunConfig, random: RandomStream, wishes: PlanWishes)
   if (drawn.remoteCount > 0) return aroundRemoteClients(drawn, random, wishes);
   if (hasLongFaults(random.fork("is-long"), wishes))
     return aroundLongFaults(drawn, random.fork("long"), wishes);
-  if (wishes.isForWatchers === true) return around({ ...drawn, isWatched: true }, random, wishes);
-  if (wishes.isForQueue === true)
-    return around({ ...drawn, isWatched: false, hasQueue: true }, random, wishes);
+  if (wishes.isForWatchers === true || wishes.isForQueue === true) return around(drawn, random, wishes);
   if (wishes.snapshots === "mainly") return aroundSnapshots(drawn, random, wishes);
   if ((wishes.transactions ?? "none") !== "none") return aroundTransactions(drawn, random, wishes);
   const objects = drawObjects(random.fork("objects"), wishes.objects);
@@ -155,11 +153,13 @@ function hasLongFaults(random: RandomStream, wishes: PlanWishes): boolean {
   return !hasLoad && chaosMs === undefined && random.chance(1 / LONG_ONE_IN);
 }
 
-/** For a load that needs the usual volume, and no damage. */
+/** Watchers and queues need the usual volume, and no damage. */
 function around(drawn: RunConfig, random: RandomStream, wishes: PlanWishes): Omit<RunPlan, "seed"> {
   const config: RunConfig = {
     ...withFewItems(drawn, random.fork("items")),
     volume: { ...drawn.volume, sizeMiB: USUAL_MIB },
+    isWatched: wishes.isForWatchers === true,
+    hasQueue: wishes.isForQueue === true,
     damage: "none",
   };
   const { chaosMs, damage } = config;

@@ -94,7 +94,7 @@ export const BREAKABLE_RULES: readonly BreakableRule[] = [
   { name: "floor-expires-positions", aim: ["--watchers", "--faults", "wall-jump"] },
   { name: "procedure-has-slot", aim: ["--queue", "--faults", "crash-server"] },
   { name: "procedure-validated", aim: ["--queue", "--faults", "crash-server"] },
-  { name: "writes-wake", aim: ["--queue", "--faults", "cut"] },
+  { name: "writes-wake", aim: ["--queue", "--faults", "reset-streams"] },
   { name: "run-ends-log", aim: ["--watchers", "--faults", "wall-jump"] },
   { name: "names-exclude" },
   { name: "name-tokens-rise", aim: ["--faults", "cut-off-server", "--chaos", "8000"] },

@@ -132,7 +132,7 @@ export class Attempts<Data> {
       };
       this.#running.set(job.key, attempt);
       this.#placesCount += 1;
-      if (job.text === undefined) void this.#fetch(attempt);
+      if (job.text === undefined) void this.#readData(attempt);
       else this.#beginSoon(attempt);
     }
   }
@@ -154,7 +154,7 @@ export class Attempts<Data> {
   }
 
   /** Data that cannot be read fails its own job only. */
-  async #fetch(attempt: Attempt): Promise<void> {
+  async #readData(attempt: Attempt): Promise<void> {
     try {
       attempt.text = await this.#parts.items.get(dataKey(attempt.job.id));
       this.#beginSoon(attempt);
@@ -234,17 +234,20 @@ function abort(attempt: Attempt, reason: DOMException): void {
 
 /** A handler may throw anything, also an error of another realm or of another copy of this package. */
 function outcomeOf(thrown: unknown): Outcome {
-  const { message, stack, name, code }: Readonly<Record<string, unknown>> = Object(thrown);
-  const text = typeof thrown === "string" ? thrown : message;
-  const error = (typeof text === "string" && text !== "" ? text : inspect(thrown)).slice(
-    0,
-    REASON_LENGTH_MAX,
-  );
-  const reason: Reason =
-    typeof stack === "string" ? { error, stack: stack.slice(0, REASON_LENGTH_MAX) } : { error };
+  const { message, stack, name, code, cause }: Readonly<Record<string, unknown>> = Object(thrown);
+  const text = [thrown, message, name].find((each) => typeof each === "string" && each !== "");
+  const error = (typeof text === "string" ? text : inspect(thrown)).slice(0, REASON_LENGTH_MAX);
+  const reason: Reason = typeof stack === "string" ? { error, stack: stackWith(stack, cause) } : { error };
   return {
     type: "threw",
     reason,
     isFinal: code === "ERR_HOLDFAST_UNRECOVERABLE" || name === "UnrecoverableError",
   };
+}
+
+/** The message of a failed `fetch` says nothing without its cause. Each gets half of the room. */
+function stackWith(stack: string, cause: unknown): string {
+  const whole =
+    cause === undefined ? stack : `${stack.slice(0, REASON_LENGTH_MAX / 2)}\ncause: ${inspect(cause)}`;
+  return whole.slice(0, REASON_LENGTH_MAX);
 }

@@ -41,7 +41,7 @@ export interface JobOptions extends JobRules {
   readonly id?: string | undefined;
   /** True: the job takes the place of the one with its id, unless that is running. */
   readonly replace?: boolean | undefined;
-  /** True: if the job with this id is running, this one follows it. If that has failed or is done, this one is added. */
+  /** True: if the job with this id is running, this one follows it. If that waits, it gets this data. If it has failed or is done, this one is added. */
   readonly runAgain?: boolean | undefined;
 }
 
@@ -121,7 +121,7 @@ const NAME = /^[a-z\d][\w.-]{0,199}$/i;
 export const checkQueueName: Check = (name, value) => {
   checkText(name, value);
   if (!NAME.test(value))
-    throw outOfRange(name, 'a letter or digit, followed by up to 199 of these or of "._-"', value);
+    throw outOfRange(name, 'an ASCII letter or digit, followed by up to 199 of these or of "._-"', value);
 };
 
 /** Accepts the id of a job. */

@@ -62,13 +62,15 @@ import {
 import { Producer } from "./producer.ts";
 import { askOf } from "./requests.ts";
 import { timingOf } from "./timing.ts";
-import { addWithin } from "./within-transaction.ts";
+import { changeWithin } from "./within-transaction.ts";
 import { type QueueWorker, Worker } from "./worker.ts";
 
 /** A queue within a transaction. */
 export interface QueueTransaction<Data = unknown> {
   /** Adds a job if the transaction commits. The body need not wait for the result. */
   add(data: Data, options?: JobOptions): Promise<AddedJob>;
+  /** Deletes a job that waits, is delayed or has failed, if the transaction commits; false if there is no such job, or it is running. */
+  remove(id: string): Promise<boolean>;
 }
 
 /** A job that is not tried again by itself. */
@@ -237,8 +239,17 @@ export class Queue<Data = unknown> {
   [JOIN](joining: Joining): QueueTransaction<Data> {
     const within = { transaction: this.#items[JOIN](joining), later: joining.later, queue: this.#parts };
     return {
-      add: (data, options) =>
-        addWithin(within, newJob(data, strictOptionsOf<JobOptions>(options, JOB_OPTIONS), this.#defaults)),
+      add: (data, options) => {
+        const job = newJob(data, strictOptionsOf<JobOptions>(options, JOB_OPTIONS), this.#defaults);
+        const added = changeWithin(within, { add: job }).then((isNew) => ({ id: job.id, isNew }));
+        // The body need not wait for it: the transaction fails with the same error.
+        void Promise.allSettled([added]);
+        return added;
+      },
+      remove: (id) => {
+        checkJobId("id", id);
+        return changeWithin(within, { remove: id });
+      },
     };
   }
 

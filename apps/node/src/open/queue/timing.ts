@@ -50,12 +50,14 @@ function cronTimingOf(timing: Extract<Timing, { cron: string }>, nowMs: number):
       { cause },
     );
   }
+  const fieldsCount = cron.trim().split(/\s+/).length;
   // The library would take a date for a single tick.
-  if (cron.includes(":")) throw outOfRange("cron", CRON_TEXT, cron);
+  if (cron.includes(":") || !(fieldsCount === 5 || fieldsCount === 6 || cron.startsWith("@")))
+    throw outOfRange("cron", CRON_TEXT, cron);
   const verdict = Cron.validate(cron, cronOptionsOf(timeZone));
   if (!verdict.valid)
     throw new RangeError(
-      `${outOfRange("cron", CRON_TEXT, cron).message}: ${verdict.message.replace(/^Cron\w*: /, "")}`,
+      `${outOfRange("cron", "a valid pattern", cron).message}: ${verdict.message.replace(/^Cron\w*: /, "")}`,
     );
   const nextAtMs = nextTickOf(timing)(nowMs);
   if (nextAtMs === undefined) throw outOfRange("cron", "a time that occurs", cron);

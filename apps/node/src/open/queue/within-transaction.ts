@@ -1,10 +1,9 @@
-/* Adds jobs within the transaction of a user. It runs the code that the server runs for `add`, on the items of that transaction. */
+/* Adds and removes jobs within the transaction of a user. It runs the code that the server runs for that, on the items of that transaction. */
 import { procedureItemsOf, type ProcedureItems } from "@holdfast/item-store/internal";
-import { Changes, indexQueue, lacksIndex, type NewJob } from "@holdfast/job-queue/internal";
+import { type Change, Changes, indexQueue, lacksIndex } from "@holdfast/job-queue/internal";
 import { nodeClock } from "@holdfast/platform-node";
 import type { LaterWork } from "../later-work.ts";
 import type { DatasetParts, Transaction } from "../transaction-types.ts";
-import type { AddedJob } from "./new-job.ts";
 import { askOf } from "./requests.ts";
 
 interface Part {
@@ -15,25 +14,23 @@ interface Part {
 /** All handles of one queue share their changes within a run. */
 const partsOfRuns: WeakMap<LaterWork, Map<bigint, Part>> = new WeakMap();
 
-/** The job is added if the run commits. */
-export function addWithin(
+/** The change takes effect if the run commits. Resolves with false if it changes nothing. */
+export function changeWithin(
   {
     transaction,
     later,
     queue,
   }: { readonly transaction: Transaction<string>; readonly later: LaterWork; readonly queue: DatasetParts },
-  job: NewJob,
-): Promise<AddedJob> {
+  change: Change,
+): Promise<boolean> {
   const parts = partsOfRuns.get(later) ?? new Map<bigint, Part>();
   const { items, changes } = parts.get(queue.identity.id) ?? partOf(transaction);
   partsOfRuns.set(later, parts.set(queue.identity.id, { items, changes }));
-  const begin = async (): Promise<AddedJob> => {
-    if (await lacksIndex(items, [{ add: job }])) {
-      await indexQueue(askOf(queue));
-      // This run has read that there is no index, so it cannot commit. The next run finds one.
-      return { id: job.id, isNew: true };
-    }
-    return { id: job.id, isNew: await changes.make({ add: job }) };
+  const begin = async (): Promise<boolean> => {
+    if (!(await lacksIndex(items, [change]))) return await changes.make(change);
+    await indexQueue(askOf(queue));
+    // This run has read that there is no index, so it cannot commit. The next run finds one.
+    return true;
   };
   return later.add(begin, () => changes.finish());
 }

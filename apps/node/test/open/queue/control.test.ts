@@ -132,10 +132,51 @@ describe("changing", () => {
     expect([await drained(mail), seen]).toEqual([{ ...NO_JOBS, done: 2 }, ["first", "third"]]);
   });
 
+  test("a change that arrives while its job waits for a retry is not lost", async () => {
+    const { mail } = await queueIn(":memory:", { backoffMs: HOUR_MS });
+    await mail.add("old", { id: "a" });
+    mail.work(() => Promise.reject(new Error("no")));
+    await until(async () => (await mail.counts()).delayed === 1);
+    const before = await mail.get("a");
+
+    await mail.add("new", { id: "a", runAgain: true });
+
+    expect(await mail.get("a")).toEqual({ ...before, data: "new" });
+  });
+
+  test("a transaction cancels a job together with its other writes, or not at all", async () => {
+    const { db, mail } = await queueIn();
+    await mail.add("remind", { id: "a", delayMs: HOUR_MS });
+    const close = (isRefused: boolean): Promise<boolean[]> =>
+      db.transaction(async (transaction) => {
+        const outcomes = await Promise.all(["a", "b"].map((id) => transaction.in(mail).remove(id)));
+        if (isRefused) throw new Error("refused");
+        return outcomes;
+      });
+
+    await expect(close(true)).rejects.toThrow("refused");
+    expect(await mail.counts()).toEqual({ ...NO_JOBS, delayed: 1 });
+    expect([await close(false), await mail.counts()]).toEqual([[true, false], NO_JOBS]);
+  });
+
+  test("a failed job keeps the cause of its error, and an error without a message its name", async () => {
+    const { mail } = await queueIn(":memory:", { attempts: 1 });
+    await mail.add(0, { id: "a" });
+    await mail.add(1, { id: "b" });
+    const errors = [new Error("fetch failed", { cause: new Error("refused") }), new AggregateError([])];
+    mail.work(({ data }) => Promise.reject(errors[Number(data)]));
+    await drained(mail);
+
+    expect(await mail.failed()).toMatchObject([
+      { error: "fetch failed", stack: expect.stringContaining("Error: refused") },
+      { error: "AggregateError" },
+    ]);
+  });
+
   test("runAgain adds nothing to a job that has yet to start, and takes the place of a failed one", async () => {
     const { mail } = await queueIn(":memory:", { attempts: 1 });
-    await mail.add("bad", { id: "a" });
-    expect((await mail.add("dropped", { id: "a", runAgain: true })).isNew).toBe(false);
+    await mail.add("outdated", { id: "a" });
+    expect((await mail.add("bad", { id: "a", runAgain: true })).isNew).toBe(false);
     mail.work(({ data }) => (data === "bad" ? Promise.reject(new Error("no")) : 0));
     expect(await drained(mail)).toEqual({ ...NO_JOBS, failed: 1 });
 
