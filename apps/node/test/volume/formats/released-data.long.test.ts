@@ -40,7 +40,7 @@ const workplace = useWorkplace();
 
 const RELEASES = [
   { release: "0.2.0-dev", upgradedFrom: "2", bookmarkPrefix: "holdfast:nightly:" },
-  { release: "0.3.0-dev", upgradedFrom: undefined, bookmarkPrefix: "holdfast:nightly.to-6c2d9543:" },
+  { release: "0.3.0-dev", upgradedFrom: "3", bookmarkPrefix: "holdfast:nightly.to-6c2d9543:" },
 ];
 
 describe.each(RELEASES)("what release $release wrote", async ({ release, upgradedFrom, bookmarkPrefix }) => {
