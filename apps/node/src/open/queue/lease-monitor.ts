@@ -87,11 +87,11 @@ export class LeaseMonitor {
     }
   }
 
-  /** The handlers of a worker may compute one after the other, without a turn of the event loop. So each of its jobs has a whole lease. */
+  /** The handlers of a worker may block one after the other, without a turn of the event loop. So each of its jobs has a whole lease. */
   #counted({ claim, silentMs }: Watched, passedMs: number): number {
     if (claim === undefined) return 0;
     const isLate = silentMs > claim.leaseMs / RENEWALS_PER_LEASE;
-    return isLate && this.#parts.presence.isComputing(claim) ? passedMs / claim.keys.length : passedMs;
+    return isLate && this.#parts.presence.isBusy(claim) ? passedMs / claim.keys.length : passedMs;
   }
 
   async #read(): Promise<void> {

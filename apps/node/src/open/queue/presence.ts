@@ -68,9 +68,10 @@ export class Presence {
     return processes.isGone(identityOf(process), socket === undefined ? undefined : BigInt(`0x${socket}`));
   }
 
-  /** True if the kernel shows that process computing, or waiting for a processor. */
-  isComputing({ process }: Claimant): boolean {
-    return nodeProcesses.activityOf?.(identityOf(process))?.state === "runnable";
+  /** True if the kernel shows that process, and it is not stopped: a handler may compute, or block in a call such as `execSync`. */
+  isBusy({ process }: Claimant): boolean {
+    const state = nodeProcesses.activityOf?.(identityOf(process))?.state;
+    return state !== undefined && state !== "stopped";
   }
 
   /** @param mayHaveClaim - True if the socket must still show the end of this process. */

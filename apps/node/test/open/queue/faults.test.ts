@@ -241,20 +241,21 @@ test(
 );
 
 test.each([
-  ["at once", ""],
-  ["after a timer", "await sleep(50);"],
+  ["at once", "", ""],
+  ["after a timer", "await sleep(50);", ""],
+  ["between two timers", "await sleep(50);", "await sleep(50);"],
 ])(
   "jobs that block %s, each for less than the lease and together for more, run once",
   { tags: "long" },
-  async (_when, wait) => {
+  async (_when, before, after) => {
     const folder = await newFolder();
     const { mail } = await queueIn(folder);
     await Promise.all(Array.from({ length: 24 }, (_, index) => mail.add(index)));
     program(
       folder,
       `mail.work(async ({ id }) => {
-        note("start " + id); ${wait}
-        Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 400);
+        note("start " + id); ${before}
+        Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 400); ${after}
       }, { concurrency: 24, leaseMs: 5000 });`,
     );
     await until(() => ledger(folder, "start").length > 0);
