@@ -73,7 +73,8 @@ export class Commit {
     const { ranges, ports, commits, watches, logs, router, itemsBytesMax } = this.#sources;
     const { failureCount, turn, signal } = this.#options;
     const call = this.#callFor(operations, failureCount);
-    if (this.#isOvertaken && !router.needsServer(call)) return false;
+    const needsServer = router.needsServer(call);
+    if (this.#isOvertaken && !needsServer) return false;
     const itemsBytes = checkedSizeBytes(operations, itemsBytesMax());
     const shared = this.#share(call);
     if (shared !== undefined && (await shared)) return true;
@@ -83,6 +84,11 @@ export class Commit {
     if (result?.outcome === OperateOutcome.done && turn !== undefined)
       router.lastWrites.remember(this.#byName(operations));
     if (held === undefined) return this.#isDone(result);
+    if (needsServer) {
+      // A round of this store may have overtaken the run with its own writes, and then declined them. The values decide.
+      this.#body.overtakenAt = undefined;
+      this.#body.readPosition = commits.position;
+    }
     const check = await this.#validate(held, operations);
     // Another run may have committed while this one was coming back from its await: look once more.
     if (check?.holds(this.#alive) !== true || this.#isOvertaken) {

@@ -148,7 +148,7 @@ export class LogWriter {
         itemsBytes += itemSizeBytes(value);
       }
     }
-    return { operations, seqs, itemsBytes, held: transaction.held };
+    return { ...transaction, operations, seqs, itemsBytes };
   }
 
   #logsOf(wanted: Wanted): Wanted {

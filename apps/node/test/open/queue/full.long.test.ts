@@ -113,6 +113,16 @@ describe("a database that is full", () => {
     expect(await cache.hasMany(["a", "b", "c"])).toEqual([false, false, false]);
   });
 
+  test("a transaction that adds a job is refused for lack of space, and not for a conflict with itself", async () => {
+    const db = await smallDatabase();
+    const mail = await db.queue("mail");
+    const add = (text: string): Promise<unknown> =>
+      db.transaction((transaction) => transaction.in(mail).add(text));
+    await fill((text) => mail.add(text));
+
+    expect(await fill(add)).toBeLessThan(1000);
+  });
+
   test("a transaction that deletes in a dataset with a limit may not add other data", async () => {
     const db = await smallDatabase();
     const limited = await db.dataset("limited", { limitBytes: 100_000 });
