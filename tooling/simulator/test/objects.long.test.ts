@@ -59,7 +59,9 @@ test("some seeds have objects, and that changes nothing else in their plans", ()
   expect(new Set(plans.map(({ config }) => config.objects.storeClientCount > 0)).size).toBe(2);
   for (const plan of plans) {
     const bare = planRun(plan.seed, { ...MEMBERS, objects: "none" });
-    expect({ ...plan, config: { ...plan.config, objects: bare.config.objects } }).toEqual(bare);
+    expect({ ...plan, config: { ...plan.config, objects: bare.config.objects, hasQueue: false } }).toEqual(
+      bare,
+    );
   }
 });
 

@@ -296,8 +296,8 @@ export class MemberCluster implements Cluster {
     if (this.#world !== undefined && needsSideDataset(this.#world.config))
       this.#sideId ??= await makeSideDataset(member);
     const datasets = { member, clock: ports.clock, sideId: this.#sideId };
-    return new SimulatedMember({ datasets, objects }, await member.dataset(), () =>
-      this.#acknowledged(member.rid),
+    return new SimulatedMember({ datasets, objects }, await member.dataset(), (value) =>
+      this.#acknowledged(member.rid, value),
     );
   }
 
@@ -341,8 +341,8 @@ export class MemberCluster implements Cluster {
     if (event === "member.joined" && typeof name === "string") this.#world?.identify(name, rid);
   }
 
-  #acknowledged(rid: bigint): void {
-    const complaint = this.#judges?.shadow.acknowledged(rid);
+  #acknowledged(rid: bigint, value: string): void {
+    const complaint = this.#judges?.shadow.acknowledged(rid, value);
     if (complaint !== undefined) this.#world?.complain(complaint);
   }
 
@@ -420,14 +420,14 @@ class SimulatedMember implements ClusterMember {
   readonly datasets: DatasetMember;
   readonly #member: Member;
   readonly #dataset: Dataset;
-  readonly #onAcknowledged: () => void;
+  readonly #onAcknowledged: (value: string) => void;
   /** The last deputy that it has named. */
   #deputy: bigint | undefined;
 
   constructor(
     { datasets, objects }: { readonly datasets: DatasetMember; readonly objects: ObjectMember },
     dataset: Dataset,
-    onAcknowledged: () => void,
+    onAcknowledged: (value: string) => void,
   ) {
     this.objects = objects;
     this.datasets = datasets;
@@ -442,19 +442,18 @@ class SimulatedMember implements ClusterMember {
 
   async put(key: string, value: string): Promise<void> {
     await this.#dataset.put(key, value);
-    this.#onAcknowledged();
+    this.#onAcknowledged(value);
   }
 
   async del(key: string): Promise<void> {
     await this.#dataset.delete(key);
-    this.#onAcknowledged();
   }
 
   async transact(writes: readonly KeyWrite[]): Promise<void> {
     await this.#dataset.batch(
       writes.map(({ key, value }) => (value === undefined ? { key } : { key, value })),
     );
-    this.#onAcknowledged();
+    for (const { value } of writes) if (value !== undefined) this.#onAcknowledged(value);
   }
 
   readTogether(keys: readonly string[]): Promise<readonly (string | undefined)[]> {

@@ -20,14 +20,21 @@ export class LateEntries {
   #order = 0;
   /** When the last entry of a member landed. */
   readonly #landed: Map<bigint, number> = new Map();
+  /** The bytes of the entries of a member that landed too late. */
+  readonly #lateTexts: Map<bigint, string> = new Map();
   /** When the last eviction of a member was committed. */
   readonly #evictions: Map<bigint, Eviction> = new Map();
 
   /** An entry landed; true if its member was evicted before. */
-  landed(rid: bigint): boolean {
+  landed(rid: bigint, entry: Uint8Array): boolean {
     this.#order += 1;
     this.#landed.set(rid, this.#order);
-    return this.#isLate(rid);
+    if (!this.#isLate(rid)) return false;
+    this.#lateTexts.set(
+      rid,
+      (this.#lateTexts.get(rid) ?? "") + Array.from(entry, (byte) => String.fromCharCode(byte)).join(""),
+    );
+    return true;
   }
 
   /** A committed record says that a member is evicted. */
@@ -46,9 +53,9 @@ export class LateEntries {
     eviction.rejoinedOrder = this.#order;
   }
 
-  /** A member acknowledged a write, the last thing that its journal holds; returns a complaint, or undefined. */
-  acknowledged(rid: bigint): string | undefined {
-    if (!this.#isLate(rid)) return undefined;
+  /** A member acknowledged a write of this value; returns a complaint, or undefined. A value that is not in its entry was shipped. */
+  acknowledged(rid: bigint, value: string): string | undefined {
+    if (!this.#isLate(rid) || this.#lateTexts.get(rid)?.includes(value) !== true) return undefined;
     return `member ${rid} acknowledged a write that landed after its eviction was committed`;
   }
 

@@ -100,8 +100,8 @@ export class ShadowMap {
   }
 
   /** Judges a member that has just acknowledged a write. */
-  acknowledged(rid: bigint): string | undefined {
-    return this.#lateEntries.acknowledged(rid);
+  acknowledged(rid: bigint, value: string): string | undefined {
+    return this.#lateEntries.acknowledged(rid, value);
   }
 
   /** Judges one landing write. */
@@ -166,7 +166,8 @@ export class ShadowMap {
     );
     if (header.rid !== rid) return `a journal entry of ${header.rid} by ${rid}`;
     const quarantined = newest.image.quarantine.get(rid) ?? [];
-    if (this.#lateEntries.landed(rid)) this.#options.counters.add("journal entry landed after an eviction");
+    if (this.#lateEntries.landed(rid, write.bytes))
+      this.#options.counters.add("journal entry landed after an eviction");
     if (member === undefined) return outside(run, quarantined, () => `is in quarantine under ${rid}`);
     if (header.epoch > member.journalEpoch + 2n)
       return `epoch ${header.epoch} of a journal of which only ${member.journalEpoch} is recorded`;
