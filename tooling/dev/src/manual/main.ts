@@ -26,9 +26,18 @@ const PAGE_SECONDS = "120";
 /** What pages import beside Holdfast. It is installed in the versions of these folders. */
 const OTHER_PACKAGES = [
   "apps/bench/node_modules/classic-level",
-  ...["cache-manager", "express", "express-rate-limit", "express-session", "keyv"].map(
-    (name) => `apps/node/node_modules/${name}`,
-  ),
+  ...[
+    "@fastify/cookie",
+    "@fastify/session",
+    "cache-manager",
+    "express",
+    "express-rate-limit",
+    "express-session",
+    "fastify",
+    "keyv",
+    "socket.io",
+    "unstorage",
+  ].map((name) => `apps/node/node_modules/${name}`),
 ];
 const NAMESPACES = [
   ...(process.getuid?.() === 0 ? [] : ["--map-root-user"]),

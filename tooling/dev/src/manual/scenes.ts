@@ -119,6 +119,7 @@ node -p 'require("./member.json").socket')"`,
       "huggingface.co": REGISTRIES,
     },
   },
+  "space.md": { given: `node --input-type=module -e 'await (await import("holdfast")).open("./data")'` },
   "web-apps.md": {
     // One worker without pm2, which npm run soak -- pm2 tries. It ends on the signal of a reload.
     standIns: {
@@ -132,7 +133,15 @@ curl -fs -X POST http://127.0.0.1:3000/users/ada
 curl -fs http://127.0.0.1:3000/ | grep -F '{"visits":1,"users":1}'
 until grep -q 'mail to ada' said; do kill -0 $!; sleep 0.05; done
 kill -INT $!; wait $!`,
-    argsOf: { "cache.mjs": "| grep 42" },
+    argsOf: {
+      "cache.mjs": "| grep 42",
+      "fastify.mjs": `| grep -F '{"visits":2}'`,
+      "live.mjs": `&
+until curl -s http://127.0.0.1:3001/socket.io/; do kill -0 $!; sleep 0.05; done
+kill -INT $!; wait $!`,
+      "storage.mjs": "| grep 1815",
+    },
+    leftOut: { defineNuxtConfig: "it needs Nuxt" },
   },
   "zfs-and-btrfs.md": { test: "apps/node/test/cli/replicate/restoring.long.test.ts" },
 };
