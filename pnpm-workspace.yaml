@@ -19,11 +19,15 @@ publicHoistPattern:
 overrides:
   # Later versions need Node.js 22.
   "cache-manager>@cacheable/utils": 2.5.0
+  "light-my-request>cookie": 1.0.2
   # The suite names this native module, and never loads it.
   "@keyv/test-suite>sqlite3": "-"
 catalog:
   "@aws-sdk/client-s3": 3.1194.0
   "@exodus/bytes": 1.16.0
+  # Later versions need Node.js 22.
+  "@fastify/cookie": 11.0.2
+  "@fastify/session": 11.2.2
   "@grpc/grpc-js": 1.14.7
   "@keyv/test-suite": 2.1.2
   "@msgpack/msgpack": 3.1.3
@@ -55,6 +59,7 @@ catalog:
   express-rate-limit: 8.7.6
   express-session: 1.19.0
   fast-check: 4.10.2
+  fastify: 5.12.10
   # Later versions import "kerberos" on demand, which bundlers of applications fail to resolve.
   https-proxy-agent: 7.0.6
   # The version that cache-manager uses.
@@ -69,10 +74,14 @@ catalog:
   rolldown: 1.2.19
   # Later versions need Node.js 22.
   search-index: 6.0.1
+  socket.io: 4.8.4
+  socket.io-adapter: 2.5.9
+  socket.io-client: 4.8.4
   tape: 5.10.2
   typescript: 7.0.2
   # Typescript 7 has no interface for programs yet.
   typescript-api: npm:typescript@6.0.3
+  unstorage: 1.17.6
   # Later versions need Node.js 22.
   verdaccio: 6.8.0
   vitest: 4.1.12

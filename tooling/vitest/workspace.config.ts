@@ -14,7 +14,7 @@ import { PATIENCE } from "./patience.ts";
 /** These stand among the tests of real processes, but only compute, on volumes in memory. */
 const IN_MEMORY = ["packages/level/test/{abstract-suite,model,write-order}.test.ts"];
 
-const ON_NODE = "block-device|dataset-endpoints|fuse|level|origins|platform-node";
+const ON_NODE = "block-device|dataset-endpoints|fuse|host|level|origins|platform-node";
 
 /** These start processes. They have workers of their own, because a fork takes longer the more memory its parent has. */
 const REAL = [

@@ -247,7 +247,7 @@ export { connect } from "./access/connect.ts";
 export { FileError } from "./text/errors.ts";
 export { createObjectHandler } from "./http/object-handler.ts";
 export type { ObjectHandlerOptions } from "./http/responder.ts";
-export { createStatusHandler } from "./http/status/status-handler.ts";
+export { createStatusHandler, type ShownDatabase } from "./http/status/status-handler.ts";
 export type { StatusHandlerOptions } from "./http/status/status-site.ts";
 export type { ItemChange } from "./open/arguments.ts";
 export type { SavedBackup, SaveOptions } from "./open/backup.ts";
@@ -277,7 +277,10 @@ export type {
   SetOptions,
   ValueEncoding,
   WhenFull,
+  PageOptions,
+  TimedCountOptions,
 } from "./open/options.ts";
+export type { TimedCount } from "./open/writes.ts";
 export type { PastItems } from "./open/past.ts";
 export type { AddedJob } from "./open/queue/new-job.ts";
 export type { Job, JobHandler } from "./open/queue/attempts.ts";

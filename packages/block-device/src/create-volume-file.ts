@@ -13,12 +13,13 @@ import {
   U64_MAX,
   VOLUME_MODE,
 } from "@holdfast/environment/internal";
+import { currentHost } from "@holdfast/host";
 import { constants } from "node:fs";
 import { type FileHandle, open } from "node:fs/promises";
 import { dirname } from "node:path";
 import { AlignedPool } from "./aligned-pool.ts";
 import { openError, reasonOf, refusesDirect, systemCode } from "./device-request.ts";
-import { checkOperatingSystem, writeFlags } from "./operating-system.ts";
+import { checkMayFlush } from "./permission-model.ts";
 
 /** How to make a file. */
 export interface CreateOptions {
@@ -71,7 +72,7 @@ export async function createVolumeFile(
   const sizeBytes = BigInt(size);
   const options = optionsOf(given, CREATE_OPTIONS);
   checkLive(options.signal, MAKING);
-  checkOperatingSystem(path);
+  checkMayFlush(path);
   if (sizeBytes < SIZE_GRANULE_BYTES || sizeBytes % SIZE_GRANULE_BYTES !== 0n)
     throw new RangeError(
       `sizeBytes, a volume's size, is a multiple of ${SIZE_GRANULE_BYTES}, not ${sizeBytes}`,
@@ -80,7 +81,7 @@ export async function createVolumeFile(
     throw new RangeError(`a file cannot have ${sizeBytes} bytes`);
   try {
     await growFile(path, Number(sizeBytes), options);
-    await syncDirectory(dirname(path));
+    await currentHost().files.syncFolder(dirname(path));
   } catch (cause) {
     if (cause instanceof CancelledError) throw cause;
     const isFolderMissing = systemCode(cause) === "ENOENT";
@@ -94,7 +95,7 @@ async function growFile(path: string, sizeBytes: number, options: CreateOptions)
   const { O_CREAT, O_RDWR } = constants;
   try {
     await growAndClose(
-      await open(path, O_RDWR | O_CREAT | writeFlags().direct, VOLUME_MODE),
+      await open(path, O_RDWR | O_CREAT | currentHost().files.directFlag, VOLUME_MODE),
       sizeBytes,
       options,
     );
@@ -137,15 +138,5 @@ async function writeZeros(
     if (position - durableEnd < SYNC_BYTES) continue;
     await file.sync();
     durableEnd = position;
-  }
-}
-
-/** The name of a new file is durable only when its directory is. */
-async function syncDirectory(path: string): Promise<void> {
-  const directory = await open(path, "r");
-  try {
-    await directory.sync();
-  } finally {
-    await directory.close();
   }
 }

@@ -100,6 +100,10 @@ export class FileDevice implements OpenedBlockDevice {
   readonly #measure: FileDeviceFacts["measure"];
   readonly #blocking: BlockingCalls | undefined;
   readonly #inFlight = new Set<Promise<unknown>>();
+  /** Durable writes that have not reached the page cache yet. */
+  readonly #unsynced = new Set<Promise<void>>();
+  #lastSync: Promise<void> | undefined;
+  #nextSync: Promise<void> | undefined;
   #closing: Promise<void> | undefined;
 
   constructor(facts: FileDeviceFacts, pool: AlignedPool) {
@@ -256,7 +260,13 @@ export class FileDevice implements OpenedBlockDevice {
     bytes: Uint8Array,
     { descriptor, visible }: { readonly descriptor: number; readonly visible?: () => void },
   ): Promise<void> {
-    await this.#inPieces(offsetBytes, bytes, "write", this.#descriptor);
+    const written = this.#inPieces(offsetBytes, bytes, "write", this.#descriptor);
+    if (this.#needsSync) this.#unsynced.add(written);
+    try {
+      await written;
+    } finally {
+      this.#unsynced.delete(written);
+    }
     const synced = this.#syncWritten(descriptor).catch((cause: unknown) => {
       const request = { verb: "write", offsetBytes, lengthBytes: bytes.length };
       throw requestError("ERR_HOLDFAST_DEVICE_WRITE", this.url, request, reasonOf(cause), cause);
@@ -270,8 +280,17 @@ export class FileDevice implements OpenedBlockDevice {
 
   /** A direct write to a local file leaves no error in the page cache that a late copy could take away. So its sync may be made twice. */
   #syncWritten(descriptor: number): Promise<void> {
+    if (this.#needsSync) return this.#sharedSync(descriptor);
     if (!this.#tellsVisible || threadPool().isInDoubt) return syncDescriptor(descriptor);
     return this.#attempt(syncInPool(descriptor), () => syncDescriptor(descriptor));
+  }
+
+  /** A flush of the whole drive takes up to 18 ms on a Mac. It begins when the writes under way have ended, and serves them all. */
+  #sharedSync(descriptor: number): Promise<void> {
+    return (this.#nextSync ??= Promise.allSettled([this.#lastSync, ...this.#unsynced]).then(() => {
+      this.#nextSync = undefined;
+      return (this.#lastSync = syncDescriptor(descriptor));
+    }));
   }
 
   /** Goes on with `instead` if the pool is full. The first call keeps its descriptor open until it has ended. */

@@ -41,7 +41,7 @@ const NETWORK_MAGICS: ReadonlySet<number> = new Set([
 const TYPES: Readonly<Record<Exclude<FileSystemKind, "unknown">, string>> = {
   exclusive:
     "ext2 ext3 ext4 xfs btrfs f2fs zfs tmpfs ramfs overlay bcachefs jfs reiserfs nilfs2 ubifs vfat exfat ntfs3 hfsplus " +
-    "fuseblk fuse.zfs fuse.fuse-overlayfs apfs hfs",
+    "fuseblk fuse.zfs fuse.fuse-overlayfs apfs hfs msdos windows-drive",
   // The last two are Docker Desktop's shared folders.
   local: "ecryptfs virtiofs fakeowner fuse.grpcfuse",
   network: "nfs nfs4 cifs smb3 smbfs afpfs webdav ceph fuse.ceph-fuse fuse.glusterfs fuse.sshfs",

@@ -5,6 +5,7 @@ export {
   closeDescriptor,
   openDescriptor,
   readTextFile,
+  readFolder,
   realPath,
   statDescriptor,
   statFileSystem,
@@ -30,7 +31,7 @@ export { isNbdUrl, type NbdAddress, parseNbdUrl } from "./nbd/nbd-url.ts";
 export { type NbdOptions, openNbdDevice } from "./nbd/open-nbd-device.ts";
 export { type Answered, ReplyParser } from "./nbd/reply-parser.ts";
 export { openBlockDevice } from "./open-block-device.ts";
-export { checkOperatingSystem } from "./operating-system.ts";
+export { checkMayFlush } from "./permission-model.ts";
 export { isOnNetwork, keepsSockets, lastingIdentity } from "./file-place.ts";
 export { checkRoomForThread } from "./room-for-thread.ts";
 export { isThreadPoolFull } from "./thread-pool.ts";

@@ -15,6 +15,7 @@ import {
   suggestedCommand,
   withoutSecrets,
 } from "@holdfast/environment/internal";
+import { currentHost } from "@holdfast/host";
 import { AlignedPool } from "./aligned-pool.ts";
 import { BlockingCalls } from "./blocking-calls.ts";
 import { callingThread } from "./calling-thread.ts";
@@ -28,7 +29,7 @@ import { openMemoryDevice } from "./memory-device.ts";
 import { NamedFile } from "./named-file.ts";
 import { isNbdUrl } from "./nbd/nbd-url.ts";
 import type { OpenedBlockDevice, OpenOptions } from "./opened-block-device.ts";
-import { checkOperatingSystem, writeFlags } from "./operating-system.ts";
+import { checkMayFlush } from "./permission-model.ts";
 import { allowsCachedReads, diskFacts, isLocalFile, isReadOnlyDisk } from "./system-facts.ts";
 import { openNbdDevice } from "./nbd/open-nbd-device.ts";
 
@@ -90,7 +91,7 @@ export async function openBlockDevice(
     const settings = { ...options.nbd, ...options };
     return openNbdDevice(url, settings);
   }
-  checkOperatingSystem(url);
+  if (options.isReadOnly !== true) checkMayFlush(url);
   const path = devicePath(url);
   if (path === undefined) {
     const asFile = suggestedCommand([`./${withoutSecrets(url)}`]);
@@ -121,7 +122,8 @@ async function openPath(url: string, path: string, options: OpenOptions): Promis
   const facts = await statPath(path);
   if (!facts.isFile() && !facts.isBlockDevice())
     throw openError(url, "it is neither a file nor a block device");
-  if (process.platform !== "linux") await checkOneHost(url, path, { isFile: facts.isFile(), ...options });
+  if (currentHost().files.directFlag === 0)
+    await checkOneHost(url, path, { isFile: facts.isFile(), ...options });
   if (facts.isFile() && facts.size < SECTOR_BYTES_MAX) throw openError(url, "it has less than 4096 bytes");
   if (options.isReadOnly !== true && facts.isBlockDevice() && (await isReadOnlyDisk(facts.rdev)))
     throw openError(url, `the disk is ${READ_ONLY}`);
@@ -177,7 +179,10 @@ async function checkOneHost(
 ): Promise<void> {
   if (!isFile) throw openError(url, "a disk as the volume needs Linux: use a file");
   if (isReadOnly !== true && (await fileSystemKind(path)) === "network")
-    throw openError(url, "a volume on a network file system needs Linux: use a local disk");
+    throw openError(
+      url,
+      `it is on a network drive, and ${currentHost().name} would not show what other hosts write there: use a local disk, or Linux`,
+    );
 }
 
 interface Descriptors {
@@ -194,7 +199,7 @@ async function openDescriptors(
   isBlockDevice: boolean,
 ): Promise<Descriptors> {
   const { O_EXCL, O_RDONLY, O_RDWR } = constants;
-  const { direct, durable } = writeFlags();
+  const { directFlag: direct, durableFlag: durable } = currentHost().files;
   const needsSync = durable === 0;
   const access = options.isReadOnly === true ? O_RDONLY : O_RDWR;
   // The claim of the first descriptor would refuse a second one; and O_EXCL means nothing for an existing file.

@@ -1,6 +1,6 @@
+import { mountAt, parseMountInfo, parseMountTable } from "@holdfast/host/internal";
 import { expect, test } from "vitest";
 import { kindOfMount } from "../src/file-systems.ts";
-import { mountAt, parseMountInfo, parseMountTable } from "../src/mounts.ts";
 
 const LINUX = parseMountInfo(String.raw`26 32 0:24 / /proc rw - proc proc rw
 32 2 254:0 / / rw shared:1 - ext4 /dev/vda rw

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { mountHazards } from "../src/mount-hazards.ts";
 import { warnOfHazards, warnOfMount } from "../src/mount-warnings.ts";
-import { parseMountInfo } from "../src/mounts.ts";
+import { parseMountInfo } from "@holdfast/host/internal";
 
 /** As Linux 6.1 lists a mount with the default options. */
 const SAFE =

@@ -30,3 +30,9 @@ function descendsFrom(value: unknown, name: string): boolean {
     if (Reflect.get(kind, "name") === name) return true;
   return false;
 }
+
+/** True if `error` has one of these codes, whether it is an error of Holdfast or of the system, and of whichever realm. */
+export function hasCode(error: unknown, ...codes: readonly string[]): boolean {
+  const code: unknown = Reflect.get(Object(error), "code");
+  return typeof code === "string" && codes.includes(code);
+}

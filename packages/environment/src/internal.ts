@@ -29,3 +29,4 @@ export * from "./semaphore.ts";
 export * from "./at-once.ts";
 export * from "./waiting.ts";
 export { type Aborter, makeAborter, utf8, type Utf8, warnProgrammer } from "./web-globals.ts";
+export { hasCode } from "./any-realm.ts";

@@ -9,6 +9,8 @@ const GUESSED_LENGTH_MIN = 4;
 
 /** Other stores' names, each with the option that does the same here. */
 const SYNONYMS: readonly (readonly [RegExp, string])[] = [
+  [/^(gt|startafter|cursor)$/, "after"],
+  [/^(lt|endbefore)$/, "before"],
   [/^(gte?|start|startkey|begin|min)$/, "from"],
   [/^(lte?|end|endkey|max)$/, "to"],
   [/^(count|size|length|take|top|page)$/, "limit"],

@@ -4,6 +4,7 @@ export { type SpaceOptions, spaceOptionsOf } from "./client/space-reader.ts";
 export * from "./backup/backup-types.ts";
 export { HintNote } from "@holdfast/quorum";
 export { readBackup } from "./backup/backup-reader.ts";
+export { VolumeCopy } from "./backup/volume-copy.ts";
 export { restoreBackup } from "./backup/restore-backup.ts";
 export { VolumeEndpointError } from "./endpoint/endpoint-error.ts";
 export * from "./endpoint/endpoint-options.ts";

@@ -52,6 +52,7 @@ import {
   TooFewVotersError,
   Command,
   DatasetCommand,
+  DatasetOutcome,
   EMPTY_BODY,
   VolumeStatfs,
   FenceReply,
@@ -315,7 +316,18 @@ export class Member {
 
   /** For the code that writes and restores backups. */
   async backupParts(): Promise<BackupParts<Member>> {
-    return { member: this, objects: await this.#parts.objects(), log: this.#parts.log };
+    return {
+      member: this,
+      objects: await this.#parts.objects(),
+      directory: this.#parts.directory,
+      log: this.#parts.log,
+    };
+  }
+
+  /** About how many blocks hold items that are deleted, and come free with the next merges. */
+  async deletedBlocks(): Promise<number> {
+    const reply = await this.#parts.link.request(DatasetCommand.deletedBlocks, EMPTY_BODY, undefined);
+    return Number(DatasetOutcome.decode(reply).value);
   }
 
   /** Returns the local state, without a request to the server. */

@@ -1,7 +1,9 @@
 /*
- * Addresses of streams: `tcp://HOST:PORT` and `tls://HOST:PORT` (an IPv6 host in brackets), and `unix:/PATH`.
+ * Addresses of streams: `tcp://HOST:PORT` and `tls://HOST:PORT` (an IPv6 host in brackets), `unix:/PATH`, and `local:NAME`: a
+ * socket under a name of the system, such as a named pipe of Windows.
  */
 import { BlockList, isIP } from "node:net";
+import { currentHost } from "@holdfast/host";
 import { isSocketPath } from "./socket-path.ts";
 
 /** A host and a port, spoken to in the clear or through TLS. */
@@ -16,6 +18,7 @@ export type StreamAddress = HostAddress | { readonly type: "unix"; readonly path
 
 const PORT_MAX = 65_535;
 const HOST_AND_PORT = /^(tcp|tls):\/\/(?:\[([0-9a-f:.]+(?:%[\w.-]+)?)\]|([\w.-]+)):(\d{1,5})$/i;
+const LOCAL_NAME = /^local:\.?\w[\w.-]{0,79}$/;
 
 const loopback = new BlockList();
 loopback.addSubnet("127.0.0.0", 8, "ipv4");
@@ -27,6 +30,8 @@ export function parseAddress(text: string): StreamAddress | undefined {
     const path = text.slice("unix:".length);
     return isSocketPath(path) ? { type: "unix", path } : undefined;
   }
+  if (LOCAL_NAME.test(text))
+    return { type: "unix", path: currentHost().sockets.pathOfName(text.slice("local:".length)) };
   const match = HOST_AND_PORT.exec(text);
   if (match === null) return undefined;
   const [, scheme, host6, name, digits] = match;

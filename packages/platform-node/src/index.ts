@@ -1,7 +1,7 @@
 export { nodeClock } from "./clock.ts";
 export { nodeCryptography } from "./cryptography.ts";
 export { executableFenceAgent } from "./fence-agent.ts";
-export { nodeProcesses } from "./fence-process.ts";
+export { nodeProcesses } from "./node-processes.ts";
 export { NodeMemberSockets, type VolumeFile } from "./member-sockets.ts";
 export { nodePorts, type NodePorts } from "./node-ports.ts";
 export { type PipeEnds, pipeStream } from "./pipe-stream.ts";

@@ -19,7 +19,7 @@ import type { NodeListener, NodeTransport } from "./transport.ts";
 const SOCKET_MODE = 0o666;
 
 /** A look is one system call. A watch would take one of the 128 instances of inotify that a user has. */
-const LOOK_EVERY_MS = 2000;
+export const LOOK_EVERY_MS = 2000;
 
 /** Options of {@link LastingSocket}. */
 export interface LastingSocketOptions {
@@ -66,6 +66,17 @@ export class LastingSocket implements MemberSocket {
     await this.#looking;
     if (!(await isRemoved(this.#options.path, this.#options.log))) return this.leaveBehind();
     await Promise.all([this.#first.close(), this.#replacement?.close()]);
+  }
+
+  /** Takes the member's name back from a file that stands in its place. */
+  async uncover(): Promise<void> {
+    const earlier = this.#looking;
+    const replaced = (async () => {
+      await earlier;
+      if (!this.#isClosed) await this.#replace();
+    })();
+    this.#looking = Promise.allSettled([replaced]).then(() => {});
+    await replaced;
   }
 
   leaveBehind(): void {
@@ -123,7 +134,8 @@ export async function isRemoved(path: string, log: Logger): Promise<boolean> {
   }
 }
 
-async function isMissing(path: string): Promise<boolean> {
+/** True if nothing has this name. */
+export async function isMissing(path: string): Promise<boolean> {
   try {
     await lstat(path);
     return false;

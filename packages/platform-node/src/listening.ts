@@ -19,7 +19,7 @@ export async function listening(server: Server, place: StreamAddress, address: s
   } catch (cause) {
     if (systemCode(cause) !== "EADDRINUSE")
       throw transportError("ERR_HOLDFAST_LISTEN", address, reasonOf(cause), cause);
-    if (place.type !== "unix" || !(await isFreed(place.path, address))) {
+    if (place.type !== "unix" || !isFilePath(place.path) || !(await isFreed(place.path, address))) {
       const reason = "somebody listens there already";
       throw transportError("ERR_HOLDFAST_ADDRESS_IN_USE", address, reason, cause);
     }
@@ -59,6 +59,11 @@ function listenAt(server: Server, where: ListenOptions): Promise<void> {
   });
 }
 
+/** An abstract socket and a named pipe have no file. */
+function isFilePath(path: string): boolean {
+  return !path.startsWith("\0") && !path.startsWith("\\\\");
+}
+
 /** A process that is killed leaves the file of its Unix socket behind. True if that was so and the file is gone. */
 async function isFreed(path: string, address: string): Promise<boolean> {
   try {
@@ -75,12 +80,21 @@ async function isFreed(path: string, address: string): Promise<boolean> {
 
 /** True unless a connection to this socket is refused: a full queue, for one, says that somebody is there. */
 export async function isAnswered(path: string): Promise<boolean> {
+  return (await failureOfConnecting(path)) !== "ECONNREFUSED";
+}
+
+/** The same for a socket that need not exist. */
+export async function isListening(path: string): Promise<boolean> {
+  return !["ECONNREFUSED", "ENOENT"].includes((await failureOfConnecting(path)) ?? "");
+}
+
+async function failureOfConnecting(path: string): Promise<string | undefined> {
   const short = await shortSocketPath(path);
   const probe = connect({ path: short.path });
   try {
     return await new Promise((resolve) => {
-      probe.on("connect", () => resolve(true));
-      probe.on("error", (error) => resolve(systemCode(error) !== "ECONNREFUSED"));
+      probe.on("connect", () => resolve(undefined));
+      probe.on("error", (error) => resolve(systemCode(error)));
     });
   } finally {
     probe.destroy();

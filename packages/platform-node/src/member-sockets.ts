@@ -13,11 +13,13 @@
  * Without a boot id it is not known which start of the kernel a process ran on, and on a disk of this host both cases hold. But the kernels
  * of macOS and BSD also refuse a connection when the queue of a socket is full (`unp_connect`), as that of a paused process may be. There
  * the process id must be free too.
+ *
+ * Outside of containers a member has a sign in place of its socket (member-sign.ts).
  */
 import { createHash } from "node:crypto";
 import { type BigIntStats, lstatSync, realpathSync } from "node:fs";
-import { lstat, open, opendir, readdir, realpath } from "node:fs/promises";
-import { dirname, join } from "node:path";
+import { lstat, opendir, readdir, realpath } from "node:fs/promises";
+import { basename, dirname, join } from "node:path";
 import {
   type ByteStream,
   hexId,
@@ -31,14 +33,17 @@ import {
   type SharedFiles,
 } from "@holdfast/environment/internal";
 import { wallClockMs } from "@holdfast/environment/real-time";
+import { currentHost, isThere, namespaceOf } from "@holdfast/host/internal";
 import { systemCode } from "./failures.ts";
-import { isThere, nodeProcesses } from "./fence-process.ts";
-import { isRemoved, LastingSocket } from "./lasting-socket.ts";
-import { isAnswered } from "./listening.ts";
+import { isRemoved, LastingSocket, type LastingSocketOptions } from "./lasting-socket.ts";
+import { isAnswered, isListening } from "./listening.ts";
+import { ENTRY_SUFFIX, entryAt, knock, LocalEntries } from "./member-entries.ts";
+import { isClosedHere, readSign } from "./member-sign.ts";
+import { nodeProcesses } from "./node-processes.ts";
 import { foldersOfOpenFiles } from "./open-files.ts";
-import { namespaceOf } from "./process-identity.ts";
 import { nodeRandom } from "./random.ts";
 import { NodeSharedFiles, SHARED_FILE_SUFFIX } from "./shared-files.ts";
+import { pathBehindSign, SignedSocket } from "./signed-socket.ts";
 import type { NodeTransport } from "./transport.ts";
 
 /** A socket that is younger may belong to a process that has bound it and does not listen yet. */
@@ -58,6 +63,8 @@ export interface VolumeFile {
   readonly kernel?: string;
   /** False if a socket in its folder may refuse connections while it is open. Default true. */
   readonly provesEnds?: boolean;
+  /** True: on Linux the folder gets no socket until a container needs one, so that `fs.cp` can copy it after a kill. */
+  readonly prefersSigns?: boolean;
   /** lstat(2) on another thread, for a folder that may wait for a network. By default the calling thread looks, as it does to connect. */
   readonly statLink?: ((path: string) => Promise<BigIntStats>) | undefined;
 }
@@ -77,6 +84,7 @@ export class NodeMemberSockets implements MemberSockets {
   readonly #folder: string;
   readonly #isOnLocalDisk: boolean;
   readonly #provesEnds: boolean;
+  readonly #prefersSigns: boolean;
   readonly #statLink: VolumeFile["statLink"];
   readonly #prefix: string;
   /** Also those of earlier releases. */
@@ -92,6 +100,7 @@ export class NodeMemberSockets implements MemberSockets {
     this.#folder = folder;
     this.#isOnLocalDisk = isOnLocalDisk;
     this.#provesEnds = provesEnds;
+    this.#prefersSigns = file.prefersSigns ?? false;
     this.#statLink = file.statLink;
     this.#prefix = prefixOf(identity);
     this.#prefixes = [...new Set([this.#prefix, prefixOf(formerIdentity)])];
@@ -139,32 +148,42 @@ export class NodeMemberSockets implements MemberSockets {
   /** True if the member's socket takes a connection, so its process lives. */
   async answers(rid: bigint): Promise<boolean> {
     const path = this.#pathOf(rid);
-    return (await socketAt(path, this.#statLink)) !== undefined && (await isAnswered(path));
+    const entry = await entryAt(path, this.#statLink);
+    return entry !== undefined && (await knock(path, entry));
   }
 
   async listen(rid: bigint, accept: (stream: ByteStream) => void): Promise<MemberSocket | undefined> {
-    const path = this.#pathOf(rid);
-    try {
-      return await LastingSocket.open({
-        path,
-        draftPath: this.#pathOf(nodeRandom.u64()),
-        neededPath: this.#volumePath ?? this.#folder,
-        accept,
-        // The member need not wait: a socket that a loss of power takes away only proves nothing.
-        onMade: () => void (this.#isOnLocalDisk && this.#syncFolder()),
-        transport: this.#transport,
-        log: this.#log,
-      });
-    } catch (error) {
-      const facts = { event: "member.socket-unavailable", path, err: error };
-      this.#log.info(facts, "no socket beside the volume: only this member's address reaches it");
-      return undefined;
-    }
+    const options: LastingSocketOptions = {
+      path: this.#pathOf(rid),
+      draftPath: this.#pathOf(nodeRandom.u64()),
+      neededPath: this.#volumePath ?? this.#folder,
+      accept,
+      // The member need not wait: an entry that a loss of power takes away only proves nothing.
+      onMade: () => void (this.#isOnLocalDisk && this.#syncFolder()),
+      transport: this.#transport,
+      log: this.#log,
+    };
+    const place = currentHost().sockets.place();
+    const wantsSign = place === "apart" || (place === "either" && this.#prefersSigns && this.areBesideVolume);
+    const inFolder = { ...options, ...(wantsSign && { onMade: () => {} }) };
+    const covered =
+      place === "apart" ? undefined : await this.#tolerating(options, LastingSocket.open(inFolder));
+    const entries = new LocalEntries(this.#folder, this.#prefix);
+    const { requestPath } = entries;
+    const signed = wantsSign
+      ? await this.#tolerating(options, SignedSocket.open({ ...options, covered, requestPath }))
+      : undefined;
+    // Each member makes its entry before it looks at the others. So of two that start together, one sees the other.
+    if (covered !== undefined && signed !== undefined && entries.areSocketsWanted()) await signed.uncover();
+    if (this.areBesideVolume) await entries.requestSockets();
+    return signed ?? covered;
   }
 
   async addressOf(rid: bigint): Promise<string | undefined> {
     const path = this.#pathOf(rid);
-    return (await socketAt(path, this.#statLink)) === undefined ? undefined : `unix:${path}`;
+    const entry = await entryAt(path, this.#statLink);
+    if (entry === undefined) return undefined;
+    return entry.isSocket() ? `unix:${path}` : `local:${basename(path)}`;
   }
 
   async tidy(isNeeded: (rid: bigint) => boolean): Promise<void> {
@@ -175,6 +194,7 @@ export class NodeMemberSockets implements MemberSockets {
         // A server that was killed had no time to hide it. A living one makes another for the next reader.
         if (name.startsWith(this.#prefix) && name.endsWith(SHARED_FILE_SUFFIX))
           await isRemoved(join(this.#folder, name), this.#log);
+        if (name.endsWith("sockets-wanted")) new LocalEntries(this.#folder, this.#prefix).dropRequest();
       }
     } catch (error) {
       const facts = { event: "member.socket-stays", folder: this.#folder, err: error };
@@ -182,10 +202,21 @@ export class NodeMemberSockets implements MemberSockets {
     }
   }
 
+  async #tolerating<T>({ path }: LastingSocketOptions, opening: Promise<T>): Promise<T | undefined> {
+    try {
+      return await opening;
+    } catch (error) {
+      this.#log.info(
+        { event: "member.socket-unavailable", path, err: error },
+        "no socket beside the volume: other containers cannot reach this member",
+      );
+      return undefined;
+    }
+  }
+
   async #syncFolder(): Promise<void> {
     try {
-      const folder = await open(this.#folder, "r");
-      await folder.sync().finally(() => folder.close());
+      await currentHost().files.syncFolder(this.#folder);
     } catch (error) {
       const facts = { event: "member.socket-unavailable", path: this.#folder, err: error };
       this.#log.info(facts, "the socket beside the volume may not outlast a loss of power");
@@ -193,34 +224,55 @@ export class NodeMemberSockets implements MemberSockets {
   }
 
   async #removeIfLeftOver(path: string): Promise<void> {
-    const socket = await socketAt(path, this.#statLink);
-    const isOld = socket !== undefined && wallClockMs() - Number(socket.mtimeMs) > LEFT_OVER_AGE_MS;
-    if (isOld && !(await isAnswered(path))) await isRemoved(path, this.#log);
+    const entry = await entryAt(path, this.#statLink);
+    const isOld = entry !== undefined && wallClockMs() - Number(entry.mtimeMs) > LEFT_OVER_AGE_MS;
+    if (!isOld || (await knock(path, entry))) return;
+    if (entry.isFile() && currentHost().sockets.areNamesFiles)
+      await isRemoved(pathBehindSign(path), this.#log);
+    await isRemoved(path, this.#log);
   }
 
-  async #isDead(process: ProcessIdentity, rid: bigint): Promise<boolean> {
-    if (!this.#provesEnds || !this.#isSocketProof(process)) return false;
+  async #isDead(other: ProcessIdentity, rid: bigint): Promise<boolean> {
+    if (!this.#provesEnds || !isTraceable(nodeProcesses.own) || !isTraceable(other)) return false;
     for (const prefix of this.#prefixes) {
       const path = this.#pathOf(rid, prefix);
-      const socket = await socketAt(path, this.#statLink);
-      if (socket !== undefined)
-        return !(await isAnswered(path)) && (await socketAt(path, this.#statLink))?.ino === socket.ino;
+      const entry = await entryAt(path, this.#statLink);
+      if (entry === undefined) continue;
+      if (entry.isFile()) return this.#isSignProof(path, other);
+      return (
+        this.#isSocketProof(other) &&
+        !(await isAnswered(path)) &&
+        (await entryAt(path, this.#statLink))?.ino === entry.ino
+      );
     }
     return false;
+  }
+
+  #isSignProof(path: string, other: ProcessIdentity): boolean {
+    const { own } = nodeProcesses;
+    // LXC gives a container a boot id of its own, so only a process outside of containers knows that another one is over.
+    const isOfEarlierBoot = !isBootless(own) && !isBootless(other) && other.bootId !== own.bootId;
+    if (isOfEarlierBoot) return this.#isOnLocalDisk && currentHost().sockets.place() !== "folder";
+    const sign = readSign(path);
+    if (typeof sign !== "object") return sign === "released" && this.#isOnLocalDisk;
+    const isOfThisProcess =
+      other.pid === own.pid && other.bootId === own.bootId && namespaceOf(other) === namespaceOf(own);
+    // Without a lock and a boot id, a free process id is all that is left.
+    const isFree = isBootless(own) && isBootless(other) && this.#isOnLocalDisk && !isThere(other.pid);
+    return isFree || (isOfThisProcess && isClosedHere(path, sign));
   }
 
   /** True if a socket that refuses connections proves the end of this process. */
   #isSocketProof(other: ProcessIdentity): boolean {
     const { own } = nodeProcesses;
-    if (!isTraceable(own) || !isTraceable(other)) return false;
     if (isBootless(own) || isBootless(other))
-      return this.#isOnLocalDisk && (process.platform === "linux" || !isThere(other.pid));
+      return this.#isOnLocalDisk && (currentHost().sockets.refusesOnlyWhenClosed || !isThere(other.pid));
     // What /proc shows is for /proc to tell.
     return other.bootId === own.bootId ? namespaceOf(other) !== namespaceOf(own) : this.#isOnLocalDisk;
   }
 
   #pathOf(rid: bigint, prefix: string = this.#prefix): string {
-    return join(this.#folder, `${prefix}${hexId(rid)}${this.#suffix}.sock`);
+    return join(this.#folder, `${prefix}${hexId(rid)}${this.#suffix}${ENTRY_SUFFIX}`);
   }
 
   #ridOf(name: string): bigint | undefined {
@@ -246,19 +298,25 @@ export async function wakeMembers(
 ): Promise<void> {
   const folder = dirname(await realpath(file.path));
   const prefix = prefixOf(file.identity);
-  const nameOf = (rid: bigint): string => `${prefix}${hexId(rid)}.sock`;
+  const nameOf = (rid: bigint): string => `${prefix}${hexId(rid)}${ENTRY_SUFFIX}`;
+  await new LocalEntries(folder, prefix).requestSockets();
   const names = await readdir(folder).catch((error: unknown) => {
     if (systemCode(error) !== "EACCES") throw error;
     return rids.map(nameOf);
   });
-  for (const name of names) if (name.startsWith(prefix)) await isAnswered(join(folder, name));
+  const wake = async (path: string): Promise<boolean> => {
+    const entry = await entryAt(path, statInPool);
+    if (entry !== undefined) await knock(path, entry);
+    return entry !== undefined;
+  };
+  for (const name of names)
+    if (name.startsWith(prefix) && name.endsWith(ENTRY_SUFFIX)) await wake(join(folder, name));
 
   for (const [rid, process] of members) {
-    if ((await socketAt(join(folder, nameOf(rid)), statInPool)) !== undefined) continue;
-    for (const other of await foldersOfOpenFiles(process)) {
-      const path = join(other, nameOf(rid));
-      if ((await socketAt(path, statInPool)) !== undefined) await isAnswered(path);
-    }
+    const path = join(folder, nameOf(rid));
+    if ((await entryAt(path, statInPool)) !== undefined || (await isListening(pathBehindSign(path))))
+      continue;
+    for (const other of await foldersOfOpenFiles(process)) await wake(join(other, nameOf(rid)));
   }
 }
 
@@ -272,14 +330,4 @@ function prefixOf(identity: string): string {
 
 function digestOf(text: string): string {
   return createHash("sha256").update(text).digest("hex");
-}
-
-/** Undefined when there is no socket, or none that this user may see. */
-async function socketAt(path: string, statLink: VolumeFile["statLink"]): Promise<BigIntStats | undefined> {
-  try {
-    const facts = statLink === undefined ? lstatSync(path, { bigint: true }) : await statLink(path);
-    return facts.isSocket() ? facts : undefined;
-  } catch {
-    return undefined;
-  }
 }

@@ -4,8 +4,8 @@
 import { readFile, readdir, readlink } from "node:fs/promises";
 import { dirname, isAbsolute, join } from "node:path";
 import type { ProcessIdentity } from "@holdfast/environment";
-import { nodeProcesses } from "./fence-process.ts";
-import { namespaceOf, parseProcessStat, threadOf } from "./process-identity.ts";
+import { namespaceOf, parseProcessStat, threadOf } from "@holdfast/host/internal";
+import { nodeProcesses } from "./node-processes.ts";
 
 /** A process with more open files is not looked through. */
 const OPEN_FILES_MAX = 16_384;

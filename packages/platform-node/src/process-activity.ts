@@ -5,8 +5,8 @@
  */
 import { readdirSync, readFileSync, readlinkSync } from "node:fs";
 import type { ProcessActivity, ProcessIdentity } from "@holdfast/environment";
+import { parseProcessStat, statFields, threadOf } from "@holdfast/host/internal";
 import { systemCode } from "./failures.ts";
-import { parseProcessStat, statFields, threadOf } from "./process-identity.ts";
 
 /** /proc counts processor time in hundredths of a second. */
 const TICK_MS = 10;

@@ -6,8 +6,8 @@ import { readdirSync, readFileSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import type { ProcessIdentity } from "@holdfast/environment";
 import { nextTurn } from "@holdfast/environment/real-time";
+import { statFields } from "@holdfast/host/internal";
 import { systemCode } from "./failures.ts";
-import { statFields } from "./process-identity.ts";
 
 /** A guard's word is this, the number of its process, a dot, and the start time of that process. */
 export const GUARD_WORD_PREFIX = "holdfast-guard-of-";

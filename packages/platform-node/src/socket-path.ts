@@ -15,10 +15,8 @@ import {
   unlinkSync,
 } from "node:fs";
 import { basename, dirname, resolve } from "node:path";
-import { isError } from "@holdfast/environment";
-
-/** `sun_path` without the zero behind it. Node.js would cut a longer path short. */
-const PATH_BYTES_MAX = process.platform === "linux" ? 107 : 103;
+import { hasCode } from "@holdfast/environment/internal";
+import { currentHost } from "@holdfast/host";
 
 /** What stands before the name at most: Linux gives a process no more than 2^30 descriptors. A link's path is no longer. */
 const PREFIX_BYTES_MAX = "/proc/self/fd/1073741824/".length;
@@ -35,15 +33,16 @@ export interface SocketPath {
 /** True if a socket with this path can be reached. */
 export function isSocketPath(path: string): boolean {
   if (path === "" || path.includes("\0")) return false;
-  if (Buffer.byteLength(path) <= PATH_BYTES_MAX) return true;
-  return PREFIX_BYTES_MAX + Buffer.byteLength(basename(path)) <= PATH_BYTES_MAX;
+  if (Buffer.byteLength(path) <= currentHost().sockets.pathBytesMax) return true;
+  return PREFIX_BYTES_MAX + Buffer.byteLength(basename(path)) <= currentHost().sockets.pathBytesMax;
 }
 
 /** Makes a path short enough. @throws what opening its folder, or making the link, throws. */
 export async function shortSocketPath(path: string): Promise<SocketPath> {
-  if (Buffer.byteLength(path) <= PATH_BYTES_MAX) return { path, release: () => {} };
-  const hasDescriptors = process.platform === "linux" && existsSync("/proc/self/fd");
-  return hasDescriptors ? throughDescriptor(path) : throughLink(path);
+  // Node.js would cut a longer path short. An abstract name has no zero behind it.
+  if (path.startsWith("\0") || Buffer.byteLength(path) <= currentHost().sockets.pathBytesMax)
+    return { path, release: () => {} };
+  return existsSync("/proc/self/fd") ? throughDescriptor(path) : throughLink(path);
 }
 
 function throughDescriptor(path: string): SocketPath {
@@ -77,6 +76,6 @@ function removeIfThere(remove: () => void): void {
   try {
     remove();
   } catch (error) {
-    if (!(isError(error) && "code" in error && error.code === "ENOENT")) throw error;
+    if (!hasCode(error, "ENOENT")) throw error;
   }
 }

@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { describe, expect, test } from "vitest";
 import type { ProcessIdentity } from "@holdfast/environment";
-import { hasKillPending } from "../src/fence-process.ts";
+import { hasKillPending } from "@holdfast/host/internal";
 import { nodeProcesses, parseProcessStat, type ProcessStat } from "../src/internal.ts";
 
 const { own } = nodeProcesses;

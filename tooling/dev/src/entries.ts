@@ -6,7 +6,10 @@ export const ENTRIES: Readonly<Record<string, string>> = {
   level: "packages/level/dist/index",
   "express-rate-limit": "apps/node/dist/open/adapters/express-rate-limit",
   "express-session": "apps/node/dist/open/adapters/express-session",
+  "fastify-session": "apps/node/dist/open/adapters/fastify-session",
   keyv: "apps/node/dist/open/adapters/keyv",
+  "socket.io": "apps/node/dist/open/adapters/socket-io",
+  unstorage: "apps/node/dist/open/adapters/unstorage",
 };
 
 /**

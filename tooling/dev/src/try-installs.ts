@@ -16,6 +16,7 @@ import { CommandError, NewMachine } from "./new-machine.ts";
 import { tryRelease } from "./release/try-release.ts";
 import { tryReadmes } from "./try-readmes.ts";
 import { useHoldfast } from "./use-holdfast.ts";
+import { useKeyv6 } from "./use-keyv-6.ts";
 import { useLevel } from "./use-level.ts";
 import { readManifest, ROOT, tarballOf, workspacePackages } from "./workspace.ts";
 
@@ -81,6 +82,13 @@ const ATTEMPTS: { readonly name: string; readonly tools?: readonly string[]; rea
     attempt: async (machine) => {
       await machine.run("npm", "install", tarballOf(root));
       await useHoldfast(machine, "npm");
+    },
+  },
+  {
+    name: "npm, beside Keyv 6",
+    attempt: async (machine) => {
+      await machine.run("npm", "install", tarballOf(root));
+      await useKeyv6(machine);
     },
   },
   {

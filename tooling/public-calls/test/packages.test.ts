@@ -50,8 +50,8 @@ describe("block-device", async () => {
       arguments: [argument("device", device)],
     },
     isNbdUrl: { call: blockDevice.isNbdUrl, arguments: [argument("url", "nbd:", "text")] },
-    checkOperatingSystem: {
-      call: blockDevice.checkOperatingSystem,
+    checkMayFlush: {
+      call: blockDevice.checkMayFlush,
       arguments: [argument("url", "a", "text")],
     },
     usableMemoryBytes: { call: blockDevice.usableMemoryBytes, arguments: [] },

@@ -14,7 +14,14 @@ export const REFERENCE_PAGE = "docs/reference/api.md";
 const FIRST_NAMES: ReadonlySet<string> = new Set(["open", "isHoldfastError", "QueueTransaction"]);
 
 /** Subpaths of `holdfast`. Each gets a section with all its exports, because their names repeat. */
-const ADAPTERS = ["keyv", "express-session", "express-rate-limit"];
+const ADAPTERS = [
+  "keyv",
+  "express-session",
+  "express-rate-limit",
+  "fastify-session",
+  "socket.io",
+  "unstorage",
+];
 
 /** These have pages of their own. */
 const ELSEWHERE: ReadonlyMap<string, string> = new Map([

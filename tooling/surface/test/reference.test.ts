@@ -20,6 +20,9 @@ test("the reference of open agrees with the declarations; npm run reference writ
     "keyv",
     "express-session",
     "express-rate-limit",
+    "fastify-session",
+    "socket.io",
+    "unstorage",
   ]);
-  for (const section of adapters) expect(section).toContain("constructor(source: Source");
+  for (const section of adapters) expect(section).toContain("(source: Source");
 });

@@ -12,7 +12,7 @@ import { addDatasetCommands } from "./commands/dataset-options.ts";
 import { addDoctorCommand } from "./commands/doctor-options.ts";
 import { addImportCommand } from "./commands/import-options.ts";
 import { addFenceCommand } from "./commands/fence-options.ts";
-import { addGrowCommand } from "./commands/grow-options.ts";
+import { addGrowCommand, addShrinkCommand } from "./commands/grow-options.ts";
 import { addItemCommands } from "./commands/item-options.ts";
 import { addLockCommand } from "./commands/lock-options.ts";
 import { addObjectCommands } from "./commands/object-options.ts";
@@ -34,6 +34,7 @@ import {
 } from "./options/common-options.ts";
 import { addConnectOption, withConnect } from "./options/connect-option.ts";
 import { ExitCode, exitCodeFor } from "./exit-codes.ts";
+import { groupCommands } from "./help-groups.ts";
 import { UsageError } from "../text/errors.ts";
 import { acceptFolders, withFolderHint } from "./options/folder-argument.ts";
 import { atSnapshot, type ItemOptions, onItems, target } from "./options/item-flags.ts";
@@ -77,13 +78,16 @@ function wordsOfCall(argv: readonly string[]): readonly string[] {
   }
 }
 
-const AFTER_HELP = `
-First steps:
-  holdfast mkfs ./volume.hf --size 1G
-  holdfast run ./volume.hf &
-  holdfast put ./volume.hf ada 1815
-  holdfast scan ./volume.hf
+const DESCRIPTION = `Works with the database that a program opens with open("./data"), also while it is in use.
 
+  holdfast status ./data
+  holdfast scan ./data --prefix user/
+  holdfast put ./data user/ada '{"born":1815}'
+  holdfast backup ./data monday.backup
+
+A <url> is such a folder, or a volume that "holdfast mkfs" has made on a file or a disk.`;
+
+const AFTER_HELP = `
 Data goes to standard output, everything else to standard error. Exit codes: 0 done, 1 failure, 2 mistake in the call,
 3 no such key, dataset, snapshot, object or member, 4 no server in time, 5 evicted,
 6 check, repair or --skip-damage reports damage (other commands fail at damage with 1), or doctor a problem,
@@ -96,7 +100,7 @@ const renewCommands = (): Promise<typeof import("./commands/renew.ts")> => impor
 
 function makeProgram(isJson: boolean, exit: (code: number) => void): Command {
   const program = new Command("holdfast")
-    .description("Several processes share one volume as if each owned it.")
+    .description(DESCRIPTION)
     .version(RELEASE)
     .showSuggestionAfterError()
     // An option belongs to the last command before it: "replicate" and "replicate status" both have some.
@@ -113,6 +117,7 @@ function makeProgram(isJson: boolean, exit: (code: number) => void): Command {
   addDoctorCommand(program, exit);
   addRepairCommand(program, exit);
   addGrowCommand(program);
+  addShrinkCommand(program);
   addItemCommands(program);
   addBulkCommands(program, exit);
   addQueueCommands(program);
@@ -129,6 +134,7 @@ function makeProgram(isJson: boolean, exit: (code: number) => void): Command {
   addReplicateCommands(program, exit);
   addRunCommand(program, exit);
   addSetupCommands(program);
+  groupCommands(program);
   refuseMistakes(program);
   acceptFolders(program);
   return program;

@@ -1,5 +1,11 @@
 /* Turns the arguments of a database's calls into those of the store. */
-import { checkText, type OptionChecks, strictOptionsOf, wrongType } from "@holdfast/environment/internal";
+import {
+  checkBoolean,
+  checkText,
+  type OptionChecks,
+  strictOptionsOf,
+  wrongType,
+} from "@holdfast/environment/internal";
 import type { EncodedChange, PutOptions } from "@holdfast/item-store";
 import {
   checkedLater,
@@ -24,6 +30,11 @@ const CHANGE_FIELDS: OptionChecks<ItemChange<unknown>> = {
   ...ITEM_LIFETIME_OPTIONS,
 };
 
+const INCREMENT_OPTIONS: OptionChecks<CountOptions & { readonly withLifetime?: boolean }> = {
+  ...COUNT_OPTIONS,
+  withLifetime: checkBoolean,
+};
+
 /** Returns the key. @throws TypeError if it is not a string. */
 export function keyOf(key: string, name: string = "key"): string {
   checkText(name, key);
@@ -44,6 +55,13 @@ export function setOptionsOf(given: SetOptions | AbortSignal | undefined): PutOp
 /** The options of an increment. */
 export function countOptionsOf(given: CountOptions | AbortSignal | undefined): PutOptions | undefined {
   return given === undefined ? undefined : withTime(strictOptionsOf(given, COUNT_OPTIONS));
+}
+
+/** The options of an increment outside of a transaction. */
+export function incrementOptionsOf(
+  given: CountOptions | AbortSignal,
+): PutOptions & { readonly withLifetime?: boolean } {
+  return withTime(strictOptionsOf(given, INCREMENT_OPTIONS));
 }
 
 /** A copy of the changes. A variable that is undefined by mistake must not delete a key. */

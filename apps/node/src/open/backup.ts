@@ -1,6 +1,7 @@
 /* A backup of a database into a file. Its snapshot ends with the membership, so after an eviction the whole file is written again. */
 import { resolve } from "node:path";
 import { fileURLToPath } from "node:url";
+import { devicePath } from "@holdfast/block-device/internal";
 import {
   checkBoolean,
   checkFunction,
@@ -21,7 +22,7 @@ import type { Volume } from "../volume/volume.ts";
 import type { Scope } from "./scope.ts";
 import type { SharedVolume } from "./shared-volume.ts";
 import { checkBackupTarget } from "../volume/files/backup-target.ts";
-import { writeWholeFile } from "../volume/files/whole-file.ts";
+import { type WholeFile, writeWholeFile } from "../volume/files/whole-file.ts";
 
 /** Options of `backup`. */
 export interface SaveOptions extends SignalOptions {
@@ -64,6 +65,7 @@ export async function saveBackup(
   const path = pathOf(target);
   const options = strictOptionsOf(given, SAVE_OPTIONS);
   const { shared } = scope;
+  shared.needMembership();
   const checkAndSave = async (): Promise<SavedBackup> => {
     await checkTarget({ path, url: shared.found.url, isForced: options.force === true });
     return await saveUndisturbed(shared, path, options);
@@ -92,7 +94,11 @@ async function saveUndisturbed(
 ): Promise<SavedBackup> {
   for (let disturbedCount = 0; ; disturbedCount += 1) {
     try {
-      return await shared.change(shared.lasting, (volume) => save(volume, path, options), options.signal);
+      return await shared.change(
+        shared.lasting,
+        (volume) => save(volume, { path, source: devicePath(shared.found.url) }, options),
+        options.signal,
+      );
     } catch (error) {
       if (disturbedCount === DISTURBANCES_MAX || !hasCode(error, "ERR_HOLDFAST_BACKUP_DISTURBED"))
         throw error;
@@ -100,11 +106,15 @@ async function saveUndisturbed(
   }
 }
 
-async function save(volume: Volume, path: string, { force, ...options }: SaveOptions): Promise<SavedBackup> {
+async function save(
+  volume: Volume,
+  { path, source }: Pick<WholeFile, "path" | "source">,
+  { force, ...options }: SaveOptions,
+): Promise<SavedBackup> {
   const seen: { info?: BackupInfo } = {};
   const leftSnapshotsCount = await countSnapshots(volume, options.signal);
   let sizeBytes = 0;
-  await writeWholeFile({ path, mode: OWNER_MODE, replaces: force === true }, async (write) => {
+  await writeWholeFile({ path, mode: OWNER_MODE, replaces: force === true, source }, async (write) => {
     for await (const chunk of volume.backup({ ...options, onBegin: (info) => (seen.info = info) })) {
       await write(chunk);
       sizeBytes += chunk.length;

@@ -85,7 +85,7 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
       if (earlier !== undefined) await cancellable(earlier, signal, "destroying the dataset");
       await volume.destroyDataset(name, { recursive: await hasOnlyLedger(volume, name, signal), signal });
     };
-    await this.#scope.call(() => shared.change(shared.lasting, destroy, signal));
+    await this.#scope.write(() => shared.change(shared.lasting, destroy, signal));
   }
 
   /** A store of objects of any size, such as uploaded files. It is made if it is missing. */
@@ -116,6 +116,17 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
   /** The same for all handles of one location. @internal */
   get volumeUrl(): string {
     return this.#scope.shared.found.url;
+  }
+
+  /** For the status handler: the volume of the present membership, if there is one. @internal */
+  presentVolume(): Volume | undefined {
+    const { shared, isClosed } = this.#scope;
+    if (isClosed) return undefined;
+    shared.needMembership();
+    const { now } = shared.lasting;
+    // A failure shows as an outage on the page, and the next request tries again.
+    if (now === undefined) void Promise.allSettled([shared.lasting.current(undefined)]);
+    return now?.value;
   }
 
   /** The size that the volume has, or may grow to. @internal */

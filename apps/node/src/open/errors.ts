@@ -3,7 +3,7 @@ import { type Facts, HoldfastError } from "@holdfast/environment";
 import { formatSize } from "../text/size.ts";
 
 const PROBLEMS = {
-  missing: "does not exist, and create is false",
+  missing: "does not exist, and create is false or readOnly is true",
   replaced:
     "was deleted, moved or replaced while it was open: close this handle, and open the location again",
   leveldb: "holds a LevelDB database: open another folder",

@@ -4,19 +4,18 @@
  * A new volume is made as a draft with a unique name, and then linked to its final name. link(2) replaces nothing, so one of several
  * processes wins, and no process sees half a volume. Waiting for another process's draft is only an optimisation.
  */
-import { randomUUID } from "node:crypto";
-import { link, readdir, rm, statfs, writeFile } from "node:fs/promises";
+import { link, rename, rm, statfs, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { sleep, VOLUME_MODE } from "@holdfast/environment/internal";
+import { hasCode, sleep, VOLUME_MODE } from "@holdfast/environment/internal";
 import { nodeClock } from "@holdfast/platform-node";
 import { formatSize } from "../text/size.ts";
 import { makeVolumeBy } from "../volume/make-volume.ts";
 import { FOLDER_LABEL, VOLUME_NAME } from "../volume/files/volume-in-folder.ts";
 import { LocationError } from "./errors.ts";
 import { FIRST_SIZE_BYTES } from "../volume/growing/growth-room.ts";
-import { statOf, makeFolder, syncFolder } from "../volume/files/folders.ts";
-
-const DRAFT_PREFIX = ".holdfast-draft-";
+import { draftsIn, newDraftPath } from "../volume/files/drafts.ts";
+import { ignoreForGit, makeFolder, statOf, syncFolder } from "../volume/files/folders.ts";
+import { handOver } from "../volume/files/ownership.ts";
 
 /** A draft that was not written for this long is not waited for. */
 const DRAFT_SILENCE_MS = 3000;
@@ -29,9 +28,12 @@ const POLL_MS_MAX = 500;
 export interface Creation {
   /** False: it is not made. */
   readonly create: boolean;
+  readonly readOnly?: boolean;
   readonly sizeBytes: number;
   /** Of a volume in memory. */
   readonly maxSizeBytes?: number | undefined;
+  /** Of a volume in memory. */
+  readonly clock?: (() => number) | undefined;
   readonly signal: AbortSignal | undefined;
 }
 
@@ -46,17 +48,17 @@ export async function prepareFolder(path: string, creation: Creation): Promise<b
     isNew = await create(file, creation);
   }
   // Each process does this, because the creator may have been killed first.
-  for (const draft of await draftsIn(path)) await rm(draft, { force: true });
-  await syncFolder(path);
+  if (creation.readOnly !== true) await syncFolder(path);
   return isNew;
 }
 
 /** False if another process was faster. */
 async function create(file: string, { sizeBytes, signal }: Creation): Promise<boolean> {
-  const draft = join(dirname(file), `${DRAFT_PREFIX}${Math.floor(nodeClock.wallMs())}-${randomUUID()}`);
+  const draft = newDraftPath(dirname(file));
   // Sets the final mode at once: a later change does not affect descriptors that are already open.
   await writeFile(draft, "", { mode: VOLUME_MODE });
   try {
+    await handOver(draft);
     for (let ms = POLL_MS_MIN; await isBehindAnother(draft); ms = Math.min(POLL_MS_MAX, 1.5 * ms))
       await sleep(nodeClock, ms, signal);
     if ((await statOf(file)) !== undefined) return false;
@@ -66,8 +68,8 @@ async function create(file: string, { sizeBytes, signal }: Creation): Promise<bo
       { sizeBytes, label: FOLDER_LABEL, ...(signal === undefined ? {} : { signal }) },
       { isDraft: true },
     );
-    await link(draft, file);
-    return true;
+    await ignoreForGit(file);
+    return await isNamed(draft, file);
   } catch (error) {
     // The winner has taken the name, or has removed this draft.
     if ((await statOf(file)) !== undefined) return false;
@@ -75,6 +77,18 @@ async function create(file: string, { sizeBytes, signal }: Creation): Promise<bo
   } finally {
     await rm(draft, { force: true });
   }
+}
+
+/** Without hard links, as on exFAT, it is renamed. That replaces no acknowledged write, because a member first removes all drafts. */
+async function isNamed(draft: string, file: string): Promise<boolean> {
+  try {
+    await link(draft, file);
+  } catch (error) {
+    if (!hasCode(error, "EPERM", "ENOTSUP", "ENOSYS", "EISDIR", "EACCES")) throw error;
+    if ((await statOf(file)) !== undefined) return false;
+    await rename(draft, file);
+  }
+  return true;
 }
 
 /** The refusal of `makeVolume` would name the draft, and advise a smaller size. */
@@ -91,10 +105,4 @@ async function isBehindAnother(own: string): Promise<boolean> {
   const all = await Promise.all(earlier.map(statOf));
   const nowMs = nodeClock.wallMs();
   return all.some((facts) => facts !== undefined && Math.abs(nowMs - facts.mtimeMs) < DRAFT_SILENCE_MS);
-}
-
-async function draftsIn(folder: string): Promise<readonly string[]> {
-  return (await readdir(folder))
-    .filter((name) => name.startsWith(DRAFT_PREFIX))
-    .map((name) => join(folder, name));
 }

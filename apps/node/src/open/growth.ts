@@ -30,6 +30,9 @@ const FREE_SHARE_MIN = 1 / 4;
 /** The same without the reserves, which take much of a small volume. */
 const AVAILABLE_SHARE_MIN = 1 / 16;
 
+/** A larger volume does not count its deleted items as free: its merges take too long for writers to wait for them. */
+const RECLAIMING_BYTES_MAX = 256 * MIB;
+
 /** The free space is checked after this many bytes of writes. */
 const LOOK_EVERY_BYTES = MIB;
 
@@ -53,6 +56,9 @@ const LENGTHS_MAX: ReadonlyMap<string, number> = new Map([
   ["ERR_HOLDFAST_VALUE_TOO_LONG", LONG_VALUE_BYTES_MAX],
   ["ERR_HOLDFAST_TRANSACTION_TOO_LARGE", JOURNAL_ENTRY_BYTES_MAX],
 ]);
+
+/** Why the free space is checked. */
+type Cause = "writes" | "refusal";
 
 /** A growth that is needed. */
 interface Need {
@@ -96,7 +102,7 @@ export class Growth {
       takesTurn: true,
       remedies: [...(plan.remedies ?? []), this.#remedy()],
       grower: {
-        onShortage: () => volume && this.#lookSoon(volume),
+        onShortage: () => volume && this.#lookSoon(volume, "refusal"),
         mayGainSpares: () => this.maxSizeBytes >= ALL_SPARES_BYTES,
       },
       growthRoom: async () => (this.#isHindered ? 0 : await this.#room()),
@@ -150,26 +156,33 @@ export class Growth {
   /** Notes a write of about `sizeBytes`. */
   wrote(volume: Volume, sizeBytes: number): void {
     this.#unseenBytes += sizeBytes;
-    if (sizeBytes > 0 && this.#unseenBytes >= LOOK_EVERY_BYTES) this.#lookSoon(volume);
+    if (sizeBytes > 0 && this.#unseenBytes >= LOOK_EVERY_BYTES) this.#lookSoon(volume, "writes");
   }
 
   /** Grows ahead of need, in the background. Flushes, sweeps and replays that found no room try again by themselves. */
-  #lookSoon(volume: Volume): void {
+  #lookSoon(volume: Volume, cause: Cause): void {
     if (this.#growing !== undefined) return;
     this.#unseenBytes = 0;
     if (volume.sizeBytes + FIRST_SIZE_BYTES > this.maxSizeBytes || nodeClock.now() < this.#lookNotBeforeMs)
       return;
-    this.#inTurn(() => this.#look(volume)).catch((error: unknown) => {
+    this.#inTurn(() => this.#look(volume, cause)).catch((error: unknown) => {
       // The end of a membership is reported elsewhere.
       if (!volume.hasEnded) this.#warn(isError(error) ? error.message : String(error));
     });
   }
 
-  async #look(volume: Volume): Promise<void> {
+  async #look(volume: Volume, cause: Cause): Promise<void> {
     const fromBytes = volume.sizeBytes;
     const { totalBlocks, freeBlocks, availableBlocks } = await volume.statfs();
     const total = Number(totalBlocks);
-    if (freeBlocks >= total * FREE_SHARE_MIN && availableBlocks >= total * AVAILABLE_SHARE_MIN) return;
+    const lackingBlocks = Math.max(
+      total * FREE_SHARE_MIN - Number(freeBlocks),
+      total * AVAILABLE_SHARE_MIN - Number(availableBlocks),
+    );
+    if (lackingBlocks <= 0) return;
+    // Writers rather wait for the merges that free deleted items. The file never gives back what it has gained.
+    const mayReclaim = cause === "writes" && fromBytes < RECLAIMING_BYTES_MAX;
+    if (mayReclaim && (await volume.deletedBlocks()) >= lackingBlocks + total * AVAILABLE_SHARE_MIN) return;
     const obstacle = await this.#grow(volume, { fromBytes, leastBytes: fromBytes + FIRST_SIZE_BYTES });
     if (obstacle !== undefined) this.#warn(`the database is nearly full, and cannot grow: ${obstacle}`);
   }

@@ -2,6 +2,7 @@
 import {
   checkSignal,
   checkText,
+  objectWith,
   type OptionChecks,
   settling,
   type SignalOptions,
@@ -23,9 +24,25 @@ import {
   type Watcher,
   type WatchEvent,
 } from "@holdfast/item-store/internal";
-import { changesOf, countOptionsOf, type ItemChange, keyOf, keysOf, setOptionsOf } from "./arguments.ts";
-import { type CountOptions, type KeyRangeOptions, onlySignal, rangeOf, type SetOptions } from "./options.ts";
-import { scanOf } from "./scan-of.ts";
+import {
+  changesOf,
+  countOptionsOf,
+  incrementOptionsOf,
+  type ItemChange,
+  keyOf,
+  keysOf,
+  setOptionsOf,
+} from "./arguments.ts";
+import {
+  type CountOptions,
+  type KeyRangeOptions,
+  onlySignal,
+  type PageOptions,
+  rangeOf,
+  type SetOptions,
+  type TimedCountOptions,
+} from "./options.ts";
+import { pageOf, scanOf } from "./scan-of.ts";
 import { destroySnapshot, PastItems, rollBack, takeSnapshot } from "./past.ts";
 import { Reads } from "./reads.ts";
 import { transact } from "./transaction.ts";
@@ -37,7 +54,7 @@ import {
   type Joining,
   type Transaction,
 } from "./transaction-types.ts";
-import { type Updating, Writes } from "./writes.ts";
+import { type TimedCount, type Updating, Writes } from "./writes.ts";
 
 /** Which changes to watch. */
 export interface KeyWatchOptions extends SignalOptions {
@@ -98,6 +115,7 @@ export class Items<T = unknown> {
 
   /** Stores a value. */
   put(key: string, value: T, options?: SetOptions): Promise<void> {
+    this.#parts.onDecodedUse?.();
     return settling(() =>
       this.#writes.put(keyOf(key), encodeWith(this.#codec, value), setOptionsOf(options)),
     );
@@ -130,8 +148,32 @@ export class Items<T = unknown> {
   }
 
   /** Adds a whole number, and resolves with the sum. An absent key counts as 0 and gets the lifetime of this call; an existing one keeps its own. */
-  increment(key: string, by?: number, options?: CountOptions): Promise<number> {
-    return settling(() => this.#writes.increment(keyOf(key), by, countOptionsOf(options)));
+  increment(
+    key: string,
+    by?: number,
+    options?: CountOptions & { readonly withLifetime?: false },
+  ): Promise<number>;
+  /** The same, which also tells how long the counter will live, as a rate limiter needs. */
+  increment(key: string, by: number | undefined, options: TimedCountOptions): Promise<TimedCount>;
+  increment(key: string, by?: number, options?: CountOptions): Promise<number | TimedCount> {
+    return settling<number | TimedCount>(() => {
+      if (options === undefined) return this.#writes.increment(keyOf(key), by);
+      const { withLifetime, ...own } = incrementOptionsOf(options);
+      return this.#writes[withLifetime === true ? "incrementTimed" : "increment"](keyOf(key), by, own);
+    });
+  }
+
+  /** Gives an item a new lifetime, and keeps its value; `{}` makes it permanent. False if there is no such item. */
+  setLifetime(key: string, options: CountOptions): Promise<boolean> {
+    return settling(() => {
+      objectWith()("options", options);
+      return this.#writes.setLifetime(keyOf(key), countOptionsOf(options));
+    });
+  }
+
+  /** The time by which the items end, in milliseconds since 1970. @internal */
+  wallMs(): number {
+    return this.#parts.scope.shared.wallMs();
   }
 
   /** For adapters: reads and writes one key in one step, in the order of the calls. `update` may run several times. @internal */
@@ -145,14 +187,20 @@ export class Items<T = unknown> {
     const own = strictOptionsOf(options, IDS_OPTIONS);
     // A repetition under the next membership only leaves a gap.
     const { scope, dataset } = this.#parts;
-    return await scope.call(() =>
+    return await scope.write(() =>
       scope.shared.change(dataset, (items) => items.allocateIds(count, own), own.signal),
     );
   }
 
   /** The items in key order, all as of the moment of the first step. A scan stops no writer. */
   scan(options?: KeyRangeOptions): AsyncGenerator<EncodedEntry<T>, void, void> {
+    this.#parts.onDecodedUse?.();
     return scanOf(this.#view, options);
+  }
+
+  /** The items of a scan as an array. For the next page, pass the last key as `after`, or as `before` with `reverse`. */
+  page(options: PageOptions): Promise<EncodedEntry<T>[]> {
+    return pageOf(this, options);
   }
 
   /** The number of items that a scan would find. It takes as long as that scan. */
@@ -175,6 +223,7 @@ export class Items<T = unknown> {
 
   /** Every put and deletion by any process, once each and in one order. The process stays alive until the watch ends. */
   watch(options?: KeyWatchOptions): Watcher<WatchEvent<string, T>> {
+    this.#parts.onDecodedUse?.();
     return this.#view.watch(strictOptionsOf(options, WATCH_OPTIONS));
   }
 
@@ -182,7 +231,9 @@ export class Items<T = unknown> {
   async usage(options?: SignalOptions): Promise<DatasetUsage | undefined> {
     const signal = onlySignal(options);
     const { scope, line, limit } = this.#parts;
-    return await scope.call(async () => limit && (await line.afterWrites(() => limit.usage(signal), signal)));
+    return await scope.write(
+      async () => limit && (await line.afterWrites(() => limit.usage(signal), signal)),
+    );
   }
 
   /** Names the present state of this dataset. */
@@ -226,6 +277,7 @@ export class Items<T = unknown> {
   }
 
   #given(value: T | undefined): Bytes | undefined {
+    this.#parts.onDecodedUse?.();
     return value === undefined ? undefined : encodeWith(this.#codec, value);
   }
 }

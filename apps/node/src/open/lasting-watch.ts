@@ -19,6 +19,7 @@ export function lastingWatch(
   dataset: Lasting<Dataset>,
   options: WatchOptions | AbortSignal | undefined,
 ): Watcher {
+  scope.shared.needMembership();
   const source = new Source(scope.shared, dataset);
   const forget = scope.addWatch(() => watcher.close());
   let unwatch: Cancel | undefined;

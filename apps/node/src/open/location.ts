@@ -4,7 +4,7 @@ import { realpath, stat } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import {
-  checkOperatingSystem,
+  checkMayFlush,
   devicePath,
   openBlockDevice,
   removeMemoryDevice,
@@ -12,9 +12,11 @@ import {
 import { BLOCK_BYTES, checkLive, checkText, HoldfastError, wrongType } from "@holdfast/environment/internal";
 import { formatVolume, VolumeError } from "@holdfast/volume";
 import { nodeRandom } from "@holdfast/platform-node";
+import { isOfFolder } from "../volume/files/super-of.ts";
 import { VOLUME_NAME } from "../volume/files/volume-in-folder.ts";
 import { LocationError } from "./errors.ts";
 import { type Creation, prepareFolder } from "./folder.ts";
+import { ProgramClock } from "./program-clock.ts";
 import { statOf } from "../volume/files/folders.ts";
 
 /** The location of a database that is private to its handle. */
@@ -34,8 +36,10 @@ export interface FoundVolume {
   readonly url: string;
   /** True if this call has created it. */
   readonly isNew: boolean;
-  /** False if the location names the volume itself, whose size its owner has chosen. */
+  /** False for a volume of `mkfs`, whose size its owner has chosen. */
   readonly grows: boolean;
+  /** Present if the program may move its time. */
+  readonly clock?: ProgramClock;
   /** Frees a volume that is private to its handle. */
   readonly free?: () => void;
 }
@@ -47,7 +51,7 @@ export async function findVolume(location: string | URL, creation: Creation): Pr
   if (text === MEMORY) return await makeInMemory(creation);
   const path = text.startsWith("file:") ? devicePath(text) : VOLUME_URL.test(text) ? undefined : text;
   if (path === undefined) return { url: text, isNew: false, grows: false };
-  checkOperatingSystem(path);
+  if (creation.readOnly !== true) checkMayFlush(path);
   try {
     return await findAt(resolve(path), creation);
   } catch (error) {
@@ -75,10 +79,15 @@ async function findAt(path: string, creation: Creation): Promise<FoundVolume> {
       `${url} is a file of ${facts.size} bytes, and not a Holdfast volume: open the folder of a database, or a new one`,
       url,
     );
-  return { url, isNew, grows: isFolder };
+  return { url, isNew, grows: isFolder || (facts.isFile() && (await isOfFolder(url))) };
 }
 
-async function makeInMemory({ maxSizeBytes = Infinity, signal }: Creation): Promise<FoundVolume> {
+async function makeInMemory({
+  maxSizeBytes = Infinity,
+  signal,
+  ...creation
+}: Creation): Promise<FoundVolume> {
+  const clock = new ProgramClock(creation.clock);
   checkLive(signal, "making the volume");
   const sizeBytes = Math.min(MEMORY_BYTES, Math.floor(maxSizeBytes / BLOCK_BYTES) * BLOCK_BYTES);
   const name = randomUUID();
@@ -93,5 +102,5 @@ async function makeInMemory({ maxSizeBytes = Infinity, signal }: Creation): Prom
     free();
     throw error;
   }
-  return { url, isNew: true, grows: false, free };
+  return { url, isNew: true, grows: false, clock, free };
 }

@@ -118,6 +118,7 @@ export class DatabaseLocks {
     options: TakeLockOptions,
     take: (volume: Volume, options: TakeLockOptions) => Promise<R>,
   ): Promise<R> {
+    this.#scope.checkWritable();
     const untilMs = options.timeoutMs === undefined ? undefined : nodeClock.now() + options.timeoutMs;
     let attemptsCount = 0;
     const timeoutMs = (): number | undefined => {

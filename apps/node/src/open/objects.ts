@@ -64,11 +64,13 @@ export async function openObjects(
   name: string,
   given: ObjectsOptions | undefined,
 ): Promise<Objects> {
+  const options = strictOptionsOf(given, STORE);
+  if (options.limitBytes !== undefined) scope.checkWritable();
   const stores = await scope.call(() =>
     openStores(
       scope.shared.lasting,
       name,
-      strictOptionsOf(given, STORE),
+      scope.isReadOnly ? { ...options, create: false } : options,
       (work) => (volume, membership) => scope.shared.withRoom(volume, 0, () => work(volume, membership)),
     ),
   );
@@ -77,10 +79,10 @@ export async function openObjects(
   return {
     name,
     put: (object, source, options) =>
-      scope.call(() => writes.put(object, source, strictOptionsOf(options, PUT))),
+      scope.write(() => writes.put(object, source, strictOptionsOf(options, PUT))),
     append: (object, source, options) =>
-      scope.call(() => writes.append(object, source, strictOptionsOf(options, APPEND))),
-    delete: (object, options) => scope.call(() => writes.delete(object, strictOptionsOf(options, DELETE))),
+      scope.write(() => writes.append(object, source, strictOptionsOf(options, APPEND))),
+    delete: (object, options) => scope.write(() => writes.delete(object, strictOptionsOf(options, DELETE))),
     stat: (object, options) => scope.call(() => store.stat(object, strictOptionsOf(options, FETCH))),
     read: (object, options) => scope.call(() => store.read(object, strictOptionsOf(options, READ))),
     usage: (options) => scope.call(() => store.usage(strictOptionsOf(options, SIGNAL_OPTIONS))),

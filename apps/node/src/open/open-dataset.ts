@@ -5,6 +5,7 @@ import { isLedgerName } from "./limits/ledger-name.ts";
 import { limitRequestOf, openLimit } from "./limits/open-limit.ts";
 import type { Volume } from "../volume/volume.ts";
 import { hasCode } from "../text/errors.ts";
+import { encodingRecorder } from "./encoding-record.ts";
 import { encodingOf, type ItemsOptions } from "./options.ts";
 import { CallLine } from "./order/call-line.ts";
 import type { Scope } from "./scope.ts";
@@ -21,10 +22,19 @@ export async function openItems<T>(
 ): Promise<ItemsParts<T>> {
   if (isLedgerName(name)) throw new RangeError(`"${name}" is the ledger of a limit: open its parent`);
   const request = limitRequestOf(options);
+  if (request !== undefined) scope.checkWritable();
   return await scope.call(async () => {
-    const parts = await openParts(scope, name, options);
-    const limit = await openLimit({ name, parts, openParts }, request, options.signal);
-    return { ...parts, encoding: encodingOf(options.encoding), limit };
+    const parts = await openParts(scope, name, scope.isReadOnly ? { ...options, create: false } : options);
+    // A ledger is read in transactions.
+    const limit = scope.isReadOnly
+      ? undefined
+      : await openLimit({ name, parts, openParts }, request, options.signal);
+    return {
+      ...parts,
+      encoding: encodingOf(options.encoding),
+      limit,
+      onDecodedUse: encodingRecorder(parts, options.encoding),
+    };
   });
 }
 

@@ -1,8 +1,9 @@
 /* The entry point for most programs: a database that creates itself, grows and rejoins automatically. */
-import { strictOptionsOf } from "@holdfast/environment";
+import { optionsOf, strictOptionsOf } from "@holdfast/environment/internal";
 import { Database } from "./database.ts";
 import { FIRST_SIZE_BYTES } from "../volume/growing/growth-room.ts";
-import { findVolume } from "./location.ts";
+import { VOLUME_OPTIONS } from "../volume/opening/options.ts";
+import { findVolume, MEMORY } from "./location.ts";
 import { MAIN, openItems } from "./open-dataset.ts";
 import { OPEN_OPTIONS, type OpenOptions } from "./options.ts";
 import { Scope } from "./scope.ts";
@@ -29,12 +30,21 @@ export function open(
 export function open<T = unknown>(location: string | URL, options?: OpenOptions<T>): Promise<Database<T>>;
 export async function open<T>(location: string | URL, given?: OpenOptions<T>): Promise<Database<T>> {
   const options = strictOptionsOf<OpenOptions<T>>(given, OPEN_OPTIONS);
-  const { create = true, signal, maxSizeBytes, volume: member } = options;
-  const found = await findVolume(location, { create, sizeBytes: FIRST_SIZE_BYTES, maxSizeBytes, signal });
-  const shared = SharedVolume.take(found, { member, maxSizeBytes });
-  const scope = new Scope(shared);
+  const { readOnly = false, create = !readOnly, signal, maxSizeBytes, clock, volume: member } = options;
+  if (readOnly && (create || location === MEMORY))
+    throw new TypeError(`readOnly needs a database that exists: it excludes create and "${MEMORY}"`);
+  if (clock !== undefined && location !== MEMORY)
+    throw new TypeError(
+      `clock needs "${MEMORY}": other processes judge the times of a folder by the real clock`,
+    );
+  // A mistake must not leave a new folder behind.
+  if (member !== undefined) optionsOf(member, VOLUME_OPTIONS);
+  const creation = { create, readOnly, sizeBytes: FIRST_SIZE_BYTES, maxSizeBytes, clock, signal };
+  const found = await findVolume(location, creation);
+  const shared = SharedVolume.take(found, { member, maxSizeBytes, readOnly });
+  const scope = new Scope(shared, { readOnly });
   try {
-    if (found.grows && maxSizeBytes !== undefined)
+    if (found.grows && !readOnly && maxSizeBytes !== undefined)
       await recordCap(capPathOf(found.url), await shared.capacityBytes());
     return new Database(await openItems(scope, MAIN, options));
   } catch (error) {

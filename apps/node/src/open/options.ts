@@ -3,6 +3,7 @@ import { types } from "node:util";
 import {
   type Check,
   checkBoolean,
+  checkFunction,
   checkSignal,
   checkText,
   integerIn,
@@ -19,17 +20,19 @@ import {
 import type { Codec, Encoding } from "@holdfast/item-store";
 import type { OpenVolumeOptions } from "../volume/open-volume.ts";
 import { FIRST_SIZE_BYTES } from "../volume/growing/growth-room.ts";
+import { type IncludedBounds, includedBounds } from "../text/key-bounds.ts";
 import { jsonTextOf } from "./json-text.ts";
+import { STRUCTURED } from "./structured.ts";
 
 /** How values are stored. */
-export type ValueEncoding<T> = "json" | "text" | "bytes" | Codec<T>;
+export type ValueEncoding<T> = "json" | "structured" | "text" | "bytes" | Codec<T>;
 
 /** The action for a write that does not fit the limit of its dataset. */
 export type WhenFull = "refuse" | "drop-oldest";
 
 /** How to open a dataset. */
 export interface ItemsOptions<T = unknown> extends SignalOptions {
-  /** "json" by default. */
+  /** "json" by default. "structured" also keeps `Date`, `Map`, `Set`, `bigint` and bytes. */
   readonly encoding?: ValueEncoding<T> | undefined;
   /** False: a missing database or dataset is not created. Default true. */
   readonly create?: boolean | undefined;
@@ -46,6 +49,10 @@ export type MemberOptions = Omit<OpenVolumeOptions, (typeof OWN_NAMES)[number]>;
 export interface OpenOptions<T = unknown> extends ItemsOptions<T> {
   /** This process and the commands never grow the volume of a folder beyond this, and ":memory:" has at most this size; at least 16 MiB. */
   readonly maxSizeBytes?: number | undefined;
+  /** True: the handle refuses writes, locks, transactions and queues. While no process has the database open, it needs no right to write. */
+  readonly readOnly?: boolean | undefined;
+  /** For tests on ":memory:": gives the time in milliseconds since 1970. By default `Date.now` does, so fake timers move it. */
+  readonly clock?: (() => number) | undefined;
   /** For several hosts, logs and times. All handles of a process on one location share them. */
   readonly volume?: MemberOptions | undefined;
 }
@@ -60,8 +67,13 @@ export interface ItemLifetimeOptions {
   readonly ephemeral?: boolean | undefined;
 }
 
-/** Options of `increment`. */
+/** Options of `increment` and `setLifetime`. */
 export interface CountOptions extends ItemLifetimeOptions, SignalOptions {}
+
+/** Options of an `increment` that also tells how long the counter will live. */
+export interface TimedCountOptions extends CountOptions {
+  readonly withLifetime: true;
+}
 
 /** Options of `put` and `compareAndSet`. */
 export interface SetOptions extends CountOptions {
@@ -75,12 +87,22 @@ export interface KeyRangeOptions extends SignalOptions {
   readonly from?: string | undefined;
   /** Last key, included. */
   readonly to?: string | undefined;
+  /** Only greater keys. For the next page, pass the last key of the page before. */
+  readonly after?: string | undefined;
+  /** Only smaller keys. For the next page with `reverse`, pass the last key of the page before. */
+  readonly before?: string | undefined;
   /** Only keys that begin with it. */
   readonly prefix?: string | undefined;
   /** The maximum number of items. */
   readonly limit?: number | undefined;
   /** From the greatest key down. */
   readonly reverse?: boolean | undefined;
+}
+
+/** Which items a page has. */
+export interface PageOptions extends KeyRangeOptions {
+  /** The maximum number of items. A shorter page is the last one. */
+  readonly limit: number;
 }
 
 const OWN_NAMES = ["signal", "onLost", "keepsAlive", "readOnly", "isReadOnly"] as const;
@@ -109,10 +131,14 @@ export const ITEMS_OPTIONS: OptionChecks<ItemsOptions> = {
 export const OPEN_OPTIONS: OptionChecks<OpenOptions> = {
   ...ITEMS_OPTIONS,
   maxSizeBytes: numberIn(FIRST_SIZE_BYTES, Infinity),
+  readOnly: checkBoolean,
+  clock: checkFunction,
   volume(name, value) {
     objectWith()(name, value);
     const own = OWN_NAMES.find((field) => Reflect.get(Object(value), field) !== undefined);
-    if (own !== undefined) throw new TypeError(`${name} has no "${own}": it belongs to openVolume`);
+    if (own === undefined) return;
+    const place = own === "onLost" || own === "keepsAlive" ? "openVolume" : "the options of open itself";
+    throw new TypeError(`${name} has no "${own}": it belongs to ${place}`);
   },
 };
 
@@ -132,6 +158,8 @@ export const SET_OPTIONS: OptionChecks<SetOptions> = { ...COUNT_OPTIONS, keepLif
 const RANGE_OPTIONS: OptionChecks<KeyRangeOptions> = {
   from: checkText,
   to: checkText,
+  after: checkText,
+  before: checkText,
   prefix: checkText,
   limit: checkedLater,
   reverse: checkBoolean,
@@ -143,11 +171,16 @@ export function onlySignal(given: SignalOptions | AbortSignal | undefined): Abor
   return given === undefined ? undefined : strictOptionsOf(given, SIGNAL_OPTIONS).signal;
 }
 
-/** A checked range, without the fields that are undefined. */
-export function rangeOf(given: KeyRangeOptions | AbortSignal | undefined): Defined<KeyRangeOptions> {
+/** A checked range in the terms of the store, without the fields that are undefined. */
+export function rangeOf(given: KeyRangeOptions | AbortSignal | undefined): StoreRange {
   // The checked copy has only the fields with a value.
-  return strictOptionsOf(given, RANGE_OPTIONS) as Defined<KeyRangeOptions>;
+  const range = strictOptionsOf(given, RANGE_OPTIONS) as Defined<KeyRangeOptions>;
+  if (range.after === undefined && range.before === undefined) return range;
+  const { after: _after, before: _before, ...rest } = range;
+  return { ...rest, ...includedBounds(range) };
 }
+
+type StoreRange = Omit<Defined<KeyRangeOptions>, "from" | "to" | "after" | "before"> & IncludedBounds;
 
 /** The same fields, which are absent where they have no value. */
 export type Defined<T> = { readonly [Name in keyof T]?: Exclude<T[Name], undefined> };
@@ -178,9 +211,10 @@ export function encodingOf<T>(encoding: ValueEncoding<T> = "json"): Encoding<T> 
   // The caller declares the type of its items.
   if (encoding === "json") return JSON_VALUES as Codec<T>;
   if (encoding === "bytes") return BYTES as Codec<unknown> as Codec<T>;
+  if (encoding === "structured") return STRUCTURED as Codec<T>;
   if (encoding === "text") return encoding;
   if (typeof encoding === "string")
-    throw outOfRange("encoding", '"json", "text", "bytes" or a codec', encoding);
+    throw outOfRange("encoding", '"json", "structured", "text", "bytes" or a codec', encoding);
   objectWith("encode", "decode")("encoding", encoding);
   return encoding;
 }

@@ -11,8 +11,9 @@ import {
 } from "@holdfast/item-store/internal";
 import { keyOf, keysOf } from "./arguments.ts";
 import { lastingPastScan } from "./lasting-scan.ts";
-import { type KeyRangeOptions, onlySignal, rangeOf } from "./options.ts";
+import { type KeyRangeOptions, onlySignal, type PageOptions, rangeOf } from "./options.ts";
 import { change } from "./remedies.ts";
+import { pageOf } from "./scan-of.ts";
 import type { DatasetParts, ItemsParts } from "./transaction-types.ts";
 
 /** Takes a snapshot, which is a read of all keys. */
@@ -30,7 +31,7 @@ export function takeSnapshot(
     hasBegun = found === undefined;
     return await dataset.snapshot(name, { signal });
   };
-  return scope.call(() => line.read({}, () => scope.shared.change(lasting, take, signal), { signal }));
+  return scope.write(() => line.read({}, () => scope.shared.change(lasting, take, signal), { signal }));
 }
 
 /** Rolls a dataset back. That is a write, and happens once. */
@@ -57,7 +58,7 @@ export function destroySnapshot(
     guid = found?.guid;
     await dataset.destroySnapshot(name, { signal });
   };
-  return scope.call(() => scope.shared.change(lasting, destroy, signal));
+  return scope.write(() => scope.shared.change(lasting, destroy, signal));
 }
 
 /** The items of a snapshot. */
@@ -101,6 +102,11 @@ export class PastItems<T = unknown> {
   /** The items in key order. */
   async *scan(options?: KeyRangeOptions): AsyncGenerator<EncodedEntry<T>, void, void> {
     yield* this.#view.scan(rangeOf(options));
+  }
+
+  /** The items of a scan as an array. */
+  page(options: PageOptions): Promise<EncodedEntry<T>[]> {
+    return pageOf(this, options);
   }
 
   /** The number of items that a scan would find. */

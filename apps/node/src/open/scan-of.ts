@@ -1,6 +1,6 @@
 /* Begins a scan of a database without a generator around it, which each item would have to pass. */
 import type { EncodedDataset, EncodedEntry } from "@holdfast/item-store";
-import { type KeyRangeOptions, rangeOf } from "./options.ts";
+import { type KeyRangeOptions, type PageOptions, rangeOf } from "./options.ts";
 
 /** The scan of a view. A wrong option is reported at its first step. */
 export function scanOf<T>(
@@ -12,6 +12,18 @@ export function scanOf<T>(
   } catch (error) {
     return failing(error);
   }
+}
+
+/** The items of a scan as an array. It needs a limit, because a default would leave items out in silence. */
+export async function pageOf<T>(
+  items: { scan(options: KeyRangeOptions): AsyncIterable<EncodedEntry<T>> },
+  options: PageOptions,
+): Promise<EncodedEntry<T>[]> {
+  if (rangeOf(options).limit === undefined)
+    throw new TypeError("options needs a limit, such as { limit: 20 }");
+  const entries: EncodedEntry<T>[] = [];
+  for await (const entry of items.scan(options)) entries.push(entry);
+  return entries;
 }
 
 async function* failing(error: unknown): AsyncGenerator<never, void, void> {

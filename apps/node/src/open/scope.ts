@@ -1,6 +1,6 @@
 /* Tracks one handle of `open`: its calls in progress, and the resources that end when it closes. */
 import { type Cancel, type Deferred, deferred } from "@holdfast/environment";
-import type { CloseOptions } from "@holdfast/member";
+import { type CloseOptions, ReadOnlyError } from "@holdfast/member";
 import type { ItemOwner } from "@holdfast/item-store";
 import { ClosedError } from "@holdfast/volume";
 import { cancellable, withAnySignal } from "@holdfast/object-store/internal";
@@ -17,6 +17,7 @@ export type LeaderStopper = (impatience: AbortSignal) => Promise<void>;
 /** The lifecycle of one handle. */
 export class Scope implements Caller {
   readonly shared: SharedVolume;
+  readonly isReadOnly: boolean;
   readonly #users: Set<Closer> = new Set();
   readonly #leaders: Set<LeaderStopper> = new Set();
   readonly #watches: Set<Closer> = new Set();
@@ -29,8 +30,9 @@ export class Scope implements Caller {
   #drained: Deferred<void> | undefined;
   #closing: Promise<void> | undefined;
 
-  constructor(shared: SharedVolume) {
+  constructor(shared: SharedVolume, { readOnly = false }: { readonly readOnly?: boolean | undefined } = {}) {
     this.shared = shared;
+    this.isReadOnly = readOnly;
   }
 
   /** True once `close` was called. */
@@ -56,6 +58,16 @@ export class Scope implements Caller {
     } finally {
       this.end();
     }
+  }
+
+  /** @throws {@link ReadOnlyError} */
+  checkWritable(): void {
+    if (this.isReadOnly) throw new ReadOnlyError();
+  }
+
+  /** The same as {@link call} for a change, which a read-only handle refuses. */
+  write<R>(work: () => Promise<R>): Promise<R> {
+    return this.isReadOnly ? Promise.reject(new ReadOnlyError()) : this.call(work);
   }
 
   /** The first half of {@link call}, for reads that cannot afford its promise. @throws {@link ClosedError} */

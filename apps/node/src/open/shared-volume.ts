@@ -4,9 +4,11 @@ import { isDeepStrictEqual } from "node:util";
 import { SILENT_LOGGER } from "@holdfast/environment";
 import { queueMicrotask } from "@holdfast/environment/real-time";
 import { type CloseOptions, Receipts } from "@holdfast/member";
+import { nodeClock } from "@holdfast/platform-node";
+import { hasCode } from "../text/errors.ts";
 import type { Lasting, Work } from "../volume/lasting/lasting.ts";
 import { LastingVolume } from "../volume/lasting/lasting-volume.ts";
-import { openByPlan } from "../volume/open-volume.ts";
+import { openByPlan, type OpenVolumeOptions } from "../volume/open-volume.ts";
 import type { OpeningPlan } from "../volume/opening/plan.ts";
 import { OtherReleaseRemedy } from "../volume/opening/remedies/other-release.ts";
 import type { Volume } from "../volume/volume.ts";
@@ -31,6 +33,7 @@ export interface DatabaseEvents {
 export interface HandleOptions {
   readonly member: MemberOptions | undefined;
   readonly maxSizeBytes: number | undefined;
+  readonly readOnly: boolean;
 }
 
 /** While the device fails, a call waits this long for it. */
@@ -52,6 +55,8 @@ export class SharedVolume {
   readonly #thread: ServerThread = new ServerThread();
   #growth: Growth | undefined;
   #isOfOpen = false;
+  /** True while it reads the device without joining whenever no process has the volume open. */
+  #mayRest = false;
   #handlesCount = 0;
   #hasJoined = false;
 
@@ -66,7 +71,7 @@ export class SharedVolume {
       threadKeeper: { thread: this.#thread, withRoom: (volume, open) => this.withRoom(volume, 0, open) },
     };
     this.lasting = new LastingVolume({
-      open: (opening) => {
+      open: async (opening) => {
         this.#file.check();
         const options = {
           longValues: true,
@@ -77,9 +82,16 @@ export class SharedVolume {
           keepsAlive: false,
         };
         if (found.free !== undefined)
-          return openByPlan(found.url, options, { rest: { isPrivate: true }, receipts });
+          return await openByPlan(found.url, options, {
+            rest: { isPrivate: true },
+            receipts,
+            wallMs: this.wallMs,
+          });
+        const resting = this.#mayRest ? await openAtRest(found.url, options) : undefined;
+        if (resting !== undefined && this.#mayRest) return resting;
+        await resting?.close();
         const plan = { ...succession, rest: { isPrivate: false }, remedies: [new OtherReleaseRemedy()] };
-        return this.#growth?.open(found.url, options, plan) ?? openByPlan(found.url, options, plan);
+        return await (this.#growth?.open(found.url, options, plan) ?? openByPlan(found.url, options, plan));
       },
       receipts,
       rejoining: { role: "program", outlastsEvictions: true, log: member.log ?? SILENT_LOGGER },
@@ -87,7 +99,8 @@ export class SharedVolume {
       onBusy: (isBusy) => this.#exit.keep(isBusy),
       // A listener that throws must not break the membership.
       onLost: (error) => queueMicrotask(() => this.events.emit("lost", error)),
-      onJoined: () => {
+      onJoined: ({ volume }) => {
+        if (volume.isReadOnly) return;
         if (this.#hasJoined) queueMicrotask(() => this.events.emit("rejoined"));
         this.#hasJoined = true;
       },
@@ -96,13 +109,20 @@ export class SharedVolume {
   }
 
   /** Counts one more handle of `open`. They all share one membership. @throws TypeError if it wants other options than that has. */
-  static take(found: FoundVolume, { member, maxSizeBytes = Infinity }: HandleOptions): SharedVolume {
+  static take(
+    found: FoundVolume,
+    { member, maxSizeBytes = Infinity, readOnly }: HandleOptions,
+  ): SharedVolume {
     const first = SharedVolume.#at(found).find((shared) => shared.#isOfOpen);
     if (first !== undefined && member !== undefined && !isDeepStrictEqual(member, first.member))
       throw new TypeError(
         'this process has the location open with other "volume" options: give them to the first open, and pass its handle on',
       );
-    const shared = SharedVolume.takeEqual(found, first === undefined ? (member ?? {}) : first.member);
+    const shared = SharedVolume.takeEqual(
+      found,
+      first === undefined ? (member ?? {}) : first.member,
+      readOnly ? "reading" : "writing",
+    );
     shared.#isOfOpen = true;
     if (shared.#growth !== undefined)
       shared.#growth.maxSizeBytes = Math.min(shared.#growth.maxSizeBytes, maxSizeBytes);
@@ -110,12 +130,18 @@ export class SharedVolume {
   }
 
   /** Counts one more handle of the membership with just these options. */
-  static takeEqual(found: FoundVolume, member: MemberOptions): SharedVolume {
+  static takeEqual(
+    found: FoundVolume,
+    member: MemberOptions,
+    purpose: "reading" | "writing" = "writing",
+  ): SharedVolume {
     const shared =
       SharedVolume.#at(found).find((other) => isDeepStrictEqual(member, other.member)) ??
       new SharedVolume(found, member);
     inUse.add(shared);
     shared.#handlesCount += 1;
+    if (purpose === "writing") shared.needMembership();
+    else if (shared.#handlesCount === 1) shared.#mayRest = true;
     if (found.grows) shared.#growth ??= new Growth();
     return shared;
   }
@@ -123,6 +149,15 @@ export class SharedVolume {
   /** A folder that was deleted and made again has another volume under the same name. */
   static #at({ url }: FoundVolume): readonly SharedVolume[] {
     return [...inUse].filter((shared) => shared.found.url === url && shared.#file.isInPlace());
+  }
+
+  /** The time by which items end and jobs are due, in milliseconds since 1970. */
+  readonly wallMs = (): number => (this.found.clock ?? nodeClock).wallMs();
+
+  /** From now on this process is a member, also if its handles only read. */
+  needMembership(): void {
+    this.#mayRest = false;
+    this.lasting.now?.membership.outdateIfResting();
   }
 
   /** The size that the volume has, or may grow to. */
@@ -161,5 +196,15 @@ export class SharedVolume {
       this.#exit.close();
       this.found.free?.();
     }
+  }
+}
+
+/** Undefined if a process has the volume open. */
+async function openAtRest(url: string, options: OpenVolumeOptions): Promise<Volume | undefined> {
+  try {
+    return await openByPlan(url, { ...options, isReadOnly: true }, {});
+  } catch (error) {
+    if (hasCode(error, "ERR_HOLDFAST_NO_REST")) return undefined;
+    throw error;
   }
 }

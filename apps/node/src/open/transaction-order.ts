@@ -48,6 +48,7 @@ export class TransactionOrder {
       has: (key, options) => settling(() => touch([keyOf(key)], "read").has(key, options)),
       lifetime: (key, options) => settling(() => touch([keyOf(key)], "read").lifetime(key, options)),
       scan: (options) => touch(rangeOf(options), "read").scan(options),
+      page: (options) => settling(() => touch(rangeOf(options), "read").page(options)),
       count: (options) => settling(() => touch(rangeOf(options), "read").count(options)),
       put: (key, value, options) =>
         touch([keyOf(key)], options?.keepLifetime === true ? "both" : "write").put(key, value, options),

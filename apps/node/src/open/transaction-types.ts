@@ -9,7 +9,7 @@ import type {
 } from "@holdfast/item-store/internal";
 import type { Lasting } from "../volume/lasting/lasting.ts";
 import type { LaterWork } from "./later-work.ts";
-import type { CountOptions, KeyRangeOptions, SetOptions, WhenFull } from "./options.ts";
+import type { CountOptions, KeyRangeOptions, PageOptions, SetOptions, WhenFull } from "./options.ts";
 import type { CallLine } from "./order/call-line.ts";
 import type { Scope } from "./scope.ts";
 
@@ -22,6 +22,7 @@ export interface Transaction<T = unknown> {
   lifetime(key: string, options?: SignalOptions): Promise<ItemLifetime | undefined>;
   /** No other item appears before the commit in the part of the range that the loop has taken. */
   scan(options?: KeyRangeOptions): AsyncGenerator<EncodedEntry<T>, void, void>;
+  page(options: PageOptions): Promise<EncodedEntry<T>[]>;
   count(options?: KeyRangeOptions): Promise<number>;
   put(key: string, value: T, options?: SetOptions): void;
   delete(key: string, options?: SignalOptions): void;
@@ -43,6 +44,8 @@ export interface DatasetParts {
 export interface ItemsParts<T> extends DatasetParts {
   readonly encoding: Encoding<T>;
   readonly limit?: Limit | undefined;
+  /** Called when the program writes, scans or watches values in its encoding. */
+  readonly onDecodedUse?: (() => void) | undefined;
 }
 
 /** Gives a run's calls in a dataset. */

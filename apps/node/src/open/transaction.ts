@@ -19,6 +19,7 @@ import { SHORTAGES } from "./errors.ts";
 import { LaterWork } from "./later-work.ts";
 import { onlySignal, rangeOf } from "./options.ts";
 import { change } from "./remedies.ts";
+import { pageOf } from "./scan-of.ts";
 import type { Scope } from "./scope.ts";
 import { TransactionOrder } from "./transaction-order.ts";
 import {
@@ -69,6 +70,7 @@ export async function transact<T, R>(
 ): Promise<R> {
   checkFunction("run", body);
   const { scope, line } = home;
+  scope.checkWritable();
   const order = new TransactionOrder(line);
   scope.begin();
   try {
@@ -143,6 +145,7 @@ class Run {
     const { inner, tenure, order } = this.#options;
     const { dataset, identity, encoding, limit, line, scope } = parts;
     const { now } = dataset;
+    parts.onDecodedUse?.();
     const present = now?.membership === tenure.membership ? now.value : datasetBeside(tenure.value, identity);
     const calls = this.#callsOf(inner.in(new EncodedDataset(present, encoding)), scope);
     const counted =
@@ -165,6 +168,7 @@ class Run {
       has: async (key, options) => (await part.lifetime(keyOf(key), onlySignal(options))) !== undefined,
       lifetime: async (key, options) => await part.lifetime(keyOf(key), onlySignal(options)),
       scan: (options) => part.scan(rangeOf(options)),
+      page: (options) => pageOf({ scan: (range) => part.scan(rangeOf(range)) }, options),
       count: async (options) => await part.count(rangeOf(options)),
       put: (key, value, options) => {
         this.hasPut = true;

@@ -19,6 +19,7 @@ import {
 import {
   type Bytes,
   type Change,
+  checkLifetime,
   checkStep,
   type Codec,
   CommitQueueFullError,
@@ -26,12 +27,14 @@ import {
   deleteRange,
   deletedRangeOf,
   incrementTogether,
+  type ItemLifetime,
   type ItemRangeOptions,
   obstacleOf,
   pagesOf,
   type PutOptions,
   writesSettled,
 } from "@holdfast/item-store/internal";
+import { ReadOnlyError } from "@holdfast/member";
 import { equalBytes } from "@holdfast/wire-format/internal";
 import { hasCode } from "../text/errors.ts";
 import type { Work } from "../volume/lasting/lasting.ts";
@@ -47,6 +50,11 @@ import type { DatasetParts, ItemsParts, Transaction, Within } from "./transactio
 /** A change with a text key. */
 export interface TextChange extends Change {
   readonly key: string;
+}
+
+/** A counter, and how long it will live. */
+export interface TimedCount extends ItemLifetime {
+  readonly value: number;
 }
 
 /** One write in a lane. */
@@ -175,6 +183,26 @@ export class Writes<T> {
     return this.#enter([key], this.#shared.increments, step, signal);
   }
 
+  incrementTimed(key: string, by: number | undefined, { signal, ...life }: PutOptions): Promise<TimedCount> {
+    const count = async (items: Transaction<T>): Promise<TimedCount> => {
+      const value = await items.increment(key, by, lifeOf(life));
+      // A counter that is created with an end in the past has ended already.
+      const ended = { expiresMs: 0, expiresAtMs: life.expiresAtMs, ephemeral: false };
+      return { value, ...((await items.lifetime(key)) ?? ended) };
+    };
+    return this.update(key, count, { signal });
+  }
+
+  /** A row holds the value and the lifetime together, so the stored bytes are written again. */
+  setLifetime(key: string, { signal, ...life }: PutOptions = {}): Promise<boolean> {
+    checkLifetime("options", life);
+    return this.#conditional(key, { value: "", signal }, async (items) => {
+      const found = await items.get(key);
+      if (found !== undefined) items.put(key, found, lifeOf(life));
+      return found !== undefined;
+    });
+  }
+
   /** Reads and writes one key in one step. `update` may run several times, and touches no other key. */
   update<R>(
     key: string,
@@ -297,7 +325,8 @@ export class Writes<T> {
 
   /** Refuses a write through the wrong handle. Its transaction fails with the same error, so the body need not await the write. */
   #refusal(keys: CallKeys): Promise<never> | undefined {
-    const { line } = this.#parts;
+    const { line, scope } = this.#parts;
+    if (scope.isReadOnly) return Promise.reject(new ReadOnlyError());
     const error = line.bodies.areRunning ? line.bodies.called(line.extentOf(keys)) : undefined;
     if (error === undefined) return undefined;
     const refused = Promise.reject(error);

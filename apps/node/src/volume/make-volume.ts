@@ -45,6 +45,8 @@ import { nodeClock, nodeRandom } from "@holdfast/platform-node";
 import { makeWrittenInPlace } from "./files/copy-on-write.ts";
 import { claimFile, type FileClaim } from "./files/file-claim.ts";
 import { narrowMode } from "./files/file-privacy.ts";
+import { ignoreForGit } from "./files/folders.ts";
+import { FOLDER_LABEL } from "./files/volume-in-folder.ts";
 import { findForeignData } from "./files/foreign-data.ts";
 import { isRunning, makerOf, markFinished, markUnfinished } from "./files/unfinished-file.ts";
 import { watchPorts } from "./watch-ports.ts";
@@ -208,6 +210,7 @@ async function makeIfFree(
       if (claim !== undefined) await narrowMode(pathOf(url), mode);
       const superBlock = await format(device, { label, votes, onProgress: report }, nodeRandom);
       if (isMarked) await markFinished(pathOf(url));
+      if (isMarked && label === FOLDER_LABEL) await ignoreForGit(pathOf(url));
       return superBlock;
     } finally {
       await device.close();

@@ -1,7 +1,7 @@
 /* Opens a member with the drivers of Node.js: that of an application, or that of a server's thread. */
-import { hostname } from "node:os";
 import { type OpenedBlockDevice, usableMemoryBytes } from "@holdfast/block-device";
 import type { Logger } from "@holdfast/environment";
+import { ownHostName } from "@holdfast/host/internal";
 import {
   damageOfEvicted,
   EndedMembers,
@@ -22,7 +22,7 @@ import { processesBeside } from "./files/device-holders.ts";
 import { hostEvidence, type HostOptions } from "./fencing/host-evidence.ts";
 import { DEFAULT_LISTEN_ADDRESS } from "./listen-address.ts";
 import { ThreadedMerges } from "./threads/merges/threaded-merges.ts";
-import { privateTransport } from "./private-transport.ts";
+import { privateTransport, withoutNeedOfLoopback } from "./private-transport.ts";
 
 /** Options of `openVolume` that are plain data, and so can be sent to another thread. */
 export interface MemberSettings extends HostOptions {
@@ -53,7 +53,7 @@ const endedMembers = new EndedMembers();
 
 /** The default name of a process in the status. */
 export function defaultName(): string {
-  return `${hostname()}/${process.pid}`;
+  return `${ownHostName()}/${process.pid}`;
 }
 
 /** As `damageOfEvicted`, with the drivers of Node.js. */
@@ -86,13 +86,20 @@ export async function openNodeMember(
     log,
     ...(pollMaxUs === undefined ? {} : { pollMaxUs }),
   });
-  const { sockets, processes } = await hostEvidence(device, { ...settings, transport, log });
+  const { sockets, processes } = await hostEvidence(device, {
+    ...settings,
+    transport,
+    log,
+    prefersSigns: rest !== undefined,
+  });
+  const mayLackLoopback = sockets !== undefined && listen === DEFAULT_LISTEN_ADDRESS;
+  const shared = mayLackLoopback ? withoutNeedOfLoopback(transport, nodePorts) : transport;
   const canBeWoken = device.isLocal && sockets?.areBesideVolume === true;
   return await openMember({
     ...nodePorts,
     ...(keepsAlive ? {} : { clock: backgroundClock }),
     device,
-    transport: rest?.isPrivate === true ? privateTransport(nodePorts.clock) : transport,
+    transport: rest?.isPrivate === true ? privateTransport(nodePorts.clock) : shared,
     log,
     endedMembers,
     merges: new ThreadedMerges(log),

@@ -130,6 +130,11 @@ export class Volume implements AsyncDisposable {
     return this.#member.statfs(options);
   }
 
+  /** About how many blocks hold items that are deleted, and come free with the next merges. @internal */
+  deletedBlocks(): Promise<number> {
+    return this.#joined().deletedBlocks();
+  }
+
   /** An owner for `{ ephemeral: owner }`: its items end when it closes, or with this member. It costs nothing until its first write. */
   itemOwner(): ItemOwner {
     return this.#joined().itemOwner();

@@ -2,6 +2,7 @@ import type { Cancellation, Logger } from "@holdfast/environment";
 import type { ObjectStoreInfo } from "@holdfast/object-store";
 import type { StatusReply, VolumeStatfs } from "@holdfast/volume";
 import type { Monitoring } from "../client/monitoring.ts";
+import type { ServerDirectory } from "../client/server-directory.ts";
 import type { EndpointMember } from "../endpoint/endpoint-member.ts";
 import type { VolumeEndpoint } from "../endpoint/endpoint-options.ts";
 import type { MemberObjects } from "../objects/member-objects.ts";
@@ -21,5 +22,6 @@ export interface BackupMember extends EndpointMember {
 export interface BackupParts<Member extends BackupMember = BackupMember> {
   readonly member: Member;
   readonly objects: MemberObjects;
+  readonly directory: Pick<ServerDirectory, "promote">;
   readonly log: Logger;
 }

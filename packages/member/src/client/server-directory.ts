@@ -112,7 +112,7 @@ export class ServerDirectory implements DatasetDirectory, DatasetEditor {
     );
   }
 
-  async promote(dataset: OpenedDataset, signal: Signal): Promise<void> {
+  async promote(dataset: OpenedDataset & Pick<PromoteRequest, "keepsIds">, signal: Signal): Promise<void> {
     await this.#change(
       DatasetCommand.promote,
       (own) => PromoteRequest.encode({ ...own, ...dataset }),

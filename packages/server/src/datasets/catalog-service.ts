@@ -55,6 +55,7 @@ export class CatalogService implements Service {
     [DatasetCommand.allocateIds, this.#change(AllocateIdsRequest, (...call) => this.#allocateIds(...call))],
     [DatasetCommand.carryOver, (_rid, body) => this.#carryOver(CarryOverRequest.decode(body))],
     [DatasetCommand.statfs, () => this.#statfs()],
+    [DatasetCommand.deletedBlocks, () => this.#deletedBlocks()],
   ]);
   readonly #context: ServiceContext;
 
@@ -183,6 +184,18 @@ export class CatalogService implements Service {
         availableBlocks: BigInt(Math.max(0, (await free.wholeBlocks()) - sizes.kept.data)),
       }),
     );
+  }
+
+  /** Assumes that each deletion hides one item of the average size. Snapshots may keep those, so with them nothing is promised. */
+  async #deletedBlocks(): Promise<Uint8Array> {
+    const { view, bases } = await this.#context.compactor.lookWithBases();
+    let [blocks, items, deletions] = [0, 0, 0];
+    for (const { extent, itemCount, tombstoneCount } of bases.size === 0 ? view.levels.flat() : []) {
+      blocks += extent.lengthBlocks;
+      items += itemCount - tombstoneCount;
+      deletions += tombstoneCount;
+    }
+    return done(BigInt(Math.floor(blocks * Math.min(1, deletions / Math.max(1, items)))));
   }
 
   #wallMs(): number {

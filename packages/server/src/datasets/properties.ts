@@ -7,6 +7,7 @@ import {
   type AllocateIdsRequest,
   type DatasetTree,
   type NamedDataset,
+  type PromoteRequest,
   type PropertyChanges,
   tokenEpochAtLeast,
   userPropertiesOf,
@@ -48,13 +49,16 @@ export async function setProperties(
 }
 
 /** Makes a replica or a placeholder an ordinary dataset. */
-export async function promote(trees: VolumeTrees, opened: OpenedDataset): Promise<void> {
+export async function promote(
+  trees: VolumeTrees,
+  opened: OpenedDataset & Pick<PromoteRequest, "keepsIds">,
+): Promise<void> {
   const tree = trees.datasets;
   const dataset = await livingDataset(tree, opened);
   // K11: received snapshots have the times of the source's clock, which may be ahead of this one.
   for (const { createdMs } of dataset.isReceiving ? await tree.bases.of(dataset.id) : [])
     trees.amend({ tokenEpoch: tokenEpochAtLeast(trees.state, createdMs) });
-  const nextId = dataset.nextId + (dataset.isReceiving ? PROMOTION_GAP : 0n);
+  const nextId = dataset.nextId + (dataset.isReceiving && opened.keepsIds !== true ? PROMOTION_GAP : 0n);
   await tree.put({
     ...dataset,
     isReceiving: false,

@@ -39,6 +39,7 @@ export const DatasetCommand = {
   allocateIds: 77,
   carryOver: 78,
   statfs: 79,
+  deletedBlocks: 244,
   listDestroyed: 120,
   strip: 121,
   recall: 122,
@@ -189,10 +190,16 @@ export const SetPropertiesRequest: MessageCodec<SetPropertiesRequest> = message(
 });
 
 /** Promotes a dataset. */
-export interface PromoteRequest extends Operation, OpenedDataset {}
+export interface PromoteRequest extends Operation, OpenedDataset {
+  /** True: no ids are skipped, because this volume replaces the source. */
+  readonly keepsIds?: boolean | undefined;
+}
 
 /** Codec of a promotion. */
-export const PromoteRequest: MessageCodec<PromoteRequest> = message("PromoteRequest", ON_DATASET);
+export const PromoteRequest: MessageCodec<PromoteRequest> = message<PromoteRequest>("PromoteRequest", {
+  ...ON_DATASET,
+  keepsIds: optional(bool),
+});
 
 /** Takes ids from a dataset's pool. */
 export interface AllocateIdsRequest extends Operation, OpenedDataset {

@@ -18,9 +18,9 @@ interface RestoreFlags extends BackupFlags {
 
 const AFTER_HELP = `
 Examples:
-  holdfast backup ./volume.hf monday.backup
-  holdfast backup ./volume.hf - | gzip > monday.backup.gz
-  holdfast restore monday.backup.gz ./restored.hf
+  holdfast backup ./data monday.backup
+  holdfast backup ./data - | gzip > monday.backup.gz
+  holdfast restore monday.backup.gz ./restored/
 
 A backup has all datasets, objects and settings of caches. It has no snapshots; "holdfast replicate" copies those.`;
 

@@ -1,4 +1,5 @@
 /* `holdfast backup`. It joins as a member even if another one runs, so that its snapshots end with its process. */
+import { devicePath } from "@holdfast/block-device/internal";
 import { invariant, OWNER_MODE } from "@holdfast/environment/internal";
 import type { BackupInfo, BackupOptions, SkippedDamage } from "@holdfast/member";
 import { MemberCaller } from "../../access/member-caller.ts";
@@ -107,7 +108,7 @@ async function outputFor({ url, path, isForced }: BackupCommand): Promise<Object
   if ((await checkBackupTarget({ path, url, isForced }, "add --force")) === "other")
     return await openOutput(path, url);
   return (chunks) =>
-    writeWholeFile({ path, mode: OWNER_MODE, replaces: isForced }, async (write) => {
+    writeWholeFile({ path, mode: OWNER_MODE, replaces: isForced, source: devicePath(url) }, async (write) => {
       for await (const chunk of chunks) await write(chunk);
     });
 }

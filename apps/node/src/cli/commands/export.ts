@@ -48,7 +48,7 @@ export async function runExport(target: ItemsTarget, path: string, options: Expo
   } else {
     const mode = modeOfCopy({ source: devicePath(url), target: path });
     // A partial export would look like a complete one.
-    const records = await writeWholeFile({ path, mode, replaces: false }, (write) =>
+    const records = await writeWholeFile({ path, mode, replaces: false, source: devicePath(url) }, (write) =>
       writeAll((text) => write(text).then(() => true)),
     );
     const listed = options.skipsDamage && {

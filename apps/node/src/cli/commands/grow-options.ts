@@ -1,4 +1,4 @@
-/* The options of `holdfast grow`. The implementation is loaded on demand. */
+/* The options of `holdfast grow` and `shrink`. The implementations are loaded on demand. */
 import type { Command } from "commander";
 import { common, type CommonOptions, reachOf } from "../options/common-options.ts";
 
@@ -7,7 +7,7 @@ interface GrowFlags extends CommonOptions {
   readonly quiet?: boolean;
 }
 
-/** Adds the command to the program. */
+/** Adds `grow` to the program. */
 export function addGrowCommand(program: Command): void {
   common(program.command("grow").description("give a volume more space, also while it is in use"))
     .option("--size <size>", "the new size of a file, such as 4G; default: what the file or device has")
@@ -18,4 +18,13 @@ export function addGrowCommand(program: Command): void {
         reachOf(flags),
       ),
     );
+}
+
+/** Adds `shrink` to the program. */
+export function addShrinkCommand(program: Command): void {
+  common(
+    program.command("shrink").description("make a folder that is not in use as small as its content allows"),
+  ).action(async (url: string, flags: CommonOptions) =>
+    (await import("./shrink.ts")).runShrink(url, reachOf(flags)),
+  );
 }

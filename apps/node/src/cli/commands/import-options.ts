@@ -1,12 +1,13 @@
 /* The options of `holdfast import`. */
 import { type Command, Option } from "commander";
 import { common, type CommonOptions, reachOf } from "../options/common-options.ts";
+import { formOf, type FormOptions, withValueForm } from "../options/item-flags.ts";
 import { UsageError } from "../../text/errors.ts";
 import type { KeyRule, SourceOptions } from "../import/source-record.ts";
 import { parseCount } from "../../text/size.ts";
 import { bytesOf } from "../../text/typed-words.ts";
 
-interface ImportFlags extends CommonOptions, Pick<SourceOptions, "format" | "at"> {
+interface ImportFlags extends CommonOptions, FormOptions, Pick<SourceOptions, "format" | "at"> {
   readonly dataset: string;
   readonly key?: string;
   readonly number?: string;
@@ -29,14 +30,18 @@ const BATCH_COUNT_MAX = 8192;
 
 const AFTER_HELP = `
 Examples:
-  holdfast import ./volume.hf people.csv --key id --dry-run
-  holdfast import ./volume.hf world.json.gz --at cities --key name --skip-invalid`;
+  holdfast import ./data people.csv --key id --dry-run
+  holdfast import ./data world.json.gz --at cities --key name --skip-invalid`;
 
 /** Adds `import` to the program. */
 export function addImportCommand(program: Command): void {
-  common(
-    program.command("import").description('import JSON, CSV or TSV, also gzipped; "-" reads standard input'),
-    "<file>",
+  withValueForm(
+    common(
+      program
+        .command("import")
+        .description('import JSON, CSV or TSV, also gzipped; "-" reads standard input'),
+      "<file>",
+    ),
   )
     .option("--dataset <name>", "which dataset", "main")
     .option("--key <field>", "the field or column that is the key; the whole record is the value")
@@ -86,6 +91,7 @@ export function addImportCommand(program: Command): void {
         path,
         encoding,
         dataset,
+        form: formOf(flags),
         batchCount: parseCount("--batch", flags.batch, { least: 1, most: BATCH_COUNT_MAX }),
         skipsInvalid: skipInvalid || skipped !== undefined,
         skippedPath: skipped,

@@ -17,6 +17,7 @@ import { recordsOf } from "../import/source-records.ts";
 import { Expired, Repeats, Shortened } from "../import/tallies.ts";
 import { type ImportedChange, toChange } from "../import/to-change.ts";
 import { openFileInput } from "../input/file-input.ts";
+import { itemCheckOf, type ValueForm, valueInForm } from "../input/readable-items.ts";
 import { textOf } from "../input/source-text.ts";
 import { valueBytesMaxOf } from "../input/value-input.ts";
 import { type ExportedRecord, toExported } from "../options/record-format.ts";
@@ -31,6 +32,7 @@ export interface ImportCommand extends SourceOptions {
   /** The encoding of the source, unless its first bytes identify one. */
   readonly encoding: string | undefined;
   readonly dataset: string;
+  readonly form: ValueForm;
   /** Records in one transaction. */
   readonly batchCount: number;
   readonly skipsInvalid: boolean;
@@ -71,6 +73,7 @@ export async function runImport(command: ImportCommand, given: ReachOptions): Pr
   const isQuiet = command.isQuiet || !(input.isRepeatable || standardError().isTTY);
   const run = new ImportRun(command, reach);
   await (command.isDryRun ? withReadAccess : withAccess)(command.url, reach, async (access, signal) => {
+    run.checkItem = await itemCheckOf(access, command);
     const [, { seconds }] = await withByteProgress("import", { ...command, isQuiet }, (report) => {
       const text = textOf(input.chunks(signal, report), command.encoding);
       return command.isDryRun ? run.rehearse(text, access) : run.store(text, access, signal);
@@ -80,6 +83,7 @@ export async function runImport(command: ImportCommand, given: ReachOptions): Pr
 }
 
 class ImportRun {
+  checkItem: (item: ImportedChange) => void = () => {};
   readonly #command: ImportCommand;
   readonly #skipped: SkippedRecords;
   readonly #notes: SourceNotes = { warnings: [] };
@@ -180,7 +184,10 @@ class ImportRun {
     const { rule, skipsInvalid } = this.#command;
     let change: ImportedChange;
     try {
-      change = toChange(record, this.#count + this.#skipped.count, rule, this.#longestBytes);
+      change = this.#readable(
+        toChange(record, this.#count + this.#skipped.count, rule, this.#longestBytes),
+        record,
+      );
       const bytesMax = this.#valueBytesMax ?? Infinity;
       if (change.value.length > bytesMax)
         throw new UsageError(
@@ -199,6 +206,17 @@ class ImportRun {
     const { leftOut, ...item } = change;
     this.#shortened.count(leftOut, record.where);
     return item;
+  }
+
+  #readable(given: ImportedChange, { where }: SourceRecord): ImportedChange {
+    const { form } = this.#command;
+    try {
+      const change = form === "string" ? { ...given, value: valueInForm(given.value, form) } : given;
+      this.checkItem(change);
+      return change;
+    } catch (error) {
+      throw error instanceof UsageError ? new UsageError(`${where}: ${error.message}`) : error;
+    }
   }
 }
 

@@ -6,19 +6,22 @@ import { UsageError } from "../../text/errors.ts";
 import {
   atSnapshot,
   boundsOf,
+  formOf,
+  type FormOptions,
   inRange,
   keyOf,
   type KeyOptions,
   onKeys,
   type RangeOptions,
   target,
+  withValueForm,
 } from "../options/item-flags.ts";
 import type { ReachOptions } from "../reach/reach.ts";
 import { parseCount } from "../../text/size.ts";
 import { bytesOf } from "../../text/typed-words.ts";
 import type { GetCommand } from "./get.ts";
 
-interface WriteFlags extends RangeOptions {
+interface WriteFlags extends RangeOptions, FormOptions {
   readonly ifAbsent?: boolean;
   readonly ifEquals?: string;
   readonly expires?: string;
@@ -31,8 +34,9 @@ const KEYS_MAX = 8192;
 
 const PUT_HELP = `
 Examples:
-  holdfast put ./volume.hf owner ada --if-absent --expires 30s
-  holdfast put ./volume.hf owner grace --if-equals ada
+  holdfast put ./data user/ada '{"born":1815}'
+  holdfast put ./data owner ada --string --if-absent --expires 30s
+  holdfast put ./data owner grace --string --if-equals ada
 
 The exit code is 7 if the condition does not hold.`;
 
@@ -41,10 +45,12 @@ const ranges = (): Promise<typeof import("./item-ranges.ts")> => import("./item-
 
 /** Adds `put`, `get`, `del`, `incr`, `ttl`, `count` and `scan` to the program. */
 export function addItemCommands(program: Command): void {
-  onKeys(
-    program.command("put").description('put one value; "-" reads it from standard input'),
-    "<key>",
-    "<value>",
+  withValueForm(
+    onKeys(
+      program.command("put").description('put one value; "-" reads it from standard input'),
+      "<key>",
+      "<value>",
+    ),
   )
     .addOption(new Option("--if-absent", "only if the key does not exist").conflicts("ifEquals"))
     .option("--if-equals <value>", "only if the key has this value")
@@ -56,6 +62,7 @@ export function addItemCommands(program: Command): void {
         value,
         expiresMs: lifetimeOf(flags),
         condition: conditionOf(flags),
+        form: formOf(flags),
       };
       return (await writes()).runPut(target(url, flags), item, reachOf(flags));
     });
@@ -70,9 +77,15 @@ export function addItemCommands(program: Command): void {
     .action(deleteItems);
   onKeys(program.command("incr").description("add to a counter, and print the sum"), "<key>")
     .argument("[by]", "a whole number, also a negative one", "1")
+    .option("--raw", "create it even if the programs of the dataset cannot read its key")
     .option("--expires <time>", "if this call creates the counter, it expires after this time")
     .action(async (url: string, key: string, by: string, flags: WriteFlags) => {
-      const step = { key: keyOf(key, flags), by: parseStep(by), expiresMs: lifetimeOf(flags) };
+      const step = {
+        key: keyOf(key, flags),
+        by: parseStep(by),
+        expiresMs: lifetimeOf(flags),
+        form: formOf(flags),
+      };
       return (await writes()).runIncrement(target(url, flags), step, reachOf(flags));
     });
   onKeys(program.command("ttl").description("print the seconds until an item expires"), "<key>").action(

@@ -1,8 +1,10 @@
 /* `holdfast put`, `incr`, and `del` of named keys. */
+import { isUtf8 } from "node:buffer";
 import { HoldfastError } from "@holdfast/environment";
 import { checkItem, compareAndSet, deleteKeys, increment, type SentChange } from "@holdfast/remote/internal";
 import { type CommandAccess, writtenDataset } from "../../access/command-access.ts";
 import { ConditionError, ExitCode, exitCodeFor } from "../exit-codes.ts";
+import { itemCheckOf, type ValueForm, valueInForm } from "../input/readable-items.ts";
 import { readValue, valueBytesMaxOf } from "../input/value-input.ts";
 import { nameOfKey } from "../options/key-encoding.ts";
 import { toExportedKey } from "../options/record-format.ts";
@@ -19,6 +21,12 @@ export interface ItemCondition {
 interface Write {
   readonly key: Buffer;
   readonly expiresMs: number | undefined;
+  readonly form: ValueForm;
+}
+
+interface CheckedReach extends ReachOptions {
+  /** Runs before the write is sent. */
+  readonly check?: (access: CommandAccess) => Promise<void>;
 }
 
 /** Refusals that come before anything is written. */
@@ -42,15 +50,21 @@ export async function runPut(
   item: Write & { readonly value: string; readonly condition: ItemCondition | undefined },
   given: ReachOptions,
 ): Promise<void> {
-  const { key, condition } = item;
+  const { key, condition, form } = item;
   const bytesMax = valueBytesMaxOf(given);
-  const value = await readValue(item.value, bytesMax);
+  const value = valueInForm(await readValue(item.value, bytesMax), form);
   checkItem(key, value, bytesMax);
   // A member that `holdfast run` has started would neither grow the volume nor take a long value.
   const reach = { ...given, worksAlone: given.isFolder === true };
   const change = { key, value, expiresMs: item.expiresMs };
-  if (condition === undefined) await withAccess(url, reach, (access) => access.write(dataset, [change]));
-  else await changeIf({ url, dataset }, { change, condition }, reach);
+  const check = async (access: CommandAccess): Promise<void> =>
+    (await itemCheckOf(access, { dataset, form }))(change);
+  if (condition === undefined)
+    await withAccess(url, reach, (access) => check(access).then(() => access.write(dataset, [change])));
+  else {
+    const expected = condition.expected && valueInForm(Buffer.from(condition.expected), form);
+    await changeIf({ url, dataset }, { change, condition: { expected } }, { ...reach, check });
+  }
   await print(isJson, { ...toExportedKey(key), bytes: value.length, dataset }, []);
 }
 
@@ -61,8 +75,11 @@ export async function runIncrement(
   reach: ReachOptions,
 ): Promise<void> {
   checkItem(step.key, undefined);
-  const { key, by, expiresMs } = step;
-  const { sum: value } = await writeOnce(url, reach, (access) =>
+  const { key, by, expiresMs, form } = step;
+  // A counter is JSON and text, so only its key can be unreadable.
+  const check = async (access: CommandAccess): Promise<void> =>
+    isUtf8(key) ? undefined : (await itemCheckOf(access, { dataset, form }))({ key });
+  const { sum: value } = await writeOnce(url, { ...reach, check }, (access) =>
     access.call(increment, { dataset: writtenDataset(dataset), key, by, lifetime: { expiresMs } }),
   );
   await print(isJson, { ...toExportedKey(step.key), value, dataset }, [String(value)]);
@@ -108,7 +125,7 @@ async function changeIf(
     change,
     condition: { expected },
   }: { readonly change: SentChange & { readonly key: Buffer }; readonly condition: ItemCondition },
-  reach: ReachOptions,
+  reach: CheckedReach,
 ): Promise<void> {
   const { isSet } = await writeOnce(url, reach, (access) =>
     access.call(compareAndSet, { dataset: writtenDataset(dataset), expected, change }),
@@ -119,14 +136,15 @@ async function changeIf(
 /** Makes a write that must not be repeated. Exit codes 4 and 5 invite a retry, so they are used only if nothing was written. */
 async function writeOnce<Reply extends object>(
   url: string,
-  reach: ReachOptions,
+  reach: CheckedReach,
   write: (access: CommandAccess) => Promise<Reply>,
 ): Promise<Reply> {
   const state = { isSent: false };
   try {
-    return await withAccess(url, reach, (access) => {
+    return await withAccess(url, reach, async (access) => {
+      await reach.check?.(access);
       state.isSent = true;
-      return write(access);
+      return await write(access);
     });
   } catch (error) {
     if (!state.isSent || !(error instanceof HoldfastError) || NOTHING_DONE.has(error.code)) throw error;

@@ -17,6 +17,8 @@ import { DEFAULT_LISTEN_ADDRESS } from "../../volume/listen-address.ts";
 import { openVolume } from "../../volume/open-volume.ts";
 import type { Volume } from "../../volume/volume.ts";
 import { restoreVolume, type RestoreVolumeOptions, verifyBackup } from "../../volume/restore-volume.ts";
+import { FOLDER_LABEL } from "../../volume/files/volume-in-folder.ts";
+import { ENCODING_PROPERTY } from "../../volume/recorded-encoding.ts";
 import { superOf } from "../../volume/files/super-of.ts";
 import { type ProgressStyle, type Transfer, withByteProgress } from "../output/byte-progress.ts";
 import { withEnding } from "../ending.ts";
@@ -83,14 +85,14 @@ export async function runRestore(
       `${url} is accessible only to its owner, like a backup; to share it again, run \`${command}\``,
     );
   }
-  if (formerMode === undefined && !isJson) warnIfMeantAsFolder(url);
+  if (formerMode === undefined && !isJson && info.label !== FOLDER_LABEL) warnIfMeantAsFolder(url);
   await print(isJson, { url, path, ...info, ...transfer, leftBehind: LEFT_BEHIND }, [
     `restored ${url}: ${backupText(info, transfer)}`,
     LEFT_BEHIND_NOTE,
   ]);
 }
 
-/** `open` also accepts a file, so the user would notice its fixed size only when it is full. */
+/** Only the volume of a folder grows. `open` also accepts another file, so the user would notice its fixed size only when it is full. */
 function warnIfMeantAsFolder(url: string): void {
   const path = devicePath(url);
   if (path === undefined || extname(path) !== "" || factsOfPath(path)?.isFile() !== true) return;
@@ -187,7 +189,8 @@ async function useOf(volume: Volume, signal: AbortSignal): Promise<string | unde
   if ((await volume.objectStores({ signal })).length > 0) return "has object stores";
   if ((await main.snapshots({ signal })).length > 0) return "has snapshots";
   const { nextId, user } = await main.info({ signal });
-  if (nextId > 1n || Object.keys(user).length > 0) return "has given ids or has properties";
+  if (nextId > 1n || Object.keys(user).some((name) => name !== ENCODING_PROPERTY))
+    return "has given ids or has properties";
   const { members } = await volume.status(signal);
   return members.some(({ rid }) => rid !== volume.rid) ? "has members" : undefined;
 }

@@ -1,6 +1,5 @@
 /* Lets commands take the folder of a database as its <url>. */
 import { existsSync } from "node:fs";
-import { basename } from "node:path";
 import { DeviceError } from "@holdfast/environment";
 import type { Command } from "commander";
 
@@ -22,7 +21,7 @@ export function acceptFolders(command: Command): void {
     const { VOLUME_NAME, volumeInFolder } = await import("../../volume/files/volume-in-folder.ts");
     const path = volumeInFolder(url);
     if (path === undefined) {
-      if (basename(url) === VOLUME_NAME && (await isOfFolder(url))) command.setOptionValue("isFolder", true);
+      if (await isGrowingFile(url)) command.setOptionValue("isFolder", true);
       return;
     }
     if (!existsSync(path) && command.name() !== "restore")
@@ -44,12 +43,12 @@ export function withFolderHint(error: unknown): unknown {
   return new DeviceError(error.code, message, error.facts, { cause: error });
 }
 
-/** False if the volume cannot be read: the command then says why. */
-async function isOfFolder(url: string): Promise<boolean> {
+async function isGrowingFile(url: string): Promise<boolean> {
   const { devicePath } = await import("@holdfast/block-device");
-  if (devicePath(url) === undefined) return false;
-  const { FOLDER_LABEL } = await import("../../volume/files/volume-in-folder.ts");
-  const { superOf } = await import("../../volume/files/super-of.ts");
-  const [found] = await Promise.allSettled([superOf(url)]);
-  return found.status === "fulfilled" && found.value.superBlock.label === FOLDER_LABEL;
+  const { factsOfPath } = await import("../../volume/files/file-facts.ts");
+  const { isOfFolder } = await import("../../volume/files/super-of.ts");
+  const path = devicePath(url);
+  return (
+    path !== undefined && existsSync(path) && factsOfPath(path)?.isFile() === true && (await isOfFolder(url))
+  );
 }

@@ -1,7 +1,8 @@
 /* The arguments and options that the commands on items share. */
 import { sourceOf } from "@holdfast/remote/internal";
-import type { Command } from "commander";
+import { type Command, Option } from "commander";
 import type { ItemsTarget } from "../commands/items.ts";
+import type { ValueForm } from "../input/readable-items.ts";
 import { UsageError } from "../../text/errors.ts";
 import { common, type CommonOptions, withKeyEncoding } from "./common-options.ts";
 import { type KeyEncoding, parseKey } from "./key-encoding.ts";
@@ -22,6 +23,12 @@ export interface RangeOptions extends KeyOptions {
   readonly from?: string;
   readonly to?: string;
   readonly prefix?: string;
+}
+
+/** The options of {@link withValueForm}. */
+export interface FormOptions {
+  readonly string?: boolean;
+  readonly raw?: boolean;
 }
 
 /** A range of keys; the bounds are included. */
@@ -52,6 +59,19 @@ export function inRange(command: Command): Command {
     .option("--from <key>", "first key, included")
     .option("--to <key>", "last key, included")
     .option("--prefix <text>", "only keys that begin with it");
+}
+
+/** Adds the options of every command that writes values. */
+export function withValueForm(command: Command): Command {
+  return command
+    .addOption(new Option("--string", "store the text as a JSON string").conflicts("raw"))
+    .option("--raw", "store it even if the programs of the dataset cannot read it");
+}
+
+/** The form that the options select. */
+export function formOf({ string, raw }: FormOptions): ValueForm {
+  if (raw === true) return "raw";
+  return string === true ? "string" : "checked";
 }
 
 /** The volume and dataset that the options select. */

@@ -38,8 +38,8 @@ const KEY_BYTES = 32;
 /** A member answers within milliseconds. Longer waits are for the whole program, which knows `--wait`. */
 const SILENCE_MS = 500;
 
-/** Node.js would cut a longer path of a socket short. */
-const PATH_BYTES_MAX = process.platform === "linux" ? 107 : 103;
+/** Node.js would cut a longer path of a socket short on some systems. The whole program knows how to reach one. */
+const PATH_BYTES_MAX = 103;
 
 /** Prints the answer and resolves with the exit code; undefined if nothing was printed and the whole program has to run. */
 export async function answerByShortcut([command, ...words]: readonly string[]): Promise<number | undefined> {

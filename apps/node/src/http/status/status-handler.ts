@@ -11,6 +11,12 @@ import { checkHostName, listOf } from "../object-handler.ts";
 import type { ShownVolume, StatusHandlerOptions } from "./status-site.ts";
 import { StatusSite } from "./status-site.ts";
 
+/** A handle of `open`. */
+export interface ShownDatabase {
+  readonly name: string;
+  datasets(): Promise<readonly string[]>;
+}
+
 const OPTIONS: OptionChecks<StatusHandlerOptions> = {
   basePath: (name, value) => {
     checkText(name, value);
@@ -24,20 +30,29 @@ const OPTIONS: OptionChecks<StatusHandlerOptions> = {
  * Makes a handler that answers as `holdfast run --http` does: `/`, `/metrics`, `/healthz`, `/readyz`, `/status.json` and `/grafana.json`. It
  * changes nothing, and checks no credentials.
  *
- * @param volume - A volume, or a function that gives the volume of the moment, and undefined while it is being opened.
+ * @param volume - A database, a volume, or a function that gives the volume of the moment, and undefined while it is being opened.
  * @example
- * createServer(createStatusHandler(volume)).listen(9420, "127.0.0.1");
+ * createServer(createStatusHandler(db)).listen(9420, "127.0.0.1");
  */
 export function createStatusHandler(
-  volume: ShownVolume | (() => ShownVolume | undefined),
+  volume: ShownDatabase | ShownVolume | (() => ShownVolume | undefined),
   given?: StatusHandlerOptions,
 ): RequestListener {
-  if (typeof volume !== "function") objectWith("overview", "statfs")("volume", volume);
+  const shown = sourceOf(volume);
   const options = optionsOf(given, OPTIONS);
   const own = { ...options, allowedHosts: structuredClone(options.allowedHosts) };
-  const site = new StatusSite(typeof volume === "function" ? volume : () => volume, own);
+  const site = new StatusSite(shown, own);
   void site.beginCounting();
   return (request, response) => {
     site.respond(request, response).catch((error: Error) => response.destroy(error));
   };
+}
+
+function sourceOf(given: Parameters<typeof createStatusHandler>[0]): () => ShownVolume | undefined {
+  if (typeof given === "function") return given;
+  const presentVolume: unknown = Reflect.get(Object(given), "presentVolume");
+  // A database has this method, which its published type leaves out.
+  if (typeof presentVolume === "function") return () => presentVolume.call(given) as ShownVolume | undefined;
+  objectWith("overview", "statfs")("volume", given);
+  return () => given as ShownVolume;
 }

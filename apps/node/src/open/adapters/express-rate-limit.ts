@@ -4,7 +4,6 @@
  * An update reads the count and the end together, so both are of one window. Hits that wait at one key share a commit.
  */
 import { type Cancel, checkText, numberIn, type OptionChecks } from "@holdfast/environment/internal";
-import { nodeClock } from "@holdfast/platform-node";
 import type { Transaction } from "../transaction-types.ts";
 import { type Limiter, takePrefix } from "./default-prefix.ts";
 import { KeySpace } from "./key-space.ts";
@@ -120,14 +119,14 @@ export class HoldfastStore {
   async #count(clientKey: string, step: Step): Promise<ClientHits> {
     const [key, windowMs] = [this.#itemKeyOf(clientKey), this.#windowMs];
     if (windowMs === undefined) throw new TypeError("the store has no windowMs: pass it to rateLimit first");
-    const count = async (item: Transaction<number>): Promise<ClientHits> => {
+    const count = async (item: Transaction<number>, nowMs: number): Promise<ClientHits> => {
       const before = await hitsOf(item, key);
       const totalHits = Math.max(0, (before?.totalHits ?? 0) + step);
-      const endMs = before?.resetTime.getTime() ?? Math.ceil(nodeClock.wallMs() + windowMs);
+      const endMs = before?.resetTime.getTime() ?? Math.ceil(nowMs + windowMs);
       if (totalHits !== (before?.totalHits ?? 0)) item.put(key, totalHits, { expiresAtMs: endMs });
       return { totalHits, resetTime: new Date(endMs) };
     };
-    return await this.#items.use((items) => items.update(key, count));
+    return await this.#items.use((items) => items.update(key, (item) => count(item, items.wallMs())));
   }
 }
 

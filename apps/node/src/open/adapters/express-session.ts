@@ -4,16 +4,24 @@
  * The copy of a session that a request holds is as old as that request. So `touch` never writes its data, which would undo the changes of
  * other requests. And `set` writes a copy only while the session still exists, or it would revive a login that was destroyed.
  */
-import { callbackify } from "node:util";
 import { checkText, numberIn, type OptionChecks } from "@holdfast/environment/internal";
-import { nodeClock } from "@holdfast/platform-node";
 import { type SessionData, Store } from "express-session";
 import type { Items } from "../items.ts";
-import { jsonTextOf } from "../json-text.ts";
 import type { Transaction } from "../transaction-types.ts";
 import { holdingAnswers, RunningRequests, type SessionRequest } from "./held-answers.ts";
 import { KeySpace } from "./key-space.ts";
 import { OwnItems } from "./own-items.ts";
+import {
+  answer,
+  checkTtl,
+  DEFAULT_TTL_MS,
+  lifeOf,
+  recordOf,
+  recordTextOf,
+  replaceGeneration,
+  type StoreCallback,
+  type StoredSession,
+} from "./session-records.ts";
 import { argumentsOf, type OtherOptions, type Source, SOURCE_OPTIONS, type SourceOptions } from "./source.ts";
 
 /** Options of {@link HoldfastStore}. */
@@ -29,16 +37,10 @@ export interface HoldfastStoreOptions extends SourceOptions {
   readonly touchAfterMs?: number | undefined;
 }
 
-/** A callback in the manner of Node.js. Without one, a method returns a promise of the result. */
-export type StoreCallback<T = void> = (error: unknown, result?: T) => void;
+export type { StoreCallback };
 
 /** A session in a list. */
 export type ListedSession = SessionData & { readonly id: string };
-
-const DAY_MS = 86_400_000;
-
-/** A century: a `Date` can hold the end. */
-const TTL_MS_MAX = 100 * 365 * DAY_MS;
 
 /** By default a session expires at most this much earlier than its cookie. */
 const MARGIN_MS_MAX = 60_000;
@@ -47,7 +49,7 @@ const MARGIN_SHARE = 1 / 10;
 const OPTIONS: OptionChecks<HoldfastStoreOptions> = {
   ...SOURCE_OPTIONS,
   prefix: checkText,
-  ttlMs: numberIn(1, TTL_MS_MAX),
+  ttlMs: checkTtl,
   touchAfterMs: numberIn(0, Infinity),
 };
 
@@ -74,7 +76,7 @@ export class HoldfastStore extends Store {
     super();
     const { source, dataset = "express-session", ...options } = argumentsOf([first, second], OPTIONS);
     this.#keys = new KeySpace(options.prefix ?? "sess");
-    this.#ttlMs = options.ttlMs ?? DAY_MS;
+    this.#ttlMs = options.ttlMs ?? DEFAULT_TTL_MS;
     this.#touchAfterMs = options.touchAfterMs;
     this.#items = new OwnItems({ source, dataset, open: (db) => db.dataset(dataset, { encoding: "text" }) });
   }
@@ -84,7 +86,7 @@ export class HoldfastStore extends Store {
     return answer(callback, async () => {
       const text = await this.#items.use((items) => items.get(this.#keys.itemKeyOf(id)));
       if (text === undefined) return null;
-      const { session } = recordOf(text);
+      const { session } = recordOf<SessionData>(text);
       if (typeof session === "object" && session !== null) this.#storedIds.set(session, id);
       return session;
     });
@@ -93,23 +95,38 @@ export class HoldfastStore extends Store {
   /** Replaces the whole session. One that was loaded, and has been destroyed or has ended since, is not stored again. */
   set(id: string, session: SessionData, callback?: StoreCallback): Promise<void> {
     return answer(callback, async () => {
-      const text = `{"id":${JSON.stringify(id)},"session":${jsonTextOf(session, "session")}}`;
-      const expiresAtMs = this.#endMsOf(session);
+      const text = recordTextOf(id, session);
+      const life = lifeOf(session, this.#ttlMs);
       const key = this.#keys.itemKeyOf(id);
       const replace = async (item: Transaction<string>): Promise<void> => {
-        if (await item.has(key)) item.put(key, text, { expiresAtMs });
+        if (await item.has(key)) item.put(key, text, life);
       };
       const isCopy = this.#storedIds.get(session) === id;
       const save = (items: Items<string>): Promise<void> =>
-        isCopy
-          ? items.update(key, replace, { sizeBytes: text.length })
-          : items.put(key, text, { expiresAtMs });
+        isCopy ? items.update(key, replace, { sizeBytes: text.length }) : items.put(key, text, life);
       // Only the middleware's own sessions have a request. Other objects are data that a program may store again.
       const request = Reflect.get(session, "req") as SessionRequest | undefined;
       const isOfRequest = request?.session === session;
       if (isOfRequest) this.#requests.add(id, request);
       await holdingAnswers(isOfRequest ? [request] : [], () => this.#items.use(save));
       if (isOfRequest) this.#storedIds.set(session, id);
+    });
+  }
+
+  /** For @fastify/session: replaces a session unless it was destroyed or regenerated, and fails with the code `ENOENT` otherwise. */
+  compareAndSet(
+    id: string,
+    generation: string,
+    session: StoredSession,
+    callback?: StoreCallback,
+  ): Promise<void> {
+    return answer(callback, async () => {
+      const [key, text, life] = [
+        this.#keys.itemKeyOf(id),
+        recordTextOf(id, session),
+        lifeOf(session, this.#ttlMs),
+      ];
+      await this.#items.use((items) => replaceGeneration(items, { id, key, generation, text, life }));
     });
   }
 
@@ -130,7 +147,7 @@ export class HoldfastStore extends Store {
       this.#items.use(async (items) => {
         const sessions: ListedSession[] = [];
         for await (const { value } of items.scan({ prefix: this.#keys.prefix })) {
-          const { id, session } = recordOf(value);
+          const { id, session } = recordOf<SessionData>(value);
           sessions.push({ ...session, id });
         }
         return sessions;
@@ -169,13 +186,18 @@ export class HoldfastStore extends Store {
   }
 
   async #touch(items: Items<string>, id: string, session: SessionData): Promise<void> {
-    const [key, endMs, settings] = [this.#keys.itemKeyOf(id), this.#endMsOf(session), settingsOf(session)];
-    const lifeMs = endMs - nodeClock.wallMs();
+    const [key, life, settings] = [
+      this.#keys.itemKeyOf(id),
+      lifeOf(session, this.#ttlMs),
+      settingsOf(session),
+    ];
+    const endMs = "expiresMs" in life ? items.wallMs() + life.expiresMs : life.expiresAtMs;
+    const lifeMs = endMs - items.wallMs();
     const marginMs = this.#touchAfterMs ?? Math.min(MARGIN_MS_MAX, lifeMs * MARGIN_SHARE);
     await items.update(key, async (transaction) => {
       const text = await transaction.get(key);
       if (text === undefined) return;
-      const stored = recordOf(text).session;
+      const stored = recordOf<SessionData>(text).session;
       const storedEndMs = (await transaction.lifetime(key))?.expiresAtMs ?? 0;
       // Settings such as `maxAge` differ if this request or another one has changed them. The changes of another request are kept.
       const isDue =
@@ -186,30 +208,12 @@ export class HoldfastStore extends Store {
       if (isDue) transaction.put(key, JSON.stringify(touched), { expiresAtMs: endMs });
     });
   }
-
-  #endMsOf({ cookie }: Partial<SessionData>): number {
-    // It is a Date, its text, or one of null, undefined and false for a cookie without an end.
-    const endMs = cookie?.expires ? new Date(cookie.expires).getTime() : Number.NaN;
-    return Number.isNaN(endMs) ? nodeClock.wallMs() + this.#ttlMs : Math.max(0, endMs);
-  }
 }
 
 /** @alias */
 export default HoldfastStore;
 
-function recordOf(text: string): { readonly id: string; readonly session: SessionData } {
-  // Only this store writes to its dataset.
-  return JSON.parse(text) as { id: string; session: SessionData };
-}
-
 /** A cookie without its expiry. The middleware's object and its JSON give the same text. */
 function settingsOf({ cookie }: Partial<SessionData>): string {
   return JSON.stringify(cookie ?? {}, (name, value: unknown) => (name === "expires" ? undefined : value));
-}
-
-/** A callback runs outside the promise, so its exceptions are not taken for a failure of the store. */
-function answer<T>(callback: StoreCallback<T> | undefined, work: () => Promise<T>): Promise<T | undefined> {
-  if (callback === undefined) return work();
-  callbackify(work)(callback);
-  return Promise.resolve(undefined);
 }

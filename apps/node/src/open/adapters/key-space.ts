@@ -33,6 +33,11 @@ export class KeySpace {
     return this.prefix + fitted(key, KEY_BYTES_MAX);
   }
 
+  /** A prefix of the items of all keys that begin with `start`. Other items may have it too. */
+  prefixOf(start: string): string {
+    return this.prefix + (/^[ -~]*/.exec(start)?.[0] ?? "").slice(0, START_LENGTH);
+  }
+
   /** The framework's key; undefined if the item's key has only its hash. */
   keyOf(itemKey: string): string | undefined {
     const key = itemKey.slice(this.prefix.length);

@@ -12,6 +12,7 @@ import type { Items } from "../items.ts";
 import { checkLimit, type ItemLifetimeOptions } from "../options.ts";
 import type { Transaction } from "../transaction-types.ts";
 import { KeySpace } from "./key-space.ts";
+import { likeKeyv5 } from "./keyv-6.ts";
 import { OwnItems } from "./own-items.ts";
 import { argumentsOf, type OtherOptions, type Source, SOURCE_OPTIONS, type SourceOptions } from "./source.ts";
 
@@ -74,6 +75,7 @@ export class KeyvHoldfast extends EventEmitter {
   readonly #items: OwnItems<Stored>;
   #namespace: string | undefined;
   #hasWarned = false;
+  #isOfKeyv6 = false;
 
   constructor(options: KeyvHoldfastOptions);
   constructor(source: Source, options?: OtherOptions<KeyvHoldfastOptions>);
@@ -81,6 +83,12 @@ export class KeyvHoldfast extends EventEmitter {
     super();
     const { source, dataset = "keyv", limitBytes } = argumentsOf([first, second], OPTIONS);
     this.#items = new OwnItems({ source, dataset, open: (db) => openCache(db, dataset, limitBytes) });
+  }
+
+  /** Only Keyv 6 reads it. The application may use another copy of Keyv than this module finds, so that is how the store learns the version. */
+  get capabilities(): undefined {
+    this.#isOfKeyv6 = true;
+    return undefined;
   }
 
   /** Keyv assigns it. */
@@ -144,15 +152,17 @@ export class KeyvHoldfast extends EventEmitter {
   }
 
   /** True if the key had an entry. */
-  delete(key: string): Promise<boolean> {
-    return this.deleteMany([key]);
+  async delete(key: string): Promise<boolean> {
+    const itemKey = this.#keys.itemKeyOf(key);
+    return await this.#items.use((items) => take(items, itemKey));
   }
 
-  /** True if each key had an entry. */
+  /** True if each key had an entry. Keyv 6 gets an array with the answer for each key. */
   async deleteMany(keys: readonly string[]): Promise<boolean> {
     const itemKeys = this.#itemKeysOf(keys);
     const existed = await this.#items.use((items) => Promise.all(itemKeys.map((key) => take(items, key))));
-    return existed.every(Boolean);
+    // The declared type is that of Keyv 5, whose store this is for the compiler.
+    return this.#isOfKeyv6 ? (existed as unknown as boolean) : existed.every(Boolean);
   }
 
   /** Deletes the entries of the namespace. */
@@ -204,9 +214,12 @@ export class KeyvHoldfast extends EventEmitter {
 /** @alias */
 export default KeyvHoldfast;
 
+/** Keyv 5 has this method, and Keyv 6 does not. */
+const IS_KEYV_5 = "generateIterator" in Keyv.prototype;
+
 /**
- * Keyv passes `set` to its store one microtask later than other calls, because it awaits the serialization. So a later `delete` would overtake
- * it. This store delays the other calls equally.
+ * Keyv 5 passes `set` to its store one microtask later than other calls, because it awaits the serialization. So a later `delete` would
+ * overtake it. This store delays the other calls equally.
  */
 class OrderedStore extends KeyvHoldfast {
   constructor(source: Source, options: OtherOptions<KeyvHoldfastOptions>) {
@@ -221,6 +234,10 @@ class OrderedStore extends KeyvHoldfast {
 
   override has(key: string): Promise<boolean> {
     return Promise.resolve().then(() => super.has(key));
+  }
+
+  override delete(key: string): Promise<boolean> {
+    return Promise.resolve().then(() => super.delete(key));
   }
 
   override deleteMany(keys: readonly string[]): Promise<boolean> {
@@ -249,12 +266,13 @@ export function createKeyv(
   second?: OtherOptions<CreateKeyvOptions>,
 ): Keyv {
   const { source, dataset, limitBytes, namespace, ttl } = argumentsOf([first, second], CREATE_OPTIONS);
-  const store = new OrderedStore(source, { dataset, limitBytes });
+  const store = new (IS_KEYV_5 ? OrderedStore : KeyvHoldfast)(source, { dataset, limitBytes });
   const keyv = new Keyv({
     store,
     ...(namespace === undefined ? {} : { namespace }),
     ...(ttl === undefined ? {} : { ttl }),
   });
+  if (!IS_KEYV_5) return likeKeyv5(keyv);
   // The store gets only the text, in which a promise is {} already.
   const { serialize } = keyv;
   if (serialize !== undefined)

@@ -5,7 +5,6 @@
  * again.
  */
 import { type EncodedReads, readingView } from "@holdfast/item-store/internal";
-import { nodeClock } from "@holdfast/platform-node";
 import { Reads } from "../reads.ts";
 import { agree, BY_AGE, BY_END, endRowAfter, entriesOf, type Measure, sizeBytesOf } from "./entries.ts";
 import type { IndexRow, Ledger, Need } from "./ledger.ts";
@@ -50,7 +49,7 @@ export class Sweeper {
 
   /** Gives back the room of expired items until `wantedBytes` are free or none is left. Resolves with the bytes. */
   async reclaimEnded(wantedBytes: number, signal: AbortSignal | undefined): Promise<number> {
-    const to = endRowAfter(nodeClock.wallMs());
+    const to = endRowAfter(this.#ledger.parts.items.scope.shared.wallMs());
     let freedBytes = 0;
     while (freedBytes < wantedBytes) {
       const page = await this.#page({ prefix: BY_END, after: this.#endRow, to, signal });

@@ -1,7 +1,6 @@
 /* Makes a job of the arguments of `add`. */
 import { randomUUID } from "node:crypto";
 import type { NewJob, Rules } from "@holdfast/job-queue/internal";
-import { nodeClock } from "@holdfast/platform-node";
 import { jsonTextOf } from "../json-text.ts";
 import type { JobOptions, JobRules } from "./options.ts";
 
@@ -17,11 +16,14 @@ const DEFAULT_ATTEMPTS = 3;
 const DEFAULT_BACKOFF_MS = 1000;
 
 /** @throws TypeError for data that JSON cannot hold. */
-export function newJob(data: unknown, options: JobOptions, defaults: JobRules): NewJob {
+export function newJob(
+  data: unknown,
+  options: JobOptions,
+  { defaults, nowMs }: { readonly defaults: JobRules; readonly nowMs: number },
+): NewJob {
   const { delayMs = 0, id, replace = false, runAgain = false } = options;
   if (id === undefined && (replace || runAgain))
     throw new TypeError(`${replace ? "replace" : "runAgain"} needs the option id, which names the other job`);
-  const nowMs = nodeClock.wallMs();
   return {
     id: id ?? randomId(nowMs),
     rules: rulesOf(options, defaults),

@@ -95,6 +95,7 @@ export class Presence {
         transport: createNodeTransport({ keepsAlive: false }),
         log: member.log ?? SILENT_LOGGER,
         purpose: "workers",
+        prefersSigns: true,
       },
     );
     const { sockets } = evidence;

@@ -28,9 +28,9 @@ import {
   QUEUES_DATASET,
   scheduleKey,
   TAIL_KEY,
+  type NewJob,
 } from "@holdfast/job-queue/internal";
 import { cancellable } from "@holdfast/object-store/internal";
-import { nodeClock } from "@holdfast/platform-node";
 import { Items } from "../items.ts";
 import { jsonTextOf } from "../json-text.ts";
 import { openItems } from "../open-dataset.ts";
@@ -210,7 +210,7 @@ export class Queue<Data = unknown> {
     const rules = rulesOf(own, this.#defaults);
     const schedule = {
       name,
-      ...timingOf(own, nodeClock.wallMs()),
+      ...timingOf(own, this.#items.wallMs()),
       rules,
       text: jsonTextOf(own.data ?? null, "data"),
     };
@@ -240,7 +240,7 @@ export class Queue<Data = unknown> {
     const within = { transaction: this.#items[JOIN](joining), later: joining.later, queue: this.#parts };
     return {
       add: (data, options) => {
-        const job = newJob(data, strictOptionsOf<JobOptions>(options, JOB_OPTIONS), this.#defaults);
+        const job = this.#newJob(data, strictOptionsOf<JobOptions>(options, JOB_OPTIONS));
         const added = changeWithin(within, { add: job }).then((isNew) => ({ id: job.id, isNew }));
         // The body need not wait for it: the transaction fails with the same error.
         void Promise.allSettled([added]);
@@ -257,8 +257,12 @@ export class Queue<Data = unknown> {
     const { transaction, signal, ...own } = strictOptionsOf<AddJobOptions>(options, ADD_OPTIONS);
     checkLive(signal, "adding the job");
     if (transaction !== undefined) return transaction.in(this).add(data, own);
-    const job = newJob(data, own, this.#defaults);
+    const job = this.#newJob(data, own);
     return this.#producer.add(job, signal).then((isNew) => ({ id: job.id, isNew }));
+  }
+
+  #newJob(data: Data, options: JobOptions): NewJob {
+    return newJob(data, options, { defaults: this.#defaults, nowMs: this.#items.wallMs() });
   }
 
   #reads(signal: AbortSignal | undefined): TextReads {
@@ -292,7 +296,9 @@ export async function openQueue<Data>(
   options: QueueOptions | undefined,
 ): Promise<Queue<Data>> {
   checkQueueName("name", name);
+  scope.checkWritable();
   const { signal, ...defaults } = strictOptionsOf<QueueOptions>(options, QUEUE_OPTIONS);
   const parts = await openItems<string>(scope, `${QUEUES_DATASET}/${name}`, { encoding: "text", signal });
-  return new Queue(name, parts, defaults);
+  // Its records are not values of the program.
+  return new Queue(name, { ...parts, onDecodedUse: undefined }, defaults);
 }

@@ -1,7 +1,6 @@
 /* Adds and removes jobs within the transaction of a user. It runs the code that the server runs for that, on the items of that transaction. */
 import { procedureItemsOf, type ProcedureItems } from "@holdfast/item-store/internal";
 import { type Change, Changes, indexQueue, lacksIndex } from "@holdfast/job-queue/internal";
-import { nodeClock } from "@holdfast/platform-node";
 import type { LaterWork } from "../later-work.ts";
 import type { DatasetParts, Transaction } from "../transaction-types.ts";
 import { askOf } from "./requests.ts";
@@ -24,7 +23,7 @@ export function changeWithin(
   change: Change,
 ): Promise<boolean> {
   const parts = partsOfRuns.get(later) ?? new Map<bigint, Part>();
-  const { items, changes } = parts.get(queue.identity.id) ?? partOf(transaction);
+  const { items, changes } = parts.get(queue.identity.id) ?? partOf(transaction, queue.scope.shared.wallMs());
   partsOfRuns.set(later, parts.set(queue.identity.id, { items, changes }));
   const begin = async (): Promise<boolean> => {
     if (!(await lacksIndex(items, [change]))) return await changes.make(change);
@@ -35,8 +34,8 @@ export function changeWithin(
   return later.add(begin, () => changes.finish());
 }
 
-function partOf(transaction: Transaction<string>): Part {
+function partOf(transaction: Transaction<string>, nowMs: number): Part {
   // Only the user's own writes decide whether a full database takes the transaction.
-  const items = procedureItemsOf(transaction, { nowMs: nodeClock.wallMs(), useReserve: () => {} });
+  const items = procedureItemsOf(transaction, { nowMs, useReserve: () => {} });
   return { items, changes: new Changes(items) };
 }

@@ -112,6 +112,8 @@ export class Worker<Data> implements QueueWorker {
       signal,
     });
     this.#ticker = new Ticker(this.#ask, signal);
+    const unwatchClock = parts.scope.shared.found.clock?.onJump(() => this.#outdate());
+    if (unwatchClock !== undefined) onAbort(signal, unwatchClock);
     this.#isolation = new Isolation({ wake: this.#alarm.ring, isQuiet: () => this.#isQuiet });
     this.#waker = { wake: () => this.#outdate(), signal };
     const cancels: readonly Cancel[] = [

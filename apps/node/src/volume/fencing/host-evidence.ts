@@ -15,6 +15,7 @@ import {
   statPath,
 } from "@holdfast/block-device/internal";
 import { type Logger, type ProcessIdentity, type Processes, withoutSecrets } from "@holdfast/environment";
+import { namespaceOf } from "@holdfast/host/internal";
 import { NodeMemberSockets, nodeProcesses, type NodeTransport } from "@holdfast/platform-node";
 
 /** The user's declarations about the location of a volume. */
@@ -29,6 +30,11 @@ export interface HostOptions {
    * prove the end of a container. Default `HOLDFAST_SOCKET_FOLDER`.
    */
   readonly socketFolder?: string;
+  /**
+   * True declares that only one container or sandbox at a time has the file open, and implies `oneHost`. The processes of an earlier one then
+   * count as ended. It is for gVisor, where nothing else tells. Default: true if `HOLDFAST_ONE_CONTAINER` is 1.
+   */
+  readonly oneContainer?: boolean;
 }
 
 /** The ports of a member that look at its host. */
@@ -42,14 +48,24 @@ interface EvidencePorts {
   readonly log: Logger;
   /** For sockets that do not belong to members. Each purpose has its own names, which the others never remove. */
   readonly purpose?: string;
+  /** See `VolumeFile.prefersSigns`. */
+  readonly prefersSigns?: boolean;
 }
 
 /** Whether one host is declared. @throws RangeError when the variable is neither 0 nor 1. */
-export function isOneHost({ oneHost }: HostOptions): boolean {
-  const setting = process.env["HOLDFAST_ONE_HOST"] ?? "";
-  if (oneHost === undefined && !["", "0", "1"].includes(setting))
-    throw new RangeError("HOLDFAST_ONE_HOST must be 1 or 0");
-  return oneHost ?? setting === "1";
+export function isOneHost(options: HostOptions): boolean {
+  return isDeclared(options.oneHost, "HOLDFAST_ONE_HOST") || isOneContainer(options);
+}
+
+function isOneContainer({ oneContainer }: HostOptions): boolean {
+  return isDeclared(oneContainer, "HOLDFAST_ONE_CONTAINER");
+}
+
+function isDeclared(option: boolean | undefined, variable: string): boolean {
+  const setting = process.env[variable] ?? "";
+  if (option === undefined && !["", "0", "1"].includes(setting))
+    throw new RangeError(`${variable} must be 1 or 0`);
+  return option ?? setting === "1";
 }
 
 /**
@@ -62,16 +78,17 @@ export async function hostEvidence(
   options: HostOptions & EvidencePorts,
 ): Promise<HostEvidence> {
   // The variable covers all volumes of a process, so it passes over those behind a network.
-  if (options.oneHost === true && !device.isLocal)
+  if ((options.oneHost === true || options.oneContainer === true) && !device.isLocal)
     throw new RangeError(
-      `oneHost does not apply to ${withoutSecrets(device.url)}: it is behind a network, where writes may land after their process has ended`,
+      `${options.oneHost === true ? "oneHost" : "oneContainer"} does not apply to ${withoutSecrets(device.url)}: it is behind a network, where writes may land after their process has ended`,
     );
   const sockets = await socketsOf(device, options);
   const processes = sockets?.processes ?? nodeProcesses;
   if (!isOneHost(options)) return { sockets, processes };
+  const isOver = isOneContainer(options) ? isOfOtherContainer : isOfEarlierBoot;
   const isGone: Processes["isGone"] = async (other, rid) =>
     (await processes.isGone(other, rid)) ||
-    (isOfEarlierBoot(other, processes.own) && !(rid !== undefined && (await sockets?.answers(rid)) === true));
+    (isOver(other, processes.own) && !(rid !== undefined && (await sockets?.answers(rid)) === true));
   return { sockets, processes: { ...processes, isGone } };
 }
 
@@ -82,9 +99,18 @@ function isOfEarlierBoot(other: ProcessIdentity, own: ProcessIdentity): boolean 
   );
 }
 
+/** Each sandbox of gVisor has a boot id of its own, and each other container a namespace. */
+function isOfOtherContainer(other: ProcessIdentity, own: ProcessIdentity): boolean {
+  return (
+    own.bootId !== "" &&
+    other.bootId !== "" &&
+    (other.bootId !== own.bootId || namespaceOf(other) !== namespaceOf(own))
+  );
+}
+
 async function socketsOf(
   { url, identity: ofDevice, isLocal }: Parameters<typeof hostEvidence>[0],
-  { socketFolder, transport, log, purpose }: Parameters<typeof hostEvidence>[1],
+  { socketFolder, transport, log, purpose, prefersSigns = false }: Parameters<typeof hostEvidence>[1],
 ): Promise<NodeMemberSockets | undefined> {
   const path = devicePath(url);
   if (path === undefined) return undefined;
@@ -109,6 +135,7 @@ async function socketsOf(
     path,
     identity: (lasting ?? ofDevice) + suffix,
     formerIdentity: identity,
+    prefersSigns,
     ...(isShared && { kernel: nodeProcesses.own.bootId }),
     statLink: isLocal ? undefined : statLink,
     isOnLocalDisk: await isOnLocalDisk(path),

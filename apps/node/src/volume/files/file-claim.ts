@@ -17,6 +17,7 @@ import {
   statPath,
 } from "@holdfast/block-device/internal";
 import { OWNER_MODE } from "@holdfast/environment/internal";
+import { handOver } from "./ownership.ts";
 
 /** Exit code of `flock` when another process has the lock. */
 const IS_LOCKED = 1;
@@ -53,6 +54,7 @@ export async function claimFile(
       // Since the first check, another process may have created the file and a volume on it.
       const isMade = isAbsent && (await statDescriptor(file)).size === 0n;
       const ownPath = await realPath(path);
+      if (isMade) await handOver(ownPath);
       let released: Promise<void> | undefined;
       return {
         isLocked: outcome === "locked",

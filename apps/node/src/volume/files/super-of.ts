@@ -2,6 +2,7 @@ import { openBlockDevice } from "@holdfast/block-device";
 import { type Logger, SILENT_LOGGER } from "@holdfast/environment";
 import { isMemberAddress, needsDisk } from "@holdfast/remote/internal";
 import { readSuperToRenew, type SuperReading, VOLUME_FORMAT_HASH } from "@holdfast/volume/internal";
+import { FOLDER_LABEL } from "./volume-in-folder.ts";
 
 /** A volume's super block, and where it was read. */
 export interface LocalSuper extends SuperReading {
@@ -18,4 +19,10 @@ export async function superOf(url: string, log: Logger = SILENT_LOGGER): Promise
   } finally {
     await device.close();
   }
+}
+
+/** True for a volume that was made for a folder, or restored from one. False if it cannot be read: its next opening says why. */
+export async function isOfFolder(path: string): Promise<boolean> {
+  const [found] = await Promise.allSettled([superOf(path)]);
+  return found.status === "fulfilled" && found.value.superBlock.label === FOLDER_LABEL;
 }

@@ -7,24 +7,27 @@ import { randomBytes } from "node:crypto";
 import { once } from "node:events";
 import { constants, existsSync, lstatSync } from "node:fs";
 import { copyFile, type FileHandle, link, open, realpath, rename, rm } from "node:fs/promises";
+import { sep } from "node:path";
+import { currentHost } from "@holdfast/host";
 import { FileError } from "../../text/errors.ts";
 import { bytesOf } from "../../text/typed-words.ts";
+import { syncFolder } from "./folders.ts";
+import { unlessImpossible, userWhoOwns } from "./ownership.ts";
 
 /** Where and how the file is made. */
 export interface WholeFile {
   readonly path: string;
   readonly mode: number;
   readonly replaces: boolean;
+  /** The path of the volume that it is a copy of. If one user owns that and the folder, root gives the file to that user. */
+  readonly source?: string | undefined;
 }
-
-/** Node.js has no name for it. */
-const O_TMPFILE = 0o20000000 | constants.O_DIRECTORY;
 
 const TAKEN = "it already exists: give the name of a new file";
 
 /** Runs `fill`, and names the file if that succeeds. @throws {@link FileError} */
 export async function writeWholeFile<T>(
-  { path, mode, replaces }: WholeFile,
+  { path, mode, replaces, source }: WholeFile,
   fill: (write: (bytes: Uint8Array | string) => Promise<void>) => Promise<T>,
 ): Promise<T> {
   const fail = (cause: unknown): never => {
@@ -32,24 +35,43 @@ export async function writeWholeFile<T>(
   };
   const target = await targetOf(path, { replaces }).catch(fail);
   const beside = (name: string): Buffer =>
-    Buffer.concat([target.subarray(0, target.lastIndexOf("/") + 1), Buffer.from(name)]);
+    Buffer.concat([
+      target.subarray(0, Math.max(target.lastIndexOf("/"), target.lastIndexOf(sep)) + 1),
+      Buffer.from(name),
+    ]);
   const partName = `.holdfast-${randomBytes(8).toString("hex")}.part`;
   const part = beside(partName);
-  const folder = await open(beside("."), "r").catch(fail);
+  const unnamedFlag = currentHost().files.unnamedFlag();
+  const openNamed = (): Promise<FileHandle> => open(part, "wx", mode);
   let file: FileHandle | undefined;
   try {
-    const opened = await open(beside("."), O_TMPFILE | constants.O_RDWR, mode)
-      .catch(() => open(part, "wx", mode))
-      .catch(fail);
+    const opened = await (
+      unnamedFlag === 0
+        ? openNamed()
+        : open(beside("."), unnamedFlag | constants.O_RDWR, mode).catch(openNamed)
+    ).catch(fail);
     file = opened;
+    const owner = await userWhoOwns(beside(".")).catch(fail);
+    if (
+      owner !== undefined &&
+      source !== undefined &&
+      (await userWhoOwns(source).catch(fail))?.uid === owner.uid
+    )
+      await opened.chown(owner.uid, owner.gid).catch(unlessImpossible).catch(fail);
     const result = await fill((bytes) => opened.writeFile(bytes).catch(fail));
     await file.sync().catch(fail);
-    if (!existsSync(part)) await giveName({ file, folder }, partName).catch(fail);
+    if (!existsSync(part)) {
+      const folder = await open(beside("."), "r").catch(fail);
+      await giveName({ file, folder }, partName)
+        .finally(() => folder.close())
+        .catch(fail);
+    }
     await (replaces ? rename(part, target) : renameToFree({ part, target })).catch(fail);
-    await folder.sync().catch(fail);
+    await syncFolder(beside(".")).catch(fail);
     return result;
   } finally {
-    await Promise.all([file?.close(), folder.close(), file && rm(part, { force: true })]);
+    await file?.close();
+    if (file !== undefined) await rm(part, { force: true });
   }
 }
 

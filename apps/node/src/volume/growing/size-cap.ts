@@ -1,9 +1,10 @@
 /* The `maxSizeBytes` that a program has last given, recorded beside the volume for the commands. Programs obey only their own option. */
 import { randomUUID } from "node:crypto";
-import { rename, rm, writeFile } from "node:fs/promises";
+import { rename, rm } from "node:fs/promises";
 import { readTextFile } from "@holdfast/block-device/internal";
 import { isError, visible } from "@holdfast/environment";
 import { hasCode } from "../../text/errors.ts";
+import { writeNewFile } from "../files/folders.ts";
 
 /** The file of the record. @param volumePath - Without symbolic links. */
 export function capPathOf(volumePath: string): string {
@@ -33,7 +34,7 @@ async function replace(path: string, text: string): Promise<void> {
   if ((await textOf(path)) === text) return;
   const draft = `${path}-${randomUUID()}`;
   try {
-    await writeFile(draft, text, { flush: true });
+    await writeNewFile(draft, text, "durable");
     await rename(draft, path);
   } finally {
     await rm(draft, { force: true });

@@ -30,9 +30,15 @@ export class Membership {
     if (!this.volume.hasEnded) this.#isLeft = true;
   }
 
+  /** Ends the reading of a volume at rest. The next call opens the volume again. */
+  outdateIfResting(): void {
+    if (this.volume.isReadOnly) this.leave();
+  }
+
   /** True if a call failed because this membership is over, so that it may succeed under the next one. */
   async isLostWith(error: unknown): Promise<boolean> {
     if (!(error instanceof HoldfastError)) return false;
+    if (error.code === "ERR_HOLDFAST_NO_REST") this.outdateIfResting();
     // A call may learn of an eviction before the member does. Any answer of the server informs the member.
     if (!this.isOver && error.category === "fenced") await Promise.allSettled([this.volume.statfs()]);
     return this.isOver;

@@ -29,7 +29,7 @@ import { readQueues, sourceOfMember } from "./queues.ts";
 import { RateHistory } from "./rates.ts";
 import { reused } from "./reused.ts";
 import { warningsOf } from "./warnings.ts";
-import { givenLabel } from "../files/volume-in-folder.ts";
+import { FOLDER_LABEL, givenLabel } from "../files/volume-in-folder.ts";
 
 const OVERVIEW_REST_MS = 250;
 
@@ -93,6 +93,7 @@ export class Monitor {
       timeMs,
       fsid: hexId(member.fsid),
       label: givenLabel(member.label),
+      ...(member.label === FOLDER_LABEL && { isFolder: true }),
       location: this.#location,
       lastBackupMs: status.lastBackupMs,
       recentErrors: status.recentErrors ?? [],

@@ -9,6 +9,8 @@ export interface Overview {
   readonly timeMs: number;
   readonly fsid: string;
   readonly label: string;
+  /** Present for the volume of a folder. */
+  readonly isFolder?: true;
   /** The last two parts of the volume's path, such as "data/volume.hf"; absent for a device behind a network. */
   readonly location?: string | undefined;
   /** When the last backup was completed; absent if none is recorded. */

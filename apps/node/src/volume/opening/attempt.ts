@@ -2,10 +2,12 @@
 import { openBlockDevice, type OpenedBlockDevice, warnOfMount } from "@holdfast/block-device/internal";
 import { checkLive, unlessAborted, visible } from "@holdfast/environment/internal";
 import { openNewestCommit, openReadOnly } from "@holdfast/member/internal";
+import { backgroundClock } from "@holdfast/platform-node/internal";
 import { readSuper, VOLUME_FORMAT_HASH } from "@holdfast/volume/internal";
 import { resolveListenAddress } from "../addresses/auto-address.ts";
 import { isOneHost } from "../fencing/host-evidence.ts";
 import { openFenced } from "../fencing/open-fence.ts";
+import { removeDraftsBeside } from "../files/drafts.ts";
 import { expectDevice } from "../files/expect-device.ts";
 import { recordedGrowthRoom } from "../growing/growth-room.ts";
 import { checkListenAddress, DEFAULT_LISTEN_ADDRESS } from "../listen-address.ts";
@@ -75,6 +77,7 @@ export async function attempt(
     const member = await openNodeMember(opened, own, {
       ...forThread,
       origins: originOpeners(url, openOther),
+      ...(plan.wallMs && { clock: { ...backgroundClock, wallMs: plan.wallMs } }),
       receipts: plan.receipts,
       grower: plan.grower,
       growthRoom: plan.growthRoom ?? recordedGrowthRoom(url, superBlock),
@@ -88,6 +91,10 @@ export async function attempt(
       ...(signal === undefined ? {} : { signal }),
       openTimeoutMs: opening.leftMs,
       ...(onLost === undefined ? {} : { onLost }),
+    });
+    await removeDraftsBeside(url).catch(async (error: unknown) => {
+      await Promise.allSettled([member.close({})]);
+      throw error;
     });
     plan.onMember?.(member);
     if (settings === undefined || thread === undefined)

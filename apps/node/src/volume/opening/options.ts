@@ -133,6 +133,7 @@ export const VOLUME_OPTIONS: OptionChecks<OpenVolumeOptions & RetiredOptions> = 
   longValues: checkBoolean,
   usesPageCache: checkBoolean,
   oneHost: checkBoolean,
+  oneContainer: checkBoolean,
   socketFolder: checkText,
   keepsAlive: checkBoolean,
   usesServerThread: checkBoolean,

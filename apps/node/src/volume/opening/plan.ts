@@ -30,6 +30,8 @@ export interface OpeningPlan extends Pick<
     readonly thread: ServerThread;
     readonly withRoom: (volume: Volume, open: () => Promise<boolean>) => Promise<boolean>;
   };
+  /** In place of the real wall clock, for a private volume. */
+  readonly wallMs?: () => number;
   readonly onMember?: (member: Member) => void;
 }
 

@@ -41,13 +41,15 @@ export const CONTENT_SECURITY_POLICY: string = [
   "frame-ancestors 'none'",
 ].join("; ");
 
-/** A card that draws nothing is left out. */
-const SECTIONS: readonly (readonly [
+type Section = readonly [
   id: string,
   title: string,
   width: "whole" | "half" | "third",
   draw: (overview: Overview) => Markup | undefined,
-])[] = [
+];
+
+/** A card that draws nothing is left out. */
+const SECTIONS: readonly Section[] = [
   ["errors", "Recent errors", "whole", errorsSection],
   ["queues", "Queues", "whole", queuesSection],
   ["members", "Members", "whole", membersSection],
@@ -61,10 +63,30 @@ const SECTIONS: readonly (readonly [
   ["caches", "Caches", "third", cachesSection],
 ];
 
+/** A program's author looks for its data first, and for the machinery last. */
+const FOLDER_SECTIONS: readonly Section[] = [
+  ["errors", "Recent errors", "whole", errorsSection],
+  ["owners", "Datasets and stores", "half", ownersSection],
+  ["space", "Space", "half", spaceSection],
+  ["queues", "Queues", "whole", queuesSection],
+  ["calls", "Rates and latencies", "whole", callsSection],
+  ["members", "Processes", "whole", membersSection],
+  ["locks", "Locks", "half", locksSection],
+  ["elections", "Elections", "half", electionsSection],
+  ["replication", "Replication lag", "third", replicationSection],
+  ["caches", "Caches", "third", cachesSection],
+  ["levels", "Levels", "third", levelsSection],
+];
+
 /** The page of a cluster that answers. */
 export function statusPage(overview: Overview): string {
   const { label, location, fsid, warnings, server, timeMs } = overview;
-  const cards = SECTIONS.map(([id, title, width, draw]) => ({ id, title, width, content: draw(overview) }));
+  const cards = (overview.isFolder === true ? FOLDER_SECTIONS : SECTIONS).map(([id, title, width, draw]) => ({
+    id,
+    title,
+    width,
+    content: draw(overview),
+  }));
   // An empty card keeps its place, so that the others keep their nodes, and with them the focus.
   const sections = cards.map(({ id, title, width, content }) =>
     content === undefined

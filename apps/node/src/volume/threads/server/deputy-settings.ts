@@ -14,6 +14,7 @@ const SHARED = [
   "cacheBytes",
   "longValues",
   "oneHost",
+  "oneContainer",
   "socketFolder",
   "rest",
 ] as const;

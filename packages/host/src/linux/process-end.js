@@ -12,39 +12,19 @@
  * The files come from the kernel's memory. They are read on the calling thread, because the thread pool may be full.
  */
 import { readdirSync, readFileSync } from "node:fs";
-import { isError, type ProcessIdentity, type Processes } from "@holdfast/environment";
-import { systemCode } from "./failures.ts";
-import { activityOf } from "./process-activity.ts";
-import { hasGuard } from "./process-guards.ts";
-import {
-  namespaceOf,
-  ownIdentity,
-  parseProcessStat,
-  type ProcessStat,
-  type ThreadIdentity,
-  threadOf,
-} from "./process-identity.ts";
-
-/** The processes of this host; on other systems than Linux and macOS nothing is known of any. */
-export const nodeProcesses: Processes = {
-  own: ownIdentity(),
-  isGone,
-  hasGuard,
-  activityOf: (process) => (isShown(process) ? activityOf(process, nodeProcesses.own) : undefined),
-};
-
+import { hasCode } from "@holdfast/environment/internal";
+import { isThere } from "../posix.ts";
+import { namespaceOf, parseProcessStat, threadOf } from "./process-identity.ts";
 /** The bit of SIGKILL, signal 9, in the masks of `/proc/PID/status`. */
 const SIGKILL_BIT = 1n << 8n;
-
 /** True if the numbers of this identity mean the same here. */
-function isShown(process: ProcessIdentity): boolean {
-  const { own } = nodeProcesses;
+export function isShown(process, own) {
   const isOurs = process.bootId === own.bootId && namespaceOf(process) === namespaceOf(own);
   return isOurs && own.bootId !== "" && process.pid > 0;
 }
-
-async function isGone(process: ProcessIdentity): Promise<boolean> {
-  if (!isShown(process)) return false;
+/** See `HostProcesses.isGone`. */
+export function isGone(process, own) {
+  if (!isShown(process, own)) return false;
   if (!isThere(process.pid)) return true;
   const thread = threadOf(process);
   try {
@@ -54,16 +34,14 @@ async function isGone(process: ProcessIdentity): Promise<boolean> {
     return !isThere(process.pid);
   }
 }
-
-function isProcessGone({ pid, startTime }: ProcessIdentity): boolean {
+function isProcessGone({ pid, startTime }) {
   const stat = statOf(`/proc/${pid}`);
   if (stat.startTime !== startTime) return true;
   if (stat.state !== "Z" && stat.state !== "X") return false;
   const threads = readdirSync(`/proc/${pid}/task`);
   return threads.length === 1;
 }
-
-function isThreadGone(pid: number, { thread, startTime }: ThreadIdentity): boolean {
+function isThreadGone(pid, { thread, startTime }) {
   const tasks = `/proc/${pid}/task`;
   const before = readdirSync(tasks);
   const found = unlessEnded(() => statOf(`${tasks}/${thread}`));
@@ -75,43 +53,29 @@ function isThreadGone(pid: number, { thread, startTime }: ThreadIdentity): boole
   // Looked at only now: what was killed together with the thread was so before the thread was gone.
   return !threads.some((other) => isBeingKilled(`${tasks}/${other}`));
 }
-
 /** A thread that has ended meanwhile writes nothing any more. */
-function isBeingKilled(directory: string): boolean {
+function isBeingKilled(directory) {
   const status = unlessEnded(() => readFileSync(`${directory}/status`, "utf8"));
   return status !== undefined && hasKillPending(status);
 }
-
-function unlessEnded<T>(read: () => T): T | undefined {
+function unlessEnded(read) {
   try {
     return read();
   } catch (error) {
-    if (systemCode(error) === "ENOENT" || systemCode(error) === "ESRCH") return undefined;
+    if (hasCode(error, "ENOENT", "ESRCH")) return undefined;
     throw error;
   }
 }
-
 /**
  * True if a thread was sent SIGKILL and has not left the kernel since, by its `/proc/PID/task/TID/status`.
  *
  * @throws RangeError when the text does not tell.
  */
-export function hasKillPending(status: string): boolean {
+export function hasKillPending(status) {
   const pending = /^SigPnd:\s*([0-9a-f]+)$/m.exec(status)?.[1];
   if (pending === undefined) throw new RangeError("this is no /proc/PID/status");
   return (BigInt(`0x${pending}`) & SIGKILL_BIT) !== 0n;
 }
-
-function statOf(directory: string): ProcessStat {
+function statOf(directory) {
   return parseProcessStat(readFileSync(`${directory}/stat`, "utf8"));
-}
-
-/** Signal 0 tells whether a process exists, also one that /proc hides; it does nothing to it. */
-export function isThere(pid: number): boolean {
-  try {
-    process.kill(pid, 0);
-    return true;
-  } catch (error) {
-    return !(isError(error) && "code" in error && error.code === "ESRCH");
-  }
 }

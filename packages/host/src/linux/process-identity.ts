@@ -5,16 +5,10 @@
  * the process's start, the thread's number and start; and its namespace stands inverted, so that a release that knows no threads
  * takes it for one of which it cannot tell anything.
  */
-import { execFileSync } from "node:child_process";
 import { readFileSync, readlinkSync } from "node:fs";
-import { hostname } from "node:os";
 import { isMainThread } from "node:worker_threads";
-import {
-  BOOTLESS_NAMESPACE,
-  isError,
-  type ProcessIdentity,
-  UNKNOWN_PROCESS,
-} from "@holdfast/environment/internal";
+import { hasCode, type ProcessIdentity, UNKNOWN_PROCESS } from "@holdfast/environment/internal";
+import { bootlessIdentity, ownHostName } from "../posix.ts";
 
 /** What `/proc/PID/stat` says. */
 export interface ProcessStat {
@@ -55,15 +49,14 @@ export function statFields(line: string): readonly string[] {
 
 /** This process, or this thread if it is a worker. */
 export function ownIdentity(): ProcessIdentity {
-  const unknown = { ...UNKNOWN_PROCESS, hostName: hostname() };
+  const unknown = { ...UNKNOWN_PROCESS, hostName: ownHostName() };
   try {
-    if (process.platform === "darwin") return { ...unknown, bootId: bootOfMacOs(), pid: process.pid };
     if (usesIoUring()) return unknown;
     // A /proc of another namespace would tell of other processes.
     if (readlinkSync("/proc/self") !== String(process.pid)) return unknown;
     const namespace = (inodeOf("pid") << 32n) | inodeOf("time");
     const identity = {
-      hostName: hostname(),
+      hostName: ownHostName(),
       bootId: readFileSync("/proc/sys/kernel/random/boot_id", "utf8").trim(),
       pid: process.pid,
     };
@@ -72,9 +65,8 @@ export function ownIdentity(): ProcessIdentity {
     const startTime = (BigInt(thread) << START_TIME_BITS) | startOf("/proc/thread-self");
     return { ...identity, namespace: inverted(namespace), startTime };
   } catch {
-    // No /proc, or a system that tells no boot id.
-    if (isIoUringSetting(process.env["UV_USE_IO_URING"])) return unknown;
-    return { ...unknown, namespace: BOOTLESS_NAMESPACE, pid: process.pid };
+    // There is no /proc.
+    return isIoUringSetting(process.env["UV_USE_IO_URING"]) ? unknown : bootlessIdentity();
   }
 }
 
@@ -87,14 +79,6 @@ export function threadOf({ startTime }: ProcessIdentity): ThreadIdentity | undef
 /** The namespaces that the numbers and times of an identity belong to, whether it is of a thread or not. */
 export function namespaceOf(identity: ProcessIdentity): bigint {
   return threadOf(identity) === undefined ? identity.namespace : inverted(identity.namespace);
-}
-
-/** macOS has no namespaces. Without a start time, a process is gone only while no other one has its id. */
-function bootOfMacOs(): string {
-  return execFileSync("/usr/sbin/sysctl", ["-n", "kern.bootsessionuuid"], {
-    encoding: "utf8",
-    stdio: ["ignore", "pipe", "ignore"],
-  }).trim();
 }
 
 /** The kernel ends the rings of a dead process behind its back: a write in one may outlive it. */
@@ -117,7 +101,7 @@ function inverted(namespace: bigint): bigint {
 }
 
 /** The number in `pid:[4026531836]`; 0 on kernels that have no such namespaces, where all processes share one. */
-function inodeOf(namespace: "pid" | "time"): bigint {
+export function inodeOf(namespace: "pid" | "time" | "net"): bigint {
   const link = linkOf(`/proc/self/ns/${namespace}`);
   if (link === undefined) return 0n;
   const inode = /\[(\d+)\]$/.exec(link)?.[1];
@@ -129,7 +113,7 @@ function linkOf(path: string): string | undefined {
   try {
     return readlinkSync(path);
   } catch (error) {
-    if (isError(error) && "code" in error && error.code === "ENOENT") return undefined;
+    if (hasCode(error, "ENOENT")) return undefined;
     throw error;
   }
 }

@@ -1,0 +1,33 @@
+/* `holdfast shrink`. */
+import { formatSize } from "../../text/size.ts";
+import { locationOf } from "../../volume/files/volume-in-folder.ts";
+import { Growth } from "../../open/growth.ts";
+import { shrinkFolder } from "../../volume/shrinking/shrink-folder.ts";
+import { withEnding } from "../ending.ts";
+import { print } from "../output/output.ts";
+import { joinWith, type ReachOptions, superForCommand } from "../reach/reach.ts";
+
+/** Shrinks the volume of a folder, and prints both sizes. */
+export async function runShrink(url: string, reach: ReachOptions): Promise<void> {
+  const found = await superForCommand(url, reach);
+  const report = await withEnding((signal) =>
+    shrinkFolder(url, {
+      // A full volume has no room for a member.
+      join: (plan) =>
+        joinWith(
+          (path, options) => new Growth().open(path, options, plan),
+          { ...reach, url, found, purpose: "any" },
+          signal,
+        ),
+      signal,
+    }).catch((error: unknown) => {
+      throw signal.aborted ? signal.reason : error;
+    }),
+  );
+  const { formerSizeBytes, sizeBytes } = report;
+  await print(reach.isJson, { url, ...report }, [
+    sizeBytes < formerSizeBytes
+      ? `${locationOf(url)} has shrunk from ${formatSize(formerSizeBytes)} to ${formatSize(sizeBytes)}`
+      : `${locationOf(url)} has ${formatSize(sizeBytes)}, and its content needs that`,
+  ]);
+}

@@ -1,0 +1,52 @@
+/* A watch for an adapter. A framework cannot be told that its watch has failed, so the process warns, and the watch begins again. */
+import { type Deferred, deferred, isError, sleep } from "@holdfast/environment/internal";
+import type { WatchEvent } from "@holdfast/item-store";
+import { nodeClock } from "@holdfast/platform-node";
+import { hasCode } from "../../text/errors.ts";
+import type { OwnItems } from "./own-items.ts";
+
+const PAUSE_MS = 1000;
+
+/** Passes each change to a listener, until {@link AdapterWatch.close} or the end of its database. */
+export class AdapterWatch<T> {
+  readonly #ending: AbortController = new AbortController();
+  readonly #begun: Deferred<void> = deferred();
+  readonly #ended: Promise<void>;
+
+  constructor(items: OwnItems<T>, prefix: string, listener: (event: WatchEvent<string, T>) => void) {
+    this.#ended = this.#run(items, prefix, listener);
+  }
+
+  /** Resolves when later writes will be seen, or the first attempt has failed. */
+  get ready(): Promise<void> {
+    return this.#begun.promise;
+  }
+
+  close(): Promise<void> {
+    this.#ending.abort();
+    return this.#ended;
+  }
+
+  async #run(
+    items: OwnItems<T>,
+    prefix: string,
+    listener: (event: WatchEvent<string, T>) => void,
+  ): Promise<void> {
+    const { signal } = this.#ending;
+    while (!signal.aborted) {
+      try {
+        const watcher = await items.use(async (dataset) => dataset.watch({ prefix, signal }));
+        await watcher.ready;
+        this.#begun.resolve();
+        // An exception of the listener is one of the program, and no failure of the watch.
+        for await (const event of watcher) void Promise.resolve(event).then(listener);
+        return;
+      } catch (error) {
+        this.#begun.resolve();
+        if (signal.aborted || hasCode(error, "ERR_HOLDFAST_CLOSED")) return;
+        process.emitWarning(isError(error) ? error : String(error));
+        await Promise.allSettled([sleep(nodeClock, PAUSE_MS, signal)]);
+      }
+    }
+  }
+}

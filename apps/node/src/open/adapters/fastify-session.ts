@@ -1,0 +1,103 @@
+/* A store for @fastify/session. It imports no framework. */
+import { checkText, type OptionChecks } from "@holdfast/environment/internal";
+import { KeySpace } from "./key-space.ts";
+import { OwnItems } from "./own-items.ts";
+import {
+  answer,
+  checkTtl,
+  DEFAULT_TTL_MS,
+  lifeOf,
+  recordOf,
+  recordTextOf,
+  replaceGeneration,
+  type StoreCallback,
+  type StoredSession,
+} from "./session-records.ts";
+import { argumentsOf, type OtherOptions, type Source, SOURCE_OPTIONS, type SourceOptions } from "./source.ts";
+
+export type { StoreCallback, StoredSession };
+
+/** Options of {@link HoldfastStore}. */
+export interface HoldfastStoreOptions extends SourceOptions {
+  /** Stores with different prefixes have separate sessions. Default "sess". */
+  readonly prefix?: string | undefined;
+  /** A session whose cookie has no expiry lives this long after it was last saved. Default one day. */
+  readonly ttlMs?: number | undefined;
+}
+
+const OPTIONS: OptionChecks<HoldfastStoreOptions> = { ...SOURCE_OPTIONS, prefix: checkText, ttlMs: checkTtl };
+
+/**
+ * Keeps sessions for all processes.
+ *
+ * @example
+ * app.register(fastifySession, { secret, saveUninitialized: false, store: new HoldfastStore("./data") });
+ */
+export class HoldfastStore {
+  readonly #items: OwnItems<string>;
+  readonly #keys: KeySpace;
+  readonly #ttlMs: number;
+
+  constructor(options: HoldfastStoreOptions);
+  constructor(source: Source, options?: OtherOptions<HoldfastStoreOptions>);
+  constructor(first: Source | HoldfastStoreOptions, second?: OtherOptions<HoldfastStoreOptions>) {
+    const {
+      source,
+      dataset = "fastify-session",
+      prefix = "sess",
+      ttlMs = DEFAULT_TTL_MS,
+    } = argumentsOf([first, second], OPTIONS);
+    this.#keys = new KeySpace(prefix);
+    this.#ttlMs = ttlMs;
+    this.#items = new OwnItems({ source, dataset, open: (db) => db.dataset(dataset, { encoding: "text" }) });
+  }
+
+  /** The session, or null. */
+  get<Session = StoredSession>(
+    id: string,
+    callback?: StoreCallback<Session | null>,
+  ): Promise<Session | null | undefined> {
+    return answer(callback, async () => {
+      const text = await this.#items.use((items) => items.get(this.#keys.itemKeyOf(id)));
+      return text === undefined ? null : recordOf<Session>(text).session;
+    });
+  }
+
+  /** Stores a new session. */
+  set(id: string, session: StoredSession, callback?: StoreCallback): Promise<void> {
+    return answer(callback, async () => {
+      const [text, life] = [recordTextOf(id, session), lifeOf(session, this.#ttlMs)];
+      await this.#items.use((items) => items.put(this.#keys.itemKeyOf(id), text, life));
+    });
+  }
+
+  /** Replaces a session unless it was destroyed or regenerated, and fails with the code `ENOENT` otherwise. */
+  compareAndSet(
+    id: string,
+    generation: string,
+    session: StoredSession,
+    callback?: StoreCallback,
+  ): Promise<void> {
+    return answer(callback, async () => {
+      const [key, text, life] = [
+        this.#keys.itemKeyOf(id),
+        recordTextOf(id, session),
+        lifeOf(session, this.#ttlMs),
+      ];
+      await this.#items.use((items) => replaceGeneration(items, { id, key, generation, text, life }));
+    });
+  }
+
+  /** Ends a session. It need not exist. */
+  destroy(id: string, callback?: StoreCallback): Promise<void> {
+    return answer(callback, () => this.#items.use((items) => items.delete(this.#keys.itemKeyOf(id))));
+  }
+
+  /** Waits for the calls under way, and closes the database if the store has opened it. A process may also just exit. */
+  close(): Promise<void> {
+    return this.#items.close();
+  }
+}
+
+/** @alias */
+export default HoldfastStore;

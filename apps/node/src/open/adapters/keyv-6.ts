@@ -1,0 +1,80 @@
+/*
+ * Gives a Keyv of version 6 what `createKeyv` promises under version 5.
+ *
+ * Version 6 awaits hooks and its serializer before a call reaches the store, for a different number of microtasks in each call. So a call
+ * waits here for the earlier calls on its keys, unless all of them only read.
+ */
+import { checkAwaited } from "@holdfast/item-store/internal";
+
+type Method = (...words: unknown[]) => Promise<unknown>;
+
+const READS = ["get", "getMany", "getRaw", "getManyRaw", "has", "hasMany"];
+const WRITES = ["set", "setMany", "setRaw", "setManyRaw", "delete", "deleteMany", "clear", "disconnect"];
+
+interface Call {
+  /** Undefined for a call on all keys. */
+  readonly keys: readonly unknown[] | undefined;
+  readonly isWrite: boolean;
+  readonly ended: Promise<unknown>;
+}
+
+/** A view of the same Keyv. Its own methods call each other without it, so none of them waits for its caller. */
+export function likeKeyv5<Keyv extends object>(keyv: Keyv): Keyv {
+  const order = new CallOrder();
+  const call = (name: string, words: unknown[]): Promise<unknown> =>
+    // The names are those of asynchronous methods.
+    (Reflect.get(keyv, name) as Method).apply(keyv, words);
+  const run = (name: string, words: unknown[]): Promise<unknown> => {
+    const [first, second] = words;
+    if (name === "set") checkAwaited("value", second);
+    // cache-manager asks for the stored form in the way of version 5. Without an answer, `wrap` would cache nothing.
+    const wantsRaw = name === "get" && Reflect.get(Object(second), "raw") === true;
+    return wantsRaw ? call(Array.isArray(first) ? "getManyRaw" : "getRaw", [first]) : call(name, words);
+  };
+  return new Proxy(keyv, {
+    get(target, name): unknown {
+      if (typeof name !== "string" || !(READS.includes(name) || WRITES.includes(name)))
+        return Reflect.get(target, name);
+      return (...words: unknown[]) =>
+        order.run(keysOf(words[0]), WRITES.includes(name), async () => await run(name, words));
+    },
+  });
+}
+
+function keysOf(first: unknown): Call["keys"] {
+  if (first === undefined) return undefined;
+  return [first]
+    .flat()
+    .map((entry: unknown) => (typeof entry === "object" ? Reflect.get(Object(entry), "key") : entry));
+}
+
+class CallOrder {
+  /** The calls under way by their keys, and under undefined those on all keys. */
+  readonly #calls: Map<unknown, Set<Call>> = new Map();
+
+  run(keys: Call["keys"], isWrite: boolean, work: () => Promise<unknown>): Promise<unknown> {
+    const sets =
+      keys === undefined
+        ? [...this.#calls.values()]
+        : [undefined, ...keys].map((key) => this.#calls.get(key));
+    const earlier = sets.flatMap((calls) => [...(calls ?? [])]).filter((other) => isWrite || other.isWrite);
+    const result = earlier.length === 0 ? work() : Promise.all(earlier.map(({ ended }) => ended)).then(work);
+    const places = keys ?? [undefined];
+    const call: Call = {
+      keys,
+      isWrite,
+      ended: Promise.allSettled([result]).then(() => this.#forget(call, places)),
+    };
+    // A write stands for all calls before it.
+    for (const key of places)
+      this.#calls.set(key, ((isWrite ? undefined : this.#calls.get(key)) ?? new Set<Call>()).add(call));
+    return result;
+  }
+
+  #forget(call: Call, places: readonly unknown[]): void {
+    for (const key of places) {
+      const calls = this.#calls.get(key);
+      if (calls?.delete(call) === true && calls.size === 0) this.#calls.delete(key);
+    }
+  }
+}

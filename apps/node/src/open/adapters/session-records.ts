@@ -1,0 +1,83 @@
+/* What the stores for express-session and @fastify/session share: one item for each session, which ends with its cookie. */
+import { callbackify } from "node:util";
+import { type Check, numberIn } from "@holdfast/environment/internal";
+import type { Items } from "../items.ts";
+import { jsonTextOf } from "../json-text.ts";
+
+/** A callback in the manner of Node.js. Without one, a method returns a promise of the result. */
+export type StoreCallback<T = void> = (error: unknown, result?: T) => void;
+
+/** The fields of a session that a store reads. */
+export interface StoredSession {
+  /** `expires` is a Date, its text, or one of null, undefined and false for a cookie without an end. */
+  readonly cookie?: { readonly expires?: Date | string | false | null | undefined } | undefined;
+}
+
+/** The life of a session whose cookie has no end: one day. */
+export const DEFAULT_TTL_MS = 86_400_000;
+
+/** Checks that life. A `Date` can hold the end of a century. */
+export const checkTtl: Check = numberIn(1, 100 * 365 * DEFAULT_TTL_MS);
+
+/** Where @fastify/session keeps the generation of a session. */
+const METADATA = "__fastifySessionMetadata";
+
+/** The value of a session's item. */
+export function recordTextOf(id: string, session: StoredSession): string {
+  return `{"id":${JSON.stringify(id)},"session":${jsonTextOf(session, "session")}}`;
+}
+
+/** The reverse. */
+export function recordOf<Session>(text: string): { readonly id: string; readonly session: Session } {
+  // Only these stores write to their datasets.
+  return JSON.parse(text) as { id: string; session: Session };
+}
+
+/** The lifetime of a session's item. */
+export function lifeOf(
+  { cookie }: StoredSession,
+  ttlMs: number,
+): { readonly expiresAtMs: number } | { readonly expiresMs: number } {
+  const endMs = cookie?.expires ? new Date(cookie.expires).getTime() : Number.NaN;
+  return Number.isNaN(endMs) ? { expiresMs: ttlMs } : { expiresAtMs: Math.max(0, endMs) };
+}
+
+/** A session to store in place of one generation of it. */
+export interface Replacement {
+  readonly id: string;
+  readonly key: string;
+  readonly generation: string;
+  readonly text: string;
+  readonly life: ReturnType<typeof lifeOf>;
+}
+
+/** `compareAndSet` of @fastify/session. @throws an Error with the code `ENOENT` if the session was destroyed or regenerated. */
+export async function replaceGeneration(
+  items: Items<string>,
+  { id, key, generation, text, life }: Replacement,
+): Promise<void> {
+  const isReplaced = await items.update(
+    key,
+    async (item) => {
+      const found = await item.get(key);
+      if (found === undefined) return false;
+      const { session } = recordOf<{ [METADATA]?: { generation?: string } } | null>(found);
+      if ((session?.[METADATA]?.generation ?? id) !== generation) return false;
+      item.put(key, text, life);
+      return true;
+    },
+    { sizeBytes: text.length },
+  );
+  if (!isReplaced)
+    throw Object.assign(new Error("the session has ended, or was regenerated"), { code: "ENOENT" });
+}
+
+/** A callback runs outside the promise, so its exceptions are not taken for a failure of the store. */
+export function answer<T>(
+  callback: StoreCallback<T> | undefined,
+  work: () => Promise<T>,
+): Promise<T | undefined> {
+  if (callback === undefined) return work();
+  callbackify(work)(callback);
+  return Promise.resolve(undefined);
+}

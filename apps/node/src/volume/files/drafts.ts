@@ -1,0 +1,42 @@
+/*
+ * Drafts: volumes in a database's folder that are not finished, and will take the name of its volume.
+ *
+ * Each member removes all drafts after it has joined, and before it writes. That tidies up after kills. It also makes `shrink` safe without
+ * a clock: either its draft is gone and cannot replace the volume, or the volume is replaced already and the member's writes are refused.
+ */
+import { randomUUID } from "node:crypto";
+import { rm } from "node:fs/promises";
+import { basename, dirname, join } from "node:path";
+import { devicePath, readFolder, realPath } from "@holdfast/block-device/internal";
+import { nodeClock } from "@holdfast/platform-node";
+import { hasCode } from "../../text/errors.ts";
+import { VOLUME_NAME } from "./volume-in-folder.ts";
+
+const DRAFT_PREFIX = ".holdfast-draft-";
+
+/** A free name for a draft. Later ones sort after it. */
+export function newDraftPath(folder: string): string {
+  return join(folder, `${DRAFT_PREFIX}${Math.floor(nodeClock.wallMs())}-${randomUUID()}`);
+}
+
+/** The paths of the drafts in a folder. */
+export async function draftsIn(folder: string): Promise<readonly string[]> {
+  return (await readFolder(folder))
+    .filter((name) => name.startsWith(DRAFT_PREFIX))
+    .map((name) => join(folder, name));
+}
+
+/** Does nothing unless `url` leads to the volume of a folder. */
+export async function removeDraftsBeside(url: string): Promise<void> {
+  const given = devicePath(url);
+  if (given === undefined) return;
+  let drafts: readonly string[] = [];
+  try {
+    const path = await realPath(given);
+    if (basename(path) === VOLUME_NAME) drafts = await draftsIn(dirname(path));
+  } catch (error) {
+    // `shrink` refuses a folder that not all of its users can list. A deleted volume refuses the member's first write.
+    if (!hasCode(error, "EACCES", "ENOENT")) throw error;
+  }
+  for (const draft of drafts) await rm(draft, { force: true, recursive: true, maxRetries: 3 });
+}

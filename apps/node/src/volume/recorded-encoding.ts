@@ -1,0 +1,30 @@
+/* A dataset records the encoding in which programs use it, so that commands write nothing there that the programs cannot read. */
+import { isUtf8 } from "node:buffer";
+
+/** The user property that holds the record. Any value but those of {@link RecordedEncoding} turns the check off. */
+export const ENCODING_PROPERTY = "holdfast:encoding";
+
+/** The encodings that refuse some bytes. "structured" counts as "json", because it reads JSON too. */
+export type RecordedEncoding = "json" | "text";
+
+/** The encoding in a dataset's user properties, if any. */
+export function recordedEncodingOf(user: Readonly<Record<string, string>>): RecordedEncoding | undefined {
+  const encoding = user[ENCODING_PROPERTY];
+  return encoding === "json" || encoding === "text" ? encoding : undefined;
+}
+
+/** Why a program with this encoding could not read an item; undefined if it can. */
+export function problemOfItem(
+  encoding: RecordedEncoding,
+  { key, value }: { readonly key: Uint8Array; readonly value?: Uint8Array | undefined },
+): "key" | "value" | "json" | undefined {
+  if (!isUtf8(key)) return "key";
+  if (value === undefined) return undefined;
+  if (!isUtf8(value)) return "value";
+  try {
+    if (encoding === "json") JSON.parse(new TextDecoder().decode(value));
+    return undefined;
+  } catch {
+    return "json";
+  }
+}

@@ -1,0 +1,203 @@
+/* Space comes back. */
+import { spawn } from "node:child_process";
+import { createHash, randomBytes } from "node:crypto";
+import { once } from "node:events";
+import { chmodSync, cpSync, readdirSync, rmSync, statSync } from "node:fs";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { fileURLToPath } from "node:url";
+import { expect, test } from "vitest";
+import { open, openVolume } from "../../src/index.ts";
+import { HOLDFAST } from "../installed-module.ts";
+import { runHere } from "../run-here.ts";
+import { all, newFolder, openHere } from "./stage.ts";
+
+const MIB = 2 ** 20;
+const KILLS_COUNT = Number(process.env["SHRINK_KILLS"] ?? 8);
+
+const sizeOf = (folder: string): number => statSync(join(folder, "volume.hf")).size / MIB;
+const hashOf = (bytes: string | Uint8Array): string => createHash("sha256").update(bytes).digest("hex");
+
+/** A folder with some of everything, which has had much more. */
+async function bloatedFolder(): Promise<string> {
+  const folder = await newFolder();
+  const db = await open(folder);
+  await db.batch(Array.from({ length: 500 }, (_, index) => ({ key: `user/${index}`, value: { index } })));
+  await db.snapshot("monday");
+  await db.batch([
+    { key: "user/1" },
+    { key: "user/2", value: "changed" },
+    { key: "session", value: 1, expiresMs: 3_600_000 },
+  ]);
+  await db.snapshot("tuesday");
+  await db.put("user/3", "latest");
+  await db.allocateIds(41);
+  await (await db.dataset("shop/cache", { limitBytes: MIB, whenFull: "drop-oldest" })).put("page", "text");
+  const [files, mail] = [await db.objects("files", { limitBytes: 200 * MIB }), await db.queue("mail")];
+  await files.put("kept", randomBytes(MIB), { contentType: "image/png" });
+  await files.put("large", Buffer.alloc(50 * MIB));
+  await files.delete("large");
+  await Promise.all([mail.add("now"), mail.add("later", { delayMs: 3_600_000 })]);
+  await mail.schedule("nightly", { cron: "0 3 1 1 *", data: "report" });
+  await db.close();
+  await using volume = await openVolume(join(folder, "volume.hf"));
+  const main = await volume.dataset();
+  await main.hold("monday", "audit");
+  await main.bookmark("tuesday", "sent");
+  await volume.createDataset("frozen", { properties: { readOnly: true, user: { owner: "ada" } } });
+  await volume.createDataset("empty", { properties: { placeholder: true } });
+  return folder;
+}
+
+/** All that a program can read, without the numbers that belong to one file. */
+async function contentOf(folder: string): Promise<unknown> {
+  const volume = await openVolume(join(folder, "volume.hf"));
+  try {
+    const content: unknown[] = [];
+    for (const { id: _id, createdMs: _created, ...info } of await volume.datasetInfos()) {
+      const dataset = await volume.dataset(info.name);
+      const snapshots = (await dataset.snapshots()).filter(({ isEphemeral }) => isEphemeral !== true);
+      content.push(
+        info,
+        [...snapshots, ...(await dataset.bookmarks())].map((moment) => ({ ...moment, creation: 0 })),
+      );
+      for (const items of [dataset, ...snapshots.map(({ name }) => dataset.at(name))])
+        content.push(
+          hashOf(
+            JSON.stringify(
+              (await all(items.scan())).map(({ key, value, expiresAtMs }) => [
+                [...key],
+                [...value],
+                expiresAtMs,
+              ]),
+            ),
+          ),
+        );
+    }
+    const files = await volume.objects("files");
+    content.push(
+      await volume.objectStores().then((stores) => stores.map(({ name, limitBytes }) => [name, limitBytes])),
+    );
+    return [...content, await files.stat("kept"), hashOf((await files.read("kept")) ?? "")];
+  } finally {
+    await volume.close();
+  }
+}
+
+test("a shrunk folder has its items, snapshots, objects, queues, ids and settings", async () => {
+  const folder = await bloatedFolder();
+  chmodSync(join(folder, "volume.hf"), 0o640);
+  const [before, formerMib] = [await contentOf(folder), sizeOf(folder)];
+  const first = await open(folder);
+  const { token } = await first.lock("a");
+  await first.close();
+
+  const { stdout, stderr } = await runHere(["shrink", folder]);
+
+  expect([stdout, stderr]).toEqual([`${folder} has shrunk from ${formerMib} MiB to 16 MiB\n`, ""]);
+  expect(await contentOf(folder)).toEqual(before);
+  expect(statSync(join(folder, "volume.hf")).mode & 0o777).toBe(0o640);
+  expect((await runHere(["check", folder])).code).toBe(0);
+  expect((await runHere(["shrink", folder])).stdout).toContain("its content needs that");
+  expect(readdirSync(folder).toSorted()).toEqual([".gitignore", "volume.hf"]);
+  const db = await openHere(folder);
+  expect([await db.allocateIds(1), (await db.lock("a")).token > token]).toEqual([42n, true]);
+  expect(await (await db.queue("mail")).counts()).toMatchObject({ waiting: 1, delayed: 1 });
+  await db.put("long", "x".repeat(4 * MIB));
+});
+
+test("content that does not fit the first size gets a larger file", async () => {
+  const folder = await bloatedFolder();
+  const db = await open(folder, { encoding: "bytes" });
+  for (const name of ["a", "b", "c"]) {
+    await db.put("long", randomBytes(3 * MIB));
+    await db.snapshot(name);
+  }
+  await db.close();
+  await runHere(["grow", folder, "--size", "256M"]);
+  const before = await contentOf(folder);
+
+  expect((await runHere(["shrink", folder])).code).toBe(0);
+
+  expect(await contentOf(folder)).toEqual(before);
+  expect(sizeOf(folder)).toBeLessThanOrEqual(64);
+});
+
+test("a folder in use, and one whose bookmark would be lost, stay as they are", async () => {
+  const folder = await bloatedFolder();
+  const formerMib = sizeOf(folder);
+  const db = await open(folder);
+
+  const inUse = await runHere(["shrink", folder]);
+  await db.destroySnapshot("tuesday");
+  await db.close();
+  const marked = await runHere(["shrink", folder]);
+
+  expect([inUse.code, inUse.stderr]).toEqual([1, expect.stringContaining("is in use")]);
+  expect([marked.code, marked.stderr]).toEqual([2, expect.stringContaining('"main#sent"')]);
+  expect([sizeOf(folder), readdirSync(folder).length]).toEqual([formerMib, 2]);
+});
+
+function startShrink(folder: string): { child: ReturnType<typeof spawn>; exit: Promise<unknown[]> } {
+  const command = fileURLToPath(new URL("../command/holdfast.cjs", HOLDFAST));
+  const child = spawn(process.execPath, [command, "shrink", folder], { stdio: "ignore" });
+  return { child, exit: once(child, "exit") };
+}
+
+test("a write is not lost when its process opens the folder while shrink is paused", async () => {
+  const folder = await bloatedFolder();
+  const { child, exit } = startShrink(folder);
+  const hasDraft = (): boolean => readdirSync(folder).some((name) => name.startsWith(".holdfast-draft-"));
+  await expect.poll(hasDraft, { interval: 2 }).toBe(true);
+  child.kill("SIGSTOP");
+
+  const db = await open(folder);
+  await db.put("late", true);
+  await db.close();
+  child.kill("SIGCONT");
+
+  expect((await exit)[0]).not.toBe(0);
+  expect(await (await openHere(folder)).get("late")).toBe(true);
+});
+
+test("shrink survives a kill at any moment", { timeout: 900_000 }, async () => {
+  const [original, folder] = [await bloatedFolder(), await newFolder()];
+  const before = await contentOf(original);
+  const renew = (): void => {
+    rmSync(folder, { recursive: true, force: true });
+    cpSync(original, folder, { recursive: true });
+  };
+  renew();
+  const beganMs = performance.now();
+  await startShrink(folder).exit;
+  const wholeMs = performance.now() - beganMs;
+
+  for (let killsCount = 0; killsCount < KILLS_COUNT;) {
+    if (sizeOf(folder) === 16) renew();
+    const { child, exit } = startShrink(folder);
+    await sleep(wholeMs * (0.2 + 0.8 * Math.random()));
+    child.kill("SIGKILL");
+    if ((await exit)[1] === "SIGKILL") killsCount += 1;
+
+    expect(await contentOf(folder)).toEqual(before);
+    expect(readdirSync(folder).filter((name) => name.includes("draft"))).toEqual([]);
+  }
+});
+
+test("a sliding window of 4.8 MiB needs a file of at most 48 MiB", async () => {
+  const folder = await newFolder();
+  const db = await openHere(folder);
+  const keyOf = (index: number): string => `event/${String(index).padStart(9, "0")}`;
+
+  for (let first = 0; first < 40_000; first += 50) {
+    const indexes = Array.from({ length: 50 }, (_, step) => first + step);
+    await db.batch(
+      indexes.flatMap((index) => [
+        { key: keyOf(index), value: "x".repeat(998) },
+        ...(index < 5000 ? [] : [{ key: keyOf(index - 5000) }]),
+      ]),
+    );
+  }
+
+  expect([await db.count(), sizeOf(folder) <= 48]).toEqual([5000, true]);
+});

@@ -1,0 +1,20 @@
+/* The permission model of Node.js turns `fdatasync` off, whatever rights a program is given. */
+import { fdatasyncSync } from "node:fs";
+import { hasCode } from "@holdfast/environment/internal";
+import { openError } from "./device-request.ts";
+
+/** The call fails with EBADF where it is allowed. */
+const NO_DESCRIPTOR = 2 ** 31 - 1;
+
+/** @throws {@link DeviceError} `ERR_HOLDFAST_DEVICE_OPEN` if this process cannot make a write durable. */
+export function checkMayFlush(url: string): void {
+  if (!("permission" in process)) return;
+  try {
+    fdatasyncSync(NO_DESCRIPTOR);
+  } catch (error) {
+    if (!hasCode(error, "ERR_ACCESS_DENIED")) return;
+    const reason =
+      "the permission model of Node.js forbids fdatasync, so no write would be durable: run without it, or only read";
+    throw openError(url, reason, error);
+  }
+}

@@ -1,0 +1,1 @@
+export { currentHost } from "./current-host.ts";

@@ -1,0 +1,13 @@
+/* For the packages of this repository: the documented names and all others. Any release may change the others. */
+export * from "./index.ts";
+export { parseMountTable } from "./macos.ts";
+export { isThere, mountAt, ownHostName } from "./posix.ts";
+export { hasKillPending, isShown } from "./linux/process-end.ts";
+export {
+  namespaceOf,
+  parseProcessStat,
+  type ProcessStat,
+  statFields,
+  threadOf,
+} from "./linux/process-identity.ts";
+export { parseMountInfo } from "./linux/mount-info.ts";

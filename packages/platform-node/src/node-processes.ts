@@ -1,0 +1,16 @@
+/* The processes of this host, as the port of a member. */
+import type { Processes } from "@holdfast/environment";
+import { currentHost, isShown } from "@holdfast/host/internal";
+import { activityOf } from "./process-activity.ts";
+import { hasGuard } from "./process-guards.ts";
+
+const { processes } = currentHost();
+const own = processes.own();
+
+/** The processes of this host, as far as its system tells of them. */
+export const nodeProcesses: Processes = {
+  own,
+  isGone: async (process) => processes.isGone(process, own),
+  hasGuard,
+  activityOf: (process) => (isShown(process, own) ? activityOf(process, own) : undefined),
+};
