@@ -237,13 +237,26 @@ test("a SCSI command is repeated after a unit attention, but not for ever", asyn
   await expect(disk.read(signal)).rejects.toThrow("Unit attention");
 });
 
-test.each<Partial<ReservingStorage>>([{ nvmeVersion: "1.16" }, { hasLongHostIds: false }])(
-  "NVMe keys are read with %o",
-  async (traits) => {
-    const storage = Object.assign(new ReservingStorage(), traits);
-    storage.keys.set("a", keyOfBoot("a1"));
+test.each<Partial<ReservingStorage>>([
+  { nvmeVersion: "1.16" },
+  { hasLongHostIds: false },
+  { hasLongHostIds: false, supportsLongHostIds: false },
+  { nvmeVersion: "2.13", hasLongHostIds: false, supportsLongHostIds: false },
+])("NVMe keys are read with %o", async (traits) => {
+  const storage = Object.assign(new ReservingStorage(), traits);
+  storage.keys.set("a", keyOfBoot("a1"));
 
-    expect((await new NvmeDisk("/dev/x", 1, storage.nvme("a")).read(signal)).keys).toEqual([keyOfBoot("a1")]);
+  expect((await new NvmeDisk("/dev/x", 1, storage.nvme("a")).read(signal)).keys).toEqual([keyOfBoot("a1")]);
+});
+
+test.each(["2.12", "3.0"])(
+  "with nvme-cli %s a host finds the key that it has registered",
+  async (nvmeVersion) => {
+    const disk = new NvmeDisk("/dev/x", 1, Object.assign(new ReservingStorage(), { nvmeVersion }).nvme("a"));
+
+    await disk.register(keyOfBoot("a1"), signal);
+
+    expect((await disk.read(signal)).keys).toEqual([keyOfBoot("a1")]);
   },
 );
 

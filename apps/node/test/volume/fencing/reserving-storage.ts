@@ -1,6 +1,6 @@
 /*
  * A disk with persistent reservations, and stand-ins for `sg_persist` and `nvme` on its hosts. Their output and exit codes follow the sources of
- * sg3_utils 1.46 and nvme-cli 2.3.
+ * sg3_utils 1.46 and nvme-cli 2.3, 2.12 and 3.0.
  */
 import type { RunTool } from "../../../src/volume/fencing/fences/reservations/reserved-disk.ts";
 import type { ProgramResult } from "../../../src/volume/fencing/fences/run-program.ts";
@@ -16,6 +16,8 @@ export class ReservingStorage {
   canPersist = true;
   canAbort = true;
   hasLongHostIds = true;
+  /** What the controller says of itself. One of NVMe 1.2 ignores a request for the extended report. */
+  supportsLongHostIds = true;
   /** True: it answers a preemption with success, and does nothing. */
   ignoresPreemptions = false;
   nvmeVersion = "2.3";
@@ -83,8 +85,16 @@ export class ReservingStorage {
     return "done";
   }
 
-  #nvme(host: string, args: readonly string[]): ProgramResult {
-    if (args[0] === "version") return printed(`nvme version ${this.nvmeVersion}\n`);
+  #nvme(host: string, words: readonly string[]): ProgramResult {
+    if (words[0] === "version") return printed(`nvme version ${this.nvmeVersion}\n`);
+    const args = this.nvmeVersion.startsWith("3.") ? [words.slice(0, 2).join("-"), ...words.slice(2)] : words;
+    if (args[1] !== "/dev/x") return failed(1, `ERROR: Invalid sub-command '${words[0]}'`);
+    if (args[0] === "id-ctrl")
+      return {
+        code: 0,
+        output: Buffer.alloc(4096).fill(Number(this.supportsLongHostIds), 96, 97),
+        errors: "",
+      };
     if (args[0] === "resv-report") return this.#nvmeReport(args);
     this.changesCount += 1;
     const answer = this.#nvmeChange(host, args);
@@ -105,7 +115,9 @@ export class ReservingStorage {
       ? ["--cdw11=1", "--eds"]
       : ["--eds", "--cdw11=1"];
     if (args.includes(unknown)) return failed(1, `resv-report: unrecognized option '${unknown}'`);
-    if (this.hasLongHostIds && !args.includes(known))
+    const isExtended =
+      args.includes(known) || this.nvmeVersion.localeCompare("2.12", "en", { numeric: true }) >= 0;
+    if (this.supportsLongHostIds && isExtended !== this.hasLongHostIds)
       return failed(1, "NVMe status: Host Identifier Inconsistent Format(0x4018)");
     const [entryBytes, keyOffset] = this.hasLongHostIds ? [64, 8] : [24, 16];
     const output = Buffer.alloc(4096);

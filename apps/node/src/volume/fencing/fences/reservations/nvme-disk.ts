@@ -4,6 +4,10 @@
  * The type is 5, "write exclusive, all registrants", which lasts while any host is registered. With "registrants only", Linux's target
  * ignores a preemption by the holder. Reports are read as bytes: their text and JSON differ between versions of the tool, and JSON rounds
  * keys.
+ *
+ * A report does not say which of its two forms it has, and the wrong one would hide keys. Since 2.12 the tool asks for the extended form
+ * on its own if the controller supports long host identifiers. So the short form is never asked of such a controller before it has refused
+ * the extended one.
  */
 import {
   type Outcome,
@@ -33,6 +37,11 @@ const INCONSISTENT_FORMAT = 0x18;
 const EXTENDED = { entryBytes: 64, keyOffset: 8 } as const;
 const SHORT = { entryBytes: 24, keyOffset: 16 } as const;
 
+/** In the data of Identify Controller: CTRATT, whose bit 0 means that host identifiers may have 128 bits. */
+const ATTRIBUTES_OFFSET = 96;
+
+type Form = typeof EXTENDED | typeof SHORT;
+
 interface Report extends ReservationState {
   readonly isPersistent: boolean;
 }
@@ -42,7 +51,8 @@ export class NvmeDisk implements ReservedDisk {
   readonly path: string;
   readonly #namespaceId: number;
   readonly #run: RunTool;
-  #version: string | undefined;
+  #majorVersion: number | undefined;
+  #supportsLongIds: boolean | undefined;
 
   constructor(path: string, namespaceId: number, run: RunTool) {
     this.path = path;
@@ -51,14 +61,16 @@ export class NvmeDisk implements ReservedDisk {
   }
 
   async read(signal: AbortSignal): Promise<Report> {
-    // The short form comes first: a disk older than NVMe 1.3 may ignore the request for the other one.
-    const short = await this.#send("resv-report", ["--raw-binary"], signal);
-    const isShort = statusOf(short) !== INCONSISTENT_FORMAT;
-    const result = isShort
-      ? short
-      : await this.#send("resv-report", ["--raw-binary", await this.#askExtended(signal)], signal);
+    this.#supportsLongIds ??= await this.#askForLongIds(signal);
+    // A disk older than NVMe 1.3 may ignore the request for the extended form.
+    let form: Form = this.#supportsLongIds ? EXTENDED : SHORT;
+    let result = await this.#askForReport(form, signal);
+    if (statusOf(result) === INCONSISTENT_FORMAT) {
+      form = form === SHORT ? EXTENDED : SHORT;
+      result = await this.#askForReport(form, signal);
+    }
     if (result.code !== 0) throw toolFailure(`nvme resv-report ${this.path}`, result);
-    const report = reportIn(result.output, isShort ? SHORT : EXTENDED);
+    const report = reportIn(result.output, form);
     if (report === undefined) throw unreadableAnswer(`nvme resv-report ${this.path}`);
     return report;
   }
@@ -109,10 +121,20 @@ export class NvmeDisk implements ReservedDisk {
     return outcome === "unsupported" ? await this.#change("resv-register", parameters, signal) : outcome;
   }
 
-  /** The option that asks for the extended form. */
-  async #askExtended(signal: AbortSignal): Promise<string> {
-    this.#version ??= (await this.#run(["version"], signal)).output.toString();
-    return this.#version.startsWith("nvme version 1.") ? "--cdw11=1" : "--eds";
+  async #askForLongIds(signal: AbortSignal): Promise<boolean> {
+    const result = await this.#call("id-ctrl", ["--output-format=binary"], signal);
+    if (result.code !== 0) throw toolFailure(`nvme id-ctrl ${this.path}`, result);
+    if (result.output.length <= ATTRIBUTES_OFFSET) throw unreadableAnswer(`nvme id-ctrl ${this.path}`);
+    return (result.output.readUInt8(ATTRIBUTES_OFFSET) & 1) === 1;
+  }
+
+  async #askForReport(form: Form, signal: AbortSignal): Promise<ProgramResult> {
+    const extended = (await this.#version(signal)) === 1 ? "--cdw11=1" : "--eds";
+    return await this.#send(
+      "resv-report",
+      ["--raw-binary", ...(form === EXTENDED ? [extended] : [])],
+      signal,
+    );
   }
 
   async #change(command: string, parameters: readonly string[], signal: AbortSignal): Promise<Outcome> {
@@ -123,7 +145,21 @@ export class NvmeDisk implements ReservedDisk {
   }
 
   #send(command: string, parameters: readonly string[], signal: AbortSignal): Promise<ProgramResult> {
-    return this.#run([command, this.path, `--namespace-id=${this.#namespaceId}`, ...parameters], signal);
+    return this.#call(command, [`--namespace-id=${this.#namespaceId}`, ...parameters], signal);
+  }
+
+  /** Version 3 has `nvme resv report` and `nvme id ctrl`, and deprecates the names with a dash. */
+  async #call(command: string, parameters: readonly string[], signal: AbortSignal): Promise<ProgramResult> {
+    const words = (await this.#version(signal)) >= 3 ? command.split("-") : [command];
+    return await this.#run([...words, this.path, ...parameters], signal);
+  }
+
+  /** The tool's major version. A build that names none counts as 2. */
+  async #version(signal: AbortSignal): Promise<number> {
+    if (this.#majorVersion !== undefined) return this.#majorVersion;
+    const { output } = await this.#run(["version"], signal);
+    this.#majorVersion = Number(/^nvme version (\d+)\./.exec(output.toString())?.[1] ?? 2);
+    return this.#majorVersion;
   }
 }
 
@@ -142,10 +178,7 @@ function statusOf({ code, errors }: ProgramResult): number | undefined {
  *        5     2  number of entries
  *        9     1  1: persists through power loss
  */
-function reportIn(
-  bytes: Buffer,
-  { entryBytes, keyOffset }: typeof EXTENDED | typeof SHORT,
-): Report | undefined {
+function reportIn(bytes: Buffer, { entryBytes, keyOffset }: Form): Report | undefined {
   if (bytes.length < entryBytes) return undefined;
   const [type, count] = [bytes.readUInt8(4), bytes.readUInt16LE(5)];
   if (bytes.length < (count + 1) * entryBytes) return undefined;
