@@ -87,6 +87,7 @@ export class FileDevice implements OpenedBlockDevice {
   sizeBytes: bigint;
   readonly sectorBytes: number;
   readonly isLocal: boolean;
+  readonly isAttached: boolean;
   readonly isDirect: boolean;
   readonly isReadOnly: boolean;
   readonly identity: string;
@@ -111,6 +112,7 @@ export class FileDevice implements OpenedBlockDevice {
     this.sizeBytes = facts.sizeBytes;
     this.sectorBytes = facts.sectorBytes;
     this.isLocal = facts.isLocal;
+    this.isAttached = facts.name === undefined;
     this.isDirect = facts.isDirect;
     this.identity = facts.identity;
     this.isReadOnly = facts.durableDescriptor === undefined;

@@ -14,6 +14,7 @@ export function deviceWith(device: BlockDevice, calls: Partial<DeviceCalls>): Bl
     },
     sectorBytes: device.sectorBytes,
     isLocal: device.isLocal,
+    isAttached: device.isAttached ?? false,
     get outagesCount() {
       return device.outagesCount ?? 0;
     },

@@ -74,6 +74,8 @@ export interface BlockDevice {
   readonly sectorBytes: number;
   /** True if the device is on this host (a file, a disk), false if reached over a network. */
   readonly isLocal: boolean;
+  /** True for a disk or an export. Unlike a file, it may have been enlarged while this host still sees its former size. */
+  readonly isAttached?: boolean;
   /** How often the connection to the device was lost since it was opened. Absent if the device cannot tell. */
   readonly outagesCount?: number;
   /** True while short requests may block the calling thread, so that the event loop does not turn while a caller waits for them. */

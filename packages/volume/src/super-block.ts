@@ -343,9 +343,13 @@ function check(superBlock: SuperBlock, device: BlockDevice, formatHash: bigint, 
 
 /** The error for a device that is shorter than its volume. */
 export function truncatedError(device: BlockDevice, blockCount: bigint): VolumeError {
+  const advice =
+    device.isAttached === true
+      ? "if the disk was enlarged, rescan it on this host, or on the server of an export; otherwise the volume was cut off"
+      : "it was cut off; restore the rest";
   return new VolumeError(
     "ERR_HOLDFAST_VOLUME_TRUNCATED",
-    `${device.url} has ${device.sizeBytes} bytes, the volume on it ${blockOffset(blockCount)}: it was cut off; restore the rest`,
+    `${device.url} has ${device.sizeBytes} bytes, the volume on it ${blockOffset(blockCount)}: ${advice}`,
     device.url,
   );
 }

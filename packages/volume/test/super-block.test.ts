@@ -119,6 +119,16 @@ test("a device that lost its end is truncated, not damaged", async () => {
   });
 });
 
+test("a host that sees the former size of a disk is told to rescan it, not to restore", async () => {
+  const device = Object.assign(deviceWith(SUPER), { isAttached: true });
+  device.bytes = device.bytes.slice(0, DEVICE_BYTES / 2);
+
+  expect(await refusal(readSuper(device, FORMAT_HASH))).toMatchObject({
+    code: "ERR_HOLDFAST_VOLUME_TRUNCATED",
+    message: expect.stringMatching(/^(?!.*restore).*rescan it on this host/),
+  });
+});
+
 test("two damaged copies are damage, with the first reason as the cause", async () => {
   const device = deviceWith(SUPER);
   device.damage(SUPER_BLOCK);

@@ -102,6 +102,7 @@ export class NbdDevice implements OpenedBlockDevice {
   readonly sectorBytes: number;
   /** Never: a process that died may have requests at the server. */
   readonly isLocal = false;
+  readonly isAttached = true;
   readonly isDirect = true;
   readonly isReadOnly: boolean;
   readonly identity: string;
