@@ -4,6 +4,7 @@
 import { realpath } from "node:fs/promises";
 import { posix } from "node:path";
 
+import { foreignOutput } from "../commands/foreign-output.ts";
 import { runCommand } from "../commands/run-command.ts";
 import { CommandFailedError, type CommandOptions } from "../commands/running-command.ts";
 import { EndpointError } from "../endpoint-error.ts";
@@ -45,6 +46,7 @@ export async function realFolder(root: string, options: CommandOptions): Promise
   try {
     if (options.start === undefined) return await realpath(root);
     const { stdout } = await runCommand(["realpath", "-e", "-z", "--", root], options);
+    if (!stdout.startsWith("/")) throw foreignOutput("realpath", stdout);
     return stdout.slice(0, -1);
   } catch (error) {
     if (error instanceof CommandFailedError && error.result.stderr.includes("No such file")) return undefined;

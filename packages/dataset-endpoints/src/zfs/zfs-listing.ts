@@ -5,6 +5,7 @@
  */
 import type { DatasetState, DatasetVersion } from "@holdfast/environment";
 
+import { foreignOutput } from "../commands/foreign-output.ts";
 import { EndpointError } from "../endpoint-error.ts";
 import type { ZfsFeatures } from "./zfs-features.ts";
 import { readResumeToken } from "./resume-token.ts";
@@ -48,6 +49,7 @@ export async function* propertiesByName(
   let failure: unknown;
   try {
     for await (const line of lines) {
+      if (name === undefined && !line.includes("\t")) throw foreignOutput("zfs", line);
       const [nextName = "", property = "", value = ""] = line.split("\t");
       if (nextName !== name) {
         if (name !== undefined) yield [name, properties];

@@ -4,10 +4,12 @@
  * user: the side's name and settings travel in an alphabet that means nothing to a shell.
  */
 import { type ChildProcess, spawn } from "node:child_process";
-import { deferred, HoldfastError } from "@holdfast/environment";
+import type { Readable } from "node:stream";
+import { deferred, HoldfastError, visible } from "@holdfast/environment/internal";
 import { setImmediate } from "@holdfast/environment/real-time";
 import { type ClientSession, startClientSession } from "@holdfast/net-reliable";
 import { nodePorts, nodeRandom, pipeStream, Switchboard } from "@holdfast/platform-node";
+import { batchLength, FrameError, frameSpace } from "@holdfast/wire-format/internal";
 import { REMOTE_TIMING } from "./remote-timing.ts";
 import { type LocalSide, sideText } from "./side-address.ts";
 import type { SideSettings } from "./side-settings.ts";
@@ -34,6 +36,15 @@ export class SshError extends HoldfastError<"ERR_HOLDFAST_SSH", { readonly host:
   }
 }
 
+/** Text came before the first bytes of `holdfast`. It will come again, so no retry helps. */
+class LoginOutputError extends HoldfastError<"ERR_HOLDFAST_SSH", { readonly host: string }> {
+  constructor(host: string, output: string) {
+    const [line = ""] = output.trim().split(/\r?\n/, 1);
+    const message = `the login shell on ${host} prints "${visible(line.slice(0, SHOWN_LENGTH_MAX))}" before holdfast starts: make its startup files, such as ~/.bashrc, print nothing unless the shell is interactive`;
+    super("ERR_HOLDFAST_SSH", "io", message, { host });
+  }
+}
+
 /** A session with a side, and its failure to connect. */
 export interface SshSession {
   readonly session: ClientSession;
@@ -43,6 +54,9 @@ export interface SshSession {
 
 /** The error output of ssh is kept up to this length. */
 const COMPLAINT_LENGTH_MAX = 2000;
+
+/** Enough of a login shell's line to find it in a startup file. */
+const SHOWN_LENGTH_MAX = 200;
 
 /** How `holdfast` begins a warning. */
 const WARNING = "holdfast: warning: ";
@@ -61,6 +75,7 @@ export function startSshSession(side: SshSide): SshSession {
     watch(side.host, child, (error) => failure.reject(error));
     passWarnings(side, child);
     if (child.stdout === null || child.stdin === null) throw new Error("ssh has no standard streams");
+    checkFirstBytes(side.host, child.stdout, (error) => failure.reject(error));
     return pipeStream({ readable: child.stdout, writable: child.stdin, peer: `ssh ${side.host}` });
   });
   const options = { identity: { key }, address: "stream:ssh", timing: REMOTE_TIMING };
@@ -102,6 +117,22 @@ function passWarnings({ host, warn }: SshSide, child: ChildProcess): void {
     unfinished = lines.pop() ?? "";
     for (const line of lines) if (line.startsWith(WARNING)) warn?.(`${host}: ${line.slice(WARNING.length)}`);
   });
+}
+
+/** Reports output that does not begin with a frame. The session would only connect again. */
+function checkFirstBytes(host: string, output: Readable, fail: (error: LoginOutputError) => void): void {
+  let first = Buffer.alloc(0);
+  const check = (piece: Buffer): void => {
+    first = Buffer.concat([first, piece]);
+    try {
+      if (batchLength(frameSpace(first), 0, first.length) === undefined) return;
+    } catch (error) {
+      if (!(error instanceof FrameError)) throw error;
+      fail(new LoginOutputError(host, first.toString()));
+    }
+    output.off("data", check);
+  };
+  output.on("data", check);
 }
 
 /** Reports why a child ended, with the error output of ssh. */
