@@ -2,11 +2,13 @@
  * Runs a command whose processes must not outlive a lock.
  *
  * The command gets a process group of its own, so that one signal reaches its children too. Node.js can do that only by starting a session,
- * which takes the terminal away. So a command whose input is a terminal stays in this group.
+ * which takes the terminal away. So a command whose input is a terminal stays in this group, if `/proc` can show its children. Without
+ * `/proc` only a group reaches them, and the lock matters more than `/dev/tty`.
  */
 import { isatty } from "node:tty";
 import { HoldfastError, onAbort } from "@holdfast/environment/internal";
 import { codeOf, Job } from "./job.ts";
+import { hasProcessTable } from "./process-table.ts";
 
 /** A command, and when to stop it. */
 export interface GuardedCommand {
@@ -50,17 +52,17 @@ const NAMED_MAX = 10;
  */
 export async function runGuarded(command: GuardedCommand): Promise<number> {
   const { words, env, signal, graceMs, leavesChildren, ignoresHangup, warn } = command;
-  const isDetached = ignoresHangup || !isatty(0);
+  const isDetached = ignoresHangup || !isatty(0) || !hasProcessTable();
   const job = new Job({ words, env, isDetached, warn });
   const forward = (name: NodeJS.Signals): void => {
     if (name === "SIGTSTP" || (name === "SIGHUP" && ignoresHangup)) return;
-    if (name === "SIGUSR1" || name === "SIGUSR2") job.signalCommand(name);
+    if (name === "SIGUSR1" || name === "SIGUSR2" || name === "SIGWINCH") job.signalCommand(name);
     // A terminal sends these to the whole group, so the processes in this group have got them already.
     else if (!isDetached && (name === "SIGINT" || name === "SIGQUIT")) job.signalOtherGroups(name);
     else job.signalAll(name);
   };
-  // Ctrl-Z would stop the renewals of the lease, but not a command in another group.
-  const handled: readonly NodeJS.Signals[] = isDetached ? [...FORWARDED, "SIGTSTP"] : FORWARDED;
+  // Ctrl-Z would stop the renewals of the lease, but not a command in another group. That group does not hear of a resized terminal either.
+  const handled: readonly NodeJS.Signals[] = isDetached ? [...FORWARDED, "SIGTSTP", "SIGWINCH"] : FORWARDED;
   for (const name of handled) process.on(name, forward);
   const killed = new AbortController();
   const timers: NodeJS.Timeout[] = [];

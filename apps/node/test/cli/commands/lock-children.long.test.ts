@@ -10,6 +10,16 @@ import { useWorkplace } from "../../holdfast-process.ts";
 const workplace = useWorkplace();
 const PATIENTLY = { interval: 20 };
 const HAS_TERMINALS = spawnSync("script", ["--version"]).status === 0;
+const WITHOUT_PROC = [
+  "unshare",
+  "--map-root-user",
+  "--mount",
+  "sh",
+  "-c",
+  'mount -t tmpfs none /proc && exec "$@"',
+  "sh",
+] as const;
+const CAN_HIDE_PROC = spawnSync(WITHOUT_PROC[0], [...WITHOUT_PROC.slice(1), "true"]).status === 0;
 let url = "";
 let volume: Volume;
 let jobCount = 0;
@@ -37,13 +47,18 @@ beforeAll(async () => {
 
 afterAll(() => volume.close());
 
-/** Runs a script under a new lock. With `terminal`, that is its input. */
-function start(script: string, { flags = [] as string[], terminal = false } = {}) {
+/** Runs a script under a new lock. With `terminal`, that is its input, and the words of `within` start holdfast. */
+function start(
+  script: string,
+  { flags = [] as string[], terminal = false, within = [] as readonly string[] } = {},
+) {
   const name = `job${(jobCount += 1)}`;
   const path = (kind: string): string => workplace.path(`${name}.${kind}`);
   writeFileSync(path("sh"), `echo $PPID > $JOB.holdfast\n${script}\n`);
   const words = ["lock", url, name, "--lease", "20", ...flags, "--", "sh", path("sh")];
-  const child = terminal ? inTerminal(words, name) : workplace.spawn(words, { env: { JOB: name } });
+  const child = terminal
+    ? inTerminal([...within, process.execPath, inject("command"), ...words], name)
+    : workplace.spawn(words, { env: { JOB: name } });
   const exited = once(child, "exit");
   let output = "";
   for (const stream of [child.stdout, child.stderr]) stream?.on("data", (bytes) => (output += String(bytes)));
@@ -70,7 +85,7 @@ function start(script: string, { flags = [] as string[], terminal = false } = {}
 
 /** The shell stays as the leader of the terminal's session, like that of a user. */
 function inTerminal(words: readonly string[], name: string): ChildProcess {
-  const line = [process.execPath, inject("command"), ...words].map((word) => `'${word}'`).join(" ");
+  const line = words.map((word) => `'${word}'`).join(" ");
   const child = spawn(
     "script",
     [
@@ -243,6 +258,19 @@ test.each([
 });
 
 describe.runIf(HAS_TERMINALS)("in a terminal", () => {
+  test.runIf(CAN_HIDE_PROC)(
+    "without /proc, as on macOS, a child does not outlive a holdfast that is killed",
+    async () => {
+      const job = start("sh worker.sh $JOB\necho done", { terminal: true, within: WITHOUT_PROC });
+      await job.appeared("pid");
+
+      job.signal("SIGKILL");
+
+      await job.gone("pid");
+      expect(job.output()).not.toContain("done");
+    },
+  );
+
   test("the command reads /dev/tty, and Ctrl-C ends it", async () => {
     const job = start('read -r word < /dev/tty; echo "got $word"; exec sh worker.sh $JOB', {
       terminal: true,
