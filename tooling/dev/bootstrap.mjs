@@ -23,12 +23,9 @@ if (read("node_modules/.package-lock.json") !== undefined)
 const wanted = read("pnpm-lock.yaml")?.replaceAll(/^ +publishDirectory: .*\n/gm, "");
 if (read("node_modules/.pnpm/lock.yaml") !== wanted) {
   // The only script would be the root's own one, which builds the package for people who install it.
-  const install = ["install", "--frozen-lockfile", "--ignore-scripts"];
-  const { status } = spawnSync("npx", ["--yes", packageManager, ...install], {
-    cwd: root,
-    stdio: "inherit",
-    shell: process.platform === "win32",
-  });
+  const install = `npx --yes ${packageManager} install --frozen-lockfile --ignore-scripts`;
+  // On Windows npx is a batch file, which only a shell starts.
+  const { status } = spawnSync(install, { cwd: root, stdio: "inherit", shell: true });
   process.exit(status ?? 1);
 }
 

@@ -1,4 +1,4 @@
-import { dirname, resolve } from "node:path";
+import { posix } from "node:path";
 import type { Plugin } from "vitest/config";
 
 const SOURCE = /^(.*\/(?:apps|packages|tooling)\/[^/]+)\/src\/(.+)\.ts$/;
@@ -12,7 +12,8 @@ export const compiledSources: Plugin = {
   enforce: "pre",
   resolveId(specifier, importer) {
     if (importer === undefined || !specifier.startsWith(".")) return undefined;
-    const path = resolve(dirname(importer), specifier);
+    // Vite writes "/" on each system.
+    const path = posix.join(posix.dirname(importer), specifier);
     return SOURCE.test(path) ? path.replace(SOURCE, "$1/dist/$2.js") : undefined;
   },
 };

@@ -43,6 +43,7 @@ export default async function providePackage(project: TestProject): Promise<() =
 async function install(target: string): Promise<string> {
   await mkdir(target, { recursive: true });
   await copyFile(join(ROOT, "package.json"), join(target, "package.json"));
-  await symlink(join(ROOT, "node_modules"), join(target, "node_modules"));
+  // On Windows any other link needs a privilege.
+  await symlink(join(ROOT, "node_modules"), join(target, "node_modules"), "junction");
   return await writePackageCode(join(target, "dist"), PROGRAMS);
 }

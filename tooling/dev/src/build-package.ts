@@ -5,7 +5,7 @@
  * workspace's packages are linked for as long as the compiler runs.
  */
 import { execFileSync, spawnSync } from "node:child_process";
-import { existsSync, mkdirSync, rmSync, symlinkSync } from "node:fs";
+import { existsSync, mkdirSync, rmSync, symlinkSync, unlinkSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { copyTypes } from "./copy-types.ts";
 import { FORMATS } from "./entries.ts";
@@ -38,7 +38,7 @@ try {
   process.exitCode = 1;
 } finally {
   // npm would read their package.json files, and does not understand them.
-  for (const link of links) rmSync(link);
+  for (const link of links) unlinkSync(link);
 }
 
 /** Makes the workspace's packages importable from everywhere below the root. */

@@ -69,7 +69,7 @@ function throughLauncher(modulePath: string): Plugin {
   return {
     name: "through-launcher",
     transform: {
-      filter: { code: /import\.meta\.url|\bimport\([\w\s/]/, id: { exclude: /\/node_modules\// } },
+      filter: { code: /import\.meta\.url|\bimport\([\w\s/]/, id: { exclude: /[\\/]node_modules[\\/]/ } },
       handler: (code) =>
         code
           .replaceAll("import.meta.url", () => `launcher.urlOf(${JSON.stringify(modulePath)})`)

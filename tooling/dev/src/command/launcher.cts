@@ -48,7 +48,7 @@ function onFirstUse(name: string): object {
 /** False if that cannot be done here: the command then only starts more slowly. */
 function compile(): boolean {
   // Files of another user, such as root, would keep the owner from removing the package.
-  if (fs.statSync(__dirname).uid !== process.getuid?.()) return false;
+  if (fs.statSync(__dirname).uid !== (process.getuid?.() ?? 0)) return false;
   try {
     fs.accessSync(__dirname, fs.constants.W_OK);
     // Bytecode fits only the flags that it was made with, so the compiler gets none of this process.

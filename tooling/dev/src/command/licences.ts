@@ -1,9 +1,13 @@
 import { readdirSync, readFileSync } from "node:fs";
-import { join } from "node:path";
+import { isAbsolute, join, sep } from "node:path";
+
+const PACKAGE_FOLDER = /^.*\/node_modules\/(?:@[^/]+\/)?[^/]+/;
 
 /** The licences of the libraries that these modules belong to, which a copy of their code has to carry. */
 export function licencesOf(modules: readonly string[]): string {
-  const folders = modules.flatMap((module) => /^\/.*\/node_modules\/(?:@[^/]+\/)?[^/]+/.exec(module) ?? []);
+  const folders = modules
+    .filter((module) => isAbsolute(module))
+    .flatMap((module) => PACKAGE_FOLDER.exec(module.replaceAll(sep, "/")) ?? []);
   return [...new Set(folders)].map(licenceOf).sort().join("\n\n");
 }
 

@@ -4,7 +4,7 @@
  * The code is not minified and keeps its names, so stack traces stay readable. Code that entries and threads share is in chunks.
  */
 import { writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { isAbsolute, join } from "node:path";
 import { type Plugin, rolldown } from "rolldown";
 import { ENTRIES, FORMATS } from "../entries.ts";
 import { installedFolders, isDependency, ROOT } from "../workspace.ts";
@@ -16,8 +16,8 @@ const THREADS = {
   "server-main": "apps/node/dist/volume/threads/server/server-main",
 };
 
-/** A path, or a helper that the bundler adds. */
-const OWN_FILE = /^(?:[./]|@oxc-project\/runtime\/)/;
+/** A relative path, or a helper that the bundler adds. */
+const OWN_FILE = /^(?:\.|@oxc-project\/runtime\/)/;
 
 /**
  * The user's bundler must not look for an optional package. The marks in the sources do not reach it: the compiler moves them into the call
@@ -67,7 +67,8 @@ export async function bundleModule(dist: string): Promise<void> {
     platform: "node",
     plugins: [keepOptionalImports, tolerateProxyPackage, asciiOnly],
     external(specifier, importer) {
-      if (OWN_FILE.test(specifier) || folders.has(specifier.split("/", 2).join("/"))) return false;
+      if (isAbsolute(specifier) || OWN_FILE.test(specifier)) return false;
+      if (folders.has(specifier.split("/", 2).join("/"))) return false;
       if (isDependency(specifier)) return true;
       throw new Error(`${importer} imports ${specifier}, which the package.json at the root does not name`);
     },
