@@ -1,0 +1,64 @@
+# What a newcomer does first, and the portable tests of `open`, on each system. `.ci/run` has everything else, for Linux.
+name: Systems
+
+on:
+  push:
+  pull_request:
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  install:
+    name: Install and first example (${{ matrix.system }}, Node.js ${{ matrix.node }})
+    runs-on: ${{ matrix.system }}
+    timeout-minutes: 15
+    strategy:
+      fail-fast: false
+      matrix:
+        system: [ubuntu-latest, macos-latest, windows-latest]
+        node: [20, 24]
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          # npm clones this checkout.
+          fetch-depth: 0
+          persist-credentials: false
+      - uses: actions/setup-node@v5
+        with:
+          node-version: ${{ matrix.node }}
+          package-manager-cache: false
+      # The checkout of a pull request is on no branch.
+      - run: git switch --create under-test
+      - run: node tooling/dev/first-steps.mjs
+
+  tests:
+    name: Tests of open (${{ matrix.system }})
+    runs-on: ${{ matrix.system }}
+    timeout-minutes: 30
+    strategy:
+      fail-fast: false
+      matrix:
+        system: [ubuntu-latest, macos-latest, windows-latest]
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 22
+          package-manager-cache: false
+      - run: node tooling/dev/bootstrap.mjs
+      - run: node node_modules/typescript/bin/tsc -b
+      - run: >-
+          node node_modules/vitest/vitest.mjs run --root . --config tooling/vitest/workspace.config.ts --project real
+          packages/host/test/host.test.ts
+          apps/node/test/open/calls.test.ts
+          apps/node/test/open/everyday-calls.test.ts
+          apps/node/test/open/many-calls.test.ts
+          apps/node/test/open/moved-time.test.ts
+          apps/node/test/open/short-scans.test.ts
+          apps/node/test/open/order/model.test.ts
+          apps/node/test/open/order/once.test.ts
+          apps/node/test/open/order/wrong-handle.test.ts
