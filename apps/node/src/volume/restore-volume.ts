@@ -16,7 +16,7 @@ import { createNodeTransport, nodePorts } from "@holdfast/platform-node";
 import { DEFAULT_LISTEN_ADDRESS } from "./listen-address.ts";
 import { makeOptionsOf, type MakeVolumeOptions, makeVolumeBy } from "./make-volume.ts";
 import { makeFolder, statOf } from "./files/folders.ts";
-import { volumeInFolder } from "./files/volume-in-folder.ts";
+import { endsAsFolder, volumeInFolder } from "./files/volume-in-folder.ts";
 
 /** As for `makeVolume`. The backup has the defaults of size, label and votes. */
 export type RestoreVolumeOptions = Omit<MakeVolumeOptions, "onProgress">;
@@ -84,7 +84,7 @@ function guarded(source: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array> {
 /** The folders that {@link targetOf} will make, the deepest first. */
 async function missingFolders(url: string): Promise<readonly string[]> {
   const path = devicePath(url);
-  if (path?.endsWith("/") !== true) return [];
+  if (path === undefined || !endsAsFolder(path)) return [];
   const folders: string[] = [];
   for (let folder = resolve(path); (await statOf(folder)) === undefined; folder = dirname(folder))
     folders.push(folder);
@@ -93,7 +93,7 @@ async function missingFolders(url: string): Promise<readonly string[]> {
 
 async function targetOf(url: string): Promise<string> {
   const path = devicePath(url);
-  if (path?.endsWith("/") === true) await makeFolder(resolve(path));
+  if (path !== undefined && endsAsFolder(path)) await makeFolder(resolve(path));
   return volumeInFolder(url) ?? url;
 }
 

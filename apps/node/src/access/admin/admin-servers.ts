@@ -4,7 +4,7 @@
 import { TransportError } from "@holdfast/environment";
 import { nodePorts } from "@holdfast/platform-node";
 import { type LocalListenerOptions, serveLocally } from "@holdfast/remote/internal";
-import { removeSocket } from "./admin-socket.ts";
+import { publishSocket, removeSocket } from "./admin-socket.ts";
 
 /** Where commands are served. */
 export interface AdminServers {
@@ -38,13 +38,17 @@ export async function startAdminServers({
   }
   const [first] = servers.keys();
   if (first === undefined) throw failure ?? new RangeError("commands need an address");
-  return {
-    address: first,
-    close: async () => {
-      for (const [address, server] of servers) {
-        await server.close();
-        await removeSocket(address);
-      }
-    },
+  const close = async (): Promise<void> => {
+    for (const [address, server] of servers) {
+      await server.close();
+      await removeSocket(address);
+    }
   };
+  try {
+    for (const address of servers.keys()) await publishSocket(address);
+  } catch (error) {
+    await close();
+    throw error;
+  }
+  return { address: first, close };
 }

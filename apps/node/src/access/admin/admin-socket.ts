@@ -6,14 +6,19 @@
  * beside its volume too, and a command looks in all of them.
  *
  * A socket is named after the file or disk that its member has open, not after the volume, whose number a copy has too.
+ *
+ * Windows has named pipes instead, which are in no directory. An empty file in the user's temporary folder stands for each of them. Only
+ * the user can write to such a pipe, and both ends prove that they know the volume's key.
  */
-import { lstat, mkdir, readdir, realpath, rmdir, stat, unlink } from "node:fs/promises";
+import type { Stats } from "node:fs";
+import { lstat, mkdir, readdir, realpath, rmdir, stat, unlink, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { basename, dirname, join } from "node:path";
 import { devicePath } from "@holdfast/block-device/internal";
 import { HoldfastError, isError } from "@holdfast/environment";
 import { wallClockMs } from "@holdfast/environment/real-time";
 import { nodeRandom, nodeTransport } from "@holdfast/platform-node";
+import { currentHost } from "@holdfast/host";
 import {
   directoryBeside,
   hiddenName,
@@ -34,7 +39,7 @@ export class SocketDirectoryError extends HoldfastError<
     super(
       "ERR_HOLDFAST_SOCKET_DIRECTORY",
       "io",
-      `the directory for members' sockets, ${directory}, cannot be used: ${reason}; set XDG_RUNTIME_DIR to another`,
+      `the directory for members' sockets, ${directory}, cannot be used: ${reason}; set ${currentHost().isPosix ? "XDG_RUNTIME_DIR" : "TEMP"} to another`,
       { directory },
       options,
     );
@@ -42,6 +47,9 @@ export class SocketDirectoryError extends HoldfastError<
 }
 
 const LEFT_OVER_AGE_MS = 1000;
+
+/** The address of a named pipe is this and the name of its file. */
+const PIPE_PREFIX = "local:holdfast-";
 
 /** A volume as this host sees it. */
 export interface LocalVolume {
@@ -58,13 +66,13 @@ export interface LocalVolume {
 export async function newSocketAddresses(volume: LocalVolume): Promise<readonly string[]> {
   const name = `${prefixOf(volume.device)}${nodeRandom.u64().toString(16).padStart(16, "0")}.sock`;
   const own = await usableDirectory();
-  const file = await fileOf(volume);
+  const file = currentHost().isPosix ? await fileOf(volume) : undefined;
   const beside = file === undefined ? undefined : directoryBeside(file);
   const usable = own instanceof SocketDirectoryError ? [] : [own];
   if (beside !== undefined && (await make(beside)) === undefined) usable.push(beside);
   if (usable.length === 0 && own instanceof SocketDirectoryError) throw own;
   for (const directory of usable) await removeLeftOvers(directory);
-  return usable.map((directory) => `unix:${join(directory, name)}`);
+  return usable.map((directory) => addressOf(join(directory, name)));
 }
 
 /**
@@ -72,14 +80,24 @@ export async function newSocketAddresses(volume: LocalVolume): Promise<readonly 
  * name are of one member.
  */
 export async function socketAddresses(volume: LocalVolume): Promise<readonly string[]> {
-  const directories = searchedDirectories(await fileOf(volume));
+  const directories = currentHost().isPosix ? searchedDirectories(await fileOf(volume)) : [pipeDirectory()];
   const found: string[] = [];
   for (const directory of directories) {
     const names = await namesIn(directory);
     const ours = names.filter((name) => name.startsWith(prefixOf(volume.device)) && name.endsWith(".sock"));
-    found.push(...ours.map((name) => `unix:${join(directory, name)}`));
+    found.push(...ours.map((name) => addressOf(join(directory, name))));
   }
   return found;
+}
+
+/** Lets commands find an address at which this process has begun to listen. @throws {@link SocketDirectoryError} */
+export async function publishSocket(address: string): Promise<void> {
+  if (!address.startsWith(PIPE_PREFIX)) return;
+  await writeFile(pathOf(address), "").catch((cause: unknown) => {
+    throw new SocketDirectoryError(pipeDirectory(), isError(cause) ? cause.message : String(cause), {
+      cause,
+    });
+  });
 }
 
 /** True if the process that listened there is gone: it was killed, and left the socket behind. */
@@ -95,7 +113,7 @@ export async function isAbandoned(address: string): Promise<boolean> {
 
 /** Removes the socket of a member that is gone, and its directory if it stands beside a volume and is empty. */
 export async function removeSocket(address: string): Promise<void> {
-  const path = address.slice("unix:".length);
+  const path = pathOf(address);
   await unlinkPair(path);
   const directory = dirname(path);
   if (basename(directory) !== hiddenName()) return;
@@ -118,10 +136,28 @@ export async function privateSocketDirectory(): Promise<string> {
   return directory;
 }
 
+function addressOf(path: string): string {
+  return currentHost().isPosix ? `unix:${path}` : `${PIPE_PREFIX}${basename(path)}`;
+}
+
+function pathOf(address: string): string {
+  return address.startsWith(PIPE_PREFIX)
+    ? join(pipeDirectory(), address.slice(PIPE_PREFIX.length))
+    : address.slice("unix:".length);
+}
+
+function pipeDirectory(): string {
+  return join(tmpdir(), "holdfast-pipes");
+}
+
+function isOwn(directory: Stats): boolean {
+  return currentHost().files.hasModes ? isPrivate(directory) : directory.isDirectory();
+}
+
 /** The best directory of this user that can be used, or why the last one can't. */
 async function usableDirectory(): Promise<string | SocketDirectoryError> {
   let failure: SocketDirectoryError | undefined;
-  for (const directory of ownDirectories()) {
+  for (const directory of currentHost().isPosix ? ownDirectories() : [pipeDirectory()]) {
     failure = await make(directory);
     if (failure === undefined) return directory;
   }
@@ -132,7 +168,7 @@ async function usableDirectory(): Promise<string | SocketDirectoryError> {
 async function removeLeftOvers(directory: string): Promise<void> {
   for (const name of await namesIn(directory)) {
     const path = join(directory, name);
-    const address = `unix:${path}`;
+    const address = addressOf(path);
     if (name.endsWith(".sock") && (await isOld(path)) && (await isAbandoned(address))) await unlinkPair(path);
   }
 }
@@ -174,7 +210,7 @@ async function make(directory: string): Promise<SocketDirectoryError | undefined
     if (basename(directory) === "holdfast" && parent.uid !== userId())
       return new SocketDirectoryError(directory, "its parent directory belongs to another user");
     await mkdir(directory, { recursive: true, mode: 0o700 });
-    if (isPrivate(await lstat(directory))) return undefined;
+    if (isOwn(await lstat(directory))) return undefined;
     return new SocketDirectoryError(directory, "other users can enter it");
   } catch (error) {
     const reason = isError(error) ? error.message : String(error);
@@ -185,7 +221,7 @@ async function make(directory: string): Promise<SocketDirectoryError | undefined
 /** The entries of a directory that is private to this user; empty for any other directory. */
 async function namesIn(directory: string): Promise<readonly string[]> {
   try {
-    return isPrivate(await lstat(directory)) ? await readdir(directory) : [];
+    return isOwn(await lstat(directory)) ? await readdir(directory) : [];
   } catch (error) {
     // In a directory of another user there is no member of ours.
     if (["ENOENT", "ENOTDIR", "EACCES"].includes(codeOf(error) ?? "")) return [];

@@ -4,6 +4,7 @@ import { DEFAULT_LISTEN_ADDRESS } from "../../volume/listen-address.ts";
 import { ExitCode } from "../exit-codes.ts";
 import { UsageError } from "../../text/errors.ts";
 import { parseCount } from "../../text/size.ts";
+import { requirePosix } from "../require-posix.ts";
 
 interface LockFlags {
   readonly shared?: boolean;
@@ -60,6 +61,10 @@ export function addLockCommand(program: Command, urlText: string, exit: (code: n
     .option("--json", "print errors as JSON")
     .addHelpText("after", AFTER_HELP)
     .action(async (url: string, name: string, words: string[], flags: LockFlags) => {
+      requirePosix(
+        "holdfast lock",
+        "only a process group ends a command with its children; in a program, use db.lock()",
+      );
       // Otherwise an option of the command could be taken for one of ours.
       if (program.args.at(-words.length - 1) !== "--")
         throw new UsageError('write "--" between the name of the lock and the command');

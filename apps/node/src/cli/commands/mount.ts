@@ -11,6 +11,7 @@ import { makeLog } from "../output/make-log.ts";
 import { type OriginFlags, withOrigin } from "../options/origin-flags.ts";
 import { textOf } from "../output/output.ts";
 import { parseCount } from "../../text/size.ts";
+import { requirePosix } from "../require-posix.ts";
 
 /** What to mount where. */
 export interface MountCommand extends ServiceCommand {
@@ -28,6 +29,7 @@ export interface MountFlags extends OriginFlags {
 
 /** Runs until a signal or `umount` ends the mount. */
 export function runMount(command: MountCommand, flags: MountFlags): Promise<void> {
+  requirePosix("holdfast mount", "it needs the FUSE of Linux; holdfast serve gives the objects over HTTP");
   // The supervisor opens the origin too, so that it reports mistakes in these options itself.
   return withOrigin(flags, async (origin) => {
     if (flags.serving !== true) return supervise(command, flags);

@@ -2,6 +2,7 @@
  * `holdfast run`: runs a member until a signal stops it.
  */
 import { CancelledError, deferred } from "@holdfast/environment";
+import { currentHost } from "@holdfast/host";
 import type { Logger } from "pino";
 import { startAdminServers } from "../../access/admin/admin-servers.ts";
 import { newSocketAddresses } from "../../access/admin/admin-socket.ts";
@@ -141,8 +142,16 @@ async function serveCommands({ membership, addresses, found, log }: RunningMembe
   return { facts: { socket: admin.address }, close: () => admin.close() };
 }
 
-function serveShortcut({ command, membership, addresses, found, log }: RunningMember): Promise<RunService> {
-  return startShortcut({ url: command.url, access: membership.access, addresses, found, log });
+async function serveShortcut({
+  command,
+  membership,
+  addresses,
+  found,
+  log,
+}: RunningMember): Promise<RunService | undefined> {
+  // Its client looks only for Unix sockets in private directories.
+  if (!currentHost().isPosix) return undefined;
+  return await startShortcut({ url: command.url, access: membership.access, addresses, found, log });
 }
 
 /** It is the last service: "ready" means that all others answer. */

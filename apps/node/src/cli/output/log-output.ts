@@ -10,6 +10,7 @@
  * empty. Then the count is logged in place of the missing lines.
  */
 import { constants, openSync, write, writeSync } from "node:fs";
+import { currentHost } from "@holdfast/host";
 import { factsOfDescriptor } from "../../volume/files/file-facts.ts";
 
 /** Limit on queued lines, in bytes. Further lines are dropped. */
@@ -132,6 +133,7 @@ function isFull(error: unknown): boolean {
 }
 
 function writerFor(descriptor: number): Writer {
+  if (!currentHost().isPosix) return streamWriter(descriptor);
   if (factsOfDescriptor(descriptor).isFile())
     return {
       descriptor,
@@ -144,13 +146,17 @@ function writerFor(descriptor: number): Writer {
     return { descriptor: own, isTogether: false, write: (bytes, done) => writeNow(own, bytes, done) };
   } catch {
     // A socket, a pipe of another user, or no Linux.
-    const stream = descriptor === 1 ? process.stdout : process.stderr;
-    stream.on("error", () => {});
-    const send = (bytes: Buffer, done: Done): void => {
-      stream.write(bytes, (error) => done(error, bytes.length));
-    };
-    return { descriptor, isTogether: true, write: send };
+    return streamWriter(descriptor);
   }
+}
+
+function streamWriter(descriptor: number): Writer {
+  const stream = descriptor === 1 ? process.stdout : process.stderr;
+  stream.on("error", () => {});
+  const send = (bytes: Buffer, done: Done): void => {
+    stream.write(bytes, (error) => done(error, bytes.length));
+  };
+  return { descriptor, isTogether: true, write: send };
 }
 
 function writeNow(descriptor: number, bytes: Buffer, done: Done): void {

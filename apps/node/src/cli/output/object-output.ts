@@ -6,6 +6,7 @@ import { randomBytes } from "node:crypto";
 import { constants, openSync, type Stats } from "node:fs";
 import { access, open, realpath, rename, rm } from "node:fs/promises";
 import { Socket } from "node:net";
+import { sep } from "node:path";
 import { devicePath } from "@holdfast/block-device/internal";
 import { OWNER_MODE, unlessAborted } from "@holdfast/environment/internal";
 import { modeOfCopy } from "../../volume/files/file-privacy.ts";
@@ -13,6 +14,7 @@ import { FileError } from "../../text/errors.ts";
 import { writeOut, writeTo } from "./output.ts";
 import { bytesOf } from "../../text/typed-words.ts";
 import { factsOfPath } from "../../volume/files/file-facts.ts";
+import { endsAsFolder } from "../../volume/files/volume-in-folder.ts";
 
 /** Writes all chunks, or stops when the reader of a pipe closes it. A chunk may be reused once the next one is requested. */
 export type ObjectOutput = (chunks: AsyncIterable<Uint8Array>, signal: AbortSignal) => Promise<void>;
@@ -39,7 +41,7 @@ async function outputOf(path: string, volumeUrl: string): Promise<ObjectOutput> 
   if (isStandardOutput(path)) return toPipe(writeOut);
   const target = bytesOf(path);
   const stats = factsOfPath(target);
-  if (path.endsWith("/") || stats?.isDirectory() === true)
+  if (endsAsFolder(path) || stats?.isDirectory() === true)
     throw new Error("it is a directory: name a file in it");
   const mode = modeOfCopy({ source: devicePath(volumeUrl), target: path });
   if (stats === undefined) return toFile(target, undefined, mode);
@@ -74,8 +76,8 @@ function inPlace(target: Buffer): ObjectOutput {
 }
 
 async function toFile(target: Buffer, replaced: Stats | undefined, mode: number): Promise<ObjectOutput> {
-  const beside = (name: string): Buffer =>
-    Buffer.concat([target.subarray(0, target.lastIndexOf("/") + 1), Buffer.from(name)]);
+  const folder = target.subarray(0, Math.max(target.lastIndexOf("/"), target.lastIndexOf(sep)) + 1);
+  const beside = (name: string): Buffer => Buffer.concat([folder, Buffer.from(name)]);
   await access(beside("."), constants.W_OK);
   const part = beside(`.holdfast-${randomBytes(8).toString("hex")}.part`);
   return async (chunks, signal) => {

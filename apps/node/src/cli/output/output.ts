@@ -6,6 +6,7 @@
 import { closeSync } from "node:fs";
 import { isatty } from "node:tty";
 import { HoldfastError, type Logger, visible, visibleJson } from "@holdfast/environment/internal";
+import { currentHost } from "@holdfast/host";
 import { concealed } from "../call-secrets.ts";
 import { factsOfDescriptor } from "../../volume/files/file-facts.ts";
 
@@ -91,7 +92,7 @@ const FINAL_OUTPUT_MS = 1000;
  */
 export function endProcess(code: number): void {
   const end = (): never => {
-    closeDeadTerminals();
+    if (currentHost().isPosix) closeDeadTerminals();
     process.exit(code);
   };
   if (code !== 0) setTimeout(end, FINAL_OUTPUT_MS);

@@ -4,6 +4,7 @@
 import { openLocalSide } from "./sides/open-local-side.ts";
 import { joinMeeting } from "./sides/meeting.ts";
 import { checkConfined, type JoinWords, readJoinRequest, readJoinSettings } from "./sides/joined-side.ts";
+import { requirePosix } from "../require-posix.ts";
 
 /** The arguments of the command. */
 export interface JoinCommand extends JoinWords {
@@ -12,6 +13,7 @@ export interface JoinCommand extends JoinWords {
 
 /** Serves one client through the standard streams, until it has left. */
 export async function runReplicateJoin(command: JoinCommand): Promise<void> {
+  requirePosix("the far end of an ssh:// side", "it needs Unix sockets; use holdfast replicate serve");
   const originalCommand = process.env["SSH_ORIGINAL_COMMAND"];
   const { meeting, side } = readJoinRequest(command, originalCommand);
   const settings = readJoinSettings(command, side, originalCommand);

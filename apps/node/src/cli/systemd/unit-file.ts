@@ -10,6 +10,7 @@ import { ExitCode } from "../exit-codes.ts";
 import { FileError, UsageError } from "../../text/errors.ts";
 import { refuseMistakes } from "../options/mistakes.ts";
 import { userId } from "../../access/admin/socket-places.ts";
+import { requirePosix } from "../require-posix.ts";
 
 /** The member that a unit runs. */
 export interface UnitSettings {
@@ -21,6 +22,7 @@ export interface UnitSettings {
 
 /** The text of the unit, for this Node.js and this installation. */
 export async function unitFile({ url, words, user }: UnitSettings): Promise<string> {
+  requirePosix("holdfast unit", "its unit is for systemd");
   const given = devicePath(url);
   const path = given === undefined ? undefined : resolve(given);
   const run = ["run", path ?? url, ...words];

@@ -1,4 +1,5 @@
 import { HoldfastError, visible } from "@holdfast/environment/internal";
+import { currentHost } from "@holdfast/host";
 
 /** A fence that was chosen by name cannot work here. It is reported at the opening, before the fence is needed. */
 export class FenceSetupError extends HoldfastError<
@@ -10,4 +11,13 @@ export class FenceSetupError extends HoldfastError<
     const message = visible(`the fence cannot work: ${problem}; ${remedy}`);
     super("ERR_HOLDFAST_FENCE_SETUP", "usage", message, { problem, remedy }, options);
   }
+}
+
+/** @throws {@link FenceSetupError} on a system that can run no fence. */
+export function checkFencesWork(): void {
+  if (!currentHost().isPosix)
+    throw new FenceSetupError({
+      problem: `it needs the programs and process groups of POSIX, which ${currentHost().name} lacks`,
+      remedy: "use none: one host with a local disk needs no fence",
+    });
 }

@@ -3,6 +3,7 @@ import { access, stat } from "node:fs/promises";
 import { resolve } from "node:path";
 import { type FenceAgent, type FenceScope, HoldfastError } from "@holdfast/environment";
 import { executableFenceAgent } from "@holdfast/platform-node";
+import { checkFencesWork } from "./fence-setup-error.ts";
 
 /** This process cannot run the fence agent. It is reported at the start, before the agent is needed. */
 export class FenceAgentError extends HoldfastError<"ERR_HOLDFAST_FENCE_AGENT", { readonly path: string }> {
@@ -23,6 +24,7 @@ export class FenceAgentError extends HoldfastError<"ERR_HOLDFAST_FENCE_AGENT", {
  * @throws {@link FenceAgentError} `ERR_HOLDFAST_FENCE_AGENT` when it cannot be executed.
  */
 export async function openFenceAgent(path: string, scope: FenceScope = "host"): Promise<FenceAgent> {
+  checkFencesWork();
   const absolute = resolve(path);
   try {
     await access(absolute, constants.X_OK);

@@ -3,12 +3,15 @@
  *
  * A copy gets the group of the user who makes it, and no access list of its source. So group permissions are not copied: a copy has the
  * mode of its source if every user may read the source, and is private to its owner otherwise.
+ *
+ * On a system without modes, a copy inherits the access list of its folder.
  */
 import { realpathSync, statSync } from "node:fs";
 import { chmod, stat } from "node:fs/promises";
 import { dirname, join, sep } from "node:path";
 import { isError, modeText, OWNER_MODE } from "@holdfast/environment/internal";
 import { processWarnings } from "@holdfast/platform-node";
+import { currentHost } from "@holdfast/host";
 
 const READ_BY_ALL = 0o044;
 const ENTERED_BY_ALL = 0o011;
@@ -21,7 +24,7 @@ export function modeOfCopy({
   readonly source: string | undefined;
   readonly target: string;
 }): number {
-  if (source === undefined) return OWNER_MODE;
+  if (source === undefined || !currentHost().files.hasModes) return OWNER_MODE;
   try {
     const path = realpathSync(source);
     const file = statSync(path);
@@ -43,6 +46,7 @@ export function modeOfCopy({
  * modes.
  */
 export async function narrowMode(path: string, mode: number): Promise<void> {
+  if (!currentHost().files.hasModes) return;
   const former = (await stat(path)).mode & 0o777;
   const narrow = former & (mode | 0o700);
   if (narrow === former) return;

@@ -1,6 +1,6 @@
 /* The folder of a database stands for its volume. */
 import { existsSync } from "node:fs";
-import { basename, dirname } from "node:path";
+import { basename, dirname, sep } from "node:path";
 import { devicePath } from "@holdfast/block-device/internal";
 import { factsOfPath } from "./file-facts.ts";
 
@@ -15,12 +15,17 @@ export function givenLabel(label: string): string {
   return label === FOLDER_LABEL ? "" : label;
 }
 
+/** True if a path ends with a separator, and so names a folder even before that exists. */
+export function endsAsFolder(path: string): boolean {
+  return path.endsWith("/") || path.endsWith(sep);
+}
+
 /** If the URL names a folder: the path of the volume in it, whether that exists or not. */
 export function volumeInFolder(url: string): string | undefined {
   const path = devicePath(url);
   if (path === undefined || !existsSync(path) || factsOfPath(path)?.isDirectory() !== true) return undefined;
   // `join` would drop the "./" that keeps a name with a colon from being a URL.
-  return `${path}${path.endsWith("/") ? "" : "/"}${VOLUME_NAME}`;
+  return `${path}${endsAsFolder(path) ? "" : "/"}${VOLUME_NAME}`;
 }
 
 /** The name of a volume for display: the folder of a database, otherwise the URL. */

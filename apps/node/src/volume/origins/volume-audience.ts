@@ -2,6 +2,7 @@ import type { Stats } from "node:fs";
 import { realpath, stat } from "node:fs/promises";
 import { dirname } from "node:path";
 import { devicePath } from "@holdfast/block-device/internal";
+import { currentHost } from "@holdfast/host";
 
 /** The users who can join a volume. Permission to read it is enough, since it holds the key of its sessions. */
 export type Audience = "this-user" | "this-host" | "anybody";
@@ -13,6 +14,8 @@ const ENTER = 0o1;
 /** Judges by the permissions of a volume's file and folders. Disks and exports may be attached anywhere. */
 export async function audienceOf(url: string): Promise<Audience> {
   if (url.startsWith("memory:")) return "this-user";
+  // Node.js cannot read access lists.
+  if (!currentHost().files.hasModes) return "anybody";
   const given = devicePath(url);
   // A file that has been moved away cannot be judged.
   const path = given === undefined ? undefined : await realpath(given).catch(() => undefined);

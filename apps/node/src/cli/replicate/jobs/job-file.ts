@@ -11,8 +11,9 @@
  * Every error is reported with its line. Unknown fields are errors.
  */
 import { homedir } from "node:os";
-import { join } from "node:path";
+import { isAbsolute, join } from "node:path";
 import { isError } from "@holdfast/environment";
+import { currentHost } from "@holdfast/host";
 import { FileError, UsageError } from "../../../text/errors.ts";
 import { checkJobName, JOB_FIELDS, readJob, type ReplicationJob } from "./job.ts";
 import { type FieldPair, type Fields, readSettingsText, SettingsFile, startOf } from "../settings-file.ts";
@@ -20,8 +21,10 @@ import { type FieldPair, type Fields, readSettingsText, SettingsFile, startOf } 
 /** The default paths of the file. The user's own comes first. */
 export function defaultJobFiles(environment: NodeJS.ProcessEnv = process.env): readonly string[] {
   const home = environment["XDG_CONFIG_HOME"];
-  const own = home?.startsWith("/") === true ? home : join(homedir(), ".config");
-  return [join(own, "holdfast/replication.yaml"), "/etc/holdfast/replication.yaml"];
+  const own = home !== undefined && isAbsolute(home) ? home : join(homedir(), ".config");
+  // On Windows every user could make that folder.
+  const common = currentHost().isPosix ? ["/etc/holdfast/replication.yaml"] : [];
+  return [join(own, "holdfast/replication.yaml"), ...common];
 }
 
 /** A file with jobs. */

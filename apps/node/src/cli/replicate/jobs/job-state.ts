@@ -4,7 +4,7 @@
  */
 import { mkdir, readdir, readFile, rename, rm, stat, writeFile } from "node:fs/promises";
 import { homedir } from "node:os";
-import { join } from "node:path";
+import { isAbsolute, join } from "node:path";
 import { isError, OWNER_MODE } from "@holdfast/environment/internal";
 import type { OutcomeState } from "@holdfast/replication";
 import { FileError } from "../../../text/errors.ts";
@@ -84,7 +84,7 @@ export function stateFolder(
 ): string {
   // Relative paths don't count, says the XDG Base Directory Specification.
   const home = environment["XDG_STATE_HOME"];
-  if (home?.startsWith("/") === true) return join(home, "holdfast/replication");
+  if (home !== undefined && isAbsolute(home)) return join(home, "holdfast/replication");
   return userId === 0
     ? "/var/lib/holdfast/replication"
     : join(homedir(), ".local/state/holdfast/replication");

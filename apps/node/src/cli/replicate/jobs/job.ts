@@ -24,6 +24,7 @@ import {
   type SideAddress,
 } from "../sides/side-address.ts";
 import { readJobSettings, type SideSettings } from "../sides/side-settings.ts";
+import { requirePosix } from "../../require-posix.ts";
 
 /** A side of a job, as written and as parsed. */
 export interface JobSide {
@@ -203,8 +204,8 @@ export function readJob(name: string | undefined, values: JobValues, fail: Field
     snapshotPrefix,
     isSilentOnSnapshots: values.snapshot === undefined && snapshots === undefined,
     hooks: {
-      before: read.optional("before-snapshot", readText),
-      after: read.optional("after-snapshot", readText),
+      before: read.optional("before-snapshot", readHook),
+      after: read.optional("after-snapshot", readHook),
       timeoutMs: read.optional("hook-timeout", (value) => parseDuration(readText(value))),
     },
     skipsTakenObjects: read.optional("skip-taken-objects", readBoolean) ?? false,
@@ -271,6 +272,11 @@ function nameFor(source: JobSide, target: JobSide): string {
 /** The same for each spelling of a volume's path. */
 function shortText({ text, address }: JobSide): string {
   return address.type === "volume" ? `${basename(absoluteSide(address).url)}-${address.root}` : text;
+}
+
+function readHook(value: unknown): string {
+  requirePosix("a hook", "it needs /bin/sh and a process group");
+  return readText(value);
 }
 
 function readText(value: unknown): string {

@@ -9,14 +9,15 @@
  *   tls://client@host:7710/home         what the server at that address gives to this client, or a part of it
  */
 import { existsSync } from "node:fs";
-import { resolve } from "node:path";
+import { posix, resolve } from "node:path";
 import { devicePath, isNbdUrl } from "@holdfast/block-device/internal";
 import { hasSecrets, withoutSecrets } from "@holdfast/environment/internal";
 import { isDatasetName } from "@holdfast/item-store/internal";
 import { checkStoreName } from "@holdfast/object-store/internal";
-import { VOLUME_NAME, volumeInFolder } from "../../../volume/files/volume-in-folder.ts";
+import { endsAsFolder, VOLUME_NAME, volumeInFolder } from "../../../volume/files/volume-in-folder.ts";
 import { UsageError } from "../../../text/errors.ts";
 import { factsOfPath } from "../../../volume/files/file-facts.ts";
+import { requirePosix } from "../../require-posix.ts";
 
 /** A side on the host where it is opened. */
 export type LocalSide = FileSystemSide | VolumeSide;
@@ -59,6 +60,8 @@ export type SideAddress =
 const EXAMPLES =
   "zfs:tank/home, btrfs:/mnt/data, data.hf, file:PATH#DATASET, ssh://host/zfs:tank/home, tls://client@host:7710";
 
+const FILE_SYSTEM = /^(zfs|btrfs):(.*)$/s;
+
 const NAME_OF_FILE = /^\/dev\/|[^/]\.\w+$/;
 
 /** Parses the name of a side. @throws UsageError with examples of valid names. */
@@ -100,22 +103,29 @@ export function parseTargetAddress(text: string, source: SideAddress): SideAddre
   if (!isOfVolume || /^(?:ssh|tls|zfs|btrfs):/.test(text)) return parseSideAddress(text);
   refuseSecrets(text);
   return parseVolumeSide(text, existsSync, (url) => {
-    const isBare = /^[^:]+$/.test(url) && !NAME_OF_FILE.test(url) && !existsSync(url);
-    return volumeInFolder(url) ?? volumeBehindSlash(isBare ? url.replace(/\/?$/, "/") : url);
+    const isBare = url !== "" && devicePath(url) === url && !NAME_OF_FILE.test(url) && !existsSync(url);
+    return volumeInFolder(url) ?? volumeBehindSlash(isBare && !endsAsFolder(url) ? `${url}/` : url);
   });
 }
 
 /** Reads the name of a side on this host. */
 export function parseLocalSide(text: string): LocalSide {
   refuseSecrets(text);
-  const local = /^(zfs|btrfs):(.*)$/s.exec(text);
-  if (local === null)
+  if (!FILE_SYSTEM.test(text))
     return parseVolumeSide(
       text,
       (path) => existsSync(path) && factsOfPath(path)?.isDirectory() !== true,
       volumeOfDatabase,
     );
-  const [, type, root = ""] = local;
+  requirePosix(
+    "a side of ZFS or btrfs on this host",
+    "it needs their commands; reach one on another host by ssh://",
+  );
+  return parseFileSystemSide(text);
+}
+
+function parseFileSystemSide(text: string): FileSystemSide {
+  const [, type, root = ""] = FILE_SYSTEM.exec(text) ?? [];
   if (root === "") throw new UsageError(`"${text}" names nothing: write it like ${EXAMPLES}`);
   if (type === "btrfs" && !root.startsWith("/"))
     throw new UsageError(`"${text}" has no absolute path: write it like btrfs:/mnt/data`);
@@ -166,14 +176,17 @@ function isLongUser(text: string): boolean {
 
 /** As in other URLs of ssh, a plain path is absolute unless it begins with "~/". The other end starts in the home folder. */
 function parseRemoteSide(text: string): LocalSide {
-  if (/^(zfs|btrfs):/.test(text)) return parseLocalSide(text);
+  if (FILE_SYSTEM.test(text)) {
+    refuseSecrets(text);
+    return parseFileSystemSide(text);
+  }
   const side = parseVolumeSide(text, (path) => path.startsWith("dev/"), volumeBehindSlash);
   if (devicePath(side.url) !== side.url) return side;
-  return { ...side, url: side.url.startsWith("~/") ? side.url.slice(2) : resolve("/", side.url) };
+  return { ...side, url: side.url.startsWith("~/") ? side.url.slice(2) : posix.resolve("/", side.url) };
 }
 
 function volumeBehindSlash(url: string): string {
-  return devicePath(url)?.endsWith("/") === true ? `${url}${VOLUME_NAME}` : url;
+  return endsAsFolder(devicePath(url) ?? "") ? `${url}${VOLUME_NAME}` : url;
 }
 
 /** A folder without a volume may be a file system that lacks its "zfs:" or "btrfs:". */

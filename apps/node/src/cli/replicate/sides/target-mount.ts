@@ -22,7 +22,7 @@ async function mountAbove(path: string): Promise<TargetMount | undefined> {
   // Opening the target explains why a path cannot be followed.
   const real = await realpath(path).catch(() => undefined);
   if (real === undefined) {
-    const above = path === "/" ? undefined : await mountAbove(dirname(path));
+    const above = path === dirname(path) ? undefined : await mountAbove(dirname(path));
     return above && { ...above, path: join(above.path, basename(path)) };
   }
   const mount = await mountOf(real);

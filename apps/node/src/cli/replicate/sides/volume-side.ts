@@ -17,6 +17,7 @@ import {
 } from "@holdfast/environment/internal";
 import { VOLUME_TRAITS, type VolumeEndpoint } from "@holdfast/member/internal";
 import { formatVolume } from "@holdfast/volume";
+import { currentHost } from "@holdfast/host";
 import { NotFoundError } from "../../exit-codes.ts";
 import { volumeSizeOf } from "../../../volume/growing/volume-size.ts";
 import { makeVolumeBy } from "../../../volume/make-volume.ts";
@@ -125,7 +126,10 @@ async function describe(url: string, isOwner: boolean): Promise<VolumeFacts> {
     sizeBytes: Number(await volumeSizeOf(url, superBlock)),
     label: superBlock.label,
     votes: superBlock.votes,
-    ...(file?.isFile() === true && { mode: file.mode & 0o777, mayGrow: isOwner }),
+    ...(file?.isFile() === true && {
+      ...(currentHost().files.hasModes && { mode: file.mode & 0o777 }),
+      mayGrow: isOwner,
+    }),
   };
 }
 

@@ -1,5 +1,5 @@
 /* The text that names a fence: `NAME[:ARGUMENT][?OPTION=VALUE&…]`. It holds no secret, so it may stand in command lines and logs. */
-import { FenceSetupError } from "../fence-setup-error.ts";
+import { checkFencesWork, FenceSetupError } from "../fence-setup-error.ts";
 import type { FenceKind, FenceSetting } from "./fence-kind.ts";
 import { RESERVATIONS } from "./reservations/reservations.ts";
 import { BLOCKLIST } from "./ceph/blocklist.ts";
@@ -34,6 +34,7 @@ export function chooseFence(text: string): ChosenFence {
     const remedy = name.includes("/") ? `for an executable, write exec:${name}` : `use ${forms} or none`;
     throw new FenceSetupError({ problem: `"${name}" is no fence`, remedy });
   }
+  checkFencesWork();
   const options = optionsIn(query, [...kind.optionNames, "timeout", "grace"]);
   const timeoutMs = timeIn(options, "timeout", 0.001) ?? kind.timeoutMs;
   return {
