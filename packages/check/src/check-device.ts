@@ -35,6 +35,10 @@ export interface CheckPorts {
 
 const CHECK_OPTIONS: OptionChecks<CheckOptions> = { onProgress: checkFunction, signal: checkSignal };
 
+/** A disk that seems too short has most likely been enlarged by another host. */
+const RESCAN =
+  "rescan the disk on this host, and check again; the data is lost only if the disk is as short on every host";
+
 /** Damage behind which nothing can be found. */
 const DEAD_ENDS: ReadonlyMap<string, Finding["part"]> = new Map([
   ["ERR_HOLDFAST_SUPER_CORRUPT", "super"],
@@ -62,7 +66,8 @@ export async function checkDevice(
     const part = DEAD_ENDS.get(error.code);
     if (part === undefined) throw error;
     run.isComplete = false;
-    run.find({ severity: "damage", part, message: error.message, remedy: RESTORE });
+    const remedy = part === "device" && ports.device.isAttached === true ? RESCAN : RESTORE;
+    run.find({ severity: "damage", part, message: error.message, remedy });
   }
   return run.report;
 }

@@ -78,6 +78,19 @@ test("a volume that has grown twice never shrinks, outlives its first super bloc
   expect((await check(world)).findings).toMatchObject([{ severity: "damage", part: "device" }]);
 });
 
+test("a check on a host that has not rescanned a grown disk tells to rescan, not to restore", async () => {
+  const world = await MemberWorld.format(SMALL);
+  const first = await world.open();
+  await world.finish(first.member.grow(enlarge(world, 48)));
+  await world.close(first);
+
+  Object.assign(world.device, { isAttached: true, bytes: world.device.bytes.subarray(0, 40 * MIB) });
+
+  expect((await check(world)).findings).toMatchObject([
+    { remedy: expect.stringMatching(/^rescan the disk/) },
+  ]);
+});
+
 test.each([
   ["lost", 0],
   ["torn", 512],
