@@ -29,7 +29,6 @@ import { openMemoryDevice } from "./memory-device.ts";
 import { NamedFile } from "./named-file.ts";
 import { isNbdUrl } from "./nbd/nbd-url.ts";
 import type { OpenedBlockDevice, OpenOptions } from "./opened-block-device.ts";
-import { checkMayFlush } from "./permission-model.ts";
 import { allowsCachedReads, diskFacts, isLocalFile, isReadOnlyDisk } from "./system-facts.ts";
 import { openNbdDevice } from "./nbd/open-nbd-device.ts";
 
@@ -91,7 +90,6 @@ export async function openBlockDevice(
     const settings = { ...options.nbd, ...options };
     return openNbdDevice(url, settings);
   }
-  if (options.isReadOnly !== true) checkMayFlush(url);
   const path = devicePath(url);
   if (path === undefined) {
     const asFile = suggestedCommand([`./${withoutSecrets(url)}`]);

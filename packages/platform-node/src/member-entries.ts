@@ -49,9 +49,10 @@ export class LocalEntries {
   }
 
   /** True if a process that needs sockets in the folder may be there. */
-  areSocketsWanted(): boolean {
-    const isRequested = lstatSync(this.requestPath, { throwIfNoEntry: false }) !== undefined;
-    return isRequested || this.#paths("socket").length > 0 || this.#hasForeignSigns();
+  async areSocketsWanted(): Promise<boolean> {
+    // A member that listens under a name too has no need of the folder.
+    for (const path of this.#paths("socket")) if (!(await isListening(pathBehindSign(path)))) return true;
+    return lstatSync(this.requestPath, { throwIfNoEntry: false }) !== undefined || this.#hasForeignSigns();
   }
 
   /** Has the members that this process cannot reach put their sockets into the folder, and waits for that. */

@@ -43,7 +43,7 @@ import { nodeProcesses } from "./node-processes.ts";
 import { foldersOfOpenFiles } from "./open-files.ts";
 import { nodeRandom } from "./random.ts";
 import { NodeSharedFiles, SHARED_FILE_SUFFIX } from "./shared-files.ts";
-import { pathBehindSign, SignedSocket } from "./signed-socket.ts";
+import { listenBehindSign, pathBehindSign, SignedSocket } from "./signed-socket.ts";
 import type { NodeTransport } from "./transport.ts";
 
 /** A socket that is younger may belong to a process that has bound it and does not listen yet. */
@@ -165,16 +165,19 @@ export class NodeMemberSockets implements MemberSockets {
     };
     const place = currentHost().sockets.place();
     const wantsSign = place === "apart" || (place === "either" && this.#prefersSigns && this.areBesideVolume);
-    const inFolder = { ...options, ...(wantsSign && { onMade: () => {} }) };
+    // First, so that others know the socket in the folder for one that a sign is about to cover.
+    const named = wantsSign ? await this.#tolerating(options, listenBehindSign(options)) : undefined;
+    const inFolder = { ...options, ...(named && { onMade: () => {} }) };
     const covered =
       place === "apart" ? undefined : await this.#tolerating(options, LastingSocket.open(inFolder));
     const entries = new LocalEntries(this.#folder, this.#prefix);
     const { requestPath } = entries;
-    const signed = wantsSign
-      ? await this.#tolerating(options, SignedSocket.open({ ...options, covered, requestPath }))
-      : undefined;
+    const signed =
+      named &&
+      (await this.#tolerating(options, SignedSocket.open({ ...options, covered, requestPath }, named)));
     // Each member makes its entry before it looks at the others. So of two that start together, one sees the other.
-    if (covered !== undefined && signed !== undefined && entries.areSocketsWanted()) await signed.uncover();
+    if (covered !== undefined && signed !== undefined && (await entries.areSocketsWanted()))
+      await signed.uncover();
     if (this.areBesideVolume) await entries.requestSockets();
     return signed ?? covered;
   }
@@ -304,11 +307,6 @@ export async function wakeMembers(
     if (systemCode(error) !== "EACCES") throw error;
     return rids.map(nameOf);
   });
-  const wake = async (path: string): Promise<boolean> => {
-    const entry = await entryAt(path, statInPool);
-    if (entry !== undefined) await knock(path, entry);
-    return entry !== undefined;
-  };
   for (const name of names)
     if (name.startsWith(prefix) && name.endsWith(ENTRY_SUFFIX)) await wake(join(folder, name));
 
@@ -318,6 +316,11 @@ export async function wakeMembers(
       continue;
     for (const other of await foldersOfOpenFiles(process)) await wake(join(other, nameOf(rid)));
   }
+}
+
+async function wake(path: string): Promise<void> {
+  const entry = await entryAt(path, statInPool);
+  if (entry !== undefined) await knock(path, entry);
 }
 
 function statInPool(path: string): Promise<BigIntStats> {

@@ -40,9 +40,8 @@ export class SignedSocket implements MemberSocket {
     this.#timer = setInterval(() => void this.#look(), LOOK_EVERY_MS).unref();
   }
 
-  /** Listens. No other process may know the member yet. @throws the error of the transport, or of the file system. */
-  static async open(options: SignedSocketOptions): Promise<SignedSocket> {
-    const named = await listenBehindSign(options);
+  /** Places the sign of `named`. No other process may know the member yet. @throws the error of the file system, and closes `named`. */
+  static async open(options: SignedSocketOptions, named: MemberSocket): Promise<SignedSocket> {
     try {
       return new SignedSocket(options, named);
     } catch (error) {
@@ -110,7 +109,8 @@ export class SignedSocket implements MemberSocket {
   }
 }
 
-async function listenBehindSign(options: LastingSocketOptions): Promise<MemberSocket> {
+/** Listens under the name that the sign at `options.path` will stand for. */
+export async function listenBehindSign(options: LastingSocketOptions): Promise<MemberSocket> {
   const { path, draftPath, transport, accept } = options;
   if (currentHost().sockets.areNamesFiles)
     return await LastingSocket.open({

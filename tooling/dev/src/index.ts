@@ -1,2 +1,3 @@
 export { copyTypes } from "./copy-types.ts";
 export { writePackageCode } from "./write-package.ts";
+export { bundleProgram } from "./bundle-program.ts";

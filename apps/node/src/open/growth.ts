@@ -182,7 +182,7 @@ export class Growth {
     if (lackingBlocks <= 0) return;
     // Writers rather wait for the merges that free deleted items. The file never gives back what it has gained.
     const mayReclaim = cause === "writes" && fromBytes < RECLAIMING_BYTES_MAX;
-    if (mayReclaim && (await volume.deletedBlocks()) >= lackingBlocks + total * AVAILABLE_SHARE_MIN) return;
+    if (mayReclaim && (await volume.deletedBlocks()) >= lackingBlocks) return;
     const obstacle = await this.#grow(volume, { fromBytes, leastBytes: fromBytes + FIRST_SIZE_BYTES });
     if (obstacle !== undefined) this.#warn(`the database is nearly full, and cannot grow: ${obstacle}`);
   }

@@ -158,13 +158,19 @@ export const SET_OPTIONS: OptionChecks<SetOptions> = { ...COUNT_OPTIONS, keepLif
 const RANGE_OPTIONS: OptionChecks<KeyRangeOptions> = {
   from: checkText,
   to: checkText,
-  after: checkText,
-  before: checkText,
+  after: checkBound,
+  before: checkBound,
   prefix: checkText,
   limit: checkedLater,
   reverse: checkBoolean,
   signal: checkSignal,
 };
+
+/** An empty cursor would end a list that begins with the newest item, and nobody would notice. */
+function checkBound(name: string, key: unknown): void {
+  checkText(name, key);
+  if (key === "") throw new RangeError(`${name} is empty: leave it out to get the first page`);
+}
 
 /** The signal of a call that has no other options. */
 export function onlySignal(given: SignalOptions | AbortSignal | undefined): AbortSignal | undefined {

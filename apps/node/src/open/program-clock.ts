@@ -16,6 +16,7 @@ export class ProgramClock {
   readonly #read: () => number;
 
   /** By default it reads the present global `Date`, which fake timers replace. */
+  // oxlint-disable-next-line no-restricted-properties -- following a fake is its purpose
   constructor(read: () => number = () => Date.now()) {
     this.#read = read;
     this.wallMs();

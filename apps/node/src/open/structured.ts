@@ -49,7 +49,7 @@ export const STRUCTURED: Codec<unknown> = {
   encode(value) {
     if (value === undefined) throw new TypeError("value must not be undefined: delete the key instead");
     // `increment` counts in decimal text.
-    if (Number.isSafeInteger(value) && !Object.is(value, -0)) return String(value);
+    if (Number.isSafeInteger(value) && !Object.is(value, -0)) return JSON.stringify(value);
     return Buffer.concat([Uint8Array.of(MARK), encode(packable(value, ["value"]))]);
   },
   decode: (bytes): unknown =>

@@ -332,10 +332,9 @@ async function refuseOpen(url: string, place: Place): Promise<void> {
     const layout = layoutFor(blockOffset(superBlock.blockCount), superBlock.termsMax);
     const voters = await livingVoters(quorumRegionOf(superBlock, layout), watchPorts(device));
     if (voters.length === 0) return;
-    const members = voters.map(({ rid }) => rid.toString(16).padStart(16, "0")).join(", ");
     throw new VolumeError(
       "ERR_HOLDFAST_VOLUME_EXISTS",
-      `${url} is open: stop member ${members} first, or nothing of a new volume would be left`,
+      `${url} is open: stop the processes that use it first ("holdfast status" lists them)`,
       url,
     );
   } catch (error) {

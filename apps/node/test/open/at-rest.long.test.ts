@@ -24,7 +24,7 @@ test("an idle database is not written, and is neither formatted nor read as if i
   await db.put("ada", 1815);
 
   await untilQuiet(file);
-  await expect(makeVolume(file, { force: true })).rejects.toThrow(/is open: stop member/);
+  await expect(makeVolume(file, { force: true })).rejects.toThrow(/is open: stop the processes/);
   await untilQuiet(file);
   await expect(openVolume(file, { readOnly: true })).rejects.toMatchObject({ name: "NoRestError" });
 
@@ -42,7 +42,7 @@ test("an idle database is seen to be open through a hard link in another folder,
   await untilQuiet(file);
   await copyFile(file, copy);
   await makeVolume(copy, { force: true });
-  await expect(makeVolume(linked, { force: true })).rejects.toThrow(/is open: stop member/);
+  await expect(makeVolume(linked, { force: true })).rejects.toThrow(/is open: stop the processes/);
   await untilQuiet(file);
   await expect(openVolume(linked, { readOnly: true })).rejects.toMatchObject({ name: "NoRestError" });
 

@@ -2,7 +2,7 @@
 import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, onTestFinished, test } from "vitest";
 import { createStatusHandler, type Database, type PageOptions } from "../../src/index.ts";
 import { evictable, newFolder, openHere } from "./stage.ts";
@@ -196,4 +196,10 @@ test("the status page of a database outlasts an eviction", async () => {
   await rejoined;
 
   await expect.poll(page).toContain('id="members"');
+});
+
+test.each(["after", "before"])("an empty %s is refused, and does not give an empty page", async (bound) => {
+  const db = await openHere(":memory:");
+
+  await expect(db.page({ [bound]: "", limit: 1 })).rejects.toThrow("leave it out to get the first page");
 });

@@ -122,7 +122,7 @@ test("a database that is restored into a name without a slash grows", async () =
   await (await openHere(restored)).put("long", "x".repeat(3 * MIB));
 
   expect(statSync(restored).size).toBeGreaterThan(formerBytes);
-  expect(stderr).toBe("");
+  expect(stderr).toContain('works and grows; to get a folder, end its name with "/"');
 });
 
 test.skipIf(process.getuid?.() !== 0)(
@@ -153,3 +153,17 @@ test.skipIf(process.getuid?.() !== 0)(
     expect(statSync(at("of-root")).uid).toBe(0);
   },
 );
+
+test("a scan of an empty dataset names the datasets that exist, and a queue's list shows its schedules", async () => {
+  const folder = await usedFolder();
+  const db = await openHere(folder);
+  await db.dataset("tickets");
+  await (await db.queue("reports")).schedule("nightly", { cron: "0 3 * * *", timeZone: "UTC", data: {} });
+  for (const { key } of await db.page({ limit: 1000 })) await db.delete(key);
+
+  const scan = await runHere(["scan", folder]);
+  const list = await runHere(["queue", "list", folder, "reports"]);
+
+  expect(scan).toMatchObject({ stdout: "", stderr: expect.stringContaining("add --dataset tickets") });
+  expect(list.stdout).toMatch(/^nightly +0 3 \* \* \* \(UTC\) +\d{4}-/m);
+});

@@ -1,6 +1,6 @@
 /* Other systems than Linux, imitated on Linux. */
 import { spawnSync } from "node:child_process";
-import { existsSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { describe, expect, test } from "vitest";
@@ -79,17 +79,52 @@ test("on macOS a durable write ends with fdatasync, and the device does not clai
   expect(await program.line()).toBe("false write,write,fdatasync");
 });
 
-test("on Windows an opening is refused with a pointer to WSL 2, and makes nothing", async () => {
-  const folder = await newFolder();
-  const text = `
-    const { makeVolume, openVolume } = await import(HOLDFAST);
-    for (const call of [open, openVolume, (path) => makeVolume(path, { sizeBytes: 32 << 20 })])
-      await call(folder).catch((error) => console.log(error.code, error.message));`;
+describe.skipIf(!canHide)("on macOS (needs user namespaces)", () => {
+  const launch = (env?: Launch["env"]): Launch => ({
+    command: [...HIDING, ...NODE],
+    env: { ...SYSTEMS[0]?.[1], ...env },
+  });
 
-  const program = new Program(folder, text, { command: NODE, env: { SYSTEM_NAME: "win32" } });
+  test("each thread of a process lists the mounts, and not for each look", { tags: "long" }, async () => {
+    const folder = await newFolder();
+    const TRACE = `${folder}.trace`;
+    const idle = `await (await open(folder)).put("a", 1); console.log("open"); setInterval(() => {}, 1000);`;
+    await new Program(folder, idle, launch({ TRACE })).line();
+    const threads = (): string[] => readFileSync(TRACE, "utf8").trim().split("\n");
+    const atOpening = threads();
 
-  for (let call = 0; call < 3; call += 1)
-    expect(await program.line()).toMatch(/^ERR_HOLDFAST_DEVICE_OPEN .*WSL 2/);
-  expect(await program.exit()).toBe(0);
-  expect(existsSync(folder)).toBe(false);
+    await new Program(folder, idle, launch()).line();
+
+    expect(atOpening.length).toBeLessThan(4);
+    await expect.poll(() => new Set(threads()).size).toBe(2);
+  });
+
+  test(
+    "the blocks of a thread that was terminated return while its process lives",
+    { tags: "long" },
+    async () => {
+      const folder = await newFolder();
+      const task = `import(\${JSON.stringify(HOLDFAST)}).then(({ open }) => open(\${JSON.stringify(folder)})).then((db) => db.put("a", 1))
+      .then(() => require("node:worker_threads").parentPort.postMessage(1)); setInterval(() => {}, 1000);`;
+      const pool = new Program(
+        folder,
+        `const worker = new (await import("node:worker_threads")).Worker(\`${task}\`, { eval: true });
+      worker.once("message", () => worker.terminate().then(() => console.log("ended")));
+      setInterval(() => {}, 1000);`,
+        launch(),
+      );
+      await pool.line();
+
+      const other = new Program(folder, `await open(folder); ${AWAIT_BLOCKS}`, launch());
+
+      expect(await other.line()).toBe("returned");
+    },
+  );
+
+  test("a host with a long name opens a folder, and makes a backup", async () => {
+    const before = `process.getBuiltinModule("node:os").hostname = () => "x".repeat(255); process.getBuiltinModule("node:module").syncBuiltinESMExports();`;
+    const text = `const db = await open(folder); await db.put("a", 1); console.log(String((await db.backup(folder + ".backup")).datasetsCount));`;
+
+    expect(await new Program(await newFolder(), text, { ...launch(), before }).line()).toBe("1");
+  });
 });

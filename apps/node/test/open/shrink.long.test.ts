@@ -189,7 +189,7 @@ test("a sliding window of 4.8 MiB needs a file of at most 48 MiB", async () => {
   const db = await openHere(folder);
   const keyOf = (index: number): string => `event/${String(index).padStart(9, "0")}`;
 
-  for (let first = 0; first < 40_000; first += 50) {
+  for (let first = 0; first < 100_000; first += 50) {
     const indexes = Array.from({ length: 50 }, (_, step) => first + step);
     await db.batch(
       indexes.flatMap((index) => [

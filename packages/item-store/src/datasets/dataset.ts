@@ -129,7 +129,7 @@ export class DatasetError extends HoldfastError<
       code,
       isUnknown ? "usage" : "conflict",
       isUnknown
-        ? `there is no dataset "${dataset}": create it first`
+        ? `there is no dataset "${dataset}": check its name, or create it first`
         : `there is a dataset "${dataset}" already`,
       { dataset },
     );

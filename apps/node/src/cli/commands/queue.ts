@@ -9,7 +9,9 @@ import {
   type JobPage,
   type JobState,
   listJobs,
+  listSchedules,
   QUEUES_DATASET,
+  type Schedule,
 } from "@holdfast/job-queue/internal";
 import { changeQueue, pauseQueue, QUEUE_IDS_MAX } from "@holdfast/remote/internal";
 import type { CommandAccess } from "../../access/command-access.ts";
@@ -71,19 +73,17 @@ export function runQueueList(
       pages.push({ state: each, ...(await listJobs(items, { state: each, cursor, limit })) });
     const jobs = pages.flatMap((page) => page.jobs);
     const unfinished = pages.filter((page) => page.cursor !== undefined);
-    await print(
-      reach.isJson,
-      { queue: name, jobs, cursors: Object.fromEntries(unfinished.map((page) => [page.state, page.cursor])) },
-      [
-        ...(jobs.length === 0
-          ? ["no jobs"]
-          : tableLines([
-              ["ID", "STATE", "PRIORITY", "STARTS", "TIME", "ERROR OR DATA"],
-              ...jobs.map(jobRow),
-            ])),
-        ...unfinished.map((page) => `more jobs: --state ${page.state} --cursor ${page.cursor}`),
-      ],
-    );
+    const cursors = Object.fromEntries(unfinished.map((page) => [page.state, page.cursor]));
+    const schedules = state === undefined && !reach.isJson ? await listSchedules(items) : [];
+    await print(reach.isJson, { queue: name, jobs, cursors }, [
+      ...(jobs.length === 0
+        ? ["no jobs"]
+        : tableLines([["ID", "STATE", "PRIORITY", "STARTS", "TIME", "ERROR OR DATA"], ...jobs.map(jobRow)])),
+      ...unfinished.map((page) => `more jobs: --state ${page.state} --cursor ${page.cursor}`),
+      ...(schedules.length === 0
+        ? []
+        : ["", ...tableLines([["SCHEDULE", "WHEN", "NEXT"], ...schedules.map(scheduleRow)])]),
+    ]);
   });
 }
 
@@ -191,6 +191,11 @@ function* portionsOf(ids: readonly string[]): Generator<readonly string[]> {
 function checkIds(ids: readonly string[]): void {
   if (ids.some((id) => id === "" || id.length > ID_LENGTH_MAX || rawByteIn(id) !== undefined))
     throw new UsageError(`the id of a job is text of 1 to ${ID_LENGTH_MAX} characters`);
+}
+
+function scheduleRow({ name, timing, nextAtMs }: Schedule): readonly string[] {
+  const when = "cron" in timing ? `${timing.cron} (${timing.timeZone})` : `every ${timing.everyMs} ms`;
+  return [name, when, timeText(nextAtMs)];
 }
 
 function jobRow({

@@ -85,7 +85,7 @@ export async function runRestore(
       `${url} is accessible only to its owner, like a backup; to share it again, run \`${command}\``,
     );
   }
-  if (formerMode === undefined && !isJson && info.label !== FOLDER_LABEL) warnIfMeantAsFolder(url);
+  if (formerMode === undefined && !isJson) warnIfMeantAsFolder(url, info.label === FOLDER_LABEL);
   await print(isJson, { url, path, ...info, ...transfer, leftBehind: LEFT_BEHIND }, [
     `restored ${url}: ${backupText(info, transfer)}`,
     LEFT_BEHIND_NOTE,
@@ -93,12 +93,14 @@ export async function runRestore(
 }
 
 /** Only the volume of a folder grows. `open` also accepts another file, so the user would notice its fixed size only when it is full. */
-function warnIfMeantAsFolder(url: string): void {
+function warnIfMeantAsFolder(url: string, isOfFolder: boolean): void {
   const path = devicePath(url);
   if (path === undefined || extname(path) !== "" || factsOfPath(path)?.isFile() !== true) return;
   printWarning(
     false,
-    `${url} is a file, and keeps its size; for a database that grows, end its name with "/"`,
+    isOfFolder
+      ? `${url} is a single file, which works and grows; to get a folder, end its name with "/"`
+      : `${url} is a file, and keeps its size; for a database that grows, end its name with "/"`,
   );
 }
 

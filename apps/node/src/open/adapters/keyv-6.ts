@@ -8,8 +8,17 @@ import { checkAwaited } from "@holdfast/item-store/internal";
 
 type Method = (...words: unknown[]) => Promise<unknown>;
 
-const READS = ["get", "getMany", "getRaw", "getManyRaw", "has", "hasMany"];
-const WRITES = ["set", "setMany", "setRaw", "setManyRaw", "delete", "deleteMany", "clear", "disconnect"];
+const READS = new Set(["get", "getMany", "getRaw", "getManyRaw", "has", "hasMany"]);
+const WRITES = new Set([
+  "set",
+  "setMany",
+  "setRaw",
+  "setManyRaw",
+  "delete",
+  "deleteMany",
+  "clear",
+  "disconnect",
+]);
 
 interface Call {
   /** Undefined for a call on all keys. */
@@ -33,10 +42,10 @@ export function likeKeyv5<Keyv extends object>(keyv: Keyv): Keyv {
   };
   return new Proxy(keyv, {
     get(target, name): unknown {
-      if (typeof name !== "string" || !(READS.includes(name) || WRITES.includes(name)))
+      if (typeof name !== "string" || !(READS.has(name) || WRITES.has(name)))
         return Reflect.get(target, name);
       return (...words: unknown[]) =>
-        order.run(keysOf(words[0]), WRITES.includes(name), async () => await run(name, words));
+        order.run(keysOf(words[0]), WRITES.has(name), async () => await run(name, words));
     },
   });
 }

@@ -1,5 +1,5 @@
 /* A driver for unstorage, the storage of Nuxt and Nitro. It imports nothing of that package. */
-import { checkText, numberIn, type OptionChecks, utf8 } from "@holdfast/environment/internal";
+import { checkText, isBytes, numberIn, type OptionChecks, utf8 } from "@holdfast/environment/internal";
 import type { ItemLifetimeOptions } from "../options.ts";
 import { AdapterWatch } from "./adapter-watch.ts";
 import { KeySpace } from "./key-space.ts";
@@ -141,5 +141,5 @@ function lifeOf(ttl: number): ItemLifetimeOptions {
 /** unstorage parses the text, also of a value that was set raw. */
 function textOf(value: unknown): string | null {
   if (value === null || typeof value === "string") return value;
-  return value instanceof Uint8Array ? utf8.decode(value) : JSON.stringify(value);
+  return isBytes(value) ? utf8.decode(value) : JSON.stringify(value);
 }

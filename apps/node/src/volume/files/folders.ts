@@ -36,11 +36,14 @@ export async function makeFolder(path: string): Promise<void> {
 
 /** Gives the folder of a new database a `.gitignore`, because the volume holds all data and its own key. A folder with other files gets none. */
 export async function ignoreForGit(volumePath: string): Promise<void> {
-  const isOwn = (name: string): boolean => name.startsWith(".holdfast-") || name.startsWith(VOLUME_NAME);
   if (basename(volumePath) !== VOLUME_NAME || !(await readdir(dirname(volumePath))).every(isOwn)) return;
   await writeNewFile(join(dirname(volumePath), ".gitignore"), IGNORED).catch((error: unknown) => {
     if (!hasCode(error, "EEXIST")) throw error;
   });
+}
+
+function isOwn(name: string): boolean {
+  return name.startsWith(".holdfast-") || name.startsWith(VOLUME_NAME);
 }
 
 /** Writes a short text to a file that does not exist. */

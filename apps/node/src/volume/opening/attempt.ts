@@ -1,5 +1,10 @@
 /* One attempt to open a volume by URL with the drivers of Node.js. */
-import { openBlockDevice, type OpenedBlockDevice, warnOfMount } from "@holdfast/block-device/internal";
+import {
+  checkMayFlush,
+  openBlockDevice,
+  type OpenedBlockDevice,
+  warnOfMount,
+} from "@holdfast/block-device/internal";
 import { checkLive, unlessAborted, visible } from "@holdfast/environment/internal";
 import { openNewestCommit, openReadOnly } from "@holdfast/member/internal";
 import { backgroundClock } from "@holdfast/platform-node/internal";
@@ -34,6 +39,7 @@ export async function attempt(
   const log = options.log ?? withWaitNotices(noticeLog(url, warnProcess), warnProcess);
   if (options.name === "") throw new RangeError("a name has 1 to 128 bytes: omit it to use host/process");
   if (listen !== false) checkListenAddress(listen);
+  if (options.isReadOnly !== true && !url.startsWith("memory:")) checkMayFlush(url);
   const startTelemetry = options.usesTelemetry === false ? undefined : await findTelemetry(log);
   const open = async (): Promise<OpenedBlockDevice> => {
     const opened = await openBlockDevice(url, {

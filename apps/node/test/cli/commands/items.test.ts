@@ -171,7 +171,7 @@ describe("what no item can be is refused:", () => {
       expect(await place.run(["put", url, "key", "value", "--dataset", name])).toMatchObject({
         code: 3,
         stdout: "",
-        stderr: `holdfast: there is no dataset "${name}": create it first (ERR_HOLDFAST_DATASET_UNKNOWN)\n`,
+        stderr: `holdfast: there is no dataset "${name}": check its name, or create it first (ERR_HOLDFAST_DATASET_UNKNOWN)\n`,
       });
     },
   );

@@ -100,14 +100,16 @@ describe("without --force mkfs refuses, and changes nothing:", () => {
 
 test("--force formats no volume that a voter has open: it would wipe out the new one", async () => {
   const path = await place.volume("open.hf");
-  const { rid } = await (await place.member(path)).started;
+  await (
+    await place.member(path)
+  ).started;
 
   const result = await place.run(["mkfs", path, "--force", "--json"]);
 
   expect(result).toMatchObject({ code: 1, stdout: "" });
   expect(errorOf(result)).toEqual({
     code: "ERR_HOLDFAST_VOLUME_EXISTS",
-    message: `${path} is open: stop member ${rid} first, or nothing of a new volume would be left`,
+    message: `${path} is open: stop the processes that use it first ("holdfast status" lists them)`,
   });
   await place.succeed(["put", path, "k", "1"]);
 });

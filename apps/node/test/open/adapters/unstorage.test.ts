@@ -1,7 +1,7 @@
 /* unstorage with its real package. */
 import { createStorage, type Storage } from "unstorage";
 import { expect, onTestFinished, test } from "vitest";
-import holdfastDriver, { type HoldfastDriverOptions } from "../../../src/open/adapters/unstorage.ts";
+import { holdfastDriver, type HoldfastDriverOptions } from "../../../src/open/adapters/unstorage.ts";
 import { openHere } from "../stage.ts";
 
 function storageWith(options: HoldfastDriverOptions): Storage {

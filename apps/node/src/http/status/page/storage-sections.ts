@@ -49,7 +49,7 @@ export function ownersSection({ holdings }: Overview): Markup | undefined {
     barRow({ name, note, figure: formatSize(usedBytes), share: usedBytes / (owners[0]?.usedBytes ?? 0) }),
   );
   return markup`<p class="note">${counted(holdings.datasetsCount, "dataset")} and ${counted(holdings.storesCount, "store")}, without the writes that are still in journals.</p>
-    ${list(rows, { of: "owners" })}`;
+    ${list(rows, { of: "datasets and stores" })}`;
 }
 
 /** Segments by level. */

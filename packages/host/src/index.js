@@ -1,1 +1,0 @@
-export { currentHost } from "./current-host.ts";

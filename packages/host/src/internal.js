@@ -1,6 +1,0 @@
-/* For the packages of this repository: the documented names and all others. Any release may change the others. */
-export * from "./index.ts";
-export { isThere, ownHostName } from "./posix.ts";
-export { hasKillPending, isShown } from "./linux/process-end.ts";
-export { namespaceOf, parseProcessStat, statFields, threadOf } from "./linux/process-identity.ts";
-export { parseMountInfo } from "./linux/mount-info.ts";
