@@ -90,7 +90,7 @@ test("long names of hosts fit a record, and still differ", () => {
 });
 
 test.each([
-  [String.raw`C:\Users\ada\data`, "windows-drive"],
+  [String.raw`C:\apps\data`, "windows-drive"],
   [String.raw`\\?\D:\data`, "windows-drive"],
   [String.raw`\\files\share\data`, "smb3"],
   [String.raw`\\?\UNC\files\share\data`, "smb3"],

@@ -8,7 +8,7 @@ import { createStatusHandler, type Database, type PageOptions } from "../../src/
 import { evictable, newFolder, openHere } from "./stage.ts";
 
 const LONGEST = "m".repeat(1024);
-const KEYS = ["\0", "a", "a\0", "a\0\0", "ab", "b", `${LONGEST.slice(1)}`, LONGEST, "n", "é", "😀"];
+const KEYS = ["\0", "a", "a\0", "a\0\0", "ab", "b", LONGEST.slice(1), LONGEST, "n", "é", "😀"];
 
 async function withKeys(): Promise<Database> {
   const db = await openHere(":memory:");

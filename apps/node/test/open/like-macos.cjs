@@ -24,7 +24,8 @@ if (SYSTEM_NAME !== "linux") {
   before(net.Socket.prototype, "connect", checkPath);
   // The number of APFS, which is not that of any file system of Linux.
   const { statfs } = fs.promises;
-  fs.promises.statfs = async (...given) => ({ ...(await statfs(...given)), type: given[1]?.bigint === true ? 26n : 26 });
+  fs.promises.statfs = async (...given) =>
+    Object.assign(await statfs(...given), { type: given[1]?.bigint === true ? 26n : 26 });
   const { execFile } = childProcess;
   childProcess.execFile = Object.assign((...given) => execFile(...given), {
     async [promisify.custom](program, ...rest) {
@@ -48,9 +49,17 @@ if (BOOT_ID !== undefined) {
   fs.openSync = (path, flags, mode) => {
     const descriptor = openSync(path, flags, mode);
     if (typeof flags !== "number" || (flags & O_EXLOCK) === 0) return descriptor;
-    if (childProcess.spawnSync("/usr/bin/flock", ["-n", "3"], { stdio: ["ignore", "ignore", "ignore", descriptor] }).status === 0) return descriptor;
+    if (
+      childProcess.spawnSync("/usr/bin/flock", ["-n", "3"], {
+        stdio: ["ignore", "ignore", "ignore", descriptor],
+      }).status === 0
+    )
+      return descriptor;
     fs.closeSync(descriptor);
-    throw Object.assign(new Error(`EAGAIN: resource temporarily unavailable, open '${path}'`), { code: "EAGAIN", syscall: "open" });
+    throw Object.assign(new Error(`EAGAIN: resource temporarily unavailable, open '${String(path)}'`), {
+      code: "EAGAIN",
+      syscall: "open",
+    });
   };
 }
 

@@ -103,3 +103,30 @@ test.skipIf(!MAY_UNSHARE)(
     expect(statSync(join(folder, "volume.hf")).size / 2 ** 20).toBe(16);
   },
 );
+
+const RUNSC = [
+  "runsc",
+  "--network=none",
+  "--ignore-cgroups",
+  "--overlay2=none",
+  "do",
+  "--force-overlay=false",
+];
+const HAS_GVISOR = spawnSync("runsc", [...RUNSC.slice(1), "true"]).status === 0;
+
+test.skipIf(!HAS_GVISOR)(
+  "with oneContainer, restarts under gVisor do not grow the folder (needs runsc)",
+  { tags: "long" },
+  async () => {
+    const folder = await newFolder();
+    const command = [...RUNSC, "env", "HOLDFAST_ONE_CONTAINER=1", process.execPath, ...WORDS];
+    const text = `console.log(String(await (await open(folder)).increment("starts"))); process.exit(0);`;
+
+    for (let start = 1; start <= 6; start += 1) {
+      const program = new Program(folder, text, { command });
+      expect([await program.line(), await program.exit()]).toEqual([String(start), 0]);
+    }
+
+    expect(statSync(join(folder, "volume.hf")).size / 2 ** 20).toBe(16);
+  },
+);

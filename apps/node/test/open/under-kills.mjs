@@ -20,7 +20,7 @@ async function work() {
   process.on("disconnect", () => process.exit(1));
   const db = await open(folder);
   const queue = await db.queue("jobs", { attempts: 1000, backoffMs: 1 });
-  queue.work(({ data }) => db.put(`done/${data}`, true));
+  queue.work(({ data }) => db.put(`done/${String(data)}`, true));
   for (;;) {
     const number = await db.transaction(async (transaction) => {
       const next = await transaction.increment("count");
@@ -65,7 +65,7 @@ async function drive(killsCount) {
 
   const db = await open(folder);
   const [count, queue] = [await db.get("count"), await db.queue("jobs")];
-  queue.work(({ data }) => db.put(`done/${data}`, true));
+  queue.work(({ data }) => db.put(`done/${String(data)}`, true));
   while ((await db.count({ prefix: "done/" })) < count) await sleep(50);
   assert(
     count >= Math.max(...seen.numbers) && count - seen.numbers.size <= killsCount,

@@ -81,7 +81,7 @@ describe.skipIf(!HAS_WINE)("under Wine (needs wine, and WINDOWS_NODE)", () => {
       const line = await run(WINDOWS_NODE, "under-kills.mjs", "killed", KILLS);
 
       const { count, sizesMib } = JSON.parse(line);
-      expect(sizesMib.at(-1), line).toBeLessThanOrEqual(64);
+      expect(sizesMib.at(-1)).toBeLessThanOrEqual(64);
       expect(await (await openHere(join(project, "killed"))).get("count")).toBe(count);
       if (process.env["KILLS"] !== undefined) console.log(line);
     },

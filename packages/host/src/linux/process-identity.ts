@@ -5,7 +5,7 @@
  * the process's start, the thread's number and start; and its namespace stands inverted, so that a release that knows no threads
  * takes it for one of which it cannot tell anything.
  */
-import { readFileSync, readlinkSync } from "node:fs";
+import { readFileSync, readlinkSync, statSync } from "node:fs";
 import { isMainThread } from "node:worker_threads";
 import { hasCode, type ProcessIdentity, UNKNOWN_PROCESS } from "@holdfast/environment/internal";
 import { bootlessIdentity, ownHostName } from "../posix.ts";
@@ -28,6 +28,9 @@ export interface ThreadIdentity {
 
 /** Ticks of 10 ms fill 40 bits in 348 years; Linux numbers threads with 22 bits. */
 const START_TIME_BITS = 40n;
+
+/** The fixed date in the version of the kernel that gVisor shows. */
+const GVISOR_BUILD = "#1 SMP Sun Jan 10 15:06:54 PST 2016";
 
 /**
  * Reads a line of `/proc/PID/stat`.
@@ -57,7 +60,7 @@ export function ownIdentity(): ProcessIdentity {
     const namespace = (inodeOf("pid") << 32n) | inodeOf("time");
     const identity = {
       hostName: ownHostName(),
-      bootId: readFileSync("/proc/sys/kernel/random/boot_id", "utf8").trim(),
+      bootId: bootId(),
       pid: process.pid,
     };
     if (isMainThread) return { ...identity, namespace, startTime: startOf("/proc/self") };
@@ -79,6 +82,16 @@ export function threadOf({ startTime }: ProcessIdentity): ThreadIdentity | undef
 /** The namespaces that the numbers and times of an identity belong to, whether it is of a thread or not. */
 export function namespaceOf(identity: ProcessIdentity): bigint {
   return threadOf(identity) === undefined ? identity.namespace : inverted(identity.namespace);
+}
+
+/** Older versions of gVisor have no boot id. There the nanosecond in which the sandbox got its /proc takes that place. */
+function bootId(): string {
+  try {
+    return readFileSync("/proc/sys/kernel/random/boot_id", "utf8").trim();
+  } catch (error) {
+    if (!readFileSync("/proc/version", "utf8").includes(GVISOR_BUILD)) throw error;
+    return `gvisor-${statSync("/proc", { bigint: true }).ctimeNs}`;
+  }
 }
 
 /** The kernel ends the rings of a dead process behind its back: a write in one may outlive it. */

@@ -7,7 +7,7 @@
 import { Buffer } from "node:buffer";
 import { randomUUID } from "node:crypto";
 import { types } from "node:util";
-import { isError } from "@holdfast/environment/internal";
+import { copyBytes, isError } from "@holdfast/environment/internal";
 import type { WatchEvent } from "@holdfast/item-store";
 import {
   type Adapter,
@@ -161,7 +161,7 @@ function envelopeOf(message: ClusterMessage | ClusterResponse, to: string | unde
     const view = types.isArrayBuffer(given) ? new Uint8Array(given) : given;
     if (!ArrayBuffer.isView(view)) return value;
     return {
-      [mark]: binaries.push(new Uint8Array(view.buffer, view.byteOffset, view.byteLength).slice()) - 1,
+      [mark]: binaries.push(copyBytes(new Uint8Array(view.buffer, view.byteOffset, view.byteLength))) - 1,
     };
   });
   return { to, namespace: message.nsp, json, mark, binaries };

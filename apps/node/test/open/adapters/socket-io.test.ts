@@ -25,7 +25,10 @@ async function cluster(): Promise<[Worker, Worker, Worker]> {
     const client = connect(`http://127.0.0.1:${(http.address() as AddressInfo).port}`, {
       transports: ["websocket"],
     });
-    onTestFinished(async () => void (client.close(), await io.close()));
+    onTestFinished(async () => {
+      client.close();
+      await io.close();
+    });
     const heard: unknown[][] = [];
     client.onAny((...words) => heard.push(words)).on("ask", (answer) => answer(client.id));
     await new Promise<void>((resolve) => client.once("connect", resolve));
@@ -56,7 +59,8 @@ test("rooms and acknowledgements span the servers", async () => {
   first.io.to("room").emit("private");
   const answers = await first.io.timeout(60_000).emitWithAck("ask");
 
-  expect(answers.toSorted()).toEqual([first, second, third].map(({ client }) => client.id).toSorted());
+  expect(answers).toHaveLength(3);
+  expect(new Set(answers)).toEqual(new Set([first, second, third].map(({ client }) => client.id)));
   expect([second.heard[0]?.[0], third.heard[0]?.[0]]).toEqual(["private", "ask"]);
   expect((await third.io.in("room").fetchSockets()).map(({ id }) => id)).toEqual([second.client.id]);
 });
