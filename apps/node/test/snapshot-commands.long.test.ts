@@ -44,7 +44,7 @@ async function makePast(dataset: Dataset): Promise<Dataset> {
 test.each([
   ["snapshot create URL monday", "DATASET@SNAPSHOT"],
   ["snapshot create URL main@", "DATASET@SNAPSHOT"],
-  ["snapshot create URL a@x b@y", "one name"],
+  ["snapshot create URL a@x b@y", "the same name"],
   ["snapshot destroy URL main --yes", "DATASET@SNAPSHOT"],
   ["snapshot destroy URL main@x", "add --yes"],
   ["bookmark destroy URL main@x", "DATASET#BOOKMARK"],
@@ -61,7 +61,7 @@ test.each([
   ["df URL a#x", "takes a dataset"],
   ["hold lst URL", "create, list, release"],
   ["bookmark delete URL main#x", "create, list, destroy"],
-  ["promote URL ", "empty word"],
+  ["promote URL ", "empty string"],
 ])("%s is refused before the volume is opened", async (line, message) => {
   expect(await run(line)).toMatchObject({ code: 2, stdout: "", stderr: expect.stringContaining(message) });
 });

@@ -14,7 +14,7 @@ export interface ExtentFacts {
   readonly lengthBlocks: number;
 }
 
-/** An extent that is no extent, is free already, or is not free. Nothing was changed. */
+/** An extent is invalid, is already free, or is not free. Nothing was changed. */
 export class ExtentError extends HoldfastError<ExtentErrorCode, ExtentFacts> {
   constructor(code: ExtentErrorCode, { start, lengthBlocks }: Extent, what: string) {
     const category = code === "ERR_HOLDFAST_EXTENT_INVALID" ? "usage" : "corruption";
@@ -29,7 +29,7 @@ export interface FreeSpaceCorruptFacts {
   readonly rule: string;
 }
 
-/** The two orders of the free-space tree, or its counters, do not say the same. */
+/** The two indexes of the free-space tree, or its counters, are inconsistent. */
 export class FreeSpaceCorruptError extends HoldfastError<
   "ERR_HOLDFAST_FREE_SPACE_CORRUPT",
   FreeSpaceCorruptFacts

@@ -8,7 +8,7 @@
 import { ExtentError } from "./errors.ts";
 import { type Extent, checkExtent, extentBetween, extentEnd } from "./extent.ts";
 
-/** Blocks in memory. */
+/** A set of blocks, kept in memory. */
 export class ExtentSet {
   // Two columns, sorted: extent i is the blocks from #starts[i] up to, not including, #ends[i].
   #starts: bigint[] = [];
@@ -57,7 +57,11 @@ export class ExtentSet {
   add(extent: Extent): void {
     checkExtent(extent);
     if (this.overlaps(extent))
-      throw new ExtentError("ERR_HOLDFAST_EXTENT_OVERLAP", extent, "is there already, in part or whole");
+      throw new ExtentError(
+        "ERR_HOLDFAST_EXTENT_OVERLAP",
+        extent,
+        "is already in the set, in whole or in part",
+      );
     this.#unshare();
     const end = extentEnd(extent);
     const index = this.#indexAt(extent.start) + 1;
@@ -83,7 +87,7 @@ export class ExtentSet {
   remove(extent: Extent): void {
     checkExtent(extent);
     if (!this.covers(extent))
-      throw new ExtentError("ERR_HOLDFAST_EXTENT_ABSENT", extent, "is not there, in part or whole");
+      throw new ExtentError("ERR_HOLDFAST_EXTENT_ABSENT", extent, "is not in the set, in whole or in part");
     this.#unshare();
     const index = this.#indexAt(extent.start);
     const [start, end] = [this.#starts[index] as bigint, this.#ends[index] as bigint];

@@ -52,7 +52,7 @@ export function checkExtent(extent: Extent, bounds: Extent = ALL_BLOCKS): void {
   if (typeof start !== "bigint") throw wrongType("extent.start", "a bigint", start);
   if (typeof lengthBlocks !== "number") throw wrongType("extent.lengthBlocks", "a number", lengthBlocks);
   if (!Number.isSafeInteger(lengthBlocks) || lengthBlocks < 1)
-    throw new ExtentError("ERR_HOLDFAST_EXTENT_INVALID", extent, "has no possible length");
+    throw new ExtentError("ERR_HOLDFAST_EXTENT_INVALID", extent, "has an invalid length");
   if (!extentCovers(bounds, extent)) {
     const range = `${bounds.start} … ${extentEnd(bounds) - 1n}`;
     throw new ExtentError("ERR_HOLDFAST_EXTENT_INVALID", extent, `is not within blocks ${range}`);

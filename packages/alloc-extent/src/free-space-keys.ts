@@ -74,7 +74,7 @@ export function extentByStart(entry: TreeEntry | undefined): Extent | undefined 
 export function extentByLength(entry: TreeEntry | undefined): Extent | undefined {
   if (entry === undefined || entry.key[0] !== BY_LENGTH) return undefined;
   return decoded("by length", () => {
-    if (entry.value.length > 0) throw new RangeError("a value where none belongs");
+    if (entry.value.length > 0) throw new RangeError("an entry has an unexpected value");
     const lengthBlocks = Number(wordOf(entry.key, 1, LENGTH_KEY_BYTES));
     return { start: wordOf(entry.key, 9, LENGTH_KEY_BYTES), lengthBlocks };
   });

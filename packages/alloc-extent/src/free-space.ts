@@ -42,7 +42,7 @@ import {
 } from "./free-space-keys.ts";
 import { UnsettledBlocks, type UnsettledSnapshot } from "./unsettled.ts";
 
-/** What a record keeps of free space beside the tree's root. */
+/** The free-space counters that a commit record stores beside the tree's root. */
 export interface FreeSpaceCounters {
   /** Blocks in the tree. */
   readonly freeBlocks: number;
@@ -96,10 +96,10 @@ export class FreeSpace {
   #isBusy = false;
 
   /**
-   * @param tree - The tree of a committed record; nobody else changes it.
+   * @param tree - The tree of a committed record; no other code may change it.
    * @param bounds - The blocks of the volume that are managed here; anything else is refused.
    * @param counters - The counters of the same record; {@link NO_FREE_SPACE} for an empty tree.
-   * @param chunkBlocks - Blocks are handed out in chunks of so many.
+   * @param chunkBlocks - Blocks are handed out in chunks of this many blocks.
    */
   constructor(tree: BTree, bounds: Extent, counters: FreeSpaceCounters, chunkBlocks = 1) {
     checkExtent(bounds);
@@ -112,7 +112,7 @@ export class FreeSpace {
   /**
    * An allocator that stores nothing, with all blocks of `bounds` free and allocatable.
    *
-   * @throws {@link ExtentError} `ERR_HOLDFAST_EXTENT_INVALID` when `bounds` is no valid extent.
+   * @throws {@link ExtentError} `ERR_HOLDFAST_EXTENT_INVALID` when `bounds` is not a valid extent.
    */
   static async inMemory(bounds: Extent): Promise<FreeSpace> {
     const free = new FreeSpace(BTree.inMemory(), bounds, NO_FREE_SPACE);
@@ -185,8 +185,8 @@ export class FreeSpace {
    * Takes blocks out of free space. They may be used once the commit that takes them is recorded.
    *
    * @param blocks - How many are wanted, at least 1.
-   * @param keptRunBlocks - The last free extent of so many blocks is not made shorter while there are others.
-   * @param runBlocks - A run of so many blocks is preferred to a longer one with spared blocks.
+   * @param keptRunBlocks - The last free extent of this many blocks is not made shorter while there are others.
+   * @param runBlocks - A run of this many blocks is preferred to a longer one with spared blocks.
    * @returns An extent of at most that length, in whole chunks: callers use the length they got. Undefined when nothing is
    * settled and free; then a commit may help.
    * @throws RangeError when `blocks` is no positive integer; whatever reading the tree throws.
@@ -212,8 +212,8 @@ export class FreeSpace {
   }
 
   /**
-   * Takes blocks that make no whole chunk: for what is written soon and does not stay for long, when whole chunks are kept for
-   * others.
+   * Allocates blocks that do not form a whole chunk.
+   * Use it for short-lived data that is written soon, when whole chunks are reserved for other uses.
    *
    * @param blocks - How many are wanted, at least 1.
    * @param leastBlocks - Fewer than these are of no use.
@@ -239,9 +239,9 @@ export class FreeSpace {
   }
 
   /**
-   * Takes the free rest of a chunk of which somebody has the other part: with both it is whole.
+   * Allocates the free remainder of a chunk whose other part the requester already holds.
    *
-   * @param neighbours - What that somebody has.
+   * @param neighbours - The extents that the requester holds.
    * @returns The longest such rest; undefined when there is none.
    */
   async allocateRest(neighbours: readonly Extent[]): Promise<Extent | undefined> {
@@ -298,7 +298,7 @@ export class FreeSpace {
         throw new ExtentError(
           "ERR_HOLDFAST_EXTENT_OVERLAP",
           extent,
-          `is free already, from block ${left.start} on`,
+          `is already free, from block ${left.start} on`,
         );
       const right = extentByStart(await this.#tree.ceiling(startKey(extentEnd(extent))));
       let union = extent;
@@ -327,24 +327,24 @@ export class FreeSpace {
       const extent = { ...given };
       const outer = extentByStart(await this.#tree.floor(startKey(extent.start)));
       if (outer === undefined || !extentCovers(outer, extent))
-        throw new ExtentError("ERR_HOLDFAST_EXTENT_ABSENT", extent, "is not free, in part or whole");
+        throw new ExtentError("ERR_HOLDFAST_EXTENT_ABSENT", extent, "is not free, in whole or in part");
       if (this.#unsettled.overlaps(extent))
         throw new ExtentError("ERR_HOLDFAST_EXTENT_ABSENT", extent, "is free, but waits for a commit");
       await this.#cut(outer, extent);
     });
   }
 
-  /** The tree is flushed and its root goes into a record: what comes from now on belongs to the commit after it. */
+  /** Reports that the tree is flushed and its root is being recorded. Later changes belong to the next commit. */
   commitStarted(): void {
     this.#unsettled.commitStarted();
   }
 
-  /** The record is durable: what was given back before {@link commitStarted} is allocatable. */
+  /** Reports that the record is durable. Blocks that were freed before {@link commitStarted} can now be allocated. */
   commitDone(): void {
     this.#unsettled.commitDone();
   }
 
-  /** Everything now, to return to within the same commit; O(1). */
+  /** Captures the current state in O(1), so that it can be restored within the same commit. */
   snapshot(): FreeSpaceSnapshot {
     return {
       tree: this.#tree.snapshot(),
@@ -354,7 +354,7 @@ export class FreeSpace {
     };
   }
 
-  /** Makes everything what it was, the tree included; O(1). Not possible once a commit has started since. */
+  /** Restores the state of a snapshot, including the tree, in O(1). No commit may have started since the snapshot. */
   restore(snapshot: FreeSpaceSnapshot): void {
     invariant(!this.#isBusy, "free space is not restored in the middle of an operation");
     this.#unsettled.restore(snapshot.unsettled);
@@ -381,7 +381,8 @@ export class FreeSpace {
     for await (const entry of this.#tree.scan()) {
       const extent = extentByStart(entry);
       if (extent === undefined) {
-        if (extentByLength(entry) === undefined) throw new FreeSpaceCorruptError("an entry of neither order");
+        if (extentByLength(entry) === undefined)
+          throw new FreeSpaceCorruptError("an entry belongs to neither index");
         lengthCount += 1;
         continue;
       }
@@ -389,7 +390,7 @@ export class FreeSpace {
       if (extent.start <= end) throw new FreeSpaceCorruptError(`${where} overlaps or touches the one before`);
       if (!extentCovers(this.#bounds, extent)) throw new FreeSpaceCorruptError(`${where} is out of bounds`);
       if ((await this.#tree.get(lengthKey(extent.lengthBlocks, extent.start))) === undefined)
-        throw new FreeSpaceCorruptError(`${where} is missing in the order of lengths`);
+        throw new FreeSpaceCorruptError(`${where} is missing from the index by length`);
       freeBlocks += extent.lengthBlocks;
       extentCount += 1;
       end = extentEnd(extent);
@@ -561,7 +562,7 @@ export class FreeSpace {
     const isByStart = await this.#tree.delete(startKey(extent.start));
     const isByLength = await this.#tree.delete(lengthKey(extent.lengthBlocks, extent.start));
     if (!isByStart || !isByLength)
-      throw new FreeSpaceCorruptError(`the extent at ${extent.start} stands in one order alone`);
+      throw new FreeSpaceCorruptError(`the extent at ${extent.start} is in only one of the two indexes`);
     this.#count(extent, -1);
   }
 
@@ -569,7 +570,7 @@ export class FreeSpace {
     const freeBlocks = this.#counters.freeBlocks + sign * extent.lengthBlocks;
     const extentCount = this.#counters.extentCount + sign;
     if (freeBlocks < 0 || extentCount < 0)
-      throw new FreeSpaceCorruptError("the counters say less than the tree holds");
+      throw new FreeSpaceCorruptError("the counters are lower than the contents of the tree");
     this.#counters = { ...this.#counters, freeBlocks, extentCount };
     if (this.#wholeBlocks !== undefined)
       this.#wholeBlocks += sign * (wholeChunks(extent, this.#chunkBlocks)?.lengthBlocks ?? 0);

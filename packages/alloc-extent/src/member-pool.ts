@@ -13,13 +13,13 @@ import type { Extent } from "./extent.ts";
 import { ExtentSet } from "./extent-set.ts";
 import { MEMBER_GRANT_BLOCKS_MAX } from "./limits.ts";
 
-/** When a pool asks and when it gives back, in blocks. */
+/** The thresholds, in blocks, at which a pool requests and returns blocks. */
 export interface PoolMarks {
-  /** With fewer than this it asks for more. */
+  /** The pool requests more blocks when it has fewer than this number. */
   readonly lowBlocks: number;
-  /** What is more than this it gives back. */
+  /** The pool returns the blocks that exceed this number. */
   readonly highBlocks: number;
-  /** How many it asks for. */
+  /** The number of blocks that the pool requests at a time. */
   readonly refillBlocks: number;
 }
 
@@ -101,8 +101,8 @@ export class MemberPool {
   }
 
   /**
-   * How many blocks to ask the server for now; 0 for none, or while an answer is outstanding. Whoever gets a number
-   * asks, and tells {@link answered}.
+   * How many blocks to ask the server for now; 0 for none, or while an answer is outstanding.
+   * If the result is not 0, the caller must ask the server and then call {@link answered}.
    *
    * @param wantedBlocks - Length of one extent that is needed, if one is.
    */
@@ -137,7 +137,7 @@ export class MemberPool {
     return given;
   }
 
-  /** Takes out everything: what a member that leaves gives back. */
+  /** Removes and returns all extents. A member that leaves returns them to the server. */
   drain(): readonly Extent[] {
     const all = this.extents();
     for (const extent of all) this.#free.remove(extent);

@@ -66,7 +66,7 @@ export class MetadataGrant {
   /**
    * Takes unused blocks out of the grants, for good: what a server that leaves gives back to free space.
    *
-   * @throws {@link ExtentError} `ERR_HOLDFAST_EXTENT_ABSENT` when a block of it is in use, or no grant of ours.
+   * @throws {@link ExtentError} `ERR_HOLDFAST_EXTENT_ABSENT` when a block of it is in use, or was not granted in this term.
    */
   giveUp(extent: Extent): void {
     this.#available.remove(extent);
@@ -76,7 +76,7 @@ export class MetadataGrant {
   /**
    * Takes blocks out of the grants, used or not, between two commits. They are like a predecessor's from now on.
    *
-   * @throws {@link ExtentError} `ERR_HOLDFAST_EXTENT_ABSENT` when a block of it is no grant of ours, or waits for a commit.
+   * @throws {@link ExtentError} `ERR_HOLDFAST_EXTENT_ABSENT` when a block of it was not granted in this term, or waits for a commit.
    */
   retire(extent: Extent): void {
     checkExtent(extent);
@@ -139,7 +139,7 @@ export class MetadataGrant {
     for (const extent of this.#unsettled.commitDone().extents()) this.#available.add(extent);
   }
 
-  /** Everything now, to return to within the same commit; O(1). */
+  /** Captures the current state in O(1), so that it can be restored within the same commit. */
   snapshot(): MetadataGrantSnapshot {
     return {
       grants: this.#grants.clone(),
@@ -149,7 +149,7 @@ export class MetadataGrant {
   }
 
   /**
-   * Makes everything what it was; what a commit has settled meanwhile stays settled. Not possible once a commit has
+   * Restores the state of a snapshot. Blocks that a commit has settled meanwhile stay settled. Not possible once a commit has
    * started since, and wrong after a flush that failed: its writes may still arrive, so the blocks it took are lost
    * for this term.
    */

@@ -19,7 +19,7 @@ export interface QuarantineEntry {
   readonly extent: Extent;
   /** The member that may still write to it. */
   readonly owner: bigint;
-  /** Term in which it was put here. */
+  /** The term in which the extent was quarantined. */
   readonly term: bigint;
 }
 
@@ -27,7 +27,7 @@ export interface QuarantineEntry {
 export interface QuarantineValue {
   /** Blocks of the extent. */
   readonly lengthBlocks: number;
-  /** Term in which it was put here. */
+  /** The term in which the extent was quarantined. */
   readonly term: bigint;
 }
 
@@ -103,7 +103,7 @@ export function quarantineWith(totals: QuarantineTotals, { lengthBlocks }: Exten
  */
 export function quarantineWithout(totals: QuarantineTotals, { lengthBlocks }: Extent): QuarantineTotals {
   if (totals.extentCount < 1 || totals.blocks < lengthBlocks)
-    throw new FreeSpaceCorruptError("the quarantine's totals say less than its entries");
+    throw new FreeSpaceCorruptError("the quarantine's totals are lower than the sum of its entries");
   return { blocks: totals.blocks - lengthBlocks, extentCount: totals.extentCount - 1 };
 }
 

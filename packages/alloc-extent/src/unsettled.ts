@@ -38,7 +38,7 @@ export class UnsettledBlocks {
   /** @throws {@link ExtentError} `ERR_HOLDFAST_EXTENT_OVERLAP` when a block of it waits already. */
   add(extent: Extent): void {
     if (this.overlaps(extent))
-      throw new ExtentError("ERR_HOLDFAST_EXTENT_OVERLAP", extent, "waits for a commit already");
+      throw new ExtentError("ERR_HOLDFAST_EXTENT_OVERLAP", extent, "is already waiting for a commit");
     this.#pending.add(extent);
   }
 

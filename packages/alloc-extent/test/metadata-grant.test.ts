@@ -66,14 +66,14 @@ test("a predecessor's block is not taken over", () => {
 test("a block that is freed twice, or never was in use, is refused", () => {
   const grant = new MetadataGrant();
   grant.addGrant(GRANT);
-  expect(() => grant.free(50n)).toThrow("waits for a commit already");
+  expect(() => grant.free(50n)).toThrow("is already waiting for a commit");
   commit(grant);
   expect(() => grant.free(50n)).toThrow("freed twice");
   const block = grant.allocate();
   grant.free(block);
   expect(() => grant.free(block)).toThrow(expect.objectContaining({ code: "ERR_HOLDFAST_EXTENT_OVERLAP" }));
   grant.commitStarted();
-  expect(() => grant.free(block)).toThrow("waits for a commit already");
+  expect(() => grant.free(block)).toThrow("is already waiting for a commit");
 });
 
 test("the same blocks are not granted twice", () => {

@@ -24,13 +24,13 @@ import { checkMayFlush } from "./permission-model.ts";
 /** How to make a file. */
 export interface CreateOptions {
   /**
-   * True: the file is only given its length, at once; it may then run out of space later, and each first durable write
-   * of a block is slow, since the file system has to record it. Default false: zeros are written all over.
+   * If true, only the length of the file is set, which is immediate. The file may then run out of space later, and the first durable write
+   * of each block is slow, because the file system must allocate it. By default the file is filled with zeros.
    */
   readonly sparse?: boolean;
   /** Another spelling of `sparse`. */
   readonly isSparse?: boolean;
-  /** Gives up. What was written stays. */
+  /** Cancels the call. Bytes that were already written stay in the file. */
   readonly signal?: AbortSignal;
 }
 
@@ -54,8 +54,8 @@ const SYNC_BYTES: number = 256 * 1024 * 1024;
 const SIZE_GRANULE_BYTES = 4096n;
 
 /**
- * Makes a file of `sizeBytes` zero bytes, or grows one that is shorter: what it holds stays. Durable when it resolves.
- * A new file is closed to users outside its group.
+ * Makes a file of `sizeBytes` zero bytes, or extends a shorter file and keeps its content. Durable when it resolves.
+ * Users outside its group get no access to a new file.
  *
  * @param size - In bytes: a multiple of 4096, at least 4096. A file that is longer is left as it is.
  * @throws RangeError when the size is impossible.
@@ -74,9 +74,7 @@ export async function createVolumeFile(
   checkLive(options.signal, MAKING);
   checkMayFlush(path);
   if (sizeBytes < SIZE_GRANULE_BYTES || sizeBytes % SIZE_GRANULE_BYTES !== 0n)
-    throw new RangeError(
-      `sizeBytes, a volume's size, is a multiple of ${SIZE_GRANULE_BYTES}, not ${sizeBytes}`,
-    );
+    throw new RangeError(`sizeBytes must be a multiple of ${SIZE_GRANULE_BYTES}, not ${sizeBytes}`);
   if (sizeBytes > BigInt(Number.MAX_SAFE_INTEGER))
     throw new RangeError(`a file cannot have ${sizeBytes} bytes`);
   try {

@@ -17,6 +17,10 @@ function pathOfFileUrl(url: string): string {
   try {
     return fileURLToPath(url);
   } catch (cause) {
-    throw openError(url, `it names no file of this host (${reasonOf(cause)}): write its path instead`, cause);
+    throw openError(
+      url,
+      `it does not name a file on this host (${reasonOf(cause)}): write its path instead`,
+      cause,
+    );
   }
 }

@@ -38,7 +38,7 @@ export function checkWriteOptions(options: unknown): void {
 }
 
 const HIDDEN_REASON =
-  'the reason is hidden, because the text before "@" may be a password; if it is none, write %40 for the "@"';
+  'the reason is hidden, because the text before "@" may be a password; if it is not, write %40 for the "@"';
 
 /** An error of a device that could not be opened. */
 export function openError(url: string, reason: string, cause?: unknown): DeviceError {
@@ -102,7 +102,7 @@ export function checkRequest(
   const isInside =
     offsetBytes >= 0n && lengthBytes >= 0 && offsetBytes + BigInt(lengthBytes) <= target.sizeBytes;
   if (!isInside || lengthBytes % sector !== 0 || Number(offsetBytes) % sector !== 0) {
-    const reason = `requests are whole sectors of ${sector} bytes inside ${target.sizeBytes}`;
+    const reason = `a request must cover whole sectors of ${sector} bytes inside ${target.sizeBytes}`;
     throw requestError("ERR_HOLDFAST_DEVICE_RANGE", target.url, request, reason);
   }
 }

@@ -10,7 +10,7 @@ import { BLOCK_MAGIC } from "@holdfast/wire-format/internal";
 export interface ForeignSignature {
   /** Name of the format, such as `ext2/3/4`, for a person to read. */
   readonly name: string;
-  /** Where its magic number stands, in bytes from the start of the device. */
+  /** The offset of its magic number, in bytes from the start of the device. */
   readonly offsetBytes: number;
 }
 
@@ -60,9 +60,9 @@ const MARKS: readonly Mark[] = [
 ];
 
 /**
- * Looks whether a device holds something that is known, a Holdfast volume included.
+ * Checks whether a device holds a known format, including a Holdfast volume.
  *
- * Undefined means only that nothing was recognized: mkfs still asks before it writes over what is not zero.
+ * Undefined means only that nothing was recognized: mkfs still asks before it overwrites non-zero bytes.
  *
  * @throws {@link DeviceError} when the device cannot be read.
  */

@@ -44,7 +44,7 @@ export function removeMemoryDevice(name: string): boolean {
 }
 
 function makeContents(url: string, name: string, size: number | undefined): SparseBytes {
-  if (size === undefined) throw openError(url, "its first opening needs ?size=");
+  if (size === undefined) throw openError(url, "it needs ?size= when it is first opened");
   const bytes = new SparseBytes(size);
   contents.set(name, bytes);
   return bytes;

@@ -124,7 +124,7 @@ export class NamedFile {
     const rest =
       nlink === 0n
         ? "what was written since is lost with this process"
-        : "the file that was open stands under another name, with all that was acknowledged";
+        : "the file that was open now has another name, and holds all acknowledged writes";
     return this.#error(`was replaced while it was open: ${what}, and ${rest}; open the volume again`);
   }
 

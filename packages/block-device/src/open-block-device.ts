@@ -38,7 +38,7 @@ const SECTOR_BYTES_MAX = 4096;
 const REASONS: ReadonlyMap<string | undefined, string> = new Map([
   ["EBUSY", "it is mounted or in exclusive use"],
   ["ENOENT", "there is no such file: check the path, or make it first"],
-  ["EACCES", "this process may not: check its rights, and those of the folders above (EACCES)"],
+  ["EACCES", "permission denied: check the permissions of the file and of the folders above it (EACCES)"],
 ]);
 
 /** What the system says when only the right to write is missing. */
@@ -71,8 +71,8 @@ function sharedPool(): AlignedPool {
 }
 
 /**
- * Opens a device: `file:PATH`, `file:///PATH` or a plain path, of a file or a block device; `nbd://HOST:PORT/EXPORT` and
- * its kin, an export of an NBD server; or `memory:NAME?size=64M`.
+ * Opens a device: `file:PATH`, `file:///PATH` or a plain path, of a file or a block device; `nbd://HOST:PORT/EXPORT` and its variants,
+ * an export of an NBD server; or `memory:NAME?size=64M`.
  *
  * Nothing is created and nothing grows: a file comes from {@link createVolumeFile}. Whole sectors at its end count.
  *

@@ -3,20 +3,20 @@ import type { NbdLimits } from "./nbd/nbd-device.ts";
 
 /** How to open a device. */
 export interface OpenOptions {
-  /** True: writes are refused here, and the system is not asked for the right to write. Default false. */
+  /** If true, writes are refused, and the device is opened without write permission. Default false. */
   readonly readOnly?: boolean;
   /** Another spelling of `readOnly`. */
   readonly isReadOnly?: boolean;
   /**
-   * True: a block device that is mounted, or opened so by another process of this host, is refused, and is
+   * If true, a block device that is mounted, or opened exclusively by another process of this host, is refused, and is
    * protected from both while it is open. Files and memory have no such guard and ignore it. Default false.
    */
   readonly exclusive?: boolean;
   /** Another spelling of `exclusive`. */
   readonly isExclusive?: boolean;
-  /** True: a file on ext4, XFS or tmpfs gets a `pageCache`. Other devices ignore it. Default false. */
+  /** If true, a file on ext4, XFS or tmpfs gets a `pageCache`. Other devices ignore it. Default false. */
   readonly usesPageCache?: boolean;
-  /** True: a file on a file system that is not known counts as local, because only this host has it. Default false. */
+  /** If true, a file on a file system that is not known counts as local, because only this host has it. Default false. */
   readonly oneHost?: boolean;
   /**
    * True: while a local file or disk is quick, short reads and the writes that ask for `visible` block the calling thread. For a thread
@@ -26,13 +26,13 @@ export interface OpenOptions {
   readonly mayBlock?: boolean | (() => boolean);
   /** Time limits of an NBD device; other devices have none. */
   readonly nbd?: NbdLimits;
-  /** Told when an NBD device loses its server or finds it again, and when a file was renamed; silent by default. */
+  /** Receives a line when an NBD device loses its server or finds it again, and when a file was renamed; silent by default. */
   readonly log?: Logger;
-  /** Gives up connecting to an NBD server. */
+  /** Cancels connecting to an NBD server. */
   readonly signal?: AbortSignal;
 }
 
-/** A block device of this package: the port, and what an operator may want to know. */
+/** A block device of this package: the `BlockDevice` port, and details for operators. */
 export interface OpenedBlockDevice extends BlockDevice {
   /**
    * True if requests bypass the page cache of this host. False on file systems without O_DIRECT: then all members must

@@ -51,7 +51,7 @@ const PAYLOAD_BYTES_MIN = 164;
 
 /** Settings of one tree. */
 export interface BTreeOptions {
-  /** Clean nodes in memory; to be shared by the trees of one volume. A cache of its own without it. */
+  /** The cache of clean nodes, which the trees of one volume should share. By default the tree has its own cache. */
   readonly cache?: NodeCache;
   /**
    * Longest payload of a node, 164 … 4032 bytes. Small ones make deep trees of few entries, for
@@ -126,17 +126,17 @@ export class BTree {
     });
   }
 
-  /** The root on the device, of the last flush; what changed since is not in it. */
+  /** The root that the last flush wrote. It does not include later changes. */
   get root(): BlockRef {
     return this.#state.flushedRoot;
   }
 
-  /** Blocks that a flush now would allocate. */
+  /** The number of blocks that a flush would allocate now. */
   get dirtyNodeCount(): number {
     return this.#state.dirtyNodeCount;
   }
 
-  /** True when a flush now would change the root: something was written or deleted since the last. */
+  /** True if an entry was written or deleted since the last flush, so that a flush would change the root. */
   get isChanged(): boolean {
     return this.#state.dirtyNodeCount > 0 || this.#state.replaced !== undefined;
   }
@@ -196,7 +196,7 @@ export class BTree {
   }
 
   /**
-   * For each node that stands in one of `blocks`, a key whose path leads through it. Reads branches only.
+   * For each node that is stored in one of `blocks`, a key whose path leads through it. Reads branches only.
    *
    * @throws as {@link get}, at any step.
    */
@@ -207,7 +207,7 @@ export class BTree {
     );
   }
 
-  /** Has the next flush move the nodes on the path to a key, which need not exist. No entry changes. @throws as {@link get}. */
+  /** Makes the next flush rewrite the nodes on the path to a key, which need not exist. No entry changes. @throws as {@link get}. */
   async rewrite(key: Uint8Array): Promise<void> {
     await this.#change({ key: ownKey(key), value: "same" });
   }
@@ -229,14 +229,14 @@ export class BTree {
     return await this.#change({ key: ownKey(key), value: undefined });
   }
 
-  /** The state now, to return to; O(1), whatever the tree's size. */
+  /** Captures the current state for {@link restore}, in O(1) for a tree of any size. */
   snapshot(): TreeSnapshot {
     return new TreeSnapshot(this, this.#state);
   }
 
   /**
-   * Makes the tree what it was; O(1). Going back behind a flush is allowed: what it wrote is then written again, to
-   * other blocks; the caller sees to the blocks that the flush took and freed.
+   * Restores the state of a snapshot, in O(1). The snapshot may be older than a flush. The nodes of that flush are then written again, to
+   * other blocks, and the caller must account for the blocks that the flush allocated and freed.
    */
   restore(snapshot: TreeSnapshot): void {
     if (!(snapshot instanceof TreeSnapshot)) throw wrongType("snapshot", "a TreeSnapshot", snapshot);
@@ -288,11 +288,11 @@ export class BTree {
     const branchKeyBytes = Math.floor(capacity / 4) - ENTRY_HEADER_BYTES - BlockRef.sizeBytes;
     const keyBytesMax = Math.min(TREE_KEY_BYTES_MAX, branchKeyBytes);
     if (key.length > keyBytesMax)
-      throw new RangeError(`a key has ${key.length} bytes, ${keyBytesMax} are allowed`);
+      throw new RangeError(`a key has ${key.length} bytes, but at most ${keyBytesMax} are allowed`);
     const leafValueBytes = Math.floor(capacity / 3) - entryBytes(key.length, 0);
     const valueBytesMax = Math.min(TREE_VALUE_BYTES_MAX, leafValueBytes);
     if (value.length > valueBytesMax)
-      throw new RangeError(`a value has ${value.length} bytes, ${valueBytesMax} are allowed`);
+      throw new RangeError(`a value has ${value.length} bytes, but at most ${valueBytesMax} are allowed`);
   }
 }
 

@@ -14,11 +14,11 @@ export interface TreeEntry {
 
 /** Which entries to walk over. */
 export interface ScanRange {
-  /** First key wanted; from the least without it. */
+  /** The first key, included. By default the scan has no lower bound. */
   readonly from?: Uint8Array;
-  /** Last key wanted, included; to the greatest without it. */
+  /** The last key, included. By default the scan has no upper bound. */
   readonly to?: Uint8Array;
-  /** True: from the greatest key down. */
+  /** If true, the entries are returned in descending key order. */
   readonly reverse?: boolean;
   /** Another spelling of `reverse`. */
   readonly isReverse?: boolean;

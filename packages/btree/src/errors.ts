@@ -12,7 +12,7 @@ export interface TreeCorruptFacts {
 /**
  * A node whose block is intact and is the one its parent names, but whose content cannot be part of the tree.
  *
- * Software wrote it so; reading again cannot help.
+ * The node was written that way, so reading it again cannot help.
  */
 export class TreeCorruptError extends HoldfastError<"ERR_HOLDFAST_TREE_CORRUPT", TreeCorruptFacts> {
   constructor(block: bigint, rule: string, options?: ErrorOptions) {

@@ -97,7 +97,7 @@ export function encodeNode(node: TreeNode, refOf: (child: Child) => BlockRef): U
 /**
  * The node in the payload of block `address`; its keys and values are views into the payload.
  *
- * @throws {@link TreeCorruptError} `ERR_HOLDFAST_TREE_CORRUPT` when the payload is no node.
+ * @throws {@link TreeCorruptError} `ERR_HOLDFAST_TREE_CORRUPT` when the payload is not a valid node.
  */
 export function decodeNode(payload: Uint8Array, address: bigint): TreeNode {
   if (payload.length < NODE_HEADER_BYTES) throw new TreeCorruptError(address, "shorter than a header");
@@ -127,7 +127,7 @@ export function decodeNode(payload: Uint8Array, address: bigint): TreeNode {
     keys.push(key);
     values.push(payload.subarray(valueStart, offset));
   }
-  if (offset !== payload.length) throw new TreeCorruptError(address, "bytes behind its entries");
+  if (offset !== payload.length) throw new TreeCorruptError(address, "bytes after its entries");
   if (level === 0) return { type: "leaf", level: 0, keys, values, bytes: offset };
   return { type: "branch", level, keys, children: decodeChildren(address, values), bytes: offset };
 }
@@ -139,7 +139,7 @@ export function decodeNode(payload: Uint8Array, address: bigint): TreeNode {
  */
 export function checkPlace(node: TreeNode, place: Place, address: bigint): void {
   if (place.level !== undefined && node.level !== place.level)
-    throw new TreeCorruptError(address, `level ${node.level} where ${place.level} belongs`);
+    throw new TreeCorruptError(address, `level ${node.level} where ${place.level} is expected`);
   const first = node.keys[0] as Uint8Array;
   const order = compareBytes(place.lower, first);
   if (order > 0 || (node.type === "branch" && order !== 0))

@@ -3,8 +3,7 @@ import type { BlockRef } from "@holdfast/wire-format";
 /** Reads nodes for a tree. */
 export interface NodeReader {
   /**
-   * The payload of the block that `ref` names, verified against it. The tree keeps views into it: nobody may write
-   * to it afterwards.
+   * The payload of the block that `ref` names, verified against it. The tree keeps views into it: it must not be modified afterwards.
    *
    * @throws whatever reading and verifying throws; the tree passes it on and is unchanged.
    */
@@ -16,8 +15,8 @@ export interface NodeWriter {
   /** Number of a fresh block, never 0. Called once per dirty node, before the first write. */
   allocate(): bigint;
   /**
-   * Writes a payload into an allocated block; several writes are in flight together. Durability is the caller's
-   * matter: it flushes the device before it names the new root anywhere.
+   * Writes a payload into an allocated block; several writes are in flight together.
+   * The caller is responsible for durability: it must flush the device before it records the new root.
    */
   write(address: bigint, seq: bigint, payload: Uint8Array): Promise<BlockRef>;
   /** Takes back the block of a node that the new root does not reach. Called after the last write, synchronously. */

@@ -34,7 +34,7 @@ export interface Leaf {
   readonly bytes: number;
 }
 
-/** A node above: the least key of each child and the child. */
+/** An inner node: its children, and the smallest key of each child. */
 export interface Branch {
   readonly type: "branch";
   readonly level: number;

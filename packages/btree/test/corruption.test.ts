@@ -103,7 +103,7 @@ test.each<readonly [string, RawNode]>([
   ["1: a reserved byte is set", { ...LEAF, reserved: 1 }],
   ["1: entries beyond its end", { ...LEAF, count: 2 }],
   ["1: entries beyond its end", { ...LEAF, count: 2, tail: [1, 0, 0] }],
-  ["1: bytes behind its entries", { ...LEAF, tail: [0] }],
+  ["1: bytes after its entries", { ...LEAF, tail: [0] }],
   [
     "1: keys out of order",
     {
@@ -162,7 +162,7 @@ test.each<readonly [string, RawNode]>([
 
 test.each<readonly [string, RawNode]>([
   [
-    "2: level 1 where 0 belongs",
+    "2: level 1 where 0 is expected",
     {
       level: 1,
       entries: [
@@ -202,7 +202,7 @@ test("a node that is its own child ends a walk at once", async () => {
     ],
   };
 
-  expect(await ruleBroken({ 1: root })).toBe("1: level 3 where 2 belongs");
+  expect(await ruleBroken({ 1: root })).toBe("1: level 3 where 2 is expected");
 });
 
 test("a leaf that two branches share is refused, even when the cache holds it", async () => {

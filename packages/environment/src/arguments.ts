@@ -90,7 +90,7 @@ export function ownBytes(name: string, value: unknown): Uint8Array {
 /** Accepts a string without lone surrogates. These have no UTF-8 form, so two different strings would get the same bytes. */
 export function checkText(name: string, value: unknown): asserts value is string {
   if (typeof value !== "string") throw wrongType(name, "a string", value);
-  if (!isWellFormed(value)) throw outOfRange(name, "text without halves of surrogate pairs", value);
+  if (!isWellFormed(value)) throw outOfRange(name, "text without unpaired surrogates", value);
 }
 
 /** Accepts a string of at most `lengthMax` UTF-16 units. */
@@ -253,10 +253,9 @@ function describedObject(value: object): string {
     typedArrayKind.call(value) ?? Object.prototype.toString.call(value).slice("[object ".length, -1);
   if (kind === "Object") return "an object";
   const named = `${/^[AEIOU]/.test(kind) && !kind.startsWith("U") ? "an" : "a"} ${kind}`;
-  if (kind === "ArrayBuffer" || kind === "SharedArrayBuffer")
-    return `${named}: new Uint8Array(…) of it is one`;
+  if (kind === "ArrayBuffer" || kind === "SharedArrayBuffer") return `${named}: wrap it in new Uint8Array(…)`;
   return ArrayBuffer.isView(value) && kind !== "Uint8Array"
-    ? `${named}: new Uint8Array(it.buffer, it.byteOffset, it.byteLength) has its bytes`
+    ? `${named}: convert it with new Uint8Array(it.buffer, it.byteOffset, it.byteLength)`
     : named;
 }
 
@@ -267,7 +266,7 @@ function checkAttached(name: string, bytes: Uint8Array): void {
     // `at` throws if the array is detached.
     bytes.at(0);
   } catch (cause) {
-    throw new TypeError(`${name} has no memory any more: its buffer was transferred or shrunk`, { cause });
+    throw new TypeError(`${name} is no longer usable: its buffer was transferred or shrunk`, { cause });
   }
 }
 

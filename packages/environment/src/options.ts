@@ -134,7 +134,7 @@ function knownOptions<T>(name: string, fields: object, checks: OptionChecks<T>):
     if (other === undefined || !Object.hasOwn(checks, other)) continue;
     if (own[other] !== undefined && own[other] !== own[option])
       throw new TypeError(
-        `${name} has "${option}" and "${other}", which are one option, with different values`,
+        `${name} has "${option}" and "${other}", which are names of the same option, with different values`,
       );
     own[other] = own[option];
     delete own[option];

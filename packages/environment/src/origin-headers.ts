@@ -1,6 +1,9 @@
 /* Header fields that an origin hands to the clients of a cache. They are stored and sent as lines of text. */
 
-/** Values in printable ASCII, by names in lower case that begin with "x-". Standard fields are the business of the server that answers. */
+/**
+ * Header fields with lower-case names that begin with "x-", and values in printable ASCII.
+ * The answering server sets the standard fields itself.
+ */
 export type OriginHeaders = Readonly<Record<string, string>>;
 
 const LINE = /^(x-[a-z\d-]+):([ -~]*)$/;

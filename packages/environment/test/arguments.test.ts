@@ -24,10 +24,10 @@ test.each([
   [[1, 2], "key must be a Uint8Array, not an array"],
   [{ length: 2 }, "key must be a Uint8Array, not an object"],
   [new Date(0), "key must be a Uint8Array, not a Date"],
-  [new ArrayBuffer(2), "key must be a Uint8Array, not an ArrayBuffer: new Uint8Array(…) of it is one"],
+  [new ArrayBuffer(2), "key must be a Uint8Array, not an ArrayBuffer: wrap it in new Uint8Array(…)"],
   [
     new DataView(new ArrayBuffer(2)),
-    "key must be a Uint8Array, not a DataView: new Uint8Array(it.buffer, it.byteOffset, it.byteLength) has its bytes",
+    "key must be a Uint8Array, not a DataView: convert it with new Uint8Array(it.buffer, it.byteOffset, it.byteLength)",
   ],
 ])("what is no bytes is refused, and the message says what it was: %o", (given, message) => {
   expect(() => checkBytes("key", given)).toThrow(new TypeError(message));
@@ -38,7 +38,7 @@ test("an array whose memory was transferred is no empty one", () => {
   structuredClone(bytes, { transfer: [bytes.buffer] });
 
   expect(() => checkBytes("value", bytes)).toThrow(
-    new TypeError("value has no memory any more: its buffer was transferred or shrunk"),
+    new TypeError("value is no longer usable: its buffer was transferred or shrunk"),
   );
   expect(() => checkBytes("value", new Uint8Array(0))).not.toThrow();
 });
@@ -64,7 +64,7 @@ test("a copy of a Buffer is in memory of its own", () => {
 test("text that has no UTF-8 is refused: two of them would become one", () => {
   expect(() => ownBytes("key", "a\ud800")).toThrow(RangeError);
   expect(() => checkText("key", "\udc00")).toThrow(
-    'key must be text without halves of surrogate pairs, not "\\udc00"',
+    'key must be text without unpaired surrogates, not "\\udc00"',
   );
   expect(ownBytes("key", "\u{1f600}")).toHaveLength(4);
 });

@@ -24,7 +24,7 @@ export class KeyTooLongError extends HoldfastError<
     super(
       "ERR_HOLDFAST_KEY_TOO_LONG",
       "usage",
-      `a user key has 1 to ${maxBytes} bytes, ${subject} ${lengthBytes === 0 ? "is empty" : `has ${lengthBytes}`}`,
+      `a key must have 1 to ${maxBytes} bytes, but ${subject} ${lengthBytes === 0 ? "is empty" : `has ${lengthBytes}`}`,
       { lengthBytes, maxBytes },
     );
   }
@@ -80,7 +80,7 @@ export class CommitQueueFullError extends HoldfastError<
     super(
       "ERR_HOLDFAST_COMMIT_QUEUE_FULL",
       "retry",
-      `${queuedBytes} bytes of transactions wait for the journal, ${maxBytes} are allowed`,
+      `${queuedBytes} bytes of transactions are waiting for the journal, but at most ${maxBytes} are allowed`,
       { queuedBytes, maxBytes },
     );
   }
@@ -92,7 +92,7 @@ export class ConflictError extends HoldfastError<"ERR_HOLDFAST_CONFLICT", { read
     super(
       "ERR_HOLDFAST_CONFLICT",
       "conflict",
-      `what the transaction had read was changed by others in each of ${attempts} attempts`,
+      `the transaction conflicted with other writes in each of ${attempts} attempts`,
       { attempts },
     );
   }
@@ -120,7 +120,7 @@ export class JournalWriteError extends HoldfastError<
     super(
       "ERR_HOLDFAST_JOURNAL_WRITE",
       "io",
-      `writing the journal failed at block ${block} in epoch ${epoch}${firstCause(options?.cause)}; the outcome of that commit is unknown: read to see`,
+      `writing the journal failed at block ${block} in epoch ${epoch}${firstCause(options?.cause)}; the outcome of that commit is unknown: read the keys to find out`,
       { epoch, block },
       options,
     );
@@ -136,7 +136,7 @@ export class OutcomeUnknownError extends HoldfastError<
     super(
       "ERR_HOLDFAST_OUTCOME_UNKNOWN",
       "io",
-      `a write was ${what}, and its outcome is unknown${firstCause(options?.cause)}: read to see`,
+      `a write was ${what}, and its outcome is unknown${firstCause(options?.cause)}: read the keys to find out`,
       { term },
       options,
     );
@@ -152,7 +152,7 @@ export class JournalLostError extends HoldfastError<
     super(
       "ERR_HOLDFAST_JOURNAL_LOST",
       "corruption",
-      `block ${block} does not hold any more what this process has written to its journal there: another state of the volume was copied over it; stop every process on it and find out who did that`,
+      `block ${block} no longer holds the journal data that this process wrote: another state of the volume was copied over it; stop every process on it and find out who did that`,
       { epoch, block },
     );
   }
@@ -205,7 +205,7 @@ export class SpaceFragmentedError extends HoldfastError<
     super(
       "ERR_HOLDFAST_SPACE_FRAGMENTED",
       "retry",
-      `${wantedBlocks} blocks were to be written and only ${lengthBlocks} in a row are free: delete data, or release quarantined space`,
+      `${wantedBlocks} blocks are needed, but only ${lengthBlocks} consecutive blocks are free: delete data, or release quarantined space`,
       { lengthBlocks, wantedBlocks },
     );
   }

@@ -39,7 +39,7 @@ export function familyNameOf(key: Key): string {
  */
 export function runOf({ start, end }: KeyRange): LockRun {
   if (compareBytes(start, end) > 0) return { first: 0, last: -1 };
-  if (!hasPrefix(end, start)) throw new RangeError("a scan stays within one dataset");
+  if (!hasPrefix(end, start)) throw new RangeError("a scan must stay within one dataset");
   return { first: start[FAMILY_BYTES] ?? 0, last: end[FAMILY_BYTES] ?? 0 };
 }
 

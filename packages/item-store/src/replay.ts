@@ -150,7 +150,7 @@ async function openHalf(replay: JournalReplay, half: JournalHalf): Promise<Opene
   const parsed = parseJournalHalf(bytes, replay, replay.sinceEpoch);
   if (parsed.strayBlock !== undefined) {
     throw new JournalDamagedError(
-      `an entry at block ${parsed.usedBlocks} of a half is not valid, but one behind it is`,
+      `an entry at block ${parsed.usedBlocks} of a half is not valid, but a later one is`,
       parsed.epoch,
       half.start + BigInt(parsed.usedBlocks),
       replay.device.url,

@@ -58,7 +58,7 @@ export class DatasetKeys {
   }
 
   /**
-   * The key of a user's key: bytes, or text that stands for its UTF-8.
+   * The key of a user's key: bytes, or a string that is encoded as UTF-8.
    *
    * @param name - What the argument is called where it came in, for messages.
    * @throws {@link KeyTooLongError} `ERR_HOLDFAST_KEY_TOO_LONG` when it is empty or has more than 1,024 bytes.

@@ -36,7 +36,7 @@ export const BACKOFF_MS_MAX: number = 3_600_000;
 /** After this many crashes a job is isolated, even with attempts to spare: each crash costs the jobs beside it an attempt too. */
 const SHARED_CRASHES_MAX = 2;
 
-const INTERRUPTED: Reason = { error: "its worker has closed during its only attempt" };
+const INTERRUPTED: Reason = { error: "its worker was closed during its only attempt" };
 
 /** What endings work with. */
 export interface EndingParts {

@@ -29,24 +29,24 @@ export interface JobInfo<Data = unknown> {
   readonly state: JobState;
   readonly data: Data;
   readonly priority: number;
-  /** How often it was started. */
+  /** The number of times that the job was started. */
   readonly attempts: number;
-  /** When it became due, or will; in milliseconds since 1970. */
+  /** The time at which the job is or was due, in milliseconds since 1970. */
   readonly dueAtMs: number;
   /** The name of the schedule that has added it. */
   readonly schedule?: string;
-  /** Of a failed job: the message of its last error, or how its process ended. */
+  /** For a failed job: the message of its last error, or how its process ended. */
   readonly error?: string;
   /** The stack of that error. */
   readonly stack?: string;
-  /** Of a failed job, in milliseconds since 1970. */
+  /** For a failed job: the time of the failure, in milliseconds since 1970. */
   readonly failedAtMs?: number;
 }
 
 /** Some jobs of one state. */
 export interface JobPage<Data = unknown> {
   readonly jobs: readonly JobInfo<Data>[];
-  /** Gives the next page. Absent after the last one. */
+  /** Pass this cursor to `list` to get the next page. Absent on the last page. */
   readonly cursor?: string;
 }
 

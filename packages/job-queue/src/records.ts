@@ -90,7 +90,7 @@ export type Timing = { readonly everyMs: number } | { readonly cron: string; rea
 export interface Schedule {
   readonly name: string;
   readonly timing: Timing;
-  /** Its first tick that has no job yet. */
+  /** The time of the next tick for which no job was added yet. */
   readonly nextAtMs: number;
   readonly rules: Rules;
   /** The data of its jobs, as JSON. */

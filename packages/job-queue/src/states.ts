@@ -46,11 +46,11 @@ export interface Index {
 /** The jobs of a queue by their state, at one moment. */
 export interface JobCounts {
   readonly waiting: number;
-  /** Added with a delay or before a retry, until a worker takes them. */
+  /** Jobs that were added with a delay or wait for a retry. They count as delayed until a worker takes them. */
   readonly delayed: number;
   readonly active: number;
   readonly failed: number;
-  /** Since the queue was made. */
+  /** The number of jobs that were completed since the queue was created. */
   readonly done: number;
 }
 

@@ -45,7 +45,7 @@ export interface StepRequest {
 /** A job that a worker has claimed. */
 export interface TakenJob extends Pick<Ticket, "id" | "timeoutMs" | "schedule"> {
   readonly key: string;
-  /** 1 at the first start. */
+  /** The number of this attempt, starting at 1. */
   readonly attempt: number;
   /** Its data as JSON. Absent if the worker must read it. */
   readonly text?: string | undefined;

@@ -7,7 +7,7 @@ import { countsOf, headOf, type JobCounts } from "./states.ts";
 /** The state of a queue. */
 export interface QueueSummary extends JobCounts {
   readonly isPaused: boolean;
-  /** How long the job that has been due for longest has waited, in milliseconds; 0 if none is due. */
+  /** How long the oldest due job has been waiting, in milliseconds; 0 if no job is due. */
   readonly oldestWaitingMs: number;
 }
 

@@ -1,7 +1,7 @@
 import { types } from "node:util";
 import { HoldfastError } from "holdfast";
 
-/** A database is missing, exists already, or is one of LevelDB. */
+/** The database is missing, already exists, or is a LevelDB database. */
 export class LevelLocationError extends HoldfastError<
   "ERR_HOLDFAST_LEVEL_LOCATION",
   { readonly location: string }

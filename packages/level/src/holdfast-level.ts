@@ -50,13 +50,13 @@ const FEATURES = {
  * await db.put("ada", { born: 1815 });
  */
 export class HoldfastLevel<K = string, V = string> extends AbstractLevel<Buffer | Uint8Array | string, K, V> {
-  /** As it was given. */
+  /** The location that was passed to the constructor. */
   readonly location: string | Volume | Dataset;
   readonly #options: HoldfastLevelOptions;
   readonly #isAtomic: boolean;
   #opened: Calls | undefined;
 
-  /** @param location - A folder, which is created; the path or URL of a volume; or an open volume or dataset, which stays the caller's to close. */
+  /** @param location - A folder, which is created; the path or URL of a volume; or an open volume or dataset, which the caller must close. */
   constructor(location: string | Volume | Dataset, options?: HoldfastLevelOptions<K, V>) {
     const { dataset, sizeBytes, volume, splitsLargeBatches, ...common } = options ?? {};
     checkArguments(location, { dataset, sizeBytes });
@@ -66,7 +66,7 @@ export class HoldfastLevel<K = string, V = string> extends AbstractLevel<Buffer 
     this.location = location;
   }
 
-  /** One moment for the writes of all processes. Close it after use. */
+  /** Takes a snapshot that covers the writes of all processes. Close it after use. */
   override snapshot(options?: object): LevelSnapshot {
     // It comes from `_snapshot`.
     return super.snapshot(options) as LevelSnapshot;

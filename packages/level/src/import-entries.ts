@@ -13,7 +13,7 @@ const STEP_BYTES = 1024 * 1024;
 /** Bytes of a key that a message shows. */
 const SHOWN_KEY_BYTES = 64;
 
-/** What an import needs of an abstract-level database. */
+/** The part of an abstract-level database that an import uses. */
 export interface ImportSource {
   open(): Promise<void>;
   iterator(options: object): {
@@ -22,7 +22,7 @@ export interface ImportSource {
   };
 }
 
-/** What has been copied. */
+/** The progress of an import. */
 export interface ImportProgress {
   readonly entryCount: number;
   /** Bytes of keys and values. */
@@ -33,7 +33,7 @@ export interface ImportProgress {
 export interface ImportOptions {
   /** Called after each step, when it is durable. */
   readonly onProgress?: ((progress: ImportProgress) => void) | undefined;
-  /** Stops the import with `LEVEL_ABORTED`. What was copied stays. */
+  /** Stops the import with `LEVEL_ABORTED`. Entries that were already copied are kept. */
   readonly signal?: AbortSignal | undefined;
 }
 

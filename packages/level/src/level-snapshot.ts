@@ -4,7 +4,7 @@ import type { SharedSnapshot } from "./shared-snapshot.ts";
 // The declared class lacks the constructor that implementations call.
 const Base: new (options: object) => AbstractSnapshot = AbstractSnapshot;
 
-/** An explicit snapshot: one moment for the writes of all processes. */
+/** An explicit snapshot: the state of the database at one point in time, with the writes of all processes. */
 export class LevelSnapshot extends Base {
   /** @internal */
   readonly shared: SharedSnapshot;
@@ -21,7 +21,7 @@ export class LevelSnapshot extends Base {
     this.database = database;
   }
 
-  /** Resolves when its moment has passed: no write that another process begins afterwards is in it. */
+  /** Resolves when the snapshot is established. It contains no write that another process begins afterwards. */
   async ready(): Promise<void> {
     await this.shared.items;
   }

@@ -7,11 +7,11 @@ import type { LockState } from "./lock-state.ts";
 
 /** Settings of a lock client. */
 export interface LockClientConfig extends RetiredOptions {
-  /** Idle locks kept; above it each `shrink` gives the oldest back. */
+  /** The number of idle locks to keep. Above this limit, each `shrink` releases the oldest idle lock. */
   readonly idleLimit: number;
 }
 
-/** What a lock client may be told. */
+/** The events that a lock client handles. */
 export type LockClientEvent =
   /** A local user wants a mode; `waiter` is the driver's name for it. */
   | {
@@ -61,10 +61,10 @@ export type LockClientEvent =
   /** The member was evicted: it holds nothing any more. */
   | { readonly type: "lose-all" };
 
-/** Why a waiter failed, beside a refusal's number. */
+/** The reasons why a waiter fails, other than a refusal code. */
 export type WaitFailure = "closed" | "lost" | "overlap" | "protocol" | "unsettled";
 
-/** What a lock client may ask of its driver. */
+/** The effects that a lock client requests from its driver. */
 export type LockClientEffect =
   /** Send LOCK; the answer comes back as `granted` or `refused`. */
   | {

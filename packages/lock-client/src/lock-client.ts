@@ -58,13 +58,13 @@ export class LockClient {
     this.#config = config;
   }
 
-  /** True when more locks lie idle than the limit: follow the acquire with `shrink`. */
+  /** True if the number of idle locks exceeds the limit. Send `shrink` after the acquire in that case. */
   get isOverIdleLimit(): boolean {
     return this.#locks.idle.count > this.#config.idleLimit;
   }
 
   /**
-   * Takes a cached lock for one user, if its mode serves: no event, no message, no allocation.
+   * Takes a cached lock for one user, if the cached mode is sufficient. It needs no event, message or allocation.
    *
    * @param id - Name of the lock, from `lockIdOf`.
    * @returns the lock to hand to {@link release}, or undefined when it must be acquired.
@@ -136,12 +136,12 @@ export class LockClient {
     return effects;
   }
 
-  /** What this member holds, for a new server; the old mode where a demand is unanswered. */
+  /** Lists the locks that this member holds, for a new server. A lock with an unanswered demand is listed with its old mode. */
   report(): LockReport[] {
     return this.#locks.report();
   }
 
-  /** What is in the table now. Walks it. */
+  /** Counts the entries of the lock table. It visits every entry. */
   counts(): LockClientCounts {
     return this.#locks.counts();
   }

@@ -34,32 +34,32 @@ export class LockState {
   requested: LockMode | undefined = undefined;
   /** Demands of the present server, unanswered, in the order they came. */
   demands: Demand[] = [];
-  /** The owner gives it back unasked, because it holds too many idle locks. */
+  /** True while the member releases the lock voluntarily, because it holds too many idle locks. */
   isGivingBack = false;
   /** The server still believes that this member holds it, and must be told otherwise. */
   isOwedToServer = false;
   /** The mode a running flush leads to; undefined without one. */
   flushingTo: LockMode | undefined = undefined;
-  /** A grant came while a flush ran; its manifest version. */
+  /** The manifest version of a grant that arrived during a flush. */
   lateGrant: bigint | undefined = undefined;
   /** A grant is here and its waiters wait until the owner has made use of it. */
   isSettling = false;
   /** Neighbours in the list of idle locks. */
   older: LockState | undefined = undefined;
   newer: LockState | undefined = undefined;
-  /** True while it stands in the list of idle locks. */
+  /** True while the lock is in the list of idle locks. */
   isListed = false;
 
   constructor(range: LockRange) {
     this.range = range;
   }
 
-  /** True when nothing happens to it and nobody uses it. */
+  /** True if the lock has no user and no operation in progress. */
   get isIdle(): boolean {
     return this.readers === 0 && this.writers === 0 && this.isAtRest;
   }
 
-  /** True when nobody waits for it and nothing is under way. */
+  /** True if the lock has no waiter and no operation in progress. */
   get isAtRest(): boolean {
     return (
       this.waiters.length === 0 &&
@@ -77,7 +77,7 @@ export class LockState {
     return (this.writers > 0 && !covers(mode, "write")) || (this.readers > 0 && !covers(mode, "read"));
   }
 
-  /** Takes out the waiters that `served` serves, in the order they came. */
+  /** Removes and returns the waiters that the mode `served` satisfies, in the order of their arrival. */
   takeServed(served: LockMode): readonly Waiter[] {
     const { waiters } = this;
     if (waiters.length === 0) return waiters;
@@ -85,7 +85,7 @@ export class LockState {
     return waiters.filter(({ mode }) => covers(served, mode));
   }
 
-  /** The mode to fall to, or undefined when nothing has to be given up. */
+  /** The mode to downgrade to, or undefined if no downgrade is needed. */
   get target(): LockMode | undefined {
     if (this.isGivingBack) return "null";
     const [first] = this.demands;
@@ -93,7 +93,7 @@ export class LockState {
     return this.demands.reduce((mode, { to }) => weakerMode(mode, to), first.to);
   }
 
-  /** The strongest mode somebody waits for, or undefined when nobody waits. */
+  /** The strongest mode that a waiter needs, or undefined if there is no waiter. */
   get strongestWanted(): LockMode | undefined {
     if (this.waiters.length === 0) return undefined;
     return this.waiters.some(({ mode }) => mode === "write") ? "write" : "read";

@@ -42,7 +42,7 @@ export class LockLostError extends HoldfastError<
   constructor(lock: string, token: bigint, cause?: Error) {
     const why =
       cause === undefined
-        ? " (its lease ran out: this process stood still or reached no server)"
+        ? " (its lease expired: this process was paused or could not reach a server)"
         : firstCause(cause);
     const message = `the lock ${JSON.stringify(lock)} is lost${why}`;
     super("ERR_HOLDFAST_LOCK_LOST", "fenced", message, { lock, token }, cause === undefined ? {} : { cause });

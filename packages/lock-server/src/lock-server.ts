@@ -44,17 +44,17 @@ import { LocksByMember } from "./locks-by-member.ts";
 export interface LockServerConfig {
   /** The term it serves. */
   readonly term: bigint;
-  /** Most locks the table may hold; a request that needs one more is refused. */
+  /** The maximum number of locks in the table; a request that needs one more is refused. */
   readonly locksMax: number;
   /** Recognizes the locks that stand for a part of another lock. By default there are none. */
   readonly partOf?: ((range: LockRange) => LockPart | undefined) | undefined;
   /** Recognizes spans, and the locks that they may cover. By default there are none. */
   readonly placeOf?: ((range: LockRange) => LockPlace | undefined) | undefined;
-  /** The refusal for a request for WRITE whose turn has come; undefined if it may be granted. */
+  /** Returns the refusal code for a WRITE request that is next in line, or undefined if it may be granted. */
   readonly writeRefusal?: ((rid: bigint, range: LockRange) => number | undefined) | undefined;
 }
 
-/** What a lock server may be told. */
+/** The events that a lock server handles. */
 export type LockServerEvent =
   /** A member asks for a mode; `request` is the driver's name for the question. */
   | {
@@ -82,7 +82,7 @@ export type LockServerEvent =
   /** A member said farewell or was evicted; may be repeated. */
   | { readonly type: "remove"; readonly rid: bigint };
 
-/** What a lock server may ask of its driver. */
+/** The effects that a lock server requests from its driver. */
 export type LockServerEffect =
   | {
       readonly type: "grant";
@@ -191,7 +191,7 @@ export class LockServer {
     return this.#phase === "recovering";
   }
 
-  /** The members that keep the recovery from ending. */
+  /** The members that the recovery is still waiting for. */
   get awaited(): readonly bigint[] {
     return [...this.#awaited];
   }
@@ -215,7 +215,7 @@ export class LockServer {
     }
   }
 
-  /** What is in the table now. Walks it. */
+  /** Counts the entries of the lock table. It visits every entry. */
   counts(): LockServerCounts {
     let holderCount = 0;
     let requestCount = 0;

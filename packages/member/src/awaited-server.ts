@@ -30,7 +30,7 @@ const WAIT_EVENTS: ReadonlySet<unknown> = new Set([
 /** Forwards log lines, and remembers the latest reason why this process has no server. */
 export class AwaitedServer implements Logger {
   readonly #log: Logger;
-  #server = "a server, none being known";
+  #server = "a server, but none is known yet";
   #latestEvent: unknown;
   #election: string | undefined;
 
@@ -84,13 +84,16 @@ export class AwaitedServer implements Logger {
           `the server at ${String(address)}, which cannot be reached (${messageOf(err)})`,
         );
       case "session.greeting-timed-out":
-        return this.#setServer(event, `the server at ${String(address)}, which answers and does not greet`);
+        return this.#setServer(
+          event,
+          `the server at ${String(address)}, which accepts the connection but does not complete the greeting`,
+        );
       case "session.find-failed":
         return this.#setServer(event, `the device to tell where the server is (${messageOf(err)})`);
       case "session.refused":
         return this.#setServer(
           event,
-          `a server that lets this process in: the last one refused it (${String(refusal)})`,
+          `a server that admits this process: the last one refused it (${String(refusal)})`,
         );
       case "session.greeted":
         return this.#setServer(

@@ -20,7 +20,7 @@ export class CloseTimeoutError extends HoldfastError<
     super(
       "ERR_HOLDFAST_CLOSE_TIMEOUT",
       "retry",
-      `closing the volume waited ${waitedMs} ms and came as far as "${step}": this member leaves without a word; what was acknowledged stays, and others replay it`,
+      `closing the volume waited ${waitedMs} ms and stopped at the step "${step}": this member leaves without notifying the server; acknowledged writes are safe, and other members replay them`,
       { step, waitedMs },
     );
   }

@@ -202,7 +202,7 @@ function rescueOf({ growsToBlocks, fencesFirst, givesUpJournals }: OpenMemberOpt
 
 function checkLength(what: string, text: string, bytesMax: number): void {
   const { length } = utf8.encode(text);
-  if (length > bytesMax) throw new RangeError(`${what} has at most ${bytesMax} bytes, not ${length}`);
+  if (length > bytesMax) throw new RangeError(`${what} must have at most ${bytesMax} bytes, not ${length}`);
 }
 
 /** The values that {@link openParts} prepares. */
@@ -892,7 +892,7 @@ export class MemberParts {
     if (this.link.hasJoined && !isDeliberate)
       log.error(
         { event: "member.lost", rid: this.rid, err: error },
-        "this process is no member of the volume any more",
+        "this process is no longer a member of the volume",
       );
     this.ending.abort(error);
     this.#unshared.reset();

@@ -241,7 +241,7 @@ export class Member {
     return this.#catalog.rename(name, newName, options);
   }
 
-  /** Destroys a dataset with all its items, for good. Its space returns in the background. @throws {@link DatasetError} when it is unknown. */
+  /** Permanently deletes a dataset and all its items. Its space is freed in the background. @throws {@link DatasetError} when it is unknown. */
   destroyDataset(name: string, options?: DestroyDatasetOptions | AbortSignal): Promise<void> {
     return this.#catalog.destroy(name, options);
   }
@@ -288,7 +288,7 @@ export class Member {
     return await (await this.#parts.objects()).list(options);
   }
 
-  /** Drops a store with all its objects, for good; false if there was none. Its space returns in the background. */
+  /** Drops a store with all its objects, for good; false if there was none. Its space is freed in the background. */
   async dropObjectStore(name: string, options?: Cancellation): Promise<boolean> {
     return await (await this.#parts.objects()).drop(name, options);
   }

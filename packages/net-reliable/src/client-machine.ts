@@ -99,7 +99,7 @@ export class ClientMachine {
     this.#session = new Session(events, true, config.limits);
   }
 
-  /** The member. */
+  /** The member's id. */
   get rid(): bigint {
     return this.#config.rid;
   }

@@ -40,7 +40,7 @@ export const NONCE_BYTES = 32;
 
 /** The values that both sides of a session must share. */
 export interface SessionIdentity {
-  /** The volume. */
+  /** The id of the volume. */
   readonly fsid: bigint;
   /** Hash of all formats the two may exchange. */
   readonly formatHash: bigint;

@@ -2,13 +2,13 @@
  * Limits of a session, each with its reason. Together they bound the memory that one peer can occupy in this process, however it behaves.
  */
 
-/** Greatest number of requests of one side without an answer: far above any working set, and bounded memory. */
+/** The maximum number of unanswered requests of one side. It is far above normal use, and only bounds memory. */
 export const REQUESTS_IN_FLIGHT_MAX = 16_384;
 
-/** Greatest sum of the bodies of one side's unanswered requests: a peer that never answers costs no more. */
+/** The maximum total size of the bodies of one side's unanswered requests. It bounds the memory for a peer that never answers. */
 export const REQUEST_BYTES_MAX: number = 64 * 1024 * 1024;
 
-/** Greatest number of bytes kept for resending to one peer: a peer that never acknowledges costs no more. */
+/** The maximum number of bytes kept for resending to one peer. It bounds the memory for a peer that never acknowledges. */
 export const OUTBOX_BYTES_MAX: number = 64 * 1024 * 1024;
 
 /**
@@ -55,7 +55,7 @@ export const DEFAULT_SESSION_LIMITS: SessionLimits = {
 /** Sessions of one server. Further members are told to retry. */
 export const SESSIONS_MAX = 4096;
 
-/** Connections that may be greeting at the same time; one more cuts off the oldest of them. */
+/** The maximum number of connections that are greeting at the same time. A further connection closes the oldest one. */
 export const GREETING_CONNECTIONS_MAX = 256;
 
 /** Of these, connections from one address, if the transport reports it. One host then cannot use up the limit. */

@@ -24,7 +24,7 @@ export const IDLE_MS_MAX = 60_000;
 /**
  * Decides when to send a heartbeat and when the peer is dead. Call `tick` every `heartbeatMs`.
  *
- * A late tick shows that this process stood still, not that the peer was silent: the peer's bytes may be waiting unread. So a late tick counts
+ * A late tick shows that this process was paused, not that the peer was silent: the peer's bytes may be waiting unread. So a late tick counts
  * as one heartbeat, and the first one of a silence leaves the peer two more.
  */
 export class Liveness {

@@ -69,8 +69,8 @@ export interface ServerMachineConfig extends RetiredOptions {
 }
 
 /**
- * Judges members that are silent beyond `peerTimeoutMs`. One that is not excused counts as disconnected. Its connection stays for
- * `forgetMs` all the same, so that it needs no greeting if it was only busy.
+ * Decides about members that are silent for longer than `peerTimeoutMs`. A member that is not excused counts as disconnected.
+ * Its connection is still kept for `forgetMs`, so that it needs no greeting if it was only busy.
  */
 export interface PeerPatience {
   /** Called at each heartbeat, with the milliseconds since the first call for this silence. */

@@ -101,7 +101,7 @@ export class Session {
     return this.#inbox.bytes;
   }
 
-  /** The announcements of late heartbeats that still hold. */
+  /** The announced heartbeat delays that are still in effect. */
   get idleness(): Idleness {
     return this.#idleFramesCount === this.#receivedSeq + this.#outbox.lastSeq ? this.#idleness : NOT_IDLE;
   }

@@ -6,7 +6,7 @@ export interface SessionTiming {
   readonly heartbeatMs: number;
   /** A peer that was silent for this long is dead: its connection is cut. */
   readonly peerTimeoutMs: number;
-  /** A connection that has not greeted by then is cut. */
+  /** A connection that has not completed its greeting within this time is closed. */
   readonly greetingTimeoutMs: number;
   /** First delay before dialling again. */
   readonly reconnectMinMs: number;

@@ -13,7 +13,7 @@ export interface WaitOptions {
 
 /** The options of a call that may wait for a cache's origin. */
 export interface FetchOptions extends WaitOptions {
-  /** Called now and then while a long wait lasts, with its reason. */
+  /** Called periodically during a long wait, with the reason for the wait. */
   readonly onWait?: ((wait: CacheWait) => void) | undefined;
 }
 
@@ -60,7 +60,7 @@ export type ObjectSource =
   | Iterable<Uint8Array | string>
   | AsyncIterable<Uint8Array | string>;
 
-/** How far a transfer has come. */
+/** The progress of a transfer. */
 export interface ObjectProgress {
   readonly doneBytes: number;
   /** Undefined if the size is unknown. */
@@ -78,9 +78,9 @@ export interface AppendOptions extends TransferOptions {
   readonly size?: number | bigint | undefined;
   /** The media type of a new object. */
   readonly contentType?: string | undefined;
-  /** Fails unless the name has this version. */
+  /** The call fails unless the object has this version. */
   readonly ifVersion?: string | undefined;
-  /** Called with the new version before its commit is asked for. A call that has failed without this has changed nothing. */
+  /** Called with the new version before the commit is requested. A call that fails before this callback has changed nothing. */
   readonly onCommit?: ((version: string) => void) | undefined;
 }
 
@@ -88,23 +88,23 @@ export interface AppendOptions extends TransferOptions {
 export interface PutOptions extends AppendOptions {
   /** The digest that the source must have, in hexadecimal; or true to compute it. It is stored with the object. */
   readonly sha256?: string | boolean | undefined;
-  /** Fails if the name exists. */
+  /** If true, the call fails if the object exists. */
   readonly ifAbsent?: boolean | undefined;
 }
 
 /** How to delete an object. */
 export interface DeleteOptions extends WaitOptions {
-  /** Fails unless the name has this version. */
+  /** The call fails unless the object has this version. */
   readonly ifVersion?: string | undefined;
 }
 
 /** How to open an object. */
 export interface OpenObjectOptions extends FetchOptions {
-  /** Fails unless the name has this version. */
+  /** The call fails unless the object has this version. */
   readonly version?: string | undefined;
-  /** A cache asks its origin first, unless that has confirmed the name within so many milliseconds. */
+  /** A cache revalidates the object first, unless its origin has confirmed it within this many milliseconds. */
   readonly maxAgeMs?: number | undefined;
-  /** False: a cache does not fall back on an old version when its origin fails. */
+  /** If false, a cache does not fall back to an old version when its origin fails. */
   readonly allowStale?: boolean | undefined;
 }
 
@@ -135,9 +135,9 @@ export interface FillOptions extends WaitOptions {
 export interface ListFolderOptions extends FetchOptions {
   /** Starts after this name. */
   readonly after?: string | undefined;
-  /** The most entries; no limit by default. */
+  /** The maximum number of entries. By default there is no limit. */
   readonly limit?: number | undefined;
-  /** True: a cache lists the objects that it holds, without asking its origin. False: it waits for an origin that is down. */
+  /** If true, a cache lists the objects that it holds, without asking its origin. If false, it waits for an origin that is down. */
   readonly cached?: boolean | undefined;
   /** Called with the reason when a cache's origin is down, so that the rest of the listing has only what the cache holds. */
   readonly onPartial?: ((reason: string) => void) | undefined;
@@ -150,7 +150,7 @@ export interface ListObjectsOptions extends ListFolderOptions {
   readonly prefix?: string | undefined;
 }
 
-/** An entry of a folder. Names are whole, with the prefix; the name of a folder ends with "/". */
+/** An entry of a folder. Names include the prefix; the name of a folder ends with "/". */
 export type FolderEntry =
   | ({ readonly type: "object" } & ObjectInfo)
   | { readonly type: "folder"; readonly name: string };
@@ -163,7 +163,7 @@ export interface ObjectStoreInfo {
   readonly filledBytes: number;
   /** The blocks that hold them, in bytes. */
   readonly usedBytes: number;
-  /** What the volume and the limit leave for more. */
+  /** The bytes that can still be stored, given the free space of the volume and the store's limit. */
   readonly freeBytes: number;
   readonly limitBytes?: number;
   readonly isCache: boolean;
@@ -174,26 +174,26 @@ export interface ObjectStoreInfo {
 /** One version of an object. It stays readable until it is closed, even if its name is replaced or deleted. */
 export interface OpenObject extends ObjectInfo, AsyncDisposable {
   /**
-   * Fills `into` from `offset`, and resolves with the number of bytes: fewer than `into` holds only at the end of the object. Only
+   * Fills `into` from `offset`, and resolves with the number of bytes read. A short read occurs only at the end of the object. Only
    * verified bytes reach `into`, and none after the call has settled. Calls may overlap.
    */
   read(offset: number | bigint, into: Uint8Array, options?: FetchOptions): Promise<number>;
   /** A range in chunks of at most 1 MiB, which the caller may keep. */
   stream(options?: RangeOptions): AsyncIterableIterator<Uint8Array>;
-  /** Reads in progress fail. Idempotent. */
+  /** Closes the object. Reads in progress fail. It is idempotent. */
   close(): Promise<void>;
 }
 
 /** Named objects of any size. Calls throw {@link ObjectError}, and reads also {@link ObjectDamagedError}. */
 export interface ObjectStore {
   readonly name: string;
-  /** Stores or replaces an object. It appears whole or not at all, and is durable when the call resolves. */
+  /** Stores or replaces an object. The write is atomic, and is durable when the call resolves. */
   put(name: string, source: ObjectSource, options?: PutOptions): Promise<ObjectInfo>;
-  /** Adds bytes to the end of an object, all or none. A missing object is created. */
+  /** Atomically adds bytes to the end of an object. A missing object is created. */
   append(name: string, source: ObjectSource, options?: AppendOptions): Promise<ObjectInfo>;
-  /** Undefined if there is no such object. A cache asks its origin about a name that it lacks. */
+  /** Returns an object's metadata, or undefined if it does not exist. A cache asks its origin about names that it does not hold. */
   stat(name: string, options?: FetchOptions): Promise<ObjectInfo | undefined>;
-  /** Objects in the order of their names' UTF-8 bytes. A listing is no snapshot. */
+  /** Objects in the order of their names' UTF-8 bytes. A listing is not a snapshot. */
   list(options?: ListObjectsOptions): AsyncIterableIterator<ObjectInfo>;
   /** Like {@link list}, but names with a "/" after the prefix are folded into folders. */
   listFolder(prefix: string, options?: ListFolderOptions): AsyncIterableIterator<FolderEntry>;
@@ -205,7 +205,7 @@ export interface ObjectStore {
   read(name: string, options?: ReadOptions): Promise<Uint8Array>;
   /** Like {@link OpenObject.stream}. The object is opened when the first chunk is requested. */
   stream(name: string, options?: ReadOptions): AsyncIterableIterator<Uint8Array>;
-  /** False if there was no such object. The space returns when the last reader has closed the object. */
+  /** Deletes an object, and returns false if it did not exist. Its space is freed when the last reader has closed the object. */
   delete(name: string, options?: DeleteOptions): Promise<boolean>;
   usage(options?: WaitOptions): Promise<ObjectStoreInfo>;
   /** Fetches the parts of an object that a cache lacks. */

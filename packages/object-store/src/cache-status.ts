@@ -1,7 +1,7 @@
 /** Why a request of a cache waits. */
 export type CacheWaitReason = "no-fetcher" | "origin" | "space" | "poison" | "busy";
 
-/** A wait that lasts. */
+/** A long wait of a request to a cache. */
 export interface CacheWait {
   readonly reason: CacheWaitReason;
   readonly message: string;
@@ -16,7 +16,7 @@ export interface CacheTrouble {
   readonly forMs: number;
 }
 
-/** What a cache holds and does. The counters from `fetchedBytes` on start at 0 with each server. */
+/** The contents and activity of a cache. `fetchedBytes` and the counters after it restart at 0 when the server changes. */
 export interface CacheStatus {
   readonly origin: string | undefined;
   readonly limitBytes: number | undefined;

@@ -22,7 +22,7 @@ export function lazyOrigin(
   open: (signal: AbortSignal) => Promise<Origin>,
 ): Required<Origin> {
   if (Buffer.byteLength(address ?? "") > ORIGIN_ADDRESS_BYTES_MAX)
-    throw new RangeError(`the address of an origin has at most ${ORIGIN_ADDRESS_BYTES_MAX} bytes`);
+    throw new RangeError(`the address of an origin must have at most ${ORIGIN_ADDRESS_BYTES_MAX} bytes`);
   let opening: { readonly origin: Promise<Origin>; readonly closing: AbortController } | undefined;
 
   function opened(signal: AbortSignal): Promise<Origin> {

@@ -187,7 +187,7 @@ function checkHeaders(name: string, headers: unknown): void {
 function checkCredentials(name: string, value: unknown): void {
   const { accessKeyId, secretAccessKey } = Object(value) as Record<string, unknown>;
   if (typeof accessKeyId !== "string" || typeof secretAccessKey !== "string")
-    throw new TypeError(`${name} must have the texts accessKeyId and secretAccessKey`);
+    throw new TypeError(`${name} must have the strings accessKeyId and secretAccessKey`);
 }
 
 function checkUserAgent(name: string, value: unknown): void {

@@ -107,10 +107,10 @@ describe("listings", () => {
     [listing("<Contents><Key>other/a</Key><Size>1</Size></Contents>"), saying(INVALID, "not in the folder")],
     [listing("<Contents><Key>base/a</Key></Contents>"), saying(INVALID, "without a size")],
     [{ status: 200, body: `<ListBucketResult>${object("a")}` }, saying(UNAVAILABLE, "cut short")],
-    [{ status: 200, body: "" }, saying(INVALID, "not of S3")],
+    [{ status: 200, body: "" }, saying(INVALID, "not an S3 response")],
     [
       { status: 200, body: "<ListAllMyBucketsResult></ListAllMyBucketsResult>" },
-      saying(INVALID, "not of S3"),
+      saying(INVALID, "not an S3 response"),
     ],
     [PAGE, saying(INVALID, "web page")],
     [refusal(404, "NoSuchBucket"), saying(DENIED, "no such bucket")],

@@ -25,12 +25,12 @@ export function transportError(
 
 /** Why a text is no address. */
 export function malformed(address: string): string {
-  return `"${address}" is none of tcp://HOST:PORT, tls://HOST:PORT, unix:/PATH`;
+  return `"${address}" is not of the form tcp://HOST:PORT, tls://HOST:PORT or unix:/PATH`;
 }
 
 /** Bytes in the clear would leave this host. */
 export function insecure(address: string, target: HostAddress): TransportError {
-  const reason = `only TLS leaves this host; write ${formatHostAddress({ ...target, type: "tls" })}`;
+  const reason = `connections to other hosts must use TLS; write ${formatHostAddress({ ...target, type: "tls" })}`;
   return transportError("ERR_HOLDFAST_ADDRESS_INSECURE", address, reason);
 }
 

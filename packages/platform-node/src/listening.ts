@@ -20,7 +20,7 @@ export async function listening(server: Server, place: StreamAddress, address: s
     if (systemCode(cause) !== "EADDRINUSE")
       throw transportError("ERR_HOLDFAST_LISTEN", address, reasonOf(cause), cause);
     if (place.type !== "unix" || !isFilePath(place.path) || !(await isFreed(place.path, address))) {
-      const reason = "somebody listens there already";
+      const reason = "the address is already in use";
       throw transportError("ERR_HOLDFAST_ADDRESS_IN_USE", address, reason, cause);
     }
     await listening(server, place, address);

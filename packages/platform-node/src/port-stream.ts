@@ -94,7 +94,7 @@ class PortStream implements ByteStream {
       // Whatever they had to say is here; nobody there listens any more.
       this.#port.close();
     } else {
-      this.#error = new Error(`${this.peer} posted what is no part of a stream`);
+      this.#error = new Error(`${this.peer} posted a message that is not part of a stream`);
       this.#port.close();
     }
   }

@@ -47,7 +47,8 @@ export function dialWithPsk(psk: Buffer, identity: string): ConnectionOptions {
     ...onlyPsk,
     pskCallback: () => ({ psk, identity }),
     // Asked only when the handshake went without our key, by a certificate that somebody trusted signed.
-    checkServerIdentity: () => new Error("the server shows a certificate and does not know the key"),
+    checkServerIdentity: () =>
+      new Error("the server presents a certificate instead of using the pre-shared key"),
   };
 }
 

@@ -17,7 +17,7 @@ import {
 import { cancelledDial, reasonOf, transportError } from "./failures.ts";
 
 const ADDRESS = /^stream:[\w.:/-]{1,200}$/;
-const MALFORMED = "an address of a switchboard is stream:NAME";
+const MALFORMED = "an address of a switchboard must have the form stream:NAME";
 
 /** Makes the near end of a stream to `address`, or throws. */
 export type Connect = (address: string, signal?: AbortSignal) => Promise<ByteStream>;
@@ -59,7 +59,7 @@ export class Switchboard implements Transport {
     checkFunction("accept", accept);
     if (!ADDRESS.test(address)) throw transportError("ERR_HOLDFAST_ADDRESS_INVALID", address, MALFORMED);
     if (this.#listening.has(address))
-      throw transportError("ERR_HOLDFAST_ADDRESS_IN_USE", address, "somebody listens there already");
+      throw transportError("ERR_HOLDFAST_ADDRESS_IN_USE", address, "the address is already in use");
     this.#listening.set(address, accept);
     return {
       address,
@@ -84,5 +84,5 @@ function isAborted(signal: AbortSignal | undefined): boolean {
 }
 
 function nobody(): Promise<ByteStream> {
-  return Promise.reject(new Error("nobody dials from here"));
+  return Promise.reject(new Error("this transport cannot open connections"));
 }

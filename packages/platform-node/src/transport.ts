@@ -264,7 +264,7 @@ async function dialPlain(
   function objection(): string | undefined {
     const { remoteAddress } = socket;
     if (target.type === "unix" || remoteAddress === undefined || isLoopback(remoteAddress)) return undefined;
-    return `${target.host} is ${remoteAddress}, another host, and only TLS leaves this one`;
+    return `${target.host} is ${remoteAddress}, another host, and connections to other hosts must use TLS`;
   }
 }
 

@@ -12,7 +12,7 @@ import { readSlot, type SlotState } from "./slot.ts";
 export interface BlockRange {
   /** First block. */
   readonly address: bigint;
-  /** How many. */
+  /** The number of blocks. */
   readonly count: number;
 }
 

@@ -107,7 +107,7 @@ export type CampaignEffect =
   /** There has been no server for a long time. Only `missing` voters, this one included, report that, but `votes` are required. */
   | { readonly type: "short-of-votes"; readonly missing: number; readonly votes: number };
 
-/** Why a voter without a server has not run for a long time, apart from a lack of votes. */
+/** The reason, other than a lack of votes, why a voter without a server has not started an election for a long time. */
 export type CampaignWait =
   /** This voter has not reached a living server for a long time, but its side is not larger than the server's. */
   | ({ readonly type: "server-stays"; readonly server: Hint } & Sides)
@@ -201,12 +201,12 @@ export class Campaign {
     return deadline;
   }
 
-  /** True while this voter leaves the device alone. An election that it has begun goes on. */
+  /** True while this voter does not access the device. An election that it has already begun continues. */
   get isStandingBy(): boolean {
     return this.#isStandingBy && this.#role !== "candidate" && this.#role !== "server";
   }
 
-  /** True if this voter has heard the latest server, or was it. */
+  /** True if this voter has heard from the latest server, or was that server. */
   get isMember(): boolean {
     return this.#memberTerm > 0n && this.#memberTerm === this.#servedTerm;
   }

@@ -59,7 +59,7 @@ export class Check {
     this.#use = config.region;
   }
 
-  /** True if it met no pristine term: all terms up to the last ready one are touched. */
+  /** True if the check found no unused term: all terms up to the last ready one have been written to. */
   get hasReachedEnd(): boolean {
     return this.#from > this.#ready;
   }

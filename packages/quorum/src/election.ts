@@ -48,8 +48,8 @@ export interface ElectionConfig extends RetiredOptions {
   /** A term known to be touched, where the walk begins; the first of the region when none is known. */
   readonly fromTerm: bigint;
   /**
-   * Yield when a term above this one is touched: a rival was faster, and is perhaps the server by now. Undefined: go
-   * on to the next free term. This is courtesy (E0), not safety.
+   * The attempt yields if a term above this one has been written to, because a faster rival may already be the server.
+   * If undefined, the attempt continues to the next free term. Safety does not depend on this (E0).
    */
   readonly yieldAbove: bigint | undefined;
 }

@@ -26,13 +26,13 @@ import { unlessDamaged } from "./unless-damaged.ts";
 export interface Hint {
   /** The voter. */
   readonly rid: bigint;
-  /** The latest server's term it knows of; 0: none. */
+  /** The term of the latest server that the voter knows of; 0 if it knows none. */
   readonly term: bigint;
   /** Increases with each hint of this voter. A voter counts as alive while its counter changes, so no clocks are compared. */
   readonly counter: number;
-  /** True: it heard the server within the election time-out, or is the server. */
+  /** True if the voter has heard from the server within the election timeout, or is the server. */
   readonly reachesServer: boolean;
-  /** True: it has won `term` and not resigned. */
+  /** True if the voter has won `term` and has not resigned. */
   readonly isServing: boolean;
   /** Where it listens. */
   readonly address: string;

@@ -15,7 +15,7 @@ export interface Leadership {
   readonly terms: TermLimits | undefined;
   /** Sets the term limits for the next commit. */
   limit(terms: TermLimits): void;
-  /** True if the next record will have other term limits than the newest one. */
+  /** True if the term limits of the next record will differ from those of the newest record. */
   readonly hasNews: boolean;
   /** The number of the term's newest record; undefined while another record may be in flight. Only this server writes records of this term. */
   readonly settledSeq?: bigint | undefined;

@@ -33,7 +33,7 @@ export interface CommitRecord {
   readonly address: string;
   /** The committed bytes: at most {@link RECORD_PAYLOAD_BYTES_MAX}, less the size of {@link terms}. This package does not interpret them. */
   readonly payload: Uint8Array;
-  /** How far terms may go; absent where slots are used once until they are renewed. */
+  /** The limits on the terms that may be used; absent where slots are used once until they are renewed. */
   readonly terms?: TermLimits | undefined;
 }
 

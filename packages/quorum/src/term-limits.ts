@@ -20,7 +20,7 @@ import {
 /** The most moves between two renewals. Every record lists them, and a process that opens the volume follows each. */
 export const TERM_EXTENTS_MAX = 12;
 
-/** How far terms may go. */
+/** The limits on the terms that candidates may claim. */
 export interface TermLimits {
   /** The last term that a candidate may claim. */
   readonly open: bigint;

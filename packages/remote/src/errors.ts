@@ -52,7 +52,7 @@ export function outcomeUnknown(address: string, options?: ErrorOptions): ClientE
 
 /** The member that kept the moment of a scan is out of reach. */
 export function scanInterrupted(address: string, options: ErrorOptions): ClientError {
-  const message = `the session with ${address} ended during a scan, and no other has its moment: scan again, or scan a snapshot`;
+  const message = `the session with ${address} ended during a scan, and a new session cannot continue it: scan again, or scan a snapshot`;
   return new ClientError("ERR_HOLDFAST_SCAN_INTERRUPTED", message, { address }, options);
 }
 
@@ -91,7 +91,7 @@ export class MemberGoneError extends HoldfastError<"ERR_HOLDFAST_MEMBER_GONE", R
     super(
       "ERR_HOLDFAST_MEMBER_GONE",
       "retry",
-      "the local member ended before it answered: what was asked last may or may not have happened; ask again",
+      "the local member ended before it answered: the last request may or may not have taken effect; try again",
       {},
     );
   }

@@ -18,7 +18,7 @@ export function checkClientName(name: string): void {
   checkText("name", name);
   if (!NAME.test(name))
     throw new RangeError(
-      `${JSON.stringify(withoutSecrets(name))} is no name of a client: use 1 to 64 letters, digits, dots, dashes and underscores, with no dot or dash first`,
+      `${JSON.stringify(withoutSecrets(name))} is not a valid client name: use 1 to 64 letters, digits, dots, dashes and underscores, with no dot or dash first`,
     );
 }
 

@@ -8,9 +8,8 @@ import { type DatasetVersion, type PartialReceive, described } from "@holdfast/e
 import { ReplicationError } from "./replication-error.ts";
 
 /**
- * Refuses what is no list of versions, and a list that gives two states one place in the order.
- *
- * A guid may come several times: a bookmark has the one of its snapshot, and a copy of a snapshot the one of the original.
+ * Checks that a value is a list of versions in which no two states have the same order number.
+ * A guid may occur several times: a bookmark has the guid of its snapshot, and a copy of a snapshot has the guid of the original.
  *
  * @param name - What is checked, for the message: "the versions of tank/home".
  * @throws {@link ReplicationError} `ERR_HOLDFAST_REPLICATION_PEER`
@@ -20,7 +19,7 @@ export function checkVersions(name: string, value: unknown): asserts value is re
 }
 
 /**
- * Refuses what doesn't describe the beginning of a stream; undefined stands for none.
+ * Checks that a value describes a partially received stream. Undefined means that there is none.
  *
  * @param name - What is checked, for the message.
  * @throws {@link ReplicationError} `ERR_HOLDFAST_REPLICATION_PEER`

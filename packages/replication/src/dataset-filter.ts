@@ -2,8 +2,8 @@ import { described } from "@holdfast/environment/internal";
 import { findRule, parseRules } from "./dataset-pattern.ts";
 
 /**
- * Reads which datasets are meant: patterns that lead to "ok" or true for those that are, "!" or false for those that are not. A
- * dataset that no pattern fits is not meant.
+ * Parses a dataset filter. Each pattern maps to "ok" or true to include datasets, or to "!" or false to exclude them.
+ * A dataset that matches no pattern is excluded.
  *
  * @example
  * const isIncluded = parseDatasetFilter({ "pool/data<": "ok", "pool/data/tmp<": "!" });

@@ -9,12 +9,12 @@ import { findPathProblem, findRule, isBelow, parseRules } from "./dataset-patter
 import { ReplicationError } from "./replication-error.ts";
 import { checkTextList } from "./text-list.ts";
 
-/** Tells where a dataset goes; undefined if it goes nowhere. */
+/** Returns the target path of a dataset, or undefined if the dataset is excluded. */
 export type DatasetMapping = (path: string) => string | undefined;
 
 /**
- * Reads where datasets go: patterns that lead to a path at the target, or to "!" for datasets that stay out. A dataset that no pattern
- * fits stays out, too. Paths begin with the pool.
+ * Parses a dataset mapping. Each pattern maps to a path at the target, or to "!" to exclude datasets.
+ * A dataset that matches no pattern is also excluded. Paths begin with the pool.
  *
  * @example
  * const targetOf = parseDatasetMapping({ "pool/data<": "backup/data", "pool/data/tmp<": "!" });
@@ -39,8 +39,8 @@ export function parseDatasetMapping(rules: Readonly<Record<string, string>>): Da
 }
 
 /**
- * Checks where a mapping leads these datasets: each needs a place of its own, and stands below another one at the target only if it does
- * so at the source.
+ * Checks a mapping for these datasets. Each dataset needs its own target path, and may be below another dataset at the target only if it
+ * is below that dataset at the source.
  *
  * @throws {@link ReplicationError} `ERR_HOLDFAST_REPLICATION_RULE`, which names both datasets.
  */

@@ -76,7 +76,7 @@ const pathFaults: readonly PathFault[] = [
     fault: /[*?]/,
     explain: (path, index) => {
       const parent = path.slice(0, Math.max(0, path.lastIndexOf("/", index)));
-      return `is no wildcard: write "${parent}<" for ${parent === "" ? "all datasets" : `${parent} and all below it`}`;
+      return `is not a wildcard: write "${parent}<" for ${parent === "" ? "all datasets" : `${parent} and all below it`}`;
     },
   },
   // At the start of a name it is one: people call subvolumes "@home".
@@ -84,7 +84,7 @@ const pathFaults: readonly PathFault[] = [
     fault: /(?<=[^/])[@#]/,
     explain: (path, index) => `begins the name of a version: write "${path.slice(0, index)}" for its dataset`,
   },
-  { fault: /[>|\p{Cc}]/u, explain: () => "is in no dataset's name: leave it out" },
+  { fault: /[>|\p{Cc}]/u, explain: () => "is not allowed in a dataset's name: leave it out" },
   {
     fault: emptyName,
     explain: (path) => `has no name beside it: write "${path.split("/").filter(Boolean).join("/")}"`,

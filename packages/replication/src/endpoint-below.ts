@@ -18,7 +18,7 @@ import { checkPath } from "./remote/endpoint-messages.ts";
 
 type Endpoint = DatasetSender & DatasetReceiver;
 
-/** What `endpoint` has at `path` and below; the whole of it for "". Closing it closes the endpoint. */
+/** Returns the part of `endpoint` at `path` and below; "" selects all of it. Closing the result closes `endpoint`. */
 export function endpointBelow(endpoint: Endpoint, path: string): Endpoint {
   objectWith("datasets", "dataset", "nameOf")("endpoint", endpoint);
   checkPath("path", path);

@@ -22,7 +22,7 @@ import {
 import { checkPartial, sortVersions } from "./check-versions.ts";
 import { chainSteps } from "./transfer-steps.ts";
 
-/** What both sides have of one dataset, and what is wanted. */
+/** The versions of one dataset on both sides, and the replication policy. */
 export interface PlanInput {
   /** All versions of the sender, in any order. */
   readonly sender: readonly DatasetVersion[];
@@ -30,11 +30,11 @@ export interface PlanInput {
   readonly receiver: readonly DatasetVersion[] | undefined;
   /** The beginning of a stream that the receiver has kept. */
   readonly partial?: PartialReceive | undefined;
-  /** What a first transfer brings: the newest chosen snapshot, all of them, or nothing at all: then it is refused. */
+  /** The snapshots of a first transfer: the newest chosen snapshot, or all chosen snapshots. "none" refuses a first transfer. */
   readonly initial: "newest" | "all" | "none";
-  /** Which chosen snapshots are transferred: `all`, or `none` but the newest. `none` is true for first transfers too. */
+  /** Whether `all` chosen snapshots are transferred, or only the newest (`none`). `none` also applies to first transfers. */
   readonly intermediate: "all" | "none";
-  /** Chooses the snapshots to transfer; all without it. One that is not chosen may still be what a stream is built on. */
+  /** Chooses the snapshots to transfer; by default all. A snapshot that is not chosen may still be the base of a stream. */
   readonly isChosen?: ((version: DatasetVersion) => boolean) | undefined;
   /** True if a stream can only be built on the newest snapshot that the receiver has. */
   readonly baseIsNewest: boolean;
@@ -42,7 +42,7 @@ export interface PlanInput {
   readonly ranges: boolean;
 }
 
-/** What is to be done for one dataset. Lists of versions go from older to newer. */
+/** The replication plan for one dataset. Lists of versions go from older to newer. */
 export type DatasetPlan =
   | {
       /** There is something to transfer: `steps`, in this order. */
@@ -104,7 +104,7 @@ export type DatasetPlan =
 /**
  * Plans the replication of one dataset.
  *
- * @throws {@link ReplicationError} `ERR_HOLDFAST_REPLICATION_PEER` if what a side says of its versions contradicts itself.
+ * @throws {@link ReplicationError} `ERR_HOLDFAST_REPLICATION_PEER` if a side reports inconsistent versions.
  */
 export function planDataset(input: PlanInput): DatasetPlan {
   checkOptions<PlanInput>("input", input, { ...choiceChecks, ...sideChecks });

@@ -15,7 +15,7 @@ import { Throttle } from "./run/throttle.ts";
 import { Turns } from "./run/turns.ts";
 import { surveyVolumes } from "./run/volume-survey.ts";
 
-/** A replication that goes on. It may be iterated, once, for its events; they end with the run. */
+/** A running replication. It can be iterated once for its events, which end when the run ends. */
 export interface ReplicationRun extends AsyncIterable<ReplicationEvent> {
   /**
    * How it ended. A dataset that failed is in the report.

@@ -24,7 +24,7 @@ const categories: Readonly<Record<ReplicationErrorCode, ErrorCategory>> = {
   ERR_HOLDFAST_REPLICATION_STALLED: "retry",
 };
 
-/** A replication that can't be planned, or did not go on. */
+/** A replication cannot be planned, or cannot continue. */
 export class ReplicationError extends HoldfastError<ReplicationErrorCode> {
   constructor(code: ReplicationErrorCode, message: string, facts: Facts = {}, options?: ErrorOptions) {
     super(code, categories[code], message, facts, options);

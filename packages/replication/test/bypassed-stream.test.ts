@@ -76,6 +76,6 @@ test("a stream of which nothing moves is given up, wherever its bytes go", async
 
   expect(report.outcomes[0]).toMatchObject({
     state: "failed",
-    reason: expect.stringContaining("did not move for 5 s"),
+    reason: expect.stringContaining("made no progress for 5 s"),
   });
 });

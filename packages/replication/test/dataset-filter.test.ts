@@ -64,8 +64,8 @@ test.each(["/pool/a", "pool//a", "pool/a/", "pool/a/../b", "pool/a/."])(
 test.each([
   ["pool/a<<", '"<" at character 7 is out of place: only a pattern has a "<", and only one, at its end'],
   ["pool<a", '"<" at character 5 is out of place: only a pattern has a "<", and only one, at its end'],
-  ["pool/data/*", '"*" at character 11 is no wildcard: write "pool/data<" for pool/data and all below it'],
-  ["*", '"*" at character 1 is no wildcard: write "<" for all datasets'],
+  ["pool/data/*", '"*" at character 11 is not a wildcard: write "pool/data<" for pool/data and all below it'],
+  ["*", '"*" at character 1 is not a wildcard: write "<" for all datasets'],
   ["pool/data@daily", '"@" at character 10 begins the name of a version: write "pool/data" for its dataset'],
   ["pool/a|b", '"|" at character 7 is in no dataset\'s name: leave it out'],
   ["pool/a\tb", '"\\t" at character 7 is in no dataset\'s name: leave it out'],

@@ -156,11 +156,13 @@ test("a newer stream for a dataset ends an older one whose client may be gone", 
   const next = await handleStream({ rid: 2n, command: COMMAND, body, stream: source.send("", step), signal });
 
   expect(new TextDecoder().decode(next.body)).toBe("{}");
-  expect(new TextDecoder().decode((await stuck).body)).toContain("a newer stream for the same dataset came");
+  expect(new TextDecoder().decode((await stuck).body)).toContain(
+    "a newer stream for the same dataset has arrived",
+  );
 });
 
 test.each([
-  ["no JSON", "nonsense", "the other end sent no JSON"],
+  ["no JSON", "nonsense", "the other end sent invalid JSON"],
   ["an unknown call", '{"call":"format"}', 'call must be one that this release knows, not "format"'],
   [
     "a path out of the root",

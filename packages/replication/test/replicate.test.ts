@@ -135,7 +135,7 @@ describe("conflicts", () => {
     expect(report.isInSync).toBe(false);
     expect(report.outcomes[0]?.state).toBe("diverged");
     expect(report.outcomes[0]?.reason).toBe(
-      'backup has a snapshot ("mine") that tank has not, made after "one", the newest common one. To destroy them and go on: `memory rollback backup@one`. To keep it and start anew: `memory rename backup backup.old`.',
+      'backup has a snapshot ("mine") that tank lacks, made after "one", the newest common one. To destroy them and go on: `memory rollback backup@one`. To keep it and start anew: `memory rename backup backup.old`.',
     );
     expect((await world.target.dataset(""))?.versions).toHaveLength(2);
   });
@@ -220,7 +220,7 @@ describe("bad days", () => {
     const report = await world.run({ attempts: 2 });
 
     expect(states(report)).toEqual({ "": "replicated", a: "failed", b: "replicated" });
-    expect(report.outcomes[1]?.reason).toBe("the stream of tank/a@one did not move for 300 s");
+    expect(report.outcomes[1]?.reason).toBe("the stream of tank/a@one made no progress for 300 s");
     expect(world.source.holdsCount).toBe(0);
   });
 
@@ -235,7 +235,7 @@ describe("bad days", () => {
     const report = await world.run();
 
     expect(states(report)).toEqual({ "": "replicated", a: "failed", "a/b": "failed", aa: "replicated" });
-    expect(report.outcomes[2]?.reason).toBe("backup/a has to be there first, and failed");
+    expect(report.outcomes[2]?.reason).toBe("backup/a must exist first, but its replication failed");
   });
 
   test("the sender's error is told, not what the receiver makes of it", async () => {

@@ -205,7 +205,7 @@ function openFooter(payload: Uint8Array, ref: SegmentRef): SegmentFooter {
     compareBytes(footer.first, ref.first) === 0 &&
     compareBytes(footer.last, ref.last) === 0;
   if (!isMeant) {
-    throw new StaleSegmentError(`the manifest describes segment ${ref.id} otherwise than its footer does`, {
+    throw new StaleSegmentError(`the manifest entry of segment ${ref.id} does not match its footer`, {
       segment: ref.id,
       block: ref.footer.address,
     });

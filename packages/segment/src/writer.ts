@@ -185,7 +185,7 @@ export class SegmentWriter {
    * @throws RangeError when nothing was added.
    */
   async finish(): Promise<SegmentRef> {
-    if (this.#itemCount === 0) throw new RangeError("a segment holds at least one item");
+    if (this.#itemCount === 0) throw new RangeError("a segment must hold at least one item");
     invariant(this.#state !== "closed", "a segment is finished once");
     this.#state = "closed";
     this.#closeBlock();

@@ -33,7 +33,7 @@ export class DeviceNotSharedError extends HoldfastError<
     super(
       "ERR_HOLDFAST_DEVICE_NOT_SHARED",
       "usage",
-      `the server at ${address} is alive, but ${device} does not show what it writes. If both use one disk, a cache on one of the hosts hides the writes, and a second server would destroy data: turn that cache off. If this device is a copy, say so once with "${command}", or with the option isCopy`,
+      `the server at ${address} is alive, but ${device} does not show what it writes. If both use one disk, a cache on one of the hosts hides the writes, and a second server would destroy data: turn that cache off. If this device is a copy, confirm that once with "${command}", or with the option isCopy`,
       { device, address },
     );
   }
@@ -75,7 +75,7 @@ export class SessionRefusedError extends HoldfastError<
       "usage",
       serverRelease === undefined
         ? `the server refused this member with code ${refusal}: it serves another volume`
-        : `the volume is served by Holdfast ${serverRelease}, this is Holdfast ${RELEASE}, and members of one volume are of one release: use ${serverRelease} here too, or stop its members and then start this one`,
+        : `the volume is served by Holdfast ${serverRelease}, this is Holdfast ${RELEASE}, and members of one volume must run the same release: use ${serverRelease} here too, or stop its members and then start this one`,
       { refusal },
     );
   }
@@ -107,7 +107,7 @@ export class OwnAddressError extends HoldfastError<
     super(
       "ERR_HOLDFAST_OWN_ADDRESS",
       "io",
-      `the server of term ${term} makes room for another one: for ${waitedMs} ms its own process did not reach it at ${address}; see that this host can dial that address, it serves again then; or open the volume again and listen at another one`,
+      `the server of term ${term} steps down: for ${waitedMs} ms its own process could not reach it at ${address}; it can serve again once this host can connect to that address; or open the volume again and listen at another address`,
       { term, address },
       options,
     );
@@ -136,7 +136,7 @@ export class FlushFailedError extends HoldfastError<"ERR_HOLDFAST_FLUSH_FAILED",
     super(
       "ERR_HOLDFAST_FLUSH_FAILED",
       "io",
-      `member ${hexId(rid)} could not write and left the volume${firstCause(options?.cause)}: what was acknowledged stands in its journal and others replay it; open the volume again when the device takes writes`,
+      `member ${hexId(rid)} could not write and left the volume${firstCause(options?.cause)}: its acknowledged writes are in its journal, and other members replay them; open the volume again when the device accepts writes`,
       { rid },
       options,
     );
@@ -177,7 +177,7 @@ export function fenceRefused(rid: bigint, cause: OperationRefusedError): FenceRe
       return new FenceRefusedError(
         "ERR_HOLDFAST_FENCE_UNKNOWN",
         rid,
-        "is no member, and nothing of it is in quarantine: it was released already, or never was",
+        "is not a member, and has no blocks in quarantine: it was already released, or never was a member",
         { cause },
       );
     default:
@@ -197,7 +197,7 @@ export class NoSpaceError extends HoldfastError<NoSpaceErrorCode, { readonly blo
   constructor(blocks: number, what: string, code: NoSpaceErrorCode = "ERR_HOLDFAST_NO_SPACE", url?: string) {
     const remedy =
       code === "ERR_HOLDFAST_NO_SPACE"
-        ? 'the rest is kept for deletions, upkeep and new members; delete data, destroy snapshots, release quarantined space, or make a larger volume of it with "holdfast grow"'
+        ? 'the rest is kept for deletions, upkeep and new members; delete data, destroy snapshots, release quarantined space, or enlarge the volume with "holdfast grow"'
         : `dead members may still write to much of it: ${fenceRemedy(url)}`;
     const missing = blocks > 1 ? `${blocks} free blocks` : "free blocks";
     super(code, "retry", `the volume has no ${missing} for ${what}: ${remedy}`, { blocks });
@@ -210,7 +210,7 @@ export class CheckOutrunError extends HoldfastError<"ERR_HOLDFAST_CHECK_OUTRUN",
     super(
       "ERR_HOLDFAST_CHECK_OUTRUN",
       "retry",
-      "the server commits faster than this process reads the device: check on the server's host, or when less is written",
+      "the server commits faster than this process reads the device: check on the server's host, or when there are fewer writes",
       {},
     );
   }

@@ -83,7 +83,7 @@ export class VolumeTooSmallError extends HoldfastError<
 export function layoutFor(sizeBytes: bigint, termsMax: number = defaultTerms(sizeBytes)): VolumeLayout {
   if (sizeBytes < VOLUME_BYTES_MIN) throw new VolumeTooSmallError(sizeBytes);
   if (!Number.isInteger(termsMax) || termsMax < TERMS_MIN)
-    throw new RangeError(`a volume has at least ${TERMS_MIN} terms, not ${termsMax}`);
+    throw new RangeError(`a volume needs at least ${TERMS_MIN} terms, not ${termsMax}`);
   const blockCount = sizeBytes / BigInt(BLOCK_BYTES);
   const perArea = 2n * BigInt(termsMax);
   const slotsBlock = HINTS_BLOCK + BigInt(HINTS_COUNT);

@@ -7,7 +7,7 @@ export interface RecentError {
   /** Its name in docs/reference/logs.md. */
   readonly event: string;
   readonly message: string;
-  /** How often it was logged, with less than a day in between. */
+  /** The number of times that it was logged, with less than a day between occurrences. */
   readonly count: number;
 }
 

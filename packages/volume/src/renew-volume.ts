@@ -91,10 +91,10 @@ export interface RenewReport {
 const REASONS = {
   alive: "while these are alive and voting: stop every member, then try again: ",
   unconfirmed: "while these are not confirmed dead: ",
-  renewing: "by two at once: wait until this one is done: ",
+  renewing: "by two processes at once: wait until this one is done: ",
   "renewing-elsewhere":
-    'by two at once: wait until this one is done; if it has died, make sure that it can never write to the device again, then try again with "--fenced RID": ',
-  worn: 'by itself any more, since too many renewals were interrupted, or blocks for them cannot be read: run "holdfast renew" while nothing else has the volume open',
+    'by two processes at once: wait until this one is done; if it has died, make sure that it can never write to the device again, then try again with "--fenced RID": ',
+  worn: 'automatically any more, since too many renewals were interrupted, or blocks for them cannot be read: run "holdfast renew" while nothing else has the volume open',
 } as const;
 
 /** The term slots cannot be renewed now. */

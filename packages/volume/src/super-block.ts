@@ -325,14 +325,14 @@ function check(superBlock: SuperBlock, device: BlockDevice, formatHash: bigint, 
   if (superBlock.formatHash !== expectedHash) {
     throw new VolumeError(
       "ERR_HOLDFAST_FORMAT_HASH",
-      `${device.url} was made by a build that is no release (format version ${formatVersion}, hash ${hexId(superBlock.formatHash)}, ours ${hexId(expectedHash)}): use that build, or copy the data out with it`,
+      `${device.url} was made by a build that is not a release (format version ${formatVersion}, hash ${hexId(superBlock.formatHash)}, ours ${hexId(expectedHash)}): use that build, or copy the data out with it`,
       device.url,
     );
   }
   if (expectedFsid !== undefined && superBlock.fsid !== expectedFsid) {
     throw new VolumeError(
       "ERR_HOLDFAST_VOLUME_FSID",
-      `${device.url} is volume ${hexId(superBlock.fsid)}, ${hexId(expectedFsid)} was asked for`,
+      `${device.url} is volume ${hexId(superBlock.fsid)}, but ${hexId(expectedFsid)} was expected`,
       device.url,
     );
   }
@@ -364,7 +364,7 @@ function checkGeometry({ blockCount, termsMax, votes }: SuperBlock, device: Bloc
   }
   throw new VolumeError(
     "ERR_HOLDFAST_SUPER_CORRUPT",
-    `the super block of ${device.url} describes a volume that cannot be: ${blockCount} blocks, ${termsMax} terms, ${votes} votes; restore block ${SUPER_BLOCK} and the volume's last block from a copy`,
+    `the super block of ${device.url} describes an impossible volume: ${blockCount} blocks, ${termsMax} terms, ${votes} votes; restore block ${SUPER_BLOCK} and the volume's last block from a copy`,
     device.url,
   );
 }

@@ -137,8 +137,8 @@ export function checkTiming(timing: MemberTiming): void {
   const breakMs = Math.min(recoveryMs, memberTimeoutMs);
   if (leaseIsOverMs(leaseMs) >= breakMs)
     throw new RangeError(
-      `a lease of ${leaseMs} ms is not over when locks are broken after ${breakMs} ms: recoveryMs and memberTimeoutMs must be more than ${CLOCK_RATE_MARGIN} times leaseMs`,
+      `a lease of ${leaseMs} ms has not expired when locks are broken after ${breakMs} ms: recoveryMs and memberTimeoutMs must be more than ${CLOCK_RATE_MARGIN} times leaseMs`,
     );
   if (!(ownLeaseMs > 0 && ownLeaseMs <= leaseMs))
-    throw new RangeError(`ownLeaseMs is more than 0 and at most leaseMs, ${leaseMs}, not ${ownLeaseMs}`);
+    throw new RangeError(`ownLeaseMs must be more than 0 and at most leaseMs, ${leaseMs}, not ${ownLeaseMs}`);
 }

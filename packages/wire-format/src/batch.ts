@@ -87,7 +87,7 @@ export function batchLength({ view }: FrameSpace, offset: number, end: number): 
   if (framesBytes > BATCH_FRAMES_BYTES_MAX)
     throw new FrameError(
       "ERR_HOLDFAST_FRAME_TOO_LONG",
-      `a batch announces ${framesBytes} bytes, ${BATCH_FRAMES_BYTES_MAX} are allowed`,
+      `a batch announces ${framesBytes} bytes, but at most ${BATCH_FRAMES_BYTES_MAX} are allowed`,
       framesBytes,
     );
   if (view.getInt32(offset + 28, true) !== 0)

@@ -14,7 +14,7 @@ import { HASH128_BYTES, hash128 } from "./hash128.ts";
 import { compareBytes } from "./key.ts";
 import { type StructCodec, struct } from "./struct.ts";
 
-/** What a block says of itself. The table in docs/formats is made from the declaration below. */
+/** The header of a block. The table in docs/formats is made from the declaration below. */
 export interface BlockHeader {
   /** CRC-32C of bytes 4 … 4095. */
   readonly checksum: number;
@@ -58,7 +58,7 @@ export const BLOCK_MAGIC = 0x31424648;
 /** Bytes of payload that a block holds: 4032. */
 export const BLOCK_PAYLOAD_BYTES: number = BLOCK_BYTES - BlockHeader.sizeBytes;
 
-/** Every type of block on a volume; a number is never given twice. */
+/** Every type of block on a volume; a number is never reused. */
 export const BlockType = {
   super: 1,
   hint: 2,
@@ -75,7 +75,7 @@ export const BlockType = {
   limitedRecord: 12,
 } as const;
 
-/** What the writer of a block says of it. */
+/** The header fields that the writer of a block supplies. */
 export type BlockIdentity = Pick<BlockHeader, "fsid" | "address" | "term" | "writer" | "seq" | "type">;
 
 /** What the reader of a block expects. */
@@ -93,7 +93,7 @@ export interface OpenedBlock {
   readonly payload: Uint8Array;
 }
 
-/** What a parent keeps of its child, so that a lost, misdirected or stale block is an error, never data. */
+/** A parent's reference to a child block. It lets the reader detect a lost, misdirected or stale block. */
 export interface BlockRef {
   /** Number of the block. */
   readonly address: bigint;
@@ -110,7 +110,7 @@ export const BlockRef: StructCodec<BlockRef> = struct("BlockRef", {
   hash: bytes(HASH128_BYTES),
 });
 
-/** The reference that names nothing: address 0, where no tree node can be. */
+/** The null reference. Its address is 0, where no tree node can be stored. */
 export const NO_BLOCK: BlockRef = { address: 0n, seq: 0n, hash: new Uint8Array(HASH128_BYTES) };
 
 /**
@@ -136,7 +136,7 @@ export function sealBlock(identity: BlockIdentity, payload: Uint8Array): Uint8Ar
  */
 export function resealBlock(identity: BlockIdentity, length: number, block: Uint8Array): void {
   if (block.length !== BLOCK_BYTES)
-    throw new RangeError(`a block has ${BLOCK_BYTES} bytes, not ${block.length}`);
+    throw new RangeError(`a block must have ${BLOCK_BYTES} bytes, not ${block.length}`);
   checkLength(length);
   block.fill(0, BlockHeader.sizeBytes + length);
   const view = new DataView(block.buffer, block.byteOffset, BLOCK_BYTES);
@@ -165,7 +165,7 @@ const checkObject = objectWith();
 
 function checkLength(payloadBytes: number): void {
   if (payloadBytes > BLOCK_PAYLOAD_BYTES)
-    throw new RangeError(`a block holds ${BLOCK_PAYLOAD_BYTES} bytes, not ${payloadBytes}`);
+    throw new RangeError(`a block holds at most ${BLOCK_PAYLOAD_BYTES} bytes, not ${payloadBytes}`);
 }
 
 /**
@@ -190,7 +190,7 @@ export function openBlock(block: Uint8Array, expected: BlockExpectation): Opened
   if (magic !== BLOCK_MAGIC) {
     throw new BlockError(
       "ERR_HOLDFAST_BLOCK_MAGIC",
-      `block ${address} is not one of ours: its magic is 0x${magic.toString(16)}`,
+      `block ${address} is not a Holdfast block: its magic is 0x${magic.toString(16)}`,
       { block: address, magic },
     );
   }
@@ -214,7 +214,7 @@ export function openBlock(block: Uint8Array, expected: BlockExpectation): Opened
   ) {
     throw new BlockError(
       "ERR_HOLDFAST_BLOCK_CONTENT",
-      `block ${address} has a payload of impossible length ${header.length} or bytes behind it`,
+      `block ${address} has a payload of impossible length ${header.length} or non-zero bytes after the payload`,
       { block: address, length: header.length },
     );
   }
@@ -235,7 +235,7 @@ export function openReferencedBlock(
   if (opened.header.seq !== ref.seq || compareBytes(hash128(block), ref.hash) !== 0) {
     throw new BlockError(
       "ERR_HOLDFAST_BLOCK_STALE",
-      `block ${ref.address} holds another write (seq ${opened.header.seq}) than the one meant (seq ${ref.seq}): the device lost a write, or this is a copy that was made while somebody wrote; copy it again from a snapshot, or while nobody writes`,
+      `block ${ref.address} holds a different write (seq ${opened.header.seq}) than expected (seq ${ref.seq}): the device lost a write, or this copy was made while the volume was being written; copy it again from a snapshot, or while no process writes`,
       { block: ref.address, found: opened.header.seq, wanted: ref.seq },
     );
   }
@@ -277,7 +277,7 @@ function checkIdentity(header: BlockHeader, expected: BlockExpectation): void {
   if (header.address !== block) {
     throw new BlockError(
       "ERR_HOLDFAST_BLOCK_MISDIRECTED",
-      `block ${block} holds what belongs to block ${header.address}`,
+      `block ${block} holds the contents of block ${header.address}`,
       { block, address: header.address },
     );
   }

@@ -1,9 +1,9 @@
 import { HoldfastError } from "@holdfast/environment";
 
-/** Where a block that failed stood and what was found there. */
+/** The address of an invalid block, and the values that were found there. */
 export interface BlockFacts {
   readonly [fact: string]: string | number | bigint;
-  /** Number of the block that was meant. */
+  /** The number of the block that was requested. */
   readonly block: bigint;
 }
 
@@ -18,7 +18,7 @@ export type BlockErrorCode =
   | "ERR_HOLDFAST_BLOCK_STALE"
   | "ERR_HOLDFAST_BLOCK_CONTENT";
 
-/** A block that is not what was expected at its place. */
+/** A block does not have the content that was expected at its address. */
 export class BlockError extends HoldfastError<BlockErrorCode, BlockFacts> {
   constructor(code: BlockErrorCode, message: string, facts: BlockFacts, options?: ErrorOptions) {
     super(code, "corruption", message, facts, options);
@@ -32,7 +32,7 @@ export type FrameErrorCode =
   | "ERR_HOLDFAST_FRAME_TOO_LONG"
   | "ERR_HOLDFAST_FRAME_HEADER";
 
-/** A frame that breaks the format; the connection it came by is of no further use. */
+/** A frame violates the format. Its connection cannot be used any more. */
 export class FrameError extends HoldfastError<FrameErrorCode, { readonly detail: number }> {
   constructor(code: FrameErrorCode, message: string, detail: number) {
     super(code, "protocol", message, { detail });
@@ -45,7 +45,7 @@ export type MessageErrorCode =
   | "ERR_HOLDFAST_MESSAGE_LIMIT"
   | "ERR_HOLDFAST_MESSAGE_SHAPE";
 
-/** A message body that is not what its command says. */
+/** A message body does not have the format that its command requires. */
 export class MessageError extends HoldfastError<MessageErrorCode, { readonly message: string }> {
   constructor(code: MessageErrorCode, message: string, name: string, options?: ErrorOptions) {
     super(code, "protocol", message, { message: name }, options);

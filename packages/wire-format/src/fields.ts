@@ -11,7 +11,7 @@ import {
   wrongType,
 } from "@holdfast/environment/internal";
 
-/** One kind of field: how its value stands in bytes. */
+/** A type of field, and the encoding of its value in bytes. */
 export interface Field<T> {
   /** Name of the kind, part of the format hash and of the documentation table. */
   readonly kind: string;
@@ -19,7 +19,7 @@ export interface Field<T> {
   readonly sizeBytes: number;
   /** @throws RangeError when the value does not fit. */
   write(view: DataView, offset: number, value: T): void;
-  /** @throws RangeError when the bytes are no such value. */
+  /** @throws RangeError when the bytes are not a valid value of this type. */
   read(view: DataView, offset: number): T;
 }
 

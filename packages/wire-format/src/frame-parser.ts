@@ -36,8 +36,8 @@ export class FrameParser {
   }
 
   /**
-   * Takes the next bytes and calls `onFrame` for each frame of the batches they complete, in order; a frame, which is
-   * one object filled anew, and its body are valid only during the call. Once `onFrame` has returned false, or the
+   * Takes the next bytes and calls `onFrame` for each frame of the batches they complete, in order; the frame object is reused, so it and
+   * its body are valid only during the call. Once `onFrame` has returned false, or the
    * format was broken, all further bytes are dropped.
    *
    * @throws {@link FrameError} at the first batch or frame that breaks the format; no frame of a damaged batch is passed on.

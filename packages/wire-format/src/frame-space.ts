@@ -3,9 +3,9 @@ import { FrameError } from "./errors.ts";
 /** Bytes that hold frames, with the view that reads and writes them; made once for many frames. */
 export interface FrameSpace {
   readonly bytes: Uint8Array;
-  /** Of the same bytes. */
+  /** A view of the same bytes. */
   readonly view: DataView;
-  /** What the bytes are part of, and where they start in it: asking them for it costs as much as a frame's header. */
+  /** The underlying buffer of the bytes, and their offset in it. Both are cached, because reading them costs as much as a frame's header. */
   readonly buffer: ArrayBufferLike;
   readonly bufferOffset: number;
 }

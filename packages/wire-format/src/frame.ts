@@ -53,7 +53,7 @@ export const FRAME_FLAG_RESPONSE = 1;
 const SIZE_BITS = 24;
 const SIZE_MASK = 0xff_ffff;
 
-/** What a frame itself says. */
+/** The header fields of a frame. */
 export interface FrameHeader {
   /** Names a request and its response. */
   readonly id: number;
@@ -83,7 +83,7 @@ export function writeFrame(
 ): number {
   const { length } = body;
   if (length > FRAME_BODY_BYTES_MAX)
-    throw new RangeError(`a frame's body has at most ${FRAME_BODY_BYTES_MAX} bytes, not ${length}`);
+    throw new RangeError(`a frame's body must have at most ${FRAME_BODY_BYTES_MAX} bytes, not ${length}`);
   const start = offset + FRAME_HEADER_BYTES;
   const end = start + length;
   if (end > bytes.length) throw new RangeError(`a frame of ${end - offset} bytes does not fit at ${offset}`);
@@ -165,7 +165,7 @@ export function parseFrame(
   if (size > FRAME_BODY_BYTES_MAX)
     throw new FrameError(
       "ERR_HOLDFAST_FRAME_TOO_LONG",
-      `a frame announces ${size} bytes, ${FRAME_BODY_BYTES_MAX} are allowed`,
+      `a frame announces ${size} bytes, but at most ${FRAME_BODY_BYTES_MAX} are allowed`,
       size,
     );
   const next = start + size;
@@ -193,7 +193,7 @@ export function frameIdAt({ view }: FrameSpace, offset: number): number {
 function truncated(wantedBytes: number | undefined, bytes: number): FrameError {
   return new FrameError(
     "ERR_HOLDFAST_FRAME_TRUNCATED",
-    `a frame of ${wantedBytes ?? "unknown"} bytes stands in ${bytes}`,
+    `a frame of ${wantedBytes ?? "unknown"} bytes does not match its buffer of ${bytes} bytes`,
     bytes,
   );
 }

@@ -36,7 +36,7 @@ export const KEY_BYTES_MAX: number = KEY_BYTES + KEY_TAIL_BYTES_MAX;
 /** The last byte of a long key's head. */
 export const LONG_KEY_MARK = 0x80;
 
-/** A key: 32 bytes, or a marked head and a tail; whoever receives one does not write to it. */
+/** A key: 32 bytes, or a marked head and a tail; code that receives a key must not modify it. */
 export type Key = Uint8Array;
 
 /** The fields of a key, for those that are made of numbers. */

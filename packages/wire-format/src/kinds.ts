@@ -35,7 +35,7 @@ export function string(charactersMax: number): Kind<string> {
   function check(value: unknown): string {
     if (typeof value !== "string") throw new RangeError("not a string");
     if (value.length > charactersMax)
-      throw new RangeError(`${value.length} characters, ${charactersMax} are allowed`);
+      throw new RangeError(`${value.length} characters, but at most ${charactersMax} are allowed`);
     if (UNPAIRED_SURROGATE.test(value)) throw new RangeError("not well-formed Unicode");
     return value;
   }
@@ -55,7 +55,8 @@ export function binary(bytesMax: number): Kind<Uint8Array> {
 
   function check(value: unknown): Uint8Array {
     if (!isBytes(value)) throw new RangeError("not binary");
-    if (value.length > bytesMax) throw new RangeError(`${value.length} bytes, ${bytesMax} are allowed`);
+    if (value.length > bytesMax)
+      throw new RangeError(`${value.length} bytes, but at most ${bytesMax} are allowed`);
     return value;
   }
 }
@@ -72,7 +73,8 @@ export function array<T>(of: Kind<T>, countMax: number): Kind<readonly T[]> {
   };
 
   function checkCount<E>(values: readonly E[]): readonly E[] {
-    if (values.length > countMax) throw new RangeError(`${values.length} entries, ${countMax} are allowed`);
+    if (values.length > countMax)
+      throw new RangeError(`${values.length} entries, but at most ${countMax} are allowed`);
     return values;
   }
 }

@@ -15,7 +15,7 @@ const SCRATCH_BYTES: number = 24 * 1024;
 
 const PAGE_BYTES: number = 64 * 1024;
 
-/** How bytes are mixed into the lanes, said twice. */
+/** How bytes are mixed into the lanes, both as WebAssembly instructions and in JavaScript. */
 export interface LanesMixing {
   /** Instructions for four lanes and the four words of a stripe at their place. */
   readonly step: (lanes: Vector, words: Vector) => Vector;
@@ -34,7 +34,7 @@ export interface Lanes {
   readonly mix: (space: FrameSpace, start: number, end: number) => void;
 }
 
-/** What is used of the one global that the ES library does not declare. */
+/** The part of the global `WebAssembly` that is used here. The ES library does not declare it. */
 export interface WebAssemblyHost {
   readonly validate: (bytes: Uint8Array) => boolean;
   readonly Memory: new (limits: { initial: number; maximum: number }) => { readonly buffer: ArrayBuffer };

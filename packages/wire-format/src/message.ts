@@ -224,7 +224,7 @@ function fieldError(key: string | undefined, cause: unknown): RangeError {
 }
 
 function shapeError(name: string, cause: unknown): MessageError {
-  return new MessageError("ERR_HOLDFAST_MESSAGE_SHAPE", `${name} has a wrong shape: ${text(cause)}`, name, {
+  return new MessageError("ERR_HOLDFAST_MESSAGE_SHAPE", `${name} has the wrong shape: ${text(cause)}`, name, {
     cause,
   });
 }

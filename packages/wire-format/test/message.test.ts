@@ -168,7 +168,7 @@ describe("a value that breaks its declaration", () => {
     const wrong = { ...EXAMPLE, parts: [{ id: 1n, tag: -1 }] };
 
     expect(errorOf(() => Probe.encode(wrong))).toMatchObject({
-      message: "Probe has a wrong shape: parts: tag: not an unsigned 32-bit integer",
+      message: "Probe has the wrong shape: parts: tag: not an unsigned 32-bit integer",
     });
   });
 });

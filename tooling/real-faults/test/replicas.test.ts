@@ -65,7 +65,7 @@ test.skipIf(obstacle !== undefined)(
     await write(disk, "during the cut");
     // Longer than a run waits for a side that says nothing.
     await until("a run that gave up", () =>
-      transcript.some((line) => /did not move|can't|waited|reached/.test(line)),
+      transcript.some((line) => /made no progress|can't|waited|reached/.test(line)),
     );
     await network?.healAll();
     await until("the copy after the cut", async () => (await newestCopy(copies)) === "during the cut");

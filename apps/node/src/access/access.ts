@@ -27,7 +27,7 @@ export interface AccessFence extends FenceOptions {
 
 /** Access to a volume. `get` and `pages` also read snapshots: "main@monday". */
 export interface Access {
-  /** For people: how the volume is reached. */
+  /** How the volume is reached, for display. */
   readonly via: "own membership" | "local member" | "volume at rest";
   get(dataset: string, key: Uint8Array | string, options?: Cancellation): Promise<Uint8Array | undefined>;
   batch(dataset: string, changes: readonly Change[], options?: Cancellation): Promise<void>;

@@ -18,7 +18,7 @@ const CONNECTING = "connecting to the member";
 const GREETING_LIMIT_MS = 5000;
 
 /**
- * Access to a volume through a member that runs on this host, without becoming one: as the one-shot commands have it.
+ * Access to a volume through a member that runs on this host, without becoming a member. The one-shot commands use it.
  *
  * @param socket - Address that `holdfast run --json` printed.
  * @throws {@link MemberGoneError} `ERR_HOLDFAST_MEMBER_GONE` when no member answers there.

@@ -2,8 +2,8 @@ import type { ConnectOptions, RemoteVolume } from "@holdfast/remote";
 import { connectFromNode } from "./client-ports.ts";
 
 /**
- * Connects to a volume through one of its members, for a program that cannot reach the disk. When that member fails, the client goes on
- * through the next address.
+ * Connects to a volume through one of its members, for a program that cannot reach the disk.
+ * When that member fails, the client continues with the next address.
  *
  * @param address - `tls://HOST:PORT`; several as an array, or with commas between them.
  * @example

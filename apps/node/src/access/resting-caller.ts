@@ -123,7 +123,7 @@ export class RestingCaller implements VolumeCaller {
         await this.#join();
         throw new ClientError(
           "ERR_HOLDFAST_SCAN_INTERRUPTED",
-          "the count starts over as a member",
+          "the count must be repeated by a member",
           {},
           { cause },
         );

@@ -54,7 +54,7 @@ export class ReadingNeedsMemberError extends HoldfastError<
     super(
       "ERR_HOLDFAST_READING_NEEDS_MEMBER",
       "usage",
-      `${url} may only be read, and a member runs that this process does not reach; run the command as a user who may write to the volume`,
+      `${url} is read-only for this process, which cannot reach the running member; run the command as a user who may write to the volume`,
       { url },
       options,
     );

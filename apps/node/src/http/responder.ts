@@ -20,13 +20,13 @@ import type { StoreSource } from "./served-stores.ts";
 export interface ObjectHandlerOptions extends RouteOptions {
   /** Host names to answer for beside IP addresses and "localhost"; "*" allows all. */
   readonly allowedHosts?: readonly string[] | undefined;
-  /** Requests that are answered at a time; further ones get 503. Default 1,024. */
+  /** The maximum number of concurrent requests; further ones get 503. Default 1,024. */
   readonly requestsMax?: number | undefined;
   /** Ends a request when the volume or the origin delivers nothing for this long. Default 300,000. */
   readonly waitMs?: number | undefined;
   /** Disconnects a client that reads nothing for this long. Default 60,000. */
   readonly stallMs?: number | undefined;
-  /** Gets failures as warnings, and each request at the level debug. */
+  /** Receives failures as warnings, and each request at the debug level. */
   readonly log?: Logger | undefined;
 }
 

@@ -26,24 +26,24 @@ import { type WholeFile, writeWholeFile } from "../volume/files/whole-file.ts";
 
 /** Options of `backup`. */
 export interface SaveOptions extends SignalOptions {
-  /** True: a file of that name is replaced, once the new one is whole. A volume never is. */
+  /** If true, an existing file is replaced once the new backup is complete. A file that holds a volume is never replaced. */
   readonly force?: boolean | undefined;
-  /** Called for each chunk. The total is an estimate, and the count begins again if the backup does. */
+  /** Called for each chunk. The total is an estimate, and the count restarts if the backup restarts. */
   readonly onProgress?: ((progress: ObjectProgress) => void) | undefined;
 }
 
-/** A backup that is whole and durable. */
+/** A backup that is complete and durable. */
 export interface SavedBackup {
   /** The absolute path of the file. */
   readonly path: string;
   /** The size of the file. */
   readonly sizeBytes: number;
-  /** The moment that it holds, in milliseconds since 1970. */
+  /** The point in time that the backup captures, in milliseconds since 1970. */
   readonly createdMs: number;
   readonly datasetsCount: number;
   readonly storesCount: number;
   readonly objectsCount: number;
-  /** The snapshots of the volume. A backup holds none of them. */
+  /** The number of snapshots in the volume. A backup does not include snapshots. */
   readonly leftSnapshotsCount: number;
 }
 

@@ -4,13 +4,16 @@
 export interface DatabaseLock extends AsyncDisposable {
   readonly name: string;
   readonly mode: "exclusive" | "shared";
-  /** The fencing token: greater than that of every earlier grant. It exceeds a number, so it is 32 decimal digits, which compare as text. */
+  /**
+   * The fencing token: greater than that of every earlier grant. It is too large for a number, so it is a string of 32 decimal digits.
+   * Compare tokens as strings.
+   */
   readonly token: string;
   /** Aborts when the lock is released or lost. */
   readonly signal: AbortSignal;
-  /** True until the lock is released or lost. It reads the clock, so it is right after a pause too. */
+  /** True until the lock is released or lost. It checks the clock, so it is correct even after the process was paused. */
   readonly isHeld: boolean;
-  /** Gives the lock up. It is idempotent and never rejects. */
+  /** Releases the lock. It is idempotent and never rejects. */
   release(): Promise<void>;
 }
 

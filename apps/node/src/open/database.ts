@@ -25,7 +25,7 @@ import type { ItemsParts } from "./transaction-types.ts";
 /** A listener of one event. */
 export type DatabaseListener<Event extends keyof DatabaseEvents> = (...facts: DatabaseEvents[Event]) => void;
 
-/** An open database. A pause of its process makes calls late, and does not make them fail. */
+/** An open database. If its process is paused, calls are delayed but do not fail. */
 export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
   readonly #scope: Scope;
   readonly #locks: DatabaseLocks;
@@ -39,7 +39,7 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
     this.#events = new HandleEvents(this.#scope);
   }
 
-  /** Another dataset, which is made if it is missing. */
+  /** Opens another dataset, and creates it if it does not exist. */
   dataset(name: string, options: ItemsOptions & { readonly encoding: "bytes" }): Promise<Items<Uint8Array>>;
   dataset(name: string, options: ItemsOptions & { readonly encoding: "text" }): Promise<Items<string>>;
   dataset<Value = unknown>(name: string, options?: ItemsOptions<Value>): Promise<Items<Value>>;
@@ -49,7 +49,7 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
     return new Items(name, await openItems(this.#scope, name, own));
   }
 
-  /** A queue of jobs, which is made if it is missing. */
+  /** Opens a job queue, and creates it if it does not exist. */
   queue<Data = unknown>(name: string, options?: QueueOptions): Promise<Queue<Data>> {
     return openQueue(this.#scope, name, options);
   }
@@ -64,7 +64,7 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
     return names.filter((name) => !isLedgerName(name));
   }
 
-  /** Destroys a dataset with all its items, for good. */
+  /** Permanently deletes a dataset and all its items. */
   async destroyDataset(name: string, options?: SignalOptions): Promise<void> {
     const signal = onlySignal(options);
     const { shared } = this.#scope;
@@ -88,13 +88,14 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
     await this.#scope.write(() => shared.change(shared.lasting, destroy, signal));
   }
 
-  /** A store of objects of any size, such as uploaded files. It is made if it is missing. */
+  /** Opens a store for objects of any size, such as uploaded files, and creates it if it does not exist. */
   objects(name: string, options?: ObjectsOptions): Promise<Objects> {
     return openObjects(this.#scope, name, options);
   }
 
   /**
-   * Writes one moment of all datasets and objects to a file, while all processes go on. The file appears when it is whole and durable.
+   * Writes a consistent backup of all datasets and objects to a file, while all processes keep running.
+   * The file appears only when it is complete and durable.
    * `holdfast restore` and `restoreVolume` read it.
    *
    * @throws {@link FileError} when the file exists or cannot be written.
@@ -144,9 +145,12 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
     return this.#locks.tryLock(name, options);
   }
 
-  /** Waits until the caller leads: it holds the lock `name` until it releases it, loses it, or `signal` aborts. */
+  /** Waits until the caller is the leader. The caller holds the lock `name` until the lock is released or lost, or `signal` aborts. */
   leader(name: string, options?: LeadOptions): Promise<DatabaseLock>;
-  /** Runs `lead` as the leader, and campaigns again if the leadership is lost. Resolves when `lead` has ended as the leader, or after `signal` has stopped it. */
+  /**
+   * Runs `lead` as the leader, and campaigns again if the leadership is lost.
+   * Resolves when `lead` finishes while the caller is still the leader, or after `signal` has stopped it.
+   */
   leader(name: string, lead: Lead, options?: LeadOptions): Promise<void>;
   leader(name: string, second?: Lead | LeadOptions, options?: LeadOptions): Promise<DatabaseLock | void> {
     return typeof second === "function"
@@ -154,13 +158,13 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
       : this.#locks.leader(name, second);
   }
 
-  /** Listens to "lost" or "rejoined". */
+  /** Adds a listener for the event "lost" or "rejoined". */
   on<Event extends keyof DatabaseEvents>(event: Event, listener: DatabaseListener<Event>): this {
     this.#events.change((emitter) => emitter.on(eventOf(event), listener));
     return this;
   }
 
-  /** Listens once. */
+  /** Adds a listener that is called at most once. */
   once<Event extends keyof DatabaseEvents>(event: Event, listener: DatabaseListener<Event>): this {
     this.#events.change((emitter) => emitter.once(eventOf(event), listener));
     return this;
@@ -172,7 +176,10 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
     return this;
   }
 
-  /** Waits for the calls, jobs and leaders under way, and ends this handle's locks, watches and ephemeral items. A process may also just exit. */
+  /**
+   * Waits for running calls, jobs and leader functions, and ends this handle's locks, watches and ephemeral items.
+   * A process may also exit without calling it.
+   */
   async close(options?: SignalOptions): Promise<void> {
     const signal = onlySignal(options);
     const closed = this.#scope.close({ signal });

@@ -11,7 +11,7 @@ type CodeOf<Class> = Class extends { readonly prototype: { readonly code: infer 
 /** The `code` of an operating error. */
 export type ErrorCode = CodeOf<(typeof Exported)[keyof typeof Exported]>;
 
-/** True for an operating error, and false for a mistake in the program, such as a TypeError. The compiler then knows the possible codes. */
+/** Returns true for an operating error, and false for a programming error such as a TypeError. It narrows the type of `error.code`. */
 export function isHoldfastError(error: unknown): error is HoldfastError<ErrorCode> {
   return error instanceof HoldfastError;
 }

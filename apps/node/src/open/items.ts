@@ -58,9 +58,9 @@ import { type TimedCount, type Updating, Writes } from "./writes.ts";
 
 /** Which changes to watch. */
 export interface KeyWatchOptions extends SignalOptions {
-  /** Only keys that begin with it. */
+  /** Selects only the keys that begin with this prefix. */
   readonly prefix?: string | undefined;
-  /** A position, from any process: the watch begins after it. By default it begins when it is `ready`. */
+  /** The watch resumes after this position, which may come from any process. By default the watch begins when `ready` resolves. */
   readonly from?: string | undefined;
 }
 
@@ -70,7 +70,10 @@ const WATCH_OPTIONS: OptionChecks<KeyWatchOptions> = {
   signal: checkSignal,
 };
 
-/** An ordered map from text keys, of 1 to 1,024 bytes, to values. A write resolves when it is durable. Calls on one key take effect in their order. */
+/**
+ * An ordered map from text keys, of 1 to 1,024 bytes, to values. A write resolves when it is durable.
+ * Calls on the same key take effect in the order in which they were made.
+ */
 export class Items<T = unknown> {
   /** The name of the dataset. */
   readonly name: string;
@@ -88,7 +91,7 @@ export class Items<T = unknown> {
     this.#writes = new Writes(parts);
   }
 
-  /** The value of a key; undefined if there is none. */
+  /** Returns the value of a key, or undefined if the key does not exist. */
   get(key: string, options?: SignalOptions): Promise<T | undefined> {
     // An async function would cost a warm read a tenth of its time.
     try {
@@ -98,7 +101,7 @@ export class Items<T = unknown> {
     }
   }
 
-  /** The values of several keys, in their order. For values of one moment, use a {@link transaction}. */
+  /** Returns the values of several keys, in the order of `keys`. To read them at one point in time, use a {@link transaction}. */
   async getMany(keys: readonly string[], options?: SignalOptions): Promise<(T | undefined)[]> {
     return await this.#view.getMany(keysOf(keys), onlySignal(options));
   }
@@ -108,7 +111,7 @@ export class Items<T = unknown> {
     return (await this.lifetime(key, options)) !== undefined;
   }
 
-  /** How long an item will live; undefined if there is none. */
+  /** Returns the remaining lifetime of an item, or undefined if the key does not exist. */
   async lifetime(key: string, options?: SignalOptions): Promise<ItemLifetime | undefined> {
     return await this.#view.lifetime(keyOf(key), onlySignal(options));
   }
@@ -126,7 +129,7 @@ export class Items<T = unknown> {
     return settling(() => this.#writes.delete(keyOf(key), onlySignal(options)));
   }
 
-  /** Makes all changes at once, or none. A change without the field `value` deletes its key. */
+  /** Applies all changes atomically. A change without the field `value` deletes its key. */
   batch(changes: readonly ItemChange<T>[], options?: SignalOptions): Promise<void> {
     return settling(() => {
       const encoded = changesOf(changes).map((change) => ({ ...change, value: this.#given(change.value) }));
@@ -134,7 +137,10 @@ export class Items<T = unknown> {
     });
   }
 
-  /** Writes `value` if the key holds `expected`; false if it does not. Undefined stands for no item. It compares the stored bytes. */
+  /**
+   * Writes `value` if the key holds `expected`, and returns false otherwise.
+   * For both arguments, undefined means that the key does not exist. Values are compared by their stored bytes.
+   */
   compareAndSet(
     key: string,
     expected: T | undefined,
@@ -147,13 +153,16 @@ export class Items<T = unknown> {
     });
   }
 
-  /** Adds a whole number, and resolves with the sum. An absent key counts as 0 and gets the lifetime of this call; an existing one keeps its own. */
+  /**
+   * Adds an integer to a counter, and resolves with the new value. A missing key starts at 0 and gets the lifetime given in `options`.
+   * An existing key keeps its lifetime.
+   */
   increment(
     key: string,
     by?: number,
     options?: CountOptions & { readonly withLifetime?: false },
   ): Promise<number>;
-  /** The same, which also tells how long the counter will live, as a rate limiter needs. */
+  /** Adds an integer to a counter, and resolves with the new value and the remaining lifetime, for example for a rate limiter. */
   increment(key: string, by: number | undefined, options: TimedCountOptions): Promise<TimedCount>;
   increment(key: string, by?: number, options?: CountOptions): Promise<number | TimedCount> {
     return settling<number | TimedCount>(() => {
@@ -181,7 +190,10 @@ export class Items<T = unknown> {
     return this.#writes.update(key, update, updating);
   }
 
-  /** Takes `count` consecutive ids that this dataset never gives again, and resolves with the first. They rise, unless they are `pooled`. */
+  /**
+   * Allocates `count` consecutive ids, and resolves with the first. The dataset never returns an id twice.
+   * Ids increase from call to call, unless `pooled` is set.
+   */
   async allocateIds(count: number, options?: AllocateIdsOptions): Promise<bigint> {
     checkIdCount(count);
     const own = strictOptionsOf(options, IDS_OPTIONS);
@@ -192,7 +204,7 @@ export class Items<T = unknown> {
     );
   }
 
-  /** The items in key order, all as of the moment of the first step. A scan stops no writer. */
+  /** Iterates over the items in key order, as they were when the iteration began. A scan does not block writers. */
   scan(options?: KeyRangeOptions): AsyncGenerator<EncodedEntry<T>, void, void> {
     this.#parts.onDecodedUse?.();
     return scanOf(this.#view, options);
@@ -213,7 +225,10 @@ export class Items<T = unknown> {
     return settling(() => this.#writes.deleteRange(rangeOf(options)));
   }
 
-  /** Runs `run` so that all that it read and wrote happened at one moment. It may run several times, so it must have no other effects. */
+  /**
+   * Calls `run` in a transaction: all its reads and writes take effect at a single point in time.
+   * `run` may be called several times, so it must have no side effects.
+   */
   async transaction<R>(
     run: (transaction: Transaction<T>) => R | Promise<R>,
     options?: SignalOptions,
@@ -221,7 +236,10 @@ export class Items<T = unknown> {
     return await transact(this.#parts, run, onlySignal(options));
   }
 
-  /** Every put and deletion by any process, once each and in one order. The process stays alive until the watch ends. */
+  /**
+   * Reports every put and deletion by any process, exactly once and in the same order for all watchers.
+   * The process stays alive until the watch ends.
+   */
   watch(options?: KeyWatchOptions): Watcher<WatchEvent<string, T>> {
     this.#parts.onDecodedUse?.();
     return this.#view.watch(strictOptionsOf(options, WATCH_OPTIONS));
@@ -236,7 +254,7 @@ export class Items<T = unknown> {
     );
   }
 
-  /** Names the present state of this dataset. */
+  /** Takes a named snapshot of the current state of this dataset. */
   async snapshot(name: string, options?: SignalOptions): Promise<SnapshotInfo> {
     return await takeSnapshot(this.#parts, name, onlySignal(options));
   }
@@ -256,7 +274,7 @@ export class Items<T = unknown> {
     return new PastItems(this.#parts, snapshot);
   }
 
-  /** Gives the dataset the content of a snapshot, all at once. Writes of other processes fail meanwhile. */
+  /** Atomically replaces the content of the dataset with that of a snapshot. Writes by other processes fail during the rollback. */
   async rollback(snapshot: string, options?: SignalOptions): Promise<void> {
     const signal = onlySignal(options);
     const rollBackAndCount = async (): Promise<void> => {
@@ -266,7 +284,7 @@ export class Items<T = unknown> {
     await this.#writes.alone({}, rollBackAndCount, signal);
   }
 
-  /** Destroys a snapshot for good. */
+  /** Permanently deletes a snapshot. */
   async destroySnapshot(name: string, options?: SignalOptions): Promise<void> {
     await destroySnapshot(this.#parts, name, onlySignal(options));
   }

@@ -8,7 +8,8 @@ export class LaterWork {
 
   /** Runs `begin` after the earlier ones, and `end` after the body. An error of either fails the transaction. */
   add<R>(begin: () => Promise<R>, end: (result: R) => Promise<void>): Promise<R> {
-    if (this.#isOver) throw new TypeError("the transaction has ended: make this call within its body");
+    if (this.#isOver)
+      throw new TypeError("the transaction has ended: make this call inside the transaction's function");
     const begun = this.#mutex.run(begin);
     this.#endings.push(async () => await end(await begun));
     return begun;

@@ -17,7 +17,7 @@ import type { DatabaseLock, Lead } from "./database-lock.ts";
 import { Leadership } from "./leadership.ts";
 import type { Scope } from "./scope.ts";
 
-/** How to wait for the lead. */
+/** How to wait for the leadership. */
 export interface LeadOptions extends SignalOptions {
   /** Limits the wait, in milliseconds. */
   readonly timeoutMs?: number | undefined;

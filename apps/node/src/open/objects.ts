@@ -24,7 +24,7 @@ export type Objects = Pick<
 
 /** How to open an object store. */
 export interface ObjectsOptions extends SignalOptions {
-  /** False: a missing store is not made. Default true. */
+  /** If false, a missing store is not created. Default true. */
   readonly create?: boolean | undefined;
   /** The most bytes that the store may hold; `Infinity` removes the limit. It is kept on the volume. */
   readonly limitBytes?: number | undefined;

@@ -20,7 +20,8 @@ export async function openItems<T>(
   name: string,
   options: ItemsOptions<T>,
 ): Promise<ItemsParts<T>> {
-  if (isLedgerName(name)) throw new RangeError(`"${name}" is the ledger of a limit: open its parent`);
+  if (isLedgerName(name))
+    throw new RangeError(`"${name}" is an internal dataset that tracks a size limit: open its parent`);
   const request = limitRequestOf(options);
   if (request !== undefined) scope.checkWritable();
   return await scope.call(async () => {

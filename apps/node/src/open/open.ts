@@ -11,7 +11,7 @@ import { SharedVolume } from "./shared-volume.ts";
 import { capPathOf, recordCap } from "../volume/growing/size-cap.ts";
 
 /**
- * Opens a database, and makes it if it is missing. Any number of processes may do so at once.
+ * Opens a database, and creates it if it does not exist. Any number of processes may open it at the same time.
  *
  * @param location - A folder, a volume's path or URL, or ":memory:" for a database that is private to the handle.
  * @example
@@ -32,11 +32,11 @@ export async function open<T>(location: string | URL, given?: OpenOptions<T>): P
   const options = strictOptionsOf<OpenOptions<T>>(given, OPEN_OPTIONS);
   const { readOnly = false, create = !readOnly, signal, maxSizeBytes, clock, volume: member } = options;
   if (readOnly && (create || location === MEMORY))
-    throw new TypeError(`readOnly needs a database that exists: it excludes create and "${MEMORY}"`);
-  if (clock !== undefined && location !== MEMORY)
     throw new TypeError(
-      `clock needs "${MEMORY}": other processes judge the times of a folder by the real clock`,
+      `readOnly needs a database that exists: it cannot be combined with create or "${MEMORY}"`,
     );
+  if (clock !== undefined && location !== MEMORY)
+    throw new TypeError(`clock needs "${MEMORY}": other processes that open a folder use the real clock`);
   // A mistake must not leave a new folder behind.
   if (member !== undefined) optionsOf(member, VOLUME_OPTIONS);
   const creation = { create, readOnly, sizeBytes: FIRST_SIZE_BYTES, maxSizeBytes, clock, signal };

@@ -34,9 +34,12 @@ export type WhenFull = "refuse" | "drop-oldest";
 export interface ItemsOptions<T = unknown> extends SignalOptions {
   /** "json" by default. "structured" also keeps `Date`, `Map`, `Set`, `bigint` and bytes. */
   readonly encoding?: ValueEncoding<T> | undefined;
-  /** False: a missing database or dataset is not created. Default true. */
+  /** If false, a missing database or dataset is not created. Default true. */
   readonly create?: boolean | undefined;
-  /** Limits keys and values, with 128 bytes for each item; at least 1,024. It is stored and holds for all processes, until `Infinity` removes it. */
+  /**
+   * The maximum total size of keys and values, plus 128 bytes for each item; at least 1,024.
+   * The limit is stored and applies to all processes. `Infinity` removes it.
+   */
   readonly limitBytes?: number | undefined;
   /** "refuse" (default): a write fails with `ERR_HOLDFAST_DATASET_FULL`. "drop-oldest": the items that were written longest ago are deleted. */
   readonly whenFull?: WhenFull | undefined;
@@ -47,37 +50,43 @@ export type MemberOptions = Omit<OpenVolumeOptions, (typeof OWN_NAMES)[number]>;
 
 /** How to open a database. */
 export interface OpenOptions<T = unknown> extends ItemsOptions<T> {
-  /** This process and the commands never grow the volume of a folder beyond this, and ":memory:" has at most this size; at least 16 MiB. */
+  /**
+   * The maximum size of the database, at least 16 MiB. This process and the commands never grow a folder's volume beyond it.
+   * It also limits the size of ":memory:".
+   */
   readonly maxSizeBytes?: number | undefined;
-  /** True: the handle refuses writes, locks, transactions and queues. While no process has the database open, it needs no right to write. */
+  /**
+   * If true, the handle refuses writes, locks, transactions and queues.
+   * It needs no write permission while no other process has the database open.
+   */
   readonly readOnly?: boolean | undefined;
-  /** For tests on ":memory:": gives the time in milliseconds since 1970. By default `Date.now` does, so fake timers move it. */
+  /** Returns the time in milliseconds since 1970; only for tests on ":memory:". The default is `Date.now`, so fake timers work. */
   readonly clock?: (() => number) | undefined;
-  /** For several hosts, logs and times. All handles of a process on one location share them. */
+  /** Options for several hosts, logging and timeouts. All handles that a process opens on one location share these options. */
   readonly volume?: MemberOptions | undefined;
 }
 
-/** How long an item lives. Without these options it is permanent, whatever it was before. */
+/** How long an item lives. Without these options the item is permanent, even if it had a lifetime before. */
 export interface ItemLifetimeOptions {
-  /** The item ends this many milliseconds after the call; at least 1. */
+  /** The item expires this many milliseconds after the call; at least 1. */
   readonly expiresMs?: number | undefined;
-  /** The item ends at this time. */
+  /** The item expires at this time. */
   readonly expiresAtMs?: number | Date | undefined;
-  /** The item ends when this handle closes, or its process dies or is evicted. */
+  /** If true, the item is deleted when this handle closes, or when its process dies or is evicted. */
   readonly ephemeral?: boolean | undefined;
 }
 
 /** Options of `increment` and `setLifetime`. */
 export interface CountOptions extends ItemLifetimeOptions, SignalOptions {}
 
-/** Options of an `increment` that also tells how long the counter will live. */
+/** Options of an `increment` that also returns the counter's remaining lifetime. */
 export interface TimedCountOptions extends CountOptions {
   readonly withLifetime: true;
 }
 
 /** Options of `put` and `compareAndSet`. */
 export interface SetOptions extends CountOptions {
-  /** An existing item keeps its lifetime. The other options then count only if the key is new. */
+  /** If true, an existing item keeps its lifetime, and the other lifetime options apply only to a new key. */
   readonly keepLifetime?: boolean | undefined;
 }
 
@@ -91,11 +100,11 @@ export interface KeyRangeOptions extends SignalOptions {
   readonly after?: string | undefined;
   /** Only smaller keys. For the next page with `reverse`, pass the last key of the page before. */
   readonly before?: string | undefined;
-  /** Only keys that begin with it. */
+  /** Selects only the keys that begin with this prefix. */
   readonly prefix?: string | undefined;
   /** The maximum number of items. */
   readonly limit?: number | undefined;
-  /** From the greatest key down. */
+  /** If true, the items are returned in descending key order. */
   readonly reverse?: boolean | undefined;
 }
 

@@ -25,7 +25,7 @@ import { VolumeFile } from "./volume-file.ts";
 export interface DatabaseEvents {
   /** This process was evicted. Its locks and ephemeral items have ended. */
   lost: [error: Error];
-  /** It is a member again. Write ephemeral items again now. */
+  /** This process is a member again. Write its ephemeral items again now. */
   rejoined: [];
 }
 
@@ -116,7 +116,7 @@ export class SharedVolume {
     const first = SharedVolume.#at(found).find((shared) => shared.#isOfOpen);
     if (first !== undefined && member !== undefined && !isDeepStrictEqual(member, first.member))
       throw new TypeError(
-        'this process has the location open with other "volume" options: give them to the first open, and pass its handle on',
+        'this process has the location open with other "volume" options: give them to the first open, and share its handle',
       );
     const shared = SharedVolume.takeEqual(
       found,

@@ -13,14 +13,14 @@ import type { CountOptions, KeyRangeOptions, PageOptions, SetOptions, WhenFull }
 import type { CallLine } from "./order/call-line.ts";
 import type { Scope } from "./scope.ts";
 
-/** The reads and writes of a transaction in one dataset. They take effect in their order, and each sees the writes before it. */
+/** The reads and writes of a transaction in one dataset. They take effect in the order of the calls, and each call sees the earlier writes. */
 export interface Transaction<T = unknown> {
   get(key: string, options?: SignalOptions): Promise<T | undefined>;
   getMany(keys: readonly string[], options?: SignalOptions): Promise<(T | undefined)[]>;
   has(key: string, options?: SignalOptions): Promise<boolean>;
-  /** How long an item will live; undefined if there is none. */
+  /** Returns the remaining lifetime of an item, or undefined if the key does not exist. */
   lifetime(key: string, options?: SignalOptions): Promise<ItemLifetime | undefined>;
-  /** No other item appears before the commit in the part of the range that the loop has taken. */
+  /** Iterates over items in key order. Until the commit, no other writer can add an item to the part of the range that was read. */
   scan(options?: KeyRangeOptions): AsyncGenerator<EncodedEntry<T>, void, void>;
   page(options: PageOptions): Promise<EncodedEntry<T>[]>;
   count(options?: KeyRangeOptions): Promise<number>;
@@ -28,7 +28,7 @@ export interface Transaction<T = unknown> {
   delete(key: string, options?: SignalOptions): void;
   increment(key: string, by?: number, options?: CountOptions): Promise<number>;
   deleteRange(options: KeyRangeOptions): Promise<number>;
-  /** The same transaction in another dataset, or in a queue, of the same location. */
+  /** Returns a view of this transaction for another dataset or a queue of the same database. */
   in<Calls>(other: Joinable<Calls>): Calls;
 }
 
@@ -75,7 +75,7 @@ export interface Limit {
 /** The method that `in` calls. */
 export const JOIN: unique symbol = Symbol("join");
 
-/** A database, a dataset or a queue. `Calls` is what `in` gives for it: a `Transaction`, or a `QueueTransaction`. */
+/** A database, a dataset or a queue. `Calls` is the type that `in` returns for it: a `Transaction`, or a `QueueTransaction`. */
 export interface Joinable<Calls> {
   [JOIN](joining: Joining): Calls;
 }

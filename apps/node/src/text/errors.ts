@@ -9,7 +9,7 @@ export class UsageError extends HoldfastError<"ERR_HOLDFAST_USAGE", Record<strin
   }
 }
 
-/** A file that is to be read or written, and cannot be. */
+/** A file cannot be read or written. */
 export class FileError extends HoldfastError<"ERR_HOLDFAST_FILE", { readonly path: string }> {
   constructor(verb: "read" | "write", path: string, cause: unknown) {
     const text = isError(cause) ? cause.message : String(cause);

@@ -18,13 +18,13 @@ export function checkListenAddress(address: string): void {
   if (RELATIVE.test(address))
     throw new TransportError(
       "ERR_HOLDFAST_ADDRESS_INVALID",
-      `others cannot dial ${address}: write the whole path, unix:/run/holdfast/a.sock for example`,
+      `other members cannot connect to ${address}: write the whole path, unix:/run/holdfast/a.sock for example`,
       address,
     );
   if (!EVERYWHERE.test(address)) return;
   throw new TransportError(
     "ERR_HOLDFAST_ADDRESS_INVALID",
-    `others cannot dial ${address}: write auto, or the address of this host that they reach, tls://192.0.2.7:7000 for example`,
+    `other members cannot connect to ${address}: write auto, or the address of this host that they reach, tls://192.0.2.7:7000 for example`,
     address,
   );
 }

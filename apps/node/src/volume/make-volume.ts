@@ -55,9 +55,9 @@ import { watchPorts } from "./watch-ports.ts";
 export interface MakeVolumeOptions {
   /** Makes a file of this size, or grows a shorter one. The size of a device is fixed. */
   readonly sizeBytes?: number | bigint;
-  /** For people, at most 64 bytes. */
+  /** A display name of at most 64 bytes. */
   readonly label?: string;
-  /** Voters that must agree before one campaigns, 1 … 64; default 1. */
+  /** The number of voters that must agree before one of them starts an election, 1 … 64; default 1. */
   readonly votes?: number;
   /** Formats even if the target holds data. Everything on the device is lost. */
   readonly force?: boolean;
@@ -98,7 +98,7 @@ const HEAD_BYTES = 256 * 1024;
 const DEVICE_BYTES_MIN = 4096n;
 
 /**
- * Formats a file or a device. A file is closed to users outside its group, also if it was there before.
+ * Formats a file or a device. Users outside a file's group get no access to it, even if the file already existed.
  *
  * Processes may call it together for one file: one makes the volume, and the others get `ERR_HOLDFAST_VOLUME_EXISTS` when it can be opened.
  * If that one is killed, the next takes its place.
@@ -259,7 +259,7 @@ function checkPossible(
   { sizeBytes, label }: { sizeBytes: bigint | undefined; label: string },
 ): void {
   if (Buffer.byteLength(label) > LABEL_BYTES_MAX)
-    throw new RangeError(`a label has at most ${LABEL_BYTES_MAX} bytes`);
+    throw new RangeError(`a label must have at most ${LABEL_BYTES_MAX} bytes`);
   if (sizeBytes !== undefined) {
     layoutFor(sizeBytes);
     if (place.type === "device" || place.type === "memory")

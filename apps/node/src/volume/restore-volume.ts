@@ -18,16 +18,17 @@ import { makeOptionsOf, type MakeVolumeOptions, makeVolumeBy } from "./make-volu
 import { makeFolder, statOf } from "./files/folders.ts";
 import { endsAsFolder, volumeInFolder } from "./files/volume-in-folder.ts";
 
-/** As for `makeVolume`. The backup has the defaults of size, label and votes. */
+/** The options of `makeVolume`. The size, label and votes default to those in the backup. */
 export type RestoreVolumeOptions = Omit<MakeVolumeOptions, "onProgress">;
 
 /**
  * Makes a volume from the bytes of `volume.backup()`. `url` holds no volume until all of them are verified and stored.
- * Like a backup, the file is open to its owner alone. A folder, or a path that ends with "/", becomes a database for `open`.
+ * Like a backup, the file is accessible only to its owner. A folder, or a path that ends with "/", becomes a database for `open`.
  *
  * @example
  * await restoreVolume(createReadStream("monday.backup"), "./restored.hf");
- * @throws {@link BackupError} `ERR_HOLDFAST_BACKUP_DAMAGED`, and the errors of `makeVolume`. Files and folders that this call made are gone then.
+ * @throws {@link BackupError} `ERR_HOLDFAST_BACKUP_DAMAGED`, and the errors of `makeVolume`.
+ *   Files and folders that this call made are gone then.
  */
 export async function restoreVolume(
   source: AsyncIterable<Uint8Array>,

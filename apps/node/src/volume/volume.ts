@@ -77,12 +77,12 @@ export class Volume implements AsyncDisposable {
     this.#stopTelemetry = stopTelemetry;
   }
 
-  /** Identity of the volume. */
+  /** The id of the volume. */
   get fsid(): bigint {
     return this.#member.fsid;
   }
 
-  /** The size of the volume, as far as this process knows of its growth; that of the device if it is read-only. */
+  /** The size of the volume, as last seen by this process. For a read-only volume it is the size of the device. */
   get sizeBytes(): number {
     return this.#member instanceof Member ? this.#member.sizeBytes : Number(this.#device.sizeBytes);
   }
@@ -92,14 +92,14 @@ export class Volume implements AsyncDisposable {
     return !(this.#member instanceof Member);
   }
 
-  /** Identity of this opening; 0 if it is read-only. */
+  /** The member id of this handle; 0 if it is read-only. */
   get rid(): bigint {
     return this.#member.rid;
   }
 
   /**
-   * True while a write of this opening may still reach the device. False once {@link close} has settled means that it can never
-   * write again.
+   * True while a write by this handle may still reach the device.
+   * If it is false after {@link close} has settled, the handle can never write again.
    */
   get mayStillWrite(): boolean {
     return this.#member.mayStillWrite;
@@ -135,7 +135,10 @@ export class Volume implements AsyncDisposable {
     return this.#joined().deletedBlocks();
   }
 
-  /** An owner for `{ ephemeral: owner }`: its items end when it closes, or with this member. It costs nothing until its first write. */
+  /**
+   * Creates an owner for `{ ephemeral: owner }`. Its items are deleted when the owner closes or this member ends.
+   * An owner costs nothing until its first write.
+   */
   itemOwner(): ItemOwner {
     return this.#joined().itemOwner();
   }
@@ -145,7 +148,7 @@ export class Volume implements AsyncDisposable {
     return this.#member.renameDataset(name, newName, options);
   }
 
-  /** Destroys a dataset with all its items, for good. Its space returns in the background. @throws {@link DatasetError} when it is unknown. */
+  /** Permanently deletes a dataset and all its items. Its space is freed in the background. @throws {@link DatasetError} when it is unknown. */
   destroyDataset(name: string, options?: DestroyDatasetOptions | AbortSignal): Promise<void> {
     return this.#member.destroyDataset(name, options);
   }
@@ -155,9 +158,9 @@ export class Volume implements AsyncDisposable {
     return this.#member.transaction(run, options);
   }
 
-  /** Makes changes in several datasets at once, or none of them. */
+  /** Applies changes to several datasets atomically. */
   batch(changes: readonly VolumeChange[], options?: Cancellation): Promise<void>;
-  /** The same with views, or with datasets whose type is that of a member or of a client. */
+  /** Applies changes atomically to views, or to datasets that may belong to a member or to a client. */
   batch<Values extends readonly unknown[]>(
     changes: BatchChanges<Values>,
     options?: Cancellation,
@@ -171,7 +174,7 @@ export class Volume implements AsyncDisposable {
     return this.#member.datasets(options);
   }
 
-  /** Takes snapshots of several datasets at one moment, all or none; see {@link Dataset.snapshot}. */
+  /** Takes snapshots of several datasets atomically, at the same point in time; see {@link Dataset.snapshot}. */
   snapshot(
     datasets: readonly string[],
     name: string,
@@ -190,7 +193,7 @@ export class Volume implements AsyncDisposable {
     return this.#member.objectStores(options);
   }
 
-  /** Drops a store with all its objects, for good; false if there was none. Its space returns in the background. */
+  /** Permanently deletes a store and its objects, and returns false if it did not exist. Its space is freed in the background. */
   dropObjectStore(name: string, options?: Cancellation): Promise<boolean> {
     return this.#member.dropObjectStore(name, options);
   }
@@ -213,7 +216,7 @@ export class Volume implements AsyncDisposable {
     return this.#member.namedLocks.tryLock(name, options);
   }
 
-  /** Waits until the caller leads: it holds the exclusive lock `name`, until it releases it or `options.signal` aborts. */
+  /** Waits until the caller is the leader. The caller holds the exclusive lock `name` until it releases the lock or `options.signal` aborts. */
   leader(name: string, options?: LeaderOptions | AbortSignal): Promise<Lock> {
     return this.#member.namedLocks.leader(name, options);
   }
@@ -237,7 +240,10 @@ export class Volume implements AsyncDisposable {
     return this.#member.endpoint(options);
   }
 
-  /** One moment of the whole volume as a stream of bytes, which `restoreVolume` reads. Writers go on. @throws {@link BackupError} */
+  /**
+   * Returns a consistent backup of the whole volume as a stream of bytes, which `restoreVolume` reads. Writers are not blocked.
+   * @throws {@link BackupError}
+   */
   backup(options?: BackupOptions | AbortSignal): AsyncGenerator<Uint8Array, void, void> {
     const member: MemberCalls & Partial<Pick<Member, "backup">> = this.#member;
     return member.backup?.(options) ?? this.#joined().backup(options);
@@ -274,7 +280,7 @@ export class Volume implements AsyncDisposable {
     return this.#member.fence(rid, options);
   }
 
-  /** Verifies every reference, checksum and block while all members go on; see {@link checkVolume}. */
+  /** Verifies every reference, checksum and block while all members keep running; see {@link checkVolume}. */
   async check(options?: CheckOptions | AbortSignal): Promise<CheckReport> {
     if (this.#closing !== undefined) throw new ClosedError();
     const report = await checkOpenDevice(this.#device, options);
@@ -286,7 +292,7 @@ export class Volume implements AsyncDisposable {
   }
 
   /**
-   * Checks the volume, discards the data that damaged blocks have lost, and lists it; see docs/programs/damage.md. All members keep
+   * Checks the volume, discards the data that was lost in damaged blocks, and lists it; see docs/programs/damage.md. All members keep
    * running.
    */
   async repair(options?: RepairOptions | AbortSignal): Promise<RepairReport> {
@@ -298,7 +304,7 @@ export class Volume implements AsyncDisposable {
   }
 
   /**
-   * Gives the volume more space while all members go on; see docs/programs/space.md.
+   * Gives the volume more space while all members keep running; see docs/programs/space.md.
    *
    * @example await volume.grow({ sizeBytes: 4 * 1024 ** 3 });
    * @throws {@link GrowRefusedError}; RangeError for a gain below 16 MiB, or a size that a disk or an export does not have.
@@ -314,14 +320,14 @@ export class Volume implements AsyncDisposable {
     );
   }
 
-  /** Changes how many voters must agree before one campaigns. @throws {@link TooFewVotersError} */
+  /** Changes how many voters must agree before one of them starts an election. @throws {@link TooFewVotersError} */
   tune(change: TuneChange, options?: Cancellation): Promise<void> {
     return this.#member.tune(change, options);
   }
 
   /**
-   * Writes back, leaves the cluster, and hands over the server role. Idempotent. Waits for others no longer than `timing.closeMs`, and
-   * not when `signal` aborts: then this process leaves as a crash would, and nothing acknowledged is lost.
+   * Writes back pending data, leaves the cluster, and hands over the server role. Idempotent. It waits for other members until
+   * `timing.closeMs` has passed or `signal` aborts. This process then leaves as if it had crashed, and no acknowledged write is lost.
    *
    * @throws {@link CloseTimeoutError} `ERR_HOLDFAST_CLOSE_TIMEOUT`, {@link CancelledError}.
    */

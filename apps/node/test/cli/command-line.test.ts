@@ -35,7 +35,7 @@ test.each([
   { args: ["set", "v", "k", "1"], message: "unknown command 'set' (Did you mean put?)" },
   { args: ["object", "set"], message: "(Did you mean put?)" },
   { args: ["dataset", "delete"], message: "(Did you mean destroy?)" },
-  { args: ["get", "v", ""], message: "the key is an empty word" },
+  { args: ["get", "v", ""], message: "the key is an empty string" },
   { args: ["del", "v"], message: "give either keys, or a range" },
   { args: ["del", "v", "k", "--prefix", "a"], message: "give either keys, or a range" },
   { args: ["del", "v", "--prefix", ""], message: "matches every key: confirm that with --yes" },
@@ -54,7 +54,7 @@ test.each([
   { args: ["mkfs", "v", "--size", "much"], message: '"much" is not a size' },
   {
     args: ["mkfs", "v", "--size", "16M", "--label", "l".repeat(65)],
-    message: "a label has at most 64 bytes",
+    message: "a label must have at most 64 bytes",
   },
   { args: ["mkfs", "v", "--size", "16M", "--votes", "65"], message: "--votes must be a number from 1 to 64" },
   {
@@ -70,8 +70,8 @@ test.each([
     args: ["scan", "v", "--reverse", "--from", "z", "--to", "a"],
     message: "--from z is greater than --to a: --from is the smaller key, also with --reverse",
   },
-  { args: ["status", ""], message: "the url is an empty word: give a path; is a variable not set?" },
-  { args: ["import", "v", ""], message: "the file is an empty word" },
+  { args: ["status", ""], message: "the url is an empty string: give a path; is a variable not set?" },
+  { args: ["import", "v", ""], message: "the file is an empty string" },
   { args: ["run", "v", "--name", "a", "--name", "b"], message: "--name is given twice: omit one" },
   { args: ["get", "v", "k", "--wait", "1", "--wait", "2"], message: "--wait is given twice" },
   {
@@ -168,7 +168,7 @@ test("a volume that does not exist, a directory and an unknown kind of URL canno
   expect(results.map(({ code, stderr }) => ({ code, stderr }))).toEqual(
     [
       "missing.hf cannot be opened: there is no such file: check the path, or make it first",
-      ". cannot be opened: it is a folder in which no volume.hf is found: name the folder of a database, or a volume",
+      ". cannot be opened: it is a folder that contains no volume.hf: name the folder of a database, or a volume",
       "rbd:pool/image cannot be opened: there is no driver for this kind of URL; if it is a file, write ./rbd:pool/image",
     ].map((message) => ({ code: 1, stderr: `holdfast: device ${message} (ERR_HOLDFAST_DEVICE_OPEN)\n` })),
   );
@@ -192,7 +192,7 @@ test.each(["file:///old/caf%E9.hf", "file://elsewhere/volume.hf"])(
       expect(result).toMatchObject({
         code: 1,
         stderr: expect.stringMatching(
-          /^holdfast: device .* cannot be opened: it names no file of this host \(.*\): write its path instead \(ERR_HOLDFAST_DEVICE_OPEN\)\n$/,
+          /^holdfast: device .* cannot be opened: it does not name a file on this host \(.*\): write its path instead \(ERR_HOLDFAST_DEVICE_OPEN\)\n$/,
         ),
       });
   },

@@ -163,6 +163,6 @@ test("who is refused although blocks are free is told what they are kept for, an
   await fill(dataset, "a");
 
   await expect(dataset.batch([{ key: "b", value: new Uint8Array(65_536) }])).rejects.toThrow(
-    /kept for deletions.*make a larger volume/u,
+    /kept for deletions.*enlarge the volume/u,
   );
 });

@@ -178,6 +178,6 @@ test("an empty name is refused: nobody could tell that process from another in t
   const url = await place.volume("nameless.hf");
 
   await expect(openVolume(url, { name: "" })).rejects.toThrow(
-    new RangeError("a name has 1 to 128 bytes: omit it to use host/process"),
+    new RangeError("a name must have 1 to 128 bytes: omit it to use host/process"),
   );
 });

@@ -132,7 +132,7 @@ test("an address that is taken, malformed or of another host ends a member befor
     { code: 1, stdout: "" },
   ]);
   expect(results.map(({ stderr }) => stderr)).toEqual([
-    `holdfast: cannot listen at tcp://127.0.0.1:${port}: somebody listens there already (ERR_HOLDFAST_ADDRESS_IN_USE)\n`,
+    `holdfast: cannot listen at tcp://127.0.0.1:${port}: the address is already in use (ERR_HOLDFAST_ADDRESS_IN_USE)\n`,
     "holdfast: cannot listen at localhost:80: write auto, auto:PORT, tls://HOST:PORT, tcp://HOST:PORT or unix:/PATH, with a port of up to 65535 (ERR_HOLDFAST_ADDRESS_INVALID)\n",
     expect.stringContaining("cannot listen at tls://192.0.2.1:0: "),
   ]);

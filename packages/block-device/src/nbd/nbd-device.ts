@@ -34,14 +34,14 @@ import { ENOTSUP, ESHUTDOWN, isTooLong } from "./protocol.ts";
 
 /** Time limits of a device, in milliseconds. */
 export interface NbdLimits {
-  /** A connection that leaves a request unanswered for so long is replaced. Default 10 s. */
+  /** A connection that leaves a request unanswered for this long is replaced. Default 10 s. */
   readonly requestTimeoutMs?: number;
   /**
-   * A request that was sent fails after so long, one in line when nothing was answered for so long. Default 30 s; ten times that
-   * for writes that may be sent again.
+   * A request that was sent fails after this time. A queued request fails when the server has answered nothing for this time.
+   * Default 30 s; ten times as long for writes that may be sent again.
    */
   readonly giveUpMs?: number;
-  /** Connecting and the handshake may take so long. Default 5 s. */
+  /** The time limit for connecting and the handshake. Default 5 s. */
   readonly connectTimeoutMs?: number;
 }
 
@@ -100,7 +100,7 @@ export class NbdDevice implements OpenedBlockDevice {
   readonly url: string;
   sizeBytes: bigint;
   readonly sectorBytes: number;
-  /** Never: a process that died may have requests at the server. */
+  /** Always false: a dead process may still have requests pending at the server. */
   readonly isLocal = false;
   readonly isAttached = true;
   readonly isDirect = true;
@@ -128,7 +128,7 @@ export class NbdDevice implements OpenedBlockDevice {
   /** Longest ranges that the server has not called too long. */
   readonly #rangeBytesMax: Record<"trim" | "zeroing", number>;
 
-  /** @param first - Its first connection; the others follow by themselves. */
+  /** @param first - The first connection. The device opens the others automatically. */
   constructor(facts: NbdDeviceFacts, first: Connection) {
     this.url = facts.url;
     this.sizeBytes = facts.sizeBytes;
@@ -164,7 +164,7 @@ export class NbdDevice implements OpenedBlockDevice {
     return this.#request("flush", 0n, 0, undefined);
   }
 
-  /** Tells the server that the content of a range does not matter any more. Does nothing where it cannot be told. */
+  /** Tells the server that the content of a range is no longer needed. Does nothing if the server does not support trimming. */
   async trim(offsetBytes: bigint, lengthBytes: number): Promise<void> {
     checkRequest(this, this.#closing !== undefined, "trim", offsetBytes, lengthBytes);
     if (!this.#facts.canTrim && !this.isReadOnly) return;
@@ -175,7 +175,7 @@ export class NbdDevice implements OpenedBlockDevice {
     }
   }
 
-  /** Makes a range read as zeros, on stable storage, without sending zeros where the server can do without. */
+  /** Makes a range read as zeros, on stable storage, without sending zeros if the server supports that. */
   async writeZeroes(offsetBytes: bigint, lengthBytes: number): Promise<void> {
     checkRequest(this, this.#closing !== undefined, "zeroing", offsetBytes, lengthBytes);
     if (!this.#facts.canZero) return this.#sendZeros(offsetBytes, lengthBytes);
@@ -312,7 +312,7 @@ export class NbdDevice implements OpenedBlockDevice {
   #enter(piece: Piece): void {
     this.#unsettledCount += 1;
     if (this.#queue.length + this.#guarded.length >= PIECES_WAITING_MAX)
-      return this.#fail(piece, new RangeError(`${PIECES_WAITING_MAX} requests wait already`));
+      return this.#fail(piece, new RangeError(`${PIECES_WAITING_MAX} requests are already waiting`));
     this.#armSweep();
     const connection = this.#queue.length === 0 ? this.#freeConnection(piece.lengthBytes) : undefined;
     if (connection === undefined) this.#queue.push(piece);

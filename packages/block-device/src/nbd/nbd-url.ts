@@ -58,9 +58,12 @@ export function parseNbdUrl(url: string): NbdAddress {
   const isSecure = parts.protocol.startsWith("nbds");
   const foreign = isSecure ? undefined : TLS_PARAMETERS.find((name) => parameters.has(name));
   if (foreign !== undefined)
-    throw openError(url, `${foreign} is for nbds:// and nbds+unix://, which encrypt; this URL would not`);
+    throw openError(
+      url,
+      `${foreign} is for nbds:// and nbds+unix://, which encrypt; this URL does not use TLS`,
+    );
   if (!isSecure && parts.username !== "")
-    throw openError(url, "a user is for nbds:// with tls-psk-file; nbd:// has none");
+    throw openError(url, "a user name needs nbds:// with tls-psk-file; nbd:// does not take one");
   return {
     url,
     place,
@@ -90,7 +93,7 @@ function parse(url: string): UrlParts {
   if (groups === undefined || Number(port) > PORT_MAX)
     throw openError(
       url,
-      "it is no URL of the form nbd://HOST:PORT/EXPORT or nbd+unix:///EXPORT?socket=/PATH",
+      "it is not a URL of the form nbd://HOST:PORT/EXPORT or nbd+unix:///EXPORT?socket=/PATH",
     );
   return {
     protocol: (groups["protocol"] ?? "").toLowerCase(),
@@ -128,7 +131,7 @@ function tcpPlace(
   if (parts.hostname === "") throw openError(url, "it names no host: nbd://HOST:PORT/EXPORT");
   const host = decode(url, parts.hostname).replace(/^\[(.*)\]$/, "$1");
   const port = parts.port === "" ? DEFAULT_PORT : Number(parts.port);
-  if (port === 0) throw openError(url, "there is no port 0");
+  if (port === 0) throw openError(url, "port 0 is not valid");
   return { type: "tcp", host, port };
 }
 
@@ -146,9 +149,9 @@ function unixPlace(
 
 function exportNameOf(url: string, pathname: string): string {
   const name = decode(url, pathname.slice(1));
-  if (name.includes("\0")) throw openError(url, "an export's name has no zero character");
+  if (name.includes("\0")) throw openError(url, "an export's name must not contain a NUL character");
   if (Buffer.byteLength(name) > STRING_BYTES_MAX)
-    throw openError(url, `an export's name has at most ${STRING_BYTES_MAX} bytes`);
+    throw openError(url, `an export's name must have at most ${STRING_BYTES_MAX} bytes`);
   return name;
 }
 
@@ -162,17 +165,20 @@ function tlsOf(url: string, parts: UrlParts, parameters: ReadonlyMap<string, str
   const hostName = parameters.get("tls-hostname") ?? (host === "" ? undefined : host);
   const isVerified = verificationOf(url, parameters.get("tls-verify-peer"));
   if (pskFile === undefined && isVerified && hostName === undefined)
-    throw openError(url, "over a Unix socket, tls-hostname says whose certificate the server must show");
+    throw openError(url, "over a Unix socket, tls-hostname is required to verify the server's certificate");
   const user = parts.username === "" ? undefined : decode(url, parts.username, "its user");
   if (user !== undefined && pskFile === undefined)
-    throw openError(url, "a user is for tls-psk-file, which holds their keys; certificates know none");
+    throw openError(url, "a user name needs tls-psk-file; it is not used with certificates");
   return { hostName, certificatesFolder, pskFile, user, isVerified };
 }
 
 function checkType(url: string, type: string | undefined, hasPsk: boolean): void {
   if (type === undefined) return;
   if (type !== "x509" && type !== "psk")
-    throw openError(url, `tls-type is x509 or psk, not "${type}"; without authentication TLS is of no use`);
+    throw openError(
+      url,
+      `tls-type must be x509 or psk, not "${type}"; without authentication TLS is of no use`,
+    );
   if ((type === "psk") !== hasPsk)
     throw openError(url, hasPsk ? "tls-psk-file is for tls-type=psk" : "tls-type=psk needs tls-psk-file");
 }
@@ -180,14 +186,14 @@ function checkType(url: string, type: string | undefined, hasPsk: boolean): void
 function verificationOf(url: string, text: string | undefined): boolean {
   if (text === undefined || text === "1" || text === "true") return true;
   if (text === "0" || text === "false") return false;
-  throw openError(url, `tls-verify-peer is 1 or 0, not "${text}"`);
+  throw openError(url, `tls-verify-peer must be 1 or 0, not "${text}"`);
 }
 
 function connectionsOf(url: string, text: string | undefined): number {
   if (text === undefined) return 1;
   const count = /^\d{1,3}$/.test(text) ? Number(text) : 0;
   if (count < 1 || count > CONNECTIONS_MAX)
-    throw openError(url, `connections is 1 to ${CONNECTIONS_MAX}, not "${text}"`);
+    throw openError(url, `connections must be 1 to ${CONNECTIONS_MAX}, not "${text}"`);
   return count;
 }
 

@@ -117,7 +117,7 @@ export class Negotiation {
 
   #hold(bytes: Uint8Array): void {
     if (this.#stage === "handshake" || this.#stage === "ready")
-      throw new NbdProtocolError("it sends bytes where it must wait");
+      throw new NbdProtocolError("it sends data before it is asked");
     const held = new Uint8Array(this.#held.length + bytes.length);
     held.set(this.#held);
     held.set(bytes, this.#held.length);
@@ -132,7 +132,7 @@ export class Negotiation {
 
   #greeting(): readonly NegotiationEffect[] | undefined {
     if (this.#held.length >= 8 && viewOf(this.#held).getBigUint64(0) !== SERVER_MAGIC)
-      throw new NbdProtocolError("it is no NBD server: its first bytes are not NBDMAGIC");
+      throw new NbdProtocolError("it is not an NBD server: its first bytes are not NBDMAGIC");
     if (this.#held.length < GREETING_BYTES) return undefined;
     const view = this.#take(GREETING_BYTES);
     if (view.getBigUint64(8) === OLDSTYLE_MAGIC)
@@ -171,7 +171,7 @@ export class Negotiation {
   /** One whole reply, or undefined to wait for more bytes. */
   #reply(): readonly NegotiationEffect[] | undefined {
     if (this.#held.length > 0 && (this.#stage === "handshake" || this.#stage === "ready"))
-      throw new NbdProtocolError("it sends bytes where it must wait");
+      throw new NbdProtocolError("it sends data before it is asked");
     if (this.#held.length < REPLY_HEADER_BYTES) return undefined;
     const header = viewOf(this.#held);
     if (header.getBigUint64(0) !== OPTION_REPLY_MAGIC)
@@ -181,7 +181,7 @@ export class Negotiation {
       throw new NbdProtocolError(`its reply to an option would have ${length} bytes`);
     if (this.#held.length < REPLY_HEADER_BYTES + length) return undefined;
     this.#repliesCount += 1;
-    if (this.#repliesCount > REPLIES_MAX) throw new NbdProtocolError("it sends replies without end");
+    if (this.#repliesCount > REPLIES_MAX) throw new NbdProtocolError("it sends too many replies");
     const [asked, type] = [header.getUint32(8), header.getUint32(12)];
     this.#take(REPLY_HEADER_BYTES);
     return this.#answered(asked, type, this.#take(length));
@@ -189,7 +189,7 @@ export class Negotiation {
 
   #answered(asked: number, type: number, data: DataView): readonly NegotiationEffect[] {
     const stage = this.#stage;
-    if (asked !== askedIn(stage)) throw new NbdProtocolError("it answers an option that was not asked");
+    if (asked !== askedIn(stage)) throw new NbdProtocolError("it answers an option that was not requested");
     switch (stage) {
       case "start-tls":
         if (type !== OPTION_REPLY.ack)
@@ -199,7 +199,7 @@ export class Negotiation {
         this.#stage = "handshake";
         return [{ type: "start-tls" }];
       case "structured":
-        if (type === TLS_REQUIRED) throw new NbdProtocolError("it wants TLS: use nbds:// or nbds+unix://");
+        if (type === TLS_REQUIRED) throw new NbdProtocolError("it requires TLS: use nbds:// or nbds+unix://");
         this.#isStructured = type === OPTION_REPLY.ack;
         return [this.#ask("go")];
       case "go":
@@ -209,7 +209,7 @@ export class Negotiation {
       case "greeting":
       case "handshake":
       case "ready":
-        throw new NbdProtocolError("it sends replies where it must wait");
+        throw new NbdProtocolError("it sends replies before it is asked");
     }
   }
 
@@ -219,7 +219,7 @@ export class Negotiation {
       return [];
     }
     if (type === OPTION_REPLY.ack) return [this.#ready()];
-    if (type === TLS_REQUIRED) throw new NbdProtocolError("it wants TLS: use nbds:// or nbds+unix://");
+    if (type === TLS_REQUIRED) throw new NbdProtocolError("it requires TLS: use nbds:// or nbds+unix://");
     const refused = `it refuses the export "${this.#exportName}": ${refusal(type, data)}`;
     if (type !== UNKNOWN_EXPORT) throw new NbdProtocolError(refused);
     this.#unknownExport = refused;
@@ -239,9 +239,10 @@ export class Negotiation {
   }
 
   #ready(): NegotiationEffect {
-    if (this.#size === undefined) throw new NbdProtocolError("it does not tell the export's size");
+    if (this.#size === undefined) throw new NbdProtocolError("it does not report the export's size");
     const { sizeBytes, flags } = this.#size;
-    if ((flags & EXPORT_FLAG.hasFlags) === 0) throw new NbdProtocolError("it does not tell what it can do");
+    if ((flags & EXPORT_FLAG.hasFlags) === 0)
+      throw new NbdProtocolError("it does not report the export's capabilities");
     this.#stage = "ready";
     const { minimum, maximum } = this.#blocks;
     return {
@@ -285,7 +286,7 @@ export class Negotiation {
 function blockSizes(minimum: number, maximum: number): { minimum: number; maximum: number } {
   const isPower = minimum > 0 && (minimum & (minimum - 1)) === 0;
   if (!isPower || minimum > BLOCK_BYTES_MAX || maximum < minimum)
-    throw new NbdProtocolError(`its block sizes make no sense: ${minimum} to ${maximum}`);
+    throw new NbdProtocolError(`its block sizes are not valid: ${minimum} to ${maximum}`);
   return { minimum, maximum };
 }
 

@@ -28,9 +28,9 @@ import { tlsOptions } from "./tls-options.ts";
 /** How to open an NBD export. */
 export interface NbdOptions extends NbdLimits {
   readonly isReadOnly?: boolean;
-  /** Gives up opening. */
+  /** Cancels opening. */
   readonly signal?: AbortSignal;
-  /** Told of lost and new connections; silent by default. */
+  /** Receives lost and new connections. By default nothing is logged. */
   readonly log?: Logger;
 }
 
@@ -140,8 +140,8 @@ function checkExport(
     );
   if (!can(EXPORT_FLAG.multiConn))
     throw new NbdProtocolError(
-      "it does not promise one content to several connections (MULTI_CONN), so nothing can be shared over it; " +
-        "nbdkit: leave --filter=multi-conn and --filter=cache away; qemu-nbd: --shared=8; nbd-server: leave copyonwrite away",
+      "it does not guarantee that all connections see the same data (MULTI_CONN), so nothing can be shared over it; " +
+        "nbdkit: omit --filter=multi-conn and --filter=cache; qemu-nbd: --shared=8; nbd-server: omit copyonwrite",
     );
   if (isReadOnly) return;
   if (can(EXPORT_FLAG.readOnly)) throw new NbdProtocolError("the export is read-only");
@@ -162,7 +162,7 @@ function checkSame(found: NbdExport, first: NbdExport): void {
     found.blockBytesMin <= first.blockBytesMin &&
     found.payloadBytesMax >= Math.min(PIECE_BYTES, first.payloadBytesMax);
   if (lost !== 0 || !isFit)
-    throw new NbdProtocolError("it cannot do now what it could before: open the device again");
+    throw new NbdProtocolError("it has lost capabilities that it had before: open the device again");
 }
 
 function whyNot({ place }: NbdAddress, cause: unknown): string {

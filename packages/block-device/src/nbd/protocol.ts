@@ -45,12 +45,12 @@ export const OPTION_REPLY: { readonly ack: 1; readonly server: 2; readonly info:
 export const OPTION_ERRORS: ReadonlyMap<number, string> = new Map([
   [0x80000001, "it does not know the option"],
   [0x80000002, "its policy forbids it"],
-  [0x80000003, "it calls the option invalid"],
+  [0x80000003, "it rejects the option as invalid"],
   [0x80000004, "its platform cannot do it"],
-  [0x80000005, "it wants TLS first"],
+  [0x80000005, "it requires TLS first"],
   [0x80000006, "there is no such export"],
   [0x80000007, "it is shutting down"],
-  [0x80000008, "it wants to be asked for its block sizes"],
+  [0x80000008, "it requires block size negotiation"],
   [0x80000009, "the request is too big for it"],
 ]);
 /** Reply to an option that the server wants TLS before. */
@@ -140,9 +140,9 @@ export const ERRORS: ReadonlyMap<number, { readonly name: string; readonly meani
   [1, { name: "EPERM", meaning: "not permitted, or the export is read-only" }],
   [5, { name: "EIO", meaning: "its storage failed" }],
   [12, { name: "ENOMEM", meaning: "it is out of memory" }],
-  [22, { name: "EINVAL", meaning: "it calls the request invalid" }],
+  [22, { name: "EINVAL", meaning: "it rejects the request as invalid" }],
   [28, { name: "ENOSPC", meaning: "its storage is full" }],
   [EOVERFLOW, { name: "EOVERFLOW", meaning: "the request is too long for it" }],
-  [ENOTSUP, { name: "ENOTSUP", meaning: "it cannot do this" }],
+  [ENOTSUP, { name: "ENOTSUP", meaning: "it does not support the request" }],
   [ESHUTDOWN, { name: "ESHUTDOWN", meaning: "it is shutting down" }],
 ]);

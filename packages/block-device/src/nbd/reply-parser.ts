@@ -112,7 +112,7 @@ export class ReplyParser<Target extends ReplyTarget> {
     if (!isError && this.#chunkType !== CHUNK.data && this.#chunkType !== CHUNK.hole)
       throw new NbdProtocolError(`it sends a chunk of type ${this.#chunkType}, which was not agreed on`);
     if (!isError && !target.isRead)
-      throw new NbdProtocolError("it sends data in answer to something else than a read");
+      throw new NbdProtocolError("it sends data in answer to a request that is not a read");
     const least = isError ? 6 : this.#chunkType === CHUNK.data ? 9 : 12;
     const most = isError ? ERROR_BYTES_MAX : this.#chunkType === CHUNK.data ? 8 + target.lengthBytes : 12;
     if (this.#payloadBytes < least || this.#payloadBytes > most)
@@ -166,7 +166,7 @@ export class ReplyParser<Target extends ReplyTarget> {
 
   #checkRange(target: Target, offset: number, length: number): void {
     if (offset < 0 || length === 0 || offset + length > target.lengthBytes)
-      throw new NbdProtocolError("it sends data from outside of what was asked for");
+      throw new NbdProtocolError("it sends data outside the requested range");
     const partial = this.#inFlight.partial(this.#slot);
     partial.receivedBytes += length;
     if (partial.receivedBytes > target.lengthBytes)

@@ -110,7 +110,7 @@ async function pskOptions(
     checkServerIdentity: (_, { subject }: Partial<PeerCertificate>) =>
       subject === undefined
         ? undefined
-        : new Error("the server shows a certificate instead of knowing the key"),
+        : new Error("the server presents a certificate instead of using the pre-shared key"),
   };
 }
 
@@ -123,6 +123,6 @@ async function readOptional(url: string, path: string): Promise<Buffer | undefin
     throw openError(url, reasonOf(cause), cause);
   }
   if (bytes.length > FILE_BYTES_MAX)
-    throw openError(url, `${path} has more than 1 MiB, so it is no file of keys or certificates`);
+    throw openError(url, `${path} has more than 1 MiB, so it is not a file of keys or certificates`);
   return bytes;
 }

@@ -120,36 +120,36 @@ describe("a negotiation", () => {
   });
 
   test.each<[string, readonly Buffer[], boolean]>([
-    ["it is no NBD server", [Buffer.from("SSH-2.0-OpenSSH_9.2")], false],
+    ["it is not an NBD server", [Buffer.from("SSH-2.0-OpenSSH_9.2")], false],
     ["oldstyle protocol only", [greeting(3, 0x00420281861253n)], false],
     ["greeting is malformed", [greeting(3, 1n)], false],
     ["cannot do fixed newstyle", [greeting(0)], false],
     ["it refuses TLS: it does not know the option", [greeting(), optionReply(START_TLS, UNSUPPORTED)], true],
-    ["it wants TLS: use nbds://", [greeting(), optionReply(STRUCTURED, 0x80000005)], false],
+    ["it requires TLS: use nbds://", [greeting(), optionReply(STRUCTURED, 0x80000005)], false],
     [
-      "bytes where it must wait",
+      "data before it is asked",
       [greeting(), Buffer.concat([optionReply(START_TLS, ACK), Buffer.from("x")])],
       true,
     ],
     ["wrong magic number", [greeting(), Buffer.alloc(20)], false],
-    ["an option that was not asked", [greeting(), optionReply(LIST, ACK)], false],
+    ["an option that was not requested", [greeting(), optionReply(LIST, ACK)], false],
     [
       `would have ${REPLY_BYTES_MAX + 1} bytes`,
       [greeting(), optionReply(STRUCTURED, ACK, Buffer.alloc(REPLY_BYTES_MAX + 1))],
       false,
     ],
     [
-      "does not tell the export's size",
+      "does not report the export's size",
       [greeting(), optionReply(STRUCTURED, ACK), optionReply(GO, ACK)],
       false,
     ],
     [
-      "block sizes make no sense: 3",
+      "block sizes are not valid: 3",
       [greeting(), optionReply(STRUCTURED, ACK), blockSizes(3, 4096, 4096)],
       false,
     ],
     [
-      "block sizes make no sense: 4096",
+      "block sizes are not valid: 4096",
       [greeting(), optionReply(STRUCTURED, ACK), blockSizes(4096, 4096, 512)],
       false,
     ],
@@ -164,7 +164,7 @@ describe("a negotiation", () => {
       false,
     ],
     [
-      "bytes where it must wait",
+      "data before it is asked",
       [
         greeting(),
         optionReply(STRUCTURED, ACK),
@@ -201,7 +201,9 @@ describe("a negotiation", () => {
 
     const flood = Array.from({ length: REPLIES_MAX }, () => listed("x"));
 
-    expect(refusal(() => flood.forEach((part) => negotiation.handle(bytes(part))))).toContain("without end");
+    expect(refusal(() => flood.forEach((part) => negotiation.handle(bytes(part))))).toContain(
+      "too many replies",
+    );
   });
 
   test("survives any bytes: it goes on or fails as a protocol error", () => {

@@ -326,7 +326,8 @@ test("no more than a connection's share is in flight; the rest waits in line, up
   const results = await Promise.allSettled(Array.from({ length: count }, () => device.read(0n, into)));
 
   const refused = results.filter(
-    (result) => result.status === "rejected" && String(result.reason).includes("requests wait already"),
+    (result) =>
+      result.status === "rejected" && String(result.reason).includes("requests are already waiting"),
   );
   expect(requests.length).toBeLessThan(IN_FLIGHT_COUNT_MAX * 2);
   expect(refused).toHaveLength(count - PIECES_WAITING_MAX - (IN_FLIGHT_COUNT_MAX - 1));

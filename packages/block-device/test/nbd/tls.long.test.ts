@@ -92,7 +92,9 @@ describeWith(["nbdkit", "certtool"], "certificates", () => {
   });
 
   test("are asked for by a server that wants TLS of a URL without", async () => {
-    expect(await outcomeOf(`nbd+unix:///?socket=${place.path("x509")}`)).toContain("it wants TLS: use nbds");
+    expect(await outcomeOf(`nbd+unix:///?socket=${place.path("x509")}`)).toContain(
+      "it requires TLS: use nbds",
+    );
   });
 });
 
@@ -129,7 +131,7 @@ describeWith(["nbd-server", "certtool"], "certificates of nbd-server", () => {
   });
 
   test("are asked for of a URL without TLS", async () => {
-    expect(await outcomeOf(`nbd://127.0.0.1:${port}/disk`)).toContain("it wants TLS: use nbds");
+    expect(await outcomeOf(`nbd://127.0.0.1:${port}/disk`)).toContain("it requires TLS: use nbds");
   });
 });
 

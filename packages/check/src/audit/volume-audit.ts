@@ -165,7 +165,7 @@ export class VolumeAudit {
         yield {
           kind: "leak",
           block: start,
-          message: `${end - start} blocks are leaked: ${start} to ${end - 1} belong to nobody`,
+          message: `${end - start} blocks are leaked: ${start} to ${end - 1} have no owner`,
         };
         continue;
       }
@@ -189,7 +189,7 @@ export class VolumeAudit {
         yield {
           kind: "overlap",
           block,
-          message: `the tree node in block ${block} stands in no region for metadata`,
+          message: `the tree node in block ${block} is outside the metadata regions`,
         };
   }
 

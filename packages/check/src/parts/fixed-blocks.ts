@@ -30,7 +30,7 @@ export async function checkSupers(
   const warn = (block: bigint, message: string, remedy: string): void =>
     run.find({ severity: "warning", part: "super", block: Number(block), message, remedy });
   for (const block of damagedCopies)
-    warn(block, `the super block in block ${block} is damaged; its copy serves`, RENEW);
+    warn(block, `the super block in block ${block} is damaged; its copy is used`, RENEW);
   if (state.addedBlocks === 0n) return;
   const address = layout.blockCount - 1n;
   const expected = { fsid: region.fsid, address, types: [BlockType.super] };

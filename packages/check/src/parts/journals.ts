@@ -48,7 +48,7 @@ export async function checkJournals(
       part: "journal",
       block: blockOf(first),
       message: `the latest writes of member ${hexId(rid)} (${record.name}) cannot be replayed: ${first instanceof JournalDamagedError ? first.reason : first.message}`,
-      remedy: `if that member still runs, close it in order, which saves them from its memory; otherwise "holdfast repair" gives up the lost writes, or ${RESTORE}`,
+      remedy: `if that member still runs, close it cleanly, which saves them from its memory; otherwise "holdfast repair" gives up the lost writes, or ${RESTORE}`,
     });
   }
 }

@@ -178,7 +178,7 @@ class BtrfsEndpoint implements DatasetSender, DatasetReceiver {
     if (shared !== undefined)
       throw new EndpointError(
         "ERR_HOLDFAST_ENDPOINT_BUSY",
-        `${shared.openPath} belongs to another subvolume than ${this.nameOf(path)}, and stays`,
+        `${shared.openPath} belongs to a subvolume other than ${this.nameOf(path)}, and is kept`,
         { path },
       );
   }
@@ -332,7 +332,7 @@ class BtrfsEndpoint implements DatasetSender, DatasetReceiver {
       if (!isDatasetPath(path) || path.split("/").some((part) => part === "." || part === "..")) {
         throw new EndpointError(
           "ERR_HOLDFAST_ENDPOINT_NAME",
-          `no dataset can stand at ${this.nameOf(path)}`,
+          `a dataset cannot be created at ${this.nameOf(path)}`,
           { path },
         );
       }

@@ -186,7 +186,7 @@ export class BtrfsViewer {
     if (pathBelow(root, stdout.slice(0, -1)) !== undefined) return;
     throw new EndpointError(
       "ERR_HOLDFAST_ENDPOINT_NAME",
-      `a link leads from ${folder} out of ${root}: no dataset can stand there`,
+      `a link leads from ${folder} out of ${root}: a dataset cannot be created there`,
       { folder },
     );
   }

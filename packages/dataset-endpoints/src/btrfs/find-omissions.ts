@@ -50,8 +50,8 @@ export function omittedSubvolumes(view: BtrfsView): readonly DatasetOmission[] {
     const reason = isHidden(view.mounts, path)
       ? "a mount hides this subvolume"
       : isReadOnly
-        ? "this is a read-only snapshot of no subvolume below the source; a writable snapshot of it would be sent"
-        : "its name is no UTF-8, and another subvolume has the name that stands for it; rename one of them";
+        ? "this read-only snapshot does not belong to a subvolume below the source; a writable snapshot of it would be sent"
+        : "its name is not valid UTF-8, and the name that is shown for it belongs to another subvolume; rename one of them";
     return [{ path: shownName(path), reason }];
   });
   return [...mounts, ...subvolumes];

@@ -103,7 +103,7 @@ function planSnapshot(
     );
   }
   if (snapshots.some((snapshot) => versionOf(snapshot).name === name)) {
-    throw new EndpointError("ERR_HOLDFAST_ENDPOINT_REFUSED", `${full} has a snapshot "${name}" already`, {
+    throw new EndpointError("ERR_HOLDFAST_ENDPOINT_REFUSED", `${full} already has a snapshot "${name}"`, {
       path,
       name,
     });

@@ -135,5 +135,5 @@ function uuidText(bytes: Buffer | undefined): string {
 }
 
 function notBtrfs(reason: string): EndpointError {
-  return new EndpointError("ERR_HOLDFAST_ENDPOINT_REFUSED", `this is no stream of btrfs: ${reason}`);
+  return new EndpointError("ERR_HOLDFAST_ENDPOINT_REFUSED", `this is not a btrfs stream: ${reason}`);
 }

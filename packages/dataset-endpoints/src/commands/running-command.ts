@@ -129,7 +129,7 @@ export class RunningCommand {
         settle({
           exitCode: undefined,
           signalName: undefined,
-          error: new Error("it does not end, even killed"),
+          error: new Error("it did not exit after it was killed"),
         });
     });
     const unwatch = onAbort(signal, () => this.end());

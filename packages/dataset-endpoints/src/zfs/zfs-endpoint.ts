@@ -535,7 +535,7 @@ class ZfsEndpoint implements DatasetSender, DatasetReceiver {
     if ((await this.#commands.property("canmount", dataset, signal)) === "off") return;
     throw new EndpointError(
       "ERR_HOLDFAST_ENDPOINT_CONFLICT",
-      `${dataset} was made as an empty place for others, and can be mounted by now: it may have data (to let it be replaced: zfs set canmount=off ${suggestedCommand([dataset])})`,
+      `${dataset} was made as an empty placeholder, but can now be mounted: it may have data (to let it be replaced: zfs set canmount=off ${suggestedCommand([dataset])})`,
       { dataset },
     );
   }
@@ -547,7 +547,7 @@ class ZfsEndpoint implements DatasetSender, DatasetReceiver {
     if ((await this.dataset(path, signal))?.isPlaceholder === true) return;
     throw new EndpointError(
       "ERR_HOLDFAST_ENDPOINT_CONFLICT",
-      `${dataset} was made as an empty place for others, and has snapshots by now, which the rest of its first stream would destroy`,
+      `${dataset} was made as an empty placeholder, but now has snapshots, which the rest of its first stream would destroy`,
       { dataset },
     );
   }
@@ -606,7 +606,7 @@ function checkIdentity(header: StreamHeader | undefined, { from, to }: TransferS
   if (header.toGuid === to.guid && header.fromGuid === (from?.guid ?? "0")) return;
   throw new EndpointError(
     "ERR_HOLDFAST_ENDPOINT_MISSING",
-    `the stream for ${name} has another version than was planned: a snapshot was replaced by one of the same name; plan anew`,
+    `the stream for ${name} has a different version than planned: a snapshot was replaced by one of the same name; plan anew`,
     { name, expected: to.guid, found: header.toGuid },
   );
 }

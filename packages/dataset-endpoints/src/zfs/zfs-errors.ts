@@ -120,7 +120,7 @@ const troubles: readonly Trouble[] = [
     advice: (dataset) => {
       const above = parentOf(dataset);
       return above.includes("/")
-        ? `make what it will stand in: \`zfs create -p ${above}\``
+        ? `create its parent dataset: \`zfs create -p ${above}\``
         : `import or create the pool ${above}`;
     },
   },

@@ -114,7 +114,9 @@ describe.skipIf(obstacle !== undefined)(`places on btrfs${obstacle ? ` (skipped:
       await btrfs("snapshot", join(root, ".holdfast/a/one"), join(root, "b"));
 
       const versions = (await source.dataset("b"))?.versions ?? [];
-      await expect(source.destroySnapshots("b", versions)).rejects.toThrow("belongs to another subvolume");
+      await expect(source.destroySnapshots("b", versions)).rejects.toThrow(
+        "belongs to a subvolume other than",
+      );
 
       expect(versions).toMatchObject([{ guid: one.guid, isHeld: true }]);
       expect((await source.dataset("a"))?.versions).toEqual([one]);

@@ -361,7 +361,7 @@ async function cutIntoPlaceholder(): Promise<TransferStep> {
 }
 
 test.each([
-  { change: ["snapshot", "far/a@mine"], said: "has snapshots by now" },
+  { change: ["snapshot", "far/a@mine"], said: "now has snapshots" },
   { change: ["set", "canmount=on", "far/a"], said: "it may have data" },
 ])("the rest of a stream does not replace a placeholder after zfs $change", async ({ change, said }) => {
   const rest = await cutIntoPlaceholder();

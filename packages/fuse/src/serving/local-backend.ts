@@ -85,7 +85,7 @@ export class LocalBackend implements Backend {
           "no file can have this name",
         );
       else if (entry.cursor === after)
-        throw new TypeError("list must continue behind the entry that options.after names");
+        throw new TypeError("list must continue after the entry that options.after names");
       else if (entries.push(entry) === limit) break;
     }
     return entries;

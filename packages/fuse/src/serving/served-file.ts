@@ -34,7 +34,7 @@ export class ServedFile {
       const count = await file.read(offset + filled, into.subarray(filled), { signal });
       if (!Number.isInteger(count) || count < 1 || count > into.length - filled)
         throw new RangeError(
-          `read gave ${count} of ${into.length - filled} bytes at offset ${offset + filled}`,
+          `read returned ${count} of ${into.length - filled} bytes at offset ${offset + filled}`,
         );
       filled += count;
     }

@@ -87,7 +87,7 @@ function unlessEnded<T>(read: () => T): T | undefined {
  */
 export function hasKillPending(status: string): boolean {
   const pending = /^SigPnd:\s*([0-9a-f]+)$/m.exec(status)?.[1];
-  if (pending === undefined) throw new RangeError("this is no /proc/PID/status");
+  if (pending === undefined) throw new RangeError("the text is not in the format of /proc/PID/status");
   return (BigInt(`0x${pending}`) & SIGKILL_BIT) !== 0n;
 }
 

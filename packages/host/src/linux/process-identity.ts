@@ -41,7 +41,7 @@ export function parseProcessStat(line: string): ProcessStat {
   const fields = statFields(line);
   const [state, startTime] = [fields[0], fields[19]];
   if (state === undefined || startTime === undefined || !/^\d+$/.test(startTime))
-    throw new RangeError("this is no line of /proc/PID/stat");
+    throw new RangeError("the line is not in the format of /proc/PID/stat");
   return { state, startTime: BigInt(startTime) };
 }
 

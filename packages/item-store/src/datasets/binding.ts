@@ -40,7 +40,7 @@ export function tryScan({ store, life }: Binding, plan: ScanPlan): ScanAttempt {
 /** The binding of the argument `name`. @throws TypeError unless it is a dataset of this store. */
 export function bindingIn(store: DatasetStore, name: string, dataset: unknown): Binding {
   const binding = findBinding(dataset);
-  if (binding === undefined) throw wrongType(name, "a dataset, as volume.dataset() gives it", dataset);
+  if (binding === undefined) throw wrongType(name, "a dataset, as returned by volume.dataset()", dataset);
   if (binding.store !== store)
     throw new TypeError(`${name} belongs to another volume, or to another opening of this one`);
   return binding;

@@ -17,7 +17,7 @@ export interface VolumeChange extends Change {
   readonly dataset: Dataset;
 }
 
-/** Makes all changes at once, or none. */
+/** Applies all changes atomically. */
 export async function batchAcross(
   store: DatasetStore,
   changes: readonly AnyChange[],

@@ -48,7 +48,10 @@ export interface DatasetCallOptions {
 
 /** Options of allocating ids. */
 export interface AllocateIdsOptions extends DatasetCallOptions {
-  /** Takes them from a range that the member has drawn in advance: fast and unique, but not rising across processes, and with gaps. */
+  /**
+   * If true, the ids come from a range that this member has reserved in advance. This is faster.
+   * The ids are still unique, but they have gaps and do not increase across processes.
+   */
   readonly pooled?: boolean | undefined;
 }
 

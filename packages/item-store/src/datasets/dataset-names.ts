@@ -36,6 +36,6 @@ export function checkDatasetName(argument: string, name: string): void {
   checkText(argument, name);
   if (!isDatasetName(name))
     throw new RangeError(
-      `"${withoutSecrets(name)}" cannot name a dataset: 1 to ${DATASET_PART_LENGTH_MAX} letters, digits, dots, dashes and underscores can, with a letter or digit first; "/" joins up to ${DATASET_DEPTH_MAX} such parts, ${DATASET_NAME_LENGTH_MAX} characters in all`,
+      `"${withoutSecrets(name)}" cannot name a dataset: use 1 to ${DATASET_PART_LENGTH_MAX} letters, digits, dots, dashes and underscores, with a letter or digit first; "/" joins up to ${DATASET_DEPTH_MAX} such parts, ${DATASET_NAME_LENGTH_MAX} characters in all`,
     );
 }

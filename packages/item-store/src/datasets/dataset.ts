@@ -76,7 +76,7 @@ import { transactAcross } from "./volume-transaction.ts";
 import type { Watcher, WatchOptions } from "../watch/types.ts";
 import { watchDataset } from "../watch/watch-dataset.ts";
 
-/** A key or a value: bytes, or text that stands for its UTF-8. */
+/** A key or a value: bytes, or a string that is encoded as UTF-8. */
 export type Bytes = Uint8Array | string;
 
 /** One change in a batch: a value to put, or none to delete. */
@@ -98,13 +98,13 @@ export interface ScanOptions {
   readonly from?: Bytes;
   /** Last key, included. */
   readonly to?: Bytes;
-  /** Only keys that begin with it. */
+  /** Selects only the keys that begin with this prefix. */
   readonly prefix?: Bytes;
   /** At most so many items; none by default, as with `Infinity`. */
   readonly limit?: number;
   /** A hint that the caller may stop after so many items: the scan need not read more at its first step. */
   readonly expectedItems?: number;
-  /** From the greatest key down. */
+  /** If true, the items are returned in descending key order. */
   readonly reverse?: boolean;
   /** Another spelling of `reverse`. */
   readonly isReverse?: boolean;
@@ -130,7 +130,7 @@ export class DatasetError extends HoldfastError<
       isUnknown ? "usage" : "conflict",
       isUnknown
         ? `there is no dataset "${dataset}": check its name, or create it first`
-        : `there is a dataset "${dataset}" already`,
+        : `the dataset "${dataset}" already exists`,
       { dataset },
     );
   }
@@ -322,7 +322,7 @@ export class Dataset implements ItemCalls<ByteTypes> {
     return owner === undefined ? { value: copyBytes(userValueOf(known.value)) } : undefined;
   }
 
-  /** How long an item will live; undefined if there is none. */
+  /** Returns the remaining lifetime of an item, or undefined if the key does not exist. */
   async lifetime(key: Bytes, options?: Cancellation): Promise<ItemLifetime | undefined> {
     const signal = signalOf(options);
     const own = this.#keys.key(key);
@@ -398,7 +398,7 @@ export class Dataset implements ItemCalls<ByteTypes> {
     await this.#write([{ key: this.#keys.key(key) }], signalOf(options));
   }
 
-  /** Makes all changes at once, or none. */
+  /** Applies all changes atomically. */
   async batch(changes: readonly Change[], options?: Cancellation): Promise<void> {
     if (!Array.isArray(changes)) throw wrongType("changes", "an array", changes);
     // Not `map`, which skips the holes of a sparse array.

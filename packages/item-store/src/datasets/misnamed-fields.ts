@@ -23,7 +23,7 @@ export function refuseMisnamedValue(name: string, change: Change): void {
   for (const field of ownFields(change))
     if (field !== "key" && field !== "value" && !(field === "type" && isNamedDeletion))
       throw new TypeError(
-        `${name} has no "value", which would delete its key, but a "${field}" that is not known`,
+        `${name} has no "value", which would delete its key, but has the unknown field "${field}"`,
       );
 }
 

@@ -40,7 +40,7 @@ export interface TransactionPart extends DatasetTransaction {
   deleteRange(options: ItemRangeOptions): Promise<number>;
   /** Like `Dataset.increment`. */
   increment(key: Bytes, by?: number, options?: WriteOptions | AbortSignal): Promise<number>;
-  /** How long an item will live; undefined if there is none. */
+  /** Returns the remaining lifetime of an item, or undefined if the key does not exist. */
   lifetime(key: Bytes, options?: PartOptions): Promise<ItemLifetime | undefined>;
 }
 

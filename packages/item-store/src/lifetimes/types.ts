@@ -10,7 +10,7 @@ export interface ItemOwner extends AsyncDisposable {
   close(): Promise<void>;
 }
 
-/** How long an item lives. Without these options it is permanent, whatever it was before. */
+/** How long an item lives. Without these options the item is permanent, even if it had a lifetime before. */
 export interface LifetimeOptions {
   /** The item ends so many milliseconds after the call; at least 1. */
   readonly expiresMs?: number | undefined;
@@ -31,9 +31,9 @@ export interface PutOptions extends WriteOptions {
   readonly keepLifetime?: boolean | undefined;
 }
 
-/** What a listed item says of its lifetime. A permanent item has neither field. */
+/** The lifetime of an item in a scan. A permanent item has neither field. */
 export interface EntryLifetime {
-  /** When it ends, in milliseconds since 1970. */
+  /** When the item expires, in milliseconds since 1970. */
   readonly expiresAtMs?: number | undefined;
   readonly ephemeral?: boolean | undefined;
 }

@@ -93,7 +93,7 @@ export function checkSnapshotDatasets(datasets: readonly string[]): void {
   if (!Array.isArray(datasets)) throw wrongType("datasets", "an array of names", datasets);
   if (datasets.length === 0) throw new RangeError("datasets must name at least one dataset");
   if (datasets.length > SNAPSHOT_DATASETS_MAX)
-    throw new RangeError(`datasets has at most ${SNAPSHOT_DATASETS_MAX} names, not ${datasets.length}`);
+    throw new RangeError(`datasets must have at most ${SNAPSHOT_DATASETS_MAX} names, not ${datasets.length}`);
   for (const [index, dataset] of datasets.entries()) checkText(`datasets[${index}]`, dataset);
 }
 
@@ -128,7 +128,7 @@ export function unknownBase({ dataset, kind, name, guid }: WantedBase): Snapshot
   return new SnapshotError(
     kind === "snapshot" ? "ERR_HOLDFAST_SNAPSHOT_UNKNOWN" : "ERR_HOLDFAST_BOOKMARK_UNKNOWN",
     { dataset: dataset.name, name },
-    guid === undefined ? "" : `none of that name has the GUID ${guid}`,
+    guid === undefined ? "" : `no snapshot or bookmark of that name has the GUID ${guid}`,
   );
 }
 

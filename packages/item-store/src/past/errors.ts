@@ -19,7 +19,7 @@ type SnapshotFacts = { readonly dataset: string; readonly name: string };
 
 const WORDS: Readonly<Record<SnapshotErrorCode, readonly [ErrorCategory, (name: string) => string]>> = {
   ERR_HOLDFAST_SNAPSHOT_UNKNOWN: ["usage", (name) => `there is no snapshot "${name}"`],
-  ERR_HOLDFAST_SNAPSHOT_EXISTS: ["conflict", (name) => `there is a snapshot "${name}" already`],
+  ERR_HOLDFAST_SNAPSHOT_EXISTS: ["conflict", (name) => `the snapshot "${name}" already exists`],
   ERR_HOLDFAST_SNAPSHOT_HELD: [
     "conflict",
     (name) => `"${name}" cannot be destroyed until its holds are released`,
@@ -28,7 +28,7 @@ const WORDS: Readonly<Record<SnapshotErrorCode, readonly [ErrorCategory, (name: 
   ERR_HOLDFAST_SNAPSHOT_LIMIT: ["usage", (name) => `"${name}" would exceed a limit`],
   ERR_HOLDFAST_SNAPSHOT_ORDER: ["usage", (name) => `changes cannot be listed from "${name}"`],
   ERR_HOLDFAST_BOOKMARK_UNKNOWN: ["usage", (name) => `there is no bookmark "${name}"`],
-  ERR_HOLDFAST_BOOKMARK_EXISTS: ["conflict", (name) => `there is a bookmark "${name}" already`],
+  ERR_HOLDFAST_BOOKMARK_EXISTS: ["conflict", (name) => `the bookmark "${name}" already exists`],
 };
 
 /** A call about a snapshot, a bookmark or a hold was refused. */

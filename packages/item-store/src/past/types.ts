@@ -5,25 +5,25 @@ import type { LostItems } from "../damage/lost-items.ts";
 import type { Bytes } from "../datasets/dataset.ts";
 import type { EntryLifetime } from "../lifetimes/types.ts";
 
-/** A moment of a dataset from which changes can be listed. It keeps no values. */
+/** A bookmark: a point in a dataset's history from which changes can be listed. It keeps no values. */
 export interface BookmarkInfo {
   /** Name of its dataset. */
   readonly dataset: string;
-  /** Without "@" or "#". */
+  /** The name, without "@" or "#". */
   readonly name: string;
   /** 32 hex digits. A snapshot shares them with its bookmarks and its replicas. */
   readonly guid: string;
-  /** Orders the moments of one volume: a later one has a greater number. */
+  /** Orders the snapshots and bookmarks of one volume: a later one has a greater number. */
   readonly creation: number;
   /** When the snapshot was taken, in milliseconds since 1970; for display and retention. */
   readonly createdMs: number;
 }
 
-/** A moment of a dataset that can be read. */
+/** A snapshot: the readable state of a dataset at one point in time. */
 export interface SnapshotInfo extends BookmarkInfo {
   /** Tags of the holds that keep it from being destroyed, in order. */
   readonly holds: readonly string[];
-  /** Present if it ends with the member that took it. */
+  /** Present if the snapshot is destroyed when the member that took it ends. */
   readonly isEphemeral?: true;
 }
 
@@ -58,7 +58,7 @@ export interface ChangesOptions extends PastOptions {
   readonly to: string;
   /** Lists only greater keys: to resume, pass the last key that was processed. */
   readonly after?: Bytes | undefined;
-  /** Only keys that begin with it. */
+  /** Selects only the keys that begin with this prefix. */
   readonly prefix?: Bytes | undefined;
   /** At most so many changes. */
   readonly limit?: number | undefined;

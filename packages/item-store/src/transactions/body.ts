@@ -263,7 +263,7 @@ export class Body implements LivingTransaction, Watcher {
 
   #checkRoom(): void {
     if (this.#watched.size + this.#cursors.length >= TRANSACTION_READS_MAX)
-      throw new RangeError(`a transaction reads at most ${TRANSACTION_READS_MAX} keys and ranges`);
+      throw new RangeError(`a transaction can read at most ${TRANSACTION_READS_MAX} keys and ranges`);
   }
 
   #checkOpen(): void {

@@ -30,7 +30,7 @@ export class DecodingError extends HoldfastError<"ERR_HOLDFAST_DECODING", { read
   constructor(part: "key" | "value", key: string, options?: ErrorOptions) {
     const what =
       part === "key"
-        ? `the key ${key} is no UTF-8`
+        ? `the key ${key} is not valid UTF-8`
         : `the value of ${key} cannot be decoded${firstCause(options?.cause)}`;
     super("ERR_HOLDFAST_DECODING", "usage", `${what}; read it as bytes`, { key }, options);
   }

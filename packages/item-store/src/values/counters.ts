@@ -33,7 +33,7 @@ export class CounterError extends HoldfastError<
   constructor(code: CounterError["code"], key: string) {
     const message =
       code === "ERR_HOLDFAST_NOT_A_COUNTER"
-        ? `the value of ${key} is no whole number in decimal digits within`
+        ? `the value of ${key} is not a whole number in decimal digits within`
         : `the counter ${key} would leave the range of`;
     super(code, "conflict", `${message} ±${Number.MAX_SAFE_INTEGER}`, { key });
   }

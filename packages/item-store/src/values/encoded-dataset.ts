@@ -187,7 +187,7 @@ export class EncodedDataset<T> implements ItemCalls<EncodedTypes<T>> {
   }
 
   watch(options?: WatchOptions | AbortSignal): Watcher<WatchEvent<string, T>> {
-    if (this.#items.watch === undefined) throw new TypeError("these items have no watches");
+    if (this.#items.watch === undefined) throw new TypeError("these items do not support watches");
     return new DecodedWatcher(this.#items.watch(options), ({ key, value, position }) => ({
       key: textOf(key),
       value: this.#found(key, value),
@@ -200,7 +200,7 @@ export class EncodedDataset<T> implements ItemCalls<EncodedTypes<T>> {
     options?: Cancellation,
   ): Promise<R> {
     checkFunction("run", run);
-    if (this.#items.transaction === undefined) throw new TypeError("these items have no transactions");
+    if (this.#items.transaction === undefined) throw new TypeError("these items do not support transactions");
     return await this.#items.transaction((inner) => run(this.#within(inner)), options);
   }
 

@@ -4,7 +4,7 @@ import { HoldfastError } from "@holdfast/environment";
 export type WatchExpiry = "trimmed" | "ended" | "too-large";
 
 const REASONS: Readonly<Record<WatchExpiry, string>> = {
-  trimmed: "the changes behind its position are no longer kept",
+  trimmed: "the changes after its position are no longer kept",
   ended:
     "its position is from before a rollback, a receive, a restore or a long time without watchers, or from another dataset or copy",
   "too-large": "changes were too large to be kept, for the journal or for a full volume",
@@ -19,7 +19,7 @@ export class WatchExpiredError extends HoldfastError<
     super(
       "ERR_HOLDFAST_WATCH_EXPIRED",
       "conflict",
-      `the watch of "${dataset}" must begin anew, because ${REASONS[reason]}: watch without a position, and read the items again`,
+      `the watch of "${dataset}" cannot continue, because ${REASONS[reason]}: watch without a position, and read the items again`,
       { dataset, reason },
     );
   }

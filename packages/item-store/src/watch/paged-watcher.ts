@@ -156,7 +156,8 @@ export class PagedWatcher implements Watcher {
   }
 
   async *#pages(wanted: WantedPages): AsyncGenerator<WatchPage, void, void> {
-    if (this.#hasLoop) throw new TypeError("a watcher serves one loop: watch again from its position");
+    if (this.#hasLoop)
+      throw new TypeError("a watcher can be iterated only once: watch again from its position");
     this.#hasLoop = true;
     const source = await this.#unlessClosed(() => this.#source);
     if (source === undefined) return;

@@ -20,7 +20,7 @@ export function parsePosition(name: string, text: unknown): LogPosition {
   checkText(name, text);
   const [, log, token, count] = FORM.exec(text) ?? [];
   if (log === undefined)
-    throw new RangeError(`${name} must be a position that a watch has given, not a key or a snapshot`);
+    throw new RangeError(`${name} must be a position returned by a watch, not a key or a snapshot`);
   return { log: BigInt(`0x${log}`), place: BigInt(`0x${token}${count}`) };
 }
 

@@ -3,7 +3,7 @@
 
 /** Options of watching a dataset. */
 export interface WatchOptions {
-  /** Only keys that begin with it. */
+  /** Selects only the keys that begin with this prefix. */
   readonly prefix?: Uint8Array | string | undefined;
   /** A position, from any process: the watch begins behind it. By default it begins when it is `ready`. */
   readonly from?: string | undefined;
@@ -14,23 +14,23 @@ export interface WatchOptions {
 /** A put or a deletion. */
 export interface WatchEvent<Key = Uint8Array, Value = Uint8Array> {
   readonly key: Key;
-  /** Undefined: the key was deleted. */
+  /** The new value, or undefined if the key was deleted. */
   readonly value: Value | undefined;
-  /** A watch `from` here begins with the next change. */
+  /** Pass this position as `from` to resume a watch after this change. */
   readonly position: string;
 }
 
-/** The changes of a dataset, for one loop. Leaving the loop ends the watch. */
+/** The changes of a dataset. It can be iterated only once, and leaving the loop ends the watch. */
 export interface Watcher<Event = WatchEvent>
   extends AsyncIterableIterator<Event, void, void>, AsyncDisposable {
-  /** Resolves with the starting position. The watch has each write that begins afterwards. */
+  /** Resolves with the starting position. The watch reports every write that begins afterwards. */
   readonly ready: Promise<string>;
-  /** Behind all that the loop has got. Changes of other keys move it too. Undefined until `ready`. */
+  /** The position after the last change that was delivered. Changes of unwatched keys also advance it. Undefined until `ready`. */
   readonly position: string | undefined;
-  /** The same changes for bulk: as many at a time as have arrived, up to about 256 KiB. */
+  /** Iterates over the same changes in pages. A page has all changes that have arrived, up to about 256 KiB. */
   pages(): AsyncIterable<readonly Event[]>;
   /** Ends the loop without an error. */
   close(): void;
-  /** The same, also while `next` waits. */
+  /** Ends the watch like `close`, even while a call of `next` is pending. */
   return(): Promise<IteratorResult<Event, void>>;
 }

@@ -61,6 +61,6 @@ function beginsWith(key: Uint8Array, prefix: Uint8Array): boolean {
 function errorOf(problem: LogProblem, name: string): Error {
   if (problem === "destroyed") return new DatasetDestroyedError(name);
   if (problem !== "too-many") return new WatchExpiredError(name, problem);
-  const predicate = `cannot be watched: ${WATCHED_DATASETS_MAX} others are, or were in the last minutes`;
+  const predicate = `cannot be watched: ${WATCHED_DATASETS_MAX} other datasets are being watched, or were in the last minutes`;
   return new DatasetStateError("ERR_HOLDFAST_DATASET_LIMIT", name, predicate);
 }

@@ -10,13 +10,13 @@ export interface Lock extends AsyncDisposable {
   /** The fencing token: greater than that of every earlier grant, also of earlier servers. */
   readonly token: bigint;
   /**
-   * Aborts when the lock is released or lost, before another caller can get it. A process that stands still runs no listener: it learns
+   * Aborts when the lock is released or lost, before another caller can get it. A paused process runs no listeners. It learns
    * of the loss when it reads this property or {@link isHeld}, or at its next timer.
    */
   readonly signal: AbortSignal;
-  /** True until the lock is released or lost. It reads the clock, so it is right after a pause too. */
+  /** True until the lock is released or lost. It checks the clock, so it is correct even after the process was paused. */
   readonly isHeld: boolean;
-  /** Gives the lock up, and resolves when the server knows or the lease has run out. It is idempotent and never rejects. */
+  /** Releases the lock, and resolves when the server has confirmed that or the lease has expired. It is idempotent and never rejects. */
   release(): Promise<void>;
 }
 

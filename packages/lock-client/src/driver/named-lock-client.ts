@@ -117,13 +117,13 @@ export class NamedLockClient {
     };
   }
 
-  /** Call it whenever the session meets a server, before the session's waiting requests go there. */
+  /** Call this whenever the session connects to a server, before the session sends its waiting requests. */
   meet(term: bigint): void {
     checkTerm("term", term);
     this.#lease.meet(term);
   }
 
-  /** Like {@link meet}, for a server whose terms may have begun anew. While a lease runs it does nothing, and returns false. */
+  /** Like {@link meet}, for a server whose term numbers may have restarted. While a lease is valid it does nothing, and returns false. */
   meetEarlier(term: bigint): boolean {
     checkTerm("term", term);
     return this.#lease.meetEarlier(term);
@@ -158,7 +158,7 @@ export class NamedLockClient {
     return await this.#claim({ name, mayWait: false }, options);
   }
 
-  /** Waits until the caller leads: it holds the exclusive lock `name`, until it releases it or `signal` aborts. */
+  /** Waits until the caller is the leader. The caller holds the exclusive lock `name` until it releases the lock or `signal` aborts. */
   async leader(name: string, given?: LeaderOptions | AbortSignal): Promise<Lock> {
     const options = optionsOf(given, LEADER_OPTIONS);
     const { signal } = options;
@@ -190,7 +190,7 @@ export class NamedLockClient {
     return LockList.decode(await answer.promise.finally(unwatch));
   }
 
-  /** Loses all locks, and fails waiting and later calls with `error`. The server is not told. */
+  /** Marks all locks as lost, and fails waiting and later calls with `error`. The server is not told. */
   fail(error: Error): void {
     this.#failure ??= error;
     this.#lease.stop();
@@ -198,7 +198,7 @@ export class NamedLockClient {
     this.#loseAll(error);
   }
 
-  /** Gives up all locks, and resolves when the server knows or the lease is over. Close the session afterwards. */
+  /** Releases all locks, and resolves when the server has confirmed that or the lease has expired. Close the session afterwards. */
   async close(): Promise<void> {
     const { call, clock } = this.#options;
     const report = this.#lease.stop();
@@ -282,12 +282,14 @@ export class NamedLockClient {
   #tokensOf(holding: LockOptions["holding"] = []): readonly bigint[] {
     const locks = holding === "all" ? Array.from(this.#held.values(), ({ lock }) => lock) : holding;
     if (locks.length > NAMED_LOCK_LIMITS.holding)
-      throw new RangeError(`holding names at most ${NAMED_LOCK_LIMITS.holding} locks, not ${locks.length}`);
+      throw new RangeError(
+        `holding must list at most ${NAMED_LOCK_LIMITS.holding} locks, not ${locks.length}`,
+      );
     return locks.map((lock) => {
       if (typeof lock === "bigint") return lock;
       // The same token may stand for another lock on another volume.
       if (lock instanceof HeldLock && lock.isOf(this.#keeper)) return lock.token;
-      throw new RangeError(`holding names the lock ${JSON.stringify(lock.name)} of another volume or client`);
+      throw new RangeError(`holding lists the lock ${JSON.stringify(lock.name)} of another volume or client`);
     });
   }
 

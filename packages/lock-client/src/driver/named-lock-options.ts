@@ -46,7 +46,7 @@ export interface NamedLockClientOptions {
   readonly name?: string;
   /** How long others wait for this client's locks when it falls silent: 100 to 600,000 ms, 5,000 by default. */
   readonly leaseMs?: number | undefined;
-  /** Lengthens the lease while this client is late. Without it the lease keeps its length. */
+  /** Extends the lease while this client responds slowly. Without it the lease has a fixed length. */
   readonly stretcher?: LeaseStretcher | undefined;
 }
 
@@ -79,7 +79,7 @@ export interface LeaderOptions {
 
 /** Which locks to list. */
 export interface ListLocksOptions {
-  /** Only names that begin with it. */
+  /** Lists only the locks whose names begin with this prefix. */
   readonly prefix?: string | undefined;
   readonly signal?: AbortSignal | undefined;
 }
@@ -146,5 +146,5 @@ export function checkLockName(name: unknown): void {
   // A UTF-16 unit takes three bytes at most, so short names need not be encoded.
   const { length } = 3 * name.length <= nameBytes ? name : utf8.encode(name);
   if (length === 0 || length > nameBytes)
-    throw new RangeError(`the name of a lock has 1 to ${nameBytes} bytes, not ${length}`);
+    throw new RangeError(`the name of a lock must have 1 to ${nameBytes} bytes, not ${length}`);
 }

@@ -10,12 +10,12 @@ import { NamedLockClient } from "./named-lock-client.ts";
 import type { Done, NamedLockClientOptions } from "./named-lock-options.ts";
 import { SESSION_ERRORS_MIN } from "./round.ts";
 
-/** Gives requests to one member, in order. `done` is called later, or never if the member is gone. */
+/** Sends requests to one member, in order. `done` is called later, or never if the member is gone. */
 export type Relay = (request: RoutedRequest, done: (reply: RelayedReply) => void) => void;
 
-/** A client of named locks and its way to the server. */
+/** A client of named locks that reaches the server through a member. */
 export class RelayedLocks {
-  /** Its calls wait until there is a relay. Lists of locks do not travel this way. */
+  /** The client. Its calls wait until there is a relay. Listing locks is not supported through a relay. */
   readonly client: Omit<NamedLockClient, "locks" | "meet" | "meetEarlier">;
   readonly #client: NamedLockClient;
   #relay: Relay | undefined;
@@ -32,7 +32,7 @@ export class RelayedLocks {
     this.client = this.#client;
   }
 
-  /** Goes on through another member. Held locks stay held; waiting calls queue again. */
+  /** Switches to another member. Held locks stay held; waiting calls queue again. */
   turnTo(relay: Relay): void {
     this.#relay = relay;
     this.#route += 1;

@@ -22,7 +22,7 @@ export interface RecordedLease {
   readonly isRelayed?: boolean;
 }
 
-/** Durable memory of the clients that have a lease. Changes take effect in the order of the calls. */
+/** A durable record of the clients that have a lease. Changes take effect in the order of the calls. */
 export interface LeaseStore {
   /** The leases that earlier servers recorded. */
   list(): Promise<readonly RecordedLease[]>;
@@ -43,14 +43,14 @@ export interface NamedLockServerOptions {
   readonly store?: LeaseStore;
   /** Resolves if no later server existed when it was called. Required if two servers can run at the same time. */
   readonly check?: () => Promise<void>;
-  /** Takes the place of `check` for renewals. Resolves if every later server will wait for a lease of this length that was asked for before. */
+  /** Replaces `check` for renewals. Resolves if every later server will wait out a lease of this length that was requested before the call. */
   readonly confirmLease?: (leaseMs: number) => Promise<void>;
   /**
    * Resolves with tokens above all that any server has reserved, once no later server can reserve them; with undefined if it cannot now.
    * Without it a token is term × 2^40 + counter.
    */
   readonly reserveTokens?: () => Promise<TokenRange | undefined>;
-  /** Holders and waiters together; 1,048,576 by default. Reported locks are taken beyond it. */
+  /** The maximum number of holders and waiters together; 1,048,576 by default. Locks that clients report to a new server may exceed it. */
   readonly claimsMax?: number;
   /** Called when `store`, `check` or `reserveTokens` has failed and the server has stopped. Without it the error is an unhandled rejection. */
   readonly onFatal?: (error: unknown) => void;

@@ -119,7 +119,7 @@ export class NamedLockServer {
     this.#take({ rid, route: undefined }, command, body, respond);
   };
 
-  /** True if a client has the default lease, and has not shown that it is prompt enough to reach another server within that. */
+  /** True if a client with the default lease has not shown that it responds fast enough to reach another server within that lease. */
   get hasLateLessee(): boolean {
     const nowMs = this.#options.clock.now();
     return [...this.#lessees.values()].some(({ leaseMs, dueCount, renewal: { atMs, gapMs } }) => {

@@ -50,7 +50,7 @@ export async function readBackup(
     const isDamaged = cause instanceof VolumeEndpointError && cause.code === "ERR_HOLDFAST_REPLICA_DAMAGED";
     const verdict = isDamaged
       ? "the backup is cut off or damaged"
-      : "this is no backup that this release can read";
+      : "this is not a backup that this release can read";
     throw new BackupError("ERR_HOLDFAST_BACKUP_DAMAGED", `${verdict}: ${cause.message}`, { cause });
   } finally {
     frames.close();

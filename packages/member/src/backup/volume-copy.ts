@@ -163,7 +163,7 @@ async function historyOf(fixed: FixedDataset, dataset: Dataset, signal: AbortSig
   if (isReceiving)
     throw new UncopiedError(
       name,
-      `"${name}" is a replica, whose job would not know the new file: promote it first`,
+      `"${name}" is a replica, whose replication job would not recognize the new file: promote it first`,
     );
   const kept = (await dataset.snapshots({ signal })).filter(({ isEphemeral }) => isEphemeral !== true);
   const bookmarks = await dataset.bookmarks({ signal });
@@ -171,7 +171,7 @@ async function historyOf(fixed: FixedDataset, dataset: Dataset, signal: AbortSig
   if (bare !== undefined)
     throw new UncopiedError(
       name,
-      `the bookmark "${name}#${bare.name}" cannot be copied, because its snapshot is gone: run its job of replication once more, or destroy the bookmark`,
+      `the bookmark "${name}#${bare.name}" cannot be copied, because its snapshot is gone: run its replication job once more, or destroy the bookmark`,
     );
   return { ...fixed, snapshots: [...kept, fixed.snapshot], bookmarks };
 }

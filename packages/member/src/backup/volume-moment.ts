@@ -52,7 +52,7 @@ export class VolumeMoment {
     }
     throw new BackupError(
       "ERR_HOLDFAST_BACKUP_DISTURBED",
-      `datasets, stores or servers came and went during each of ${ATTEMPTS_MAX} attempts to begin the backup: run it again`,
+      `datasets, stores or servers changed during each of ${ATTEMPTS_MAX} attempts to begin the backup: run it again`,
     );
   }
 

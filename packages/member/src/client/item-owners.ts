@@ -145,7 +145,7 @@ export class ItemOwners implements Owners {
     // One place is kept for the member's own scope.
     if (this.#open.size >= OPEN_SCOPES_MAX - 1 || this.#lastScope === SCOPE_MAX)
       throw new RangeError(
-        `a member has fewer than ${OPEN_SCOPES_MAX} owners of items at a time, and ${SCOPE_MAX} in all`,
+        `a member must have fewer than ${OPEN_SCOPES_MAX} owners of items at a time, and ${SCOPE_MAX} in all`,
       );
     this.#lastScope += 1;
     return this.#lastScope;

@@ -13,7 +13,7 @@ export class WriteGate {
   constructor(device: BlockDevice) {
     const refuse = (offsetBytes: bigint, lengthBytes: number): Promise<void> => {
       const facts = { device: device.url, offsetBytes, lengthBytes };
-      const message = `this member or server has ended, and writes to ${device.url} no more`;
+      const message = `this member or server has ended, and no longer writes to ${device.url}`;
       return Promise.reject(new DeviceError("ERR_HOLDFAST_DEVICE_CLOSED", message, facts));
     };
     this.device = deviceWith(device, {

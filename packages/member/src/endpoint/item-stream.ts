@@ -162,7 +162,7 @@ async function longItem(frames: FrameReader, first: Uint8Array): Promise<Uint8Ar
   const item = new Uint8Array(ITEM_HEADER_BYTES + endBytes + (keyWord % EXPIRES) + valueBytes);
   for (let [at, piece] = [0, first]; ; piece = await frames.expect(FrameType.longValue)) {
     if (piece.length === 0 || at + piece.length > item.length)
-      throw foreignStream("has a long value of another length than it announces");
+      throw foreignStream("has a long value whose length differs from the announced length");
     item.set(piece, at);
     at += piece.length;
     if (at === item.length) return item;

@@ -116,7 +116,7 @@ export async function receiveObjects(
       const body = await frames.untilEnd(FrameType.object);
       if (body === undefined) break;
       const object = ObjectDescription.decode(copyBytes(body));
-      if (object.offset > object.size) throw foreignStream("resumes an object behind its end");
+      if (object.offset > object.size) throw foreignStream("resumes an object beyond its end");
       if (object.size > SMALL_BYTES_MAX || object.offset > 0) {
         await put(sender, object, dataOf(frames, object));
         continue;

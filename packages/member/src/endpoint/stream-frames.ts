@@ -97,7 +97,7 @@ export class FrameReader {
   /** The body of the next frame, which must have this type. */
   async expect(type: number): Promise<Uint8Array> {
     const body = await this.untilEnd(type);
-    if (body === undefined) throw foreignStream(`ends where a frame of type ${type} belongs`);
+    if (body === undefined) throw foreignStream(`ends where a frame of type ${type} is expected`);
     return body;
   }
 
@@ -111,8 +111,8 @@ export class FrameReader {
     const frame = await this.#next();
     if (types.includes(frame.type)) return frame;
     if (frame.type !== FrameType.end)
-      throw foreignStream(`has a frame of type ${frame.type} where type ${types[0]} belongs`);
-    if (await this.#hasMore()) throw this.#damaged("goes on after its end");
+      throw foreignStream(`has a frame of type ${frame.type} where type ${types[0]} is expected`);
+    if (await this.#hasMore()) throw this.#damaged("continues after its end");
     return undefined;
   }
 

@@ -185,7 +185,8 @@ class Endpoint implements VolumeEndpoint {
   }
 
   async *send(path: string, step: TransferStep, signal?: AbortSignal): AsyncGenerator<Uint8Array> {
-    if (step.through.length > 0) throw new RangeError("a stream of a volume brings one snapshot");
+    if (step.through.length > 0)
+      throw new RangeError("a stream of a volume must contain exactly one snapshot");
     if (step.objects !== undefined) return yield* sendObjects(this.#parts, step, signal);
     const dataset = await this.#open(path, signal);
     const epoch = epochProperties(await this.#member.receiving.tokenEpoch(signal), step.to.createdMs);
@@ -352,7 +353,7 @@ class Endpoint implements VolumeEndpoint {
         : ` To discard all changes after ${JSON.stringify(newest)} and go on: \`holdfast replicate reset ${suggestedCommand([pathOperand(`${name}@${newest}`)])}\`.`;
     return new VolumeEndpointError(
       "ERR_HOLDFAST_REPLICA_CONFLICT",
-      `${name} has diverged: it is no replica, or differs from its newest snapshot.${reset} To keep it and start anew: \`holdfast replicate set-aside ${suggestedCommand([pathOperand(name)])}\`.`,
+      `${name} has diverged: it is not a replica, or differs from its newest snapshot.${reset} To keep it and start anew: \`holdfast replicate set-aside ${suggestedCommand([pathOperand(name)])}\`.`,
       { cause },
     );
   }

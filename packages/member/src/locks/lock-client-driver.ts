@@ -426,5 +426,5 @@ function cancelled(signal: AbortSignal, obstacle?: string): CancelledError {
 }
 
 function closedError(): LockError {
-  return new LockError("ERR_HOLDFAST_LOCK_CLOSED", "usage", "this member takes no more locks", 0);
+  return new LockError("ERR_HOLDFAST_LOCK_CLOSED", "usage", "this member can no longer take locks", 0);
 }

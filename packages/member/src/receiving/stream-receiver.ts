@@ -57,7 +57,7 @@ export class StreamReceiver implements Receiver {
     const { nextId, tokenEpoch } = options;
     await this.#step(async () => {
       await this.#session.accept({ nextId, tokenEpoch });
-      this.#end = { error: new TypeError("this stream is accepted already") };
+      this.#end = { error: new TypeError("this stream was already accepted") };
     });
   }
 

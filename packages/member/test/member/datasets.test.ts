@@ -160,7 +160,7 @@ test("a value under a wrong name, and a hole in a batch, delete nothing", async 
   const { world, data } = await scanned;
 
   await expect(data.batch([{ key: "a", valeu: "2" } as never])).rejects.toThrow(
-    'changes[0] has no "value", which would delete its key, but a "valeu" that is not known',
+    'changes[0] has no "value", which would delete its key, but has the unknown field "valeu"',
   );
   // eslint-disable-next-line no-sparse-arrays
   await expect(data.batch([{ key: "a" }, , { key: "b" }] as never)).rejects.toThrow("changes[1]");

@@ -68,7 +68,7 @@ test("an opening ends after the time that it was given, and says how many votes 
     code: "ERR_HOLDFAST_OPEN_TIMEOUT",
     category: "retry",
     message:
-      "the volume could not be opened in the time given for it: it waited for a server, none being known; 3 voters must agree before another one serves",
+      "the volume could not be opened in the time given for it: it waited for a server, but none is known yet; 3 voters must agree before another one serves",
   });
   expect(world.clock.now()).toBeLessThan(2000);
   await world.clock.advance(1000);

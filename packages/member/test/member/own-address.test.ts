@@ -44,7 +44,7 @@ test("a server that cannot dial itself makes room for another one, and the locks
       event: "server.ended",
       err: expect.objectContaining({
         code: "ERR_HOLDFAST_OWN_ADDRESS",
-        message: expect.stringContaining("did not reach it at memory:2"),
+        message: expect.stringContaining("could not reach it at memory:2"),
       }),
     }),
   });

@@ -138,7 +138,9 @@ test("a view names the item that it cannot decode, and a codec that gives nothin
     const broken = here.as({ encode: () => undefined as never, decode: ({ length }) => length });
 
     await expect(here.as("json").get("ada")).rejects.toThrow('the value of "ada" cannot be decoded');
-    await expect(here.as("text").scan({ from: "b" }).next()).rejects.toThrow("the key 0xff is no UTF-8");
+    await expect(here.as("text").scan({ from: "b" }).next()).rejects.toThrow(
+      "the key 0xff is not valid UTF-8",
+    );
     await expect(broken.batch([{ key: "ada", value: 1 }])).rejects.toThrow("the result of encode");
     expect(await broken.get("ada")).toBe(1);
   }));

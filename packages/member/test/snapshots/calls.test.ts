@@ -20,7 +20,7 @@ test("several datasets get their snapshots together or not at all", () =>
     await orders.snapshot("taken");
 
     await expect(member.snapshot(["main", "orders"], "taken")).rejects.toThrow(
-      'there is a snapshot "orders@taken" already',
+      'the snapshot "orders@taken" already exists',
     );
     await expect(member.snapshot(["main", "absent"], "both")).rejects.toThrow('there is no dataset "absent"');
     expect(await here.snapshots()).toEqual([]);
@@ -63,7 +63,7 @@ test("a mistaken call says what is wrong, and changes nothing", () =>
       [() => here.destroySnapshot("monday", { guid }), `has the GUID ${guid}`],
       [() => here.destroySnapshot("#sent"), "is a bookmark"],
       [() => here.destroyBookmark("monday"), 'there is no bookmark "main#monday"'],
-      [() => here.bookmark("tuesday", "sent"), 'there is a bookmark "main#sent" already'],
+      [() => here.bookmark("tuesday", "sent"), 'the bookmark "main#sent" already exists'],
       [() => here.at("sunday").get("k"), 'there is no snapshot "main@sunday"'],
       [() => here.at("monday").get("k", signal), "was cancelled"],
       [

@@ -145,7 +145,7 @@ test("a waiting loop ends quietly by close, and with an error by its signal or w
     { reason: { code: "ERR_HOLDFAST_CANCELLED" } },
     { reason: { code: "ERR_HOLDFAST_CLOSED" } },
   ]);
-  await expect(closed.pages()[Symbol.asyncIterator]().next()).rejects.toThrow("one loop");
+  await expect(closed.pages()[Symbol.asyncIterator]().next()).rejects.toThrow("only once");
 });
 
 test("a watch of one key or of a range is refused, instead of giving all keys", () =>

@@ -113,7 +113,7 @@ export interface ClientSessionStats {
 
 /** A member's session with the current server. */
 export interface ClientSession {
-  /** The member. */
+  /** The member's id. */
   readonly rid: bigint;
   /** Term of the last server; 0 before the first. */
   readonly term: bigint;

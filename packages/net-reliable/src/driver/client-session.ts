@@ -36,7 +36,7 @@ const OPTIONS: OptionChecks<ClientSessionOptions> = {
 };
 
 /**
- * Opens a member's session; it goes on until it is closed or refused.
+ * Opens a member's session; it runs until it is closed or refused.
  *
  * @throws TypeError unless exactly one of `address` and `findServer` is given; RangeError when the key is too short.
  * @example

@@ -35,7 +35,7 @@ export interface ServerSessionsOptions extends RetiredOptions {
   idleMsOf?(rid: bigint): number;
   /** Extra milliseconds beyond `greetingTimeoutMs` for a greeting whose beacon is on a slow device. Called each time. */
   greetingSlackMs?(): number;
-  /** Given: the server is patient with members that fall silent. */
+  /** If given, it decides whether the server keeps waiting for members that are silent. */
   readonly patience?: PeerPatience;
   /** `DEFAULT_SESSION_LIMITS` where not given. */
   readonly limits?: Partial<SessionLimits>;
@@ -92,7 +92,7 @@ export interface ServerSessions {
   /** Call it when `paceOf` has a new value for a member, whose next heartbeat may be due before the server's own. */
   reviewPace(rid: bigint): void;
   /**
-   * The same as a promise.
+   * Like `call`, but returns a promise.
    *
    * @throws RequestError `ERR_HOLDFAST_REQUEST` with the answer's error; CancelledError when `signal` aborts.
    */

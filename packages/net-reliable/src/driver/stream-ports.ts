@@ -62,6 +62,6 @@ export interface StreamStats {
   readonly activeCount: number;
   /** Exchanges that ended with both streams whole, or stopped by their reader. */
   readonly completedCount: number;
-  /** Exchanges that ended otherwise. */
+  /** Exchanges that ended with an incomplete stream or an error. */
   readonly brokenCount: number;
 }

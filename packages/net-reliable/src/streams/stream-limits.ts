@@ -24,7 +24,7 @@ export const STREAMS_MAX = 128;
 /** Concurrent streams with one peer, so that one peer cannot use up the limit. */
 export const STREAMS_PER_PEER_MAX = 16;
 
-/** Limits that may be given. */
+/** Optional limits of streams. */
 export interface StreamLimits {
   /**
    * Default: {@link STREAM_LOCAL_WINDOW_BYTES} for unencrypted connections, which never leave the host, otherwise

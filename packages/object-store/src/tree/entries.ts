@@ -67,7 +67,7 @@ export function objectTreeEntry(key: Uint8Array, value: Uint8Array): ObjectTreeE
     case ObjectSection.missing:
       return { type: "missing", store: word(0), ...MissingEntry.decode(value) };
     default:
-      throw new RangeError(`key is in no section of the objects tree: ${key[0]}`);
+      throw new RangeError(`key is not in any section of the objects tree: ${key[0]}`);
   }
 }
 

@@ -34,7 +34,7 @@ const FORBIDDEN = new Set(["EACCES", "EPERM"]);
 
 /** One reason for all such links, so that it tells nothing about files outside the root. */
 const STRAY_LINK =
-  "it is a link to no file inside the origin's directory; an origin that holds its target too can follow it";
+  "it is a link that does not lead to a file inside the origin's directory; an origin that holds its target too can follow it";
 
 /** The driver behind `directoryOrigin`. */
 export class DirectoryDriver implements Origin {

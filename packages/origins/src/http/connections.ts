@@ -129,7 +129,9 @@ export async function openConnections(base: URL, options: HttpOriginOptions): Pr
         settle(() => (wasStale ? resolve(exchange(request, call)) : reject(call.failures.ofTransfer(error))));
       });
       // Node.js reports neither an answer nor an error when a server switches protocols unasked.
-      sent.on("close", () => settle(() => reject(call.failures.invalid("the server left HTTP"))));
+      sent.on("close", () =>
+        settle(() => reject(call.failures.invalid("the server switched to a protocol other than HTTP"))),
+      );
       sent.end();
     });
   }

@@ -31,8 +31,7 @@ export async function* decoded(
     if (!isPackedTwice(peeked.head)) return yield* chunks;
   }
   const decoder = DECODERS.get(coding)?.();
-  if (decoder === undefined)
-    throw call.failures.invalid("its content coding is none of gzip, deflate and br");
+  if (decoder === undefined) throw call.failures.invalid("its content coding is not gzip, deflate or br");
   try {
     // A failure of either side destroys the decoder, whose iterator throws it.
     yield* pipeline(chunks, decoder, () => {});

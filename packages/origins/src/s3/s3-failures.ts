@@ -5,7 +5,8 @@ import { timeOf } from "../header-fields.ts";
 import { ForeignDocumentError } from "./listing-document.ts";
 import type { SdkError } from "./sdk.ts";
 
-const NO_S3 = "the server answers with a web page or another document that is not of S3; check the endpoint";
+const NO_S3 =
+  "the server answers with a web page or another document that is not an S3 response; check the endpoint";
 
 /** The error that a cache gets for one of the SDK. */
 export function failureOf(error: SdkError, failures: Failures): Error {

@@ -91,7 +91,7 @@ export async function openElection(device: BlockDevice): Promise<QuorumRegion> {
 }
 
 /**
- * Renews the terms of a device; tokens keep rising. Every process that ever took part must be stopped and have no write in flight. This is
+ * Renews the terms of a device; tokens keep increasing. Every process that ever took part must be stopped and have no write in flight. This is
  * not checked. After an interruption, run it again; nothing is lost.
  *
  * @throws CorruptionError `ERR_HOLDFAST_RECORD_CORRUPT`: nothing was written.

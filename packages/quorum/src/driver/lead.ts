@@ -43,13 +43,13 @@ export interface LeadOptions {
   /** The leader's name as other processes see it, 1 to 254 bytes. Default "leader". */
   readonly name?: string;
   readonly timing?: QuorumTiming;
-  /** Gives up waiting for the leadership; a leader is not affected by it. */
+  /** Cancels the wait for the leadership. It has no effect once this process leads. */
   readonly signal?: AbortSignal;
 }
 
 /** A leader, until {@link Leader.lost} resolves. */
 export interface Leader {
-  /** The fencing token: greater than that of every leader before. */
+  /** The fencing token. It is greater than the token of every earlier leader. */
   readonly token: bigint;
   /** The state that this leader or a predecessor saved last. */
   readonly state: Uint8Array;

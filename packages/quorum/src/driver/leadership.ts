@@ -32,7 +32,7 @@ export interface LeadershipOptions extends RetiredOptions {
   readonly longerStallMs?: () => number;
 }
 
-/** Takes up a term that an election has won. */
+/** Starts the leadership of a term that an election has won. */
 export function startLeadership(options: LeadershipOptions, ports: IoPorts): Leadership {
   return new LeadershipDriver(options, ports);
 }

@@ -10,7 +10,7 @@ import { TermWalk } from "../term-walk.ts";
 import { type IoPorts, type ReadPorts, runReading } from "./block-io.ts";
 
 /**
- * The newest record that can be read; undefined: none can.
+ * Returns the newest readable record, or undefined if no record can be read.
  *
  * @param fromTerm - A term known to have been used; the search begins there, and takes two rounds of reads when it is near.
  */

@@ -12,9 +12,9 @@ import { surveyTerms } from "./newest-record.ts";
 
 /** The status of a term. */
 export interface TermStatus {
-  /** True: a later term is announced, or cannot be ruled out. */
+  /** True if a later term is announced, or cannot be ruled out. */
   readonly isSuperseded: boolean;
-  /** The newest readable record of the term, of either copy; undefined: none yet. */
+  /** The newest readable record of the term, from either copy; undefined if there is none yet. */
   readonly record: CommitRecord | undefined;
   /** True if both copies of a half are unreadable. They may have held a newer record. */
   readonly isDamaged: boolean;

@@ -47,7 +47,7 @@ export interface VoterOptions extends RetiredOptions {
   readonly rid: bigint;
   /** The address at which this member would listen as the server. It is published in its hints. */
   readonly address: () => string;
-  /** Voters, this one included, that must miss the server before it is replaced; asked at each decision. */
+  /** Returns the number of voters, including this one, that must miss the server before it is replaced. Called at each decision. */
   readonly votes: () => number;
   readonly timing: QuorumTiming;
   /** If true, changes of the server's hints replace calls of {@link Voter.heard}. Default false. */
@@ -107,7 +107,7 @@ export interface Voter {
   wake?(): void;
   /** While true, the voter neither writes nor reads hints, and begins no election. The caller ends that when the server is lost. */
   standBy?(isStandingBy: boolean): void;
-  /** A frame came from the server of that term. */
+  /** Reports that a frame has arrived from the server of that term. */
   heard(term: bigint): void;
   /**
    * Reports that the server of that term has certainly ended: it said so, its record has an empty address, or its process is known to be
@@ -122,7 +122,7 @@ export interface Voter {
    * @param server - The server that resigned.
    */
   vacant(term: bigint, server: bigint): void;
-  /** This member's server role is up (true) or over (false). */
+  /** Reports that this member has started (true) or stopped (false) serving. */
   serving(isServing: boolean): void;
   /**
    * Ends hints and campaigns, and starts no further write. Resolves when this voter has no I/O in flight, or after `deviceStallMs` with a

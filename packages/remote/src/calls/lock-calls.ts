@@ -23,7 +23,7 @@ export const relayLock: Call<RoutedRequest, RelayedReply> = {
   // Even a lease without locks costs a commit, and may delay a new server.
   needs: (request) => [toWrite("lock", undefined), ...namesIn(request).map((name) => toWrite("lock", name))],
   run(request, { client: { member, lessee, rights } }) {
-    if (lessee === undefined) throw new RangeError("a client introduces itself first");
+    if (lessee === undefined) throw new RangeError("a client must introduce itself first");
     const isReport = request.command === NAMED_LOCK_COMMANDS.reportNames;
     const body = isReport ? vouchedReport(request.body, rights.client) : request.body;
     return member.lockRelay.send({ rid: lessee, request: { ...request, body } });

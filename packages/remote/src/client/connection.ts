@@ -186,7 +186,7 @@ export class Connection {
     const { key } = this.#settings;
     this.#fsid ??= welcome.fsid;
     if (welcome.fsid !== this.#fsid)
-      throw refused(link.address, "serves another volume than the first member did");
+      throw refused(link.address, "serves a different volume than the first member did");
     this.#cancelExpiry?.();
     this.#failures.clear();
     this.rights = new Rights(key.name, welcome);

@@ -187,7 +187,7 @@ export const CursorMarks: Kind<readonly CursorMark[]> = array(
 export function checkWrites(writes: readonly Write[]): void {
   const count = writes.reduce((sum, { changes }) => sum + changes.length, 0);
   if (count > CHANGES_MAX)
-    throw new RangeError(`a client makes at most ${CHANGES_MAX} changes at once, not ${count}`);
+    throw new RangeError(`a client can make at most ${CHANGES_MAX} changes at once, not ${count}`);
 }
 
 /** True if one of the changes puts an ephemeral item. */

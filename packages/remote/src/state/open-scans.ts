@@ -41,7 +41,7 @@ export class OpenScans {
     pages: AsyncIterable<readonly Entry[]>,
     { size, isCount }: AnswerSize,
   ): Promise<ScanPage> {
-    if (this.has(handle)) throw new RangeError(`an open scan has the handle ${handle} already`);
+    if (this.has(handle)) throw new RangeError(`an open scan already has the handle ${handle}`);
     this.#scans.set(handle, {
       answers: size === undefined ? eachPageOf(pages) : answersOf(pages, { ...size, isCount }),
       isCounted: false,

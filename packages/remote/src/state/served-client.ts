@@ -155,5 +155,5 @@ export class ServedClient {
 }
 
 function refuseLocal(): never {
-  throw new TypeError("only a client with a key makes this call");
+  throw new TypeError("only a client with a key can make this call");
 }

@@ -24,7 +24,7 @@ export class ServedCursors {
   }
 
   add(number: number, cursor: TransactionCursor<Entry>): void {
-    if (this.#open.has(number)) throw new RangeError(`the transaction has a scan ${number} already`);
+    if (this.#open.has(number)) throw new RangeError(`the transaction already has a scan ${number}`);
     this.#open.set(number, { cursor, passedCount: 0, pageCount: 0, pageBytes: 0 });
   }
 

@@ -30,7 +30,7 @@ import {
 import { linesOf } from "./json-lines.ts";
 import { type AskVolume, remoteCopying, remoteVolume } from "./volume-calls.ts";
 
-/** What is needed of a session: a `ClientSession` of `@holdfast/net-reliable` has it. */
+/** The part of a session that an endpoint uses. A `ClientSession` of `@holdfast/net-reliable` implements it. */
 export interface EndpointSession {
   request(command: number, body: Uint8Array, signal?: AbortSignal): Promise<Uint8Array>;
   requestStream(
@@ -43,9 +43,9 @@ export interface EndpointSession {
 }
 
 /**
- * Greets who serves, and gives the endpoint there. Closing it closes the session.
+ * Greets the serving side, and returns its endpoint. Closing it closes the session.
  *
- * @throws RemoteError with what the other end says; whatever the session throws.
+ * @throws RemoteError with the error of the other end; whatever the session throws.
  */
 export async function connectEndpoint(
   session: EndpointSession,

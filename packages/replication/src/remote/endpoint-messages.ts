@@ -96,7 +96,12 @@ export function decodeMessage(bytes: Uint8Array): Readonly<Record<string, unknow
   try {
     value = JSON.parse(utf8.decode(bytes), revived);
   } catch (cause) {
-    throw new ReplicationError("ERR_HOLDFAST_REPLICATION_PEER", "the other end sent no JSON", {}, { cause });
+    throw new ReplicationError(
+      "ERR_HOLDFAST_REPLICATION_PEER",
+      "the other end sent invalid JSON",
+      {},
+      { cause },
+    );
   }
   if (!isRecord(value)) throw unexpected("the message", "an object", value);
   return value;

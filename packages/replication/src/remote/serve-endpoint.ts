@@ -36,7 +36,7 @@ import { answerVolumeCall, READING_METHODS } from "./volume-calls.ts";
 /** What a client may do. */
 export interface EndpointAccess {
   readonly endpoint: DatasetSender & DatasetReceiver;
-  /** `read`: list, send, and hold for that. `write`: everything. */
+  /** With `read` the client may list, send, and hold snapshots for sending. With `write` it may do everything. */
   readonly rights: "read" | "write";
 }
 
@@ -263,7 +263,7 @@ class Service {
     const aborter = makeAborter();
     const unwatch = onAbort(signal, () => aborter.abort(signal.reason));
     const work = (async () => {
-      older?.aborter.abort(new Error("a newer stream for the same dataset came"));
+      older?.aborter.abort(new Error("a newer stream for the same dataset has arrived"));
       await older?.over;
       if (aborter.signal.aborted) throw aborter.signal.reason;
       await this.#endpoint.receive(path, step, stream, aborter.signal);

@@ -48,7 +48,7 @@ export function parseGrid(text: string, fail: (problem: string) => Error): Grid 
     };
     if (!(span.count > 0 && span.lengthMs > 0 && span.keep > 0))
       throw fail(`"${part}" has a 0: each number must be at least 1`);
-    if (!Number.isSafeInteger(endOf(span))) throw fail(`"${part}" is longer than time can be counted`);
+    if (!Number.isSafeInteger(endOf(span))) throw fail(`"${part}" is too long a period`);
     // Snapshots that went from a coarse piece would be missing in a finer one behind it.
     if (previous !== undefined && previous.keep !== Infinity && span.lengthMs < previous.lengthMs)
       throw fail(

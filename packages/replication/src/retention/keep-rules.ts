@@ -16,7 +16,7 @@ import type { AgedSnapshot } from "./snapshot-ages.ts";
 export interface KeepRule {
   /** The rule as it was written. */
   readonly text: string;
-  /** Chooses those that stay from all that there are. They come from older to newer. */
+  /** Selects the snapshots to keep. It receives all snapshots, oldest first. */
   readonly choose: (snapshots: readonly AgedSnapshot[]) => readonly AgedSnapshot[];
 }
 
@@ -69,7 +69,7 @@ function parseKeepRule(text: string): KeepRule {
 function parseLast(value: string, fail: Fail): Choice {
   const count = Number(value);
   if (!/^\s*\d+\s*$/.test(value) || count === 0)
-    throw fail(`"${value}" must be how many snapshots stay, at least 1`);
+    throw fail(`"${value}" must be the number of snapshots to keep, at least 1`);
   return (snapshots) => snapshots.slice(-count);
 }
 
@@ -78,6 +78,6 @@ function parseRegex(value: string, fail: Fail): RegExp {
   try {
     return new RegExp(value);
   } catch (cause) {
-    throw fail(`"${value}" is no regular expression of JavaScript: ${(cause as Error).message}`, { cause });
+    throw fail(`"${value}" is not a JavaScript regular expression: ${(cause as Error).message}`, { cause });
   }
 }

@@ -14,29 +14,29 @@ import { checkTextList } from "../text-list.ts";
 import type { KeepRule } from "./keep-rules.ts";
 import { tellAges } from "./snapshot-ages.ts";
 
-/** What one side has of a dataset, and what should stay. */
+/** The versions of a dataset on one side, and the rules for keeping them. */
 export interface PruningInput {
   /** All versions of the dataset on this side, in any order. Bookmarks are left alone. */
   readonly versions: readonly DatasetVersion[];
-  /** What stays; without any rule, everything does. */
+  /** The rules that keep snapshots. Without any rule, all snapshots are kept. */
   readonly rules: readonly KeepRule[];
-  /** Whether a snapshot was made by whoever prunes. Others stay, and rules don't count them. */
+  /** Returns true if the pruning job made this snapshot. Other snapshots are kept, and the rules do not count them. */
   readonly isOwn: (snapshot: DatasetVersion) => boolean;
-  /** Guids of versions that must stay: what the next transfer is built on, and what was not transferred yet. */
+  /** The guids of versions that must be kept: the base of the next transfer, and snapshots that were not transferred yet. */
   readonly protectedGuids: readonly string[];
 }
 
 /**
- * Why a snapshot stays, or that it goes:
+ * Why a snapshot is kept or destroyed:
  *
- * - `foreign`: somebody else made it.
+ * - `foreign`: the pruning job did not make it.
  * - `held`: it is held, so it can't be destroyed.
  * - `protected`: replication needs it.
- * - `future`: it was made after the newest one, says its clock, so its age can't be told.
- * - `no-rules`: there is no rule, so nothing goes.
+ * - `future`: its timestamp is later than that of the newest snapshot, so its age is unknown.
+ * - `no-rules`: there is no rule, so nothing is destroyed.
  * - `rule`: a rule keeps it.
  * - `newest`: ages are counted from it.
- * - `expired`: it goes.
+ * - `expired`: it is destroyed.
  */
 export type PruningReason =
   | "foreign"
@@ -48,7 +48,7 @@ export type PruningReason =
   | "newest"
   | "expired";
 
-/** What becomes of one snapshot. */
+/** The decision to keep or destroy one snapshot. */
 export interface PruningDecision {
   readonly snapshot: DatasetVersion;
   readonly isKept: boolean;
@@ -73,7 +73,7 @@ const checks: OptionChecks<PruningInput> = {
  *
  * Time is counted back from the newest snapshot: while none are made, none expire.
  *
- * @throws {@link ReplicationError} `ERR_HOLDFAST_REPLICATION_PEER` if what is said of the versions contradicts itself.
+ * @throws {@link ReplicationError} `ERR_HOLDFAST_REPLICATION_PEER` if the versions are inconsistent.
  */
 export function planPruning(input: PruningInput): readonly PruningDecision[] {
   checkFields<PruningInput>("input", input, checks);

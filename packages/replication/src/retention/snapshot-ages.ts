@@ -15,7 +15,7 @@ export const CLOCK_LEAP_MS: number = 400 * DAY_MS;
 /** A snapshot and its age. */
 export interface AgedSnapshot {
   readonly version: DatasetVersion;
-  /** Milliseconds from when it was made to when the newest one was, at least 0. */
+  /** The time between this snapshot and the newest snapshot, in milliseconds; at least 0. */
   readonly ageMs: number;
 }
 

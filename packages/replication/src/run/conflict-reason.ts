@@ -42,7 +42,7 @@ export function conflictReason(
       );
       // With nothing to send, what is newer at the target may be the very data that is to be kept.
       const doubt = plan.state === "diverged" ? "" : " Are source and target swapped?";
-      return `${target} has ${listed(plan.receiverOnly)} that ${source} has not, made after ${described(plan.common)}, the newest common one.${doubt}${rollBack}${setAside}`;
+      return `${target} has ${listed(plan.receiverOnly)} that ${source} lacks, made after ${described(plan.common)}, the newest common one.${doubt}${rollBack}${setAside}`;
     }
   }
 }

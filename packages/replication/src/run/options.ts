@@ -21,35 +21,35 @@ import {
   wrongType,
 } from "@holdfast/environment/internal";
 
-/** Snapshots that a first transfer brings: the newest, all, or it isn't made at all. */
+/** The snapshots of a first transfer: the newest, or all. "none" refuses a first transfer. */
 export type InitialPolicy = "newest" | "all" | "none";
 /** Whether snapshots between the last one at the target and the newest one are sent, too. */
 export type IntermediatePolicy = "all" | "none";
 
-/** What {@link replicate} is told. */
+/** Options of {@link replicate}. */
 export interface ReplicationOptions {
   readonly source: DatasetSender;
   readonly target: DatasetReceiver;
-  /** Name of this replication, the same in each run: what is held for it is released by it alone. */
+  /** The name of this replication, which must be the same in each run. A job releases only its own holds. */
   readonly job: string;
   readonly clock: Clock;
-  /** Which datasets of the source are meant; all without it. */
+  /** Selects the datasets of the source to replicate. Default: all. */
   readonly isIncluded?: (path: string) => boolean;
-  /** Where a dataset goes below the target's root; to the same path without it. Undefined leaves it out. */
+  /** Returns a dataset's path below the target's root, or undefined to skip the dataset. Default: the same path. */
   readonly targetOf?: (path: string) => string | undefined;
-  /** Which snapshots are sent; all without it. Others still serve as bases. */
+  /** Selects the snapshots to send. Other snapshots can still serve as bases. Default: all. */
   readonly isChosen?: (version: DatasetVersion) => boolean;
-  /** `newest` without it. */
+  /** The snapshots of a first transfer. Default `newest`. */
   readonly initial?: InitialPolicy;
-  /** `all` without it. */
+  /** Whether intermediate snapshots are sent. Default `all`. */
   readonly intermediate?: IntermediatePolicy;
-  /** Streams at the same time; 2 without it. */
+  /** The maximum number of concurrent streams. Default 2. */
   readonly concurrency?: number;
-  /** How often in a row a dataset may fail without a byte gained; 5 without it. */
+  /** The maximum number of consecutive attempts for a dataset that fail without progress. Default 5. */
   readonly attempts?: number;
-  /** Longest time without anything moving, in milliseconds; 5 minutes without it. */
+  /** The longest time without progress, in milliseconds. Default 5 minutes. */
   readonly stallMs?: number;
-  /** Limit on all streams together; none without it. */
+  /** The bandwidth limit for all streams together. By default there is no limit. */
   readonly bytesPerSecond?: number;
   /** Between volumes: an object whose name is taken at the target is left out, and its dataset does not fail. */
   readonly skipsTakenObjects?: boolean;
@@ -59,7 +59,7 @@ export interface ReplicationOptions {
   readonly dryRun?: boolean;
   /** Another spelling of `dryRun`. */
   readonly isDryRun?: boolean;
-  /** Ends the run; both sides stay fit for the next one. */
+  /** Stops the run. Both sides stay ready for the next run. */
   readonly signal?: AbortSignal;
 }
 

@@ -53,12 +53,12 @@ export interface DatasetOutcome {
   readonly snapshotsCount: number;
   /** In a dry run: the streams that would have been sent. */
   readonly steps?: readonly TransferStep[];
-  /** Bytes of all streams, those that broke too. */
+  /** The bytes of all streams, including interrupted streams. */
   readonly bytes: number;
   /** Newest snapshot that both sides have now. */
   readonly newest?: DatasetVersion;
   readonly omittedObjects?: readonly OmittedObjects[];
-  /** Why it ended so and what can be done, in words for people. */
+  /** The reason for this outcome and its remedy, for display. */
   readonly reason?: string;
   /** What went wrong. */
   readonly error?: Error;
@@ -74,7 +74,7 @@ export interface LeftOutObjects {
 
 /** How a run ended for what a volume has outside its snapshots: settings, stores, and the objects that no item names. */
 export interface VolumeOutcome {
-  /** What the target should have and has not, in sentences. With any, it is not in sync. */
+  /** Sentences that describe what is missing at the target. If there are any, the target is not in sync. */
   readonly lacks: readonly string[];
   /** What stays behind because the options or the target's administrator say so, or until the next snapshot. */
   readonly warnings: readonly string[];
@@ -96,11 +96,11 @@ export interface ReplicationReport {
   readonly volume?: VolumeOutcome;
   /** In a dry run that would copy the stores of a volume: their objects that the target lacks. */
   readonly plannedObjectsCount?: number;
-  /** True if the target has now all that was chosen. */
+  /** True if the target now has everything that was selected. */
   readonly isInSync: boolean;
   readonly bytes: number;
   readonly durationMs: number;
-  /** What went well, but should not stay as it is; absent if there is nothing to say. */
+  /** Conditions that did not fail the run but need attention. Absent if there are none. */
   readonly warnings?: readonly string[];
 }
 

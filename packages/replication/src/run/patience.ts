@@ -85,7 +85,7 @@ export class Patience {
       this.#aborter.abort(
         new ReplicationError(
           "ERR_HOLDFAST_REPLICATION_STALLED",
-          `${this.#what} did not move for ${seconds} s`,
+          `${this.#what} made no progress for ${seconds} s`,
           { stallMs: this.#stallMs },
         ),
       );

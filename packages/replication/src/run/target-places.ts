@@ -46,7 +46,7 @@ export class TargetPlaces {
   failed(path: string): void {
     this.#arrivals
       .get(path)
-      ?.reject(new Error(`${this.#target.nameOf(path)} has to be there first, and failed`));
+      ?.reject(new Error(`${this.#target.nameOf(path)} must exist first, but its replication failed`));
   }
 
   /** Resolves when nothing above `path` is still to be replaced: that would pull the place away from under a stream. */

@@ -93,6 +93,6 @@ function surveyed(options: SettledOptions, calls: VolumeCalls): Promise<Surveyed
       if (next === undefined) return { url, calls, exists, stores, isWhole, isConfined };
       position = next;
     }
-    throw new ReplicationError("ERR_HOLDFAST_REPLICATION_PEER", `${url} lists object stores without end`);
+    throw new ReplicationError("ERR_HOLDFAST_REPLICATION_PEER", `${url} lists too many object stores`);
   });
 }

@@ -8,14 +8,14 @@ test.each([
   ["30", 'must begin with "last:", "grid:", "regex:", "not-regex:", as in "last:30"'],
   ["last_n:30", 'must begin with "last:", "grid:", "regex:", "not-regex:", as in "last:30"'],
   ["toString:1", 'must begin with "last:", "grid:", "regex:", "not-regex:", as in "last:30"'],
-  ["last:", '"" must be how many snapshots stay, at least 1'],
-  ["last:0", '"0" must be how many snapshots stay, at least 1'],
-  ["last:-3", '"-3" must be how many snapshots stay, at least 1'],
+  ["last:", '"" must be the number of snapshots to keep, at least 1'],
+  ["last:0", '"0" must be the number of snapshots to keep, at least 1'],
+  ["last:-3", '"-3" must be the number of snapshots to keep, at least 1'],
   ["grid:24x1h | 30*1d", `"30*1d" ${like}`],
   ["grid:24x1h |", `"" ${like}`],
   ["grid:24x1h(keep=some)", `"24x1h(keep=some)" ${like}`],
   ["grid:0x1h", '"0x1h" has a 0: each number must be at least 1'],
-  ["grid:9999999999999x52w", '"9999999999999x52w" is longer than time can be counted'],
+  ["grid:9999999999999x52w", '"9999999999999x52w" is too long a period'],
   ["grid:7x1d | 24x1h", '"24x1h" is finer than what comes before it: lengths must grow with age'],
   [
     "grid:30x1d | 12x1m",
@@ -34,7 +34,7 @@ test.each([
 
 test("a regular expression that can't be read is told with its fault", () => {
   expect(() => parseKeepRules(["regex:(?i)manual"])).toThrow(
-    /^rule "regex:\(\?i\)manual": "\(\?i\)manual" is no regular expression of JavaScript: Invalid/,
+    /^rule "regex:\(\?i\)manual": "\(\?i\)manual" is not a JavaScript regular expression: Invalid/,
   );
 });
 

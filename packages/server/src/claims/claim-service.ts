@@ -75,7 +75,7 @@ export class ClaimService implements Service {
 
   memberGone(rid: bigint): void {
     for (const { driver } of this.#caches.values())
-      driver.remove(rid, new RefusedError(Refusal.evicted, "the asker is gone"));
+      driver.remove(rid, new RefusedError(Refusal.evicted, "the requester is gone"));
   }
 
   memberRemoved(rid: bigint): void {

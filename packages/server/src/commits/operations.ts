@@ -51,6 +51,6 @@ export class Operations {
 /** The record of a member. @throws {@link RefusedError} when it has none, or was evicted. */
 export async function livingMember(trees: VolumeTrees, rid: bigint): Promise<MemberRecord> {
   const record = await trees.members.living(rid);
-  if (record === undefined) throw new RefusedError(Refusal.evicted, "the asker is no member");
+  if (record === undefined) throw new RefusedError(Refusal.evicted, "the requester is not a member");
   return record;
 }

@@ -102,5 +102,5 @@ export class DatasetService implements Service {
 /** X4. @throws {@link RefusedError} for the sweep of another reign. */
 export function checkSweepTerm(leadership: Context["leadership"], term: bigint): void {
   if (term !== leadership.term)
-    throw new RefusedError(Refusal.otherReign, `the reign of term ${term} is over`);
+    throw new RefusedError(Refusal.otherReign, `the server of term ${term} no longer serves`);
 }

@@ -64,7 +64,8 @@ export class ManifestService implements Service {
     const { compactor } = this.#options;
     await compactor.roomInLevelZero(blocksOf(segments));
     const result = await this.#operations.once(rid, request, async (trees, record) => {
-      if (request.journalEpoch < record.journalEpoch) throw new RangeError("a journal's epochs only rise");
+      if (request.journalEpoch < record.journalEpoch)
+        throw new RangeError("a journal's epochs must increase");
       for (const segment of segments) {
         checkNewSegment(segment, record);
         await trees.members.revoke(rid, segment.extent);
@@ -124,5 +125,5 @@ export function checkNewSegment(
     compareBytes(first, last) <= 0 &&
     footer.address >= extent.start &&
     footer.address < end;
-  if (!isSound) throw new RangeError(`segment ${id} is no new segment of member ${record.number}`);
+  if (!isSound) throw new RangeError(`segment ${id} is not a new segment of member ${record.number}`);
 }

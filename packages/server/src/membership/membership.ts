@@ -324,7 +324,8 @@ export class Membership implements Service {
     this.roster.reporting(rid);
     const before = this.#reports.get(rid) ?? Promise.resolve();
     const report = before.then(async () => {
-      if (this.#farewells.isLeaving(rid)) throw new RefusedError(Refusal.evicted, "the asker said farewell");
+      if (this.#farewells.isLeaving(rid))
+        throw new RefusedError(Refusal.evicted, "the requester has left the volume");
       const confirmation = await this.#members.confirm(rid);
       this.#assertNotBarred(rid);
       // The time that this server took is not the member's delay.
@@ -469,7 +470,7 @@ export class Membership implements Service {
   }
 
   #assertNotBarred(rid: bigint): void {
-    if (this.roster.isBarred(rid)) throw new RefusedError(Refusal.evicted, "the asker was evicted");
+    if (this.roster.isBarred(rid)) throw new RefusedError(Refusal.evicted, "the requester was evicted");
   }
 
   #enter(rid: bigint): void {

@@ -101,6 +101,7 @@ export class Objects {
 
   /** @throws {@link RefusedError} when a member has gone while its request waited: nothing would remove its new pin or draft. */
   checkPresent(rid: bigint): void {
-    if (!this.#context.roster.isPresent(rid)) throw new RefusedError(Refusal.evicted, "the asker is gone");
+    if (!this.#context.roster.isPresent(rid))
+      throw new RefusedError(Refusal.evicted, "the requester is gone");
   }
 }

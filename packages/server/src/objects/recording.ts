@@ -57,7 +57,10 @@ export async function adoptDraft(
   { store, draft, owner }: AdoptDraftRequest,
 ): Promise<ObjectHead> {
   if (draft === 0 || (await trees.members.receipt(owner)) === undefined)
-    throw new RefusedError(ObjectRefusal.unknownObject, `draft ${draft} is of no evicted member`);
+    throw new RefusedError(
+      ObjectRefusal.unknownObject,
+      `draft ${draft} does not belong to an evicted member`,
+    );
   const head = await draftOf(tree, owner, { store, draft });
   await tree.drafts.delete(owner, draft);
   await tree.drafts.add(rid, draft);
@@ -73,7 +76,10 @@ export async function draftOf(
   if (draft === 0) return await newHead(tree, store);
   const head = await tree.head(draft);
   if (head?.store !== store || !(await tree.drafts.has(rid, draft)))
-    throw new RefusedError(ObjectRefusal.unknownObject, `the asker has no draft ${draft} in store ${store}`);
+    throw new RefusedError(
+      ObjectRefusal.unknownObject,
+      `the requester has no draft ${draft} in store ${store}`,
+    );
   return head;
 }
 
@@ -149,7 +155,7 @@ function checkExtent({ offset, bytes, lengthBlocks, seal }: ObjectExtent, size: 
   const fits = lengthBlocks === 0 ? bytes === seal.length : bytes <= lengthBlocks * BLOCK_BYTES;
   if (!fits || bytes < 1 || bytes > OBJECT_EXTENT_BYTES_MAX || offset + bytes > size)
     throw new RangeError(
-      `${bytes} bytes at ${offset} in ${lengthBlocks} blocks are no extent of this object`,
+      `${bytes} bytes at ${offset} in ${lengthBlocks} blocks are not an extent of this object`,
     );
 }
 

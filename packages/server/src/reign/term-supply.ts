@@ -51,7 +51,7 @@ export class TermSupply {
         leadership,
         space: termSpace(options),
         beforeWrite: () => {
-          if (this.#isStopped) throw new Error("the reign is over");
+          if (this.#isStopped) throw new Error("this server no longer serves");
         },
         commit: () => committer.mutate(() => Promise.resolve()),
         endsOf: async (winners) => {

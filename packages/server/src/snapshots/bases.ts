@@ -69,7 +69,7 @@ export async function addBase(trees: VolumeTrees, { dataset, base }: FoundBase):
     throw new ProblemError(
       "limit",
       dataset,
-      `a dataset has at most ${countMax} ${base.kind}s; destroy one first`,
+      `a dataset can have at most ${countMax} ${base.kind}s; destroy one first`,
     );
   await trees.checkRoomForRecords(`a ${base.kind}`);
   await bases.put(base);
@@ -90,7 +90,11 @@ export async function addHold(trees: VolumeTrees, request: LabelBaseRequest): Pr
   const tags = await datasets.bases.holds(base);
   if (tags.includes(request.label)) return;
   if (tags.length >= HOLDS_MAX)
-    throw new ProblemError("limit", dataset, `a snapshot has at most ${HOLDS_MAX} holds; release one first`);
+    throw new ProblemError(
+      "limit",
+      dataset,
+      `a snapshot can have at most ${HOLDS_MAX} holds; release one first`,
+    );
   await trees.checkRoomForRecords("a hold");
   await datasets.bases.hold(base, request.label);
 }
@@ -108,6 +112,6 @@ export async function checkUnheld(datasets: DatasetTree, { dataset, base }: Foun
 }
 
 function heldSnapshot(datasets: DatasetTree, { base }: LabelBaseRequest): Promise<FoundBase> {
-  if (base.isBookmark) throw new RangeError("a bookmark has no holds");
+  if (base.isBookmark) throw new RangeError("a bookmark cannot have holds");
   return existingBase(datasets, base);
 }

@@ -79,7 +79,7 @@ export function datasetErrorOf(problem: DatasetProblem, name: string): Error {
     case "many-properties":
       return new DatasetStateError(LIMIT, name, `would have more than ${USER_PROPERTIES_MAX} properties`);
     case "no-ids":
-      return new DatasetStateError(LIMIT, name, "has not that many ids left below 2^63");
+      return new DatasetStateError(LIMIT, name, "does not have that many ids left below 2^63");
     case "read-only":
     case "placeholder":
     case "receiving":

@@ -175,7 +175,7 @@ async function saveFrom(
     throw new FileError(
       "write",
       path === "-" ? "standard output" : path,
-      "its reader closed it before the end of the backup",
+      "the reader closed the pipe before the end of the backup",
     );
   invariant(seen.info !== undefined, "a completed backup has reported its start");
   return [{ ...seen.info, leftSnapshotsCount: seen.snapshotsCount }, transfer];

@@ -34,7 +34,7 @@ export function runCacheCreate(command: StoreCommand, flags: CreateFlags): Promi
       const former = (await volume.objectStores({ signal })).find(({ name }) => name === store);
       const isNew = former === undefined;
       if (fillOnly && former?.origin !== undefined)
-        throw new UsageError(`the volume holds the origin of cache "${store}" already: drop the cache first`);
+        throw new UsageError(`the volume already holds the origin of cache "${store}": drop the cache first`);
       const fetching = fillOnly ? { fetch: false } : { origin };
       const cache = await volume.objects(store, { ...fetching, limitBytes, maxAgeMs, signal });
       const status = await cache.cacheStatus({ signal });

@@ -55,7 +55,7 @@ export async function runClientAdd({ path, name }: Named, flags: AddFlags): Prom
   await edit(path, async ({ document, entries, listed }) => {
     if (listed.some((client) => client.name === name))
       throw new UsageError(
-        `${path} has a client "${name}" already: edit its rights there, or revoke it first`,
+        `${path} already has a client "${name}": edit its rights there, or revoke it first`,
       );
     await writeFile(keyFile, `${key}\n`, { flag: "wx", mode: OWNER_MODE, flush: true }).catch(
       (cause: unknown) => {

@@ -39,7 +39,7 @@ export async function runGrow({ url, size, isQuiet }: GrowCommand, reach: ReachO
   });
   if (sizeBytes !== undefined && sizeBytes < report.formerSizeBytes)
     throw new UsageError(
-      `grow makes no volume smaller, and ${url} has ${formatSize(report.sizeBytes)}: --size is the whole new size`,
+      `grow cannot make a volume smaller, and ${url} has ${formatSize(report.sizeBytes)}: --size is the whole new size`,
     );
   await print(isJson, { url, ...report }, [
     report.sizeBytes === report.formerSizeBytes

@@ -137,7 +137,7 @@ async function deleteItems(url: string, words: string[], flags: WriteFlags): Pro
   const isRange = Object.keys(bounds).length > 0;
   if (isRange === keys.length > 0)
     throw new UsageError("give either keys, or a range by --prefix, --from or --to");
-  if (keys.length > KEYS_MAX) throw new UsageError(`one call deletes at most ${KEYS_MAX} keys`);
+  if (keys.length > KEYS_MAX) throw new UsageError(`one call can delete at most ${KEYS_MAX} keys`);
   if (condition !== undefined) {
     const [key] = keys;
     if (key === undefined || keys.length > 1) throw new UsageError("--if-equals takes exactly one key");

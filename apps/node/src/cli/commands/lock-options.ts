@@ -68,7 +68,7 @@ export function addLockCommand(program: Command, urlText: string, exit: (code: n
       // Otherwise an option of the command could be taken for one of ours.
       if (program.args.at(-words.length - 1) !== "--")
         throw new UsageError('write "--" between the name of the lock and the command');
-      if (words[0] === "") throw new UsageError("the command is an empty word; is a variable not set?");
+      if (words[0] === "") throw new UsageError("the command is an empty string; is a variable not set?");
       const { wait, listen, json = false } = flags;
       const waitMs =
         wait === undefined ? undefined : 1000 * parseCount("--wait", wait, { least: 1, most: 86_400 });

@@ -15,7 +15,7 @@ export async function runLocks(
 ): Promise<void> {
   const { nameBytes } = NAMED_LOCK_LIMITS;
   if (rawByteIn(prefix) !== undefined || utf8.encode(prefix).length > nameBytes)
-    throw new UsageError(`--prefix has at most ${nameBytes} bytes of UTF-8`);
+    throw new UsageError(`--prefix must have at most ${nameBytes} bytes of UTF-8`);
   await withReadAccess(url, reach, async (access) => {
     const list = await access.locks(prefix);
     await print(reach.isJson, { url, via: access.via, ...list }, linesOf(list));

@@ -190,7 +190,7 @@ function* portionsOf(ids: readonly string[]): Generator<readonly string[]> {
 
 function checkIds(ids: readonly string[]): void {
   if (ids.some((id) => id === "" || id.length > ID_LENGTH_MAX || rawByteIn(id) !== undefined))
-    throw new UsageError(`the id of a job is text of 1 to ${ID_LENGTH_MAX} characters`);
+    throw new UsageError(`the id of a job must be text of 1 to ${ID_LENGTH_MAX} characters`);
 }
 
 function scheduleRow({ name, timing, nextAtMs }: Schedule): readonly string[] {

@@ -34,7 +34,9 @@ export function runSnapshotCreate(
   const moments = words.map((word) => parseMoment(word));
   const [name = "", other] = new Set(moments.map((moment) => moment.name));
   if (other !== undefined)
-    throw new UsageError(`the snapshots of one moment have one name, not "${name}" and "${other}"`);
+    throw new UsageError(
+      `snapshots that are taken together must have the same name, not "${name}" and "${other}"`,
+    );
   const datasets = [...new Set(moments.map(({ dataset }) => dataset))];
   return withAccess(url, reach, async (access) => {
     const { found: snapshots } = await access.call(takeSnapshots, { datasets, name, recursive });

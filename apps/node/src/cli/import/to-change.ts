@@ -93,7 +93,7 @@ function exportedChange(record: SourceRecord): ImportedChange {
   if (encoding === undefined) return { key: encoded(key, where), value: bytesOf(value, where), ...rest };
   const [keyText, valueText] = [textOfString(key), value.startsWith('"') ? textOfString(value) : "?"];
   if (encoding !== '"base64"' || !isEncoded(keyText, "base64") || !isEncoded(valueText, "base64"))
-    throw new UsageError(`${where}: its "encoding" is not "base64", or key and value are not`);
+    throw new UsageError(`${where}: its "encoding" is not "base64", or its key or value is not valid base64`);
   return { key: Buffer.from(keyText, "base64"), value: Buffer.from(valueText, "base64"), ...rest };
 }
 
@@ -131,7 +131,7 @@ function encoded(json: string, where: string): Buffer {
   const text = textOfString(json);
   if (LONE_SURROGATE.test(text))
     throw new UsageError(
-      `${where} has half a character (${/\\u[dD][89a-fA-F][0-9a-fA-F]{2}/.exec(json)?.[0]} without its other half), which UTF-8 does not have: correct it`,
+      `${where} has half a character (${/\\u[dD][89a-fA-F][0-9a-fA-F]{2}/.exec(json)?.[0]} without its other half), which UTF-8 cannot encode: correct it`,
     );
   return Buffer.from(text);
 }

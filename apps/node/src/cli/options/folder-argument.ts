@@ -27,7 +27,7 @@ export function acceptFolders(command: Command): void {
     if (!existsSync(path) && command.name() !== "restore")
       throw new DeviceError(
         "ERR_HOLDFAST_DEVICE_OPEN",
-        `device ${url} cannot be opened: it is a folder in which no ${VOLUME_NAME} is found: name the folder of a database, or a volume`,
+        `device ${url} cannot be opened: it is a folder that contains no ${VOLUME_NAME}: name the folder of a database, or a volume`,
         { device: url, offsetBytes: 0n, lengthBytes: 0 },
       );
     command.processedArgs[place] = path;

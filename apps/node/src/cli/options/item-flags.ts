@@ -82,7 +82,7 @@ export function target(url: string, { dataset, at, json = false }: ItemOptions):
 /** The key in an argument. */
 export function keyOf(word: string, { keyEncoding, json = false }: KeyOptions): Buffer {
   // Programs get the code that they know, ERR_HOLDFAST_KEY_TOO_LONG.
-  if (word === "" && !json) throw new UsageError("the key is an empty word; is a variable not set?");
+  if (word === "" && !json) throw new UsageError("the key is an empty string; is a variable not set?");
   return parseKey(word, keyEncoding);
 }
 

@@ -91,9 +91,9 @@ function refuseValues(command: Command): void {
       throw new UsageError(`${value} would end with this command: memory is for programs, give a path`);
     if (!BYTES.has(argument.name())) refuseRawBytes(`the ${argument.name()}`, value);
     if (["store", "dataset"].includes(argument.name()) && value === "")
-      throw new UsageError(`the ${argument.name()} is an empty word; is a variable not set?`);
+      throw new UsageError(`the ${argument.name()} is an empty string; is a variable not set?`);
     if (PLACES.has(argument.name()) && value === "")
-      throw new UsageError(`the ${argument.name()} is an empty word: give a path; is a variable not set?`);
+      throw new UsageError(`the ${argument.name()} is an empty string: give a path; is a variable not set?`);
   }
   for (const option of command.options) {
     const value: unknown = command.getOptionValue(option.attributeName());

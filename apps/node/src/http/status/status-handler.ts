@@ -11,7 +11,7 @@ import { checkHostName, listOf } from "../object-handler.ts";
 import type { ShownVolume, StatusHandlerOptions } from "./status-site.ts";
 import { StatusSite } from "./status-site.ts";
 
-/** A handle of `open`. */
+/** A handle returned by `open`. */
 export interface ShownDatabase {
   readonly name: string;
   datasets(): Promise<readonly string[]>;
@@ -30,7 +30,7 @@ const OPTIONS: OptionChecks<StatusHandlerOptions> = {
  * Makes a handler that answers as `holdfast run --http` does: `/`, `/metrics`, `/healthz`, `/readyz`, `/status.json` and `/grafana.json`. It
  * changes nothing, and checks no credentials.
  *
- * @param volume - A database, a volume, or a function that gives the volume of the moment, and undefined while it is being opened.
+ * @param volume - A database, a volume, or a function that returns the current volume, or undefined while it is being opened.
  * @example
  * createServer(createStatusHandler(db)).listen(9420, "127.0.0.1");
  */

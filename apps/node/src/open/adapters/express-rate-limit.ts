@@ -12,7 +12,10 @@ import { argumentsOf, type OtherOptions, type Source, SOURCE_OPTIONS, type Sourc
 
 /** Options of {@link HoldfastStore}. */
 export interface HoldfastStoreOptions extends SourceOptions {
-  /** Limiters with one prefix share their counters. By default each has its own, made of its `windowMs` and `limit`, and of its number among equal ones. */
+  /**
+   * Limiters with the same prefix share their counters. By default each limiter has its own prefix, built from its `windowMs`, its
+   * `limit`, and its index among the limiters with the same values.
+   */
   readonly prefix?: string | undefined;
 }
 
@@ -83,7 +86,7 @@ export class HoldfastStore {
     return this.#count(key, 1);
   }
 
-  /** Takes a hit back. It begins no window, and keeps the end of the present one. */
+  /** Subtracts a hit. It does not start a window, or change when the current window ends. */
   async decrement(key: string): Promise<void> {
     await this.#count(key, -1);
   }
@@ -100,7 +103,7 @@ export class HoldfastStore {
     await this.#items.use((items) => items.deleteRange({ prefix }));
   }
 
-  /** Waits for the calls under way, and closes the database if the store has opened it. A process may also just exit. */
+  /** Waits for running calls, and closes the database if the store opened it. A process may also exit without calling it. */
   close(): Promise<void> {
     this.#releasePrefix?.();
     return this.#items.close();

@@ -31,8 +31,8 @@ export interface HoldfastStoreOptions extends SourceOptions {
   /** A session whose cookie has no expiry lives this long after its last request. Default one day. */
   readonly ttlMs?: number | undefined;
   /**
-   * A request that changes nothing writes only if it extends the expiry by this much. By default a tenth of the session's life, at most
-   * a minute.
+   * An unchanged session is written only if the request extends it by at least this time.
+   * The default is a tenth of the session's lifetime, but at most a minute.
    */
   readonly touchAfterMs?: number | undefined;
 }
@@ -54,7 +54,7 @@ const OPTIONS: OptionChecks<HoldfastStoreOptions> = {
 };
 
 /**
- * Keeps sessions for all processes.
+ * A session store that all processes share.
  *
  * @example
  * app.use(session({ secret, resave: false, saveUninitialized: false, store: new HoldfastStore("./data") }));
@@ -92,7 +92,7 @@ export class HoldfastStore extends Store {
     });
   }
 
-  /** Replaces the whole session. One that was loaded, and has been destroyed or has ended since, is not stored again. */
+  /** Replaces the whole session. A session that was destroyed or has expired since it was loaded is not stored again. */
   set(id: string, session: SessionData, callback?: StoreCallback): Promise<void> {
     return answer(callback, async () => {
       const text = recordTextOf(id, session);
@@ -130,7 +130,7 @@ export class HoldfastStore extends Store {
     });
   }
 
-  /** Stores the cookie and its end, if the session exists. */
+  /** Updates the session's cookie and expiry, if the session exists. */
   override touch(id: string, session: SessionData, callback?: StoreCallback): Promise<void> {
     return answer(callback, () => this.#items.use((items) => this.#touch(items, id, session)));
   }
@@ -167,7 +167,7 @@ export class HoldfastStore extends Store {
     });
   }
 
-  /** Waits for the calls under way, and closes the database if the store has opened it. A process may also just exit. */
+  /** Waits for running calls, and closes the database if the store opened it. A process may also exit without calling it. */
   close(): Promise<void> {
     return this.#items.close();
   }

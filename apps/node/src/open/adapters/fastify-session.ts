@@ -28,7 +28,7 @@ export interface HoldfastStoreOptions extends SourceOptions {
 const OPTIONS: OptionChecks<HoldfastStoreOptions> = { ...SOURCE_OPTIONS, prefix: checkText, ttlMs: checkTtl };
 
 /**
- * Keeps sessions for all processes.
+ * A session store that all processes share.
  *
  * @example
  * app.register(fastifySession, { secret, saveUninitialized: false, store: new HoldfastStore("./data") });
@@ -93,7 +93,7 @@ export class HoldfastStore {
     return answer(callback, () => this.#items.use((items) => items.delete(this.#keys.itemKeyOf(id))));
   }
 
-  /** Waits for the calls under way, and closes the database if the store has opened it. A process may also just exit. */
+  /** Waits for running calls, and closes the database if the store opened it. A process may also exit without calling it. */
   close(): Promise<void> {
     return this.#items.close();
   }

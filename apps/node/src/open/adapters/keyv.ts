@@ -18,7 +18,9 @@ import { argumentsOf, type OtherOptions, type Source, SOURCE_OPTIONS, type Sourc
 
 /** Options of {@link KeyvHoldfast}. */
 export interface KeyvHoldfastOptions extends SourceOptions {
-  /** The limit of the dataset, for all namespaces together. A new one gets 128 MiB, or an eighth of a volume that cannot grow to 1 GiB. */
+  /**
+   * The size limit of the dataset, for all namespaces together. A new dataset gets 128 MiB, or an eighth of a volume that cannot grow to 1 GiB.
+   */
   readonly limitBytes?: number | undefined;
 }
 
@@ -26,7 +28,7 @@ export interface KeyvHoldfastOptions extends SourceOptions {
 export interface CreateKeyvOptions extends KeyvHoldfastOptions {
   /** Keyv's option. */
   readonly namespace?: string | undefined;
-  /** Keyv's option: the life of an entry that is set without one, in milliseconds. */
+  /** Keyv's option: the default time to live of an entry, in milliseconds. */
   readonly ttl?: number | undefined;
 }
 
@@ -64,7 +66,7 @@ const SHARED_STORE =
   "give each Keyv a store of its own, as createKeyv does";
 
 /**
- * Keeps a cache for all processes.
+ * A Keyv store that all processes share.
  *
  * @example
  * const cache = new Keyv(new KeyvHoldfast("./data"));
@@ -85,7 +87,10 @@ export class KeyvHoldfast extends EventEmitter {
     this.#items = new OwnItems({ source, dataset, open: (db) => openCache(db, dataset, limitBytes) });
   }
 
-  /** Only Keyv 6 reads it. The application may use another copy of Keyv than this module finds, so that is how the store learns the version. */
+  /**
+   * Only Keyv 6 reads this property. The store uses that to detect the version, because the application may use a different copy of Keyv
+   * than this module finds.
+   */
   get capabilities(): undefined {
     this.#isOfKeyv6 = true;
     return undefined;
@@ -124,12 +129,12 @@ export class KeyvHoldfast extends EventEmitter {
     return await this.#items.use((items) => items.has(itemKey));
   }
 
-  /** The same for several keys. */
+  /** Returns for each key whether it has an entry. */
   hasMany(keys: readonly string[]): Promise<boolean[]> {
     return Promise.all(keys.map((key) => this.has(key)));
   }
 
-  /** `ttl` is in milliseconds; without it, or with 0, the entry has no end. */
+  /** `ttl` is in milliseconds; without it, or with 0, the entry does not expire. */
   async set(key: string, value: unknown, ttl?: number): Promise<boolean> {
     checkAwaited("value", value);
     const keys = this.#keys;
@@ -139,7 +144,7 @@ export class KeyvHoldfast extends EventEmitter {
     return true;
   }
 
-  /** Tells for each entry whether it was stored, and emits the errors of the others. */
+  /** Returns for each entry whether it was stored, and emits the errors of the entries that were not. */
   setMany(entries: readonly KeyvHoldfastEntry[]): Promise<boolean[]> & Promise<void> {
     const results = entries.map(({ key, value, ttl }) =>
       this.set(key, value, ttl).catch((error: unknown) => {
@@ -191,7 +196,7 @@ export class KeyvHoldfast extends EventEmitter {
     }
   }
 
-  /** Waits for the calls under way, and closes the database if the store has opened it. A process may also just exit. */
+  /** Waits for running calls, and closes the database if the store opened it. A process may also exit without calling it. */
   close(): Promise<void> {
     return this.#items.close();
   }
@@ -254,7 +259,8 @@ class OrderedStore extends KeyvHoldfast {
 }
 
 /**
- * A Keyv on a new store. Unlike `new Keyv(store)` of version 5, it has `iterator`, and no call overtakes a `set` that was not awaited.
+ * Creates a Keyv with a new store. Unlike `new Keyv(store)` in Keyv 5, the result has `iterator`, and later calls never overtake a `set`
+ * that was not awaited.
  *
  * @example
  * const cache = createCache({ stores: [createKeyv("./data")] });

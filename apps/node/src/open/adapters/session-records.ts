@@ -4,12 +4,12 @@ import { type Check, numberIn } from "@holdfast/environment/internal";
 import type { Items } from "../items.ts";
 import { jsonTextOf } from "../json-text.ts";
 
-/** A callback in the manner of Node.js. Without one, a method returns a promise of the result. */
+/** A Node.js-style callback. Without one, a method returns a promise of the result. */
 export type StoreCallback<T = void> = (error: unknown, result?: T) => void;
 
 /** The fields of a session that a store reads. */
 export interface StoredSession {
-  /** `expires` is a Date, its text, or one of null, undefined and false for a cookie without an end. */
+  /** `expires` is a Date, its text, or one of null, undefined and false for a cookie that does not expire. */
   readonly cookie?: { readonly expires?: Date | string | false | null | undefined } | undefined;
 }
 

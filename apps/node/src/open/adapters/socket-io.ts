@@ -21,10 +21,10 @@ import { AdapterWatch } from "./adapter-watch.ts";
 import { OwnItems } from "./own-items.ts";
 import { argumentsOf, type OtherOptions, type Source, SOURCE_OPTIONS, type SourceOptions } from "./source.ts";
 
-/** Options of {@link createAdapter}. Servers with different datasets do not hear each other. */
+/** Options of {@link createAdapter}. Servers with different datasets do not receive each other's messages. */
 export type HoldfastAdapterOptions = SourceOptions;
 
-/** What `io.adapter` takes. */
+/** The argument of `io.adapter`. */
 export type AdapterFactory = (namespace: unknown) => Adapter;
 
 /** A message as JSON, as a client would get it. Each binary value stands apart, and the JSON has `{ [mark]: index }` in its place. */

@@ -4,7 +4,7 @@ import { fileURLToPath } from "node:url";
 import { checkText, type OptionChecks, strictOptionsOf, wrongType } from "@holdfast/environment/internal";
 import type { Database } from "../database.ts";
 
-/** A handle of `open`, or the promise of one. */
+/** A handle returned by `open`, or a promise of one. */
 export type SourceHandle = Database | PromiseLike<Database>;
 
 /** A location as `open` takes it, or a handle. */
@@ -12,9 +12,9 @@ export type Source = string | URL | SourceHandle;
 
 /** The options that all adapters have. */
 export interface SourceOptions {
-  /** The adapter opens it, and closes it when it is closed itself. */
+  /** The location of the database. The adapter opens the database, and closes it when the adapter is closed. */
   readonly location?: string | URL | undefined;
-  /** In place of `location`. The adapter does not close it. */
+  /** An open database, as an alternative to `location`. The adapter does not close it. */
   readonly db?: SourceHandle | undefined;
   /** The name of the dataset. By default it is the name of the framework's package. */
   readonly dataset?: string | undefined;
@@ -29,7 +29,7 @@ export const SOURCE_OPTIONS: OptionChecks<SourceOptions> = {
     if (!isLocation(value)) throw wrongType(name, 'a folder, a volume\'s path or URL, or ":memory:"', value);
   },
   db(name, value) {
-    if (!isHandle(value)) throw wrongType(name, "a handle that open has given", value);
+    if (!isHandle(value)) throw wrongType(name, "a handle returned by open", value);
   },
   dataset: checkText,
 };
@@ -42,7 +42,7 @@ export function argumentsOf<Options extends SourceOptions>(
   const isSource = isLocation(first) || isHandle(first);
   const isOptions = typeof first === "object" && first !== null && !("createDataset" in first);
   if (!isSource && !isOptions)
-    throw wrongType("the first argument", "a location, a handle that open has given, or options", first);
+    throw wrongType("the first argument", "a location, a handle returned by open, or options", first);
   if (!isSource && second !== undefined) throw new TypeError("options must be in one argument");
   // The checks reject any value of another type.
   const options = strictOptionsOf((isSource ? second : first) as Options | undefined, checks);

@@ -10,7 +10,7 @@ import { argumentsOf, type OtherOptions, type Source, SOURCE_OPTIONS, type Sourc
 export interface HoldfastDriverOptions extends SourceOptions {
   /** Drivers with different bases have separate items. */
   readonly base?: string | undefined;
-  /** The life of an item that is set without one, in seconds. By default it has no end. */
+  /** The default time to live of an item, in seconds. Without this option, items do not expire. */
   readonly ttl?: number | undefined;
   /** Nitro passes the name of the driver on. */
   readonly driver?: string | undefined;
@@ -18,7 +18,7 @@ export interface HoldfastDriverOptions extends SourceOptions {
 
 /** The options of a write that the driver reads. */
 export interface WriteOptions {
-  /** The life of the item in seconds. With 0 it has no end. */
+  /** The time to live of the item, in seconds. With 0 the item does not expire. */
   readonly ttl?: number | undefined;
 }
 
@@ -29,14 +29,14 @@ export interface HoldfastDriver {
   hasItem(key: string): Promise<boolean>;
   getItem(key: string): Promise<string | null>;
   getItemRaw(key: string): Promise<unknown>;
-  /** `ttl` is the remaining life in seconds, if the item has an end. */
+  /** `ttl` is the remaining lifetime in seconds, if the item expires. */
   getMeta(key: string): Promise<{ ttl?: number } | null>;
   setItem(key: string, value: string, options?: WriteOptions): Promise<void>;
   setItemRaw(key: string, value: unknown, options?: WriteOptions): Promise<void>;
   removeItem(key: string): Promise<void>;
   getKeys(base?: string): Promise<string[]>;
   clear(base?: string): Promise<void>;
-  /** Tells of the changes by all processes. */
+  /** Calls `listener` for each change by any process. */
   watch(listener: (event: "update" | "remove", key: string) => void): Promise<() => Promise<void>>;
   dispose(): Promise<void>;
 }
@@ -60,7 +60,7 @@ const OPTIONS: OptionChecks<HoldfastDriverOptions> = {
 const TTL_MAX = 1000 * 365 * 86_400;
 
 /**
- * Keeps a storage for all processes.
+ * Creates an unstorage driver whose items all processes share.
  *
  * @example
  * const storage = createStorage({ driver: holdfastDriver({ location: "./data" }) });

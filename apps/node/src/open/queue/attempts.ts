@@ -22,15 +22,15 @@ import type { Items } from "../items.ts";
 export interface Job<Data = unknown> {
   readonly id: string;
   readonly data: Data;
-  /** 1 at the first start. */
+  /** The number of this attempt, starting at 1. */
   readonly attempt: number;
   /** The name of the schedule that has added the job. */
   readonly schedule?: string;
-  /** Aborts when the attempt has timed out, or the job is no longer this worker's. The handler's outcome is then ignored. */
+  /** Aborts when the attempt has timed out, or this worker has lost the job. The handler's outcome is then ignored. */
   readonly signal: AbortSignal;
 }
 
-/** Does a job. If it throws or rejects, the attempt has failed. */
+/** Processes a job. If it throws or rejects, the attempt has failed. */
 export type JobHandler<Data = unknown> = (job: Job<Data>) => unknown;
 
 /** What attempts work with. */
@@ -115,7 +115,7 @@ export class Attempts<Data> {
   /** Forgets the outcomes that a step has committed, and the jobs that its claim did not have. */
   confirm(endedCount: number, lost: readonly string[]): void {
     this.#ended = this.#ended.slice(endedCount).filter(({ key }) => !lost.includes(key));
-    for (const key of lost) this.#drop(key, "the job was taken from this worker after its lease");
+    for (const key of lost) this.#drop(key, "the job was taken from this worker because its lease expired");
     const postponed = this.#postponed;
     this.#postponed = [];
     for (const attempt of postponed) this.#beginSoon(attempt);

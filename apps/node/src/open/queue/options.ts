@@ -18,19 +18,19 @@ import type { Transaction } from "../transaction-types.ts";
 
 /** How a job is run, retried and remembered. */
 export interface JobRules {
-  /** How often the job is started before it fails. A start counts also if its process dies. Default 3. */
+  /** The maximum number of attempts before the job fails. An attempt also counts if its process dies. Default 3. */
   readonly attempts?: number | undefined;
-  /** The pause before the first retry, in milliseconds. Each further one is twice as long, up to an hour. Default 1,000. */
+  /** The pause before the first retry, in milliseconds. The pause doubles with each retry, up to an hour. Default 1,000. */
   readonly backoffMs?: number | undefined;
   /** The id stays taken for this many milliseconds after the job is done. Default 0. */
   readonly keepIdMs?: number | undefined;
-  /** A whole number from -100 to 100. Jobs with a higher one start first. Default 0. */
+  /** A whole number from -100 to 100. Jobs with a higher priority start first. Default 0. */
   readonly priority?: number | undefined;
   /** An attempt that takes longer than this many milliseconds fails, and its signal aborts. By default the worker's option applies. */
   readonly timeoutMs?: number | undefined;
 }
 
-/** How to open a queue. The rules are the defaults of the jobs that this handle adds. */
+/** How to open a queue. Its `JobRules` are the defaults for the jobs that this handle adds. */
 export interface QueueOptions extends JobRules, SignalOptions {}
 
 /** How to add a job within a transaction. */
@@ -39,9 +39,12 @@ export interface JobOptions extends JobRules {
   readonly delayMs?: number | undefined;
   /** Text of 1 to 256 characters. Nothing is added while a job with this id waits, runs or is kept as failed. */
   readonly id?: string | undefined;
-  /** True: the job takes the place of the one with its id, unless that is running. */
+  /** If true, this job replaces an existing job with the same id, unless that job is running. */
   readonly replace?: boolean | undefined;
-  /** True: if the job with this id is running, this one follows it. If that waits, it gets this data. If it has failed or is done, this one is added. */
+  /**
+   * If true, the job runs once more even if its id is taken. If the existing job is running, the new job is added when that job ends.
+   * If the existing job is waiting, it gets the new data. If it has failed or is done, the new job is added.
+   */
   readonly runAgain?: boolean | undefined;
 }
 
@@ -51,15 +54,15 @@ export interface AddJobOptions extends JobOptions, SignalOptions {
   readonly transaction?: Pick<Transaction, "in"> | undefined;
 }
 
-/** How to work. */
+/** Options of a worker. */
 export interface WorkOptions extends SignalOptions {
-  /** The most jobs that run at once; 1 to 1,000. Default 1. */
+  /** The maximum number of jobs that run at the same time; 1 to 1,000. Default 1. */
   readonly concurrency?: number | undefined;
   /** A process that is paused for longer than this loses its jobs; in milliseconds, at least 1,000. Default 60,000. */
   readonly leaseMs?: number | undefined;
-  /** The time limit of the attempts whose jobs have none, in milliseconds. By default there is no limit. */
+  /** The time limit of an attempt in milliseconds, for jobs without their own `timeoutMs`. By default there is no limit. */
   readonly timeoutMs?: number | undefined;
-  /** Gets the errors of the database, after which the worker tries again. By default they are warnings of the process. */
+  /** Called with each database error, after which the worker tries again. By default these errors are emitted as process warnings. */
   readonly onError?: ((error: Error) => void) | undefined;
   /** Closes the worker cleanly. */
   readonly signal?: AbortSignal | undefined;
@@ -75,15 +78,15 @@ export interface FailedJobsOptions extends SignalOptions {
 
 /** Which jobs to list. */
 export interface ListJobsOptions extends SignalOptions {
-  /** That of the page before. */
+  /** The `cursor` of the previous page. */
   readonly cursor?: string | undefined;
-  /** The most jobs in the page; 1 to 10,000. Default 100. */
+  /** The maximum number of jobs in the page; 1 to 10,000. Default 100. */
   readonly limit?: number | undefined;
 }
 
-/** When a schedule adds a job, and which. It needs either `cron` or `everyMs`. */
+/** The times at which a schedule adds a job, and the job's data. It needs either `cron` or `everyMs`. */
 export interface ScheduleOptions<Data = unknown> extends JobRules, SignalOptions {
-  /** Minute, hour, day, month and weekday, as in a crontab. A sixth field before them has the second. */
+  /** Minute, hour, day, month and weekday, as in a crontab. With six fields, the first field is the second. */
   readonly cron?: string | undefined;
   /** Ticks at each multiple of this many milliseconds since 1970; at least 100. */
   readonly everyMs?: number | undefined;

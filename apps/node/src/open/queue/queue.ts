@@ -67,17 +67,17 @@ import { type QueueWorker, Worker } from "./worker.ts";
 
 /** A queue within a transaction. */
 export interface QueueTransaction<Data = unknown> {
-  /** Adds a job if the transaction commits. The body need not wait for the result. */
+  /** Adds a job if the transaction commits. The transaction's function need not await the result. */
   add(data: Data, options?: JobOptions): Promise<AddedJob>;
   /** Deletes a job that waits, is delayed or has failed, if the transaction commits; false if there is no such job, or it is running. */
   remove(id: string): Promise<boolean>;
 }
 
-/** A job that is not tried again by itself. */
+/** A job that has failed and is not retried automatically. */
 export interface FailedJob<Data = unknown> {
   readonly id: string;
   readonly data: Data;
-  /** How often it was started. */
+  /** The number of times that the job was started. */
   readonly attempts: number;
   /** The message of its last error, or how its process ended. */
   readonly error: string;
@@ -94,7 +94,7 @@ export interface ScheduleInfo<Data = unknown> {
   readonly timeZone?: string;
   readonly everyMs?: number;
   readonly data: Data;
-  /** Its first tick that has no job yet, in milliseconds since 1970. */
+  /** The time of the next tick for which no job was added yet, in milliseconds since 1970. */
   readonly nextAtMs: number;
 }
 
@@ -124,7 +124,7 @@ export class Queue<Data = unknown> {
     return new Promise((resolve) => resolve(this.#add(data, options)));
   }
 
-  /** Starts a worker in this process. It ends with its own `close`, or that of the database. */
+  /** Starts a worker in this process. The worker runs until it or the database is closed. */
   work(handler: JobHandler<Data>, options?: WorkOptions): QueueWorker {
     checkFunction("handler", handler);
     const own = strictOptionsOf<WorkOptions>(options, WORK_OPTIONS);
@@ -150,7 +150,7 @@ export class Queue<Data = unknown> {
     return await findJob(items, id);
   }
 
-  /** A page of the jobs in one state. Waiting jobs come in the order in which they would start, and failed ones in that of their ids. */
+  /** A page of the jobs in one state. Waiting jobs are listed in the order in which they would start, and failed jobs by id. */
   async list(state: JobState, options?: ListJobsOptions): Promise<JobPage<Data>> {
     checkJobState("state", state);
     const {
@@ -176,7 +176,7 @@ export class Queue<Data = unknown> {
     }));
   }
 
-  /** Lets a failed job wait again, with all its attempts; false if no such job has failed. */
+  /** Queues a failed job again and resets its attempts. Returns false if there is no failed job with this id. */
   async retry(id: string, options?: SignalOptions): Promise<boolean> {
     checkJobId("id", id);
     return await this.#producer.change("retry", id, onlySignal(options));
@@ -188,12 +188,12 @@ export class Queue<Data = unknown> {
     return await this.#producer.change("remove", id, onlySignal(options));
   }
 
-  /** Keeps the workers of all processes from taking jobs, also after a restart. Running jobs go on, and jobs can be added. */
+  /** Stops the workers of all processes from taking jobs, even after a restart. Running jobs continue, and jobs can still be added. */
   async pause(options?: SignalOptions): Promise<void> {
     await this.#write([HEAD_KEY], (ask) => ask("pause", true), onlySignal(options));
   }
 
-  /** Ends a pause. */
+  /** Resumes a paused queue. */
   async resume(options?: SignalOptions): Promise<void> {
     await this.#write([HEAD_KEY], (ask) => ask("pause", false), onlySignal(options));
   }
@@ -217,7 +217,7 @@ export class Queue<Data = unknown> {
     await this.#write([scheduleKey(name)], (ask) => ask("schedule", schedule), own.signal);
   }
 
-  /** Ends a schedule; false if there is none of this name. The jobs that it has added stay. */
+  /** Removes a schedule, and keeps the jobs that it has added. Returns false if there is no schedule with this name. */
   async unschedule(name: string, options?: SignalOptions): Promise<boolean> {
     checkQueueName("name", name);
     return (await this.#write([scheduleKey(name)], (ask) => ask("unschedule", name), onlySignal(options)))

@@ -21,7 +21,8 @@ export function timingOf(
     return cronTimingOf({ cron, timeZone: timeZone ?? "UTC" }, nowMs);
   if (cron !== undefined || everyMs === undefined)
     throw new TypeError("a schedule needs either cron or everyMs");
-  if (timeZone !== undefined) throw new TypeError("timeZone goes with cron: everyMs counts elapsed time");
+  if (timeZone !== undefined)
+    throw new TypeError("timeZone applies only to cron: everyMs counts elapsed time");
   return { timing: { everyMs }, nextAtMs: multipleAfter(nowMs, everyMs) };
 }
 

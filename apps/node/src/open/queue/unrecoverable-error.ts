@@ -3,7 +3,7 @@ import { HoldfastError } from "@holdfast/environment";
 /** A handler throws it to fail its job at once, whatever attempts are left. */
 export class UnrecoverableError extends HoldfastError<"ERR_HOLDFAST_UNRECOVERABLE", Record<string, never>> {
   constructor(
-    message: string = "no further attempt can mend this job",
+    message: string = "the job failed and must not be retried",
     options?: { readonly cause?: unknown },
   ) {
     super("ERR_HOLDFAST_UNRECOVERABLE", "usage", message, {}, options);

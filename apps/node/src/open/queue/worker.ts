@@ -33,8 +33,9 @@ import { Ticker } from "./ticker.ts";
 /** Runs the jobs of a queue, and keeps its process alive until it is closed. */
 export interface QueueWorker extends AsyncDisposable {
   /**
-   * Takes no more jobs, and resolves when the running ones have ended and their outcomes are durable. When `signal` aborts, it gives them
-   * back instead: their signals abort, and their attempts do not count. But a job with `attempts: 1` that has begun fails. A handler must not wait for this call.
+   * Stops taking jobs, and resolves when the running jobs have ended and their outcomes are durable. If `signal` aborts, the running jobs
+   * return to the queue instead: their signals abort, and their attempts do not count. However, a started job with `attempts: 1` fails.
+   * A handler must not wait for this call.
    */
   close(options?: SignalOptions): Promise<void>;
 }

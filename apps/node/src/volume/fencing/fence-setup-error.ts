@@ -1,7 +1,7 @@
 import { HoldfastError, visible } from "@holdfast/environment/internal";
 import { currentHost } from "@holdfast/host";
 
-/** A fence that was chosen by name cannot work here. It is reported at the opening, before the fence is needed. */
+/** A fence that was chosen by name cannot work here. It is reported when the volume is opened, before the fence is needed. */
 export class FenceSetupError extends HoldfastError<
   "ERR_HOLDFAST_FENCE_SETUP",
   { readonly problem: string; readonly remedy: string }

@@ -23,9 +23,9 @@ import { watchPorts } from "../watch-ports.ts";
 export interface RenewTermsOptions {
   /** Members that the caller knows can never write to the device again. */
   readonly fenced?: ReadonlySet<bigint>;
-  /** Is asked about members whose state is otherwise unknown. */
+  /** The agent that is called for members whose state is otherwise unknown. */
   readonly fenceAgent?: FenceAgent;
-  /** The same by name, as for `openVolume`. Default `HOLDFAST_FENCE`, unless `fenceAgent` is given. */
+  /** The name of a fence, as for `openVolume`. Default `HOLDFAST_FENCE`, unless `fenceAgent` is given. */
   readonly fence?: string;
   /** Cancels the call. A renewal that has begun to write is completed. */
   readonly signal?: AbortSignal;

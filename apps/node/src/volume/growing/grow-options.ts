@@ -4,7 +4,7 @@ import type { ObjectProgress } from "@holdfast/object-store";
 
 /** How to grow a volume. */
 export interface GrowOptions {
-  /** The least size; a file is extended to it, and a larger volume stays as it is. Default: the size of the file, disk or export. */
+  /** The minimum size. A file is extended to this size, and a larger volume is not changed. Default: the size of the file, disk or export. */
   readonly sizeBytes?: bigint | number | undefined;
   /** Called while a file is extended. */
   readonly onProgress?: ((progress: ObjectProgress) => void) | undefined;
@@ -12,7 +12,7 @@ export interface GrowOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** The sizes before and after; equal if there was nothing to gain. */
+/** The sizes before and after the call. They are equal if the volume did not grow. */
 export interface GrowReport {
   readonly formerSizeBytes: number;
   readonly sizeBytes: number;

@@ -15,7 +15,8 @@ export function capPathOf(volumePath: string): string {
 export async function readCap(path: string): Promise<number> {
   const text = await textOf(path);
   if (text === undefined) return Infinity;
-  if (!/^\d+\s*$/.test(text)) throw new RangeError("it holds no number of bytes: correct or delete it");
+  if (!/^\d+\s*$/.test(text))
+    throw new RangeError("it does not contain a number of bytes: correct or delete it");
   return Number(text);
 }
 

@@ -15,7 +15,7 @@ export class ReopeningError extends HoldfastError<"ERR_HOLDFAST_REOPENING", Reco
     super(
       "ERR_HOLDFAST_REOPENING",
       "retry",
-      `the local member has left the volume${firstCause(reason)} and opens it again: nothing of this call was done, try it later`,
+      `the local member has left the volume${firstCause(reason)} and is reopening it: this call had no effect, try again later`,
       {},
       { cause: reason },
     );

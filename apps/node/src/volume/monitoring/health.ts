@@ -19,7 +19,7 @@ export interface DatabaseStatus {
   readonly usedBytes: number;
   /** The processes that have it open. */
   readonly processes: readonly ProcessStatus[];
-  /** When the last whole backup was completed; absent if none is recorded. */
+  /** When the last backup was completed; absent if none is recorded. */
   readonly lastBackupMs?: number;
   /** The warnings and errors of the serving process in the last day, newest first. */
   readonly recentErrors: readonly RecentError[];

@@ -15,11 +15,11 @@ export interface Overview {
   readonly location?: string | undefined;
   /** When the last backup was completed; absent if none is recorded. */
   readonly lastBackupMs?: number | undefined;
-  /** Of the server's process, newest first. */
+  /** The recent errors of the server's process, newest first. */
   readonly recentErrors?: readonly RecentError[];
   /** Problems that need an operator, in sentences. */
   readonly warnings: readonly string[];
-  /** The damaged segments and objects that members have met, and the items that are lost at most. Absent if there are none. */
+  /** The numbers of damaged segments and objects that members have found, and an upper bound of lost items. Absent without damage. */
   readonly damage?: Readonly<Record<"segmentsCount" | "objectsCount" | "lostItemsCount", number>> | undefined;
   readonly server: ServerOverview;
   /** The servers that this member has met, newest first. */

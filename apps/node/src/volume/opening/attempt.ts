@@ -37,7 +37,8 @@ export async function attempt(
   checkLive(signal, "opening the volume");
   opening.awaits("its device");
   const log = options.log ?? withWaitNotices(noticeLog(url, warnProcess), warnProcess);
-  if (options.name === "") throw new RangeError("a name has 1 to 128 bytes: omit it to use host/process");
+  if (options.name === "")
+    throw new RangeError("a name must have 1 to 128 bytes: omit it to use host/process");
   if (listen !== false) checkListenAddress(listen);
   if (options.isReadOnly !== true && !url.startsWith("memory:")) checkMayFlush(url);
   const startTelemetry = options.usesTelemetry === false ? undefined : await findTelemetry(log);

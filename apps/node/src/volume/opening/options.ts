@@ -27,24 +27,27 @@ export interface OpenVolumeOptions extends HostOptions {
    * Where this process listens when it serves; default `tcp://127.0.0.1:0`, any free port, this host only. On several
    * hosts, "auto" finds an address that the others reach, and "auto:7000" also fixes the port; or write one, such as
    * `tls://192.0.2.7:7000`. TLS takes its key from the volume.
-   * `false`: never serve, never vote.
+   * With `false`, this process never serves and never votes.
    */
   readonly listen?: string | false;
   /**
-   * True: writes nothing, and needs only the right to read. The process is not a member, and reads a volume whose members have left or
-   * were killed; see docs/programs/damage.md. Default false.
+   * If true, nothing is written and only read permission is needed. The process does not become a member, and can read a volume whose
+   * members have left or were killed; see docs/programs/damage.md. Default false.
    */
   readonly readOnly?: boolean;
   /** Another spelling of `readOnly`. */
   readonly isReadOnly?: boolean;
-  /** A pino logger, or anything shaped like one; silent by default, except that an upgrade of the format, a lasting quarantine and an opening that waits become warnings of the process. */
+  /**
+   * A pino logger, or a compatible object. By default nothing is logged, but a format upgrade, a lasting quarantine and a long wait in
+   * opening are emitted as process warnings.
+   */
   readonly log?: Logger;
-  /** Refuse any other volume than the one with this identity. */
+  /** Opening fails unless the volume has this id. */
   readonly fsid?: bigint;
-  /** Refuse any other file or disk than this one, whatever is on it: `identity` of an opened block device. */
+  /** Opening fails unless the file or disk has this `identity`, as an opened block device reports it. The content does not matter. */
   readonly device?: string;
   /**
-   * True: this disk or export is a copy of a volume that may be in use. Without it the opening is refused while the original's server
+   * Declares that this disk or export is a copy of a volume that may be in use. Without it, opening fails while the original's server
    * answers. A copy in a local file does not need it. See docs/copies/backup.md.
    */
   readonly isCopy?: boolean;
@@ -54,7 +57,7 @@ export interface OpenVolumeOptions extends HostOptions {
   readonly timing?: SomeTiming;
   /** How long others wait for this process's named locks when it falls silent: 100 to 600,000 ms, 5,000 by default. */
   readonly lockLeaseMs?: number;
-  /** Campaigns with this many votes, whatever the volume requires. For tools that take the place of absent voters. */
+  /** The number of votes that this process needs for an election, instead of the volume's setting. For tools that replace absent voters. */
   readonly votes?: number;
   /**
    * The fence that cuts dead members off from the volume, such as `ceph:POOL/IMAGE`, or `none`. Every member needs the same kind. Default
@@ -62,13 +65,13 @@ export interface OpenVolumeOptions extends HostOptions {
    */
   readonly fence?: string;
   /**
-   * Executable that cuts dead members off from the volume, and says by exit code 0 that they can never write again; run while
-   * this process serves. See docs/hosts/fencing.md.
+   * An executable that cuts dead members off from the volume. Exit code 0 confirms that they can never write again.
+   * It is run only while this process serves. See docs/hosts/fencing.md.
    */
   readonly fenceAgent?: string;
   /**
-   * The scope of that agent. "host", the default: it is not run while a member lives on that host. "process": it harms no other
-   * process.
+   * The scope of the fence agent. With "host", the default, the agent is not run while a member is alive on the same host.
+   * "process" declares that the agent affects no other process.
    */
   readonly fenceScope?: FenceScope;
   /**
@@ -81,21 +84,24 @@ export interface OpenVolumeOptions extends HostOptions {
    * its container has, from 8 MiB to 1 GiB. See docs/programs/space.md.
    */
   readonly cacheBytes?: number;
-  /** True: this process writes values of up to 16 MiB, or an eighth of the volume, as `open` does. Default false: up to 1 MiB. Every process reads them. */
+  /**
+   * If true, this process may write values of up to 16 MiB, or an eighth of the volume, as with `open`. By default the limit is 1 MiB.
+   * Every process can read long values.
+   */
   readonly longValues?: boolean;
-  /** False: a volume in a local file is read past the kernel's page cache, as disks are. Default true. */
+  /** If false, reads of a volume in a local file bypass the kernel's page cache, as reads of disks do. Default true. */
   readonly usesPageCache?: boolean;
   /**
-   * False: the volume's timers and connections do not keep the process alive, not even while a call waits. The caller then does that itself,
+   * If false, the volume's timers and connections do not keep the process alive, even while a call waits. The caller must then keep it alive,
    * as `holdfast/level` does. Default true.
    */
   readonly keepsAlive?: boolean;
   /**
-   * True: while this process serves others, it does so in a thread, so that its own work does not delay them. It needs `listen` with port 0.
+   * If true, this process serves other members from a separate thread, so that its own work does not delay them. It needs `listen` with port 0.
    * Default false, and true for `open`.
    */
   readonly usesServerThread?: boolean;
-  /** False: reports nothing to OpenTelemetry, even if the program has set it up. Default true. */
+  /** If false, nothing is reported to OpenTelemetry, even if the program has set it up. Default true. */
   readonly usesTelemetry?: boolean;
   /** Cancels the opening. */
   readonly signal?: AbortSignal;

@@ -89,7 +89,7 @@ export class Opening {
   /** Waits for a turn, if the plan needs one and the opening has none. That takes at most half of the time that is left. */
   async enter(): Promise<void> {
     if (this.plan.takesTurn !== true || this.options.isReadOnly === true || this.#turn !== undefined) return;
-    this.awaits("its turn: other processes are opening it, and say what they wait for");
+    this.awaits("its turn: other processes are opening it, and report what they are waiting for");
     this.#turn = await takeTurn(this.url, this.options, this.leftMs / 2);
     this.#endWatch();
   }

@@ -4,7 +4,7 @@ import type { DatasetLoss } from "@holdfast/volume";
 
 /** How to repair a volume. The progress is that of its check. */
 export interface RepairOptions extends CheckOptions {
-  /** Only lists what a repair would give up. */
+  /** If true, nothing is changed, and the report lists the data that a repair would discard. */
   readonly dryRun?: boolean | undefined;
 }
 
@@ -17,6 +17,6 @@ export interface RepairReport {
   readonly items: readonly DatasetLoss[];
   /** Objects that were removed, with their damaged bytes. */
   readonly objects: readonly DamagedObject[];
-  /** Damage that stays, with its remedy. */
+  /** The damage that was not repaired, with its remedy. */
   readonly remaining: readonly Finding[];
 }

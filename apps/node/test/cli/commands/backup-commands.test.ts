@@ -101,7 +101,7 @@ test("swapped and repeated arguments destroy nothing", async () => {
   await expectRefusal(["backup", "a.hf", "a.backup"], "it already exists");
   await expectRefusal(["backup", "a.hf", "./a.hf", "--force"], "cannot be both");
   await expectRefusal(["restore", "a.backup", "a.backup", "--force"], "cannot be both");
-  await expectRefusal(["restore", "a.hf", "a.backup", "--force"], "this is no backup");
+  await expectRefusal(["restore", "a.hf", "a.backup", "--force"], "this is not a backup");
   await expectRefusal(["restore", "a.backup", "cut.backup"], "holds data");
 
   expect(await readFile(place.path("a.backup"))).toEqual(backup);

@@ -147,7 +147,7 @@ describe("what no item can be is refused:", () => {
     expect(result).toMatchObject({ code: 2, stdout: "" });
     expect(errorOf(result)).toEqual({
       code: "ERR_HOLDFAST_KEY_TOO_LONG",
-      message: `a user key has 1 to 1024 bytes, this one ${told}`,
+      message: `a key must have 1 to 1024 bytes, but this one ${told}`,
     });
   });
 
@@ -183,7 +183,7 @@ describe("what no item can be is refused:", () => {
     });
     expect(await place.run(["dataset", "create", url, "main"])).toMatchObject({
       code: 1,
-      stderr: 'holdfast: there is a dataset "main" already (ERR_HOLDFAST_DATASET_EXISTS)\n',
+      stderr: 'holdfast: the dataset "main" already exists (ERR_HOLDFAST_DATASET_EXISTS)\n',
     });
   });
 });

@@ -148,7 +148,7 @@ test.each([
   ["object put URL files large /dev/null --sha256 abc", 2, "64 hexadecimal digits"],
   ["object destroy URL files", 2, "add --yes"],
   ["object destroy URL typo --yes", 3, "does not exist"],
-  ["object stat URL  large", 2, "the store is an empty word"],
+  ["object stat URL  large", 2, "the store is an empty string"],
   ["cache drop URL files", 1, "is not a cache"],
   ["cache warm URL files", 2, "either names of objects or --prefix"],
   ["fill URL files --header a:b", 2, "need --origin"],

@@ -33,7 +33,7 @@ test.each([
   ["__proto__=5", "has no setting"],
   ["leaseMs=5s", "milliseconds"],
   ["watchMs=0", "milliseconds"],
-  ["leaseMs=5000", "is not over when locks are broken"],
+  ["leaseMs=5000", "has not expired when locks are broken"],
 ])("--timing %j is refused with the reason", (text, reason) => {
   expect(() => timingOf(text)).toThrow(UsageError);
   expect(() => timingOf(text)).toThrow(reason);

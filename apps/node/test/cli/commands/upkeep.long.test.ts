@@ -61,7 +61,9 @@ test("a member that was given a time to open in ends with exit code 4, and says 
 
   expect(ended).toMatchObject({ code: 4, stdout: "" });
   expect(errorOf(ended).code).toBe("ERR_HOLDFAST_OPEN_TIMEOUT");
-  expect(errorOf(ended).message).toContain("it waited for a server, none being known; 2 voters must agree");
+  expect(errorOf(ended).message).toContain(
+    "it waited for a server, but none is known yet; 2 voters must agree",
+  );
 });
 
 test("a status that had to elect itself says so, since each such command uses up a term", async () => {

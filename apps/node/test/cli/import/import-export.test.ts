@@ -134,7 +134,7 @@ test.each([
   {
     what: "a key that is too long",
     source: `{"key":"a","value":1}\n{"key":"${"k".repeat(1030)}","value":1}\n`,
-    message: /^line 2: a user key has 1 to 1024 bytes, this one has 1030; imported before it: 1$/,
+    message: /^line 2: a key must have 1 to 1024 bytes, but this one has 1030; imported before it: 1$/,
   },
   {
     what: "a value that is too long",
@@ -144,7 +144,8 @@ test.each([
   {
     what: "base64 that is none",
     source: '{"key":"a","value":1}\n{"key":"YQ==","value":"?","encoding":"base64"}\n',
-    message: /^line 2: its "encoding" is not "base64", or key and value are not; imported before it: 1$/,
+    message:
+      /^line 2: its "encoding" is not "base64", or its key or value is not valid base64; imported before it: 1$/,
   },
   {
     what: "an array that ends in the middle",

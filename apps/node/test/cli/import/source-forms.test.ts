@@ -155,7 +155,7 @@ describe("what cannot be kept or read is refused by its line and cause:", () => 
       what: "half a character in a key",
       source: '{"id":1}\n{"id":"a\\ud800"}\n',
       error:
-        "line 2 has half a character (\\ud800 without its other half), which UTF-8 does not have: correct it",
+        "line 2 has half a character (\\ud800 without its other half), which UTF-8 cannot encode: correct it",
     },
     {
       what: "a key that stands twice",

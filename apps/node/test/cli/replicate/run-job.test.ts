@@ -209,7 +209,7 @@ test.concurrent.each(["datasets", "create-snapshots", "dataset", "destroy-snapsh
     const run = world.run(job);
 
     const text = await run.then(({ datasets }) => datasets.map(({ reason }) => reason).join(), String);
-    expect(text).toContain("did not move for 1 s");
+    expect(text).toContain("made no progress for 1 s");
   },
 );
 
@@ -217,7 +217,7 @@ test.concurrent("a run ends although a host takes the connection and says nothin
   const world = await worldWith();
   world.open = () => new Promise(() => {});
 
-  await expect(world.run({ stall: "1s" })).rejects.toThrow("the answer of zfs:tank did not move for 1 s");
+  await expect(world.run({ stall: "1s" })).rejects.toThrow("the answer of zfs:tank made no progress for 1 s");
 });
 
 test("a side that can't be opened ends the run, and the other one is closed", async () => {

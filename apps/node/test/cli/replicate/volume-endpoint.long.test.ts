@@ -50,7 +50,7 @@ test("a stream that is damaged, short or out of order brings no snapshot, and th
     "is not the one for",
   );
   await expect(receive(pieces.slice(0, -1))).rejects.toThrow("ends too early");
-  await expect(receive([whole, whole])).rejects.toThrow("goes on after its end");
+  await expect(receive([whole, whole])).rejects.toThrow("continues after its end");
   await receiver.discardPartial("main");
   await expect(receive(pieces.toSpliced(3, 1))).rejects.toThrow("out of order");
   await expect(receive(flipped(whole.indexOf("c".repeat(20))))).rejects.toThrow("fails its checksum");

@@ -46,10 +46,10 @@ describe("the source of an adapter", () => {
 
     expect(make()).toThrow("must be a location, a handle");
     expect(make("")).toThrow("must be a location, a handle");
-    expect(make(volume)).toThrow("a handle that open has given");
+    expect(make(volume)).toThrow("a handle returned by open");
     expect(make({})).toThrow('needs one "location"');
     expect(make(folder, { location: folder })).toThrow('needs one "location"');
-    expect(make({ db: {} })).toThrow("a handle that open has given");
+    expect(make({ db: {} })).toThrow("a handle returned by open");
     expect(make({ location: folder, client: {} })).toThrow('no "client"');
     expect(make({ location: folder }, { prefix: "a" })).toThrow("in one argument");
   });

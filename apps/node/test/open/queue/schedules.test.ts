@@ -71,7 +71,7 @@ test.each([
   [{ cron: "2030-01-01T00:00:00" }, /^cron must be five fields/],
   [{ cron: "0 0 31 2 *" }, /^cron must be a time that occurs/],
   [{ cron: "0 0 * * *", timeZone: "Mars/Olympus" }, /^timeZone must be .*Mars/],
-  [{ everyMs: 1000, timeZone: "UTC" }, "timeZone goes with cron"],
+  [{ everyMs: 1000, timeZone: "UTC" }, "timeZone applies only to cron"],
   [{ everyMs: 99 }, /^everyMs must/],
   [{ every: 1000 }, "everyMs"],
 ])("the schedule %j is refused with the cause", async (options, cause) => {

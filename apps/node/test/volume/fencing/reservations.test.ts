@@ -130,8 +130,8 @@ describe.each([
   test("a key that is in use, 0 or of other software is never preempted", async () => {
     const { storage, a, b } = await twoHosts();
 
-    await expect(a.cut(a)).rejects.toThrow("a living member uses");
-    await expect(a.cut(b, { ...DEAD, isTagInUse: true })).rejects.toThrow("a living member uses");
+    await expect(a.cut(a)).rejects.toThrow("a running member uses");
+    await expect(a.cut(b, { ...DEAD, isTagInUse: true })).rejects.toThrow("a running member uses");
     for (const key of [0n, 1n]) await expect(a.cut({ key })).rejects.toThrow("not the key of a boot");
 
     expect(storage.keys.size).toBe(2);
@@ -319,7 +319,7 @@ describe.skipIf(process.platform !== "linux")("on this host", () => {
   test("a file as the volume, an argument and a wrong option are refused at the opening", async () => {
     const url = await place.volume("file.hf");
 
-    await expect(openVolume(url, { fence: "reservations" })).rejects.toThrow("is no disk");
+    await expect(openVolume(url, { fence: "reservations" })).rejects.toThrow("is not a disk");
     await expect(openVolume(url, { fence: "reservations:/dev/sdb" })).rejects.toThrow("takes no argument");
     await expect(openVolume(url, { fence: "reservations?drain=0" })).rejects.toThrow("from 1 to 120");
   });

@@ -106,7 +106,7 @@ describe("a command refuses, and changes nothing:", () => {
     expect(await refusal(path)).toEqual({
       code: "ERR_HOLDFAST_FORMAT_HASH",
       message: expect.stringContaining(
-        "was made by a build that is no release (format version 4, hash 0000000000000abc, ours ",
+        "was made by a build that is not a release (format version 4, hash 0000000000000abc, ours ",
       ),
     });
   });
@@ -170,7 +170,7 @@ test("another volume than the one that was meant is refused", async () => {
 
   await expect(openVolume(path, { fsid: 0x1234n })).rejects.toMatchObject({
     code: "ERR_HOLDFAST_VOLUME_FSID",
-    message: expect.stringMatching(/is volume [0-9a-f]{16}, 0000000000001234 was asked for$/),
+    message: expect.stringMatching(/is volume [0-9a-f]{16}, but 0000000000001234 was expected$/),
   });
   expect((await readFile(path)).equals(before)).toBe(true);
 });

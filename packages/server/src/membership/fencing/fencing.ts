@@ -451,7 +451,7 @@ export class Fencing {
 }
 
 /** The reason passed to a fence agent. */
-const FENCE_REASON = "it left without farewell, and may still write";
+const FENCE_REASON = "it left without closing the volume, and may still write";
 
 /** Longest message of an agent in a status, in characters. */
 const PROBLEM_LENGTH_MAX = 255;

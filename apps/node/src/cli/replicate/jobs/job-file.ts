@@ -48,7 +48,7 @@ export async function readJobFile(path: string | undefined): Promise<JobFile> {
     }
   }
   throw new UsageError(
-    `there is no file with jobs at ${places.join(" or ")}: write one, or name yours with --config`,
+    `there is no job file at ${places.join(" or ")}: write one, or name yours with --config`,
   );
 }
 

@@ -340,7 +340,7 @@ function readKeepRules(value: unknown): readonly KeepRule[] {
 
 function readRate(value: unknown): number {
   const bytes = Number(parseSize(readText(value).replace(/\/s$/, "")));
-  if (bytes < RATE_MIN_BYTES) throw new UsageError("it must be at least 4K, in bytes a second");
+  if (bytes < RATE_MIN_BYTES) throw new UsageError("it must be at least 4K, in bytes per second");
   return bytes;
 }
 

@@ -15,7 +15,7 @@ export class JobBusyError extends HoldfastError<"ERR_HOLDFAST_REPLICATION_BUSY",
     super(
       "ERR_HOLDFAST_REPLICATION_BUSY",
       "conflict",
-      `another process runs the job "${job}" now: ${advice}`,
+      `another process is running the job "${job}": ${advice}`,
       { job },
     );
   }

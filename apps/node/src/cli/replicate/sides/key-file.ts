@@ -41,7 +41,7 @@ export async function readKeyFile(
   const key = bytes && keyIn(bytes);
   if (key === undefined || key.length < KEY_BYTES_MIN || key.length > KEY_BYTES_MAX)
     throw new UsageError(
-      `${path} has ${key?.length ?? `more than ${FILE_BYTES_MAX}`} bytes, and a key has ${KEY_BYTES_MIN} to ${KEY_BYTES_MAX}: make one with "${maker}"`,
+      `${path} has ${key?.length ?? `more than ${FILE_BYTES_MAX}`} bytes, but a key must have ${KEY_BYTES_MIN} to ${KEY_BYTES_MAX}: make one with "${maker}"`,
     );
   return key;
 }
@@ -73,6 +73,6 @@ function unreadable(path: string, cause: unknown): FileError {
   return new FileError(
     "read",
     shown,
-    "no such file is found, and the name may be a key: give the path of the key's file, not its text",
+    "there is no such file, and the name may be a key: give the path of the key's file, not its text",
   );
 }

@@ -32,7 +32,7 @@ export function chooseFence(text: string): ChosenFence {
   if (kind === undefined) {
     const forms = [...KINDS.values()].map(({ form }) => form).join(", ");
     const remedy = name.includes("/") ? `for an executable, write exec:${name}` : `use ${forms} or none`;
-    throw new FenceSetupError({ problem: `"${name}" is no fence`, remedy });
+    throw new FenceSetupError({ problem: `"${name}" is not a known fence`, remedy });
   }
   checkFencesWork();
   const options = optionsIn(query, [...kind.optionNames, "timeout", "grace"]);

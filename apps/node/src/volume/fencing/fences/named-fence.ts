@@ -122,7 +122,8 @@ async function inTime<T>(
       ? new CancelledError("the fence", { cause: outer.reason })
       : new FenceSetupError({
           problem: `it did not answer within ${timeoutMs / 1000} s`,
-          remedy: "check that this host reaches what the fence asks, or raise the option timeout",
+          remedy:
+            "check that this host can reach the service that the fence uses, or raise the option timeout",
         });
   try {
     return await unlessAborted(work(signal), signal, givenUp);

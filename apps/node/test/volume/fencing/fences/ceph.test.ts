@@ -67,7 +67,11 @@ test("a cut adds the client for ten years, finds it in the map, and then visits 
 test.each([
   ["that ran without the fence", {}, "ran without"],
   ["that ran with another fence", { tag: `exec:${DEAD}` }, "ran without"],
-  ["whose tag would cut off a whole address", { tag: "ceph:192.0.2.7:0/0" }, "names no Ceph client"],
+  [
+    "whose tag would cut off a whole address",
+    { tag: "ceph:192.0.2.7:0/0" },
+    "is not the address of a Ceph client",
+  ],
   ["whose bridge lives on", { tag: `ceph:${DEAD},192.0.2.8:0/33` }, "192.0.2.8:0/33 still lives"],
   [
     "whose client a living member has, though its watch has lapsed",

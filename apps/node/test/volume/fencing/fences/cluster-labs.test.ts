@@ -107,7 +107,7 @@ test.each([
     "no region",
   ],
   ["an agent without plugs", "", { metadata: '<action name="status" />' }, "plug-option"],
-  ["an agent that cuts paths", "", { metadata: METADATA.replace('"0"', '"1"') }, "switches power"],
+  ["an agent that cuts paths", "", { metadata: METADATA.replace('"0"', '"1"') }, "can switch power"],
   ["a file that makes unknown hosts count as off", "", { options: "missing-as-off=1" }, "remove that line"],
   ["a line that is no option", "", { options: "\nsesame" }, "line 2 of"],
 ])("%s is refused at the opening", async (_, cases, settings, message) => {

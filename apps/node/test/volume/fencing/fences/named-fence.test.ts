@@ -10,10 +10,10 @@ const place = useWorkplace();
 
 test.each([
   ["cheph:rbd/volume", /"cheph" is no fence; use .*ceph:POOL\/IMAGE/],
-  ["", /"" is no fence/],
+  ["", /"" is not a known fence/],
   ["/usr/sbin/agent", /write exec:\/usr\/sbin\/agent/],
   ["ceph", /write ceph:POOL\/IMAGE/],
-  ["ceph:--help/x", /names no RBD image/],
+  ["ceph:--help/x", /is not the name of an RBD image/],
   ["ceph:rbd/volume?user=a", /no option "user"; use conf, id/],
   ["ceph:rbd/volume?id=a&id=b", /write id=VALUE once/],
   ["ceph:rbd/volume?timeout=600000", /seconds from 0.001 to 86400/],

@@ -102,7 +102,8 @@ export class Blocklist implements OpenedFence {
 
   async cut(tag: string, { isTagInUse }: FenceTarget, signal: AbortSignal): Promise<string> {
     const clients = tag.split(",");
-    if (!clients.every((client) => CLIENT.test(client))) throw new Error(`"${tag}" names no Ceph client`);
+    if (!clients.every((client) => CLIENT.test(client)))
+      throw new Error(`"${tag}" is not the address of a Ceph client`);
     const watchers = isTagInUse === true ? clients : await this.#image.watchers(signal);
     const living = clients.find((client) => watchers.includes(client));
     if (living !== undefined)
@@ -113,7 +114,7 @@ export class Blocklist implements OpenedFence {
     const blocklist = await this.#image.blocklist(signal);
     const leastMs = nodeClock.wallMs() + 1000 * (ENTRY_SECONDS - YEAR_SECONDS);
     const missing = clients.find((client) => !((blocklist.get(client) ?? 0) > leastMs));
-    if (missing !== undefined) throw new Error(`the OSD map has no lasting entry for ${missing}`);
+    if (missing !== undefined) throw new Error(`the OSD map has no permanent entry for ${missing}`);
     await this.#image.visitObjects(signal);
     return `${tag} is on the blocklist`;
   }

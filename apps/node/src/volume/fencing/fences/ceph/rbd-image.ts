@@ -18,7 +18,7 @@ export class RbdImage {
   constructor({ argument, options }: FenceSetting) {
     if (!SPEC.test(argument))
       throw new FenceSetupError({
-        problem: `"${argument}" names no RBD image`,
+        problem: `"${argument}" is not the name of an RBD image`,
         remedy: "write ceph:POOL/IMAGE",
       });
     this.spec = argument;

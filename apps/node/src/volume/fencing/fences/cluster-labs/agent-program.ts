@@ -32,7 +32,7 @@ export class AgentProgram {
       const [, name, value = ""] = /^(\w[\w-]*)=(\P{Cc}*)$/u.exec(line) ?? [];
       if (name === undefined)
         throw new FenceSetupError({
-          problem: `line ${index + 1} of ${path} is no option`,
+          problem: `line ${index + 1} of ${path} is not an option`,
           remedy: "write NAME=VALUE, as the agent's manual lists them for its standard input",
         });
       options.set(name, value);
@@ -76,7 +76,8 @@ export class AgentProgram {
 export async function readSmallFile(path: string): Promise<string> {
   try {
     const facts = await stat(path);
-    if (!facts.isFile() || facts.size > FILE_BYTES_MAX) throw new RangeError("it is no file of up to 64 KiB");
+    if (!facts.isFile() || facts.size > FILE_BYTES_MAX)
+      throw new RangeError("it is not a file of up to 64 KiB");
     return await readFile(path, "utf8");
   } catch (cause) {
     const remedy = "name a file of up to 64 KiB that this process may read";

@@ -136,7 +136,7 @@ class PowerFence implements OpenedFence {
     const validation = await this.#act({ action: "validate-all", plug }, signal);
     if (validation.code === 0) return status.said;
     const problem = `${agent.name} refuses its options: ${validation.said}`;
-    throw new FenceSetupError({ problem, remedy: "correct them in the file that the option options names" });
+    throw new FenceSetupError({ problem, remedy: 'correct them in the file given by the option "options"' });
   }
 
   /** An agent ignores an option that it lacks, and would then power off the one host that its other options name. */
@@ -149,8 +149,9 @@ class PowerFence implements OpenedFence {
       /<action name="on"[^>]*(?:automatic|on_target)="1"/.test(metadata)
     )
       throw new FenceSetupError({
-        problem: `${agent.name} is no agent that switches power and reports it`,
-        remedy: "choose such an agent: a cut of a path would end when the path is restored",
+        problem: `${agent.name} is not an agent that can switch power and report its state`,
+        remedy:
+          "choose such an agent: a host that is only disconnected can write again when its path is restored",
       });
     const name = plugOption ?? (has("port_as_ip") ? "ip" : "plug");
     if (!has(name))

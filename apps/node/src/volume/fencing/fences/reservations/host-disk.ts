@@ -29,7 +29,7 @@ export async function findHostDisk({ url, identity }: OpenedBlockDevice): Promis
   const given = devicePath(url);
   if (given === undefined || !identity.startsWith("disk:"))
     throw new FenceSetupError({
-      problem: `${url} is no disk, so it has no reservations`,
+      problem: `${url} is not a disk, so it has no reservations`,
       remedy: OTHER_FENCE,
     });
   const path = await realpath(given);

@@ -67,7 +67,7 @@ export class ReservationFence implements OpenedFence {
     const [disk, own] = [this.#disk, this.#host.key];
     const victim = /^[\da-f]{16}$/.test(tag) ? BigInt(`0x${tag}`) : 0n;
     if (!isBootKey(victim)) throw new Error(`"${tag}" is not the key of a boot`);
-    if (victim === own || isTagInUse === true) throw new Error(`a living member uses key ${tag}`);
+    if (victim === own || isTagInUse === true) throw new Error(`a running member uses key ${tag}`);
     if (!(await this.#hasKey(await this.#read(signal), signal))) throw this.#keyLost();
     await this.#reserved(signal);
     const aborted = await disk.preempt({ own, victim, action: "preempt-and-abort" }, signal);
