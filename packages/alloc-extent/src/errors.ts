@@ -16,6 +16,8 @@ export interface ExtentFacts {
 
 /** An extent is invalid, is already free, or is not free. Nothing was changed. */
 export class ExtentError extends HoldfastError<ExtentErrorCode, ExtentFacts> {
+  static override readonly name: string = "ExtentError";
+
   constructor(code: ExtentErrorCode, { start, lengthBlocks }: Extent, what: string) {
     const category = code === "ERR_HOLDFAST_EXTENT_INVALID" ? "usage" : "corruption";
     super(code, category, `extent of ${lengthBlocks} blocks at ${start} ${what}`, { start, lengthBlocks });
@@ -34,6 +36,8 @@ export class FreeSpaceCorruptError extends HoldfastError<
   "ERR_HOLDFAST_FREE_SPACE_CORRUPT",
   FreeSpaceCorruptFacts
 > {
+  static override readonly name: string = "FreeSpaceCorruptError";
+
   constructor(rule: string, options?: ErrorOptions) {
     super(
       "ERR_HOLDFAST_FREE_SPACE_CORRUPT",
@@ -50,6 +54,8 @@ export class GrantExhaustedError extends HoldfastError<
   "ERR_HOLDFAST_GRANT_EXHAUSTED",
   { readonly grantedBlocks: number; readonly pendingBlocks: number }
 > {
+  static override readonly name: string = "GrantExhaustedError";
+
   constructor(grantedBlocks: number, pendingBlocks: number) {
     super(
       "ERR_HOLDFAST_GRANT_EXHAUSTED",

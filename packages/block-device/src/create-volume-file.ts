@@ -7,6 +7,7 @@ import {
   checkLive,
   checkSignal,
   checkText,
+  codeOf,
   type OptionChecks,
   optionsOf,
   sizeUpTo,
@@ -18,7 +19,7 @@ import { constants } from "node:fs";
 import { type FileHandle, open } from "node:fs/promises";
 import { dirname } from "node:path";
 import { AlignedPool } from "./aligned-pool.ts";
-import { openError, reasonOf, refusesDirect, systemCode } from "./device-request.ts";
+import { openError, reasonOf, refusesDirect } from "./device-request.ts";
 import { checkMayFlush } from "./permission-model.ts";
 
 /** How to make a file. */
@@ -82,7 +83,7 @@ export async function createVolumeFile(
     await currentHost().files.syncFolder(dirname(path));
   } catch (cause) {
     if (cause instanceof CancelledError) throw cause;
-    const isFolderMissing = systemCode(cause) === "ENOENT";
+    const isFolderMissing = codeOf(cause) === "ENOENT";
     const reason = isFolderMissing ? `there is no folder ${dirname(path)}: make it first` : reasonOf(cause);
     throw openError(path, reason, cause);
   }

@@ -6,7 +6,7 @@
  * only tell who certainly shares a device. It holds until the host restarts and is never stored.
  */
 import type { BigIntStats } from "node:fs";
-import { systemCode } from "./device-request.ts";
+import { codeOf } from "@holdfast/environment/internal";
 import { readTextFile, statDescriptor, statPath } from "./file-calls.ts";
 import type { NbdAddress } from "./nbd/nbd-url.ts";
 import { majorMinor } from "./system-facts.ts";
@@ -40,7 +40,7 @@ async function identityOfLoop(rdev: bigint): Promise<string | undefined> {
     const sectors = await readTextFile(`${directory}/size`);
     return facts.isFile() && facts.size / 512n === BigInt(sectors.trim()) ? identityOfFile(facts) : undefined;
   } catch (error) {
-    if (["ENOENT", "ENOTDIR", "ENXIO", "EACCES"].includes(systemCode(error) ?? "")) return undefined;
+    if (["ENOENT", "ENOTDIR", "ENXIO", "EACCES"].includes(codeOf(error) ?? "")) return undefined;
     throw error;
   }
 }

@@ -6,6 +6,7 @@ import {
   checkBoolean,
   checkFunction,
   checkOptions,
+  codeOf,
   DeviceError,
   type DeviceErrorCode,
   fencedError,
@@ -134,11 +135,6 @@ export function reasonOf(error: unknown): string {
   return isError(error) ? error.message : String(error);
 }
 
-/** The system's name of an error, such as `EINVAL`, if it has one. */
-export function systemCode(error: unknown): string | undefined {
-  return isError(error) && "code" in error && typeof error.code === "string" ? error.code : undefined;
-}
-
 /** True if the server of a file no longer knows it. Node.js has no name for ESTALE. */
 export function isStale(error: unknown): boolean {
   return errnoOf(error) === -constants.errno.ESTALE;
@@ -153,5 +149,5 @@ const NO_DIRECT_CODES: ReadonlySet<string | undefined> = new Set(["EINVAL", "EOP
 
 /** True if an error says "not with O_DIRECT". */
 export function refusesDirect(error: unknown): boolean {
-  return NO_DIRECT_CODES.has(systemCode(error));
+  return NO_DIRECT_CODES.has(codeOf(error));
 }

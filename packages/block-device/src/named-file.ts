@@ -13,9 +13,9 @@
  */
 import { type BigIntStats, readlinkSync, statSync } from "node:fs";
 import { dirname, resolve } from "node:path";
-import { DeviceError, DONE, type Logger } from "@holdfast/environment/internal";
+import { codeOf, DeviceError, DONE, type Logger } from "@holdfast/environment/internal";
 import { monotonicMs } from "@holdfast/environment/real-time";
-import { isStale, measureError, systemCode } from "./device-request.ts";
+import { isStale, measureError } from "./device-request.ts";
 import { closeDescriptor, openDescriptor, realPath, statDescriptor, statPath } from "./file-calls.ts";
 
 /**
@@ -175,7 +175,7 @@ async function refreshNames(folder: string): Promise<void> {
 function isMissing(path: string): Promise<boolean> {
   return statPath(path).then(
     () => false,
-    (error: unknown) => systemCode(error) === "ENOENT",
+    (error: unknown) => codeOf(error) === "ENOENT",
   );
 }
 

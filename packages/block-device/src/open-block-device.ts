@@ -7,6 +7,7 @@ import {
   checkBoolean,
   checkSignal,
   checkText,
+  codeOf,
   DeviceError,
   objectWith,
   type OptionChecks,
@@ -21,7 +22,7 @@ import { BlockingCalls } from "./blocking-calls.ts";
 import { callingThread } from "./calling-thread.ts";
 import { identityOfDescriptor } from "./device-identity.ts";
 import { devicePath } from "./device-path.ts";
-import { openError, reasonOf, refusesDirect, systemCode } from "./device-request.ts";
+import { openError, reasonOf, refusesDirect } from "./device-request.ts";
 import { closeDescriptor, openDescriptor, readSome, statPath } from "./file-calls.ts";
 import { FileDevice } from "./file-device.ts";
 import { fileSystemKind, isOnNfs } from "./file-systems.ts";
@@ -99,13 +100,13 @@ export async function openBlockDevice(
     return await openPath(url, path, options);
   } catch (cause) {
     if (cause instanceof DeviceError) throw cause;
-    if (options.isReadOnly !== true && NO_WRITE_CODES.has(systemCode(cause)) && (await isReadable(path)))
+    if (options.isReadOnly !== true && NO_WRITE_CODES.has(codeOf(cause)) && (await isReadable(path)))
       throw openError(
         url,
-        `this process may not write to it (${systemCode(cause)}), so it is ${READ_ONLY}`,
+        `this process may not write to it (${codeOf(cause)}), so it is ${READ_ONLY}`,
         cause,
       );
-    throw openError(url, REASONS.get(systemCode(cause)) ?? reasonOf(cause), cause);
+    throw openError(url, REASONS.get(codeOf(cause)) ?? reasonOf(cause), cause);
   }
 }
 
@@ -235,7 +236,7 @@ async function sectorOfFile({ descriptor, isDirect }: Descriptors): Promise<numb
     await readSome(descriptor, sharedPool().bytesOf(slot, SECTOR_BYTES_MIN), SECTOR_BYTES_MIN);
     return SECTOR_BYTES_MIN;
   } catch (error) {
-    if (systemCode(error) === "EINVAL") return SECTOR_BYTES_MAX;
+    if (codeOf(error) === "EINVAL") return SECTOR_BYTES_MAX;
     throw error;
   } finally {
     sharedPool().give(slot);

@@ -3,7 +3,7 @@
  */
 import { totalmem } from "node:os";
 import { dirname } from "node:path";
-import { systemCode } from "./device-request.ts";
+import { codeOf } from "@holdfast/environment/internal";
 import { readFolder, readTextFile, realPath, statFileSystem, statPath } from "./file-calls.ts";
 import { fileSystemKind } from "./file-systems.ts";
 
@@ -113,7 +113,7 @@ async function isLocalBacking(path: string): Promise<boolean> {
   try {
     return ["exclusive", "local"].includes(await fileSystemKind(dirname(path)));
   } catch (error) {
-    if (isAbsent(error) || systemCode(error) === "EACCES") return false;
+    if (isAbsent(error) || codeOf(error) === "EACCES") return false;
     throw error;
   }
 }
@@ -165,5 +165,5 @@ async function list(path: string): Promise<readonly string[]> {
 
 /** ENXIO: a loop device's backing file, once it has none; ENOTDIR and EINVAL: an attribute this kind of disk lacks. */
 function isAbsent(error: unknown): boolean {
-  return ["ENOENT", "ENOTDIR", "EINVAL", "ENXIO"].includes(systemCode(error) ?? "");
+  return ["ENOENT", "ENOTDIR", "EINVAL", "ENXIO"].includes(codeOf(error) ?? "");
 }

@@ -15,6 +15,8 @@ export interface TreeCorruptFacts {
  * The node was written that way, so reading it again cannot help.
  */
 export class TreeCorruptError extends HoldfastError<"ERR_HOLDFAST_TREE_CORRUPT", TreeCorruptFacts> {
+  static override readonly name: string = "TreeCorruptError";
+
   constructor(block: bigint, rule: string, options?: ErrorOptions) {
     super(
       "ERR_HOLDFAST_TREE_CORRUPT",

@@ -5,6 +5,8 @@ export class ManifestError extends HoldfastError<
   "ERR_HOLDFAST_MANIFEST_CORRUPT",
   { readonly level: number; readonly segment: bigint }
 > {
+  static override readonly name: string = "ManifestError";
+
   constructor(
     message: string,
     facts: { readonly level: number; readonly segment: bigint },
@@ -19,6 +21,8 @@ export class CompactionJobError extends HoldfastError<
   "ERR_HOLDFAST_COMPACTION_JOB",
   { readonly job: bigint }
 > {
+  static override readonly name: string = "CompactionJobError";
+
   constructor(job: bigint, reason: string) {
     super("ERR_HOLDFAST_COMPACTION_JOB", "protocol", `compaction job ${job} is malformed: ${reason}`, {
       job,
@@ -31,6 +35,8 @@ export class CompactionSpaceError extends HoldfastError<
   "ERR_HOLDFAST_COMPACTION_SPACE",
   { readonly job: bigint; readonly outputCount: number }
 > {
+  static override readonly name: string = "CompactionSpaceError";
+
   constructor(job: bigint, outputCount: number) {
     super(
       "ERR_HOLDFAST_COMPACTION_SPACE",
@@ -46,6 +52,8 @@ export class CompactionRefusedError extends HoldfastError<
   "ERR_HOLDFAST_COMPACTION_REFUSED",
   { readonly job: bigint }
 > {
+  static override readonly name: string = "CompactionRefusedError";
+
   constructor(job: bigint, reason: string) {
     super(
       "ERR_HOLDFAST_COMPACTION_REFUSED",

@@ -35,6 +35,8 @@ const categories: Readonly<Record<EndpointErrorCode, ErrorCategory>> = {
 
 /** A file system that did not do what it was asked. */
 export class EndpointError extends HoldfastError<EndpointErrorCode> {
+  static override readonly name: string = "EndpointError";
+
   constructor(code: EndpointErrorCode, message: string, facts: Facts = {}, options?: ErrorOptions) {
     super(code, categories[code], message, facts, options);
   }

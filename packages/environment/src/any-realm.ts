@@ -31,8 +31,14 @@ function descendsFrom(value: unknown, name: string): boolean {
   return false;
 }
 
-/** True if `error` has one of these codes, whether it is an error of Holdfast or of the system, and of whichever realm. */
-export function hasCode(error: unknown, ...codes: readonly string[]): boolean {
+/** The code of an error of Holdfast or of the system, of whichever realm. */
+export function codeOf(error: unknown): string | undefined {
   const code: unknown = Reflect.get(Object(error), "code");
-  return typeof code === "string" && codes.includes(code);
+  return typeof code === "string" ? code : undefined;
+}
+
+/** True if `error` has one of these codes. */
+export function hasCode(error: unknown, ...codes: readonly string[]): boolean {
+  const code = codeOf(error);
+  return code !== undefined && codes.includes(code);
 }

@@ -3,9 +3,15 @@
  *
  * Each has a stable `code`, facts that a log can index, and a `category` that says what a caller may do: only
  * "retry" is ever retried by a library. Errors reach logs and other processes, so the addresses in them lose their secrets.
+ *
+ * A program may load two copies of a package, and an error may come from another process. So `instanceof` also goes by the names of
+ * classes. Each class declares its name, which a minifier then keeps. A class that declares none, such as a user's, matches only itself.
  */
 import { isError } from "./any-realm.ts";
 import { withoutPasswords, withoutSecrets } from "./secrets.ts";
+
+/** The property that holds the names of an error's classes. All copies of this package use the same symbol. */
+const CLASSES: unique symbol = Symbol.for("holdfast.classes");
 
 /** Facts about one occurrence of an error, ready for a structured log. */
 export type Facts = Readonly<Record<string, string | number | bigint | boolean>>;
@@ -19,6 +25,8 @@ export type ErrorCategory = "corruption" | "io" | "protocol" | "conflict" | "usa
  * A broken invariant is not one of these; it throws {@link InvariantError} and ends the process.
  */
 export abstract class HoldfastError<Code extends string = string, F extends Facts = Facts> extends Error {
+  static override readonly name: string = "HoldfastError";
+
   /** What went wrong, `ERR_HOLDFAST_…`. Stable across minor versions, unlike the message. */
   readonly code: Code;
   /** What a caller may do about it. */
@@ -35,26 +43,35 @@ export abstract class HoldfastError<Code extends string = string, F extends Fact
     this.facts = shown.facts;
   }
 
-  /** @internal An error from another process also belongs to the classes that it had there. */
-  static override [Symbol.hasInstance](value: object): boolean {
-    return super[Symbol.hasInstance](value) || adoptedClasses.get(value)?.includes(this.name) === true;
+  /** @internal */
+  static override [Symbol.hasInstance](value: unknown): boolean {
+    return super[Symbol.hasInstance](value) || (declaresName(this) && classesOf(value).includes(this.name));
+  }
+
+  /** @internal */
+  get [CLASSES](): readonly string[] {
+    const names: string[] = [];
+    for (let kind = this.constructor; kind !== Error; kind = Object.getPrototypeOf(kind))
+      if (declaresName(kind)) names.push(kind.name);
+    return names;
   }
 }
 
-/** Classes go by their names: a table of them would make each client load the modules of all. */
-const adoptedClasses: WeakMap<object, readonly string[]> = new WeakMap();
+/** A static field is enumerable, and the name that JavaScript gives to a class is not. */
+function declaresName(kind: object): boolean {
+  return Object.prototype.propertyIsEnumerable.call(kind, "name");
+}
 
-/** The names of an operating error's classes, its own first. */
-export function classesOf(error: HoldfastError): readonly string[] {
-  const names: string[] = [];
-  for (let kind = error.constructor; kind !== HoldfastError; kind = Object.getPrototypeOf(kind))
-    names.push(kind.name);
-  return [...new Set([...(adoptedClasses.get(error) ?? []), ...names])];
+/** The names of an operating error's classes, its own first. Empty for any other value. */
+export function classesOf(error: unknown): readonly string[] {
+  const names: unknown = Reflect.get(Object(error), CLASSES);
+  return Array.isArray(names) ? names : [];
 }
 
 /** Makes `error instanceof Class` true for the classes of operating errors that have these names. */
 export function adoptClasses(error: Error, names: readonly string[]): void {
-  adoptedClasses.set(error, [...(adoptedClasses.get(error) ?? []), ...names]);
+  const value = [...new Set([...names, ...classesOf(error)])];
+  Object.defineProperty(error, CLASSES, { value, configurable: true });
 }
 
 /** Facts that hold an address as a user gave it, or a name in whose place a key may stand. */
@@ -97,6 +114,8 @@ export class DeviceError extends HoldfastError<
   DeviceErrorCode,
   { readonly device: string; readonly offsetBytes: bigint; readonly lengthBytes: number }
 > {
+  static override readonly name: string = "DeviceError";
+
   constructor(
     code: DeviceErrorCode,
     message: string,
@@ -117,6 +136,8 @@ export type TransportErrorCode =
 
 /** Dialling or listening failed. */
 export class TransportError extends HoldfastError<TransportErrorCode, { readonly address: string }> {
+  static override readonly name: string = "TransportError";
+
   constructor(code: TransportErrorCode, message: string, address: string, options?: ErrorOptions) {
     super(code, code === "ERR_HOLDFAST_DIAL" ? "retry" : "usage", message, { address }, options);
   }
@@ -124,6 +145,8 @@ export class TransportError extends HoldfastError<TransportErrorCode, { readonly
 
 /** A wait that the caller cancelled through its `AbortSignal`. */
 export class CancelledError extends HoldfastError<"ERR_HOLDFAST_CANCELLED", Record<string, never>> {
+  static override readonly name: string = "CancelledError";
+
   /** @param options.obstacle - Why the wait had lasted, if that is known. */
   constructor(what: string, options?: ErrorOptions & { readonly obstacle?: string | undefined }) {
     const why = options?.obstacle === undefined ? "" : `: ${options.obstacle}`;

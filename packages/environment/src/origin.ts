@@ -135,6 +135,8 @@ const CATEGORIES: Readonly<Record<OriginErrorCode, ErrorCategory>> = {
 
 /** An origin did not deliver. The message and the facts hold no secret, so they may be passed to other members. */
 export class OriginError extends HoldfastError<OriginErrorCode, OriginFacts> {
+  static override readonly name: string = "OriginError";
+
   constructor(code: OriginErrorCode, message: string, facts: OriginFacts = {}, options?: ErrorOptions) {
     super(code, CATEGORIES[code], message, facts, options);
   }

@@ -18,6 +18,8 @@ export class KeyTooLongError extends HoldfastError<
   "ERR_HOLDFAST_KEY_TOO_LONG",
   { readonly lengthBytes: number; readonly maxBytes: number }
 > {
+  static override readonly name: string = "KeyTooLongError";
+
   /** @param argument - What the key is called where it came in. */
   constructor(lengthBytes: number, maxBytes: number, argument: string = "key") {
     const subject = argument === "key" ? "this one" : `"${argument}"`;
@@ -35,6 +37,8 @@ export class ValueTooLongError extends HoldfastError<
   "ERR_HOLDFAST_VALUE_TOO_LONG",
   { readonly lengthBytes: number; readonly maxBytes: number }
 > {
+  static override readonly name: string = "ValueTooLongError";
+
   constructor(lengthBytes: number, maxBytes: number) {
     const remedy = largerVolumeFor(lengthBytes, maxBytes);
     const isVolumeSmall = remedy !== "";
@@ -61,6 +65,8 @@ export class TransactionTooLargeError extends HoldfastError<
   "ERR_HOLDFAST_TRANSACTION_TOO_LARGE",
   { readonly lengthBytes: number; readonly maxBytes: number }
 > {
+  static override readonly name: string = "TransactionTooLargeError";
+
   constructor(lengthBytes: number, maxBytes: number) {
     super(
       "ERR_HOLDFAST_TRANSACTION_TOO_LARGE",
@@ -76,6 +82,8 @@ export class CommitQueueFullError extends HoldfastError<
   "ERR_HOLDFAST_COMMIT_QUEUE_FULL",
   { readonly queuedBytes: number; readonly maxBytes: number }
 > {
+  static override readonly name: string = "CommitQueueFullError";
+
   constructor(queuedBytes: number, maxBytes: number) {
     super(
       "ERR_HOLDFAST_COMMIT_QUEUE_FULL",
@@ -88,6 +96,8 @@ export class CommitQueueFullError extends HoldfastError<
 
 /** An optimistic transaction whose reads were overtaken again and again. Nothing of it was written. */
 export class ConflictError extends HoldfastError<"ERR_HOLDFAST_CONFLICT", { readonly attempts: number }> {
+  static override readonly name: string = "ConflictError";
+
   constructor(attempts: number) {
     super(
       "ERR_HOLDFAST_CONFLICT",
@@ -100,6 +110,8 @@ export class ConflictError extends HoldfastError<"ERR_HOLDFAST_CONFLICT", { read
 
 /** The volume needed the space in which a long scan's moment stood. */
 export class ScanExpiredError extends HoldfastError<"ERR_HOLDFAST_SCAN_EXPIRED", Record<string, never>> {
+  static override readonly name: string = "ScanExpiredError";
+
   constructor(options?: ErrorOptions) {
     super(
       "ERR_HOLDFAST_SCAN_EXPIRED",
@@ -116,6 +128,8 @@ export class JournalWriteError extends HoldfastError<
   "ERR_HOLDFAST_JOURNAL_WRITE",
   { readonly epoch: bigint; readonly block: bigint }
 > {
+  static override readonly name: string = "JournalWriteError";
+
   constructor(epoch: bigint, block: bigint, options?: ErrorOptions) {
     super(
       "ERR_HOLDFAST_JOURNAL_WRITE",
@@ -132,6 +146,8 @@ export class OutcomeUnknownError extends HoldfastError<
   "ERR_HOLDFAST_OUTCOME_UNKNOWN",
   { readonly term: bigint }
 > {
+  static override readonly name: string = "OutcomeUnknownError";
+
   constructor(term: bigint, options?: ErrorOptions, what: string = `sent to the server of term ${term}`) {
     super(
       "ERR_HOLDFAST_OUTCOME_UNKNOWN",
@@ -148,6 +164,8 @@ export class JournalLostError extends HoldfastError<
   "ERR_HOLDFAST_JOURNAL_LOST",
   { readonly epoch: bigint; readonly block: bigint }
 > {
+  static override readonly name: string = "JournalLostError";
+
   constructor(epoch: bigint, block: bigint) {
     super(
       "ERR_HOLDFAST_JOURNAL_LOST",
@@ -163,6 +181,8 @@ export class JournalDamagedError extends HoldfastError<
   "ERR_HOLDFAST_JOURNAL_DAMAGED",
   { readonly epoch: bigint; readonly block: bigint }
 > {
+  static override readonly name: string = "JournalDamagedError";
+
   /** The message without the remedy. */
   readonly reason: string;
 
@@ -185,6 +205,8 @@ export class ManifestDamagedError extends HoldfastError<
   "ERR_HOLDFAST_MANIFEST_DAMAGED",
   { readonly version: bigint }
 > {
+  static override readonly name: string = "ManifestDamagedError";
+
   constructor(version: bigint, options?: ErrorOptions) {
     super(
       "ERR_HOLDFAST_MANIFEST_DAMAGED",
@@ -201,6 +223,8 @@ export class SpaceFragmentedError extends HoldfastError<
   "ERR_HOLDFAST_SPACE_FRAGMENTED",
   { readonly lengthBlocks: number; readonly wantedBlocks: number }
 > {
+  static override readonly name: string = "SpaceFragmentedError";
+
   constructor(lengthBlocks: number, wantedBlocks: number) {
     super(
       "ERR_HOLDFAST_SPACE_FRAGMENTED",
@@ -213,6 +237,8 @@ export class SpaceFragmentedError extends HoldfastError<
 
 /** A call to a store that was closed. */
 export class StoreClosedError extends HoldfastError<"ERR_HOLDFAST_STORE_CLOSED", Record<string, never>> {
+  static override readonly name: string = "StoreClosedError";
+
   constructor() {
     super("ERR_HOLDFAST_STORE_CLOSED", "usage", "the item store is closed", {});
   }

@@ -35,6 +35,8 @@ export type LockErrorCode =
 
 /** A lock that could not be had. `facts.refusal` is the server's error number, or 0 when it was not asked. */
 export class LockError extends HoldfastError<LockErrorCode, { readonly refusal: number }> {
+  static override readonly name: string = "LockError";
+
   constructor(
     code: LockErrorCode,
     category: "usage" | "protocol" | "retry",

@@ -14,6 +14,8 @@ export function describeCycle(steps: readonly WaitStep[]): string {
 
 /** Waiting for the lock would never end. The caller keeps its other locks, and should release them. */
 export class DeadlockError extends HoldfastError<"ERR_HOLDFAST_DEADLOCK", { readonly lock: string }> {
+  static override readonly name: string = "DeadlockError";
+
   /** The cycle, beginning with the caller. */
   readonly cycle: readonly WaitStep[];
 
@@ -28,6 +30,8 @@ export class LockTimeoutError extends HoldfastError<
   "ERR_HOLDFAST_LOCK_TIMEOUT",
   { readonly lock: string; readonly timeoutMs: number }
 > {
+  static override readonly name: string = "LockTimeoutError";
+
   constructor(lock: string, timeoutMs: number, why: string) {
     const message = `the lock ${JSON.stringify(lock)} was not granted within ${Math.round(timeoutMs)} ms: ${why}`;
     super("ERR_HOLDFAST_LOCK_TIMEOUT", "retry", message, { lock, timeoutMs });
@@ -39,6 +43,8 @@ export class LockLostError extends HoldfastError<
   "ERR_HOLDFAST_LOCK_LOST",
   { readonly lock: string; readonly token: bigint }
 > {
+  static override readonly name: string = "LockLostError";
+
   constructor(lock: string, token: bigint, cause?: Error) {
     const why =
       cause === undefined
@@ -54,6 +60,8 @@ export class LockReleasedError extends HoldfastError<
   "ERR_HOLDFAST_LOCK_RELEASED",
   { readonly lock: string; readonly token: bigint }
 > {
+  static override readonly name: string = "LockReleasedError";
+
   constructor(lock: string, token: bigint) {
     super("ERR_HOLDFAST_LOCK_RELEASED", "usage", `the lock ${JSON.stringify(lock)} was released`, {
       lock,

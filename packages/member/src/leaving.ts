@@ -16,6 +16,8 @@ export class CloseTimeoutError extends HoldfastError<
   "ERR_HOLDFAST_CLOSE_TIMEOUT",
   { readonly step: string; readonly waitedMs: number }
 > {
+  static override readonly name: string = "CloseTimeoutError";
+
   constructor(step: string, waitedMs: number) {
     super(
       "ERR_HOLDFAST_CLOSE_TIMEOUT",

@@ -10,6 +10,8 @@ export type SessionErrorCode =
 
 /** A peer violated the session protocol. Its connection is closed, and nothing else changes. */
 export class SessionError extends HoldfastError<SessionErrorCode, { readonly detail: number }> {
+  static override readonly name: string = "SessionError";
+
   constructor(code: SessionErrorCode, message: string, detail: number) {
     super(code, "protocol", message, { detail });
   }
@@ -20,6 +22,8 @@ export class RequestError extends HoldfastError<
   "ERR_HOLDFAST_REQUEST",
   { readonly command: number; readonly error: number }
 > {
+  static override readonly name: string = "RequestError";
+
   /** The body of the error answer. */
   readonly body: Uint8Array;
 

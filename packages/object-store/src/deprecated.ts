@@ -7,8 +7,6 @@ export {
   /** @deprecated Not part of the public interface. */
   CACHE_NOTE_BYTES_MAX,
   /** @deprecated Not part of the public interface. */
-  cancellable,
-  /** @deprecated Not part of the public interface. */
   checkLabel,
   /** @deprecated Not part of the public interface. */
   checkNamePrefix,
@@ -105,8 +103,6 @@ export {
   /** @deprecated Not part of the public interface. */
   UnpinRequest,
   /** @deprecated Not part of the public interface. */
-  withAnySignal,
-  /** @deprecated Not part of the public interface. */
   type WriteJob,
   /** @deprecated Not part of the public interface. */
   type WriterPorts,
@@ -116,4 +112,8 @@ export {
 export {
   /** @deprecated Not part of the public interface. */
   Semaphore as Slots,
+  /** @deprecated Not part of the public interface. */
+  cancellable,
+  /** @deprecated Not part of the public interface. */
+  withAnySignal,
 } from "@holdfast/environment/internal";

@@ -33,6 +33,8 @@ const CATEGORIES: Readonly<Record<ObjectErrorCode, ErrorCategory>> = {
 
 /** A call on an object or a store was refused, and changed nothing. */
 export class ObjectError extends HoldfastError<ObjectErrorCode, ObjectPlace> {
+  static override readonly name: string = "ObjectError";
+
   /** @param predicate - Continues a sentence whose subject is the place: "does not exist". */
   constructor(code: ObjectErrorCode, place: ObjectPlace, predicate: string, options?: ErrorOptions) {
     super(code, CATEGORIES[code], `${placeText(place)} ${predicate}`, place, options);
@@ -48,6 +50,8 @@ export type DamagedRange = Required<ObjectPlace> & {
 
 /** A range of an object does not match its checksum. Other ranges stay readable. */
 export class ObjectDamagedError extends HoldfastError<"ERR_HOLDFAST_OBJECT_DAMAGED", DamagedRange> {
+  static override readonly name: string = "ObjectDamagedError";
+
   constructor(range: DamagedRange) {
     super(
       "ERR_HOLDFAST_OBJECT_DAMAGED",

@@ -12,7 +12,6 @@ export * from "./tree/values.ts";
 export type * from "./api.ts";
 export type * from "./cache-status.ts";
 export * from "./data/buffer-pool.ts";
-export * from "./data/cancellable.ts";
 export { PIECE_BYTES } from "./data/extent-layout.ts";
 export { ExtentMap } from "./data/extent-map.ts";
 export { ExtentReader } from "./data/extent-reader.ts";

@@ -49,8 +49,3 @@ export function cancelledDial(address: string, signal: AbortSignal | undefined):
 export function reasonOf(error: unknown): string {
   return isError(error) ? error.message : String(error);
 }
-
-/** The system's name of an error, `ECONNREFUSED` for one. */
-export function systemCode(error: unknown): string | undefined {
-  return isError(error) && "code" in error && typeof error.code === "string" ? error.code : undefined;
-}

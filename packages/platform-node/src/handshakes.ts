@@ -5,9 +5,8 @@
  * number, in all and per remote address, and in time; and the log is bounded, for whoever can fail can fail often.
  */
 import type { Socket } from "node:net";
-import type { Logger } from "@holdfast/environment";
+import { codeOf, type Logger } from "@holdfast/environment/internal";
 import { monotonicMs } from "@holdfast/environment/real-time";
-import { systemCode } from "./failures.ts";
 
 /** A handshake that takes longer is cut off. */
 export const HANDSHAKE_TIMEOUT_MS = 5000;
@@ -82,7 +81,7 @@ export class Handshakes {
         reason: error.message,
         count: this.#unloggedCount,
       },
-      VANISHED.has(systemCode(error) ?? "")
+      VANISHED.has(codeOf(error) ?? "")
         ? "a peer vanished in the middle of a handshake"
         : "strangers failed to prove that they know the key",
     );

@@ -10,9 +10,8 @@
  */
 import { chmodSync } from "node:fs";
 import { lstat, rename, unlink } from "node:fs/promises";
-import type { ByteStream, Logger, MemberSocket } from "@holdfast/environment";
+import { type ByteStream, codeOf, type Logger, type MemberSocket } from "@holdfast/environment/internal";
 import { clearTimeout, setTimeout, type Timer } from "@holdfast/environment/real-time";
-import { systemCode } from "./failures.ts";
 import type { NodeListener, NodeTransport } from "./transport.ts";
 
 /** Whoever can enter the folder may connect, as to an address of loopback: a session opens with a proof of the volume's key. */
@@ -128,7 +127,7 @@ export async function isRemoved(path: string, log: Logger): Promise<boolean> {
     await unlink(path);
     return true;
   } catch (error) {
-    if (systemCode(error) === "ENOENT") return true;
+    if (codeOf(error) === "ENOENT") return true;
     log.info({ event: "member.socket-stays", path, err: error }, "a socket cannot be removed");
     return false;
   }
@@ -140,7 +139,7 @@ export async function isMissing(path: string): Promise<boolean> {
     await lstat(path);
     return false;
   } catch (error) {
-    if (systemCode(error) === "ENOENT") return true;
+    if (codeOf(error) === "ENOENT") return true;
     throw error;
   }
 }

@@ -3,9 +3,10 @@
  */
 import { lstat, unlink } from "node:fs/promises";
 import { connect, type ListenOptions, type Server } from "node:net";
+import { codeOf } from "@holdfast/environment/internal";
 import { setImmediate } from "@holdfast/environment/real-time";
 import type { StreamAddress } from "./address.ts";
-import { reasonOf, systemCode, transportError } from "./failures.ts";
+import { reasonOf, transportError } from "./failures.ts";
 import { shortSocketPath } from "./socket-path.ts";
 
 /**
@@ -17,7 +18,7 @@ export async function listening(server: Server, place: StreamAddress, address: s
   try {
     await tryListening(server, place);
   } catch (cause) {
-    if (systemCode(cause) !== "EADDRINUSE")
+    if (codeOf(cause) !== "EADDRINUSE")
       throw transportError("ERR_HOLDFAST_LISTEN", address, reasonOf(cause), cause);
     if (place.type !== "unix" || !isFilePath(place.path) || !(await isFreed(place.path, address))) {
       const reason = "the address is already in use";
@@ -73,7 +74,7 @@ async function isFreed(path: string, address: string): Promise<boolean> {
     return true;
   } catch (cause) {
     // Whoever listened there has just stopped.
-    if (systemCode(cause) === "ENOENT") return true;
+    if (codeOf(cause) === "ENOENT") return true;
     throw transportError("ERR_HOLDFAST_LISTEN", address, reasonOf(cause), cause);
   }
 }
@@ -94,7 +95,7 @@ async function failureOfConnecting(path: string): Promise<string | undefined> {
   try {
     return await new Promise((resolve) => {
       probe.on("connect", () => resolve(undefined));
-      probe.on("error", (error) => resolve(systemCode(error)));
+      probe.on("error", (error) => resolve(codeOf(error)));
     });
   } finally {
     probe.destroy();

@@ -1,6 +1,5 @@
 import { readFile } from "node:fs/promises";
-import { checkText } from "@holdfast/environment/internal";
-import { systemCode } from "./failures.ts";
+import { checkText, codeOf } from "@holdfast/environment/internal";
 
 /** The id of machine-id(5): 32 hexadecimal digits. Empty where there is none, as in many containers. */
 export async function readMachineId(path: string = "/etc/machine-id"): Promise<string> {
@@ -10,7 +9,7 @@ export async function readMachineId(path: string = "/etc/machine-id"): Promise<s
     // The file of an image is empty, or says "uninitialized".
     return /^[0-9a-f]{32}$/.test(text) ? text : "";
   } catch (error) {
-    if (systemCode(error) === undefined) throw error;
+    if (codeOf(error) === undefined) throw error;
     return "";
   }
 }

@@ -1,11 +1,10 @@
 /* What members have beside a volume: sockets, signs (member-sign.ts), and the request to turn the signs into sockets. */
 import { type BigIntStats, lstatSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { sleep } from "@holdfast/environment/internal";
+import { codeOf, sleep } from "@holdfast/environment/internal";
 import { wallClockMs } from "@holdfast/environment/real-time";
 import { currentHost } from "@holdfast/host";
 import { nodeClock } from "./clock.ts";
-import { systemCode } from "./failures.ts";
 import { LOOK_EVERY_MS } from "./lasting-socket.ts";
 import { isAnswered, isListening } from "./listening.ts";
 import { readSign } from "./member-sign.ts";
@@ -102,7 +101,7 @@ function unlessRefused<T>(call: () => T): T | undefined {
   try {
     return call();
   } catch (error) {
-    if (systemCode(error) === undefined) throw error;
+    if (codeOf(error) === undefined) throw error;
     return undefined;
   }
 }

@@ -8,8 +8,8 @@
  * locks do not work, the sign holds the number of its descriptor, which only the same process can test.
  */
 import { closeSync, constants, fstatSync, lstatSync, openSync, readFileSync, writeSync } from "node:fs";
+import { codeOf } from "@holdfast/environment/internal";
 import { currentHost } from "@holdfast/host";
-import { systemCode } from "./failures.ts";
 
 /** What a sign without a lock says. */
 export interface SignText {
@@ -52,7 +52,7 @@ export function readSign(path: string): SignText | "released" | undefined {
       closeSync(descriptor);
     }
   } catch (error) {
-    if (systemCode(error) === undefined) throw error;
+    if (codeOf(error) === undefined) throw error;
     return undefined;
   }
 }
@@ -64,6 +64,6 @@ export function isClosedHere(path: string, { descriptor }: SignText): boolean {
     const open = fstatSync(descriptor, { bigint: true });
     return sign !== undefined && (open.ino !== sign.ino || open.dev !== sign.dev);
   } catch (error) {
-    return systemCode(error) === "EBADF";
+    return codeOf(error) === "EBADF";
   }
 }

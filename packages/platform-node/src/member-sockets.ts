@@ -22,19 +22,19 @@ import { lstat, opendir, readdir, realpath } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import {
   type ByteStream,
+  codeOf,
   hexId,
   isBootless,
   isTraceable,
   type Logger,
   type MemberSocket,
   type MemberSockets,
-  type ProcessIdentity,
   type Processes,
+  type ProcessIdentity,
   type SharedFiles,
 } from "@holdfast/environment/internal";
 import { wallClockMs } from "@holdfast/environment/real-time";
 import { currentHost, isThere, namespaceOf } from "@holdfast/host/internal";
-import { systemCode } from "./failures.ts";
 import { isRemoved, LastingSocket, type LastingSocketOptions } from "./lasting-socket.ts";
 import { isAnswered, isListening } from "./listening.ts";
 import { ENTRY_SUFFIX, entryAt, knock, LocalEntries } from "./member-entries.ts";
@@ -304,7 +304,7 @@ export async function wakeMembers(
   const nameOf = (rid: bigint): string => `${prefix}${hexId(rid)}${ENTRY_SUFFIX}`;
   await new LocalEntries(folder, prefix).requestSockets();
   const names = await readdir(folder).catch((error: unknown) => {
-    if (systemCode(error) !== "EACCES") throw error;
+    if (codeOf(error) !== "EACCES") throw error;
     return rids.map(nameOf);
   });
   for (const name of names)

@@ -4,9 +4,8 @@
  * The files are read on the calling thread. They come from the kernel's memory, and the answer is needed when threads are scarce.
  */
 import { readdirSync, readFileSync, readlinkSync } from "node:fs";
-import type { ProcessActivity, ProcessIdentity } from "@holdfast/environment";
+import { codeOf, type ProcessActivity, type ProcessIdentity } from "@holdfast/environment/internal";
 import { parseProcessStat, statFields, threadOf } from "@holdfast/host/internal";
-import { systemCode } from "./failures.ts";
 
 /** /proc counts processor time in hundredths of a second. */
 const TICK_MS = 10;
@@ -39,7 +38,7 @@ export function activityOf(process: ProcessIdentity, own: ProcessIdentity): Proc
     return { state: isRunnable ? "runnable" : "waiting", ranMs };
   } catch (error) {
     // It has ended, the system has no /proc or hides the process, or this process has no free descriptor.
-    if (systemCode(error) === undefined) throw error;
+    if (codeOf(error) === undefined) throw error;
     return undefined;
   }
 }
@@ -49,7 +48,7 @@ function hasOtherNetwork(folder: string): boolean {
   try {
     return readlinkSync(`${folder}/ns/net`) !== readlinkSync("/proc/self/ns/net");
   } catch (error) {
-    if (systemCode(error) === undefined) throw error;
+    if (codeOf(error) === undefined) throw error;
     return false;
   }
 }
@@ -58,7 +57,7 @@ function isThreadRunnable(folder: string): boolean {
   try {
     return statFields(readFileSync(`${folder}/stat`, "latin1"))[0] === "R";
   } catch (error) {
-    if (systemCode(error) === "ENOENT" || systemCode(error) === "ESRCH") return false;
+    if (codeOf(error) === "ENOENT" || codeOf(error) === "ESRCH") return false;
     throw error;
   }
 }

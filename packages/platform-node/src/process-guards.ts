@@ -4,10 +4,9 @@
  */
 import { readdirSync, readFileSync } from "node:fs";
 import { readFile } from "node:fs/promises";
-import type { ProcessIdentity } from "@holdfast/environment";
+import { codeOf, type ProcessIdentity } from "@holdfast/environment/internal";
 import { nextTurn } from "@holdfast/environment/real-time";
 import { statFields } from "@holdfast/host/internal";
-import { systemCode } from "./failures.ts";
 
 /** A guard's word is this, the number of its process, a dot, and the start time of that process. */
 export const GUARD_WORD_PREFIX = "holdfast-guard-of-";
@@ -33,7 +32,7 @@ export async function hasGuard(process: ProcessIdentity): Promise<boolean> {
     }
     return false;
   } catch (error) {
-    return !UNSEEN.has(systemCode(error));
+    return !UNSEEN.has(codeOf(error));
   }
 }
 
@@ -47,7 +46,7 @@ async function isGuard(pid: string, word: string): Promise<boolean> {
       .split("\0")
       .includes(word);
   } catch (error) {
-    if (UNSEEN.has(systemCode(error))) return false;
+    if (UNSEEN.has(codeOf(error))) return false;
     throw error;
   }
 }

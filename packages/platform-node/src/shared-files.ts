@@ -7,8 +7,13 @@
 import { createHash, randomBytes } from "node:crypto";
 import { closeSync, constants, ftruncateSync, openSync, readSync, unlinkSync, writeSync } from "node:fs";
 import { join } from "node:path";
-import type { Logger, SharedFile, SharedFileReader, SharedFiles } from "@holdfast/environment";
-import { systemCode } from "./failures.ts";
+import {
+  codeOf,
+  type Logger,
+  type SharedFile,
+  type SharedFileReader,
+  type SharedFiles,
+} from "@holdfast/environment/internal";
 
 const { O_CREAT, O_EXCL, O_NOFOLLOW, O_NONBLOCK, O_RDONLY, O_WRONLY } = constants;
 
@@ -106,7 +111,7 @@ export class NodeSharedFiles implements SharedFiles {
     try {
       unlinkSync(path);
     } catch (error) {
-      if (systemCode(error) === "ENOENT") return;
+      if (codeOf(error) === "ENOENT") return;
       this.#log.warn({ event: "feed.file-stays", path, err: error }, "a file of the feed cannot be removed");
     }
   }

@@ -14,6 +14,8 @@ export type CorruptionErrorCode =
  * `ERR_HOLDFAST_TERMS_FOREIGN`: the term slots are not this volume's, or not of this generation, any more.
  */
 export class CorruptionError extends HoldfastError<CorruptionErrorCode, { readonly term: bigint }> {
+  static override readonly name: string = "CorruptionError";
+
   constructor(code: CorruptionErrorCode, message: string, term: bigint) {
     super(code, "corruption", message, { term });
   }
@@ -24,6 +26,8 @@ export class TermsExhaustedError extends HoldfastError<
   "ERR_HOLDFAST_TERMS_EXHAUSTED",
   { readonly termsMax: number }
 > {
+  static override readonly name: string = "TermsExhaustedError";
+
   /**
    * @param termsMax - The number of terms between two renewals.
    * @param refusal - Why the terms could not be renewed at once.
@@ -52,6 +56,8 @@ export class DeposedError extends HoldfastError<
   "ERR_HOLDFAST_DEPOSED",
   { readonly term: bigint; readonly by: bigint }
 > {
+  static override readonly name: string = "DeposedError";
+
   constructor(term: bigint, by: bigint) {
     super("ERR_HOLDFAST_DEPOSED", "fenced", `the server of term ${term} was deposed by term ${by}`, {
       term,
@@ -65,6 +71,8 @@ export class RecordWriteError extends HoldfastError<
   "ERR_HOLDFAST_RECORD_WRITE",
   { readonly term: bigint; readonly seq: bigint; readonly block: bigint }
 > {
+  static override readonly name: string = "RecordWriteError";
+
   constructor(
     facts: { readonly term: bigint; readonly seq: bigint; readonly block: bigint },
     options?: ErrorOptions,
@@ -82,6 +90,8 @@ export class DeviceStalledError extends HoldfastError<
   "ERR_HOLDFAST_DEVICE_STALLED",
   { readonly term: bigint; readonly stallMs: number }
 > {
+  static override readonly name: string = "DeviceStalledError";
+
   constructor(term: bigint, stallMs: number) {
     const message = `the device has not answered a request for ${stallMs} ms: the server of term ${term} steps down`;
     super("ERR_HOLDFAST_DEVICE_STALLED", "io", message, { term, stallMs });
@@ -93,6 +103,8 @@ export class SplitterReadError extends HoldfastError<
   "ERR_HOLDFAST_SPLITTER_READ",
   { readonly term: bigint }
 > {
+  static override readonly name: string = "SplitterReadError";
+
   constructor(term: bigint) {
     const message = `cannot read any block of the terms from ${term} on`;
     super("ERR_HOLDFAST_SPLITTER_READ", "retry", message, { term });
@@ -101,6 +113,8 @@ export class SplitterReadError extends HoldfastError<
 
 /** A leader was used after it resigned. */
 export class ResignedError extends HoldfastError<"ERR_HOLDFAST_RESIGNED", { readonly term: bigint }> {
+  static override readonly name: string = "ResignedError";
+
   constructor(term: bigint) {
     const message = `this process has resigned the leadership with token ${term}; call lead() again to get a new token`;
     super("ERR_HOLDFAST_RESIGNED", "usage", message, { term });
@@ -116,6 +130,8 @@ export type ElectionDeviceErrorCode =
 
 /** A device is not in the state that an election call requires. */
 export class ElectionDeviceError extends HoldfastError<ElectionDeviceErrorCode, { readonly device: string }> {
+  static override readonly name: string = "ElectionDeviceError";
+
   constructor(code: ElectionDeviceErrorCode, message: string, device: string) {
     super(code, "usage", message, { device });
   }
@@ -126,6 +142,8 @@ export class SplitterWriteError extends HoldfastError<
   "ERR_HOLDFAST_SPLITTER_WRITE",
   { readonly term: bigint; readonly block: bigint }
 > {
+  static override readonly name: string = "SplitterWriteError";
+
   constructor(facts: { readonly term: bigint; readonly block: bigint }, options?: ErrorOptions) {
     const message = `the claim on term ${facts.term} could not be written to block ${facts.block}`;
     super("ERR_HOLDFAST_SPLITTER_WRITE", "retry", message, facts, options);

@@ -22,6 +22,8 @@ const CATEGORIES: Readonly<Record<ClientErrorCode, ErrorCategory>> = {
 
 /** A call of a client without the disk failed on its way. It had no effect, unless the code is `ERR_HOLDFAST_OUTCOME_UNKNOWN`. */
 export class ClientError extends HoldfastError<ClientErrorCode> {
+  static override readonly name: string = "ClientError";
+
   constructor(code: ClientErrorCode, message: string, facts: Facts = {}, options?: ErrorOptions) {
     super(code, CATEGORIES[code], message, facts, options);
   }
@@ -34,6 +36,8 @@ export function isClientErrorCode(code: string): code is ClientErrorCode {
 
 /** A call needed a session that is over. It had no effect, and its caller begins again in the next session. */
 export class SessionEndedError extends ClientError {
+  static override readonly name: string = "SessionEndedError";
+
   constructor(address: string) {
     super("ERR_HOLDFAST_CLIENT_UNREACHABLE", `the session with ${address} has ended`, { address });
   }
@@ -71,6 +75,8 @@ export function forMembers(option: string): never {
 
 /** An error that a member of this host answered with. It is also an instance of the classes that it had there. */
 export class RemoteError extends HoldfastError<string, Record<string, never>> {
+  static override readonly name: string = "RemoteError";
+
   constructor({
     code,
     category,
@@ -87,6 +93,8 @@ export class RemoteError extends HoldfastError<string, Record<string, never>> {
 
 /** The member went away before it answered. */
 export class MemberGoneError extends HoldfastError<"ERR_HOLDFAST_MEMBER_GONE", Record<string, never>> {
+  static override readonly name: string = "MemberGoneError";
+
   constructor() {
     super(
       "ERR_HOLDFAST_MEMBER_GONE",

@@ -26,6 +26,8 @@ const categories: Readonly<Record<ReplicationErrorCode, ErrorCategory>> = {
 
 /** A replication cannot be planned, or cannot continue. */
 export class ReplicationError extends HoldfastError<ReplicationErrorCode> {
+  static override readonly name: string = "ReplicationError";
+
   constructor(code: ReplicationErrorCode, message: string, facts: Facts = {}, options?: ErrorOptions) {
     super(code, categories[code], message, facts, options);
   }

@@ -17,6 +17,8 @@ export interface StaleSegmentFacts {
  * fails again, the volume is damaged.
  */
 export class StaleSegmentError extends HoldfastError<"ERR_HOLDFAST_SEGMENT_STALE", StaleSegmentFacts> {
+  static override readonly name: string = "StaleSegmentError";
+
   constructor(message: string, facts: StaleSegmentFacts, options?: ErrorOptions) {
     super("ERR_HOLDFAST_SEGMENT_STALE", "retry", message, facts, options);
   }

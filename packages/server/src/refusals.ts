@@ -6,6 +6,8 @@ import { Refusal, NotGrantedError, NoSpaceError } from "@holdfast/volume/interna
 
 /** A request that the server refuses, with the code to send. */
 export class RefusedError extends HoldfastError<"ERR_HOLDFAST_REFUSED", { readonly refusal: number }> {
+  static override readonly name: string = "RefusedError";
+
   constructor(refusal: number, why: string) {
     super("ERR_HOLDFAST_REFUSED", "protocol", why, { refusal });
   }

@@ -12,6 +12,8 @@ import { fenceRemedy } from "./remedies.ts";
 
 /** This member was evicted while it was silent: its locks and blocks belong to others now. */
 export class EvictedError extends HoldfastError<"ERR_HOLDFAST_EVICTED", { readonly rid: bigint }> {
+  static override readonly name: string = "EvictedError";
+
   constructor(rid: bigint, options?: ErrorOptions) {
     super(
       "ERR_HOLDFAST_EVICTED",
@@ -28,6 +30,8 @@ export class DeviceNotSharedError extends HoldfastError<
   "ERR_HOLDFAST_DEVICE_NOT_SHARED",
   { readonly device: string; readonly address: string }
 > {
+  static override readonly name: string = "DeviceNotSharedError";
+
   constructor(device: string, address: string) {
     const command = suggestedCommand(["holdfast", "run", pathOperand(withoutSecrets(device)), "--copy"]);
     super(
@@ -44,6 +48,8 @@ export class OpenTimeoutError extends HoldfastError<
   "ERR_HOLDFAST_OPEN_TIMEOUT",
   { readonly waitedMs: number }
 > {
+  static override readonly name: string = "OpenTimeoutError";
+
   /** @param awaited - What it waited for. */
   constructor(waitedMs: number, awaited: string, options?: ErrorOptions) {
     super(
@@ -58,6 +64,8 @@ export class OpenTimeoutError extends HoldfastError<
 
 /** The volume was closed by this program. */
 export class ClosedError extends HoldfastError<"ERR_HOLDFAST_CLOSED", Record<string, never>> {
+  static override readonly name: string = "ClosedError";
+
   constructor() {
     super("ERR_HOLDFAST_CLOSED", "usage", "the volume is closed", {});
   }
@@ -68,6 +76,8 @@ export class SessionRefusedError extends HoldfastError<
   "ERR_HOLDFAST_SESSION_REFUSED",
   { readonly refusal: number }
 > {
+  static override readonly name: string = "SessionRefusedError";
+
   /** @param serverRelease - Given when the server's messages are those of another release. */
   constructor(refusal: number, serverRelease?: string) {
     super(
@@ -86,6 +96,8 @@ export class OperationRefusedError extends HoldfastError<
   "ERR_HOLDFAST_OPERATION_REFUSED",
   { readonly command: number; readonly refusal: number }
 > {
+  static override readonly name: string = "OperationRefusedError";
+
   constructor(command: number, refusal: number, options?: ErrorOptions) {
     super(
       "ERR_HOLDFAST_OPERATION_REFUSED",
@@ -102,6 +114,8 @@ export class OwnAddressError extends HoldfastError<
   "ERR_HOLDFAST_OWN_ADDRESS",
   { readonly term: bigint; readonly address: string }
 > {
+  static override readonly name: string = "OwnAddressError";
+
   /** @param waitedMs - How long it tried, in milliseconds. */
   constructor(term: bigint, address: string, waitedMs: number, options?: ErrorOptions) {
     super(
@@ -119,6 +133,8 @@ export class TooFewVotersError extends HoldfastError<
   "ERR_HOLDFAST_TOO_FEW_VOTERS",
   { readonly votes: number }
 > {
+  static override readonly name: string = "TooFewVotersError";
+
   constructor(votes: number, options?: ErrorOptions) {
     super(
       "ERR_HOLDFAST_TOO_FEW_VOTERS",
@@ -132,6 +148,8 @@ export class TooFewVotersError extends HoldfastError<
 
 /** The device refused a write of this member, or did not confirm it, and so this member left the volume. */
 export class FlushFailedError extends HoldfastError<"ERR_HOLDFAST_FLUSH_FAILED", { readonly rid: bigint }> {
+  static override readonly name: string = "FlushFailedError";
+
   constructor(rid: bigint, options?: ErrorOptions) {
     super(
       "ERR_HOLDFAST_FLUSH_FAILED",
@@ -151,6 +169,8 @@ export type FenceRefusedCode =
 
 /** The server refused an operator's request to fence a member. */
 export class FenceRefusedError extends HoldfastError<FenceRefusedCode, { readonly rid: bigint }> {
+  static override readonly name: string = "FenceRefusedError";
+
   constructor(code: FenceRefusedCode, rid: bigint, why: string, options?: ErrorOptions) {
     super(code, "usage", `member ${hexId(rid)} ${why}`, { rid }, options);
   }
@@ -190,6 +210,8 @@ export type NoSpaceErrorCode = "ERR_HOLDFAST_NO_SPACE" | "ERR_HOLDFAST_SPACE_QUA
 
 /** No block is left where this was to be written. */
 export class NoSpaceError extends HoldfastError<NoSpaceErrorCode, { readonly blocks: number }> {
+  static override readonly name: string = "NoSpaceError";
+
   /**
    * @param code - `ERR_HOLDFAST_SPACE_QUARANTINED` when it is the quarantine that holds much of the volume.
    * @param url - The volume, for the command that the message suggests.
@@ -206,6 +228,8 @@ export class NoSpaceError extends HoldfastError<NoSpaceErrorCode, { readonly blo
 
 /** The server replaces nodes faster than a check reads them. */
 export class CheckOutrunError extends HoldfastError<"ERR_HOLDFAST_CHECK_OUTRUN", Record<string, never>> {
+  static override readonly name: string = "CheckOutrunError";
+
   constructor() {
     super(
       "ERR_HOLDFAST_CHECK_OUTRUN",

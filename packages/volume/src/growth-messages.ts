@@ -26,6 +26,8 @@ export const GrowReply: MessageCodec<GrowReply> = message<GrowReply>("GrowReply"
 
 /** The volume cannot grow now, and has its former size. */
 export class GrowRefusedError extends HoldfastError<"ERR_HOLDFAST_GROW_REFUSED", Record<string, never>> {
+  static override readonly name: string = "GrowRefusedError";
+
   /** The message without its first words. */
   readonly reason: string;
 

@@ -64,6 +64,8 @@ export class VolumeTooSmallError extends HoldfastError<
   "ERR_HOLDFAST_VOLUME_TOO_SMALL",
   { readonly sizeBytes: bigint; readonly minimumBytes: bigint }
 > {
+  static override readonly name: string = "VolumeTooSmallError";
+
   constructor(sizeBytes: bigint) {
     super(
       "ERR_HOLDFAST_VOLUME_TOO_SMALL",

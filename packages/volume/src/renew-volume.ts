@@ -102,6 +102,8 @@ export class RenewRefusedError extends HoldfastError<
   "ERR_HOLDFAST_RENEW_REFUSED",
   { readonly members: string }
 > {
+  static override readonly name: string = "RenewRefusedError";
+
   /** The processes that prevent the renewal. */
   readonly suspects: readonly Suspect[];
   /** True if one of them is about to do what was asked for. */
@@ -149,6 +151,8 @@ export class RenewIncompleteError extends HoldfastError<
   "ERR_HOLDFAST_RENEW_INCOMPLETE",
   { readonly device: string }
 > {
+  static override readonly name: string = "RenewIncompleteError";
+
   constructor(device: string, reason: string, options?: ErrorOptions) {
     const message = `the terms of ${device} are renewed, but ${reason}`;
     super("ERR_HOLDFAST_RENEW_INCOMPLETE", "conflict", message, { device }, options);

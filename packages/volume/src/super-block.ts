@@ -121,6 +121,8 @@ export type VolumeErrorCode =
 
 /** A device that cannot be opened as the volume that was meant. */
 export class VolumeError extends HoldfastError<VolumeErrorCode, { readonly device: string }> {
+  static override readonly name: string = "VolumeError";
+
   constructor(code: VolumeErrorCode, message: string, device: string, options?: ErrorOptions) {
     super(code, code === "ERR_HOLDFAST_SUPER_CORRUPT" ? "corruption" : "usage", message, { device }, options);
   }

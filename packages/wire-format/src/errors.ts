@@ -20,6 +20,8 @@ export type BlockErrorCode =
 
 /** A block does not have the content that was expected at its address. */
 export class BlockError extends HoldfastError<BlockErrorCode, BlockFacts> {
+  static override readonly name: string = "BlockError";
+
   constructor(code: BlockErrorCode, message: string, facts: BlockFacts, options?: ErrorOptions) {
     super(code, "corruption", message, facts, options);
   }
@@ -34,6 +36,8 @@ export type FrameErrorCode =
 
 /** A frame violates the format. Its connection cannot be used any more. */
 export class FrameError extends HoldfastError<FrameErrorCode, { readonly detail: number }> {
+  static override readonly name: string = "FrameError";
+
   constructor(code: FrameErrorCode, message: string, detail: number) {
     super(code, "protocol", message, { detail });
   }
@@ -47,6 +51,8 @@ export type MessageErrorCode =
 
 /** A message body does not have the format that its command requires. */
 export class MessageError extends HoldfastError<MessageErrorCode, { readonly message: string }> {
+  static override readonly name: string = "MessageError";
+
   constructor(code: MessageErrorCode, message: string, name: string, options?: ErrorOptions) {
     super(code, "protocol", message, { message: name }, options);
   }

@@ -106,6 +106,35 @@ describe("the first program of a README runs in an empty project, prints what th
   });
 });
 
+describe("when each package has its own copies of environment and wire-format", () => {
+  let cwd = "";
+  beforeAll(() => void (cwd = stranger.projectWithCopies()));
+
+  async function outputOf(file: string, code: string): Promise<string> {
+    writeFileSync(join(cwd, file), code);
+    const env = { ...process.env, FORCE_COLOR: "0" };
+    return (await promisify(execFile)(process.execPath, [file], { cwd, env })).stdout;
+  }
+
+  test.for(STANDALONE_PACKAGES)("the first program of %s prints the same", async (name) => {
+    const [, program, output] = stranger.readme(name).matchAll(/^```(\w+)\n(.*?)^```$/gms);
+
+    expect(await outputOf(`${name}.mjs`, program?.[2] ?? "")).toBe(output?.[2]);
+  });
+
+  test("an error of a device is still an instance of its classes, and of no others", async () => {
+    const output = await outputOf(
+      "errors.mjs",
+      `import { openBlockDevice } from "@holdfast/block-device";
+      import { CancelledError, DeviceError, HoldfastError } from "@holdfast/environment";
+      const error = await openBlockDevice("missing").catch((error) => error);
+      console.log(error.constructor === DeviceError, ...[DeviceError, HoldfastError, CancelledError].map((kind) => error instanceof kind));`,
+    );
+
+    expect(output).toBe("false true true false\n");
+  });
+});
+
 describe("the programs of the READMEs run from what is published", () => {
   test("those of net-reliable: requests, and a stream", async () => {
     const address = `unix:${stranger.folder}/socket`;

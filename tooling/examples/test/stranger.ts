@@ -3,6 +3,7 @@
  */
 import { execFileSync } from "node:child_process";
 import {
+  cpSync,
   mkdirSync,
   mkdtempSync,
   readdirSync,
@@ -41,7 +42,14 @@ export const STANDALONE_PACKAGES = [
 
 /** All of these, and their dependencies. */
 const PACKAGES = [
-  ...new Set([...TYPED_PACKAGES, ...STANDALONE_PACKAGES, "btree", "lock-protocol", "segment"] as const),
+  ...new Set([
+    ...TYPED_PACKAGES,
+    ...STANDALONE_PACKAGES,
+    "btree",
+    "host",
+    "lock-protocol",
+    "segment",
+  ] as const),
 ];
 
 /** A package as it would be published. */
@@ -98,6 +106,25 @@ export class Stranger {
     mkdirSync(join(project, "node_modules/@holdfast"), { recursive: true });
     for (const name of packages)
       symlinkSync(realpathSync(join(this.folder, "node_modules", name)), join(project, "node_modules", name));
+    return project;
+  }
+
+  /** Like {@link projectWith}, after updates that have left each package with its own copies of `environment` and `wire-format`. */
+  projectWithCopies(): string {
+    const project = mkdtempSync(join(this.#projects, "copies-"));
+    const [from, to] = [join(this.folder, "node_modules"), join(project, "node_modules")];
+    const copy = (name: string, modules: string): void =>
+      cpSync(join(from, name), join(modules, name), {
+        recursive: true,
+        dereference: true,
+        filter: (path) => !/\.(map|ts|md)$/.test(path),
+      });
+    copy("@msgpack", to);
+    for (const name of PACKAGES) {
+      copy(`@holdfast/${name}`, to);
+      for (const base of ["environment", "wire-format"].filter((other) => other !== name))
+        copy(`@holdfast/${base}`, join(to, "@holdfast", name, "node_modules"));
+    }
     return project;
   }
 

@@ -13,6 +13,7 @@ const ELSEWHERE =
 /** Classes that reach no caller, with the reason. */
 const NOT_THROWN: Readonly<Record<string, string>> = {
   ForeignDocumentError: "it becomes an OriginError",
+  InUseError: "only the command shrinks a folder",
   NbdProtocolError: "it is the cause of a DeviceError",
   NbdServerError: "it is the cause of a DeviceError",
   NoRoomSignal: "the loop of a change catches it, and makes room",
@@ -21,16 +22,17 @@ const NOT_THROWN: Readonly<Record<string, string>> = {
   ProblemError: "the server answers with its number",
   Refusal: "it becomes an HTTP status",
   RefusedError: "the server answers with its number",
-  RelayedError: "it ends a merge, which no caller waits for",
+  RelayedError: "it takes the name and the classes of the error that it stands for",
   ReplacedError: "a client gets it as a MemberError",
   SocketDirectoryError: "only commands listen there",
   SparedSignal: "it becomes the answer of a fence agent",
   StoppedSignal: "the voter catches it",
   TunnelError: "it becomes an OriginError",
+  UncopiedError: "only the command shrinks a folder",
   UsageError: "only commands parse what a user has typed",
 };
 
-function errorClasses(): readonly string[] {
+function sourcesOf(isWanted: (path: string) => boolean): readonly string[] {
   const folders = ["apps/node", ...readdirSync(join(ROOT, "packages")).map((name) => `packages/${name}`)];
   return folders
     .flatMap((folder) =>
@@ -38,10 +40,13 @@ function errorClasses(): readonly string[] {
         (file) => `${folder}/src/${file}`,
       ),
     )
-    .filter((path) => path.endsWith(".ts") && !ELSEWHERE.test(path))
-    .flatMap((path) => [
-      ...readFileSync(join(ROOT, path), "utf8").matchAll(/\bclass (\w+)\s+extends \w*Error\b/g),
-    ])
+    .filter((path) => path.endsWith(".ts") && isWanted(path))
+    .map((path) => readFileSync(join(ROOT, path), "utf8"));
+}
+
+function errorClasses(): readonly string[] {
+  return sourcesOf((path) => !ELSEWHERE.test(path))
+    .flatMap((text) => [...text.matchAll(/\bclass (\w+)\s+extends \w*Error\b/g)])
     .map(([, name = ""]) => name);
 }
 
@@ -54,4 +59,14 @@ test("holdfast exports each error class that its calls can throw, under the name
 
 test("each class that is said to reach no caller exists", () => {
   expect(errorClasses()).toEqual(expect.arrayContaining(Object.keys(NOT_THROWN)));
+});
+
+test("each class of an operating error declares its name, so that a minifier keeps it", () => {
+  const undeclared = sourcesOf(() => true).flatMap((text) =>
+    [...text.matchAll(/\bclass (\w+)\s+extends \w+Error\b/g)]
+      .map(([, name]) => name)
+      .filter((name) => name !== "RelayedError" && !text.includes(`readonly name: string = "${name}"`)),
+  );
+
+  expect(undeclared).toEqual([]);
 });

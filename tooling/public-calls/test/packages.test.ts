@@ -50,10 +50,6 @@ describe("block-device", async () => {
       arguments: [argument("device", device)],
     },
     isNbdUrl: { call: blockDevice.isNbdUrl, arguments: [argument("url", "nbd:", "text")] },
-    checkMayFlush: {
-      call: blockDevice.checkMayFlush,
-      arguments: [argument("url", "a", "text")],
-    },
     usableMemoryBytes: { call: blockDevice.usableMemoryBytes, arguments: [] },
     removeMemoryDevice: {
       call: blockDevice.removeMemoryDevice,
@@ -73,6 +69,7 @@ describe("block-device", async () => {
     blockDevice,
     calls,
     `
+      checkMayFlush readFolder
     InFlight Negotiation ReplyParser devicePath isOnLocalDisk keepsSockets lastingIdentity mountOf
     isOnNetwork mountHazards parseNbdUrl warnOfMount
     checkRoomForThread closeDescriptor isThreadPoolFull openDescriptor readTextFile realPath statDescriptor statFileSystem statLink statPath syncDescriptor writeSome

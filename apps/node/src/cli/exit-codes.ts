@@ -16,6 +16,8 @@ export const ExitCode = {
 
 /** The requested thing does not exist. */
 export class NotFoundError extends HoldfastError<"ERR_HOLDFAST_NOT_FOUND", Record<string, never>> {
+  static override readonly name: string = "NotFoundError";
+
   constructor(message: string) {
     super("ERR_HOLDFAST_NOT_FOUND", "usage", message, {});
   }
@@ -23,6 +25,8 @@ export class NotFoundError extends HoldfastError<"ERR_HOLDFAST_NOT_FOUND", Recor
 
 /** A write did not happen, because the item is not as `--if-absent` or `--if-equals` demands. */
 export class ConditionError extends HoldfastError<"ERR_HOLDFAST_CONDITION_UNMET", Record<string, never>> {
+  static override readonly name: string = "ConditionError";
+
   constructor(message: string) {
     super("ERR_HOLDFAST_CONDITION_UNMET", "conflict", message, {});
   }
@@ -30,6 +34,8 @@ export class ConditionError extends HoldfastError<"ERR_HOLDFAST_CONDITION_UNMET"
 
 /** No answer came within the time limit. */
 export class UnavailableError extends HoldfastError<"ERR_HOLDFAST_UNAVAILABLE", Record<string, never>> {
+  static override readonly name: string = "UnavailableError";
+
   /** @param reason - The cause, as far as it is known. */
   constructor(
     waitedMs: number,
@@ -50,6 +56,8 @@ export class ReadingNeedsMemberError extends HoldfastError<
   "ERR_HOLDFAST_READING_NEEDS_MEMBER",
   { readonly url: string }
 > {
+  static override readonly name: string = "ReadingNeedsMemberError";
+
   constructor(url: string, options: ErrorOptions) {
     super(
       "ERR_HOLDFAST_READING_NEEDS_MEMBER",
@@ -66,6 +74,8 @@ export class InterruptedError extends HoldfastError<
   "ERR_HOLDFAST_INTERRUPTED",
   { readonly signal: NodeJS.Signals }
 > {
+  static override readonly name: string = "InterruptedError";
+
   constructor(signal: NodeJS.Signals) {
     super("ERR_HOLDFAST_INTERRUPTED", "usage", `ended by ${signal}`, { signal });
   }

@@ -1,5 +1,6 @@
 /* Maps errors to HTTP statuses, and decides which details a client sees. */
 import {
+  hasCode,
   headersOfLines,
   HoldfastError,
   isError,
@@ -52,8 +53,4 @@ export function isMissingObject(error: unknown): boolean {
 /** True if the opened version can no longer be read, while another one may be. */
 export function isOutdated(error: unknown): boolean {
   return hasCode(error, "ERR_HOLDFAST_ORIGIN_CHANGED", "ERR_HOLDFAST_OBJECT_GONE");
-}
-
-function hasCode(error: unknown, ...codes: readonly string[]): boolean {
-  return error instanceof HoldfastError && codes.includes(error.code);
 }

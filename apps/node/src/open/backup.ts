@@ -6,6 +6,7 @@ import {
   checkBoolean,
   checkFunction,
   checkSignal,
+  hasCode,
   HoldfastError,
   invariant,
   type OptionChecks,
@@ -16,7 +17,7 @@ import {
 } from "@holdfast/environment/internal";
 import type { BackupInfo } from "@holdfast/member";
 import type { ObjectProgress } from "@holdfast/object-store";
-import { FileError, hasCode } from "../text/errors.ts";
+import { FileError } from "../text/errors.ts";
 import { countSnapshots } from "../volume/left-behind.ts";
 import type { Volume } from "../volume/volume.ts";
 import type { Scope } from "./scope.ts";

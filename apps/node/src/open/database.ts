@@ -1,14 +1,18 @@
 /* The handle that `open` returns: the dataset "main", and the calls on the whole location. */
 import type { Volume } from "../volume/volume.ts";
-import { checkText, type SignalOptions, strictOptionsOf } from "@holdfast/environment/internal";
-import { cancellable } from "@holdfast/object-store/internal";
+import {
+  cancellable,
+  checkText,
+  hasCode,
+  type SignalOptions,
+  strictOptionsOf,
+} from "@holdfast/environment/internal";
 import { hasOnlyLedger, isLedgerName } from "./limits/ledger-name.ts";
 import { type DatabaseStatus, healthOf } from "../volume/monitoring/health.ts";
 import { readQueues, sourceOfMember } from "../volume/monitoring/queues.ts";
 import type { QueueOptions } from "./queue/options.ts";
 import { openQueue, type Queue } from "./queue/queue.ts";
 import { saveBackup, type SavedBackup, type SaveOptions } from "./backup.ts";
-import { hasCode } from "../text/errors.ts";
 import type { DatabaseLock, Lead } from "./database-lock.ts";
 import { HandleEvents } from "./handle-events.ts";
 import { Items } from "./items.ts";

@@ -18,6 +18,8 @@ export class LocationError extends HoldfastError<
   "ERR_HOLDFAST_LOCATION",
   { readonly location: string; readonly problem: LocationProblem }
 > {
+  static override readonly name: string = "LocationError";
+
   constructor(location: string, problem: LocationProblem, cause?: Error) {
     super(
       "ERR_HOLDFAST_LOCATION",
@@ -41,6 +43,8 @@ export const SHORTAGES: readonly string[] = [
  * too long only for the present size lacks space too.
  */
 export class FullError extends HoldfastError<string, Facts & { readonly sizeBytes: number }> {
+  static override readonly name: string = "FullError";
+
   constructor(
     refusal: HoldfastError,
     { sizeBytes, obstacle }: { readonly sizeBytes: number; readonly obstacle: string },

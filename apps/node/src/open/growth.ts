@@ -5,10 +5,9 @@
  * at the same time therefore ask for the same size, and the volume grows once.
  */
 import { stat } from "node:fs/promises";
-import { HoldfastError, isError, MIB } from "@holdfast/environment/internal";
+import { cancellable, hasCode, HoldfastError, isError, MIB } from "@holdfast/environment/internal";
 import { JOURNAL_ENTRY_BYTES_MAX, LONG_VALUE_BYTES_MAX } from "@holdfast/item-store/internal";
 import { GrowRefusedError } from "@holdfast/volume";
-import { cancellable } from "@holdfast/object-store/internal";
 import { nodeClock } from "@holdfast/platform-node";
 import { formatSize } from "../text/size.ts";
 import { openByPlan, type OpenVolumeOptions } from "../volume/open-volume.ts";
@@ -16,7 +15,6 @@ import type { OpeningPlan, Remedy } from "../volume/opening/plan.ts";
 import type { Volume } from "../volume/volume.ts";
 import { superOf } from "../volume/files/super-of.ts";
 import { FullError, SHORTAGES } from "./errors.ts";
-import { hasCode } from "../text/errors.ts";
 import { growDevice } from "../volume/growing/grow-device.ts";
 import { FIRST_SIZE_BYTES, growthRoomOf } from "../volume/growing/growth-room.ts";
 import { volumeSizeOf } from "../volume/growing/volume-size.ts";

@@ -4,7 +4,7 @@
  * An object changes by one commit. The next membership learns from the receipt whether that commit was made. If not, it writes bytes
  * again from their start, and continues a stream after the part that the server has recorded (docs/protocols/recovery.md).
  */
-import { BLOCK_BYTES, checkLive, KIB, ownBytes, wrongType } from "@holdfast/environment/internal";
+import { BLOCK_BYTES, checkLive, hasCode, KIB, ownBytes, wrongType } from "@holdfast/environment/internal";
 import { UploadTrail } from "@holdfast/member/internal";
 import { NoSpaceError } from "@holdfast/volume";
 import type {
@@ -18,7 +18,6 @@ import type {
 import type { Lasting } from "../volume/lasting/lasting.ts";
 import type { Membership } from "../volume/lasting/membership.ts";
 import type { Volume } from "../volume/volume.ts";
-import { hasCode } from "../text/errors.ts";
 import { ObjectStream } from "./object-stream.ts";
 import type { SharedVolume } from "./shared-volume.ts";
 

@@ -1,10 +1,9 @@
 /* Opens a dataset of a database, and makes it if it is missing. Under each later membership its handle keeps to that very dataset. */
+import { hasCode, cancellable } from "@holdfast/environment/internal";
 import { type Dataset, datasetBeside, type DatasetIdentity, identityOf } from "@holdfast/item-store/internal";
-import { cancellable } from "@holdfast/object-store/internal";
 import { isLedgerName } from "./limits/ledger-name.ts";
 import { limitRequestOf, openLimit } from "./limits/open-limit.ts";
 import type { Volume } from "../volume/volume.ts";
-import { hasCode } from "../text/errors.ts";
 import { encodingRecorder } from "./encoding-record.ts";
 import { encodingOf, type ItemsOptions } from "./options.ts";
 import { CallLine } from "./order/call-line.ts";

@@ -1,9 +1,14 @@
 /* Tracks one handle of `open`: its calls in progress, and the resources that end when it closes. */
-import { type Cancel, type Deferred, deferred } from "@holdfast/environment";
+import {
+  type Cancel,
+  cancellable,
+  deferred,
+  type Deferred,
+  withAnySignal,
+} from "@holdfast/environment/internal";
 import { type CloseOptions, ReadOnlyError } from "@holdfast/member";
 import type { ItemOwner } from "@holdfast/item-store";
 import { ClosedError } from "@holdfast/volume";
-import { cancellable, withAnySignal } from "@holdfast/object-store/internal";
 import type { Caller } from "../volume/lasting/lasting.ts";
 import type { Membership } from "../volume/lasting/membership.ts";
 import type { SharedVolume } from "./shared-volume.ts";

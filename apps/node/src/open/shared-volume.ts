@@ -1,11 +1,10 @@
 /* The one membership that all handles of this thread on one location share. */
 import { EventEmitter } from "node:events";
 import { isDeepStrictEqual } from "node:util";
-import { SILENT_LOGGER } from "@holdfast/environment";
+import { hasCode, SILENT_LOGGER } from "@holdfast/environment/internal";
 import { queueMicrotask } from "@holdfast/environment/real-time";
 import { type CloseOptions, Receipts } from "@holdfast/member";
 import { nodeClock } from "@holdfast/platform-node";
-import { hasCode } from "../text/errors.ts";
 import type { Lasting, Work } from "../volume/lasting/lasting.ts";
 import { LastingVolume } from "../volume/lasting/lasting-volume.ts";
 import { openByPlan, type OpenVolumeOptions } from "../volume/open-volume.ts";

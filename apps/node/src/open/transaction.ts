@@ -1,5 +1,5 @@
 /* Transactions of a database. */
-import { checkFunction, wrongType } from "@holdfast/environment/internal";
+import { checkFunction, hasCode, wrongType } from "@holdfast/environment/internal";
 import {
   ConflictError,
   type Dataset,
@@ -10,7 +10,6 @@ import {
   TRANSACTION_ATTEMPTS_MAX,
   type VolumeTransaction,
 } from "@holdfast/item-store/internal";
-import { hasCode } from "../text/errors.ts";
 import type { Tenure } from "../volume/lasting/lasting.ts";
 import type { Membership } from "../volume/lasting/membership.ts";
 import { Lanes, Tally } from "./limits/tally.ts";

@@ -1,8 +1,8 @@
 /* A volume's file may be deleted or replaced while it is open. A handle must not silently continue with other data, even with a copy. */
 import { statSync } from "node:fs";
 import { isAbsolute } from "node:path";
+import { hasCode } from "@holdfast/environment/internal";
 import { LocationError } from "./errors.ts";
-import { hasCode } from "../text/errors.ts";
 
 /** The file that a path led to when the volume was found. */
 export class VolumeFile {

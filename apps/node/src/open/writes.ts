@@ -8,6 +8,7 @@
 import {
   CancelledError,
   type Gathering,
+  hasCode,
   HoldfastError,
   isRangeError,
   isTypeError,
@@ -36,7 +37,6 @@ import {
 } from "@holdfast/item-store/internal";
 import { ReadOnlyError } from "@holdfast/member";
 import { equalBytes } from "@holdfast/wire-format/internal";
-import { hasCode } from "../text/errors.ts";
 import type { Work } from "../volume/lasting/lasting.ts";
 import type { Membership } from "../volume/lasting/membership.ts";
 import { SHORTAGES } from "./errors.ts";

@@ -6,6 +6,8 @@ import { ERRORS } from "./protocol.ts";
 
 /** A server that broke the protocol, or cannot do what a shared volume needs. Its connection is closed. */
 export class NbdProtocolError extends HoldfastError<"ERR_HOLDFAST_NBD_PROTOCOL", Record<string, never>> {
+  static override readonly name: string = "NbdProtocolError";
+
   constructor(reason: string, options?: ErrorOptions) {
     super("ERR_HOLDFAST_NBD_PROTOCOL", "protocol", reason, {}, options);
   }
@@ -16,6 +18,8 @@ export class NbdServerError extends HoldfastError<
   "ERR_HOLDFAST_NBD_SERVER",
   { readonly errno: string; readonly number: number }
 > {
+  static override readonly name: string = "NbdServerError";
+
   /** @param said - The server's own words, empty if it gave none. */
   constructor(errno: number, said: string) {
     const known = ERRORS.get(errno);

@@ -2,19 +2,20 @@
  * Opens an NBD URL: checks that the export is fit to be shared, and that it stays so whenever it is connected again.
  */
 import {
-  type Logger,
-  SILENT_LOGGER,
   checkBoolean,
   checkOptions,
   checkSignal,
   checkText,
+  codeOf,
+  type Logger,
   numberIn,
   objectWith,
   type OptionChecks,
   signalWithin,
+  SILENT_LOGGER,
 } from "@holdfast/environment/internal";
 import { identityOfExport } from "../device-identity.ts";
-import { openError, reasonOf, systemCode } from "../device-request.ts";
+import { openError, reasonOf } from "../device-request.ts";
 import type { Connection } from "./connection.ts";
 import { dialAgain } from "./dial-again.ts";
 import { dial } from "./dial.ts";
@@ -170,7 +171,7 @@ function whyNot({ place }: NbdAddress, cause: unknown): string {
   if (cause instanceof NbdProtocolError) return `the server at ${where}: ${cause.message}`;
   if (cause instanceof DOMException && cause.name === "TimeoutError")
     return `the server at ${where} did not finish the handshake in time`;
-  const code = systemCode(cause);
+  const code = codeOf(cause);
   if (code === "ECONNREFUSED" || code === "ENOENT") return `no NBD server listens at ${where} (${code})`;
   return `connecting to the server at ${where} failed: ${reasonOf(cause)}`;
 }

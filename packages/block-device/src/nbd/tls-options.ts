@@ -8,6 +8,7 @@ import { join } from "node:path";
 import { buffer } from "node:stream/consumers";
 import type { ConnectionOptions, PeerCertificate } from "node:tls";
 import {
+  codeOf,
   HIDDEN,
   type Logger,
   MIB,
@@ -15,7 +16,7 @@ import {
   warnOfOpenKey,
   withoutKey,
 } from "@holdfast/environment/internal";
-import { openError, reasonOf, systemCode } from "../device-request.ts";
+import { openError, reasonOf } from "../device-request.ts";
 import type { NbdTlsAddress } from "./nbd-url.ts";
 
 /** Those that a pre-shared key of any length works with, the fast one first; none that wants a certificate beside it. */
@@ -119,7 +120,7 @@ async function readOptional(url: string, path: string): Promise<Buffer | undefin
   try {
     bytes = await buffer(createReadStream(path, { end: FILE_BYTES_MAX }));
   } catch (cause) {
-    if (systemCode(cause) === "ENOENT") return undefined;
+    if (codeOf(cause) === "ENOENT") return undefined;
     throw openError(url, reasonOf(cause), cause);
   }
   if (bytes.length > FILE_BYTES_MAX)

@@ -33,6 +33,8 @@ export interface CommandResult {
 
 /** A command that ran and did not succeed; `result` has all that it said. */
 export class CommandFailedError extends EndpointError {
+  static override readonly name: string = "CommandFailedError";
+
   readonly result: CommandResult;
 
   constructor(words: readonly string[], result: CommandResult, signalName?: string) {

@@ -40,7 +40,9 @@ export interface ProcessEnd {
 }
 
 /** An error of the serving process, with the code that it had there. */
-class ServingError extends HoldfastError {}
+class ServingError extends HoldfastError {
+  static override readonly name: string = "ServingError";
+}
 
 /** One serving process, as its supervisor sees it. */
 export class ServingProcess {

@@ -26,6 +26,8 @@ export class DatasetReadOnlyError extends HoldfastError<
   "ERR_HOLDFAST_DATASET_READ_ONLY",
   { readonly dataset: string; readonly reason: WriteBan }
 > {
+  static override readonly name: string = "DatasetReadOnlyError";
+
   constructor(dataset: string, reason: WriteBan) {
     super(
       "ERR_HOLDFAST_DATASET_READ_ONLY",
@@ -44,6 +46,8 @@ export type DatasetStateCode =
 
 /** A dataset cannot be changed or destroyed as it is. Nothing was changed. */
 export class DatasetStateError extends HoldfastError<DatasetStateCode, { readonly dataset: string }> {
+  static override readonly name: string = "DatasetStateError";
+
   /** @param predicate - The rest of a sentence about the dataset. */
   constructor(code: DatasetStateCode, dataset: string, predicate: string) {
     super(code, "conflict", `the dataset "${dataset}" ${predicate}`, { dataset });

@@ -123,6 +123,8 @@ export class DatasetError extends HoldfastError<
   "ERR_HOLDFAST_DATASET_UNKNOWN" | "ERR_HOLDFAST_DATASET_EXISTS",
   { readonly dataset: string }
 > {
+  static override readonly name: string = "DatasetError";
+
   constructor(code: "ERR_HOLDFAST_DATASET_UNKNOWN" | "ERR_HOLDFAST_DATASET_EXISTS", dataset: string) {
     const isUnknown = code === "ERR_HOLDFAST_DATASET_UNKNOWN";
     super(

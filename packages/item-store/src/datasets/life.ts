@@ -13,6 +13,8 @@ export class DatasetDestroyedError extends HoldfastError<
   "ERR_HOLDFAST_DATASET_DESTROYED",
   { readonly dataset: string }
 > {
+  static override readonly name: string = "DatasetDestroyedError";
+
   constructor(dataset: string) {
     super(
       "ERR_HOLDFAST_DATASET_DESTROYED",

@@ -4,7 +4,7 @@
  * D33: a read needs a look that began after the call. D34: it counts only if, after its data was fetched, the lease still runs and this member
  * has not reported to a later server.
  */
-import { CancelledError, unlessAborted } from "@holdfast/environment/internal";
+import { cancellable } from "@holdfast/environment/internal";
 import { type SegmentRef, StaleSegmentError } from "@holdfast/segment";
 import type { Key, KeyRange } from "@holdfast/wire-format";
 import type { Deadlines } from "../lifetimes/deadlines.ts";
@@ -114,7 +114,7 @@ export class Following {
   /** Resolves with true when the overlay has all that was in the feed at the call. Calls of one turn share a look. */
   look(signal?: AbortSignal): Promise<boolean> {
     this.#nextLook ??= Promise.resolve().then(this.#lookNow);
-    return cancellable(this.#nextLook, signal);
+    return cancellable(this.#nextLook, signal, "the read");
   }
 
   /** Keeps up with a file, at no cost to the server. False without one. */
@@ -142,7 +142,7 @@ export class Following {
       this.#nextRequest = this.#lastRequest.then(() => this.#ask());
       this.#lastRequest = this.#nextRequest;
     }
-    return cancellable(this.#nextRequest, signal);
+    return cancellable(this.#nextRequest, signal, "the read");
   }
 
   /** True if overlay and manifest are still those of the sight. */
@@ -234,11 +234,6 @@ export class Following {
   #end(error?: unknown): void {
     if (!this.#isOver) this.#sources.onEnd(error);
   }
-}
-
-function cancellable<T>(waiting: Promise<T>, signal: AbortSignal | undefined): Promise<T> {
-  if (signal === undefined) return waiting;
-  return unlessAborted(waiting, signal, () => new CancelledError("the read", { cause: signal.reason }));
 }
 
 /** The keys of lock ranges, with neighbours joined. */

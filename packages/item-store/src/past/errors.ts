@@ -33,6 +33,8 @@ const WORDS: Readonly<Record<SnapshotErrorCode, readonly [ErrorCategory, (name: 
 
 /** A call about a snapshot, a bookmark or a hold was refused. */
 export class SnapshotError extends HoldfastError<SnapshotErrorCode, SnapshotFacts> {
+  static override readonly name: string = "SnapshotError";
+
   constructor(code: SnapshotErrorCode, { dataset, name }: SnapshotFacts, detail = "") {
     const [category, say] = WORDS[code];
     const mark = code.includes("_BOOKMARK_") ? "#" : "@";

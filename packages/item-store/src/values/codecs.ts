@@ -27,6 +27,8 @@ export type Encoding<T> = "text" | "json" | Codec<T>;
 
 /** An item does not have the encoding with which it was read. */
 export class DecodingError extends HoldfastError<"ERR_HOLDFAST_DECODING", { readonly key: string }> {
+  static override readonly name: string = "DecodingError";
+
   constructor(part: "key" | "value", key: string, options?: ErrorOptions) {
     const what =
       part === "key"

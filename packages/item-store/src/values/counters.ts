@@ -30,6 +30,8 @@ export class CounterError extends HoldfastError<
   "ERR_HOLDFAST_NOT_A_COUNTER" | "ERR_HOLDFAST_COUNTER_OVERFLOW",
   { readonly key: string }
 > {
+  static override readonly name: string = "CounterError";
+
   constructor(code: CounterError["code"], key: string) {
     const message =
       code === "ERR_HOLDFAST_NOT_A_COUNTER"

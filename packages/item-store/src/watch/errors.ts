@@ -15,6 +15,8 @@ export class WatchExpiredError extends HoldfastError<
   "ERR_HOLDFAST_WATCH_EXPIRED",
   { readonly dataset: string; readonly reason: WatchExpiry }
 > {
+  static override readonly name: string = "WatchExpiredError";
+
   constructor(dataset: string, reason: WatchExpiry) {
     super(
       "ERR_HOLDFAST_WATCH_EXPIRED",

@@ -40,6 +40,8 @@ export type BackupErrorCode = "ERR_HOLDFAST_BACKUP_DAMAGED" | "ERR_HOLDFAST_BACK
 
 /** A backup could not be read, or not be completed. */
 export class BackupError extends HoldfastError<BackupErrorCode> {
+  static override readonly name: string = "BackupError";
+
   constructor(code: BackupErrorCode, message: string, options?: ErrorOptions) {
     super(code, code === "ERR_HOLDFAST_BACKUP_DAMAGED" ? "corruption" : "conflict", message, {}, options);
   }

@@ -31,6 +31,8 @@ const FRAME_BYTES = 256 * 1024;
 
 /** The copy would lack something. */
 class UncopiedError extends HoldfastError<"ERR_HOLDFAST_USAGE", { readonly dataset: string }> {
+  static override readonly name: string = "UncopiedError";
+
   constructor(dataset: string, message: string) {
     super("ERR_HOLDFAST_USAGE", "usage", message, { dataset });
   }

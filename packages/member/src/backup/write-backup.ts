@@ -1,5 +1,6 @@
 /* Writes a whole volume as one stream (docs/formats/replication-stream.md). The last frame is written only if everything before it was read whole. */
 import {
+  cancellable,
   checkFunction,
   checkSignal,
   copyBytes,
@@ -9,7 +10,6 @@ import {
   MIB,
   optionsOf,
 } from "@holdfast/environment/internal";
-import { cancellable } from "@holdfast/object-store/internal";
 import { GONE } from "../endpoint/endpoint-parts.ts";
 import { changesOf, ITEM_HEADER_BYTES, sendItems } from "../endpoint/item-stream.ts";
 import { ObjectDescription, ObjectsBegin } from "../endpoint/object-stream.ts";

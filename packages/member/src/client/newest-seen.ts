@@ -6,6 +6,8 @@ export class DeviceRolledBackError extends HoldfastError<
   "ERR_HOLDFAST_DEVICE_ROLLED_BACK",
   { readonly term: bigint; readonly seen: bigint; readonly found: bigint }
 > {
+  static override readonly name: string = "DeviceRolledBackError";
+
   constructor(term: bigint, seen: bigint, found: bigint) {
     super(
       "ERR_HOLDFAST_DEVICE_ROLLED_BACK",

@@ -26,6 +26,8 @@ const CATEGORIES: Readonly<Record<VolumeEndpointErrorCode, ErrorCategory>> = {
 
 /** A transfer between volumes did not take effect. */
 export class VolumeEndpointError extends HoldfastError<VolumeEndpointErrorCode> {
+  static override readonly name: string = "VolumeEndpointError";
+
   constructor(code: VolumeEndpointErrorCode, message: string, options?: ErrorOptions) {
     super(code, CATEGORIES[code], message, {}, options);
   }

@@ -1,8 +1,7 @@
 /* A store with an origin (docs/copies/caches.md). Arguments have been checked before they arrive here. */
-import { HoldfastError, invariant, OriginError } from "@holdfast/environment";
+import { cancellable, hasCode, invariant, OriginError } from "@holdfast/environment/internal";
 import {
   type CacheStatus,
-  cancellable,
   type DeleteOptions,
   type FetchOptions,
   type FillOptions,
@@ -306,8 +305,4 @@ async function withNewestVersion<T>(work: () => Promise<T>): Promise<T> {
       if (!isOutdated || count === VERSIONS_MAX) throw error;
     }
   }
-}
-
-function hasCode(error: unknown, code: string): boolean {
-  return error instanceof HoldfastError && error.code === code;
 }

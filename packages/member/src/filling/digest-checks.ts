@@ -4,9 +4,8 @@
  * P8: a reader of a whole object gets its last bytes only if the digest matches. The readers of one member share the hashing, and the
  * server keeps the verdict, so later readers hash nothing.
  */
-import type { Cryptography } from "@holdfast/environment";
+import { cancellable, type Cryptography } from "@holdfast/environment/internal";
 import {
-  cancellable,
   type FetchOptions,
   type ObjectHead,
   type OpenObject,

@@ -21,6 +21,8 @@ const KINDS: Readonly<Record<string, FailureKind>> = {
 
 /** The bytes of an origin contradict the digest that it stated. */
 export class WrongDigestError extends OriginError {
+  static override readonly name: string = "WrongDigestError";
+
   constructor(name: string) {
     super(
       "ERR_HOLDFAST_ORIGIN_INVALID",

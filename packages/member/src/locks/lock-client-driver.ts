@@ -53,6 +53,8 @@ interface Wait {
 
 /** The refusal of a span. */
 class ObstructedError extends LockError {
+  static override readonly name: string = "ObstructedError";
+
   readonly obstacles: Uint8Array;
 
   constructor(obstacles: Uint8Array) {

@@ -4,6 +4,7 @@
 import {
   type Aborter,
   type BlockDevice,
+  cancellable,
   type Cancellation,
   type Clock,
   type Cryptography,
@@ -17,7 +18,6 @@ import {
 } from "@holdfast/environment/internal";
 import {
   BufferPool,
-  cancellable,
   checkStoreName,
   EXTENT_SEAL_BYTES_MAX,
   ExtentReader,

@@ -4,11 +4,10 @@
  * A signal stops an operation only before it is sent. Afterwards the caller must learn the outcome, which says who owns the blocks.
  */
 import type { Extent } from "@holdfast/alloc-extent";
-import { checkLive, Semaphore } from "@holdfast/environment/internal";
+import { cancellable, checkLive, Semaphore } from "@holdfast/environment/internal";
 import {
   AbandonDraftRequest,
   AdoptDraftRequest,
-  cancellable,
   DeleteObjectRequest,
   DropStoreRequest,
   KeepPage,

@@ -2,9 +2,8 @@
  * The pins of one member. A pin keeps the server from freeing an object that was deleted or replaced. A member gives a pin up only after
  * its request was answered, and reports all answered pins to each new server.
  */
-import type { Clock, Logger } from "@holdfast/environment";
+import { cancellable, type Clock, type Logger } from "@holdfast/environment/internal";
 import {
-  cancellable,
   ExtentMap,
   type ObjectHead,
   type ObjectPin,

@@ -1,9 +1,9 @@
 /*
  * A store without an origin. A cache builds on it. Arguments have been checked before they arrive here.
  */
+import { cancellable } from "@holdfast/environment/internal";
 import {
   type AppendOptions,
-  cancellable,
   type DeleteOptions,
   type ExtentReader,
   type FolderEntry,

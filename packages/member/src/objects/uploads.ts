@@ -5,18 +5,18 @@
  */
 import {
   BLOCK_BYTES,
+  cancellable,
   CancelledError,
   type Clock,
   type Cryptography,
   type Digest,
+  makeAborter,
   MIB,
   onAbort,
-  makeAborter,
   type Random,
   unlessAborted,
 } from "@holdfast/environment/internal";
 import {
-  cancellable,
   type ObjectAttributes,
   ObjectError,
   type ObjectExtent,

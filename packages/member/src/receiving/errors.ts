@@ -13,6 +13,8 @@ export type ReceiveErrorCode =
 
 /** A stream or a rollback cannot take effect. The dataset is as it was. */
 export class ReceiveError extends HoldfastError<ReceiveErrorCode, { readonly dataset: string }> {
+  static override readonly name: string = "ReceiveError";
+
   constructor(code: ReceiveErrorCode, dataset: string, reason: string) {
     super(
       code,

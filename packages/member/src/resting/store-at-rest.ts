@@ -14,6 +14,8 @@ import type { Key, KeyRange } from "@holdfast/wire-format";
 
 /** A write was attempted on a volume at rest. */
 export class ReadOnlyError extends HoldfastError<"ERR_HOLDFAST_READ_ONLY", Record<string, never>> {
+  static override readonly name: string = "ReadOnlyError";
+
   constructor() {
     super(
       "ERR_HOLDFAST_READ_ONLY",

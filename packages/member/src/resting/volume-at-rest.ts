@@ -76,6 +76,8 @@ import { type GrowthRoom, withGrowth } from "../with-growth.ts";
 
 /** A process has opened the volume that was at rest. Repeat the read through a server. */
 export class NoRestError extends HoldfastError<"ERR_HOLDFAST_NO_REST", Record<string, never>> {
+  static override readonly name: string = "NoRestError";
+
   constructor() {
     super(
       "ERR_HOLDFAST_NO_REST",

@@ -18,6 +18,8 @@ const CATEGORIES: Readonly<Record<StreamErrorCode, ErrorCategory>> = {
 
 /** A byte stream was incomplete or damaged. The bytes read before the error are not verified. */
 export class StreamError extends HoldfastError<StreamErrorCode, { readonly reason: string }> {
+  static override readonly name: string = "StreamError";
+
   /** @param reason - The other side's error code for `STREAM_FAILED`, else what happened. */
   constructor(code: StreamErrorCode, message: string, reason: string, options?: ErrorOptions) {
     super(code, CATEGORIES[code], message, { reason }, options);

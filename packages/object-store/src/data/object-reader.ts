@@ -1,11 +1,17 @@
 /*
  * Reads ranges of one version of an object: finds the extents, reads ahead, and decides what a failed check means.
  */
-import { type Aborter, checkLive, makeAborter, unlessAborted } from "@holdfast/environment/internal";
+import {
+  type Aborter,
+  cancellable,
+  checkLive,
+  makeAborter,
+  unlessAborted,
+  withAnySignal,
+} from "@holdfast/environment/internal";
 import type { FetchOptions, RangeOptions } from "../api.ts";
 import { ObjectDamagedError, ObjectError, type ObjectPlace } from "../errors.ts";
 import type { ObjectExtent } from "../protocol/records.ts";
-import { cancellable, withAnySignal } from "./cancellable.ts";
 import { type ExtentMap, isSameExtent } from "./extent-map.ts";
 import { type ExtentReader, type Sink, WINDOW_BYTES, windowEnd } from "./extent-reader.ts";
 

@@ -4,14 +4,7 @@
  * The member keeps a scan until its last answer. One that ends earlier is closed there: by `return`, by its signal, or when its generator is
  * collected as garbage.
  */
-import {
-  checkLive,
-  type Clock,
-  copyBytes,
-  HoldfastError,
-  onAbort,
-  sleep,
-} from "@holdfast/environment/internal";
+import { checkLive, type Clock, copyBytes, hasCode, onAbort, sleep } from "@holdfast/environment/internal";
 import type { Entry } from "@holdfast/item-store";
 import { SCAN_PATIENCE_MS } from "../limits.ts";
 import type { PageRange, ScanPage } from "../messages/item-messages.ts";
@@ -144,8 +137,4 @@ function closerOf(close: () => void, signal: AbortSignal | undefined): () => voi
     unwatch();
     once();
   };
-}
-
-function hasCode(error: unknown, code: string): boolean {
-  return error instanceof HoldfastError && error.code === code;
 }

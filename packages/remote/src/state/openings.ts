@@ -13,6 +13,8 @@ const KEPT_MAX = 256;
 
 /** A client has opened a dataset under a name that now leads to another one. */
 class ReplacedError extends HoldfastError<"ERR_HOLDFAST_DATASET_DESTROYED", { readonly dataset: string }> {
+  static override readonly name: string = "ReplacedError";
+
   constructor(dataset: string) {
     const message = `the dataset that was opened as "${dataset}" has been renamed or destroyed, and this call wrote nothing; open it again`;
     super("ERR_HOLDFAST_DATASET_DESTROYED", "usage", message, { dataset });

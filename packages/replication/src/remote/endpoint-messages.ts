@@ -10,8 +10,10 @@ import {
   described,
   type ErrorCategory,
   type Facts,
+  fromPlain,
   HoldfastError,
-  isError,
+  type PlainError,
+  toPlain,
   type TransferStep,
   utf8,
   type WantedObject,
@@ -62,8 +64,10 @@ export type EndpointCall =
 
 /** An error at the other end, with its own code. */
 export class RemoteError extends HoldfastError {
-  constructor({ code, category, message }: RemoteFailure) {
-    super(code, category, message, {} satisfies Facts);
+  static override readonly name: string = "RemoteError";
+
+  constructor({ code, category, message, facts = {} }: RemoteFailure) {
+    super(code, category, message, facts);
   }
 }
 
@@ -71,6 +75,7 @@ interface RemoteFailure {
   readonly code: string;
   readonly category: ErrorCategory;
   readonly message: string;
+  readonly facts?: Facts;
 }
 
 const categories: ReadonlySet<unknown> = new Set<ErrorCategory>([
@@ -115,28 +120,34 @@ function revived(this: object, key: string, part: unknown): unknown {
 
 /** An answer that tells an error. Messages go along: who may call may know why it did not work. */
 export function encodeFailure(error: unknown): Uint8Array {
-  const known = error instanceof HoldfastError;
-  return encodeMessage({
-    error: {
-      code: known ? error.code : "ERR_HOLDFAST_REPLICATION_PEER",
-      category: known ? error.category : "io",
-      message: isError(error) ? error.message : String(error),
-    },
-  });
+  const plain = toPlain(error);
+  const unknown = plain.code === undefined && { code: "ERR_HOLDFAST_REPLICATION_PEER", category: "io" };
+  return encodeMessage({ error: { ...plain, ...unknown } });
 }
 
 /** What an answer gives. @throws RemoteError if it tells an error. */
 export function decodeAnswer(bytes: Uint8Array): unknown {
   const { error, value } = decodeMessage(bytes);
   if (error === undefined) return value;
-  if (
-    !isRecord(error) ||
-    typeof error["code"] !== "string" ||
-    typeof error["message"] !== "string" ||
-    !categories.has(error["category"])
-  )
-    throw unexpected("the error", "one with a code, a category and a message", error);
-  throw new RemoteError(error as unknown as RemoteFailure);
+  // Earlier releases send only a code, a category and a message.
+  const plain = { isOfType: false, classes: [], facts: [], fields: [], ...(isRecord(error) && error) };
+  if (!isPlainError(plain)) throw unexpected("the error", "one with a code, a category and a message", error);
+  throw fromPlain(
+    { ...plain, classes: [RemoteError.name, ...plain.classes] },
+    (details) => new RemoteError(details),
+  );
+}
+
+function isPlainError(value: object): value is PlainError {
+  const { code, category, message, classes, facts, fields }: Partial<Record<string, unknown>> = { ...value };
+  const isFact = (fact: unknown): boolean =>
+    isRecord(fact) && isTextList([fact["name"], fact["type"], fact["text"]]);
+  return (
+    isTextList([code, message]) &&
+    categories.has(category) &&
+    isTextList(classes) &&
+    [facts, fields].every((list) => Array.isArray(list) && list.every(isFact))
+  );
 }
 
 /** Refuses what describes no dataset. */

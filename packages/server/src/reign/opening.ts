@@ -16,6 +16,8 @@ import {
 
 /** No extent is set aside for another server. */
 export class NoSpareError extends HoldfastError<"ERR_HOLDFAST_NO_SPARE", { readonly term: bigint }> {
+  static override readonly name: string = "NoSpareError";
+
   /** @param remedy - What an operator can do. */
   constructor(term: bigint, remedy: string = fenceRemedy()) {
     super(

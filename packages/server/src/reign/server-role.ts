@@ -115,6 +115,8 @@ export class ServerStoppedError extends HoldfastError<
   "ERR_HOLDFAST_SERVER_STOPPED",
   { readonly term: bigint }
 > {
+  static override readonly name: string = "ServerStoppedError";
+
   constructor(term: bigint) {
     super("ERR_HOLDFAST_SERVER_STOPPED", "retry", `the server of term ${term} stopped`, { term });
   }

@@ -6,6 +6,8 @@ import { RefusedError } from "../refusals.ts";
 
 /** Undoes a change like any refusal, but is answered with the name of the dataset. */
 export class ProblemError extends RefusedError {
+  static override readonly name: string = "ProblemError";
+
   readonly problem: SnapshotProblem;
 
   constructor(reason: keyof typeof SnapshotRefusal, dataset?: { readonly name: string }, detail = "") {

@@ -71,6 +71,8 @@ export class NotGrantedError extends HoldfastError<
   "ERR_HOLDFAST_NOT_GRANTED",
   { readonly rid: bigint; readonly start: bigint; readonly lengthBlocks: number }
 > {
+  static override readonly name: string = "NotGrantedError";
+
   constructor(rid: bigint, extent: StoredExtent) {
     super(
       "ERR_HOLDFAST_NOT_GRANTED",

@@ -15,7 +15,7 @@ import { lstat, mkdir, readdir, realpath, rmdir, stat, unlink, writeFile } from 
 import { tmpdir } from "node:os";
 import { basename, dirname, join } from "node:path";
 import { devicePath } from "@holdfast/block-device/internal";
-import { HoldfastError, isError } from "@holdfast/environment";
+import { codeOf, HoldfastError, isError } from "@holdfast/environment/internal";
 import { wallClockMs } from "@holdfast/environment/real-time";
 import { nodeRandom, nodeTransport } from "@holdfast/platform-node";
 import { currentHost } from "@holdfast/host";
@@ -35,6 +35,8 @@ export class SocketDirectoryError extends HoldfastError<
   "ERR_HOLDFAST_SOCKET_DIRECTORY",
   { readonly directory: string }
 > {
+  static override readonly name: string = "SocketDirectoryError";
+
   constructor(directory: string, reason: string, options?: ErrorOptions) {
     super(
       "ERR_HOLDFAST_SOCKET_DIRECTORY",
@@ -227,8 +229,4 @@ async function namesIn(directory: string): Promise<readonly string[]> {
     if (["ENOENT", "ENOTDIR", "EACCES"].includes(codeOf(error) ?? "")) return [];
     throw error;
   }
-}
-
-function codeOf(error: unknown): string | undefined {
-  return isError(error) && "code" in error ? String(error.code) : undefined;
 }

@@ -53,6 +53,8 @@ const SAMPLE_COUNT = 3;
 
 /** An import that stopped before the end of its source. It has the cause and the number of imported records. */
 export class ImportEndedError extends HoldfastError<string, { readonly records: number }> {
+  static override readonly name: string = "ImportEndedError";
+
   constructor(cause: HoldfastError, records: number) {
     const least = cause.code === "ERR_HOLDFAST_INTERRUPTED" ? "at least " : "";
     const message = `${cause.message}; imported before it: ${least}${records}`;

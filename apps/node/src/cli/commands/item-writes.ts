@@ -38,6 +38,8 @@ const NOTHING_DONE: ReadonlySet<string> = new Set([
 ]);
 
 class UnansweredError extends HoldfastError<"ERR_HOLDFAST_OUTCOME_UNKNOWN", Record<string, never>> {
+  static override readonly name: string = "UnansweredError";
+
   constructor(cause: { readonly code: string }) {
     const message = `the write was sent and ended with ${cause.code}, so it may have happened: read the key before you repeat it`;
     super("ERR_HOLDFAST_OUTCOME_UNKNOWN", "io", message, {}, { cause });

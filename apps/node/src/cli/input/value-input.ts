@@ -8,6 +8,8 @@ import { bytesOf } from "../../text/typed-words.ts";
 const COUNTED_BYTES_MAX = 64 * 1024 * 1024;
 
 class EndlessValueError extends HoldfastError<ValueTooLongError["code"], Record<string, never>> {
+  static override readonly name: string = "EndlessValueError";
+
   constructor(bytesMax: number) {
     const message = `a value has at most ${bytesMax} bytes, this one has more than ${COUNTED_BYTES_MAX}: store it with "holdfast object put"`;
     super("ERR_HOLDFAST_VALUE_TOO_LONG", "usage", message, {});

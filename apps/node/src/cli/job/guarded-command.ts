@@ -29,6 +29,8 @@ export class CommandStartError extends HoldfastError<
   "ERR_HOLDFAST_COMMAND_START",
   { readonly exitCode: number }
 > {
+  static override readonly name: string = "CommandStartError";
+
   constructor(program: string, cause: unknown) {
     const isMissing = codeOf(cause) === "ENOENT";
     const message = `cannot run ${program}: ${isMissing ? "there is no such program" : `it cannot be executed (${codeOf(cause)})`}`;

@@ -35,6 +35,8 @@ const WAKE_SIGNAL = "SIGUSR2";
 
 /** A run that could not begin, or was ended: the error of its job, with the job's name. */
 export class JobFailedError extends HoldfastError {
+  static override readonly name: string = "JobFailedError";
+
   constructor(job: string, cause: HoldfastError) {
     super(cause.code, cause.category, `${job}: ${cause.message}`, { ...cause.facts, job }, { cause });
   }

@@ -1,8 +1,7 @@
 /* A watch for an adapter. A framework cannot be told that its watch has failed, so the process warns, and the watch begins again. */
-import { type Deferred, deferred, isError, sleep } from "@holdfast/environment/internal";
+import { deferred, type Deferred, hasCode, isError, sleep } from "@holdfast/environment/internal";
 import type { WatchEvent } from "@holdfast/item-store";
 import { nodeClock } from "@holdfast/platform-node";
-import { hasCode } from "../../text/errors.ts";
 import type { OwnItems } from "./own-items.ts";
 
 const PAUSE_MS = 1000;

@@ -7,7 +7,7 @@
 import { Buffer } from "node:buffer";
 import { randomUUID } from "node:crypto";
 import { types } from "node:util";
-import { copyBytes, isError } from "@holdfast/environment/internal";
+import { copyBytes, hasCode, isError } from "@holdfast/environment/internal";
 import type { WatchEvent } from "@holdfast/item-store";
 import {
   type Adapter,
@@ -16,7 +16,6 @@ import {
   type ClusterResponse,
   MessageType,
 } from "socket.io-adapter";
-import { hasCode } from "../../text/errors.ts";
 import { AdapterWatch } from "./adapter-watch.ts";
 import { OwnItems } from "./own-items.ts";
 import { argumentsOf, type OtherOptions, type Source, SOURCE_OPTIONS, type SourceOptions } from "./source.ts";

@@ -11,6 +11,8 @@ export type FullFacts = {
 
 /** A write does not fit the limit of its dataset. Nothing of it was written. */
 export class DatasetFullError extends HoldfastError<"ERR_HOLDFAST_DATASET_FULL", FullFacts> {
+  static override readonly name: string = "DatasetFullError";
+
   constructor(facts: FullFacts) {
     const { dataset, limitBytes, neededBytes } = facts;
     const advice = neededBytes > limitBytes ? "write less at once" : "delete items";

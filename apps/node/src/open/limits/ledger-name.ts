@@ -1,5 +1,5 @@
 /* A ledger is a child of its dataset, so renames, backups and recursive replication take it along. */
-import { hasCode } from "../../text/errors.ts";
+import { hasCode } from "@holdfast/environment/internal";
 import type { Volume } from "../../volume/volume.ts";
 
 const SUFFIX = "/holdfast.limit";

@@ -4,8 +4,8 @@
  * Its calls are parts of calls that have their place in the line, and that a closing handle waits for. So they have a line of their own, and
  * a scope that never closes.
  */
+import { hasCode } from "@holdfast/environment/internal";
 import { nodeClock } from "@holdfast/platform-node";
-import { hasCode } from "../../text/errors.ts";
 import { transactWithin, useReserve } from "../transaction.ts";
 import type { ItemsParts, Transaction, Within } from "../transaction-types.ts";
 import { ageRowOf, agree, Entries, type Entry, type Measure, measure } from "./entries.ts";

@@ -1,6 +1,6 @@
 /* Finds the limit of a dataset that is being opened, or gives it one. A dataset without a ledger has none, and costs nothing more. */
+import { hasCode } from "@holdfast/environment/internal";
 import { type Codec, isDatasetName } from "@holdfast/item-store/internal";
-import { hasCode } from "../../text/errors.ts";
 import { encodingOf, type ItemsOptions } from "../options.ts";
 import { CallLine } from "../order/call-line.ts";
 import { Scope } from "../scope.ts";

@@ -4,7 +4,7 @@
  * A write that waits for space holds up the queue until it is refused. If a program kept adding to a full database, the workers would get
  * one step between two refusals, although only they make room. So after a refusal the producer backs off while they have jobs.
  */
-import { checkLive, type Gathering, KIB, sleep } from "@holdfast/environment/internal";
+import { checkLive, type Gathering, hasCode, KIB, sleep } from "@holdfast/environment/internal";
 import {
   bytesIn,
   type Change,
@@ -17,7 +17,6 @@ import {
   TAIL_KEY,
 } from "@holdfast/job-queue/internal";
 import { nodeClock } from "@holdfast/platform-node";
-import { hasCode } from "../../text/errors.ts";
 import { SHORTAGES } from "../errors.ts";
 import { Items } from "../items.ts";
 import { CallLine, Lanes } from "../order/call-line.ts";

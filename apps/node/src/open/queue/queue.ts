@@ -1,5 +1,6 @@
 /* The handle of a job queue. A queue is a dataset below "queues"; the package job-queue has its records and their changes. */
 import {
+  cancellable,
   checkFunction,
   checkLive,
   type SignalOptions,
@@ -30,7 +31,6 @@ import {
   TAIL_KEY,
   type NewJob,
 } from "@holdfast/job-queue/internal";
-import { cancellable } from "@holdfast/object-store/internal";
 import { Items } from "../items.ts";
 import { jsonTextOf } from "../json-text.ts";
 import { openItems } from "../open-dataset.ts";

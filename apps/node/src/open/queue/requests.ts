@@ -1,7 +1,7 @@
 /* The requests of a queue under `open`. They go on under the next membership, and on a larger volume. */
+import { hasCode } from "@holdfast/environment/internal";
 import { type Ask, askQueue, REPEATABLE_VERBS } from "@holdfast/job-queue/internal";
 import { nodeClock } from "@holdfast/platform-node";
-import { hasCode } from "../../text/errors.ts";
 import { SHORTAGES } from "../errors.ts";
 import { change } from "../remedies.ts";
 import type { DatasetParts } from "../transaction-types.ts";

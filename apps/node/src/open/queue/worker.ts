@@ -7,6 +7,7 @@
 import {
   type Cancel,
   doublingPause,
+  hasCode,
   onAbort,
   type SignalOptions,
   sleep,
@@ -15,7 +16,6 @@ import { queueMicrotask } from "@holdfast/environment/real-time";
 import type { Waker } from "@holdfast/item-store/internal";
 import type { Ask, StepRequest } from "@holdfast/job-queue/internal";
 import { nodeClock } from "@holdfast/platform-node";
-import { hasCode } from "../../text/errors.ts";
 import { Items } from "../items.ts";
 import { onlySignal } from "../options.ts";
 import { CallLine } from "../order/call-line.ts";

@@ -6,6 +6,8 @@ export class FenceSetupError extends HoldfastError<
   "ERR_HOLDFAST_FENCE_SETUP",
   { readonly problem: string; readonly remedy: string }
 > {
+  static override readonly name: string = "FenceSetupError";
+
   constructor(facts: { readonly problem: string; readonly remedy: string }, options?: ErrorOptions) {
     const { problem, remedy } = facts;
     const message = visible(`the fence cannot work: ${problem}; ${remedy}`);

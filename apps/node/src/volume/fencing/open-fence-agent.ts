@@ -7,6 +7,8 @@ import { checkFencesWork } from "./fence-setup-error.ts";
 
 /** This process cannot run the fence agent. It is reported at the start, before the agent is needed. */
 export class FenceAgentError extends HoldfastError<"ERR_HOLDFAST_FENCE_AGENT", { readonly path: string }> {
+  static override readonly name: string = "FenceAgentError";
+
   constructor(path: string, cause: unknown) {
     super(
       "ERR_HOLDFAST_FENCE_AGENT",

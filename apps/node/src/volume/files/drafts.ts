@@ -7,9 +7,9 @@
 import { randomUUID } from "node:crypto";
 import { rm } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
+import { hasCode } from "@holdfast/environment/internal";
 import { devicePath, readFolder, realPath } from "@holdfast/block-device/internal";
 import { nodeClock } from "@holdfast/platform-node";
-import { hasCode } from "../../text/errors.ts";
 import { VOLUME_NAME } from "./volume-in-folder.ts";
 
 const DRAFT_PREFIX = ".holdfast-draft-";

@@ -2,8 +2,8 @@
 import type { Stats } from "node:fs";
 import { mkdir, open, readdir, stat } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
+import { hasCode } from "@holdfast/environment/internal";
 import { currentHost } from "@holdfast/host";
-import { hasCode } from "../../text/errors.ts";
 import { handOver } from "./ownership.ts";
 import { VOLUME_NAME } from "./volume-in-folder.ts";
 

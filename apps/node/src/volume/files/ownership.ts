@@ -2,7 +2,7 @@
 import { constants } from "node:fs";
 import { open, readdir, stat } from "node:fs/promises";
 import { dirname } from "node:path";
-import { hasCode } from "../../text/errors.ts";
+import { hasCode } from "@holdfast/environment/internal";
 
 const ROOT = 0;
 

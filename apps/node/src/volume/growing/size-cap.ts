@@ -2,8 +2,7 @@
 import { randomUUID } from "node:crypto";
 import { rename, rm } from "node:fs/promises";
 import { readTextFile } from "@holdfast/block-device/internal";
-import { isError, visible } from "@holdfast/environment";
-import { hasCode } from "../../text/errors.ts";
+import { hasCode, isError, visible } from "@holdfast/environment/internal";
 import { writeNewFile } from "../files/folders.ts";
 
 /** The file of the record. @param volumePath - Without symbolic links. */

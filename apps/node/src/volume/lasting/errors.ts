@@ -11,6 +11,8 @@ const DEVICE_TROUBLES: ReadonlySet<string> = new Set([
 
 /** This process is not a member at the moment, and is reopening the volume. */
 export class ReopeningError extends HoldfastError<"ERR_HOLDFAST_REOPENING", Record<string, never>> {
+  static override readonly name: string = "ReopeningError";
+
   constructor(reason: Error) {
     super(
       "ERR_HOLDFAST_REOPENING",

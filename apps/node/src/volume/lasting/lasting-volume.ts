@@ -9,6 +9,7 @@
  */
 import {
   type Cancel,
+  cancellable,
   type Deferred,
   deferred,
   isDeviceFenced,
@@ -17,7 +18,6 @@ import {
 } from "@holdfast/environment/internal";
 import type { CloseOptions, Receipts } from "@holdfast/member";
 import { ClosedError, EvictedError } from "@holdfast/volume";
-import { cancellable } from "@holdfast/object-store/internal";
 import { nodeClock } from "@holdfast/platform-node";
 import type { Volume } from "../volume.ts";
 import { isOfDevice, ReopeningError } from "./errors.ts";

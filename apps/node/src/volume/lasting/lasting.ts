@@ -3,8 +3,7 @@
  *
  * The caller chooses the method for its kind of work, because the kind decides what to do if the membership ends during the work.
  */
-import type { Cancel } from "@holdfast/environment";
-import { cancellable } from "@holdfast/object-store/internal";
+import { type Cancel, cancellable } from "@holdfast/environment/internal";
 import type { Membership } from "./membership.ts";
 
 /** A handle and its membership. */

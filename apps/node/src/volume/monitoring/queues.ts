@@ -1,10 +1,9 @@
 /* The queues of a volume, for `status`, the page and the metrics. */
-import { HoldfastError, isError } from "@holdfast/environment/internal";
+import { hasCode, HoldfastError, isError } from "@holdfast/environment/internal";
 import { wallClockMs } from "@holdfast/environment/real-time";
 import { type TextReads, textReadsOf } from "@holdfast/item-store/internal";
 import { QUEUES_DATASET, type QueueSummary, summaryOf } from "@holdfast/job-queue/internal";
 import type { Member } from "@holdfast/member";
-import { hasCode } from "../../text/errors.ts";
 
 /** A queue and its jobs. */
 export interface QueueStatus extends QueueSummary {

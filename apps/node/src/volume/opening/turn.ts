@@ -8,9 +8,8 @@
 import { lstat, lutimes, readlink, rm, symlink } from "node:fs/promises";
 import { availableParallelism } from "node:os";
 import { dirname, join } from "node:path";
-import { type Cancel, checkLive, sleep } from "@holdfast/environment/internal";
+import { type Cancel, checkLive, hasCode, sleep } from "@holdfast/environment/internal";
 import { backgroundClock, nodeClock, nodeRandom } from "@holdfast/platform-node/internal";
-import { hasCode } from "../../text/errors.ts";
 import type { OpenVolumeOptions } from "./options.ts";
 
 /** A turn is a symbolic link to "PID-TIME", which one system call creates atomically. */

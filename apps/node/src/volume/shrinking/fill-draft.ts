@@ -1,8 +1,7 @@
 /* Copies a volume into a new file, which begins as small as may be enough and grows whenever the copy finds no room. */
-import { BLOCK_BYTES, HoldfastError, invariant, OWNER_MODE } from "@holdfast/environment/internal";
+import { BLOCK_BYTES, hasCode, HoldfastError, invariant, OWNER_MODE } from "@holdfast/environment/internal";
 import type { Member, VolumeCopy } from "@holdfast/member/internal";
 import { formatVolume } from "@holdfast/volume";
-import { hasCode } from "../../text/errors.ts";
 import { FIRST_SIZE_BYTES } from "../growing/growth-room.ts";
 import { makeVolumeBy } from "../make-volume.ts";
 import { openByPlan } from "../open-volume.ts";

@@ -39,6 +39,8 @@ const LOOK_EVERY_MS = 50;
 
 /** Another process has the database open. */
 class InUseError extends HoldfastError<"ERR_HOLDFAST_IN_USE", { readonly location: string }> {
+  static override readonly name: string = "InUseError";
+
   constructor(location: string, options?: ErrorOptions) {
     const message = `${location} is in use, and was left as it is: stop its processes, and shrink it again`;
     super("ERR_HOLDFAST_IN_USE", "conflict", message, { location }, options);

@@ -46,6 +46,8 @@ export class TargetAbsentError extends HoldfastError<
   "ERR_HOLDFAST_REPLICATION_TARGET_ABSENT",
   { readonly job: string; readonly mountPoint: string }
 > {
+  static override readonly name: string = "TargetAbsentError";
+
   constructor(job: ReplicationJob, known: KnownTarget, missingFolder?: string) {
     const { id } = known;
     const mountPoint = missingFolder ?? known.mountPoint ?? "";

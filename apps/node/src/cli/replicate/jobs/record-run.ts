@@ -11,6 +11,8 @@ import { type JobPorts, type JobReport, type JobRunOptions, runJob } from "./run
 
 /** Another process runs this job. */
 export class JobBusyError extends HoldfastError<"ERR_HOLDFAST_REPLICATION_BUSY", { readonly job: string }> {
+  static override readonly name: string = "JobBusyError";
+
   constructor(job: string, advice: string = "wait until it ends, or give this one another name with --job") {
     super(
       "ERR_HOLDFAST_REPLICATION_BUSY",

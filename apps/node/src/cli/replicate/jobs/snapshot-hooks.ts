@@ -34,6 +34,8 @@ const STDERR_BYTES_MAX = 2048;
 
 /** A hook has failed. The message leaves out the command, which may have a password. */
 class HookError extends HoldfastError<"ERR_HOLDFAST_REPLICATION_HOOK", Record<string, never>> {
+  static override readonly name: string = "HookError";
+
   constructor(message: string, options?: ErrorOptions) {
     super("ERR_HOLDFAST_REPLICATION_HOOK", "io", message, {}, options);
   }

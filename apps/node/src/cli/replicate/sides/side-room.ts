@@ -3,6 +3,7 @@ import { stat } from "node:fs/promises";
 import { devicePath } from "@holdfast/block-device/internal";
 import {
   blockOffset,
+  hasCode,
   HoldfastError,
   MIB,
   pathOperand,
@@ -11,13 +12,14 @@ import {
 import { GROWTH_BLOCKS_MIN } from "@holdfast/volume/internal";
 import { growDevice } from "../../../volume/growing/grow-device.ts";
 import { volumeSizeOf } from "../../../volume/growing/volume-size.ts";
-import { hasCode } from "../../../text/errors.ts";
 import { LONGEST_SHARE } from "../../../open/growth.ts";
 import { superOf } from "../../../volume/files/super-of.ts";
 import type { SideCalls } from "./side-membership.ts";
 
 /** An out-of-space error with its original code, and with the remedy. */
 class SmallTargetError extends HoldfastError {
+  static override readonly name: string = "SmallTargetError";
+
   constructor(cause: HoldfastError, message: string) {
     super(cause.code, cause.category, message, cause.facts, { cause });
   }

@@ -31,6 +31,8 @@ export interface SshSide {
 
 /** The ssh client could not connect, or the other side has no `holdfast`. */
 export class SshError extends HoldfastError<"ERR_HOLDFAST_SSH", { readonly host: string }> {
+  static override readonly name: string = "SshError";
+
   constructor(host: string, reason: string, options?: ErrorOptions) {
     super("ERR_HOLDFAST_SSH", "retry", `${host} can't be reached by ssh: ${reason}`, { host }, options);
   }
@@ -38,6 +40,8 @@ export class SshError extends HoldfastError<"ERR_HOLDFAST_SSH", { readonly host:
 
 /** Text came before the first bytes of `holdfast`. It will come again, so no retry helps. */
 class LoginOutputError extends HoldfastError<"ERR_HOLDFAST_SSH", { readonly host: string }> {
+  static override readonly name: string = "LoginOutputError";
+
   constructor(host: string, output: string) {
     const [line = ""] = output.trim().split(/\r?\n/, 1);
     const message = `the login shell on ${host} prints "${visible(line.slice(0, SHOWN_LENGTH_MAX))}" before holdfast starts: make its startup files, such as ~/.bashrc, print nothing unless the shell is interactive`;

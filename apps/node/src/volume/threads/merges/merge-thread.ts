@@ -11,12 +11,12 @@ import {
   type BlockDevice,
   CancelledError,
   checkLive,
-  type Deferred,
   deferred,
+  type Deferred,
+  fromPlain,
   onAbort,
   Semaphore,
 } from "@holdfast/environment/internal";
-import { RelayedError } from "../relayed-error.ts";
 import {
   bytesOf,
   type DeviceRequest,
@@ -111,7 +111,7 @@ export class MergeThread {
   #receive(message: FromThread): void {
     this.#hasSpoken = true;
     if (message.type === "done") return this.#end(message.merge, message.result);
-    if (message.type === "failed") return this.#fail(message.merge, new RelayedError(message.error));
+    if (message.type === "failed") return this.#fail(message.merge, fromPlain(message.error));
     const merge = this.#merges.get(message.merge);
     if (merge === undefined) return this.#send({ type: "refused", slot: message.slot });
     const serve = (): Promise<void> => this.#serve(merge, message);

@@ -11,10 +11,10 @@ import {
   HoldfastError,
   invariant,
   Semaphore,
+  toPlain,
 } from "@holdfast/environment/internal";
 import { setImmediate } from "@holdfast/environment/real-time";
 import { nodeClock } from "@holdfast/platform-node";
-import { detailsOf } from "../relayed-error.ts";
 import {
   bytesOf,
   type DeviceRequest,
@@ -45,7 +45,7 @@ async function run(order: MergeOrder): Promise<void> {
     send({ type: "done", merge, result });
   } catch (error) {
     if (!(error instanceof HoldfastError)) throw error;
-    send({ type: "failed", merge, error: detailsOf(error) });
+    send({ type: "failed", merge, error: toPlain(error) });
   }
 }
 

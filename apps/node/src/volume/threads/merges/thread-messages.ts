@@ -5,8 +5,7 @@
  * belongs to the member from the request to its answer, and to the merge thread at all other times.
  */
 import type { CompactionJob, CompactionPorts, CompactionResult } from "@holdfast/compaction";
-import type { BlockDevice } from "@holdfast/environment";
-import type { ErrorDetails } from "../relayed-error.ts";
+import { type BlockDevice, type PlainError } from "@holdfast/environment/internal";
 
 /** Bytes of a slot. The member's event loop copies this many at a time, in about a tenth of a millisecond. */
 export const SLOT_BYTES = 524_288;
@@ -39,7 +38,7 @@ export type ToThread = MergeOrder | { readonly type: "served" | "refused"; reado
 export type FromThread =
   | DeviceRequest
   | { readonly type: "done"; readonly merge: number; readonly result: CompactionResult }
-  | { readonly type: "failed"; readonly merge: number; readonly error: ErrorDetails };
+  | { readonly type: "failed"; readonly merge: number; readonly error: PlainError };
 
 /** The bytes of a request in the shared memory. */
 export function bytesOf(memory: SharedArrayBuffer, { slot, lengthBytes }: DeviceRequest): Uint8Array {

@@ -1,7 +1,13 @@
 /* The messages between a process and its server's thread. Everything else passes between their members, as between any two. */
-import { type FenceScope, HoldfastError, isError } from "@holdfast/environment";
+import {
+  type FenceScope,
+  fromPlain,
+  HoldfastError,
+  isError,
+  type PlainError,
+  toPlain,
+} from "@holdfast/environment/internal";
 import type { MemberSettings } from "../../node-member.ts";
-import { detailsOf, type ErrorDetails, RelayedError } from "../relayed-error.ts";
 
 /** The volume, and the settings that the deputy shares with its principal. */
 export interface DeputySettings {
@@ -23,8 +29,8 @@ export type ToDeputy =
   | { readonly type: "open"; readonly rid: bigint; readonly settings: DeputySettings }
   | { readonly type: "expect-role" | "close" };
 
-/** An error in a message. */
-export type PackedError = { readonly details: ErrorDetails } | { readonly plain: Error };
+/** An error in a message. A bug stays an `Error`, to keep its stack. */
+export type PackedError = PlainError | Error;
 
 /** A message of the thread. After `refused` it takes another `open`. */
 export type FromDeputy =
@@ -40,14 +46,14 @@ export type FromDeputy =
 
 /** An error in a form that survives a message. */
 export function packError(error: unknown): PackedError {
-  if (error instanceof HoldfastError) return { details: detailsOf(error) };
+  if (error instanceof HoldfastError) return toPlain(error);
   // Its cause may be anything.
   const plain = new Error(isError(error) ? error.message : String(error));
   if (isError(error) && error.stack !== undefined) plain.stack = error.stack;
-  return { plain };
+  return plain;
 }
 
-/** The error that {@link packError} was given, without its class and cause. */
+/** The error that {@link packError} was given, without its cause. */
 export function unpackError(packed: PackedError): Error {
-  return "details" in packed ? new RelayedError(packed.details) : packed.plain;
+  return isError(packed) ? packed : fromPlain(packed);
 }

@@ -1,7 +1,7 @@
 /* Finds the processes that have a file open for writing, in /proc. */
 import { type BigIntStats, constants } from "node:fs";
 import { lstat, readdir, readlink, stat } from "node:fs/promises";
-import { isError } from "@holdfast/environment/internal";
+import { hasCode } from "@holdfast/environment/internal";
 
 /** The processes that may write to a file. */
 export interface FileWriters {
@@ -56,9 +56,4 @@ function unlessGone<T>(looking: Promise<T>): Promise<T | undefined> {
     if (hasCode(error, "ENOENT", "ESRCH")) return undefined;
     throw error;
   });
-}
-
-/** True for an error of the system with one of these names. */
-export function hasCode(error: unknown, ...codes: readonly string[]): boolean {
-  return isError(error) && "code" in error && codes.includes(String(error.code));
 }

@@ -2,10 +2,11 @@
 import { constants } from "node:fs";
 import { open, readFile, readlink, realpath, stat } from "node:fs/promises";
 import { basename, dirname } from "node:path";
+import { hasCode } from "@holdfast/environment/internal";
 import { devicePath, type OpenedBlockDevice } from "@holdfast/block-device/internal";
 import { FenceSetupError } from "../../fence-setup-error.ts";
 import { runProgram } from "../run-program.ts";
-import { findWriters, hasCode } from "./file-writers.ts";
+import { findWriters } from "./file-writers.ts";
 import { NvmeDisk } from "./nvme-disk.ts";
 import type { Obstacle, ReservingHost } from "./reservation-fence.ts";
 import type { ReservedDisk, RunTool } from "./reserved-disk.ts";

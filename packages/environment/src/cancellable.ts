@@ -1,4 +1,7 @@
-import { CancelledError, makeAborter, onAbort, unlessAborted } from "@holdfast/environment/internal";
+import { CancelledError } from "./holdfast-error.ts";
+import { onAbort } from "./on-abort.ts";
+import { unlessAborted } from "./on-abort.ts";
+import { makeAborter } from "./web-globals.ts";
 
 /** Waits for `work` unless the caller cancels. `what` names the work in the {@link CancelledError}. */
 export function cancellable<T>(work: Promise<T>, signal: AbortSignal | undefined, what: string): Promise<T> {
