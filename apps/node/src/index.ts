@@ -264,7 +264,7 @@ export { DatasetFullError } from "./open/limits/errors.ts";
 export type { DatasetUsage } from "./open/transaction-types.ts";
 export type { DatabaseLock, Lead } from "./open/database-lock.ts";
 export type { LeadOptions, TakeLockOptions } from "./open/locks.ts";
-export { CallLine, type CallKeys, Lanes, type ReadTurn } from "./open/order/call-line.ts";
+export { CallLine, type CallKeys, WriteLanes, type ReadTurn } from "./open/order/call-line.ts";
 export type { Objects, ObjectsOptions } from "./open/objects.ts";
 export { open } from "./open/open.ts";
 export type {

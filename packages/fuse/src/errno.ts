@@ -4,7 +4,7 @@ import { constants } from "node:os";
 export type Errno = keyof typeof constants.errno;
 
 /** An outcome that is meant for the calling program, and needs no further log line. */
-export class Refusal extends Error {
+export class ErrnoRefusal extends Error {
   readonly code: Errno;
 
   constructor(code: Errno) {

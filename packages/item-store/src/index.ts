@@ -1,5 +1,5 @@
-export { CACHE_BYTES_MIN, type CacheLimits, OPEN_SEGMENTS_MAX } from "./cache-budget.ts";
-export type { LostItems } from "./damage/lost-items.ts";
+export { CACHE_BYTES_MIN, type CacheLimits, OPEN_SEGMENTS_MAX } from "./caching/cache-budget.ts";
+export type { LostItems } from "./errors/lost-items.ts";
 export type {
   AnyChange,
   AnyDataset,
@@ -8,7 +8,7 @@ export type {
   ViewChange,
 } from "./datasets/any-dataset.ts";
 export type { VolumeChange } from "./datasets/changes.ts";
-export { DatasetReadOnlyError, type DatasetStateCode, DatasetStateError } from "./datasets/dataset-errors.ts";
+export { DatasetReadOnlyError, type DatasetStateCode, DatasetStateError } from "./errors/dataset-errors.ts";
 export type {
   CreateDatasetOptions,
   AllocateIdsOptions,
@@ -19,18 +19,18 @@ export type {
   DestroyDatasetOptions,
   RenameDatasetOptions,
   WriteBan,
-} from "./datasets/dataset-info.ts";
-export {
-  type Bytes,
-  type Change,
-  Dataset,
-  DatasetError,
-  type ScanOptions as DatasetScanOptions,
-  type DatasetTransaction,
-  type Entry,
-} from "./datasets/dataset.ts";
-export type { DatasetDirectory, DatasetEditor, OpenedDataset } from "./datasets/directory.ts";
-export { DatasetDestroyedError } from "./datasets/life.ts";
+} from "./types/datasets.ts";
+export { Dataset } from "./datasets/dataset.ts";
+export { DatasetError } from "./errors/dataset-errors.ts";
+export type {
+  Bytes,
+  Change,
+  ScanOptions as DatasetScanOptions,
+  DatasetTransaction,
+  Entry,
+} from "./types/items.ts";
+export type { DatasetDirectory, DatasetEditor, OpenedDataset } from "./ports/directory.ts";
+export { DatasetDestroyedError } from "./errors/dataset-errors.ts";
 export type { PartOptions } from "./datasets/part-options.ts";
 export type { TransactionPart } from "./datasets/transaction-part.ts";
 export type { VolumeTransaction } from "./datasets/volume-transaction.ts";
@@ -48,14 +48,16 @@ export {
   StoreClosedError,
   TransactionTooLargeError,
   ValueTooLongError,
-} from "./errors.ts";
-export { FollowReply, FollowRequest, LookReply, LookRequest } from "./following/messages.ts";
-export type { FollowPorts } from "./following/ports.ts";
-export { COMMIT_QUEUE_BYTES_MAX, GROUP_BYTES_MAX, type Operation } from "./group-commit.ts";
-export { ItemStore, type ItemStoreOptions, type ItemStoreStats } from "./item-store.ts";
-export { ItemTable } from "./item-table.ts";
-export { JOURNAL_ENTRY_BYTES_MAX } from "./journal-format.ts";
-export { JOURNAL_HALF_BLOCKS_MIN, JournalHalf, JournalRegion } from "./journal.ts";
+} from "./errors/store-errors.ts";
+export { FollowReply, FollowRequest, LookReply, LookRequest } from "./ports/follow-messages.ts";
+export type { FollowPorts } from "./ports/follow-ports.ts";
+export { COMMIT_QUEUE_BYTES_MAX, GROUP_BYTES_MAX } from "./writing/group-commit.ts";
+export type { Operation } from "./types/operation.ts";
+export { ItemStore, type ItemStoreOptions, type ItemStoreStats } from "./store/item-store.ts";
+export { ItemTable } from "./memtable/item-table.ts";
+export { JOURNAL_ENTRY_BYTES_MAX } from "./journal/journal-format.ts";
+export { JOURNAL_HALF_BLOCKS_MIN } from "./journal/journal.ts";
+export { JournalHalf, JournalRegion } from "./types/journal-region.ts";
 export type {
   Census,
   EntryLifetime,
@@ -66,16 +68,18 @@ export type {
   Owners,
   PutOptions,
   WriteOptions,
-} from "./lifetimes/types.ts";
-export { type CachedRange, LOCK_FAMILIES_MAX, LockRanges } from "./lock-ranges.ts";
-export { MEMTABLE_BYTES_MAX } from "./memtables.ts";
+} from "./types/lifetimes.ts";
+export { type CachedRange, LOCK_FAMILIES_MAX, LockRanges } from "./keys/lock-ranges.ts";
+export { MEMTABLE_BYTES_MAX } from "./flushing/memtables.ts";
 export { CallMeter, type EndedCall } from "./metering/call-meter.ts";
 export { CALL_KINDS, type CallKind, type Durations, type Tally } from "./metering/tally.ts";
-export { SCAN_PAGE_BYTES_MAX, SCAN_PAGE_ITEMS_MAX, type ScanItem } from "./page.ts";
-export { SnapshotError, type SnapshotErrorCode } from "./past/errors.ts";
-export { PastItems, type PastWalk } from "./past/past-items.ts";
+export { SCAN_PAGE_BYTES_MAX, SCAN_PAGE_ITEMS_MAX } from "./reading/page.ts";
+export type { ScanItem } from "./types/items.ts";
+export { SnapshotError, type SnapshotErrorCode } from "./errors/past-errors.ts";
+export { PastItems } from "./past/past-items.ts";
+export type { PastWalk } from "./past/estimate.ts";
 export type { Past } from "./past/past.ts";
-export type { OpenedBase, PastDataset, PastPorts, WantedBase } from "./past/ports.ts";
+export type { OpenedBase, PastDataset, PastPorts, WantedBase } from "./ports/past-ports.ts";
 export type { Snapshot } from "./past/snapshot.ts";
 export type {
   BookmarkInfo,
@@ -87,7 +91,7 @@ export type {
   PastOptions,
   SnapshotInfo,
   SnapshotOptions,
-} from "./past/types.ts";
+} from "./types/past.ts";
 export type {
   StoreExtent,
   StoreLease,
@@ -98,16 +102,16 @@ export type {
   StorePorts,
   StoreServer,
   StoreSpace,
-} from "./ports.ts";
+} from "./ports/store-ports.ts";
 export {
   CACHE_GENERATIONS_MAX,
   type Lookup,
   READ_CACHE_BYTES_MAX,
   ReadCache,
   UNKNOWN,
-} from "./read-cache.ts";
-export type { JournalEnd, Receipt } from "./receipt.ts";
-export { type JournalReplay, type ReplayedJournal, replayJournal } from "./replay.ts";
+} from "./caching/read-cache.ts";
+export type { JournalEnd, Receipt } from "./ports/receipt.ts";
+export { type JournalReplay, type ReplayedJournal, replayJournal } from "./journal/replay.ts";
 export type {
   CloneOptions,
   Restore,
@@ -115,18 +119,18 @@ export type {
   RollbackOptions,
   RunItem,
   RunSink,
-} from "./restoring/types.ts";
+} from "./types/restoring.ts";
 export type { ScanOptions } from "./scans/scan.ts";
-export type { OperationCaller, OperationExecutor } from "./served/executor.ts";
+export type { OperationCaller, OperationExecutor } from "./ports/executor-port.ts";
 export {
   OperateReply,
   OperateRequest,
   type RangePart,
   type Shipment,
   type ShipmentResult,
-} from "./served/messages.ts";
-export { FLUSH_FAILURES_MAX, SHORTAGE_PATIENCE } from "./shortage.ts";
-export { TableCursor } from "./table-cursor.ts";
+} from "./ports/served-messages.ts";
+export { FLUSH_FAILURES_MAX, SHORTAGE_PATIENCE } from "./flushing/shortage.ts";
+export { TableCursor } from "./memtable/table-cursor.ts";
 export type { TransactionCursor } from "./transactions/range-cursor.ts";
 export { TRANSACTION_ATTEMPTS_MAX } from "./transactions/run-transaction.ts";
 export {
@@ -134,9 +138,9 @@ export {
   type Transaction,
   TRANSACTION_READS_MAX,
 } from "./transactions/transaction.ts";
-export { datasetRange, userKey, userKeyBytes } from "./user-key.ts";
+export { datasetRange, userKey, userKeyBytes } from "./keys/user-key.ts";
 export { type Codec, DecodingError, type Encoding } from "./values/codecs.ts";
-export { CounterError } from "./values/counters.ts";
+export { CounterError } from "./transactions/counter-steps.ts";
 export {
   type ByteItems,
   type EncodedChange,
@@ -146,11 +150,11 @@ export {
 } from "./values/encoded-dataset.ts";
 export type { EncodedSnapshot } from "./values/encoded-snapshot.ts";
 export type { ItemRangeOptions } from "./values/ranges.ts";
-export { WatchExpiredError, type WatchExpiry } from "./watch/errors.ts";
-export type { PlacedRow } from "./watch/log-format.ts";
-export type { LogSpan } from "./watch/log-rows.ts";
-export type { LogAnswer, LogProblem, WatchPorts } from "./watch/ports.ts";
-export type { LogPosition } from "./watch/position.ts";
-export type { Watcher, WatchEvent, WatchOptions } from "./watch/types.ts";
-export { type SegmentTarget, TABLE_SEGMENTS_MAX, writeSegments } from "./write-segments.ts";
+export { WatchExpiredError, type WatchExpiry } from "./errors/watch-errors.ts";
+export type { PlacedRow } from "./types/watch.ts";
+export type { LogSpan } from "./types/watch.ts";
+export type { LogAnswer, LogProblem, WatchPorts } from "./ports/watch-ports.ts";
+export type { LogPosition } from "./types/watch.ts";
+export type { Watcher, WatchEvent, WatchOptions } from "./types/watch.ts";
+export { type SegmentTarget, TABLE_SEGMENTS_MAX, writeSegments } from "./flushing/write-segments.ts";
 export * from "./deprecated.ts";

@@ -1,21 +1,22 @@
 /* For the packages of this repository: the documented names and all others. Any release may change the others. */
-export * from "./errors.ts";
-export { COMMIT_QUEUE_BYTES_MAX, GROUP_BYTES_MAX, type Operation } from "./group-commit.ts";
-export { ItemsAtRest, type ItemsAtRestOptions } from "./items-at-rest.ts";
-export { ItemStore, type ItemStoreOptions, type ItemStoreStats } from "./item-store.ts";
-export { ARENA_CHUNK_BYTES } from "./arena.ts";
+export * from "./errors/store-errors.ts";
+export { COMMIT_QUEUE_BYTES_MAX, GROUP_BYTES_MAX } from "./writing/group-commit.ts";
+export type { Operation } from "./types/operation.ts";
+export { ItemsAtRest, type ItemsAtRestOptions } from "./store/items-at-rest.ts";
+export { ItemStore, type ItemStoreOptions, type ItemStoreStats } from "./store/item-store.ts";
+export { ARENA_CHUNK_BYTES } from "./memtable/arena.ts";
 export { LONG_VALUE_BYTES_MAX } from "@holdfast/segment/internal";
-export { checkStoredLength } from "./value-limit.ts";
-export { ITEM_VALUE_BYTES_MAX, ItemTable, ROW_BYTES } from "./item-table.ts";
+export { checkStoredLength } from "./keys/value-limit.ts";
+export { ItemTable, ROW_BYTES } from "./memtable/item-table.ts";
+export { ITEM_VALUE_BYTES_MAX } from "./types/operation.ts";
 export {
   JOURNAL_HALF_BLOCKS_MAX,
   JOURNAL_HALF_BLOCKS_MIN,
   Journal,
-  JournalHalf,
-  JournalRegion,
   entryItemsBytesMax,
   halfOfEpoch,
-} from "./journal.ts";
+} from "./journal/journal.ts";
+export { JournalHalf, JournalRegion } from "./types/journal-region.ts";
 export {
   EntryBuilder,
   type EntryPlace,
@@ -29,7 +30,7 @@ export {
   itemSizeBytes,
   parseJournalHalf,
   visitItems,
-} from "./journal-format.ts";
+} from "./journal/journal-format.ts";
 export {
   type CachedRange,
   leadingKeys,
@@ -38,7 +39,7 @@ export {
   LOCK_RANGES_PER_FAMILY,
   LockRanges,
   lockRangeOf,
-} from "./lock-ranges.ts";
+} from "./keys/lock-ranges.ts";
 export {
   checkLifetime,
   putOptionsOf,
@@ -46,9 +47,10 @@ export {
   writeOptionsOf,
 } from "./lifetimes/lifetime-arguments.ts";
 export { storedValueOf, userValueOf } from "./lifetimes/stored-value.ts";
-export type * from "./lifetimes/types.ts";
+export type * from "./types/lifetimes.ts";
 export { type Codec, codecOf, DecodingError, type Encoding } from "./values/codecs.ts";
-export { checkStep, CounterError, incrementTogether } from "./values/counters.ts";
+export { checkStep, incrementTogether } from "./datasets/counters.ts";
+export { CounterError } from "./transactions/counter-steps.ts";
 export * from "./values/encoded-dataset.ts";
 export * from "./values/encoded-snapshot.ts";
 export {
@@ -60,15 +62,17 @@ export {
   itemRangeOf,
   type ItemRangeOptions,
 } from "./values/ranges.ts";
-export { MEMTABLE_BYTES_MAX } from "./memtables.ts";
-export { SCAN_PAGE_BYTES_MAX, SCAN_PAGE_ITEMS_MAX, type ScanItem } from "./page.ts";
+export { MEMTABLE_BYTES_MAX } from "./flushing/memtables.ts";
+export { SCAN_PAGE_BYTES_MAX, SCAN_PAGE_ITEMS_MAX } from "./reading/page.ts";
+export type { ScanItem } from "./types/items.ts";
 export * from "./past/arguments.ts";
-export * from "./past/errors.ts";
+export * from "./errors/past-errors.ts";
 export type { Past } from "./past/past.ts";
 export * from "./past/past-items.ts";
-export type * from "./past/ports.ts";
+export type * from "./past/estimate.ts";
+export type * from "./ports/past-ports.ts";
 export type { Snapshot } from "./past/snapshot.ts";
-export type * from "./past/types.ts";
+export type * from "./types/past.ts";
 export type {
   StoreExtent,
   StoreLease,
@@ -79,18 +83,18 @@ export type {
   StorePorts,
   StoreServer,
   StoreSpace,
-} from "./ports.ts";
+} from "./ports/store-ports.ts";
 export {
   CACHE_GENERATIONS_MAX,
   type Lookup,
   READ_CACHE_BYTES_MAX,
   ReadCache,
   UNKNOWN,
-} from "./read-cache.ts";
-export { type JournalReplay, type ReplayedJournal, replayJournal, verifyJournal } from "./replay.ts";
-export type { JournalEnd, Receipt } from "./receipt.ts";
+} from "./caching/read-cache.ts";
+export { type JournalReplay, type ReplayedJournal, replayJournal, verifyJournal } from "./journal/replay.ts";
+export type { JournalEnd, Receipt } from "./ports/receipt.ts";
 export { SCAN_PREFETCH_MAX, type ScanOptions } from "./scans/scan.ts";
-export type { OperationCaller, OperationExecutor } from "./served/executor.ts";
+export type { OperationCaller, OperationExecutor } from "./ports/executor-port.ts";
 export {
   OFFERED_PARTS_MAX,
   OperateOutcome,
@@ -100,21 +104,22 @@ export {
   type Shipment,
   type ShipmentResult,
   STARVING_FAILURES,
-} from "./served/messages.ts";
-export { keysOfSpan, placeOfLock } from "./scans/span-names.ts";
-export { FollowReply, FollowRequest, LookReply, LookRequest } from "./following/messages.ts";
-export type { FollowPorts } from "./following/ports.ts";
-export { partHas, partLockName, partOfLock } from "./served/parts.ts";
-export { SLOT_RANGE, SLOTS_PER_MEMBER } from "./served/slots.ts";
-export { CACHE_BYTES_MIN, type CacheLimits, OPEN_SEGMENTS_MAX } from "./cache-budget.ts";
+} from "./ports/served-messages.ts";
+export { keysOfSpan, placeOfLock } from "./ports/span-names.ts";
+export { FollowReply, FollowRequest, LookReply, LookRequest } from "./ports/follow-messages.ts";
+export type { FollowPorts } from "./ports/follow-ports.ts";
+export { partHas } from "./served/parts.ts";
+export { partLockName, partOfLock } from "./ports/part-names.ts";
+export { SLOT_RANGE, SLOTS_PER_MEMBER } from "./ports/slots.ts";
+export { CACHE_BYTES_MIN, type CacheLimits, OPEN_SEGMENTS_MAX } from "./caching/cache-budget.ts";
 export {
   FLUSH_FAILURES_MAX,
   SHORTAGE_PATIENCE,
   SHORTAGE_PAUSE_MS_MAX,
   SHORTAGE_PAUSE_MS_MIN,
   isShortOfSpace,
-} from "./shortage.ts";
-export { TableCursor, type TableRows } from "./table-cursor.ts";
+} from "./flushing/shortage.ts";
+export { TableCursor, type TableRows } from "./memtable/table-cursor.ts";
 export type { TransactionCursor } from "./transactions/range-cursor.ts";
 export { TRANSACTION_ATTEMPTS_MAX } from "./transactions/run-transaction.ts";
 export {
@@ -133,15 +138,17 @@ export {
   prefixRange,
   userKey,
   userKeyBytes,
-} from "./user-key.ts";
-export { type SegmentTarget, TABLE_SEGMENTS_MAX, writeSegments } from "./write-segments.ts";
-export * from "./watch/errors.ts";
-export { isPlaceIn, LOG_ZONE, logKey, LogRow, type PlacedRow } from "./watch/log-format.ts";
-export type { LogSpan } from "./watch/log-rows.ts";
+} from "./keys/user-key.ts";
+export { type SegmentTarget, TABLE_SEGMENTS_MAX, writeSegments } from "./flushing/write-segments.ts";
+export * from "./errors/watch-errors.ts";
+export { isPlaceIn, LOG_ZONE, logKey, LogRow } from "./watch/log-format.ts";
+export type { PlacedRow } from "./types/watch.ts";
+export type { LogSpan } from "./types/watch.ts";
 export * from "./watch/paged-watcher.ts";
-export * from "./watch/ports.ts";
-export { type LogPosition, parsePosition } from "./watch/position.ts";
-export type * from "./watch/types.ts";
+export * from "./ports/watch-ports.ts";
+export { parsePosition } from "./watch/position.ts";
+export type { LogPosition } from "./types/watch.ts";
+export type * from "./types/watch.ts";
 export * from "./datasets/catalog.ts";
 export {
   PROPERTY_NAME_LENGTH_MAX,
@@ -152,14 +159,14 @@ export {
   IDS_OPTIONS,
   propertiesOf,
 } from "./datasets/dataset-arguments.ts";
-export * from "./datasets/dataset-errors.ts";
-export { datasetOfItemLock, gateLockOf, itemLockOf } from "./datasets/dataset-locks.ts";
-export type * from "./datasets/directory.ts";
+export * from "./errors/dataset-errors.ts";
+export { datasetOfItemLock, gateLockOf, itemLockOf } from "./keys/dataset-locks.ts";
+export type * from "./ports/directory.ts";
 export * from "./datasets/item-catalog.ts";
 export type * from "./datasets/any-dataset.ts";
 export type { VolumeChange } from "./datasets/changes.ts";
 export * from "./datasets/identity.ts";
-export { DatasetDestroyedError } from "./datasets/life.ts";
+export { DatasetDestroyedError } from "./errors/dataset-errors.ts";
 export { deleteRemains } from "./datasets/remains.ts";
 export { itemsOf, ownEntryOf, pagesOf, type ScanWays } from "./scans/scan-steps.ts";
 export { isWaiting } from "./scans/short-scan.ts";
@@ -170,29 +177,25 @@ export { openCursor, type TransactionPart } from "./datasets/transaction-part.ts
 export type { VolumeTransaction } from "./datasets/volume-transaction.ts";
 export { refuseForeignBounds, refuseMisnamedValue } from "./datasets/misnamed-fields.ts";
 export { scanOptionsOf } from "./datasets/scan-options.ts";
-export {
-  begun,
-  type Bytes,
-  type ByteTypes,
-  type Change,
-  Dataset,
-  DatasetError,
-  type DatasetStore,
-  type DatasetTransaction,
-  type Entry,
-  type ScanOptions as DatasetScanOptions,
-  viewSoon,
-} from "./datasets/dataset.ts";
-export type * from "./datasets/dataset-info.ts";
-export * from "./datasets/dataset-names.ts";
-export { BOOKMARKS_MAX, HOLDS_MAX, SNAPSHOT_DATASETS_MAX, SNAPSHOTS_MAX } from "./snapshot-limits.ts";
+export { begun, type ByteTypes, Dataset, type DatasetStore, viewSoon } from "./datasets/dataset.ts";
+export { DatasetError } from "./errors/dataset-errors.ts";
+export type {
+  Bytes,
+  Change,
+  DatasetTransaction,
+  Entry,
+  ScanOptions as DatasetScanOptions,
+} from "./types/items.ts";
+export type * from "./types/datasets.ts";
+export * from "./keys/dataset-names.ts";
+export { BOOKMARKS_MAX, HOLDS_MAX, SNAPSHOT_DATASETS_MAX, SNAPSHOTS_MAX } from "./keys/snapshot-limits.ts";
 export { CLONE_OPTIONS, ROLLBACK_OPTIONS } from "./restoring/restore.ts";
-export type * from "./restoring/types.ts";
+export type * from "./types/restoring.ts";
 export { CallMeter, type EndedCall } from "./metering/call-meter.ts";
 export * from "./metering/tally.ts";
-export { type LostItems, lostItemsText } from "./damage/lost-items.ts";
+export { type LostItems, lostItemsText } from "./errors/lost-items.ts";
 export { lostItemsOf } from "./damage/user-keys.ts";
-export { shownKey } from "./values/shown-key.ts";
+export { shownKey } from "./errors/shown-key.ts";
 export { checkAwaited, warnOfLostFields } from "./values/slips.ts";
 export { type JournalGap, type SalvagedJournal, salvageJournal } from "./damage/salvage-journal.ts";
 export type * from "./values/item-calls.ts";
@@ -201,7 +204,7 @@ export {
   type ProcedureAnswer,
   procedureItemsOf,
   textReadsOf,
-} from "./procedures/call-procedure.ts";
-export type { ProcedureItems, ProcedureResult, TextItem, TextReads } from "./procedures/procedure.ts";
+} from "./datasets/call-procedure.ts";
+export type { ProcedureItems, ProcedureResult, TextItem, TextReads } from "./ports/procedure.ts";
 export type { Waker } from "./procedures/wakes.ts";
-export { mayWrite, WakeReply, WakeRequest } from "./served/messages.ts";
+export { mayWrite, WakeReply, WakeRequest } from "./ports/served-messages.ts";

@@ -2,9 +2,9 @@ import { deferred } from "@holdfast/environment";
 import { SparseDevice } from "@holdfast/memory-ports";
 import { type SegmentRef, SegmentWriter } from "@holdfast/segment";
 import { expect, test } from "vitest";
-import { CacheBudget } from "../src/cache-budget.ts";
+import { CacheBudget } from "../src/caching/cache-budget.ts";
 import { CACHE_BYTES_MIN, datasetRange } from "../src/index.ts";
-import { OpenSegments } from "../src/open-segments.ts";
+import { OpenSegments } from "../src/reading/open-segments.ts";
 import { DATASET, FSID, Server, contents, key, openMember } from "./world.ts";
 
 const KEYS = Array.from({ length: 600 }, (_, number) => key(`k${1000 + number}`));

@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
 import { LockRanges } from "../src/index.ts";
-import { overtakers } from "../src/overtaking.ts";
+import { overtakers } from "../src/writing/overtaking.ts";
 import { logKey } from "../src/watch/log-format.ts";
 import { LogWriter } from "../src/watch/log-writer.ts";
-import type { WatchPorts } from "../src/watch/ports.ts";
+import type { WatchPorts } from "../src/ports/watch-ports.ts";
 import { NotingLocks } from "./span-rig.ts";
 import { DATASET, key, Server, text } from "./world.ts";
 

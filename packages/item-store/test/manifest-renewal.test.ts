@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { SegmentRef } from "@holdfast/segment";
-import { ManifestRenewal } from "../src/manifest-renewal.ts";
+import { ManifestRenewal } from "../src/reading/manifest-renewal.ts";
 
 test("a scan over many deletions looks for a newer manifest, once a second at most", () => {
   let [now, lookCount] = [0, 0];

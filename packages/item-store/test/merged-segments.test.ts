@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { CacheBudget } from "../src/cache-budget.ts";
-import { SegmentLookup } from "../src/segment-lookup.ts";
+import { CacheBudget } from "../src/caching/cache-budget.ts";
+import { SegmentLookup } from "../src/reading/segment-lookup.ts";
 import { FSID, key, openMember, Server, text } from "./world.ts";
 
 test.each([

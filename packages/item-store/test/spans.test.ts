@@ -1,11 +1,11 @@
 import { importMutant } from "@holdfast/mutants";
 import { expect, test } from "vitest";
 import { datasetRange, type ItemStore, LOCK_FAMILIES_MAX, LockRanges, userKey } from "../src/index.ts";
-import { overtakers } from "../src/overtaking.ts";
-import { spanLockOf } from "../src/scans/span-names.ts";
+import { overtakers } from "../src/writing/overtaking.ts";
+import { spanLockOf } from "../src/ports/span-names.ts";
 import { Spans } from "../src/scans/spans.ts";
 import { RequestBudget } from "../src/served/request-budget.ts";
-import { releaseAll } from "../src/submit.ts";
+import { releaseAll } from "../src/writing/submit.ts";
 import { getAfterOvertakenScan, NotingLocks } from "./span-rig.ts";
 import { contents, DATASET, fromText, key, openMember, Server, text } from "./world.ts";
 

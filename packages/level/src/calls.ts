@@ -8,7 +8,7 @@
  */
 // No test runner fakes `scheduler.yield`.
 import { scheduler } from "node:timers/promises";
-import { type Bytes, type CallLine, type Change, Lanes } from "holdfast";
+import { type Bytes, type CallLine, type Change, WriteLanes } from "holdfast";
 import type { Connection } from "./connection.ts";
 import { hasCode, isFull, isTooLarge } from "./errors.ts";
 import { sizeOf } from "./formats.ts";
@@ -31,7 +31,7 @@ export class Calls {
   readonly connection: Connection;
   readonly views: Views;
   readonly #line: CallLine;
-  readonly #lanes: Lanes<Write> = new Lanes(
+  readonly #lanes: WriteLanes<Write> = new WriteLanes(
     {
       commit: (writes) => this.#commit(writes),
       maySplit: mayConcernOnlySome,

@@ -32,7 +32,7 @@ export const nodeClock: Clock = clockOf(REAL_TIME);
 /** Like {@link nodeClock}, but its timers do not keep the process alive. */
 export const backgroundClock: Clock = {
   ...nodeClock,
-  at: (deadlineMs, action) => new Alarm(REAL_TIME, { deadlineMs, action, keepsAlive: false }).cancel,
+  at: (deadlineMs, action) => new DeadlineTimer(REAL_TIME, { deadlineMs, action, keepsAlive: false }).cancel,
 };
 
 /** A clock whose timers keep the process alive. */
@@ -42,7 +42,7 @@ export function clockOf(time: ProcessTime): Clock {
     now: time.monotonicMs,
     elapsed: () => elapsedTime.nowMs(),
     wallMs: time.wallMs,
-    at: (deadlineMs, action) => new Alarm(time, { deadlineMs, action, keepsAlive: true }).cancel,
+    at: (deadlineMs, action) => new DeadlineTimer(time, { deadlineMs, action, keepsAlive: true }).cancel,
     yield: nextTurn,
   };
 }
@@ -54,7 +54,7 @@ interface AlarmSetting {
 }
 
 /** One deadline. Timers wake up to a millisecond early and reach 2^31 ms at most; it goes back to sleep then. */
-class Alarm {
+class DeadlineTimer {
   readonly #time: ProcessTime;
   readonly #setting: AlarmSetting;
   #timer: Timer | undefined;

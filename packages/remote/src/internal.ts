@@ -50,7 +50,7 @@ export * from "./serving/client-listener.ts";
 export * from "./serving/client-options.ts";
 export * from "./serving/direct-caller.ts";
 export * from "./serving/local-listener.ts";
-export * from "./serving/turns.ts";
+export * from "./serving/fair-scheduler.ts";
 export * from "./state/allowance.ts";
 export * from "./state/open-scans.ts";
 export * from "./state/served-volume.ts";

@@ -12,7 +12,7 @@ import { askForOmissions, takeWarnings, withOmissions } from "./run/remarks.ts";
 import { survey } from "./run/survey.ts";
 import { TargetPlaces } from "./run/target-places.ts";
 import { Throttle } from "./run/throttle.ts";
-import { Turns } from "./run/turns.ts";
+import { PriorityLimiter } from "./run/priority-limiter.ts";
 import { surveyVolumes } from "./run/volume-survey.ts";
 
 /** A running replication. It can be iterated once for its events, which end when the run ends. */
@@ -54,8 +54,8 @@ async function runAll(options: SettledOptions, feed: EventFeed): Promise<Replica
     survey: seen,
     volumes: await surveyVolumes(options, seen),
     places: new TargetPlaces(options, seen.targetPaths, seen.pairs),
-    turns: new Turns(options.concurrency),
-    objectTurns: new Turns(1),
+    turns: new PriorityLimiter(options.concurrency),
+    objectTurns: new PriorityLimiter(1),
     throttle: new Throttle(options.clock, options.bytesPerSecond),
   };
   const [ofDatasets] = await Promise.all([

@@ -10,7 +10,7 @@ export const ITEM_MUTATIONS: readonly Mutation[] = [
     omission: "a memtable does not compare the tails of long keys",
     edits: [
       {
-        file: "packages/item-store/src/table-cursor.ts",
+        file: "packages/item-store/src/memtable/table-cursor.ts",
         text: "(this.#table.compareTails?.(a, b) ?? 0)",
         replacement: "0",
       },
@@ -32,7 +32,7 @@ export const ITEM_MUTATIONS: readonly Mutation[] = [
     omission: "a member checks for its eviction while its journal write is still on its way",
     edits: [
       {
-        file: "packages/item-store/src/journal.ts",
+        file: "packages/item-store/src/journal/journal.ts",
         text: "const written = this.#device.write(",
         replacement: "visible?.(); const written = this.#device.write(",
       },
@@ -43,7 +43,7 @@ export const ITEM_MUTATIONS: readonly Mutation[] = [
     omission: "a write passes an earlier one that waits for space under the same lock",
     edits: [
       {
-        file: "packages/item-store/src/overtaking.ts",
+        file: "packages/item-store/src/writing/overtaking.ts",
         text: "blocked.has(name)",
         replacement: "false",
       },

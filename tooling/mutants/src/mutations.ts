@@ -258,7 +258,7 @@ export const MUTATIONS: readonly Mutation[] = [
     omission: "a member acknowledges without looking whether it was evicted",
     edits: [
       {
-        file: "packages/item-store/src/group-commit.ts",
+        file: "packages/item-store/src/writing/group-commit.ts",
         text: "handled(this.#check())",
         replacement: "DONE",
       },

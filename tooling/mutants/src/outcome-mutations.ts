@@ -7,7 +7,7 @@ export const OUTCOME_MUTATIONS: readonly Mutation[] = [
     omission: "a write that the replay has found is made again",
     edits: [
       {
-        file: "packages/item-store/src/group-commit.ts",
+        file: "packages/item-store/src/writing/group-commit.ts",
         text: "wasReplayed(found, end)",
         replacement: "false",
       },
@@ -18,7 +18,7 @@ export const OUTCOME_MUTATIONS: readonly Mutation[] = [
     omission: "a write that landed after the replay counts as done",
     edits: [
       {
-        file: "packages/item-store/src/receipt.ts",
+        file: "packages/item-store/src/ports/receipt.ts",
         text: "replayed.entryCount >= end.entryCount",
         replacement: "true",
       },

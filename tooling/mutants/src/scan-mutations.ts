@@ -49,7 +49,7 @@ export const SCAN_MUTATIONS: readonly Mutation[] = [
     omission: "a scan caches what it has captured under a span that is lost since",
     edits: [
       {
-        file: "packages/item-store/src/item-store.ts",
+        file: "packages/item-store/src/store/item-store.ts",
         text: "return this.#cache.refuseRunningReads();",
         replacement: "return;",
       },

@@ -18,7 +18,7 @@ export const SNAPSHOT_MUTATIONS: readonly Mutation[] = [
     omission: "U2: a replay ignores the cut that an entry took in its check",
     edits: [
       {
-        file: "packages/item-store/src/replay.ts",
+        file: "packages/item-store/src/journal/replay.ts",
         text: "entries[index + 1]?.previousCut ?? 0",
         replacement: "0",
       },
@@ -62,7 +62,7 @@ export const SNAPSHOT_MUTATIONS: readonly Mutation[] = [
     omission: "U6: a write replaces the version of an earlier cut in memory",
     edits: [
       {
-        file: "packages/item-store/src/table-layers.ts",
+        file: "packages/item-store/src/memtable/table-layers.ts",
         text: "older < this.#firstRowOfCut",
         replacement: "false",
       },
@@ -252,7 +252,7 @@ export const SNAPSHOT_MUTATIONS: readonly Mutation[] = [
     omission: "I7: a replica accepts writes",
     edits: [
       {
-        file: "packages/item-store/src/datasets/dataset-errors.ts",
+        file: "packages/item-store/src/errors/dataset-errors.ts",
         text: 'if (dataset.isReceiving) return "receiving";',
         replacement: "",
       },

@@ -20,7 +20,7 @@ const NOT_THROWN: Readonly<Record<string, string>> = {
   ObstructedError: "the request for a span answers with its obstacles",
   Objection: "the server answers with its number",
   ProblemError: "the server answers with its number",
-  Refusal: "it becomes an HTTP status",
+  HttpRefusal: "it becomes an HTTP status",
   RefusedError: "the server answers with its number",
   RelayedError: "it takes the name and the classes of the error that it stands for",
   ReplacedError: "a client gets it as a MemberError",

@@ -38,8 +38,8 @@ const NOT_CALLED = {
   isHoldfastError: "it takes anything",
   Volume: "openVolume makes it",
   Dataset: "Volume.dataset makes it",
-  Lanes: "an adapter makes it with its own functions",
-  "Lanes.next": "only a CallLine calls it",
+  WriteLanes: "an adapter makes it with its own functions",
+  "WriteLanes.next": "only a CallLine calls it",
   ...Object.fromEntries(
     [
       "",

@@ -2,7 +2,7 @@ export { abortListeners } from "./rules/abort-listeners.ts";
 export { documentedImports, internalPins, namedExports, ownerImports } from "./rules/boundary.ts";
 export { byteCopies } from "./rules/byte-copies.ts";
 export { commandLine, errorCodes, logEvents } from "./rules/catalogues.ts";
-export { appRows, circles } from "./rules/import-order.ts";
+export { importRows, circles } from "./rules/import-order.ts";
 export { lateImports } from "./rules/late-imports.ts";
 export { logMessages } from "./rules/log-messages.ts";
 export { names } from "./rules/names.ts";

@@ -25,18 +25,18 @@ test("imports that lead down, or stay in their folder, pass", () => {
     "open/c.ts": 'import "../text/d.ts";',
     "text/d.ts": '// import "../cli/a.ts";',
   };
-  expect([...found(tidy.appRows, APP, tree), ...found(tidy.circles, APP, tree)]).toEqual([]);
+  expect([...found(tidy.importRows, APP, tree), ...found(tidy.circles, APP, tree)]).toEqual([]);
 });
 
 test.each(FORMS)("an upward import is found: %j", (form) => {
-  expect(found(tidy.appRows, APP, { "volume/files/a.ts": form.replace("PATH", "../../cli/b.ts") })).toEqual([
-    "volume/files/a.ts:1: imports cli, which is not below volume",
-  ]);
+  expect(
+    found(tidy.importRows, APP, { "volume/files/a.ts": form.replace("PATH", "../../cli/b.ts") }),
+  ).toEqual(["volume/files/a.ts:1: imports cli, which is not below volume"]);
 });
 
 test("an import from a neighbour or an entry is found, and so is a file outside the rows", () => {
   const tree = { "open/a.ts": 'import "../http/b.ts";\nimport "../index.ts";', "loose.ts": "" };
-  expect(found(tidy.appRows, APP, tree)).toEqual([
+  expect(found(tidy.importRows, APP, tree)).toEqual([
     "open/a.ts:1: imports http, which is not below open",
     "open/a.ts:2: imports index.ts, which is not below open",
     "loose.ts: is in none of the folders cli, open, http, access, volume, text",

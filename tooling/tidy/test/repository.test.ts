@@ -17,7 +17,7 @@ const RULES: readonly (readonly [string, tidy.Rule])[] = [
   ["the root describes the package that a git URL gives, in versions of the catalog", tidy.rootPackage],
   ["every published package is staged, and a patch of it releases holdfast", tidy.publishing],
   ["storage packages import downward only", tidy.storageOrder],
-  ["the app's folders import downward only", tidy.appRows],
+  ["the app's folders import downward only", tidy.importRows],
   ["the app, member and remote have no circle of files", tidy.circles],
   ["one place listens to signals", tidy.abortListeners],
   ["bytes are copied by copyBytes, never by slice()", tidy.byteCopies],

@@ -14,15 +14,6 @@ export const ExitCode = {
   terminated: 143,
 } as const;
 
-/** The requested thing does not exist. */
-export class NotFoundError extends HoldfastError<"ERR_HOLDFAST_NOT_FOUND", Record<string, never>> {
-  static override readonly name: string = "NotFoundError";
-
-  constructor(message: string) {
-    super("ERR_HOLDFAST_NOT_FOUND", "usage", message, {});
-  }
-}
-
 /** A write did not happen, because the item is not as `--if-absent` or `--if-equals` demands. */
 export class ConditionError extends HoldfastError<"ERR_HOLDFAST_CONDITION_UNMET", Record<string, never>> {
   static override readonly name: string = "ConditionError";

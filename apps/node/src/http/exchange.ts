@@ -9,7 +9,7 @@ import { clearTimeout, setTimeout, type Timer } from "@holdfast/environment/real
 import type { CacheWait, FetchOptions, RangeOptions } from "@holdfast/object-store";
 import { isNotableWait } from "../volume/objects/notable-wait.ts";
 import { reusedMemory } from "./chunk-memory.ts";
-import { Refusal } from "./refusal.ts";
+import { HttpRefusal } from "./refusal.ts";
 import { turnFor } from "./turn-budget.ts";
 
 /** Longest waits, in milliseconds. */
@@ -27,7 +27,7 @@ const WRITE_BYTES_MAX = 512 * 1024;
 const hangUps = new WeakMap<Socket, AbortSignal>();
 
 /** A request that is being answered. */
-export class Exchange {
+export class HttpExchange {
   readonly request: IncomingMessage;
   /** For each call of the store. */
   readonly options: FetchOptions;
@@ -135,7 +135,10 @@ export class Exchange {
 
   #giveUpAfter(ms: number, status: number, what: string): void {
     clearTimeout(this.#timer);
-    this.#timer = setTimeout(() => this.#ending.abort(new Refusal(status, `${what} for ${ms / 1000} s`)), ms);
+    this.#timer = setTimeout(
+      () => this.#ending.abort(new HttpRefusal(status, `${what} for ${ms / 1000} s`)),
+      ms,
+    );
   }
 }
 

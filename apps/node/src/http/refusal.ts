@@ -11,7 +11,7 @@ import {
 import { isMissingStore } from "../volume/objects/missing-store.ts";
 
 /** An answer other than the content. Its message is meant for the client. */
-export class Refusal extends Error {
+export class HttpRefusal extends Error {
   readonly status: number;
 
   constructor(status: number, message: string, options?: ErrorOptions) {
@@ -21,22 +21,22 @@ export class Refusal extends Error {
 }
 
 /** Messages of other errors name devices and origins, so a client gets only their code. */
-export function refusalFor(error: unknown): Refusal {
-  if (error instanceof Refusal) return error;
+export function refusalFor(error: unknown): HttpRefusal {
+  if (error instanceof HttpRefusal) return error;
   // The store refuses a name that it cannot have.
-  if (isRangeError(error)) return new Refusal(400, error.message);
-  if (isMissingStore(error)) return new Refusal(404, "there is no such store");
-  if (isMissingObject(error)) return new Refusal(404, "there is no such object");
-  if (!(error instanceof HoldfastError)) return new Refusal(500, "internal error; see the server's log");
+  if (isRangeError(error)) return new HttpRefusal(400, error.message);
+  if (isMissingStore(error)) return new HttpRefusal(404, "there is no such store");
+  if (isMissingObject(error)) return new HttpRefusal(404, "there is no such object");
+  if (!(error instanceof HoldfastError)) return new HttpRefusal(500, "internal error; see the server's log");
   const hint = `(${error.code}); see the server's log`;
   // A hub denies a mistyped repository too, and its client would retry a 502 for half a minute.
   if (error.code === "ERR_HOLDFAST_ORIGIN_DENIED" && originHeadersOf(error)?.["x-error-code"] !== undefined)
-    return new Refusal(403, `the origin refused the object ${hint}`);
+    return new HttpRefusal(403, `the origin refused the object ${hint}`);
   if (error.code.startsWith("ERR_HOLDFAST_ORIGIN_"))
-    return new Refusal(502, `the origin did not deliver the object ${hint}`);
+    return new HttpRefusal(502, `the origin did not deliver the object ${hint}`);
   return ["retry", "fenced", "conflict"].includes(error.category)
-    ? new Refusal(503, `the object cannot be read now ${hint}`)
-    : new Refusal(500, `the object cannot be read ${hint}`);
+    ? new HttpRefusal(503, `the object cannot be read now ${hint}`)
+    : new HttpRefusal(500, `the object cannot be read ${hint}`);
 }
 
 /** The headers with which an origin explained the failure behind an error. */

@@ -2,7 +2,7 @@
  * Paths and names. A path is decoded once. ".." and "//" are ordinary parts of a name, so no path leaves its store.
  */
 import type { IncomingMessage } from "node:http";
-import { Refusal } from "./refusal.ts";
+import { HttpRefusal } from "./refusal.ts";
 
 /** The parsed target of a request. */
 export interface RequestTarget {
@@ -14,20 +14,20 @@ export interface RequestTarget {
 
 const TARGET = /^(?:https?:\/\/([^/?]+))?\/([^?]*)(\?.*)?$/i;
 
-/** @throws {@link Refusal} if the target is not a path. */
+/** @throws {@link HttpRefusal} if the target is not a path. */
 export function targetOf({ url = "", headers }: IncomingMessage): RequestTarget {
   // HTTP/1.0 needs no Host.
   const [, authority = headers.host ?? "localhost", path, query] = TARGET.exec(url) ?? [];
-  if (path === undefined) throw new Refusal(400, 'the path must begin with "/"');
+  if (path === undefined) throw new HttpRefusal(400, 'the path must begin with "/"');
   return { authority, path, query: new URLSearchParams(query) };
 }
 
-/** The name that a part of a path stands for. @throws {@link Refusal} */
+/** The name that a part of a path stands for. @throws {@link HttpRefusal} */
 export function nameOf(path: string): string {
   try {
     return decodeURIComponent(path);
   } catch {
-    throw new Refusal(400, 'the path is not percent-encoded UTF-8; write "%" as %25');
+    throw new HttpRefusal(400, 'the path is not percent-encoded UTF-8; write "%" as %25');
   }
 }
 

@@ -9,11 +9,11 @@ import {
 } from "@holdfast/environment";
 import { monotonicMs } from "@holdfast/environment/real-time";
 import { prefersJson } from "./content-type.ts";
-import { Exchange, type Patience } from "./exchange.ts";
+import { HttpExchange, type Patience } from "./exchange.ts";
 import { checkHost } from "./host-check.ts";
-import { originHeadersOf, Refusal, refusalFor } from "./refusal.ts";
+import { originHeadersOf, HttpRefusal, refusalFor } from "./refusal.ts";
 import { targetOf } from "./request-target.ts";
-import { type RouteOptions, Router } from "./router.ts";
+import { type RouteOptions, HttpRouter } from "./router.ts";
 import type { StoreSource } from "./served-stores.ts";
 
 /** How to serve objects. */
@@ -34,7 +34,7 @@ const ALLOW = { Allow: "GET, HEAD, OPTIONS" };
 
 /** Answers the requests of one handler. */
 export class Responder {
-  readonly #router: Router;
+  readonly #router: HttpRouter;
   readonly #allowedHosts: readonly string[];
   readonly #requestsMax: number;
   readonly #patience: Patience;
@@ -50,7 +50,7 @@ export class Responder {
       log = SILENT_LOGGER,
     } = options;
     const url = options.publicUrl === undefined ? undefined : new URL(options.publicUrl);
-    this.#router = new Router(source, { ...options, publicUrl: url && url.origin + url.pathname });
+    this.#router = new HttpRouter(source, { ...options, publicUrl: url && url.origin + url.pathname });
     this.#allowedHosts = url === undefined ? allowedHosts : [...allowedHosts, url.hostname];
     this.#requestsMax = requestsMax;
     this.#patience = { waitMs, stallMs };
@@ -61,7 +61,7 @@ export class Responder {
     const startMs = monotonicMs();
     // A query may hold a client's token.
     const facts = { method: request.method, path: request.url?.split("?", 1)[0] };
-    const exchange = new Exchange(request, response, {
+    const exchange = new HttpExchange(request, response, {
       ...this.#patience,
       onWait: (wait) => this.#log.warn({ event: "http.waiting", ...facts, ...wait }, "a request waits"),
     });
@@ -89,21 +89,25 @@ export class Responder {
     }
   }
 
-  async #admit(exchange: Exchange): Promise<void> {
+  async #admit(exchange: HttpExchange): Promise<void> {
     const { request } = exchange;
     if (request.method === "OPTIONS") return exchange.answer(204, ALLOW);
     const target = targetOf(request);
     checkHost(target.authority, this.#allowedHosts);
     if (request.method !== "GET" && request.method !== "HEAD")
-      throw new Refusal(405, "this server is read-only");
+      throw new HttpRefusal(405, "this server is read-only");
     if (this.#requestsCount > this.#requestsMax)
-      throw new Refusal(503, `this server answers at most ${this.#requestsMax} requests at a time`);
+      throw new HttpRefusal(503, `this server answers at most ${this.#requestsMax} requests at a time`);
     await exchange.begin();
     await this.#router.route(exchange, target);
   }
 }
 
-function refuse(exchange: Exchange, { status, message }: Refusal, passed: OriginHeaders | undefined): void {
+function refuse(
+  exchange: HttpExchange,
+  { status, message }: HttpRefusal,
+  passed: OriginHeaders | undefined,
+): void {
   const isJson = prefersJson(exchange.request.headers.accept);
   const headers = {
     ...passed,

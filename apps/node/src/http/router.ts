@@ -3,8 +3,8 @@ import type { ObjectStore, OpenObject, OpenObjectOptions } from "@holdfast/objec
 import { hubName, withWholeRevision } from "@holdfast/origins/internal";
 import { hasFolder } from "../volume/objects/folder-listing.ts";
 import { contentTypeOf } from "./content-type.ts";
-import type { Exchange } from "./exchange.ts";
-import { isMissingObject, isOutdated, Refusal } from "./refusal.ts";
+import type { HttpExchange } from "./exchange.ts";
+import { isMissingObject, isOutdated, HttpRefusal } from "./refusal.ts";
 import { isMissingStore } from "../volume/objects/missing-store.ts";
 import { isRegistryContent } from "./registry-headers.ts";
 import { nameOf, type RequestTarget, withoutDots } from "./request-target.ts";
@@ -27,7 +27,7 @@ export interface RouteOptions {
 }
 
 /** Answers GET and HEAD. */
-export class Router {
+export class HttpRouter {
   readonly #stores: ServedStores;
   readonly #options: RouteOptions;
 
@@ -36,7 +36,7 @@ export class Router {
     this.#options = options;
   }
 
-  async route(exchange: Exchange, target: RequestTarget): Promise<void> {
+  async route(exchange: HttpExchange, target: RequestTarget): Promise<void> {
     const name = this.#options.root ?? nameOf(target.path.split("/", 1).join(""));
     if (name === "" && target.path === "")
       return sendStores(exchange, await this.#stores.list(exchange.signal), target.query);
@@ -50,7 +50,7 @@ export class Router {
     }
   }
 
-  async #routeInStore(exchange: Exchange, target: RequestTarget, storeName: string): Promise<void> {
+  async #routeInStore(exchange: HttpExchange, target: RequestTarget, storeName: string): Promise<void> {
     const store = await this.#stores.open(storeName, exchange.signal);
     const isAtRoot = this.#options.root !== undefined;
     if (!isAtRoot && !target.path.includes("/")) return redirectToFolder(exchange, target);
@@ -67,7 +67,7 @@ export class Router {
       if (!isMissingObject(error)) throw error;
       if (name.endsWith("/")) return sendFolder(exchange, place);
       if (await isFolderForBrowser(exchange, place)) return redirectToFolder(exchange, target);
-      throw new Refusal(404, "there is no such object", { cause: error });
+      throw new HttpRefusal(404, "there is no such object", { cause: error });
     }
     if (object === undefined) return sendFolder(exchange, place);
     try {
@@ -87,7 +87,7 @@ export class Router {
 
   /** Undefined unless the store is a cache of an HTTP origin. */
   async #links(
-    { request, signal }: Exchange,
+    { request, signal }: HttpExchange,
     { authority }: RequestTarget,
     storeName: string,
   ): Promise<LinkMap | undefined> {
@@ -114,7 +114,7 @@ async function revisedPath(store: ObjectStore, path: string): Promise<string> {
 }
 
 /** Apt asks a flat repository for "./Packages". "." segments are dropped, unless the volume has names that contain them. */
-async function pathIn(store: ObjectStore, given: string, { options }: Exchange): Promise<string> {
+async function pathIn(store: ObjectStore, given: string, { options }: HttpExchange): Promise<string> {
   const plain = withoutDots(given);
   if (plain === given) return given;
   const prefix = nameOf(given);
@@ -150,13 +150,16 @@ async function openIndex(
 }
 
 /** People omit the final slash. A program that asks for a missing object must get 404, not a listing. */
-async function isFolderForBrowser({ request, options }: Exchange, { store, path }: Place): Promise<boolean> {
+async function isFolderForBrowser(
+  { request, options }: HttpExchange,
+  { store, path }: Place,
+): Promise<boolean> {
   if (request.headers.accept?.startsWith("text/html") !== true) return false;
   for await (const _ of store.listFolder(`${nameOf(path)}/`, { ...options, limit: 1 })) return true;
   return false;
 }
 
-function redirectToFolder(exchange: Exchange, { path, query }: RequestTarget): void {
+function redirectToFolder(exchange: HttpExchange, { path, query }: RequestTarget): void {
   const last = encodeURIComponent(nameOf(path.slice(path.lastIndexOf("/") + 1)));
   exchange.answer(302, { Location: `./${last}/${query.size === 0 ? "" : `?${String(query)}`}` });
 }

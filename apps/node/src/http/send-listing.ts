@@ -1,9 +1,9 @@
 /* Listings of stores and folders, as HTML or JSON. All links are relative, so a handler works below any path. */
 import type { FolderEntry, ObjectStore, ObjectStoreInfo } from "@holdfast/object-store";
 import { prefersJson } from "./content-type.ts";
-import type { Exchange } from "./exchange.ts";
+import type { HttpExchange } from "./exchange.ts";
 import { type Link, type ListingPage, PAGE_HEADERS, renderListing, type Row } from "./listing-page.ts";
-import { Refusal } from "./refusal.ts";
+import { HttpRefusal } from "./refusal.ts";
 import { nameOf, pathOf } from "./request-target.ts";
 
 /** A place in a store, as a request names it. */
@@ -21,7 +21,7 @@ const PAGE_ENTRIES_MAX = 1000;
 
 /** Answers with the served stores. Their origins are hidden from clients. */
 export function sendStores(
-  exchange: Exchange,
+  exchange: HttpExchange,
   infos: readonly ObjectStoreInfo[],
   query: URLSearchParams,
 ): void {
@@ -37,7 +37,7 @@ export function sendStores(
 }
 
 /** Answers with one page of a folder. */
-export async function sendFolder(exchange: Exchange, place: Place): Promise<void> {
+export async function sendFolder(exchange: HttpExchange, place: Place): Promise<void> {
   const { store, path, query } = place;
   const prefix = nameOf(path);
   const limit = limitOf(query);
@@ -53,7 +53,7 @@ export async function sendFolder(exchange: Exchange, place: Place): Promise<void
   };
   for await (const entry of store.listFolder(prefix, options)) found.push(entry);
   if (found.length === 0 && prefix !== "" && after === undefined)
-    throw new Refusal(404, "there is no such object or folder");
+    throw new HttpRefusal(404, "there is no such object or folder");
   const entries = found.slice(0, limit);
   const last = found.length > limit ? entries.at(-1) : undefined;
   const next =
@@ -86,15 +86,15 @@ export async function sendFolder(exchange: Exchange, place: Place): Promise<void
 
 function limitOf(query: URLSearchParams): number {
   const text = query.get("limit") ?? String(PAGE_ENTRIES_MAX);
-  if (!/^[1-9]\d*$/.test(text)) throw new Refusal(400, "limit must be a number from 1");
+  if (!/^[1-9]\d*$/.test(text)) throw new HttpRefusal(400, "limit must be a number from 1");
   return Math.min(Number(text), PAGE_ENTRIES_MAX);
 }
 
-function wantsJson({ request }: Exchange, query: URLSearchParams): boolean {
+function wantsJson({ request }: HttpExchange, query: URLSearchParams): boolean {
   return query.get("list") === "json" || prefersJson(request.headers.accept);
 }
 
-function sendJson(exchange: Exchange, document: object): void {
+function sendJson(exchange: HttpExchange, document: object): void {
   exchange.answer(
     200,
     { "Content-Type": "application/json", Vary: "Accept" },
@@ -102,6 +102,6 @@ function sendJson(exchange: Exchange, document: object): void {
   );
 }
 
-function sendPage(exchange: Exchange, page: ListingPage): void {
+function sendPage(exchange: HttpExchange, page: ListingPage): void {
   exchange.answer(200, { ...PAGE_HEADERS, Vary: "Accept" }, renderListing(page));
 }

@@ -5,13 +5,13 @@ import { wallClockMs } from "@holdfast/environment/real-time";
 import type { OpenObject } from "@holdfast/object-store";
 import { type ByteRange, requestedRanges } from "./byte-ranges.ts";
 import { contentHeaders, contentTypeOf } from "./content-type.ts";
-import type { Exchange } from "./exchange.ts";
+import type { HttpExchange } from "./exchange.ts";
 import { allowsRanges, entityTagOf, failedCondition } from "./preconditions.ts";
 import { registryHeaders } from "./registry-headers.ts";
 import { type LinkMap, rewriteLinks } from "./rewrite-links.ts";
 
 /** Answers GET or HEAD. With `links` the content is rewritten, and so has no known length, digest or ranges. */
-export async function sendObject(exchange: Exchange, object: OpenObject, links?: LinkMap): Promise<void> {
+export async function sendObject(exchange: HttpExchange, object: OpenObject, links?: LinkMap): Promise<void> {
   const { request, streamOptions: options } = exchange;
   const { size, version, sha256 } = object;
   const validators = {
@@ -53,7 +53,7 @@ export async function sendObject(exchange: Exchange, object: OpenObject, links?:
 }
 
 function sendParts(
-  exchange: Exchange,
+  exchange: HttpExchange,
   object: OpenObject,
   { ranges, headers }: { readonly ranges: readonly ByteRange[]; readonly headers: OutgoingHttpHeaders },
 ): Promise<void> {

@@ -1,7 +1,7 @@
 /* The stores that a handler answers for. A request never creates one, and a store that is not served looks like a missing one. */
 import { isRangeError } from "@holdfast/environment";
 import type { ObjectStore, ObjectStoreInfo, ObjectStoreOptions, WaitOptions } from "@holdfast/object-store";
-import { Refusal } from "./refusal.ts";
+import { HttpRefusal } from "./refusal.ts";
 
 /** The part of a `Volume` that has its object stores. */
 export interface StoreSource {
@@ -28,9 +28,9 @@ export class ServedStores {
   async open(name: string, signal: AbortSignal): Promise<ObjectStore> {
     const known = this.#opened.get(name);
     if (known !== undefined) return known;
-    if (!this.#serves(name)) throw new Refusal(404, "there is no such store");
+    if (!this.#serves(name)) throw new HttpRefusal(404, "there is no such store");
     const store = await this.#source.objects(name, { create: false, signal }).catch((error: unknown) => {
-      throw isRangeError(error) ? new Refusal(404, "there is no such store") : error;
+      throw isRangeError(error) ? new HttpRefusal(404, "there is no such store") : error;
     });
     this.#opened.set(name, store);
     return store;

@@ -44,7 +44,7 @@ import {
 } from "./options.ts";
 import { pageOf, scanOf } from "./scan-of.ts";
 import { destroySnapshot, PastItems, rollBack, takeSnapshot } from "./past.ts";
-import { Reads } from "./reads.ts";
+import { ItemReads } from "./reads.ts";
 import { transact } from "./transaction.ts";
 import {
   type DatasetUsage,
@@ -87,7 +87,7 @@ export class Items<T = unknown> {
     this.name = name;
     this.#parts = parts;
     this.#codec = codecOf(parts.encoding);
-    this.#view = readingView(new Reads(parts), this.#codec);
+    this.#view = readingView(new ItemReads(parts), this.#codec);
     this.#writes = new Writes(parts);
   }
 

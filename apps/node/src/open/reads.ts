@@ -25,7 +25,7 @@ import { type KeyBounds, overlaps } from "./order/extents.ts";
 import type { DatasetParts } from "./transaction-types.ts";
 
 /** Expects arguments that are already checked, and that the caller cannot change. */
-export class Reads implements ByteReads {
+export class ItemReads implements ByteReads {
   readonly #parts: DatasetParts;
 
   constructor(parts: DatasetParts) {
@@ -64,7 +64,7 @@ export class Reads implements ByteReads {
 
   async count(options: ItemRangeOptions = {}): Promise<number> {
     const { scope, dataset, line } = this.#parts;
-    const pages = (scan?: ScanOptions): ReturnType<Reads["pages"]> =>
+    const pages = (scan?: ScanOptions): ReturnType<ItemReads["pages"]> =>
       pagesOf(inOrder(lastingWays(undefined, dataset, scan ?? {}), line, options));
     scope.begin();
     try {

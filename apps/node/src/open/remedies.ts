@@ -6,7 +6,7 @@
  */
 import type { Cancel } from "@holdfast/environment";
 import type { Lasting, Tenure, Work } from "../volume/lasting/lasting.ts";
-import { Membership } from "../volume/lasting/membership.ts";
+import { Incarnation } from "../volume/lasting/incarnation.ts";
 import type { Volume } from "../volume/volume.ts";
 import type { Growth } from "./growth.ts";
 
@@ -50,7 +50,7 @@ interface Attempts {
 
 interface Failure {
   readonly error: unknown;
-  readonly membership: Membership;
+  readonly membership: Incarnation;
   /** The size of the volume when the attempt began. */
   readonly fromBytes: number;
 }
@@ -89,7 +89,7 @@ export function withRoom<R>(
   work: () => Promise<R>,
   changing: Omit<Changing, "kind">,
 ): Promise<R> {
-  const now: Tenure<Volume> = { value: volume, membership: new Membership(volume) };
+  const now: Tenure<Volume> = { value: volume, membership: new Incarnation(volume) };
   const handle = { now, current: () => Promise.resolve(now), hold: (): Cancel => () => {} };
   return change(handle, work, { ...changing, kind: "bound" });
 }

@@ -10,7 +10,7 @@ import { type CloseOptions, ReadOnlyError } from "@holdfast/member";
 import type { ItemOwner } from "@holdfast/item-store";
 import { ClosedError } from "@holdfast/volume";
 import type { Caller } from "../volume/lasting/lasting.ts";
-import type { Membership } from "../volume/lasting/membership.ts";
+import type { Incarnation } from "../volume/lasting/incarnation.ts";
 import type { SharedVolume } from "./shared-volume.ts";
 
 /** Closes a resource of a handle. */
@@ -28,7 +28,7 @@ export class Scope implements Caller {
   readonly #watches: Set<Closer> = new Set();
   readonly #holdings: Set<Closer> = new Set();
   readonly #waits: AbortController = new AbortController();
-  #owner: { readonly value: ItemOwner; readonly membership: Membership } | undefined;
+  #owner: { readonly value: ItemOwner; readonly membership: Incarnation } | undefined;
   #isClosing = false;
   #isClosed = false;
   #callsCount = 0;
@@ -122,7 +122,7 @@ export class Scope implements Caller {
   }
 
   /** The owner of this handle's ephemeral items. */
-  ownerIn(membership: Membership): ItemOwner {
+  ownerIn(membership: Incarnation): ItemOwner {
     if (this.#owner?.membership !== membership)
       this.#owner = { value: membership.volume.itemOwner(), membership };
     return this.#owner.value;

@@ -11,8 +11,8 @@ import {
   type VolumeTransaction,
 } from "@holdfast/item-store/internal";
 import type { Tenure } from "../volume/lasting/lasting.ts";
-import type { Membership } from "../volume/lasting/membership.ts";
-import { Lanes, Tally } from "./limits/tally.ts";
+import type { Incarnation } from "../volume/lasting/incarnation.ts";
+import { TallyLanes, Tally } from "./limits/tally.ts";
 import { countOptionsOf, keyOf, keysOf, setOptionsOf } from "./arguments.ts";
 import { SHORTAGES } from "./errors.ts";
 import { LaterWork } from "./later-work.ts";
@@ -57,7 +57,7 @@ export function useReserve(transaction: OwnTransaction<unknown>): void {
 }
 
 /** The same options, with the handle as the owner of an ephemeral item. */
-export function owned<T extends LifetimeOptions>(scope: Scope, membership: Membership, options: T): T {
+export function owned<T extends LifetimeOptions>(scope: Scope, membership: Incarnation, options: T): T {
   return options.ephemeral === true ? { ...options, ephemeral: scope.ownerIn(membership) } : options;
 }
 
@@ -87,10 +87,10 @@ export function transactWithin<R>(
   body: (within: Within) => R | Promise<R>,
   { sizeBytes = USUAL_BYTES, signal, order }: Transacting,
 ): Promise<R> {
-  let lanes: Lanes | undefined;
+  let lanes: TallyLanes | undefined;
   let ofBody: unknown;
   const rids: bigint[] = [];
-  const attempt = (value: Dataset, membership: Membership): Promise<R> => {
+  const attempt = (value: Dataset, membership: Incarnation): Promise<R> => {
     // A body that computes for long, while others need its locks, causes an eviction in each run.
     const { rid } = membership.volume;
     if (rids.at(-1) !== rid && rids.push(rid) > TRANSACTION_ATTEMPTS_MAX)
@@ -107,7 +107,7 @@ export function transactWithin<R>(
       if (run.tally !== undefined) {
         // Deletions must not be refused for the counters that they change.
         if (!run.hasPut) inner.useReserve?.();
-        await run.tally.count((lanes ??= new Lanes()));
+        await run.tally.count((lanes ??= new TallyLanes()));
       }
       return result;
     }, signal);

@@ -38,11 +38,11 @@ import {
 import { ReadOnlyError } from "@holdfast/member";
 import { equalBytes } from "@holdfast/wire-format/internal";
 import type { Work } from "../volume/lasting/lasting.ts";
-import type { Membership } from "../volume/lasting/membership.ts";
+import type { Incarnation } from "../volume/lasting/incarnation.ts";
 import { SHORTAGES } from "./errors.ts";
 import { lastingWays } from "./lasting-scan.ts";
 import type { SetOptions } from "./options.ts";
-import { type CallKeys, Lanes } from "./order/call-line.ts";
+import { type CallKeys, WriteLanes } from "./order/call-line.ts";
 import { change } from "./remedies.ts";
 import { owned, transactWithin } from "./transaction.ts";
 import type { DatasetParts, ItemsParts, Transaction, Within } from "./transaction-types.ts";
@@ -100,9 +100,9 @@ const TRANSACTIONS: Gathering<Step> = gatheringOf(commitTransaction);
 
 /** What the handles of one membership share. */
 class SharedLanes {
-  readonly batches: Lanes<BlindStep> = new Lanes(BATCHES, "by-key");
-  readonly increments: Lanes<CountingStep> = new Lanes(INCREMENTS, "by-key");
-  readonly transactions: Lanes<Step> = new Lanes(TRANSACTIONS, "by-key");
+  readonly batches: WriteLanes<BlindStep> = new WriteLanes(BATCHES, "by-key");
+  readonly increments: WriteLanes<CountingStep> = new WriteLanes(INCREMENTS, "by-key");
+  readonly transactions: WriteLanes<Step> = new WriteLanes(TRANSACTIONS, "by-key");
   waitingBytes = 0;
 }
 
@@ -114,7 +114,7 @@ export class Writes<T> {
   readonly #encoded: ItemsParts<Bytes>;
   readonly #shared: SharedLanes;
   /** The one lane of a dataset with a limit. */
-  readonly #counted: Lanes<Step> | undefined;
+  readonly #counted: WriteLanes<Step> | undefined;
   readonly #itemBytes: number;
   readonly #obstacle: () => string | undefined;
 
@@ -124,7 +124,7 @@ export class Writes<T> {
     this.#encoded = { ...parts, encoding: AS_ENCODED };
     this.#shared = lanesOfVolumes.get(scope.shared) ?? new SharedLanes();
     lanesOfVolumes.set(scope.shared, this.#shared);
-    this.#counted = limit && new Lanes(TRANSACTIONS, "one");
+    this.#counted = limit && new WriteLanes(TRANSACTIONS, "one");
     this.#itemBytes = limit === undefined ? ITEM_BYTES : COUNTED_ITEM_BYTES;
     this.#obstacle = () => dataset.now && obstacleOf(dataset.now.value);
   }
@@ -298,7 +298,7 @@ export class Writes<T> {
 
   #enter<S extends Pick<Step, "sizeBytes">, R>(
     keys: readonly string[],
-    lanes: Lanes<S>,
+    lanes: WriteLanes<S>,
     step: S,
     signal: AbortSignal | undefined,
     company?: number,
@@ -436,7 +436,7 @@ function maySplit(error: unknown, steps: readonly Pick<Step, "isDeletion">[]): b
 
 function allOwned(
   scope: DatasetParts["scope"],
-  membership: Membership,
+  membership: Incarnation,
   changes: readonly Change[],
 ): readonly Change[] {
   return changes.map((change) => owned(scope, membership, change));

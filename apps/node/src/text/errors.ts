@@ -1,4 +1,4 @@
-/* Errors in a user's arguments and files, and a test for the code of any error. */
+/* Errors in a user's arguments and files. */
 import { HoldfastError } from "@holdfast/environment";
 import { isError } from "@holdfast/environment/internal";
 
@@ -20,5 +20,14 @@ export class FileError extends HoldfastError<"ERR_HOLDFAST_FILE", { readonly pat
     const isThere = isError(cause) && "code" in cause && cause.code === "EEXIST";
     const reason = isThere ? "it already exists: give the name of a new file" : text;
     super("ERR_HOLDFAST_FILE", "io", `cannot ${verb} ${path}: ${reason}`, { path }, { cause });
+  }
+}
+
+/** The requested thing does not exist. */
+export class NotFoundError extends HoldfastError<"ERR_HOLDFAST_NOT_FOUND", Record<string, never>> {
+  static override readonly name: string = "NotFoundError";
+
+  constructor(message: string) {
+    super("ERR_HOLDFAST_NOT_FOUND", "usage", message, {});
   }
 }

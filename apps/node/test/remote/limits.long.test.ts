@@ -20,7 +20,7 @@ import {
   SMALL_BYTES,
   TRANSACTIONS_MAX,
   TURN_COST,
-  Turns,
+  FairScheduler,
   WATCHES_MAX,
   watchItems,
 } from "@holdfast/remote/internal";
@@ -155,7 +155,7 @@ test("when other clients have taken the member's memory, small calls still pass"
 });
 
 test("a call waits for one turn of a client with a long queue", async () => {
-  const turns = new Turns(nodeClock);
+  const turns = new FairScheduler(nodeClock);
   let begunCount = 0;
   turns.want({ beginNext: () => ((begunCount += 1) < 1000 ? 1 : 0) });
 

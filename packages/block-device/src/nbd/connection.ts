@@ -68,7 +68,7 @@ class Entry implements ReplyTarget {
 const COVERS_NOTHING: readonly Piece[] = [];
 
 /** An open connection. */
-export class Connection {
+export class NbdConnection {
   /** What the export can do, as this connection's handshake told. */
   readonly export: NbdExport;
   readonly #stream: Duplex;

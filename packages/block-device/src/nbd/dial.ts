@@ -6,7 +6,7 @@ import type { Duplex } from "node:stream";
 import { connect as connectTls, type ConnectionOptions } from "node:tls";
 import { type Cancel, type Deferred, deferred, onAbort } from "@holdfast/environment/internal";
 import { clearTimeout, setTimeout } from "@holdfast/environment/real-time";
-import { Connection } from "./connection.ts";
+import { NbdConnection } from "./connection.ts";
 import { NbdProtocolError } from "./nbd-error.ts";
 import type { NbdAddress } from "./nbd-url.ts";
 import { Negotiation, type NbdExport } from "./negotiation.ts";
@@ -36,7 +36,7 @@ const FAREWELL_MS = 1000;
  *
  * @throws {@link NbdProtocolError} when the server refuses; the system's error when nobody is there; the signal's reason.
  */
-export async function dial(settings: DialSettings): Promise<Connection> {
+export async function dial(settings: DialSettings): Promise<NbdConnection> {
   settings.signal.throwIfAborted();
   return new Dial(settings).connection;
 }
@@ -44,7 +44,7 @@ export async function dial(settings: DialSettings): Promise<Connection> {
 class Dial {
   readonly #settings: DialSettings;
   readonly #negotiation: Negotiation;
-  readonly #result: Deferred<Connection> = deferred();
+  readonly #result: Deferred<NbdConnection> = deferred();
   readonly #unwatch: Cancel;
   readonly #failed = (error: unknown): void => this.#fail(error);
   readonly #ended = (): void =>
@@ -72,7 +72,7 @@ class Dial {
     this.#unwatch = onAbort(signal, () => this.#fail(signal.reason));
   }
 
-  get connection(): Promise<Connection> {
+  get connection(): Promise<NbdConnection> {
     return this.#result.promise;
   }
 
@@ -150,7 +150,7 @@ class Dial {
     this.#settings.accept(facts);
     this.#unwatch();
     this.#unlisten(this.#stream);
-    const connection = new Connection(this.#stream, facts);
+    const connection = new NbdConnection(this.#stream, facts);
     this.#receive = (bytes) => connection.receive(bytes);
     this.#result.resolve(connection);
   }

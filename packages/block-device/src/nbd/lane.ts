@@ -7,7 +7,7 @@
  */
 import { doublingPause, isError, type Logger } from "@holdfast/environment/internal";
 import { clearTimeout, setTimeout, type Timer } from "@holdfast/environment/real-time";
-import type { Connection, ConnectionEnd } from "./connection.ts";
+import type { NbdConnection, ConnectionEnd } from "./connection.ts";
 import { NbdProtocolError } from "./nbd-error.ts";
 import type { Piece } from "./piece.ts";
 import { ESHUTDOWN } from "./protocol.ts";
@@ -17,7 +17,7 @@ export interface LanePorts {
   readonly url: string;
   readonly log: Logger;
   /** Connects; gives up by the signal. */
-  dial(signal: AbortSignal): Promise<Connection>;
+  dial(signal: AbortSignal): Promise<NbdConnection>;
   /** A connection was lost. */
   lost(): void;
   /** A new connection is about to take requests. */
@@ -52,10 +52,10 @@ export const REFUSING_CONNECTIONS_MAX = 8;
 export class Lane {
   readonly #ports: LanePorts;
   readonly #ending: AbortController = new AbortController();
-  readonly #retired: Set<Connection> = new Set();
+  readonly #retired: Set<NbdConnection> = new Set();
   /** Retired connections that have not failed. */
-  readonly #replaced: WeakSet<Connection> = new WeakSet();
-  #active: Connection | undefined;
+  readonly #replaced: WeakSet<NbdConnection> = new WeakSet();
+  #active: NbdConnection | undefined;
   #isDialling = false;
   #failuresCount = 0;
   /** Connections in a row that were answered with ESHUTDOWN. */
@@ -69,7 +69,7 @@ export class Lane {
   }
 
   /** The connection that takes requests, if there is one. */
-  get active(): Connection | undefined {
+  get active(): NbdConnection | undefined {
     return this.#active;
   }
 
@@ -79,7 +79,7 @@ export class Lane {
   }
 
   /** Takes a connection over. */
-  adopt(connection: Connection): void {
+  adopt(connection: NbdConnection): void {
     this.#active = connection;
     connection.attend({
       answered: (piece, errno, said) => this.#answered(connection, piece, errno, said),
@@ -159,7 +159,7 @@ export class Lane {
     else this.#ports.ready();
   }
 
-  #answered(connection: Connection, piece: Piece, errno: number, said: string): void {
+  #answered(connection: NbdConnection, piece: Piece, errno: number, said: string): void {
     if (errno === ESHUTDOWN) {
       if (connection === this.#active) this.#refusingCount += 1;
       this.#retire(connection, new NbdProtocolError("the server is shutting down"));
@@ -173,7 +173,7 @@ export class Lane {
     if (this.#retired.has(connection)) this.#leaveIfDone(connection);
   }
 
-  #retire(connection: Connection, cause: Error): void {
+  #retire(connection: NbdConnection, cause: Error): void {
     if (connection !== this.#active) return;
     this.#lose(cause);
     this.#retired.add(connection);
@@ -194,7 +194,7 @@ export class Lane {
   }
 
   /** Nobody waits for what may be repeated: it may only be here still because the socket holds its bytes. */
-  #leaveIfDone(connection: Connection): void {
+  #leaveIfDone(connection: NbdConnection): void {
     const pieces = connection.pieces();
     const retired = new NbdProtocolError("the connection was retired");
     if (pieces.length === 0) connection.leave(retired);
@@ -202,7 +202,7 @@ export class Lane {
       connection.cut(retired);
   }
 
-  #giveUp(connection: Connection, nowMs: number): void {
+  #giveUp(connection: NbdConnection, nowMs: number): void {
     const isLate = ({ deadlineMs }: Piece): boolean => deadlineMs <= nowMs;
     if (!connection.pieces().some(isLate)) return;
     this.#ports.late(
@@ -215,7 +215,7 @@ export class Lane {
     else if (this.#retired.has(connection)) this.#leaveIfDone(connection);
   }
 
-  #ended(connection: Connection, { cause, unanswered }: ConnectionEnd): void {
+  #ended(connection: NbdConnection, { cause, unanswered }: ConnectionEnd): void {
     this.#retired.delete(connection);
     if (connection === this.#active) this.#lose(cause);
     if (this.#active === undefined && this.#retired.size === 0) this.#left?.();

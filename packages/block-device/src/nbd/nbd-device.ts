@@ -24,7 +24,7 @@ import {
   requestError,
 } from "../device-request.ts";
 import type { OpenedBlockDevice } from "../opened-block-device.ts";
-import type { Connection } from "./connection.ts";
+import type { NbdConnection } from "./connection.ts";
 import { GuardedPieces } from "./guarded-pieces.ts";
 import { Lane } from "./lane.ts";
 import { NbdServerError } from "./nbd-error.ts";
@@ -64,7 +64,7 @@ export interface NbdDeviceFacts {
   readonly giveUpMs: number;
   readonly log: Logger;
   /** Connects once more. */
-  dial(signal: AbortSignal): Promise<Connection>;
+  dial(signal: AbortSignal): Promise<NbdConnection>;
   /** The size that the server tells a new connection. {@link dial} expects that size from then on. */
   measure?(): Promise<bigint>;
 }
@@ -129,7 +129,7 @@ export class NbdDevice implements OpenedBlockDevice {
   readonly #rangeBytesMax: Record<"trim" | "zeroing", number>;
 
   /** @param first - The first connection. The device opens the others automatically. */
-  constructor(facts: NbdDeviceFacts, first: Connection) {
+  constructor(facts: NbdDeviceFacts, first: NbdConnection) {
     this.url = facts.url;
     this.sizeBytes = facts.sizeBytes;
     this.sectorBytes = facts.sectorBytes;
@@ -319,7 +319,7 @@ export class NbdDevice implements OpenedBlockDevice {
     else this.#send(piece, connection);
   }
 
-  #send(piece: Piece, connection: Connection): void {
+  #send(piece: Piece, connection: NbdConnection): void {
     if (this.#guarded.hold(piece)) return;
     const nowMs = monotonicMs();
     if (!piece.isSent) piece.deadlineMs = nowMs + this.#limitMs(piece.repeated);
@@ -332,8 +332,8 @@ export class NbdDevice implements OpenedBlockDevice {
   }
 
   /** The connection with the fewest requests among those with room. */
-  #freeConnection(lengthBytes: number): Connection | undefined {
-    let best: Connection | undefined;
+  #freeConnection(lengthBytes: number): NbdConnection | undefined {
+    let best: NbdConnection | undefined;
     for (const { active } of this.#lanes) {
       if (active === undefined || !active.hasRoom(lengthBytes)) continue;
       if (best === undefined || active.inFlightCount < best.inFlightCount) best = active;

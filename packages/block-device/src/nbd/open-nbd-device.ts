@@ -16,7 +16,7 @@ import {
 } from "@holdfast/environment/internal";
 import { identityOfExport } from "../device-identity.ts";
 import { openError, reasonOf } from "../device-request.ts";
-import type { Connection } from "./connection.ts";
+import type { NbdConnection } from "./connection.ts";
 import { dialAgain } from "./dial-again.ts";
 import { dial } from "./dial.ts";
 import { NbdDevice, type NbdDeviceFacts, type NbdLimits } from "./nbd-device.ts";
@@ -71,14 +71,14 @@ export async function openNbdDevice(url: string, options: NbdOptions = {}): Prom
   const connect = (
     signal: AbortSignal | undefined,
     accept: (facts: NbdExport) => void,
-  ): Promise<Connection> =>
+  ): Promise<NbdConnection> =>
     dialAgain((own) => dial({ address, tls, signal: signalWithin(connectTimeoutMs, own), accept }), signal);
   try {
     const first = await connect(options.signal, (facts) => checkExport(facts, isReadOnly));
     const facts = deviceFacts(first.export, options);
     const { connectionsCount } = address;
     let known = first.export;
-    const again = (signal: AbortSignal): Promise<Connection> =>
+    const again = (signal: AbortSignal): Promise<NbdConnection> =>
       connect(signal, (found) => checkSame(found, known));
     const measure = async (): Promise<bigint> => {
       const probe = await connect(undefined, (found) =>

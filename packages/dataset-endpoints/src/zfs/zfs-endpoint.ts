@@ -34,7 +34,7 @@ import { openStream, type StreamHeader } from "./stream-header.ts";
 import { ZfsCommands } from "./zfs-commands.ts";
 import { DECRYPT_ADVICE, isMissing, UNFIT_REST, zfsError } from "./zfs-errors.ts";
 import { type ListedDataset, listedDatasets, listingWords, stateOf } from "./zfs-listing.ts";
-import { DatasetMarks } from "./zfs-marks.ts";
+import { ZfsDatasetMarks } from "./zfs-marks.ts";
 import {
   checkDatasetName,
   cursorName,
@@ -82,7 +82,7 @@ class ZfsEndpoint implements DatasetSender, DatasetReceiver {
   readonly #properties: Settings;
   readonly #commands: ZfsCommands;
   /** By the names of datasets. */
-  readonly #marks: Map<string, DatasetMarks> = new Map();
+  readonly #marks: Map<string, ZfsDatasetMarks> = new Map();
 
   constructor({ root, run, encrypted = "raw", properties = {} }: ZfsEndpointOptions) {
     this.#root = root;
@@ -354,7 +354,7 @@ class ZfsEndpoint implements DatasetSender, DatasetReceiver {
       for await (const dataset of listedDatasets(commandLines(words, this.#commands.optionsOf(signal)))) {
         isEmpty = false;
         const before = this.#marks.get(dataset.name);
-        this.#marks.set(dataset.name, new DatasetMarks(dataset.versions, before));
+        this.#marks.set(dataset.name, new ZfsDatasetMarks(dataset.versions, before));
         yield dataset;
       }
     } catch (error) {
@@ -363,10 +363,10 @@ class ZfsEndpoint implements DatasetSender, DatasetReceiver {
     }
   }
 
-  async #marksOf(path: string, signal: AbortSignal | undefined): Promise<DatasetMarks> {
+  async #marksOf(path: string, signal: AbortSignal | undefined): Promise<ZfsDatasetMarks> {
     const name = this.nameOf(path);
     if (!this.#marks.has(name)) await this.dataset(path, signal);
-    const marks = this.#marks.get(name) ?? new DatasetMarks([], undefined);
+    const marks = this.#marks.get(name) ?? new ZfsDatasetMarks([], undefined);
     this.#marks.set(name, marks);
     return marks;
   }
@@ -434,7 +434,7 @@ class ZfsEndpoint implements DatasetSender, DatasetReceiver {
     dataset: string,
     to: DatasetVersion,
     job: string,
-    { cursors }: DatasetMarks,
+    { cursors }: ZfsDatasetMarks,
     signal: AbortSignal | undefined,
   ): Promise<void> {
     const { bookmarks, bookmarkCopies } = await this.#commands.features();

@@ -7,13 +7,13 @@
 import type { DatasetVersion } from "@holdfast/environment";
 
 /** Marks at one dataset. */
-export class DatasetMarks {
+export class ZfsDatasetMarks {
   /** Names of its bookmarks that Holdfast made, for any job. */
   readonly cursors: Set<string>;
   readonly #held: readonly string[];
   readonly #byTag: Map<string, Set<string>> = new Map();
 
-  constructor(versions: readonly DatasetVersion[], before: DatasetMarks | undefined) {
+  constructor(versions: readonly DatasetVersion[], before: ZfsDatasetMarks | undefined) {
     this.cursors = new Set(
       versions
         .filter(({ kind, name }) => kind === "bookmark" && name.startsWith("holdfast:"))

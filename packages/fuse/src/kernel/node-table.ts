@@ -7,7 +7,7 @@
  * kernel then looks the path up again. Folders stay until the kernel forgets them: a working directory has no path that could be looked up.
  */
 import { hash } from "node:crypto";
-import { Refusal } from "../errno.ts";
+import { ErrnoRefusal } from "../errno.ts";
 import type { Attributes, FolderEntry } from "../file-system.ts";
 
 /** A folder, or a version of a file. */
@@ -44,7 +44,7 @@ export class NodeTable {
   /** @throws Refusal ESTALE for a node that was dropped. */
   get(id: number): Node {
     const node = this.#byId.get(id);
-    if (node === undefined) throw new Refusal("ESTALE");
+    if (node === undefined) throw new ErrnoRefusal("ESTALE");
     return node;
   }
 

@@ -1,6 +1,6 @@
 import { type Logger, unlessAborted } from "@holdfast/environment/internal";
 import { type Backend, NEVER } from "../backend.ts";
-import { Refusal } from "../errno.ts";
+import { ErrnoRefusal } from "../errno.ts";
 import type { Node } from "./node-table.ts";
 
 /** A file that is open in the backend, or being opened. */
@@ -56,7 +56,7 @@ export class OpenFiles {
   }
 
   #open({ id, path, attributes }: Node): Opening {
-    if (attributes.type !== "file") throw new Refusal("EISDIR");
+    if (attributes.type !== "file") throw new ErrnoRefusal("EISDIR");
     const file = ++this.#lastFile;
     const opened = this.#backend.call({ type: "open", file, path, version: attributes.version }, NEVER);
     const opening = { file, size: attributes.size, opened, userCount: 0 };

@@ -6,7 +6,7 @@
  */
 import { clearTimeout, setTimeout, type Timer } from "@holdfast/environment/real-time";
 import type { Backend } from "../backend.ts";
-import { errnoOf, Refusal } from "../errno.ts";
+import { errnoOf, ErrnoRefusal } from "../errno.ts";
 import type { Node, NodeTable } from "./node-table.ts";
 import type { OpenFiles } from "./open-files.ts";
 
@@ -38,7 +38,7 @@ export class PathResolver {
     for (let attempt = 1; ; attempt += 1) {
       const isChanging = this.#changing.has(path);
       const attributes = await backend.call({ type: "stat", path }, signal);
-      if (attributes === undefined) throw new Refusal("ENOENT");
+      if (attributes === undefined) throw new ErrnoRefusal("ENOENT");
       const node = nodes.remember(path, attributes);
       if (!isChanging || attributes.type === "folder") return node;
       try {

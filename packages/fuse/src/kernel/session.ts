@@ -4,7 +4,7 @@
 import { type Deferred, deferred, type Logger } from "@holdfast/environment";
 import { clearInterval, type Timer } from "@holdfast/environment/real-time";
 import type { Backend } from "../backend.ts";
-import { type Errno, Refusal } from "../errno.ts";
+import { type Errno, ErrnoRefusal } from "../errno.ts";
 import type { Device } from "./device.ts";
 import { watchInterrupted } from "./interruption.ts";
 import { NodeTable, pathIn } from "./node-table.ts";
@@ -48,7 +48,7 @@ interface Waiting {
 }
 
 /** Gives each request of the kernel one reply. */
-export class Session {
+export class KernelSession {
   readonly #options: SessionOptions;
   readonly #nodes: NodeTable;
   readonly #files: OpenFiles;
@@ -92,14 +92,14 @@ export class Session {
 
   /** Gives up all requests. */
   stop(): void {
-    for (const { aborter } of this.#waiting.values()) aborter.abort(new Refusal("ENOTCONN"));
+    for (const { aborter } of this.#waiting.values()) aborter.abort(new ErrnoRefusal("ENOTCONN"));
   }
 
   /** Messages arrive in order, so an unknown request has been answered. */
   #interrupt(unique: bigint): void {
     const waiting = this.#waiting.get(unique);
     if (waiting === undefined) return;
-    waiting.watch ??= watchInterrupted(waiting.pid, () => waiting.aborter.abort(new Refusal("EINTR")));
+    waiting.watch ??= watchInterrupted(waiting.pid, () => waiting.aborter.abort(new ErrnoRefusal("EINTR")));
   }
 
   async #serve(request: Request): Promise<void> {
@@ -112,9 +112,9 @@ export class Session {
       if (outcome !== undefined) device.reply(unique, outcome);
       if (operation.type === "init") this.#started.resolve();
     } catch (error) {
-      if (!(error instanceof Refusal))
+      if (!(error instanceof ErrnoRefusal))
         log.warn({ event: "mount.call-failed", call: operation.type, err: error }, "a program gets an error");
-      device.reply(unique, error instanceof Refusal ? error.code : "EIO");
+      device.reply(unique, error instanceof ErrnoRefusal ? error.code : "EIO");
     } finally {
       clearInterval(waiting.watch);
       this.#waiting.delete(unique);

@@ -12,7 +12,7 @@ import {
 } from "@holdfast/environment/internal";
 import { clearTimeout, setTimeout } from "@holdfast/environment/real-time";
 import { readRequests, type RequestReader } from "../kernel/request-reader.ts";
-import { type MountStatus, Session, type SessionOptions } from "../kernel/session.ts";
+import { type MountStatus, KernelSession, type SessionOptions } from "../kernel/session.ts";
 import { MountError } from "../mount-error.ts";
 import { mountAt } from "./mount-point.ts";
 import type { Mounter } from "./mounter.ts";
@@ -58,7 +58,7 @@ export class LiveMount implements Mount {
   readonly directory: string;
   readonly ended: Promise<void>;
   readonly #parts: LiveMountParts;
-  readonly #session: Session;
+  readonly #session: KernelSession;
   readonly #reader: RequestReader;
   /** Undefined once the kernel may have given the number to another mount. */
   #deviceNumber: string | undefined;
@@ -68,7 +68,7 @@ export class LiveMount implements Mount {
     this.directory = parts.directory;
     this.#parts = parts;
     this.#deviceNumber = mountAt(parts.directory)?.device;
-    this.#session = new Session(parts);
+    this.#session = new KernelSession(parts);
     this.#reader = readRequests(parts.device, (message) => this.#session.receive(message));
     this.ended = this.#run();
   }

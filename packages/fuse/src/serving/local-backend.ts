@@ -1,6 +1,6 @@
 import { type Check, type Logger, objectWith, unlessAborted } from "@holdfast/environment/internal";
 import type { Backend, Call, CallOf, Results } from "../backend.ts";
-import { errnoOf, Refusal } from "../errno.ts";
+import { errnoOf, ErrnoRefusal } from "../errno.ts";
 import type { FileSystem, FolderEntry } from "../file-system.ts";
 import type { Device } from "../kernel/device.ts";
 import { checkedAttributes, checkedEntry, checkedUsage } from "./checked-results.ts";
@@ -39,7 +39,7 @@ export class LocalBackend implements Backend {
       )) as Results[C["type"]];
     } catch (error) {
       signal.throwIfAborted();
-      if (error instanceof Refusal) throw error;
+      if (error instanceof ErrnoRefusal) throw error;
       // After one ENOSYS the kernel would never send that kind of request again.
       const errno = errnoOf(error) === "ENOSYS" ? "ENOTSUP" : errnoOf(error);
       if (errno !== "ENOENT")
@@ -47,7 +47,7 @@ export class LocalBackend implements Backend {
           { event: "mount.call-failed", call: call.type, path, errno, err: error },
           "a program gets an error",
         );
-      throw new Refusal(errno);
+      throw new ErrnoRefusal(errno);
     }
   }
 
@@ -99,7 +99,7 @@ export class LocalBackend implements Backend {
 
   async #read({ file, offset, size, unique }: CallOf<"read">, signal: AbortSignal): Promise<void> {
     const served = this.#files.get(file);
-    if (served === undefined) throw new Refusal("EBADF");
+    if (served === undefined) throw new ErrnoRefusal("EBADF");
     const spare = this.#spareBuffers.pop();
     const buffer = spare !== undefined && spare.length >= size ? spare : Buffer.alloc(size);
     const bytes = buffer.subarray(0, size);

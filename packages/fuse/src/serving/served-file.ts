@@ -1,4 +1,4 @@
-import { Refusal } from "../errno.ts";
+import { ErrnoRefusal } from "../errno.ts";
 import type { FileSystem, OpenFile } from "../file-system.ts";
 
 /** One version of a file in the process that runs the file system. */
@@ -22,7 +22,7 @@ export class ServedFile {
   open(): Promise<OpenFile> {
     this.#opened ??= this.#open().catch((error: unknown) => {
       this.#opened = undefined;
-      throw this.#closing.signal.aborted ? new Refusal("EINTR") : error;
+      throw this.#closing.signal.aborted ? new ErrnoRefusal("EINTR") : error;
     });
     return this.#opened;
   }
@@ -52,7 +52,7 @@ export class ServedFile {
       version: this.#version,
       signal: this.#closing.signal,
     });
-    if (file === undefined) throw new Refusal("ESTALE");
+    if (file === undefined) throw new ErrnoRefusal("ESTALE");
     return file;
   }
 }

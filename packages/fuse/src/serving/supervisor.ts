@@ -7,7 +7,7 @@
 import { type Deferred, deferred, doublingPause, type Logger, onAbort } from "@holdfast/environment/internal";
 import { clearTimeout, monotonicMs, setTimeout, type Timer } from "@holdfast/environment/real-time";
 import type { Backend, Call, Results } from "../backend.ts";
-import { Refusal } from "../errno.ts";
+import { ErrnoRefusal } from "../errno.ts";
 import type { Answer } from "./messages.ts";
 import { notStarted, type ProcessEnd, type ProcessOptions, ServingProcess } from "./serving-process.ts";
 
@@ -65,7 +65,7 @@ export class Supervisor implements Backend {
   }
 
   async call<C extends Call>(call: C, signal: AbortSignal): Promise<Results[C["type"]]> {
-    if (this.#state === "stopped") throw new Refusal("ENOTCONN");
+    if (this.#state === "stopped") throw new ErrnoRefusal("ENOTCONN");
     const id = ++this.#lastId;
     const outcome = deferred<unknown>();
     this.#pending.set(id, { call, outcome, failureCount: 0 });
@@ -88,7 +88,7 @@ export class Supervisor implements Backend {
   async stop(): Promise<void> {
     this.#state = "stopped";
     clearTimeout(this.#pause);
-    for (const { outcome } of this.#pending.values()) outcome.reject(new Refusal("ENOTCONN"));
+    for (const { outcome } of this.#pending.values()) outcome.reject(new ErrnoRefusal("ENOTCONN"));
     await this.#process?.stop();
   }
 
@@ -132,7 +132,7 @@ export class Supervisor implements Backend {
   #settle(answer: Answer): void {
     const outcome = this.#pending.get(answer.id)?.outcome;
     if (answer.type === "result") outcome?.resolve(answer.result);
-    else outcome?.reject(new Refusal(answer.errno));
+    else outcome?.reject(new ErrnoRefusal(answer.errno));
   }
 
   #replace({ error, isFromOutside }: ProcessEnd): void {
@@ -151,6 +151,6 @@ export class Supervisor implements Backend {
     this.#pause = setTimeout(() => void this.#runProcess(), pauseMs);
     if (isFromOutside || error.category === "retry") return;
     for (const pending of this.#pending.values())
-      if (++pending.failureCount >= FAILURES_MAX) pending.outcome.reject(new Refusal("EIO"));
+      if (++pending.failureCount >= FAILURES_MAX) pending.outcome.reject(new ErrnoRefusal("EIO"));
   }
 }

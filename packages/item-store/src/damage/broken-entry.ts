@@ -8,7 +8,7 @@ import {
   JournalEntryHeader,
   openEntry,
   plausibleKeysOf,
-} from "../journal-format.ts";
+} from "../journal/journal-format.ts";
 import { findWrongByte } from "./wrong-byte.ts";
 
 /** What is left of an entry. */

@@ -19,7 +19,7 @@ import {
   StaleSegmentError,
 } from "@holdfast/segment/internal";
 import { compareBytes, type Key, type KeyRange } from "@holdfast/wire-format/internal";
-import { type LostItems, withLostRows } from "./lost-items.ts";
+import { type LostItems, withLostRows } from "../errors/lost-items.ts";
 import { lostItemsOf } from "./user-keys.ts";
 
 /** Rows that may have the keys of lost ones. */

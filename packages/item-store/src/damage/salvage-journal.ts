@@ -7,8 +7,9 @@
 import { BLOCK_BYTES, type BlockDevice, blockOffset, DeviceError, utf8 } from "@holdfast/environment";
 import { STORED_VALUE_BYTES_MAX } from "@holdfast/segment/internal";
 import { crc32c, type Key } from "@holdfast/wire-format/internal";
-import { ItemTable } from "../item-table.ts";
-import { halfOfEpoch, type JournalHalf } from "../journal.ts";
+import { ItemTable } from "../memtable/item-table.ts";
+import { halfOfEpoch } from "../journal/journal.ts";
+import type { JournalHalf } from "../types/journal-region.ts";
 import {
   cutsOfEntry,
   entrySizeBlocks,
@@ -16,9 +17,15 @@ import {
   JournalEntryHeader,
   openEntry,
   visitItems,
-} from "../journal-format.ts";
-import { cutOffIn, type JournalReplay, putNewest, readHalf, type ReplayedJournal } from "../replay.ts";
-import { hasUserKey } from "../user-key.ts";
+} from "../journal/journal-format.ts";
+import {
+  cutOffIn,
+  type JournalReplay,
+  putNewest,
+  readHalf,
+  type ReplayedJournal,
+} from "../journal/replay.ts";
+import { hasUserKey } from "../keys/user-key.ts";
 import { type BrokenEntry, type EpochPlace, readBrokenEntry } from "./broken-entry.ts";
 
 /** Lost entries that follow each other. */

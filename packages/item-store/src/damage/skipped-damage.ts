@@ -1,9 +1,9 @@
 /* The damage that one walk has been told to skip. V17: the older rows of its keys stay hidden. */
 import { type Gap, type ItemPosition, keyAt, type Salvage } from "@holdfast/segment/internal";
 import type { Key } from "@holdfast/wire-format";
-import { ManifestDamagedError } from "../errors.ts";
+import { ManifestDamagedError } from "../errors/store-errors.ts";
 import type { Skips } from "./damaged-segments.ts";
-import { type LostItems, lostRowsOf } from "./lost-items.ts";
+import { type LostItems, lostRowsOf } from "../errors/lost-items.ts";
 
 /** For one walk. */
 export class SkippedDamage implements Skips {

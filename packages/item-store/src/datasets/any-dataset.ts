@@ -3,7 +3,8 @@
  * dataset of another volume is refused when the call runs.
  */
 import type { EncodedChange, EncodedDataset } from "../values/encoded-dataset.ts";
-import type { Change, Dataset } from "./dataset.ts";
+import type { Dataset } from "./dataset.ts";
+import type { Change } from "../types/items.ts";
 
 /** A dataset of a member or of a client. */
 export type AnyDataset = Pick<Dataset, "name" | "get" | "put" | "pages">;

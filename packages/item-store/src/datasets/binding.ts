@@ -4,9 +4,10 @@
 import { type Logger, wrongType } from "@holdfast/environment/internal";
 import type { Lifetimes } from "../lifetimes/lifetimes.ts";
 import { isWaiting, type ScanAttempt } from "../scans/short-scan.ts";
-import type { DatasetKeys } from "../user-key.ts";
-import type { DatasetStore, Entry } from "./dataset.ts";
-import type { Life } from "./life.ts";
+import type { DatasetKeys } from "../keys/user-key.ts";
+import type { DatasetStore } from "./dataset.ts";
+import type { Entry } from "../types/items.ts";
+import type { DatasetExistence } from "./existence.ts";
 import { hasRange, type ScanPlan } from "./scan-options.ts";
 
 /** What a handle stands for. */
@@ -17,7 +18,7 @@ export interface Binding {
   readonly lifetimes: Lifetimes;
   readonly log?: Logger;
   /** Undefined if the dataset cannot be destroyed. */
-  readonly life: Life | undefined;
+  readonly life: DatasetExistence | undefined;
   /** Scans by a plan, which it asks for at the first step. */
   readonly pages?: (plan: () => ScanPlan) => AsyncGenerator<readonly Entry[], void, void>;
 }

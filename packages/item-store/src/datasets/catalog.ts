@@ -14,7 +14,8 @@ import {
   strictOptionsOf,
 } from "@holdfast/environment/internal";
 import { batchAcross } from "./changes.ts";
-import { Dataset, DatasetError, type DatasetStore } from "./dataset.ts";
+import { Dataset, type DatasetStore } from "./dataset.ts";
+import { DatasetError } from "../errors/dataset-errors.ts";
 import { createOptionsOf } from "./dataset-arguments.ts";
 import type {
   CreateDatasetOptions,
@@ -22,11 +23,11 @@ import type {
   DatasetInfosOptions,
   DestroyDatasetOptions,
   RenameDatasetOptions,
-} from "./dataset-info.ts";
-import { checkDatasetName, isDatasetName, MAIN_DATASET, MAIN_DATASET_NAME } from "./dataset-names.ts";
-import type { DatasetDirectory } from "./directory.ts";
+} from "../types/datasets.ts";
+import { checkDatasetName, isDatasetName, MAIN_DATASET, MAIN_DATASET_NAME } from "../keys/dataset-names.ts";
+import type { DatasetDirectory } from "../ports/directory.ts";
 import { ItemCatalog } from "./item-catalog.ts";
-import { lifeOf } from "./life.ts";
+import { existenceOf } from "./existence.ts";
 import { transactAcross, type VolumeTransaction } from "./volume-transaction.ts";
 import type { AnyChange } from "./any-dataset.ts";
 
@@ -140,7 +141,7 @@ export class Catalog {
   }
 
   #handle(name: string, id: bigint): Dataset {
-    return new Dataset(this.#store, name, id, this.#log, lifeOf(this.#store, name, id));
+    return new Dataset(this.#store, name, id, this.#log, existenceOf(this.#store, name, id));
   }
 
   async #idOf(name: string, signal: AbortSignal | undefined): Promise<bigint> {

@@ -2,14 +2,15 @@
  * Turns the changes of a batch into operations of the store.
  */
 import { checkBytes, checkLive, objectWith, ownBytes, wrongType } from "@holdfast/environment/internal";
-import { ownOperations } from "../arguments.ts";
-import type { Operation } from "../group-commit.ts";
+import { ownOperations } from "../store/arguments.ts";
+import type { Operation } from "../types/operation.ts";
 import { checkLifetime, isPermanent, refuseMisnamedLifetime } from "../lifetimes/lifetime-arguments.ts";
 import { changeInBytes } from "../values/encoded-dataset.ts";
 import type { AnyChange } from "./any-dataset.ts";
 import { type Binding, bindingIn, findBinding } from "./binding.ts";
-import type { Bytes, Change, Dataset, DatasetStore } from "./dataset.ts";
-import { duringAll, type Life } from "./life.ts";
+import type { Dataset, DatasetStore } from "./dataset.ts";
+import type { Bytes, Change } from "../types/items.ts";
+import { duringAll, type DatasetExistence } from "./existence.ts";
 import { refuseMisnamedValue } from "./misnamed-fields.ts";
 
 /** One change in a batch over several datasets. */
@@ -24,7 +25,7 @@ export async function batchAcross(
   signal: AbortSignal | undefined,
 ): Promise<void> {
   if (!Array.isArray(changes)) throw wrongType("changes", "an array", changes);
-  const lives = new Set<Life>();
+  const lives = new Set<DatasetExistence>();
   const operations = Array.from(changes, (given: AnyChange, index) => {
     const name = `changes[${index}]`;
     objectWith()(name, given);
@@ -38,7 +39,7 @@ export async function batchAcross(
 
 /** Writes inside the gates of the datasets. The values are copied first, because entering may take a wait. */
 export function writeDuring(
-  lives: Iterable<Life>,
+  lives: Iterable<DatasetExistence>,
   { store, operations }: { readonly store: DatasetStore; readonly operations: readonly Operation[] },
   signal: AbortSignal | undefined,
 ): Promise<void> {

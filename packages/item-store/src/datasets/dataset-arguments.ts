@@ -15,7 +15,7 @@ import {
   strictOptionsOf,
   wrongType,
 } from "@holdfast/environment/internal";
-import type { AllocateIdsOptions, CreateDatasetOptions, DatasetProperties } from "./dataset-info.ts";
+import type { AllocateIdsOptions, CreateDatasetOptions, DatasetProperties } from "../types/datasets.ts";
 
 /** Properties that a user may keep at one dataset. One commit of a small volume must be able to write them all. */
 export const USER_PROPERTIES_MAX = 32;

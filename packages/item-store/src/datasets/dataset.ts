@@ -7,22 +7,16 @@
  * bytes.
  */
 import type { ItemCalls } from "../values/item-calls.ts";
-import { DatasetKeys } from "../user-key.ts";
-import type { ItemStore } from "../item-store.ts";
-import type { ItemsAtRest } from "../items-at-rest.ts";
-import type { Operation } from "../group-commit.ts";
-import { ScanExpiredError } from "../errors.ts";
+import { DatasetKeys } from "../keys/user-key.ts";
+import type { ItemStore } from "../store/item-store.ts";
+import type { ItemsAtRest } from "../store/items-at-rest.ts";
+import type { Operation } from "../types/operation.ts";
+import { ScanExpiredError } from "../errors/store-errors.ts";
 import { putOptionsOf, writeOptionsOf } from "../lifetimes/lifetime-arguments.ts";
 import { Lifetimes } from "../lifetimes/lifetimes.ts";
 import { storedEntryOf, userValueOf } from "../lifetimes/stored-value.ts";
-import type {
-  EntryLifetime,
-  ItemLifetime,
-  LifetimeOptions,
-  PutOptions,
-  WriteOptions,
-} from "../lifetimes/types.ts";
-import { isSameValue } from "../one-moment.ts";
+import type { ItemLifetime, PutOptions, WriteOptions } from "../types/lifetimes.ts";
+import { isSameValue } from "../reading/one-moment.ts";
 import type { DatasetPast } from "../past/past.ts";
 import type { Snapshot } from "../past/snapshot.ts";
 import type {
@@ -34,12 +28,12 @@ import type {
   IdentityOptions,
   SnapshotInfo,
   SnapshotOptions,
-} from "../past/types.ts";
-import type { CloneOptions, RollbackOptions } from "../restoring/types.ts";
+} from "../types/past.ts";
+import type { CloneOptions, RollbackOptions } from "../types/restoring.ts";
 import type { Codec, Encoding } from "../values/codecs.ts";
 import { itemsOf, ownEntryOf, pagesOf } from "../scans/scan-steps.ts";
-import { unchangingPages } from "../scans/unchanging-scan.ts";
-import { checkStep, increment } from "../values/counters.ts";
+import { unchangingPages } from "./unchanging-scan.ts";
+import { checkStep, increment } from "./counters.ts";
 import { EncodedDataset } from "../values/encoded-dataset.ts";
 import { countRange, deleteRange, type ItemRangeOptions } from "../values/ranges.ts";
 import {
@@ -47,7 +41,6 @@ import {
   checkFunction,
   checkLive,
   copyBytes,
-  HoldfastError,
   keepOutcome,
   type Logger,
   optionsOf,
@@ -66,77 +59,17 @@ import type {
   DatasetCallOptions,
   DatasetInfo,
   DatasetProperties,
-} from "./dataset-info.ts";
-import type { DatasetDirectory, OpenedDataset } from "./directory.ts";
+} from "../types/datasets.ts";
+import type { DatasetDirectory, OpenedDataset } from "../ports/directory.ts";
 import { getMany } from "./get-many.ts";
-import { DatasetDestroyedError, type Life, lifeOf } from "./life.ts";
+import { type DatasetExistence, existenceOf } from "./existence.ts";
+import { DatasetDestroyedError } from "../errors/dataset-errors.ts";
 import { type ScanPlan, scanPlanOf } from "./scan-options.ts";
 import type { TransactionPart } from "./transaction-part.ts";
 import { transactAcross } from "./volume-transaction.ts";
-import type { Watcher, WatchOptions } from "../watch/types.ts";
-import { watchDataset } from "../watch/watch-dataset.ts";
-
-/** A key or a value: bytes, or a string that is encoded as UTF-8. */
-export type Bytes = Uint8Array | string;
-
-/** One change in a batch: a value to put, or none to delete. */
-export interface Change extends LifetimeOptions {
-  readonly key: Bytes;
-  /** Absent: the key is deleted. */
-  readonly value?: Bytes | undefined;
-}
-
-/** One item of a scan. */
-export interface Entry extends EntryLifetime {
-  readonly key: Uint8Array;
-  readonly value: Uint8Array;
-}
-
-/** Which items a scan visits. */
-export interface ScanOptions {
-  /** First key, included. */
-  readonly from?: Bytes;
-  /** Last key, included. */
-  readonly to?: Bytes;
-  /** Selects only the keys that begin with this prefix. */
-  readonly prefix?: Bytes;
-  /** At most so many items; none by default, as with `Infinity`. */
-  readonly limit?: number;
-  /** A hint that the caller may stop after so many items: the scan need not read more at its first step. */
-  readonly expectedItems?: number;
-  /** If true, the items are returned in descending key order. */
-  readonly reverse?: boolean;
-  /** Another spelling of `reverse`. */
-  readonly isReverse?: boolean;
-  readonly signal?: AbortSignal | undefined;
-}
-
-/** What a transaction may do; see {@link Dataset.transaction}. */
-export interface DatasetTransaction {
-  get(key: Bytes): Promise<Uint8Array | undefined>;
-  put(key: Bytes, value: Bytes, options?: LifetimeOptions): void;
-  delete(key: Bytes): void;
-}
-
-/** A dataset that does not exist, or exists already. */
-export class DatasetError extends HoldfastError<
-  "ERR_HOLDFAST_DATASET_UNKNOWN" | "ERR_HOLDFAST_DATASET_EXISTS",
-  { readonly dataset: string }
-> {
-  static override readonly name: string = "DatasetError";
-
-  constructor(code: "ERR_HOLDFAST_DATASET_UNKNOWN" | "ERR_HOLDFAST_DATASET_EXISTS", dataset: string) {
-    const isUnknown = code === "ERR_HOLDFAST_DATASET_UNKNOWN";
-    super(
-      code,
-      isUnknown ? "usage" : "conflict",
-      isUnknown
-        ? `there is no dataset "${dataset}": check its name, or create it first`
-        : `the dataset "${dataset}" already exists`,
-      { dataset },
-    );
-  }
-}
+import type { Watcher, WatchOptions } from "../types/watch.ts";
+import { watchDataset } from "./watch-dataset.ts";
+import type { Bytes, Change, Entry, ScanOptions } from "../types/items.ts";
 
 /** What a dataset needs of a store. One that is only read has no gates, and no `scanLiving`: its rows never change. */
 export type DatasetStore = Pick<ItemStore, "get" | "view" | "tryGet" | "scan" | "transact" | "transaction"> &
@@ -211,7 +144,13 @@ export class Dataset implements ItemCalls<ByteTypes> {
     viewIn = (dataset, key, read, signal) => dataset.#view(dataset.#keys.key(key), read, signal);
   }
 
-  constructor(store: DatasetStore, name: string, id: bigint, log: Logger = SILENT_LOGGER, life?: Life) {
+  constructor(
+    store: DatasetStore,
+    name: string,
+    id: bigint,
+    log: Logger = SILENT_LOGGER,
+    life?: DatasetExistence,
+  ) {
     this.#store = store;
     this.name = name;
     this.#id = id;
@@ -536,7 +475,7 @@ export class Dataset implements ItemCalls<ByteTypes> {
   /** Copies a snapshot into a new, independent dataset, which appears when it is whole. */
   async clone(snapshot: string, newName: string, options?: CloneOptions | AbortSignal): Promise<Dataset> {
     const id = await this.#past.clone(snapshot, newName, options);
-    return new Dataset(this.#store, newName, id, this.#log, lifeOf(this.#store, newName, id));
+    return new Dataset(this.#store, newName, id, this.#log, existenceOf(this.#store, newName, id));
   }
 
   get #past(): DatasetPast {

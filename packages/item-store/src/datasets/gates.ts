@@ -8,8 +8,8 @@
  */
 import { CancelledError, checkLive, Mutex, unlessAborted } from "@holdfast/environment/internal";
 import type { Key, KeyRange } from "@holdfast/wire-format";
-import type { StoreLockHold, StoreLocks } from "../ports.ts";
-import { datasetOfGate, gateLockOf } from "./dataset-locks.ts";
+import type { StoreLockHold, StoreLocks } from "../ports/store-ports.ts";
+import { datasetOfGate, gateLockOf } from "../keys/dataset-locks.ts";
 
 /** What gates need of their store. */
 export interface GatePorts {

@@ -3,8 +3,8 @@
  */
 import { wrongType } from "@holdfast/environment/internal";
 import type { Key } from "@holdfast/wire-format";
-import type { DatasetKeys } from "../user-key.ts";
-import type { Bytes } from "./dataset.ts";
+import type { DatasetKeys } from "../keys/user-key.ts";
+import type { Bytes } from "../types/items.ts";
 
 /** Reads of one call that are under way: enough to keep a disk busy, few enough that other calls do not queue behind thousands. */
 export const READS_AT_ONCE_MAX = 32;

@@ -2,8 +2,8 @@
 import { invariant } from "@holdfast/environment";
 import { type Binding, findBinding } from "./binding.ts";
 import { Dataset } from "./dataset.ts";
-import { MAIN_DATASET } from "./dataset-names.ts";
-import { lifeOf } from "./life.ts";
+import { MAIN_DATASET } from "../keys/dataset-names.ts";
+import { existenceOf } from "./existence.ts";
 
 /** A dataset of a volume. Its number is never given to another one. */
 export interface DatasetIdentity {
@@ -25,7 +25,7 @@ export function storeOf(dataset: Dataset): object {
 /** A handle of the member that `other` belongs to. It asks nobody: its first call finds out whether the dataset still exists. */
 export function datasetBeside(other: Dataset, { id, name }: DatasetIdentity): Dataset {
   const { store, log } = bindingOf(other);
-  return new Dataset(store, name, id, log, id === MAIN_DATASET ? undefined : lifeOf(store, name, id));
+  return new Dataset(store, name, id, log, id === MAIN_DATASET ? undefined : existenceOf(store, name, id));
 }
 
 /** Resolves when the writes that the member has under way have taken effect or never will, also those whose callers gave up. */

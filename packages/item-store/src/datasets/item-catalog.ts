@@ -5,10 +5,11 @@
  */
 import { utf8 } from "@holdfast/environment";
 import { type StructCodec, struct, u64 } from "@holdfast/wire-format";
-import { Dataset, DatasetError, type DatasetStore } from "./dataset.ts";
-import type { CreateDatasetOptions, DatasetInfo, DatasetInfosOptions } from "./dataset-info.ts";
-import { MAIN_DATASET, MAIN_DATASET_NAME } from "./dataset-names.ts";
-import type { DatasetDirectory } from "./directory.ts";
+import { Dataset, type DatasetStore } from "./dataset.ts";
+import { DatasetError } from "../errors/dataset-errors.ts";
+import type { CreateDatasetOptions, DatasetInfo, DatasetInfosOptions } from "../types/datasets.ts";
+import { MAIN_DATASET, MAIN_DATASET_NAME } from "../keys/dataset-names.ts";
+import type { DatasetDirectory } from "../ports/directory.ts";
 
 /** Number of the catalog. */
 export const CATALOG = 0n;

@@ -4,17 +4,13 @@
  * Only own fields with a value count: an undefined field says nothing, and an inherited one belongs to the object's class.
  */
 import { checkUnknownFields } from "@holdfast/environment/internal";
-import type { Change } from "./dataset.ts";
+import type { Change } from "../types/items.ts";
 import { SCAN_OPTIONS } from "./scan-options.ts";
+import { isDeletionType } from "../lifetimes/lifetime-arguments.ts";
 
 /** @throws TypeError when the options name a bound as another store would. */
 export function refuseForeignBounds(options: object): void {
   checkUnknownFields("options", options, SCAN_OPTIONS);
-}
-
-/** True for a `type` with which other stores mark a deletion. */
-export function isDeletionType(type: unknown): boolean {
-  return type === "del" || type === "delete";
 }
 
 /** @throws TypeError when a change has no value but an unknown field: a misnamed value must not delete its key. */

@@ -3,7 +3,7 @@
  * needs no free space beyond the reserve for deletions.
  */
 import type { KeyRange } from "@holdfast/wire-format";
-import type { ItemStore } from "../item-store.ts";
+import type { ItemStore } from "../store/item-store.ts";
 
 /** Bytes of keys in one batch of deletions: it fits the shortest journal, which cannot grow on a full volume. */
 export const BATCH_KEY_BYTES = 16_384;

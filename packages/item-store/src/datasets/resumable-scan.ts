@@ -2,11 +2,12 @@
  * A scan that goes on in its moment through another member of the same volume (W15 in docs/protocols/recovery.md).
  */
 import { invariant } from "@holdfast/environment";
-import { rest } from "../scans/key-ranges.ts";
+import { rest } from "../keys/key-ranges.ts";
 import type { Moment } from "../scans/moment.ts";
 import type { ScanAttempt } from "../scans/short-scan.ts";
 import { findBinding, tryScan } from "./binding.ts";
-import type { Dataset, Entry, ScanOptions } from "./dataset.ts";
+import type { Dataset } from "./dataset.ts";
+import type { Entry, ScanOptions } from "../types/items.ts";
 import { type ScanPlan, scanPlanOf } from "./scan-options.ts";
 
 /** One scan. */

@@ -12,11 +12,10 @@ import {
   ownBytes,
 } from "@holdfast/environment/internal";
 import { compareBytes, type KeyRange } from "@holdfast/wire-format/internal";
-import { KeyTooLongError } from "../errors.ts";
-import type { ScanItem } from "../page.ts";
+import { KeyTooLongError } from "../errors/store-errors.ts";
+import type { Bytes, ScanItem, ScanOptions } from "../types/items.ts";
 import type { Scan } from "../scans/scan.ts";
-import { type DatasetKeys, prefixRange, USER_KEY_BYTES_MAX } from "../user-key.ts";
-import type { Bytes, ScanOptions } from "./dataset.ts";
+import { type DatasetKeys, prefixRange, USER_KEY_BYTES_MAX } from "../keys/user-key.ts";
 
 /** No character takes more than three bytes for each of its UTF-16 units. */
 const SURELY_SHORT_LENGTH = Math.floor(USER_KEY_BYTES_MAX / 3);

@@ -1,6 +1,6 @@
 /* Lets a scan that began on a volume at rest outlast the writers that have come since. */
 import { type Cancel, invariant } from "@holdfast/environment";
-import { datasetRange } from "../user-key.ts";
+import { datasetRange } from "../keys/user-key.ts";
 import { findBinding } from "./binding.ts";
 import type { Dataset } from "./dataset.ts";
 

@@ -4,20 +4,20 @@
 import { checkLive, copyBytes, invariant, keepOutcome, ownBytes, utf8 } from "@holdfast/environment/internal";
 import { hasLifetime, readLifetime } from "@holdfast/segment/internal";
 import type { Key } from "@holdfast/wire-format";
-import { TransactionTooLargeError } from "../errors.ts";
-import { itemSizeBytes, JOURNAL_ENTRY_BYTES_MAX } from "../journal-format.ts";
+import { TransactionTooLargeError } from "../errors/store-errors.ts";
+import { itemSizeBytes, JOURNAL_ENTRY_BYTES_MAX } from "../journal/journal-format.ts";
 import { putOptionsOf, writeOptionsOf } from "../lifetimes/lifetime-arguments.ts";
 import { storedEntryOf, storedValueOf, userValueOf } from "../lifetimes/stored-value.ts";
-import type { ItemLifetime, PutOptions, WriteOptions } from "../lifetimes/types.ts";
-import type { ScanItem } from "../page.ts";
+import type { ItemLifetime, PutOptions, WriteOptions } from "../types/lifetimes.ts";
+import type { Bytes, DatasetTransaction, Entry, ScanItem, ScanOptions } from "../types/items.ts";
 import type { TransactionCursor } from "../transactions/range-cursor.ts";
 import type { LivingTransaction } from "../transactions/transaction.ts";
-import { checkStep, countOf, sumOf } from "../values/counters.ts";
+import { checkStep } from "./counters.ts";
+import { countOf, sumOf } from "../transactions/counter-steps.ts";
 import { deletedRangeOf, type ItemRangeOptions, itemRangeOf } from "../values/ranges.ts";
 import type { Binding } from "./binding.ts";
 import type { CallOrder } from "./call-order.ts";
 import { bytesOf } from "./changes.ts";
-import type { Bytes, DatasetTransaction, Entry, ScanOptions } from "./dataset.ts";
 import { getMany } from "./get-many.ts";
 import { type PartOptions, partSignalOf, readWith } from "./part-options.ts";
 import { scanPlanOf, type ScanPlan } from "./scan-options.ts";
@@ -68,7 +68,7 @@ export function openCursor(part: TransactionPart, options: ScanOptions): Transac
 export function partOf(run: Run, binding: Binding): TransactionPart {
   const { inner, order } = run;
   const { keys, lifetimes, life } = binding;
-  const calls = new Calls(run, binding);
+  const calls = new PartCalls(run, binding);
   const get = async (key: Key): Promise<Uint8Array | undefined> => {
     const stored = await (order.isIdle ? inner.getLiving(key) : order.after(() => inner.getLiving(key)));
     if (life?.isCertain === false) await life.confirm(run.signal);
@@ -116,7 +116,7 @@ export function partOf(run: Run, binding: Binding): TransactionPart {
 }
 
 /** The work of the calls, on checked arguments. */
-class Calls {
+class PartCalls {
   readonly #run: Run;
   readonly #binding: Binding;
 

@@ -10,7 +10,7 @@ import type { AnyDataset } from "./any-dataset.ts";
 import { bindingIn } from "./binding.ts";
 import { CallOrder } from "./call-order.ts";
 import type { Dataset, DatasetStore } from "./dataset.ts";
-import { duringAll, type Life } from "./life.ts";
+import { duringAll, type DatasetExistence } from "./existence.ts";
 import { partOf, type Run, type TransactionPart } from "./transaction-part.ts";
 
 /** A transaction over any datasets of one volume. */
@@ -40,7 +40,7 @@ export async function transactAcross<T>(
   let stay: Deferred<void> | undefined;
   let hasFailed = false;
   /** Undefined if the gates are entered at once. */
-  const enter = (lives: ReadonlySet<Life>): Promise<void> | undefined => {
+  const enter = (lives: ReadonlySet<DatasetExistence>): Promise<void> | undefined => {
     stay = deferred();
     const { promise } = stay;
     const [first] = lives;
@@ -57,7 +57,7 @@ export async function transactAcross<T>(
   };
   const body = async (inner: LivingTransaction): Promise<T> => {
     stay?.resolve();
-    const lives = new Set<Life>();
+    const lives = new Set<DatasetExistence>();
     const shared: Run = { inner, order: new CallOrder(), signal };
     try {
       const result = await run(volumeTransactionOf(store, shared, lives));
@@ -81,7 +81,7 @@ export async function transactAcross<T>(
 }
 
 /** @param lives - Gathers those of the datasets that the run uses. */
-function volumeTransactionOf(store: DatasetStore, run: Run, lives: Set<Life>): VolumeTransaction {
+function volumeTransactionOf(store: DatasetStore, run: Run, lives: Set<DatasetExistence>): VolumeTransaction {
   const partIn = (dataset: unknown): TransactionPart => {
     const binding = bindingIn(store, "dataset", dataset);
     if (binding.life !== undefined) lives.add(binding.life);

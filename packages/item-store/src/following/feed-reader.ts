@@ -6,8 +6,8 @@
  */
 import type { Clock, SharedFileReader } from "@holdfast/environment";
 import { EntryBytes, type FeedSink, MARK_BYTES } from "./feed-format.ts";
-import type { FeedPiece, FeedStart } from "./messages.ts";
-import type { FollowPorts } from "./ports.ts";
+import type { FeedPiece, FeedStart } from "../ports/follow-messages.ts";
+import type { FollowPorts } from "../ports/follow-ports.ts";
 
 /** Most looks find a few short entries or none. */
 const FIRST_READ_BYTES = 2048;

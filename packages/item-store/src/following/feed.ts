@@ -9,7 +9,7 @@
  */
 import type { Cancel, Clock, Logger, Random, SharedFile, SharedFiles } from "@holdfast/environment";
 import { EntryBytes, entrySizeBytes, type FeedRecord, type FeedState, MARK_BYTES } from "./feed-format.ts";
-import { type FeedPiece, LOOK_BYTES_MAX, type LookRequest } from "./messages.ts";
+import { type FeedPiece, LOOK_BYTES_MAX, type LookRequest } from "../ports/follow-messages.ts";
 
 /** Default size of the ring: seconds of the writes of a busy server. */
 export const FEED_BYTES: number = 4 * 1024 * 1024;

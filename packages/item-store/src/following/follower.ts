@@ -12,15 +12,15 @@ import {
   unlessAborted,
 } from "@holdfast/environment/internal";
 import type { Key, KeyRange } from "@holdfast/wire-format";
-import type { CacheBudget } from "../cache-budget.ts";
-import type { CachedRange, LockRanges } from "../lock-ranges.ts";
-import type { StorePorts } from "../ports.ts";
-import { type Lookup, UNKNOWN } from "../read-cache.ts";
-import { hullOf, overlapOf } from "../scans/key-ranges.ts";
-import type { SegmentLookup } from "../segment-lookup.ts";
+import type { CacheBudget } from "../caching/cache-budget.ts";
+import type { CachedRange, LockRanges } from "../keys/lock-ranges.ts";
+import type { StorePorts } from "../ports/store-ports.ts";
+import { type Lookup, UNKNOWN } from "../caching/read-cache.ts";
+import { hullOf, overlapOf } from "../keys/key-ranges.ts";
+import type { SegmentLookup } from "../reading/segment-lookup.ts";
 import { Following } from "./following.ts";
-import { ASKED_RANGES_MAX, type FeedStart } from "./messages.ts";
-import type { FollowPorts } from "./ports.ts";
+import { ASKED_RANGES_MAX, type FeedStart } from "../ports/follow-messages.ts";
+import type { FollowPorts } from "../ports/follow-ports.ts";
 
 /** A member follows after so many shipped reads within {@link WINDOW_MS}. */
 const SHIPPED_READS_MIN = 8;

@@ -7,24 +7,24 @@
 import { cancellable } from "@holdfast/environment/internal";
 import { type SegmentRef, StaleSegmentError } from "@holdfast/segment";
 import type { Key, KeyRange } from "@holdfast/wire-format";
-import type { Deadlines } from "../lifetimes/deadlines.ts";
-import { type CachedRange, LOCK_PREFIX_BYTES, type LockRanges } from "../lock-ranges.ts";
-import type { StorePorts } from "../ports.ts";
-import { type Lookup, type ReadCache, UNKNOWN } from "../read-cache.ts";
-import { Reads } from "../reads.ts";
-import { overlapOf } from "../scans/key-ranges.ts";
-import type { MomentTable } from "../scans/moment.ts";
-import type { SegmentLookup } from "../segment-lookup.ts";
+import type { CommitDeadlines } from "../lifetimes/deadlines.ts";
+import { type CachedRange, LOCK_PREFIX_BYTES, type LockRanges } from "../keys/lock-ranges.ts";
+import type { StorePorts } from "../ports/store-ports.ts";
+import { type Lookup, type ReadCache, UNKNOWN } from "../caching/read-cache.ts";
+import { Reads } from "../reading/reads.ts";
+import { overlapOf } from "../keys/key-ranges.ts";
+import type { MomentTable } from "../memtable/item-table.ts";
+import type { SegmentLookup } from "../reading/segment-lookup.ts";
 import { FeedReader } from "./feed-reader.ts";
-import type { FeedStart } from "./messages.ts";
+import type { FeedStart } from "../ports/follow-messages.ts";
 import { Overlay } from "./overlay.ts";
-import type { FollowPorts } from "./ports.ts";
+import type { FollowPorts } from "../ports/follow-ports.ts";
 
 /** Looks that a tick of the wall clock may spoil before the server is asked for the time. */
 const TIMED_LOOKS_MAX = 3;
 
 /** Only the server has commits under way in a followed range. */
-const NO_DEADLINES: Pick<Deadlines, "overdueAt"> = { overdueAt: () => undefined };
+const NO_DEADLINES: Pick<CommitDeadlines, "overdueAt"> = { overdueAt: () => undefined };
 
 /** What following works with. */
 export interface FollowingSources {

@@ -9,11 +9,11 @@
  */
 import { hasLifetime, readLifetime, STORED_VALUE_BYTES_MAX } from "@holdfast/segment/internal";
 import type { Key } from "@holdfast/wire-format";
-import { ItemTable } from "../item-table.ts";
-import type { CachedRange, LockRanges } from "../lock-ranges.ts";
-import { type Lookup, type ReadCache, UNKNOWN } from "../read-cache.ts";
+import { ItemTable } from "../memtable/item-table.ts";
+import type { CachedRange, LockRanges } from "../keys/lock-ranges.ts";
+import { type Lookup, type ReadCache, UNKNOWN } from "../caching/read-cache.ts";
 import { type FeedSink, type FeedState, RecordKind } from "./feed-format.ts";
-import type { FeedStart } from "./messages.ts";
+import type { FeedStart } from "../ports/follow-messages.ts";
 
 /** A step that waits for a version of the manifest. */
 interface Due {

@@ -7,12 +7,12 @@
 import { invariant } from "@holdfast/environment";
 import type { LockRange } from "@holdfast/lock-protocol";
 import type { KeyRange } from "@holdfast/wire-format";
-import { OutcomeUnknownError } from "../errors.ts";
-import type { Operation } from "../group-commit.ts";
-import type { Journal } from "../journal.ts";
-import { familyOf, keysOfRun, LOCK_RANGES_PER_FAMILY, type LockRanges } from "../lock-ranges.ts";
-import type { Memtables } from "../memtables.ts";
-import type { StorePorts } from "../ports.ts";
+import { OutcomeUnknownError } from "../errors/store-errors.ts";
+import type { Operation } from "../types/operation.ts";
+import type { Journal } from "../journal/journal.ts";
+import { familyOf, keysOfRun, LOCK_RANGES_PER_FAMILY, type LockRanges } from "../keys/lock-ranges.ts";
+import type { Memtables } from "../flushing/memtables.ts";
+import type { StorePorts } from "../ports/store-ports.ts";
 import { Feed } from "./feed.ts";
 import { type FeedRecord, RecordKind } from "./feed-format.ts";
 import {
@@ -22,7 +22,7 @@ import {
   type FollowRequest,
   type LookReply,
   type LookRequest,
-} from "./messages.ts";
+} from "../ports/follow-messages.ts";
 
 const WHOLE_FAMILY = { first: 0, last: LOCK_RANGES_PER_FAMILY - 1 };
 

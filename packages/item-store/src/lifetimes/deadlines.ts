@@ -6,10 +6,11 @@
  */
 import { type Cancel, type Clock, type Deferred, deferred } from "@holdfast/environment";
 import { type Key, type KeyRange, rangeHas } from "@holdfast/wire-format/internal";
-import type { GroupCommit, Operation } from "../group-commit.ts";
-import { keyName } from "../watches.ts";
+import type { GroupCommit } from "../writing/group-commit.ts";
+import type { Operation } from "../types/operation.ts";
+import { keyName } from "../keys/key-names.ts";
 import type { Lifetimes } from "./lifetimes.ts";
-import type { SeenAlive } from "./seen-alive.ts";
+import type { SeenAlive } from "../types/lifetimes.ts";
 
 /** A transaction that holds its locks and is about to be submitted. */
 export interface Committing {
@@ -17,7 +18,7 @@ export interface Committing {
   readonly alive: SeenAlive | undefined;
 }
 
-/** What {@link Deadlines.check} has found. */
+/** What {@link CommitDeadlines.check} has found. */
 export interface DeadlineCheck {
   /** True if all that a transaction saw alive still lives. No await may lie between this call and the submission. */
   holds(alive: SeenAlive | undefined): boolean;
@@ -32,7 +33,7 @@ interface Pending {
   readonly done: Deferred<void>;
 }
 
-/** What {@link Deadlines} works with. */
+/** What {@link CommitDeadlines} works with. */
 export interface DeadlineSources {
   readonly clock: Pick<Clock, "wallMs">;
   readonly lifetimes: Pick<Lifetimes, "ends">;
@@ -49,7 +50,7 @@ const NO_DEADLINES: DeadlineCheck = { holds: () => true, end: () => {} };
 const NO_OWNERS: ReadonlySet<bigint> = new Set();
 
 /** The deadlines of one store. */
-export class Deadlines {
+export class CommitDeadlines {
   readonly #sources: DeadlineSources;
   readonly #pending: Set<Pending> = new Set();
   readonly #byKey: Map<string, Set<Pending>> = new Map();

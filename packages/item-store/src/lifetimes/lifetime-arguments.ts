@@ -11,8 +11,7 @@ import {
   optionsOf,
   wrongType,
 } from "@holdfast/environment/internal";
-import { isDeletionType } from "../datasets/misnamed-fields.ts";
-import type { LifetimeOptions, PutOptions, WriteOptions } from "./types.ts";
+import type { LifetimeOptions, PutOptions, WriteOptions } from "../types/lifetimes.ts";
 
 /** The last time that a `Date` can hold. */
 export const TIME_MS_MAX = 8.64e15;
@@ -78,4 +77,9 @@ export function isPermanent({ expiresMs, expiresAtMs, ephemeral = false }: Lifet
 function refuseTwoEnds(name: string, { expiresMs, expiresAtMs }: LifetimeOptions): void {
   if (expiresMs !== undefined && expiresAtMs !== undefined)
     throw new TypeError(`${name} takes expiresMs or expiresAtMs, not both`);
+}
+
+/** True for a `type` with which other stores mark a deletion. */
+export function isDeletionType(type: unknown): boolean {
+  return type === "del" || type === "delete";
 }

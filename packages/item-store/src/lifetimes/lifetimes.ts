@@ -8,12 +8,12 @@
  */
 import { type Clock, copyBytes } from "@holdfast/environment/internal";
 import { hasLifetime, type Lifetime, LIFETIME_BYTES, readLifetime } from "@holdfast/segment/internal";
-import { ITEM_VALUE_BYTES_MAX } from "../item-table.ts";
-import { checkLengthWithLifetime } from "../value-limit.ts";
-import type { ScanItem } from "../page.ts";
+import { ITEM_VALUE_BYTES_MAX } from "../types/operation.ts";
+import { checkLengthWithLifetime } from "../keys/value-limit.ts";
+import type { ScanItem } from "../types/items.ts";
 import { isPermanent, TIME_MS_MAX } from "./lifetime-arguments.ts";
 import { fieldsOf, storedValueOf, userValueOf } from "./stored-value.ts";
-import type { Census, EntryLifetime, ItemLifetime, LifetimeOptions, Owners } from "./types.ts";
+import type { Census, EntryLifetime, ItemLifetime, LifetimeOptions, Owners } from "../types/lifetimes.ts";
 
 /** What had ended at one moment. */
 export interface Ends {

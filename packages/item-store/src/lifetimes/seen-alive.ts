@@ -1,14 +1,6 @@
 /* What a transaction relies on because it has seen items alive (Z9 and Z13 in docs/protocols/lifetimes.md). */
 import { hasLifetime, type Lifetime, readLifetime } from "@holdfast/segment/internal";
-
-/** The transaction may commit only before this time, and while all these owners live. */
-export interface SeenAlive {
-  /** In milliseconds since 1970; undefined if none of the items expires. */
-  readonly untilMs: number | undefined;
-  readonly owners: readonly bigint[];
-  /** The run has looked ahead: it took the items that expire by this time for ended, so it must not take effect earlier. */
-  readonly fromMs?: number | undefined;
-}
+import type { SeenAlive } from "../types/lifetimes.ts";
 
 /** False if a stored value has expired for a run that looks ahead to `fromMs`. */
 export function outlasts(stored: Uint8Array, fromMs: number | undefined): boolean {

@@ -8,9 +8,9 @@ import {
   readLifetime,
   withLifetime,
 } from "@holdfast/segment/internal";
-import type { ScanItem } from "../page.ts";
-import { userKeyBytes } from "../user-key.ts";
-import type { EntryLifetime } from "./types.ts";
+import type { ScanItem } from "../types/items.ts";
+import { userKeyBytes } from "../keys/user-key.ts";
+import type { EntryLifetime } from "../types/lifetimes.ts";
 
 const PERMANENT: Lifetime = { endMs: Infinity, owner: undefined };
 

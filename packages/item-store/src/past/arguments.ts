@@ -15,16 +15,16 @@ import {
   strictOptionsOf,
   wrongType,
 } from "@holdfast/environment/internal";
-import { SNAPSHOT_DATASETS_MAX } from "../snapshot-limits.ts";
-import { SnapshotError } from "./errors.ts";
-import type { PastDataset, WantedBase } from "./ports.ts";
+import { SNAPSHOT_DATASETS_MAX } from "../keys/snapshot-limits.ts";
+import { SnapshotError } from "../errors/past-errors.ts";
+import type { PastDataset, WantedBase } from "../ports/past-ports.ts";
 import type {
   ChangesOptions,
   DestroySnapshotOptions,
   IdentityOptions,
   PastOptions,
   SnapshotOptions,
-} from "./types.ts";
+} from "../types/past.ts";
 
 /** Characters in the name of a snapshot or a bookmark, and in the tag of a hold: each is part of a key in the server's tree. */
 export const SNAPSHOT_NAME_LENGTH_MAX = 160;

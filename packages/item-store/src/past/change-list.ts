@@ -5,13 +5,13 @@ import { copyBytes, objectWith, ownBytes } from "@holdfast/environment/internal"
 import { compareBytes, type KeyRange } from "@holdfast/wire-format/internal";
 import { SkippedDamage } from "../damage/skipped-damage.ts";
 import { entryOf } from "../lifetimes/lifetimes.ts";
-import { rest } from "../scans/key-ranges.ts";
-import { DatasetKeys, hasUserKey, prefixRange, userKeyBytes } from "../user-key.ts";
+import { rest } from "../keys/key-ranges.ts";
+import { DatasetKeys, hasUserKey, prefixRange, userKeyBytes } from "../keys/user-key.ts";
 import { CHANGES_OPTIONS, ownOptions, wantedBase, wantedSnapshot } from "./arguments.ts";
 import { pastPages } from "./past-pages.ts";
-import type { PastDataset } from "./ports.ts";
+import type { PastDataset } from "../ports/past-ports.ts";
 import { type PastSources, Reading } from "./reading.ts";
-import type { ChangedEntry, ChangesEstimate, ChangesOptions } from "./types.ts";
+import type { ChangedEntry, ChangesEstimate, ChangesOptions } from "../types/past.ts";
 
 /** One request for changes. */
 export class ChangeList {

@@ -12,10 +12,11 @@ import {
   type SegmentRef,
 } from "@holdfast/segment/internal";
 import { compareBytes } from "@holdfast/wire-format/internal";
-import { hasUserKey, userKeyBytes } from "../user-key.ts";
-import type { PastWalk } from "./past-items.ts";
-import type { ChangesEstimate } from "./types.ts";
+import { hasUserKey, userKeyBytes } from "../keys/user-key.ts";
+import type { ChangesEstimate } from "../types/past.ts";
 import { cutAt, mayHaveRowsIn } from "./window-cursor.ts";
+import type { KeyRange } from "@holdfast/wire-format";
+import type { Skips } from "../damage/damaged-segments.ts";
 
 /** With these, a run of any length costs about 3 MiB of reads if its items are small. */
 const SAMPLED_SEGMENTS_MAX = 32;
@@ -99,4 +100,18 @@ async function countBlock(
     sum.sizeBytes += userKeyBytes(key).length + Math.max(0, position.valueLength);
   }
   return sum;
+}
+
+/** A walk over a snapshot, or over the changes between two cuts. */
+export interface PastWalk {
+  /** Within one dataset. */
+  readonly range: KeyRange;
+  /** The cut of a snapshot; `Infinity` for all that the manifest has. */
+  readonly to: number;
+  /** The cut of an earlier base: only keys that were written since are shown, deleted ones included. */
+  readonly from?: number | undefined;
+  readonly isReverse?: boolean | undefined;
+  /** Awaited between segments, because a walk may pass many of them without finding an item. A rejection ends the walk. */
+  readonly pause?: () => Promise<void>;
+  readonly skips?: Skips | undefined;
 }

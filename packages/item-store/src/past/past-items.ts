@@ -21,26 +21,12 @@ import {
   type SegmentRef,
 } from "@holdfast/segment/internal";
 import type { Key, KeyRange } from "@holdfast/wire-format";
-import { CacheBudget } from "../cache-budget.ts";
-import type { DamagedSegments, Skips, Witness } from "../damage/damaged-segments.ts";
-import { OpenSegments } from "../open-segments.ts";
-import { estimateRuns } from "./estimate.ts";
-import type { ChangesEstimate } from "./types.ts";
+import { CacheBudget } from "../caching/cache-budget.ts";
+import type { DamagedSegments, Witness } from "../damage/damaged-segments.ts";
+import { OpenSegments } from "../reading/open-segments.ts";
+import { estimateRuns, type PastWalk } from "./estimate.ts";
+import type { ChangesEstimate } from "../types/past.ts";
 import { cutAt, mayHaveRowsIn, WindowCursor } from "./window-cursor.ts";
-
-/** A walk over a snapshot, or over the changes between two cuts. */
-export interface PastWalk {
-  /** Within one dataset. */
-  readonly range: KeyRange;
-  /** The cut of a snapshot; `Infinity` for all that the manifest has. */
-  readonly to: number;
-  /** The cut of an earlier base: only keys that were written since are shown, deleted ones included. */
-  readonly from?: number | undefined;
-  readonly isReverse?: boolean | undefined;
-  /** Awaited between segments, because a walk may pass many of them without finding an item. A rejection ends the walk. */
-  readonly pause?: () => Promise<void>;
-  readonly skips?: Skips | undefined;
-}
 
 /** Reads versions. Each call throws `StaleSegmentError` if the space of a segment in its view was used again. */
 export class PastItems {

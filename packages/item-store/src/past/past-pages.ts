@@ -4,8 +4,9 @@
 import { type PositionedCursor, StaleSegmentError } from "@holdfast/segment";
 import type { KeyRange } from "@holdfast/wire-format";
 import type { SkippedDamage } from "../damage/skipped-damage.ts";
-import { Page, SCAN_PAGE_BYTES_MAX, SCAN_PAGE_ITEMS_MAX, type ScanItem } from "../page.ts";
-import { rest } from "../scans/key-ranges.ts";
+import { Page, SCAN_PAGE_BYTES_MAX, SCAN_PAGE_ITEMS_MAX } from "../reading/page.ts";
+import type { ScanItem } from "../types/items.ts";
+import { rest } from "../keys/key-ranges.ts";
 import type { ScanOptions } from "../scans/scan.ts";
 import type { CheckedView, Reading } from "./reading.ts";
 

@@ -5,8 +5,8 @@ import { invariant, type Logger } from "@holdfast/environment/internal";
 import { findBinding } from "../datasets/binding.ts";
 import type { Dataset } from "../datasets/dataset.ts";
 import { clone, rollback } from "../restoring/restore.ts";
-import type { CloneOptions, RollbackOptions } from "../restoring/types.ts";
-import { ScanPace } from "../scan-pace.ts";
+import type { CloneOptions, RollbackOptions } from "../types/restoring.ts";
+import { ScanPace } from "../scans/scan-pace.ts";
 import {
   checkSnapshotDatasets,
   checkSnapshotName,
@@ -20,9 +20,9 @@ import {
   wantedSnapshot,
 } from "./arguments.ts";
 import { ChangeList } from "./change-list.ts";
-import { SnapshotError } from "./errors.ts";
+import { SnapshotError } from "../errors/past-errors.ts";
 import type { PastItems } from "./past-items.ts";
-import type { PastDataset, PastPorts, WantedBase } from "./ports.ts";
+import type { PastDataset, PastPorts, WantedBase } from "../ports/past-ports.ts";
 import type { PastSources } from "./reading.ts";
 import { Snapshot } from "./snapshot.ts";
 import type {
@@ -33,7 +33,7 @@ import type {
   PastOptions,
   SnapshotInfo,
   SnapshotOptions,
-} from "./types.ts";
+} from "../types/past.ts";
 
 /** The past of all datasets of a store. */
 export class Past {

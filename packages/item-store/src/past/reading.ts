@@ -9,13 +9,13 @@
 import type { ManifestView } from "@holdfast/compaction";
 import { CancelledError, checkLive, type Clock, unlessAborted } from "@holdfast/environment/internal";
 import { StaleSegmentError } from "@holdfast/segment";
-import { ManifestDamagedError } from "../errors.ts";
+import { ManifestDamagedError } from "../errors/store-errors.ts";
 import type { Lifetimes } from "../lifetimes/lifetimes.ts";
-import type { ScanPace } from "../scan-pace.ts";
+import type { ScanPace } from "../scans/scan-pace.ts";
 import { unknownBase } from "./arguments.ts";
-import { SnapshotError } from "./errors.ts";
+import { SnapshotError } from "../errors/past-errors.ts";
 import type { PastItems } from "./past-items.ts";
-import type { OpenedBase, PastPorts, WantedBase } from "./ports.ts";
+import type { OpenedBase, PastPorts, WantedBase } from "../ports/past-ports.ts";
 
 /** A reader asks the server again after this time, to notice that its snapshot was destroyed. Right results do not depend on it. */
 const RECHECK_MS = 1000;

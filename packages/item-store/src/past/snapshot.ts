@@ -3,16 +3,17 @@
  */
 import type { Cancellation, Logger } from "@holdfast/environment";
 import type { Key } from "@holdfast/wire-format";
-import { type Bytes, Dataset, type DatasetStore, type Entry, type ScanOptions } from "../datasets/dataset.ts";
+import { Dataset, type DatasetStore } from "../datasets/dataset.ts";
+import type { Bytes, Entry, ScanOptions } from "../types/items.ts";
 import type { Codec, Encoding } from "../values/codecs.ts";
 import { type EncodedSnapshot, snapshotView } from "../values/encoded-snapshot.ts";
 import type { ItemRangeOptions } from "../values/ranges.ts";
 import { ownOptions, PAST_OPTIONS } from "./arguments.ts";
-import { SnapshotError } from "./errors.ts";
+import { SnapshotError } from "../errors/past-errors.ts";
 import { itemsOf, pastPages } from "./past-pages.ts";
-import type { WantedBase } from "./ports.ts";
+import type { WantedBase } from "../ports/past-ports.ts";
 import { type PastSources, Reading } from "./reading.ts";
-import type { PastOptions, SnapshotInfo } from "./types.ts";
+import type { PastOptions, SnapshotInfo } from "../types/past.ts";
 
 /**
  * A dataset as it was at one moment. Reads take no locks, and the handle needs no closing.

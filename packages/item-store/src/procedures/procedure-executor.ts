@@ -6,23 +6,24 @@
  */
 import { utf8 } from "@holdfast/environment/internal";
 import type { Key, KeyRange } from "@holdfast/wire-format";
-import type { Operation } from "../group-commit.ts";
-import { rest } from "../scans/key-ranges.ts";
+import type { Operation } from "../types/operation.ts";
+import { rest } from "../keys/key-ranges.ts";
 import { firstPage, type Scan } from "../scans/scan.ts";
-import type { ExecutorSources, OperationCaller } from "../served/executor.ts";
+import type { ExecutorSources } from "../served/executor-sources.ts";
+import type { OperationCaller } from "../ports/executor-port.ts";
 import {
   DECLINED,
   OperateOutcome,
   type ProcedureCall,
   type ShipmentResult,
   SHIPPED_BYTES_MAX,
-} from "../served/messages.ts";
+} from "../ports/served-messages.ts";
 import { NameQueues, type Place } from "../served/name-queues.ts";
 import type { NamedItem, Verdict } from "../served/rounds.ts";
-import { type Slot, slotItem } from "../served/slots.ts";
-import { DatasetKeys, datasetOf } from "../user-key.ts";
-import { keyName } from "../watches.ts";
-import type { Procedure } from "./procedure.ts";
+import { type Slot, slotItem } from "../ports/slots.ts";
+import { DatasetKeys, datasetOf } from "../keys/user-key.ts";
+import { keyName } from "../keys/key-names.ts";
+import type { Procedure } from "../ports/procedure.ts";
 import { ProcedureRun, type RunSources } from "./procedure-run.ts";
 import type { Sleepers } from "./sleepers.ts";
 

@@ -2,14 +2,14 @@
 import { copyBytes, utf8 } from "@holdfast/environment/internal";
 import { hasLifetime, readLifetime } from "@holdfast/segment/internal";
 import { compareBytes, type Key, type KeyRange, rangeHas } from "@holdfast/wire-format/internal";
-import type { Operation } from "../group-commit.ts";
+import type { Operation } from "../types/operation.ts";
 import type { Lifetimes } from "../lifetimes/lifetimes.ts";
 import { userValueOf } from "../lifetimes/stored-value.ts";
-import { type Lookup, UNKNOWN } from "../read-cache.ts";
+import { type Lookup, UNKNOWN } from "../caching/read-cache.ts";
 import type { NamedItem } from "../served/rounds.ts";
-import { type DatasetKeys, userKeyBytes } from "../user-key.ts";
-import { keyName } from "../watches.ts";
-import type { ProcedureItems, TextItem, TextRange } from "./procedure.ts";
+import { type DatasetKeys, userKeyBytes } from "../keys/user-key.ts";
+import { keyName } from "../keys/key-names.ts";
+import type { ProcedureItems, TextItem, TextRange } from "../ports/procedure.ts";
 
 /** What a run reads from. */
 export interface RunSources {

@@ -5,11 +5,11 @@
  * It has one request that waits for all its datasets.
  */
 import type { Key } from "@holdfast/wire-format";
-import type { Operation } from "../group-commit.ts";
-import type { LockRanges } from "../lock-ranges.ts";
-import { WOKEN_DATASETS_MAX } from "../served/messages.ts";
-import { datasetOf } from "../user-key.ts";
-import { keyName } from "../watches.ts";
+import type { Operation } from "../types/operation.ts";
+import type { LockRanges } from "../keys/lock-ranges.ts";
+import { WOKEN_DATASETS_MAX } from "../ports/served-messages.ts";
+import { datasetOf } from "../keys/user-key.ts";
+import { keyName } from "../keys/key-names.ts";
 
 interface Sleeper {
   /** The datasets of which it has not been told yet. */

@@ -4,7 +4,7 @@
  * A server keeps its sleepers only in memory, so an answer from a new server wakes all callers. So does the end of the store.
  */
 import { type Cancel, onAbort } from "@holdfast/environment/internal";
-import type { StoreServer } from "../ports.ts";
+import type { StoreServer } from "../ports/store-ports.ts";
 
 /** A caller that asks to be woken. */
 export interface Waker {

@@ -5,14 +5,14 @@
  * A clone is a copy, because each key contains the number of its dataset.
  */
 import { checkBoolean, checkFunction, invariant, type OptionChecks } from "@holdfast/environment/internal";
-import { checkDatasetName } from "../datasets/dataset-names.ts";
-import { isSameValue } from "../one-moment.ts";
+import { checkDatasetName } from "../keys/dataset-names.ts";
+import { isSameValue } from "../reading/one-moment.ts";
 import { IDENTITY_OPTIONS, ownOptions, ownStrictOptions, wantedSnapshot } from "../past/arguments.ts";
 import { itemsOf, pastPages } from "../past/past-pages.ts";
-import type { PastDataset } from "../past/ports.ts";
+import type { PastDataset } from "../ports/past-ports.ts";
 import { type PastSources, Reading } from "../past/reading.ts";
-import { datasetRange, USER_KEY_OFFSET, userKeyLength } from "../user-key.ts";
-import type { CloneOptions, RollbackOptions, RunItem } from "./types.ts";
+import { datasetRange, USER_KEY_OFFSET, userKeyLength } from "../keys/user-key.ts";
+import type { CloneOptions, RollbackOptions, RunItem } from "../types/restoring.ts";
 
 /** Old values that are read at once. Each may have 1 MiB. */
 const READS_AT_ONCE = 32;

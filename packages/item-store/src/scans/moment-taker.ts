@@ -4,8 +4,8 @@
  */
 import type { Cancel } from "@holdfast/environment";
 import type { KeyRange } from "@holdfast/wire-format";
-import { followedMoment } from "../following/followed-moment.ts";
-import { StaleRetry } from "../reads.ts";
+import { followedMoment } from "./followed-moment.ts";
+import { StaleRetry } from "../reading/reads.ts";
 import { Moment, type MomentSources } from "./moment.ts";
 
 /** Moments that lose a segment to a merge while the server is asked to spare it, before a read goes on at its own risk. */

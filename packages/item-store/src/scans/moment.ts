@@ -12,18 +12,17 @@ import {
 } from "@holdfast/segment/internal";
 import type { Key, KeyRange } from "@holdfast/wire-format";
 import type { Follower } from "../following/follower.ts";
-import type { ItemTable } from "../item-table.ts";
-import type { Deadlines } from "../lifetimes/deadlines.ts";
+import type { MomentTable } from "../memtable/item-table.ts";
+import type { CommitDeadlines } from "../lifetimes/deadlines.ts";
 import type { Lifetimes } from "../lifetimes/lifetimes.ts";
-import type { Census } from "../lifetimes/types.ts";
-import type { LockRanges } from "../lock-ranges.ts";
-import type { ManifestRenewal } from "../manifest-renewal.ts";
-import type { Memtables } from "../memtables.ts";
-import type { StoreManifestView, StorePorts } from "../ports.ts";
-import type { ReadCache } from "../read-cache.ts";
-import type { ScanPace } from "../scan-pace.ts";
-import type { SegmentLookup, SegmentWalk } from "../segment-lookup.ts";
-import type { HeldLocks } from "../submit.ts";
+import type { Census } from "../types/lifetimes.ts";
+import type { LockRanges } from "../keys/lock-ranges.ts";
+import type { ManifestRenewal } from "../reading/manifest-renewal.ts";
+import type { Memtables } from "../flushing/memtables.ts";
+import type { HeldLocks, StoreManifestView, StorePorts } from "../ports/store-ports.ts";
+import type { ReadCache } from "../caching/read-cache.ts";
+import type { ScanPace } from "./scan-pace.ts";
+import type { SegmentLookup, SegmentWalk } from "../reading/segment-lookup.ts";
 import type { Locking } from "./spans.ts";
 import type { SparedSegments } from "./spared-segments.ts";
 
@@ -37,7 +36,7 @@ export interface MomentSources {
   readonly renewal: ManifestRenewal;
   readonly pace: ScanPace;
   readonly lifetimes: Lifetimes;
-  readonly deadlines: Deadlines;
+  readonly deadlines: CommitDeadlines;
   readonly spared: SparedSegments;
   readonly follower: Follower;
   /** Takes the locks of ranges that are read, or none if one of them is served. */
@@ -56,9 +55,6 @@ export interface MomentEnds {
   /** For followed ranges: all tables of the moment, in place of the memtables. */
   readonly overlay?: { readonly tables: readonly MomentTable[]; readonly hasOwnedRows: boolean };
 }
-
-/** Makes cursors over the rows that a table had at a moment. */
-export type MomentTable = ReturnType<ItemTable["snapshot"]>;
 
 /** One moment of a store. */
 export class Moment {

@@ -2,7 +2,7 @@
  * The steps of a scan that may be known whole at its first step. They then pass no generator, which costs more than finding an item.
  */
 import { copyBytes } from "@holdfast/environment/internal";
-import type { Entry } from "../datasets/dataset.ts";
+import type { Entry } from "../types/items.ts";
 import { isWaiting, type ScanAttempt } from "./short-scan.ts";
 
 type Pages = AsyncGenerator<readonly Entry[], void, void>;

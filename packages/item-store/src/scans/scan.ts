@@ -9,12 +9,14 @@
  */
 import type { Cancel } from "@holdfast/environment";
 import type { KeyRange } from "@holdfast/wire-format";
-import { leadingKeys, runOf } from "../lock-ranges.ts";
-import { SCAN_PAGE_ITEMS_MAX, type ScanItem } from "../page.ts";
-import { OperateOutcome } from "../served/messages.ts";
+import { leadingKeys, runOf } from "../keys/lock-ranges.ts";
+import { SCAN_PAGE_ITEMS_MAX } from "../reading/page.ts";
+import type { ScanItem } from "../types/items.ts";
+import { OperateOutcome } from "../ports/served-messages.ts";
 import type { Call, Route } from "../served/router.ts";
-import { type HeldLocks, releaseAll } from "../submit.ts";
-import { rest } from "./key-ranges.ts";
+import { releaseAll } from "../writing/submit.ts";
+import type { HeldLocks } from "../ports/store-ports.ts";
+import { rest } from "../keys/key-ranges.ts";
 import { Moment, type MomentSources } from "./moment.ts";
 import { MomentTaker } from "./moment-taker.ts";
 import type { Spans } from "./spans.ts";

@@ -11,14 +11,14 @@ import {
   valueAt,
 } from "@holdfast/segment/internal";
 import type { KeyRange } from "@holdfast/wire-format";
-import type { Entry } from "../datasets/dataset.ts";
-import { tryFollowedMoment } from "../following/followed-moment.ts";
+import type { Entry } from "../types/items.ts";
+import { tryFollowedMoment } from "./followed-moment.ts";
 import { entryWith } from "../lifetimes/stored-value.ts";
-import { leadingKeys, runOf } from "../lock-ranges.ts";
-import { Page, SCAN_PAGE_BYTES_MAX, SCAN_PAGE_ITEMS_MAX } from "../page.ts";
-import { releaseAll } from "../submit.ts";
-import { hasUserKeyAt, userKeyAt } from "../user-key.ts";
-import { overlapOf } from "./key-ranges.ts";
+import { leadingKeys, runOf } from "../keys/lock-ranges.ts";
+import { Page, SCAN_PAGE_BYTES_MAX, SCAN_PAGE_ITEMS_MAX } from "../reading/page.ts";
+import { releaseAll } from "../writing/submit.ts";
+import { hasUserKeyAt, userKeyAt } from "../keys/user-key.ts";
+import { overlapOf } from "../keys/key-ranges.ts";
 import { Moment } from "./moment.ts";
 import { callOf, type Scan, type ScanSources } from "./scan.ts";
 

@@ -9,7 +9,7 @@
  */
 import type { LockMode } from "@holdfast/lock-protocol";
 import type { Key, KeyRange } from "@holdfast/wire-format";
-import { datasetOfItemLock } from "../datasets/dataset-locks.ts";
+import { datasetOfItemLock } from "../keys/dataset-locks.ts";
 import {
   type CachedRange,
   FAMILY_BYTES,
@@ -18,11 +18,11 @@ import {
   type LockRanges,
   type LockRun,
   runOf,
-} from "../lock-ranges.ts";
-import type { StoreLockHold, StoreLocks } from "../ports.ts";
+} from "../keys/lock-ranges.ts";
+import type { HeldLocks, StoreLockHold, StoreLocks } from "../ports/store-ports.ts";
 import type { RequestBudget } from "../served/request-budget.ts";
-import { acquireAll, type HeldLocks, releaseAll, tryAcquireAll, want } from "../submit.ts";
-import { keysOfSpan, spanLockOf } from "./span-names.ts";
+import { acquireAll, releaseAll, tryAcquireAll, want } from "../writing/submit.ts";
+import { keysOfSpan, spanLockOf } from "../ports/span-names.ts";
 
 /** Fewer neighbours take single locks, which also serve gets and the read cache. */
 const SPAN_RANGES_MIN = 3;

@@ -4,8 +4,8 @@
 import { type Cancel, CancelledError, unlessAborted } from "@holdfast/environment/internal";
 import type { SegmentRef } from "@holdfast/segment";
 import { compareBytes, type KeyRange, rangesOverlap } from "@holdfast/wire-format/internal";
-import type { StoreManifestView, StorePorts } from "../ports.ts";
-import { hullOf } from "./key-ranges.ts";
+import type { StoreManifestView, StorePorts } from "../ports/store-ports.ts";
+import { hullOf } from "../keys/key-ranges.ts";
 
 /** Segments stay spared for this time after their last scan, so that a series of scans costs one message. */
 const LINGER_MS = 1000;

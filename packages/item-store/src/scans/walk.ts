@@ -8,12 +8,13 @@ import {
   StaleSegmentError,
 } from "@holdfast/segment/internal";
 import { compareBytes, type KeyRange } from "@holdfast/wire-format/internal";
-import { ManifestDamagedError, ScanExpiredError } from "../errors.ts";
-import { ROW_BYTES } from "../item-table.ts";
-import { type CachedRange, LOCK_PREFIX_BYTES } from "../lock-ranges.ts";
-import { type Page, readPage, type ScanItem } from "../page.ts";
-import { hasUserKeyAt } from "../user-key.ts";
-import { ALL_KEYS, passed, rest } from "./key-ranges.ts";
+import { ManifestDamagedError, ScanExpiredError } from "../errors/store-errors.ts";
+import { ROW_BYTES } from "../memtable/item-table.ts";
+import { type CachedRange, LOCK_PREFIX_BYTES } from "../keys/lock-ranges.ts";
+import { type Page, readPage } from "../reading/page.ts";
+import type { ScanItem } from "../types/items.ts";
+import { hasUserKeyAt } from "../keys/user-key.ts";
+import { ALL_KEYS, passed, rest } from "../keys/key-ranges.ts";
 import type { Moment } from "./moment.ts";
 
 /** How a range is read. */

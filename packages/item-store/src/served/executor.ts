@@ -8,22 +8,23 @@
 import { copyBytes, deferred, HoldfastError, settling } from "@holdfast/environment/internal";
 import type { LockMode } from "@holdfast/lock-protocol";
 import { hasLifetime, readLifetime } from "@holdfast/segment/internal";
-import type { Key, KeyRange } from "@holdfast/wire-format";
+import type { Key } from "@holdfast/wire-format";
 import type { Publisher } from "../following/publisher.ts";
-import type { Operation } from "../group-commit.ts";
-import { AliveTally, type SeenAlive } from "../lifetimes/seen-alive.ts";
-import { type CachedRange, LOCK_PREFIX_BYTES } from "../lock-ranges.ts";
-import { isSameValue, readAtOneMoment } from "../one-moment.ts";
-import type { ScanItem } from "../page.ts";
+import type { Operation, RangeRead } from "../types/operation.ts";
+import { AliveTally } from "../lifetimes/seen-alive.ts";
+import type { SeenAlive } from "../types/lifetimes.ts";
+import { type CachedRange, LOCK_PREFIX_BYTES } from "../keys/lock-ranges.ts";
+import { isSameValue, readAtOneMoment } from "../reading/one-moment.ts";
 import { ProcedureExecutor } from "../procedures/procedure-executor.ts";
 import { Sleepers } from "../procedures/sleepers.ts";
-import { type Lookup, UNKNOWN } from "../read-cache.ts";
+import { type Lookup, UNKNOWN } from "../caching/read-cache.ts";
 import { MomentTaker } from "../scans/moment-taker.ts";
-import { firstPage, type ScanSources } from "../scans/scan.ts";
-import { holdAt, type RangeRead, spansOf } from "../transactions/range-reads.ts";
-import { acquireAll, checkedSizeBytes, type HeldLocks, releaseAll, tryAcquireAll, want } from "../submit.ts";
-import { incremented } from "../values/counters.ts";
-import { keyName, rangeNames } from "../watches.ts";
+import { firstPage } from "../scans/scan.ts";
+import { holdAt, spansOf } from "../transactions/range-reads.ts";
+import { acquireAll, checkedSizeBytes, releaseAll, tryAcquireAll, want } from "../writing/submit.ts";
+import type { HeldLocks } from "../ports/store-ports.ts";
+import { incremented } from "../transactions/counter-steps.ts";
+import { keyName, rangeNames } from "../keys/key-names.ts";
 import { KeptKeys } from "./kept-keys.ts";
 import {
   DECLINED,
@@ -33,62 +34,17 @@ import {
   SHIPPED_BYTES_MAX,
   shippedBytes,
   type ShippedScan,
-} from "./messages.ts";
+} from "../ports/served-messages.ts";
 import { RoundPace } from "./round-pace.ts";
 import type { Place } from "./name-queues.ts";
-import { type LockedWrite, type NamedItem, Rounds, type RoundSources, type Verdict } from "./rounds.ts";
-import { ownerOfSlot, type Slot, SLOT_RANGE, slotItem, SLOTS_PER_MEMBER } from "./slots.ts";
+import { type LockedWrite, type NamedItem, Rounds, type Verdict } from "./rounds.ts";
+import { ownerOfSlot, type Slot, SLOT_RANGE, slotItem, SLOTS_PER_MEMBER } from "../ports/slots.ts";
 import { LogRows } from "../watch/log-rows.ts";
+import type { OperationExecutor, OperationCaller } from "../ports/executor-port.ts";
+import type { ExecutorSources } from "./executor-sources.ts";
 
 /** From this many failures on, a turn starts from committed values: a tentative one may never come true. */
 const EXACT_FROM_FAILURES = 2;
-
-/** The member for which an operation is executed. */
-export interface OperationCaller {
-  readonly rid: bigint;
-  /** The term of the server that took the operation. */
-  readonly term: bigint;
-  /** Aborts when the member is gone or the reign is over. */
-  readonly signal: AbortSignal;
-  /** Resolves if the server had no successor at the time of the call. */
-  readonly confirmReign: () => Promise<void>;
-  /** Told of an error for which an operation is declined. */
-  readonly onError: (error: unknown) => void;
-}
-
-/** What a server asks of its own member's store. */
-export interface OperationExecutor {
-  /** False once the store closes. Operations are then declined (D11). */
-  readonly isOpen: boolean;
-  /** The logs of watched datasets. */
-  readonly logRows: LogRows;
-  /** The feed for followers. */
-  readonly feed?: Pick<Publisher, "follow" | "look" | "unfollow" | "end">;
-  /** The members that wait for writes. */
-  readonly sleepers?: Pick<Sleepers, "listen" | "take" | "forget" | "end">;
-  /**
-   * @param slot - Where a write is recorded. A caller in this process needs none.
-   * @throws what ended the store during a write, whose outcome is unknown.
-   */
-  execute(shipment: Shipment, caller: OperationCaller, slot?: Slot): Promise<ShipmentResult>;
-  /** Makes later operations wait for the writes that are submitted by now (D9). */
-  drain(): void;
-  /** Deletes the slots of all but the `members`, a set that the server keeps up to date (D8). */
-  sweep(members: ReadonlySet<bigint>, caller: OperationCaller): Promise<void>;
-}
-
-/** What an executor works with. */
-export interface ExecutorSources extends RoundSources {
-  /** Looks a key up in memory, if its lock is cached and the lease is valid. */
-  known(key: Key): Lookup;
-  /** All rows of a range, under locks and without a look at the lease. Each page is a moment of its own. */
-  scan(range: KeyRange, signal?: AbortSignal): AsyncIterable<readonly ScanItem[]>;
-  /** The sources of such a scan. */
-  readonly unleased: ScanSources;
-  readonly publisher: Publisher;
-  /** Called for each shipped write. */
-  onWrite(): void;
-}
 
 interface Work {
   readonly caller: OperationCaller;

@@ -5,7 +5,7 @@
  * one message in three. The run is validated like any other.
  */
 import type { Clock } from "@holdfast/environment";
-import type { PastRead } from "../one-moment.ts";
+import type { PastRead } from "../reading/one-moment.ts";
 
 /** Only a transaction that follows at once, as in a loop, gets the guess. */
 const GUESS_MS = 1;

@@ -9,19 +9,21 @@
  */
 import { HoldfastError, settling } from "@holdfast/environment/internal";
 import type { Key } from "@holdfast/wire-format";
-import { CommitQueueFullError, StoreClosedError, ValueTooLongError } from "../errors.ts";
-import { GROUP_BYTES_MAX, type Operation } from "../group-commit.ts";
+import { CommitQueueFullError, StoreClosedError, ValueTooLongError } from "../errors/store-errors.ts";
+import { GROUP_BYTES_MAX } from "../writing/group-commit.ts";
+import type { Operation, RangeRead } from "../types/operation.ts";
 import type { DeadlineCheck } from "../lifetimes/deadlines.ts";
-import type { SeenAlive } from "../lifetimes/seen-alive.ts";
-import { isSameValue } from "../one-moment.ts";
-import { type Lookup, UNKNOWN } from "../read-cache.ts";
+import type { SeenAlive } from "../types/lifetimes.ts";
+import { isSameValue } from "../reading/one-moment.ts";
+import { type Lookup, UNKNOWN } from "../caching/read-cache.ts";
 import { MomentTaker } from "../scans/moment-taker.ts";
-import { isShortOfSpace } from "../shortage.ts";
-import { type HeldLocks, submit } from "../submit.ts";
-import { findChanged, type RangeRead } from "../transactions/range-reads.ts";
+import { isShortOfSpace } from "../flushing/shortage.ts";
+import { submit } from "../writing/submit.ts";
+import type { HeldLocks } from "../ports/store-ports.ts";
+import { findChanged } from "../transactions/range-reads.ts";
 import type { TransactionSources } from "../transactions/transaction.ts";
-import { findWritten, type Watcher } from "../watches.ts";
-import { SHIPPED_BYTES_MAX } from "./messages.ts";
+import { findWritten, type Watcher } from "../transactions/conflicts.ts";
+import { SHIPPED_BYTES_MAX } from "../ports/served-messages.ts";
 import type { RoundPace } from "./round-pace.ts";
 
 /** An item with the name of its key. */

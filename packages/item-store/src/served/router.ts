@@ -9,12 +9,12 @@ import { CancelledError, unlessAborted } from "@holdfast/environment/internal";
 import { type LockMode, type LockRange, lockIdOf } from "@holdfast/lock-protocol";
 import { type Key, rangesOverlap } from "@holdfast/wire-format/internal";
 import type { Follower } from "../following/follower.ts";
-import type { CachedRange, LockRanges } from "../lock-ranges.ts";
-import type { StoreLockHold, StorePorts, StoreServer } from "../ports.ts";
-import { UNKNOWN } from "../read-cache.ts";
-import { overlapOf } from "../scans/key-ranges.ts";
+import type { CachedRange, LockRanges } from "../keys/lock-ranges.ts";
+import type { HeldLocks, StoreLockHold, StorePorts, StoreServer } from "../ports/store-ports.ts";
+import { UNKNOWN } from "../caching/read-cache.ts";
+import { overlapOf } from "../keys/key-ranges.ts";
 import { type Locking, Spans } from "../scans/spans.ts";
-import { acquireAll, type HeldLocks, inKeyOrder, releaseAll } from "../submit.ts";
+import { acquireAll, inKeyOrder, releaseAll } from "../writing/submit.ts";
 import {
   DECLINED,
   isShippable,
@@ -24,8 +24,8 @@ import {
   type Shipment,
   type ShipmentResult,
   STARVING_FAILURES,
-} from "./messages.ts";
-import type { Operation } from "../group-commit.ts";
+} from "../ports/served-messages.ts";
+import type { Operation } from "../types/operation.ts";
 import { LastWrites } from "./last-writes.ts";
 import { OwnParts } from "./parts.ts";
 import { RequestBudget } from "./request-budget.ts";

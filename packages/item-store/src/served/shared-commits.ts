@@ -6,12 +6,17 @@
  * would make the others fail with them.
  */
 import type { Clock } from "@holdfast/environment";
-import type { Operation } from "../group-commit.ts";
-import type { SeenAlive } from "../lifetimes/seen-alive.ts";
-import type { CachedRange } from "../lock-ranges.ts";
-import { isSameValue } from "../one-moment.ts";
-import { keyName } from "../watches.ts";
-import { OperateOutcome, type Shipment, type ShipmentResult, shippedBytes } from "./messages.ts";
+import type { Operation } from "../types/operation.ts";
+import type { SeenAlive } from "../types/lifetimes.ts";
+import type { CachedRange } from "../keys/lock-ranges.ts";
+import { isSameValue } from "../reading/one-moment.ts";
+import { keyName } from "../keys/key-names.ts";
+import {
+  OperateOutcome,
+  type Shipment,
+  type ShipmentResult,
+  shippedBytes,
+} from "../ports/served-messages.ts";
 
 /** The first run of a transaction that has read no range. Its items are listed by the names of their keys. */
 export interface Share {

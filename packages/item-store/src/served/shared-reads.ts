@@ -4,8 +4,8 @@
  * It leaves after the last of them has begun, so each value is as new as a read of its own would have found.
  */
 import type { Key } from "@holdfast/wire-format";
-import type { Operation } from "../group-commit.ts";
-import type { CachedRange } from "../lock-ranges.ts";
+import type { Operation } from "../types/operation.ts";
+import type { CachedRange } from "../keys/lock-ranges.ts";
 
 /** Reads keys at the server; undefined if it has not read them. */
 export type ReadTogether = (

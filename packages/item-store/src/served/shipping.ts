@@ -9,9 +9,9 @@
  */
 import { checkLive } from "@holdfast/environment/internal";
 import type { Key } from "@holdfast/wire-format";
-import { OutcomeUnknownError } from "../errors.ts";
-import type { StoreServer } from "../ports.ts";
-import type { Receipt } from "../receipt.ts";
+import { OutcomeUnknownError } from "../errors/store-errors.ts";
+import type { StoreServer } from "../ports/store-ports.ts";
+import type { Receipt } from "../ports/receipt.ts";
 import type { TransactionSources } from "../transactions/transaction.ts";
 import {
   mayWrite,
@@ -19,8 +19,8 @@ import {
   type OperateReply,
   type OperateRequest,
   type Shipment,
-} from "./messages.ts";
-import { itemsInSlot, slotKey } from "./slots.ts";
+} from "../ports/served-messages.ts";
+import { itemsInSlot, slotKey } from "../ports/slots.ts";
 import { Window } from "./window.ts";
 
 /** What shipping works with. */

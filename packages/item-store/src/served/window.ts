@@ -3,14 +3,14 @@
  *
  * Some numbers are reserved for transactions that have their turn. Operations that wait for that turn to end could otherwise take them all.
  */
-import { SLOTS_PER_MEMBER } from "./slots.ts";
+import { SLOTS_PER_MEMBER } from "../ports/slots.ts";
 
 const RESERVED_COUNT = 16;
 
 type Waiter = (slot: number) => void;
 
 /** A queue of two stacks: `shift` of a long array moves all its entries. */
-class Line {
+class WaitingLine {
   #front: Waiter[] = [];
   #back: Waiter[] = [];
 
@@ -29,8 +29,8 @@ class Line {
 export class Window {
   /** A stack: few numbers are ever used while few operations overlap. */
   readonly #free: number[] = Array.from({ length: SLOTS_PER_MEMBER }, (_, slot) => slot).toReversed();
-  readonly #urgent: Line = new Line();
-  readonly #ordinary: Line = new Line();
+  readonly #urgent: WaitingLine = new WaitingLine();
+  readonly #ordinary: WaitingLine = new WaitingLine();
 
   /** A number, if nobody waits for one and it need not be a reserved one. */
   tryTake(): number | undefined {

@@ -6,12 +6,12 @@
  * together, in one message and one slot. Buffers that have a range in common take their turns.
  */
 import { CancelledError, checkLive, unlessAborted } from "@holdfast/environment/internal";
-import { DatasetReadOnlyError } from "../datasets/dataset-errors.ts";
-import { CommitQueueFullError } from "../errors.ts";
-import type { Operation } from "../group-commit.ts";
-import { familyOf } from "../lock-ranges.ts";
-import type { HeldLocks } from "../submit.ts";
-import { isShippable, type Shipment, SHIPPED_BYTES_MAX, shippedBytes } from "./messages.ts";
+import { DatasetReadOnlyError } from "../errors/dataset-errors.ts";
+import { CommitQueueFullError } from "../errors/store-errors.ts";
+import type { Operation } from "../types/operation.ts";
+import { familyOf } from "../keys/lock-ranges.ts";
+import type { HeldLocks } from "../ports/store-ports.ts";
+import { isShippable, type Shipment, SHIPPED_BYTES_MAX, shippedBytes } from "../ports/served-messages.ts";
 import { NameQueues, type Place } from "./name-queues.ts";
 import type { Call, Router } from "./router.ts";
 

@@ -4,22 +4,22 @@
 import { copyBytes } from "@holdfast/environment/internal";
 import { hasLifetime, type Lifetime, LIFETIME_BYTES, readLifetime } from "@holdfast/segment/internal";
 import { checkKey, type Key, type KeyRange } from "@holdfast/wire-format/internal";
-import { ScanExpiredError } from "../errors.ts";
+import { ScanExpiredError } from "../errors/store-errors.ts";
 import type { Following } from "../following/following.ts";
-import type { Operation } from "../group-commit.ts";
+import type { Operation, RangeRead } from "../types/operation.ts";
 import { hasEnded } from "../lifetimes/lifetimes.ts";
 import { AliveTally, outlasts } from "../lifetimes/seen-alive.ts";
-import type { CachedRange } from "../lock-ranges.ts";
-import type { PastRead } from "../one-moment.ts";
-import type { ScanItem } from "../page.ts";
-import type { StoreLockHold } from "../ports.ts";
-import { type Lookup, UNKNOWN } from "../read-cache.ts";
+import type { CachedRange } from "../keys/lock-ranges.ts";
+import type { PastRead } from "../reading/one-moment.ts";
+import type { ScanItem } from "../types/items.ts";
+import type { StoreLockHold } from "../ports/store-ports.ts";
+import { type Lookup, UNKNOWN } from "../caching/read-cache.ts";
 import { scanPages } from "../scans/scan.ts";
 import { inSameMoment, Walk } from "../scans/walk.ts";
-import { keyName, type Watcher } from "../watches.ts";
+import type { Watcher } from "./conflicts.ts";
+import { keyName } from "../keys/key-names.ts";
 import type { LastingMoment } from "./lasting-moment.ts";
 import { RangeCursor, type TransactionCursor } from "./range-cursor.ts";
-import type { RangeRead } from "./range-reads.ts";
 import {
   type LivingTransaction,
   TRANSACTION_READS_MAX,

@@ -17,18 +17,20 @@
  */
 import type { LockMode } from "@holdfast/lock-protocol";
 import type { KeyRange } from "@holdfast/wire-format";
-import type { Operation } from "../group-commit.ts";
+import type { Operation, RangeRead } from "../types/operation.ts";
 import type { DeadlineCheck } from "../lifetimes/deadlines.ts";
-import { outlasts, type SeenAlive } from "../lifetimes/seen-alive.ts";
-import type { CachedRange } from "../lock-ranges.ts";
-import { isSameValue, type PastRead, readAtOneMoment } from "../one-moment.ts";
+import { outlasts } from "../lifetimes/seen-alive.ts";
+import type { SeenAlive } from "../types/lifetimes.ts";
+import type { CachedRange } from "../keys/lock-ranges.ts";
+import { isSameValue, type PastRead, readAtOneMoment } from "../reading/one-moment.ts";
 import { MomentTaker } from "../scans/moment-taker.ts";
-import { OperateOutcome, type ShipmentResult } from "../served/messages.ts";
+import { OperateOutcome, type ShipmentResult } from "../ports/served-messages.ts";
 import type { Call } from "../served/router.ts";
-import { checkedSizeBytes, type HeldLocks, releaseAll, submit, want } from "../submit.ts";
-import { keyName, rangeName } from "../watches.ts";
+import { checkedSizeBytes, releaseAll, submit, want } from "../writing/submit.ts";
+import type { HeldLocks } from "../ports/store-ports.ts";
+import { keyName, rangeName } from "../keys/key-names.ts";
 import type { Body, Given } from "./body.ts";
-import { findChanged, holdAt, type RangeRead, readAt, spansOf } from "./range-reads.ts";
+import { findChanged, holdAt, readAt, spansOf } from "./range-reads.ts";
 import type { TransactionSources } from "./transaction.ts";
 
 /** What a failed run leaves to the next. */
@@ -51,7 +53,7 @@ export interface CommitOptions {
 }
 
 /** The end of one run. Its calls resolve with false if the reads no longer hold. */
-export class Commit {
+export class TransactionCommit {
   found: Found = NOTHING_FOUND;
   readonly #sources: TransactionSources;
   readonly #body: Body;

@@ -4,10 +4,10 @@
  */
 import type { Cancel } from "@holdfast/environment";
 import type { KeyRange } from "@holdfast/wire-format";
-import { hullOf } from "../scans/key-ranges.ts";
+import { hullOf } from "../keys/key-ranges.ts";
 import type { Moment } from "../scans/moment.ts";
 import { MomentTaker } from "../scans/moment-taker.ts";
-import { releaseAll } from "../submit.ts";
+import { releaseAll } from "../writing/submit.ts";
 import type { LockRangeSet } from "./lock-range-set.ts";
 import type { TransactionSources } from "./transaction.ts";
 

@@ -1,6 +1,6 @@
 /* A set of lock ranges that takes a few bytes for each dataset, however many of its ranges are in it. */
 import type { Key, KeyRange } from "@holdfast/wire-format";
-import { familyNameOf, keysOfRun, runOf } from "../lock-ranges.ts";
+import { familyNameOf, keysOfRun, runOf } from "../keys/lock-ranges.ts";
 
 /** Lock ranges, given by keys within one dataset. */
 export class LockRangeSet {

@@ -5,7 +5,7 @@
  * that it sees can end before, and no reader has to wait for its body. A wrong estimate costs only a further run.
  */
 import { type Clock, sleep } from "@holdfast/environment/internal";
-import type { SeenAlive } from "../lifetimes/seen-alive.ts";
+import type { SeenAlive } from "../types/lifetimes.ts";
 
 /** Runs that outlast an item, before the next one looks ahead. A single end is no reason to wait. */
 const LATE_RUNS_MIN = 2;

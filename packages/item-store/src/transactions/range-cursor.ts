@@ -6,11 +6,12 @@
  */
 import { hasLifetime, readLifetime } from "@holdfast/segment/internal";
 import { compareBytes, type Key, type KeyRange } from "@holdfast/wire-format/internal";
-import type { Operation } from "../group-commit.ts";
+import type { Operation, RangeRead } from "../types/operation.ts";
 import type { AliveTally } from "../lifetimes/seen-alive.ts";
-import { SCAN_PAGE_BYTES_MAX, SCAN_PAGE_ITEMS_MAX, type ScanItem } from "../page.ts";
-import { passed } from "../scans/key-ranges.ts";
-import { ItemsHash, type RangeRead } from "./range-reads.ts";
+import { SCAN_PAGE_BYTES_MAX, SCAN_PAGE_ITEMS_MAX } from "../reading/page.ts";
+import type { ScanItem } from "../types/items.ts";
+import { passed } from "../keys/key-ranges.ts";
+import { ItemsHash } from "./range-reads.ts";
 
 /** Reads a range in a transaction, a page at a time. One call at a time. */
 export interface TransactionCursor<T> {

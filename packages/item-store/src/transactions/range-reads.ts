@@ -4,20 +4,12 @@
  * It keeps a hash in place of the items, so a count of a million needs no memory and a message stays short.
  */
 import { equalBytes, hash128, HASH128_BYTES, type KeyRange } from "@holdfast/wire-format/internal";
-import type { Operation } from "../group-commit.ts";
+import type { Operation, RangeRead } from "../types/operation.ts";
 import { outlasts } from "../lifetimes/seen-alive.ts";
-import { isSameValue, type PastRead } from "../one-moment.ts";
-import type { ScanItem } from "../page.ts";
+import { isSameValue, type PastRead } from "../reading/one-moment.ts";
+import type { ScanItem } from "../types/items.ts";
 import type { Moment } from "../scans/moment.ts";
 import { Walk } from "../scans/walk.ts";
-
-/** The living items that a range had. */
-export interface RangeRead extends KeyRange {
-  /** The order in which they were hashed. */
-  readonly isReverse: boolean;
-  readonly itemCount: number;
-  readonly hash: Uint8Array;
-}
 
 /** The hash so far, and the length of the key. */
 const PREFIX_BYTES = HASH128_BYTES + 2;

@@ -10,10 +10,10 @@
  * ahead (look-ahead.ts).
  */
 import { CancelledError, doublingPause, sleep, unlessAborted } from "@holdfast/environment/internal";
-import { ConflictError } from "../errors.ts";
+import { ConflictError } from "../errors/store-errors.ts";
 import { KEPT_MS_MAX } from "../served/kept-keys.ts";
 import { Body } from "./body.ts";
-import { Commit, type Found, NOTHING_FOUND } from "./commit.ts";
+import { TransactionCommit, type Found, NOTHING_FOUND } from "./commit.ts";
 import { type LastingMoment, takeLastingMoment } from "./lasting-moment.ts";
 import { LockRangeSet } from "./lock-range-set.ts";
 import { LookAhead } from "./look-ahead.ts";
@@ -82,7 +82,11 @@ export async function runTransaction<T>(
           continue;
         }
         if (fromMs !== undefined) await lookAhead?.beforeCommit(fromMs, signal);
-        const commit: Commit = new Commit(sources, body, { failureCount, turn: found.turn, signal });
+        const commit: TransactionCommit = new TransactionCommit(sources, body, {
+          failureCount,
+          turn: found.turn,
+          signal,
+        });
         if (await (writes.length > 0 ? commit.write(writes) : commit.confirm())) {
           if (outcome.isDone) return outcome.value;
           throw outcome.error;

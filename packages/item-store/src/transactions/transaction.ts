@@ -1,13 +1,13 @@
 /* A transaction of a store as its body sees it, and what it works with. */
 import type { Key, KeyRange } from "@holdfast/wire-format";
-import type { GroupCommit } from "../group-commit.ts";
-import type { ScanItem } from "../page.ts";
-import type { Reads } from "../reads.ts";
+import type { GroupCommit } from "../writing/group-commit.ts";
+import type { ScanItem } from "../types/items.ts";
+import type { Reads } from "../reading/reads.ts";
 import type { Scan, ScanSources } from "../scans/scan.ts";
 import type { Router } from "../served/router.ts";
-import type { Turns } from "../turns.ts";
+import type { KeyTurns } from "./key-turns.ts";
 import type { LogWriter } from "../watch/log-writer.ts";
-import type { Watches } from "../watches.ts";
+import type { Watches } from "./conflicts.ts";
 import type { TransactionCursor } from "./range-cursor.ts";
 
 /** Keys and ranges that one transaction may read. */
@@ -45,7 +45,7 @@ export interface TransactionSources extends ScanSources {
   readonly commits: GroupCommit;
   readonly watches: Watches;
   readonly logs: LogWriter;
-  readonly turns: Turns;
+  readonly turns: KeyTurns;
   readonly router: Router;
   /** Bytes of items that one entry of the journal takes. */
   readonly itemsBytesMax: () => number;

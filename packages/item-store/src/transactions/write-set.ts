@@ -1,7 +1,7 @@
 /* The writes of one run of a transaction. */
 import type { KeyRange } from "@holdfast/wire-format";
-import type { Operation } from "../group-commit.ts";
-import { keyName } from "../watches.ts";
+import type { Operation } from "../types/operation.ts";
+import { keyName } from "../keys/key-names.ts";
 
 /** The last write of each key. Keys are sorted only when a scan needs that. */
 export class WriteSet {

@@ -10,7 +10,7 @@ import {
   utf8,
   wrongType,
 } from "@holdfast/environment/internal";
-import type { Bytes } from "../datasets/dataset.ts";
+import type { Bytes } from "../types/items.ts";
 import { warnOfLostFields } from "./slips.ts";
 
 /** Turns values into bytes and back. */

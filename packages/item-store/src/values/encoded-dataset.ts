@@ -10,7 +10,8 @@ import {
   wrongType,
 } from "@holdfast/environment/internal";
 import type { AnyChange, DatasetChange } from "../datasets/any-dataset.ts";
-import type { Bytes, ByteTypes, Change, Dataset, Entry, ScanOptions } from "../datasets/dataset.ts";
+import type { ByteTypes, Dataset } from "../datasets/dataset.ts";
+import type { Bytes, Change, Entry, ScanOptions } from "../types/items.ts";
 import type { PartOptions } from "../datasets/part-options.ts";
 import type { TransactionPart } from "../datasets/transaction-part.ts";
 import type {
@@ -19,15 +20,15 @@ import type {
   LifetimeOptions,
   PutOptions,
   WriteOptions,
-} from "../lifetimes/types.ts";
+} from "../types/lifetimes.ts";
 import { itemsOf } from "../scans/scan-steps.ts";
 import { DecodedWatcher } from "../watch/decoded-watcher.ts";
-import type { Watcher, WatchEvent, WatchOptions } from "../watch/types.ts";
+import type { Watcher, WatchEvent, WatchOptions } from "../types/watch.ts";
 import { type Codec, codecOf, DecodingError, type Encoding } from "./codecs.ts";
 import { checkAwaited } from "./slips.ts";
 import type { ItemCalls } from "./item-calls.ts";
 import type { ItemRangeOptions } from "./ranges.ts";
-import { shownKey } from "./shown-key.ts";
+import { shownKey } from "../errors/shown-key.ts";
 
 /** The calls that a view wraps. It only reads the values of `pages`, so these may be lent. */
 export type ByteItems = Pick<Dataset, Exclude<keyof ItemCalls<ByteTypes>, "transaction" | "watch">> &

@@ -1,8 +1,8 @@
 /* The calls on items, declared once. A dataset, a view and a client's dataset implement them, so the compiler finds a missing one. */
 import type { Cancellation } from "@holdfast/environment";
-import type { ScanOptions } from "../datasets/dataset.ts";
-import type { ItemLifetime, PutOptions, WriteOptions } from "../lifetimes/types.ts";
-import type { WatchOptions } from "../watch/types.ts";
+import type { ScanOptions } from "../types/items.ts";
+import type { ItemLifetime, PutOptions, WriteOptions } from "../types/lifetimes.ts";
+import type { WatchOptions } from "../types/watch.ts";
 import type { ItemRangeOptions } from "./ranges.ts";
 
 /** The types in which the implementations differ. */

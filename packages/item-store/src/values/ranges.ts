@@ -9,10 +9,11 @@ import {
   strictOptionsOf,
 } from "@holdfast/environment/internal";
 import { KEY_BYTES } from "@holdfast/wire-format/internal";
-import type { Change, Dataset, Entry, ScanOptions } from "../datasets/dataset.ts";
+import type { Dataset } from "../datasets/dataset.ts";
+import type { Change, Entry, ScanOptions } from "../types/items.ts";
 import { SCAN_OPTIONS } from "../datasets/scan-options.ts";
 import { BATCH_KEY_BYTES } from "../datasets/remains.ts";
-import { ScanExpiredError } from "../errors.ts";
+import { ScanExpiredError } from "../errors/store-errors.ts";
 
 /** The items that a call counts or deletes. */
 export interface ItemRangeOptions extends ScanOptions {

@@ -1,5 +1,5 @@
 /* A watcher of an encoded view. A change that cannot be decoded ends the loop, and the position is then directly behind that change. */
-import type { Watcher, WatchEvent } from "./types.ts";
+import type { Watcher, WatchEvent } from "../types/watch.ts";
 
 /** Decodes the changes of another watcher. */
 export class DecodedWatcher<Event> implements Watcher<Event> {

@@ -4,10 +4,10 @@
  * A page wakes those whose prefix one of its keys has. The others sleep on and share one position, so they cost a write nothing.
  */
 import { CancelledError, onAbort } from "@holdfast/environment/internal";
-import { keyName } from "../watches.ts";
+import { keyName } from "../keys/key-names.ts";
 import type { LogPage } from "./log-page.ts";
-import type { LogProblem } from "./ports.ts";
-import type { LogPosition } from "./position.ts";
+import type { LogProblem } from "../ports/watch-ports.ts";
+import type { LogPosition } from "../types/watch.ts";
 
 /** One watcher, as a wait sees it. */
 export interface Listener {

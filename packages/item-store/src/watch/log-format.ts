@@ -21,8 +21,9 @@ import {
   type MessageCodec,
   optional,
 } from "@holdfast/wire-format/internal";
-import { LOCK_PREFIX_BYTES } from "../lock-ranges.ts";
-import { USER_KEY_BYTES_MAX } from "../user-key.ts";
+import { LOCK_PREFIX_BYTES } from "../keys/lock-ranges.ts";
+import { USER_KEY_BYTES_MAX } from "../keys/user-key.ts";
+import type { PlacedRow } from "../types/watch.ts";
 
 /** Zone of the logs. It is the last one, so their locks are taken after all others. */
 export const LOG_ZONE = 9;
@@ -58,12 +59,6 @@ export const LogRow: MessageCodec<LogRow> = message("LogRow", {
   ),
   isContinued: bool,
 });
-
-/** A row as it is stored. */
-export interface PlacedRow {
-  readonly place: bigint;
-  readonly bytes: Uint8Array;
-}
 
 /** The key of the row at a place. */
 export function logKey(dataset: bigint, place: bigint): Key {

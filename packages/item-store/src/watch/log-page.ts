@@ -1,6 +1,7 @@
 /* Turns rows into whole changes. */
-import { type LoggedChange, LogRow, type PlacedRow } from "./log-format.ts";
-import { type LogPosition, positionText } from "./position.ts";
+import { type LoggedChange, LogRow } from "./log-format.ts";
+import type { LogPosition, PlacedRow } from "../types/watch.ts";
+import { positionText } from "./position.ts";
 
 /** About what a change takes in memory beside its key and value. */
 const CHANGE_MEMORY_BYTES = 256;

@@ -7,8 +7,8 @@
 import { Mutex } from "@holdfast/environment/internal";
 import { HeadWait, type Listener } from "./head-wait.ts";
 import { LogPage } from "./log-page.ts";
-import { type LogProblem, WATCHED_DATASETS_MAX, type WatchPorts } from "./ports.ts";
-import type { LogPosition } from "./position.ts";
+import { type LogProblem, WATCHED_DATASETS_MAX, type WatchPorts } from "../ports/watch-ports.ts";
+import type { LogPosition } from "../types/watch.ts";
 
 /** The newest pages that are kept, of all logs together. An older one costs a request. */
 const PAGES_MAX = 256;

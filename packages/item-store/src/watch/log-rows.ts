@@ -4,17 +4,11 @@
  * Reading needs no lease: rows never change, so a stale lock shows at worst a shorter log.
  */
 import { CancelledError } from "@holdfast/environment";
-import type { ScanItem } from "../page.ts";
-import type { ExecutorSources } from "../served/executor.ts";
-import { acquireAll, checkedSizeBytes, submit } from "../submit.ts";
-import { logKey, type PlacedRow, placeOfKey } from "./log-format.ts";
-
-/** The rows of one log behind `after`, up to `last` or to the end. */
-export interface LogSpan {
-  readonly dataset: bigint;
-  readonly after: bigint;
-  readonly last?: bigint;
-}
+import type { ScanItem } from "../types/items.ts";
+import type { ExecutorSources } from "../served/executor-sources.ts";
+import { acquireAll, checkedSizeBytes, submit } from "../writing/submit.ts";
+import { logKey, placeOfKey } from "./log-format.ts";
+import type { LogSpan, PlacedRow } from "../types/watch.ts";
 
 const PLACE_MAX = (1n << 128n) - 1n;
 

@@ -6,15 +6,15 @@
  */
 import type { LockMode } from "@holdfast/lock-protocol";
 import type { Key } from "@holdfast/wire-format";
-import { datasetOfItemLock } from "../datasets/dataset-locks.ts";
-import { TransactionTooLargeError } from "../errors.ts";
-import type { Operation } from "../group-commit.ts";
-import { itemSizeBytes, JournalEntryHeader, LOGGED_ENTRY_BYTES_MAX } from "../journal-format.ts";
-import type { CachedRange, LockRanges } from "../lock-ranges.ts";
-import type { StoreLockHold, StorePorts } from "../ports.ts";
-import { SERVED_ZONE } from "../served/slots.ts";
-import { acquireAll, type HeldLocks, type LockedTransaction, releaseAll } from "../submit.ts";
-import { datasetOf, hasUserKey, userKeyBytes } from "../user-key.ts";
+import { datasetOfItemLock } from "../keys/dataset-locks.ts";
+import { TransactionTooLargeError } from "../errors/store-errors.ts";
+import type { Operation } from "../types/operation.ts";
+import { itemSizeBytes, JournalEntryHeader, LOGGED_ENTRY_BYTES_MAX } from "../journal/journal-format.ts";
+import type { CachedRange, LockRanges } from "../keys/lock-ranges.ts";
+import type { HeldLocks, StoreLockHold, StorePorts } from "../ports/store-ports.ts";
+import { SERVED_ZONE } from "../ports/slots.ts";
+import { acquireAll, type LockedTransaction, releaseAll } from "../writing/submit.ts";
+import { datasetOf, hasUserKey, userKeyBytes } from "../keys/user-key.ts";
 import { LOG_ZONE, type LoggedChange, logKey, LogRow, rowsOf } from "./log-format.ts";
 
 type Wanted = ReadonlyMap<CachedRange, LockMode>;

@@ -9,10 +9,10 @@ import {
   ownBytes,
   unlessAborted,
 } from "@holdfast/environment/internal";
-import { KeyTooLongError } from "../errors.ts";
-import { USER_KEY_BYTES_MAX } from "../user-key.ts";
+import { KeyTooLongError } from "../errors/store-errors.ts";
+import { USER_KEY_BYTES_MAX } from "../keys/user-key.ts";
 import { parsePosition } from "./position.ts";
-import type { Watcher, WatchEvent, WatchOptions } from "./types.ts";
+import type { Watcher, WatchEvent, WatchOptions } from "../types/watch.ts";
 
 /** The next changes, perhaps none, and the position behind them. */
 export interface WatchPage {

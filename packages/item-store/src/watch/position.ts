@@ -1,12 +1,6 @@
 /* Positions, and their text for users: the log and the two halves of the place, in hexadecimal. */
 import { checkText } from "@holdfast/environment/internal";
-
-/** A point in the changes of a dataset. */
-export interface LogPosition {
-  /** Names one unbroken log of one dataset. */
-  readonly log: bigint;
-  readonly place: bigint;
-}
+import type { LogPosition } from "../types/watch.ts";
 
 const FORM = /^([0-9a-f]{16})-([0-9a-f]{16})-([0-9a-f]{16})$/;
 

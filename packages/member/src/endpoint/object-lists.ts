@@ -43,7 +43,7 @@ export async function namedObjects(
   dataset: Dataset,
   changes: ChangesOptions,
 ): Promise<ObjectsPage> {
-  const page = new Page(parts);
+  const page = new ListPage(parts);
   // A volume without objects is spared the second reading of its changes.
   if ((await parts.stores(changes.signal)).size === 0) return page.end(undefined);
   let searchedBytes = 0;
@@ -91,7 +91,7 @@ async function listedObjects(
   { position, signal }: Listing,
   isWanted: (object: KeptObject) => boolean,
 ): Promise<ReceivedPage> {
-  const page = new Page(parts);
+  const page = new ListPage(parts);
   const [first = "", ...rest] = position?.split("/") ?? [];
   const stores = [...(await givenStores(parts, signal)).values()].filter(
     (store) => store.name >= first && !isCache(store),
@@ -114,7 +114,7 @@ function entryOf(store: string, object: KeptObject): WantedObject {
   return { store, name: object.name, version, ...(isUnfinished(object) && { offset: size }) };
 }
 
-class Page {
+class ListPage {
   readonly #sender: string;
   readonly #objects: Map<string, ObjectVersion> = new Map();
   #bytes = 0;

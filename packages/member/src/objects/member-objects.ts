@@ -45,7 +45,7 @@ import { ObjectClient, refusalError } from "./object-client.ts";
 import { storeInfo } from "./object-info.ts";
 import { ObjectKeep } from "./object-keep.ts";
 import { STORE, WAIT } from "./object-options.ts";
-import { Pins } from "./pins.ts";
+import { OwnPins } from "./pins.ts";
 import { PlainStore, type StoreParts } from "./plain-store.ts";
 import { Uploads } from "./uploads.ts";
 
@@ -98,7 +98,7 @@ export class MemberObjects {
     this.#parts = {
       client,
       ended,
-      pins: new Pins(client, clock, log),
+      pins: new OwnPins(client, clock, log),
       uploads: new Uploads({ ...options, ...writer, client, ended, onUse: used }),
       extents: new ExtentReader(device, clock, buffers),
       onRead: used,

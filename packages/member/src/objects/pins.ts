@@ -21,7 +21,7 @@ export interface Pinned {
 }
 
 /** The open objects of one member. */
-export class Pins {
+export class OwnPins {
   readonly #client: ObjectClient;
   readonly #clock: Clock;
   readonly #log: Logger;

@@ -32,14 +32,14 @@ import {
 import type { DamagedObjectReport } from "@holdfast/volume";
 import { type ObjectClient, refusalError } from "./object-client.ts";
 import { objectInfo, storeInfo } from "./object-info.ts";
-import type { Pins } from "./pins.ts";
+import type { OwnPins } from "./pins.ts";
 import type { RangeOutcome, Uploads } from "./uploads.ts";
 import { readByName, streamByName } from "./whole-reads.ts";
 
 /** What the stores of one member share. */
 export interface StoreParts {
   readonly client: ObjectClient;
-  readonly pins: Pins;
+  readonly pins: OwnPins;
   readonly uploads: Pick<Uploads, "put" | "writeRange">;
   readonly extents: ExtentReader;
   /** Aborts when the member leaves. */

@@ -36,7 +36,7 @@ import { ObjectClient, refusalError } from "../objects/object-client.ts";
 import { storeInfo } from "../objects/object-info.ts";
 import { ObjectKeep } from "../objects/object-keep.ts";
 import { STORE, WAIT } from "../objects/object-options.ts";
-import { Pins } from "../objects/pins.ts";
+import { OwnPins } from "../objects/pins.ts";
 import { PlainStore, type StoreParts } from "../objects/plain-store.ts";
 import { refuseWrite } from "./store-at-rest.ts";
 import type { RestingPorts, VolumeAtRest } from "./volume-at-rest.ts";
@@ -56,7 +56,7 @@ export class ObjectsAtRest {
     this.#parts = {
       client,
       ended,
-      pins: new Pins(client, clock, SILENT_LOGGER),
+      pins: new OwnPins(client, clock, SILENT_LOGGER),
       uploads: { put: refuseWrite, writeRange: refuseWrite },
       extents: new ExtentReader(device, clock, new BufferPool()),
       onRead: () => {},

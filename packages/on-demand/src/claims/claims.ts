@@ -14,7 +14,7 @@ import { type CacheActivity, TROUBLES_MAX } from "../protocol/status-messages.ts
 import type { FetchFailure, WaitCause, WaitReply } from "../protocol/wait-messages.ts";
 import { type ByteRange, holdsByte, rangesWithout } from "../ranges.ts";
 import type { Asker, ClaimEnd, ClaimsEffect, ClaimsEvent, RangeWanted } from "./events.ts";
-import { Pace } from "./pace.ts";
+import { FetchPace } from "./pace.ts";
 import { type Choice, Scheduler } from "./scheduler.ts";
 import { TaskTable } from "./task-table.ts";
 import { type Holder, Task, type Waiter } from "./task.ts";
@@ -47,7 +47,7 @@ const EVERYTHING: ByteRange = { start: 0, end: Infinity };
 /** The claims of one cache at one server. */
 export class Claims {
   readonly #tasks: TaskTable = new TaskTable();
-  readonly #pace: Pace = new Pace();
+  readonly #pace: FetchPace = new FetchPace();
   readonly #scheduler: Scheduler = new Scheduler(this.#pace);
   readonly #timers: Timers<Task | Waiter> = new Timers();
   readonly #waiters: Map<string, Waiter> = new Map();

@@ -34,7 +34,7 @@ export function laneOf(task: Task): Lane {
 }
 
 /** The pace of one cache. */
-export class Pace {
+export class FetchPace {
   #failuresCount = 0;
   #allFromMs = -Infinity;
   #retriesFromMs = -Infinity;

@@ -7,7 +7,7 @@
 import { FETCHING_SHARE } from "../pieces.ts";
 import { MEMBER_CLAIMS_MAX } from "../protocol/claim-messages.ts";
 import { FairQueue } from "./fair-queue.ts";
-import { type Lane, laneOf, type Pace } from "./pace.ts";
+import { type Lane, laneOf, type FetchPace } from "./pace.ts";
 import type { Task } from "./task.ts";
 
 /** Claims in one cache, which limits the load on its origin. */
@@ -41,14 +41,14 @@ export interface Choice {
 /** The queues of one cache. */
 export class Scheduler {
   capacityBytes: number = Infinity;
-  readonly #pace: Pace;
+  readonly #pace: FetchPace;
   readonly #fetchers: Map<bigint, Fetcher> = new Map();
   readonly #fillers: Set<bigint> = new Set();
   readonly #places: Map<Task, readonly FairQueue[]> = new Map();
   readonly #claimed: Map<Task, Fetcher> = new Map();
   #deadline = Infinity;
 
-  constructor(pace: Pace) {
+  constructor(pace: FetchPace) {
     this.#pace = pace;
   }
 

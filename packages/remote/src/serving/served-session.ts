@@ -35,7 +35,7 @@ import { OpenScans, type ScanPool } from "../state/open-scans.ts";
 import { CallRunner, type RunnerHost } from "./call-runner.ts";
 import { KnownClients } from "./known-clients.ts";
 import { LongAnswers } from "./long-answers.ts";
-import { TURN_COST, Turns, type TurnTaker } from "./turns.ts";
+import { TURN_COST, FairScheduler, type TurnTaker } from "./fair-scheduler.ts";
 
 /** What all sessions of a listener share. */
 export interface ListenerState {
@@ -43,7 +43,7 @@ export interface ListenerState {
   readonly limits: ListenerLimits;
   readonly ports: RemotePorts;
   readonly log: Logger;
-  readonly turns: Turns;
+  readonly turns: FairScheduler;
   readonly pools: Readonly<Record<"requests" | "answers" | "transactions", Pool>>;
   readonly scans: ScanPool;
   readonly clients: KnownClients;
@@ -89,7 +89,7 @@ export function newListenerState(
       answers: { what: "answers", bytes: 0 },
       transactions: { what: "reads of transactions", bytes: 0 },
     },
-    turns: new Turns(given.ports.clock),
+    turns: new FairScheduler(given.ports.clock),
     scans: { count: 0 },
     clients: new KnownClients(),
     sessionsCount: 0,

@@ -16,7 +16,7 @@ import type { SettledOptions } from "./options.ts";
 import type { OmittedObjects } from "./outcome.ts";
 import { withPatience } from "./patience.ts";
 import type { DatasetPair } from "./survey.ts";
-import type { Turns } from "./turns.ts";
+import type { PriorityLimiter } from "./priority-limiter.ts";
 import type { VolumeSurvey } from "./volume-survey.ts";
 
 /** Sends the objects of a step. @throws ReplicationError `ERR_HOLDFAST_REPLICATION_OBJECT_TAKEN` */
@@ -27,7 +27,7 @@ export async function bringObjects(
     volumes,
   }: {
     readonly options: SettledOptions;
-    readonly objectTurns: Turns;
+    readonly objectTurns: PriorityLimiter;
     readonly volumes: VolumeSurvey | undefined;
   },
   { path, targetPath }: DatasetPair,

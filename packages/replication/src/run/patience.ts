@@ -22,7 +22,7 @@ export interface PatienceOptions {
 }
 
 /** A phase that ends when it moves no more, or when its caller's signal aborts. */
-export class Patience {
+export class StallLimit {
   /** Aborts with the reason why the phase is over. */
   readonly signal: AbortSignal;
   readonly #aborter = makeAborter();
@@ -104,7 +104,7 @@ export async function withPatience<T>(
   what: string,
   call: (signal: AbortSignal, moved: () => void) => Promise<T>,
 ): Promise<T> {
-  const patience = new Patience(options, what);
+  const patience = new StallLimit(options, what);
   try {
     return await patience.wait(call(patience.signal, () => patience.moved()));
   } finally {

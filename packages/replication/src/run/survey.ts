@@ -4,7 +4,7 @@
 import type { DatasetEndpoint, DatasetState, EndpointTraits } from "@holdfast/environment";
 import { ReplicationError } from "../replication-error.ts";
 import type { SettledOptions } from "./options.ts";
-import { Patience, withPatience } from "./patience.ts";
+import { StallLimit, withPatience } from "./patience.ts";
 
 /** Far more than any machine has; a side that lists them for ever must not fill the memory. */
 const DATASETS_MAX = 100_000;
@@ -103,7 +103,7 @@ async function list(
   what: string,
 ): Promise<ReadonlyMap<string, DatasetState>> {
   const states = new Map<string, DatasetState>();
-  const patience = new Patience(options, what);
+  const patience = new StallLimit(options, what);
   try {
     const listing = endpoint.datasets(patience.signal)[Symbol.asyncIterator]();
     for (;;) {

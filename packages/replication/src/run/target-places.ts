@@ -5,7 +5,7 @@
 import { type DatasetReceiver, type Deferred, deferred } from "@holdfast/environment";
 import { type PatienceOptions, withPatience } from "./patience.ts";
 import { type DatasetPair, parentOf } from "./survey.ts";
-import { Turns } from "./turns.ts";
+import { PriorityLimiter } from "./priority-limiter.ts";
 
 /** Each is a process of its own at most endpoints. */
 const PLACEHOLDERS_AT_ONCE = 4;
@@ -17,7 +17,7 @@ export class TargetPlaces {
   readonly #existing: Set<string>;
   /** One for each dataset of the run: true when it stands at the target, false when it will not be sent. */
   readonly #arrivals: Map<string, Deferred<boolean>> = new Map();
-  readonly #turns: Turns = new Turns(PLACEHOLDERS_AT_ONCE);
+  readonly #turns: PriorityLimiter = new PriorityLimiter(PLACEHOLDERS_AT_ONCE);
   readonly #placeholders: Map<string, Promise<void>> = new Map();
 
   constructor(

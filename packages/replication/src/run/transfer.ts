@@ -9,10 +9,10 @@ import { bringObjects, withOmitted } from "./bring-objects.ts";
 import type { EventFeed } from "./events.ts";
 import type { SettledOptions } from "./options.ts";
 import type { OmittedObjects } from "./outcome.ts";
-import { Patience, withPatience } from "./patience.ts";
+import { StallLimit, withPatience } from "./patience.ts";
 import type { DatasetPair } from "./survey.ts";
 import type { Throttle } from "./throttle.ts";
-import type { Turns } from "./turns.ts";
+import type { PriorityLimiter } from "./priority-limiter.ts";
 import type { VolumeSurvey } from "./volume-survey.ts";
 
 /** Time between two words on the progress of one stream, in milliseconds. */
@@ -23,9 +23,9 @@ export interface TransferContext {
   readonly options: SettledOptions;
   readonly feed: EventFeed;
   readonly throttle: Throttle;
-  readonly turns: Turns;
+  readonly turns: PriorityLimiter;
   /** One stream of objects at a time, so that an object that two datasets name is sent once. */
-  readonly objectTurns: Turns;
+  readonly objectTurns: PriorityLimiter;
   /** Undefined for file systems, and in a dry run. */
   readonly volumes: VolumeSurvey | undefined;
 }
@@ -108,7 +108,7 @@ async function stream(
   const { options } = context;
   const { source, target } = options;
   const { to } = step;
-  const patience = new Patience(options, `the stream of ${source.nameOf(pair.path)}@${to.name}`);
+  const patience = new StallLimit(options, `the stream of ${source.nameOf(pair.path)}@${to.name}`);
   const bytes = new MeteredStream(context, pair, step, tally, patience);
   try {
     await patience.wait(target.receive(pair.targetPath, step, bytes, patience.signal));
@@ -129,7 +129,7 @@ class MeteredStream implements TransferStream {
   readonly #pair: DatasetPair;
   readonly #step: TransferStep;
   readonly #tally: Tally;
-  readonly #patience: Patience;
+  readonly #patience: StallLimit;
   #bytes = 0;
   #toldMs: number;
   #toldBytes = 0;
@@ -141,7 +141,7 @@ class MeteredStream implements TransferStream {
     pair: DatasetPair,
     step: TransferStep,
     tally: Tally,
-    patience: Patience,
+    patience: StallLimit,
   ) {
     this.#context = context;
     this.#pair = pair;

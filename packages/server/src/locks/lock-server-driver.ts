@@ -102,12 +102,12 @@ export interface LockServerDriver {
 
 /** Makes the lock service of one term. */
 export function createLockServer(options: LockServerOptions): LockServerDriver {
-  return new Driver(options);
+  return new ServerDriver(options);
 }
 
 const NOTHING = new Uint8Array(0);
 
-class Driver implements LockServerDriver {
+class ServerDriver implements LockServerDriver {
   readonly #options: LockServerOptions;
   readonly #machine: LockServer;
   readonly #responds: Map<number, Respond> = new Map();

@@ -19,7 +19,7 @@ import { type Apply, type CommitsContext, ObjectCommits } from "./object-commits
 import { ObjectSpace } from "./object-space.ts";
 import type { PausedContext } from "./paused-writers.ts";
 import { Pins } from "./pins.ts";
-import { Reaper } from "./reaper.ts";
+import { ObjectReaper } from "./reaper.ts";
 import { hasGrowingTree } from "../commits/volume-trees.ts";
 import type { ObjectTree } from "./tree/object-tree.ts";
 
@@ -29,14 +29,14 @@ type Context = CommitsContext & Pick<ServiceContext, "roster" | "sizes" | "log">
 export class Objects {
   readonly pins: Pins = new Pins();
   readonly commits: ObjectCommits;
-  readonly reaper: Reaper;
+  readonly reaper: ObjectReaper;
   readonly space: ObjectSpace;
   readonly #context: Context;
 
   constructor(context: Context) {
     this.#context = context;
     this.commits = new ObjectCommits(context, this.pins);
-    this.reaper = new Reaper(context, this.commits);
+    this.reaper = new ObjectReaper(context, this.commits);
     this.space = new ObjectSpace(context, this.commits.listeners);
   }
 

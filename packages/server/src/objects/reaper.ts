@@ -23,7 +23,7 @@ const OBJECTS_PER_CHANGE = 256;
 type Context = Pick<ServiceContext, "committer" | "compactor" | "clock" | "log" | "onFatal"> & PausedContext;
 
 /** The reaper of one server. None of its promises rejects. */
-export class Reaper {
+export class ObjectReaper {
   /** Members whose drafts may still be published. */
   readonly writers: Set<bigint> = new Set();
   readonly #context: Context;

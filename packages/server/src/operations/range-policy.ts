@@ -8,7 +8,7 @@ import { partHas, type RangePart } from "@holdfast/item-store/internal";
 import { type LockRange, writeSeqOf } from "@holdfast/lock-protocol";
 import { SERVED_RANGES_MAX } from "@holdfast/volume/internal";
 import { type KeyRange, rangesOverlap } from "@holdfast/wire-format/internal";
-import { Spans } from "./spans.ts";
+import { UsedKeyBounds } from "./spans.ts";
 
 /** How long one writer must be alone before a range is delegated again. */
 const PATIENCE_MS_MIN = 1000;
@@ -37,7 +37,7 @@ export interface Serving {
   writtenMs: number;
   /** The last writer, and what it has done since another one used the range. */
   alone: { readonly rid: bigint; readonly sinceMs: number; writeCount: number } | undefined;
-  spans: Spans;
+  spans: UsedKeyBounds;
   /** The part of each member while the range is split. */
   parts: ReadonlyMap<bigint, RangePart> | undefined;
 }
@@ -127,7 +127,7 @@ export class RangePolicy {
       operationCount: known?.operationCount ?? 0,
       writtenMs: now,
       alone: undefined,
-      spans: new Spans(now),
+      spans: new UsedKeyBounds(now),
       parts: undefined,
     });
     if (known !== undefined && known.parts === undefined) return;
@@ -146,7 +146,7 @@ export class RangePolicy {
       serving.operationCount += 1;
       serving.writtenMs = now;
       serving.alone = undefined;
-      serving.spans = new Spans(now);
+      serving.spans = new UsedKeyBounds(now);
       return;
     }
     // Silent ranges are forgotten only when they are looked at.
@@ -193,7 +193,7 @@ export class RangePolicy {
     if (now - spans.sinceMs < history.apartMs * this.#slowdown() || !spans.isConclusive) return;
     this.#splitCount += 1n;
     serving.parts = spans.divide(range, writeSeqOf(this.#term, this.#splitCount));
-    serving.spans = new Spans(now);
+    serving.spans = new UsedKeyBounds(now);
     if (serving.parts === undefined) return;
     history.splitMs = now;
     this.#onChange(range, { state: "split", reason: "apart" });

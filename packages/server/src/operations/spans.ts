@@ -12,7 +12,7 @@ const PARTS_MAX = 64;
 const OPERATIONS_PER_PART_MIN = 8;
 
 /** The least and the greatest key that each member has used since some time. */
-export class Spans {
+export class UsedKeyBounds {
   readonly sinceMs: number;
   readonly #spans: Map<bigint, KeyRange> = new Map();
   #operationCount = 0;

@@ -4,11 +4,42 @@ import { type Finding, lineAt, type SourceFile, withoutComments } from "../tree.
 
 const APP = "apps/node/src/";
 
-/** The app's folders, from the top. A folder imports only from rows below its own. */
-const ROWS: readonly (readonly string[])[] = [["cli"], ["open", "http"], ["access"], ["volume"], ["text"]];
+/** Sources whose folders stand in rows, from the top. */
+interface Rows {
+  readonly root: string;
+  readonly rows: readonly (readonly string[])[];
+  /** True if the folders of one row may import each other. */
+  readonly areRowsOpen: boolean;
+}
+
+const ORDERS: readonly Rows[] = [
+  {
+    root: APP,
+    rows: [["cli"], ["replication"], ["open", "http"], ["access"], ["volume"], ["text"]],
+    areRowsOpen: false,
+  },
+  {
+    root: "packages/item-store/src/",
+    rows: [
+      ["store", "datasets", "values", "past", "restoring"],
+      ["transactions", "served", "procedures", "scans", "watch"],
+      ["following"],
+      ["reading"],
+      ["lifetimes"],
+      ["writing"],
+      ["flushing"],
+      ["journal", "damage"],
+      ["caching"],
+      ["memtable"],
+      ["ports", "metering"],
+      ["keys", "types", "errors"],
+    ],
+    areRowsOpen: true,
+  },
+];
 
 /** The only files beside those folders. They stand above all rows. */
-const ENTRIES: ReadonlySet<string> = new Set(["main.ts", "index.ts", "deprecated.ts"]);
+const ENTRIES: ReadonlySet<string> = new Set(["main.ts", "index.ts", "internal.ts", "deprecated.ts"]);
 
 const WITHOUT_CIRCLES: readonly string[] = [APP, "packages/member/src/", "packages/remote/src/"];
 
@@ -20,18 +51,22 @@ interface Import {
   readonly target: string;
 }
 
-/** Each file of the app is in a row, and imports only from its own folder and from lower rows. */
-export function appRows(files: readonly SourceFile[]): readonly Finding[] {
-  return sourcesIn(files, [APP]).flatMap((file): readonly Finding[] => {
-    const folder = folderOf(file.path);
-    if (ENTRIES.has(folder)) return [];
-    if (rowOf(folder) === -1)
-      return [{ path: file.path, line: 0, message: `is in none of the folders ${ROWS.flat().join(", ")}` }];
-    return importsOf(file).flatMap(({ path, line, target }) => {
-      const other = folderOf(target);
-      if (other === folder || rowOf(other) > rowOf(folder)) return [];
-      return [{ path, line, message: `imports ${other}, which is not below ${folder}` }];
-    });
+/** Each file is in a row, and imports only from its own folder and from lower rows. */
+export function importRows(files: readonly SourceFile[]): readonly Finding[] {
+  return ORDERS.flatMap((order) => sourcesIn(files, [order.root]).flatMap((file) => outOfRow(file, order)));
+}
+
+function outOfRow(file: SourceFile, { root, rows, areRowsOpen }: Rows): readonly Finding[] {
+  const folderOf = (path: string): string => posix.relative(root, path).replace(/\/.*/, "");
+  const rowOf = (folder: string): number => rows.findIndex((row) => row.includes(folder));
+  const folder = folderOf(file.path);
+  if (ENTRIES.has(folder)) return [];
+  if (rowOf(folder) === -1)
+    return [{ path: file.path, line: 0, message: `is in none of the folders ${rows.flat().join(", ")}` }];
+  return importsOf(file).flatMap(({ path, line, target }) => {
+    const other = folderOf(target);
+    if (other === folder || rowOf(other) >= rowOf(folder) + (areRowsOpen ? 0 : 1)) return [];
+    return [{ path, line, message: `imports ${other}, which is not below ${folder}` }];
   });
 }
 
@@ -66,12 +101,4 @@ function importsOf({ path, text }: SourceFile): readonly Import[] {
     line: lineAt(text, index),
     target: posix.join(posix.dirname(path), relative).replace(/\.js$/, ".ts"),
   }));
-}
-
-function folderOf(path: string): string {
-  return posix.relative(APP, path).replace(/\/.*/, "");
-}
-
-function rowOf(folder: string): number {
-  return ROWS.findIndex((row) => row.includes(folder));
 }

@@ -18,8 +18,8 @@ import {
   parseClientKey,
 } from "@holdfast/remote/internal";
 import { UsageError } from "../../text/errors.ts";
-import { type FieldPair, SettingsFile, startOf } from "../replicate/settings-file.ts";
-import { readKeyFile } from "../replicate/sides/key-file.ts";
+import { type FieldPair, SettingsFile, startOf } from "../../replication/settings-file.ts";
+import { readKeyFile } from "../../replication/sides/key-file.ts";
 
 /** One entry of the file. */
 export interface ListedClient extends Required<Omit<AllowedClient, "key">> {

@@ -14,7 +14,7 @@ import type { VolumeCaller } from "../../access/access.ts";
 import { clientPorts } from "../../access/client-ports.ts";
 import { UsageError } from "../../text/errors.ts";
 import type { StoresVolume } from "../reach/stores-volume.ts";
-import { readKeyFile } from "../replicate/sides/key-file.ts";
+import { readKeyFile } from "../../replication/sides/key-file.ts";
 
 /** Reads and writes through a member of any host. */
 export class RemoteCaller implements VolumeCaller, StoresVolume {

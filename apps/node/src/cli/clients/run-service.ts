@@ -6,7 +6,7 @@ import { CancelledError, type Logger, sleep } from "@holdfast/environment";
 import { nodeClock } from "@holdfast/platform-node";
 import type { AllowedClient } from "@holdfast/remote";
 import type { RunningMember, RunService } from "../commands/running-member.ts";
-import { readSettingsText } from "../replicate/settings-file.ts";
+import { readSettingsText } from "../../replication/settings-file.ts";
 import { parseClients, withKey } from "./clients-file.ts";
 
 /** Polling also sees files on shared file systems, and links that are turned to other files. */

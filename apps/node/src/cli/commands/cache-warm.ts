@@ -8,8 +8,7 @@ import {
   type ObjectStore,
 } from "@holdfast/object-store/internal";
 import { transferText, withByteProgress } from "../output/byte-progress.ts";
-import { NotFoundError } from "../exit-codes.ts";
-import { UsageError } from "../../text/errors.ts";
+import { NotFoundError, UsageError } from "../../text/errors.ts";
 import { warnOfLeftOut } from "../output/left-out.ts";
 import { type OriginFlags, withOrigin } from "../options/origin-flags.ts";
 import { print, printError, printWarning } from "../output/output.ts";

@@ -9,10 +9,9 @@ import { makeClientKey } from "../../access/client-key.ts";
 import { parseCount } from "../../text/size.ts";
 import { tableLines } from "../../text/text-table.ts";
 import { type ListedClient, parseClients, withKey } from "../clients/clients-file.ts";
-import { NotFoundError } from "../exit-codes.ts";
-import { FileError, UsageError } from "../../text/errors.ts";
+import { FileError, NotFoundError, UsageError } from "../../text/errors.ts";
 import { print, printedWarnings } from "../output/output.ts";
-import { readSettingsText } from "../replicate/settings-file.ts";
+import { readSettingsText } from "../../replication/settings-file.ts";
 
 /** The options of each command. */
 export interface ClientFlags {

@@ -2,7 +2,7 @@
 import type { Entry } from "@holdfast/item-store";
 import { checkItem } from "@holdfast/remote/internal";
 import type { CommandAccess } from "../../access/command-access.ts";
-import { NotFoundError } from "../exit-codes.ts";
+import { NotFoundError } from "../../text/errors.ts";
 import { pinnedSource } from "../options/find-moments.ts";
 import { type KeyEncoding, nameOfKey } from "../options/key-encoding.ts";
 import { toExported } from "../options/record-format.ts";

@@ -18,7 +18,7 @@ import { Expired, Repeats, Shortened } from "../import/tallies.ts";
 import { type ImportedChange, toChange } from "../import/to-change.ts";
 import { openFileInput } from "../input/file-input.ts";
 import { itemCheckOf, type ValueForm, valueInForm } from "../input/readable-items.ts";
-import { textOf } from "../input/source-text.ts";
+import { textOf } from "../../text/source-text.ts";
 import { valueBytesMaxOf } from "../input/value-input.ts";
 import { type ExportedRecord, toExported } from "../options/record-format.ts";
 import { withByteProgress } from "../output/byte-progress.ts";

@@ -4,7 +4,7 @@ import { DEFAULT_LISTEN_ADDRESS } from "../../volume/listen-address.ts";
 import { ExitCode } from "../exit-codes.ts";
 import { UsageError } from "../../text/errors.ts";
 import { parseCount } from "../../text/size.ts";
-import { requirePosix } from "../require-posix.ts";
+import { requirePosix } from "../../text/require-posix.ts";
 
 interface LockFlags {
   readonly shared?: boolean;

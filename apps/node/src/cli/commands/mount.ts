@@ -11,7 +11,7 @@ import { makeLog } from "../output/make-log.ts";
 import { type OriginFlags, withOrigin } from "../options/origin-flags.ts";
 import { textOf } from "../output/output.ts";
 import { parseCount } from "../../text/size.ts";
-import { requirePosix } from "../require-posix.ts";
+import { requirePosix } from "../../text/require-posix.ts";
 
 /** What to mount where. */
 export interface MountCommand extends ServiceCommand {

@@ -15,12 +15,11 @@ import {
 } from "@holdfast/job-queue/internal";
 import { changeQueue, pauseQueue, QUEUE_IDS_MAX } from "@holdfast/remote/internal";
 import type { CommandAccess } from "../../access/command-access.ts";
-import { UsageError } from "../../text/errors.ts";
+import { NotFoundError, UsageError } from "../../text/errors.ts";
 import { tableLines, timeText } from "../../text/text-table.ts";
 import { rawByteIn } from "../../text/typed-words.ts";
 import { counted } from "../../volume/monitoring/figures.ts";
 import { readQueues } from "../../volume/monitoring/queues.ts";
-import { NotFoundError } from "../exit-codes.ts";
 import { print, printWarning } from "../output/output.ts";
 import { QUEUE_HEAD, queueRow } from "../output/queue-text.ts";
 import { sourceOfAccess } from "../reach/queue-source.ts";

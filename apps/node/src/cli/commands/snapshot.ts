@@ -13,8 +13,7 @@ import {
   takeSnapshots,
 } from "@holdfast/remote/internal";
 import { tableLines, timeText } from "../../text/text-table.ts";
-import { NotFoundError } from "../exit-codes.ts";
-import { UsageError } from "../../text/errors.ts";
+import { NotFoundError, UsageError } from "../../text/errors.ts";
 import { findBookmarks, findSnapshots, forEachOf, parseSelection } from "../options/find-moments.ts";
 import { print } from "../output/output.ts";
 import { withAccess, withReadAccess } from "../reach/reach.ts";

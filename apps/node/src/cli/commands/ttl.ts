@@ -1,6 +1,6 @@
 /* `holdfast ttl`. */
 import { checkItem, getLifetime, lifetimeOf, refuseMoment } from "@holdfast/remote/internal";
-import { NotFoundError } from "../exit-codes.ts";
+import { NotFoundError } from "../../text/errors.ts";
 import { nameOfKey } from "../options/key-encoding.ts";
 import { toExportedKey } from "../options/record-format.ts";
 import { print } from "../output/output.ts";

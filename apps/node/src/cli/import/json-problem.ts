@@ -1,4 +1,4 @@
-import { newlinesIn } from "../input/source-text.ts";
+import { newlinesIn } from "../../text/source-text.ts";
 import type { SourceRecord } from "./source-record.ts";
 
 /** Why a record is not JSON. Undefined if it is valid. */

@@ -3,7 +3,7 @@
  * that may be data. The delimiter detection of csv-parse always gives an answer, and knows no titles.
  */
 import { UsageError } from "../../text/errors.ts";
-import { newlinesIn } from "../input/source-text.ts";
+import { newlinesIn } from "../../text/source-text.ts";
 import { BOX_BAR, drawingOf, hasBar, isHeaderRule } from "./drawn-table.ts";
 import { nameList, type SourceOptions } from "./source-record.ts";
 import { type Dialect, isBlank, type Row, rowsOf } from "./table-rows.ts";

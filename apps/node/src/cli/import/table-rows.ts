@@ -1,6 +1,6 @@
 /* Splits text into rows and cells with csv-parse, and continues after a row that it refuses. */
 import { CsvError, type Options, parse } from "csv-parse/sync";
-import { newlinesIn } from "../input/source-text.ts";
+import { newlinesIn } from "../../text/source-text.ts";
 import { type Drawing, drawnCells } from "./drawn-table.ts";
 
 /** How a table is written. */

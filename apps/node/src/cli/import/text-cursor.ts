@@ -3,7 +3,7 @@
  * as if it had the whole text, and awaits nothing for a record.
  */
 import { ITEM_VALUE_BYTES_MAX } from "@holdfast/item-store/internal";
-import { newlinesIn } from "../input/source-text.ts";
+import { newlinesIn } from "../../text/source-text.ts";
 import type { SourceRecord } from "./source-record.ts";
 
 /** A step of a reader. */

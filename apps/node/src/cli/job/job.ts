@@ -29,7 +29,7 @@ import {
   liveProcess,
   liveProcesses,
 } from "./process-table.ts";
-import { Watchdog } from "./watchdog.ts";
+import { JobWatchdog } from "./watchdog.ts";
 
 /** What to start. */
 export interface JobOptions {
@@ -50,7 +50,7 @@ const KILL_ROUNDS_MAX = 10;
 export class Job {
   readonly #options: JobOptions;
   readonly #marks: JobMarks;
-  readonly #watchdog: Watchdog;
+  readonly #watchdog: JobWatchdog;
   readonly #hasTable: boolean = hasProcessTable();
   #child: ChildProcess | undefined;
   #presence: Readable | undefined;
@@ -61,7 +61,7 @@ export class Job {
   constructor(options: JobOptions) {
     this.#options = options;
     this.#marks = makeMarks(options.warn);
-    this.#watchdog = new Watchdog(this.#marks, options.warn);
+    this.#watchdog = new JobWatchdog(this.#marks, options.warn);
   }
 
   /** Resolves with the command's exit code, or with 128 plus the signal that ended it. Rejects if it cannot be started. */

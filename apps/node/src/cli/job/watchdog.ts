@@ -75,7 +75,7 @@ while [ $((round += 1)) -le ${ROUNDS_MAX} ]; do
 done`;
 
 /** The watchdog of one job. */
-export class Watchdog {
+export class JobWatchdog {
   readonly pid: number | undefined;
   readonly #input: Writable | undefined;
 

@@ -35,7 +35,7 @@ export async function withOrigin<T>(
 
 async function linesOf(word: string): Promise<readonly string[]> {
   if (!word.startsWith("@")) return [word];
-  const { readSettingsText } = await import("../replicate/settings-file.ts");
+  const { readSettingsText } = await import("../../replication/settings-file.ts");
   return (await readSettingsText(word.slice(1))).split("\n").filter((line) => line.trim() !== "");
 }
 

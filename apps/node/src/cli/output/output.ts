@@ -9,6 +9,7 @@ import { HoldfastError, type Logger, visible, visibleJson } from "@holdfast/envi
 import { currentHost } from "@holdfast/host";
 import { concealed } from "../call-secrets.ts";
 import { factsOfDescriptor } from "../../volume/files/file-facts.ts";
+import { warningText } from "../../text/warning-text.ts";
 
 /** Writes a document: one line of JSON with `--json`, else the lines of text. */
 export async function print(isJson: boolean, document: unknown, lines: readonly string[]): Promise<void> {
@@ -53,11 +54,6 @@ export function errorText(isJson: boolean, error: unknown): string {
 export function printWarning(isJson: boolean, warning: string): void {
   const message = concealed(warning);
   standardError().write(textOf(isJson, { warning: { message } }, [`holdfast: warning: ${message}`]));
-}
-
-/** A logged warning as a sentence, with the command that fixes its cause. */
-export function warningText(facts: object, message: string): string {
-  return "remedy" in facts ? `${message}: run \`${String(facts.remedy)}\`` : message;
 }
 
 /** Prints the warnings of a command that has no log. */

@@ -1,10 +1,15 @@
 /*
  * `holdfast replicate join`: the other end of an `ssh://` side. Users do not run it directly; they may put it into `authorized_keys`.
  */
-import { openLocalSide } from "./sides/open-local-side.ts";
-import { joinMeeting } from "./sides/meeting.ts";
-import { checkConfined, type JoinWords, readJoinRequest, readJoinSettings } from "./sides/joined-side.ts";
-import { requirePosix } from "../require-posix.ts";
+import { openLocalSide } from "../../replication/sides/open-local-side.ts";
+import { joinMeeting } from "../../replication/sides/meeting.ts";
+import {
+  checkConfined,
+  type JoinWords,
+  readJoinRequest,
+  readJoinSettings,
+} from "../../replication/sides/joined-side.ts";
+import { requirePosix } from "../../text/require-posix.ts";
 
 /** The arguments of the command. */
 export interface JoinCommand extends JoinWords {

@@ -2,7 +2,7 @@
  * The arguments and options of `holdfast replicate` and its subcommands. Their code is loaded when one of them runs.
  */
 import { type Command, Option } from "commander";
-import type { JobValues } from "./jobs/job.ts";
+import type { JobValues } from "../../replication/jobs/job.ts";
 import { UsageError } from "../../text/errors.ts";
 import type { ResolveOptions } from "./replicate-resolve.ts";
 import type { TargetsOptions } from "./replicate-targets.ts";

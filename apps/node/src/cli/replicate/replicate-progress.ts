@@ -29,10 +29,10 @@ export interface ProgressSettings {
 /** Progress of one run. */
 export function showReplication({ isQuiet, isAlone }: ProgressSettings): ReplicationProgress {
   if (isQuiet) return { show: () => {}, stop: () => {} };
-  return standardError().isTTY && isAlone ? new Bars() : new Lines();
+  return standardError().isTTY && isAlone ? new Bars() : new ProgressLines();
 }
 
-class Lines implements ReplicationProgress {
+class ProgressLines implements ReplicationProgress {
   readonly #nextMs: Map<string, number> = new Map();
 
   show(event: ReplicationEvent, dataset: string): void {

@@ -4,9 +4,9 @@
  */
 import type { DatasetVersion } from "@holdfast/environment";
 import { counted } from "../../volume/monitoring/figures.ts";
-import type { ReplicationJob } from "./jobs/job.ts";
-import type { SidePruning } from "./jobs/prune-dataset.ts";
-import type { DatasetResult, JobReport } from "./jobs/run-job.ts";
+import type { ReplicationJob } from "../../replication/jobs/job.ts";
+import type { SidePruning } from "../../replication/jobs/prune-dataset.ts";
+import type { DatasetResult, JobReport } from "../../replication/jobs/run-job.ts";
 import { tableLines } from "../../text/text-table.ts";
 import { sizeOf } from "./replicate-progress.ts";
 

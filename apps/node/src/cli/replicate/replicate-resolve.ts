@@ -4,8 +4,8 @@
 import { DEFAULT_LISTEN_ADDRESS } from "../../volume/listen-address.ts";
 import { openVolume } from "../../volume/open-volume.ts";
 import type { Volume } from "../../volume/volume.ts";
-import { resetDataset, setDatasetAside } from "./jobs/resolve-conflict.ts";
-import { parseLocalSide, type VolumeSide } from "./sides/side-address.ts";
+import { resetDataset, setDatasetAside } from "../../replication/jobs/resolve-conflict.ts";
+import { parseLocalSide, type VolumeSide } from "../../replication/sides/side-address.ts";
 import { superOf } from "../../volume/files/super-of.ts";
 import { withEnding } from "../ending.ts";
 import { UsageError } from "../../text/errors.ts";

@@ -2,10 +2,10 @@
  * `holdfast replicate serve`: lets other hosts send to this one, or fetch from it, by `tls://` sides.
  */
 import { type Logger, onAbort } from "@holdfast/environment/internal";
-import { readClientsFile } from "./sides/clients-file.ts";
-import { readKeyFile } from "./sides/key-file.ts";
-import { openLocalSide } from "./sides/open-local-side.ts";
-import { type Client, serveClients } from "./sides/serve-clients.ts";
+import { readClientsFile } from "../../replication/sides/clients-file.ts";
+import { readKeyFile } from "../../replication/sides/key-file.ts";
+import { openLocalSide } from "../../replication/sides/open-local-side.ts";
+import { type Client, serveClients } from "../../replication/sides/serve-clients.ts";
 import { withEnding } from "../ending.ts";
 import { ExitCode } from "../exit-codes.ts";
 import { makeLog } from "../output/make-log.ts";

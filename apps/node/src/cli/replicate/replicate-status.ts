@@ -2,9 +2,14 @@
  * `holdfast replicate status`: the state of jobs, for people and for monitoring.
  */
 import { formatDuration } from "../../text/duration.ts";
-import { JobStates, type KnownDataset, type KnownJob, stateFolder } from "./jobs/job-state.ts";
-import { doubtOf } from "./jobs/job-targets.ts";
-import { checkJobName } from "./jobs/job.ts";
+import {
+  JobStates,
+  type KnownDataset,
+  type KnownJob,
+  stateFolder,
+} from "../../replication/jobs/job-state.ts";
+import { doubtOf } from "../../replication/jobs/job-targets.ts";
+import { checkJobName } from "../../replication/jobs/job.ts";
 import { ExitCode } from "../exit-codes.ts";
 import { print, writeOut } from "../output/output.ts";
 import { tableLines } from "../../text/text-table.ts";

@@ -2,12 +2,17 @@
  * `holdfast replicate targets`: lists, accepts and forgets the targets of a job.
  */
 import { formatDuration } from "../../text/duration.ts";
-import { JobStates, type KnownJob, stateFolder, targetsOf, withTargets } from "./jobs/job-state.ts";
-import type { KnownTarget } from "./jobs/job-targets.ts";
-import { checkJobName } from "./jobs/job.ts";
-import { JobBusyError } from "./jobs/record-run.ts";
-import { NotFoundError } from "../exit-codes.ts";
-import { UsageError } from "../../text/errors.ts";
+import {
+  JobStates,
+  type KnownJob,
+  stateFolder,
+  targetsOf,
+  withTargets,
+} from "../../replication/jobs/job-state.ts";
+import type { KnownTarget } from "../../replication/jobs/job-targets.ts";
+import { checkJobName } from "../../replication/jobs/job.ts";
+import { JobBusyError } from "../../replication/jobs/record-run.ts";
+import { NotFoundError, UsageError } from "../../text/errors.ts";
 import { print } from "../output/output.ts";
 import { tableLines } from "../../text/text-table.ts";
 

@@ -3,14 +3,14 @@
  */
 import { HoldfastError } from "@holdfast/environment";
 import { nodeClock } from "@holdfast/platform-node";
-import type { JobValues, ReplicationJob } from "./jobs/job.ts";
-import { readJob, checkJobName } from "./jobs/job.ts";
-import { JobStates, stateFolder } from "./jobs/job-state.ts";
-import { openSide } from "./sides/open-side.ts";
-import { recordRun } from "./jobs/record-run.ts";
-import type { JobPorts, JobReport, JobRunOptions } from "./jobs/run-job.ts";
-import { Alarm, repeat } from "./jobs/schedule.ts";
-import { targetMount } from "./sides/target-mount.ts";
+import type { JobValues, ReplicationJob } from "../../replication/jobs/job.ts";
+import { readJob, checkJobName } from "../../replication/jobs/job.ts";
+import { JobStates, stateFolder } from "../../replication/jobs/job-state.ts";
+import { openSide } from "../../replication/sides/open-side.ts";
+import { recordRun } from "../../replication/jobs/record-run.ts";
+import type { JobPorts, JobReport, JobRunOptions } from "../../replication/jobs/run-job.ts";
+import { JobAlarm, repeat } from "../../replication/jobs/schedule.ts";
+import { targetMount } from "../../replication/sides/target-mount.ts";
 import { withEnding } from "../ending.ts";
 import { ExitCode, exitCodeFor } from "../exit-codes.ts";
 import { UsageError } from "../../text/errors.ts";
@@ -123,7 +123,7 @@ class JobsRunner {
   /** Resolves with 0 after a signal, which is the normal way to stop a service. */
   async repeatAll(jobs: readonly ReplicationJob[]): Promise<number> {
     this.#isAlone = jobs.length === 1;
-    const alarms = jobs.map(() => new Alarm());
+    const alarms = jobs.map(() => new JobAlarm());
     const wake = (): void => {
       for (const alarm of alarms) alarm.wake();
     };
@@ -131,7 +131,7 @@ class JobsRunner {
     try {
       await Promise.all(
         jobs.map(async (job, index) => {
-          const alarm = alarms[index] ?? new Alarm();
+          const alarm = alarms[index] ?? new JobAlarm();
           const { clock } = this.#world;
           const schedule = { everyMs: job.everyMs ?? Infinity, clock, signal: this.#ending };
           let hasSnapshots = false;

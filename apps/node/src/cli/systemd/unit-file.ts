@@ -10,7 +10,7 @@ import { ExitCode } from "../exit-codes.ts";
 import { FileError, UsageError } from "../../text/errors.ts";
 import { refuseMistakes } from "../options/mistakes.ts";
 import { userId } from "../../access/admin/socket-places.ts";
-import { requirePosix } from "../require-posix.ts";
+import { requirePosix } from "../../text/require-posix.ts";
 
 /** The member that a unit runs. */
 export interface UnitSettings {

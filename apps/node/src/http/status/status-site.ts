@@ -9,7 +9,7 @@ import {
   SILENT_LOGGER,
 } from "@holdfast/environment/internal";
 import { checkHost } from "../host-check.ts";
-import { Refusal } from "../refusal.ts";
+import { HttpRefusal } from "../refusal.ts";
 import { targetOf } from "../request-target.ts";
 import type { Volume } from "../../volume/volume.ts";
 import { grafanaDashboard } from "./grafana.ts";
@@ -102,7 +102,7 @@ export class StatusSite {
   async #route(request: IncomingMessage): Promise<Answer> {
     const { authority, path: whole } = targetOf(request);
     if (request.method !== "GET" && request.method !== "HEAD")
-      throw new Refusal(405, "this server is read-only");
+      throw new HttpRefusal(405, "this server is read-only");
     const path = `/${whole}/`.startsWith(`${this.#basePath}/`)
       ? whole.slice(this.#basePath.length)
       : undefined;
@@ -110,7 +110,7 @@ export class StatusSite {
       return this.#volume()?.hasEnded === true ? [503, TEXT, `${ENDED}\n`] : [200, TEXT, "ok\n"];
     if (path === "readyz") {
       const probed = await this.#wait(this.#probe);
-      if (probed instanceof Refusal) throw probed;
+      if (probed instanceof HttpRefusal) throw probed;
       return [200, TEXT, "ok\n"];
     }
     checkHost(authority, this.#allowedHosts);
@@ -119,12 +119,12 @@ export class StatusSite {
     if (path === "metrics") return metricsOf(await this.#wait(this.#look), this.#fsid);
     if (path === "grafana.json")
       return [200, JSON_TYPE, `${JSON.stringify(grafanaDashboard(), undefined, 2)}\n`];
-    throw new Refusal(404, "there are /, /metrics, /healthz, /readyz, /status.json and /grafana.json");
+    throw new HttpRefusal(404, "there are /, /metrics, /healthz, /readyz, /status.json and /grafana.json");
   }
 
   async #wait<T>(ask: () => Promise<T>): Promise<T> {
     if (this.#waitingCount >= WAITING_MAX)
-      throw new Refusal(503, `this server answers at most ${WAITING_MAX} requests at a time`);
+      throw new HttpRefusal(503, `this server answers at most ${WAITING_MAX} requests at a time`);
     this.#waitingCount += 1;
     try {
       return await ask();
@@ -137,53 +137,54 @@ export class StatusSite {
   async #ask<T>(
     waitMs: number,
     ask: (volume: ShownVolume, signal: AbortSignal) => Promise<T>,
-  ): Promise<T | Refusal> {
+  ): Promise<T | HttpRefusal> {
     let volume: ShownVolume | undefined;
     try {
       volume = this.#volume();
       if (volume === undefined)
-        return new Refusal(
+        return new HttpRefusal(
           503,
           "This process is not a member at the moment: it is joining or leaving the volume.",
         );
       this.#fsid = volume.fsid;
-      if (volume.hasEnded) return new Refusal(503, ENDED);
+      if (volume.hasEnded) return new HttpRefusal(503, ENDED);
       const signal = signalWithin(waitMs);
       return await ask(volume, signal).catch((error: unknown) => {
         if (!signal.aborted) throw error;
-        return new Refusal(503, "No server answers this member.");
+        return new HttpRefusal(503, "No server answers this member.");
       });
     } catch (error) {
-      return volume?.hasEnded === true ? new Refusal(503, ENDED) : this.#refusalFor(error);
+      return volume?.hasEnded === true ? new HttpRefusal(503, ENDED) : this.#refusalFor(error);
     }
   }
 
   /** Messages of errors name devices, so a client gets only their code. */
-  #refusalFor(error: unknown): Refusal {
-    if (error instanceof Refusal) return error;
+  #refusalFor(error: unknown): HttpRefusal {
+    if (error instanceof HttpRefusal) return error;
     this.#log.warn({ event: "http.failed", err: error }, "a request failed");
-    return new Refusal(
+    return new HttpRefusal(
       500,
       `The status cannot be read${error instanceof HoldfastError ? ` (${error.code})` : ""}: see the member's log.`,
     );
   }
 }
 
-function pageOf(look: Overview | Refusal): Answer {
-  return look instanceof Refusal
+function pageOf(look: Overview | HttpRefusal): Answer {
+  return look instanceof HttpRefusal
     ? [look.status, HTML, outagePage(look.message)]
     : [200, HTML, statusPage(look)];
 }
 
-function jsonOf(look: Overview | Refusal): Answer {
-  const [status, document] = look instanceof Refusal ? [look.status, { error: look.message }] : [200, look];
+function jsonOf(look: Overview | HttpRefusal): Answer {
+  const [status, document] =
+    look instanceof HttpRefusal ? [look.status, { error: look.message }] : [200, look];
   return [status, JSON_TYPE, `${JSON.stringify(document)}\n`];
 }
 
-function metricsOf(look: Overview | Refusal, fsid: bigint | undefined): Answer {
+function metricsOf(look: Overview | HttpRefusal, fsid: bigint | undefined): Answer {
   const text = prometheusText(
     fsid === undefined ? undefined : hexId(fsid),
-    look instanceof Refusal ? undefined : look,
+    look instanceof HttpRefusal ? undefined : look,
   );
   return [200, "text/plain; version=0.0.4; charset=utf-8", text];
 }

@@ -29,7 +29,7 @@ interface Call {
 
 /** A view of the same Keyv. Its own methods call each other without it, so none of them waits for its caller. */
 export function likeKeyv5<Keyv extends object>(keyv: Keyv): Keyv {
-  const order = new CallOrder();
+  const order = new KeyvCallOrder();
   const call = (name: string, words: unknown[]): Promise<unknown> =>
     // The names are those of asynchronous methods.
     (Reflect.get(keyv, name) as Method).apply(keyv, words);
@@ -57,7 +57,7 @@ function keysOf(first: unknown): Call["keys"] {
     .map((entry: unknown) => (typeof entry === "object" ? Reflect.get(Object(entry), "key") : entry));
 }
 
-class CallOrder {
+class KeyvCallOrder {
   /** The calls under way by their keys, and under undefined those on all keys. */
   readonly #calls: Map<unknown, Set<Call>> = new Map();
 

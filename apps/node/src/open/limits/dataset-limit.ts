@@ -6,7 +6,7 @@ import type { WhenFull } from "../options.ts";
 import { NoRoomSignal } from "../remedies.ts";
 import type { DatasetUsage, ItemsParts, Limit, Within } from "../transaction-types.ts";
 import { DatasetFullError } from "./errors.ts";
-import type { Ledger, Need, Overdraft } from "./ledger.ts";
+import type { ItemLedger, Need, Overdraft } from "./ledger.ts";
 import { freeBytesOf, LANES_COUNT, type Pool } from "./room.ts";
 import { Sweeper } from "./sweeper.ts";
 
@@ -41,7 +41,7 @@ const SHORTAGES_MAX = 100;
 export class DatasetLimit implements Limit {
   readonly items: ItemsParts<Uint8Array>;
   readonly #name: string;
-  readonly #ledger: Ledger;
+  readonly #ledger: ItemLedger;
   readonly #sweeper: Sweeper;
   /** Writers that lack room at once would all free the same items. */
   readonly #sweeping: Mutex = new Mutex();
@@ -49,7 +49,7 @@ export class DatasetLimit implements Limit {
   #crowdedUntilMs = -Infinity;
   #patrolAtMs = -Infinity;
 
-  constructor(name: string, ledger: Ledger) {
+  constructor(name: string, ledger: ItemLedger) {
     this.#name = name;
     this.#ledger = ledger;
     this.#sweeper = new Sweeper(ledger);

@@ -50,7 +50,7 @@ const READS_MAX = 32;
 let lastStamp = 0;
 
 /** Counts the items of a dataset. */
-export class Ledger {
+export class ItemLedger {
   readonly parts: LedgerParts;
 
   constructor(parts: LedgerParts) {

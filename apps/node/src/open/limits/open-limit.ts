@@ -6,7 +6,7 @@ import { CallLine } from "../order/call-line.ts";
 import { Scope } from "../scope.ts";
 import { DatasetLimit, type LimitRequest } from "./dataset-limit.ts";
 import { ledgerNameOf } from "./ledger-name.ts";
-import { Ledger } from "./ledger.ts";
+import { ItemLedger } from "./ledger.ts";
 import type { DatasetParts, Limit } from "../transaction-types.ts";
 
 /** A dataset that is open, and how to open another one. */
@@ -45,7 +45,7 @@ export async function openLimit(
     if (!create && hasCode(error, "ERR_HOLDFAST_DATASET_UNKNOWN")) return undefined;
     throw error;
   }
-  const ledger = new Ledger({
+  const ledger = new ItemLedger({
     rows: { ...rows, line: new CallLine(), encoding: encodingOf("json") },
     items: { ...parts, scope: inner, line: new CallLine(), encoding: AS_STORED },
   });

@@ -5,9 +5,9 @@
  * again.
  */
 import { type EncodedReads, readingView } from "@holdfast/item-store/internal";
-import { Reads } from "../reads.ts";
+import { ItemReads } from "../reads.ts";
 import { agree, BY_AGE, BY_END, endRowAfter, entriesOf, type Measure, sizeBytesOf } from "./entries.ts";
-import type { IndexRow, Ledger, Need } from "./ledger.ts";
+import type { IndexRow, ItemLedger, Need } from "./ledger.ts";
 
 /** Items in one transaction, which a write may have to wait for. */
 const PAGE_ITEMS = 128;
@@ -32,7 +32,7 @@ interface Place {
 
 /** The walks of one handle. */
 export class Sweeper {
-  readonly #ledger: Ledger;
+  readonly #ledger: ItemLedger;
   readonly #rows: EncodedReads<unknown>;
   readonly #items: EncodedReads<Uint8Array>;
   readonly #patrol: Place = { itemKey: undefined, ageRow: undefined };
@@ -40,11 +40,11 @@ export class Sweeper {
   #oldestRow: string | undefined;
   #searchesCount = 0;
 
-  constructor(ledger: Ledger) {
+  constructor(ledger: ItemLedger) {
     const { rows, items } = ledger.parts;
     this.#ledger = ledger;
-    this.#rows = readingView(new Reads(rows), rows.encoding);
-    this.#items = readingView(new Reads(items), items.encoding);
+    this.#rows = readingView(new ItemReads(rows), rows.encoding);
+    this.#items = readingView(new ItemReads(items), items.encoding);
   }
 
   /** Gives back the room of expired items until `wantedBytes` are free or none is left. Resolves with the bytes. */

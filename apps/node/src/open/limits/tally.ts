@@ -7,7 +7,7 @@ import type { KeyRangeOptions } from "../options.ts";
 import type { Limit, Transaction, Within } from "../transaction-types.ts";
 
 /** The lanes of one transaction, through all its runs. */
-export class Lanes {
+export class TallyLanes {
   readonly #chosen: Map<Limit, { readonly lane: number; readonly isFinal: boolean }> = new Map();
 
   /**
@@ -65,7 +65,7 @@ export class Tally {
   }
 
   /** @throws `NoRoomSignal` */
-  async count(lanes: Lanes): Promise<void> {
+  async count(lanes: TallyLanes): Promise<void> {
     // The body gets the errors of these calls.
     if (this.#underWay.length > 0) await Promise.allSettled(this.#underWay);
     for (const [limit, keys] of this.#written)

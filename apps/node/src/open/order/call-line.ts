@@ -44,7 +44,7 @@ export interface ReadTurn {
 }
 
 /** Writes that may share commits. */
-export class Lanes<Step> {
+export class WriteLanes<Step> {
   readonly #gathering: Gathering<Step>;
   readonly #only: Gatherer<Step> | undefined;
   /** The latest lane of each company, while it has work. */
@@ -136,7 +136,7 @@ export class CallLine {
   }
 
   /** Like {@link alone}, but writes of the same `lanes` need not wait for each other. Resolves with the result that their commit gives. */
-  write<Step>(keys: readonly Bytes[], lanes: Lanes<Step>, write: LaneWrite<Step>): Promise<unknown> {
+  write<Step>(keys: readonly Bytes[], lanes: WriteLanes<Step>, write: LaneWrite<Step>): Promise<unknown> {
     const { places } = this;
     const { step, sizeBytes, signal } = write;
     return new Promise((resolve, reject) => {

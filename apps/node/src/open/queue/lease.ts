@@ -18,7 +18,7 @@ export interface Renewal extends Pick<Claimant, "leaseMs" | "beat"> {
 }
 
 /** Its times include those in which the machine was suspended. */
-export class Lease {
+export class JobLease {
   readonly #leastMs: number;
   #lengthMs: number;
   #beat = 0;

@@ -19,7 +19,7 @@ import {
 import { nodeClock } from "@holdfast/platform-node";
 import { SHORTAGES } from "../errors.ts";
 import { Items } from "../items.ts";
-import { CallLine, Lanes } from "../order/call-line.ts";
+import { CallLine, WriteLanes } from "../order/call-line.ts";
 import { Scope } from "../scope.ts";
 import type { ItemsParts } from "../transaction-types.ts";
 import { askOf } from "./requests.ts";
@@ -43,9 +43,9 @@ const LOOK_EVERY_MS = 100;
 /** The producer of one handle. */
 export class Producer {
   readonly #parts: ItemsParts<string>;
-  readonly #adding: Lanes<Change> = lanesOf((changes, signal) => this.#commitAdded(changes, signal));
+  readonly #adding: WriteLanes<Change> = lanesOf((changes, signal) => this.#commitAdded(changes, signal));
   /** A full database takes these, so they must not share a request with new jobs. */
-  readonly #others: Lanes<Change> = lanesOf((changes) => this.#commit(changes));
+  readonly #others: WriteLanes<Change> = lanesOf((changes) => this.#commit(changes));
   #awayUntilMs = -Infinity;
 
   constructor(parts: ItemsParts<string>) {
@@ -65,7 +65,7 @@ export class Producer {
   }
 
   #enter(
-    lanes: Lanes<Change>,
+    lanes: WriteLanes<Change>,
     keys: readonly string[],
     step: Change,
     signal: AbortSignal | undefined,
@@ -119,8 +119,8 @@ function gather(): Promise<void> {
   return nodeClock.yield();
 }
 
-function lanesOf(commit: Gathering<Change>["commit"]): Lanes<Change> {
-  return new Lanes({ commit, gather, maySplit: () => false, bytesMax: BATCH_BYTES_MAX }, "one");
+function lanesOf(commit: Gathering<Change>["commit"]): WriteLanes<Change> {
+  return new WriteLanes({ commit, gather, maySplit: () => false, bytesMax: BATCH_BYTES_MAX }, "one");
 }
 
 function sizeOf(change: Change): number {

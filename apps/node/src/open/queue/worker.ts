@@ -23,7 +23,7 @@ import type { ItemsParts } from "../transaction-types.ts";
 import { Alarm, DUE_WAIT_MS_MAX } from "./alarm.ts";
 import { Attempts, type JobHandler } from "./attempts.ts";
 import { Isolation } from "./isolation.ts";
-import { Lease } from "./lease.ts";
+import { JobLease } from "./lease.ts";
 import { LeaseMonitor } from "./lease-monitor.ts";
 import type { WorkOptions } from "./options.ts";
 import { Presence, randomName } from "./presence.ts";
@@ -66,7 +66,7 @@ export class Worker<Data> implements QueueWorker {
   readonly #ask: Ask;
   readonly #fullness: Fullness = new Fullness();
   readonly #alarm: Alarm = new Alarm();
-  readonly #lease: Lease;
+  readonly #lease: JobLease;
   readonly #attempts: Attempts<Data>;
   readonly #presence: Presence;
   readonly #leaseMonitor: LeaseMonitor;
@@ -95,7 +95,7 @@ export class Worker<Data> implements QueueWorker {
     this.#concurrency = concurrency;
     this.#onError = options.onError ?? ((error) => process.emitWarning(error));
     this.#ask = askOf(parts);
-    this.#lease = new Lease(leaseMs);
+    this.#lease = new JobLease(leaseMs);
     this.#attempts = new Attempts({
       items,
       handler,

@@ -20,7 +20,7 @@ export function processesBeside(
   processes: Processes,
 ): Processes {
   const comparison = new DeviceComparison(device, superBlock, nodeRandom);
-  const patience = new Patience();
+  const patience = new QueryTimes();
   // Each inspection takes many system calls, in threads that the device's requests need too.
   const looks = new Mutex();
   const holdings: Holdings = new Map();
@@ -48,7 +48,7 @@ const FORGET_MS = 30_000;
 const PROCESSES_MAX = 2048;
 
 /** Records when each process was first queried. */
-class Patience {
+class QueryTimes {
   readonly #asked: Map<string, { readonly firstMs: number; lastMs: number }> = new Map();
 
   isOver({ pid, startTime }: ProcessIdentity, nowMs: number): boolean {

@@ -22,7 +22,7 @@ import { nodeClock } from "@holdfast/platform-node";
 import type { Volume } from "../volume.ts";
 import { isOfDevice, ReopeningError } from "./errors.ts";
 import { Lasting, type Tenure } from "./lasting.ts";
-import { Membership } from "./membership.ts";
+import { Incarnation } from "./incarnation.ts";
 import { Rejoining, type RejoiningOptions } from "./rejoining.ts";
 
 /** The options that each opening passes to `openVolume`. */
@@ -38,7 +38,7 @@ export interface Opening {
 export interface LastingOptions {
   readonly open: (opening: Opening) => Promise<Volume>;
   /** Ends a membership; by default the volume is just closed. */
-  readonly close?: (membership: Membership, options: CloseOptions | undefined) => Promise<void>;
+  readonly close?: (membership: Incarnation, options: CloseOptions | undefined) => Promise<void>;
   /** With it the volume is opened again as soon as a membership is lost. Without it the next call does that, and tries once. */
   readonly rejoining?: RejoiningOptions;
   /** While the device fails, a call gets {@link ReopeningError} after this time. By default it waits. */
@@ -52,7 +52,7 @@ export interface LastingOptions {
   /** Called when a membership has ended by itself. */
   readonly onLost?: (error: Error) => void;
   /** Called with each membership, the first one too. */
-  readonly onJoined?: (membership: Membership) => void;
+  readonly onJoined?: (membership: Incarnation) => void;
 }
 
 /** A volume that opens with the first call, and again after each loss. */
@@ -176,7 +176,7 @@ export class LastingVolume extends Lasting<Volume> {
       do {
         await this.leave();
         const volume = await this.#openVolume();
-        const membership = new Membership(volume, this.#options.receipts);
+        const membership = new Incarnation(volume, this.#options.receipts);
         this.#fsid = volume.fsid;
         this.#tenure = { value: volume, membership };
         if (!membership.isOver) this.#trouble = undefined;
@@ -235,7 +235,7 @@ export class LastingVolume extends Lasting<Volume> {
     void (this.#rejoining === undefined ? this.leave() : this.#open());
   }
 
-  async #closeMembership(membership: Membership, options: CloseOptions | undefined): Promise<void> {
+  async #closeMembership(membership: Incarnation, options: CloseOptions | undefined): Promise<void> {
     const { close } = this.#options;
     membership.leave();
     try {

@@ -4,16 +4,16 @@
  * The caller chooses the method for its kind of work, because the kind decides what to do if the membership ends during the work.
  */
 import { type Cancel, cancellable } from "@holdfast/environment/internal";
-import type { Membership } from "./membership.ts";
+import type { Incarnation } from "./incarnation.ts";
 
 /** A handle and its membership. */
 export interface Tenure<T> {
   readonly value: T;
-  readonly membership: Membership;
+  readonly membership: Incarnation;
 }
 
 /** Work on the handle of one membership. */
-export type Work<T, R> = (value: T, membership: Membership) => R;
+export type Work<T, R> = (value: T, membership: Incarnation) => R;
 
 /** Counts the calls under way for the user of a handle. */
 export interface Caller {
@@ -74,14 +74,14 @@ export abstract class Lasting<T> {
     signal: AbortSignal | undefined,
     caller?: Caller,
   ): AsyncGenerator<R, void, void> {
-    let steps: { readonly iterator: AsyncIterator<R>; readonly membership: Membership } | undefined;
-    const step = (value: T, membership: Membership): Promise<IteratorResult<R>> => {
+    let steps: { readonly iterator: AsyncIterator<R>; readonly membership: Incarnation } | undefined;
+    const step = (value: T, membership: Incarnation): Promise<IteratorResult<R>> => {
       if (steps?.membership !== membership)
         steps = { iterator: rest(value, membership)[Symbol.asyncIterator](), membership };
       return steps.iterator.next();
     };
     const leave = async (): Promise<void> => void (await steps?.iterator.return?.());
-    const next = (value: T, membership: Membership): Promise<IteratorResult<R>> =>
+    const next = (value: T, membership: Incarnation): Promise<IteratorResult<R>> =>
       steps === undefined || steps.membership === membership
         ? step(value, membership)
         : leave().then(() => step(value, membership));

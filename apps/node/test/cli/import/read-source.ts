@@ -3,7 +3,7 @@ import { expect } from "vitest";
 import type { KeyRule, SourceNotes, SourceOptions } from "../../../src/cli/import/source-record.ts";
 import { recordsOf } from "../../../src/cli/import/source-records.ts";
 import { toChange } from "../../../src/cli/import/to-change.ts";
-import { textOf } from "../../../src/cli/input/source-text.ts";
+import { textOf } from "../../../src/text/source-text.ts";
 
 /** Pieces of one byte, of few, and such as files come in. */
 const PIECE_BYTES = [1, 7, 65_536];

@@ -2,7 +2,7 @@ import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { readClientsFile } from "../../../src/cli/replicate/sides/clients-file.ts";
+import { readClientsFile } from "../../../src/replication/sides/clients-file.ts";
 
 let folder: string;
 

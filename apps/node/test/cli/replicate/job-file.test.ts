@@ -2,7 +2,7 @@ import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { readJobFile } from "../../../src/cli/replicate/jobs/job-file.ts";
+import { readJobFile } from "../../../src/replication/jobs/job-file.ts";
 import { runHere } from "../../run-here.ts";
 
 let folder = "";

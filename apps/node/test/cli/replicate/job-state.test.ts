@@ -3,9 +3,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from "vitest";
 import { type ReplicationStatus, replicationStatus } from "../../../src/cli/replicate/replicate-status.ts";
-import { JobStates, stateFolder } from "../../../src/cli/replicate/jobs/job-state.ts";
-import { recordRun } from "../../../src/cli/replicate/jobs/record-run.ts";
-import type { JobReport } from "../../../src/cli/replicate/jobs/run-job.ts";
+import { JobStates, stateFolder } from "../../../src/replication/jobs/job-state.ts";
+import { recordRun } from "../../../src/replication/jobs/record-run.ts";
+import type { JobReport } from "../../../src/replication/jobs/run-job.ts";
 import { runHere } from "../../run-here.ts";
 import { jobOf, MemoryWorld } from "./memory-world.ts";
 

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { formatDuration, parseDuration } from "../../../src/text/duration.ts";
-import { isOwnSnapshot, snapshotName } from "../../../src/cli/replicate/jobs/job.ts";
+import { isOwnSnapshot, snapshotName } from "../../../src/replication/jobs/job.ts";
 import { jobOf } from "./memory-world.ts";
 
 test("a job without a name has the same one as long as its sides are the same", () => {

@@ -2,7 +2,7 @@ import { mkdir, mkdtemp, rm, symlink } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { checkConfined, readJoinRequest } from "../../../src/cli/replicate/sides/joined-side.ts";
+import { checkConfined, readJoinRequest } from "../../../src/replication/sides/joined-side.ts";
 
 const requestFor = (side: string): string =>
   `holdfast replicate join --meeting ${"0".repeat(32)} --side ${Buffer.from(side).toString("base64url")}`;

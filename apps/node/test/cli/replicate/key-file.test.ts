@@ -2,7 +2,7 @@ import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { readKeyFile } from "../../../src/cli/replicate/sides/key-file.ts";
+import { readKeyFile } from "../../../src/replication/sides/key-file.ts";
 
 let folder = "";
 beforeAll(async () => {

@@ -1,13 +1,13 @@
 import { MemoryDatasets } from "@holdfast/memory-ports";
 import { nodeClock } from "@holdfast/platform-node";
 import { UsageError } from "../../../src/text/errors.ts";
-import { type JobValues, readJob, type ReplicationJob } from "../../../src/cli/replicate/jobs/job.ts";
+import { type JobValues, readJob, type ReplicationJob } from "../../../src/replication/jobs/job.ts";
 import {
   type JobReport,
   type JobRunOptions,
   runJob,
   type Side,
-} from "../../../src/cli/replicate/jobs/run-job.ts";
+} from "../../../src/replication/jobs/run-job.ts";
 
 /** Two pools in memory, `zfs:tank` and `zfs:backup`, in place of real ones. */
 export class MemoryWorld {

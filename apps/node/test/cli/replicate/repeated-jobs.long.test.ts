@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { ManualClock } from "@holdfast/memory-ports";
 import { expect, test, vi } from "vitest";
 import { runJobs } from "../../../src/cli/replicate/replicate.ts";
-import { JobStates } from "../../../src/cli/replicate/jobs/job-state.ts";
+import { JobStates } from "../../../src/replication/jobs/job-state.ts";
 import { jobOf, MemoryWorld } from "./memory-world.ts";
 
 test("a target in trouble is tried again with the snapshots that were made for it, until it works", async () => {

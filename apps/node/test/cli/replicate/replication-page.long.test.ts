@@ -9,8 +9,8 @@ import { Command } from "commander";
 import { afterAll, beforeAll, expect, inject, test } from "vitest";
 import { addReplicateCommands } from "../../../src/cli/replicate/replicate-options.ts";
 import { UsageError } from "../../../src/text/errors.ts";
-import { readJobFile } from "../../../src/cli/replicate/jobs/job-file.ts";
-import { JOB_FIELDS, readJob } from "../../../src/cli/replicate/jobs/job.ts";
+import { readJobFile } from "../../../src/replication/jobs/job-file.ts";
+import { JOB_FIELDS, readJob } from "../../../src/replication/jobs/job.ts";
 
 const COMMAND = inject("command");
 const read = (name: string): Promise<string> =>

@@ -1,8 +1,8 @@
 import type { MemoryDatasets } from "@holdfast/memory-ports";
 import { endpointBelow } from "@holdfast/replication";
 import { expect, test } from "vitest";
-import { runJob } from "../../../src/cli/replicate/jobs/run-job.ts";
-import type { SideAddress } from "../../../src/cli/replicate/sides/side-address.ts";
+import { runJob } from "../../../src/replication/jobs/run-job.ts";
+import type { SideAddress } from "../../../src/replication/sides/side-address.ts";
 import { jobOf, MemoryWorld } from "./memory-world.ts";
 
 /** What the pool has: `home@1` and the like. */

@@ -1,12 +1,12 @@
 import { ManualClock } from "@holdfast/memory-ports";
 import { expect, test } from "vitest";
-import { Alarm, repeat } from "../../../src/cli/replicate/jobs/schedule.ts";
+import { JobAlarm, repeat } from "../../../src/replication/jobs/schedule.ts";
 
 /** Runs a task that takes some time, every minute, and notes when it starts. */
 function started(outcomes: readonly boolean[] = [], takesMs: number = 0) {
   const [clock, alarm, ending, starts] = [
     new ManualClock(),
-    new Alarm(),
+    new JobAlarm(),
     new AbortController(),
     [] as number[],
   ];

@@ -3,9 +3,9 @@ import { MemoryDatasets } from "@holdfast/memory-ports";
 import { nodeClock } from "@holdfast/platform-node";
 import { replicate } from "@holdfast/replication";
 import { afterEach, expect, test } from "vitest";
-import { openSide } from "../../../src/cli/replicate/sides/open-side.ts";
-import { serveClients } from "../../../src/cli/replicate/sides/serve-clients.ts";
-import { parseSideAddress } from "../../../src/cli/replicate/sides/side-address.ts";
+import { openSide } from "../../../src/replication/sides/open-side.ts";
+import { serveClients } from "../../../src/replication/sides/serve-clients.ts";
+import { parseSideAddress } from "../../../src/replication/sides/side-address.ts";
 
 const keys = { web: Buffer.alloc(32, 1), mail: Buffer.alloc(32, 2) };
 let close: () => Promise<void> = async () => {};

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { SettingsFile } from "../../../src/cli/replicate/settings-file.ts";
+import { SettingsFile } from "../../../src/replication/settings-file.ts";
 
 test.each([
   ["```yaml\njobs:\n  home: {}\n```\n", "begins with a code fence"],

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { parseSideAddress } from "../../../src/cli/replicate/sides/side-address.ts";
+import { parseSideAddress } from "../../../src/replication/sides/side-address.ts";
 
 test.each([
   ["zfs:tank/my files", { type: "zfs", root: "tank/my files" }],

@@ -2,10 +2,10 @@ import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { readClientsFile } from "../../../src/cli/replicate/sides/clients-file.ts";
-import { readJobFile } from "../../../src/cli/replicate/jobs/job-file.ts";
-import { readJoinSettings } from "../../../src/cli/replicate/sides/joined-side.ts";
-import { openSide } from "../../../src/cli/replicate/sides/open-side.ts";
+import { readClientsFile } from "../../../src/replication/sides/clients-file.ts";
+import { readJobFile } from "../../../src/replication/jobs/job-file.ts";
+import { readJoinSettings } from "../../../src/replication/sides/joined-side.ts";
+import { openSide } from "../../../src/replication/sides/open-side.ts";
 import { jobOf } from "./memory-world.ts";
 
 async function fileWith(text: string): Promise<string> {

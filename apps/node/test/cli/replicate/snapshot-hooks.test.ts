@@ -5,8 +5,8 @@ import { join } from "node:path";
 import { ManualClock } from "@holdfast/memory-ports";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { runJobs } from "../../../src/cli/replicate/replicate.ts";
-import { JobStates } from "../../../src/cli/replicate/jobs/job-state.ts";
-import { withHooks } from "../../../src/cli/replicate/jobs/snapshot-hooks.ts";
+import { JobStates } from "../../../src/replication/jobs/job-state.ts";
+import { withHooks } from "../../../src/replication/jobs/snapshot-hooks.ts";
 import { captureOutput } from "../../run-here.ts";
 import { jobOf, MemoryWorld } from "./memory-world.ts";
 

@@ -8,9 +8,9 @@ import {
   type Volume,
   type VolumeEndpoint,
 } from "../../../src/index.ts";
-import type { JobValues } from "../../../src/cli/replicate/jobs/job.ts";
-import { type JobReport, runJob } from "../../../src/cli/replicate/jobs/run-job.ts";
-import type { SideAddress } from "../../../src/cli/replicate/sides/side-address.ts";
+import type { JobValues } from "../../../src/replication/jobs/job.ts";
+import { type JobReport, runJob } from "../../../src/replication/jobs/run-job.ts";
+import type { SideAddress } from "../../../src/replication/sides/side-address.ts";
 import { jobOf } from "./memory-world.ts";
 
 /** Gives the side that a run uses in place of an endpoint. */

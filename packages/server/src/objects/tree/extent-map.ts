@@ -18,7 +18,7 @@ import { firstOf } from "./key-range.ts";
 import type { Ledger } from "./ledger.ts";
 
 /** Reads and writes extents. The caller takes their blocks from a grant, and frees them. */
-export class ExtentMap {
+export class StoredExtents {
   readonly #tree: BTree;
   readonly #ledger: Ledger;
 

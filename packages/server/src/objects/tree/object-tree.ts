@@ -9,7 +9,7 @@ import type { BTree } from "@holdfast/btree";
 import { utf8 } from "@holdfast/environment";
 import { ObjectHead, ObjectKey, ObjectSection, objectTreeEntry } from "@holdfast/object-store/internal";
 import type { VolumeState } from "@holdfast/volume";
-import { ExtentMap } from "./extent-map.ts";
+import { StoredExtents } from "./extent-map.ts";
 import { keysUnder } from "./key-range.ts";
 import { Ledger } from "./ledger.ts";
 import { Marks } from "./marks.ts";
@@ -27,7 +27,7 @@ export class ObjectTree {
   readonly ledger: Ledger;
   readonly stores: StoreTable;
   readonly names: NameTables;
-  readonly extents: ExtentMap;
+  readonly extents: StoredExtents;
   readonly missing: MissingTable;
   /** Objects that are being written. */
   readonly drafts: Marks<[owner: bigint, object: number]>;
@@ -42,7 +42,7 @@ export class ObjectTree {
     this.ledger = new Ledger(tree);
     this.stores = new StoreTable(tree);
     this.names = new NameTables(tree, this.ledger);
-    this.extents = new ExtentMap(tree, this.ledger);
+    this.extents = new StoredExtents(tree, this.ledger);
     this.missing = new MissingTable(tree);
     this.drafts = new Marks(tree, ObjectSection.draft);
     this.dropped = new Marks(tree, ObjectSection.dropped);

@@ -14,7 +14,7 @@ import { MIB } from "@holdfast/environment/internal";
 import { SeededRandom } from "@holdfast/memory-ports";
 import { makeVolume } from "holdfast";
 import { VALUE_BYTES } from "./item-model.ts";
-import { Rounds } from "./rounds.ts";
+import { ReplicaRounds } from "./rounds.ts";
 import { Side } from "./side.ts";
 import { Victim } from "./victim.ts";
 
@@ -64,7 +64,7 @@ let killing: Promise<void> | undefined;
 process.exitCode = 1;
 try {
   say(`seed ${seed}`);
-  const rounds = new Rounds(
+  const rounds = new ReplicaRounds(
     { source: await newVolume("source"), target: await newVolume("target") },
     options,
   );

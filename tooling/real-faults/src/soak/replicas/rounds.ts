@@ -26,7 +26,7 @@ const AHEAD_MAX = 4;
 const POLL_MS = 200;
 
 /** The writer and the comparison. */
-export class Rounds {
+export class ReplicaRounds {
   readonly #source: Side;
   readonly #target: Side;
   readonly #options: RoundsOptions;

@@ -1,0 +1,52 @@
+/* One of the successive openings of a volume. */
+import { CancelledError, HoldfastError } from "@holdfast/environment";
+import { OutcomeUnknownError } from "@holdfast/item-store";
+import type { Receipts } from "@holdfast/member";
+import type { Volume } from "../volume.ts";
+
+/** One membership of several. */
+export class Incarnation {
+  readonly volume: Volume;
+  readonly #knowsOutcomes: boolean;
+  #isLeft = false;
+
+  constructor(volume: Volume, receipts?: Receipts) {
+    this.volume = volume;
+    this.#knowsOutcomes = receipts?.covers(volume.rid) === true;
+  }
+
+  /** True once it was lost or left. */
+  get isOver(): boolean {
+    return this.#isLeft || this.volume.hasEnded;
+  }
+
+  /** True if it has ended by itself. */
+  get isLost(): boolean {
+    return !this.#isLeft && this.volume.hasEnded;
+  }
+
+  /** Notes that this process ends it on purpose. A membership that was lost before stays lost. */
+  leave(): void {
+    if (!this.volume.hasEnded) this.#isLeft = true;
+  }
+
+  /** Ends the reading of a volume at rest. The next call opens the volume again. */
+  outdateIfResting(): void {
+    if (this.volume.isReadOnly) this.leave();
+  }
+
+  /** True if a call failed because this membership is over, so that it may succeed under the next one. */
+  async isLostWith(error: unknown): Promise<boolean> {
+    if (!(error instanceof HoldfastError)) return false;
+    if (error.code === "ERR_HOLDFAST_NO_REST") this.outdateIfResting();
+    // A call may learn of an eviction before the member does. Any answer of the server informs the member.
+    if (!this.isOver && error.category === "fenced") await Promise.allSettled([this.volume.statfs()]);
+    return this.isOver;
+  }
+
+  /** Like {@link isLostWith}, and the write of that call has certainly not taken effect. */
+  async isUnwrittenWith(error: unknown): Promise<boolean> {
+    const mayBeWritten = error instanceof OutcomeUnknownError || error instanceof CancelledError;
+    return this.#knowsOutcomes && !mayBeWritten && (await this.isLostWith(error));
+  }
+}

@@ -1,0 +1,259 @@
+/*
+ * A member's cache of committed items: values, keys known to be absent, and lock ranges of which it has every item.
+ *
+ * The cache is a list of generations, newest first, each an item table. Items that are read go into the newest one. A large flushed
+ * memtable becomes a generation without being copied. When the cache exceeds its limit, the oldest generation is dropped; an item that is
+ * found there before that moves to the newest (second chance).
+ *
+ * Items are never removed individually. Instead each lock range has a stamp, `validFrom`, and rows with a lower stamp are ignored. A row
+ * stores its stamp in place of the `seq`, which a clean item does not need. The rows of an adopted memtable share the stamp of their
+ * adoption. Dropping a range and ending a flush raise the current stamp.
+ *
+ * A reader takes a stamp ({@link ReadCache.stamp}) before it reads a segment, and passes it in with the result. The result is not cached if
+ * a flush has ended or the range was dropped since. Otherwise a slow reader could bring back an item whose deletion had been flushed and
+ * had left the cache.
+ */
+import { STORED_VALUE_BYTES_MAX } from "@holdfast/segment/internal";
+import type { Key, KeyRange } from "@holdfast/wire-format/internal";
+import { compareBytes } from "@holdfast/wire-format/internal";
+import { ItemTable, hashKey } from "../memtable/item-table.ts";
+import type { CachedRange, LockRanges } from "../keys/lock-ranges.ts";
+
+/** Default limit of the cache, 64 MiB. */
+export const READ_CACHE_BYTES_MAX: number = 64 * 1024 * 1024;
+
+/** Generations looked through before a read goes to the segments; more would cost more than they save. */
+export const CACHE_GENERATIONS_MAX = 6;
+
+/** The part of the cache that one scan may fill: the rest keeps what single reads asked for. */
+const SCAN_SHARE = 1 / 4;
+
+/** Rows of a flushed memtable that are copied rather than adopted: so few do not make a generation. */
+const ADOPT_ROWS_MIN = 4096;
+
+/** Up to so many rows are copied too, in some milliseconds, if their adoption would push out much more than they are. */
+const COPY_ROWS_MAX = 32_768;
+
+/** They are also copied if there were so many lookups for each: these would lose more time in two further generations. */
+const FINDS_PER_COPY = 3;
+
+/** Up to this part, further items push nothing out. */
+const ROOMY_SHARE = 1 / 2;
+
+/** From this part on, the oldest generation will soon be dropped. */
+const CROWDED_SHARE = 2 / 3;
+
+interface Generation {
+  /** Counts up. */
+  readonly number: number;
+  readonly table: ItemTable;
+  /** Stamp of all rows; undefined: each row has its own. */
+  readonly stamp: number | undefined;
+}
+
+/** Answer of a lookup that knows nothing of the key; undefined would say that it is absent. */
+export const UNKNOWN: unique symbol = Symbol("unknown");
+
+/** The result of a lookup in memory: the value, undefined if the key is absent, or {@link UNKNOWN}. */
+export type Lookup = Uint8Array | undefined | typeof UNKNOWN;
+
+/** The read cache of one member. */
+export class ReadCache {
+  /** All lookups so far. */
+  findsTotal = 0;
+  #bytesMax: number;
+  #generations: Generation[] = [];
+  #generationCount = 0;
+  #stamp = 1;
+  /** The same, as rows store it. */
+  #rowStamp = 1n;
+  /** The lookups until the last flush. */
+  #flushedFinds = 0;
+  /** Reads that began at a lower stamp are not kept. */
+  #keptFrom = 0;
+  /** Rows with a lower stamp are ignored. Raised when a range is dropped that is not a lock range. */
+  #floor = 0;
+
+  /** @param bytesMax - Limit of the bytes in it; 0 keeps nothing. */
+  constructor(bytesMax: number) {
+    this.#bytesMax = bytesMax;
+    this.#begin();
+  }
+
+  /** Changes the limit, but not to or from 0; what exceeds it leaves at once. */
+  resize(bytesMax: number): void {
+    this.#bytesMax = bytesMax;
+    if (this.#newest().table.sizeBytes > bytesMax) this.#begin();
+    else this.#trim();
+  }
+
+  /** The present moment; take it, with no await in between, before the manifest that is read from. */
+  get stamp(): number {
+    return this.#stamp;
+  }
+
+  /** Raises the present stamp: what is cached or being read now is older than what it returns. */
+  nextStamp(): number {
+    this.#stamp += 1;
+    this.#rowStamp += 1n;
+    return this.#stamp;
+  }
+
+  /** Bytes in the cache. */
+  get sizeBytes(): number {
+    let sizeBytes = 0;
+    for (const { table } of this.#generations) sizeBytes += table.sizeBytes;
+    return sizeBytes;
+  }
+
+  /** Looks up `key`, which lies in `range`. @param hash - Its {@link hashKey}. */
+  find(key: Key, range: CachedRange, hash: number = hashKey(key)): Lookup {
+    const validFrom = Math.max(range.validFrom, this.#floor);
+    this.findsTotal += 1;
+    for (let index = 0; index < this.#generations.length; index += 1) {
+      const { table, stamp } = this.#generations[index] as Generation;
+      const row = table.find(key, hash);
+      if (row < 0 || (stamp ?? table.smallSeqAt(row)) < validFrom) continue;
+      const value = table.valueAt(row);
+      if (index > 1 && index === this.#generations.length - 1 && this.#isCrowded)
+        this.#insert(key, value, hash);
+      return value;
+    }
+    return this.isComplete(range) ? undefined : UNKNOWN;
+  }
+
+  /** True if a read that began at `stamp` may be kept. */
+  accepts(range: CachedRange, stamp: number): boolean {
+    return stamp >= range.validFrom && stamp >= this.#floor && stamp >= this.#keptFrom;
+  }
+
+  /** Keeps what was read of `key`; `value` undefined: it is absent. @param stamp - Taken before the read began. */
+  add(key: Key, value: Uint8Array | undefined, range: CachedRange, stamp: number): void {
+    if (this.accepts(range, stamp)) this.#insert(key, value);
+  }
+
+  /** True while the cache is far from its limit. */
+  get hasRoom(): boolean {
+    return this.sizeBytes < this.#bytesMax * ROOMY_SHARE;
+  }
+
+  /** Like {@link add}, for an item that was read in this step, and that the cache may have already. */
+  addUnlessKnown(key: Key, value: Uint8Array | undefined, range: CachedRange): void {
+    const hash = hashKey(key);
+    if (this.accepts(range, this.#stamp) && this.find(key, range, hash) === UNKNOWN)
+      this.#insert(key, value, hash);
+  }
+
+  /** Bytes of items that one scan may keep here. */
+  get scanBytesMax(): number {
+    return this.#bytesMax * SCAN_SHARE;
+  }
+
+  /** True if every item of a lock range is here. */
+  isComplete(range: CachedRange): boolean {
+    const oldest = this.#generations.at(-1);
+    return oldest !== undefined && range.completeFrom >= oldest.number && range.completeFrom !== Infinity;
+  }
+
+  /** Caches all items of a lock range, read as of `stamp`. Other keys of the range are then known to be absent. */
+  addRange(
+    items: readonly { readonly key: Key; readonly value: Uint8Array }[],
+    range: CachedRange,
+    stamp: number,
+  ): void {
+    // A cache that keeps nothing cannot tell what is absent.
+    if (this.#bytesMax === 0 || this.isComplete(range) || !this.accepts(range, stamp)) return;
+    const from = this.#newest().number;
+    for (const { key, value } of items) this.#insert(key, value);
+    range.completeFrom = from;
+  }
+
+  /** Nothing is kept of the reads that have begun by now. */
+  refuseRunningReads(): void {
+    this.#keptFrom = this.nextStamp();
+  }
+
+  /** Takes over what a memtable holds, whose items are in the manifest from now on. */
+  adopt(table: ItemTable): void {
+    this.refuseRunningReads();
+    const isCopied = this.#isBetterCopied(table);
+    this.#flushedFinds = this.findsTotal;
+    if (isCopied) {
+      for (let row = 0; row < table.rowCount; row += 1) {
+        const key = table.keyAt(row);
+        const hash = hashKey(key);
+        if (table.find(key, hash) === row) this.#insert(key, table.valueAt(row), hash);
+      }
+      return;
+    }
+    this.#generations.unshift({ number: this.#nextNumber(), table, stamp: this.#stamp });
+    this.#begin();
+  }
+
+  /** Drops a lock range from the cache. Any other range empties the whole cache. */
+  drop(range: KeyRange, ranges: LockRanges): void {
+    const known = ranges.of(range.start);
+    const isLockRange =
+      compareBytes(known.range.start, range.start) === 0 && compareBytes(known.range.end, range.end) === 0;
+    if (isLockRange) {
+      known.validFrom = this.nextStamp();
+      known.completeFrom = Infinity;
+    } else {
+      this.#floor = this.nextStamp();
+      this.#generations = [];
+      this.#begin();
+    }
+  }
+
+  get #isCrowded(): boolean {
+    return (
+      this.#generations.length >= CACHE_GENERATIONS_MAX - 1 || this.sizeBytes > this.#bytesMax * CROWDED_SHARE
+    );
+  }
+
+  /** An adoption takes the places of two generations, however small the table is, and each lookup passes them. */
+  #isBetterCopied({ rowCount, sizeBytes }: ItemTable): boolean {
+    const pushedOut = this.#generations.slice(CACHE_GENERATIONS_MAX - 2);
+    const lostBytes = pushedOut.reduce((sum, { table }) => sum + table.sizeBytes, 0);
+    const isWorthIt =
+      lostBytes > 2 * sizeBytes || this.findsTotal - this.#flushedFinds > FINDS_PER_COPY * rowCount;
+    return rowCount < ADOPT_ROWS_MIN || (rowCount <= COPY_ROWS_MAX && isWorthIt);
+  }
+
+  #insert(key: Key, value: Uint8Array | undefined, hash?: number): void {
+    if (this.#bytesMax === 0) return;
+    const { table } = this.#newest();
+    table.put(key, this.#rowStamp, value, hash);
+    if (table.sizeBytes * CACHE_GENERATIONS_MAX > this.#bytesMax) this.#begin();
+    else this.#trim();
+  }
+
+  #newest(): Generation {
+    return this.#generations[0] ?? this.#begin();
+  }
+
+  #begin(): Generation {
+    const generation = {
+      number: this.#nextNumber(),
+      table: new ItemTable(STORED_VALUE_BYTES_MAX),
+      stamp: undefined,
+    };
+    this.#generations.unshift(generation);
+    this.#trim();
+    return generation;
+  }
+
+  #trim(): void {
+    while (
+      this.#generations.length > 1 &&
+      (this.#generations.length > CACHE_GENERATIONS_MAX || this.sizeBytes > this.#bytesMax)
+    ) {
+      this.#generations.pop();
+    }
+  }
+
+  #nextNumber(): number {
+    this.#generationCount += 1;
+    return this.#generationCount;
+  }
+}

@@ -1,0 +1,107 @@
+/*
+ * Has the server run the procedure on a dataset. If the request is too long, or the server declines it, the caller runs the same
+ * procedure as a transaction of its own (D5).
+ */
+import { checkLive, invariant, utf8 } from "@holdfast/environment/internal";
+import { findBinding } from "./binding.ts";
+import type { Dataset } from "./dataset.ts";
+import { transactAcross } from "./volume-transaction.ts";
+import { ConflictError } from "../errors/store-errors.ts";
+import { SHIPPED_BYTES_MAX } from "../ports/served-messages.ts";
+import type { Procedure, ProcedureItems, TextItem, TextRange, TextReads } from "../ports/procedure.ts";
+import type { Waker } from "../procedures/wakes.ts";
+
+/** One call. */
+export interface ProcedureOptions {
+  /** The one that the members have. */
+  readonly procedure: Procedure;
+  /** Any key of the lock range that it works on. */
+  readonly key: string;
+  readonly request: string;
+  /** For a request whose result names keys to wait for. */
+  readonly waker?: Waker | undefined;
+  /** A cancelled request may still take effect. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** The answer to a call. */
+export interface ProcedureAnswer {
+  readonly reply: string;
+  /** False if the server has not run it, and so will not wake the caller. */
+  readonly wasShipped: boolean;
+  /** The factor by which the server is starved; 1 if it is not. */
+  readonly slowdown: number;
+}
+
+/** The reads of a dataset or a transaction with text values. */
+export interface TextSource {
+  getMany(keys: readonly string[]): Promise<readonly (string | undefined)[]>;
+  scan(range: TextRange): AsyncIterable<TextItem>;
+}
+
+/** A transaction with text values. */
+export interface TextTransaction extends TextSource {
+  put(key: string, value: string, options?: { readonly expiresMs: number }): void;
+  delete(key: string): void;
+}
+
+/** Executes a request exactly once, unless the procedure calls it repeatable. @throws as a transaction, but never for a conflict. */
+export async function callProcedure(dataset: Dataset, options: ProcedureOptions): Promise<ProcedureAnswer> {
+  const binding = findBinding(dataset);
+  invariant(binding !== undefined, "each dataset has a binding");
+  const { store, life, keys, id, lifetimes } = binding;
+  const { procedure, waker, signal } = options;
+  checkLive(signal, "the call");
+  const call = { key: keys.key(options.key), request: utf8.encode(options.request) };
+  const ship = (): Promise<Uint8Array | undefined> => {
+    // Inside the gate, so that a destruction wakes it.
+    if (waker !== undefined) store.wakes?.add(id, waker);
+    const isShippable = call.request.length <= SHIPPED_BYTES_MAX;
+    return (isShippable ? store.shipCall?.(call, signal) : undefined) ?? Promise.resolve(undefined);
+  };
+  const shipped = await (life?.during(ship, signal) ?? ship());
+  const slowdown = store.slowdown?.() ?? 1;
+  if (shipped !== undefined) return { reply: utf8.decode(shipped), wasShipped: true, slowdown };
+  for (;;) {
+    try {
+      const { reply } = await transactAcross(
+        store,
+        (all) => {
+          const surroundings = { nowMs: lifetimes.nowMs, useReserve: () => all.useReserve?.() };
+          return procedure(procedureItemsOf(all.in(dataset.as("text")), surroundings), options.request);
+        },
+        signal,
+      );
+      return { reply, wasShipped: false, slowdown };
+    } catch (error) {
+      // Another caller has made progress.
+      if (!(error instanceof ConflictError)) throw error;
+    }
+  }
+}
+
+/** The reads of a procedure, from a dataset or a transaction. */
+export function textReadsOf(source: TextSource): TextReads {
+  return {
+    getMany: (keys) => source.getMany(keys),
+    async scan(range) {
+      const items: TextItem[] = [];
+      for await (const { key, value } of source.scan(range)) items.push({ key, value });
+      return items;
+    },
+  };
+}
+
+/** The items of a procedure that runs within a transaction. */
+export function procedureItemsOf(
+  transaction: TextTransaction,
+  surroundings: Pick<ProcedureItems, "nowMs" | "useReserve">,
+): ProcedureItems {
+  return {
+    ...surroundings,
+    ...textReadsOf(transaction),
+    put: (key, value, expiresMs) =>
+      transaction.put(key, value, expiresMs === undefined ? undefined : { expiresMs }),
+    delete: (key) => transaction.delete(key),
+  };
+}

@@ -1,0 +1,78 @@
+/*
+ * Keeps a handle from using a dataset that was destroyed.
+ *
+ * A write runs inside the dataset's gate. A read takes no gate: its result counts if the dataset is known to exist afterwards. Numbers are
+ * never given twice, so the dataset then existed during the whole read.
+ */
+import type { DatasetDirectory } from "../ports/directory.ts";
+import type { DatasetGates, Gate } from "./gates.ts";
+import { DatasetDestroyedError } from "../errors/dataset-errors.ts";
+
+/** Rejects with {@link DatasetDestroyedError} unless the catalog has the dataset. */
+type Verify = (signal: AbortSignal | undefined) => Promise<void>;
+
+/** What one handle knows of its dataset's existence. */
+export class DatasetExistence {
+  readonly id: bigint;
+  readonly #gates: DatasetGates;
+  readonly #verify: Verify;
+  #gate: Gate | undefined;
+
+  constructor(id: bigint, gates: DatasetGates, verify: Verify) {
+    this.id = id;
+    this.#gates = gates;
+    this.#verify = verify;
+  }
+
+  /** True if the dataset is known to exist now. */
+  get isCertain(): boolean {
+    if (this.#gate?.isOpen !== true) this.#gate = this.#gates.find(this.id);
+    return this.#gate?.isOpen === true;
+  }
+
+  /** Resolves if the dataset exists. @throws {@link DatasetDestroyedError} */
+  async confirm(signal: AbortSignal | undefined): Promise<void> {
+    if (!this.isCertain) await this.during(async () => {}, signal);
+  }
+
+  /** Like {@link during}, but starts `work` before it returns; undefined if that would need a wait. */
+  tryDuring<T>(work: () => Promise<T>): Promise<T> | undefined {
+    return this.isCertain ? this.#gate?.tryInside(work) : undefined;
+  }
+
+  /** Runs `work` while the dataset cannot be destroyed. @throws {@link DatasetDestroyedError} */
+  during<T>(work: () => Promise<T>, signal: AbortSignal | undefined): Promise<T> {
+    return this.tryDuring(work) ?? this.#gates.of(this.id).inside(work, signal, () => this.#verify(signal));
+  }
+}
+
+/** Datasets whose gates are entered in one call stack. */
+const NESTED_MAX = 64;
+
+/** Runs `work` while none of the datasets can be destroyed. @throws {@link DatasetDestroyedError} */
+export function duringAll<T>(
+  lives: Iterable<DatasetExistence>,
+  work: () => Promise<T>,
+  signal: AbortSignal | undefined,
+): Promise<T> {
+  // Two handles may have one dataset. Entering its gate twice could wait for a destruction that waits for the first entry.
+  const distinct = new Map(Array.from(lives, (life) => [life.id, life]));
+  const ordered = [...distinct.values()].sort((a, b) => (a.id < b.id ? -1 : 1));
+  const from = async (index: number): Promise<T> => {
+    if (index > 0 && index % NESTED_MAX === 0) await Promise.resolve();
+    return await (ordered[index]?.during(() => from(index + 1), signal) ?? work());
+  };
+  return from(0);
+}
+
+/** The life of a dataset in a store. Undefined without a server, where no dataset is destroyed. */
+export function existenceOf(
+  { directory, gates }: { readonly directory?: DatasetDirectory | undefined; readonly gates?: DatasetGates },
+  name: string,
+  id: bigint,
+): DatasetExistence | undefined {
+  if (directory === undefined || gates === undefined) return undefined;
+  return new DatasetExistence(id, gates, async (signal) => {
+    if ((await directory.find(id, signal)) === undefined) throw new DatasetDestroyedError(name);
+  });
+}

@@ -1,0 +1,92 @@
+/*
+ * Errors of calls that the state of a dataset forbids.
+ */
+import { HoldfastError } from "@holdfast/environment";
+import type { DatasetInfo, WriteBan } from "../types/datasets.ts";
+
+const BANS: Readonly<Record<WriteBan, string>> = {
+  "read-only": "is read-only: clear that property to write to it",
+  placeholder: "is a placeholder: promote it to write to it",
+  receiving: "is a replica, and read-only: promote it to write to it",
+  restoring: "is read-only until its rollback or clone has ended",
+};
+
+/** Why a dataset accepts no writes; undefined if it does. */
+export function writeBanOf(
+  dataset: Pick<DatasetInfo, "isReadOnly" | "isPlaceholder" | "isReceiving" | "isRestoring">,
+): WriteBan | undefined {
+  if (dataset.isRestoring) return "restoring";
+  if (dataset.isPlaceholder) return "placeholder";
+  if (dataset.isReceiving) return "receiving";
+  return dataset.isReadOnly ? "read-only" : undefined;
+}
+
+/** A write to a dataset that accepts none. Nothing of the call was written. */
+export class DatasetReadOnlyError extends HoldfastError<
+  "ERR_HOLDFAST_DATASET_READ_ONLY",
+  { readonly dataset: string; readonly reason: WriteBan }
+> {
+  static override readonly name: string = "DatasetReadOnlyError";
+
+  constructor(dataset: string, reason: WriteBan) {
+    super(
+      "ERR_HOLDFAST_DATASET_READ_ONLY",
+      reason === "restoring" ? "retry" : "conflict",
+      `the dataset "${dataset}" ${BANS[reason]}`,
+      { dataset, reason },
+    );
+  }
+}
+
+/** Codes of {@link DatasetStateError}. */
+export type DatasetStateCode =
+  | "ERR_HOLDFAST_DATASET_NOT_EMPTY"
+  | "ERR_HOLDFAST_DATASET_HELD"
+  | "ERR_HOLDFAST_DATASET_LIMIT";
+
+/** A dataset cannot be changed or destroyed as it is. Nothing was changed. */
+export class DatasetStateError extends HoldfastError<DatasetStateCode, { readonly dataset: string }> {
+  static override readonly name: string = "DatasetStateError";
+
+  /** @param predicate - The rest of a sentence about the dataset. */
+  constructor(code: DatasetStateCode, dataset: string, predicate: string) {
+    super(code, "conflict", `the dataset "${dataset}" ${predicate}`, { dataset });
+  }
+}
+
+/** A dataset that does not exist, or exists already. */
+export class DatasetError extends HoldfastError<
+  "ERR_HOLDFAST_DATASET_UNKNOWN" | "ERR_HOLDFAST_DATASET_EXISTS",
+  { readonly dataset: string }
+> {
+  static override readonly name: string = "DatasetError";
+
+  constructor(code: "ERR_HOLDFAST_DATASET_UNKNOWN" | "ERR_HOLDFAST_DATASET_EXISTS", dataset: string) {
+    const isUnknown = code === "ERR_HOLDFAST_DATASET_UNKNOWN";
+    super(
+      code,
+      isUnknown ? "usage" : "conflict",
+      isUnknown
+        ? `there is no dataset "${dataset}": check its name, or create it first`
+        : `the dataset "${dataset}" already exists`,
+      { dataset },
+    );
+  }
+}
+
+/** A handle was used after its dataset was destroyed. */
+export class DatasetDestroyedError extends HoldfastError<
+  "ERR_HOLDFAST_DATASET_DESTROYED",
+  { readonly dataset: string }
+> {
+  static override readonly name: string = "DatasetDestroyedError";
+
+  constructor(dataset: string) {
+    super(
+      "ERR_HOLDFAST_DATASET_DESTROYED",
+      "usage",
+      `the dataset that was opened as "${dataset}" has been destroyed, and this call wrote nothing; if the name is in use again, open it again`,
+      { dataset },
+    );
+  }
+}

@@ -1,0 +1,60 @@
+/* What a damaged place held, and the words for it. */
+import { isError } from "@holdfast/environment";
+import { StaleSegmentError, type Salvage } from "@holdfast/segment";
+import { shownKey } from "./shown-key.ts";
+
+/** The items of one dataset in a damaged place. */
+export interface LostItems {
+  /** The keys that are known, in order. */
+  readonly keys: readonly Uint8Array[];
+  /** At most so many further items or deletions are lost, whose keys are not known. */
+  readonly unknownCount: number;
+  /** True if there were too many to list: any key of the range may be left out. */
+  readonly isWholeRange?: boolean;
+  /** No key below `from` or above `to` is concerned. Absent: up to that end of the dataset. */
+  readonly from?: Uint8Array | undefined;
+  readonly to?: Uint8Array | undefined;
+}
+
+/** Keys that a sentence names, and characters of each. */
+const NAMED_KEYS_MAX = 4;
+const KEY_CHARACTERS_MAX = 80;
+
+/** What a read has found out about the rows that it needs. It means damage only if the newest manifest has the segment. */
+export interface LostRows {
+  readonly salvage: Salvage;
+  readonly items: LostItems;
+}
+
+/** Beside the errors, because those are logged and sent to other processes, and a salvage holds a whole segment. */
+const FOUND: WeakMap<Error, LostRows> = new WeakMap();
+
+/** The error of a read, with what it has found out. */
+export function withLostRows(cause: StaleSegmentError, found: LostRows): StaleSegmentError {
+  const error = new StaleSegmentError(cause.message, cause.facts, { cause });
+  FOUND.set(error, found);
+  return error;
+}
+
+/** What {@link withLostRows} has given an error. */
+export function lostRowsOf(error: unknown): LostRows | undefined {
+  return isError(error) ? FOUND.get(error) : undefined;
+}
+
+/** `the keys "a", "b" and up to 3 unknown keys from "a" to "f"`. */
+export function lostItemsText({ keys, unknownCount, from, to, isWholeRange }: LostItems): string {
+  const range = `from ${from === undefined ? "the first" : shortKey(from)} to ${to === undefined ? "the last" : shortKey(to)}`;
+  if (isWholeRange === true) return `any key ${range}`;
+  const more = keys.length > NAMED_KEYS_MAX ? ` and ${keys.length - NAMED_KEYS_MAX} more ${range}` : "";
+  const named = `the key${keys.length === 1 ? "" : "s"} ${keys.slice(0, NAMED_KEYS_MAX).map(shortKey).join(", ")}${more}`;
+  const unknown = `up to ${unknownCount} unknown key${unknownCount === 1 ? "" : "s"} ${range}`;
+  if (keys.length === 0) return unknownCount === 0 ? `keys ${range}` : unknown;
+  return unknownCount === 0 ? named : `${named}, and ${unknown}`;
+}
+
+function shortKey(key: Uint8Array): string {
+  const text = shownKey(key);
+  return text.length <= KEY_CHARACTERS_MAX
+    ? text
+    : `${Array.from(text).slice(0, KEY_CHARACTERS_MAX).join("")}…`;
+}

@@ -1,0 +1,251 @@
+/*
+ * The errors of an item store. After a "fenced" error or a failed journal write the store is unusable: every later call fails with the same
+ * error.
+ */
+import {
+  firstCause,
+  HoldfastError,
+  isError,
+  pathOperand,
+  suggestedCommand,
+} from "@holdfast/environment/internal";
+import { lostItemsText, lostRowsOf } from "./lost-items.ts";
+import { LIFETIME_BYTES, LONG_VALUE_BYTES_MAX } from "@holdfast/segment/internal";
+import { ITEM_VALUE_BYTES_MAX } from "../types/operation.ts";
+
+/** A user key that is empty or has more bytes than fit one key. */
+export class KeyTooLongError extends HoldfastError<
+  "ERR_HOLDFAST_KEY_TOO_LONG",
+  { readonly lengthBytes: number; readonly maxBytes: number }
+> {
+  static override readonly name: string = "KeyTooLongError";
+
+  /** @param argument - What the key is called where it came in. */
+  constructor(lengthBytes: number, maxBytes: number, argument: string = "key") {
+    const subject = argument === "key" ? "this one" : `"${argument}"`;
+    super(
+      "ERR_HOLDFAST_KEY_TOO_LONG",
+      "usage",
+      `a key must have 1 to ${maxBytes} bytes, but ${subject} ${lengthBytes === 0 ? "is empty" : `has ${lengthBytes}`}`,
+      { lengthBytes, maxBytes },
+    );
+  }
+}
+
+/** A value with more bytes than an item may have. */
+export class ValueTooLongError extends HoldfastError<
+  "ERR_HOLDFAST_VALUE_TOO_LONG",
+  { readonly lengthBytes: number; readonly maxBytes: number }
+> {
+  static override readonly name: string = "ValueTooLongError";
+
+  constructor(lengthBytes: number, maxBytes: number) {
+    const remedy = largerVolumeFor(lengthBytes, maxBytes);
+    const isVolumeSmall = remedy !== "";
+    super(
+      "ERR_HOLDFAST_VALUE_TOO_LONG",
+      "usage",
+      `a value has at most ${maxBytes} bytes${isVolumeSmall ? " on this volume" : ""}, this one has ${lengthBytes}${remedy}`,
+      { lengthBytes, maxBytes },
+    );
+  }
+}
+
+/** The end of the message if a larger volume takes the value; otherwise empty. */
+function largerVolumeFor(lengthBytes: number, maxBytes: number): string {
+  if (maxBytes > ITEM_VALUE_BYTES_MAX)
+    return lengthBytes <= LONG_VALUE_BYTES_MAX ? ": volumes of 160 MiB or more take values of 16 MiB" : "";
+  return lengthBytes <= ITEM_VALUE_BYTES_MAX && maxBytes < ITEM_VALUE_BYTES_MAX - LIFETIME_BYTES
+    ? ": volumes of 256 MiB or more take values of 1 MiB"
+    : "";
+}
+
+/** A transaction that does not fit one journal entry, and so could not be atomic. */
+export class TransactionTooLargeError extends HoldfastError<
+  "ERR_HOLDFAST_TRANSACTION_TOO_LARGE",
+  { readonly lengthBytes: number; readonly maxBytes: number }
+> {
+  static override readonly name: string = "TransactionTooLargeError";
+
+  constructor(lengthBytes: number, maxBytes: number) {
+    super(
+      "ERR_HOLDFAST_TRANSACTION_TOO_LARGE",
+      "usage",
+      `a transaction takes at most ${maxBytes} bytes of journal, this one takes ${lengthBytes}: split it`,
+      { lengthBytes, maxBytes },
+    );
+  }
+}
+
+/** More transactions wait for the journal than the store's queue holds. */
+export class CommitQueueFullError extends HoldfastError<
+  "ERR_HOLDFAST_COMMIT_QUEUE_FULL",
+  { readonly queuedBytes: number; readonly maxBytes: number }
+> {
+  static override readonly name: string = "CommitQueueFullError";
+
+  constructor(queuedBytes: number, maxBytes: number) {
+    super(
+      "ERR_HOLDFAST_COMMIT_QUEUE_FULL",
+      "retry",
+      `${queuedBytes} bytes of transactions are waiting for the journal, but at most ${maxBytes} are allowed`,
+      { queuedBytes, maxBytes },
+    );
+  }
+}
+
+/** An optimistic transaction whose reads were overtaken again and again. Nothing of it was written. */
+export class ConflictError extends HoldfastError<"ERR_HOLDFAST_CONFLICT", { readonly attempts: number }> {
+  static override readonly name: string = "ConflictError";
+
+  constructor(attempts: number) {
+    super(
+      "ERR_HOLDFAST_CONFLICT",
+      "conflict",
+      `the transaction conflicted with other writes in each of ${attempts} attempts`,
+      { attempts },
+    );
+  }
+}
+
+/** The volume needed the space in which a long scan's moment stood. */
+export class ScanExpiredError extends HoldfastError<"ERR_HOLDFAST_SCAN_EXPIRED", Record<string, never>> {
+  static override readonly name: string = "ScanExpiredError";
+
+  constructor(options?: ErrorOptions) {
+    super(
+      "ERR_HOLDFAST_SCAN_EXPIRED",
+      "retry",
+      "the volume needed the space of items that were replaced since this scan began: scan again, scan a snapshot, or grow the volume",
+      {},
+      options,
+    );
+  }
+}
+
+/** A journal write failed: whether the transactions in it survive is unknown. The store is at its end. */
+export class JournalWriteError extends HoldfastError<
+  "ERR_HOLDFAST_JOURNAL_WRITE",
+  { readonly epoch: bigint; readonly block: bigint }
+> {
+  static override readonly name: string = "JournalWriteError";
+
+  constructor(epoch: bigint, block: bigint, options?: ErrorOptions) {
+    super(
+      "ERR_HOLDFAST_JOURNAL_WRITE",
+      "io",
+      `writing the journal failed at block ${block} in epoch ${epoch}${firstCause(options?.cause)}; the outcome of that commit is unknown: read the keys to find out`,
+      { epoch, block },
+      options,
+    );
+  }
+}
+
+/** A write was under way, and this process could not find out whether it took effect. */
+export class OutcomeUnknownError extends HoldfastError<
+  "ERR_HOLDFAST_OUTCOME_UNKNOWN",
+  { readonly term: bigint }
+> {
+  static override readonly name: string = "OutcomeUnknownError";
+
+  constructor(term: bigint, options?: ErrorOptions, what: string = `sent to the server of term ${term}`) {
+    super(
+      "ERR_HOLDFAST_OUTCOME_UNKNOWN",
+      "io",
+      `a write was ${what}, and its outcome is unknown${firstCause(options?.cause)}: read the keys to find out`,
+      { term },
+      options,
+    );
+  }
+}
+
+/** Acknowledged entries in this member's journal were overwritten. The store has ended. */
+export class JournalLostError extends HoldfastError<
+  "ERR_HOLDFAST_JOURNAL_LOST",
+  { readonly epoch: bigint; readonly block: bigint }
+> {
+  static override readonly name: string = "JournalLostError";
+
+  constructor(epoch: bigint, block: bigint) {
+    super(
+      "ERR_HOLDFAST_JOURNAL_LOST",
+      "corruption",
+      `block ${block} no longer holds the journal data that this process wrote: another state of the volume was copied over it; stop every process on it and find out who did that`,
+      { epoch, block },
+    );
+  }
+}
+
+/** An acknowledged journal entry is damaged: a later entry proves that it was once complete. */
+export class JournalDamagedError extends HoldfastError<
+  "ERR_HOLDFAST_JOURNAL_DAMAGED",
+  { readonly epoch: bigint; readonly block: bigint }
+> {
+  static override readonly name: string = "JournalDamagedError";
+
+  /** The message without the remedy. */
+  readonly reason: string;
+
+  /** @param url - The volume, for the command that the message suggests. */
+  constructor(what: string, epoch: bigint, block: bigint, url: string = "URL") {
+    const reason = `the journal is damaged: ${what}`;
+    const command = suggestedCommand(["holdfast", "repair", pathOperand(url)]);
+    super(
+      "ERR_HOLDFAST_JOURNAL_DAMAGED",
+      "corruption",
+      `${reason}; run "${command}", which gives up the lost writes and lists them (with --dry-run it only lists them)`,
+      { epoch, block },
+    );
+    this.reason = reason;
+  }
+}
+
+/** A read needs a damaged part of a segment that the newest manifest has. */
+export class ManifestDamagedError extends HoldfastError<
+  "ERR_HOLDFAST_MANIFEST_DAMAGED",
+  { readonly version: bigint }
+> {
+  static override readonly name: string = "ManifestDamagedError";
+
+  constructor(version: bigint, options?: ErrorOptions) {
+    super(
+      "ERR_HOLDFAST_MANIFEST_DAMAGED",
+      "corruption",
+      `the volume is damaged${damageText(options?.cause)}; "holdfast repair --dry-run" lists what is lost, and "holdfast repair" gives it up`,
+      { version },
+      options,
+    );
+  }
+}
+
+/** The space given for segments comes in pieces too small for one item, or in too many. Free space mends it. */
+export class SpaceFragmentedError extends HoldfastError<
+  "ERR_HOLDFAST_SPACE_FRAGMENTED",
+  { readonly lengthBlocks: number; readonly wantedBlocks: number }
+> {
+  static override readonly name: string = "SpaceFragmentedError";
+
+  constructor(lengthBlocks: number, wantedBlocks: number) {
+    super(
+      "ERR_HOLDFAST_SPACE_FRAGMENTED",
+      "retry",
+      `${wantedBlocks} blocks are needed, but only ${lengthBlocks} consecutive blocks are free: delete data, or release quarantined space`,
+      { lengthBlocks, wantedBlocks },
+    );
+  }
+}
+
+/** A call to a store that was closed. */
+export class StoreClosedError extends HoldfastError<"ERR_HOLDFAST_STORE_CLOSED", Record<string, never>> {
+  static override readonly name: string = "StoreClosedError";
+
+  constructor() {
+    super("ERR_HOLDFAST_STORE_CLOSED", "usage", "the item store is closed", {});
+  }
+}
+
+function damageText(cause: unknown): string {
+  const items = lostRowsOf(cause)?.items;
+  const keys = items === undefined ? "" : `, which concerns ${lostItemsText(items)}`;
+  return isError(cause) ? `: ${cause.message}${keys}` : "";
+}

@@ -1,0 +1,498 @@
+/*
+ * The memtables: the active one takes committed items, and the frozen one is being flushed.
+ *
+ * An epoch is one memtable and one half of the journal. Freezing ends an epoch; the next one starts with an empty table in the other half.
+ * A frozen table stays readable and dirty until its segments are recorded. Only then do the manifest and the read cache have its items, and
+ * only then may its journal half be reused. At most one table is frozen, so a transaction that needs room waits for the flush. This is the
+ * store's back-pressure.
+ *
+ * If the volume has no room for the frozen table, the flush is retried until it succeeds (shortage.ts). Meanwhile an eighth of the other
+ * journal half is reserved for transactions that only delete, so that a full volume can be emptied.
+ *
+ * A store that has written little for a while returns its spare blocks and shrinks its journal.
+ *
+ * Freezing takes the same turn as the groups of the commit, so every group of an epoch is in that epoch's table.
+ */
+import { type Cancel, type Mutex, invariant } from "@holdfast/environment";
+import { CHUNK_BLOCKS, STORED_VALUE_BYTES_MAX } from "@holdfast/segment/internal";
+import type { Key, KeyRange } from "@holdfast/wire-format";
+import { ItemTable } from "../memtable/item-table.ts";
+import { Admission, type BlockNeed } from "./admission.ts";
+import { type BlockRequest, BlockWait } from "./block-wait.ts";
+import type { Journal } from "../journal/journal.ts";
+import type { JournalSize } from "../journal/journal-size.ts";
+import { type Writes, KeptDeletions } from "./kept-deletions.ts";
+import type { StoreExtent, StorePorts, StoreSpace } from "../ports/store-ports.ts";
+import { type Lookup, type ReadCache, UNKNOWN } from "../caching/read-cache.ts";
+import { FLUSH_FAILURES_MAX, isShortOfSpace, Shortage } from "./shortage.ts";
+import { blocksForLayers, blocksToWrite, endBlocksFor, itemsBytesOf } from "./write-segments.ts";
+import { writeWithRetries } from "./write-with-retries.ts";
+
+/** Default bytes of items in the active table from which on it is written out: 16 MiB. */
+export const MEMTABLE_BYTES_MAX: number = 16 * 1024 * 1024;
+
+/** This many deletions trigger an early flush, because scans must skip them until compaction has dropped them. */
+const DELETIONS_MAX = 1000;
+
+/** Delay of that flush. */
+const DELETIONS_MS = 500;
+
+/** A table of this many blocks is flushed when the server asks for room: it may hide as many blocks of older items. */
+const WORTHWHILE_BLOCKS = 64;
+
+/** A table with this many layers is flushed: each layer becomes a segment of level 0. */
+const LAYERS_DUE = 3;
+
+/** A table with this many layers takes no more writes, so that the segments of two epochs fit one commit. */
+const LAYERS_MAX = 15;
+
+/** Delay, in milliseconds, from a write to the check whether the store is at rest. */
+const REST_MS = 30_000;
+
+/** Most journal blocks that a store at rest writes in that time. */
+const RESTING_BLOCKS = 32;
+
+/** How long a transaction waits for blocks in the turn, in milliseconds. A server that has blocks answers sooner. */
+const IN_TURN_MS_MAX = 100;
+
+/** What the memtables work with. */
+export interface MemtableOptions {
+  readonly ports: StorePorts;
+  readonly journal: Journal;
+  readonly size: JournalSize;
+  readonly cache: ReadCache;
+  /** The turn that groups of the commit take. */
+  readonly turn: Mutex;
+  readonly bytesMax: number;
+  /** Told once when a flush failed: nothing can be written any more. */
+  failed(error: unknown): void;
+  /** Throws if the store has ended. */
+  check(): void;
+}
+
+/** What an entry of the journal needs room for. */
+export interface EntrySize {
+  readonly itemsBytes: number;
+  readonly longestValueBytes: number;
+  readonly isDeletesOnly: boolean;
+}
+
+interface Frozen {
+  readonly table: ItemTable;
+  readonly space: CountedSpace;
+  readonly epoch: bigint;
+  readonly recorded: Promise<void>;
+}
+
+/** The blocks that a flush takes from the pool, counted. */
+class CountedSpace implements StoreSpace {
+  takenBlocks = 0;
+  readonly #space: StoreSpace;
+
+  constructor(space: StoreSpace) {
+    this.#space = space;
+  }
+
+  async take(blocks: number): Promise<StoreExtent> {
+    const extent = await this.#space.take(blocks);
+    this.takenBlocks += extent.lengthBlocks;
+    return extent;
+  }
+
+  put(extent: StoreExtent): void {
+    this.takenBlocks -= extent.lengthBlocks;
+    this.#space.put(extent);
+  }
+
+  async takeRun(blocks: number): Promise<StoreExtent> {
+    const extent = await (this.#space.takeRun?.(blocks) ?? this.#space.take(blocks));
+    this.takenBlocks += extent.lengthBlocks;
+    return extent;
+  }
+
+  abandon(extent: StoreExtent): void {
+    this.takenBlocks -= extent.lengthBlocks;
+    this.#space.abandon?.(extent);
+  }
+}
+
+/** The memtables of one store and their way into segments. */
+export class Memtables {
+  readonly keptDeletions: KeptDeletions;
+  readonly #options: MemtableOptions;
+  readonly #shortage: Shortage;
+  readonly #admission: Admission;
+  #active: ItemTable = new ItemTable(STORED_VALUE_BYTES_MAX);
+  #frozen: Frozen | undefined;
+  /** True while a transaction waits for blocks in the turn: no group is half done then. */
+  #isAdmitting = false;
+  /** The newest wait for blocks, until its request is answered. */
+  #wait: BlockWait | undefined;
+  /** A run that was taken to make the journal long enough for the first transaction. */
+  #run: StoreExtent | undefined;
+  #cancelDeletions: Cancel | undefined;
+  #cancelRest: Cancel | undefined;
+  /** The journal's count of written blocks at the last check. */
+  #writtenBlocks = 0;
+  /** Serializes the calls of `#rest`. */
+  #resting: Promise<void> = Promise.resolve();
+
+  constructor(options: MemtableOptions) {
+    this.#options = options;
+    this.keptDeletions = new KeptDeletions(options.ports);
+    this.#shortage = new Shortage(options.ports.clock, () => options.check());
+    const { space, clock } = options.ports;
+    this.#admission = new Admission({ space, clock, check: () => options.check() });
+  }
+
+  /** The table that committed items go into. */
+  get active(): ItemTable {
+    return this.#active;
+  }
+
+  /** The tables that hold what is in no manifest yet, newest first. */
+  get tables(): readonly ItemTable[] {
+    return this.#frozen === undefined ? [this.#active] : [this.#active, this.#frozen.table];
+  }
+
+  /** Bytes of items in no manifest yet. */
+  get sizeBytes(): number {
+    return this.#active.sizeBytes + (this.#frozen?.table.sizeBytes ?? 0);
+  }
+
+  /** The newest unrecorded version of `key`, whose hash is `hash`. */
+  find(key: Key, hash: number): Lookup {
+    const row = this.#active.find(key, hash);
+    if (row >= 0) return this.#active.valueAt(row);
+    const frozen = this.#frozen?.table;
+    if (frozen === undefined) return UNKNOWN;
+    const frozenRow = frozen.find(key, hash);
+    return frozenRow >= 0 ? frozen.valueAt(frozenRow) : UNKNOWN;
+  }
+
+  /**
+   * Resolves when everything that is committed now is recorded.
+   *
+   * @throws what a full volume says, after {@link FLUSH_FAILURES_MAX} attempts; the flush goes on all the same.
+   */
+  async flush(): Promise<void> {
+    this.#shortage.retryNow();
+    const wait = (recorded: Promise<void>): Promise<void> =>
+      this.#shortage.awaitFlush(recorded, FLUSH_FAILURES_MAX);
+    if (this.#active.rowCount > 0) await this.#flushThrough(this.#options.journal.epoch, wait);
+    else if (this.#frozen !== undefined) await wait(this.#frozen.recorded);
+  }
+
+  /** Like {@link flush}, for the items of lower cuts. */
+  async flushBefore(cut: number): Promise<void> {
+    if (this.#active.hasRowsBefore(cut)) await this.flush();
+    else if (this.#frozen?.table.hasRowsBefore(cut) === true)
+      await this.#shortage.awaitFlush(this.#frozen.recorded, FLUSH_FAILURES_MAX);
+  }
+
+  /** Waits while flushes lag behind cuts. Snapshots thus slow down before writers meet {@link LAYERS_MAX}. Throws like {@link flush}. */
+  async keepUpWithCuts(): Promise<void> {
+    if (this.#active.layers.length >= LAYERS_DUE && this.#frozen !== undefined)
+      await this.#shortage.awaitFlush(this.#frozen.recorded, FLUSH_FAILURES_MAX);
+  }
+
+  /**
+   * Resolves when all items committed so far in `range` are recorded; at once if there are none. On a full volume it keeps waiting, because
+   * no other member may get the range earlier.
+   */
+  async flushRange(range: KeyRange): Promise<void> {
+    const isInActive = this.#active.hasIn(range);
+    if (!isInActive && this.#frozen?.table.hasIn(range) !== true) return;
+    this.#shortage.retryNow();
+    if (isInActive) await this.#flushThrough(this.#options.journal.epoch, (recorded) => recorded);
+    else await this.#frozen?.recorded;
+  }
+
+  /**
+   * Records the writes that may hide older items, so that compaction can free space.
+   *
+   * @returns Blocks to keep in the pool for the remaining items.
+   */
+  async writeOut(): Promise<number> {
+    const { journal, turn, size } = this.#options;
+    size.giveWay();
+    if (this.#isResting && !this.#isAwaitingBlocks) await this.#shrinkJournal();
+    const isWorthwhile =
+      this.#active.tombstoneCount > 0 || blocksToWrite(itemsBytesOf(this.#active)) >= WORTHWHILE_BLOCKS;
+    if (isWorthwhile && this.#frozen === undefined) {
+      // A transaction that waits for blocks holds the turn and depends on this flush: taking the turn would deadlock.
+      if (this.#isAdmitting) this.#freeze();
+      else await turn.run(async () => this.#freezeIf(journal.epoch));
+    }
+    await this.#frozen?.recorded;
+    // A transaction that waits for blocks has collected some.
+    if (this.#isAwaitingBlocks) return Number.POSITIVE_INFINITY;
+    return this.#active.rowCount === 0 && this.#frozen === undefined ? 0 : this.#neededBlocks(0);
+  }
+
+  /** Writes everything out, like {@link flush}; afterwards nothing is asked of the server any more. */
+  async close(): Promise<void> {
+    await this.flush();
+    this.#cancelRest?.();
+    await this.#resting;
+  }
+
+  /** Ends timers and waits for space, once the store has ended. */
+  ended(): void {
+    this.#shortage.retryNow();
+    this.#cancelDeletions?.();
+    this.#cancelRest?.();
+  }
+
+  /** True if an entry may be written now. @param added - The writes of its last transaction; those before had room. */
+  hasRoom(entry: EntrySize, added: Writes): boolean {
+    const { itemsBytes, isDeletesOnly } = entry;
+    if (!this.#hasJournalRoom(itemsBytes, isDeletesOnly)) return false;
+    return isDeletesOnly ? this.#mayDelete(itemsBytes, added) : this.#admission.isAdmitted(this.#need(entry));
+  }
+
+  #mayDelete(itemsBytes: number, deletions: Writes): boolean {
+    return (
+      this.keptDeletions.suspects(deletions).length === 0 ||
+      this.#options.ports.space.freeBlocks >= this.#neededBlocks(itemsBytes)
+    );
+  }
+
+  #admit(entry: EntrySize, writes: Writes, isWanted: () => boolean): Promise<void> {
+    const { itemsBytes, isDeletesOnly } = entry;
+    if (!isDeletesOnly) return this.#admission.admit(() => this.#need(entry), isWanted);
+    return this.#admission.askUntil(
+      () => !isWanted() || this.#mayDelete(itemsBytes, writes),
+      () => this.keptDeletions.reserve(this.#neededBlocks(itemsBytes), writes),
+    );
+  }
+
+  #hasJournalRoom(itemsBytes: number, isDeletesOnly: boolean): boolean {
+    const { journal } = this.#options;
+    if (this.#active.layers.length >= LAYERS_MAX) return false;
+    const isReserveKept = this.#frozen !== undefined && !isDeletesOnly;
+    return journal.hasRoom(itemsBytes, isReserveKept ? journal.reserveBlocks : 0);
+  }
+
+  /**
+   * Makes room in the journal for the items of an entry, waiting for a flush if necessary, and reserves blocks for them. The caller holds
+   * the turn.
+   *
+   * @returns A wait for blocks that lasts. The caller gives up the turn until it is over, and then calls again.
+   * @throws the error of a full volume, after repeated refusals.
+   */
+  async makeRoom(entry: EntrySize, writes: Writes): Promise<BlockWait | undefined> {
+    const { itemsBytes, isDeletesOnly } = entry;
+    while (!this.hasRoom(entry, writes)) {
+      let wait: BlockWait | undefined;
+      if (this.#hasJournalRoom(itemsBytes, isDeletesOnly))
+        wait = await this.#waitBriefly((isWanted) => this.#admit(entry, writes, isWanted));
+      else if (this.#frozen !== undefined) await this.#shortage.awaitFlushBriefly(this.#frozen.recorded);
+      else if (this.#active.rowCount === 0) wait = await this.#growJournal(itemsBytes);
+      else this.#freeze();
+      if (wait !== undefined) return wait;
+    }
+    this.#returnRun();
+    return undefined;
+  }
+
+  /** Takes one step towards a journal half that is long enough for `itemsBytes`. */
+  async #growJournal(itemsBytes: number): Promise<BlockWait | undefined> {
+    const { size, ports } = this.#options;
+    const run = this.#run;
+    this.#run = undefined;
+    if (run !== undefined) {
+      await this.#inTurn(() => size.moveTo(run));
+      return undefined;
+    }
+    const blocks = await this.#inTurn(() => size.growFor(itemsBytes));
+    if (blocks === 0) return undefined;
+    return await this.#waitBriefly(async (isWanted) => {
+      if (!isWanted()) return;
+      const taken = await ports.space.takeRun?.(blocks);
+      invariant(taken !== undefined, "a journal that moves to runs has a pool that gives them");
+      if (isWanted()) this.#run = taken;
+      else ports.space.put(taken);
+    });
+  }
+
+  #returnRun(): void {
+    if (this.#run !== undefined) this.#options.ports.space.put(this.#run);
+    this.#run = undefined;
+  }
+
+  get #isAwaitingBlocks(): boolean {
+    return this.#isAdmitting || this.#wait?.isOver === false;
+  }
+
+  /** Returns the wait if it is not over within {@link IN_TURN_MS_MAX}. */
+  async #waitBriefly(request: BlockRequest): Promise<BlockWait | undefined> {
+    const wait = new BlockWait(request, this.#wait?.answered);
+    this.#wait = wait;
+    void wait.answered.finally(() => {
+      if (this.#wait === wait) this.#wait = undefined;
+    });
+    await this.#inTurn(() => wait.pause(this.#options.ports.clock, IN_TURN_MS_MAX));
+    wait.check();
+    return wait.isOver ? undefined : wait;
+  }
+
+  /** In the turn: the transaction that {@link makeRoom} worked for was refused or cancelled. */
+  async giveUpRoom(): Promise<void> {
+    const { size, journal } = this.#options;
+    this.#returnRun();
+    if (this.#active.rowCount === 0 && this.#frozen === undefined) await size.cutBack(journal.epoch);
+  }
+
+  async #inTurn<T>(wait: () => Promise<T>): Promise<T> {
+    this.#isAdmitting = true;
+    try {
+      return await wait();
+    } finally {
+      this.#isAdmitting = false;
+    }
+  }
+
+  #need({ itemsBytes, longestValueBytes }: EntrySize): BlockNeed {
+    const longest = Math.max(
+      longestValueBytes,
+      this.#active.longestValueBytes,
+      this.#frozen?.table.longestValueBytes ?? 0,
+    );
+    return { blocks: this.#neededBlocks(itemsBytes), endBlocks: endBlocksFor(longest, itemsBytes) };
+  }
+
+  /** Blocks needed to flush all tables and `itemsBytes` more, with a reserve for deletions. */
+  #neededBlocks(itemsBytes: number): number {
+    const spareBlocks = Math.ceil(this.#options.journal.reserveBlocks);
+    const ownBlocks =
+      blocksToWrite(itemsBytesOf(this.#active) + itemsBytes) + blocksForLayers(this.#active) + spareBlocks;
+    if (this.#frozen === undefined) return ownBlocks;
+    const { table, space } = this.#frozen;
+    return (
+      ownBlocks + Math.max(0, blocksToWrite(itemsBytesOf(table)) + blocksForLayers(table) - space.takenBlocks)
+    );
+  }
+
+  /** In the turn, after a group was applied: starts a flush if it is time and none is under way. */
+  applied(): void {
+    this.#options.size.wrote();
+    this.#restSoon();
+    const isDue =
+      this.#active.sizeBytes >= this.#options.bytesMax ||
+      this.#options.journal.isNearlyFull ||
+      this.#active.layers.length >= LAYERS_DUE;
+    if (isDue && this.#frozen === undefined) this.#freeze();
+    if (this.#active.tombstoneCount >= DELETIONS_MAX) this.#writeDeletionsSoon();
+  }
+
+  #writeDeletionsSoon(): void {
+    const { turn, journal, ports } = this.#options;
+    this.#cancelDeletions ??= ports.clock.at(ports.clock.now() + DELETIONS_MS, () => {
+      this.#cancelDeletions = undefined;
+      // The next group of the commit looks again if another flush is under way.
+      turn
+        .run(async () => this.#freezeIf(journal.epoch))
+        .catch((error: unknown) => this.#options.failed(error));
+    });
+  }
+
+  get #isResting(): boolean {
+    return this.#options.journal.writtenBlocks - this.#writtenBlocks <= RESTING_BLOCKS;
+  }
+
+  #restSoon(): void {
+    const { clock } = this.#options.ports;
+    this.#cancelRest ??= clock.at(clock.now() + REST_MS, () => {
+      this.#cancelRest = undefined;
+      const isResting = this.#isResting;
+      this.#writtenBlocks = this.#options.journal.writtenBlocks;
+      if (!isResting) return this.#restSoon();
+      this.#resting = this.#resting
+        .then(() => this.#rest())
+        .catch((error: unknown) => {
+          if (isShortOfSpace(error)) this.#restSoon();
+          else this.#options.failed(error);
+        });
+    });
+  }
+
+  /** Shrinks the journal and returns spare blocks. */
+  async #rest(): Promise<void> {
+    await this.#shrinkJournal();
+    // In whole chunks, as blocks are handed out; so the next small write need not ask for some.
+    const keptBlocks = Math.ceil(this.#neededBlocks(0) / CHUNK_BLOCKS) * CHUNK_BLOCKS;
+    await this.#options.ports.space.release?.(keptBlocks);
+  }
+
+  async #shrinkJournal(): Promise<void> {
+    const { size, turn } = this.#options;
+    if (!size.isLong) return;
+    await this.flush();
+    await turn.run(async () => {
+      this.#options.check();
+      if (this.#active.rowCount === 0 && this.#frozen === undefined) await size.shrink();
+    });
+  }
+
+  /** In the turn: freezes the active table if it is that of `epoch` still, and none is frozen. */
+  #freezeIf(epoch: bigint): void {
+    this.#options.check();
+    if (this.#frozen === undefined && this.#options.journal.epoch === epoch && this.#active.rowCount > 0)
+      this.#freeze();
+  }
+
+  async #flushThrough(epoch: bigint, wait: (recorded: Promise<void>) => Promise<void>): Promise<void> {
+    const { journal, turn } = this.#options;
+    while (journal.recordedEpoch < epoch) {
+      if (this.#frozen !== undefined) {
+        await wait(this.#frozen.recorded);
+        continue;
+      }
+      // Another flush, or the commit itself, may have frozen this epoch while the turn was awaited.
+      await turn.run(async () => this.#freezeIf(epoch));
+    }
+  }
+
+  #freeze(): void {
+    invariant(this.#frozen === undefined, "one memtable is frozen at a time");
+    invariant(this.#active.rowCount > 0, "an empty epoch is not recorded");
+    const table = this.#active;
+    const { journal } = this.#options;
+    const epoch = journal.epoch;
+    this.#active = new ItemTable(STORED_VALUE_BYTES_MAX);
+    this.#options.size.ending();
+    journal.rotate();
+    const space = new CountedSpace(this.#options.ports.space);
+    const recorded = this.#record(table, epoch, space);
+    this.#frozen = { table, space, epoch, recorded };
+    // The flush may have no waiter, so its failure is reported through the store.
+    recorded.catch((error: unknown) => this.#options.failed(error));
+  }
+
+  async #record(table: ItemTable, epoch: bigint, space: StoreSpace): Promise<void> {
+    const { ports, journal, cache } = this.#options;
+    const segments = await this.#shortage.retry(() => writeWithRetries(table, { ...ports, space }));
+    // Tried again with the same segments: blocks that a server was told of are not given back.
+    await this.#shortage.retry(() => ports.recordSegments(segments, epoch));
+    await this.#leaveDoubtfulHalf(epoch);
+    await this.#options.size.cutBack(epoch);
+    await this.#options.size.growIfBusy(epoch);
+    // No await from here on: a reader sees the items in the frozen table, or in cache and manifest.
+    cache.adopt(table);
+    journal.recorded(epoch);
+    this.#frozen = undefined;
+  }
+
+  /** The next epoch in this half would not be safe from a late write of this one. */
+  async #leaveDoubtfulHalf(epoch: bigint): Promise<void> {
+    const { ports, journal } = this.#options;
+    const half = journal.doubtfulHalf(epoch);
+    if (half === undefined) return;
+    const moved = await this.#shortage.retry(async () =>
+      ports.moveJournal?.(half, this.#options.size.usualBlocks(epoch)),
+    );
+    invariant(moved !== undefined, "only a journal that can move has doubtful halves");
+    journal.moved(epoch, moved);
+  }
+}

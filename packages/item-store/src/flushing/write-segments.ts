@@ -1,0 +1,211 @@
+/*
+ * Writes a table out as level-0 segments, in key order. A member does it with a memtable, the server with the
+ * replayed journal of a dead member.
+ *
+ * Extents are used as they come: short ones make more and smaller segments. A write that failed may land later: the
+ * blocks of a segment that could not be finished are in doubt, and are given back as such. Those of finished ones are quiet.
+ */
+import { BLOCK_BYTES, type BlockDevice, type Clock, DeviceError } from "@holdfast/environment";
+import {
+  type ItemPosition,
+  leastSegmentBlocks,
+  SEGMENT_BLOCKS,
+  SEGMENT_BLOCKS_MIN,
+  type SegmentRef,
+  SegmentWriter,
+} from "@holdfast/segment";
+import { FIRST_KEY, KEY_TAIL_BYTES_MAX, LAST_KEY } from "@holdfast/wire-format/internal";
+import { SpaceFragmentedError } from "../errors/store-errors.ts";
+import type { ItemTable } from "../memtable/item-table.ts";
+import type { StoreExtent, StoreSpace } from "../ports/store-ports.ts";
+import { JOURNAL_ITEM_BYTES } from "../journal/journal-format.ts";
+import { isShortOfSpace } from "./shortage.ts";
+import type { TableCursor } from "../memtable/table-cursor.ts";
+
+/** Items packed between two turns of other events: under a millisecond of work. */
+const ITEMS_PER_TURN = 1024;
+
+/** Extents too small for one item that are put aside before the space counts as too fragmented. */
+const SMALL_EXTENTS_MAX = 8;
+
+/** Segments of one table: as many as one message to the server names. More means that space is too fragmented. */
+export const TABLE_SEGMENTS_MAX = 64;
+
+/** Blocks asked for beyond the items, so that large values with the gaps behind them seldom need one more segment. */
+const SPARE_BLOCKS = 48;
+
+/** The device, space and identity with which segments are written. */
+export interface SegmentTarget {
+  readonly device: BlockDevice;
+  readonly fsid: bigint;
+  /** The writing member. */
+  readonly rid: bigint;
+  readonly clock: Clock;
+  readonly space: StoreSpace;
+  term(): bigint;
+  nextSegmentId(): bigint;
+}
+
+/** Bytes that the items of a table take in a journal. */
+export function itemsBytesOf(table: ItemTable): number {
+  return table.rowCount * JOURNAL_ITEM_BYTES + table.tailBytes + table.valueBytes;
+}
+
+/**
+ * Blocks that are enough to write out items that take so many bytes in a journal, unless space comes in short runs: a third
+ * for index, filter, and the ends of data blocks, which values of 4 to 16 KiB leave empty.
+ */
+export function blocksToWrite(itemsBytes: number): number {
+  return blocksFor(itemsBytes * 1.35) + SPARE_BLOCKS;
+}
+
+/** Blocks that a table needs beyond {@link blocksToWrite}, because each of its layers begins a segment. */
+export function blocksForLayers(table: ItemTable): number {
+  return table.layers.length * SEGMENT_BLOCKS_MIN;
+}
+
+/**
+ * Blocks that a reservation does not count at the end of each run; 0 if runs of any useful length will do. A long value needs a run for
+ * itself, and a large entry must fit {@link TABLE_SEGMENTS_MAX} runs.
+ */
+export function endBlocksFor(longestValueBytes: number, entryBytes: number): number {
+  const blocks = Math.max(
+    leastSegmentBlocks(KEY_TAIL_BYTES_MAX + longestValueBytes),
+    Math.ceil(blocksToWrite(entryBytes) / TABLE_SEGMENTS_MAX),
+  );
+  return blocks > SEGMENT_BLOCKS_MIN ? blocks : 0;
+}
+
+/**
+ * Writes all items of a table, tombstones included, and gives unused blocks back.
+ *
+ * @returns The segments in key order, those of older layers first; at most {@link TABLE_SEGMENTS_MAX}, and none for an empty table.
+ *   They are durable and in no manifest yet.
+ * @throws {@link SpaceFragmentedError} `ERR_HOLDFAST_SPACE_FRAGMENTED`, {@link DeviceError}, or what `space` throws. After
+ *   an error of space or of the device nothing is left of the attempt.
+ */
+export async function writeSegments(table: ItemTable, target: SegmentTarget): Promise<readonly SegmentRef[]> {
+  const segments: SegmentRef[] = [];
+  try {
+    await writeAll(table, target, segments);
+    return segments;
+  } catch (error) {
+    // These segments have no write in flight, and the server does not know them.
+    if (isShortOfSpace(error) || error instanceof DeviceError)
+      for (const { extent } of segments) target.space.put(extent);
+    throw error;
+  }
+}
+
+async function writeAll(table: ItemTable, target: SegmentTarget, segments: SegmentRef[]): Promise<void> {
+  await table.sort(() => target.clock.yield());
+  const all = { start: FIRST_KEY, end: LAST_KEY };
+  const hasCuts = table.cut > 0;
+  let itemsBytes = itemsBytesOf(table);
+  let rest: StoreExtent | undefined;
+  for (const layer of table.layers) {
+    const layerBytes = layer.rows.length * JOURNAL_ITEM_BYTES + layer.dataBytes;
+    itemsBytes -= layerBytes;
+    rest = await writeLayer(
+      { cursor: table.wholeCursor(all, layer), itemsBytes: layerBytes, hasCuts, rest },
+      target,
+      segments,
+    );
+  }
+  rest = await writeLayer({ cursor: table.wholeCursor(all), itemsBytes, hasCuts, rest }, target, segments);
+  if (rest !== undefined) target.space.put(rest);
+}
+
+interface LayerWork {
+  readonly cursor: TableCursor;
+  readonly itemsBytes: number;
+  readonly hasCuts: boolean;
+  /** What the layer before has left of its last extent. Small layers thus share one. */
+  readonly rest: StoreExtent | undefined;
+}
+
+/** Returns the unused end of the last extent. */
+async function writeLayer(
+  work: LayerWork,
+  target: SegmentTarget,
+  segments: SegmentRef[],
+): Promise<StoreExtent | undefined> {
+  const { cursor, hasCuts } = work;
+  let { rest, itemsBytes: remainingBytes } = work;
+  let buffer = new Uint8Array(0);
+  let hasItem = cursor.nextSync();
+  while (hasItem) {
+    const isLimit = segments.length === TABLE_SEGMENTS_MAX;
+    const reused = !isLimit && rest === work.rest && holdsAll(rest, remainingBytes) ? rest : undefined;
+    if (rest !== undefined && reused === undefined) target.space.put(rest);
+    if (isLimit)
+      throw new SpaceFragmentedError(segments.at(-1)?.extent.lengthBlocks ?? 0, blocksFor(remainingBytes));
+    const extent = reused ?? (await takeExtent(target.space, remainingBytes, cursor.position));
+    if (buffer.length < extent.lengthBlocks * BLOCK_BYTES)
+      buffer = new Uint8Array(extent.lengthBlocks * BLOCK_BYTES);
+    const writer = new SegmentWriter({
+      device: target.device,
+      fsid: target.fsid,
+      writer: target.rid,
+      term: target.term(),
+      id: target.nextSegmentId(),
+      level: 0,
+      extent,
+      buffer,
+      hasCuts,
+    });
+    try {
+      hasItem = await fill(writer, cursor, target.clock);
+      segments.push(await writer.finish());
+    } catch (error) {
+      await writer.abandon();
+      target.space.abandon?.(extent);
+      throw error;
+    }
+    rest = writer.unused;
+    const usedBlocks = extent.lengthBlocks - (writer.unused?.lengthBlocks ?? 0);
+    remainingBytes = Math.max(0, remainingBytes - usedBlocks * BLOCK_BYTES);
+  }
+  return rest;
+}
+
+function holdsAll(extent: StoreExtent | undefined, itemsBytes: number): boolean {
+  return extent !== undefined && extent.lengthBlocks >= leastSegmentBlocks(2 * itemsBytes);
+}
+
+/** Adds items from the present one on; true if the segment is full and the present item is not in it. */
+async function fill(writer: SegmentWriter, cursor: TableCursor, clock: Clock): Promise<boolean> {
+  while (writer.addAt(cursor.position)) {
+    if (!cursor.nextSync()) return false;
+    if (writer.itemCount % ITEMS_PER_TURN === 0) await clock.yield();
+  }
+  return true;
+}
+
+/** An extent as long as there is, and long enough for the next item. */
+async function takeExtent(
+  space: StoreSpace,
+  remainingBytes: number,
+  { valueLength, tailLength = 0 }: ItemPosition,
+): Promise<StoreExtent> {
+  const leastBlocks = leastSegmentBlocks(tailLength + Math.max(0, valueLength));
+  const wantedBlocks = Math.max(leastBlocks, Math.min(blocksToWrite(remainingBytes), SEGMENT_BLOCKS));
+  const small: StoreExtent[] = [];
+  try {
+    for (;;) {
+      const needsRun = small.length > 0 && leastBlocks > SEGMENT_BLOCKS_MIN;
+      const extent = await ((needsRun ? space.takeRun?.(leastBlocks) : undefined) ??
+        space.take(wantedBlocks));
+      if (extent.lengthBlocks >= leastBlocks) return extent;
+      small.push(extent);
+      if (small.length === SMALL_EXTENTS_MAX)
+        throw new SpaceFragmentedError(extent.lengthBlocks, wantedBlocks);
+    }
+  } finally {
+    for (const extent of small) space.put(extent);
+  }
+}
+
+function blocksFor(byteCount: number): number {
+  return Math.ceil(byteCount / BLOCK_BYTES);
+}

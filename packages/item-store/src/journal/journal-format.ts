@@ -1,0 +1,354 @@
+/*
+ * The journal's bytes: entries, each one group commit, one behind the other in one half of the region.
+ *
+ * An entry starts at a block, takes whole blocks of 4 KiB, and is one write. The device may tear it anywhere: one
+ * checksum covers all of it, so a transaction of any length is replayed whole or not at all. All integers little-endian.
+ *
+ *   OFFSET  SIZE  MEANING
+ *        0     4  CRC-32C of bytes 4 … 63+length
+ *        4     4  magic "HFJ1"
+ *        8     8  fsid
+ *       16     8  rid of the member whose journal it is
+ *       24     8  epoch, from 1; odd epochs stand in the first half, even ones in the second
+ *       32     4  index of the entry in its epoch, from 0
+ *       36     4  length: bytes of items behind the header
+ *       40     4  count of items
+ *       44     4  checksum of the entry before it in this epoch; 0 for the first
+ *       48     4  cut that the member knew when it wrote the entry; 0 without snapshots
+ *       52     4  cut that the entry before it has taken in its check, also if that entry is in the epoch before
+ *       56     8  zero
+ *       64     …  items: the key's head 32 bytes, seq u64, lengths u32 (item-lengths.ts), the value's length u32 if it does not fit
+ *                 there, the key's tail, the value
+ *
+ * An entry is valid if its checksum, magic, fsid and rid are right, its items fill `length` exactly, and it names
+ * the epoch, the index and the predecessor that its place wants. So neither a torn write, nor what an earlier epoch
+ * or an earlier owner of the blocks left there, is ever taken for an entry.
+ */
+import { BLOCK_BYTES } from "@holdfast/environment";
+import { STORED_VALUE_BYTES_MAX } from "@holdfast/segment/internal";
+import {
+  KEY_BYTES,
+  KEY_TAIL_BYTES_MAX,
+  LONG_KEY_MARK,
+  type Key,
+  type StructCodec,
+  bytes,
+  crc32c,
+  struct,
+  u32,
+  u64,
+} from "@holdfast/wire-format/internal";
+import { LONG_VALUE, NO_VALUE, packLengths, tailLengthOf, valueLengthOf } from "../keys/item-lengths.ts";
+
+/** "HFJ1", little-endian. */
+export const JOURNAL_MAGIC = 0x314a4648;
+
+/** Bytes of an item beside its value and its key's tail. */
+export const JOURNAL_ITEM_BYTES: number = KEY_BYTES + 8 + 4;
+
+/** Longest transaction with the header of its entry, 32 MiB. */
+export const JOURNAL_ENTRY_BYTES_MAX: number = 32 * 1024 * 1024;
+
+/** Longest entry: a transaction and the rows that log it. Bounds what a replay takes for a length. */
+export const LOGGED_ENTRY_BYTES_MAX: number = 2 * JOURNAL_ENTRY_BYTES_MAX;
+
+/** Bytes of a length that does not fit the word of lengths. */
+const LONG_LENGTH_BYTES = 4;
+
+/** A builder does not keep a larger buffer for smaller entries. */
+const KEPT_BUFFER_BYTES = 4 * 1024 * 1024;
+
+/** The lengths of a tombstone under a short key, as in format 1. */
+const TOMBSTONE = 0xffff_ffff;
+
+const LENGTHS_OFFSET = KEY_BYTES + 8;
+const CUT_OFFSET = 48;
+const PREVIOUS_CUT_OFFSET = 52;
+
+/** The header of an entry. */
+export interface JournalEntryHeader {
+  /** CRC-32C of everything behind it. */
+  readonly checksum: number;
+  /** {@link JOURNAL_MAGIC}. */
+  readonly magic: number;
+  readonly fsid: bigint;
+  /** The member that owns the journal. */
+  readonly rid: bigint;
+  /** From 1. */
+  readonly epoch: bigint;
+  /** From 0 in each epoch. */
+  readonly index: number;
+  /** Bytes of items. */
+  readonly length: number;
+  readonly itemCount: number;
+  /** Checksum of the entry before, 0 for the first. */
+  readonly previous: number;
+  /** The two cuts, then zeros. */
+  readonly reserved: Uint8Array;
+}
+
+/** Layout of the header. */
+export const JournalEntryHeader: StructCodec<JournalEntryHeader> = struct("JournalEntryHeader", {
+  checksum: u32,
+  magic: u32,
+  fsid: u64,
+  rid: u64,
+  epoch: u64,
+  index: u32,
+  length: u32,
+  itemCount: u32,
+  previous: u32,
+  reserved: bytes(16),
+});
+
+/** The header fields that an entry must have at a given position. */
+export interface EntryPlace {
+  readonly fsid: bigint;
+  readonly rid: bigint;
+  readonly epoch: bigint;
+  readonly index: number;
+  readonly previous: number;
+  /** The cut that the items are written under; 0 by default. */
+  readonly cut?: number;
+  /** The cut that the entry before has taken; 0 by default. */
+  readonly previousCut?: number;
+}
+
+/** One valid entry found in a half. */
+export interface FoundEntry {
+  readonly header: JournalEntryHeader;
+  /** Where its items start in the half, in bytes. */
+  readonly itemsOffset: number;
+}
+
+/** What a half of a journal holds. */
+export interface ParsedHalf {
+  /** Epoch of its entries, 0 if it has none. */
+  readonly epoch: bigint;
+  readonly entries: readonly FoundEntry[];
+  /** Blocks that the valid entries take. */
+  readonly usedBlocks: number;
+  /** Block behind the valid entries that holds another entry newer than `sinceEpoch`: proof of damage before it. */
+  readonly strayBlock: number | undefined;
+}
+
+const RESERVED = new Uint8Array(16);
+const HEADER_BYTES = JournalEntryHeader.sizeBytes;
+
+/** Bytes that an item takes in an entry. Without `key`, under a short one. */
+export function itemSizeBytes(value: Uint8Array | undefined, key?: Key): number {
+  const valueBytes = value?.length ?? 0;
+  return fixedBytes(valueBytes) + (key === undefined ? 0 : key.length - KEY_BYTES) + valueBytes;
+}
+
+/** Bytes of an item before its key's tail. */
+function fixedBytes(valueBytes: number): number {
+  return valueBytes < LONG_VALUE ? JOURNAL_ITEM_BYTES : JOURNAL_ITEM_BYTES + LONG_LENGTH_BYTES;
+}
+
+/** Blocks that an entry with so many bytes of items takes. */
+export function entrySizeBlocks(itemsBytes: number): number {
+  return Math.ceil((HEADER_BYTES + itemsBytes) / BLOCK_BYTES);
+}
+
+/** Builds entries, one after another, in a buffer that it keeps. */
+export class EntryBuilder {
+  #bytes: Uint8Array = new Uint8Array(BLOCK_BYTES);
+  #view: DataView = new DataView(this.#bytes.buffer);
+  #end = HEADER_BYTES;
+  #itemCount = 0;
+
+  /** Bytes of the items so far. */
+  get itemsBytes(): number {
+    return this.#end - HEADER_BYTES;
+  }
+
+  /** Begins an entry whose items take `itemsBytes`; what was built before is gone. */
+  begin(itemsBytes: number): void {
+    const sizeBytes = entrySizeBlocks(itemsBytes) * BLOCK_BYTES;
+    if (sizeBytes > this.#bytes.length || this.#bytes.length > KEPT_BUFFER_BYTES) {
+      this.#bytes = new Uint8Array(Math.min(2 * sizeBytes, Math.max(sizeBytes, KEPT_BUFFER_BYTES)));
+      this.#view = new DataView(this.#bytes.buffer);
+    }
+    this.#end = HEADER_BYTES;
+    this.#itemCount = 0;
+  }
+
+  /** Adds an item. */
+  add(key: Key, seq: bigint, value: Uint8Array | undefined): void {
+    const offset = this.#end;
+    this.#bytes.set(key, offset);
+    const tail = offset + fixedBytes(value?.length ?? 0);
+    if (key.length > KEY_BYTES) this.#bytes.copyWithin(tail, offset + KEY_BYTES, offset + key.length);
+    const lengths = packLengths(key, value);
+    this.#view.setBigUint64(offset + KEY_BYTES, seq, true);
+    this.#view.setUint32(offset + LENGTHS_OFFSET, lengths === NO_VALUE ? TOMBSTONE : lengths, true);
+    if (value !== undefined && value.length >= LONG_VALUE)
+      this.#view.setUint32(offset + JOURNAL_ITEM_BYTES, value.length, true);
+    if (value !== undefined) this.#bytes.set(value, tail + tailLengthOf(lengths));
+    this.#end = offset + itemSizeBytes(value, key);
+    this.#itemCount += 1;
+  }
+
+  /** The sealed entry, in whole blocks. The view is valid until the next {@link begin}. */
+  finish(place: EntryPlace): { readonly block: Uint8Array; readonly checksum: number } {
+    const sizeBytes = entrySizeBlocks(this.#end - HEADER_BYTES) * BLOCK_BYTES;
+    const block = this.#bytes.subarray(0, sizeBytes);
+    block.fill(0, this.#end);
+    const length = this.#end - HEADER_BYTES;
+    const header = { magic: JOURNAL_MAGIC, ...place, length, itemCount: this.#itemCount };
+    JournalEntryHeader.write(this.#view, 0, { checksum: 0, ...header, reserved: RESERVED });
+    u32.write(this.#view, CUT_OFFSET, place.cut ?? 0);
+    u32.write(this.#view, PREVIOUS_CUT_OFFSET, place.previousCut ?? 0);
+    const checksum = crc32c(block, 4, this.#end);
+    this.#view.setUint32(0, checksum, true);
+    return { block, checksum };
+  }
+}
+
+/**
+ * Finds the entries of one half: the first says the epoch, each next must follow it; the first that does not ends
+ * the epoch. Never throws, whatever the bytes are.
+ *
+ * Entries are written one at a time, each only when the one before was on stable storage. So an entry of an epoch
+ * after `sinceEpoch` that stands behind the end proves that something before it was whole once: see `strayBlock`.
+ */
+export function parseJournalHalf(
+  half: Uint8Array,
+  owner: { readonly fsid: bigint; readonly rid: bigint },
+  sinceEpoch: bigint,
+): ParsedHalf {
+  const entries: FoundEntry[] = [];
+  let [offset, previous, epoch] = [0, 0, 0n];
+  for (;;) {
+    const header = openEntry(half, offset, owner);
+    if (header === undefined || header.index !== entries.length || header.previous !== previous) break;
+    if (header.epoch === 0n || (entries.length > 0 && header.epoch !== epoch)) break;
+    entries.push({ header, itemsOffset: offset + HEADER_BYTES });
+    previous = header.checksum;
+    epoch = header.epoch;
+    offset += entrySizeBlocks(header.length) * BLOCK_BYTES;
+  }
+  const isOld = entries.length > 0 && epoch <= sinceEpoch;
+  return {
+    epoch,
+    entries,
+    usedBlocks: offset / BLOCK_BYTES,
+    strayBlock: isOld ? undefined : findStray(half, offset, owner, sinceEpoch),
+  };
+}
+
+/** The two cuts in the header of an entry. */
+export function cutsOfEntry({
+  header: { reserved },
+}: FoundEntry): Required<Pick<EntryPlace, "cut" | "previousCut">> {
+  const view = new DataView(reserved.buffer, reserved.byteOffset, reserved.length);
+  return { cut: u32.read(view, 0), previousCut: u32.read(view, PREVIOUS_CUT_OFFSET - CUT_OFFSET) };
+}
+
+/** Calls `visit` for each item of a valid entry, in order; short keys and values are views into `half`. */
+export function visitItems(
+  half: Uint8Array,
+  entry: FoundEntry,
+  visit: (key: Key, seq: bigint, value: Uint8Array | undefined) => void,
+): void {
+  const view = new DataView(half.buffer, half.byteOffset, half.byteLength);
+  let offset = entry.itemsOffset;
+  for (let item = 0; item < entry.header.itemCount; item += 1) {
+    const lengths = lengthsAt(view, offset);
+    const length = valueLengthAt(view, offset, lengths);
+    const start = offset + fixedBytes(length) + tailLengthOf(lengths);
+    const value = length < 0 ? undefined : half.subarray(start, start + length);
+    visit(keyAt(half, offset, lengths), view.getBigUint64(offset + KEY_BYTES, true), value);
+    offset = start + Math.max(0, length);
+  }
+}
+
+/** The keys of an entry that need not be valid, up to the first item that cannot be one. */
+export function plausibleKeysOf(half: Uint8Array, { header, itemsOffset }: FoundEntry): readonly Key[] {
+  const view = new DataView(half.buffer, half.byteOffset, half.byteLength);
+  const keys: Key[] = [];
+  for (let offset = itemsOffset; keys.length < header.itemCount;) {
+    const end = itemEndAt(view, offset, half.length);
+    // No key has the zone 0, and a wiped block has nothing else.
+    if (end === undefined || end > half.length || half[offset] === 0) break;
+    keys.push(Uint8Array.from(keyAt(half, offset, lengthsAt(view, offset))));
+    offset = end;
+  }
+  return keys;
+}
+
+function lengthsAt(view: DataView, itemOffset: number): number {
+  const lengths = view.getUint32(itemOffset + LENGTHS_OFFSET, true);
+  return lengths === TOMBSTONE ? NO_VALUE : lengths;
+}
+
+/** −1 for a tombstone. */
+function valueLengthAt(view: DataView, itemOffset: number, lengths: number): number {
+  const length = valueLengthOf(lengths);
+  return length === LONG_VALUE ? view.getUint32(itemOffset + JOURNAL_ITEM_BYTES, true) : length;
+}
+
+function keyAt(half: Uint8Array, itemOffset: number, lengths: number): Key {
+  const tailBytes = tailLengthOf(lengths);
+  const head = half.subarray(itemOffset, itemOffset + KEY_BYTES);
+  if (tailBytes === 0) return head;
+  const key = new Uint8Array(KEY_BYTES + tailBytes);
+  const tail = itemOffset + fixedBytes(valueLengthOf(lengths));
+  key.set(head);
+  key.set(half.subarray(tail, tail + tailBytes), KEY_BYTES);
+  return key;
+}
+
+/** The header of the entry at `offset`, if that entry is whole and belongs to this journal. */
+export function openEntry(
+  half: Uint8Array,
+  offset: number,
+  owner: { readonly fsid: bigint; readonly rid: bigint },
+): JournalEntryHeader | undefined {
+  if (offset + BLOCK_BYTES > half.length) return undefined;
+  const view = new DataView(half.buffer, half.byteOffset, half.byteLength);
+  if (view.getUint32(offset + 4, true) !== JOURNAL_MAGIC) return undefined;
+  const header = JournalEntryHeader.read(view, offset);
+  const end = offset + HEADER_BYTES + header.length;
+  const isOurs = header.fsid === owner.fsid && header.rid === owner.rid;
+  if (!isOurs || end > half.length || HEADER_BYTES + header.length > LOGGED_ENTRY_BYTES_MAX) return undefined;
+  if (crc32c(half, offset + 4, end) !== header.checksum) return undefined;
+  return itemsFill(view, offset + HEADER_BYTES, end, header.itemCount) ? header : undefined;
+}
+
+function itemsFill(view: DataView, start: number, end: number, itemCount: number): boolean {
+  let offset = start;
+  for (let item = 0; item < itemCount; item += 1) {
+    const next = itemEndAt(view, offset, end);
+    if (next === undefined) return false;
+    offset = next;
+  }
+  return offset === end;
+}
+
+/** Undefined if no item can begin at `offset`. */
+function itemEndAt(view: DataView, offset: number, end: number): number | undefined {
+  if (offset + JOURNAL_ITEM_BYTES > end) return undefined;
+  const lengths = lengthsAt(view, offset);
+  const tailBytes = tailLengthOf(lengths);
+  const tail = offset + fixedBytes(valueLengthOf(lengths));
+  if (tail > end || tailBytes > KEY_TAIL_BYTES_MAX) return undefined;
+  const valueBytes = valueLengthAt(view, offset, lengths);
+  if (valueBytes > STORED_VALUE_BYTES_MAX || valueBytes < valueLengthOf(lengths)) return undefined;
+  if (tailBytes > 0 && view.getUint8(offset + KEY_BYTES - 1) !== LONG_KEY_MARK) return undefined;
+  return tail + tailBytes + Math.max(0, valueBytes);
+}
+
+function findStray(
+  half: Uint8Array,
+  from: number,
+  owner: { readonly fsid: bigint; readonly rid: bigint },
+  sinceEpoch: bigint,
+): number | undefined {
+  for (let offset = from; offset < half.length; offset += BLOCK_BYTES) {
+    const header = openEntry(half, offset, owner);
+    if (header !== undefined && header.epoch > sinceEpoch) return offset / BLOCK_BYTES;
+  }
+  return undefined;
+}

@@ -1,0 +1,290 @@
+/*
+ * A member's journal: a region of two halves that are written alternately, one epoch per half.
+ *
+ * These rules make an acknowledged group survive:
+ *
+ *   1. There is one durable write at a time. The next begins only when the previous one is on stable storage.
+ *   2. A half is reused only when its epoch is recorded, that is, when its items are in segments of a committed manifest.
+ *   3. No write follows a failed one, because it is unknown which of its bytes will reach the device, or when.
+ *   4. A half that had a write sent twice, over two connections, is replaced when its epoch ends. The first attempt may still land:
+ *      harmless within the epoch, but it would overwrite entries of a later one.
+ *
+ * The caller decides when epochs end; the journal never waits for one.
+ */
+import {
+  after,
+  BLOCK_BYTES,
+  type BlockDevice,
+  blockOffset,
+  DeviceError,
+  DONE,
+  invariant,
+  settling,
+} from "@holdfast/environment/internal";
+import { JournalLostError, JournalWriteError } from "../errors/store-errors.ts";
+import {
+  EntryBuilder,
+  JOURNAL_ENTRY_BYTES_MAX,
+  JournalEntryHeader,
+  entrySizeBlocks,
+} from "./journal-format.ts";
+import { JournalHalf, JournalRegion } from "../types/journal-region.ts";
+
+/** Blocks in the smallest useful half: the longest transaction fits whatever else happens. */
+export const JOURNAL_HALF_BLOCKS_MIN: number = 16;
+
+/** Blocks in the greatest half, 64 MiB: a replay holds a half in memory. */
+export const JOURNAL_HALF_BLOCKS_MAX = 16_384;
+
+/** The half of the region where an epoch stands. */
+export function halfOfEpoch(region: JournalRegion, epoch: bigint): JournalHalf {
+  return epoch % 2n === 1n ? region.first : region.second;
+}
+
+/** Bytes of items that one entry can have in this region. */
+export function entryItemsBytesMax(region: JournalRegion): number {
+  const halfBytes = Math.min(region.first.lengthBlocks, region.second.lengthBlocks) * BLOCK_BYTES;
+  return Math.min(JOURNAL_ENTRY_BYTES_MAX, halfBytes) - 64;
+}
+
+/** An entry on the device, as its first block shows it. */
+interface WrittenEntry {
+  readonly epoch: bigint;
+  readonly address: bigint;
+  readonly checksum: number;
+}
+
+/** The journal of one member while it lives. */
+export class Journal {
+  /** Where the next entry is built; `begin` it, `add` its items, then {@link append}. */
+  readonly entry: EntryBuilder = new EntryBuilder();
+  readonly #device: BlockDevice;
+  readonly #fsid: bigint;
+  readonly #rid: bigint;
+  #region: JournalRegion;
+  /** Epochs with a write that was sent twice. */
+  readonly #doubtfulEpochs: Set<bigint> = new Set();
+  readonly #canMove: boolean;
+  #writtenBlocks = 0;
+  #epoch = 1n;
+  #recordedEpoch = 0n;
+  #index = 0;
+  #previous = 0;
+  #usedBlocks = 0;
+  /** Bytes of items in the entries of this epoch. */
+  #itemsBytes = 0;
+  /** Of the halves that have moved. */
+  readonly #capacities: WeakMap<JournalHalf, number> = new WeakMap();
+  #isWriting = false;
+  /** The cut that the newest entry has taken, and its epoch if its header names a lower one. */
+  #newestCut = 0;
+  #renumberedEpoch = 0n;
+  /** The last two entries; the first of them is whole before the second is begun. */
+  #newest: WrittenEntry | undefined;
+  #before: WrittenEntry | undefined;
+  /** Reused by {@link checkBefore}: allocating a buffer would cost more than the read. */
+  readonly #readBack: Uint8Array = new Uint8Array(BLOCK_BYTES);
+
+  /**
+   * A journal that nothing was written to under this rid.
+   *
+   * @throws RangeError when a half is smaller or greater than the limits.
+   */
+  constructor(options: {
+    readonly device: BlockDevice;
+    readonly fsid: bigint;
+    readonly rid: bigint;
+    readonly region: JournalRegion;
+    /** True if a half can be put elsewhere, see {@link moved}. Default false. */
+    readonly canMove?: boolean;
+  }) {
+    for (const { lengthBlocks } of [options.region.first, options.region.second]) {
+      if (lengthBlocks < JOURNAL_HALF_BLOCKS_MIN || lengthBlocks > JOURNAL_HALF_BLOCKS_MAX)
+        throw new RangeError(
+          `half a journal has ${JOURNAL_HALF_BLOCKS_MIN} to ${JOURNAL_HALF_BLOCKS_MAX} blocks, not ${lengthBlocks}`,
+        );
+    }
+    this.#device = options.device;
+    this.#fsid = options.fsid;
+    this.#rid = options.rid;
+    this.#region = options.region;
+    this.#canMove = options.canMove ?? false;
+  }
+
+  /** The epoch that is being written, from 1. */
+  get epoch(): bigint {
+    return this.#epoch;
+  }
+
+  /** Entries of that epoch so far. */
+  get entryCount(): number {
+    return this.#index;
+  }
+
+  /** The last epoch whose items are in a committed manifest; 0 before the first. */
+  get recordedEpoch(): bigint {
+    return this.#recordedEpoch;
+  }
+
+  /** The epoch of the newest entry, if a replay would give that entry a lower cut than it has taken. */
+  get misnumberedEpoch(): bigint | undefined {
+    return this.#renumberedEpoch > this.#recordedEpoch ? this.#renumberedEpoch : undefined;
+  }
+
+  /** Blocks of all entries so far. */
+  get writtenBlocks(): number {
+    return this.#writtenBlocks;
+  }
+
+  /** Where an epoch stands, or would stand. */
+  half(epoch: bigint): JournalHalf {
+    return halfOfEpoch(this.#region, epoch);
+  }
+
+  /** Blocks that the items of an epoch may fill: the length of its half, or less if that half is sparse. */
+  capacityBlocks(epoch: bigint): number {
+    const half = this.half(epoch);
+    return this.#capacities.get(half) ?? half.lengthBlocks;
+  }
+
+  /** Blocks left in the present half. */
+  get freeBlocks(): number {
+    return Math.min(
+      this.half(this.#epoch).lengthBlocks - this.#usedBlocks,
+      this.capacityBlocks(this.#epoch) - Math.ceil(this.#itemsBytes / BLOCK_BYTES),
+    );
+  }
+
+  /** True if the entries of this epoch leave most of their blocks empty. */
+  get hasShortEntries(): boolean {
+    return 2 * this.#itemsBytes < this.#usedBlocks * BLOCK_BYTES;
+  }
+
+  /** An eighth of the present half's capacity, in blocks: when less is left it is time to record the epoch. */
+  get reserveBlocks(): number {
+    return this.capacityBlocks(this.#epoch) / 8;
+  }
+
+  /** True when less than {@link reserveBlocks} are left. */
+  get isNearlyFull(): boolean {
+    return this.freeBlocks < this.reserveBlocks;
+  }
+
+  /** True if an entry with so many bytes of items fits the present half and leaves `reserveBlocks` of it free. */
+  hasRoom(itemsBytes: number, reserveBlocks = 0): boolean {
+    return entrySizeBlocks(itemsBytes) + reserveBlocks <= this.freeBlocks;
+  }
+
+  /**
+   * Writes the entry that was built; resolves when it is on stable storage. The result is {@link DONE} if the device has blocked.
+   *
+   * @param visible - Called earlier, when a replay would find the entry, if the device can tell.
+   * @param cut - The newest cut that the member knows.
+   * @throws {@link JournalWriteError} `ERR_HOLDFAST_JOURNAL_WRITE`: the outcome is unknown and nothing may follow.
+   */
+  append(visible?: () => void, cut = 0): Promise<void> {
+    invariant(!this.#isWriting, "one journal entry is written at a time, and none after a failed one");
+    const { block, checksum } = this.entry.finish({
+      fsid: this.#fsid,
+      rid: this.#rid,
+      epoch: this.#epoch,
+      index: this.#index,
+      previous: this.#previous,
+      cut,
+      previousCut: this.#newestCut,
+    });
+    const address = halfOfEpoch(this.#region, this.#epoch).start + BigInt(this.#usedBlocks);
+    const lengthBlocks = block.length / BLOCK_BYTES;
+    const { itemsBytes } = this.entry;
+    invariant(lengthBlocks <= this.freeBlocks, "a journal entry stays within its half");
+    this.#isWriting = true;
+    this.#before = this.#newest;
+    this.#newest = { epoch: this.#epoch, address, checksum };
+    const epoch = this.#epoch;
+    const repeated = this.#canMove ? (): void => void this.#doubtfulEpochs.add(epoch) : undefined;
+    const appended = (): void => {
+      this.#isWriting = false;
+      this.#usedBlocks += lengthBlocks;
+      this.#itemsBytes += itemsBytes;
+      this.#writtenBlocks += lengthBlocks;
+      this.#index += 1;
+      this.#previous = checksum;
+      this.#newestCut = cut;
+      this.#renumberedEpoch = 0n;
+    };
+    const written = this.#device.write(blockOffset(address), block, { isDurable: true, repeated, visible });
+    return after(written, appended, (cause) => {
+      throw new JournalWriteError(epoch, address, { cause });
+    });
+  }
+
+  /** The entry that was just written takes this cut. The next entry says so (U2). */
+  renumber(cut: number): void {
+    if (cut === this.#newestCut) return;
+    this.#newestCut = cut;
+    this.#renumberedEpoch = this.#epoch;
+  }
+
+  /**
+   * Verifies that the second newest entry is still on the device. If an older copy of the volume was written over it, a replay would end
+   * there and miss all later entries.
+   *
+   * @throws {@link JournalLostError} `ERR_HOLDFAST_JOURNAL_LOST`.
+   */
+  checkBefore(): Promise<void> {
+    // A recorded epoch is in segments, and its half may have been reused or returned.
+    if (this.#before === undefined || this.#before.epoch <= this.#recordedEpoch) return DONE;
+    const { epoch, address, checksum } = this.#before;
+    const block = this.#readBack;
+    const compare = (): void => {
+      const found = JournalEntryHeader.decode(block.subarray(0, JournalEntryHeader.sizeBytes)).checksum;
+      if (found !== checksum) throw new JournalLostError(epoch, address);
+    };
+    return settling(() => after(this.#device.read(blockOffset(address), block), compare, unlessOfDevice));
+  }
+
+  /** Turns to the other half, under the next epoch; the epoch that stood there must be recorded. */
+  rotate(): void {
+    invariant(!this.#isWriting, "the journal does not turn while an entry is written");
+    invariant(this.#recordedEpoch === this.#epoch - 1n, "a half is reused only when its epoch is recorded");
+    this.#epoch += 1n;
+    this.#index = 0;
+    this.#previous = 0;
+    this.#usedBlocks = 0;
+    this.#itemsBytes = 0;
+  }
+
+  /** The half of an epoch if it must not be written again. */
+  doubtfulHalf(epoch: bigint): JournalHalf | undefined {
+    return this.#doubtfulEpochs.has(epoch) ? halfOfEpoch(this.#region, epoch) : undefined;
+  }
+
+  /**
+   * Records a new place or length for the half of `epoch`. That half must hold no entry that is still needed.
+   *
+   * @param capacityBlocks - Less than its length makes it sparse.
+   */
+  moved(epoch: bigint, half: JournalHalf, capacityBlocks: number = half.lengthBlocks): void {
+    const isOver = epoch === this.#recordedEpoch + 1n && epoch < this.#epoch;
+    const isUnused = this.#recordedEpoch === this.#epoch - 1n && this.#usedBlocks === 0;
+    invariant(!this.#isWriting || isOver, "a half that is written to stays where it is");
+    invariant(isOver || isUnused, "a half moves before it is reused");
+    this.#doubtfulEpochs.delete(epoch);
+    this.#capacities.set(half, Math.min(capacityBlocks, half.lengthBlocks));
+    if (this.#before?.epoch === epoch) this.#before = undefined;
+    if (this.#newest?.epoch === epoch) this.#newest = undefined;
+    const { first, second } = this.#region;
+    this.#region = epoch % 2n === 1n ? { first: half, second } : { first, second: half };
+  }
+
+  /** Takes note that the items of `epoch` are in a committed manifest. */
+  recorded(epoch: bigint): void {
+    invariant(epoch === this.#recordedEpoch + 1n && epoch < this.#epoch, "epochs are recorded in order");
+    this.#recordedEpoch = epoch;
+  }
+}
+
+/** A device that cannot be read now says nothing of what it holds. */
+function unlessOfDevice(error: unknown): void {
+  if (!(error instanceof DeviceError)) throw error;
+}

@@ -1,0 +1,167 @@
+/*
+ * Recovers the acknowledged writes of a dead member: all items of its unrecorded epochs.
+ *
+ * These may include a group that was written but not acknowledged, which is harmless. A torn last entry is left out, and reported:
+ * it may as well be an acknowledged one that is damaged. A missing epoch or
+ * entry whose existence later ones prove is an error: treating it as the end of the journal would silently lose acknowledged writes.
+ */
+import { BLOCK_BYTES, type BlockDevice, MIB, blockOffset } from "@holdfast/environment/internal";
+import { STORED_VALUE_BYTES_MAX } from "@holdfast/segment/internal";
+import type { Key } from "@holdfast/wire-format";
+import { readBrokenEntry } from "../damage/broken-entry.ts";
+import { JournalDamagedError } from "../errors/store-errors.ts";
+import { ItemTable } from "../memtable/item-table.ts";
+import { halfOfEpoch, JOURNAL_HALF_BLOCKS_MAX } from "./journal.ts";
+import type { JournalHalf, JournalRegion } from "../types/journal-region.ts";
+import { cutsOfEntry, type ParsedHalf, parseJournalHalf, visitItems } from "./journal-format.ts";
+
+/** Bytes of one read of a replay. */
+const READ_BYTES: number = MIB;
+
+/** The journal to replay, and the epoch to start after. */
+export interface JournalReplay {
+  readonly device: BlockDevice;
+  readonly fsid: bigint;
+  /** The dead member. */
+  readonly rid: bigint;
+  readonly region: JournalRegion;
+  /** Last epoch that the committed state has; only later ones are replayed. */
+  readonly sinceEpoch: bigint;
+}
+
+/** The unrecorded contents of a journal. */
+export interface ReplayedJournal {
+  /** The newest epoch found; `sinceEpoch` if none is newer. Record the segments under it. */
+  readonly lastEpoch: bigint;
+  /** The replayed entries of `lastEpoch`; undefined for a damaged journal. */
+  readonly entryCount?: number | undefined;
+  /** The items, newest version of each key in each cut, ready to be written as segments in key order. */
+  readonly table: ItemTable;
+  /** The entry behind the last valid one, if a trace of it is left: its first block, and the keys that can be read. */
+  readonly cutOff?: { readonly block: bigint; readonly keys: readonly Key[] } | undefined;
+}
+
+/** The place behind the valid entries of an epoch. */
+interface EpochEnd {
+  readonly half: JournalHalf;
+  readonly bytes: Uint8Array;
+  readonly epoch: bigint;
+  readonly endBlock: number;
+}
+
+/**
+ * Reads a journal. Changes nothing, so it can be repeated.
+ *
+ * @throws {@link JournalDamagedError} `ERR_HOLDFAST_JOURNAL_DAMAGED` when an acknowledged entry is missing.
+ * @throws {@link DeviceError} `ERR_HOLDFAST_DEVICE_READ` when the device cannot be read.
+ */
+export async function replayJournal(replay: JournalReplay): Promise<ReplayedJournal> {
+  const { unrecorded, others } = await openHalves(replay);
+  const lastEpoch = unrecorded.at(-1)?.parsed.epoch ?? replay.sinceEpoch;
+  const epoch = lastEpoch + 1n;
+  const next = others.filter(({ half }) => half === halfOfEpoch(replay.region, epoch));
+  const ends = [...unrecorded.slice(-1).map(endOf), ...next.map((half) => ({ ...half, epoch, endBlock: 0 }))];
+  const entryCount = unrecorded.at(-1)?.parsed.entries.length ?? 0;
+  return { lastEpoch, entryCount, table: tableOf(unrecorded), cutOff: cutOffIn(replay, ends) };
+}
+
+/** Reads a journal, and builds no table. @throws as {@link replayJournal}. */
+export async function verifyJournal(replay: JournalReplay): Promise<void> {
+  await openHalves(replay);
+}
+
+/** The first broken entry that stands at one of these ends. */
+export function cutOffIn({ fsid, rid }: JournalReplay, ends: readonly EpochEnd[]): ReplayedJournal["cutOff"] {
+  for (const { half, bytes, epoch, endBlock } of ends) {
+    const entry = readBrokenEntry(bytes.subarray(endBlock * BLOCK_BYTES), { fsid, rid, epoch });
+    if (entry !== undefined) return { block: half.start + BigInt(endBlock), keys: entry.keys };
+  }
+  return undefined;
+}
+
+/** The bytes of one half. */
+export async function readHalf(device: BlockDevice, half: JournalHalf): Promise<Uint8Array> {
+  if (half.lengthBlocks > JOURNAL_HALF_BLOCKS_MAX)
+    throw new RangeError(`half a journal has at most ${JOURNAL_HALF_BLOCKS_MAX} blocks`);
+  const bytes = new Uint8Array(half.lengthBlocks * BLOCK_BYTES);
+  for (let offset = 0; offset < bytes.length; offset += READ_BYTES) {
+    const into = bytes.subarray(offset, Math.min(bytes.length, offset + READ_BYTES));
+    await device.read(blockOffset(half.start) + BigInt(offset), into);
+  }
+  return bytes;
+}
+
+async function openHalves(
+  replay: JournalReplay,
+): Promise<Readonly<Record<"unrecorded" | "others", readonly OpenedHalf[]>>> {
+  const { region, sinceEpoch } = replay;
+  const halves = await Promise.all([openHalf(replay, region.first), openHalf(replay, region.second)]);
+  const unrecorded = halves
+    .filter(({ parsed }) => parsed.epoch > sinceEpoch)
+    .sort((a, b) => (a.parsed.epoch < b.parsed.epoch ? -1 : 1));
+  let lastEpoch = sinceEpoch;
+  for (const { half, parsed } of unrecorded) {
+    if (parsed.epoch !== lastEpoch + 1n)
+      throw new JournalDamagedError(
+        `epoch ${lastEpoch + 1n} is missing`,
+        parsed.epoch,
+        half.start,
+        replay.device.url,
+      );
+    lastEpoch = parsed.epoch;
+  }
+  const [older, newer] = unrecorded;
+  if (older !== undefined && newer !== undefined && cutOffIn(replay, [endOf(older)]) !== undefined) {
+    // The first read may have raced the write of that entry. This one follows the start of the next epoch, so it cannot.
+    const again = await openHalf(replay, older.half);
+    const { epoch } = older.parsed;
+    const block = again.parsed.epoch === epoch ? cutOffIn(replay, [endOf(again)])?.block : undefined;
+    const what = `the last entry of epoch ${epoch} is not valid, but the next epoch has begun`;
+    if (block !== undefined) throw new JournalDamagedError(what, epoch, block, replay.device.url);
+    if (again.parsed.epoch === epoch) unrecorded[0] = again;
+  }
+  return { unrecorded, others: halves.filter(({ parsed }) => parsed.epoch <= sinceEpoch) };
+}
+
+function endOf({ half, bytes, parsed }: OpenedHalf): EpochEnd {
+  return { half, bytes, epoch: parsed.epoch, endBlock: parsed.usedBlocks };
+}
+
+function tableOf(halves: readonly OpenedHalf[]): ItemTable {
+  const table = new ItemTable(STORED_VALUE_BYTES_MAX);
+  const entries = halves.flatMap(({ bytes, parsed }) =>
+    parsed.entries.map((entry) => ({ bytes, entry, ...cutsOfEntry(entry) })),
+  );
+  entries.forEach(({ bytes, entry, cut }, index) => {
+    // U2: the next entry knows the outcome of this one's check.
+    table.enterCut(Math.max(table.cut, cut, entries[index + 1]?.previousCut ?? 0));
+    visitItems(bytes, entry, (key, seq, value) => putNewest(table, key, seq, value));
+  });
+  return table;
+}
+
+interface OpenedHalf {
+  readonly half: JournalHalf;
+  readonly bytes: Uint8Array;
+  readonly parsed: ParsedHalf;
+}
+
+async function openHalf(replay: JournalReplay, half: JournalHalf): Promise<OpenedHalf> {
+  const bytes = await readHalf(replay.device, half);
+  const parsed = parseJournalHalf(bytes, replay, replay.sinceEpoch);
+  if (parsed.strayBlock !== undefined) {
+    throw new JournalDamagedError(
+      `an entry at block ${parsed.usedBlocks} of a half is not valid, but a later one is`,
+      parsed.epoch,
+      half.start + BigInt(parsed.usedBlocks),
+      replay.device.url,
+    );
+  }
+  return { half, bytes, parsed };
+}
+
+/** Newest `seq` wins; of equal ones, which have the same lock grant, the later. Rows with cuts have only the order of the journal. */
+export function putNewest(table: ItemTable, key: Key, seq: bigint, value: Uint8Array | undefined): void {
+  const row = table.find(key);
+  if (row < 0 || table.cut > 0 || table.seqAt(row) <= seq) table.put(key, seq, value);
+}

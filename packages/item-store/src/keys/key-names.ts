@@ -1,0 +1,20 @@
+/* Keys and ranges as strings, for maps and sets. */
+import type { Key, KeyRange } from "@holdfast/wire-format/internal";
+import { familyNameOf, LOCK_PREFIX_BYTES, runOf } from "./lock-ranges.ts";
+
+/** Names the lock range in which a range begins. No key has such a name. */
+export function rangeName({ start }: Pick<KeyRange, "start">): string {
+  return keyName(start.subarray(0, LOCK_PREFIX_BYTES));
+}
+
+/** A key as text that can key a map. */
+export function keyName(key: Key): string {
+  // `apply` takes any array-like of numbers, and is several times as fast as a spread.
+  return String.fromCharCode.apply(undefined, key as unknown as number[]);
+}
+
+/** The {@link rangeName} of each lock range that shares a key with `range`. */
+export function rangeNames(range: KeyRange): readonly string[] {
+  const [family, { first, last }] = [familyNameOf(range.start), runOf(range)];
+  return Array.from({ length: last - first + 1 }, (_, index) => family + String.fromCharCode(first + index));
+}

@@ -1,0 +1,380 @@
+/*
+ * A table of items in memory: the memtable, and each generation of the read cache.
+ *
+ * Rows stand in typed arrays, values in an arena of chunks, both only ever appended to: writing a key again makes
+ * a new row and the old one stays what it was. That makes a snapshot of the table one number (its row count) and
+ * makes every view that was handed out stay true. An open-addressing hash (linear probing, at most half full)
+ * finds the newest row of a key. About 60 bytes per row beside the value; nothing is allocated per item except
+ * when an array grows.
+ *
+ * A row holds the head of its key. A long key also stands whole in the arena, directly before its value.
+ */
+import { integerIn } from "@holdfast/environment/internal";
+import { compareKeysAt, type ItemPosition, seqOfCuts } from "@holdfast/segment/internal";
+import { checkKey, KEY_BYTES, type Key, type KeyRange } from "@holdfast/wire-format/internal";
+import { Arena, offsetOf } from "./arena.ts";
+import { LONG_VALUE, NO_VALUE, packLengths, tailLengthOf, valueLengthOf } from "../keys/item-lengths.ts";
+import { ROW_STRIDE_BYTES, RowOrder } from "./row-order.ts";
+import { TableCursor } from "./table-cursor.ts";
+import { inOrderOf, type Layer, TableLayers } from "./table-layers.ts";
+import { ITEM_VALUE_BYTES_MAX } from "../types/operation.ts";
+
+/** Bytes that a row takes beside its value: key, seq, place and length of the value, hash, two slots. */
+export const ROW_BYTES: number = KEY_BYTES + 8 + 4 + 4 + 4 + 8;
+
+const ROWS_FIRST = 16;
+
+/** Behind key and seq stand the value's place in the arena, the lengths and the hash, so that a lookup finds them in one cache line or two. */
+const ROW_PLACE = KEY_BYTES + 8;
+const ROW_LENGTHS = ROW_PLACE + 8;
+const ROW_HASH = ROW_LENGTHS + 4;
+
+/** Items by key, the newest version of each found by hash, all in order on request. */
+export class ItemTable {
+  #count = 0;
+  #rows: Uint8Array = new Uint8Array(ROWS_FIRST * ROW_STRIDE_BYTES);
+  #rowsView: DataView = new DataView(this.#rows.buffer);
+  /** The bits that number the slots hold the newest row + 1; the others hold those of its hash. 0 is free. */
+  #slots: Int32Array = new Int32Array(2 * ROWS_FIRST);
+  readonly #arena: Arena = new Arena();
+  #tailBytes = 0;
+  #longestValueBytes = 0;
+  #valueBytes = 0;
+  #tombstoneCount = 0;
+  readonly #order: RowOrder = new RowOrder();
+  readonly #layers: TableLayers = new TableLayers();
+  #firstCut = 0;
+  #cut = 0;
+  /** What new rows carry in place of their seq; undefined under cut 0. */
+  #cutSeq: bigint | undefined;
+
+  readonly #valueBytesMax: number;
+
+  /** @param valueBytesMax - Bytes of the longest value. */
+  constructor(valueBytesMax: number = ITEM_VALUE_BYTES_MAX) {
+    this.#valueBytesMax = valueBytesMax;
+  }
+
+  /** The cut of new rows. Unless it is 0, all rows carry their cuts in place of a seq. */
+  get cut(): number {
+    return this.#cut;
+  }
+
+  /** The rows that a later cut has replaced, oldest first. */
+  get layers(): readonly Layer[] {
+    return this.#layers.list;
+  }
+
+  /** True if a row was written under a lower cut. */
+  hasRowsBefore(cut: number): boolean {
+    return this.#count > 0 && this.#firstCut < cut;
+  }
+
+  /** Gives later rows this cut. @throws RangeError when it is lower than the present one. */
+  enterCut(cut: number): void {
+    if (cut === this.#cut) return;
+    integerIn(this.#cut, 0xffff_ffff)("cut", cut);
+    if (this.#count === 0) this.#firstCut = cut;
+    if (this.#cut === 0)
+      for (let row = 0; row < this.#count; row += 1)
+        this.#rowsView.setBigUint64(row * ROW_STRIDE_BYTES + KEY_BYTES, 0n);
+    this.#cut = cut;
+    this.#cutSeq = seqOfCuts({ cut, since: cut });
+    this.#layers.beginCut(this.#count);
+  }
+
+  /** Rows written, older versions of a key included. */
+  get rowCount(): number {
+    return this.#count;
+  }
+
+  /** Bytes that rows and values take. */
+  get sizeBytes(): number {
+    return this.#count * ROW_BYTES + this.#arena.sizeBytes;
+  }
+
+  /** Bytes of values in all rows, without what the arena has ready. */
+  get valueBytes(): number {
+    return this.#valueBytes;
+  }
+
+  /** Bytes of the tails of long keys in all rows. */
+  get tailBytes(): number {
+    return this.#tailBytes;
+  }
+
+  /** Bytes of the longest value. */
+  get longestValueBytes(): number {
+    return this.#longestValueBytes;
+  }
+
+  /** Rows without a value. */
+  get tombstoneCount(): number {
+    return this.#tombstoneCount;
+  }
+
+  /**
+   * Writes an item: a new row, newest of its key.
+   *
+   * @param value - Within the table's limit, copied; undefined for a tombstone.
+   * @param hash - The key's {@link hashKey}, if the caller has it.
+   * @throws RangeError when the value is longer.
+   */
+  put(key: Key, seq: bigint, value: Uint8Array | undefined, hash: number = hashKey(key)): void {
+    if (value !== undefined && value.length > this.#valueBytesMax)
+      throw new RangeError(`a value has at most ${this.#valueBytesMax} bytes, not ${value.length}`);
+    if (key.length !== KEY_BYTES) checkKey("key", key);
+    if (2 * this.#count === this.#slots.length) this.#grow();
+    const row = this.#count;
+    const rows = this.#rows;
+    const offset = row * ROW_STRIDE_BYTES;
+    if (key.length === KEY_BYTES) rows.set(key, offset);
+    else for (let index = 0; index < KEY_BYTES; index += 1) rows[offset + index] = key[index] as number;
+    this.#rowsView.setBigUint64(offset + KEY_BYTES, this.#cutSeq ?? seq, true);
+    this.#rowsView.setInt32(offset + ROW_HASH, hash, true);
+    const lengths = packLengths(key, value);
+    this.#rowsView.setUint32(offset + ROW_LENGTHS, lengths, true);
+    if (lengths !== NO_VALUE) this.#rowsView.setFloat64(offset + ROW_PLACE, this.#store(key, value), true);
+    if (value === undefined) this.#tombstoneCount += 1;
+    const slot = this.#slotOf(key, hash);
+    if (this.#cut > this.#firstCut) this.#keepReplaced(this.#rowIn(slot), row);
+    this.#slots[slot] = (hash & -this.#slots.length) | (row + 1);
+    this.#count = row + 1;
+  }
+
+  /**
+   * The newest row of `key`, −1 if there is none.
+   *
+   * @param hash - Its {@link hashKey}, so that a lookup in several tables computes it once.
+   */
+  find(key: Key, hash: number = hashKey(key)): number {
+    return this.#rowIn(this.#slotOf(key, hash));
+  }
+
+  /** The key of a row, as a view that stays valid. */
+  keyAt(row: number): Key {
+    const length = this.lengthAt(row);
+    if (length > KEY_BYTES) {
+      const place = this.#placeAt(row);
+      return this.#arena.chunkOf(place).subarray(offsetOf(place) - length, offsetOf(place));
+    }
+    return this.#rows.subarray(row * ROW_STRIDE_BYTES, row * ROW_STRIDE_BYTES + KEY_BYTES);
+  }
+
+  /** The `seq` of a row. */
+  seqAt(row: number): bigint {
+    return this.#rowsView.getBigUint64(row * ROW_STRIDE_BYTES + KEY_BYTES, true);
+  }
+
+  /** The same as a number, for a `seq` below 2^53. It allocates nothing. */
+  smallSeqAt(row: number): number {
+    const offset = row * ROW_STRIDE_BYTES + KEY_BYTES;
+    return this.#rowsView.getUint32(offset, true) + this.#rowsView.getUint32(offset + 4, true) * 2 ** 32;
+  }
+
+  /** The value of a row, as a view that stays valid; undefined for a tombstone. */
+  valueAt(row: number): Uint8Array | undefined {
+    const length = this.#valueLengthAt(row);
+    if (length < 0) return undefined;
+    const place = this.#placeAt(row);
+    return this.#arena.chunkOf(place).subarray(offsetOf(place), offsetOf(place) + length);
+  }
+
+  /** Points `position` at a row. */
+  locate(row: number, position: ItemPosition): void {
+    position.isLasting = true;
+    position.row = this.#rowsView;
+    position.rowOffset = row * ROW_STRIDE_BYTES;
+    const lengths = this.#lengthsAt(row);
+    position.valueLength = this.#valueLengthAt(row);
+    position.tailLength = tailLengthOf(lengths);
+    if (lengths === NO_VALUE) return;
+    const place = this.#placeAt(row);
+    position.values = this.#arena.viewOf(place);
+    position.valueOffset = offsetOf(place);
+    position.tails = position.values;
+    position.tailOffset = position.valueOffset - position.tailLength;
+  }
+
+  /** Bytes in the key of a row. */
+  lengthAt(row: number): number {
+    return KEY_BYTES + tailLengthOf(this.#lengthsAt(row));
+  }
+
+  /** Four bytes of a row's key, big-endian, with zeros behind its end. `offset` is a multiple of 4. */
+  wordAt(row: number, offset: number): number {
+    if (offset < KEY_BYTES) return this.#rowsView.getUint32(row * ROW_STRIDE_BYTES + offset);
+    const leftBytes = this.lengthAt(row) - offset;
+    if (leftBytes <= 0) return 0;
+    const place = this.#placeAt(row);
+    const view = this.#arena.viewOf(place);
+    if (leftBytes >= 4) return view.getUint32(offsetOf(place) - leftBytes);
+    return (view.getUint32(offsetOf(place) - 4) << (8 * (4 - leftBytes))) >>> 0;
+  }
+
+  /** Order of two rows; of equal keys the newer row comes first. */
+  compare(a: number, b: number): number {
+    const rows = this.#rowsView;
+    return (
+      compareKeysAt(rows, a * ROW_STRIDE_BYTES, rows, b * ROW_STRIDE_BYTES, 0) ||
+      this.compareTails(a, b) ||
+      b - a
+    );
+  }
+
+  /** Order of the keys of two rows whose heads are equal. */
+  compareTails(a: number, b: number): number {
+    const sharedBytes = Math.min(this.lengthAt(a), this.lengthAt(b));
+    for (let offset = KEY_BYTES; offset < sharedBytes; offset += 4) {
+      const order = this.wordAt(a, offset) - this.wordAt(b, offset);
+      if (order !== 0) return order;
+    }
+    return this.lengthAt(a) - this.lengthAt(b);
+  }
+
+  /** True if a row's key lies in `range`. */
+  hasIn(range: KeyRange): boolean {
+    return this.cursor(range, false).nextSync();
+  }
+
+  /**
+   * A cursor over the items of `range` as they are now: later writes do not show in it. Costs the sorting of the
+   * rows that were written since the last cursor.
+   */
+  cursor(range: KeyRange, isReverse: boolean): TableCursor {
+    return new TableCursor(this, this.#order.runs(this, this.#count), this.#rowsView, range, isReverse);
+  }
+
+  /** Makes cursors, at any later time, over the items as they are now. */
+  snapshot(): (range: KeyRange, isReverse: boolean) => TableCursor {
+    const [runs, rows] = [this.#order.runs(this, this.#count), this.#rowsView];
+    return (range, isReverse) => new TableCursor(this, runs, rows, range, isReverse);
+  }
+
+  /** The same as {@link cursor} for the whole table, or for one of its {@link layers}, in one run, for writing it out. */
+  wholeCursor(range: KeyRange, layer?: Layer): TableCursor {
+    const run = this.#order.settle(this, this.#count);
+    return new TableCursor(
+      this,
+      [layer === undefined ? run : inOrderOf(run, layer)],
+      this.#rowsView,
+      range,
+      false,
+    );
+  }
+
+  /** Sorts the rows in short steps with `pause` between them. A cursor that is made afterwards costs no sorting. */
+  sort(pause: () => Promise<void>): Promise<void> {
+    return this.#order.prepare(this, this.#count, pause);
+  }
+
+  #keepReplaced(older: number, newer: number): void {
+    if (older < 0) return;
+    const lengths = this.#lengthsAt(older);
+    this.#layers.replaced(older, newer, tailLengthOf(lengths) + Math.max(0, this.#valueLengthAt(older)));
+  }
+
+  /** −1 for a tombstone. A value too long for the word of lengths has a chunk of its own, and ends with it. */
+  #valueLengthAt(row: number): number {
+    const length = valueLengthOf(row < 0 ? NO_VALUE : this.#lengthsAt(row));
+    if (length !== LONG_VALUE) return length;
+    const place = this.#placeAt(row);
+    return this.#arena.chunkOf(place).length - offsetOf(place);
+  }
+
+  #placeAt(row: number): number {
+    return this.#rowsView.getFloat64(row * ROW_STRIDE_BYTES + ROW_PLACE, true);
+  }
+
+  #lengthsAt(row: number): number {
+    return this.#rowsView.getUint32(row * ROW_STRIDE_BYTES + ROW_LENGTHS, true);
+  }
+
+  /** −1 for a free slot. */
+  #rowIn(slot: number): number {
+    return ((this.#slots[slot] as number) & (this.#slots.length - 1)) - 1;
+  }
+
+  #slotOf(key: Key, hash: number): number {
+    const slots = this.#slots;
+    const mask = slots.length - 1;
+    let slot = hash & mask;
+    for (;;) {
+      const entry = slots[slot] as number;
+      if (entry === 0 || (((entry ^ hash) & ~mask) === 0 && this.#isKeyOf((entry & mask) - 1, key)))
+        return slot;
+      slot = (slot + 1) & mask;
+    }
+  }
+
+  #isKeyOf(row: number, key: Key): boolean {
+    if (this.lengthAt(row) !== key.length) return false;
+    if (key.length === KEY_BYTES) return standsAt(this.#rows, row * ROW_STRIDE_BYTES, key);
+    const place = this.#placeAt(row);
+    return standsAt(this.#arena.chunkOf(place), offsetOf(place) - key.length, key);
+  }
+
+  /** Returns the place behind the key, where the value begins. */
+  #store(key: Key, value: Uint8Array | undefined): number {
+    const keyBytes = key.length === KEY_BYTES ? 0 : key.length;
+    const valueBytes = value?.length ?? 0;
+    const place = this.#arena.reserve(keyBytes + valueBytes);
+    const chunk = this.#arena.chunkOf(place);
+    if (keyBytes > 0) chunk.set(key, offsetOf(place));
+    if (value !== undefined) chunk.set(value, offsetOf(place) + keyBytes);
+    this.#tailBytes += key.length - KEY_BYTES;
+    this.#valueBytes += valueBytes;
+    if (valueBytes > this.#longestValueBytes) this.#longestValueBytes = valueBytes;
+    return place + keyBytes;
+  }
+
+  #grow(): void {
+    const capacity = this.#slots.length;
+    const rows = new Uint8Array(capacity * ROW_STRIDE_BYTES);
+    rows.set(this.#rows);
+    this.#rows = rows;
+    this.#rowsView = new DataView(rows.buffer);
+    const slots = new Int32Array(2 * capacity);
+    const mask = slots.length - 1;
+    for (let former = 0; former < capacity; former += 1) {
+      const row = this.#rowIn(former);
+      if (row < 0) continue;
+      const hash = this.#rowsView.getInt32(row * ROW_STRIDE_BYTES + ROW_HASH, true);
+      let slot = hash & mask;
+      while (slots[slot] !== 0) slot = (slot + 1) & mask;
+      slots[slot] = (hash & ~mask) | (row + 1);
+    }
+    this.#slots = slots;
+  }
+}
+
+function standsAt(bytes: Uint8Array, offset: number, key: Key): boolean {
+  for (let index = key.length - 1; index >= 0; index -= 1)
+    if (bytes[offset + index] !== key[index]) return false;
+  return true;
+}
+
+/** Hash of a key in every table: four bytes a step, mixed as MurmurHash3 (Appleby, public domain) does. */
+export function hashKey(key: Key): number {
+  let hash = 0;
+  const { length } = key;
+  for (let next = 0; next < length; next += 4) {
+    // The last word of a long key may overlap the one before it.
+    const index = Math.min(next, length - 4);
+    const word =
+      (key[index] as number) |
+      ((key[index + 1] as number) << 8) |
+      ((key[index + 2] as number) << 16) |
+      ((key[index + 3] as number) << 24);
+    const mixed = Math.imul(word, 0xcc9e2d51);
+    hash ^= Math.imul((mixed << 15) | (mixed >>> 17), 0x1b873593);
+    hash = (Math.imul((hash << 13) | (hash >>> 19), 5) + 0xe6546b64) | 0;
+  }
+  hash ^= length;
+  hash = Math.imul(hash ^ (hash >>> 16), 0x85ebca6b);
+  hash = Math.imul(hash ^ (hash >>> 13), 0xc2b2ae35);
+  return hash ^ (hash >>> 16);
+}
+
+/** Makes cursors over the rows that a table had at a moment. */
+export type MomentTable = ReturnType<ItemTable["snapshot"]>;

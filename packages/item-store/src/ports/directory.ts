@@ -1,0 +1,43 @@
+/*
+ * The port through which a catalog finds and changes datasets. The catalog has checked all arguments.
+ */
+import type {
+  CreateDatasetOptions,
+  DatasetInfo,
+  DatasetInfosOptions,
+  DatasetProperties,
+  DestroyDatasetOptions,
+  RenameDatasetOptions,
+} from "../types/datasets.ts";
+
+/** The dataset of a handle. The name is for messages. */
+export type OpenedDataset = Pick<DatasetInfo, "id" | "name">;
+
+/** Knows the datasets of a volume. */
+export interface DatasetDirectory {
+  /** The dataset of a name or a number. */
+  find(which: string | bigint, signal: AbortSignal | undefined): Promise<DatasetInfo | undefined>;
+  /** The datasets in any order; none if `under` is unknown. */
+  list(options: DatasetInfosOptions): Promise<readonly DatasetInfo[]>;
+  /** Resolves with the number of the new dataset. */
+  create(name: string, options: CreateDatasetOptions): Promise<bigint>;
+  /** @throws if this directory cannot change datasets. */
+  editor(): DatasetEditor;
+}
+
+/** Changes existing datasets. */
+export interface DatasetEditor {
+  rename(
+    names: { readonly name: string; readonly newName: string },
+    options: RenameDatasetOptions,
+  ): Promise<void>;
+  /** Refuses if the name no longer leads to the number. */
+  destroy(dataset: OpenedDataset, options: DestroyDatasetOptions): Promise<void>;
+  setProperties(
+    dataset: OpenedDataset,
+    properties: DatasetProperties,
+    signal: AbortSignal | undefined,
+  ): Promise<void>;
+  promote(dataset: OpenedDataset, signal: AbortSignal | undefined): Promise<void>;
+  allocateIds(dataset: OpenedDataset, count: number, signal: AbortSignal | undefined): Promise<bigint>;
+}

@@ -1,0 +1,63 @@
+/* How a server has the store of its member execute the operations of other members. */
+import type { Shipment, ShipmentResult } from "./served-messages.ts";
+import type { Slot } from "./slots.ts";
+import type { LogSpan, PlacedRow } from "../types/watch.ts";
+import type { FollowReply, FollowRequest, LookReply, LookRequest } from "./follow-messages.ts";
+
+/** The member for which an operation is executed. */
+export interface OperationCaller {
+  readonly rid: bigint;
+  /** The term of the server that took the operation. */
+  readonly term: bigint;
+  /** Aborts when the member is gone or the reign is over. */
+  readonly signal: AbortSignal;
+  /** Resolves if the server had no successor at the time of the call. */
+  readonly confirmReign: () => Promise<void>;
+  /** Told of an error for which an operation is declined. */
+  readonly onError: (error: unknown) => void;
+}
+
+/** The stored logs of watched datasets. */
+export interface LogRowsPort {
+  /** Replaces the listener, which is told when a log may have grown since it was read (J4). */
+  listen(onChange: (dataset: bigint) => void): void;
+  read(span: LogSpan, term: bigint): AsyncGenerator<readonly PlacedRow[], void, void>;
+  erase(span: Required<LogSpan>): Promise<void>;
+}
+
+/** The feed of committed writes, which followers read. */
+export interface FeedPort {
+  follow(rid: bigint, request: FollowRequest): Promise<FollowReply>;
+  look(request: LookRequest): LookReply;
+  unfollow(rid: bigint): void;
+  end(): void;
+}
+
+/** The members that wait for writes. */
+export interface SleepersPort {
+  listen(rid: bigint, listener: () => void): void;
+  take(rid: bigint): readonly bigint[];
+  forget(rid: bigint): void;
+  end(): void;
+}
+
+/** What a server asks of its own member's store. */
+export interface OperationExecutor {
+  /** False once the store closes. Operations are then declined (D11). */
+  readonly isOpen: boolean;
+  /** The logs of watched datasets. */
+  readonly logRows: LogRowsPort;
+  /** The feed for followers. */
+  readonly feed?: FeedPort;
+  /** The members that wait for writes. */
+  readonly sleepers?: SleepersPort;
+  /**
+   * @param slot - Where a write is recorded. A caller in this process needs none.
+   * @throws what ended the store during a write, whose outcome is unknown.
+   */
+  execute(shipment: Shipment, caller: OperationCaller, slot?: Slot): Promise<ShipmentResult>;
+  /** Makes later operations wait for the writes that are submitted by now (D9). */
+  drain(): void;
+  /** Deletes the slots of all but the `members`, a set that the server keeps up to date (D8). */
+  sweep(members: ReadonlySet<bigint>, caller: OperationCaller): Promise<void>;
+}

@@ -1,0 +1,51 @@
+/*
+ * What snapshots need of the volume: the records of the server, and the manifest. A base is a snapshot or a bookmark.
+ */
+import type { ManifestView } from "@holdfast/compaction";
+import type { Restore } from "../types/restoring.ts";
+import type { BookmarkInfo, PastOptions, SnapshotInfo, SnapshotOptions } from "../types/past.ts";
+
+/** A dataset: its number, and a name for messages. */
+export interface PastDataset {
+  readonly id: bigint;
+  readonly name: string;
+}
+
+/** A base as a caller names it. */
+export interface WantedBase {
+  readonly dataset: PastDataset;
+  readonly kind: "snapshot" | "bookmark";
+  readonly name: string;
+  /** If given, a base with another GUID counts as unknown. */
+  readonly guid: string | undefined;
+}
+
+/** A base that can be read. */
+export interface OpenedBase {
+  readonly guid: string;
+  /** It stands for the items with a lower number. */
+  readonly cut: number;
+  /** The newest committed manifest. It has all items of the base, and so has each later one until the base is destroyed. */
+  readonly manifestVersion: bigint;
+}
+
+/** The bases of a volume. Calls reject with `SnapshotError` or `DatasetDestroyedError` when they are refused. */
+export interface PastPorts {
+  take(
+    datasets: readonly PastDataset[],
+    name: string,
+    options: SnapshotOptions,
+  ): Promise<readonly SnapshotInfo[]>;
+  snapshots(dataset: PastDataset, options: PastOptions): Promise<readonly SnapshotInfo[]>;
+  bookmarks(dataset: PastDataset, options: PastOptions): Promise<readonly BookmarkInfo[]>;
+  bookmark(source: WantedBase, name: string, options: PastOptions): Promise<BookmarkInfo>;
+  destroy(base: WantedBase, options: SnapshotOptions): Promise<void>;
+  hold(snapshot: WantedBase, tag: string, options: PastOptions): Promise<void>;
+  release(snapshot: WantedBase, tag: string, options: PastOptions): Promise<void>;
+  /** Resolves with the number of the dataset that was filled. */
+  restore(restore: Restore): Promise<bigint>;
+  /** Waits until all items of the base are in segments. Undefined if it is unknown. */
+  open(base: WantedBase): Promise<OpenedBase | undefined>;
+  /** A committed manifest of at least this version. */
+  manifest(version: bigint): Promise<{ readonly version: bigint; readonly view: ManifestView }>;
+}

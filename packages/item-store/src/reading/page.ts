@@ -1,0 +1,137 @@
+/*
+ * One page of a scan: copies of keys and values, packed into a few buffers, since a buffer per item would cost more than
+ * everything else that a scan does.
+ */
+import { copyBytes } from "@holdfast/environment/internal";
+import { copyKeyAt, type ItemPosition, type PositionedCursor } from "@holdfast/segment/internal";
+import { KEY_BYTES } from "@holdfast/wire-format/internal";
+import type { ScanItem } from "../types/items.ts";
+
+/** Items in a page unless the options say less. */
+export const SCAN_PAGE_ITEMS_MAX = 1024;
+
+/** Bytes of keys and values after which a page is full, 256 KiB; one item may exceed it. */
+export const SCAN_PAGE_BYTES_MAX = 262_144;
+
+/** Rows that are left out before a page ends, so that other events get a turn. */
+const OMITTED_ROWS_MAX = 8192;
+
+/** Bytes of a buffer; a value longer than a quarter of it gets one of its own. */
+const BUFFER_BYTES = 65_536;
+
+/** Bytes of the first buffer: most scans find few items, and each item keeps its buffer alive. */
+const FIRST_BUFFER_BYTES = 2048;
+
+/** A page whose limit promises no more than this begins with its whole buffer. */
+const SMALL_PAGE_BYTES = 8192;
+
+/** Below this, words are copied one by one, which is faster than making a view for a bulk copy. */
+const BULK_COPY_BYTES = 256;
+
+/** V8 keeps arrays up to this length in its heap. A longer one with memory of its own costs several times as much as a view. */
+export const HEAP_ARRAY_BYTES_MAX = 64;
+
+const EMPTY = new Uint8Array(0);
+const EMPTY_VIEW = new DataView(EMPTY.buffer);
+
+/** Gathers the items of one page. */
+export class Page {
+  /** The items so far. */
+  readonly items: ScanItem[] = [];
+  /** Bytes of their keys and values. */
+  sizeBytes = 0;
+  /** Rows that were left out. */
+  omittedCount = 0;
+  /** True if nothing follows. */
+  isLast = false;
+  readonly #bufferBytes: number;
+  #buffer: Uint8Array = EMPTY;
+  /** Of the buffer: a view made from it costs half as much as `subarray`. */
+  #memory: ArrayBufferLike = EMPTY_VIEW.buffer;
+  #view: DataView = EMPTY_VIEW;
+  #end = 0;
+
+  /** @param itemsMax - Items it will have at most; a small page gets a small buffer. */
+  constructor(itemsMax: number) {
+    this.#bufferBytes = Math.min(BUFFER_BYTES, itemsMax * 256);
+  }
+
+  /** Copies an item from where a cursor has it; it is no tombstone. */
+  add(position: ItemPosition): void {
+    const { row, rowOffset, valueLength, tails, tailOffset = 0, tailLength = 0 } = position;
+    const keyBytes = KEY_BYTES + tailLength;
+    const start = this.#reserve(keyBytes);
+    copyWords(row, rowOffset, this.#view, start, KEY_BYTES);
+    if (tailLength > 0 && tails !== undefined)
+      copyWords(tails, tailOffset, this.#view, start + KEY_BYTES, tailLength);
+    const key = new Uint8Array(this.#memory, start, keyBytes);
+    this.items.push({ key, value: this.copyValue(position) });
+    this.sizeBytes += keyBytes + valueLength;
+  }
+
+  /** Like {@link add}, but the value is a view of a cache or a memtable where that stays true. Nobody may write to it. */
+  lend(position: ItemPosition): void {
+    const { values, valueOffset, valueLength, tailLength = 0, isLasting = false } = position;
+    if (!isLasting || KEY_BYTES + tailLength > HEAP_ARRAY_BYTES_MAX) return this.add(position);
+    this.items.push({ key: copyKeyAt(position), value: viewOf(values, valueOffset, valueLength) });
+    this.sizeBytes += KEY_BYTES + tailLength + valueLength;
+  }
+
+  /** A copy of a value in the memory of this page. */
+  copyValue({ values: source, valueOffset: offset, valueLength: length }: ItemPosition): Uint8Array {
+    if (length > BULK_COPY_BYTES && length * 4 > this.#bufferBytes)
+      return copyBytes(viewOf(source, offset, length));
+    const start = this.#reserve(length);
+    if (length > BULK_COPY_BYTES) this.#buffer.set(viewOf(source, offset, length), start);
+    else copyWords(source, offset, this.#view, start, length);
+    return new Uint8Array(this.#memory, start, length);
+  }
+
+  #reserve(length: number): number {
+    if (this.#end + length > this.#buffer.length) {
+      const isTrial = this.#buffer === EMPTY && this.#bufferBytes > SMALL_PAGE_BYTES;
+      const usualBytes = isTrial ? FIRST_BUFFER_BYTES : this.#bufferBytes;
+      this.#buffer = new Uint8Array(Math.max(length, usualBytes));
+      this.#memory = this.#buffer.buffer;
+      this.#view = new DataView(this.#memory);
+      this.#end = 0;
+    }
+    const start = this.#end;
+    this.#end += length;
+    return start;
+  }
+}
+
+/** The next page of a cursor that leaves deletions out. @param shows - False for a row to leave out too. */
+export async function readPage(
+  cursor: PositionedCursor,
+  itemsMax: number,
+  shows?: (position: ItemPosition) => boolean | Promise<boolean>,
+  values: "copied" | "lent" = "copied",
+): Promise<Page> {
+  const countMax = Math.min(itemsMax, SCAN_PAGE_ITEMS_MAX);
+  const page = new Page(countMax);
+  while (page.items.length < countMax && page.sizeBytes < SCAN_PAGE_BYTES_MAX) {
+    if (!(cursor.nextSync() ?? (await cursor.next()))) {
+      page.isLast = true;
+      break;
+    }
+    const isShown = shows?.(cursor.position) ?? true;
+    if (isShown === false || (isShown !== true && !(await isShown))) {
+      if ((page.omittedCount += 1) === OMITTED_ROWS_MAX) break;
+    } else if (values === "lent") page.lend(cursor.position);
+    else page.add(cursor.position);
+  }
+  return page;
+}
+
+function viewOf(source: DataView, offset: number, length: number): Uint8Array {
+  return new Uint8Array(source.buffer, source.byteOffset + offset, length);
+}
+
+function copyWords(source: DataView, from: number, target: DataView, to: number, count: number): void {
+  let at = 0;
+  for (const whole = count - 3; at < whole; at += 4)
+    target.setInt32(to + at, source.getInt32(from + at, true), true);
+  for (; at < count; at += 1) target.setUint8(to + at, source.getUint8(from + at));
+}

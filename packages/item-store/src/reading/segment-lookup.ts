@@ -1,0 +1,174 @@
+/*
+ * Looks keys up in the segments of a manifest.
+ *
+ * The newest source that has a key answers. No number in a row is compared: received rows have none.
+ */
+import {
+  type ItemCursor,
+  KeyProbe,
+  type OpenCursor,
+  type SegmentReader,
+  type SegmentRef,
+  type TakeRows,
+  concatenateCursors,
+} from "@holdfast/segment";
+import type { Key, KeyRange } from "@holdfast/wire-format";
+import type { DamagedSegments, Witness } from "../damage/damaged-segments.ts";
+import { type IsMerged, OpenSegments, type OpenSegmentsOptions } from "./open-segments.ts";
+import type { StoreManifestView } from "../ports/store-ports.ts";
+import { type Lookup, UNKNOWN } from "../caching/read-cache.ts";
+
+/** Cursors over the rows in memory that are newer than all segments. */
+export type MemoryRows = (range: KeyRange) => readonly ItemCursor[];
+
+/** A walk over segments. */
+export interface SegmentWalk {
+  readonly range: KeyRange;
+  readonly isReverse: boolean;
+  readonly memory?: MemoryRows | undefined;
+  /** Told of each segment when the walk gets there. */
+  readonly reached?: (ref: SegmentRef) => void;
+}
+
+/** Reads from segments; one for a store. */
+export class SegmentLookup {
+  readonly #readers: OpenSegments;
+  readonly #probe: KeyProbe = new KeyProbe();
+
+  constructor(options: OpenSegmentsOptions) {
+    this.#readers = new OpenSegments(options);
+  }
+
+  /** Looks `key` up in `sources`, newest first, in the memory of this host; {@link UNKNOWN} if that takes a wait. */
+  tryGet(key: Key, sources: readonly SegmentRef[], take?: TakeRows): Lookup {
+    this.#probe.set(key);
+    for (const ref of sources) {
+      const item = this.#readers.find(ref)?.tryRead(this.#probe, take) ?? "unread";
+      if (item === "unread") return UNKNOWN;
+      if (item !== "absent") return item.value;
+    }
+    return undefined;
+  }
+
+  /**
+   * Looks `key` up in the segments of a view, newest first.
+   *
+   * @param isMerged - Asked before a stale segment is examined for damage, which reads all of it.
+   * @throws {@link StaleSegmentError} `ERR_HOLDFAST_SEGMENT_STALE` when the manifest is out of date.
+   */
+  async get(
+    key: Key,
+    view: StoreManifestView,
+    memory?: MemoryRows,
+    isMerged?: IsMerged,
+  ): Promise<Uint8Array | undefined> {
+    for (const ref of view.sourcesFor(key)) {
+      let reader: SegmentReader | undefined;
+      try {
+        reader = this.#readers.find(ref) ?? (await this.#readers.open(ref, isMerged));
+        const known = reader.tryGet(this.#probe.set(key));
+        if (known === "absent") continue;
+        const item = known === "unread" ? await reader.get(key) : known;
+        if (item !== undefined) return item.value;
+      } catch (error) {
+        if (await isMerged?.(ref, error)) throw error;
+        const range = { start: key, end: key };
+        const pass = this.#passFor(ref, view, { range, memory, isLookup: true });
+        // A lookup reads one block. If that one is sound, the failure has another cause.
+        if ((await pass(reader?.blocksIn(range, 0)[0], error)) !== undefined) throw error;
+      }
+    }
+    return undefined;
+  }
+
+  /** Cursors, newest source first: one for each source of level 0, one for each deeper level. Segments are opened when they are reached. @param cursors - Those of newer rows. */
+  cursors(view: StoreManifestView, walk: SegmentWalk, cursors: ItemCursor[] = []): readonly ItemCursor[] {
+    const runs = view.walksIn?.(walk.range, walk.isReverse) ?? runsOf(view, walk);
+    const open = (ref: SegmentRef): ReturnType<OpenCursor> => this.#cursorOf(ref, view, walk);
+    for (const run of runs) cursors.push(concatenateCursors(new Openers(run, open)));
+    return cursors;
+  }
+
+  /** The open segments, which readers of snapshots share. */
+  get readers(): OpenSegments {
+    return this.#readers;
+  }
+
+  /** Forgets what was read of one segment, or of all. */
+  forget(segment?: bigint): void {
+    if (segment === undefined) this.#readers.closeAll();
+    else this.#readers.close(segment);
+  }
+
+  #cursorOf(ref: SegmentRef, view: StoreManifestView, walk: SegmentWalk): ReturnType<OpenCursor> {
+    const { range, isReverse, reached } = walk;
+    reached?.(ref);
+    let made: ReturnType<DamagedSegments["passFor"]> | undefined;
+    const pass: NonNullable<typeof made> = (number, error) =>
+      (made ??= this.#passFor(ref, view, walk))(number, error);
+    return (
+      this.#readers.find(ref)?.cursor(range, isReverse, pass) ??
+      this.#readers.open(ref).then(
+        (reader) => reader.cursor(range, isReverse, pass),
+        (error: unknown) => pass(undefined, error).then(() => concatenateCursors([])),
+      )
+    );
+  }
+
+  /** Each row in memory or in an earlier source of the view replaces a lost one. A lookup has passed those already, and would miss a later row. */
+  #passFor(
+    ref: SegmentRef,
+    view: StoreManifestView,
+    {
+      range,
+      memory,
+      isLookup = false,
+    }: Pick<SegmentWalk, "range" | "memory"> & { readonly isLookup?: boolean },
+  ): ReturnType<DamagedSegments["passFor"]> {
+    const witnessesIn = (gap: KeyRange): readonly Witness[] => {
+      const sources = view.sourcesIn(gap);
+      const newer = sources.slice(
+        0,
+        Math.max(
+          0,
+          sources.findIndex(({ id }) => id === ref.id),
+        ),
+      );
+      return [
+        ...(memory?.(gap) ?? []).map((rows) => () => rows),
+        ...newer.map((other) => () => this.#readers.readableRows(other, gap)),
+      ].map((open) => ({ open, replaces: () => !isLookup }));
+    };
+    return this.#readers.damage.passFor({ ref, range, witnessesIn });
+  }
+}
+
+/** Opens the segments of a run one by one. A generator would cost a short scan more than its search. */
+class Openers implements IterableIterator<OpenCursor> {
+  readonly #refs: Iterator<SegmentRef>;
+  readonly #open: (ref: SegmentRef) => ReturnType<OpenCursor>;
+
+  constructor(run: Iterable<SegmentRef>, open: (ref: SegmentRef) => ReturnType<OpenCursor>) {
+    this.#refs = run[Symbol.iterator]();
+    this.#open = open;
+  }
+
+  next(): IteratorResult<OpenCursor> {
+    const step = this.#refs.next();
+    return step.done === true ? step : { value: () => this.#open(step.value), done: false };
+  }
+
+  [Symbol.iterator](): this {
+    return this;
+  }
+}
+
+/** `walksIn` for a view that lacks it. */
+function runsOf(view: StoreManifestView, { range, isReverse }: SegmentWalk): readonly Iterable<SegmentRef>[] {
+  const sources = view.sourcesIn(range);
+  const levels = [...new Set(sources.map(({ level }) => level))].sort((a, b) => a - b);
+  return levels.flatMap((level) => {
+    const refs = sources.filter((ref) => ref.level === level);
+    return level === 0 ? refs.map((ref) => [ref]) : [isReverse ? refs.reverse() : refs];
+  });
+}

@@ -1,0 +1,138 @@
+/*
+ * Takes a moment of ranges of which some are followed (D41 in docs/protocols/served-ranges.md).
+ *
+ * The member holds the locks of the others from before the look to the capture, and applies no write of its own in between. So the moment
+ * is that of the look. Whatever does not fit this makes the caller ship its read, or take the locks.
+ */
+import type { LockMode } from "@holdfast/lock-protocol";
+import { equalBytes, type KeyRange } from "@holdfast/wire-format/internal";
+import type { Census } from "../types/lifetimes.ts";
+import { type CachedRange, runOf } from "../keys/lock-ranges.ts";
+import { Moment, type MomentSources } from "./moment.ts";
+import { releaseAll } from "../writing/submit.ts";
+import type { HeldLocks } from "../ports/store-ports.ts";
+import type { Following, Sight } from "../following/following.ts";
+
+/** Looks that a write of this member, a new manifest or the end of an owner may spoil. */
+const ATTEMPTS_MAX = 3;
+
+const NO_WANTS: ReadonlyMap<CachedRange, LockMode> = new Map();
+const NO_LOCKS: HeldLocks = new Map();
+
+/** What is read. */
+export interface FollowedRead {
+  /** Each within one dataset. */
+  readonly ranges: readonly KeyRange[];
+  /** True if the moment must know its owners. */
+  readonly needsCensus: boolean;
+  readonly signal: AbortSignal | undefined;
+}
+
+/** Undefined if the ranges cannot be read so. A promise only if one of their lock ranges is followed. */
+export function followedMoment(
+  sources: MomentSources,
+  read: FollowedRead,
+): Promise<Moment | undefined> | undefined {
+  const { follower, ranges } = sources;
+  const { following } = follower;
+  if (following === undefined) return undefined;
+  const followed = new Set<CachedRange>();
+  let hasOthers = false;
+  for (const keys of read.ranges) {
+    const { first, last } = runOf(keys);
+    const own = ranges.knownWithin(keys).filter((lock) => following.has(lock));
+    hasOthers ||= own.length <= last - first;
+    for (const lock of own) {
+      followed.add(lock);
+      follower.scanned(lock, keys);
+    }
+  }
+  if (followed.size === 0) return undefined;
+  return new Capture(sources, { following, followed: [...followed], hasOthers, read }).take();
+}
+
+/** A moment of `keys`, which lie in one followed lock range, if its look needs no wait. */
+export function tryFollowedMoment(
+  sources: MomentSources,
+  lock: CachedRange,
+  keys: KeyRange,
+): Moment | undefined {
+  const { following } = sources.follower;
+  const sight = following?.trySight();
+  if (following === undefined || sight === undefined) return undefined;
+  sources.follower.scanned(lock, keys);
+  const read = { ranges: [keys], needsCensus: false, signal: undefined };
+  return new Capture(sources, { following, followed: [lock], hasOthers: false, read }).at(sight, undefined);
+}
+
+interface Subject {
+  readonly following: Following;
+  readonly followed: readonly CachedRange[];
+  /** True if the member needs locks for some of the keys. */
+  readonly hasOthers: boolean;
+  readonly read: FollowedRead;
+}
+
+class Capture {
+  readonly #sources: MomentSources;
+  readonly #subject: Subject;
+
+  constructor(sources: MomentSources, subject: Subject) {
+    this.#sources = sources;
+    this.#subject = subject;
+  }
+
+  async take(): Promise<Moment | undefined> {
+    const { followed, hasOthers, read } = this.#subject;
+    const call = { wanted: NO_WANTS, scanned: read.ranges, except: followed, signal: read.signal };
+    const held = hasOthers ? await this.#sources.lockUnlessServed(call) : NO_LOCKS;
+    if (held === undefined) return undefined;
+    try {
+      for (let count = 0; count < ATTEMPTS_MAX; count += 1) {
+        const moment = read.needsCensus ? await this.#withCensus() : await this.#look(undefined);
+        if (moment !== "spoiled") return moment;
+      }
+      return undefined;
+    } finally {
+      releaseAll(held);
+    }
+  }
+
+  /** The moment of a look that has just ended. */
+  at({ nowMs }: Sight, census: Census | undefined): Moment | undefined {
+    const sources = this.#sources;
+    const { following, followed, hasOthers, read } = this.#subject;
+    const theirs = following.capture(followed, nowMs);
+    if (theirs === undefined || sources.deadlines.overdueIn(read.ranges, nowMs) !== undefined)
+      return undefined;
+    const tables = hasOthers
+      ? [...sources.memtables.tables.map((table) => table.snapshot()), ...theirs]
+      : theirs;
+    const overlay = { tables, hasOwnedRows: following.overlay.hasOwnedRows };
+    return new Moment(sources, { nowMs, census, overlay }, read.signal);
+  }
+
+  /** The server may commit at any time. So the owners of the look are known only if they are the same before and after it. */
+  async #withCensus(): Promise<Moment | "spoiled" | undefined> {
+    const [{ lifetimes }, { signal }] = [this.#sources, this.#subject.read];
+    const before = await lifetimes.census(signal);
+    const moment = await this.#look(before);
+    if (!(moment instanceof Moment) || before.bytes === undefined) return undefined;
+    const { bytes } = await lifetimes.census(signal);
+    return bytes !== undefined && equalBytes(bytes, before.bytes) ? moment : "spoiled";
+  }
+
+  #look(census: Census | undefined): Moment | undefined | Promise<Moment | "spoiled" | undefined> {
+    const sight = this.#subject.following.trySight();
+    return sight === undefined ? this.#lookByRequest(census) : this.at(sight, census);
+  }
+
+  async #lookByRequest(census: Census | undefined): Promise<Moment | "spoiled" | undefined> {
+    const [{ memtables }, { following, hasOthers, read }] = [this.#sources, this.#subject];
+    const [table, { rowCount }] = [memtables.active, memtables.active];
+    const sight = await following.askForSight(read.signal);
+    if (sight === undefined) return undefined;
+    const hasWritten = hasOthers && (memtables.active !== table || table.rowCount !== rowCount);
+    return hasWritten || !following.shows(sight) ? "spoiled" : this.at(sight, census);
+  }
+}

@@ -1,0 +1,249 @@
+/*
+ * Turns ended items into deletions, so that watchers see them and their space returns (docs/protocols/lifetimes.md).
+ *
+ * Z4: each member reaps its memtables, and the server's member also the segments. A row is always in one of them, or in a journal whose
+ * replay makes a segment. The reaper keeps nothing that a successor needs, and has no timer until it meets a lifetime.
+ */
+import { type Aborter, type Cancel, checkLive, makeAborter, onAbort } from "@holdfast/environment/internal";
+import { StaleSegmentError } from "@holdfast/segment";
+import { compareBytes, equalBytes, type Key } from "@holdfast/wire-format/internal";
+import type { DatasetStore } from "../datasets/dataset.ts";
+import { DatasetDestroyedError, DatasetReadOnlyError, writeBanOf } from "../errors/dataset-errors.ts";
+import { MAIN_DATASET } from "../keys/dataset-names.ts";
+import { existenceOf } from "../datasets/existence.ts";
+import type { ItemTable } from "../memtable/item-table.ts";
+import type { OpenSegments } from "../reading/open-segments.ts";
+import type { StorePorts } from "../ports/store-ports.ts";
+import { ALL_KEYS } from "../keys/key-ranges.ts";
+import { datasetOf, hasUserKey, USER_KEY_OFFSET } from "../keys/user-key.ts";
+import { SegmentAgenda, TableAgenda } from "./agendas.ts";
+import { deleteEnded } from "./delete-ended.ts";
+import type { Ends, Lifetimes } from "../lifetimes/lifetimes.ts";
+import type { LifetimePorts } from "../types/lifetimes.ts";
+
+/** The pause between two rounds. The ends within it share locks and commits. */
+const ROUND_MS = 250;
+
+/** The pause before work that failed or was banned is tried again. */
+const RETRY_MS = 5000;
+
+/** How long a closing server goes on, so that space also returns on a volume that only short programs open. */
+const FINISH_MS = 200;
+
+/** Keys that all agendas of segments remember together, and the bounds for one. Fewer keys mean more reading. */
+const KEPT_KEYS = { total: 131_072, min: 16, max: 4096 };
+
+/** Remembered keys that one round takes. Beyond it the segments are read, one in each round. */
+const ROUND_KEYS = 8192;
+
+/** What a reaper works with. */
+export interface ReaperSources {
+  readonly store: DatasetStore;
+  readonly ports: Pick<StorePorts, "clock" | "random" | "manifest" | "refreshManifest">;
+  readonly member: LifetimePorts;
+  readonly lifetimes: Lifetimes;
+  readonly readers: OpenSegments;
+  tables(): readonly ItemTable[];
+}
+
+/** The reaper of one store. */
+export class Reaper {
+  readonly #sources: ReaperSources;
+  readonly #stop: Aborter = makeAborter();
+  #tables: WeakMap<ItemTable, TableAgenda> = new WeakMap();
+  #segments: Map<bigint, SegmentAgenda> = new Map();
+  #manifestVersion: bigint | undefined;
+  /** Datasets whose ended rows were passed over, and when to ask about them again. */
+  readonly #postponed: Map<bigint, number> = new Map();
+  #cancelTimer: Cancel | undefined;
+  #running: Promise<void> | undefined;
+
+  constructor(sources: ReaperSources) {
+    this.#sources = sources;
+  }
+
+  /** A row with a lifetime has appeared. A run that is under way looks for such rows when it ends. */
+  wake(): void {
+    if (this.#running === undefined) this.#runAfter(ROUND_MS);
+  }
+
+  /** Does what is due for a short time, then stops. */
+  async finish(): Promise<void> {
+    const { clock } = this.#sources.ports;
+    const cancel = clock.at(clock.now() + FINISH_MS, () => this.stop());
+    this.#running ??= this.#run();
+    await Promise.race([this.#running, new Promise<void>((resolve) => onAbort(this.#stop.signal, resolve))]);
+    cancel();
+    this.stop();
+  }
+
+  /** Stops for good. */
+  stop(): void {
+    this.#cancelTimer?.();
+    this.#stop.abort();
+  }
+
+  #runAfter(pauseMs: number): void {
+    if (this.#cancelTimer !== undefined || this.#stop.signal.aborted) return;
+    const { clock } = this.#sources.ports;
+    this.#cancelTimer = clock.at(clock.now() + pauseMs, () => {
+      this.#cancelTimer = undefined;
+      this.#running ??= this.#run();
+    });
+  }
+
+  async #run(): Promise<void> {
+    try {
+      while (await this.#round()) await this.#pause();
+      const isWaiting = this.#postponed.size > 0 || this.#followTables().some(({ isEmpty }) => !isEmpty);
+      if (isWaiting || this.#sources.member.reapsSegments()) this.#runAfter(ROUND_MS);
+    } catch (error) {
+      this.#warn(error);
+      this.#startOver();
+      this.#runAfter(RETRY_MS);
+    }
+    this.#running = undefined;
+  }
+
+  /** Reads at most one segment, so that a backlog does not hold up fresh ends. True if more may be due. */
+  async #round(): Promise<boolean> {
+    await this.#resumePostponed();
+    await this.#followManifest();
+    const agendas = [...this.#followTables(), ...this.#segments.values()];
+    const owners = new Set(agendas.flatMap((agenda) => [...agenda.owners]));
+    const ends = await this.#sources.lifetimes.ends(owners, this.#stop.signal);
+    const share = Math.max(KEPT_KEYS.min, ROUND_KEYS / agendas.length);
+    await this.#delete(
+      agendas.flatMap((agenda) => agenda.take(ends, share)),
+      ends,
+    );
+    const segment = this.#chooseSegment(ends);
+    if (segment !== undefined) await this.#delete(await this.#read(segment, ends), ends);
+    return segment !== undefined;
+  }
+
+  #followTables(): readonly TableAgenda[] {
+    return this.#sources.tables().map((table) => {
+      const agenda = this.#tables.get(table) ?? new TableAgenda(table);
+      this.#tables.set(table, agenda);
+      agenda.catchUp();
+      return agenda;
+    });
+  }
+
+  async #followManifest(): Promise<void> {
+    const { ports, member } = this.#sources;
+    if (!member.reapsSegments()) return this.#forgetSegments();
+    await ports.refreshManifest();
+    const { version, view } = ports.manifest();
+    if (version === this.#manifestVersion) return;
+    const known = this.#segments;
+    const refs = view.sourcesIn(ALL_KEYS).filter(({ firstEndMs }) => firstEndMs !== undefined);
+    this.#segments = new Map(refs.map((ref) => [ref.id, known.get(ref.id) ?? new SegmentAgenda(ref)]));
+    this.#manifestVersion = version;
+  }
+
+  /** At random, or a series of short programs would all spend their time on the same rows, which are deleted already. */
+  #chooseSegment(ends: Ends): SegmentAgenda | undefined {
+    const { clock, random } = this.#sources.ports;
+    const now = clock.now();
+    const due = [...this.#segments.values()].filter(
+      (agenda) => agenda.restsUntilMs <= now && agenda.needsReading(ends),
+    );
+    if (due.length === 0) return undefined;
+    return due.find((agenda) => agenda.mayHaveLostOwner(ends)) ?? due[random.u32() % due.length];
+  }
+
+  async #read(agenda: SegmentAgenda, ends: Ends): Promise<readonly Key[]> {
+    const { readers, ports } = this.#sources;
+    const { total, min, max } = KEPT_KEYS;
+    const keptMax = Math.min(Math.max(min, Math.floor(total / this.#segments.size)), max);
+    try {
+      const reader = readers.find(agenda.ref) ?? (await readers.open(agenda.ref));
+      return await agenda.read(reader.stream(ALL_KEYS), { ends, keptMax, pause: () => this.#pause() });
+    } catch (error) {
+      if (!(error instanceof StaleSegmentError)) throw error;
+      // The rows of a merged segment are in others by now. A damaged one must not hold up the rest.
+      agenda.restsUntilMs = ports.clock.now() + RETRY_MS;
+      await this.#followManifest();
+      if (this.#segments.has(agenda.ref.id)) this.#warn(error);
+      return [];
+    }
+  }
+
+  async #delete(suggested: readonly Key[], ends: Ends): Promise<void> {
+    const { store } = this.#sources;
+    const { signal } = this.#stop;
+    for (const [id, keys] of byDataset(suggested)) {
+      if (this.#postponed.has(id)) continue;
+      const life = id === MAIN_DATASET ? undefined : existenceOf(store, String(id), id);
+      try {
+        await deleteEnded(keys, { store, life, ends, signal });
+      } catch (error) {
+        if (error instanceof DatasetDestroyedError) continue;
+        if (!(error instanceof DatasetReadOnlyError)) this.#warn(error);
+        this.#postpone(id);
+      }
+    }
+  }
+
+  #postpone(dataset: bigint): void {
+    this.#postponed.set(dataset, this.#sources.ports.clock.now() + RETRY_MS);
+  }
+
+  async #resumePostponed(): Promise<void> {
+    const { store, ports } = this.#sources;
+    for (const [id, atMs] of this.#postponed) {
+      if (atMs > ports.clock.now()) continue;
+      const info = await store.directory?.find(id, this.#stop.signal);
+      if (info !== undefined && writeBanOf(info) !== undefined) this.#postpone(id);
+      else {
+        this.#postponed.delete(id);
+        this.#startOver();
+      }
+    }
+  }
+
+  /** New agendas report all ended rows again. */
+  #startOver(): void {
+    this.#tables = new WeakMap();
+    this.#forgetSegments();
+  }
+
+  #forgetSegments(): void {
+    this.#segments.clear();
+    this.#manifestVersion = undefined;
+  }
+
+  async #pause(): Promise<void> {
+    await this.#sources.ports.clock.yield();
+    checkLive(this.#stop.signal, "the deletion of ended items");
+  }
+
+  #warn(error: unknown): void {
+    if (this.#stop.signal.aborted) return;
+    this.#sources.member.log.warn(
+      { event: "item.reap-failed", pauseMs: RETRY_MS, err: error },
+      "the deletion of ended items failed and will be repeated",
+    );
+  }
+}
+
+/** The distinct keys of users in each dataset, in order. */
+function byDataset(keys: readonly Key[]): ReadonlyMap<bigint, readonly Key[]> {
+  const groups = new Map<bigint, Key[]>();
+  let group: Key[] = [];
+  for (const key of keys.filter(hasUserKey).sort(compareBytes)) {
+    const last = group.at(-1);
+    if (last === undefined || !isSameDataset(last, key)) {
+      group = [key];
+      groups.set(datasetOf(key), group);
+    } else if (!equalBytes(last, key)) group.push(key);
+  }
+  return groups;
+}
+
+function isSameDataset(a: Key, b: Key): boolean {
+  for (let index = 0; index < USER_KEY_OFFSET; index += 1) if (a[index] !== b[index]) return false;
+  return true;
+}

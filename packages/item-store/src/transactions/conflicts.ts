@@ -1,0 +1,72 @@
+/*
+ * Detects local conflicts. An optimistic transaction watches the keys that it has read, and its ranges while it validates them. A local commit that touches one of them marks the
+ * transaction as overtaken as soon as the commit is submitted.
+ *
+ * Without watchers this costs nothing. Commits of other members need no watch: they need the lock, and are detected when the values are
+ * compared under it.
+ */
+import { type KeyRange, rangeHas } from "@holdfast/wire-format/internal";
+import type { Operation } from "../types/operation.ts";
+import { keyName, rangeName } from "../keys/key-names.ts";
+
+/** A transaction that watches keys. */
+export interface Watcher {
+  /** Names the watched key or range that was committed to last; undefined: none was. */
+  overtakenAt: string | undefined;
+}
+
+/** Watched keys of one store. */
+export class Watches {
+  readonly #byKey: Map<string, Set<Watcher>> = new Map();
+  readonly #ranges: Map<Watcher, readonly KeyRange[]> = new Map();
+
+  /** Tells `watcher` of commits to the key that `name` names, from now on. */
+  watch(name: string, watcher: Watcher): void {
+    const watchers = this.#byKey.get(name);
+    if (watchers === undefined) this.#byKey.set(name, new Set([watcher]));
+    else watchers.add(watcher);
+  }
+
+  /** Ends what {@link watch} began. */
+  unwatch(names: Iterable<string>, watcher: Watcher): void {
+    for (const name of names) {
+      const watchers = this.#byKey.get(name);
+      watchers?.delete(watcher);
+      if (watchers?.size === 0) this.#byKey.delete(name);
+    }
+  }
+
+  /** Tells `watcher` of commits to these ranges, from now on. */
+  watchRanges(ranges: readonly KeyRange[], watcher: Watcher): void {
+    this.#ranges.set(watcher, ranges);
+  }
+
+  /** Ends what {@link watchRanges} began. */
+  unwatchRanges(watcher: Watcher): void {
+    this.#ranges.delete(watcher);
+  }
+
+  /**
+   * Marks the watchers of these operations' keys as overtaken.
+   *
+   * @param showsInScans - False for an operation that changes no living item, and so overtakes no range.
+   */
+  touched(operations: readonly Operation[], showsInScans?: (operation: Operation) => boolean): void {
+    const shown =
+      this.#ranges.size > 0 && showsInScans !== undefined ? operations.filter(showsInScans) : operations;
+    for (const [watcher, ranges] of this.#ranges) {
+      const range = watcher.overtakenAt === undefined ? findWritten(ranges, shown) : undefined;
+      if (range !== undefined) watcher.overtakenAt = rangeName(range);
+    }
+    if (this.#byKey.size === 0) return;
+    for (const { key } of operations) {
+      const name = keyName(key);
+      for (const watcher of this.#byKey.get(name) ?? []) watcher.overtakenAt = name;
+    }
+  }
+}
+
+/** The first of `ranges` in which one of the operations writes. */
+export function findWritten(ranges: readonly KeyRange[], writes: readonly Operation[]): KeyRange | undefined {
+  return ranges.find((range) => writes.some(({ key }) => rangeHas(range, key)));
+}

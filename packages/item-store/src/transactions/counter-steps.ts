@@ -1,0 +1,107 @@
+/* The arithmetic of counters, which a member and its server both do. */
+import { CancelledError, HoldfastError, utf8 } from "@holdfast/environment/internal";
+import { hasLifetime, type Lifetime, readLifetime } from "@holdfast/segment/internal";
+import type { Key } from "@holdfast/wire-format";
+import { storedValueOf, userValueOf } from "../lifetimes/stored-value.ts";
+import { userKeyBytes } from "../keys/user-key.ts";
+import { shownKey } from "../errors/shown-key.ts";
+
+/** An increment met a value that is no counter, or would leave the safe integers. It changed nothing. */
+export class CounterError extends HoldfastError<
+  "ERR_HOLDFAST_NOT_A_COUNTER" | "ERR_HOLDFAST_COUNTER_OVERFLOW",
+  { readonly key: string }
+> {
+  static override readonly name: string = "CounterError";
+
+  constructor(code: CounterError["code"], key: string) {
+    const message =
+      code === "ERR_HOLDFAST_NOT_A_COUNTER"
+        ? `the value of ${key} is not a whole number in decimal digits within`
+        : `the counter ${key} would leave the range of`;
+    super(code, "conflict", `${message} ±${Number.MAX_SAFE_INTEGER}`, { key });
+  }
+}
+
+/** One increment. */
+export interface Step {
+  readonly by: number;
+  /** For a counter that this step creates. */
+  readonly lifetime: Lifetime | undefined;
+  readonly signal: AbortSignal | undefined;
+}
+
+export type Outcomes = readonly (number | Error)[];
+
+/** Above the longest safe integer with a sign and a line end. */
+const TEXT_BYTES_MAX = 32;
+
+/** The number in the stored value of a living item. @throws {@link CounterError} `ERR_HOLDFAST_NOT_A_COUNTER`. */
+export function countOf(key: Key, stored: Uint8Array | undefined): number | undefined {
+  const count = numberOf(stored && userValueOf(stored));
+  if (count === undefined || Number.isSafeInteger(count)) return count;
+  throw new CounterError("ERR_HOLDFAST_NOT_A_COUNTER", shownKey(userKeyBytes(key)));
+}
+
+/** The number after an increment, or the error that refuses it. */
+export function sumOf(key: Key, count: number | undefined, by: number): number | CounterError {
+  const sum = (count ?? 0) + by;
+  if (Number.isSafeInteger(sum)) return sum;
+  return new CounterError("ERR_HOLDFAST_COUNTER_OVERFLOW", shownKey(userKeyBytes(key)));
+}
+
+/**
+ * The value that a shipped increment leaves; undefined if it changes nothing, or the item is no counter.
+ *
+ * @param stored - The living item.
+ * @param packed - The numbers to add as text with commas, under the lifetime for a new counter.
+ */
+export function incremented(
+  key: Key,
+  stored: Uint8Array | undefined,
+  packed: Uint8Array,
+): Uint8Array | undefined {
+  if (stored !== undefined && !Number.isSafeInteger(numberOf(userValueOf(stored)))) return undefined;
+  const lifetime = hasLifetime(packed) ? readLifetime(packed) : undefined;
+  const bys = String.fromCharCode(...userValueOf(packed))
+    .split(",")
+    .map(Number);
+  return apply(
+    key,
+    stored,
+    bys.map((by) => ({ by, lifetime, signal: undefined })),
+  ).value;
+}
+
+/** The outcomes of the first steps, and the value to store if they change the counter. */
+export function apply(
+  key: Key,
+  stored: Uint8Array | undefined,
+  steps: readonly Step[],
+): { readonly outcomes: Outcomes; readonly value: Uint8Array | undefined } {
+  const before = countOf(key, stored);
+  let [count, lifetime] = [before, hasLifetime(stored) ? readLifetime(stored) : undefined];
+  const outcomes: (number | Error)[] = [];
+  for (const step of steps) {
+    const outcome = step.signal?.aborted === true ? cancelled(step) : sumOf(key, count, step.by);
+    outcomes.push(outcome);
+    if (typeof outcome !== "number") continue;
+    const isNew = count === undefined;
+    if (isNew) ({ lifetime } = step);
+    count = outcome;
+    // That lifetime may be over already, and later steps would end with it. The next write judges it.
+    if (isNew && lifetime !== undefined) break;
+  }
+  const value = count === before ? undefined : storedValueOf(utf8.encode(String(count)), lifetime);
+  return { outcomes, value };
+}
+
+/** NaN if the value is no number. A line end is allowed, as `echo` leaves one. */
+function numberOf(value: Uint8Array | undefined): number | undefined {
+  if (value === undefined) return undefined;
+  const text = value.length > TEXT_BYTES_MAX ? "" : String.fromCharCode(...value);
+  return /^[+-]?\d+(\r?\n)?$/.test(text) ? Number(text) : Number.NaN;
+}
+
+export function cancelled({ signal }: Step, obstacle?: string): Error {
+  return new CancelledError("the increment", { cause: signal?.reason, obstacle });
+}

@@ -1,0 +1,74 @@
+/*
+ * Serializes local transactions that were overtaken at the same key.
+ *
+ * A commit overtakes all transactions that have read its key. Of many concurrent ones only one succeeds per round, so most would run out of
+ * attempts. Correctness does not depend on turns. A turn expires after a while, because its holder may be waiting for a later transaction
+ * in the queue, for example a nested one.
+ */
+import {
+  type Cancel,
+  CancelledError,
+  type Clock,
+  type Deferred,
+  deferred,
+  onAbort,
+} from "@holdfast/environment/internal";
+
+/** Longest turn while others wait: much more than a commit takes. */
+const TURN_MS_MAX = 500;
+
+interface Turn {
+  readonly begun: Deferred<void>;
+  cancelEnd: Cancel;
+}
+
+/** Turns at the keys of one store. */
+export class KeyTurns {
+  readonly #clock: Clock;
+  /** Queues by key. The first entry of each has the turn. */
+  readonly #queues: Map<string, Turn[]> = new Map();
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  /**
+   * Waits for a turn, and resolves with the function that ends it.
+   *
+   * @param name - Names the key.
+   * @throws {@link CancelledError} when `signal` aborts first.
+   */
+  async take(name: string, signal: AbortSignal | undefined): Promise<() => void> {
+    const turn: Turn = { begun: deferred(), cancelEnd: () => {} };
+    const queue = this.#queues.get(name) ?? [];
+    this.#queues.set(name, queue);
+    queue.push(turn);
+    const end = (): void => this.#end(name, queue, turn);
+    const unwatch = onAbort(signal, () => {
+      end();
+      turn.begun.reject(new CancelledError("the transaction", { cause: signal?.reason }));
+    });
+    if (queue[0] === turn) this.#begin(name, queue, turn);
+    try {
+      await turn.begun.promise;
+      return end;
+    } finally {
+      unwatch();
+    }
+  }
+
+  #begin(name: string, queue: Turn[], turn: Turn): void {
+    turn.cancelEnd = this.#clock.at(this.#clock.now() + TURN_MS_MAX, () => this.#end(name, queue, turn));
+    turn.begun.resolve();
+  }
+
+  #end(name: string, queue: Turn[], turn: Turn): void {
+    const index = queue.indexOf(turn);
+    if (index < 0) return;
+    turn.cancelEnd();
+    queue.splice(index, 1);
+    const [next] = queue;
+    if (next === undefined) this.#queues.delete(name);
+    else if (index === 0) this.#begin(name, queue, next);
+  }
+}

@@ -1,0 +1,20 @@
+/* The unit of every write. */
+import type { Key } from "@holdfast/wire-format";
+import type { KeyRange } from "@holdfast/wire-format/internal";
+
+/** One write: a value, or without one the deletion of the key. */
+export interface Operation {
+  readonly key: Key;
+  readonly value?: Uint8Array | undefined;
+}
+
+/** The living items that a range had. */
+export interface RangeRead extends KeyRange {
+  /** The order in which they were hashed. */
+  readonly isReverse: boolean;
+  readonly itemCount: number;
+  readonly hash: Uint8Array;
+}
+
+/** Bytes in the longest value of an item. */
+export const ITEM_VALUE_BYTES_MAX = 1_048_576;

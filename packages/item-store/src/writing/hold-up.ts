@@ -1,0 +1,58 @@
+/*
+ * Limits how long a transaction waits for space, above all while it holds up calls that need none.
+ *
+ * The transaction keeps its locks and its place in the order of effect, so reads and writes under the same locks wait with it. It is refused
+ * instead, but only on the server's word that space is short: a slow server or a fail-over refuses nothing.
+ */
+import type { Clock } from "@holdfast/environment";
+import type { BlockWait } from "../flushing/block-wait.ts";
+import type { StorePool } from "../ports/store-ports.ts";
+
+/** How long a shortage may hold up other calls, in milliseconds. Compaction frees what it can within this time, as a rule. */
+const HOLD_UP_MS_MAX = 2000;
+
+/** How long a transaction waits for space if it holds nobody up, in milliseconds: a whole round of reclaiming. */
+const WAIT_MS_MAX = 10_000;
+
+/** A shortage is over when no transaction has waited for so long, in milliseconds. */
+const SHORTAGE_MEMORY_MS = 3000;
+
+/** Follows one store's waits for space. All waits of one shortage share one limit, so a writer that keeps trying does not add them up. */
+export class HoldUp {
+  readonly #clock: Clock;
+  readonly #space: StorePool;
+  #sinceMs = 0;
+  #lastMs = Number.NEGATIVE_INFINITY;
+  #isAsking = false;
+
+  constructor(clock: Clock, space: StorePool) {
+    this.#clock = clock;
+    this.#space = space;
+  }
+
+  /** A transaction has got the blocks that it waited for. */
+  relieved(): void {
+    this.#lastMs = Number.NEGATIVE_INFINITY;
+  }
+
+  /** Called again and again during a wait. Fails the wait if it has lasted, or held others up, for too long. */
+  look(
+    { wait, sinceMs }: { readonly wait: BlockWait; readonly sinceMs: number },
+    isHoldingUp: () => boolean,
+  ): void {
+    const nowMs = this.#clock.now();
+    if (nowMs - this.#lastMs > SHORTAGE_MEMORY_MS) this.#sinceMs = nowMs;
+    this.#lastMs = nowMs;
+    if (this.#isAsking) return;
+    const isDue =
+      nowMs - sinceMs >= WAIT_MS_MAX ||
+      (nowMs - Math.min(sinceMs, this.#sinceMs) >= HOLD_UP_MS_MAX && isHoldingUp());
+    if (!isDue) return;
+    this.#isAsking = true;
+    void (this.#space.checkShortage?.() ?? Promise.resolve())
+      .catch((error: unknown) => wait.fail(error))
+      .finally(() => {
+        this.#isAsking = false;
+      });
+  }
+}
