@@ -189,7 +189,7 @@ export class Member {
         const reply = await unlessAborted(parts.link.joined, limit.signal, () => limit.signal.reason);
         return new Member(parts, parts.makeStore(reply), options.growthRoom);
       } catch (error) {
-        await parts.abandon();
+        await parts.departure.abandon();
         if (!(error instanceof EvictedError) || opening === OPENINGS_MAX || options.rid !== undefined)
           throw error;
         const facts = { event: "member.opens-again", rid: parts.rid, opening, err: error };
@@ -448,7 +448,7 @@ export class Member {
 
   /** Leaves without a farewell, as in a crash. All pending calls fail. */
   async abandon(): Promise<void> {
-    await this.#parts.abandon();
+    await this.#parts.departure.abandon();
   }
 
   async #close({ signal }: CloseOptions): Promise<void> {
@@ -477,11 +477,11 @@ export class Member {
     const facts = (): object => ({ rid: this.rid, term: link.term, isConnected: link.isConnected });
     try {
       // A step could wait for a write whose outcome only the next member finds.
-      if (this.#parts.awaitsReceipt) throw link.failure;
+      if (this.#parts.storePorts.awaitsReceipt) throw link.failure;
       await leaveInOrder(steps, { clock, log, waitMs: timing.closeMs, signal, facts });
     } catch (error) {
       // The caller's time is used up.
-      if (error instanceof CloseTimeoutError) this.#parts.giveUpRelease();
+      if (error instanceof CloseTimeoutError) this.#parts.departure.giveUpRelease();
       if (!isShortOfSpace(error)) throw error;
       // A refusal for lack of space means that nothing happened. But this member ends, and its writes are durable.
       log.warn(
@@ -489,8 +489,8 @@ export class Member {
         "the volume has no room to write this member's journal out: its writes stay there, and are replayed when there is room",
       );
     } finally {
-      await this.#parts.leave();
-      await this.#parts.release(signal);
+      await this.#parts.departure.leave();
+      await this.#parts.departure.release(signal);
     }
   }
 }

@@ -6,6 +6,7 @@ export * from "./commits/volume-trees.ts";
 export * from "./locks/full-windows.ts";
 export * from "./locks/lock-server-driver.ts";
 export * from "./manifest/compactor.ts";
+export * from "./manifest/compactor-options.ts";
 export * from "./membership/membership.ts";
 export * from "./membership/courtesy.ts";
 export * from "./membership/deadlines.ts";

@@ -18,7 +18,7 @@ export const FENCE_MUTATIONS: readonly Mutation[] = [
     omission: "a member takes any device that does not show its server's beacon for a copy",
     edits: [
       {
-        file: "packages/member/src/member-parts.ts",
+        file: "packages/member/src/parts/server-search.ts",
         text: "if (!this.#mayBeCopy) return this.#unshared.refused(record);",
         replacement: "",
       },
@@ -39,7 +39,11 @@ export const FENCE_MUTATIONS: readonly Mutation[] = [
     rule: "hints-before-greeting",
     omission: "a member looks for its first beacon through a cache that is still empty",
     edits: [
-      { file: "packages/member/src/member-parts.ts", text: "await this.#fillCaches();", replacement: "" },
+      {
+        file: "packages/member/src/parts/server-search.ts",
+        text: "await this.#fillCaches();",
+        replacement: "",
+      },
     ],
   },
   {

@@ -12,7 +12,7 @@ export const FOLLOWING_MUTATIONS: readonly Mutation[] = [
     omission: "a write enters the feed before its check, so followers read what no replay finds",
     edits: [
       {
-        file: `${STORE}/group-commit.ts`,
+        file: `${STORE}/writing/group-commit.ts`,
         text: "return after(this.#options.checkCommitted(),",
         replacement: "this.#options.publish?.(this.#group); return after(this.#options.checkCommitted(),",
       },
@@ -23,7 +23,7 @@ export const FOLLOWING_MUTATIONS: readonly Mutation[] = [
     omission: "a write is answered before it is in the feed",
     edits: [
       {
-        file: `${STORE}/group-commit.ts`,
+        file: `${STORE}/writing/group-commit.ts`,
         namesFrom: `${STORE}/memtables.ts`,
         text: PUBLISH,
         replacement:
@@ -54,12 +54,18 @@ export const FOLLOWING_MUTATIONS: readonly Mutation[] = [
   {
     rule: "end-before-lock",
     omission: "the server gives up a lock without telling its followers",
-    edits: [{ file: `${STORE}/item-store.ts`, text: "this.#publisher.revoked(range);", replacement: "" }],
+    edits: [
+      {
+        file: `${STORE}/store/item-store.ts`,
+        text: "this.#parts.publisher.revoked(range);",
+        replacement: "",
+      },
+    ],
   },
   {
     rule: "report-ends-following",
     omission: "a member goes on following a server after it has reported to the next",
-    edits: [{ file: `${STORE}/item-store.ts`, text: "this.#follower.stop();", replacement: "" }],
+    edits: [{ file: `${STORE}/store/item-store.ts`, text: "this.#parts.follower.stop();", replacement: "" }],
   },
   {
     rule: "file-is-emptied",

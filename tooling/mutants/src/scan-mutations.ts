@@ -50,7 +50,7 @@ export const SCAN_MUTATIONS: readonly Mutation[] = [
     edits: [
       {
         file: "packages/item-store/src/store/item-store.ts",
-        text: "return this.#cache.refuseRunningReads();",
+        text: "return this.#parts.cache.refuseRunningReads();",
         replacement: "return;",
       },
     ],

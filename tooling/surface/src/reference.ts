@@ -86,7 +86,7 @@ class Page {
       const bases = (first.heritageClauses ?? [])
         .filter(({ token }) => token === ts.SyntaxKind.ExtendsKeyword)
         .flatMap(({ types }) => types.map((type) => code(this.#text(type))));
-      if (bases.length > 0) parts.push(`It has all of ${bases.join(" and ")}.`);
+      if (bases.length > 0) parts.push(`Extends ${bases.join(" and ")}.`);
       parts.push(this.#table([...first.members].filter((member) => isShown(member))));
     } else parts.push(declarations.map((node) => `- ${code(this.#text(node))}`).join("\n"));
     return parts.filter((part) => part !== "").join("\n\n");

@@ -16,7 +16,7 @@ import { checkKey, copyRange, type Key } from "@holdfast/wire-format/internal";
 import { TransactionTooLargeError } from "../errors/store-errors.ts";
 import { CACHE_BYTES_MIN } from "../caching/cache-budget.ts";
 import { ITEM_VALUE_BYTES_MAX, type Operation } from "../types/operation.ts";
-import type { ItemStoreOptions } from "./item-store.ts";
+import type { ItemStoreOptions } from "./store-options.ts";
 import { JOURNAL_HALF_BLOCKS_MAX, JOURNAL_HALF_BLOCKS_MIN } from "../journal/journal.ts";
 import { itemSizeBytes, JOURNAL_ENTRY_BYTES_MAX } from "../journal/journal-format.ts";
 import { HEAP_ARRAY_BYTES_MAX } from "../reading/page.ts";

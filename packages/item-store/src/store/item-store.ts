@@ -16,92 +16,39 @@ import {
   copyBytes,
   integerIn,
   keepOutcome,
-  Mutex,
   settling,
   wrongType,
 } from "@holdfast/environment/internal";
 import { LOCK_MODE_NUMBERS, type LockMode } from "@holdfast/lock-protocol/internal";
-import { readLifetime } from "@holdfast/segment/internal";
 import { checkKey, copyRange, type Key, type KeyRange } from "@holdfast/wire-format/internal";
 import { checkStoreOptions, guardedTransaction, ownOperations, ownScanOptions } from "./arguments.ts";
 import { datasetOfGate } from "../keys/dataset-locks.ts";
 import { DatasetGates } from "../datasets/gates.ts";
 import { IdPools } from "../datasets/id-pools.ts";
-import { CacheBudget, type CacheLimits } from "../caching/cache-budget.ts";
 import { OutcomeUnknownError, StoreClosedError } from "../errors/store-errors.ts";
-import { FEED_BYTES } from "../following/feed.ts";
-import { Follower } from "../following/follower.ts";
-import { Publisher } from "../following/publisher.ts";
-import { COMMIT_QUEUE_BYTES_MAX, GroupCommit } from "../writing/group-commit.ts";
-import { ITEM_VALUE_BYTES_MAX, type Operation } from "../types/operation.ts";
-import { Journal } from "../journal/journal.ts";
-import type { JournalRegion } from "../types/journal-region.ts";
-import { JournalSize } from "../journal/journal-size.ts";
-import { CommitDeadlines } from "../lifetimes/deadlines.ts";
+import type { Operation } from "../types/operation.ts";
 import { Lifetimes } from "../lifetimes/lifetimes.ts";
 import { Reaper } from "./reaper.ts";
-import { type CachedRange, LockRanges } from "../keys/lock-ranges.ts";
-import { ManifestRenewal } from "../reading/manifest-renewal.ts";
-import { MEMTABLE_BYTES_MAX, Memtables } from "../flushing/memtables.ts";
-import { CallMeter } from "../metering/call-meter.ts";
+import type { CachedRange } from "../keys/lock-ranges.ts";
 import type { ScanItem } from "../types/items.ts";
 import { Past } from "../past/past.ts";
 import { PastItems } from "../past/past-items.ts";
 import type { HeldLocks, StoreManifestView, StorePorts } from "../ports/store-ports.ts";
 import { Wakes } from "../procedures/wakes.ts";
-import { type Lookup, type ReadCache, UNKNOWN } from "../caching/read-cache.ts";
-import { Reads } from "../reading/reads.ts";
+import { type Lookup, UNKNOWN } from "../caching/read-cache.ts";
 import type { Receipt } from "../ports/receipt.ts";
-import { ScanPace } from "../scans/scan-pace.ts";
-import { type Scan, type ScanOptions, scanPages, type ScanSources, stepwisePages } from "../scans/scan.ts";
+import { type Scan, type ScanOptions, scanPages, stepwisePages } from "../scans/scan.ts";
 import { type ScanAttempt, type ShortScan, tryShortScan } from "../scans/short-scan.ts";
-import { SparedSegments } from "../scans/spared-segments.ts";
-import { SegmentLookup } from "../reading/segment-lookup.ts";
-import { Executor } from "../served/executor.ts";
 import type { ProcedureCall } from "../ports/served-messages.ts";
-import { Router } from "../served/router.ts";
-import { Shipping } from "../served/shipping.ts";
-import { WriteOrder } from "../served/write-order.ts";
 import { acquireAll, checkedSizeBytes, submit, want } from "../writing/submit.ts";
 import { runTransaction } from "../transactions/run-transaction.ts";
 import type { LivingTransaction, TransactionSources } from "../transactions/transaction.ts";
-import { KeyTurns } from "../transactions/key-turns.ts";
-import { takesLongValues } from "../keys/value-limit.ts";
-import { Watches } from "../transactions/conflicts.ts";
 import { LogReader } from "../watch/log-reader.ts";
-import { LogWriter } from "../watch/log-writer.ts";
+import type { ItemStoreOptions } from "./store-options.ts";
+import { StoreParts } from "./store-parts.ts";
 
 /** Warm reads between two turns of other events: a loop of them must let an invalidation in. */
 const WARM_READS_PER_TURN = 1000;
-
-/** D17: an epoch with writes of other members ends at this size, because they all wait for its replay if this member dies. */
-const SERVING_MEMTABLE_BYTES_MAX = 4 * 1024 * 1024;
-
-/** Settings of a store, each with its default. */
-export interface ItemStoreOptions extends CacheLimits {
-  /** This member's journal; nothing was written to it under this rid. */
-  readonly journal: JournalRegion;
-  /**
-   * Blocks that half the journal grows to while much is written, or for a long transaction; it shrinks again afterwards. Needs
-   * `resizeJournal` and `moveJournal` of the ports. By default the journal stays as it is.
-   */
-  readonly journalHalfBlocksMax?: number | undefined;
-  /** Blocks that half the journal may take for one transaction, until that is flushed. Default `journalHalfBlocksMax`. */
-  readonly transactionBlocksMax?: number | undefined;
-  /** Bytes of the longest value: 1 MiB by default, at most 16 MiB. */
-  readonly valueBytesMax?: number | undefined;
-  /** Bytes of items gathered before they are written out; default {@link MEMTABLE_BYTES_MAX}. */
-  readonly memtableBytesMax?: number | undefined;
-  /** Bytes of transactions that may wait for the journal; default {@link COMMIT_QUEUE_BYTES_MAX}. */
-  readonly queueBytesMax?: number | undefined;
-  /** Bytes of the feed while this member serves followers; default {@link FEED_BYTES}. */
-  readonly feedBytes?: number | undefined;
-  /**
-   * Called once when the store has ended because a write or its check failed. This member cannot write any more, so the store's owner must
-   * leave the volume and pass the reason to {@link ItemStore.fail}.
-   */
-  readonly onFailed?: ((error: unknown) => void) | undefined;
-}
 
 /** The current resource use of a store. */
 export interface ItemStoreStats {
@@ -138,87 +85,35 @@ export class ItemStore {
   /** The callers of the procedure that wait for writes; for {@link Dataset}. */
   readonly wakes: Wakes;
   readonly #ports: StorePorts;
-  readonly #meter: CallMeter;
-  readonly #journal: Journal;
-  readonly #budget: CacheBudget;
-  readonly #cache: ReadCache;
-  readonly #ranges: LockRanges;
-  readonly #segments: SegmentLookup;
-  readonly #scanPace: ScanPace = new ScanPace();
-  readonly #renewal: ManifestRenewal;
-  readonly #memtables: Memtables;
-  readonly #commits: GroupCommit;
-  readonly #deadlines: CommitDeadlines;
-  readonly #spared: SparedSegments;
-  readonly #reads: Reads;
-  /** What scans and transactions work with. */
-  readonly #sources: TransactionSources;
-  readonly #watches: Watches = new Watches();
-  readonly #logs: LogWriter;
-  readonly #turns: KeyTurns;
-  readonly #shipping: Shipping;
-  readonly #router: Router;
-  readonly #order: WriteOrder;
-  readonly #executor: Executor;
-  readonly #publisher: Publisher;
-  readonly #follower: Follower;
-  readonly #journalSize: JournalSize;
-  #itemsBytesMax: number;
-  /** The last epoch in which a shipped write arrived. */
-  #servingEpoch: bigint | undefined;
-  #valueBytesMax: number;
+  readonly #parts: StoreParts;
   #failure: unknown;
   #closing: Promise<void> | undefined;
   #isClosed = false;
   #warmReadCount = 0;
-  #hasOwnedRows = false;
 
   /** @throws RangeError when the journal's halves are too small or too great. */
   constructor(ports: StorePorts, options: ItemStoreOptions) {
     checkRetiredOptions(ports);
     checkStoreOptions(options);
-    const { device, fsid, rid } = ports;
-    const turn = new Mutex();
     this.#ports = ports;
-    this.#meter = ports.meter ?? new CallMeter(ports.clock);
     this.directory = ports.directory;
     this.wakes = new Wakes(ports.server);
     this.gates = new DatasetGates({ locks: ports.locks, settled: () => this.settled() });
-    this.#turns = new KeyTurns(ports.clock);
-    this.#journal = new Journal({
-      device,
-      fsid,
-      rid,
-      region: options.journal,
-      canMove: ports.moveJournal !== undefined,
+    const parts = new StoreParts(ports, options, {
+      check: () => this.#check(),
+      checkFailure: () => this.#checkFailure(),
+      checkEnded: () => this.#checkEnded(),
+      obstacle: () => this.obstacle(),
+      known: (key) => this.#known(key),
+      onLifetime: () => this.reaper?.wake(),
+      failed: (error) => {
+        if (this.#failure !== undefined) return;
+        this.#fail(error);
+        options.onFailed?.(error);
+      },
     });
-    const size = new JournalSize({
-      journal: this.#journal,
-      ports,
-      clock: ports.clock,
-      halfBlocksMax: options.journalHalfBlocksMax ?? 0,
-      transactionBlocksMax: options.transactionBlocksMax ?? 0,
-    });
-    this.#journalSize = size;
-    this.#itemsBytesMax = size.itemsBytesMax;
-    this.#valueBytesMax = options.valueBytesMax ?? ITEM_VALUE_BYTES_MAX;
-    this.#budget = new CacheBudget(options);
-    const cache = this.#budget.items;
-    this.#cache = cache;
-    this.#ranges = new LockRanges(() => cache.nextStamp());
-    this.#renewal = new ManifestRenewal(ports);
-    this.#segments = new SegmentLookup({
-      device,
-      fsid,
-      budget: this.#budget,
-      onSuspect: (segment) => ports.reportDamage?.(segment),
-      isListed: (ref) => ports.manifest().view.has?.(ref) ?? true,
-    });
-    const lifetimes = new Lifetimes({
-      clock: ports.clock,
-      owners: ports.lifetimes?.owners,
-      valueBytesMax: () => this.#valueBytesMax,
-    });
+    const { lifetimes } = parts;
+    this.#parts = parts;
     this.lifetimes = lifetimes;
     this.reaper =
       ports.lifetimes &&
@@ -227,124 +122,15 @@ export class ItemStore {
         ports,
         member: ports.lifetimes,
         lifetimes,
-        readers: this.#segments.readers,
-        tables: () => this.#memtables.tables,
+        readers: this.#parts.segments.readers,
+        tables: () => this.#parts.memtables.tables,
       });
-    const items = new PastItems(this.#segments.readers);
+    const items = new PastItems(this.#parts.segments.readers);
     this.past =
       ports.past &&
       new Past({ ports: ports.past, items, lifetimes, clock: ports.clock, check: () => this.#check() });
-    const failed = (error: unknown): void => {
-      if (this.#failure !== undefined) return;
-      this.#fail(error);
-      options.onFailed?.(error);
-    };
-    const { memtableBytesMax = MEMTABLE_BYTES_MAX } = options;
-    const isServing = (): boolean => this.#servingEpoch === this.#journal.epoch;
-    this.#memtables = new Memtables({
-      ports,
-      journal: this.#journal,
-      size,
-      cache,
-      turn,
-      get bytesMax() {
-        return isServing() ? Math.min(memtableBytesMax, SERVING_MEMTABLE_BYTES_MAX) : memtableBytesMax;
-      },
-      failed,
-      check: () => this.#checkEnded(),
-    });
-    this.#publisher = new Publisher({
-      ports,
-      ranges: this.#ranges,
-      journal: this.#journal,
-      memtables: this.#memtables,
-      feedBytes: options.feedBytes ?? FEED_BYTES,
-      failed,
-    });
-    this.#commits = new GroupCommit({
-      journal: this.#journal,
-      memtables: this.#memtables,
-      turn,
-      clock: ports.clock,
-      space: ports.space,
-      queueBytesMax: options.queueBytesMax ?? COMMIT_QUEUE_BYTES_MAX,
-      checkCommitted: () => ports.checkCommitted(),
-      cut: () => ports.cut?.() ?? 0,
-      publish: (group) => {
-        this.#publisher.committed(group);
-        for (const { items } of group) this.#executor.sleepers.committed(items.operations);
-      },
-      onLifetime: (stored) => {
-        this.#hasOwnedRows ||= readLifetime(stored).owner !== undefined;
-        this.reaper?.wake();
-      },
-      failed,
-    });
-    const deadlines = new CommitDeadlines({
-      clock: ports.clock,
-      lifetimes,
-      commits: this.#commits,
-      onDue: (dueMs) => this.#publisher.due(dueMs),
-    });
-    this.#deadlines = deadlines;
-    this.#spared = new SparedSegments(ports);
-    this.#reads = new Reads({
-      ports,
-      memtables: this.#memtables,
-      cache,
-      segments: this.#segments,
-      deadlines,
-      coversWhole: ({ range }) => {
-        const hold = ports.locks.tryAcquire(range, "read");
-        hold?.release();
-        return hold !== undefined;
-      },
-    });
-    this.#shipping = new Shipping({
-      ports,
-      ranges: this.#ranges,
-      reads: this.#reads,
-      commits: this.#commits,
-      check: () => this.#check(),
-      checkFailure: () => this.#checkFailure(),
-    });
-    this.#logs = new LogWriter(ports, this.#ranges, {
-      itemsBytesMax: () => this.#itemsBytesMax,
-      takesLongValues: () => takesLongValues(this.#valueBytesMax),
-    });
     this.logReader = ports.watch && new LogReader(ports.watch, () => this.#check());
-    this.#follower = new Follower({
-      ports,
-      ranges: this.#ranges,
-      segments: this.#segments,
-      budget: this.#budget,
-    });
-    this.#router = new Router(ports, {
-      shipping: this.#shipping,
-      logs: this.#logs,
-      follower: this.#follower,
-      ranges: this.#ranges,
-    });
-    this.#order = new WriteOrder(this.#router, options.queueBytesMax ?? COMMIT_QUEUE_BYTES_MAX, () =>
-      this.obstacle(),
-    );
-    this.#sources = this.#makeSources();
-    const unleased: ScanSources = {
-      ...this.#sources,
-      ports: { ...ports, lease: { isValid: true, valid: () => Promise.resolve() } },
-      route: async (call) => ({ held: await this.#router.insist(call) }),
-    };
-    this.#executor = new Executor({
-      ...this.#sources,
-      unleased,
-      publisher: this.#publisher,
-      known: (key) => this.#known(key),
-      scan: (range, signal) => stepwisePages(unleased, range, signal),
-      onWrite: () => {
-        this.#servingEpoch = this.#journal.epoch;
-      },
-    });
-    ports.server?.offer(this.#executor);
+    ports.server?.offer(this.#parts.executor);
   }
 
   /**
@@ -404,7 +190,7 @@ export class ItemStore {
     read: (value: Uint8Array | undefined) => T,
     signal: AbortSignal | undefined,
   ): Promise<T> {
-    return read(await this.#meter.time("read", this.#meter.begin(), this.#get(key, signal)));
+    return read(await this.#parts.meter.time("read", this.#parts.meter.begin(), this.#get(key, signal)));
   }
 
   /** Like {@link get}, but synchronous: undefined if a block is not cached, or neither is the lock and the range is not followed. For warm paths. */
@@ -417,21 +203,22 @@ export class ItemStore {
 
   /** Reads from the file of a feed, or under a cached lock. */
   #atOnce(key: Key): Lookup {
-    const range = this.#ranges.of(key);
-    const followed = this.#follower.tryGet(key, range);
+    const range = this.#parts.ranges.of(key);
+    const followed = this.#parts.follower.tryGet(key, range);
     const known = followed === UNKNOWN ? this.#known(key, range) : followed;
-    if (known !== UNKNOWN) this.#meter.cachedReadsCount += 1;
+    if (known !== UNKNOWN) this.#parts.meter.cachedReadsCount += 1;
     return known;
   }
 
   async #get(key: Key, signal: AbortSignal | undefined): Promise<Uint8Array | undefined> {
     const { lease } = this.#ports;
-    const range = this.#ranges.of(key);
+    const range = this.#parts.ranges.of(key);
     for (;;) {
-      const hold = this.#router.tryRead(key, range) ?? (await this.#router.read(key, range, signal));
+      const hold =
+        this.#parts.router.tryRead(key, range) ?? (await this.#parts.router.read(key, range, signal));
       if ("value" in hold) return hold.value;
       try {
-        const value = await this.#reads.get(key, range);
+        const value = await this.#parts.reads.get(key, range);
         this.#check();
         // Looked at after the data was fetched: a pause in between may have outlived the lease.
         if (lease.isValid) return value;
@@ -443,10 +230,10 @@ export class ItemStore {
   }
 
   /** Looks a key up in memory, if its lock is cached and the lease is valid. */
-  #known(key: Key, range: CachedRange = this.#ranges.of(key)): Lookup {
-    const hold = this.#router.tryRead(key, range);
+  #known(key: Key, range: CachedRange = this.#parts.ranges.of(key)): Lookup {
+    const hold = this.#parts.router.tryRead(key, range);
     if (hold === undefined) return UNKNOWN;
-    const value = this.#reads.tryGet(key, range);
+    const value = this.#parts.reads.tryGet(key, range);
     hold.release();
     return this.#ports.lease.isValid ? value : UNKNOWN;
   }
@@ -469,44 +256,44 @@ export class ItemStore {
     checkLive(signal, "the commit");
     if (this.#isOver) return this.#refuse();
     if (operations.length === 0) return Promise.resolve();
-    const itemsBytes = checkedSizeBytes(operations, this.#itemsBytesMax);
+    const itemsBytes = checkedSizeBytes(operations, this.#parts.itemsBytesMax);
     const wanted = new Map<CachedRange, LockMode>();
-    const ranges = operations.map(({ key }) => this.#ranges.of(key));
+    const ranges = operations.map(({ key }) => this.#parts.ranges.of(key));
     for (const range of ranges) want(wanted, range, "write");
     const commit = (held: HeldLocks): Promise<void> => {
       const seqs = ranges.map((range) => held.get(range)?.writeSeq ?? 0n);
       const committed = submit(
-        this.#commits,
-        this.#logs.withRows({ operations, seqs, itemsBytes, held }),
+        this.#parts.commits,
+        this.#parts.logs.withRows({ operations, seqs, itemsBytes, held }),
         signal,
       );
-      this.#watches.touched(operations);
+      this.#parts.watches.touched(operations);
       return committed;
     };
     if (this.#ports.server === undefined) return acquireAll(this.#ports.locks, wanted, signal).then(commit);
-    const beganMs = this.#meter.begin();
+    const beganMs = this.#parts.meter.begin();
     const call = { wanted, shipment: { reads: [], writes: operations }, itemsBytes, signal };
-    const written = this.#order.write(call, commit);
+    const written = this.#parts.order.write(call, commit);
     // The meter handles a rejection, so the caller gets a promise of its own: an error that it ignores is still reported.
-    return beganMs === undefined ? written : this.#meter.time("write", beganMs, written).then();
+    return beganMs === undefined ? written : this.#parts.meter.time("write", beganMs, written).then();
   }
 
   /** True if the server executes the writes of this key; for {@link Dataset}. */
   isServed(key: Key): boolean {
-    return !this.#isOver && this.#router.shipsWrites(this.#ranges.of(key));
+    return !this.#isOver && this.#parts.router.shipsWrites(this.#parts.ranges.of(key));
   }
 
   /** Has the server add to a counter; for {@link Dataset}. Resolves with the living item before, or undefined if nothing was written. */
   shipIncrement(increment: Operation, signal: AbortSignal | undefined): Promise<Operation | undefined> {
-    const shipped = this.#router.increment(increment, this.#ranges.of(increment.key), signal);
-    return this.#meter.time("transaction", this.#meter.begin(), shipped);
+    const shipped = this.#parts.router.increment(increment, this.#parts.ranges.of(increment.key), signal);
+    return this.#parts.meter.time("transaction", this.#parts.meter.begin(), shipped);
   }
 
   /** Has the server run the procedure; for {@link Dataset}. Resolves with its reply, or undefined if nothing was written. */
   shipCall(call: ProcedureCall, signal: AbortSignal | undefined): Promise<Uint8Array | undefined> {
     if (this.#isOver) return this.#refuse();
-    const shipped = this.#router.call(call, this.#ranges.of(call.key), signal);
-    return this.#meter.time("transaction", this.#meter.begin(), shipped);
+    const shipped = this.#parts.router.call(call, this.#parts.ranges.of(call.key), signal);
+    return this.#parts.meter.time("transaction", this.#parts.meter.begin(), shipped);
   }
 
   /** The factor by which the server is starved; for {@link Dataset}. */
@@ -516,12 +303,15 @@ export class ItemStore {
 
   /** A copy of operations, checked against this store's limits. @throws as {@link transact} does for their size. */
   copyOf(operations: readonly Operation[]): readonly Operation[] {
-    return ownOperations(operations, this.#itemsBytesMax, this.#valueBytesMax);
+    return ownOperations(operations, this.#parts.itemsBytesMax, this.#parts.valueBytesMax);
   }
 
   /** Resolves when the writes that are under way have taken effect or never will, also those whose callers gave up. */
   async settled(): Promise<void> {
-    await Promise.all([this.#commits.settled(this.#commits.position), this.#shipping.settled()]);
+    await Promise.all([
+      this.#parts.commits.settled(this.#parts.commits.position),
+      this.#parts.shipping.settled(),
+    ]);
   }
 
   /**
@@ -537,67 +327,31 @@ export class ItemStore {
     this.#warmReadCount += 1;
     if (this.#warmReadCount % WARM_READS_PER_TURN === 0) await this.#ports.clock.yield();
     const sources = this.#sourcesWith(signal, "the transaction");
-    const beganMs = this.#meter.begin();
+    const beganMs = this.#parts.meter.begin();
     const running = runTransaction(
       sources,
-      (transaction) => run(guardedTransaction(transaction, this.#valueBytesMax)),
+      (transaction) => run(guardedTransaction(transaction, this.#parts.valueBytesMax)),
       signal,
     );
-    return await this.#meter.time("transaction", beganMs, running);
+    return await this.#parts.meter.time("transaction", beganMs, running);
   }
 
   /** Has the segments that another reader's manifest lists in `range` spared, until the result is called or `manifest` is collected. */
   async spare(manifest: { readonly view: StoreManifestView }, range: KeyRange): Promise<Cancel> {
     this.#check();
-    return (await this.#spared.hold(manifest, range, undefined)).release;
-  }
-
-  /** The values of slots of a member that is removed, for its receipt. */
-  readSlots(rid: bigint, slots: readonly number[]): Promise<Receipt["slots"]> {
-    return this.#shipping.readSlots(rid, slots);
+    return (await this.#parts.spared.hold(manifest, range, undefined)).release;
   }
 
   /** Takes the higher limits of a volume that has grown. */
   raiseLimits(
     limits: Pick<ItemStoreOptions, "journalHalfBlocksMax" | "transactionBlocksMax" | "valueBytesMax">,
   ): void {
-    const {
-      journalHalfBlocksMax = 0,
-      transactionBlocksMax = 0,
-      valueBytesMax = ITEM_VALUE_BYTES_MAX,
-    } = limits;
-    this.#journalSize.raise({ halfBlocksMax: journalHalfBlocksMax, transactionBlocksMax });
-    this.#itemsBytesMax = this.#journalSize.itemsBytesMax;
-    this.#valueBytesMax = valueBytesMax;
+    this.#parts.raiseLimits(limits);
   }
 
-  #makeSources(): TransactionSources {
-    return {
-      router: this.#router,
-      spans: this.#router.spans,
-      ports: this.#ports,
-      ranges: this.#ranges,
-      reads: this.#reads,
-      commits: this.#commits,
-      watches: this.#watches,
-      logs: this.#logs,
-      turns: this.#turns,
-      memtables: this.#memtables,
-      cache: this.#cache,
-      segments: this.#segments,
-      pace: this.#scanPace,
-      renewal: this.#renewal,
-      lifetimes: this.lifetimes,
-      deadlines: this.#deadlines,
-      spared: this.#spared,
-      route: (call) => this.#router.route(call),
-      tryRoute: (call) => this.#router.tryAcquire(call),
-      follower: this.#follower,
-      lockUnlessServed: (call) => this.#router.lockUnlessServed(call),
-      hasOwnedRows: () => this.#hasOwnedRows,
-      itemsBytesMax: () => this.#itemsBytesMax,
-      check: () => this.#check(),
-    };
+  /** The values of slots of a member that is removed, for its receipt. */
+  readSlots(rid: bigint, slots: readonly number[]): Promise<Receipt["slots"]> {
+    return this.#parts.shipping.readSlots(rid, slots);
   }
 
   /**
@@ -644,9 +398,9 @@ export class ItemStore {
   /** Tries to find all entries of {@link scanLiving} in one pass. */
   tryScanLiving(scan: ShortScan): ScanAttempt {
     if (this.#isOver) return undefined;
-    const beganMs = this.#ports.server && this.#meter.begin();
-    const attempt = tryShortScan(this.#sources, scan);
-    return beganMs === undefined ? attempt : this.#meter.timeAttempt("scan", beganMs, attempt);
+    const beganMs = this.#ports.server && this.#parts.meter.begin();
+    const attempt = tryShortScan(this.#parts.sources, scan);
+    return beganMs === undefined ? attempt : this.#parts.meter.timeAttempt("scan", beganMs, attempt);
   }
 
   /** All rows of a range, each page as of its own moment. It cannot expire, so it suits work that frees space. */
@@ -663,7 +417,7 @@ export class ItemStore {
 
   #pages(scan: Scan): AsyncGenerator<readonly ScanItem[]> {
     const pages = scanPages(this.#sourcesWith(scan.signal, "the scan"), scan);
-    return this.#ports.server === undefined ? pages : this.#meter.timeScan(pages);
+    return this.#ports.server === undefined ? pages : this.#parts.meter.timeScan(pages);
   }
 
   /**
@@ -674,14 +428,14 @@ export class ItemStore {
    */
   async flush(): Promise<void> {
     this.#checkFailure();
-    await this.#memtables.flush();
+    await this.#parts.memtables.flush();
   }
 
   /** Like {@link flush}, for what was written under lower cuts. */
   async flushBefore(cut: number): Promise<void> {
     integerIn(0, 0xffff_ffff)("cut", cut);
     this.#checkFailure();
-    await this.#memtables.flushBefore(cut);
+    await this.#parts.memtables.flushBefore(cut);
   }
 
   /**
@@ -691,8 +445,8 @@ export class ItemStore {
    */
   async enterCut(): Promise<void> {
     this.#checkFailure();
-    await this.#commits.settleCuts();
-    await this.#memtables.keepUpWithCuts();
+    await this.#parts.commits.settleCuts();
+    await this.#parts.memtables.keepUpWithCuts();
   }
 
   /**
@@ -702,7 +456,7 @@ export class ItemStore {
    */
   async makeRoom(): Promise<number> {
     this.#checkFailure();
-    return await this.#memtables.writeOut();
+    return await this.#parts.memtables.writeOut();
   }
 
   /**
@@ -715,27 +469,27 @@ export class ItemStore {
       throw wrongType("to", "a mode of locks", to);
     this.#checkFailure();
     // W19. Nothing is written or cached under a span.
-    if (this.#router.spans.revoked(lock)) return this.#cache.refuseRunningReads();
-    const range = this.#router.parts.revoked(lock);
+    if (this.#parts.router.spans.revoked(lock)) return this.#parts.cache.refuseRunningReads();
+    const range = this.#parts.router.parts.revoked(lock);
     if (to === "null") this.#givingUp(range);
-    await this.#memtables.flushRange(range);
+    await this.#parts.memtables.flushRange(range);
     if (to !== "null") return;
-    this.#cache.drop(range, this.#ranges);
-    this.#publisher.revoked(range);
-    this.#executor.sleepers.revoked(range.start);
+    this.#parts.cache.drop(range, this.#parts.ranges);
+    this.#parts.publisher.revoked(range);
+    this.#parts.executor.sleepers.revoked(range.start);
     this.#checkFailure();
   }
 
   #givingUp({ start }: KeyRange): void {
     this.gates.revoked(start);
-    this.#logs.revoked(start);
+    this.#parts.logs.revoked(start);
     const dataset = datasetOfGate({ start });
     if (dataset !== undefined) this.wakes.wake(dataset);
   }
 
   /** Ends the reads under a server's locks. Call it before the member reports to a new server. */
   leaveServer(): void {
-    this.#follower.stop();
+    this.#parts.follower.stop();
   }
 
   /**
@@ -766,64 +520,64 @@ export class ItemStore {
   /** What the store uses now. */
   stats(): ItemStoreStats {
     return {
-      memtableBytes: this.#memtables.sizeBytes,
-      cachedBytes: this.#budget.usedBytes,
-      readCacheBytes: this.#cache.sizeBytes,
-      journalEpoch: this.#journal.epoch,
-      recordedEpoch: this.#journal.recordedEpoch,
+      memtableBytes: this.#parts.memtables.sizeBytes,
+      cachedBytes: this.#parts.budget.usedBytes,
+      readCacheBytes: this.#parts.cache.sizeBytes,
+      journalEpoch: this.#parts.journal.epoch,
+      recordedEpoch: this.#parts.journal.recordedEpoch,
     };
   }
 
   async #close(): Promise<void> {
     this.reaper?.stop();
-    this.#spared.close();
-    this.#executor.close();
-    this.#follower.close();
-    this.#commits.close(new StoreClosedError());
+    this.#parts.spared.close();
+    this.#parts.executor.close();
+    this.#parts.follower.close();
+    this.#parts.commits.close(new StoreClosedError());
     this.wakes.wakeAll();
-    await this.#shipping.settled();
-    await this.#commits.settled(this.#commits.position);
+    await this.#parts.shipping.settled();
+    await this.#parts.commits.settled(this.#parts.commits.position);
     this.#checkFailure();
     try {
-      await this.#memtables.close();
+      await this.#parts.memtables.close();
     } catch (error) {
       // Stop retrying: nothing may be written after `close` has failed on a full volume. The remaining items are in the journal.
       this.#fail(error);
       throw error;
     }
     this.#isClosed = true;
-    this.#memtables.ended();
-    this.#segments.forget();
+    this.#parts.memtables.ended();
+    this.#parts.segments.forget();
   }
 
   #fail(error: unknown): void {
     if (this.#failure !== undefined) return;
     this.#failure = error;
-    this.#executor.close();
-    this.#follower.close();
+    this.#parts.executor.close();
+    this.#parts.follower.close();
     this.reaper?.stop();
-    this.#spared.close();
+    this.#parts.spared.close();
     const receipt = this.#claimReceipt(error);
-    this.#shipping.relyOn(receipt);
-    this.#commits.fail(error, receipt);
+    this.#parts.shipping.relyOn(receipt);
+    this.#parts.commits.fail(error, receipt);
     this.wakes.wakeAll();
-    this.#memtables.ended();
+    this.#parts.memtables.ended();
   }
 
   #claimReceipt(failure: unknown): Promise<Receipt> | undefined {
-    return this.#ports.claimReceipt?.(failure, this.#shipping.openSlots).catch((cause: unknown) => {
+    return this.#ports.claimReceipt?.(failure, this.#parts.shipping.openSlots).catch((cause: unknown) => {
       throw new OutcomeUnknownError(this.#ports.term(), { cause }, "under way when its member ended");
     });
   }
 
   /** The sources for a call that goes on for a while, and so checks the caller's signal too. */
   #sourcesWith(signal: AbortSignal | undefined, what: string): TransactionSources {
-    if (signal === undefined) return this.#sources;
+    if (signal === undefined) return this.#parts.sources;
     const check = (): void => {
       checkLive(signal, what);
       this.#check();
     };
-    return { ...this.#sources, check };
+    return { ...this.#parts.sources, check };
   }
 
   /** True when calls are refused from now on. */

@@ -50,7 +50,7 @@ import {
   type SuperBlock,
   VolumeState,
 } from "@holdfast/volume/internal";
-import type { CompactorLimits } from "../manifest/compactor.ts";
+import type { CompactorLimits } from "../manifest/compactor-options.ts";
 import type { OperationHost } from "../operations/operation-host.ts";
 import { AddressWatch } from "./address-watch.ts";
 import { loanFor, repay, type Rescue } from "./borrowing.ts";

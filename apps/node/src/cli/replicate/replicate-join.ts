@@ -10,6 +10,7 @@ import {
   readJoinSettings,
 } from "../../replication/sides/joined-side.ts";
 import { requirePosix } from "../../text/require-posix.ts";
+import { printWarning } from "../output/output.ts";
 
 /** The arguments of the command. */
 export interface JoinCommand extends JoinWords {
@@ -26,7 +27,10 @@ export async function runReplicateJoin(command: JoinCommand): Promise<void> {
   await joinMeeting({
     name: meeting,
     open: async () => ({
-      endpoint: await openLocalSide(side, command.only === undefined ? "owner" : "stranger", { settings }),
+      endpoint: await openLocalSide(side, command.only === undefined ? "owner" : "stranger", {
+        settings,
+        warn: (message) => printWarning(false, message),
+      }),
       rights: command.isReadOnly ? "read" : "write",
     }),
     input: process.stdin,

@@ -9,7 +9,7 @@ import { type Client, serveClients } from "../../replication/sides/serve-clients
 import { withEnding } from "../ending.ts";
 import { ExitCode } from "../exit-codes.ts";
 import { makeLog } from "../output/make-log.ts";
-import { print } from "../output/output.ts";
+import { print, printWarning } from "../output/output.ts";
 
 /** Serves until a signal ends it. Resolves with the exit code. */
 export async function runReplicateServe(path: string, logLevel: string, isJson: boolean): Promise<number> {
@@ -25,7 +25,10 @@ export async function runReplicateServe(path: string, logLevel: string, isJson: 
         name,
         rights,
         key: await readKeyFile(keyFile, { log: later }),
-        endpoint: await openLocalSide(side, "stranger", { settings }),
+        endpoint: await openLocalSide(side, "stranger", {
+          settings,
+          warn: (message) => printWarning(false, message),
+        }),
       });
     const service = await serveClients(opened, listen, log);
     for (const warning of warnings) log.warn(...warning);

@@ -1,6 +1,5 @@
 /* The membership of a side. It begins with the first call, and ends when it is idle or lost. */
 import { NoRestError, type VolumeEndpoint, VolumeEndpointError } from "@holdfast/member/internal";
-import { printWarning } from "../../cli/output/output.ts";
 import { hasEarlierFormat } from "../../volume/files/earlier-format.ts";
 import { LastingVolume } from "../../volume/lasting/lasting-volume.ts";
 import type { Incarnation } from "../../volume/lasting/incarnation.ts";
@@ -18,7 +17,7 @@ const OPEN_MS = 60_000;
 export interface MembershipOptions {
   /** Where it listens. */
   readonly listen?: string | undefined;
-  /** Receives notices for the user. By default they go to standard error. */
+  /** Receives notices for the user. By default they become warnings of the process. */
   readonly warn?: ((message: string) => void) | undefined;
 }
 
@@ -35,7 +34,8 @@ export interface SideCalls {
 
 /** The first call opens the volume. */
 export function sideCalls({ url, root, stores }: VolumeSide, options: MembershipOptions): SideCalls {
-  const { listen, warn = (message: string): void => printWarning(false, message) } = options;
+  const { listen, warn = (message: string): void => process.emitWarning(message, "HoldfastWarning") } =
+    options;
   // All that was received is committed, so the run has not failed.
   const onError = (error: unknown): void => warn(`cannot close ${url} cleanly: ${String(error)}`);
   const opened = new WeakMap<Incarnation, VolumeEndpoint>();

@@ -1,0 +1,29 @@
+/* The settings of an item store. */
+import type { CacheLimits } from "../caching/cache-budget.ts";
+import type { JournalRegion } from "../types/journal-region.ts";
+
+/** Settings of a store, each with its default. */
+export interface ItemStoreOptions extends CacheLimits {
+  /** This member's journal; nothing was written to it under this rid. */
+  readonly journal: JournalRegion;
+  /**
+   * Blocks that half the journal grows to while much is written, or for a long transaction; it shrinks again afterwards. Needs
+   * `resizeJournal` and `moveJournal` of the ports. By default the journal stays as it is.
+   */
+  readonly journalHalfBlocksMax?: number | undefined;
+  /** Blocks that half the journal may take for one transaction, until that is flushed. Default `journalHalfBlocksMax`. */
+  readonly transactionBlocksMax?: number | undefined;
+  /** Bytes of the longest value: 1 MiB by default, at most 16 MiB. */
+  readonly valueBytesMax?: number | undefined;
+  /** Bytes of items gathered before they are written out; default {@link MEMTABLE_BYTES_MAX}. */
+  readonly memtableBytesMax?: number | undefined;
+  /** Bytes of transactions that may wait for the journal; default {@link COMMIT_QUEUE_BYTES_MAX}. */
+  readonly queueBytesMax?: number | undefined;
+  /** Bytes of the feed while this member serves followers; default {@link FEED_BYTES}. */
+  readonly feedBytes?: number | undefined;
+  /**
+   * Called once when the store has ended because a write or its check failed. This member cannot write any more, so the store's owner must
+   * leave the volume and pass the reason to {@link ItemStore.fail}.
+   */
+  readonly onFailed?: ((error: unknown) => void) | undefined;
+}

@@ -1,0 +1,288 @@
+/* Creates the parts of one item store and connects them. */
+import { Mutex } from "@holdfast/environment/internal";
+import { readLifetime } from "@holdfast/segment/internal";
+import type { Key } from "@holdfast/wire-format/internal";
+import { CacheBudget } from "../caching/cache-budget.ts";
+import { FEED_BYTES } from "../following/feed.ts";
+import { Follower } from "../following/follower.ts";
+import { Publisher } from "../following/publisher.ts";
+import { COMMIT_QUEUE_BYTES_MAX, GroupCommit } from "../writing/group-commit.ts";
+import { ITEM_VALUE_BYTES_MAX } from "../types/operation.ts";
+import { Journal } from "../journal/journal.ts";
+import { JournalSize } from "../journal/journal-size.ts";
+import { CommitDeadlines } from "../lifetimes/deadlines.ts";
+import { Lifetimes } from "../lifetimes/lifetimes.ts";
+import { LockRanges } from "../keys/lock-ranges.ts";
+import { ManifestRenewal } from "../reading/manifest-renewal.ts";
+import { MEMTABLE_BYTES_MAX, Memtables } from "../flushing/memtables.ts";
+import { CallMeter } from "../metering/call-meter.ts";
+import type { StorePorts } from "../ports/store-ports.ts";
+import type { Lookup, ReadCache } from "../caching/read-cache.ts";
+import { Reads } from "../reading/reads.ts";
+import { ScanPace } from "../scans/scan-pace.ts";
+import { type ScanSources, stepwisePages } from "../scans/scan.ts";
+import { SparedSegments } from "../scans/spared-segments.ts";
+import { SegmentLookup } from "../reading/segment-lookup.ts";
+import { Executor } from "../served/executor.ts";
+import { Router } from "../served/router.ts";
+import { Shipping } from "../served/shipping.ts";
+import { WriteOrder } from "../served/write-order.ts";
+import type { TransactionSources } from "../transactions/transaction.ts";
+import { KeyTurns } from "../transactions/key-turns.ts";
+import { takesLongValues } from "../keys/value-limit.ts";
+import { Watches } from "../transactions/conflicts.ts";
+import { LogWriter } from "../watch/log-writer.ts";
+import type { ItemStoreOptions } from "./store-options.ts";
+
+/** D17: an epoch with writes of other members ends at this size, because they all wait for its replay if this member dies. */
+const SERVING_MEMTABLE_BYTES_MAX = 4 * 1024 * 1024;
+
+/** What the parts need of their store. */
+export interface StoreHooks {
+  /** Throws once the store refuses calls. */
+  readonly check: () => void;
+  /** Throws once the store has failed. */
+  readonly checkFailure: () => void;
+  /** Throws once the store has failed or is completely closed. */
+  readonly checkEnded: () => void;
+  readonly obstacle: () => string | undefined;
+  /** Looks a key up in memory. */
+  readonly known: (key: Key) => Lookup;
+  /** Called when an item with a lifetime is committed. */
+  readonly onLifetime: () => void;
+  /** Ends the store. */
+  readonly failed: (error: unknown) => void;
+}
+
+/** The parts of one store. */
+export class StoreParts {
+  readonly lifetimes: Lifetimes;
+  readonly meter: CallMeter;
+  readonly journal: Journal;
+  readonly budget: CacheBudget;
+  readonly cache: ReadCache;
+  readonly ranges: LockRanges;
+  readonly segments: SegmentLookup;
+  readonly #scanPace: ScanPace = new ScanPace();
+  readonly #renewal: ManifestRenewal;
+  readonly memtables: Memtables;
+  readonly commits: GroupCommit;
+  readonly #deadlines: CommitDeadlines;
+  readonly spared: SparedSegments;
+  readonly reads: Reads;
+  /** What scans and transactions work with. */
+  readonly sources: TransactionSources;
+  readonly watches: Watches = new Watches();
+  readonly logs: LogWriter;
+  readonly #turns: KeyTurns;
+  readonly shipping: Shipping;
+  readonly router: Router;
+  readonly order: WriteOrder;
+  readonly executor: Executor;
+  readonly publisher: Publisher;
+  readonly follower: Follower;
+  readonly #journalSize: JournalSize;
+  itemsBytesMax: number;
+  /** The last epoch in which a shipped write arrived. */
+  #servingEpoch: bigint | undefined;
+  valueBytesMax: number;
+  #hasOwnedRows = false;
+
+  constructor(ports: StorePorts, options: ItemStoreOptions, store: StoreHooks) {
+    const { device, fsid, rid } = ports;
+    const turn = new Mutex();
+    const { failed } = store;
+    const { meter, cut, reportDamage } = completePorts(ports);
+    this.meter = meter;
+    this.#turns = new KeyTurns(ports.clock);
+    this.journal = new Journal({
+      device,
+      fsid,
+      rid,
+      region: options.journal,
+      canMove: ports.moveJournal !== undefined,
+    });
+    const size = new JournalSize({
+      journal: this.journal,
+      ports,
+      clock: ports.clock,
+      halfBlocksMax: options.journalHalfBlocksMax ?? 0,
+      transactionBlocksMax: options.transactionBlocksMax ?? 0,
+    });
+    this.#journalSize = size;
+    this.itemsBytesMax = size.itemsBytesMax;
+    this.valueBytesMax = options.valueBytesMax ?? ITEM_VALUE_BYTES_MAX;
+    this.budget = new CacheBudget(options);
+    const cache = this.budget.items;
+    this.cache = cache;
+    this.ranges = new LockRanges(() => cache.nextStamp());
+    this.#renewal = new ManifestRenewal(ports);
+    this.segments = new SegmentLookup({
+      device,
+      fsid,
+      budget: this.budget,
+      onSuspect: reportDamage,
+      isListed: (ref) => ports.manifest().view.has?.(ref) ?? true,
+    });
+    const lifetimes = new Lifetimes({
+      clock: ports.clock,
+      owners: ports.lifetimes?.owners,
+      valueBytesMax: () => this.valueBytesMax,
+    });
+    this.lifetimes = lifetimes;
+    const { memtableBytesMax = MEMTABLE_BYTES_MAX } = options;
+    const isServing = (): boolean => this.#servingEpoch === this.journal.epoch;
+    this.memtables = new Memtables({
+      ports,
+      journal: this.journal,
+      size,
+      cache,
+      turn,
+      get bytesMax() {
+        return isServing() ? Math.min(memtableBytesMax, SERVING_MEMTABLE_BYTES_MAX) : memtableBytesMax;
+      },
+      failed,
+      check: store.checkEnded,
+    });
+    this.publisher = new Publisher({
+      ports,
+      ranges: this.ranges,
+      journal: this.journal,
+      memtables: this.memtables,
+      feedBytes: options.feedBytes ?? FEED_BYTES,
+      failed,
+    });
+    this.commits = new GroupCommit({
+      journal: this.journal,
+      memtables: this.memtables,
+      turn,
+      clock: ports.clock,
+      space: ports.space,
+      queueBytesMax: options.queueBytesMax ?? COMMIT_QUEUE_BYTES_MAX,
+      checkCommitted: () => ports.checkCommitted(),
+      cut,
+      publish: (group) => {
+        this.publisher.committed(group);
+        for (const { items } of group) this.executor.sleepers.committed(items.operations);
+      },
+      onLifetime: (stored) => {
+        this.#hasOwnedRows ||= readLifetime(stored).owner !== undefined;
+        store.onLifetime();
+      },
+      failed,
+    });
+    const deadlines = new CommitDeadlines({
+      clock: ports.clock,
+      lifetimes,
+      commits: this.commits,
+      onDue: (dueMs) => this.publisher.due(dueMs),
+    });
+    this.#deadlines = deadlines;
+    this.spared = new SparedSegments(ports);
+    this.reads = new Reads({
+      ports,
+      memtables: this.memtables,
+      cache,
+      segments: this.segments,
+      deadlines,
+      coversWhole: ({ range }) => {
+        const hold = ports.locks.tryAcquire(range, "read");
+        hold?.release();
+        return hold !== undefined;
+      },
+    });
+    this.shipping = new Shipping({
+      ports,
+      ranges: this.ranges,
+      reads: this.reads,
+      commits: this.commits,
+      check: store.check,
+      checkFailure: store.checkFailure,
+    });
+    this.logs = new LogWriter(ports, this.ranges, {
+      itemsBytesMax: () => this.itemsBytesMax,
+      takesLongValues: () => takesLongValues(this.valueBytesMax),
+    });
+    this.follower = new Follower({
+      ports,
+      ranges: this.ranges,
+      segments: this.segments,
+      budget: this.budget,
+    });
+    this.router = new Router(ports, {
+      shipping: this.shipping,
+      logs: this.logs,
+      follower: this.follower,
+      ranges: this.ranges,
+    });
+    this.order = new WriteOrder(this.router, options.queueBytesMax ?? COMMIT_QUEUE_BYTES_MAX, store.obstacle);
+    this.sources = this.#makeSources(ports, store.check);
+    const unleased: ScanSources = {
+      ...this.sources,
+      ports: { ...ports, lease: { isValid: true, valid: () => Promise.resolve() } },
+      route: async (call) => ({ held: await this.router.insist(call) }),
+    };
+    this.executor = new Executor({
+      ...this.sources,
+      unleased,
+      publisher: this.publisher,
+      known: store.known,
+      scan: (range, signal) => stepwisePages(unleased, range, signal),
+      onWrite: () => {
+        this.#servingEpoch = this.journal.epoch;
+      },
+    });
+  }
+
+  /** Takes the higher limits of a volume that has grown. */
+  raiseLimits(
+    limits: Pick<ItemStoreOptions, "journalHalfBlocksMax" | "transactionBlocksMax" | "valueBytesMax">,
+  ): void {
+    const {
+      journalHalfBlocksMax = 0,
+      transactionBlocksMax = 0,
+      valueBytesMax = ITEM_VALUE_BYTES_MAX,
+    } = limits;
+    this.#journalSize.raise({ halfBlocksMax: journalHalfBlocksMax, transactionBlocksMax });
+    this.itemsBytesMax = this.#journalSize.itemsBytesMax;
+    this.valueBytesMax = valueBytesMax;
+  }
+
+  #makeSources(ports: StorePorts, check: () => void): TransactionSources {
+    return {
+      router: this.router,
+      spans: this.router.spans,
+      ports,
+      ranges: this.ranges,
+      reads: this.reads,
+      commits: this.commits,
+      watches: this.watches,
+      logs: this.logs,
+      turns: this.#turns,
+      memtables: this.memtables,
+      cache: this.cache,
+      segments: this.segments,
+      pace: this.#scanPace,
+      renewal: this.#renewal,
+      lifetimes: this.lifetimes,
+      deadlines: this.#deadlines,
+      spared: this.spared,
+      route: (call) => this.router.route(call),
+      tryRoute: (call) => this.router.tryAcquire(call),
+      follower: this.follower,
+      lockUnlessServed: (call) => this.router.lockUnlessServed(call),
+      hasOwnedRows: () => this.#hasOwnedRows,
+      itemsBytesMax: () => this.itemsBytesMax,
+      check,
+    };
+  }
+}
+
+/** The optional ports that have a default. */
+function completePorts(ports: StorePorts): Required<Pick<StorePorts, "meter" | "cut" | "reportDamage">> {
+  return {
+    meter: ports.meter ?? new CallMeter(ports.clock),
+    cut: () => ports.cut?.() ?? 0,
+    reportDamage: (segment) => ports.reportDamage?.(segment),
+  };
+}

@@ -1,0 +1,173 @@
+/* A member as a voter: it starts its reign, and leaves if it can never be elected and no other server appears. */
+import { type Cancel, isError } from "@holdfast/environment/internal";
+import { type Peer, CorruptionError } from "@holdfast/quorum/internal";
+import { nearTransport } from "../client/near-transport.ts";
+import { OperationLink } from "../client/operation-link.ts";
+import { type VolumeLayout, ownProcess } from "@holdfast/volume/internal";
+import { ErrorMemory } from "../client/error-memory.ts";
+import { Reign } from "../reign.ts";
+import { DEFAULT_COMPACTOR_LIMITS } from "@holdfast/server/internal";
+import { knockAt, probeAnswerOf, probeVoter } from "../voter-probe.ts";
+import type { PartsContext } from "./context.ts";
+import { rescueOf, SMALL_RESCUE } from "./rescue.ts";
+import type { ServerSearch } from "./server-search.ts";
+
+/** What the server role needs of the other parts. */
+export interface ServingParts {
+  readonly operationHost: OperationLink;
+  readonly recentErrors: () => ErrorMemory["recent"];
+  /** Called when this member begins to serve. */
+  readonly onServing: () => void;
+}
+
+/** The vote of one member. */
+export class Voting {
+  /** The last term that this member has won. */
+  wonTerm = 0n;
+  #cancelCheck: Cancel = () => {};
+  readonly #parts: PartsContext;
+  readonly #search: ServerSearch;
+
+  constructor(parts: PartsContext, search: ServerSearch) {
+    this.#parts = parts;
+    this.#search = search;
+  }
+
+  close(): void {
+    this.#cancelCheck();
+  }
+
+  /** Starts to vote; undefined if this member does not. */
+  start(layout: VolumeLayout, { operationHost, recentErrors, onServing }: ServingParts): Reign | undefined {
+    const { compactorLimits = DEFAULT_COMPACTOR_LIMITS } = this.#parts.options;
+    const listener = this.#parts.listener;
+    if (listener === undefined) return undefined;
+    const { transport, address: listenAddress } = listener;
+    const {
+      device,
+      clock,
+      random,
+      cryptography,
+      log,
+      processes,
+      fenceAgent,
+      sockets,
+      onStanding,
+      name = "",
+    } = this.#parts.options;
+    const { superBlock, rid, timing } = this.#parts;
+    const { bootId, hostName } = ownProcess(processes, device);
+    // Containers of one host have names of their own, but one boot.
+    const host = bootId === "" ? hostName : bootId;
+    listener.answerWith(() => (this.#parts.reign?.isProbing === true ? probeAnswerOf(rid) : undefined));
+    listener.watchArrivals(() => this.#parts.reign?.wake());
+    const knock = async (other: bigint): Promise<boolean> =>
+      knockAt(this.#parts.options.transport, await sockets?.addressOf(other));
+    return Reign.start({
+      mayRest: this.#parts.options.rests === true ? () => this.#mayRest() : undefined,
+      knock: (server) => knock(server.rid),
+      isServerHeldUp: (term) => this.#search.isServerHeldUp(term),
+      hasDeputy: () => this.#parts.link.lease.deputy !== undefined,
+      network: {
+        host,
+        isHostOnly: listener.isHostOnly,
+        probe: (peer, signal) => this.#probe(peer, signal),
+      },
+      // An operator who mends the volume is not kept waiting.
+      holdMs: () => (rescueOf(this.#parts.options) === undefined ? this.#search.spareHoldMs : 0),
+      server: {
+        onlyHost: listener.isHostOnly ? host : undefined,
+        device,
+        clock,
+        random,
+        transport,
+        cryptography,
+        log,
+        superBlock,
+        layout,
+        rid,
+        listenAddress,
+        checkAddress: (signal) => listener.checkAddress(signal),
+        timing,
+        compactorLimits,
+        operationHost,
+        onShortage: this.#parts.options.grower?.onShortage,
+        onCompany: onStanding && ((hasCompany) => onStanding(hasCompany ? "needed" : "alone")),
+        onLeases: this.#parts.options.onLeases,
+        patience: this.#parts.patience,
+        knock,
+        recentErrors,
+        name,
+        process: ownProcess(processes, device),
+        processes,
+        fenceAgent,
+        sockets,
+        rescue:
+          rescueOf(this.#parts.options) ??
+          (this.#parts.options.grower?.mayGainSpares() === true ? SMALL_RESCUE : undefined),
+      },
+      region: this.#parts.region,
+      votes: () => this.#search.neededVotes,
+      onServing: () => {
+        this.#parts.link.seek();
+        onServing();
+      },
+      onEnded: () => onStanding?.("member"),
+      onWon: (term) => {
+        this.wonTerm = term;
+        this.#parts.link.lease.won(term);
+      },
+      onHalted: (error, isForGood) => this.#halted(error, isForGood),
+    });
+  }
+
+  /** A member that a new server still waits for must go on writing hints (Y9). */
+  async #mayRest(): Promise<boolean> {
+    const { sockets } = this.#parts.options;
+    const server = this.#search.serverAt?.rid;
+    if (server === undefined || !this.#parts.link.isCountedIn) return false;
+    if (sockets === undefined) return true;
+    const addresses = await Promise.all(
+      [...new Set([this.#parts.rid, server])].map((rid) => sockets.addressOf(rid)),
+    );
+    return !addresses.includes(undefined);
+  }
+
+  /** Dials a voter as this member would if that voter served. */
+  #probe(peer: Peer, signal: AbortSignal): Promise<boolean> {
+    const { transport, sockets } = this.#parts.options;
+    const way = sockets === undefined ? transport : nearTransport(transport, sockets, () => peer.rid);
+    return probeVoter(way, peer, signal);
+  }
+
+  /** This process cannot be elected. If no other server appears, the opening fails with the reason, or the member leaves. */
+  #halted(error: unknown, isForGood: boolean): void {
+    const { link } = this.#parts;
+    if (!isError(error)) return;
+    // The volume is gone, so no server will ever appear.
+    if (error instanceof CorruptionError && error.code === "ERR_HOLDFAST_TERMS_FOREIGN") link.close(error);
+    if (isForGood) this.#leaveIfAlone(error, false);
+    else
+      this.#afterRecovery(() => {
+        if (link.term === 0n && !link.isConnected) link.close(error);
+      });
+  }
+
+  /** @param wasAlone - The previous check found no server either. A member that has joined waits twice, to leave time for an election. */
+  #leaveIfAlone(error: Error, wasAlone: boolean): void {
+    const { link } = this.#parts;
+    this.#afterRecovery(() => {
+      const isAlone = !link.isConnected;
+      if (isAlone && (wasAlone || link.term === 0n)) link.close(error);
+      else this.#leaveIfAlone(error, isAlone);
+    });
+  }
+
+  #afterRecovery(check: () => void): void {
+    const { options, timing, link } = this.#parts;
+    const { clock } = options;
+    this.#cancelCheck = clock.at(clock.now() + timing.recoveryMs, () => {
+      if (link.failure === undefined) check();
+    });
+  }
+}
