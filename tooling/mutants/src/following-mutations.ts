@@ -24,7 +24,7 @@ export const FOLLOWING_MUTATIONS: readonly Mutation[] = [
     edits: [
       {
         file: `${STORE}/writing/group-commit.ts`,
-        namesFrom: `${STORE}/memtables.ts`,
+        namesFrom: `${STORE}/flushing/memtables.ts`,
         text: PUBLISH,
         replacement:
           "this.#options.clock.at(this.#options.clock.now() + 20, () => this.#options.publish?.(group));",
@@ -117,7 +117,7 @@ export const FOLLOWING_MUTATIONS: readonly Mutation[] = [
     omission: "a moment has a write of its own member that came after the look",
     edits: [
       {
-        file: `${FOLLOWING}/followed-moment.ts`,
+        file: `${STORE}/scans/followed-moment.ts`,
         text: "return hasWritten ||",
         replacement: "return false ||",
       },

@@ -27,7 +27,7 @@ export const LIFETIME_MUTATIONS: readonly Mutation[] = [
     omission: "the reaper deletes a key that was written again after it had looked",
     edits: [
       {
-        file: `${LIFETIMES}/delete-ended.ts`,
+        file: "packages/item-store/src/store/delete-ended.ts",
         text: "endedBytes(await transaction.get(key), ends) > 0",
         replacement: "true",
       },
