@@ -17,6 +17,9 @@ replace(
 );
 // With a caret, each minor version below 1.0 would leave this peer range, and changesets would answer with a major version.
 replace("packages/level/package.json", /(?<="holdfast": "workspace:)>=[^"]+/, `>=${version} <${nextMajor}`);
+// A note with headings of its own needs no "Minor Changes" above it.
+const changelog = new URL("apps/node/CHANGELOG.md", root);
+writeFileSync(changelog, readFileSync(changelog, "utf8").replace(/^### \w+ Changes\n\n(?=[^-])/m, ""));
 console.log(`The version of holdfast is ${version}.`);
 
 function versionOf(folder) {
