@@ -3,7 +3,9 @@ const { getReleaseLine } = require("@changesets/changelog-git").default;
 
 module.exports = {
   getReleaseLine: async (changeset, type) =>
-    /^### /m.test(changeset.summary) ? changeset.summary : getReleaseLine({ ...changeset, commit: undefined }, type),
+    /^### /m.test(changeset.summary)
+      ? changeset.summary
+      : getReleaseLine({ ...changeset, commit: undefined }, type),
   getDependencyReleaseLine: async (_changesets, updated) =>
     updated.length === 0
       ? ""

@@ -12,6 +12,7 @@ export * from "./gatherer.ts";
 export * from "./hex-id.ts";
 export * from "./holdfast-error.ts";
 export * from "./invariant.ts";
+export * from "./line.ts";
 export * from "./on-abort.ts";
 export * from "./options.ts";
 export * from "./origin.ts";

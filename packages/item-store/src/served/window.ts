@@ -3,34 +3,19 @@
  *
  * Some numbers are reserved for transactions that have their turn. Operations that wait for that turn to end could otherwise take them all.
  */
+import { Line } from "@holdfast/environment/internal";
 import { SLOTS_PER_MEMBER } from "../ports/slots.ts";
 
 const RESERVED_COUNT = 16;
 
 type Waiter = (slot: number) => void;
 
-/** A queue of two stacks: `shift` of a long array moves all its entries. */
-class WaitingLine {
-  #front: Waiter[] = [];
-  #back: Waiter[] = [];
-
-  push(waiter: Waiter): void {
-    this.#back.push(waiter);
-  }
-
-  shift(): Waiter | undefined {
-    if (this.#front.length === 0 && this.#back.length > 0)
-      [this.#front, this.#back] = [this.#back.toReversed(), []];
-    return this.#front.pop();
-  }
-}
-
 /** The numbers 0 … {@link SLOTS_PER_MEMBER} − 1. */
 export class Window {
   /** A stack: few numbers are ever used while few operations overlap. */
   readonly #free: number[] = Array.from({ length: SLOTS_PER_MEMBER }, (_, slot) => slot).toReversed();
-  readonly #urgent: WaitingLine = new WaitingLine();
-  readonly #ordinary: WaitingLine = new WaitingLine();
+  readonly #urgent: Line<Waiter> = new Line();
+  readonly #ordinary: Line<Waiter> = new Line();
 
   /** A number, if nobody waits for one and it need not be a reserved one. */
   tryTake(): number | undefined {

@@ -8,8 +8,9 @@ import {
   CancelledError,
   checkLive,
   type Clock,
-  type Deferred,
   deferred,
+  type Deferred,
+  Line,
   onAbort,
 } from "@holdfast/environment/internal";
 import { TransactionTooLargeError } from "@holdfast/item-store";
@@ -23,7 +24,6 @@ import {
   REQUESTS_MAX,
   WATCHES_MAX,
 } from "../limits.ts";
-import { Line } from "./line.ts";
 import { Link } from "./link.ts";
 import type { SessionOwners } from "./session-owners.ts";
 
