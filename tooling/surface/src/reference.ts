@@ -34,7 +34,7 @@ const HEAD = `# Reference of \`open\`
 
 [The guide](../programs/open.md) explains how these fit together, and [errors](errors.md) lists the codes. \`npm run reference\` makes this page from the declarations.
 
-The adapters follow at the end: ${ADAPTERS.map((name) => `[\`holdfast/${name}\`](#holdfast${name})`).join(", ")}.`;
+The adapters follow at the end: ${ADAPTERS.map((name) => `[\`holdfast/${name}\`](#holdfast${name.replace(".", "")})`).join(", ")}.`;
 
 /** The text of the page. */
 export function referenceOf(root: string): string {
