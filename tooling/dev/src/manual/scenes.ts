@@ -136,6 +136,7 @@ kill -INT $!; wait $!`,
     argsOf: {
       "cache.mjs": "| grep 42",
       "fastify.mjs": `| grep -F '{"visits":2}'`,
+      "limited.mjs": "| grep 200",
       "live.mjs": `&
 until curl -s http://127.0.0.1:3001/socket.io/; do kill -0 $!; sleep 0.05; done
 kill -INT $!; wait $!`,
