@@ -9,6 +9,7 @@ import { existsSync, mkdirSync, rmSync, symlinkSync, unlinkSync } from "node:fs"
 import { dirname, join, relative } from "node:path";
 import { copyTypes } from "./copy-types.ts";
 import { FORMATS } from "./entries.ts";
+import { isTemporaryClone, packedRootFiles, unlinkUnpacked } from "./release/root-pages.ts";
 import { installedFolders, ROOT } from "./workspace.ts";
 import { writePackageCode } from "./write-package.ts";
 
@@ -33,6 +34,7 @@ try {
   for (const format of FORMATS) copyTypes(join(DIST, format));
   const command = await writePackageCode(DIST);
   execFileSync(process.execPath, [command, "man", join(DIST, "man", "man1")]);
+  if (isTemporaryClone(ROOT)) unlinkUnpacked(ROOT, packedRootFiles());
 } catch (error) {
   console.error(`holdfast could not be built: ${error instanceof Error ? error.message : String(error)}`);
   process.exitCode = 1;

@@ -71,8 +71,7 @@ const ATTEMPTS: { readonly name: string; readonly tools?: readonly string[]; rea
         .filter((one) => one.private !== true);
       const types = `@types/node@${root.devDependencies?.["@types/node"] ?? ""}`;
       await machine.run("npm", "install", types, ...[root, ...packages].map(tarballOf));
-      for (const { name } of packages)
-        checkInstalledPages(join(machine.project, "node_modules", name), { hasSources: true });
+      for (const { name } of packages) checkInstalledPages(join(machine.project, "node_modules", name));
       await useLevel(machine, "@holdfast/level");
       await tryReadmes(machine);
     },

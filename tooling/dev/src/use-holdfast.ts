@@ -52,7 +52,7 @@ export async function runHoldfast(machine: NewMachine, version: string): Promise
   expect("the version", (await machine.run("npx", "holdfast", "--version")).trim(), version);
   const manualPage = machine.read("node_modules/holdfast/dist/man/man1/holdfast-get.1");
   expect("the manual page's version", /"Holdfast (\d[^"]*)"/.exec(manualPage)?.[1] ?? "", version);
-  checkInstalledPages(join(machine.project, "node_modules/holdfast"), { hasSources: false });
+  checkInstalledPages(join(machine.project, "node_modules/holdfast"));
 
   await machine.run(holdfast, "mkfs", "volume.hf", "--size", "64M");
   await machine.during([holdfast, "run", "volume.hf", "--log-level", "silent"], async () => {

@@ -6,21 +6,16 @@
  */
 import { existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { dirname, join, posix } from "node:path";
+import { linksOf, replaceLinks } from "../page-links.ts";
 import { ROOT } from "../workspace.ts";
 
 /** The folder of a package that has the copies, under their paths in the repository. */
 export const PAGES_FOLDER = "pages";
 
-/** Code is matched too, so that nothing within it is taken for a link. */
-const CODE_OR_LINK =
-  /^ *```[^]*?^ *```|`(?:[^`\n]|\n(?!\n))*`|(?<mark>!?)\[(?<text>(?:`[^`]*`|[^[\]`])*)\]\((?!\w+:)(?<path>[^)#\s]+)(?<anchor>[^)\s]*)\)/gm;
-
 /** Writes the README of a package, and the files that it links to, into `target`. `folder` is given from the root. */
 export function writeReadme(folder: string, target: string): void {
   const readme = `${folder}/README.md`;
-  const linked = [...read(readme).matchAll(CODE_OR_LINK)].flatMap(({ groups }) =>
-    groups?.["path"] === undefined ? [] : [resolve(readme, groups["path"])],
-  );
+  const linked = linksOf(read(readme)).flatMap(({ path }) => (path === "" ? [] : [resolve(readme, path)]));
   const copied = new Set([readme, ...linked.filter((file) => !isSource(file))]);
   for (const file of copied) {
     const copy = join(target, placeOf(file));
@@ -29,17 +24,14 @@ export function writeReadme(folder: string, target: string): void {
   }
 
   function relinked(page: string): string {
-    return read(page).replace(
-      CODE_OR_LINK,
-      (match, mark: string, text: string, path?: string, anchor = "") => {
-        if (path === undefined) return match;
-        const file = resolve(page, path);
-        // The package `holdfast` has all pages.
-        if (!copied.has(file) && !isSource(file))
-          return `${text} (\`${file.endsWith(".md") ? "holdfast/" : ""}${file}\`)`;
-        return `${mark}[${text}](${posix.relative(posix.dirname(placeOf(page)), placeOf(file))}${anchor})`;
-      },
-    );
+    return replaceLinks(read(page), ({ mark, text, path, anchor }) => {
+      if (path === "") return undefined;
+      const file = resolve(page, path);
+      // The package `holdfast` has all pages.
+      if (!copied.has(file) && !isSource(file))
+        return `${text} (\`${file.endsWith(".md") ? "holdfast/" : ""}${file}\`)`;
+      return `${mark}[${text}](${posix.relative(posix.dirname(placeOf(page)), placeOf(file))}${anchor})`;
+    });
   }
 
   function placeOf(file: string): string {

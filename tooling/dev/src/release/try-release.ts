@@ -85,7 +85,7 @@ async function useStandalonePackages(user: NewMachine): Promise<void> {
     user.write(join(project, "first.mjs"), program);
     await user.run("npm", "install", "--prefix", project, ...packages);
     strictEqual(await user.run("sh", "-ec", `cd ${project} && node first.mjs`), output);
-    checkInstalledPages(join(user.project, project, "node_modules", name), { hasSources: true });
+    checkInstalledPages(join(user.project, project, "node_modules", name));
   });
   // All must have ended before their folders are removed.
   await Promise.allSettled(runs);

@@ -1,0 +1,61 @@
+/*
+ * The package `holdfast` has all pages of the repository, but not the sources and tests that some of them link to. Such a link becomes
+ * text that names the file.
+ *
+ * Package managers pack the root's pages from where they stand, and a checkout must not change. So the links are replaced in the finished
+ * tarball (`mend-tarball.ts`), or in the temporary clone from which a git URL is installed (`build-package.ts`).
+ */
+import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import { join, posix } from "node:path";
+import { filesIn, replaceLinks, targetOf } from "../page-links.ts";
+import { readManifest, ROOT } from "../workspace.ts";
+
+/** Package managers pack these without being asked. */
+const ALWAYS_PACKED = ["README.md", "LICENSE", "package.json"];
+
+/** Where npm and pnpm build a package from a git URL. They run no script that would tell this case from an installation in a checkout. */
+const TEMPORARY_CLONE = /[\\/](?:_cacache[\\/]tmp[\\/]git-clone|tmp[\\/]_tmp_\d+_)\w+[\\/]?$/;
+
+/** True if a package manager has cloned the repository into this folder, and deletes it after packing. */
+export function isTemporaryClone(folder: string): boolean {
+  return TEMPORARY_CLONE.test(folder);
+}
+
+/** The files of the repository that the root's package.json packs, without the build. */
+export function packedRootFiles(): readonly string[] {
+  const patterns = (readManifest(".").files ?? []).filter((pattern) => pattern !== "dist");
+  return [...ALWAYS_PACKED, ...patterns].flatMap((pattern) => matching("", pattern.split("/")));
+}
+
+/** Rewrites the pages among `files`, which are given from `folder`, so that they link to nothing but these files and their folders. */
+export function unlinkUnpacked(folder: string, files: readonly string[]): void {
+  const places = new Set([".", ...files]);
+  // The set grows while it is gone through.
+  for (const place of places) places.add(posix.dirname(place));
+  for (const page of files.filter((file) => file.endsWith(".md"))) {
+    const text = replaceLinks(readFileSync(join(folder, page), "utf8"), (link) => {
+      const target = targetOf(page, link);
+      if (places.has(target)) return undefined;
+      const [, name] = /^`([^`]+?)\/?`$/.exec(link.text) ?? [];
+      const isOwnName = name !== undefined && `/${target}`.endsWith(`/${name}`);
+      return isOwnName ? `\`${target}\`` : `${link.text} (\`${target}\`)`;
+    });
+    writeFileSync(join(folder, page), text);
+  }
+}
+
+/** The files at or below the paths that begin with `path` and go on with these parts. A part may have `*` and `{a,b}`. */
+function matching(path: string, [part, ...rest]: readonly string[]): readonly string[] {
+  const place = join(ROOT, path);
+  if (!existsSync(place)) return [];
+  if (!statSync(place).isDirectory()) return part === undefined ? [path] : [];
+  if (part === undefined) return filesIn(place).map((file) => `${path}/${file}`);
+  const source = part
+    .replaceAll(".", String.raw`\.`)
+    .replaceAll("*", ".*")
+    .replaceAll(/\{(.*?)\}/g, (_, choices: string) => `(?:${choices.replaceAll(",", "|")})`);
+  const pattern = new RegExp(`^${source}$`);
+  return readdirSync(place)
+    .filter((name) => pattern.test(name))
+    .flatMap((name) => matching(posix.join(path, name), rest));
+}
