@@ -6,6 +6,8 @@ export class LevelLocationError extends HoldfastError<
   "ERR_HOLDFAST_LEVEL_LOCATION",
   { readonly location: string }
 > {
+  static override readonly name: string = "LevelLocationError";
+
   constructor(location: string, problem: keyof typeof PROBLEMS) {
     super("ERR_HOLDFAST_LEVEL_LOCATION", "usage", `${JSON.stringify(location)} ${PROBLEMS[problem]}`, {
       location,

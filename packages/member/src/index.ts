@@ -1,3 +1,5 @@
+export { ExtentError, FreeSpaceCorruptError, GrantExhaustedError } from "@holdfast/alloc-extent";
+export { TreeCorruptError } from "@holdfast/btree";
 export {
   type AnyChange,
   type AnyDataset,
@@ -56,8 +58,26 @@ export {
   type WriteBan,
   type WriteOptions,
 } from "@holdfast/item-store";
-export { type CompactorLimits, DEFAULT_COMPACTOR_LIMITS } from "@holdfast/server";
 export {
+  CorruptionError,
+  DeposedError,
+  DeviceStalledError,
+  ElectionDeviceError,
+  RecordWriteError,
+  ResignedError,
+  SplitterReadError,
+  SplitterWriteError,
+  TermsExhaustedError,
+} from "@holdfast/quorum";
+export { StaleSegmentError } from "@holdfast/segment";
+export {
+  type CompactorLimits,
+  DEFAULT_COMPACTOR_LIMITS,
+  NoSpareError,
+  ServerStoppedError,
+} from "@holdfast/server";
+export {
+  CheckOutrunError,
   ClosedError,
   type ClusterActivity,
   type DamageStatus,
@@ -136,5 +156,4 @@ export type {
 } from "./receiving/types.ts";
 export { ReadOnlyError } from "./resting/store-at-rest.ts";
 export { NoRestError } from "./resting/volume-at-rest.ts";
-export * from "./lower-errors.ts";
 export * from "./deprecated.ts";

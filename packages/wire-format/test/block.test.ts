@@ -91,7 +91,9 @@ describe("sealing", () => {
     const full = new Uint8Array(4032).fill(1);
 
     expect(openBlock(sealBlock(IDENTITY, full), EXPECTED).payload).toEqual(full);
-    expect(() => sealBlock(IDENTITY, new Uint8Array(4033))).toThrow("a block holds 4032 bytes, not 4033");
+    expect(() => sealBlock(IDENTITY, new Uint8Array(4033))).toThrow(
+      "a block holds at most 4032 bytes, not 4033",
+    );
     expect(() => resealBlock(IDENTITY, 4033, new Uint8Array(4096))).toThrow(RangeError);
     expect(() => resealBlock(IDENTITY, 1, new Uint8Array(512))).toThrow(RangeError);
   });
@@ -192,7 +194,7 @@ describe("references", () => {
     const found = sealBlock({ ...IDENTITY, seq: 8n }, PAYLOAD);
 
     expect(() => openReferencedBlock(found, refTo(block), expected)).toThrow(
-      /^block 7 holds another write .* a copy that was made while somebody wrote; copy it again from a snapshot, or while nobody writes$/,
+      /^block 7 holds a different write .* this copy was made while the volume was being written; copy it again from a snapshot, or while no process writes$/,
     );
   });
 

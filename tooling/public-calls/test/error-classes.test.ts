@@ -16,6 +16,7 @@ const NOT_THROWN: Readonly<Record<string, string>> = {
   InUseError: "only the command shrinks a folder",
   NbdProtocolError: "it is the cause of a DeviceError",
   NbdServerError: "it is the cause of a DeviceError",
+  NotFoundError: "only commands look for what a user has named",
   NoRoomSignal: "the loop of a change catches it, and makes room",
   ObstructedError: "the request for a span answers with its obstacles",
   Objection: "the server answers with its number",

@@ -9,7 +9,7 @@ import { ask, enrolled, writeScript } from "./fence-bench.ts";
 const place = useWorkplace();
 
 test.each([
-  ["cheph:rbd/volume", /"cheph" is no fence; use .*ceph:POOL\/IMAGE/],
+  ["cheph:rbd/volume", /"cheph" is not a known fence; use .*ceph:POOL\/IMAGE/],
   ["", /"" is not a known fence/],
   ["/usr/sbin/agent", /write exec:\/usr\/sbin\/agent/],
   ["ceph", /write ceph:POOL\/IMAGE/],
