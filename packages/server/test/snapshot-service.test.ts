@@ -340,3 +340,27 @@ test("the longest list of bases fits one message", () => {
 
   expect(body.length).toBeLessThan(FRAME_BODY_BYTES_MAX);
 });
+
+test.each(["snapshot", "bookmark", "hold"])(
+  "a %s on a full volume is not refused while its room is on the way back",
+  async (what) => {
+    const { world, rig, committer, take, label } = await serve();
+    if (what !== "snapshot") await take();
+    const lent = await committer.mutate(async (trees) =>
+      trees.take(await trees.roomFor("accepted"), "the test"),
+    );
+    rig.workers = [CALLER];
+    rig.onRound = async () => {
+      await committer.mutate((trees) => trees.free.add(lent));
+      rig.compactor.freed();
+    };
+
+    const reply =
+      what === "snapshot"
+        ? take()
+        : label(what === "hold" ? SnapshotCommand.hold : SnapshotCommand.bookmark, "x");
+    await world.clock.advance(100);
+
+    expect([(await reply).problem, rig.roundsCount]).toEqual([undefined, 1]);
+  },
+);

@@ -28,6 +28,7 @@ import {
   listBases,
   releaseHold,
 } from "./bases.ts";
+import { withSpace } from "../space/with-space.ts";
 import { Cutter, type CutterContext } from "./cutter.ts";
 import { destroyBases } from "./destroying.ts";
 import { destroyOrphans } from "./orphans.ts";
@@ -114,20 +115,27 @@ export class SnapshotService implements Service {
 
   #holdHandler(change: typeof addHold): Handler {
     return this.#handler(LabelBaseRequest, async (rid, request) => {
-      await this.#context.operations.once(rid, request, async (trees) => {
-        await change(trees, request);
-        return EMPTY_BODY;
-      });
+      await this.#withSpace(() =>
+        this.#context.operations.once(rid, request, async (trees) => {
+          await change(trees, request);
+          return EMPTY_BODY;
+        }),
+      );
       if (change === releaseHold) this.#destroyOrphans();
       return DONE;
     });
+  }
+
+  /** The room for a record may be with a running merge, or in the pool of a member. */
+  #withSpace<T>(change: () => Promise<T>): Promise<T> {
+    return withSpace(this.#context.compactor, false, change);
   }
 
   async #take(rid: bigint, request: TakeSnapshotRequest): Answer {
     if (request.datasets.length === 0) throw new RangeError("a snapshot needs a dataset");
     const { committer, fsid } = this.#context;
     const order = { ...request, fsid, rid };
-    const moment = await this.#cutter.take(order);
+    const moment = await this.#withSpace(() => this.#cutter.take(order));
     await this.#cutter.concluded;
     return { datasets: await committer.read(({ datasets }) => takenBy(datasets, order, moment)) };
   }
@@ -145,8 +153,8 @@ export class SnapshotService implements Service {
 
   async #bookmark(rid: bigint, request: LabelBaseRequest): Answer {
     const { operations, committer } = this.#context;
-    const result = await operations.once(rid, request, async (trees) =>
-      BaseEntry.encode(await addBookmark(trees, request)),
+    const result = await this.#withSpace(() =>
+      operations.once(rid, request, async (trees) => BaseEntry.encode(await addBookmark(trees, request))),
     );
     const { name } = await committer.read(({ datasets }) => existingDataset(datasets, request.base.dataset));
     return { datasets: [{ name, bases: [BaseEntry.decode(result)] }] };

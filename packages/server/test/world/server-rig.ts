@@ -54,6 +54,8 @@ export class ServerRig {
   readonly jobs: SentJob[] = [];
   /** Times that a worker was asked to make room: once in each round that looks for blocks. */
   roundsCount = 0;
+  /** What a worker does before it answers in such a round. */
+  onRound: (() => Promise<void>) | undefined;
   /** Members that said farewell. */
   readonly left: bigint[] = [];
   readonly events: (string | undefined)[] = [];
@@ -82,7 +84,8 @@ export class ServerRig {
       call: (worker, command, body, done) => {
         if (command === Command.makeRoom) {
           this.roundsCount += 1;
-          done(0, EMPTY);
+          if (this.onRound === undefined) done(0, EMPTY);
+          else void this.onRound().then(() => done(0, EMPTY));
           return () => {};
         }
         if (command !== Command.compact) throw new Error(`the server calls ${command}`);
