@@ -284,12 +284,18 @@ importers:
       '@holdfast/lock-protocol':
         specifier: workspace:*
         version: link:../../packages/lock-protocol
+      '@holdfast/memory-ports':
+        specifier: workspace:*
+        version: link:../../tooling/memory-ports
       '@holdfast/net-reliable':
         specifier: workspace:*
         version: link:../../packages/net-reliable
       '@holdfast/platform-node':
         specifier: workspace:*
         version: link:../../packages/platform-node
+      '@holdfast/processes':
+        specifier: workspace:*
+        version: link:../../tooling/processes
       '@holdfast/real-faults':
         specifier: workspace:*
         version: link:../../tooling/real-faults
@@ -484,6 +490,9 @@ importers:
       '@holdfast/mutants':
         specifier: workspace:*
         version: link:../../tooling/mutants
+      '@holdfast/processes':
+        specifier: workspace:*
+        version: link:../../tooling/processes
       '@holdfast/test-origin':
         specifier: workspace:*
         version: link:../../tooling/test-origin
@@ -582,6 +591,9 @@ importers:
         specifier: workspace:*
         version: link:../wire-format
     devDependencies:
+      '@holdfast/memory-ports':
+        specifier: workspace:*
+        version: link:../../tooling/memory-ports
       '@holdfast/mutants':
         specifier: workspace:*
         version: link:../../tooling/mutants
@@ -617,6 +629,9 @@ importers:
       '@holdfast/conformance':
         specifier: workspace:*
         version: link:../../tooling/conformance
+      '@holdfast/processes':
+        specifier: workspace:*
+        version: link:../../tooling/processes
       '@holdfast/tsconfig':
         specifier: workspace:*
         version: link:../../tooling/tsconfig
@@ -643,6 +658,9 @@ importers:
         specifier: workspace:*
         version: link:../wire-format
     devDependencies:
+      '@holdfast/memory-ports':
+        specifier: workspace:*
+        version: link:../../tooling/memory-ports
       '@holdfast/tsconfig':
         specifier: workspace:*
         version: link:../../tooling/tsconfig
@@ -1218,6 +1236,9 @@ importers:
       '@holdfast/conformance':
         specifier: workspace:*
         version: link:../../tooling/conformance
+      '@holdfast/processes':
+        specifier: workspace:*
+        version: link:../../tooling/processes
       '@holdfast/tsconfig':
         specifier: workspace:*
         version: link:../../tooling/tsconfig
@@ -1241,6 +1262,9 @@ importers:
         specifier: workspace:*
         version: link:../wire-format
     devDependencies:
+      '@holdfast/memory-ports':
+        specifier: workspace:*
+        version: link:../../tooling/memory-ports
       '@holdfast/mutants':
         specifier: workspace:*
         version: link:../../tooling/mutants
@@ -1294,6 +1318,9 @@ importers:
         specifier: workspace:*
         version: link:../wire-format
     devDependencies:
+      '@holdfast/memory-ports':
+        specifier: workspace:*
+        version: link:../../tooling/memory-ports
       '@holdfast/tsconfig':
         specifier: workspace:*
         version: link:../../tooling/tsconfig
@@ -1524,6 +1551,9 @@ importers:
       '@holdfast/memory-ports':
         specifier: workspace:*
         version: link:../memory-ports
+      '@holdfast/processes':
+        specifier: workspace:*
+        version: link:../processes
       '@holdfast/real-faults':
         specifier: workspace:*
         version: link:../real-faults
@@ -1565,6 +1595,9 @@ importers:
 
   tooling/demo:
     dependencies:
+      '@holdfast/processes':
+        specifier: workspace:*
+        version: link:../processes
       cities.json:
         specifier: 'catalog:'
         version: 1.1.64
@@ -1663,6 +1696,9 @@ importers:
         specifier: workspace:*
         version: link:../../apps/node
     devDependencies:
+      '@holdfast/processes':
+        specifier: workspace:*
+        version: link:../processes
       '@holdfast/tsconfig':
         specifier: workspace:*
         version: link:../tsconfig
@@ -1678,6 +1714,9 @@ importers:
 
   tooling/file-systems:
     devDependencies:
+      '@holdfast/processes':
+        specifier: workspace:*
+        version: link:../processes
       '@holdfast/tsconfig':
         specifier: workspace:*
         version: link:../tsconfig
@@ -1796,6 +1835,21 @@ importers:
         specifier: 'catalog:'
         version: 4.1.12(@opentelemetry/api@1.9.1)(@types/node@20.19.43)(@vitest/coverage-v8@4.1.12)(vite@8.3.8(@types/node@20.19.43)(jiti@2.7.0)(yaml@2.9.1))
 
+  tooling/processes:
+    devDependencies:
+      '@holdfast/tsconfig':
+        specifier: workspace:*
+        version: link:../tsconfig
+      '@types/node':
+        specifier: 'catalog:'
+        version: 20.19.43
+      typescript:
+        specifier: 'catalog:'
+        version: 7.0.2
+      vitest:
+        specifier: 'catalog:'
+        version: 4.1.12(@opentelemetry/api@1.9.1)(@types/node@20.19.43)(@vitest/coverage-v8@4.1.12)(vite@8.3.8(@types/node@20.19.43)(jiti@2.7.0)(yaml@2.9.1))
+
   tooling/public-calls:
     dependencies:
       '@holdfast/alloc-extent':
@@ -1889,6 +1943,9 @@ importers:
       '@holdfast/platform-node':
         specifier: workspace:*
         version: link:../../packages/platform-node
+      '@holdfast/processes':
+        specifier: workspace:*
+        version: link:../processes
       '@holdfast/replication':
         specifier: workspace:*
         version: link:../../packages/replication
@@ -1990,6 +2047,9 @@ importers:
 
   tooling/status-page:
     dependencies:
+      '@holdfast/processes':
+        specifier: workspace:*
+        version: link:../processes
       axe-core:
         specifier: 'catalog:'
         version: 4.14.1

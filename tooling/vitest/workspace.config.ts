@@ -20,7 +20,7 @@ const ON_NODE = "block-device|dataset-endpoints|fuse|host|level|origins|platform
 const REAL = [
   "apps/*/test/**/*.test.ts",
   `packages/@(${ON_NODE})/test/**/*.test.ts`,
-  "tooling/{examples,file-systems,surface}/test/**/*.test.ts",
+  "tooling/{examples,file-systems,processes,surface}/test/**/*.test.ts",
   "tooling/fuzz/test/fuzz.test.ts",
 ];
 

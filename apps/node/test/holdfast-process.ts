@@ -1,7 +1,7 @@
 /*
  * Runs the compiled command in other processes, as a user would, in a directory of its own.
  */
-import { type ChildProcess, execFileSync, spawn } from "node:child_process";
+import { type ChildProcess, execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { once } from "node:events";
 import { mkdtemp, open, rm } from "node:fs/promises";
@@ -9,6 +9,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { createVolumeFile } from "@holdfast/block-device";
+import { type Child, start, type StartOptions, Transcript } from "@holdfast/processes";
 import { afterAll, beforeAll, beforeEach, expect, inject } from "vitest";
 import { makeVolume } from "../src/index.ts";
 import { type Result, runInReusedProcess } from "./reused-process.ts";
@@ -40,7 +41,7 @@ export interface RunSettings {
 /** A place for volumes, files and sockets of one test file. */
 export class Workplace {
   directory = "";
-  readonly #children: Set<ChildProcess> = new Set();
+  readonly #children: Set<Child> = new Set();
 
   get #surroundings(): { readonly cwd: string; readonly env: NodeJS.ProcessEnv } {
     return { cwd: this.directory, env: { ...process.env, XDG_RUNTIME_DIR: this.directory } };
@@ -75,19 +76,13 @@ export class Workplace {
   }
 
   spawn(args: readonly string[], { uid, stderr, env, within = [] }: RunSettings = {}): ChildProcess {
-    const [program = process.execPath, ...rest] = [...within, process.execPath, COMMAND, ...args];
     const { cwd, env: surroundings } = this.#surroundings;
-    const child = spawn(program, rest, {
+    return this.#start([...within, process.execPath, COMMAND, ...args], {
       cwd,
       env: { ...surroundings, ...env },
       stdio: ["pipe", "pipe", stderr ?? "pipe"],
       ...(uid === undefined ? {} : { uid, gid: uid }),
     });
-    // A command that ends without reading its input breaks the pipe; its exit tells the rest.
-    child.stdin?.on("error", () => {});
-    this.#children.add(child);
-    child.once("exit", () => this.#children.delete(child));
-    return child;
   }
 
   /** Runs a command to its end. Its lines of progress are left out. */
@@ -108,13 +103,11 @@ export class Workplace {
 
   /** Runs a script of bash, in which `holdfast` is the command, and `$node` and `$main` are its parts. */
   async shell(script: string): Promise<Result> {
-    const child = spawn("bash", ["-c", `holdfast() { "$node" "$main" "$@"; }\n${script}`], {
+    const child = this.#start(["bash", "-c", `holdfast() { "$node" "$main" "$@"; }\n${script}`], {
       cwd: this.directory,
       env: { ...this.#surroundings.env, node: process.execPath, main: COMMAND },
       stdio: ["ignore", "pipe", "pipe"],
     });
-    this.#children.add(child);
-    child.once("exit", () => this.#children.delete(child));
     return ended(child);
   }
 
@@ -141,6 +134,13 @@ export class Workplace {
     const member = new MemberProcess(child);
     await member.started;
     return member;
+  }
+
+  #start(words: readonly string[], options: StartOptions): ChildProcess {
+    const child = start(words, options);
+    this.#children.add(child);
+    void child.ended.then(() => this.#children.delete(child));
+    return child.process;
   }
 }
 
@@ -221,24 +221,17 @@ export function errorOf({ stderr }: Result): { readonly code: string; readonly m
   return document.error;
 }
 
-async function kill(children: readonly ChildProcess[]): Promise<void> {
-  for (const child of children) child.kill("SIGKILL");
-  await Promise.all(children.map((child) => once(child, "exit")));
+async function kill(children: readonly Child[]): Promise<void> {
+  await Promise.all(children.map((child) => child.stop("SIGKILL")));
 }
 
 async function ended(child: ChildProcess): Promise<Result> {
-  const [stdout, stderr] = [collect(child.stdout), collect(child.stderr)];
+  const [stdout, stderr] = [new Transcript(child.stdout), new Transcript(child.stderr)];
   await once(child, "close");
   return {
     code: child.exitCode,
     signal: child.signalCode,
-    stdout: stdout(),
-    stderr: withoutProgress(stderr()),
+    stdout: await stdout.whole,
+    stderr: withoutProgress(await stderr.whole),
   };
-}
-
-function collect(stream: NodeJS.ReadableStream | null): () => string {
-  const chunks: Buffer[] = [];
-  stream?.on("data", (chunk: Buffer) => chunks.push(chunk));
-  return () => Buffer.concat(chunks).toString("utf8");
 }

@@ -1,11 +1,10 @@
 /*
  * Starting Node.js costs ten times what most commands then do. So a process whose command has left nothing behind runs the next one too.
  */
-import { type ChildProcess, fork } from "node:child_process";
 import { randomUUID } from "node:crypto";
-import { once } from "node:events";
 import { dirname, join } from "node:path";
 import type { Readable } from "node:stream";
+import { type Child, startModule } from "@holdfast/processes";
 import { inject } from "vitest";
 
 /** A call of the command line. */
@@ -29,29 +28,29 @@ const END_MARK = `${randomUUID()}:`;
 const END = new RegExp(`${END_MARK}(\\d+)\n$`);
 
 /** Shared by the test files of a worker. They end when the worker does. */
-const idle: ChildProcess[] = [];
+const idle: Child[] = [];
 
 /** Runs a command to its end. Its process is in `running` meanwhile. */
-export async function runInReusedProcess(call: Call, running: Set<ChildProcess>): Promise<Result> {
+export async function runInReusedProcess(call: Call, running: Set<Child>): Promise<Result> {
   const child = idle.pop() ?? start();
-  if (!child.connected) throw new Error(`a process ended after its command: ${child.stderr?.read()}`);
-  const forget = (): void => void running.delete(child);
+  const { connected, stdout, stderr } = child.process;
+  if (!connected) throw new Error(`a process ended after its command: ${stderr?.read()}`);
   running.add(child);
-  child.once("exit", forget).send({ ...call, endMark: END_MARK });
-  const [out, error] = await Promise.all([outputOf(child.stdout), outputOf(child.stderr)]);
+  child.tell({ ...call, endMark: END_MARK });
+  const [out, error] = await Promise.all([outputOf(stdout), outputOf(stderr)]);
   const output = { stdout: out.text, stderr: error.text };
   if (out.code === undefined) {
-    if (running.has(child)) await once(child, "exit");
-    return { code: child.exitCode, signal: child.signalCode, ...output };
+    await child.ended;
+    running.delete(child);
+    return { code: child.process.exitCode, signal: child.process.signalCode, ...output };
   }
-  forget();
-  idle.push(child.off("exit", forget));
+  running.delete(child);
+  idle.push(child);
   return { code: out.code, signal: null, ...output };
 }
 
-function start(): ChildProcess {
-  return fork(join(dirname(inject("command")), "loop.cjs"), {
-    execArgv: [],
+function start(): Child {
+  return startModule(join(dirname(inject("command")), "loop.cjs"), [], {
     serialization: "advanced",
     stdio: ["ignore", "pipe", "pipe", "ipc"],
   });

@@ -35,14 +35,3 @@ export async function entriesOf(tree: BTree, range: ScanRange = {}): Promise<Tre
   for await (const entry of tree.scan(range)) entries.push(entry);
   return entries;
 }
-
-/** Numbers that repeat themselves from a seed (mulberry32), 0 … below − 1. */
-export function seededNumbers(seed: number): (below: number) => number {
-  let state = seed >>> 0;
-  return (below) => {
-    state = (state + 0x6d2b79f5) >>> 0;
-    let mixed = Math.imul(state ^ (state >>> 15), state | 1);
-    mixed ^= mixed + Math.imul(mixed ^ (mixed >>> 7), mixed | 61);
-    return ((mixed ^ (mixed >>> 14)) >>> 0) % below;
-  };
-}

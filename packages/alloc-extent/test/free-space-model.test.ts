@@ -1,4 +1,5 @@
 import { BTree } from "@holdfast/btree";
+import { SeededRandom } from "@holdfast/memory-ports";
 import { type BlockRef, NO_BLOCK } from "@holdfast/wire-format";
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
@@ -10,7 +11,7 @@ import {
   MetadataGrant,
   NO_FREE_SPACE,
 } from "../src/internal.ts";
-import { BlockStore, seededNumbers } from "./block-store.ts";
+import { BlockStore } from "./block-store.ts";
 
 const BLOCKS = 96;
 const BOUNDS: Extent = { start: 0n, lengthBlocks: BLOCKS };
@@ -226,7 +227,8 @@ test("every block is free, used or waiting, through allocations, frees, undone t
 const seed = Number(process.env["SEED"] ?? 20_261_121);
 
 test(`a storm of allocations and frees keeps the counters exact and ends with one extent (SEED=${seed})`, async () => {
-  const below = seededNumbers(seed);
+  const random = new SeededRandom(seed);
+  const below = (limit: number): number => random.u32() % limit;
   const bounds: Extent = { start: 10n, lengthBlocks: 50_000 };
   const tree = new BTree(NO_BLOCK, new BlockStore());
   const space = new FreeSpace(tree, bounds, NO_FREE_SPACE);

@@ -1,4 +1,4 @@
-import { BLOCK_BYTES, type Random } from "@holdfast/environment";
+import { BLOCK_BYTES } from "@holdfast/environment";
 import { BlockRef, BlockType, openReferencedBlock, refTo, sealBlock } from "@holdfast/wire-format/internal";
 import { type NodeReader, type NodeWriter, decodeNode } from "../src/index.ts";
 
@@ -74,17 +74,4 @@ export async function shapeOf(
     addresses.push(...shape.addresses);
   }
   return { addresses, levelCount: node.level + 1, leastFill };
-}
-
-/** Numbers that repeat themselves from a seed (mulberry32). */
-export function seededRandom(seed: number): Pick<Random, "u32"> {
-  let state = seed >>> 0;
-  return { u32 };
-
-  function u32(): number {
-    state = (state + 0x6d2b79f5) >>> 0;
-    let mixed = Math.imul(state ^ (state >>> 15), state | 1);
-    mixed ^= mixed + Math.imul(mixed ^ (mixed >>> 7), mixed | 61);
-    return (mixed ^ (mixed >>> 14)) >>> 0;
-  }
 }

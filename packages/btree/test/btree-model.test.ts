@@ -1,8 +1,9 @@
+import { SeededRandom } from "@holdfast/memory-ports";
 import { type BlockRef, NO_BLOCK, compareBytes, toHex } from "@holdfast/wire-format/internal";
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { BTree, type TreeSnapshot } from "../src/index.ts";
-import { BlockStore, seededRandom, shapeOf } from "./block-store.ts";
+import { BlockStore, shapeOf } from "./block-store.ts";
 
 type Contents = Map<string, { readonly key: Uint8Array; readonly value: Uint8Array }>;
 
@@ -156,7 +157,7 @@ test("a tree holds what a sorted map holds, through snapshots, flushes and reope
 const seed = Number(process.env["SEED"] ?? 20_261_120);
 
 test(`thousands of random changes keep every node at least a quarter full and leak no block (SEED=${seed})`, async () => {
-  const random = seededRandom(seed);
+  const random = new SeededRandom(seed);
   const store = new BlockStore();
   const payloadBytesMax = 256;
   const tree = new BTree(NO_BLOCK, store, { payloadBytesMax });

@@ -1,7 +1,8 @@
+import { SeededRandom } from "@holdfast/memory-ports";
 import { BlockError, NO_BLOCK } from "@holdfast/wire-format";
 import { expect, test } from "vitest";
 import { BTree, type TreeEntry, TreeMirror } from "../src/index.ts";
-import { BlockStore, seededRandom } from "./block-store.ts";
+import { BlockStore } from "./block-store.ts";
 
 const SEED = Number(process.env["SEED"] ?? 1);
 
@@ -21,7 +22,7 @@ async function filled(store: BlockStore, count: number): Promise<BTree> {
 }
 
 test(`a mirror tells exactly what changed while a tree grows and empties, though old blocks are gone (SEED=${SEED})`, async () => {
-  const random = seededRandom(SEED);
+  const random = new SeededRandom(SEED);
   const store = new BlockStore();
   const tree = await filled(store, 0);
   const mirror = new TreeMirror(store);

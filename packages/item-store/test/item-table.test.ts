@@ -1,8 +1,8 @@
+import { SeededRandom } from "@holdfast/memory-ports";
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { FIRST_KEY, LAST_KEY, compareBytes, toHex } from "@holdfast/wire-format/internal";
 import { ITEM_VALUE_BYTES_MAX, ItemTable, type TableCursor } from "../src/internal.ts";
-import { SeededRandom } from "./simulated-ports.ts";
 import { key } from "./world.ts";
 
 const WHOLE = { start: FIRST_KEY, end: LAST_KEY };

@@ -1,4 +1,5 @@
 import { BLOCK_BYTES } from "@holdfast/environment";
+import { SeededRandom } from "@holdfast/memory-ports";
 import { crc32c, FIRST_KEY, type Key, LAST_KEY, LONG_KEY_MARK } from "@holdfast/wire-format/internal";
 import { expect, test } from "vitest";
 import {
@@ -10,7 +11,6 @@ import {
   type TableCursor,
   visitItems,
 } from "../src/internal.ts";
-import { SeededRandom } from "./simulated-ports.ts";
 
 const OWNER = { fsid: 1n, rid: 2n };
 const WHOLE = { start: FIRST_KEY, end: LAST_KEY };

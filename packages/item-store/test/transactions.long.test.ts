@@ -1,7 +1,7 @@
+import { SeededRandom } from "@holdfast/memory-ports";
 import { expect, test } from "vitest";
 import { deferred } from "@holdfast/environment";
 import { ConflictError, type ItemStore, TRANSACTION_ATTEMPTS_MAX, type Transaction } from "../src/index.ts";
-import { SeededRandom } from "./simulated-ports.ts";
 import { type Member, Server, fromText, key, openMember, text } from "./world.ts";
 
 async function increment(store: ItemStore, name: string): Promise<void> {

@@ -2,7 +2,7 @@
  * A small world for item stores: a device in memory, one server that knows manifest and space, and locks with real
  * conflicts between members. Everything is complete for what it is; nothing pretends.
  */
-import { MemoryDevice } from "@holdfast/memory-ports";
+import { MemoryDevice, SeededRandom } from "@holdfast/memory-ports";
 import { BLOCK_BYTES, type Clock, HoldfastError, blockOffset } from "@holdfast/environment";
 import { ManifestView } from "@holdfast/compaction";
 import { SegmentReader, type SegmentRef, SegmentWriter, mergeCursors } from "@holdfast/segment";
@@ -18,7 +18,7 @@ import {
   userKey,
   writeSegments,
 } from "../src/index.ts";
-import { SeededRandom, WaitingClock } from "./simulated-ports.ts";
+import { WaitingClock } from "./waiting-clock.ts";
 import { Locks } from "./world-locks.ts";
 
 export const FSID = 0x1234n;

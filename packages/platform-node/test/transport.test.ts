@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type TransportFixture, settleByWaiting, transportSuite } from "@holdfast/conformance";
 import type { ByteStream } from "@holdfast/environment";
+import { freePort } from "@holdfast/processes";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { createNodeTransport, nodeTransport } from "../src/index.ts";
 
@@ -281,13 +282,6 @@ async function connectedPair(isBare = false): Promise<{
   const near = await nodeTransport.dial(listener.address);
   if (!isBare) near.start({ data() {}, closed() {}, drained() {} });
   return { near, far: await accepted, end: () => listener.close() };
-}
-
-/** A port that was free a moment ago. */
-async function freePort(): Promise<number> {
-  const listener = await nodeTransport.listen("tcp://127.0.0.1:0", () => {});
-  await listener.close();
-  return Number(listener.address.split(":").at(-1));
 }
 
 /** Makes a socket file that nobody listens at: it is bound elsewhere and moved, so that closing does not find it. */

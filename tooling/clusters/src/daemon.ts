@@ -1,8 +1,8 @@
 /*
  * A program in a process group of its own. Signals reach its children too, and Ctrl-C reaches only the run, which ends things in order.
  */
-import { type ChildProcess, spawn } from "node:child_process";
-import { closeSync, openSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
+import { type Child, start } from "@holdfast/processes";
 import type { Channel } from "./site.ts";
 
 /** So much of a log explains a failure. */
@@ -10,34 +10,30 @@ const LOG_TAIL_CHARACTERS = 2000;
 
 /** A running program. `Lab` starts it. */
 export class Daemon {
-  readonly #child: ChildProcess;
+  readonly #child: Child;
   readonly #logPath: string;
-  readonly #ended: Promise<unknown>;
 
   constructor(
     words: readonly string[],
     { logPath, stdio }: { readonly logPath: string; readonly stdio: "log" | "pipe" },
   ) {
-    const log = openSync(logPath, "a");
+    const log = { path: logPath };
     // It ends even if this process is killed.
-    this.#child = spawn("setpriv", ["--pdeathsig", "KILL", ...words], {
+    this.#child = start(["setpriv", "--pdeathsig", "KILL", ...words], {
       detached: true,
       stdio: stdio === "pipe" ? ["pipe", "pipe", log] : ["ignore", log, log],
     });
-    closeSync(log);
     this.#logPath = logPath;
-    this.#ended = new Promise((resolve) => this.#child.once("exit", resolve).once("error", resolve));
   }
 
   /** Its process id, while it runs. */
   get pid(): number | undefined {
-    const { exitCode, signalCode, pid } = this.#child;
-    return exitCode === null && signalCode === null ? pid : undefined;
+    return this.#child.isRunning ? this.#child.process.pid : undefined;
   }
 
   /** Its standard input and output, if `Lab.startPiped` started it. */
   get channel(): Channel {
-    const { stdin, stdout } = this.#child;
+    const { stdin, stdout } = this.#child.process;
     if (stdin === null || stdout === null) throw new TypeError("this program was started without pipes");
     return { input: stdin, output: stdout };
   }
@@ -50,21 +46,15 @@ export class Daemon {
   }
 
   freeze(): void {
-    this.#signal("SIGSTOP");
+    this.#child.signal("SIGSTOP");
   }
 
   thaw(): void {
-    this.#signal("SIGCONT");
+    this.#child.signal("SIGCONT");
   }
 
   /** Kills it, and resolves when it has ended. */
   async kill(): Promise<void> {
-    this.#signal("SIGKILL");
-    await this.#ended;
-  }
-
-  #signal(name: NodeJS.Signals): void {
-    const { pid } = this;
-    if (pid !== undefined) process.kill(-pid, name);
+    await this.#child.stop("SIGKILL");
   }
 }

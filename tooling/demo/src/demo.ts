@@ -31,7 +31,7 @@ export async function runDemo(directory: string, tell: Tell): Promise<number> {
   try {
     return await tellStory(url, members, records, tell);
   } finally {
-    await Promise.all(members.map((member) => member.kill()));
+    await Promise.all(members.map((member) => member.child.stop("SIGKILL")));
   }
 }
 
@@ -41,7 +41,7 @@ async function tellStory(
   records: readonly string[],
   tell: Tell,
 ): Promise<number> {
-  for (const { name, pid, rid } of members) tell(`start     ${name} is process ${pid}, identity ${rid}`);
+  for (const { name, child, rid } of members) tell(`start     ${name} is process ${child.process.pid}, identity ${rid}`);
   const server = await findServer(url, members);
   const [writer, reader] = members.filter((member) => member !== server);
   if (writer === undefined || reader === undefined) throw new Error("a member is missing");
@@ -54,7 +54,7 @@ async function tellStory(
   const importing = importAll(access, records, acknowledgements, async (done) => {
     if (killedMs !== 0 || done < records.length / 2) return;
     killedMs = performance.now();
-    await server.kill();
+    await server.child.stop("SIGKILL");
     tell(`kill      SIGKILL to the server ${server.name} after ${done} acknowledged records`);
   });
   await importing;
@@ -75,7 +75,7 @@ async function tellStory(
       ? `verified  all ${records.length} records read back through ${reader.name}: equal, in order, none missing, none added`
       : `FAILED    ${different} records differ from what was imported`,
   );
-  const codes = [await writer.stop(), await reader.stop()];
+  const codes = [await writer.child.stop("SIGTERM"), await reader.child.stop("SIGTERM")];
   tell(`stop      ${writer.name} and ${reader.name} ended on SIGTERM with exit codes ${codes.join(" and ")}`);
   return different + codes.filter((code) => code !== 0).length;
 }

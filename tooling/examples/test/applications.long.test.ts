@@ -6,26 +6,25 @@ import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } f
 import { basename, join } from "node:path";
 import { makeVolume, openVolume } from "holdfast";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
-import { Child, EXAMPLES } from "./child.ts";
+import { type Example, EXAMPLES, startExample } from "./example.ts";
 import { makeProject } from "./project.ts";
 
 const SOURCE = join(EXAMPLES, "../../examples");
 const CONTAINER = ["--map-root-user", "--net", "--pid", "--mount-proc", "--kill-child"];
 const folder = makeProject();
-const children: Child[] = [];
+const children: Example[] = [];
 
 beforeAll(() => {
   cpSync(SOURCE, folder, { recursive: true, filter: (path) => basename(path) !== "node_modules" });
 });
 
 afterAll(async () => {
-  for (const child of children) child.process.kill("SIGKILL");
-  await Promise.all(children.map((child) => child.ended()));
+  await Promise.all(children.map((child) => child.stop("SIGKILL")));
   rmSync(folder, { recursive: true, maxRetries: 5 });
 });
 
-function start(file: string, args: readonly string[], launcher?: readonly [string, ...string[]]): Child {
-  const child = new Child(join(folder, file), args, launcher);
+function start(file: string, args: readonly string[], launcher?: readonly [string, ...string[]]): Example {
+  const child = startExample(join(folder, file), args, launcher);
   children.push(child);
   return child;
 }
@@ -50,7 +49,7 @@ async function itemsOf(url: string, prefix: string) {
 describe.concurrent("the examples", () => {
   test("a shop keeps a cart that two workers fill at once, also when one is killed", async () => {
     const shop = start("shop-sessions/shop.mjs", [await volume("shop.hf"), "0"]);
-    const [, pid, cart = ""] = await shop.printed(/worker (\d+) listens on (\S+)\nworker/);
+    const [, pid, cart = ""] = await shop.output.until(/worker (\d+) listens on (\S+)\nworker/);
     const first = await fetch(`${cart}?add=milk`, { method: "POST", headers: { connection: "close" } });
     const headers = { cookie: first.headers.get("set-cookie") ?? "", connection: "close" };
 
@@ -58,7 +57,7 @@ describe.concurrent("the examples", () => {
       Array.from({ length: 10 }, () => fetch(`${cart}?add=tea`, { method: "POST", headers })),
     );
     process.kill(Number(pid), "SIGKILL");
-    await shop.printed(/(worker .*\n){3}/);
+    await shop.output.until(/(worker .*\n){3}/);
 
     expect(await (await fetch(cart, { headers })).json()).toEqual({ milk: 1, tea: 10 });
     expect(await (await fetch(cart)).json()).toEqual({});
@@ -68,30 +67,30 @@ describe.concurrent("the examples", () => {
     const url = join(folder, "queue");
     const first = start("job-queue/worker.mjs", [url]);
     start("job-queue/add.mjs", [url, "long", "600000"]);
-    await first.printed(/started long/);
+    await first.output.until(/started long/);
     const second = start("job-queue/worker.mjs", [url]);
-    await second.printed(/waiting/);
+    await second.output.until(/waiting/);
     start("job-queue/add.mjs", [url, "short", "0"]);
-    await second.printed(/finished short/);
+    await second.output.until(/finished short/);
 
-    first.process.kill("SIGKILL");
-    await second.printed(/started long/);
+    first.signal("SIGKILL");
+    await second.output.until(/started long/);
 
-    expect(second.output.match(/started \w+/g)).toEqual(["started short", "started long"]);
+    expect(second.output.text.match(/started \w+/g)).toEqual(["started short", "started long"]);
   });
 
   test("the Express app keeps a login and sends a mail, and its page shows it as it is", async () => {
     const path = join(SOURCE, "express-app/app.mjs");
     const settings = [`DATA=${join(folder, "express")}`, "PORT=0", "SECRET=for a test"];
-    const app = new Child(path, [], ["env", ...settings, process.execPath]);
+    const app = startExample(path, [], ["env", ...settings, process.execPath]);
     children.push(app);
-    const origin = `http://127.0.0.1:${(await app.printed(/port (\d+)\n/))[1]}`;
+    const origin = `http://127.0.0.1:${(await app.output.until(/port (\d+)\n/))[1]}`;
 
     const made = await fetch(`${origin}/users/ada`, { method: "POST" });
     const first = await fetch(origin);
     await first.text();
     const second = await fetch(origin, { headers: { cookie: first.headers.get("set-cookie") ?? "" } });
-    await app.printed(/mail to ada/);
+    await app.output.until(/mail to ada/);
 
     expect([made.status, await second.json()]).toEqual([201, { visits: 2, users: 1 }]);
     const page = readFileSync(join(SOURCE, "../docs/programs/web-apps.md"), "utf8");
@@ -101,28 +100,28 @@ describe.concurrent("the examples", () => {
   test("a cron goes on when its leader is killed, and runs no tick twice", async () => {
     const url = await volume("cron.hf");
     const first = start("cron/cron.mjs", [url, "200"]);
-    await first.printed(/tick/);
+    await first.output.until(/tick/);
     const second = start("cron/cron.mjs", [url, "200"]);
-    await second.printed(/standing by/);
+    await second.output.until(/standing by/);
 
-    first.process.kill("SIGKILL");
-    await second.printed(/tick/);
+    first.signal("SIGKILL");
+    await second.output.until(/tick/);
 
-    const ticks = `${first.output}${second.output}`.match(/tick \d+/g);
+    const ticks = `${first.output.text}${second.output.text}`.match(/tick \d+/g);
     expect(ticks).toEqual([...new Set(ticks)].toSorted());
   });
 
   test("a cron does not stop for good when its interval is made longer", async () => {
     const url = await volume("slower.hf");
     const first = start("cron/cron.mjs", [url, "100"]);
-    await first.printed(/tick/);
-    first.process.kill("SIGKILL");
-    await first.ended();
+    await first.output.until(/tick/);
+    first.signal("SIGKILL");
+    await first.ended;
 
     const second = start("cron/cron.mjs", [url, "200"]);
-    await second.printed(/tick/);
+    await second.output.until(/tick/);
 
-    expect(second.output).toContain("runs with token");
+    expect(second.output.text).toContain("runs with token");
   });
 
   test("a build that three processes need runs until it has succeeded once", async () => {
@@ -133,7 +132,9 @@ describe.concurrent("the examples", () => {
     const quietly = ["sh", "-c", 'exec "$0" "$@" 2>/dev/null', process.execPath] as const;
 
     const builders = [1, 2, 3].map(() => start("build-cache/cached.mjs", args, quietly));
-    const results = await Promise.all(builders.map(async (one) => `${await one.ended()} ${one.output}`));
+    const results = await Promise.all(
+      builders.map(async (one) => `${await one.ended} ${await one.output.whole}`),
+    );
 
     expect(results.toSorted()).toEqual(["0 SOURCE", "0 SOURCE", "1 "]);
     expect(readFileSync(runs, "utf8")).toBe("run\nrun\n");
@@ -149,16 +150,16 @@ describe.concurrent("the examples", () => {
     const container = (name: string) =>
       start("container-leader/service.mjs", [url, name], ["unshare", ...CONTAINER, ...boot]);
     const first = container("a");
-    const [, before = ""] = await first.printed(/token (\d+)\n/);
+    const [, before = ""] = await first.output.until(/token (\d+)\n/);
     const second = container("b");
-    await second.printed(/stands by/);
+    await second.output.until(/stands by/);
     expect(await itemsOf(url, "instances/")).toEqual({
       "instances/a": "leading",
       "instances/b": "standing by",
     });
 
-    first.process.kill("SIGKILL");
-    const [, after = ""] = await second.printed(/token (\d+)\n/);
+    first.signal("SIGKILL");
+    const [, after = ""] = await second.output.until(/token (\d+)\n/);
 
     expect(BigInt(after)).toBeGreaterThan(BigInt(before));
     await vi.waitFor(
@@ -187,11 +188,11 @@ describe.concurrent("the examples", () => {
     await (await member.dataset()).put("ada", "1815");
 
     const night = start("project/nightly-backup/nightly.sh", [url, backups, "2"], ["sh"]);
-    expect(await night.ended().finally(() => member.close())).toBe(0);
+    expect(await night.ended.finally(() => member.close())).toBe(0);
 
     const [older, newest = ""] = readdirSync(backups).toSorted();
     expect(older).toBe("nightly-2002.backup");
-    expect(await start(command, ["restore", join(backups, newest), join(folder, "new.hf")]).ended()).toBe(0);
+    expect(await start(command, ["restore", join(backups, newest), join(folder, "new.hf")]).ended).toBe(0);
     expect(await itemsOf(join(folder, "new.hf"), "a")).toEqual({ ada: "1815" });
   });
 });

@@ -2,12 +2,12 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { Child } from "./child.ts";
+import { type Example, startExample } from "./example.ts";
 
 const LEADING = /leading with token (\d+)/;
 
 describe("programs that share a file", () => {
-  const children: Child[] = [];
+  const children: Example[] = [];
   let folder = "";
   let path = "";
 
@@ -18,25 +18,24 @@ describe("programs that share a file", () => {
   });
 
   afterEach(async () => {
-    for (const child of children) child.process.kill("SIGKILL");
-    await Promise.all(children.splice(0).map((child) => child.ended()));
+    await Promise.all(children.splice(0).map((child) => child.stop("SIGKILL")));
     rmSync(folder, { recursive: true });
   });
 
-  function startCandidate(...more: readonly string[]): Child {
-    const child = new Child("leader.mjs", [path, ...more]);
+  function startCandidate(...more: readonly string[]): Example {
+    const child = startExample("leader.mjs", [path, ...more]);
     children.push(child);
     return child;
   }
 
   /** The first of all, which makes the election. */
-  async function startFirst(): Promise<{ readonly child: Child; readonly token: bigint }> {
+  async function startFirst(): Promise<{ readonly child: Example; readonly token: bigint }> {
     const child = startCandidate("new");
     return { child, token: await tokenOf(child) };
   }
 
-  async function tokenOf(child: Child): Promise<bigint> {
-    const [, token = ""] = await child.printed(LEADING);
+  async function tokenOf(child: Example): Promise<bigint> {
+    const [, token = ""] = await child.output.until(LEADING);
     return BigInt(token);
   }
 
@@ -44,7 +43,7 @@ describe("programs that share a file", () => {
     const first = await startFirst();
     const others = [startCandidate(), startCandidate()];
 
-    first.child.process.kill("SIGKILL");
+    first.child.signal("SIGKILL");
     const second = await Promise.race(others.map(tokenOf));
 
     expect(second).toBeGreaterThan(first.token);
@@ -54,25 +53,25 @@ describe("programs that share a file", () => {
     const { child: old, token } = await startFirst();
     const next = startCandidate();
 
-    old.process.kill("SIGSTOP");
+    old.signal("SIGSTOP");
     expect(await tokenOf(next)).toBeGreaterThan(token);
     old.process.stdin?.write("work\n");
-    old.process.kill("SIGCONT");
+    old.signal("SIGCONT");
 
-    await old.printed(/ERR_HOLDFAST_DEPOSED/);
-    await old.ended();
-    expect(old.output).not.toContain("done");
+    await old.output.until(/ERR_HOLDFAST_DEPOSED/);
+    await old.ended;
+    expect(await old.output.whole).not.toContain("done");
     next.process.stdin?.write("work\n");
-    await next.printed(/done under token \d+: work/);
+    await next.output.until(/done under token \d+: work/);
   });
 
   test("follow a leader that resigns", async () => {
     const { child: old, token } = await startFirst();
     const next = startCandidate();
 
-    old.process.kill("SIGTERM");
+    old.signal("SIGTERM");
 
-    await old.printed(/resigned/);
+    await old.output.until(/resigned/);
     expect(await tokenOf(next)).toBeGreaterThan(token);
   });
 });

@@ -2,21 +2,20 @@ import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { makeVolume } from "holdfast";
 import { afterAll, describe, expect, test, vi } from "vitest";
-import { Child, EXAMPLES } from "./child.ts";
+import { type Example, EXAMPLES, startExample } from "./example.ts";
 import { makeProject } from "./project.ts";
 
 const folder = makeProject("worker-pool.mjs");
-const children: Child[] = [];
+const children: Example[] = [];
 
 afterAll(async () => {
-  for (const child of children) child.process.kill("SIGKILL");
-  await Promise.all(children.map((child) => child.ended()));
+  await Promise.all(children.map((child) => child.stop("SIGKILL")));
   rmSync(folder, { recursive: true });
   vi.unstubAllEnvs();
 });
 
-function start(example: string, ...args: readonly string[]): Child {
-  const child = new Child(example, args);
+function start(example: string, ...args: readonly string[]): Example {
+  const child = startExample(example, args);
   children.push(child);
   return child;
 }
@@ -30,10 +29,10 @@ describe.concurrent("programs with named locks", () => {
   test("the late write of a paused worker is refused by its token, and no update is lost", async () => {
     const pool = start(join(folder, "worker-pool.mjs"), await volume("pool.hf"), join(folder, "count.json"));
 
-    await pool.printed(/wrote 2/);
+    await pool.output.until(/wrote 2/);
 
-    expect(await pool.ended()).toBe(0);
-    expect(pool.output.match(/^\w+ \d/gm)).toEqual(["wrote 1", "refused 1", "wrote 2"]);
+    expect(await pool.ended).toBe(0);
+    expect((await pool.output.whole).match(/^\w+ \d/gm)).toEqual(["wrote 1", "refused 1", "wrote 2"]);
   });
 
   test("a client and a server need no volume", async () => {
@@ -42,9 +41,9 @@ describe.concurrent("programs with named locks", () => {
     start("locks-server.mjs", address);
     const client = start("locks-client.mjs", address);
 
-    await client.printed(/printing with token \d+/);
+    await client.output.until(/printing with token \d+/);
 
-    expect(await client.ended()).toBe(0);
+    expect(await client.ended).toBe(0);
   });
 });
 

@@ -2,7 +2,7 @@ import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { makeVolume } from "holdfast";
 import { expect, onTestFinished, test } from "vitest";
-import { Child, EXAMPLES } from "./child.ts";
+import { EXAMPLES, startExample } from "./example.ts";
 import { makeProject } from "./project.ts";
 
 test("the program in the manual of objects stores a file and prints it", async () => {
@@ -11,10 +11,12 @@ test("the program in the manual of objects stores a file and prints it", async (
   const [url, path] = [join(folder, "objects.hf"), join(EXAMPLES, "objects.mjs")];
   await makeVolume(url, { sizeBytes: 16n << 20n });
 
-  const child = new Child(join(folder, "objects.mjs"), [url, path]);
+  const child = startExample(join(folder, "objects.mjs"), [url, path]);
 
-  await child.printed(/db\.close/);
-  expect(await child.ended()).toBe(0);
-  expect(child.output).toBe(readFileSync(path, "utf8"));
-  expect(readFileSync(join(EXAMPLES, "../../docs/programs/objects.md"), "utf8")).toContain(child.output);
+  await child.output.until(/db\.close/);
+  expect(await child.ended).toBe(0);
+  expect(await child.output.whole).toBe(readFileSync(path, "utf8"));
+  expect(readFileSync(join(EXAMPLES, "../../docs/programs/objects.md"), "utf8")).toContain(
+    await child.output.whole,
+  );
 });

@@ -6,11 +6,11 @@ import { readdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from "vitest";
-import { Child } from "./child.ts";
+import { type Example, startExample } from "./example.ts";
 import { type PackageName, STANDALONE_PACKAGES, Stranger, TYPED_PACKAGES } from "./stranger.ts";
 
 let stranger: Stranger;
-const children: Child[] = [];
+const children: Example[] = [];
 
 beforeAll(() => {
   stranger = new Stranger();
@@ -22,8 +22,7 @@ beforeAll(() => {
 afterAll(() => void vi.unstubAllEnvs());
 
 afterEach(async () => {
-  for (const child of children) child.process.kill("SIGKILL");
-  await Promise.all(children.splice(0).map((child) => child.ended()));
+  await Promise.all(children.splice(0).map((child) => child.stop("SIGKILL")));
 });
 
 afterAll(() => stranger.remove());
@@ -73,8 +72,8 @@ function typedFiles(): readonly string[] {
   ]);
 }
 
-function start(program: string, ...args: readonly string[]): Child {
-  const child = new Child(join(stranger.folder, program), args);
+function start(program: string, ...args: readonly string[]): Example {
+  const child = startExample(join(stranger.folder, program), args);
   children.push(child);
   return child;
 }
@@ -142,28 +141,28 @@ describe("the programs of the READMEs run from what is published", () => {
     const client = start("sessions-client.mjs", address);
     client.process.stdin?.end("one\ntwo\n");
 
-    expect(await client.ended()).toBe(0);
-    expect(client.output).toBe(
+    expect(await client.ended).toBe(0);
+    expect(await client.output.whole).toBe(
       ["one", "two"].map((word) => `process ${server.process.pid} heard ${word}\n`).join(""),
     );
 
     const streams = `unix:${stranger.folder}/streams`;
     start("streams-server.mjs", streams);
     const reader = start("streams-client.mjs", streams, join(stranger.folder, "package.json"));
-    expect(await reader.ended()).toBe(0);
-    expect(reader.output).toBe('{ "type": "module" }');
+    expect(await reader.ended).toBe(0);
+    expect(await reader.output.whole).toBe('{ "type": "module" }');
   });
 
   test("that of quorum: a leader, and its successor", async () => {
     const path = join(stranger.folder, "election");
     writeFileSync(path, new Uint8Array(4 * 1024 * 1024));
     const first = start("leader.mjs", path, "new");
-    await first.printed(/leading with token 2/);
+    await first.output.until(/leading with token 2/);
     const second = start("leader.mjs", path);
 
-    first.process.kill("SIGKILL");
+    first.signal("SIGKILL");
 
-    expect((await second.printed(/leading with token (\d+)/))[1]).toBe("3");
+    expect((await second.output.until(/leading with token (\d+)/))[1]).toBe("3");
   });
 
   test("the first of block-device: a file that is made, written and read", async () => {
@@ -174,8 +173,8 @@ describe("the programs of the READMEs run from what is published", () => {
 
     const program = start("device.mjs");
 
-    expect(await program.ended()).toBe(0);
-    expect(program.output).toBe("4096 1048576n\n");
+    expect(await program.ended).toBe(0);
+    expect(await program.output.whole).toBe("4096 1048576n\n");
     rmSync(path);
   });
 });

@@ -3,7 +3,7 @@ import { copyFileSync, mkdtempSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { inject } from "vitest";
-import { EXAMPLES } from "./child.ts";
+import { EXAMPLES } from "./example.ts";
 
 declare module "vitest" {
   interface ProvidedContext {

@@ -2,9 +2,9 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeEach, expect, test, vi } from "vitest";
-import { Child, EXAMPLES } from "./child.ts";
+import { type Example, EXAMPLES, startExample } from "./example.ts";
 
-const children: Child[] = [];
+const children: Example[] = [];
 let folder = "";
 
 beforeEach(() => {
@@ -15,13 +15,12 @@ beforeEach(() => {
 afterAll(() => void vi.unstubAllEnvs());
 
 afterEach(async () => {
-  for (const child of children) child.process.kill("SIGKILL");
-  await Promise.all(children.splice(0).map((child) => child.ended()));
+  await Promise.all(children.splice(0).map((child) => child.stop("SIGKILL")));
   rmSync(folder, { recursive: true });
 });
 
-function start(program: string, ...rest: readonly string[]): Child {
-  const child = new Child(program, [`unix:${folder}/socket`, ...rest]);
+function start(program: string, ...rest: readonly string[]): Example {
+  const child = startExample(program, [`unix:${folder}/socket`, ...rest]);
   children.push(child);
   return child;
 }
@@ -30,21 +29,21 @@ test("two programs talk on while the server is killed and started again, and the
   const client = start("sessions-client.mjs");
   const first = start("sessions-server.mjs");
   client.process.stdin?.write("one\n");
-  await client.printed(/one\n/);
+  await client.output.until(/one\n/);
 
-  first.process.kill("SIGKILL");
-  await first.ended();
+  first.signal("SIGKILL");
+  await first.ended;
   client.process.stdin?.write("two\nthree\n");
   const second = start("sessions-server.mjs");
-  await client.printed(/three\n/);
+  await client.output.until(/three\n/);
   client.process.stdin?.end();
   const again = start("sessions-client.mjs");
   again.process.stdin?.end("four\n");
 
-  expect(await client.ended()).toBe(0);
-  expect(await again.ended()).toBe(0);
-  expect(again.output).toBe(`process ${second.process.pid} heard four\n`);
-  expect(client.output).toBe(
+  expect(await client.ended).toBe(0);
+  expect(await again.ended).toBe(0);
+  expect(await again.output.whole).toBe(`process ${second.process.pid} heard four\n`);
+  expect(await client.output.whole).toBe(
     [
       `process ${first.process.pid} heard one\n`,
       `process ${second.process.pid} heard two\n`,
@@ -54,18 +53,18 @@ test("two programs talk on while the server is killed and started again, and the
 });
 
 test("a program and its child talk on over standard streams while the child is killed and started again", async () => {
-  const parent = new Child("sessions-parent.mjs", [EXAMPLES + "sessions-child.mjs"]);
+  const parent = startExample("sessions-parent.mjs", [EXAMPLES + "sessions-child.mjs"]);
   children.push(parent);
   parent.process.stdin?.write("one\n");
-  const [, first = ""] = await parent.printed(/process (\d+) heard one\n/);
+  const [, first = ""] = await parent.output.until(/process (\d+) heard one\n/);
 
   process.kill(Number(first), "SIGKILL");
   parent.process.stdin?.end("two\nthree\n");
 
-  expect(await parent.ended()).toBe(0);
-  const [, second = ""] = await parent.printed(/process (\d+) heard three\n$/);
+  expect(await parent.ended).toBe(0);
+  const [, second = ""] = await parent.output.until(/process (\d+) heard three\n$/);
   expect(second).not.toBe(first);
-  expect(parent.output).toBe(
+  expect(await parent.output.whole).toBe(
     [`${first} heard one`, `${second} heard two`, `${second} heard three`]
       .map((said) => `process ${said}\n`)
       .join(""),
@@ -79,9 +78,9 @@ test("a program streams a file from another one, whichever of them is started fi
   const client = start("streams-client.mjs", path);
   start("streams-server.mjs");
 
-  await client.printed(/the last one\n$/);
-  expect(await client.ended()).toBe(0);
-  expect(client.output).toBe(text);
+  await client.output.until(/the last one\n$/);
+  expect(await client.ended).toBe(0);
+  expect(await client.output.whole).toBe(text);
 });
 
 test("the README of net-reliable shows these programs as they are, the first two in 20 lines", () => {

@@ -4,13 +4,13 @@
  * The daemon has a mount namespace of its own, with an own /run: its socket, its lock and its mounts are there, so several can stand side
  * by side. Commands join the namespace. The daemon dies with the thread that started it, and its namespace with it.
  */
-import { type ChildProcess, spawn, spawnSync } from "node:child_process";
-import { once } from "node:events";
+import { spawn, spawnSync } from "node:child_process";
 import { existsSync, readlinkSync } from "node:fs";
 import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { setTimeout as wait } from "node:timers/promises";
 
+import { type Child, start } from "@holdfast/processes";
 import { childOutput } from "./child-output.ts";
 import type { ZfsMachine } from "./zfs-machine.ts";
 
@@ -31,35 +31,27 @@ export async function startZfsFuse(): Promise<ZfsMachine> {
   const script =
     "mount -t tmpfs none /run && mkdir -p /run/lock && exec zfs-fuse --no-daemon --no-kstat-mount -m 32";
   const words = ["--pdeathsig", "KILL", "unshare", "-m", "--propagation", "private", "sh", "-c", script];
-  const daemon = spawn("setpriv", words, { stdio: "ignore" });
+  const daemon = start(["setpriv", ...words], { stdio: ["ignore", "ignore", "ignore"] });
   const machine = machineOf(daemon);
   let failure: unknown;
-  daemon.once("error", (error) => {
-    failure = error;
-  });
-  for (
-    const deadline = Date.now() + START_MS;
-    Date.now() < deadline && daemon.exitCode === null;
-    await wait(20)
-  ) {
-    if (failure !== undefined) break;
+  for (const deadline = Date.now() + START_MS; Date.now() < deadline && daemon.isRunning; await wait(20)) {
     try {
       // Before it has its own namespace, a command would reach the machine's ZFS.
-      if (readlinkSync(`/proc/${daemon.pid}/ns/mnt`) === readlinkSync("/proc/self/ns/mnt")) continue;
+      if (readlinkSync(`/proc/${daemon.process.pid}/ns/mnt`) === readlinkSync("/proc/self/ns/mnt")) continue;
       await childOutput(machine.run("zfs", ["list"]));
       return machine;
     } catch (error) {
-      failure = daemon.exitCode === null ? undefined : error;
+      failure = daemon.isRunning ? undefined : error;
     }
   }
   await machine.close();
-  throw new Error("zfs-fuse did not start", { cause: failure });
+  throw new Error(`zfs-fuse did not start: ${daemon.ending}`, { cause: failure });
 }
 
-function machineOf(daemon: ChildProcess): ZfsMachine {
-  const fromOutside = (path: string): string => join(`/proc/${daemon.pid}/root`, path);
+function machineOf(daemon: Child): ZfsMachine {
+  const fromOutside = (path: string): string => join(`/proc/${daemon.process.pid}/root`, path);
   const run: ZfsMachine["run"] = (name, args) =>
-    spawn("nsenter", [`--mount=/proc/${daemon.pid}/ns/mnt`, "--", name, ...args], { stdio: "pipe" });
+    spawn("nsenter", [`--mount=/proc/${daemon.process.pid}/ns/mnt`, "--", name, ...args], { stdio: "pipe" });
   return {
     run,
     runScript: (script) => run("bash", ["-c", script]),
@@ -69,11 +61,8 @@ function machineOf(daemon: ChildProcess): ZfsMachine {
     },
     readFile: (path) => readFile(fromOutside(path)),
     async close() {
-      if (daemon.exitCode !== null || daemon.signalCode !== null) return;
-      const exit = once(daemon, "exit");
       // Asked to end it would take seconds, for pools that nobody wants any more.
-      daemon.kill("SIGKILL");
-      await exit;
+      await daemon.stop("SIGKILL");
     },
   };
 }

@@ -1,11 +1,10 @@
 /*
  * Members in processes of their own, and the ledger of what they were told.
  */
-import { type ChildProcess, spawn } from "node:child_process";
-import { once } from "node:events";
 import { existsSync, linkSync, mkdirSync } from "node:fs";
 import { basename, dirname, isAbsolute, join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { type Child, start } from "@holdfast/processes";
 import { Ledger } from "./ledger.ts";
 import { type Answer, COUNT_KEY, type MemberNews, type Order } from "./member-protocol.ts";
 import { PATIENCE_MS, until } from "./until.ts";
@@ -51,9 +50,8 @@ export function nameOfOwn(url: string, member: string): string {
 export class CrewMember {
   readonly name: string;
   readonly place: Place;
-  readonly #child: ChildProcess;
+  readonly #child: Child<{ readonly id: number; readonly order: Order }, MemberNews>;
   readonly #ledger: Ledger;
-  readonly #waiting: Map<number, { resolve(answer: Answer): void; reject(error: Error): void }> = new Map();
   readonly #failures: Set<string> = new Set();
   #rid: string | undefined;
   #lostCode: string | undefined;
@@ -72,16 +70,8 @@ export class CrewMember {
       place.listen,
       name,
     ];
-    const [command = "", ...rest] = words;
-    this.#child = spawn(command, rest, { stdio: ["pipe", "inherit", "inherit", "ipc"] });
-    // It may be gone when it is let go on.
-    this.#child.stdin?.on("error", () => {});
-    // What it says is of its protocol: both ends are this package's.
-    this.#child.on("message", (message) => this.#hear(message as MemberNews));
-    this.#child.on("exit", () => {
-      for (const waiting of this.#waiting.values()) waiting.reject(new Error(`${name} has ended`));
-      this.#waiting.clear();
-    });
+    this.#child = start(words, { name, stdio: ["pipe", "inherit", "inherit", "ipc"] });
+    this.#child.process.on("message", (news: MemberNews) => this.#hear(news));
   }
 
   /** Hexadecimal; empty before it has joined. */
@@ -96,7 +86,7 @@ export class CrewMember {
 
   /** True while its process is there. */
   get isAlive(): boolean {
-    return this.#child.exitCode === null && this.#child.signalCode === null;
+    return this.#child.isRunning;
   }
 
   /** What happened to it that no fault explains: an end that nobody ordered, an error that is none of ours. */
@@ -105,10 +95,9 @@ export class CrewMember {
     const codes = [...this.#failures].filter((code) => !OPERATING_ERROR.test(code));
     if (isLostStrangely) codes.push(`lost: ${this.#lostCode}`);
     const strange = codes.map((code) => `${this.name}: ${code}`);
-    const { exitCode, signalCode } = this.#child;
-    const isStrangeEnd =
-      !this.isAlive && !(this.#isEndExpected && (exitCode === 0 || signalCode === "SIGKILL"));
-    return isStrangeEnd ? [...strange, `${this.name} ended: ${signalCode ?? exitCode}`] : strange;
+    const { ending } = this.#child;
+    const isStrangeEnd = !this.isAlive && !(this.#isEndExpected && (ending === 0 || ending === "SIGKILL"));
+    return isStrangeEnd ? [...strange, `${this.name} ended: ${ending}`] : strange;
   }
 
   /** Resolves when it is a member. */
@@ -130,27 +119,22 @@ export class CrewMember {
     const id = this.#orders;
     if (!this.isAlive) throw new Error(`${this.name} has ended`);
     if (order.kind === "close") this.#isEndExpected = true;
-    const answer = new Promise<Answer>((resolve, reject) => this.#waiting.set(id, { resolve, reject }));
-    // One that was killed a moment ago cannot be told: its end, or else patience, answers.
-    this.#child.send({ id, order }, () => undefined);
-    const timer = setTimeout(() => {
-      this.#waiting.get(id)?.reject(new Error(`${this.name} does not ${order.kind} within ${patienceMs} ms`));
-    }, patienceMs);
-    try {
-      return await answer;
-    } finally {
-      clearTimeout(timer);
-      this.#waiting.delete(id);
-    }
+    const isAnswer = (news: MemberNews): boolean =>
+      (news.type === "answer" || news.type === "refusal") && news.id === id;
+    const news = await this.#child.ask({ id, order }, { patienceMs, isAnswer }).catch((cause: Error) => {
+      throw new Error(`${cause.message}; the order was to ${order.kind}`, { cause });
+    });
+    if (news.type === "answer") return news.answer;
+    throw new Error(news.type === "refusal" ? news.code : news.type);
   }
 
   /** Lets it stand still, whatever it does, until {@link resume}. */
   freeze(): void {
-    this.#child.kill("SIGSTOP");
+    this.#child.signal("SIGSTOP");
   }
 
   resume(): void {
-    this.#child.kill("SIGCONT");
+    this.#child.signal("SIGCONT");
   }
 
   /** Blocks its event loop, until {@link unblock}; resolves then, with what it saw of that. */
@@ -161,20 +145,19 @@ export class CrewMember {
   }
 
   unblock(): void {
-    this.#child.stdin?.write("\n");
+    this.#child.process.stdin?.write("\n");
   }
 
   /** Ends it without a chance to say anything; resolves when it has ended. */
   async kill(): Promise<void> {
     this.#isEndExpected = true;
-    this.#child.kill("SIGKILL");
-    if (this.isAlive) await once(this.#child, "exit");
+    await this.#child.stop("SIGKILL");
   }
 
   /** Says farewell, and resolves when the process has ended. */
   async close(): Promise<void> {
     await this.ask({ kind: "close" });
-    if (this.isAlive) await once(this.#child, "exit");
+    await this.#child.ended;
   }
 
   /** True if a write to a key that begins so began after `sinceMs` and was acknowledged. */
@@ -188,10 +171,7 @@ export class CrewMember {
         this.#rid = news.rid;
         return;
       case "answer":
-        this.#waiting.get(news.id)?.resolve(news.answer);
-        return;
       case "refusal":
-        this.#waiting.get(news.id)?.reject(new Error(news.code));
         return;
       case "began":
         this.#ledger.began(news.id, news.kind, news.key, news.atMs);

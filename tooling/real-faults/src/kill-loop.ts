@@ -3,6 +3,7 @@
  * that stands still for long, and goes on.
  */
 import { setTimeout as sleep } from "node:timers/promises";
+import { SeededRandom } from "@holdfast/memory-ports";
 import { Crew, type CrewMember, type Place, placeOnLoopback, sharedNow } from "./crew.ts";
 import { COUNT_KEY } from "./member-protocol.ts";
 import { until } from "./until.ts";
@@ -19,7 +20,7 @@ const STALL_ROUNDS = 8;
 /** Keys of members that are gone, read in one round, in turn: their number grows with every kill. */
 const OLDER_KEYS_PER_ROUND = 400;
 
-/** How long, and with which dice. */
+/** How long, and with which seed. */
 export interface KillLoopOptions {
   /** Judgements. */
   readonly rounds: number;
@@ -55,7 +56,7 @@ export interface KillLoopResult {
 /** Kills members of the volume at `url`, starts others in their place, and judges what they were told. */
 export async function killLoop(url: string, options: KillLoopOptions): Promise<KillLoopResult> {
   const { rounds, killsPerRound, seed, stallMs = 0, onRound, signal } = options;
-  const dice = new Dice(seed);
+  const random = new SeededRandom(seed);
   const crew = await Crew.start(Array.from({ length: MEMBERS }, () => placeOnLoopback(url)));
   let result: KillLoopResult = NOTHING_YET;
   try {
@@ -69,8 +70,8 @@ export async function killLoop(url: string, options: KillLoopOptions): Promise<K
       }
       const starting: Promise<void>[] = [];
       for (let kill = 0; kill < killsPerRound; kill += 1) {
-        await sleep(dice.below(INTERVAL_MS));
-        const { isServing, started } = await killAndReplace(crew, dice);
+        await sleep(random.u32() % INTERVAL_MS);
+        const { isServing, started } = await killAndReplace(crew, random);
         starting.push(started);
         result = { ...result, kills: result.kills + 1, serverKills: result.serverKills + Number(isServing) };
       }
@@ -134,9 +135,9 @@ interface Kill {
   readonly started: Promise<void>;
 }
 
-async function killAndReplace(crew: Crew, dice: Dice): Promise<Kill> {
+async function killAndReplace(crew: Crew, random: SeededRandom): Promise<Kill> {
   const { members } = crew;
-  const victim = members[dice.below(members.length)];
+  const victim = members[random.u32() % members.length];
   if (victim === undefined) throw new Error("nobody is left to kill");
   const isServing = victim.isJoined && (await serves(victim));
   await victim.kill();
@@ -170,22 +171,4 @@ async function replaceLost(crew: Crew): Promise<void> {
 async function serves(member: CrewMember): Promise<boolean> {
   const { isServing = false } = await member.ask({ kind: "report" });
   return isServing;
-}
-
-/** Numbers from a seed: mulberry32. */
-class Dice {
-  #state: number;
-
-  constructor(seed: number) {
-    this.#state = seed >>> 0;
-  }
-
-  /** A whole number from 0 to `limit` − 1. */
-  below(limit: number): number {
-    this.#state = (this.#state + 0x6d2b79f5) >>> 0;
-    let mixed = this.#state;
-    mixed = Math.imul(mixed ^ (mixed >>> 15), mixed | 1);
-    mixed ^= mixed + Math.imul(mixed ^ (mixed >>> 7), mixed | 61);
-    return ((mixed ^ (mixed >>> 14)) >>> 0) % limit;
-  }
 }

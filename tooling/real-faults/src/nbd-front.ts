@@ -2,11 +2,11 @@
  * An NBD server that can be replaced by another process in the midst of writes: qemu-nbd, which closes its connections before the
  * disk behind it is done.
  */
-import { type ChildProcess, spawn, spawnSync } from "node:child_process";
-import { once } from "node:events";
+import { spawnSync } from "node:child_process";
 import { access, mkdtemp, rm, symlink } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { type Child, start } from "@holdfast/processes";
 import { until } from "./until.ts";
 
 /** True if qemu-nbd is installed. */
@@ -17,7 +17,7 @@ export function hasQemuNbd(): boolean {
 /** A place in front of disks where one server follows the other. */
 export class NbdFront {
   readonly #directory: string;
-  readonly #servers: ChildProcess[] = [];
+  readonly #servers: Child[] = [];
 
   private constructor(directory: string) {
     this.#directory = directory;
@@ -41,17 +41,13 @@ export class NbdFront {
 
   /** Tells the server to end, as an upgrade does, and starts its successor at once: it may still have writes under way. */
   async replace(diskUrl: string): Promise<void> {
-    this.#servers.at(-1)?.kill("SIGTERM");
+    this.#servers.at(-1)?.signal("SIGTERM");
     await this.#serve(diskUrl);
   }
 
   /** Ends every server. */
   async stop(): Promise<void> {
-    for (const server of this.#servers) {
-      if (server.exitCode !== null || server.signalCode !== null) continue;
-      server.kill("SIGKILL");
-      await once(server, "exit");
-    }
+    for (const server of this.#servers) await server.stop("SIGKILL");
     await rm(this.#directory, { recursive: true, force: true });
   }
 
@@ -59,7 +55,7 @@ export class NbdFront {
     // Each has a socket of its own, since it removes that when it ends, which may be late.
     const socket = join(this.#directory, `server-${this.#servers.length}.sock`);
     const words = ["--socket", socket, "--format", "raw", "--persistent", "--shared=16", "--cache=none"];
-    this.#servers.push(spawn("qemu-nbd", [...words, diskUrl], { stdio: ["ignore", "ignore", "ignore"] }));
+    this.#servers.push(start(["qemu-nbd", ...words, diskUrl], { stdio: ["ignore", "ignore", "ignore"] }));
     await until("qemu-nbd serves", () =>
       access(socket).then(
         () => true,

@@ -1,13 +1,14 @@
 /*
  * A disk that fails when it is told to: nbdkit over a file, with its filters for errors, delays, pauses and lost power.
  */
-import { type ChildProcess, spawn, spawnSync } from "node:child_process";
+import { spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { access, mkdtemp, rm, writeFile } from "node:fs/promises";
 import { createConnection } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { type Child, start } from "@holdfast/processes";
 import { FlushFault } from "./flush-fault.ts";
 
 /** How long the server may take to make its socket. */
@@ -32,13 +33,13 @@ export function hasNbdkit(): boolean {
 export class FaultyDisk {
   readonly #directory: string;
   readonly #words: readonly string[];
-  #process: ChildProcess;
+  #process: Child;
   #flushFault: FlushFault | undefined;
 
   private constructor(directory: string, words: readonly string[]) {
     this.#directory = directory;
     this.#words = words;
-    this.#process = spawnServer(words);
+    this.#process = start(words);
   }
 
   /** Where clients find it. */
@@ -51,6 +52,7 @@ export class FaultyDisk {
     const directory = await mkdtemp(join(tmpdir(), "holdfast-disk-"));
     const { hasVolatileCache = false, writeDelayMs = 0, hasFlushFaults = false } = options;
     const words = [
+      "nbdkit",
       "--foreground",
       "--newstyle",
       "--unix",
@@ -127,23 +129,21 @@ export class FaultyDisk {
 
   /** Kills the server, as if its power had gone; what it kept in a volatile cache is lost. */
   async losePower(): Promise<void> {
-    this.#process.kill("SIGKILL");
-    await this.#gone();
+    await this.#process.stop("SIGKILL");
   }
 
   /** Serves again after {@link losePower}. */
   async restart(): Promise<void> {
     await rm(join(this.#directory, "nbd.sock"), { force: true });
     await rm(join(this.#directory, "pause.sock"), { force: true });
-    this.#process = spawnServer(this.#words);
+    this.#process = start(this.#words);
     await this.#untilUp();
   }
 
   /** Ends the server. */
   async stop(): Promise<void> {
     await this.#flushFault?.stop();
-    this.#process.kill("SIGKILL");
-    await this.#gone();
+    await this.#process.stop("SIGKILL");
     await rm(this.#directory, { recursive: true, force: true });
   }
 
@@ -163,18 +163,9 @@ export class FaultyDisk {
         () => false,
       );
       if (isUp) return;
-      if (this.#process.exitCode !== null) break;
+      if (!this.#process.isRunning) break;
       await sleep(10);
     }
     throw new Error("nbdkit does not start");
   }
-
-  async #gone(): Promise<void> {
-    if (this.#process.exitCode === null && this.#process.signalCode === null)
-      await once(this.#process, "exit");
-  }
-}
-
-function spawnServer(words: readonly string[]): ChildProcess {
-  return spawn("nbdkit", [...words], { stdio: ["ignore", "ignore", "inherit"] });
 }

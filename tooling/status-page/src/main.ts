@@ -26,7 +26,7 @@ const second = await shop.member("node-b");
 await page.goto(second.url);
 console.log(`the cluster works at ${second.url}`);
 await sleep(WORK_MS);
-first.child.kill("SIGKILL");
+first.child.signal("SIGKILL");
 await sleep(WORK_MS);
 
 // A hidden page is not updated, so all views show one moment.

@@ -1,12 +1,10 @@
 /* A cluster of real processes in a temporary folder. */
-import { type ChildProcess, spawn } from "node:child_process";
 import { randomBytes } from "node:crypto";
-import { once } from "node:events";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
+import { type Child, start, Transcript } from "@holdfast/processes";
 import { makeVolume, openVolume } from "holdfast";
 
 const COMMAND = fileURLToPath(new URL("./main.js", import.meta.resolve("holdfast")));
@@ -16,7 +14,7 @@ const WORKER = fileURLToPath(new URL("./worker-process.js", import.meta.url));
 export class Shop {
   // The title of the page shows the name of this folder.
   readonly #folder = join(mkdtempSync(join(tmpdir(), "holdfast-shop-")), "data");
-  readonly #children: ChildProcess[] = [];
+  readonly #children: Child[] = [];
 
   /** Makes the volumes, and the origin of a cache. */
   async prepare(): Promise<void> {
@@ -39,7 +37,7 @@ export class Shop {
   }
 
   /** Starts `holdfast run --http`, and resolves once it is a member. */
-  async member(name: string): Promise<{ readonly url: string; readonly child: ChildProcess }> {
+  async member(name: string): Promise<{ readonly url: string; readonly child: Child }> {
     const child = this.#start(
       COMMAND,
       "run",
@@ -52,10 +50,7 @@ export class Shop {
       "--log-level",
       "error",
     );
-    if (child.stdout !== null)
-      for await (const line of createInterface({ input: child.stdout }))
-        return { url: JSON.parse(line).http, child };
-    throw new Error(`${name} ended before it was a member`);
+    return { url: JSON.parse(await new Transcript(child.process.stdout).firstLine()).http, child };
   }
 
   /** Starts programs that use the volume. */
@@ -75,13 +70,12 @@ export class Shop {
       "backup",
       "--quiet",
     );
-    await once(child, "exit");
-    if (child.exitCode !== 0) throw new Error("the backup failed");
+    if ((await child.ended) !== 0) throw new Error("the backup failed");
   }
 
   /** Kills all processes. */
   kill(): void {
-    for (const child of this.#children) child.kill("SIGKILL");
+    for (const child of this.#children) child.signal("SIGKILL");
   }
 
   /** Also removes the folder. */
@@ -90,9 +84,9 @@ export class Shop {
     rmSync(dirname(this.#folder), { recursive: true, maxRetries: 3 });
   }
 
-  #start(...args: readonly string[]): ChildProcess {
+  #start(...args: readonly string[]): Child {
     const env = { ...process.env, XDG_STATE_HOME: this.#folder, XDG_RUNTIME_DIR: this.#folder };
-    const child = spawn(process.execPath, args, {
+    const child = start([process.execPath, ...args], {
       cwd: this.#folder,
       env,
       stdio: ["ignore", "pipe", "inherit"],

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { MIB } from "@holdfast/environment/internal";
 import { generatedContent, startTestOrigin, type TestOrigin } from "@holdfast/test-origin";
 import { makeVolume, type ObjectStore, openVolume } from "holdfast";
-import { type Child, startChild } from "../child.ts";
+import { type Program, startProgram } from "../programs.ts";
 import { type Measure, measureRow, median, type Row } from "../contest.ts";
 import { type Nginx, withNginx } from "../peers/nginx.ts";
 import { withDirectory } from "../scratch.ts";
@@ -38,7 +38,7 @@ type Outcome = Readonly<Record<(typeof FIGURES)[number]["key"], number>>;
 interface Arena extends CacheSizes {
   readonly origin: TestOrigin;
   readonly store: ObjectStore;
-  readonly children: readonly Child[];
+  readonly children: readonly Program[];
   readonly serveUrl: string;
   readonly nginx: Nginx | undefined;
 }
@@ -50,18 +50,18 @@ export function measureCache(sizes: CacheSizes): Promise<readonly Row[]> {
     await makeVolume(url, { sizeBytes: BigInt((3 * sizes.objectMiB + 64 * sizes.processes) * MIB) });
     const volume = await openVolume(url);
     const origin = await startTestOrigin();
-    const children: Child[] = [];
+    const children: Program[] = [];
     try {
       const store = await volume.objects(STORE, { origin: origin.url });
       while (children.length < sizes.processes)
-        children.push((await startChild("cache/readers-process.js", [url])).child);
+        children.push((await startProgram("cache/readers-process.js", [url])).child);
       return await withNginx(origin.url, (nginx) =>
         withServe({ volumeUrl: url, command: sizes.command }, (serveUrl) =>
           measureRounds({ ...sizes, origin, store, children, serveUrl, nginx }),
         ),
       );
     } finally {
-      await Promise.all(children.map((child) => child.stop()));
+      await Promise.all(children.map((child) => child.stop("disconnect")));
       await origin.close();
       await volume.close();
     }

@@ -5,7 +5,7 @@ import { once } from "node:events";
 import { get, type IncomingMessage } from "node:http";
 import { generatedContent } from "@holdfast/test-origin";
 import { openVolume } from "holdfast";
-import { parentGone, say } from "../child.ts";
+import { parentGone, say } from "../parent.ts";
 import { type Order, STORE } from "./orders.ts";
 
 const content = generatedContent(Infinity);

@@ -1,9 +1,6 @@
-import { spawn } from "node:child_process";
-import { once } from "node:events";
 import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
-import { createInterface } from "node:readline";
-import { text } from "node:stream/consumers";
+import { start, Transcript } from "@holdfast/processes";
 import { STORE } from "./orders.ts";
 
 const COMPILED_COMMAND = join(dirname(createRequire(import.meta.url).resolve("holdfast")), "main.js");
@@ -16,22 +13,15 @@ export async function withServe<T>(
   }: { readonly volumeUrl: string; readonly command?: string | undefined },
   work: (url: string) => Promise<T>,
 ): Promise<T> {
-  const server = spawn(process.execPath, [
-    command,
-    "serve",
-    volumeUrl,
-    "--root",
-    STORE,
-    "--http",
-    "127.0.0.1:0",
-    "--json",
-  ]);
-  const log = text(server.stderr);
+  const words = ["serve", volumeUrl, "--root", STORE, "--http", "127.0.0.1:0", "--json"];
+  const server = start([process.execPath, command, ...words], { stdio: ["pipe", "pipe", "pipe"] });
+  const log = new Transcript(server.process.stderr);
   try {
-    for await (const line of createInterface(server.stdout))
-      return await work(new URL((JSON.parse(line) as { url: string }).url).href);
-    throw new Error(`holdfast serve did not start:\n${await log}`);
+    const line = await new Transcript(server.process.stdout).firstLine().catch(async () => {
+      throw new Error(`holdfast serve did not start:\n${await log.whole}`);
+    });
+    return await work(new URL((JSON.parse(line) as { url: string }).url).href);
   } finally {
-    if (server.kill("SIGTERM")) await once(server, "exit");
+    await server.stop("SIGTERM");
   }
 }

@@ -4,7 +4,7 @@
 import { createInterface } from "node:readline";
 import { BRIDGE_URL, CephCluster, Hub, type Lab, Machine } from "@holdfast/clusters";
 import { makeVolume } from "holdfast";
-import { programPath } from "../child.ts";
+import { programPath } from "../programs.ts";
 import type { Order, Role } from "./host-process.ts";
 import { timeOf } from "./loads.ts";
 

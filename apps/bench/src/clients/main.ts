@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { connect, makeVolume, type RemoteDataset, type RemoteVolume } from "holdfast";
-import { type Child, startChild } from "../child.ts";
+import { type Program, startProgram } from "../programs.ts";
 import { withDirectory } from "../scratch.ts";
 import type { Memory } from "../sessions/idle-costs.ts";
 import { HABITS, ITEMS_COUNT, type Meeting } from "./orders.ts";
@@ -27,8 +27,8 @@ if (!Number.isInteger(count) || count < 1 || !(durationMs > 0))
 await withDirectory(async (directory) => {
   const url = join(directory, "volume.hf");
   await makeVolume(url, { sizeBytes: 512n << 20n });
-  const member = await startChild("clients/member-process.js", [url]);
-  const neighbour = await startChild("clients/neighbour-process.js", []);
+  const member = await startProgram("clients/member-process.js", [url]);
+  const neighbour = await startProgram("clients/neighbour-process.js", []);
   try {
     // Our own child says it.
     await measure(JSON.parse(member.greeting) as Meeting, {
@@ -36,14 +36,14 @@ await withDirectory(async (directory) => {
       neighbour: neighbour.child,
     });
   } finally {
-    await neighbour.child.stop();
-    await member.child.stop();
+    await neighbour.child.stop("disconnect");
+    await member.child.stop("disconnect");
   }
 });
 
 async function measure(
   meeting: Meeting,
-  { member, neighbour }: Record<"member" | "neighbour", Child>,
+  { member, neighbour }: Record<"member" | "neighbour", Program>,
 ): Promise<void> {
   const memory = async (): Promise<Memory> => JSON.parse(await member.ask("memory")) as Memory;
   const processor = async (): Promise<string> =>

@@ -1,7 +1,7 @@
 /* An unknown or a greedy client, in a process of its own. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { connect, HoldfastError, makeClientKey, type RemoteVolume } from "holdfast";
-import { say } from "../child.ts";
+import { say } from "../parent.ts";
 import type { Order } from "./orders.ts";
 
 process.on("message", (line) => {

@@ -6,7 +6,7 @@
  */
 import { join } from "node:path";
 import { type Dataset, makeVolume, openVolume, type Volume } from "holdfast";
-import { type Child, startChild } from "../child.ts";
+import { type Program, startProgram } from "../programs.ts";
 import { measureRow, type Row } from "../contest.ts";
 import { connectRedis, withRedis } from "../peers/redis.ts";
 import { withDirectory } from "../scratch.ts";
@@ -29,10 +29,10 @@ export function measureContention(sizes: ContentionSizes, runs: number): Promise
       const url = join(directory, "volume.hf");
       await makeVolume(url, { sizeBytes: sizes.volumeBytes });
       const words = redisUrl === undefined ? [url] : [url, redisUrl];
-      const children: Child[] = [];
+      const children: Program[] = [];
       try {
         while (children.length < PROCESSES)
-          children.push((await startChild("contention/worker-process.js", words)).child);
+          children.push((await startProgram("contention/worker-process.js", words)).child);
         const volume = await openVolume(url);
         try {
           return await rowsOf(runner(volume, children, sizes.durationMs), redisUrl, runs);
@@ -40,13 +40,13 @@ export function measureContention(sizes: ContentionSizes, runs: number): Promise
           await volume.close();
         }
       } finally {
-        for (const child of children.toReversed()) await child.stop();
+        for (const child of children.toReversed()) await child.stop("disconnect");
       }
     }),
   );
 }
 
-function runner(volume: Volume, children: readonly Child[], durationMs: number): Run {
+function runner(volume: Volume, children: readonly Program[], durationMs: number): Run {
   let runCount = 0;
   return async (workOf) => {
     runCount += 1;

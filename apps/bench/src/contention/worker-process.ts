@@ -3,7 +3,7 @@
  */
 import { WatchError } from "@redis/client";
 import { type Dataset, HoldfastError, openVolume } from "holdfast";
-import { parentGone, say } from "../child.ts";
+import { parentGone, say } from "../parent.ts";
 import { nextTurn } from "../contest.ts";
 import { connectRedis } from "../peers/redis.ts";
 import type { Order, Outcome } from "./orders.ts";

@@ -1,10 +1,9 @@
 /*
  * Three members in processes of their own, one of which serves; whoever fails is replaced before the next fault.
  */
-import { type ChildProcess, spawn } from "node:child_process";
-import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
-import { programPath } from "../child.ts";
+import { start } from "@holdfast/processes";
+import { type Program, programPath } from "../programs.ts";
 import type { Order } from "./member-process.ts";
 
 /** How long a member may take to answer before the measurement is given up. */
@@ -21,30 +20,25 @@ export interface Place {
 /** One member. */
 export class MemberProcess {
   readonly place: Place;
-  readonly #child: ChildProcess;
-  readonly #endedEarly: Promise<never>;
+  readonly #child: Program;
   #isEndOrdered = false;
   /** In hexadecimal. */
   #rid = "";
 
-  private constructor(place: Place, child: ChildProcess) {
+  private constructor(place: Place) {
+    const path = programPath("failover/member-process.js");
     this.place = place;
-    this.#child = child;
-    this.#endedEarly = once(child, "exit").then(([code, signal]) => {
-      throw new Error(`a measured member ended early: ${signal ?? code}`);
+    this.#child = start([...place.prefix, process.execPath, path, place.url, place.listen], {
+      name: "a measured member",
+      stdio: ["ignore", "inherit", "inherit", "ipc"],
     });
-    // Most end when nobody asks them anything.
-    this.#endedEarly.catch(() => undefined);
   }
 
   /** Starts a member and resolves when it has joined. */
   static async start(place: Place): Promise<MemberProcess> {
-    const path = programPath("failover/member-process.js");
-    const [command, ...words] = [...place.prefix, process.execPath, path, place.url, place.listen];
-    const child = spawn(command, words, { stdio: ["ignore", "inherit", "inherit", "ipc"] });
-    const member = new MemberProcess(place, child);
+    const member = new MemberProcess(place);
     try {
-      member.#rid = await member.#nextLine();
+      member.#rid = await member.#child.next({ patienceMs: PATIENCE_MS });
       return member;
     } catch (error) {
       await member.end();
@@ -59,45 +53,28 @@ export class MemberProcess {
 
   /** True if the process ended and nobody had told it to. */
   get hasEndedItself(): boolean {
-    const { exitCode, signalCode } = this.#child;
-    return !this.#isEndOrdered && (exitCode !== null || signalCode !== null);
+    return !this.#isEndOrdered && !this.#child.isRunning;
   }
 
   /** Gives an order and resolves with its answer. */
   async ask<T>(order: Order): Promise<T> {
     if (order.kind === "close") this.#isEndOrdered = true;
-    const answer = this.#nextLine();
-    this.#child.send(JSON.stringify(order));
     // Both ends are this package's.
-    return JSON.parse(await answer) as T;
+    return JSON.parse(await this.#child.ask(JSON.stringify(order), { patienceMs: PATIENCE_MS })) as T;
   }
 
   /** Sends a signal. */
   signal(name: "SIGKILL" | "SIGSTOP" | "SIGCONT"): void {
     // One that ended before this was sent did so by itself.
     if (name === "SIGKILL" && !this.hasEndedItself) this.#isEndOrdered = true;
-    this.#child.kill(name);
+    this.#child.signal(name);
   }
 
   /** Ends the process, whatever it does, and resolves when it has. */
   async end(): Promise<void> {
     this.signal("SIGCONT");
     this.signal("SIGKILL");
-    await this.gone();
-  }
-
-  /** Resolves when the process has ended. */
-  async gone(): Promise<void> {
-    const { exitCode, signalCode } = this.#child;
-    if (exitCode === null && signalCode === null) await once(this.#child, "exit");
-  }
-
-  async #nextLine(): Promise<string> {
-    const answer = once(this.#child, "message", { signal: AbortSignal.timeout(PATIENCE_MS) });
-    // One that ended early says nothing any more.
-    answer.catch(() => undefined);
-    const [line] = await Promise.race([answer, this.#endedEarly]);
-    return String(line);
+    await this.#child.ended;
   }
 }
 

@@ -1,12 +1,11 @@
 /*
  * Three nodes of etcd at their default settings: the peer of the fail-over rows.
  */
-import { type ChildProcess, spawn, spawnSync } from "node:child_process";
-import { once } from "node:events";
+import { spawnSync } from "node:child_process";
 import { mkdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { freePort } from "../peers/free-port.ts";
+import { type Child, freePort, start } from "@holdfast/processes";
 
 /** How long a node, or a leader, may take to appear. */
 const PATIENCE_MS = 30_000;
@@ -18,7 +17,7 @@ interface Node {
   readonly name: string;
   readonly clientUrl: string;
   readonly words: readonly string[];
-  process: ChildProcess;
+  process: Child;
 }
 
 /** True if the program is installed. */
@@ -63,7 +62,7 @@ export class EtcdCluster {
         "--initial-cluster-state",
         "new",
       ];
-      nodes.push({ name, clientUrl, words, process: spawnNode(words) });
+      nodes.push({ name, clientUrl, words, process: startNode(words) });
     }
     const started = new EtcdCluster(nodes);
     try {
@@ -81,10 +80,10 @@ export class EtcdCluster {
     const leader = await this.#leader();
     const survivors = this.#nodes.filter((node) => node !== leader);
     const killedMs = performance.now();
-    leader.process.kill("SIGKILL");
+    leader.process.signal("SIGKILL");
     const waitMs = await nextPut(survivors, killedMs);
-    await gone(leader.process);
-    leader.process = spawnNode(leader.words);
+    await leader.process.ended;
+    leader.process = startNode(leader.words);
     await this.#untilReady();
     return waitMs;
   }
@@ -96,8 +95,7 @@ export class EtcdCluster {
 
   /** Ends the nodes. */
   async stop(): Promise<void> {
-    for (const node of this.#nodes) node.process.kill("SIGKILL");
-    await Promise.all(this.#nodes.map((node) => gone(node.process)));
+    await Promise.all(this.#nodes.map((node) => node.process.stop("SIGKILL")));
   }
 
   async #leader(): Promise<Node> {
@@ -155,12 +153,8 @@ async function post(node: Node, path: string, body: object, signal?: AbortSignal
   return await response.json();
 }
 
-function spawnNode(words: readonly string[]): ChildProcess {
-  return spawn("etcd", [...words], { stdio: "ignore" });
-}
-
-async function gone(child: ChildProcess): Promise<void> {
-  if (child.exitCode === null && child.signalCode === null) await once(child, "exit");
+function startNode(words: readonly string[]): Child {
+  return start(["etcd", ...words], { stdio: ["ignore", "ignore", "ignore"] });
 }
 
 /** An address of this host that nobody listens on. */

@@ -7,7 +7,7 @@
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Dataset, HoldfastError, openVolume, type Volume } from "holdfast";
-import { say } from "../child.ts";
+import { say } from "../parent.ts";
 
 /** What the parent asks for. */
 export type Order =

@@ -2,7 +2,7 @@
  * Members of a volume with default times: `host-process URL INDEX`. Any error, also an eviction, ends it, and so the suite.
  */
 import { openVolume, type Volume } from "holdfast";
-import { parentGone, say } from "../child.ts";
+import { parentGone, say } from "../parent.ts";
 import { nextTurn } from "../contest.ts";
 import { processorUs } from "../processor-time.ts";
 import { type Load, type Order, STORED_BYTES, storedKey } from "./orders.ts";

@@ -4,7 +4,7 @@
 import { randomBytes } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import { makeVolume, openVolume } from "holdfast";
-import { type Child, startChild } from "../child.ts";
+import { type Program, startProgram } from "../programs.ts";
 import { type Row, rowOf } from "../contest.ts";
 import { processorUs } from "../processor-time.ts";
 import { withDirectory } from "../scratch.ts";
@@ -38,7 +38,7 @@ const STORED_AT_ONCE = 1000;
 interface Arena {
   readonly disk: SlowDisk;
   /** Starts a process without a member. */
-  readonly startHost: () => Promise<Child>;
+  readonly startHost: () => Promise<Program>;
 }
 
 /** Rates in a window of time. Shares of a core are in percent. */
@@ -110,11 +110,11 @@ async function loadRows({ disk, startHost }: Arena, sizes: HostsSizes, count: nu
 function withArena<T>({ volumeMiB }: HostsSizes, work: (arena: Arena) => Promise<T>): Promise<T> {
   return withDirectory(async (directory) => {
     const disk = await SlowDisk.start(directory, volumeMiB * 2 ** 20);
-    const hosts: Child[] = [];
+    const hosts: Program[] = [];
     let startedCount = 0;
-    const startHost = async (): Promise<Child> => {
+    const startHost = async (): Promise<Program> => {
       startedCount += 1;
-      const { child } = await startChild("hosts/host-process.js", [disk.url, String(startedCount)]);
+      const { child } = await startProgram("hosts/host-process.js", [disk.url, String(startedCount)]);
       hosts.push(child);
       return child;
     };
@@ -122,7 +122,7 @@ function withArena<T>({ volumeMiB }: HostsSizes, work: (arena: Arena) => Promise
       await makeVolume(disk.url, { label: "hosts" });
       return await work({ disk, startHost });
     } finally {
-      await Promise.all(hosts.map((host) => host.stop()));
+      await Promise.all(hosts.map((host) => host.stop("disconnect")));
       await disk.stop();
     }
   });
@@ -143,7 +143,7 @@ async function store(url: string, itemsCount: number): Promise<void> {
 /** The window is repeated until the disk has had a request, and `callsMin` calls have ended. */
 async function watch(
   disk: SlowDisk,
-  hosts: readonly Child[],
+  hosts: readonly Program[],
   { windowMs, callsMin }: { readonly windowMs: number; readonly callsMin: number },
 ): Promise<Rates> {
   const read = async () => ({
@@ -172,11 +172,11 @@ async function watch(
   };
 }
 
-async function ask(host: Child, order: Order): Promise<Progress> {
+async function ask(host: Program, order: Order): Promise<Progress> {
   return JSON.parse(await host.ask(JSON.stringify(order))) as Progress;
 }
 
-function askAll(hosts: readonly Child[], order: Order): Promise<readonly Progress[]> {
+function askAll(hosts: readonly Program[], order: Order): Promise<readonly Progress[]> {
   return Promise.all(hosts.map((host) => ask(host, order)));
 }
 

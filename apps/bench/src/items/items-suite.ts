@@ -1,9 +1,10 @@
 /*
  * Items: a volume of one member on a file, beside LevelDB with synced writes.
  */
+import { SeededRandom } from "@holdfast/memory-ports/seeded-random";
 import { measureRow, nextTurn, ratePerSecond, type Row } from "../contest.ts";
 import { withDirectory } from "../scratch.ts";
-import { seededNumbers, shuffled } from "../seeded.ts";
+import { shuffled } from "../seeded.ts";
 import type { ItemsSizes } from "../sizes.ts";
 import { type MeasuredStore, openClassicLevel, openHoldfast, type OpenStore } from "./stores.ts";
 import { batchesOf, type Item, type KeyOrder, makeItems } from "./workload.ts";
@@ -137,7 +138,7 @@ function putTogether(store: MeasuredStore, items: readonly Item[], count: number
 }
 
 function drawKeys(items: readonly Item[], count: number): readonly Buffer[] {
-  const order = shuffled(seededNumbers(count), items.length);
+  const order = shuffled(new SeededRandom(count), items.length);
   return Array.from({ length: count }, (_, index) => (items[order[index % order.length] ?? 0] as Item).key);
 }
 

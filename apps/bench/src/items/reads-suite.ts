@@ -4,9 +4,10 @@
  * Both stores are filled in random order, closed and opened again, and every run draws new keys. The kernel's page cache holds the files of
  * both. The rows "past the page cache" show ours as it reads a shared disk; LevelDB has no such mode, and still reads from memory there.
  */
+import { SeededRandom } from "@holdfast/memory-ports/seeded-random";
 import { measureRow, ratePerSecond, type Row } from "../contest.ts";
 import { withDirectory } from "../scratch.ts";
-import { seededBytes, seededNumbers } from "../seeded.ts";
+import { seededBytes } from "../seeded.ts";
 import type { ReadsSizes } from "../sizes.ts";
 import { type MeasuredStore, openClassicLevel, openHoldfast, reopenHoldfast } from "./stores.ts";
 import { KEY_BYTES, VALUE_BYTES } from "./workload.ts";
@@ -145,14 +146,14 @@ function measureOf(
 }
 
 function fill(opening: Promise<MeasuredStore>, { count, keyOf }: Content): Promise<void> {
-  const next = seededNumbers(count);
+  const random = new SeededRandom(count);
   return withStore(opening, async (store) => {
     for (let from = 0; from < count; from += BATCH_ITEMS) {
       const length = Math.min(BATCH_ITEMS, count - from);
       await store.putBatch(
         Array.from({ length }, (_, index) => ({
           key: keyOf(from + index),
-          value: seededBytes(next, VALUE_BYTES),
+          value: seededBytes(random, VALUE_BYTES),
         })),
       );
     }

@@ -1,7 +1,8 @@
 /*
  * The items that all stores get: 16-byte keys, 100-byte values that do not compress.
  */
-import { seededBytes, seededNumbers } from "../seeded.ts";
+import { SeededRandom } from "@holdfast/memory-ports/seeded-random";
+import { seededBytes } from "../seeded.ts";
 
 /** Bytes of a key. */
 export const KEY_BYTES = 16;
@@ -23,10 +24,10 @@ export type KeyOrder = "sequential" | "random" | "prefixed";
 
 /** Makes `count` items; the same for the same arguments. */
 export function makeItems(order: KeyOrder, count: number): readonly Item[] {
-  const next = seededNumbers(count);
+  const random = new SeededRandom(count);
   return Array.from({ length: count }, (_, index) => ({
-    key: makeKey(order, index, next),
-    value: seededBytes(next, VALUE_BYTES),
+    key: makeKey(order, index, random),
+    value: seededBytes(random, VALUE_BYTES),
   }));
 }
 
@@ -37,13 +38,13 @@ export function batchesOf(items: readonly Item[], size: number): readonly (reado
   );
 }
 
-function makeKey(order: KeyOrder, index: number, next: () => number): Buffer {
+function makeKey(order: KeyOrder, index: number, random: SeededRandom): Buffer {
   switch (order) {
     case "sequential":
       return Buffer.from(`item/${String(index).padStart(KEY_BYTES - 5, "0")}`);
     case "random":
-      return seededBytes(next, KEY_BYTES);
+      return seededBytes(random, KEY_BYTES);
     case "prefixed":
-      return Buffer.concat([Buffer.from("item/"), seededBytes(next, KEY_BYTES - 5)]);
+      return Buffer.concat([Buffer.from("item/"), seededBytes(random, KEY_BYTES - 5)]);
   }
 }

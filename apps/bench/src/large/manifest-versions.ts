@@ -4,10 +4,10 @@
 import { BTree, NodeCache, type NodeReader, type NodeWriter } from "@holdfast/btree";
 import { levelLimit, Manifest, ManifestMirror, planCompaction } from "@holdfast/compaction/internal";
 import { invariant } from "@holdfast/environment";
+import { SeededRandom } from "@holdfast/memory-ports/seeded-random";
 import { SEGMENT_BLOCKS, type SegmentRef } from "@holdfast/segment";
 import { type BlockRef, type Key, KEY_BYTES, NO_BLOCK } from "@holdfast/wire-format/internal";
 import { median } from "../contest.ts";
-import { seededNumbers } from "../seeded.ts";
 
 /** Segments that each version replaces, as a merge does. */
 const REPLACED_COUNT = 11;
@@ -35,11 +35,11 @@ export async function measureManifest(segmentCount: number, versions: number): P
   let view = await mirror.follow(tree.root);
   const firstMs = performance.now() - openedMs;
 
-  const next = seededNumbers(1);
+  const random = new SeededRandom(1);
   const [server, member, reads]: [number[], number[], number[]] = [[], [], []];
   for (let version = 0; version < versions; version += 1) {
     const level = view.level(view.deepestLevel);
-    const from = next() % level.length;
+    const from = random.u32() % level.length;
     const removed = level.slice(from, from + REPLACED_COUNT);
     const added = removed.map(successorOf);
     const startMs = performance.now();

@@ -2,10 +2,10 @@
  * A member that takes the orders of the large suite, several at a time.
  */
 import { setTimeout as sleep } from "node:timers/promises";
+import { SeededRandom } from "@holdfast/memory-ports/seeded-random";
 import { type Dataset, openVolume, type Volume } from "holdfast";
-import { parentGone } from "../child.ts";
+import { parentGone } from "../parent.ts";
 import { ratePerSecond } from "../contest.ts";
-import { seededNumbers } from "../seeded.ts";
 import { itemOf, keyOf, type Order, shuffledAt } from "./work.ts";
 
 const BATCH_ITEMS = 1000;
@@ -16,7 +16,7 @@ const PARTS = 10;
 /** Shorter imports show no progress. */
 const PROGRESS_ITEMS_MIN = 1_000_000;
 
-const next = seededNumbers(1);
+const random = new SeededRandom(1);
 let volume: Volume | undefined;
 let dataset: Dataset;
 
@@ -44,7 +44,7 @@ async function obey(order: Order): Promise<readonly number[]> {
       return [await churn(order)];
     case "compute": {
       const endMs = performance.now() + order.durationMs;
-      while (performance.now() < endMs) next();
+      while (performance.now() < endMs) random.u32();
       return [];
     }
     case "memory":
@@ -81,7 +81,7 @@ function getAtRandom({ count, gets, outstanding }: Order & { type: "get" }): Pro
   const read = async (): Promise<void> => {
     while (leftCount > 0) {
       leftCount -= 1;
-      const number = next() % count;
+      const number = random.u32() % count;
       const value = await dataset.get(keyOf(number));
       if (value === undefined || Buffer.from(value).readUInt32LE() !== number)
         throw new Error(`item ${number} is lost or wrong`);
@@ -104,7 +104,7 @@ async function churn({
   for (; performance.now() - startMs < durationMs; count += batchItems) {
     const earlyMs = startMs + (1000 * count) / itemsPerSecond - performance.now();
     if (earlyMs > 0) await sleep(earlyMs);
-    await dataset.batch(Array.from({ length: batchItems }, () => itemOf(next(), prefix)));
+    await dataset.batch(Array.from({ length: batchItems }, () => itemOf(random.u32(), prefix)));
   }
   return (1000 * count) / (performance.now() - startMs);
 }

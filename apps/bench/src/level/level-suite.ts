@@ -2,10 +2,11 @@
  * Level: `@holdfast/level` beside classic-level and lmdb, all with durable writes. Keys have 16 characters in random order, values 100.
  */
 import { join } from "node:path";
-import { type Child, startChild } from "../child.ts";
+import { SeededRandom } from "@holdfast/memory-ports/seeded-random";
+import { type Program, startProgram } from "../programs.ts";
 import { measureRow, ratePerSecond, type Row } from "../contest.ts";
 import { withDirectory } from "../scratch.ts";
-import { seededBytes, seededNumbers } from "../seeded.ts";
+import { seededBytes } from "../seeded.ts";
 import { type Database, openDatabase, type Put } from "./databases.ts";
 
 /** Work of the level suite. */
@@ -44,8 +45,8 @@ export function measureLevel(sizes: LevelSizes, runs: number): Promise<readonly 
 }
 
 function worksOf({ items: count, singlePuts }: LevelSizes): readonly Work<Database>[] {
-  const next = seededNumbers(count);
-  const text = (length: number): string => seededBytes(next, length).toString("base64url").slice(0, length);
+  const random = new SeededRandom(count);
+  const text = (length: number): string => seededBytes(random, length).toString("base64url").slice(0, length);
   const puts = Array.from({ length: count }, (): Put => ({
     type: "put",
     key: `item/${text(11)}`,
@@ -97,15 +98,15 @@ async function processesRow(
   { processes, singlePuts }: LevelSizes,
   runs: number,
 ): Promise<Row> {
-  const sides = new Map<string, Child[]>([
+  const sides = new Map<string, Program[]>([
     ["holdfast", []],
     ["lmdb", []],
   ]);
   try {
     for (const [name, children] of sides)
       while (children.length < processes)
-        children.push((await startChild("level/writer-process.js", [name, join(directory, name)])).child);
-    const run = async (children: readonly Child[]): Promise<number> =>
+        children.push((await startProgram("level/writer-process.js", [name, join(directory, name)])).child);
+    const run = async (children: readonly Program[]): Promise<number> =>
       (await Promise.all(children.map((child) => child.ask(String(singlePuts))))).length * singlePuts;
     return await rowOf(
       { row: `put, ${processes} processes`, count: processes * singlePuts, run },
@@ -113,7 +114,7 @@ async function processesRow(
       runs,
     );
   } finally {
-    for (const child of [...sides.values()].flat()) await child.stop();
+    for (const child of [...sides.values()].flat()) await child.stop("disconnect");
   }
 }
 

@@ -2,7 +2,7 @@
  * One of several processes on a database: for each line, it makes that many puts, one after the other.
  */
 import { randomBytes } from "node:crypto";
-import { parentGone, say } from "../child.ts";
+import { parentGone, say } from "../parent.ts";
 import { openDatabase } from "./databases.ts";
 
 const [name = "", folder = ""] = process.argv.slice(2);

@@ -4,7 +4,7 @@
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { builtSqlite, installPackage, moduleBeside } from "@holdfast/real-faults";
-import { type Child, startChild } from "../child.ts";
+import { type Program, startProgram } from "../programs.ts";
 import { type Row, rowOf } from "../contest.ts";
 import { quantileOf } from "../mixes/histogram.ts";
 import { connectRedis, hasRedis, withRedis } from "../peers/redis.ts";
@@ -126,8 +126,8 @@ async function run(
   serverUse: () => Promise<ServerUse>,
 ): Promise<readonly Period[]> {
   const loader = await startService(setting);
-  await ask([loader], "load").finally(() => loader.stop());
-  const children: Child[] = [];
+  await ask([loader], "load").finally(() => loader.stop("disconnect"));
+  const children: Program[] = [];
   try {
     while (children.length < PROCESSES_COUNT) children.push(await startService(setting));
     await ask(children, "begin");
@@ -148,14 +148,14 @@ async function run(
     }
     return periods;
   } finally {
-    await Promise.all(children.map((child) => child.stop()));
+    await Promise.all(children.map((child) => child.stop("disconnect")));
   }
 }
 
-async function startService(setting: Setting): Promise<Child> {
-  return (await startChild("light/service-process.js", [JSON.stringify(setting)])).child;
+async function startService(setting: Setting): Promise<Program> {
+  return (await startProgram("light/service-process.js", [JSON.stringify(setting)])).child;
 }
 
-function ask<T>(children: readonly Child[], order: Order): Promise<T[]> {
+function ask<T>(children: readonly Program[], order: Order): Promise<T[]> {
   return Promise.all(children.map(async (child) => JSON.parse(await child.ask(order)) as T));
 }

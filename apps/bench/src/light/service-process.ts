@@ -1,7 +1,7 @@
 /*
  * One process of a service with few requests. It opens a store and obeys orders. A wrong result ends it.
  */
-import { say } from "../child.ts";
+import { say } from "../parent.ts";
 import { Histogram } from "../mixes/histogram.ts";
 import { keysOf } from "../mixes/items.ts";
 import { processorUs } from "../processor-time.ts";

@@ -6,7 +6,7 @@
  */
 import { join } from "node:path";
 import { makeVolume } from "holdfast";
-import { type Child, startChild } from "../child.ts";
+import { type Program, startProgram } from "../programs.ts";
 import { measureRow, median, type Row } from "../contest.ts";
 import { withPostgres } from "../peers/postgres.ts";
 import { withRedis } from "../peers/redis.ts";
@@ -64,14 +64,14 @@ async function rowsOf(
 ): Promise<readonly Row[]> {
   const url = join(directory, "pair.hf");
   await makeVolume(url, { sizeBytes: VOLUME_BYTES });
-  const pair: Child[] = [];
+  const pair: Program[] = [];
   const rows: Row[] = [];
   const paces = {
     "back to back": { count: BUSY_FACTOR * sizes.handovers, holdMs: 0 },
     "held for 1 ms": { count: sizes.handovers, holdMs: 1 },
   };
   try {
-    while (pair.length < 2) pair.push((await startChild("locks/locker-process.js", [])).child);
+    while (pair.length < 2) pair.push((await startProgram("locks/locker-process.js", [])).child);
     for (const [server, address] of Object.entries({ "one of them": url, "a third": servedUrl })) {
       for (const [name, pace] of Object.entries(paces)) {
         const measureOf = (target: Target) => () => handOverUs(pair, { ...target, ...pace });
@@ -89,11 +89,11 @@ async function rowsOf(
     }
     return rows;
   } finally {
-    for (const child of pair.toReversed()) await child.stop();
+    for (const child of pair.toReversed()) await child.stop("disconnect");
   }
 }
 
-async function handOverUs(pair: readonly Child[], order: Order): Promise<number> {
+async function handOverUs(pair: readonly Program[], order: Order): Promise<number> {
   // Both connect before either begins.
   for (const child of pair) await child.ask(JSON.stringify({ ...order, count: 1 }));
   const answers = await Promise.all(pair.map((child) => child.ask(JSON.stringify(order))));

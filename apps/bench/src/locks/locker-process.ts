@@ -2,7 +2,7 @@
  * Takes and releases a lock again and again, and tells when it held it. `hrtime` is one clock for all processes of a host.
  */
 import { setTimeout as sleep } from "node:timers/promises";
-import { parentGone, say } from "../child.ts";
+import { parentGone, say } from "../parent.ts";
 import type { Order, Turn } from "./hand-overs.ts";
 import { type Locker, LOCKERS } from "./lockers.ts";
 

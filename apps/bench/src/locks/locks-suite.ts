@@ -5,7 +5,7 @@
  */
 import { join } from "node:path";
 import { type Dataset, makeVolume, openVolume, type Volume } from "holdfast";
-import { type Child, startChild } from "../child.ts";
+import { type Program, startProgram } from "../programs.ts";
 import { measureRow, median, nextTurn, ratePerSecond, type Row } from "../contest.ts";
 import { withDirectory } from "../scratch.ts";
 import type { LocksSizes } from "../sizes.ts";
@@ -22,7 +22,7 @@ export function measureLocks(sizes: LocksSizes, runs: number): Promise<readonly 
   return withDirectory(async (directory) => {
     const url = join(directory, "volume.hf");
     await makeVolume(url, { sizeBytes: sizes.volumeBytes });
-    const { child } = await startChild("locks/member-process.js", [url]);
+    const { child } = await startProgram("locks/member-process.js", [url]);
     try {
       const handOvers = await measureHandOvers({ servedUrl: url, sizes, runs });
       const volume = await openVolume(url);
@@ -32,14 +32,14 @@ export function measureLocks(sizes: LocksSizes, runs: number): Promise<readonly 
         await volume.close();
       }
     } finally {
-      await child.stop();
+      await child.stop("disconnect");
     }
   });
 }
 
 async function rowsOf(
   volume: Volume,
-  child: Child,
+  child: Program,
   sizes: LocksSizes,
   runs: number,
 ): Promise<readonly Row[]> {
@@ -138,7 +138,7 @@ async function firstReadUs(dataset: Dataset, keys: readonly Uint8Array[]): Promi
 }
 
 /** Both members write one key in turns; ours is timed, the way of the word to the other process is not. */
-async function handoverUs(dataset: Dataset, child: Child, count: number): Promise<number> {
+async function handoverUs(dataset: Dataset, child: Program, count: number): Promise<number> {
   const tookUs: number[] = [];
   for (let index = 0; index < count; index += 1) {
     await child.ask(SHARED_KEY);

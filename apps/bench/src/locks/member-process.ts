@@ -2,7 +2,7 @@
  * A member in a process of its own. Opened first, it is the server. On request it writes one key.
  */
 import { openVolume } from "holdfast";
-import { parentGone, say } from "../child.ts";
+import { parentGone, say } from "../parent.ts";
 
 /** How long closing the volume may take. */
 const CLOSE_MS = 10_000;

@@ -1,7 +1,7 @@
 /*
  * A process that answers what it gets: `echo-process CONTESTANT BODIES [SOCKET PATH]`.
  */
-import { parentGone, say } from "../child.ts";
+import { parentGone, say } from "../parent.ts";
 import { bodiesOf, bodyNameOf } from "./bodies.ts";
 import { contestantOf } from "./contestants.ts";
 

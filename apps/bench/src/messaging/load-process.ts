@@ -4,7 +4,7 @@
  *
  * Each contestant has its own, so that none runs in code or a heap that another one has shaped.
  */
-import { parentGone, say } from "../child.ts";
+import { parentGone, say } from "../parent.ts";
 import { bodiesOf, bodyNameOf } from "./bodies.ts";
 import { contestantOf } from "./contestants.ts";
 import { requestsPerSecond, roundTripUs } from "./load.ts";

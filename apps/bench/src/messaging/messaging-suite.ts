@@ -3,7 +3,7 @@
  * what people would use instead.
  */
 import { join } from "node:path";
-import { type Child, startChild } from "../child.ts";
+import { type Program, startProgram } from "../programs.ts";
 import { measureRow, type Row } from "../contest.ts";
 import { withDirectory } from "../scratch.ts";
 import type { MessagingSizes } from "../sizes.ts";
@@ -112,18 +112,20 @@ async function measureHeat(
     }
     return rows;
   } finally {
-    await Promise.all([...pairs.values()].flatMap(({ load, echo }) => [load.stop(), echo.stop()]));
+    await Promise.all(
+      [...pairs.values()].flatMap(({ load, echo }) => [load.stop("disconnect"), echo.stop("disconnect")]),
+    );
   }
 }
 
 interface Pair {
-  readonly echo: Child;
-  readonly load: Child;
+  readonly echo: Program;
+  readonly load: Program;
 }
 
 async function startPair(name: ContestantName, { isUnix, bodies }: Heat, directory: string): Promise<Pair> {
   const place = isUnix ? [join(directory, `${name}.sock`)] : [];
-  const echo = await startChild("messaging/echo-process.js", [name, bodies, ...place]);
-  const load = await startChild("messaging/load-process.js", [name, bodies, echo.greeting]);
+  const echo = await startProgram("messaging/echo-process.js", [name, bodies, ...place]);
+  const load = await startProgram("messaging/load-process.js", [name, bodies, echo.greeting]);
   return { echo: echo.child, load: load.child };
 }

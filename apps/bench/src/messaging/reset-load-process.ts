@@ -6,7 +6,7 @@
  * lost: who sends them again does some of them twice, because nobody knows which arrived.
  */
 import { setTimeout as sleep } from "node:timers/promises";
-import { parentGone, say } from "../child.ts";
+import { parentGone, say } from "../parent.ts";
 import { countOf, numbered, numberOf } from "./bodies.ts";
 import { contestantOf } from "./contestants.ts";
 import type { EchoClient } from "./echo.ts";

@@ -2,7 +2,7 @@
  * What becomes of requests while connections break: the reason to have sessions at all.
  */
 import { setTimeout as sleep } from "node:timers/promises";
-import { startChild } from "../child.ts";
+import { startProgram } from "../programs.ts";
 import type { Row } from "../contest.ts";
 import type { MessagingSizes } from "../sizes.ts";
 import type { ContestantName } from "./contestants.ts";
@@ -33,10 +33,10 @@ export async function measureResets({ resets }: MessagingSizes): Promise<Row> {
 }
 
 async function harmedRequests(name: ContestantName, resets: number): Promise<number> {
-  const server = await startChild("messaging/echo-process.js", [name, "counted"]);
+  const server = await startProgram("messaging/echo-process.js", [name, "counted"]);
   const proxy = await startResetProxy(Number(/\d+$/.exec(server.greeting)?.[0]));
   const address = server.greeting.replace(/\d+$/, String(proxy.port));
-  const load = await startChild("messaging/reset-load-process.js", [name, address]);
+  const load = await startProgram("messaging/reset-load-process.js", [name, address]);
   try {
     for (let count = 0; count < resets; count += 1) {
       await sleep(BETWEEN_MS);
@@ -45,8 +45,8 @@ async function harmedRequests(name: ContestantName, resets: number): Promise<num
     await sleep(BETWEEN_MS);
     return Number(await load.child.ask("finish"));
   } finally {
-    await load.child.stop();
+    await load.child.stop("disconnect");
     await proxy.stop();
-    await server.child.stop();
+    await server.child.stop("disconnect");
   }
 }

@@ -7,7 +7,8 @@
  *        8     4  transactions that have written the item
  *       12   188  a piece of fixed noise, chosen by these three
  */
-import { seededBytes, seededNumbers } from "../seeded.ts";
+import { SeededRandom } from "@holdfast/memory-ports/seeded-random";
+import { seededBytes } from "../seeded.ts";
 import type { KeySet } from "./mixes.ts";
 
 /** What a value says. */
@@ -21,7 +22,7 @@ export interface Content {
 const VALUE_BYTES = 200;
 const HEADER_BYTES = 12;
 const PIECES_COUNT = 1 << 16;
-const NOISE = seededBytes(seededNumbers(1), PIECES_COUNT + VALUE_BYTES);
+const NOISE = seededBytes(new SeededRandom(1), PIECES_COUNT + VALUE_BYTES);
 
 const DIGITS = Buffer.from("0123456789abcdef");
 const PATTERNS = { session: `sess:${"x".repeat(24)}`, uuid: "xxxxxxxx-xxxx-4xxx-8xxx-xxxxxxxxxxxx" };

@@ -9,7 +9,7 @@ import { join, resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { builtSqlite, installPackage, moduleBeside } from "@holdfast/real-faults";
-import { type Child, startChild } from "../child.ts";
+import { type Program, startProgram } from "../programs.ts";
 import { type Row, rowOf } from "../contest.ts";
 import { withDirectory } from "../scratch.ts";
 import { type Figure, FIGURES, type Outcomes, RATE } from "./figures.ts";
@@ -106,10 +106,12 @@ function loader(directory: string, sizes: MixesSizes): (store: StoreName, keys: 
     const setting = { store, module, keys, folder: join(directory, `${store}-${keys.shape}-${keys.count}`) };
     if (folders.has(setting.folder)) return setting;
     const child = await startWorker(setting, []);
-    await ask(child, { type: "load" }).finally(() => child.stop());
+    await ask(child, { type: "load" }).finally(() => child.stop("disconnect"));
     // Closing ends a load, and leaves merges to the next opening. They are no part of a mix.
     const auditor = await startWorker(setting, []);
-    await Promise.all([ask(auditor, { type: "audit" }), sleep(sizes.warmUpMs)]).finally(() => auditor.stop());
+    await Promise.all([ask(auditor, { type: "audit" }), sleep(sizes.warmUpMs)]).finally(() =>
+      auditor.stop("disconnect"),
+    );
     folders.add(setting.folder);
     return setting;
   };
@@ -132,7 +134,7 @@ function runMix(mix: Mix, loaded: Setting, sizes: MixesSizes): Promise<OutcomesB
     const warmUpMs = share * sizes.warmUpMs * Math.max(1, mix.processesCount / USUAL_PROCESSES_COUNT);
     const flags =
       profileFolder === undefined ? [] : ["--cpu-prof", `--cpu-prof-dir=${resolve(profileFolder)}`];
-    const children: Child[] = [];
+    const children: Program[] = [];
     try {
       // One after the other: the first process is Holdfast's first server.
       while (children.length < mix.processesCount) children.push(await startWorker(setting, flags));
@@ -153,7 +155,7 @@ function runMix(mix: Mix, loaded: Setting, sizes: MixesSizes): Promise<OutcomesB
       if (mix.write === "transaction") await checkUpdates(children, all);
       return outcomes;
     } finally {
-      await Promise.all(children.map((child) => child.stop()));
+      await Promise.all(children.map((child) => child.stop("disconnect")));
     }
   });
 }
@@ -167,18 +169,18 @@ async function copyDurably(source: string, target: string): Promise<void> {
   }
 }
 
-async function checkUpdates(children: readonly Child[], outcomes: readonly Outcome[]): Promise<void> {
+async function checkUpdates(children: readonly Program[], outcomes: readonly Outcome[]): Promise<void> {
   const [auditor] = children;
   const made = outcomes.reduce((sum, { updatesCount }) => sum + updatesCount, 0);
   const found = auditor && (await ask<number>(auditor, { type: "audit" }));
   if (found !== made) throw new Error(`transactions made ${made} updates, but the items have ${found}`);
 }
 
-async function startWorker(setting: Setting, flags: readonly string[]): Promise<Child> {
-  return (await startChild("mixes/worker-process.js", [JSON.stringify(setting)], flags)).child;
+async function startWorker(setting: Setting, flags: readonly string[]): Promise<Program> {
+  return (await startProgram("mixes/worker-process.js", [JSON.stringify(setting)], flags)).child;
 }
 
-async function ask<T>(child: Child, order: Order): Promise<T> {
+async function ask<T>(child: Program, order: Order): Promise<T> {
   return JSON.parse(await child.ask(JSON.stringify(order))) as T;
 }
 

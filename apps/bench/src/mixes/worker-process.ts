@@ -1,7 +1,7 @@
 /*
  * One process of an application. It opens a store and obeys orders. A wrong result ends it.
  */
-import { say } from "../child.ts";
+import { say } from "../parent.ts";
 import { nextTurn } from "../contest.ts";
 import { processorUs } from "../processor-time.ts";
 import { CheckedCalls } from "./calls.ts";

@@ -9,11 +9,12 @@ import { dirname, join } from "node:path";
 import { promisify } from "node:util";
 import { createVolumeFile } from "@holdfast/block-device";
 import { MIB } from "@holdfast/environment/internal";
+import { SeededRandom } from "@holdfast/memory-ports/seeded-random";
 import { streamBuffer } from "@holdfast/net-reliable";
 import { makeVolume, type ObjectStore, openVolume } from "holdfast";
 import { measureRow, ratePerSecond, type Row } from "../contest.ts";
 import { withDirectory } from "../scratch.ts";
-import { seededNumbers, shuffled } from "../seeded.ts";
+import { shuffled } from "../seeded.ts";
 
 /** Work of the objects suite. */
 export interface ObjectsSizes {
@@ -133,7 +134,7 @@ function dd(mib: number, ...words: readonly string[]): Promise<unknown> {
 }
 
 async function randomRow({ store, path, largeMiB, randomReads, runs }: Setting): Promise<Row> {
-  const order = shuffled(seededNumbers(1), (largeMiB * MIB) / RANDOM_BYTES);
+  const order = shuffled(new SeededRandom(1), (largeMiB * MIB) / RANDOM_BYTES);
   // Direct reads need memory that starts at a page.
   const memory = streamBuffer(OUTSTANDING * RANDOM_BYTES);
   const rate = (readAt: (offset: number, into: Uint8Array) => Promise<unknown>) => () =>

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { builtSqlite, installPackage, moduleBeside } from "@holdfast/real-faults";
-import { type Child, startChild } from "../child.ts";
+import { type Program, startProgram } from "../programs.ts";
 import { type Measure, measureRow, type Row } from "../contest.ts";
 import { withDirectory } from "../scratch.ts";
 
@@ -29,7 +29,7 @@ interface Side {
 }
 
 interface Started {
-  readonly child: Child;
+  readonly child: Program;
   readonly ms: number;
   readonly processorMs: number;
 }
@@ -77,13 +77,13 @@ export function measureOpen(sizes: OpenSizes): Promise<readonly Row[]> {
 
 async function start({ kind, module }: Side, folder: string): Promise<Started> {
   const startMs = performance.now();
-  const { child, greeting } = await startChild("open/store-process.js", [kind, module, folder]);
+  const { child, greeting } = await startProgram("open/store-process.js", [kind, module, folder]);
   return { child, ms: performance.now() - startMs, processorMs: Number(greeting) / 1000 };
 }
 
 async function startAndStop(side: Side, folder: string): Promise<Started> {
   const started = await start(side, folder);
-  await started.child.stop();
+  await started.child.stop("disconnect");
   return started;
 }
 
@@ -102,7 +102,7 @@ function sizeKiB(side: Side): Promise<number> {
   return withDirectory(async (directory) => {
     const folder = join(directory, "data");
     const { child } = await start(side, folder);
-    await child.ask("fill 199").finally(() => child.stop());
+    await child.ask("fill 199").finally(() => child.stop("disconnect"));
     const files = await Promise.all((await readdir(folder)).map((name) => stat(join(folder, name))));
     return files.reduce((sum, { blocks }) => sum + blocks * SECTOR_BYTES, 0) / 1024;
   });
@@ -115,7 +115,7 @@ function idleOf({ settleMs, idleMs }: OpenSizes): (side: Side) => Promise<Idle> 
     withDirectory(async (directory) => {
       const { child } = await start(side, join(directory, "data"));
       await sleep(settleMs);
-      return JSON.parse(await child.ask(`idle ${idleMs}`).finally(() => child.stop())) as Idle;
+      return JSON.parse(await child.ask(`idle ${idleMs}`).finally(() => child.stop("disconnect"))) as Idle;
     });
   return (side) => {
     const idle = seen.get(side) ?? look(side);

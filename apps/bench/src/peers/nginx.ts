@@ -1,13 +1,12 @@
 /*
  * An nginx of the measurement's own, on loopback, that caches an origin in slices.
  */
-import { spawn, spawnSync } from "node:child_process";
-import { once } from "node:events";
+import { spawnSync } from "node:child_process";
 import { readdir, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import { freePort, start } from "@holdfast/processes";
 import { withDirectory } from "../scratch.ts";
-import { freePort } from "./free-port.ts";
-import { untilReady } from "./until-ready.ts";
+import { withServer } from "./with-server.ts";
 
 /** A running nginx. */
 export interface Nginx {
@@ -31,20 +30,15 @@ export function withNginx<T>(originUrl: string, work: (nginx: Nginx | undefined)
     const port = await freePort();
     const cache = join(directory, "cache");
     await writeFile(join(directory, "nginx.conf"), configuration(port, new URL(originUrl).host));
-    const server = spawn("nginx", ["-p", directory, "-c", "nginx.conf", "-e", "stderr"], {
+    const server = start(["nginx", "-p", directory, "-c", "nginx.conf", "-e", "stderr"], {
       stdio: ["ignore", "ignore", "pipe"],
     });
-    const exited = once(server, "exit");
     const empty = async (): Promise<void> => {
       for (const name of await readdir(cache)) await rm(join(cache, name), { force: true });
     };
-    try {
-      await untilReady("nginx", server.stderr, /start worker process \d/);
-      return await work({ url: `http://127.0.0.1:${port}/`, empty });
-    } finally {
-      server.kill("SIGTERM");
-      await exited;
-    }
+    return await withServer(server, { ready: /start worker process \d/, endSignal: "SIGTERM" }, () =>
+      work({ url: `http://127.0.0.1:${port}/`, empty }),
+    );
   });
 }
 

@@ -1,13 +1,13 @@
 /*
  * A PostgreSQL server of the measurement's own, on a Unix socket in a private directory.
  */
-import { execFile, execFileSync, spawn } from "node:child_process";
-import { once } from "node:events";
+import { execFile, execFileSync } from "node:child_process";
 import { chownSync, existsSync, readdirSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { promisify } from "node:util";
+import { start } from "@holdfast/processes";
 import { withDirectory } from "../scratch.ts";
-import { untilReady } from "./until-ready.ts";
+import { withServer } from "./with-server.ts";
 
 /** Debian keeps the server's programs out of the path, in a folder for each version. */
 const DEBIAN_VERSIONS = "/usr/lib/postgresql";
@@ -27,19 +27,14 @@ export function withPostgres<T>(work: (host: string | undefined) => Promise<T>):
     const settings = ["--username=postgres", "--auth=trust", "--no-locale", "--no-sync"];
     await promisify(execFile)(join(programs, "initdb"), [...data, ...settings], { cwd, ...user });
     const words = [...data, "-k", cwd, "-c", "listen_addresses="];
-    const server = spawn(join(programs, "postgres"), words, {
+    const server = start([join(programs, "postgres"), ...words], {
       cwd,
       ...user,
       stdio: ["ignore", "ignore", "pipe"],
     });
-    const exited = once(server, "exit");
-    try {
-      await untilReady("postgres", server.stderr);
-      return await work(cwd);
-    } finally {
-      server.kill("SIGINT");
-      await exited;
-    }
+    return await withServer(server, { ready: /ready to accept connections/, endSignal: "SIGINT" }, () =>
+      work(cwd),
+    );
   });
 }
 

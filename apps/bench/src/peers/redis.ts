@@ -1,13 +1,12 @@
 /*
  * A Redis server of the measurement's own, on loopback, and connections to it.
  */
-import { spawn, spawnSync } from "node:child_process";
-import { once } from "node:events";
+import { spawnSync } from "node:child_process";
 import { join } from "node:path";
+import { freePort, start } from "@holdfast/processes";
 import { createClient, type RedisClientType } from "@redis/client";
 import { withDirectory } from "../scratch.ts";
-import { freePort } from "./free-port.ts";
-import { untilReady } from "./until-ready.ts";
+import { withServer } from "./with-server.ts";
 
 /** When the server answers a write: after an fsync of its log, or without keeping it on disk. */
 export type RedisDurability = "fsync-always" | "memory";
@@ -50,15 +49,10 @@ export function withRedis<T>(
       "",
       ...SETTINGS[durability],
     ];
-    const server = spawn("redis-server", words, { stdio: ["ignore", "pipe", "inherit"] });
-    const exited = once(server, "exit");
-    try {
-      await untilReady("redis-server", server.stdout);
-      return await work(`redis://127.0.0.1:${port}`, socketPath);
-    } finally {
-      server.kill("SIGKILL");
-      await exited;
-    }
+    const server = start(["redis-server", ...words], { stdio: ["ignore", "pipe", "inherit"] });
+    return await withServer(server, { ready: /ready to accept connections/i, endSignal: "SIGKILL" }, () =>
+      work(`redis://127.0.0.1:${port}`, socketPath),
+    );
   });
 }
 

@@ -3,7 +3,7 @@
  * measured in turns with a short queue.
  */
 import { open } from "holdfast";
-import { type Child, startChild } from "../child.ts";
+import { type Program, startProgram } from "../programs.ts";
 import { measureRow, type Row, rowOf } from "../contest.ts";
 import { withDirectory } from "../scratch.ts";
 import type { BacklogSizes } from "../sizes.ts";
@@ -53,10 +53,10 @@ export function measureBacklog(
 
 function withCase<T>(
   { waitingCount, delayedCount, idleCount }: Case,
-  use: (backlog: Backlog, child: Child) => Promise<T>,
+  use: (backlog: Backlog, child: Program) => Promise<T>,
 ): Promise<T> {
   return withDirectory(async (folder) => {
-    const { child } = await startChild("queue/worker-process.js", [folder, "", String(idleCount)]);
+    const { child } = await startProgram("queue/worker-process.js", [folder, "", String(idleCount)]);
     try {
       await using db = await open(folder);
       const queue = await db.queue("jobs");
@@ -64,11 +64,11 @@ function withCase<T>(
         await Promise.all(Array.from({ length }, () => queue.add(DATA, { delayMs: DAY_MS })));
       return await use(await fillOurs(db, "jobs", waitingCount), child);
     } finally {
-      await child.stop();
+      await child.stop("disconnect");
     }
   });
 }
 
-async function memoryOf(child: Child): Promise<number> {
+async function memoryOf(child: Program): Promise<number> {
   return Number(await child.ask(MEMORY_QUESTION)) / 2 ** 20;
 }

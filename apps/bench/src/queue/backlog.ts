@@ -1,6 +1,6 @@
 /* A filled queue, and the rate at which processes work on it. A figure counts only if as many jobs wait afterwards as before. */
 import type { Database } from "holdfast";
-import type { Child } from "../child.ts";
+import type { Program } from "../programs.ts";
 import { DATA, type Order, type Outcome } from "./orders.ts";
 
 /** Jobs that are added at once while a queue is filled. */
@@ -16,7 +16,7 @@ export interface Backlog {
 
 /** Who works, and how. */
 export interface Crew extends Pick<Order, "concurrency" | "durationMs"> {
-  readonly children: readonly Child[];
+  readonly children: readonly Program[];
 }
 
 /** Makes a queue with so many waiting jobs. */

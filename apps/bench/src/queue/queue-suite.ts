@@ -3,7 +3,7 @@
  */
 import { Queue } from "bullmq";
 import { type Database, open } from "holdfast";
-import { type Child, startChild } from "../child.ts";
+import { type Program, startProgram } from "../programs.ts";
 import { type Measure, measureRow, type Row } from "../contest.ts";
 import { withRedis } from "../peers/redis.ts";
 import { withDirectory } from "../scratch.ts";
@@ -15,7 +15,7 @@ const BULLMQ = "BullMQ, fsync always";
 
 interface Arena {
   readonly db: Database;
-  readonly children: readonly Child[];
+  readonly children: readonly Program[];
   readonly redisSocket: string | undefined;
 }
 
@@ -23,11 +23,11 @@ interface Arena {
 export function measureQueue(sizes: QueueSizes, runs: number): Promise<readonly Row[]> {
   return withRedis("fsync-always", (_url, redisSocket) =>
     withDirectory(async (folder) => {
-      const children: Child[] = [];
+      const children: Program[] = [];
       try {
         // The first one serves.
         while (children.length < sizes.processes)
-          children.push((await startChild("queue/worker-process.js", [folder, redisSocket ?? ""])).child);
+          children.push((await startProgram("queue/worker-process.js", [folder, redisSocket ?? ""])).child);
         const db = await open(folder);
         try {
           const rows: Row[] = [];
@@ -38,7 +38,7 @@ export function measureQueue(sizes: QueueSizes, runs: number): Promise<readonly 
           await db.close();
         }
       } finally {
-        for (const child of children.toReversed()) await child.stop();
+        for (const child of children.toReversed()) await child.stop("disconnect");
       }
     }),
   );

@@ -4,7 +4,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { Queue, Worker } from "bullmq";
 import { open } from "holdfast";
-import { parentGone, say } from "../child.ts";
+import { parentGone, say } from "../parent.ts";
 import { DATA, MEMORY_QUESTION, type Order, type Outcome } from "./orders.ts";
 
 /** Starts a worker, and resolves with the function that closes it. */

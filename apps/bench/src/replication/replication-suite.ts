@@ -1,7 +1,7 @@
 /*
  * Replication of real file systems, beside the tools that people use for it and the bare commands.
  */
-import { programPath } from "../child.ts";
+import { programPath } from "../programs.ts";
 import { obstacleToBtrfs, obstacleToZfs } from "@holdfast/file-systems";
 import { type Measure, measureRow, type Row } from "../contest.ts";
 import type { ReplicationSizes } from "../sizes.ts";

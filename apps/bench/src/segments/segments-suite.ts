@@ -5,11 +5,12 @@ import { join } from "node:path";
 import { createVolumeFile, openBlockDevice } from "@holdfast/block-device";
 import { type CompactionJob, runCompaction } from "@holdfast/compaction";
 import { BLOCK_BYTES, type BlockDevice, type BlockExtent } from "@holdfast/environment";
+import { SeededRandom } from "@holdfast/memory-ports/seeded-random";
 import { nodeClock } from "@holdfast/platform-node";
 import { KeyProbe, SEGMENT_BLOCKS, SegmentReader, type SegmentRef, SegmentWriter } from "@holdfast/segment";
 import { measureRow, ratePerSecond, type Row } from "../contest.ts";
 import { withDirectory } from "../scratch.ts";
-import { seededNumbers, shuffled } from "../seeded.ts";
+import { shuffled } from "../seeded.ts";
 import type { SegmentsSizes } from "../sizes.ts";
 import { mergePlainly } from "./plain-merge.ts";
 import { makeRuns, type Run, SEQ } from "./runs.ts";
@@ -149,7 +150,7 @@ function getAllNow(reader: SegmentReader, keys: readonly Uint8Array[]): void {
 }
 
 function drawKeys({ keys }: Run, count: number): readonly Uint8Array[] {
-  const order = shuffled(seededNumbers(count), keys.length);
+  const order = shuffled(new SeededRandom(count), keys.length);
   return Array.from({ length: count }, (_, index) => keys[order[index % order.length] ?? 0] as Uint8Array);
 }
 

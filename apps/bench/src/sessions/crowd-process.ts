@@ -2,7 +2,7 @@
  * A process that holds many connections to one server and lets them rest: `crowd-process CONTESTANT ADDRESS`, then
  * `connect COUNT`.
  */
-import { parentGone, say } from "../child.ts";
+import { parentGone, say } from "../parent.ts";
 import type { EchoClient } from "../messaging/echo.ts";
 import { contestantOf } from "../messaging/contestants.ts";
 import { tellIdleCosts } from "./idle-costs.ts";

@@ -1,7 +1,7 @@
 /*
  * The server of a crowd: `crowded-process CONTESTANT`.
  */
-import { parentGone, say } from "../child.ts";
+import { parentGone, say } from "../parent.ts";
 import { contestantOf } from "../messaging/contestants.ts";
 import { tellIdleCosts } from "./idle-costs.ts";
 

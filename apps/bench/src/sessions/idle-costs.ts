@@ -4,7 +4,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
-import { say } from "../child.ts";
+import { say } from "../parent.ts";
 
 /** Memory of a process after its garbage was collected. */
 export interface Memory {

@@ -2,7 +2,7 @@
  * A member that has opened a volume and does nothing: `idle-member-process URL`. Opened first, it serves.
  */
 import { openVolume } from "holdfast";
-import { parentGone, say } from "../child.ts";
+import { parentGone, say } from "../parent.ts";
 import { tellIdleCosts } from "./idle-costs.ts";
 
 const [url = ""] = process.argv.slice(2);

@@ -5,7 +5,7 @@
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { makeVolume } from "holdfast";
-import { type Child, startChild } from "../child.ts";
+import { type Program, startProgram } from "../programs.ts";
 import { median, type Row } from "../contest.ts";
 import type { ContestantName } from "../messaging/contestants.ts";
 import { withDirectory } from "../scratch.ts";
@@ -49,8 +49,8 @@ async function crowdCosts(
   count: number,
   { windows, windowMs, settleMs }: SessionsSizes,
 ): Promise<{ readonly server: Costs; readonly clients: Costs }> {
-  const server = await startChild("sessions/crowded-process.js", [name]);
-  const clients = await startChild("sessions/crowd-process.js", [name, server.greeting]);
+  const server = await startProgram("sessions/crowded-process.js", [name]);
+  const clients = await startProgram("sessions/crowd-process.js", [name, server.greeting]);
   const both = [server.child, clients.child];
   try {
     const before = await Promise.all(both.map(memoryOf));
@@ -66,16 +66,16 @@ async function crowdCosts(
     if (ofServer === undefined || ofClients === undefined) throw new Error("two processes have two costs");
     return { server: ofServer, clients: ofClients };
   } finally {
-    await clients.child.stop();
-    await server.child.stop();
+    await clients.child.stop("disconnect");
+    await server.child.stop("disconnect");
   }
 }
 
 async function rowsOfMembers(directory: string, sizes: SessionsSizes): Promise<readonly Row[]> {
   const url = join(directory, "volume.hf");
   await makeVolume(url, { sizeBytes: sizes.volumeBytes });
-  const serving = await startChild("sessions/idle-member-process.js", [url]);
-  const member = await startChild("sessions/idle-member-process.js", [url]);
+  const serving = await startProgram("sessions/idle-member-process.js", [url]);
+  const member = await startProgram("sessions/idle-member-process.js", [url]);
   const both = [serving.child, member.child];
   try {
     await sleep(sizes.settleMs);
@@ -86,14 +86,14 @@ async function rowsOfMembers(directory: string, sizes: SessionsSizes): Promise<r
       alone(`${name}, processor`, "% of a core", percents[index] ?? []),
     ]);
   } finally {
-    await member.child.stop();
-    await serving.child.stop();
+    await member.child.stop("disconnect");
+    await serving.child.stop("disconnect");
   }
 }
 
 /** Shares of a core in some windows of time, of each child. */
 async function percentsOf(
-  children: readonly Child[],
+  children: readonly Program[],
   windows: number,
   windowMs: number,
 ): Promise<readonly (readonly number[])[]> {
@@ -105,7 +105,7 @@ async function percentsOf(
   return percents;
 }
 
-async function memoryOf(child: Child): Promise<Memory> {
+async function memoryOf(child: Program): Promise<Memory> {
   // Our own child says it.
   return JSON.parse(await child.ask("memory")) as Memory;
 }

@@ -5,13 +5,13 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { MIB } from "@holdfast/environment/internal";
+import { SeededRandom } from "@holdfast/memory-ports/seeded-random";
 import { type Dataset, makeVolume, openVolume } from "holdfast";
-import { type Child, startChild } from "../child.ts";
+import { type Program, startProgram } from "../programs.ts";
 import { median, type Row } from "../contest.ts";
 import type { Item } from "../items/workload.ts";
 import { itemOf } from "../large/work.ts";
 import { withDirectory } from "../scratch.ts";
-import { seededNumbers } from "../seeded.ts";
 
 /** Work of the snapshots suite. */
 export interface SnapshotsSizes {
@@ -80,8 +80,8 @@ async function overwrite(
   setting: Setting,
   { share, seed }: { readonly share: number; readonly seed: number },
 ): Promise<void> {
-  const [next, chosen] = [seededNumbers(seed), new Set<number>()];
-  while (chosen.size < share * setting.count) chosen.add(next() % setting.count);
+  const [random, chosen] = [new SeededRandom(seed), new Set<number>()];
+  while (chosen.size < share * setting.count) chosen.add(random.u32() % setting.count);
   for (const left = [...chosen]; left.length > 0;)
     await dataset.batch(left.splice(-BATCH_ITEMS).map((index) => itemAt(index, setting)));
 }
@@ -157,12 +157,12 @@ async function writeRows(
   dataset: Dataset,
   { url, runs, count, writers, windowMs }: Setting,
 ): Promise<readonly Row[]> {
-  const children: Child[] = [];
+  const children: Program[] = [];
   const [calm, cut, read, calls]: [Runs, Runs, Runs, Runs] = [[], [], [], []];
   try {
     for (let writer = 0; writer < writers; writer += 1)
       children.push(
-        (await startChild("snapshots/writer-process.js", [url, prefixOf(writer), String(count / writers)]))
+        (await startProgram("snapshots/writer-process.js", [url, prefixOf(writer), String(count / writers)]))
           .child,
       );
     await write(children, windowMs);
@@ -183,7 +183,7 @@ async function writeRows(
       calls.push([takeMs, getMs]);
     }
   } finally {
-    await Promise.all(children.map((child) => child.stop()));
+    await Promise.all(children.map((child) => child.stop("disconnect")));
   }
   const worst = (all: Runs): Runs => [[Math.max(...column(all, 0))]];
   return [
@@ -201,7 +201,7 @@ async function writeRows(
 }
 
 /** The longest wait, the worst writer's 99th percentile, and the rate of all. */
-async function write(children: readonly Child[], windowMs: number): Promise<readonly number[]> {
+async function write(children: readonly Program[], windowMs: number): Promise<readonly number[]> {
   const lines = await Promise.all(children.map((child) => child.ask(String(windowMs))));
   const each = lines.map((line) => line.split(" ").map(Number));
   return [

@@ -1,15 +1,15 @@
 /*
  * A member that overwrites random items under one prefix. Each line asks for so many milliseconds of writes, and is answered with figures.
  */
+import { SeededRandom } from "@holdfast/memory-ports/seeded-random";
 import { openVolume } from "holdfast";
-import { parentGone, say } from "../child.ts";
+import { parentGone, say } from "../parent.ts";
 import { itemOf } from "../large/work.ts";
-import { seededNumbers } from "../seeded.ts";
 
 const PUTS_AT_ONCE = 8;
 
 const [url = "", prefix = "", count = ""] = process.argv.slice(2);
-const next = seededNumbers(prefix.charCodeAt(0));
+const random = new SeededRandom(prefix.charCodeAt(0));
 const volume = await openVolume(url, { listen: false });
 const dataset = await volume.dataset();
 // A failure ends this process, which fails the suite.
@@ -24,7 +24,7 @@ async function write(durationMs: number): Promise<string> {
   const startMs = performance.now();
   const lane = async (): Promise<void> => {
     do {
-      const { key, value } = itemOf(next() % Number(count), prefix);
+      const { key, value } = itemOf(random.u32() % Number(count), prefix);
       const calledMs = performance.now();
       await dataset.put(key, value);
       waitsMs.push(performance.now() - calledMs);

@@ -7,7 +7,7 @@ import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
 import { installPackage } from "@holdfast/real-faults";
 import { makeVolume } from "holdfast";
-import { measuredEnvironment } from "../child.ts";
+import { measuredEnvironment } from "../programs.ts";
 import { type Measure, measureRow, type Row } from "../contest.ts";
 import { withDirectory } from "../scratch.ts";
 

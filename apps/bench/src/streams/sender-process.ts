@@ -3,7 +3,7 @@
  */
 import { crc32 } from "node:zlib";
 import { startServerSessions, streamBuffer } from "@holdfast/net-reliable";
-import { parentGone, say } from "../child.ts";
+import { parentGone, say } from "../parent.ts";
 import { processorUs } from "../processor-time.ts";
 import { ChunkStock, chunkStock, passBy, serveBarePipe } from "./bare-pipe.ts";
 import { COMMAND_TAKE, bulkIdentity, bulkPorts, orderOf } from "./bulk-ports.ts";

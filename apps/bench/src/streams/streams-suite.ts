@@ -7,7 +7,7 @@
  */
 import { crc32 } from "node:zlib";
 import { type ClientSession, startClientSession } from "@holdfast/net-reliable";
-import { type Child, startChild } from "../child.ts";
+import { type Program, startProgram } from "../programs.ts";
 import { measureRow, type Row } from "../contest.ts";
 import { processorUs } from "../processor-time.ts";
 import type { StreamsSizes } from "../sizes.ts";
@@ -32,7 +32,7 @@ const KINDS: readonly (Pick<Order, "isSummed" | "isInPlace"> & { readonly title:
 
 /** Measures the streams rows. */
 export async function measureStreams(sizes: StreamsSizes): Promise<readonly Row[]> {
-  const { child, greeting } = await startChild("streams/sender-process.js", []);
+  const { child, greeting } = await startProgram("streams/sender-process.js", []);
   const ports = JSON.parse(greeting) as Addresses;
   const session = startClientSession({ identity: bulkIdentity, address: ports.streams }, bulkPorts);
   try {
@@ -46,7 +46,7 @@ export async function measureStreams(sizes: StreamsSizes): Promise<readonly Row[
     return rows;
   } finally {
     session.close();
-    await child.stop();
+    await child.stop("disconnect");
   }
 }
 
@@ -57,7 +57,7 @@ interface Addresses {
 }
 
 interface Bench extends StreamsSizes {
-  readonly child: Child;
+  readonly child: Program;
   readonly ports: Addresses;
   readonly session: ClientSession;
 }

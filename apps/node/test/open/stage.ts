@@ -1,10 +1,10 @@
 /* What the tests of `open` begin with. Everything is taken away when a test has finished. */
-import { type ChildProcess, spawn } from "node:child_process";
-import { once } from "node:events";
+import { type ChildProcess } from "node:child_process";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
+import { type Ending, start } from "@holdfast/processes";
 import { onTestFinished } from "vitest";
 import { type Database, open, type OpenOptions, openVolume, type Volume } from "../../src/index.ts";
 import { HOLDFAST } from "../installed-module.ts";
@@ -62,7 +62,7 @@ const NODE = [process.execPath, "--input-type=module", "-e"];
 export class Program {
   readonly child: ChildProcess;
   readonly #lines: AsyncIterator<string>;
-  readonly #exit: Promise<unknown[]>;
+  readonly #exit: Promise<Ending>;
 
   constructor(
     folder: string,
@@ -73,18 +73,15 @@ export class Program {
       ${before}
       const { open } = await import(HOLDFAST);
       ${text}`;
-    const [program = "", ...words] = command;
-    const child = spawn(program, [...words, source, folder], {
+    const child = start([...command, source, folder], {
       env: { ...process.env, ...env },
       stdio: ["pipe", "pipe", "inherit"],
     });
-    this.child = child;
-    this.#lines = createInterface({ input: child.stdout })[Symbol.asyncIterator]();
-    this.#exit = once(child, "exit");
-    onTestFinished(async () => {
-      child.kill("SIGKILL");
-      await this.#exit;
-    });
+    this.child = child.process;
+    this.#exit = child.ended;
+    onTestFinished(async () => void (await child.stop("SIGKILL")));
+    if (this.child.stdout === null) throw new Error("the program has no output");
+    this.#lines = createInterface({ input: this.child.stdout })[Symbol.asyncIterator]();
   }
 
   /** The next line that it prints; undefined at its end. */
@@ -94,9 +91,8 @@ export class Program {
   }
 
   /** Its exit code, or the signal that ended it. */
-  async exit(): Promise<unknown> {
-    const [code, signal] = await this.#exit;
-    return code ?? signal;
+  exit(): Promise<Ending> {
+    return this.#exit;
   }
 }
 

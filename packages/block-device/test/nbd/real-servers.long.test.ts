@@ -12,9 +12,10 @@ import {
   settleByWaiting,
 } from "@holdfast/conformance";
 import { SILENT_LOGGER } from "@holdfast/environment";
+import { freePort } from "@holdfast/processes";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { openBlockDevice, openNbdDevice } from "../../src/index.ts";
-import { describeWith, freePort, NbdWorkplace, PATIENT } from "./servers.ts";
+import { describeWith, NbdWorkplace, PATIENT } from "./servers.ts";
 
 const place = new NbdWorkplace();
 afterAll(() => place.close());

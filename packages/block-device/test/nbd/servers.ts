@@ -1,15 +1,16 @@
 /*
  * Real NBD servers as processes of the tests: started on Unix sockets or free ports, ended with their test.
  */
-import { execFileSync, spawn } from "node:child_process";
+import { execFileSync } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";
 import { accessSync, constants, existsSync } from "node:fs";
 import { mkdir, readFile, rm, truncate, writeFile } from "node:fs/promises";
-import { type AddressInfo, connect, createServer } from "node:net";
+import { connect } from "node:net";
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { SUITE_DEVICE_BYTES } from "@holdfast/conformance";
+import { start, Transcript } from "@holdfast/processes";
 import { describe, vi } from "vitest";
 
 /** Debian packages that have the programs. */
@@ -128,26 +129,18 @@ export class NbdWorkplace {
     target: { readonly path: string },
   ): Promise<RunningServer> {
     await rm(target.path, { force: true });
-    const child = spawn(program, args, { stdio: ["ignore", "pipe", "pipe"] });
-    let output = "";
-    for (const stream of [child.stdout, child.stderr])
-      stream.on("data", (bytes: Buffer) => {
-        output += bytes.toString();
-      });
-    const failed = once(child, "exit").then(() => {
-      throw new Error(`${program} ended: ${output}`);
+    const child = start([program, ...args], { stdio: ["ignore", "pipe", "pipe"] });
+    const output = new Transcript(child.process.stdout, child.process.stderr);
+    const failed = child.ended.then((ending) => {
+      throw new Error(`${program} ended with ${ending}: ${output.text}`);
     });
     await Promise.race([listening(target), failed]);
     // From here on its end is what the test wants.
     failed.catch(() => {});
     return this.#keep({
-      output: () => output,
-      signal: (name) => void child.kill(name),
-      end: async (name = "SIGKILL") => {
-        if (child.exitCode !== null || child.signalCode !== null) return;
-        child.kill(name);
-        await once(child, "exit");
-      },
+      output: () => output.text,
+      signal: (name) => child.signal(name),
+      end: async (name = "SIGKILL") => void (await child.stop(name)),
     });
   }
 
@@ -155,16 +148,6 @@ export class NbdWorkplace {
     this.#running.add(server);
     return server;
   }
-}
-
-/** A port of the loopback interface that nobody uses now. */
-export async function freePort(): Promise<number> {
-  const server = createServer().listen(0, "127.0.0.1");
-  await once(server, "listening");
-  const { port } = server.address() as AddressInfo; // Of a TCP server it is never a string.
-  server.close();
-  await once(server, "close");
-  return port;
 }
 
 async function listening(target: { readonly path: string } | { readonly port: number }): Promise<void> {

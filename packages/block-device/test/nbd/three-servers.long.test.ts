@@ -4,17 +4,11 @@
 import { readFile } from "node:fs/promises";
 import { connect, createServer } from "node:net";
 import { pattern, sameBytes } from "@holdfast/conformance";
+import { freePort } from "@holdfast/processes";
 import { afterAll, expect, onTestFinished, test } from "vitest";
 import { openNbdDevice } from "../../src/index.ts";
 import { REQUEST_BYTES, REQUEST_MAGIC } from "../../src/nbd/protocol.ts";
-import {
-  describeWith,
-  freePort,
-  NbdWorkplace,
-  PATIENT,
-  type Program,
-  type RunningServer,
-} from "./servers.ts";
+import { describeWith, NbdWorkplace, PATIENT, type Program, type RunningServer } from "./servers.ts";
 
 const place = new NbdWorkplace();
 afterAll(() => place.close());

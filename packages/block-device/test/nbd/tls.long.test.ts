@@ -6,13 +6,14 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { connect, createServer, type Socket } from "node:net";
 import { pattern, sameBytes } from "@holdfast/conformance";
 import type { PeerCertificate } from "node:tls";
+import { freePort } from "@holdfast/processes";
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from "vitest";
 import { DeviceError } from "@holdfast/environment";
 import { openBlockDevice, type OpenedBlockDevice } from "../../src/index.ts";
 import { parseNbdUrl } from "../../src/nbd/nbd-url.ts";
 import { tlsOptions } from "../../src/nbd/tls-options.ts";
 import { makeCertificates } from "./certificates.ts";
-import { describeWith, freePort, NbdWorkplace, PATIENT } from "./servers.ts";
+import { describeWith, NbdWorkplace, PATIENT } from "./servers.ts";
 
 const place = new NbdWorkplace();
 afterAll(() => place.close());

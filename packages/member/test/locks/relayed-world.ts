@@ -4,6 +4,7 @@
 import { type Lock, type Relay, RelayedLocks } from "@holdfast/lock-client";
 import { RelayedReply, RelayedRequest } from "@holdfast/lock-protocol";
 import type { NamedLockServer } from "@holdfast/lock-server";
+import { SeededRandom } from "@holdfast/memory-ports";
 import { NamedWorld } from "./named-world.ts";
 
 /** One client's way through a member. A stalled member keeps what passes it, in order. */
@@ -103,11 +104,8 @@ export async function contend(
   const granted: Lock[] = [];
   const errors: unknown[] = [];
   let overlapCount = 0;
-  let state = seed;
-  const pick = <T>(choices: readonly T[]): T => {
-    state = (Math.imul(state, 1_664_525) + 1_013_904_223) >>> 0;
-    return choices[(state >>> 16) % choices.length] as T;
-  };
+  const random = new SeededRandom(seed);
+  const pick = <T>(choices: readonly T[]): T => choices[random.u32() % choices.length] as T;
   const want = async (guest: Guest): Promise<void> => {
     const lock = await guest.locks.lock("x").catch((error: unknown) => void errors.push(error));
     if (lock === undefined) return;

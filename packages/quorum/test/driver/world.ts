@@ -10,6 +10,7 @@ import {
   type Random,
   blockOffset,
 } from "@holdfast/environment";
+import { SeededRandom } from "@holdfast/memory-ports";
 import {
   formatQuorum,
   type Hint,
@@ -62,7 +63,7 @@ export class World {
   #timers: Timer[] = [];
   #now = 0;
   #order = 0;
-  #seed = 1;
+  readonly #random: Random = new SeededRandom(1);
 
   constructor() {
     for (const { address, block } of formatQuorum(REGION, new Uint8Array([1])))
@@ -74,7 +75,7 @@ export class World {
   }
 
   ports(): QuorumPorts {
-    return { device: this.#device(), clock: this.#clock(), random: this.#random(), log: this.#log() };
+    return { device: this.#device(), clock: this.#clock(), random: this.#random, log: this.#log() };
   }
 
   /** Runs everything that is due within `ms` milliseconds, in order. */
@@ -172,19 +173,6 @@ export class World {
         lengthBytes,
       });
     }
-  }
-
-  /** A linear congruential generator (Numerical Recipes): any even spread will do here. */
-  #random(): Random {
-    const u32 = (): number => {
-      this.#seed = (Math.imul(this.#seed, 1_664_525) + 1_013_904_223) >>> 0;
-      return this.#seed;
-    };
-    return {
-      u32,
-      u64: () => (BigInt(u32()) << 32n) | BigInt(u32()),
-      bytes: (count) => Uint8Array.from({ length: count }, () => u32() >>> 24),
-    };
   }
 
   #log(): Logger {

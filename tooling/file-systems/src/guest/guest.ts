@@ -7,9 +7,9 @@
 import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
-import { type AddressInfo, createServer } from "node:net";
 import { join } from "node:path";
 
+import { freePort } from "@holdfast/processes";
 import { childOutput } from "../child-output.ts";
 import { REMOTE_PORT } from "./guest-image.ts";
 
@@ -124,12 +124,4 @@ function cableWords({ tap, address }: Cable): readonly string[] {
     ["-netdev", `tap,id=cable,ifname=${tap},script=no,downscript=no`],
     ["-device", `virtio-net-pci,netdev=cable,mac=52:54:${bytes.join(":")},romfile=`],
   ].flat();
-}
-
-async function freePort(): Promise<number> {
-  const server = createServer().listen(0, "127.0.0.1");
-  await once(server, "listening");
-  const { port } = server.address() as AddressInfo;
-  await once(server.close(), "close");
-  return port;
 }

@@ -1,11 +1,10 @@
 /*
  * The process of a storage server, in the network namespace of its guests. It dies with the thread that started it.
  */
-import { type ChildProcess, spawn } from "node:child_process";
-import { once } from "node:events";
-import { closeSync, openSync, readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { type Child, start } from "@holdfast/processes";
 
 /** Time for a server to start, in milliseconds, on a machine that has other things to do. */
 const START_MS = 120_000;
@@ -34,7 +33,7 @@ export interface StorageProgram {
 export class StorageServer {
   readonly #place: StoragePlace;
   readonly #program: StorageProgram;
-  #running: { readonly child: ChildProcess; readonly closed: Promise<unknown> } | undefined;
+  #child: Child | undefined;
 
   constructor(place: StoragePlace, program: StorageProgram) {
     this.#place = place;
@@ -45,17 +44,15 @@ export class StorageServer {
   async start(): Promise<void> {
     const { words } = this.#program;
     const path = join(this.#place.folder, `${words[0]}.log`);
-    const log = openSync(path, "a");
-    const earlierLength = readFileSync(path, "utf8").length;
+    const earlierLength = existsSync(path) ? readFileSync(path, "utf8").length : 0;
     const said = (): string => readFileSync(path, "utf8").slice(earlierLength);
-    const child = spawn("setpriv", ["--pdeathsig", "KILL", ...this.#place.enter, ...words], {
-      stdio: ["ignore", log, log],
+    const child = start(["setpriv", "--pdeathsig", "KILL", ...this.#place.enter, ...words], {
+      stdio: ["ignore", { path }, { path }],
     });
-    closeSync(log);
-    this.#running = { child, closed: once(child, "close") };
+    this.#child = child;
     const untilMs = performance.now() + START_MS;
     while (!(await this.#program.isReady(said()))) {
-      if ((child.exitCode ?? child.signalCode) !== null || performance.now() > untilMs) {
+      if (!child.isRunning || performance.now() > untilMs) {
         await this.kill();
         throw new Error(`${words[0]} did not start:\n${said()}`);
       }
@@ -66,17 +63,15 @@ export class StorageServer {
 
   /** It answers nothing, but its connections stay, and requests wait in them. */
   stall(): void {
-    this.#running?.child.kill("SIGSTOP");
+    this.#child?.signal("SIGSTOP");
   }
 
   resume(): void {
-    this.#running?.child.kill("SIGCONT");
+    this.#child?.signal("SIGCONT");
   }
 
   /** It loses all that it keeps in memory. */
   async kill(): Promise<void> {
-    this.#running?.child.kill("SIGKILL");
-    await this.#running?.closed;
-    this.#running = undefined;
+    await this.#child?.stop("SIGKILL");
   }
 }

@@ -1,9 +1,8 @@
 /*
  * The volume, the origin and the processes of a run.
  */
-import { type ChildProcess, fork } from "node:child_process";
-import { once } from "node:events";
 import { join } from "node:path";
+import { type Child, startModule } from "@holdfast/processes";
 import { generatedContent, startTestOrigin, type TestOrigin } from "@holdfast/test-origin";
 import { makeVolume, openVolume } from "holdfast";
 import { bundleActor } from "./bundle-actor.ts";
@@ -38,7 +37,7 @@ export class Cast {
   /** Rejects when a process ends that was not killed. */
   readonly failure: Promise<never>;
   readonly #program: string;
-  readonly #living: Set<ChildProcess> = new Set();
+  readonly #living: Set<Child<Order, Report>> = new Set();
   #fail: (error: Error) => void = () => {};
   #isOver = false;
 
@@ -73,38 +72,37 @@ export class Cast {
   /** Resolves when the process has opened the cache. */
   async start(role: Role, onRead?: (read: Span) => void): Promise<Actor> {
     if (this.#isOver) throw new Error("the run is over");
-    const child = fork(this.#program, [JSON.stringify({ ...this.scene, role })], { execArgv: [] });
-    let answer: ((value: boolean) => void) | undefined;
+    const scene = JSON.stringify({ ...this.scene, role });
+    const child = startModule<Order, Report>(this.#program, [scene], { name: role });
+    const pid = child.process.pid ?? NaN;
     let isKilled = false;
-    const answered = (): Promise<boolean> =>
-      Promise.race([new Promise<boolean>((resolve) => (answer = resolve)), this.failure]);
     this.#living.add(child);
-    child.on("message", (report: Report) =>
-      typeof report === "boolean" ? answer?.(report) : onRead?.(report),
-    );
-    child.on("error", this.#fail).on("exit", (code, signal) => {
+    child.process.on("message", (report: Report) => isAnswer(report) || onRead?.(report));
+    void child.ended.then((ending) => {
       this.#living.delete(child);
-      if (!isKilled) this.#fail(new Error(`${role} ${child.pid} ended with ${signal ?? code}`));
+      if (!isKilled) this.#fail(new Error(`${role} ${pid} ended with ${ending}`));
     });
-    await answered();
+    // A killed actor never answers, and that is no failure of the run.
+    const answerOf = async (answer: Promise<Report>): Promise<boolean> =>
+      (await Promise.race([answer.catch(() => this.failure), this.failure])) === true;
+    await answerOf(child.next({ isAnswer }));
     return {
-      pid: child.pid ?? NaN,
-      ask(order) {
-        child.send(order);
-        return answered();
-      },
+      pid,
+      ask: (order) => answerOf(child.ask(order, { isAnswer })),
       signal(name) {
         isKilled ||= name === "SIGKILL";
-        child.kill(name);
+        child.signal(name);
       },
     };
   }
 
   async close(): Promise<void> {
     this.#isOver = true;
-    await Promise.all(
-      [...this.#living].filter((child) => child.kill("SIGKILL")).map((child) => once(child, "exit")),
-    );
+    await Promise.all([...this.#living].map((child) => child.stop("SIGKILL")));
     await this.origin.close();
   }
+}
+
+function isAnswer(report: Report): report is boolean {
+  return typeof report === "boolean";
 }

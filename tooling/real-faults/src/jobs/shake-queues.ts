@@ -1,10 +1,9 @@
 /* Kills and stops the processes that use two queues, and judges their notes. */
-import { type ChildProcess, fork } from "node:child_process";
-import { once } from "node:events";
 import { appendFileSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
+import { type Child, startModule } from "@holdfast/processes";
 import { open } from "holdfast";
 import { until } from "../until.ts";
 import { JobJudge, type JobNote, type JobVerdict } from "./job-judge.ts";
@@ -20,11 +19,11 @@ const STOP_MS = 3500;
 /** The database and the notes are made in `directory`. */
 export async function shakeQueues(directory: string, durationMs: number): Promise<JobVerdict> {
   const [folder, notes] = [join(directory, "data"), join(directory, "notes")];
-  const children: ChildProcess[] = [];
+  const children: Child[] = [];
   const start = async (): Promise<void> => {
-    const child = fork(PROGRAM, [folder, notes], { execArgv: [] });
+    const child = startModule(PROGRAM, [folder, notes]);
     children.push(child);
-    await answerOf(child);
+    await child.next();
   };
   try {
     while (children.length < PROCESSES_COUNT) await start();
@@ -38,23 +37,22 @@ export async function shakeQueues(directory: string, durationMs: number): Promis
       children.pop();
       await start();
     }
-    for (const child of children) child.send("stop");
-    await Promise.all(children.map(answerOf));
+    await Promise.all(children.map((child) => child.ask("stop")));
     return await judge(folder, notes);
   } finally {
-    for (const child of children) child.kill("SIGKILL");
+    for (const child of children) child.signal("SIGKILL");
   }
 }
 
 /** It is noted before and after, so that a job that starts in between counts as disturbed. True if the process has ended. */
-async function disturb(child: ChildProcess, notes: string, signal: "SIGSTOP" | "SIGKILL"): Promise<boolean> {
-  if (child.exitCode !== null) throw new Error(`a process has ended by itself, with ${child.exitCode}`);
-  const line = `${JSON.stringify({ type: "disturbed", pid: child.pid ?? 0 } satisfies JobNote)}\n`;
+async function disturb(child: Child, notes: string, signal: "SIGSTOP" | "SIGKILL"): Promise<boolean> {
+  if (!child.isRunning) throw new Error(`a process has ended by itself, with ${child.ending}`);
+  const line = `${JSON.stringify({ type: "disturbed", pid: child.process.pid ?? 0 } satisfies JobNote)}\n`;
   appendFileSync(notes, line);
-  child.kill(signal);
-  await (signal === "SIGKILL" ? once(child, "exit") : sleep(STOP_MS));
+  child.signal(signal);
+  await (signal === "SIGKILL" ? child.ended : sleep(STOP_MS));
   appendFileSync(notes, line);
-  child.kill("SIGCONT");
+  child.signal("SIGCONT");
   return signal === "SIGKILL";
 }
 
@@ -71,11 +69,4 @@ async function judge(folder: string, notes: string): Promise<JobVerdict> {
   const all = new JobJudge();
   for (const line of readFileSync(notes, "utf8").trimEnd().split("\n")) all.take(JSON.parse(line) as JobNote);
   return all.verdict(await jobs.counts(), new Set((await jobs.failed()).map(({ id }) => id)));
-}
-
-function answerOf(child: ChildProcess): Promise<void> {
-  return new Promise((resolve, reject) => {
-    const fail = (): void => reject(new Error(`a process has ended by itself, with ${child.exitCode}`));
-    child.once("exit", fail).once("message", () => resolve(void child.off("exit", fail)));
-  });
 }

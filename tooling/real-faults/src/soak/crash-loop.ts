@@ -2,13 +2,13 @@
  * `npm run soak -- crash-loop`: a program on an NBD volume is killed soon after each start, 200 times, and nobody confirms a death. Then an operator
  * runs the one command that the last error prints. Every acknowledged write must be there, and the space must be what it was.
  */
-import { type ChildProcess, execFile, fork } from "node:child_process";
-import { once } from "node:events";
+import { execFile } from "node:child_process";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parseArgs, promisify } from "node:util";
+import { type Child, startModule } from "@holdfast/processes";
 import { FaultyDisk } from "../index.ts";
 import { checkVolume, makeVolume, openVolume } from "holdfast";
 
@@ -40,7 +40,7 @@ if (![count, mib].every((number) => Number.isInteger(number) && number > 0))
 const directory = await mkdtemp(join(tmpdir(), "holdfast-crash-loop-"));
 await makeVolume(join(directory, "disk"), { sizeBytes: BigInt(mib) << 20n });
 const disk = await FaultyDisk.start(join(directory, "disk"));
-const loading: Promise<ChildProcess>[] = [];
+const loading: Promise<Child>[] = [];
 try {
   const before = await freeBlocks([]);
   const written: string[] = [];
@@ -61,14 +61,14 @@ try {
   const isLevel = before - after <= written.length * WRITE_BLOCKS + METADATA_BLOCKS;
   process.exitCode = isLevel && findings.length === 0 ? 0 : 1;
 } finally {
-  for (const child of await Promise.all(loading)) child.kill("SIGKILL");
+  for (const child of await Promise.all(loading)) child.signal("SIGKILL");
   await disk.stop();
   await rm(directory, { recursive: true, force: true });
 }
 
-async function load(): Promise<ChildProcess> {
-  const child = fork(PROGRAM, [disk.url], { stdio: ["ignore", "ignore", "inherit", "ipc"] });
-  await once(child, "message");
+async function load(): Promise<Child> {
+  const child = startModule(PROGRAM, [disk.url], { stdio: ["ignore", "ignore", "inherit", "ipc"] });
+  await child.next();
   return child;
 }
 
@@ -76,16 +76,15 @@ async function load(): Promise<ChildProcess> {
 async function crash(key: string, fatal: "elected" | "written"): Promise<string> {
   const child = await (loading.shift() ?? load());
   while (loading.length < LOADED_AHEAD) loading.push(load());
-  child.send(key);
-  const ended = once(child, "exit");
-  const timer = setTimeout(() => child.kill("SIGKILL"), PATIENCE_MS);
+  child.tell(key);
+  const timer = setTimeout(() => child.signal("SIGKILL"), PATIENCE_MS);
   let outcome = "no answer";
-  child.on("message", (message) => {
+  child.process.on("message", (message) => {
     if (typeof message !== "string" || (message === "elected" && fatal !== "elected")) return;
     outcome = message;
-    child.kill("SIGKILL");
+    child.signal("SIGKILL");
   });
-  await ended;
+  await child.ended;
   clearTimeout(timer);
   return outcome;
 }

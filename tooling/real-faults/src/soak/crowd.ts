@@ -3,13 +3,12 @@
  * this process, within the grace period. `--slower N` multiplies the intervals of heartbeats and leases, and the time-outs that depend on
  * them, for a machine that cannot carry so many members.
  */
-import { type ChildProcess, fork } from "node:child_process";
-import { once } from "node:events";
 import { mkdtemp, rm, truncate, writeFile } from "node:fs/promises";
 import { availableParallelism, tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
+import { type Child, startModule } from "@holdfast/processes";
 import { makeVolume, openVolume } from "holdfast";
 import type { CrowdAnswer, CrowdOrder } from "./crowd-process.ts";
 import { slowerTiming } from "./slower-timing.ts";
@@ -30,11 +29,11 @@ const [memberCount, lockCount] = [numberOf("members", 1022), numberOf("locks", 2
 const timing = slowerTiming(numberOf("slower", 10));
 const directory = await mkdtemp(join(tmpdir(), "holdfast-crowd-"));
 const url = join(directory, "volume.hf");
-const children: ChildProcess[] = [];
+const children: Child<CrowdOrder, CrowdAnswer>[] = [];
 try {
   process.exitCode = (await run()) ? 0 : 1;
 } finally {
-  for (const child of children) if (child.connected) child.disconnect();
+  for (const child of children) void child.stop("disconnect");
   await rm(directory, { recursive: true, force: true });
 }
 // After a failure this process may still be a member.
@@ -58,33 +57,25 @@ async function run(): Promise<boolean> {
   const data = await successor.dataset();
 
   const [killMs, usage] = [performance.now(), process.cpuUsage()];
-  server.kill("SIGKILL");
+  server.signal("SIGKILL");
   await data.put(Uint8Array.of(255), "under a new lock");
   const { user, system } = process.cpuUsage(usage);
   console.log(
     `first new lock ${secondsSince(killMs)} s after the kill; the successor used ${((user + system) / 1e6).toFixed(2)} s of processor`,
   );
 
-  const answers = await Promise.all(hosts.map((host) => ask(host, { kind: "read" })));
+  const answers = await Promise.all(hosts.map((host) => host.ask({ kind: "read" })));
   const failures = answers.flatMap((answer) => answer.failures);
   console.log(`${memberCount - failures.length} of ${memberCount} members go on`, ...failures.slice(0, 1));
   return failures.length === 0;
 }
 
-async function start(order: CrowdOrder): Promise<ChildProcess> {
-  const child = fork(PROGRAM, [url, JSON.stringify(timing)]);
+async function start(order: CrowdOrder): Promise<Child<CrowdOrder, CrowdAnswer>> {
+  const child = startModule<CrowdOrder, CrowdAnswer>(PROGRAM, [url, JSON.stringify(timing)]);
   children.push(child);
-  await once(child, "message");
-  await ask(child, order);
+  await child.next();
+  await child.ask(order);
   return child;
-}
-
-function ask(child: ChildProcess, order: CrowdOrder): Promise<CrowdAnswer> {
-  return new Promise((resolve, reject) => {
-    child.once("message", resolve);
-    child.once("exit", () => reject(new Error(`a process ended while it was to ${order.kind}`)));
-    child.send(order);
-  });
 }
 
 function numberOf(name: keyof typeof values, max: number): number {

@@ -82,7 +82,7 @@ try {
       counts.kills += 1;
     }
     // A machine that is busy with other things can keep a member from its lease: a supervisor starts it again.
-    for (const post of posts.filter(({ process }) => process.hasEnded)) {
+    for (const post of posts.filter(({ process }) => !process.child.isRunning)) {
       counts.evictions += 1;
       await replace(post);
     }
@@ -98,7 +98,7 @@ try {
   for (const line of wrong) process.stderr.write(`wrong: ${line}\n`);
   process.exitCode = wrong.length === 0 ? 0 : 1;
 } finally {
-  await Promise.all(posts.map((post) => post.process.kill()));
+  await Promise.all(posts.map((post) => post.process.child.stop("SIGKILL")));
   await rm(directory, { recursive: true, force: true });
 }
 
@@ -109,7 +109,7 @@ async function begin(letter: string): Promise<Pick<Post, "process" | "access">> 
 
 async function replace(post: Post | undefined): Promise<void> {
   if (post === undefined) return;
-  await post.process.kill();
+  await post.process.child.stop("SIGKILL");
   await post.access.close();
   Object.assign(post, await begin(post.letter));
 }

@@ -120,7 +120,7 @@ async function killAgainAndAgain(url: string): Promise<readonly KillResult[]> {
       members = [...survivors, await startMember(url, `member-${run + 3}`)];
     }
   } finally {
-    await Promise.all(members.map((member) => member.kill()));
+    await Promise.all(members.map((member) => member.child.stop("SIGKILL")));
   }
   return results;
 }
@@ -137,7 +137,7 @@ async function killOnce(
   for (const writer of writers) writer.start();
   await sleep(LOAD_MS);
   const killedMs = performance.now();
-  await server.kill();
+  await server.child.stop("SIGKILL");
   await sleep(AFTER_MS);
   await Promise.all(writers.map((writer) => writer.stop()));
   const read = await readAll(url, survivors);

@@ -3,14 +3,13 @@
  * opening is an election. Some of the processes are killed, some stand still for as long as others need for several laps of the term
  * slots. Nobody renews the terms. At the end everything acknowledged must be there.
  */
-import { type ChildProcess, fork } from "node:child_process";
-import { once } from "node:events";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
+import { type Child, startModule } from "@holdfast/processes";
 import { makeVolume, openVolume } from "holdfast";
 
 const PROGRAM = fileURLToPath(new URL("opener.js", import.meta.url));
@@ -29,8 +28,10 @@ const count = Number(values.count);
 if (!Number.isInteger(count) || count < 1)
   throw new Error(`--count takes a number of openings, not ${values.count}`);
 
+type Opener = Child<{ readonly key: string; readonly value: string }, Outcome>;
+
 interface Sleeper {
-  readonly child: ChildProcess;
+  readonly child: Opener;
   /** The opening before which it goes on. */
   readonly until: number;
 }
@@ -47,7 +48,7 @@ const possible = new Map<string, string[]>();
 const sleepers: Sleeper[] = [];
 const counts = { kills: 0, stops: 0, refusals: 0, failures: 0, term: 0 };
 const wrong: string[] = [];
-let child: ChildProcess | undefined;
+let child: Opener | undefined;
 try {
   await makeVolume(url, { sizeBytes: VOLUME_BYTES, label: "openings" });
   const sinceMs = performance.now();
@@ -61,7 +62,7 @@ try {
   for (const line of wrong) process.stderr.write(`wrong: ${line}\n`);
   process.exitCode = wrong.length === 0 ? 0 : 1;
 } finally {
-  for (const one of [child, ...sleepers.map((sleeper) => sleeper.child)]) one?.kill("SIGKILL");
+  for (const one of [child, ...sleepers.map((sleeper) => sleeper.child)]) one?.signal("SIGKILL");
   await rm(directory, { recursive: true, force: true });
 }
 
@@ -69,18 +70,18 @@ async function write(key: string, value: string, number: number): Promise<void> 
   child ??= await start();
   const one = child;
   const fate = fateOf();
-  const outcome = once(one, "message").then(([message]) => message as Outcome);
-  one.send({ key, value });
+  const outcome = one.ask({ key, value });
+  // A process that is killed or stopped owes no answer.
+  outcome.catch(() => {});
   if (fate !== "none") await sleep(Math.random() * MOMENT_MS);
   if (fate === "killed") {
     counts.kills += 1;
     child = undefined;
-    one.kill("SIGKILL");
-    await once(one, "exit");
+    await one.stop("SIGKILL");
   } else if (fate === "stopped") {
     counts.stops += 1;
     child = undefined;
-    one.kill("SIGSTOP");
+    one.signal("SIGSTOP");
     sleepers.push({ child: one, until: number + 1 + Math.floor(Math.random() * STOPPED_FOR) });
   }
   const { term, error } = fate === "none" ? await outcome : {};
@@ -110,18 +111,16 @@ function fateOf(): "none" | "killed" | "stopped" {
 async function wake(number: number): Promise<void> {
   for (const sleeper of sleepers.filter(({ until }) => until <= number)) {
     sleepers.splice(sleepers.indexOf(sleeper), 1);
-    sleeper.child.kill("SIGCONT");
-    const ended = once(sleeper.child, "exit");
+    sleeper.child.signal("SIGCONT");
     // Time to do what it was about to do.
     await sleep(50);
-    sleeper.child.disconnect();
-    await ended;
+    await sleeper.child.stop("disconnect");
   }
 }
 
-async function start(): Promise<ChildProcess> {
-  const started = fork(PROGRAM, [url], { stdio: ["ignore", "ignore", "inherit", "ipc"] });
-  await once(started, "message");
+async function start(): Promise<Opener> {
+  const started: Opener = startModule(PROGRAM, [url], { stdio: ["ignore", "ignore", "inherit", "ipc"] });
+  await started.next();
   return started;
 }
 

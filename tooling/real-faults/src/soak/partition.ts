@@ -4,14 +4,14 @@
  *
  *     npm run soak -- partition --minutes 15
  */
-import { type ChildProcess, execFile, spawn } from "node:child_process";
-import { once } from "node:events";
+import { execFile } from "node:child_process";
 import { mkdir, mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs, promisify } from "node:util";
+import { type Child, start } from "@holdfast/processes";
 import {
   canMakeNamespaces,
   FaultyDisk,
@@ -46,7 +46,7 @@ class Host {
   readonly #place: NamespaceHost;
   readonly #url: string;
   readonly #env: NodeJS.ProcessEnv;
-  #child: ChildProcess | undefined;
+  #child: Child | undefined;
 
   /** @param folder - For sockets: commands must not find the member of another host. */
   constructor(place: NamespaceHost, { url, folder }: { readonly url: string; readonly folder: string }) {
@@ -58,23 +58,22 @@ class Host {
   /** Starts the member, and resolves when it has joined. */
   async start(): Promise<void> {
     const words = this.#words("run", ["--listen", `tls://${this.#place.address}:7000`]);
-    const child = spawn("ip", words, { env: this.#env, stdio: ["ignore", "pipe", "pipe"] });
+    const child = start(["ip", ...words], { env: this.#env, stdio: ["ignore", "pipe", "pipe"] });
     this.#child = child;
-    createInterface({ input: child.stderr }).on("line", (line) => {
+    const { stdout, stderr } = child.process;
+    if (stdout === null || stderr === null) throw new Error("the member has no output");
+    createInterface({ input: stderr }).on("line", (line) => {
       const event = /"event":"([^"]+)"/.exec(line)?.[1];
       if (event !== undefined) this.counts.set(event, (this.counts.get(event) ?? 0) + 1);
     });
     let isMember = false;
-    child.stdout.once("data", () => (isMember = true));
+    stdout.once("data", () => (isMember = true));
     await until(`the member at ${this.#place.address} joins`, () => isMember || undefined);
   }
 
   /** Ends the member, if it still runs. */
   async stop(signal: NodeJS.Signals): Promise<void> {
-    const child = this.#child;
-    if (child === undefined || child.exitCode !== null || child.signalCode !== null) return;
-    child.kill(signal);
-    await once(child, "exit");
+    await this.#child?.stop(signal);
   }
 
   async command(name: string, ...rest: readonly string[]): Promise<string> {

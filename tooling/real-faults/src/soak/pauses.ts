@@ -2,14 +2,13 @@
  * `npm run soak -- pauses`: one Level process on a 32 MiB volume is stopped until another process has taken its lock, and goes on. Every fourth
  * time it is the server. No operator acts. At the end nothing may be in quarantine, and as much must be free as after the first pauses.
  */
-import { fork } from "node:child_process";
-import { once } from "node:events";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
+import { startModule } from "@holdfast/processes";
 import { makeVolume, openVolume, type Volume } from "holdfast";
 
 const PROGRAM = fileURLToPath(new URL("paused-level.js", import.meta.url));
@@ -29,7 +28,7 @@ const directory = await mkdtemp(join(tmpdir(), "holdfast-pauses-"));
 const url = join(directory, "volume.hf");
 await makeVolume(url, { sizeBytes: VOLUME_BYTES, label: "pauses" });
 let volume = await open();
-const child = fork(PROGRAM, [url], { stdio: ["ignore", "inherit", "inherit", "ipc"] });
+const child = startModule(PROGRAM, [url]);
 const counts = { evictions: 0, asServer: 0 };
 try {
   await answer();
@@ -43,7 +42,7 @@ try {
     throw new Error(`${lostBlocks} blocks fewer are free than at the first report`);
   process.stdout.write("space is level\n");
 } finally {
-  child.kill("SIGKILL");
+  child.signal("SIGKILL");
   await volume.close();
   await rm(directory, { recursive: true, force: true });
 }
@@ -54,12 +53,12 @@ function open(): Promise<Volume> {
 
 /** The child's next message. @throws Error unless it is "ok". */
 async function answer(): Promise<void> {
-  const [message] = await once(child, "message", { signal: AbortSignal.timeout(PATIENCE_MS) });
+  const message = await child.next({ patienceMs: PATIENCE_MS });
   if (message !== "ok") throw new Error(`the Level process says: ${String(message)}`);
 }
 
 async function write(key: string, value: string): Promise<void> {
-  child.send({ key, value });
+  child.tell({ key, value });
   await answer();
 }
 
@@ -76,10 +75,10 @@ async function pauseOnce(pause: number): Promise<void> {
   }
   const main = await volume.dataset();
   const before = await volume.status();
-  child.kill("SIGSTOP");
+  child.signal("SIGSTOP");
   const found = await main.get(key, AbortSignal.timeout(PATIENCE_MS));
   const after = await volume.status();
-  child.kill("SIGCONT");
+  child.signal("SIGCONT");
   if (Buffer.from(found ?? []).toString() !== value)
     throw new Error(`pause ${pause}: ${key} is not ${value}`);
   if (after.members.length < before.members.length) counts.evictions += 1;

@@ -2,17 +2,16 @@
  * `npm run soak -- s3-servers`: real S3 servers on loopback are the origins of caches. It exits with 0 if the caches list the names of the files,
  * and if scattered ranges and whole objects have their checksums. A run that fails keeps its files.
  */
-import { type ChildProcess, spawn } from "node:child_process";
 import { createHash, randomBytes } from "node:crypto";
 import { once } from "node:events";
-import { openSync, rmSync } from "node:fs";
+import { rmSync } from "node:fs";
 import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
-import { type AddressInfo, createServer } from "node:net";
 import { devNull, tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { gzipSync } from "node:zlib";
+import { type Child, freePort, start } from "@holdfast/processes";
 import { httpOrigin, makeVolume, type ObjectStore, openVolume, type Origin, s3Origin } from "holdfast";
 
 const MIB = 1 << 20;
@@ -49,8 +48,8 @@ for (let count = numberOf("files", 0, 100_000); count > 0; count -= 1)
   files.set(`many/${count}`, randomBytes(10));
 
 const directory = await mkdtemp(join(tmpdir(), "holdfast-s3-servers-"));
-const children: ChildProcess[] = [];
-process.on("exit", () => children.forEach((child) => child.kill("SIGKILL")));
+const children: Child[] = [];
+process.on("exit", () => children.forEach((child) => child.signal("SIGKILL")));
 for (const signal of ["SIGINT", "SIGTERM"]) process.on(signal, () => process.exit(1));
 process.exitCode = 1;
 try {
@@ -87,7 +86,7 @@ async function trial(name: string): Promise<void> {
   } finally {
     await volume.close();
     for (const origin of Object.values(origins)) await origin.close?.();
-    for (const child of children.splice(0)) if (child.kill("SIGKILL")) await once(child, "exit");
+    for (const child of children.splice(0)) await child.stop("SIGKILL");
   }
 }
 
@@ -171,13 +170,13 @@ async function seaweedfs(folder: string): Promise<string> {
 }
 
 async function launch(folder: string, program: string, words: readonly string[]): Promise<void> {
-  const log = openSync(join(folder, "server.log"), "a");
-  const child = spawn(program, words, {
+  const log = { path: join(folder, "server.log") };
+  const child = start([program, ...words], {
     cwd: folder,
     env: { PATH: process.env["PATH"], HOME: folder, TMPDIR: folder },
     stdio: ["ignore", log, log],
   });
-  await once(child, "spawn");
+  await once(child.process, "spawn");
   children.push(child);
 }
 
@@ -201,14 +200,6 @@ async function forEachFile(work: (name: string, bytes: Buffer) => Promise<void>)
       for (const [name, bytes] of entries) await work(name, bytes);
     }),
   );
-}
-
-async function freePort(): Promise<number> {
-  const server = createServer().listen(0, "127.0.0.1");
-  await once(server, "listening");
-  const { port } = server.address() as AddressInfo;
-  await once(server.close(), "close");
-  return port;
 }
 
 function sha256(bytes: Uint8Array): string {

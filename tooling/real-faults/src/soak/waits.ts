@@ -3,13 +3,12 @@
  *
  *     npm run soak -- waits --runs 5
  */
-import { fork } from "node:child_process";
 import { once } from "node:events";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
+import { startModule } from "@holdfast/processes";
 import { makeVolume, openVolume, type Volume } from "holdfast";
 
 /** What the survivor asks for. Keys with different first bytes have different locks. */
@@ -54,20 +53,19 @@ async function measure({ role, signal }: Fault): Promise<readonly number[]> {
   await makeVolume(path, { sizeBytes: 64n << 20n });
   // The first one to open a volume serves it.
   let volume = role === "member" ? await openVolume(path) : undefined;
-  const victim = fork(fileURLToPath(import.meta.url), ["--victim", path]);
+  const victim = startModule(new URL(import.meta.url), ["--victim", path]);
   try {
-    await once(victim, "message");
+    await victim.next();
     const survivor = (volume ??= await openVolume(path));
-    victim.send("write");
-    await once(victim, "message");
+    await victim.ask("write");
     if (survivor.report().isServing !== (role === "member"))
       throw new Error("the server changed before the fault");
-    victim.kill(signal);
+    victim.signal(signal);
     const startMs = performance.now();
     const waitedMs = (): number => Math.round(performance.now() - startMs);
     return await Promise.all(Object.values(CALLS).map((call) => call(survivor).then(waitedMs)));
   } finally {
-    victim.kill("SIGKILL");
+    victim.signal("SIGKILL");
     await volume?.close();
     await rm(folder, { recursive: true });
   }

@@ -1,7 +1,6 @@
 /* The writing processes, as their parent sees them. */
 import { equal } from "node:assert/strict";
-import { type ChildProcess, fork } from "node:child_process";
-import { once } from "node:events";
+import { type Child, startModule } from "@holdfast/processes";
 import { WRITERS } from "./script.ts";
 import type { WriterReport } from "./writer-process.ts";
 
@@ -9,27 +8,19 @@ import type { WriterReport } from "./writer-process.ts";
 export class Writers {
   /** Gathered from all reports; the caller empties it. */
   readonly latenciesMs: number[] = [];
-  readonly #children: readonly ChildProcess[];
-  readonly #exits: readonly Promise<unknown[]>[];
-  readonly #ended: AbortController = new AbortController();
+  readonly #children: readonly Child<"report", WriterReport>[];
 
   constructor(url: string, { rate, slower }: { readonly rate: number; readonly slower: number }) {
     this.#children = WRITERS.map((writer) =>
-      fork(new URL("writer-process.js", import.meta.url), [url, writer, String(rate), String(slower)]),
+      startModule(new URL("writer-process.js", import.meta.url), [url, writer, String(rate), String(slower)]),
     );
-    this.#exits = this.#children.map((child) => once(child, "exit"));
-    for (const child of this.#children)
-      child.once("exit", () => this.#ended.abort(new Error("a writer has ended")));
   }
 
   /** In the order of {@link WRITERS}. */
   async reports(): Promise<readonly WriterReport[]> {
-    const { signal } = this.#ended;
-    signal.throwIfAborted();
     return await Promise.all(
       this.#children.map(async (child) => {
-        child.send("report");
-        const report: WriterReport = (await once(child, "message", { signal }))[0];
+        const report = await child.ask("report");
         this.latenciesMs.push(...report.latenciesMs);
         return report;
       }),
@@ -38,11 +29,11 @@ export class Writers {
 
   /** Lets them leave in order. */
   async stop(): Promise<void> {
-    for (const child of this.#children) child.disconnect();
-    for (const [code] of await Promise.all(this.#exits)) equal(code, 0, "a writer has failed");
+    const endings = await Promise.all(this.#children.map((child) => child.stop("disconnect")));
+    for (const ending of endings) equal(ending, 0, "a writer has failed");
   }
 
   kill(): void {
-    for (const child of this.#children) child.kill("SIGKILL");
+    for (const child of this.#children) child.signal("SIGKILL");
   }
 }

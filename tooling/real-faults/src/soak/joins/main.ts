@@ -4,13 +4,12 @@
  * Most joins are openings of two processes that stay, since a new process costs more than its join. A second long-lived member keeps the
  * server in its thread.
  */
-import { type ChildProcess, fork } from "node:child_process";
-import { once } from "node:events";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { parseArgs } from "node:util";
+import { type Child, startModule } from "@holdfast/processes";
 import { installPackage } from "../../install-package.ts";
 import type { Memory } from "./memory.ts";
 import type { Order } from "./program.ts";
@@ -26,6 +25,8 @@ const WARM_REPORT = 2;
 const LIVE_RISE_MAX = 8 * MIB;
 const RESIDENT_RISE_MAX = 80 * MIB;
 
+type Program = Child<Order, { readonly answer?: unknown }>;
+
 const { values } = parseArgs({
   options: { count: { type: "string", default: "2000" }, "script-every": { type: "string", default: "10" } },
 });
@@ -34,14 +35,14 @@ if (!Number.isInteger(count / REPORTS) || count < 1 || !Number.isInteger(scriptE
   throw new Error(`--count takes a multiple of ${REPORTS}, and --script-every a number of joins`);
 
 const directory = await mkdtemp(join(tmpdir(), "holdfast-joins-"));
-const children = new Set<ChildProcess>();
-const lines = new WeakMap<ChildProcess, Promise<unknown>>();
+const children = new Set<Program>();
+const lines = new WeakMap<Program, Promise<unknown>>();
 let [joinCount, writeCount] = [0, 0];
 try {
   await installPackage(directory);
   await run();
 } finally {
-  await Promise.all([...children].map((child) => end(child, "killed")));
+  await Promise.all([...children].map((child) => child.stop("SIGKILL")));
   await rm(directory, { recursive: true, force: true });
 }
 
@@ -66,14 +67,14 @@ async function run(): Promise<void> {
 }
 
 /** Every second script exits without closing, and the others are killed. */
-async function joinUntil(lastJoin: number, visitor: ChildProcess, server: ChildProcess): Promise<void> {
+async function joinUntil(lastJoin: number, visitor: Program, server: Program): Promise<void> {
   while (joinCount < lastJoin) {
     joinCount += 1;
     const scriptNumber = joinCount / scriptEvery;
     if (Number.isInteger(scriptNumber)) {
       const script = await start();
       await write(script, "open");
-      await end(script, scriptNumber % 2 === 0 ? "killed" : "exits");
+      await script.stop(scriptNumber % 2 === 0 ? "SIGKILL" : "disconnect");
       await write(server, "open");
     } else await write(visitor, "visit");
   }
@@ -88,48 +89,25 @@ function judge([warm, last]: readonly Memory[]): void {
   process.stdout.write(`memory is level: it has changed by ${rise}\n`);
 }
 
-async function start(): Promise<ChildProcess> {
+async function start(): Promise<Program> {
   const module = pathToFileURL(join(directory, "dist/commonjs/index.mjs")).href;
-  const child = fork(PROGRAM, [module, join(directory, "data")], {
-    stdio: ["ignore", "inherit", "inherit", "ipc"],
-  });
+  const child: Program = startModule(PROGRAM, [module, join(directory, "data")]);
   children.add(child);
-  child.once("exit", () => children.delete(child));
-  await answerOf(child);
+  void child.ended.then(() => children.delete(child));
+  await child.next();
   return child;
 }
 
-async function end(child: ChildProcess, how: "killed" | "exits"): Promise<void> {
-  const exited = once(child, "exit");
-  if (how === "killed") child.kill("SIGKILL");
-  else child.disconnect();
-  await exited;
-}
-
-async function write(child: ChildProcess, type: "open" | "visit"): Promise<void> {
+async function write(child: Program, type: "open" | "visit"): Promise<void> {
   writeCount += 1;
   await ask(child, { type, key: `job/${writeCount % 100}` });
 }
 
 /** A process gets one order at a time. */
-function ask(child: ChildProcess, order: Order): Promise<unknown> {
-  const asked = (lines.get(child) ?? Promise.resolve()).then(() => {
-    child.send(order);
-    return answerOf(child);
-  });
+function ask(child: Program, order: Order): Promise<unknown> {
+  const asked = (lines.get(child) ?? Promise.resolve()).then(async () => (await child.ask(order)).answer);
   lines.set(child, asked);
   return asked;
-}
-
-function answerOf(child: ChildProcess): Promise<unknown> {
-  return new Promise((resolve, reject) => {
-    const ended = (): void => reject(new Error(`the process ${child.pid} has ended`));
-    child.once("exit", ended);
-    child.once("message", ({ answer }: { readonly answer?: unknown }) => {
-      child.off("exit", ended);
-      resolve(answer);
-    });
-  });
 }
 
 function mibOf(bytes: number): string {

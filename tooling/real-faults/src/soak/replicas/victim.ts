@@ -1,9 +1,7 @@
 /* A `holdfast` command that is killed and started again. Its output goes to a file. */
-import { type ChildProcess, spawn } from "node:child_process";
-import { once } from "node:events";
-import { closeSync, openSync } from "node:fs";
 import { join } from "node:path";
 import { COMMAND } from "@holdfast/demo/member-process";
+import { type Child, start } from "@holdfast/processes";
 
 /** Where victims run, and who is told if one ends by itself. */
 export interface VictimPlace {
@@ -17,7 +15,7 @@ export class Victim {
   killCount = 0;
   readonly #words: readonly string[];
   readonly #place: VictimPlace;
-  #child: ChildProcess;
+  #child: Child;
 
   constructor(name: string, words: readonly string[], place: VictimPlace) {
     this.name = name;
@@ -33,21 +31,20 @@ export class Victim {
   }
 
   async kill(): Promise<void> {
-    if (this.#child.kill("SIGKILL")) await once(this.#child, "exit");
+    await this.#child.stop("SIGKILL");
   }
 
-  #start(): ChildProcess {
+  #start(): Child {
     const { directory, fail } = this.#place;
-    const log = openSync(join(directory, `${this.name}.log`), "a");
+    const log = { path: join(directory, `${this.name}.log`) };
     const env = { ...process.env, XDG_STATE_HOME: directory };
-    const child = spawn(process.execPath, [COMMAND, ...this.#words], {
+    const child = start([process.execPath, COMMAND, ...this.#words], {
       cwd: directory,
       env,
       stdio: ["ignore", log, log],
     });
-    closeSync(log);
-    child.once("exit", (code, signal) => {
-      if (!child.killed) fail(new Error(`the ${this.name} ended with ${signal ?? code}`));
+    void child.ended.then((ending) => {
+      if (!child.process.killed) fail(new Error(`the ${this.name} ended with ${ending}`));
     });
     return child;
   }

@@ -1,8 +1,8 @@
 /* The processes of one store in one phase. */
-import { type ChildProcess, fork } from "node:child_process";
 import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
+import { type Child, startModule } from "@holdfast/processes";
 import { PATIENCE_MS, until } from "../../until.ts";
 import { type Counters, type Note, type Order, type Setting, sharedNowMs } from "./orders.ts";
 import type { Quota } from "./shortage.ts";
@@ -20,9 +20,9 @@ export const REQUEST_GAP_MS: number = REQUEST_EVERY_MS / WORKERS_COUNT;
 export class Side {
   readonly tally: Tally = new Tally();
   readonly #setting: Omit<Setting, "role">;
-  readonly #workers: ChildProcess[] = [];
+  readonly #workers: Child<Order>[] = [];
   /** The living processes. Each promise tells whether its process has ended well. */
-  readonly #ends = new Map<ChildProcess, Promise<boolean>>();
+  readonly #ends = new Map<Child<Order>, Promise<boolean>>();
   #quota: Quota | undefined;
 
   constructor(setting: Omit<Setting, "role">) {
@@ -43,7 +43,7 @@ export class Side {
   /** Puts the present and all later processes under a quota. */
   limit(quota: Quota | undefined): void {
     this.#quota = quota;
-    for (const { pid } of this.#ends.keys()) if (pid !== undefined) quota?.add(pid);
+    for (const { process } of this.#ends.keys()) if (process.pid !== undefined) quota?.add(process.pid);
   }
 
   /** Requests come from `firstMs` on, and scripts from `startMs` on, until `endMs`. A script is left out while the previous one runs. */
@@ -62,15 +62,15 @@ export class Side {
         everyMs: REQUEST_EVERY_MS,
       };
       this.tally.planRequests(count);
-      worker.send({ type: "serve", ...schedule } satisfies Order);
+      worker.tell({ type: "serve", ...schedule });
     }
-    let script: ChildProcess | undefined;
+    let script: Child<Order> | undefined;
     for (let atMs = startMs + SCRIPT_EVERY_MS / 2; atMs < endMs; atMs += SCRIPT_EVERY_MS) {
       await sleepUntil(atMs);
       if (script !== undefined && this.#ends.has(script)) continue;
       const end = this.tally.beginScript();
       script = this.#start("script");
-      if (script.pid !== undefined) this.#quota?.add(script.pid);
+      if (script.process.pid !== undefined) this.#quota?.add(script.process.pid);
       void this.#ends.get(script)?.then((isWell) => end(isWell ? sharedNowMs() - atMs : undefined));
     }
     await sleepUntil(endMs);
@@ -78,7 +78,7 @@ export class Side {
 
   /** Closes the workers, and reads the counters in a new process. */
   async audit(): Promise<Counters | undefined> {
-    for (const worker of this.#workers) if (worker.connected) worker.send({ type: "close" } satisfies Order);
+    for (const worker of this.#workers) worker.tell({ type: "close" });
     await this.#awaitEnds();
     this.#start("auditor");
     await this.#awaitEnds();
@@ -86,7 +86,7 @@ export class Side {
   }
 
   async kill(): Promise<void> {
-    for (const child of this.#ends.keys()) child.kill("SIGKILL");
+    for (const child of this.#ends.keys()) child.signal("SIGKILL");
     await Promise.all(this.#ends.values());
   }
 
@@ -95,12 +95,12 @@ export class Side {
     await this.kill();
   }
 
-  #start(role: Setting["role"]): ChildProcess {
-    const child = fork(PROGRAM, [JSON.stringify({ ...this.#setting, role })], { execArgv: [] });
-    child.on("message", (note: Note) => this.tally.hear(note, role));
-    const ended = once(child, "close").then(() => {
+  #start(role: Setting["role"]): Child<Order> {
+    const child = startModule<Order>(PROGRAM, [JSON.stringify({ ...this.#setting, role })]);
+    child.process.on("message", (note: Note) => this.tally.hear(note, role));
+    const ended = once(child.process, "close").then(() => {
       this.#ends.delete(child);
-      return child.exitCode === 0;
+      return child.ending === 0;
     });
     this.#ends.set(child, ended);
     return child;

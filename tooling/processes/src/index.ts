@@ -1,0 +1,3 @@
+export { type AskOptions, type Child, type Ending, start, startModule, type StartOptions } from "./child.ts";
+export { freePort } from "./free-port.ts";
+export { Transcript } from "./transcript.ts";
