@@ -1,4 +1,5 @@
 // Checks layers, lint, format and dead code side by side. `npm test` runs it after the build, whose output lint needs.
+// Arguments choose checks by name.
 //
 // Every check runs to its end, and its output is printed in one piece.
 import { exec } from "node:child_process";
@@ -7,16 +8,20 @@ import { exec } from "node:child_process";
 const KNIP =
   "node --no-opt --min-semi-space-size=64 --max-semi-space-size=64 --single-threaded-gc node_modules/knip/bin/knip.js --cache";
 
-const GATES = [
-  "turbo boundaries",
-  "node tooling/tidy/dist/lint-changed.js",
-  "oxfmt --check",
-  KNIP,
-  `${KNIP} --cache-location node_modules/.cache/knip-production --production --exclude dependencies -W "./packages/*" -W apps/node`,
-];
+const GATES = {
+  layers: "turbo boundaries",
+  lint: "turbo run lint --continue --concurrency=100%",
+  format: "oxfmt --check",
+  "dead-code": KNIP,
+  "dead-product-code": `${KNIP} --cache-location node_modules/.cache/knip-production --production --exclude dependencies -W "./packages/*" -W apps/node`,
+};
 
-for (const gate of GATES) {
-  exec(gate, { maxBuffer: Infinity }, (error, stdout, stderr) => {
+// The linter's type checker is written in Go, and by default spends much of its time collecting garbage.
+const env = { GOGC: "400", ...process.env, TURBO_TELEMETRY_DISABLED: "1" };
+
+const names = process.argv.length > 2 ? process.argv.slice(2) : Object.keys(GATES);
+for (const gate of names.map((name) => GATES[name])) {
+  exec(gate, { env, maxBuffer: Infinity }, (error, stdout, stderr) => {
     process.stdout.write(stdout);
     process.stderr.write(stderr);
     if (error === null) return;

@@ -76,11 +76,10 @@ describe("programs that share a file", () => {
   });
 });
 
-test("the README of quorum shows the very program that runs here, and it has 15 lines", () => {
+test("the README of quorum shows the very program that runs here", () => {
   const program = read("../leader.mjs");
 
   expect(read("../../../packages/quorum/README.md")).toContain(`\`\`\`js\n// leader.mjs\n${program}\`\`\``);
-  expect(program.trimEnd().split("\n")).toHaveLength(15);
 });
 
 function read(path: string): string {

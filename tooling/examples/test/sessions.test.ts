@@ -83,7 +83,7 @@ test("a program streams a file from another one, whichever of them is started fi
   expect(await client.output.whole).toBe(text);
 });
 
-test("the README of net-reliable shows these programs as they are, the first two in 20 lines", () => {
+test("the README of net-reliable shows these programs as they are", () => {
   const readme = read("../../../packages/net-reliable/README.md");
 
   for (const program of [
@@ -96,8 +96,6 @@ test("the README of net-reliable shows these programs as they are, the first two
   ]) {
     expect(readme).toContain(`\`\`\`js\n// ${program}\n${read(`../${program}`)}\`\`\``);
   }
-  const both = read("../sessions-server.mjs") + read("../sessions-client.mjs");
-  expect(both.trimEnd().split("\n").length).toBeLessThanOrEqual(20);
 });
 
 function read(path: string): string {

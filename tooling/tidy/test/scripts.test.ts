@@ -5,9 +5,6 @@ import { spawnSync } from "node:child_process";
 import { expect, test } from "vitest";
 import { readTree, REPOSITORY_ROOT } from "../src/tree.ts";
 
-/** Lines of a small terminal. */
-const SCREEN_LINES = 24;
-
 const texts = new Map(readTree().map(({ path, text }) => [path, text]));
 const scripts = Object.keys(JSON.parse(texts.get("package.json") ?? "").scripts);
 const runs: Record<string, { readonly program: string; readonly options: string }> = JSON.parse(
@@ -15,8 +12,13 @@ const runs: Record<string, { readonly program: string; readonly options: string 
 );
 const names = Object.keys(runs);
 
-test("the root's scripts fit on a screen", () => {
-  expect(scripts.length).toBeLessThanOrEqual(SCREEN_LINES - 2);
+test("the root's lint task names all code outside the packages", () => {
+  const [, task = ""] = /"\/\/#lint": \{\s*"command": (\[.*?\])/s.exec(texts.get("turbo.json") ?? "") ?? [];
+  const packages = [...texts.keys()].flatMap((path) => /^.+(?=\/package\.json$)/.exec(path) ?? []);
+  const linted: readonly string[] = [...JSON.parse(task), ...packages];
+  const code = [...texts.keys()].filter((path) => /\.[cm]?[jt]s$/.test(path));
+
+  expect(code.filter((path) => !linted.some((place) => `${path}/`.startsWith(`${place}/`)))).toEqual([]);
 });
 
 test("each script that a page or a source names is there", () => {

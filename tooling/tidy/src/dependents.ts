@@ -1,0 +1,28 @@
+import type { SourceFile } from "./tree.ts";
+
+/** A package and the path within it. */
+const IN_PACKAGE = /^((?:apps|packages|tooling)\/[^/]+)\/(.+)$/;
+
+/** No other package sees these. Tests of other packages import `test/world`. */
+const PRIVATE = /^test\/(?!world\/)|\.md$/;
+
+/** The folders of the packages whose `package.json` names a package that these paths change. */
+export function directDependents(
+  files: readonly SourceFile[],
+  changedPaths: readonly string[],
+): readonly string[] {
+  const changedFolders = changedPaths.flatMap((path) => {
+    const [, folder, rest = ""] = IN_PACKAGE.exec(path) ?? [];
+    return PRIVATE.test(rest) ? [] : folder;
+  });
+  const packages = files.flatMap(({ path, text }) => {
+    const [, folder = "", rest] = IN_PACKAGE.exec(path) ?? [];
+    if (rest !== "package.json") return [];
+    const { name, dependencies, devDependencies, peerDependencies } = JSON.parse(text);
+    return { folder, name, needs: { ...dependencies, ...devDependencies, ...peerDependencies } };
+  });
+  const changed = packages.filter(({ folder }) => changedFolders.includes(folder));
+  return packages
+    .filter(({ needs }) => changed.some(({ name }) => name in needs))
+    .map(({ folder }) => folder);
+}
