@@ -1765,6 +1765,9 @@ importers:
       '@holdfast/on-demand':
         specifier: workspace:^
         version: link:../../packages/on-demand
+      '@holdfast/processes':
+        specifier: workspace:*
+        version: link:../processes
       '@holdfast/quorum':
         specifier: workspace:^
         version: link:../../packages/quorum
@@ -2010,6 +2013,9 @@ importers:
       '@holdfast/object-store':
         specifier: workspace:^
         version: link:../../packages/object-store
+      '@holdfast/processes':
+        specifier: workspace:*
+        version: link:../processes
       '@holdfast/quorum':
         specifier: workspace:^
         version: link:../../packages/quorum

@@ -41,7 +41,8 @@ async function tellStory(
   records: readonly string[],
   tell: Tell,
 ): Promise<number> {
-  for (const { name, child, rid } of members) tell(`start     ${name} is process ${child.process.pid}, identity ${rid}`);
+  for (const { name, child, rid } of members)
+    tell(`start     ${name} is process ${child.process.pid}, identity ${rid}`);
   const server = await findServer(url, members);
   const [writer, reader] = members.filter((member) => member !== server);
   if (writer === undefined || reader === undefined) throw new Error("a member is missing");

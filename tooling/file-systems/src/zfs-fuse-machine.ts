@@ -31,7 +31,7 @@ export async function startZfsFuse(): Promise<ZfsMachine> {
   const script =
     "mount -t tmpfs none /run && mkdir -p /run/lock && exec zfs-fuse --no-daemon --no-kstat-mount -m 32";
   const words = ["--pdeathsig", "KILL", "unshare", "-m", "--propagation", "private", "sh", "-c", script];
-  const daemon = start(["setpriv", ...words], { stdio: ["ignore", "ignore", "ignore"] });
+  const daemon = start(["setpriv", ...words], { stdio: "ignore" });
   const machine = machineOf(daemon);
   let failure: unknown;
   for (const deadline = Date.now() + START_MS; Date.now() < deadline && daemon.isRunning; await wait(20)) {

@@ -1,5 +1,5 @@
-import { type ChildProcess, fork } from "node:child_process";
 import { fileURLToPath } from "node:url";
+import { type Child, startModule } from "@holdfast/processes";
 import type { Finding, Verdicts } from "./fuzz-run.ts";
 
 /** An input that takes longer than this hangs: the slowest parser needs milliseconds, a busy machine some more. */
@@ -107,7 +107,7 @@ async function runWorker(options: FuzzRunOptions, job: number, tally: FuzzTally)
   const { seed, firstInput, inputCount, jobCount, targetName, hangMs = HANG_MS } = options;
   const { growthBytesMax = GROWTH_BYTES_MAX } = options;
   const workerPath = options.workerPath ?? fileURLToPath(new URL("fuzz-worker.js", import.meta.url));
-  const worker = fork(workerPath, { serialization: "advanced", execArgv: ["--expose-gc"] });
+  const worker = startModule(workerPath, [], { serialization: "advanced", flags: ["--expose-gc"] });
   const count = firstInput + inputCount;
   const order: WorkerOrder = { seed, first: firstInput + job, step: jobCount, count, targetName };
   let [next, isDone] = [order.first, false];
@@ -115,7 +115,7 @@ async function runWorker(options: FuzzRunOptions, job: number, tally: FuzzTally)
   const readings: number[] = [];
   const watchdog = new Watchdog(worker, (what) => tally.found(what));
   watchdog.allow(START_OR_END_MS, `worker ${job} does not start`);
-  worker.on("message", (message) => {
+  worker.process.on("message", (message) => {
     // The other end of this channel is fuzz-worker.ts, which sends nothing else.
     const progress = message as Progress;
     next = progress.next;
@@ -130,12 +130,12 @@ async function runWorker(options: FuzzRunOptions, job: number, tally: FuzzTally)
     if (growthBytes <= growthBytesMax) return;
     tally.found(`worker ${job} holds ${growthBytes} bytes more than at its start, before input ${next}`);
     isDone = true;
-    worker.kill("SIGKILL");
+    worker.signal("SIGKILL");
   });
-  worker.send(order);
+  worker.tell(order);
   await new Promise<void>((resolve) => {
     // Its last report can arrive after `exit`.
-    worker.once("close", (code, signal) => {
+    worker.process.once("close", (code, signal) => {
       if (!isDone && !watchdog.hasBarked)
         tally.found(`worker ${job} died (${signal ?? code}) at input ${next} or one of the next`);
       resolve();
@@ -146,12 +146,12 @@ async function runWorker(options: FuzzRunOptions, job: number, tally: FuzzTally)
 
 /** Kills a worker that says nothing for too long. */
 class Watchdog {
-  readonly #worker: ChildProcess;
+  readonly #worker: Child;
   readonly #onSilence: (finding: string) => void;
   #timer: NodeJS.Timeout | undefined;
   hasBarked = false;
 
-  constructor(worker: ChildProcess, onSilence: (finding: string) => void) {
+  constructor(worker: Child, onSilence: (finding: string) => void) {
     this.#worker = worker;
     this.#onSilence = onSilence;
   }
@@ -162,7 +162,7 @@ class Watchdog {
     this.#timer = setTimeout(() => {
       this.hasBarked = true;
       this.#onSilence(finding);
-      this.#worker.kill("SIGKILL");
+      this.#worker.signal("SIGKILL");
     }, silenceMs);
   }
 

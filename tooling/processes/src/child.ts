@@ -23,7 +23,7 @@ export interface StartOptions extends Omit<SpawnOptions, "stdio"> {
   /** Names the child in errors; by default the name of its program. */
   readonly name?: string;
   /** By default it has no input and shares the parent's output. A `path` is a file to append to. */
-  readonly stdio?: readonly (IOType | "ipc" | number | { readonly path: string })[];
+  readonly stdio?: IOType | readonly (IOType | "ipc" | number | { readonly path: string })[];
 }
 
 /** How to wait for an answer. */
@@ -74,9 +74,10 @@ export class Child<Question extends Serializable = Serializable, Answer = unknow
 
   constructor([program = "", ...words]: readonly string[], options: StartOptions) {
     const { name = basename(program), stdio = ["ignore", "inherit", "inherit"], ...others } = options;
-    const opened = stdio.map((entry) => (typeof entry === "object" ? openSync(entry.path, "a") : entry));
+    const entries = typeof stdio === "string" ? [stdio, stdio, stdio] : stdio;
+    const opened = entries.map((entry) => (typeof entry === "object" ? openSync(entry.path, "a") : entry));
     this.process = spawn(program, words, { ...others, stdio: opened });
-    for (const [index, entry] of stdio.entries())
+    for (const [index, entry] of entries.entries())
       if (typeof entry === "object") closeSync(Number(opened[index]));
     this.#name = name;
     this.#isGroup = options.detached === true;

@@ -13,8 +13,10 @@ test("a question that recognises its answer leaves other messages to later quest
   const child = run(ECHO);
 
   const late = child.next({ isAnswer: (message) => message === "b" });
+  const early = child.ask("a");
+  child.tell("b");
 
-  expect(await Promise.all([late, child.ask("a"), child.tell("b")])).toEqual(["b", "a", undefined]);
+  expect(await Promise.all([late, early])).toEqual(["b", "a"]);
 });
 
 test("a question fails when the child ends, and so does each later one", async () => {

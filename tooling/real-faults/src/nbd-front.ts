@@ -55,7 +55,7 @@ export class NbdFront {
     // Each has a socket of its own, since it removes that when it ends, which may be late.
     const socket = join(this.#directory, `server-${this.#servers.length}.sock`);
     const words = ["--socket", socket, "--format", "raw", "--persistent", "--shared=16", "--cache=none"];
-    this.#servers.push(start(["qemu-nbd", ...words, diskUrl], { stdio: ["ignore", "ignore", "ignore"] }));
+    this.#servers.push(start(["qemu-nbd", ...words, diskUrl], { stdio: "ignore" }));
     await until("qemu-nbd serves", () =>
       access(socket).then(
         () => true,

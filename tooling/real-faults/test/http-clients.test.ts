@@ -2,16 +2,15 @@
  * The recipes of docs/copies/serving.md, with the real clients and origins on loopback. Each client runs twice: the second time its
  * origin is gone, which shows that nothing went past the cache.
  */
-import { type ChildProcess, execFile, spawn, spawnSync } from "node:child_process";
+import { execFile, spawnSync } from "node:child_process";
 import { createHash, randomBytes } from "node:crypto";
-import { once } from "node:events";
 import { mkdir, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { createRequire } from "node:module";
 import { tmpdir, userInfo } from "node:os";
 import { dirname, join } from "node:path";
-import { createInterface } from "node:readline";
 import { promisify } from "node:util";
 import { gzipSync } from "node:zlib";
+import { type Child, start, Transcript } from "@holdfast/processes";
 import { startTestOrigin, type TestOrigin } from "@holdfast/test-origin";
 import { afterEach, beforeEach, expect, test, type TestContext } from "vitest";
 
@@ -22,7 +21,7 @@ const GENERATED = { "content-length": undefined, etag: undefined, "accept-ranges
 
 let folder: string;
 let origin: TestOrigin;
-const children: ChildProcess[] = [];
+const children: Child[] = [];
 
 beforeEach(async () => {
   folder = await mkdtemp(join(tmpdir(), "hf-clients-"));
@@ -31,7 +30,7 @@ beforeEach(async () => {
 });
 
 afterEach(async () => {
-  await Promise.all([...children.splice(0).map(stop), origin.close()]);
+  await Promise.all([...children.splice(0).map((child) => child.stop("SIGKILL")), origin.close()]);
   await rm(folder, { recursive: true });
 });
 
@@ -152,10 +151,10 @@ test("skopeo pulls OCI and Docker images through a registry mirror", async (cont
     "registry.yml": JSON.stringify({ version: "0.1", storage, http: { addr: "127.0.0.1:0" } }),
     content: randomBytes(3 << 20),
   });
-  const registry = await start(
+  const registry = await startServer(
     ["docker-registry", "serve", "registry.yml"],
     "stderr",
-    /listening on ([\d.:]+)/,
+    /listening on ([\d.:]+)[^\d.:]/,
   );
   await run("tar czf layer.tgz content");
   const formats = ["oci", "v2s2"];
@@ -183,7 +182,7 @@ test("skopeo pulls OCI and Docker images through a registry mirror", async (cont
       expect(headers.get("docker-content-digest")).toBe(`sha256:${sha256(manifest)}`);
       expect(headers.get("content-type")).toContain(format === "oci" ? "oci.image.manifest" : "manifest.v2");
     }
-    await stop(registry.child);
+    await registry.child.stop("SIGKILL");
   }
 });
 
@@ -243,34 +242,25 @@ async function serve(caches: Readonly<Record<string, string>>, ...flags: readonl
   for (const [name, address] of Object.entries(caches))
     await run(`holdfast cache create volume.hf ${name} --origin ${address}`);
   return (
-    await start(
+    await startServer(
       [process.execPath, MAIN, "serve", "volume.hf", "--http", "0", ...flags],
       "stdout",
-      /^serving (\S+)/,
+      /^serving (\S+)\s/m,
     )
   ).address;
 }
 
-function start(
-  [program = "", ...args]: readonly string[],
+async function startServer(
+  words: readonly string[],
   output: "stdout" | "stderr",
   pattern: RegExp,
-): Promise<{ readonly child: ChildProcess; readonly address: string }> {
-  const child = spawn(program, args, surroundings());
+): Promise<{ readonly child: Child; readonly address: string }> {
+  const child = start(words, { ...surroundings(), stdio: "pipe" });
   children.push(child);
-  child.stdout.resume();
-  child.stderr.resume();
-  return new Promise((resolve, reject) => {
-    child.once("exit", (code) => reject(new Error(`${program} ended with ${code}`)));
-    createInterface(child[output]).on("line", (line) => {
-      const address = pattern.exec(line)?.[1];
-      if (address !== undefined) resolve({ child, address });
-    });
-  });
-}
-
-async function stop(child: ChildProcess): Promise<void> {
-  if (child.kill("SIGKILL")) await once(child, "exit");
+  child.process.stdout?.resume();
+  child.process.stderr?.resume();
+  const [, address = ""] = await new Transcript(child.process[output]).until(pattern);
+  return { child, address };
 }
 
 async function write(files: Readonly<Record<string, string | Uint8Array>>): Promise<void> {

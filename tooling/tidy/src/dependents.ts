@@ -4,24 +4,23 @@ import type { SourceFile } from "./tree.ts";
 const IN_PACKAGE = /^((?:apps|packages|tooling)\/[^/]+)\/(.+)$/;
 
 /** No other package sees these. Tests of other packages import `test/world`. */
-const PRIVATE = /^test\/(?!world\/)|\.md$/;
+const PRIVATE = /^[^/]+\/[^/]+\/test\/(?!world\/)|\.md$/;
 
 /** The folders of the packages whose `package.json` names a package that these paths change. */
 export function directDependents(
   files: readonly SourceFile[],
   changedPaths: readonly string[],
 ): readonly string[] {
-  const changedFolders = changedPaths.flatMap((path) => {
-    const [, folder, rest = ""] = IN_PACKAGE.exec(path) ?? [];
-    return PRIVATE.test(rest) ? [] : folder;
-  });
+  const changedFolders = new Set(
+    changedPaths.filter((path) => !PRIVATE.test(path)).map((path) => IN_PACKAGE.exec(path)?.[1]),
+  );
   const packages = files.flatMap(({ path, text }) => {
     const [, folder = "", rest] = IN_PACKAGE.exec(path) ?? [];
     if (rest !== "package.json") return [];
     const { name, dependencies, devDependencies, peerDependencies } = JSON.parse(text);
     return { folder, name, needs: { ...dependencies, ...devDependencies, ...peerDependencies } };
   });
-  const changed = packages.filter(({ folder }) => changedFolders.includes(folder));
+  const changed = packages.filter(({ folder }) => changedFolders.has(folder));
   return packages
     .filter(({ needs }) => changed.some(({ name }) => name in needs))
     .map(({ folder }) => folder);

@@ -14,7 +14,7 @@ export async function withServe<T>(
   work: (url: string) => Promise<T>,
 ): Promise<T> {
   const words = ["serve", volumeUrl, "--root", STORE, "--http", "127.0.0.1:0", "--json"];
-  const server = start([process.execPath, command, ...words], { stdio: ["pipe", "pipe", "pipe"] });
+  const server = start([process.execPath, command, ...words], { stdio: "pipe" });
   const log = new Transcript(server.process.stderr);
   try {
     const line = await new Transcript(server.process.stdout).firstLine().catch(async () => {

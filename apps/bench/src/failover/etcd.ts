@@ -154,7 +154,7 @@ async function post(node: Node, path: string, body: object, signal?: AbortSignal
 }
 
 function startNode(words: readonly string[]): Child {
-  return start(["etcd", ...words], { stdio: ["ignore", "ignore", "ignore"] });
+  return start(["etcd", ...words], { stdio: "ignore" });
 }
 
 /** An address of this host that nobody listens on. */

@@ -1,10 +1,10 @@
 /*
  * Start: whole commands through a running member, beside a Node.js that does nothing.
  */
-import { execFileSync, spawn } from "node:child_process";
-import { once } from "node:events";
+import { execFileSync } from "node:child_process";
 import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
+import { start, Transcript } from "@holdfast/processes";
 import { installPackage } from "@holdfast/real-faults";
 import { makeVolume } from "holdfast";
 import { measuredEnvironment } from "../programs.ts";
@@ -27,11 +27,11 @@ export function measureStart({ rounds, command }: StartSizes): Promise<readonly 
     const modules = join(dirname(createRequire(import.meta.url).resolve("holdfast")), "main.js");
     const url = join(directory, "volume");
     await makeVolume(url, { sizeBytes: 16n << 20n });
-    const member = spawn(process.execPath, [installed, "run", url, "--log-level", "error"], {
+    const member = start([process.execPath, installed, "run", url, "--log-level", "error"], {
       stdio: ["ignore", "pipe", "inherit"],
     });
     try {
-      await once(member.stdout, "readable");
+      await new Transcript(member.process.stdout).firstLine();
       const shared = { unit: "ms", isLowerBetter: true, runs: rounds, peers: { [BARE]: timeOf("-e", "0") } };
       const goals = { [BARE]: 0.5 };
       return [
@@ -54,7 +54,7 @@ export function measureStart({ rounds, command }: StartSizes): Promise<readonly 
         }),
       ];
     } finally {
-      if (member.kill("SIGTERM")) await once(member, "exit");
+      await member.stop("SIGTERM");
     }
   });
 }

@@ -1,11 +1,10 @@
 /* Space comes back. */
-import { spawn } from "node:child_process";
 import { createHash, randomBytes } from "node:crypto";
-import { once } from "node:events";
 import { chmodSync, cpSync, readdirSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
+import { type Child, start } from "@holdfast/processes";
 import { expect, test } from "vitest";
 import { open, openVolume } from "../../src/index.ts";
 import { HOLDFAST } from "../installed-module.ts";
@@ -138,25 +137,24 @@ test("a folder in use, and one whose bookmark would be lost, stay as they are", 
   expect([sizeOf(folder), readdirSync(folder).length]).toEqual([formerMib, 2]);
 });
 
-function startShrink(folder: string): { child: ReturnType<typeof spawn>; exit: Promise<unknown[]> } {
+function startShrink(folder: string): Child {
   const command = fileURLToPath(new URL("../command/holdfast.cjs", HOLDFAST));
-  const child = spawn(process.execPath, [command, "shrink", folder], { stdio: "ignore" });
-  return { child, exit: once(child, "exit") };
+  return start([process.execPath, command, "shrink", folder], { stdio: "ignore" });
 }
 
 test("a write is not lost when its process opens the folder while shrink is paused", async () => {
   const folder = await bloatedFolder();
-  const { child, exit } = startShrink(folder);
+  const child = startShrink(folder);
   const hasDraft = (): boolean => readdirSync(folder).some((name) => name.startsWith(".holdfast-draft-"));
   await expect.poll(hasDraft, { interval: 2 }).toBe(true);
-  child.kill("SIGSTOP");
+  child.signal("SIGSTOP");
 
   const db = await open(folder);
   await db.put("late", true);
   await db.close();
-  child.kill("SIGCONT");
+  child.signal("SIGCONT");
 
-  expect((await exit)[0]).not.toBe(0);
+  expect(await child.ended).not.toBe(0);
   expect(await (await openHere(folder)).get("late")).toBe(true);
 });
 
@@ -169,15 +167,14 @@ test("shrink survives a kill at any moment", { timeout: 900_000 }, async () => {
   };
   renew();
   const beganMs = performance.now();
-  await startShrink(folder).exit;
+  await startShrink(folder).ended;
   const wholeMs = performance.now() - beganMs;
 
   for (let killsCount = 0; killsCount < KILLS_COUNT;) {
     if (sizeOf(folder) === 16) renew();
-    const { child, exit } = startShrink(folder);
+    const child = startShrink(folder);
     await sleep(wholeMs * (0.2 + 0.8 * Math.random()));
-    child.kill("SIGKILL");
-    if ((await exit)[1] === "SIGKILL") killsCount += 1;
+    if ((await child.stop("SIGKILL")) === "SIGKILL") killsCount += 1;
 
     expect(await contentOf(folder)).toEqual(before);
     expect(readdirSync(folder).filter((name) => name.includes("draft"))).toEqual([]);

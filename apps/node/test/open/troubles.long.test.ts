@@ -1,8 +1,8 @@
 /* A handle under a device that fails, a file that goes away, and evictions without end. */
-import { spawn, spawnSync } from "node:child_process";
-import { once } from "node:events";
+import { spawnSync } from "node:child_process";
 import { copyFile, mkdir, rename, rm, stat, writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import { start } from "@holdfast/processes";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { makeVolume } from "../../src/index.ts";
 import { evictable, newFolder, openHere, Program } from "./stage.ts";
@@ -17,15 +17,11 @@ test.skipIf(!hasNbdkit)(
     await mkdir(folder);
     const [socket, full] = [join(folder, "disk.sock"), join(folder, "full")];
     const refuse = ["error-pwrite=ENOSPC", "error-pwrite-rate=100%", `error-file=${full}`];
-    const disk = spawn(
-      "nbdkit",
-      ["--foreground", "--unix", socket, "--filter=error", "memory", "64M", ...refuse],
+    const disk = start(
+      ["nbdkit", "--foreground", "--unix", socket, "--filter=error", "memory", "64M", ...refuse],
       { stdio: "ignore" },
     );
-    onTestFinished(async () => {
-      disk.kill("SIGKILL");
-      await once(disk, "exit");
-    });
+    onTestFinished(async () => void (await disk.stop("SIGKILL")));
     await vi.waitFor(() => stat(socket), { interval: 20 });
     const url = `nbd+unix:///?socket=${socket}`;
     await makeVolume(url);

@@ -1,9 +1,9 @@
 /*
  * A disk that has no space for a while, as thin storage until it is extended. Needs nbdkit.
  */
-import { type ChildProcess, spawn, spawnSync } from "node:child_process";
-import { once } from "node:events";
+import { spawnSync } from "node:child_process";
 import { rm, stat, writeFile } from "node:fs/promises";
+import { type Child, start } from "@holdfast/processes";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { openVolume } from "../../src/index.ts";
 import { errorOf, useWorkplace } from "../holdfast-process.ts";
@@ -13,7 +13,7 @@ const why = isInstalled ? "" : " (skipped: nbdkit not found, apt-get install nbd
 
 describe.skipIf(!isInstalled)(`a disk without space for a while${why}`, () => {
   const place = useWorkplace();
-  let disk: ChildProcess | undefined;
+  let disk: Child | undefined;
   let url = "";
 
   beforeAll(async () => {
@@ -21,14 +21,12 @@ describe.skipIf(!isInstalled)(`a disk without space for a while${why}`, () => {
     url = `nbd+unix:///?socket=${socket}`;
     const refuse = ["error-pwrite=ENOSPC", "error-pwrite-rate=100%", `error-file=${place.path("full")}`];
     const options = ["--foreground", "--unix", socket, "--filter=error", "memory", "64M", ...refuse];
-    disk = spawn("nbdkit", options, { stdio: "ignore" });
+    disk = start(["nbdkit", ...options], { stdio: "ignore" });
     await vi.waitFor(() => stat(socket), { interval: 20 });
     await place.succeed(["mkfs", url]);
   });
   afterAll(async () => {
-    if (disk === undefined) return;
-    disk.kill("SIGKILL");
-    await once(disk, "exit");
+    await disk?.stop("SIGKILL");
   });
 
   /** Does something while the disk takes no write. */

@@ -1,7 +1,7 @@
 /* A host that the storage has cut off. nbdkit answers as qemu-nbd does when Ceph has blocklisted it. */
-import { spawn, spawnSync } from "node:child_process";
-import { once } from "node:events";
+import { spawnSync } from "node:child_process";
 import { rm, stat, writeFile } from "node:fs/promises";
+import { start } from "@holdfast/processes";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { makeVolume } from "../../src/index.ts";
 import { useWorkplace } from "../holdfast-process.ts";
@@ -18,11 +18,8 @@ describe.skipIf(!hasNbdkit)(`a fenced host${why}`, () => {
     const socket = place.path(`${name}.sock`);
     const refuse = ["error=ESHUTDOWN", "error-rate=100%", `error-file=${place.path("cut")}`];
     const options = ["--foreground", "--unix", socket, "--filter=error", "memory", "64M", ...refuse];
-    const bridge = spawn("nbdkit", options, { stdio: "ignore" });
-    onTestFinished(async () => {
-      bridge.kill("SIGKILL");
-      await once(bridge, "exit");
-    });
+    const bridge = start(["nbdkit", ...options], { stdio: "ignore" });
+    onTestFinished(async () => void (await bridge.stop("SIGKILL")));
     await vi.waitFor(() => stat(socket), { interval: 20 });
     const url = `nbd+unix:///?socket=${socket}`;
     await makeVolume(url);

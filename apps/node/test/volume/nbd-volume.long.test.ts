@@ -1,10 +1,11 @@
 /*
  * A volume on an NBD server, from making it to losing members and the server itself. Needs nbdkit.
  */
-import { type ChildProcess, spawn, spawnSync } from "node:child_process";
+import { spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { copyFile, rm, truncate, writeFile } from "node:fs/promises";
 import { connect } from "node:net";
+import { type Child, start } from "@holdfast/processes";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { openVolume } from "../../src/index.ts";
 import { errorOf, useWorkplace, VOLUME_BYTES } from "../holdfast-process.ts";
@@ -14,7 +15,7 @@ const why = isInstalled ? "" : " (skipped: nbdkit not found, apt-get install nbd
 
 describe.skipIf(!isInstalled)(`a volume on an NBD server${why}`, () => {
   const place = useWorkplace();
-  const servers: ChildProcess[] = [];
+  const servers: Child[] = [];
   let url = "";
 
   beforeAll(async () => {
@@ -29,7 +30,7 @@ describe.skipIf(!isInstalled)(`a volume on an NBD server${why}`, () => {
 
   async function startServer(disk = "disk"): Promise<void> {
     const socket = place.path(`${disk}.sock`);
-    const child = spawn("nbdkit", ["--foreground", "--unix", socket, "file", place.path(disk)], {
+    const child = start(["nbdkit", "--foreground", "--unix", socket, "file", place.path(disk)], {
       stdio: "ignore",
     });
     servers.push(child);
@@ -47,8 +48,7 @@ describe.skipIf(!isInstalled)(`a volume on an NBD server${why}`, () => {
   async function endServer(disk = "disk"): Promise<void> {
     const child = servers.pop();
     if (child === undefined) return;
-    child.kill("SIGKILL");
-    await once(child, "exit");
+    await child.stop("SIGKILL");
     await rm(place.path(`${disk}.sock`), { force: true });
   }
 

@@ -2,8 +2,8 @@
  * Seeds spread over processes. A run depends on its seed alone, so what is found does not depend on who runs it: results
  * are added up in the order of the seeds, and the first bad seed is the one of the smallest number.
  */
-import { fork, type ChildProcess } from "node:child_process";
 import { type Deferred, deferred } from "@holdfast/environment";
+import { type Child, startModule } from "@holdfast/processes";
 import type { ScenarioResult } from "./run-scenario.ts";
 import { type SeedsOptions, type SeedsResult, Tally } from "./run-seeds.ts";
 
@@ -43,7 +43,7 @@ class SeedPool {
   readonly #options: SeedPoolOptions;
   readonly #tally: Tally;
   readonly #done: Deferred<void> = deferred();
-  readonly #workers: ChildProcess[] = [];
+  readonly #workers: Child<SeedOrder, ScenarioResult>[] = [];
   /** Runs that wait for those before them, by their place in the order of seeds. */
   readonly #finished: Map<number, ScenarioResult> = new Map();
   #orderedCount = 0;
@@ -59,40 +59,34 @@ class SeedPool {
   async run(): Promise<SeedsResult> {
     const { jobCount, workerPath, workerArguments } = this.#options;
     for (let job = 0; job < jobCount; job++) {
-      const worker = fork(workerPath, workerArguments, {
+      const worker = startModule<SeedOrder, ScenarioResult>(workerPath, workerArguments, {
         serialization: "advanced",
-        execArgv: [...WORKER_FLAGS, ...process.execArgv],
+        flags: [...WORKER_FLAGS, ...process.execArgv],
       });
       this.#workers.push(worker);
-      worker.on("exit", (code) => this.#done.reject(new Error(`a worker ended with status ${code}`)));
-      worker.on("error", (error) => this.#done.reject(error));
-      this.#order(worker);
+      this.#employ(worker).catch((error: unknown) => this.#done.reject(error));
     }
     await this.#done.promise;
     return this.#tally.result();
   }
 
   end(): void {
-    for (const worker of this.#workers) worker.kill();
+    for (const worker of this.#workers) worker.signal("SIGTERM");
   }
 
-  /** Gives a worker the next seed, if one is left. */
-  #order(worker: ChildProcess): void {
-    if (this.#orderedCount >= this.#end) return;
-    const place = this.#orderedCount;
-    this.#orderedCount += 1;
+  /** Gives a worker one seed after another, while any is left. */
+  async #employ(worker: Child<SeedOrder, ScenarioResult>): Promise<void> {
     const { firstSeed, seedCount, twiceCount } = this.#options.arguments;
-    const order: SeedOrder = {
-      seed: firstSeed + BigInt(place),
-      isTwice: place < twiceCount,
-      isHistoryWanted: place === seedCount - 1,
-    };
-    worker.once("message", (message) => {
-      // The other end of this channel is seed-worker.ts, which sends nothing else.
-      this.#take(place, message as ScenarioResult);
-      this.#order(worker);
-    });
-    worker.send(order);
+    while (this.#orderedCount < this.#end) {
+      const place = this.#orderedCount;
+      this.#orderedCount += 1;
+      const order: SeedOrder = {
+        seed: firstSeed + BigInt(place),
+        isTwice: place < twiceCount,
+        isHistoryWanted: place === seedCount - 1,
+      };
+      this.#take(place, await worker.ask(order));
+    }
   }
 
   /** Takes a run, and adds up all whose turn has come. */

@@ -1,10 +1,9 @@
 /*
  * Members that die: what the quarantine holds of them, and how it comes back.
  */
-import { type ChildProcess, spawn } from "node:child_process";
-import { once } from "node:events";
 import { chmod, readFile, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
+import { type Child, start, Transcript } from "@holdfast/processes";
 import { expect, inject, test, vi } from "vitest";
 import { digestOf, errorOf, useWorkplace } from "../../holdfast-process.ts";
 
@@ -13,18 +12,11 @@ const place = useWorkplace();
 /** The bundle of remote-member.mjs. */
 const REMOTE_MEMBER = join(dirname(inject("command")), "remote.cjs");
 
-async function startRemote(url: string): Promise<{ readonly child: ChildProcess; readonly rid: string }> {
-  const child = spawn(process.execPath, [REMOTE_MEMBER, url], {
+async function startRemote(url: string): Promise<{ readonly child: Child; readonly rid: string }> {
+  const child = start([process.execPath, REMOTE_MEMBER, url], {
     stdio: ["ignore", "pipe", "inherit"],
   });
-  const [line]: unknown[] = await once(child.stdout, "data");
-  return { child, rid: String(line).trim() };
-}
-
-async function kill(child: ChildProcess): Promise<void> {
-  const ended = once(child, "exit");
-  child.kill("SIGKILL");
-  await ended;
+  return { child, rid: await new Transcript(child.process.stdout).firstLine() };
 }
 
 interface Status {
@@ -73,7 +65,7 @@ test("what a dead member of another host held waits for an operator, who must pr
   const server = await place.member(url);
   const { child, rid } = await startRemote(url);
   const early = await place.run(["fence", url, rid, "--yes", "--json"]);
-  await kill(child);
+  await child.stop("SIGKILL");
   await place.succeed(["get", url, "held"]);
   await server.logged("member.evicted");
   const before = await statusOf(url);
@@ -99,7 +91,7 @@ test("the list does not overlook a killed member of which nothing is needed", as
   await place.member(url);
   const { child, rid } = await startRemote(url);
 
-  await kill(child);
+  await child.stop("SIGKILL");
 
   await vi.waitFor(async () => expect(await place.succeed(["fence", url])).toContain(rid));
   expect(await statusOf(url)).toMatchObject({ quarantine: [] });
@@ -109,7 +101,7 @@ test("one command fences all members of a row, and none if an id is malformed", 
   const url = await place.volume("row.hf");
   await place.member(url);
   const dead = [await startRemote(url), await startRemote(url)];
-  await Promise.all(dead.map(({ child }) => kill(child)));
+  await Promise.all(dead.map(({ child }) => child.stop("SIGKILL")));
   const ids = dead.map(({ rid }) => rid).join(",");
 
   const malformed = await place.run(["fence", url, `${ids},`, "--yes"]);
@@ -124,7 +116,7 @@ test("where nobody serves, the command that fences serves", async () => {
   const url = await place.volume("alone.hf");
   const server = await place.member(url);
   const { child, rid } = await startRemote(url);
-  await Promise.all([kill(child), server.end("SIGKILL")]);
+  await Promise.all([child.stop("SIGKILL"), server.end("SIGKILL")]);
 
   const fenced: unknown = JSON.parse(await place.succeed(["fence", url, rid, "--yes", "--json"]));
 
@@ -146,13 +138,13 @@ test $(wc -l < ${calls}) -ge 2 || { echo "not yet"; exit 1; }
   const server = await place.member(url, ["--fence-agent", agent]);
   const { child, rid } = await startRemote(url);
 
-  await kill(child);
+  await child.stop("SIGKILL");
   await place.succeed(["get", url, "held"]);
   const refused = await server.logged("fence.not-confirmed");
   await server.logged("quarantine.released");
 
   expect(refused).toContain("it ended with code 1: not yet");
-  const line = `${rid} elsewhere ${child.pid}`;
+  const line = `${rid} elsewhere ${child.process.pid}`;
   expect(await readFile(calls, "utf8")).toBe(`${line}\n${line}\n`);
   expect((await statusOf(url)).quarantinedBlocks).toBe(0);
 });
@@ -164,7 +156,7 @@ test("status does not say healthy while the fence keeps failing", async () => {
     mode: 0o755,
   });
   const server = await place.member(url, ["--fence", `exec:${agent}?grace=0`]);
-  await kill((await startRemote(url)).child);
+  await (await startRemote(url)).child.stop("SIGKILL");
   await place.succeed(["get", url, "held"]);
   await server.logged("fence.not-confirmed");
 

@@ -1,8 +1,7 @@
 /* The two ways in which processor time gets short: busy loops, and the quota of a control group. */
-import { spawn } from "node:child_process";
-import { once } from "node:events";
 import { existsSync, mkdirSync, readFileSync, rmdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { start } from "@holdfast/processes";
 
 /** A control group with a quota. */
 export interface Quota {
@@ -17,13 +16,9 @@ const PERIOD_MICROSECONDS = 100_000;
 /** Starts busy loops, and returns what ends them. They also end with this process. */
 export function startLoops(count: number): () => Promise<unknown> {
   const loops = Array.from({ length: count }, () =>
-    spawn("sh", ["-c", `while kill -0 ${process.pid}; do :; done`], { stdio: "ignore" }),
+    start(["sh", "-c", `while kill -0 ${process.pid}; do :; done`], { stdio: "ignore" }),
   );
-  const ended = Promise.all(loops.map((loop) => once(loop, "exit")));
-  return () => {
-    for (const loop of loops) loop.kill("SIGKILL");
-    return ended;
-  };
+  return () => Promise.all(loops.map((loop) => loop.stop("SIGKILL")));
 }
 
 /**
