@@ -147,7 +147,7 @@ function partsOf(space: VolumeSpace): Readonly<Record<string, number>> {
     snapshots: sum(space.datasets.map(({ snapshotBytes }) => snapshotBytes)),
     freeing: space.freeingBytes + space.quarantinedBytes,
     members: space.journalBytes + space.grantedBytes,
-    metadata: space.metadataBytes,
+    metadata: space.metadataBytes + space.otherBytes,
     free: space.freeBytes,
   };
 }
