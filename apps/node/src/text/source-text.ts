@@ -4,6 +4,7 @@
  * A byte order mark selects the encoding and is removed. JSON begins with ASCII, so UTF-16 is also detected without a mark. All else is
  * UTF-8 unless the user names an encoding, because code pages cannot be distinguished.
  */
+import { isRangeError } from "@holdfast/environment/internal";
 import { UsageError } from "./errors.ts";
 
 /** Limit on bytes that wait for a character boundary. It exceeds the longest record. */
@@ -120,7 +121,7 @@ async function decoderOf(label: string): Promise<Decoder> {
   try {
     return { encoding: make().encoding, make };
   } catch (cause) {
-    if (!(cause instanceof RangeError)) throw cause;
+    if (!isRangeError(cause)) throw cause;
     throw new UsageError(
       `there is no encoding "${label}": name it as browsers do, for instance windows-1252, gbk or shift_jis`,
       { cause },
