@@ -42,7 +42,7 @@ test("the half-made volume of a killed process is removed", async () => {
   await db.put("a", "1");
   await db.close();
 
-  expect(await readdir(folder)).toEqual(["volume.hf"]);
+  expect(await readdir(folder)).toEqual([".gitignore", "volume.hf"]);
   expect(await closing(new HoldfastLevel(join(folder, "volume.hf"))).get("a")).toBe("1");
 });
 

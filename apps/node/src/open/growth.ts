@@ -12,7 +12,7 @@ import { nodeClock } from "@holdfast/platform-node";
 import { formatSize } from "../text/size.ts";
 import { openByPlan, type OpenVolumeOptions } from "../volume/open-volume.ts";
 import type { OpeningPlan, Remedy } from "../volume/opening/plan.ts";
-import type { Volume } from "../volume/volume.ts";
+import { Volume } from "../volume/volume.ts";
 import { superOf } from "../volume/files/super-of.ts";
 import { FullError, SHORTAGES } from "./errors.ts";
 import { growDevice } from "../volume/growing/grow-device.ts";
@@ -180,7 +180,7 @@ export class Growth {
     if (lackingBlocks <= 0) return;
     // Writers rather wait for the merges that free deleted items. The file never gives back what it has gained.
     const mayReclaim = cause === "writes" && fromBytes < RECLAIMING_BYTES_MAX;
-    if (mayReclaim && (await volume.deletedBlocks()) >= lackingBlocks) return;
+    if (mayReclaim && (await Volume.deletedBlocksOf(volume)) >= lackingBlocks) return;
     const obstacle = await this.#grow(volume, { fromBytes, leastBytes: fromBytes + FIRST_SIZE_BYTES });
     if (obstacle !== undefined) this.#warn(`the database is nearly full, and cannot grow: ${obstacle}`);
   }

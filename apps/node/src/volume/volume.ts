@@ -131,8 +131,8 @@ export class Volume implements AsyncDisposable {
   }
 
   /** About how many blocks hold items that are deleted, and come free with the next merges. @internal */
-  deletedBlocks(): Promise<number> {
-    return this.#joined().deletedBlocks();
+  static deletedBlocksOf(volume: Volume): Promise<number> {
+    return volume.#joined().deletedBlocks();
   }
 
   /**

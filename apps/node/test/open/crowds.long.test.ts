@@ -48,7 +48,7 @@ describe("a crowd does not starve its server", () => {
 
     expect(counts.done).toBe(64);
     expect(counts.most).toBeLessThanOrEqual(4);
-    expect(await readdir(folder)).toEqual(["volume.hf"]);
+    expect(await readdir(folder)).toEqual([".gitignore", "volume.hf"]);
   });
 
   test.each([

@@ -103,7 +103,7 @@ test(
       await db.put("long", "x".repeat(8_000_000));
       expect(await db.get("ada")).toBe(1815);
     }
-    expect(slip.stderr).toContain('keeps its size; for a database that grows, end its name with "/"');
+    expect(slip.stderr).toContain('works and grows; to get a folder, end its name with "/"');
   },
 );
 

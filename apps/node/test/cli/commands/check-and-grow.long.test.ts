@@ -54,7 +54,7 @@ test("grow refuses a smaller, barely larger or impossible size, and takes what a
   const url = await place.volume("offline.hf", SMALL);
 
   for (const [size, code, text] of [
-    ["8M", 2, "never shrinks"],
+    ["8M", 2, "cannot make a volume smaller"],
     ["17M", 2, "at least 16 MiB"],
     ["4000T", 1, "make room"],
   ] as const)
