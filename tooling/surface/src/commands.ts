@@ -161,7 +161,9 @@ function parseHelp(path: Path, output: string): { readonly lines: string[]; read
   ].map(
     ([, option = "", value]) => `${name} ${option}: ${value === undefined ? "flag" : "option with a value"}`,
   );
-  const below = [...section(output, "Commands").matchAll(/^ {2}([\w-]+)/gm)].map(([, one = ""]) => one);
+  // The first level lists its commands in groups, after its options.
+  const listed = path.length === 0 ? output.slice(output.indexOf("\nOptions:")) : section(output, "Commands");
+  const below = [...listed.matchAll(/^ {2}([a-z][\w-]*)/gm)].map(([, one = ""]) => one);
   const lines = [`${name}: command (${parameters.join(", ")})`, ...options];
   return { lines, below: below.filter((one) => one !== "help").map((one) => [...path, one]) };
 }
