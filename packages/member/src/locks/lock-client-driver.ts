@@ -36,7 +36,7 @@ import { TurnBudget } from "./turn-budget.ts";
 
 /** Creates the lock client of one member. */
 export function createLockClient(options: LockClientOptions): LockClientDriver {
-  return new ClientDriver(options);
+  return new RunningLockClient(options);
 }
 
 /** Whether an acquire accepts the refusal `served`. */
@@ -65,7 +65,7 @@ class ObstructedError extends LockError {
 
 const NOTHING = new Uint8Array(0);
 
-class ClientDriver implements LockClientDriver {
+class RunningLockClient implements LockClientDriver {
   readonly #options: LockClientOptions;
   readonly #machine: LockClient;
   readonly #budget: TurnBudget;
@@ -395,11 +395,11 @@ class Hold implements LockHold {
   readonly range: KeyRange;
   readonly mode: LockMode;
   readonly writeSeq: bigint;
-  readonly #driver: ClientDriver;
+  readonly #driver: RunningLockClient;
   readonly #lock: LockState;
   #isReleased = false;
 
-  constructor(driver: ClientDriver, lock: LockState, mode: LockMode) {
+  constructor(driver: RunningLockClient, lock: LockState, mode: LockMode) {
     this.range = lock.range;
     this.mode = mode;
     this.writeSeq = lock.writeSeq;

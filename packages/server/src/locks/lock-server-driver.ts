@@ -102,12 +102,12 @@ export interface LockServerDriver {
 
 /** Makes the lock service of one term. */
 export function createLockServer(options: LockServerOptions): LockServerDriver {
-  return new ServerDriver(options);
+  return new RunningLockServer(options);
 }
 
 const NOTHING = new Uint8Array(0);
 
-class ServerDriver implements LockServerDriver {
+class RunningLockServer implements LockServerDriver {
   readonly #options: LockServerOptions;
   readonly #machine: LockServer;
   readonly #responds: Map<number, Respond> = new Map();
