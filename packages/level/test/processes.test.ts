@@ -60,6 +60,9 @@ test(
       "d",
       "not awaited",
     ]);
-    expect((await readdir(folder)).filter((name) => !name.endsWith(".sock"))).toEqual([".gitignore", "volume.hf"]);
+    expect((await readdir(folder)).filter((name) => !name.endsWith(".sock"))).toEqual([
+      ".gitignore",
+      "volume.hf",
+    ]);
   },
 );

@@ -43,13 +43,18 @@ async function findViolation({ name, aim = [] }: BreakableRule): Promise<string 
 }
 
 /** The same for a rule that a sweep of crashes shows. */
-async function findCrash(name: string, sweep: Sweep): Promise<string | undefined> {
-  const words = `crashes ${sweep.operation} ${sweep.victim} ${sweep.moment}`;
-  const [own] = (await sweepCrashes(sweep)).last.violations;
-  if (own !== undefined) throw new Error(`${words} fails with all rules intact: ${own.message}`);
+async function findCrash(name: string, first: Sweep): Promise<string | undefined> {
   const mutant = await loadSimulator(new Set([name]));
-  const [violation] = (await mutant.sweepCrashes(sweep)).last.violations;
-  return violation && `${words}\n  ${violation.type}: ${violation.message}`;
+  for (let seed = first.seed; seed < first.seed + BigInt(SEEDS_MAX); seed += 1n) {
+    const sweep = { ...first, seed };
+    const [violation] = (await mutant.sweepCrashes(sweep)).last.violations;
+    if (violation === undefined) continue;
+    const words = `crashes ${sweep.operation} ${sweep.victim} ${sweep.moment}, with seed ${seed}`;
+    const [own] = (await sweepCrashes(sweep)).last.violations;
+    if (own !== undefined) throw new Error(`${words} fails with all rules intact: ${own.message}`);
+    return `${words}\n  ${violation.type}: ${violation.message}`;
+  }
+  return undefined;
 }
 
 async function lastRun(
