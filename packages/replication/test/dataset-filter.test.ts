@@ -67,8 +67,8 @@ test.each([
   ["pool/data/*", '"*" at character 11 is not a wildcard: write "pool/data<" for pool/data and all below it'],
   ["*", '"*" at character 1 is not a wildcard: write "<" for all datasets'],
   ["pool/data@daily", '"@" at character 10 begins the name of a version: write "pool/data" for its dataset'],
-  ["pool/a|b", '"|" at character 7 is in no dataset\'s name: leave it out'],
-  ["pool/a\tb", '"\\t" at character 7 is in no dataset\'s name: leave it out'],
+  ["pool/a|b", '"|" at character 7 is not allowed in a dataset\'s name: leave it out'],
+  ["pool/a\tb", '"\\t" at character 7 is not allowed in a dataset\'s name: leave it out'],
   ["/pool//data/<", '"/" at character 1 has no name beside it: write "pool/data"'],
   ["pool/../etc", '"." at character 6 begins a name that leads elsewhere: write the whole path instead'],
 ])("the error for the pattern %j says where it is wrong, and what would be right", (pattern, problem) => {
