@@ -7,14 +7,14 @@ import { executeQueueRequest, type QueueRequests, type QueueVerb, UNINDEXED } fr
 /** The datasets of queues are the children of this one. */
 export const QUEUES_DATASET = "queues";
 
-/** The reply to a request, and how it was reached. */
+/** The reply to a request, with details of how the request was executed. */
 export interface QueueAnswer<Verb extends QueueVerb> extends Omit<ProcedureAnswer, "reply"> {
   readonly reply: QueueRequests[Verb][1];
 }
 
-/** How to ask. */
+/** Options of a request to a queue. */
 export interface AskOptions {
-  /** For a step: is woken when another step may find something new. */
+  /** For a "step" request: this waker is woken when another step may find new work. */
   readonly waker?: Waker | undefined;
   readonly signal?: AbortSignal | undefined;
 }
@@ -26,7 +26,7 @@ export type Ask = <Verb extends QueueVerb>(
   options?: AskOptions,
 ) => Promise<QueueAnswer<Verb>>;
 
-/** The requests to the queue in a dataset of a member. They fail as a transaction does, but never for a conflict. */
+/** Returns a function that sends requests to the queue in a member's dataset. Requests fail like transactions, but never with a conflict. */
 export function askQueue(dataset: Dataset): Ask {
   return async <Verb extends QueueVerb>(verb: Verb, input: QueueRequests[Verb][0], options?: AskOptions) => {
     const { reply, wasShipped, slowdown } = await callProcedure(dataset, {
@@ -41,7 +41,7 @@ export function askQueue(dataset: Dataset): Ask {
   };
 }
 
-/** Makes changes in one commit. Resolves with true for each that has changed something. */
+/** Applies changes in one commit. Resolves with one boolean per change, which is true if the change had an effect. */
 export async function changeJobs(
   ask: Ask,
   changes: readonly Change[],

@@ -19,14 +19,14 @@ export interface NewJob {
   readonly id: string;
   readonly rules: Rules;
   readonly dueAtMs: number;
-  /** Its data as JSON. */
+  /** The job's data, as JSON. */
   readonly text: string;
   readonly isDelayed?: boolean | undefined;
-  /** True if the caller has chosen the id, so that it may be taken. */
+  /** True if the caller chose the id, so a job with this id may already exist. */
   readonly isNamed?: boolean | undefined;
-  /** It takes the place of a job with its id that is not active. */
+  /** If true, the job replaces an existing job with the same id, unless that job is active. */
   readonly replaces?: boolean | undefined;
-  /** It follows an active job with its id, gives its data to a waiting one, and takes the place of one that has ended. */
+  /** If true and the id exists, the job runs after an active job, updates the data of a waiting job, or replaces a job that has ended. */
   readonly runsAgain?: boolean | undefined;
   readonly schedule?: string | undefined;
 }

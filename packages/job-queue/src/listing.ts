@@ -33,7 +33,7 @@ export interface JobInfo<Data = unknown> {
   readonly attempts: number;
   /** The time at which the job is or was due, in milliseconds since 1970. */
   readonly dueAtMs: number;
-  /** The name of the schedule that has added it. */
+  /** The name of the schedule that added the job. */
   readonly schedule?: string;
   /** For a failed job: the message of its last error, or how its process ended. */
   readonly error?: string;
@@ -43,7 +43,7 @@ export interface JobInfo<Data = unknown> {
   readonly failedAtMs?: number;
 }
 
-/** Some jobs of one state. */
+/** One page of the jobs in one state. */
 export interface JobPage<Data = unknown> {
   readonly jobs: readonly JobInfo<Data>[];
   /** Pass this cursor to `list` to get the next page. Absent on the last page. */

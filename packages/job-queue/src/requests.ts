@@ -16,7 +16,7 @@ import { type Reclaim, reclaim, renew, type Step, step, type StepRequest } from 
 
 /** The input and the reply of each request. */
 export interface QueueRequests {
-  /** The reply has a digit for each change: 1 if it has changed something. */
+  /** The reply has one digit per change: 1 if the change had an effect. */
   readonly change: readonly [readonly Change[], string];
   readonly step: readonly [StepRequest, Step];
   readonly renew: readonly [Omit<Reclaim, "error">, null];
@@ -69,7 +69,7 @@ export const REPEATABLE_VERBS: ReadonlySet<QueueVerb> = new Set([
 const WAKING_ALL = [TICKS_KEY];
 const WAKING_IDLE = [TICKS_KEY, TAIL_KEY, LATER_KEY];
 
-/** Runs one request on the items of a queue. Every member has this as its procedure. */
+/** Executes one request on the items of a queue. Every member uses this function as its store's procedure. */
 export async function executeQueueRequest(items: ProcedureItems, text: string): Promise<ProcedureResult> {
   // Only `askQueue` makes requests.
   const [verb, input] = JSON.parse(text) as readonly [QueueVerb, never];

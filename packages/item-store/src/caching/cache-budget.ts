@@ -7,10 +7,10 @@ import { MIB } from "@holdfast/environment/internal";
 import { BLOCK_CACHE_BYTES, BlockCache } from "@holdfast/segment";
 import { READ_CACHE_BYTES_MAX, ReadCache } from "./read-cache.ts";
 
-/** The least budget: it holds the indexes that one lookup needs. */
+/** The smallest cache budget. It is enough for the indexes that one lookup needs. */
 export const CACHE_BYTES_MIN: number = MIB;
 
-/** Without `cacheBytes`, indexes have room for so many full segments of small items. */
+/** Without `cacheBytes`, the cache has room for the indexes of this many full segments of small items. */
 export const OPEN_SEGMENTS_MAX = 512;
 
 const FULL_INDEX_BYTES = 65_536;
@@ -20,11 +20,11 @@ const INDEX_SHARE = 7 / 8;
 
 /** The limits of a store's caches. */
 export interface CacheLimits {
-  /** Bytes of items, data blocks, indexes and filters together; at least {@link CACHE_BYTES_MIN}. Without it, each has a limit of its own. */
+  /** The total bytes of cached items, data blocks, indexes and filters; at least {@link CACHE_BYTES_MIN}. If omitted, each has its own limit. */
   readonly cacheBytes?: number | undefined;
-  /** Bytes of clean items remembered; without `cacheBytes` {@link READ_CACHE_BYTES_MAX} by default. */
+  /** The maximum bytes of cached clean items. Without `cacheBytes`, the default is {@link READ_CACHE_BYTES_MAX}. */
   readonly readCacheBytesMax?: number | undefined;
-  /** Bytes of segment blocks remembered; without `cacheBytes` 64 MiB by default. */
+  /** The maximum bytes of cached segment blocks. Without `cacheBytes`, the default is 64 MiB. */
   readonly blockCacheBytesMax?: number | undefined;
 }
 

@@ -22,7 +22,7 @@ import type { CachedRange, LockRanges } from "../keys/lock-ranges.ts";
 /** Default limit of the cache, 64 MiB. */
 export const READ_CACHE_BYTES_MAX: number = 64 * 1024 * 1024;
 
-/** Generations looked through before a read goes to the segments; more would cost more than they save. */
+/** The number of generations searched before a read goes to the segments. Searching more would cost more than it saves. */
 export const CACHE_GENERATIONS_MAX = 6;
 
 /** The part of the cache that one scan may fill: the rest keeps what single reads asked for. */
@@ -51,7 +51,7 @@ interface Generation {
   readonly stamp: number | undefined;
 }
 
-/** Answer of a lookup that knows nothing of the key; undefined would say that it is absent. */
+/** The result of a lookup that has no information about the key. In contrast, undefined means that the key is known to be absent. */
 export const UNKNOWN: unique symbol = Symbol("unknown");
 
 /** The result of a lookup in memory: the value, undefined if the key is absent, or {@link UNKNOWN}. */
@@ -74,25 +74,25 @@ export class ReadCache {
   /** Rows with a lower stamp are ignored. Raised when a range is dropped that is not a lock range. */
   #floor = 0;
 
-  /** @param bytesMax - Limit of the bytes in it; 0 keeps nothing. */
+  /** @param bytesMax - The size limit of the cache in bytes. With 0, nothing is cached. */
   constructor(bytesMax: number) {
     this.#bytesMax = bytesMax;
     this.#begin();
   }
 
-  /** Changes the limit, but not to or from 0; what exceeds it leaves at once. */
+  /** Changes the size limit, and evicts any excess immediately. The limit must not change to or from 0. */
   resize(bytesMax: number): void {
     this.#bytesMax = bytesMax;
     if (this.#newest().table.sizeBytes > bytesMax) this.#begin();
     else this.#trim();
   }
 
-  /** The present moment; take it, with no await in between, before the manifest that is read from. */
+  /** The current stamp. Read it before taking the manifest for a read, with no await in between. */
   get stamp(): number {
     return this.#stamp;
   }
 
-  /** Raises the present stamp: what is cached or being read now is older than what it returns. */
+  /** Increments the stamp and returns it. All cached items and all reads in progress are older than the returned stamp. */
   nextStamp(): number {
     this.#stamp += 1;
     this.#rowStamp += 1n;
@@ -122,12 +122,12 @@ export class ReadCache {
     return this.isComplete(range) ? undefined : UNKNOWN;
   }
 
-  /** True if a read that began at `stamp` may be kept. */
+  /** True if the result of a read that began at `stamp` may be cached. */
   accepts(range: CachedRange, stamp: number): boolean {
     return stamp >= range.validFrom && stamp >= this.#floor && stamp >= this.#keptFrom;
   }
 
-  /** Keeps what was read of `key`; `value` undefined: it is absent. @param stamp - Taken before the read began. */
+  /** Caches the value read for `key`; undefined records that the key is absent. @param stamp - Taken before the read began. */
   add(key: Key, value: Uint8Array | undefined, range: CachedRange, stamp: number): void {
     if (this.accepts(range, stamp)) this.#insert(key, value);
   }
@@ -149,7 +149,7 @@ export class ReadCache {
     return this.#bytesMax * SCAN_SHARE;
   }
 
-  /** True if every item of a lock range is here. */
+  /** True if the cache has every item of the lock range. */
   isComplete(range: CachedRange): boolean {
     const oldest = this.#generations.at(-1);
     return oldest !== undefined && range.completeFrom >= oldest.number && range.completeFrom !== Infinity;
@@ -168,12 +168,12 @@ export class ReadCache {
     range.completeFrom = from;
   }
 
-  /** Nothing is kept of the reads that have begun by now. */
+  /** Prevents the results of all reads that have already begun from being cached. */
   refuseRunningReads(): void {
     this.#keptFrom = this.nextStamp();
   }
 
-  /** Takes over what a memtable holds, whose items are in the manifest from now on. */
+  /** Adds the items of a memtable that has just been committed to the manifest. */
   adopt(table: ItemTable): void {
     this.refuseRunningReads();
     const isCopied = this.#isBetterCopied(table);

@@ -19,7 +19,7 @@ export interface ViewChange<T> extends EncodedChange<NoInfer<T>> {
   readonly dataset: EncodedDataset<T>;
 }
 
-/** A change of either kind. */
+/** One change in `volume.batch`, to a dataset or to a view. */
 export type AnyChange<T = unknown> = DatasetChange | ViewChange<T>;
 
 /** The changes of `volume.batch`. Each value has the type of its own view. */

@@ -123,15 +123,15 @@ export interface ByteTypes {
 }
 
 /**
- * A named map of items.
+ * A named, ordered map from keys to values.
  *
- * Callers may change the arrays that they passed in or got back. An invalid argument causes a TypeError or RangeError that names it; calls
- * that return a promise reject with that error.
+ * Callers may modify arrays that they passed to a call or received from it. An invalid argument causes a TypeError or RangeError that names the
+ * argument; calls that return a promise reject with that error.
  *
- * A handle follows its dataset through renames. Once the dataset is destroyed, calls reject with `ERR_HOLDFAST_DATASET_DESTROYED`.
+ * A handle stays valid when its dataset is renamed. Once the dataset is destroyed, calls reject with `ERR_HOLDFAST_DATASET_DESTROYED`.
  */
 export class Dataset implements ItemCalls<ByteTypes> {
-  /** The name under which it was opened. */
+  /** The name under which the dataset was opened. */
   readonly name: string;
   readonly #binding: Binding;
   readonly #id: bigint;
@@ -168,7 +168,7 @@ export class Dataset implements ItemCalls<ByteTypes> {
     BINDINGS.set(this, this.#binding);
   }
 
-  /** Its present name and its properties. */
+  /** Returns the current name and properties of the dataset. */
   async info(options?: Cancellation): Promise<DatasetInfo> {
     const { directory, signal } = this.#callWith(options);
     const info = await directory.find(this.#id, signal);
@@ -177,7 +177,7 @@ export class Dataset implements ItemCalls<ByteTypes> {
   }
 
   /**
-   * Changes properties in one step. Once the dataset is read-only, writes of all members reject with `ERR_HOLDFAST_DATASET_READ_ONLY`.
+   * Changes properties atomically. Once the dataset is read-only, writes of all members reject with `ERR_HOLDFAST_DATASET_READ_ONLY`.
    *
    * @throws {@link DatasetStateError} `ERR_HOLDFAST_DATASET_LIMIT`; `ERR_HOLDFAST_DATASET_NOT_EMPTY` for a placeholder.
    */
@@ -187,16 +187,16 @@ export class Dataset implements ItemCalls<ByteTypes> {
     await directory.editor().setProperties(opened, own, signal);
   }
 
-  /** Makes a replica or a placeholder an ordinary dataset, which accepts writes and no further transfers. Others stay as they are. */
+  /** Turns a replica or a placeholder into an ordinary dataset, which accepts writes and no further transfers. Has no effect on other datasets. */
   async promote(options?: Cancellation): Promise<void> {
     const { directory, opened, signal } = this.#callWith(options);
     await directory.editor().promote(opened, signal);
   }
 
   /**
-   * Takes `count` consecutive ids, at most 2^32, and resolves with the first. They exceed all ids that the dataset has given before, also
-   * after a crash or a rollback. A copy of the volume's file that is put back gives the ids since that copy again. Each call costs a commit
-   * of the server, so take many at a time, or pass `pooled` if the ids need not rise.
+   * Allocates `count` consecutive ids, at most 2^32, and resolves with the first. The ids are greater than all earlier ids of the dataset, even after
+   * a crash or a rollback. If the volume's file is restored from a copy, the ids allocated since that copy are allocated again. Each call costs one
+   * commit on the server, so allocate many ids at a time, or pass `pooled` if the ids need not increase.
    *
    * @throws {@link DatasetReadOnlyError} `ERR_HOLDFAST_DATASET_READ_ONLY`.
    */
@@ -211,7 +211,7 @@ export class Dataset implements ItemCalls<ByteTypes> {
   }
 
   /**
-   * The value of a key, undefined if there is none.
+   * Returns the value of a key, or undefined if the key does not exist.
    *
    * @throws {@link KeyTooLongError} `ERR_HOLDFAST_KEY_TOO_LONG` when the key is empty or has more than 1,024 bytes.
    */
@@ -220,9 +220,9 @@ export class Dataset implements ItemCalls<ByteTypes> {
   }
 
   /**
-   * The values of several keys in their order, undefined for absent ones. Up to 32 reads run at a time.
+   * Returns the values of `keys` in the same order, with undefined for a missing key. Up to 32 reads run concurrently.
    *
-   * Each key is read as by {@link get}, at its own moment during the call. For values of one moment, use `getMany` of a {@link transaction}.
+   * Each key is read separately, as by {@link get}, at some time during the call. For a consistent read, use `getMany` in a {@link transaction}.
    */
   async getMany(keys: readonly Bytes[], options?: Cancellation): Promise<(Uint8Array | undefined)[]> {
     const signal = signalOf(options);
@@ -233,10 +233,10 @@ export class Dataset implements ItemCalls<ByteTypes> {
   }
 
   /**
-   * Passes the value of a key, or undefined, to `read` and returns the result. Unlike {@link get} it makes no copy, which suits long values
-   * that are only decoded.
+   * Passes the value of a key, or undefined, to `read` and returns the result. Unlike {@link get}, this call does not copy the value, which helps
+   * with large values that are only decoded.
    *
-   * @param read - Is lent the value while it runs, and does not write to it or keep it.
+   * @param read - Must not modify the value, or keep a reference to it after returning.
    * @example
    * const person = await people.view("ada", (value) => value && JSON.parse(decoder.decode(value)));
    */
@@ -250,7 +250,7 @@ export class Dataset implements ItemCalls<ByteTypes> {
     }
   }
 
-  /** The result of {@link get} if it is available at once from the cache; otherwise undefined. */
+  /** Like {@link get}, but synchronous. Returns `{ value }` if the cache can answer immediately, and undefined otherwise. */
   tryGet(key: Bytes): { readonly value: Uint8Array | undefined } | undefined {
     const { life, lifetimes, store } = this.#binding;
     const own = this.#keys.key(key);
@@ -271,14 +271,14 @@ export class Dataset implements ItemCalls<ByteTypes> {
     return stored && this.#binding.lifetimes.remaining(stored);
   }
 
-  /** A view of the same items with text keys, and values in this encoding. */
+  /** Returns a view of the same items with string keys, and with values in the given encoding. */
   as(encoding: "text"): EncodedDataset<string>;
   as<T = unknown>(encoding: "json" | Codec<T>): EncodedDataset<T>;
   as<T>(encoding: Encoding<T>): EncodedDataset<T> {
     return new EncodedDataset(this, encoding);
   }
 
-  /** Puts one value; resolves when it is durable and no fail-over can lose it. The item has the lifetime of this call or none, unless it keeps its own. */
+  /** Writes a value, and resolves once it is durable, even across a fail-over. Replaces or clears the item's lifetime unless `keepLifetime` is set. */
   async put(key: Bytes, value: Bytes, options?: PutOptions | AbortSignal): Promise<void> {
     const given = putOptionsOf(options);
     if (given.keepLifetime === true) {
@@ -292,7 +292,7 @@ export class Dataset implements ItemCalls<ByteTypes> {
     await this.#write([operation], given.signal);
   }
 
-  /** Writes `value` if the key holds `expected`, in one step; false if it does not. Undefined stands for no item, in both. */
+  /** Atomically writes `value` if the key holds `expected`, and returns false otherwise. In both arguments, undefined means that the key is absent. */
   async compareAndSet(
     key: Bytes,
     expected: Bytes | undefined,
@@ -311,8 +311,8 @@ export class Dataset implements ItemCalls<ByteTypes> {
   }
 
   /**
-   * Adds a whole number to the decimal text under a key, in one step, and resolves with the sum. An absent key counts as 0 and gets the
-   * lifetime of this call; an existing one keeps its own.
+   * Atomically adds an integer to the counter stored under a key as decimal text, and resolves with the sum. A missing key counts as 0 and gets the
+   * lifetime given in `options`. An existing item keeps its lifetime.
    *
    * @throws {@link CounterError} `ERR_HOLDFAST_NOT_A_COUNTER`, `ERR_HOLDFAST_COUNTER_OVERFLOW`.
    */
@@ -324,17 +324,17 @@ export class Dataset implements ItemCalls<ByteTypes> {
     return await increment(this.#binding, own, { by, lifetime, signal: given.signal });
   }
 
-  /** The number of items that a scan would find. It takes as long as that scan. */
+  /** Counts the items that a scan with these options would return. Counting takes as long as that scan. */
   count(options?: ItemRangeOptions | AbortSignal): Promise<number> {
     return countRange(this, options);
   }
 
-  /** Deletes the items that a scan finds, and resolves with their number. It is not atomic: after a failure, call it again. */
+  /** Deletes the items that a scan with these options returns, and resolves with their count. The call is not atomic: repeat it after a failure. */
   deleteRange(options: ItemRangeOptions): Promise<number> {
     return deleteRange(this, options);
   }
 
-  /** Deletes one key; it need not exist. */
+  /** Deletes one key. A missing key is not an error. */
   async delete(key: Bytes, options?: Cancellation): Promise<void> {
     await this.#write([{ key: this.#keys.key(key) }], signalOf(options));
   }
@@ -350,10 +350,10 @@ export class Dataset implements ItemCalls<ByteTypes> {
   }
 
   /**
-   * Runs `run` so that all it read and wrote happened at one moment. It may run several times: it has no effects
-   * but those of its transaction.
+   * Calls `run` in a transaction: all its reads and writes take effect at a single point in time. `run` may be called several times, so it must have
+   * no side effects outside the transaction.
    *
-   * @throws {@link ConflictError} `ERR_HOLDFAST_CONFLICT` when others kept changing what it reads.
+   * @throws {@link ConflictError} `ERR_HOLDFAST_CONFLICT` when concurrent writes conflicted with its reads in every attempt.
    */
   async transaction<T>(
     run: (transaction: TransactionPart) => Promise<T>,
@@ -364,26 +364,26 @@ export class Dataset implements ItemCalls<ByteTypes> {
   }
 
   /**
-   * Items in key order, page by page, for bulk: fewer promises than {@link scan}, and the values of a page are parts of a few
-   * larger buffers. They are the caller's own, but do not transfer `value.buffer`, and copy a value that is kept for long.
+   * Iterates over items in key order, one page at a time. For bulk reads this needs fewer promises than {@link scan}. The values belong to the
+   * caller, but those of one page share a few large buffers: do not transfer `value.buffer`, and copy any value that you keep for long.
    */
   pages(options?: ScanOptions | AbortSignal): AsyncGenerator<readonly Entry[], void, void> {
     return this.#scan(options, "copied");
   }
 
   /**
-   * Items in key order, all as of the moment of the first step. However slow it is, a scan stops no writer.
+   * Iterates over items in key order, as they were at the first call of `next`. A scan never blocks writers, however slow it is.
    *
-   * @throws {@link ScanExpiredError} `ERR_HOLDFAST_SCAN_EXPIRED` when the volume needs the space of items that were replaced since.
+   * @throws {@link ScanExpiredError} `ERR_HOLDFAST_SCAN_EXPIRED` when the volume needs the space of items replaced since the scan began.
    */
   scan(options?: ScanOptions | AbortSignal): AsyncGenerator<Entry, void, void> {
     return itemsOf(this.#scan(options, "lent"), ownEntryOf);
   }
 
   /**
-   * Every put and deletion by any member, once each and in one order, also across fail-overs.
+   * Reports every put and deletion by any member exactly once, in the same order for all watchers, even across fail-overs.
    *
-   * @throws {@link WatchExpiredError} `ERR_HOLDFAST_WATCH_EXPIRED` in place of a gap: watch without `from`, and read the items again.
+   * @throws {@link WatchExpiredError} `ERR_HOLDFAST_WATCH_EXPIRED` when changes would be missed: watch without `from`, and reread the items.
    * @example
    * for await (const { key, value } of settings.watch({ prefix: "mail/" })) apply(key, value);
    */
@@ -392,7 +392,7 @@ export class Dataset implements ItemCalls<ByteTypes> {
   }
 
   /**
-   * Names the present state. It has each write that was answered before the call, and none that begins after the call is answered.
+   * Takes a snapshot. It contains every write acknowledged before the call, and no write that begins after the call resolves.
    *
    * @throws {@link SnapshotError} `ERR_HOLDFAST_SNAPSHOT_EXISTS`, `ERR_HOLDFAST_SNAPSHOT_LIMIT`.
    */
@@ -400,17 +400,17 @@ export class Dataset implements ItemCalls<ByteTypes> {
     return await this.#past.snapshot(name, options);
   }
 
-  /** The snapshots, oldest first. */
+  /** Lists the snapshots, oldest first. */
   async snapshots(options?: Cancellation): Promise<readonly SnapshotInfo[]> {
     return await this.#past.snapshots(options);
   }
 
-  /** Destroys a snapshot for good. @throws {@link SnapshotError} `ERR_HOLDFAST_SNAPSHOT_UNKNOWN`, `ERR_HOLDFAST_SNAPSHOT_HELD`. */
+  /** Permanently destroys a snapshot. @throws {@link SnapshotError} `ERR_HOLDFAST_SNAPSHOT_UNKNOWN`, `ERR_HOLDFAST_SNAPSHOT_HELD`. */
   async destroySnapshot(name: string, options?: DestroySnapshotOptions | AbortSignal): Promise<void> {
     await this.#past.destroySnapshot(name, options);
   }
 
-  /** Marks the moment of a snapshot, or of another "#bookmark", so that {@link changes} can start there after it is destroyed. */
+  /** Creates a bookmark from a snapshot or another "#bookmark". {@link changes} can start at the bookmark even after its source is destroyed. */
   async bookmark(
     snapshot: string,
     name: string,
@@ -419,7 +419,7 @@ export class Dataset implements ItemCalls<ByteTypes> {
     return await this.#past.bookmark(snapshot, name, options);
   }
 
-  /** The bookmarks, oldest first. */
+  /** Lists the bookmarks, oldest first. */
   async bookmarks(options?: Cancellation): Promise<readonly BookmarkInfo[]> {
     return await this.#past.bookmarks(options);
   }
@@ -429,50 +429,50 @@ export class Dataset implements ItemCalls<ByteTypes> {
     await this.#past.destroyBookmark(name, options);
   }
 
-  /** Keeps a snapshot from being destroyed until `tag` is released, also after this process has ended. Idempotent. */
+  /** Prevents a snapshot from being destroyed until `tag` is released. The hold outlives this process. Idempotent. */
   async hold(snapshot: string, tag: string, options?: IdentityOptions | AbortSignal): Promise<void> {
     await this.#past.hold(snapshot, tag, options);
   }
 
-  /** Ends the hold with this tag, if there is one. */
+  /** Releases the hold with this tag, if there is one. */
   async release(snapshot: string, tag: string, options?: IdentityOptions | AbortSignal): Promise<void> {
     await this.#past.release(snapshot, tag, options);
   }
 
-  /** A handle for reading a snapshot. Keep it for many reads: its first one asks the server. */
+  /** Returns a handle for reading a snapshot. Reuse the handle, because its first read needs a request to the server. */
   at(snapshot: string, options?: IdentityOptions | AbortSignal): Snapshot {
     return this.#past.at(snapshot, options);
   }
 
   /**
-   * The keys that were written between two moments, in key order, each with its later value. Applied to the state at `from`, they give
-   * the state at `to`.
+   * Iterates in key order over the keys that were written between `from` and `to`, each with its value at `to`. Applying these changes to the state
+   * at `from` gives the state at `to`.
    *
-   * @throws {@link SnapshotError} when either is unknown or is destroyed meanwhile, or when `from` is the newer one.
+   * @throws {@link SnapshotError} when `from` or `to` is unknown or is destroyed during the iteration, or when `from` is newer than `to`.
    */
   changes(options: ChangesOptions): AsyncGenerator<ChangedEntry, void, void> {
     return begun(keepOutcome(() => this.#past.changes(options).entries()));
   }
 
-  /** {@link changes} for bulk. The values of a page share buffers, as in {@link pages}. */
+  /** Like {@link changes}, but one page at a time, for bulk reads. The values of a page share buffers, as in {@link pages}. */
   changePages(options: ChangesOptions): AsyncGenerator<readonly ChangedEntry[], void, void> {
     return begun(keepOutcome(() => this.#past.changes(options).pages()));
   }
 
-  /** About how much {@link changes} would list, from a sample; for showing progress. */
+  /** Estimates from a sample how many items and bytes {@link changes} would return. Use the result to show progress. */
   async estimateChanges(options: ChangesOptions): Promise<ChangesEstimate> {
     return await this.#past.changes(options).estimate();
   }
 
   /**
-   * Gives the dataset the content of a snapshot, all at once. Later snapshots stay. Meanwhile readers see the present content, and writes
-   * fail with `ERR_HOLDFAST_DATASET_READ_ONLY`. Time and space follow what has changed since the snapshot.
+   * Atomically restores the dataset to the content of a snapshot. Later snapshots are kept. During the call, readers see the current content and
+   * writes fail with `ERR_HOLDFAST_DATASET_READ_ONLY`. The time and space needed depend on how much has changed since the snapshot.
    */
   async rollback(snapshot: string, options?: RollbackOptions | AbortSignal): Promise<void> {
     await this.#past.rollback(snapshot, options);
   }
 
-  /** Copies a snapshot into a new, independent dataset, which appears when it is whole. */
+  /** Copies a snapshot into a new, independent dataset. The new dataset becomes visible only when the copy is complete. */
   async clone(snapshot: string, newName: string, options?: CloneOptions | AbortSignal): Promise<Dataset> {
     const id = await this.#past.clone(snapshot, newName, options);
     return new Dataset(this.#store, newName, id, this.#log, existenceOf(this.#store, newName, id));

@@ -9,7 +9,7 @@ import {
   unlessAborted,
 } from "@holdfast/environment/internal";
 
-/** `{ signal }`. A number says nothing: `keys.map(transaction.get)` passes an index. */
+/** `{ signal }`. A number is accepted and ignored, because `keys.map(transaction.get)` passes an index as the second argument. */
 export type PartOptions = Cancellation | number;
 
 /** The signal of such a call. */

@@ -22,19 +22,19 @@ import { getMany } from "./get-many.ts";
 import { type PartOptions, partSignalOf, readWith } from "./part-options.ts";
 import { scanPlanOf, type ScanPlan } from "./scan-options.ts";
 
-/** The part of a transaction that concerns one dataset. Its calls take effect in their order, and each sees the writes before it. */
+/** The operations of a transaction on one dataset. Calls take effect in the order in which they are made, and each sees the earlier writes. */
 export interface TransactionPart extends DatasetTransaction {
   get(key: Bytes, options?: PartOptions): Promise<Uint8Array | undefined>;
-  /** The values of several keys in their order, read concurrently. Await it before writing one of these keys. */
+  /** Reads `keys` concurrently, and returns their values in the same order. Await the result before writing any of these keys. */
   getMany(keys: readonly Bytes[], options?: PartOptions): Promise<(Uint8Array | undefined)[]>;
   put(key: Bytes, value: Bytes, options?: PutOptions): void;
   delete(key: Bytes, options?: PartOptions): void;
   /**
-   * Items in key order, under the writes that were made before the first step. The transaction depends on the range up to the last item that
-   * it has taken, or on all of it if the loop reaches the end: no other item appears there before the commit.
+   * Iterates over items in key order, including this transaction's writes before the first `next`. The transaction depends on the range up to the
+   * last item consumed, or on the whole range if the loop reaches the end. It commits only if no other item has appeared in that range.
    */
   scan(options?: ScanOptions | AbortSignal): AsyncGenerator<Entry, void, void>;
-  /** The number of items that a scan would find. */
+  /** Counts the items that a scan with these options would return. */
   count(options?: ItemRangeOptions | AbortSignal): Promise<number>;
   /** Deletes the items that a scan would find, and resolves with their number. */
   deleteRange(options: ItemRangeOptions): Promise<number>;

@@ -15,18 +15,18 @@ import { partOf, type Run, type TransactionPart } from "./transaction-part.ts";
 
 /** A transaction over any datasets of one volume. */
 export interface VolumeTransaction {
-  /** The reads and writes of this transaction in a view, as `dataset.as` gives it. */
+  /** The reads and writes of this transaction in a view that `dataset.as` returned. */
   in<T>(view: EncodedDataset<T>): EncodedTransaction<T>;
   /** The reads and writes of this transaction in `dataset`. */
   in(dataset: Dataset): TransactionPart;
-  /** The same for a dataset whose type is that of a member or of a client. */
+  /** The reads and writes of this transaction in a dataset that is typed as either a member's or a client's. */
   in(dataset: AnyDataset): TransactionPart;
   /**
-   * Lets this run commit on a full volume, as deletions do. It is for layers that keep records of their deletions. Such runs together must
-   * not make the data larger by more than a few KiB, or they use up the blocks with which the volume is emptied.
+   * Lets this attempt commit on a full volume, as deletions can. Intended for layers that keep records of their deletions. In total, such
+   * transactions must not add more than a few KiB of data, or they use up the reserve that is needed to free space on the volume.
    */
   useReserve?(): void;
-  /** Lets the further calls of this run, and its commit, wait for `earlier`. It is for layers that keep an order of their own. */
+  /** Makes the later calls of this attempt, and its commit, wait for `earlier`. Intended for layers that order operations themselves. */
   waitFor?(earlier: Promise<void>): void;
 }
 

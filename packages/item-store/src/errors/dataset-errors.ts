@@ -21,7 +21,7 @@ export function writeBanOf(
   return dataset.isReadOnly ? "read-only" : undefined;
 }
 
-/** A write to a dataset that accepts none. Nothing of the call was written. */
+/** The dataset does not accept writes. The call wrote nothing. */
 export class DatasetReadOnlyError extends HoldfastError<
   "ERR_HOLDFAST_DATASET_READ_ONLY",
   { readonly dataset: string; readonly reason: WriteBan }
@@ -44,17 +44,17 @@ export type DatasetStateCode =
   | "ERR_HOLDFAST_DATASET_HELD"
   | "ERR_HOLDFAST_DATASET_LIMIT";
 
-/** A dataset cannot be changed or destroyed as it is. Nothing was changed. */
+/** The current state of the dataset does not allow this change or its destruction. Nothing was changed. */
 export class DatasetStateError extends HoldfastError<DatasetStateCode, { readonly dataset: string }> {
   static override readonly name: string = "DatasetStateError";
 
-  /** @param predicate - The rest of a sentence about the dataset. */
+  /** @param predicate - The part of the message that follows the name of the dataset. */
   constructor(code: DatasetStateCode, dataset: string, predicate: string) {
     super(code, "conflict", `the dataset "${dataset}" ${predicate}`, { dataset });
   }
 }
 
-/** A dataset that does not exist, or exists already. */
+/** The dataset does not exist, or already exists. */
 export class DatasetError extends HoldfastError<
   "ERR_HOLDFAST_DATASET_UNKNOWN" | "ERR_HOLDFAST_DATASET_EXISTS",
   { readonly dataset: string }

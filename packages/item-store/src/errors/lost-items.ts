@@ -3,15 +3,15 @@ import { isError } from "@holdfast/environment";
 import { StaleSegmentError, type Salvage } from "@holdfast/segment";
 import { shownKey } from "./shown-key.ts";
 
-/** The items of one dataset in a damaged place. */
+/** The items of one dataset that were stored in a damaged part of the volume. */
 export interface LostItems {
-  /** The keys that are known, in order. */
+  /** The lost keys that are known, in key order. */
   readonly keys: readonly Uint8Array[];
-  /** At most so many further items or deletions are lost, whose keys are not known. */
+  /** An upper bound on the number of further lost items or deletions, whose keys are unknown. */
   readonly unknownCount: number;
-  /** True if there were too many to list: any key of the range may be left out. */
+  /** True if there were too many keys to list. Any key in the range may then be missing. */
   readonly isWholeRange?: boolean;
-  /** No key below `from` or above `to` is concerned. Absent: up to that end of the dataset. */
+  /** The damage affects only keys between `from` and `to`, inclusive. If a bound is absent, the range extends to that end of the dataset. */
   readonly from?: Uint8Array | undefined;
   readonly to?: Uint8Array | undefined;
 }

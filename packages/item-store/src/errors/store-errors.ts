@@ -13,14 +13,14 @@ import { lostItemsText, lostRowsOf } from "./lost-items.ts";
 import { LIFETIME_BYTES, LONG_VALUE_BYTES_MAX } from "@holdfast/segment/internal";
 import { ITEM_VALUE_BYTES_MAX } from "../types/operation.ts";
 
-/** A user key that is empty or has more bytes than fit one key. */
+/** A key is empty or longer than the limit. */
 export class KeyTooLongError extends HoldfastError<
   "ERR_HOLDFAST_KEY_TOO_LONG",
   { readonly lengthBytes: number; readonly maxBytes: number }
 > {
   static override readonly name: string = "KeyTooLongError";
 
-  /** @param argument - What the key is called where it came in. */
+  /** @param argument - The name of the argument that held the key. */
   constructor(lengthBytes: number, maxBytes: number, argument: string = "key") {
     const subject = argument === "key" ? "this one" : `"${argument}"`;
     super(
@@ -32,7 +32,7 @@ export class KeyTooLongError extends HoldfastError<
   }
 }
 
-/** A value with more bytes than an item may have. */
+/** A value is longer than the limit. */
 export class ValueTooLongError extends HoldfastError<
   "ERR_HOLDFAST_VALUE_TOO_LONG",
   { readonly lengthBytes: number; readonly maxBytes: number }
@@ -60,7 +60,7 @@ function largerVolumeFor(lengthBytes: number, maxBytes: number): string {
     : "";
 }
 
-/** A transaction that does not fit one journal entry, and so could not be atomic. */
+/** A transaction does not fit into one journal entry, so it cannot be committed atomically. */
 export class TransactionTooLargeError extends HoldfastError<
   "ERR_HOLDFAST_TRANSACTION_TOO_LARGE",
   { readonly lengthBytes: number; readonly maxBytes: number }
@@ -77,7 +77,7 @@ export class TransactionTooLargeError extends HoldfastError<
   }
 }
 
-/** More transactions wait for the journal than the store's queue holds. */
+/** The queue of transactions that wait for the journal is full. */
 export class CommitQueueFullError extends HoldfastError<
   "ERR_HOLDFAST_COMMIT_QUEUE_FULL",
   { readonly queuedBytes: number; readonly maxBytes: number }
@@ -94,7 +94,7 @@ export class CommitQueueFullError extends HoldfastError<
   }
 }
 
-/** An optimistic transaction whose reads were overtaken again and again. Nothing of it was written. */
+/** An optimistic transaction conflicted with other writes in every attempt. It wrote nothing. */
 export class ConflictError extends HoldfastError<"ERR_HOLDFAST_CONFLICT", { readonly attempts: number }> {
   static override readonly name: string = "ConflictError";
 
@@ -108,7 +108,7 @@ export class ConflictError extends HoldfastError<"ERR_HOLDFAST_CONFLICT", { read
   }
 }
 
-/** The volume needed the space in which a long scan's moment stood. */
+/** The volume reused space that held old items which a long scan still needed. */
 export class ScanExpiredError extends HoldfastError<"ERR_HOLDFAST_SCAN_EXPIRED", Record<string, never>> {
   static override readonly name: string = "ScanExpiredError";
 
@@ -123,7 +123,7 @@ export class ScanExpiredError extends HoldfastError<"ERR_HOLDFAST_SCAN_EXPIRED",
   }
 }
 
-/** A journal write failed: whether the transactions in it survive is unknown. The store is at its end. */
+/** A journal write failed, and the outcome of its transactions is unknown. The store accepts no further calls. */
 export class JournalWriteError extends HoldfastError<
   "ERR_HOLDFAST_JOURNAL_WRITE",
   { readonly epoch: bigint; readonly block: bigint }
@@ -200,7 +200,7 @@ export class JournalDamagedError extends HoldfastError<
   }
 }
 
-/** A read needs a damaged part of a segment that the newest manifest has. */
+/** A read needs a damaged part of a segment that the newest manifest lists. */
 export class ManifestDamagedError extends HoldfastError<
   "ERR_HOLDFAST_MANIFEST_DAMAGED",
   { readonly version: bigint }
@@ -218,7 +218,7 @@ export class ManifestDamagedError extends HoldfastError<
   }
 }
 
-/** The space given for segments comes in pieces too small for one item, or in too many. Free space mends it. */
+/** The free extents for new segments are too small for one item, or a flush would need too many of them. Freeing space resolves this. */
 export class SpaceFragmentedError extends HoldfastError<
   "ERR_HOLDFAST_SPACE_FRAGMENTED",
   { readonly lengthBlocks: number; readonly wantedBlocks: number }
@@ -235,7 +235,7 @@ export class SpaceFragmentedError extends HoldfastError<
   }
 }
 
-/** A call to a store that was closed. */
+/** A call was made after the store was closed. */
 export class StoreClosedError extends HoldfastError<"ERR_HOLDFAST_STORE_CLOSED", Record<string, never>> {
   static override readonly name: string = "StoreClosedError";
 

@@ -1,6 +1,6 @@
 import { HoldfastError } from "@holdfast/environment";
 
-/** Why a watch cannot go on. */
+/** The reason why a watch cannot continue. */
 export type WatchExpiry = "trimmed" | "ended" | "too-large";
 
 const REASONS: Readonly<Record<WatchExpiry, string>> = {
@@ -10,7 +10,7 @@ const REASONS: Readonly<Record<WatchExpiry, string>> = {
   "too-large": "changes were too large to be kept, for the journal or for a full volume",
 };
 
-/** A watch would have a gap. */
+/** A watch cannot continue without missing changes. */
 export class WatchExpiredError extends HoldfastError<
   "ERR_HOLDFAST_WATCH_EXPIRED",
   { readonly dataset: string; readonly reason: WatchExpiry }

@@ -28,7 +28,7 @@ import { FLUSH_FAILURES_MAX, isShortOfSpace, Shortage } from "./shortage.ts";
 import { blocksForLayers, blocksToWrite, endBlocksFor, itemsBytesOf } from "./write-segments.ts";
 import { writeWithRetries } from "./write-with-retries.ts";
 
-/** Default bytes of items in the active table from which on it is written out: 16 MiB. */
+/** The default size at which the active memtable is flushed: 16 MiB of items. */
 export const MEMTABLE_BYTES_MAX: number = 16 * 1024 * 1024;
 
 /** This many deletions trigger an early flush, because scans must skip them until compaction has dropped them. */

@@ -19,7 +19,7 @@ export const SHORTAGE_PAUSE_MS_MIN = 50;
 /** Longest pause between two attempts, in milliseconds. */
 export const SHORTAGE_PAUSE_MS_MAX = 1000;
 
-/** Failed attempts of one flush that transactions wait through: long enough for a commit or a compaction to free space. */
+/** The number of failed flush attempts that a transaction waits for. This gives a commit or a compaction time to free space. */
 export const SHORTAGE_PATIENCE = 4;
 
 /** Failures after which `flush` and `close` give up: from 1.5 to 5 seconds of pauses. */

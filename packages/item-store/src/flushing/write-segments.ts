@@ -28,7 +28,7 @@ const ITEMS_PER_TURN = 1024;
 /** Extents too small for one item that are put aside before the space counts as too fragmented. */
 const SMALL_EXTENTS_MAX = 8;
 
-/** Segments of one table: as many as one message to the server names. More means that space is too fragmented. */
+/** The maximum number of segments per table, as many as fit in one message to the server. Needing more means that space is too fragmented. */
 export const TABLE_SEGMENTS_MAX = 64;
 
 /** Blocks asked for beyond the items, so that large values with the gaps behind them seldom need one more segment. */

@@ -46,7 +46,7 @@ export const JOURNAL_MAGIC = 0x314a4648;
 /** Bytes of an item beside its value and its key's tail. */
 export const JOURNAL_ITEM_BYTES: number = KEY_BYTES + 8 + 4;
 
-/** Longest transaction with the header of its entry, 32 MiB. */
+/** The maximum size of a transaction, including the header of its journal entry: 32 MiB. */
 export const JOURNAL_ENTRY_BYTES_MAX: number = 32 * 1024 * 1024;
 
 /** Longest entry: a transaction and the rows that log it. Bounds what a replay takes for a length. */

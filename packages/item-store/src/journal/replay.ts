@@ -37,7 +37,7 @@ export interface ReplayedJournal {
   readonly entryCount?: number | undefined;
   /** The items, newest version of each key in each cut, ready to be written as segments in key order. */
   readonly table: ItemTable;
-  /** The entry behind the last valid one, if a trace of it is left: its first block, and the keys that can be read. */
+  /** The partial entry after the last valid one, if there is any: its first block, and the keys that are still readable. */
   readonly cutOff?: { readonly block: bigint; readonly keys: readonly Key[] } | undefined;
 }
 

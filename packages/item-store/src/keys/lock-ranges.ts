@@ -12,7 +12,7 @@ export const LOCK_PREFIX_BYTES = 11;
 /** Lock ranges in one family: keys that share all of the lock prefix but its last byte. */
 export const LOCK_RANGES_PER_FAMILY = 256;
 
-/** Families of ranges kept ready, besides those to which a cached lock or a running call refers. */
+/** The number of range families kept in memory, in addition to those that a cached lock or a running call refers to. */
 export const LOCK_FAMILIES_MAX = 1024;
 
 /** Bytes that the keys of one family have in common. */
@@ -81,22 +81,22 @@ export function familyOf({ id }: LockRange): string {
   return id.slice(0, FAMILY_BYTES);
 }
 
-/** One lock range and what the read cache knows of it. */
+/** One lock range and its state in the read cache. */
 export interface CachedRange {
   readonly range: LockRange;
   /** Cached items of the range count only if their stamp is at least this. */
   validFrom: number;
-  /** Generation of the read cache from which on it has every item of the range; Infinity: it does not. */
+  /** The read cache has every item of the range from this generation on. Infinity means that the cache does not have them all. */
   completeFrom: number;
 }
 
 type Family = (CachedRange | undefined)[];
 
 /**
- * Lock ranges made once and found again, so that a warm read allocates none.
+ * Interns lock ranges, so that a warm read need not allocate one.
  *
- * A lock range has one object for as long as anything refers to it. With two, a transaction could validate its reads by an object that the
- * loss of the lock has not marked.
+ * Each lock range is represented by exactly one object while it is referenced. With two objects, a transaction could validate its reads against the
+ * one that was not marked when the lock was lost.
  */
 export class LockRanges {
   readonly #nextStamp: () => number;
@@ -109,7 +109,7 @@ export class LockRanges {
   readonly #lastPrefix: Uint8Array = new Uint8Array(FAMILY_BYTES);
   #last: Family | undefined;
 
-  /** @param nextStamp - A stamp greater than all before: nothing cached counts for a range met for the first time. */
+  /** @param nextStamp - Returns a stamp greater than all earlier ones, so that no cached item is valid for a newly created range. */
   constructor(nextStamp: () => number) {
     this.#nextStamp = nextStamp;
   }

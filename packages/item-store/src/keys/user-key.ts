@@ -106,7 +106,7 @@ export class DatasetKeys {
 }
 
 /**
- * The key of one user's key; {@link DatasetKeys} makes many.
+ * Converts a user's key to the store's internal key. Use {@link DatasetKeys} to convert many keys.
  *
  * @param dataset - Identity of the dataset, 0 … 2^64−1.
  * @throws {@link KeyTooLongError} `ERR_HOLDFAST_KEY_TOO_LONG` when it is empty or has more than 1,024 bytes.
@@ -117,7 +117,7 @@ export function userKey(dataset: bigint, bytes: Uint8Array): Key {
 }
 
 /**
- * The user's key in a key: a copy.
+ * Returns a copy of the user's key that an internal key contains.
  *
  * @throws RangeError when the key was not made by {@link userKey}.
  */

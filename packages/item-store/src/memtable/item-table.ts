@@ -29,7 +29,7 @@ const ROW_PLACE = KEY_BYTES + 8;
 const ROW_LENGTHS = ROW_PLACE + 8;
 const ROW_HASH = ROW_LENGTHS + 4;
 
-/** Items by key, the newest version of each found by hash, all in order on request. */
+/** An in-memory table of items. It finds the newest version of a key by hash, and sorts the items on demand. */
 export class ItemTable {
   #count = 0;
   #rows: Uint8Array = new Uint8Array(ROWS_FIRST * ROW_STRIDE_BYTES);
@@ -93,7 +93,7 @@ export class ItemTable {
     return this.#count * ROW_BYTES + this.#arena.sizeBytes;
   }
 
-  /** Bytes of values in all rows, without what the arena has ready. */
+  /** The bytes of values in all rows, not counting unused space in the arena. */
   get valueBytes(): number {
     return this.#valueBytes;
   }
@@ -166,7 +166,7 @@ export class ItemTable {
     return this.#rowsView.getBigUint64(row * ROW_STRIDE_BYTES + KEY_BYTES, true);
   }
 
-  /** The same as a number, for a `seq` below 2^53. It allocates nothing. */
+  /** Like {@link seqAt}, but returns a number and allocates nothing. The `seq` must be below 2^53. */
   smallSeqAt(row: number): number {
     const offset = row * ROW_STRIDE_BYTES + KEY_BYTES;
     return this.#rowsView.getUint32(offset, true) + this.#rowsView.getUint32(offset + 4, true) * 2 ** 32;
@@ -201,7 +201,7 @@ export class ItemTable {
     return KEY_BYTES + tailLengthOf(this.#lengthsAt(row));
   }
 
-  /** Four bytes of a row's key, big-endian, with zeros behind its end. `offset` is a multiple of 4. */
+  /** Returns four bytes of a row's key, big-endian, padded with zeros after the end of the key. `offset` must be a multiple of 4. */
   wordAt(row: number, offset: number): number {
     if (offset < KEY_BYTES) return this.#rowsView.getUint32(row * ROW_STRIDE_BYTES + offset);
     const leftBytes = this.lengthAt(row) - offset;

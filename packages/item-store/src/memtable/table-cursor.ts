@@ -30,7 +30,7 @@ const END = new KeyProbe();
 
 /** The items of a key range of one table, as they were when the cursor was made. */
 export class TableCursor implements PositionedCursor {
-  /** Where the present item stands. */
+  /** The position of the current item. */
   readonly position: ItemPosition = noPosition();
   readonly #table: TableRows;
   readonly #rows: DataView;
@@ -70,17 +70,17 @@ export class TableCursor implements PositionedCursor {
     return this.#table.keyAt(this.#row);
   }
 
-  /** Its `seq`. */
+  /** The `seq` of the current item. */
   get seq(): bigint {
     return this.#table.seqAt(this.#row);
   }
 
-  /** Its value, as a view that stays valid; undefined for a tombstone. */
+  /** The value of the current item, as a view that stays valid; undefined for a tombstone. */
   get value(): Uint8Array | undefined {
     return this.#table.valueAt(this.#row);
   }
 
-  /** Moves to the next item; false behind the last. */
+  /** Moves to the next item. Returns false if there is none. */
   nextSync(): boolean {
     const before = this.#row;
     for (;;) {
@@ -94,7 +94,7 @@ export class TableCursor implements PositionedCursor {
     }
   }
 
-  /** The same, for users that also walk slower sources. */
+  /** Like {@link nextSync}, but asynchronous, for callers that also read slower sources. */
   next(): Promise<boolean> {
     return Promise.resolve(this.nextSync());
   }

@@ -13,7 +13,7 @@ type Attempt<T> = readonly T[] | undefined | Promise<readonly T[] | undefined>;
 
 /** Counts and times calls. */
 export class CallMeter {
-  /** The store raises it for each read from memory. */
+  /** The number of reads served from memory. The store increments it. */
   cachedReadsCount = 0;
   readonly #clock: Clock;
   readonly #calls = byCallKind((kind) => ({ ...EMPTY_TALLY[kind], buckets: [...EMPTY_TALLY[kind].buckets] }));
@@ -29,7 +29,7 @@ export class CallMeter {
     this.#isStarted = true;
   }
 
-  /** Starts, and tells `observer` of each timed call, in the asynchronous context of its caller. The observer must not throw. */
+  /** Starts timing, and reports each timed call to `observer` in the asynchronous context of its caller. The observer must not throw. */
   observe(observer: (call: EndedCall) => void): void {
     this.#observer = observer;
     this.start();
@@ -40,7 +40,7 @@ export class CallMeter {
     return this.#isStarted ? this.#clock.now() : undefined;
   }
 
-  /** Notes when `call` settles. It returns the same promise, so the order of events stays; the caller must await it. */
+  /** Records when `call` settles. Returns the same promise, so the order of events does not change; the caller must await it. */
   time<T>(kind: CallKind, beganMs: number | undefined, call: Promise<T>): Promise<T> {
     if (beganMs !== undefined)
       call.then(
@@ -55,7 +55,7 @@ export class CallMeter {
     return this.#isStarted ? this.#timedScan(pages) : pages;
   }
 
-  /** Like {@link time}, for an attempt that may need no wait. One that gives undefined is no call. */
+  /** Like {@link time}, for an attempt that may complete synchronously. An attempt that yields undefined is not counted. */
   timeAttempt<T>(kind: CallKind, beganMs: number, attempt: Attempt<T>): Attempt<T> {
     const ended = (result: readonly T[] | undefined): void => result && this.#end(kind, beganMs, undefined);
     if (attempt === undefined || "length" in attempt) ended(attempt);

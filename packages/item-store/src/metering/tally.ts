@@ -1,6 +1,6 @@
 /* Counts and durations of calls, in a form that adds up across members and across time. */
 
-/** The calls that are timed. A read from memory is only counted: two looks at the clock would be a large part of it. */
+/** The kinds of calls that are timed. Reads from memory are only counted, because reading the clock twice would add much to their cost. */
 export const CALL_KINDS = ["read", "write", "transaction", "scan", "lock"] as const;
 
 /** One of {@link CALL_KINDS}. */
@@ -11,7 +11,7 @@ export const BUCKET_BOUNDS_MS: readonly number[] = [
   0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 25, 50, 100, 250, 500, 1000, 2500, 5000, 10_000, 60_000,
 ];
 
-/** The ended calls of one kind. */
+/** The durations of the completed calls of one kind. */
 export interface Durations {
   /** Calls in each bucket, failed ones included. */
   readonly buckets: readonly number[];
@@ -19,7 +19,7 @@ export interface Durations {
   readonly failuresCount: number;
 }
 
-/** All ended calls. */
+/** The counts and durations of all completed calls. */
 export interface Tally extends Readonly<Record<CallKind, Durations>> {
   readonly cachedReadsCount: number;
 }

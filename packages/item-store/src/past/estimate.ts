@@ -104,9 +104,9 @@ async function countBlock(
 
 /** A walk over a snapshot, or over the changes between two cuts. */
 export interface PastWalk {
-  /** Within one dataset. */
+  /** The keys to visit. The range must lie within one dataset. */
   readonly range: KeyRange;
-  /** The cut of a snapshot; `Infinity` for all that the manifest has. */
+  /** The cut of a snapshot, or `Infinity` for all items in the manifest. */
   readonly to: number;
   /** The cut of an earlier base: only keys that were written since are shown, deleted ones included. */
   readonly from?: number | undefined;

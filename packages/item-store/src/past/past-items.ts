@@ -28,7 +28,7 @@ import { estimateRuns, type PastWalk } from "./estimate.ts";
 import type { ChangesEstimate } from "../types/past.ts";
 import { cutAt, mayHaveRowsIn, WindowCursor } from "./window-cursor.ts";
 
-/** Reads versions. Each call throws `StaleSegmentError` if the space of a segment in its view was used again. */
+/** Reads past versions of items. Each call throws `StaleSegmentError` if the space of a segment in its view has been reused. */
 export class PastItems {
   readonly #readers: OpenSegments;
 
@@ -36,13 +36,13 @@ export class PastItems {
     this.#readers = readers;
   }
 
-  /** A reader with caches of its own. */
+  /** Creates a reader with its own caches. */
   static on(device: BlockDevice, fsid: bigint): PastItems {
     objectWith("read")("device", device);
     return new PastItems(new OpenSegments({ device, fsid, budget: new CacheBudget() }));
   }
 
-  /** The value of a key in the snapshot with the cut `to`: the caller's own. */
+  /** Returns the value of a key in the snapshot with the cut `to`. The value belongs to the caller. */
   async get(view: ManifestView, key: Key, to: number): Promise<Uint8Array | undefined> {
     const window = { from: 0, to };
     let value: Uint8Array | undefined;
@@ -60,7 +60,7 @@ export class PastItems {
     return value;
   }
 
-  /** The items of a walk, each key once. */
+  /** Returns a cursor over the items of a walk. Each key appears once. */
   cursor(view: ManifestView, walk: PastWalk): PositionedCursor {
     const cursors = runsOf(view, walk).map((run) => concatenateCursors(this.#openers(run, view, walk)));
     return mergeCursors(cursors, {
@@ -69,7 +69,7 @@ export class PastItems {
     });
   }
 
-  /** About what {@link cursor} would show, from a sample. */
+  /** Estimates from a sample how many items and bytes {@link cursor} would return. */
   estimate(view: ManifestView, walk: PastWalk): Promise<ChangesEstimate> {
     return estimateRuns(runsOf(view, walk), walk, {
       open: (ref) => this.#open(ref),
@@ -77,7 +77,7 @@ export class PastItems {
     });
   }
 
-  /** Forgets what was read of a stale segment. */
+  /** Drops the cached data of a stale segment. */
   forget(segment: bigint): void {
     this.#readers.close(segment);
   }

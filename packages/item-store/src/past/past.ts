@@ -35,7 +35,7 @@ import type {
   SnapshotOptions,
 } from "../types/past.ts";
 
-/** The past of all datasets of a store. */
+/** Gives access to the snapshots, bookmarks and changes of all datasets in a store. */
 export class Past {
   /** Reads versions through the store's caches. */
   readonly items: PastItems;

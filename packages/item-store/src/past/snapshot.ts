@@ -16,10 +16,10 @@ import { type PastSources, Reading } from "./reading.ts";
 import type { PastOptions, SnapshotInfo } from "../types/past.ts";
 
 /**
- * A dataset as it was at one moment. Reads take no locks, and the handle needs no closing.
+ * A read-only view of a dataset at one point in time. Reads take no locks, and the handle need not be closed.
  *
- * The first call looks the name up, and rejects with `ERR_HOLDFAST_SNAPSHOT_UNKNOWN` if there is none. The handle then keeps to that
- * snapshot. Within a second after it is destroyed, calls reject with `ERR_HOLDFAST_SNAPSHOT_DESTROYED`; until then their results are right.
+ * The first call looks up the name, and rejects with `ERR_HOLDFAST_SNAPSHOT_UNKNOWN` if no such snapshot exists. The handle then stays bound to that
+ * snapshot. Calls reject with `ERR_HOLDFAST_SNAPSHOT_DESTROYED` within a second of its destruction; until then their results are correct.
  */
 export class Snapshot {
   readonly name: string;
@@ -34,7 +34,7 @@ export class Snapshot {
     this.#items = new Dataset(storeOf(this.#reading), wanted.dataset.name, wanted.dataset.id, log);
   }
 
-  /** The snapshot's identity and its present holds. */
+  /** Returns the snapshot's identity and its current holds. */
   async info(options?: PastOptions | AbortSignal): Promise<SnapshotInfo> {
     const own = ownOptions(options, PAST_OPTIONS, "looking the snapshot up");
     const [reading, { dataset, name }] = [this.#reading, this.#wanted];
@@ -45,12 +45,12 @@ export class Snapshot {
     return info;
   }
 
-  /** The value that a key had, undefined if it had none. */
+  /** Returns the value of a key in the snapshot, or undefined if the key did not exist. */
   get(key: Bytes, options?: Cancellation): Promise<Uint8Array | undefined> {
     return this.#items.get(key, options);
   }
 
-  /** The values of several keys in their order. */
+  /** Returns the values of `keys` in the same order. */
   getMany(keys: readonly Bytes[], options?: Cancellation): Promise<(Uint8Array | undefined)[]> {
     return this.#items.getMany(keys, options);
   }
@@ -70,7 +70,7 @@ export class Snapshot {
     return this.#items.count(options);
   }
 
-  /** A view of the same items with text keys, and values in this encoding. */
+  /** Returns a view of the same items with string keys, and with values in the given encoding. */
   as(encoding: "text"): EncodedSnapshot<string>;
   as<T = unknown>(encoding: "json" | Codec<T>): EncodedSnapshot<T>;
   as<T>(encoding: Encoding<T>): EncodedSnapshot<T> {

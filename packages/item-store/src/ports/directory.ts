@@ -13,13 +13,13 @@ import type {
 /** The dataset of a handle. The name is for messages. */
 export type OpenedDataset = Pick<DatasetInfo, "id" | "name">;
 
-/** Knows the datasets of a volume. */
+/** Finds, lists and creates the datasets of a volume. */
 export interface DatasetDirectory {
-  /** The dataset of a name or a number. */
+  /** Finds a dataset by its name or its id. */
   find(which: string | bigint, signal: AbortSignal | undefined): Promise<DatasetInfo | undefined>;
   /** The datasets in any order; none if `under` is unknown. */
   list(options: DatasetInfosOptions): Promise<readonly DatasetInfo[]>;
-  /** Resolves with the number of the new dataset. */
+  /** Creates a dataset, and resolves with its id. */
   create(name: string, options: CreateDatasetOptions): Promise<bigint>;
   /** @throws if this directory cannot change datasets. */
   editor(): DatasetEditor;
@@ -31,7 +31,7 @@ export interface DatasetEditor {
     names: { readonly name: string; readonly newName: string },
     options: RenameDatasetOptions,
   ): Promise<void>;
-  /** Refuses if the name no longer leads to the number. */
+  /** Destroys a dataset. The call fails if the name no longer refers to the dataset with this id. */
   destroy(dataset: OpenedDataset, options: DestroyDatasetOptions): Promise<void>;
   setProperties(
     dataset: OpenedDataset,

@@ -13,7 +13,7 @@ export interface OperationCaller {
   readonly signal: AbortSignal;
   /** Resolves if the server had no successor at the time of the call. */
   readonly confirmReign: () => Promise<void>;
-  /** Told of an error for which an operation is declined. */
+  /** Called with the error that caused an operation to be declined. */
   readonly onError: (error: unknown) => void;
 }
 
@@ -41,7 +41,7 @@ export interface SleepersPort {
   end(): void;
 }
 
-/** What a server asks of its own member's store. */
+/** The interface through which a server executes operations in the store of its own member. */
 export interface OperationExecutor {
   /** False once the store closes. Operations are then declined (D11). */
   readonly isOpen: boolean;
@@ -53,7 +53,7 @@ export interface OperationExecutor {
   readonly sleepers?: SleepersPort;
   /**
    * @param slot - Where a write is recorded. A caller in this process needs none.
-   * @throws what ended the store during a write, whose outcome is unknown.
+   * @throws the error that ended the store during a write. The outcome of that write is unknown.
    */
   execute(shipment: Shipment, caller: OperationCaller, slot?: Slot): Promise<ShipmentResult>;
   /** Makes later operations wait for the writes that are submitted by now (D9). */

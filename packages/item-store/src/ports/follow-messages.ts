@@ -26,13 +26,13 @@ export const ASKED_RANGES_MAX = 256;
 
 const FILE_NAME_BYTES_MAX = 64;
 
-/** A member begins to follow, asks for more ranges, or tells what it reads. */
+/** A member's request to start following, to add ranges, or to report which keys it reads. */
 export interface FollowRequest {
-  /** The feed that it follows already. */
+  /** The feed that the member already follows. */
   readonly feed: bigint | undefined;
-  /** First keys of the ranges that it wants. */
+  /** The first keys of the ranges that the member wants to follow. */
   readonly wanted: readonly Key[];
-  /** Keys that it has read since its last request: the least and the greatest of each lock range. */
+  /** The keys that the member has read since its last request, as the least and the greatest key in each lock range. */
   readonly read: readonly KeyRange[];
 }
 
@@ -48,16 +48,16 @@ export interface FeedStart {
   readonly dueMs: number | undefined;
 }
 
-/** It has no start if the member goes on in its feed, or if the server has none. */
+/** The reply to a {@link FollowRequest}. `start` is undefined if the member continues in its current feed, or if the server has no feed. */
 export interface FollowReply {
   readonly start: FeedStart | undefined;
 }
 
-/** A look by request. */
+/** A follower's request to read the feed from a position. */
 export interface LookRequest {
   readonly feed: bigint;
   readonly position: number;
-  /** True if the follower would rather read a file, and has none. */
+  /** True if the follower would prefer to read the feed from a shared file, and does not have one. */
   readonly wantsFile: boolean;
 }
 
@@ -73,7 +73,7 @@ export interface FeedPiece {
   readonly file: string | undefined;
 }
 
-/** It has no piece if the feed has ended, or no longer has the position. */
+/** The reply to a {@link LookRequest}. `piece` is undefined if the feed has ended, or no longer contains the position. */
 export interface LookReply {
   readonly piece: FeedPiece | undefined;
 }
@@ -85,7 +85,7 @@ export const FollowRequest: MessageCodec<FollowRequest> = message("FollowRequest
   read: array(message<KeyRange>("ReadKeys", { start: keyKind, end: keyKind }), ASKED_RANGES_MAX),
 });
 
-/** Codec of its answer. */
+/** Codec of {@link FollowReply}. */
 export const FollowReply: MessageCodec<FollowReply> = message("FollowReply", {
   start: optional(
     message<FeedStart>("FeedStart", {
@@ -106,7 +106,7 @@ export const LookRequest: MessageCodec<LookRequest> = message("LookRequest", {
   wantsFile: bool,
 });
 
-/** Codec of its answer. */
+/** Codec of {@link LookReply}. */
 export const LookReply: MessageCodec<LookReply> = message("LookReply", {
   piece: optional(
     message<FeedPiece>("FeedPiece", {

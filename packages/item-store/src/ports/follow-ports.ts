@@ -2,12 +2,12 @@
 import type { Logger, SharedFiles } from "@holdfast/environment";
 import type { FollowReply, FollowRequest, LookReply, LookRequest } from "./follow-messages.ts";
 
-/** The way to the server's feed. Each request is repeated at later servers until one answers. */
+/** Access to the server's feed. After a fail-over, each request is repeated until a server answers. */
 export interface FollowPorts {
-  /** Without them, each look is a request. */
+  /** Shared files from which to read the feed. Without them, each read of the feed is a request to the server. */
   readonly files?: SharedFiles | undefined;
   readonly log: Logger;
-  /** True while the server is in this member. */
+  /** True while this member is the server. */
   isServing(): boolean;
   follow(request: FollowRequest): Promise<FollowReply>;
   look(request: LookRequest): Promise<LookReply>;

@@ -11,7 +11,7 @@ export interface PastDataset {
   readonly name: string;
 }
 
-/** A base as a caller names it. */
+/** A base (a snapshot or a bookmark) as a caller names it. */
 export interface WantedBase {
   readonly dataset: PastDataset;
   readonly kind: "snapshot" | "bookmark";
@@ -23,9 +23,9 @@ export interface WantedBase {
 /** A base that can be read. */
 export interface OpenedBase {
   readonly guid: string;
-  /** It stands for the items with a lower number. */
+  /** The base consists of the items whose cut is lower than this one. */
   readonly cut: number;
-  /** The newest committed manifest. It has all items of the base, and so has each later one until the base is destroyed. */
+  /** The newest committed manifest. This and every later manifest contain all items of the base, until the base is destroyed. */
   readonly manifestVersion: bigint;
 }
 
@@ -44,7 +44,7 @@ export interface PastPorts {
   release(snapshot: WantedBase, tag: string, options: PastOptions): Promise<void>;
   /** Resolves with the number of the dataset that was filled. */
   restore(restore: Restore): Promise<bigint>;
-  /** Waits until all items of the base are in segments. Undefined if it is unknown. */
+  /** Waits until all items of the base are in segments. Resolves with undefined if the base does not exist. */
   open(base: WantedBase): Promise<OpenedBase | undefined>;
   /** A committed manifest of at least this version. */
   manifest(version: bigint): Promise<{ readonly version: bigint; readonly view: ManifestView }>;

@@ -2,13 +2,13 @@
  * What the volume has kept of an evicted member's last writes (docs/protocols/recovery.md).
  */
 
-/** A place in a journal: behind so many entries of an epoch. */
+/** A position in a journal: after the first `entryCount` entries of an epoch. */
 export interface JournalEnd {
   readonly epoch: bigint;
   readonly entryCount: number;
 }
 
-/** It is final: nothing that it lacks can still take effect. */
+/** The record of an evicted member's last writes. It is final: a write that the receipt does not cover can never take effect. */
 export interface Receipt {
   /** Where the replay of the journal has ended. */
   readonly replayed: JournalEnd;

@@ -50,11 +50,11 @@ export interface ProcedureCall {
   readonly request: Uint8Array;
 }
 
-/** What the server is asked to do: a scan, the procedure, or reads and writes. */
+/** An operation for the server to execute: a scan, a call of the procedure, or reads and writes. */
 export interface Shipment {
   /** Keys with the values that the caller saw. Writes happen only if these still hold. */
   readonly reads: readonly Operation[];
-  /** Ranges with what the caller saw there, likewise. Without writes, the server only tells whether all reads hold at one moment. */
+  /** The ranges that the caller read, validated like `reads`. Without writes, the server only reports whether all reads hold at one moment. */
   readonly ranges?: readonly RangeRead[] | undefined;
   /** Writes happen only while the items that the caller saw are alive. */
   readonly alive?: SeenAlive | undefined;
@@ -64,13 +64,13 @@ export interface Shipment {
   /** True if the writes count as deletions on a full volume. */
   readonly usesReserve?: boolean | undefined;
   readonly scan?: ShippedScan | undefined;
-  /** The only item of the answer has the reply. */
+  /** A call of the procedure. The only item of the answer holds its reply. */
   readonly call?: ProcedureCall | undefined;
   /** Failed runs of the transaction so far. Undefined: the caller wants no turn after a conflict. */
   readonly failureCount?: number | undefined;
   /** The turn that the caller has. */
   readonly turn?: bigint | undefined;
-  /** First keys of those of its ranges that an earlier server was serving just now. */
+  /** The first keys of the operation's ranges that the previous server was serving until just now. */
   readonly inherited?: readonly Key[] | undefined;
 }
 
@@ -102,7 +102,7 @@ export interface ShipmentResult {
   /** One of {@link OperateOutcome}. */
   readonly outcome: number;
   readonly items: readonly Operation[];
-  /** The keys are kept for the caller's next operation, which names this number. */
+  /** If set, the server reserves the keys for the caller's next operation, which must carry this number. */
   readonly turn?: bigint | undefined;
 }
 
@@ -121,7 +121,7 @@ export const OFFERED_PARTS_MAX = 256;
 export interface OperateReply extends ShipmentResult {
   /** First keys of those ranges of the operation that are served. */
   readonly served: readonly Key[];
-  /** The caller's parts of those that are split. */
+  /** The caller's parts of the operation's ranges that are split. */
   readonly parts: readonly RangePart[];
 }
 
@@ -188,7 +188,7 @@ export const OperateRequest: MessageCodec<OperateRequest> = message("OperateRequ
   ),
 });
 
-/** Codec of its answer. */
+/** Codec of {@link OperateReply}. */
 export const OperateReply: MessageCodec<OperateReply> = message("OperateReply", {
   outcome: uint,
   items,

@@ -22,7 +22,7 @@ import type { CachedRange } from "../keys/lock-ranges.ts";
 
 /** A lock that is held until it is released. */
 export interface StoreLockHold {
-  /** The grant's number: the `seq` of what is written under it. */
+  /** The number of the grant. Items written under this lock get it as their `seq`. */
   readonly writeSeq: bigint;
   /** True while another member waits for this lock. */
   readonly isDemanded?: boolean;
@@ -31,13 +31,13 @@ export interface StoreLockHold {
 
 /** Cluster locks on key ranges. Holders at one member do not exclude each other; the store orders them itself. */
 export interface StoreLocks {
-  /** What is known to keep locks from being granted, for the errors of cancelled calls. */
+  /** Describes any known reason why locks are not being granted. The errors of cancelled calls include this text. */
   obstacle?(): string | undefined;
-  /** The lock if this member has it already; no message, no wait. */
+  /** Returns the lock if this member already has it. The call sends no message and does not wait. */
   tryAcquire(range: KeyRange, mode: LockMode): StoreLockHold | undefined;
-  /** The lock, asked for if need be. Once it resolves, the manifest is at least as new as the grant. */
+  /** Acquires the lock, with a request to the server if necessary. When the call resolves, the manifest is at least as new as the grant. */
   acquire(range: KeyRange, mode: LockMode, signal?: AbortSignal): Promise<StoreLockHold>;
-  /** Like {@link acquire}, for READ on a span; or the first bytes of the lock ranges in its way. Without it scans take single locks. */
+  /** Acquires READ on a span, or returns the first bytes of the conflicting lock ranges. Without this method, scans lock each range separately. */
   acquireSpan?(
     span: KeyRange,
     signal?: AbortSignal,
@@ -56,7 +56,7 @@ export interface StoreServer {
   operate(request: OperateRequest): Promise<OperateReply>;
   /** Waits until the server wakes this member, or for some time. It rejects only when the membership has ended. */
   awaitWake?(request: WakeRequest): Promise<WakeReply>;
-  /** The factor by which turns and other times of policy are longer, because the server is starved. Default 1. */
+  /** The factor by which turns and other policy intervals are lengthened while the server is starved. Default: 1. */
   readonly slowdown?: number;
   /** True if this member is the server and serves the range. */
   isServedHere(range: LockRange): boolean;
@@ -69,25 +69,25 @@ export interface StoreServer {
 /** A run of blocks. */
 export interface StoreExtent extends BlockExtent {}
 
-/** How long this member may trust the locks it has cached; looked at after the data was fetched. */
+/** The time during which this member may trust its cached locks. The store checks the lease after it has fetched the data. */
 export interface StoreLease {
   /** True while no server can have given this member's locks to others. */
   readonly isValid: boolean;
-  /** Resolves when it is valid (again); rejects when it never will be. */
+  /** Resolves when the lease is valid. Rejects if the lease can never become valid again. */
   valid(signal?: AbortSignal): Promise<void>;
 }
 
 /** The member's own free blocks. */
 export interface StoreSpace {
   /**
-   * Takes a run of `blocks` blocks, or fewer if no such run is free, or more.
+   * Allocates a run of about `blocks` blocks. The run may be longer, or shorter if no run of that length is free.
    *
-   * @throws an error with code `ERR_HOLDFAST_NO_SPACE` when there is none: the flush that wanted it is tried again.
+   * @throws an error with code `ERR_HOLDFAST_NO_SPACE` when no run is free. The flush that needed the run is retried.
    */
   take(blocks: number): Promise<StoreExtent>;
-  /** Takes a run of at least `blocks`, also from a reserve: for an item that fits no run of {@link take}. Throws like that. */
+  /** Allocates at least `blocks` contiguous blocks, from a reserve if necessary, for an item that fits no run of {@link take}. Throws like `take`. */
   takeRun?(blocks: number): Promise<StoreExtent>;
-  /** Gives blocks back that nothing refers to and no write is in flight to. */
+  /** Returns blocks to the pool. They must be unreferenced, and no write to them may be in flight. */
   put(extent: StoreExtent): void;
   /** Returns blocks where a failed write may still land. Without this method such blocks are left for their grantor to recover. */
   abandon?(extent: StoreExtent): void;
@@ -98,7 +98,7 @@ export interface StorePool extends StoreSpace {
   /** Blocks that {@link take} can give without a request to the server. */
   readonly freeBlocks: number;
   /**
-   * Resolves when at least so many blocks were at hand.
+   * Resolves once the pool has held at least `blocks` free blocks.
    *
    * @throws an error with code `ERR_HOLDFAST_NO_SPACE` when the volume has too few.
    */
@@ -122,34 +122,34 @@ export interface StorePool extends StoreSpace {
   release?(keptBlocks: number): Promise<void>;
 }
 
-/** What reads need of a manifest: the segments that may hold a key or keys of a range, newest first. */
+/** The part of a manifest that reads need: the segments that may contain a key or a range, newest first. */
 export type StoreManifestView = Pick<ManifestView, "sourcesFor" | "sourcesIn"> &
   Partial<Pick<ManifestView, "walksIn" | "has" | "blocks">>;
 
-/** What the world gives an item store. */
+/** The external services that an item store depends on. */
 export interface StorePorts extends RetiredOptions {
-  /** Without it, a catalog keeps the names of datasets as items. */
+  /** The directory of datasets. Without it, a catalog stores the names of datasets as items. */
   readonly directory?: DatasetDirectory | undefined;
   readonly device: BlockDevice;
   readonly fsid: bigint;
-  /** This member. */
+  /** The id of this member. */
   readonly rid: bigint;
   readonly clock: Clock;
   readonly random: Random;
   readonly locks: StoreLocks;
-  /** Without it every call takes its locks. */
+  /** Access to the server for served ranges. Without this port, every call acquires its own locks. */
   readonly server?: StoreServer;
-  /** What this store runs for the requests of other members while it serves them. */
+  /** The procedure that this store runs for requests of other members while it serves them. */
   readonly procedure?: Procedure;
   /** Measures the calls of a store that has a server. */
   readonly meter?: CallMeter;
-  /** Without it the store has no snapshots. */
+  /** Without this port, the store has no snapshots. */
   readonly past?: PastPorts;
-  /** Without it no item gets a lifetime. */
+  /** Without this port, items cannot have lifetimes. */
   readonly lifetimes?: LifetimePorts;
-  /** Without it the store has no watches. It needs `server`. */
+  /** Without this port, the store has no watches. Requires `server`. */
   readonly watch?: WatchPorts;
-  /** Without it every read of a served range is shipped. It needs `server`. */
+  /** Without this port, every read of a served range is sent to the server. Requires `server`. */
   readonly following?: FollowPorts;
   readonly lease: StoreLease;
   readonly space: StorePool;
@@ -158,8 +158,8 @@ export interface StorePorts extends RetiredOptions {
   /** Fetches the newest committed manifest from the server. */
   refreshManifest(): Promise<void>;
   /**
-   * Asks the server to hand out these blocks last, in place of those of the call before. Resolves when {@link manifest} lacks all segments
-   * whose blocks it may have handed out earlier. Without it a long scan fails as soon as the space of a segment is used again.
+   * Asks the server to allocate these blocks last; replaces the previous request. Resolves when {@link manifest} no longer lists any segment whose
+   * blocks the server may already have reallocated. Without this method, a long scan fails as soon as a segment's space is reused.
    */
   spareBlocks?(extents: readonly StoreExtent[]): Promise<void>;
   /**
@@ -171,7 +171,7 @@ export interface StorePorts extends RetiredOptions {
    * Called once, when the store ends with `failure`. The writes that may have taken effect then wait for the receipt instead of failing.
    * If it rejects, their outcome is unknown. Any other error of a write, except a cancellation, means that nothing was written.
    *
-   * @param slots - Those of the unanswered writes.
+   * @param slots - The slots of the unanswered writes.
    */
   claimReceipt?: ((failure: unknown, slots: readonly number[]) => Promise<Receipt>) | undefined;
   /**
@@ -180,32 +180,32 @@ export interface StorePorts extends RetiredOptions {
    */
   cut?(): number;
   /**
-   * Moves half the journal, of which no item is needed, to another place: a write there may still land, or it is too short.
+   * Moves a journal half whose items are no longer needed, because a pending write may still reach its blocks or because the half is too short.
    *
-   * Without it no journal write is sent twice: where the device would have to, it fails.
+   * Without this method, a journal write is never sent twice: a write that the device would have to repeat fails instead.
    *
    * @param lengthBlocks - Length of the new place; that of the old one by default.
-   * @throws an error with code `ERR_HOLDFAST_NO_SPACE` when there is no such place now: it is tried again.
+   * @throws an error with code `ERR_HOLDFAST_NO_SPACE` when no such place is free. The move is retried.
    */
   moveJournal?(half: JournalHalf, lengthBlocks?: number): Promise<JournalHalf>;
-  /** Like {@link moveJournal}, to a run of {@link StoreSpace.takeRun}. With it, other writes go on while such a run is waited for. */
+  /** Like {@link moveJournal}, but to a run from {@link StoreSpace.takeRun}. This lets other writes continue while the store waits for the run. */
   moveJournalTo?(half: JournalHalf, run: StoreExtent): Promise<JournalHalf>;
   /**
-   * Gives half the journal, of which no item is needed, about another length: a shorter one where it is, a longer one elsewhere.
-   * The store can do without, so it neither waits for blocks nor takes them where they are scarce.
+   * Resizes a journal half whose items are no longer needed to about `lengthBlocks`. The half shrinks in place, or moves in order to grow. Resizing
+   * is optional, so the call neither waits for blocks nor takes them when they are scarce.
    *
-   * @returns The half as it is now, which may be as before.
+   * @returns The resulting half, which may be unchanged.
    */
   resizeJournal?(half: JournalHalf, lengthBlocks: number): Promise<JournalHalf>;
   /** Blocks that half the journal may have now while its entries are short; 0 if it should keep its usual length. */
   sparseHalfBlocks?(): number;
   /** Commits level-0 segments and the epoch that they hold, exactly once; afterwards {@link manifest} has them. */
   recordSegments(segments: readonly SegmentRef[], journalEpoch: bigint): Promise<void>;
-  /** A segment is not what was written. It is damaged if the newest manifest has it. */
+  /** Reports that a segment differs from the data that was written. The segment is damaged if the newest manifest still lists it. */
   reportDamage?(segment: bigint): void;
-  /** Identity for a new segment; rises. */
+  /** Returns the id for a new segment. Ids increase. */
   nextSegmentId(): bigint;
-  /** The server's term, for the seals of what is written. */
+  /** The server's term, which is stored in the seal of each written block. */
   term(): bigint;
 }
 

@@ -7,7 +7,7 @@ import { copyKeyAt, type ItemPosition, type PositionedCursor } from "@holdfast/s
 import { KEY_BYTES } from "@holdfast/wire-format/internal";
 import type { ScanItem } from "../types/items.ts";
 
-/** Items in a page unless the options say less. */
+/** The maximum number of items in a page. Options may set a lower limit. */
 export const SCAN_PAGE_ITEMS_MAX = 1024;
 
 /** Bytes of keys and values after which a page is full, 256 KiB; one item may exceed it. */

@@ -27,11 +27,11 @@ export const SCAN_PREFETCH_MAX = 8;
 
 const NO_LOCKS: Call["wanted"] = new Map();
 
-/** How a scan goes. */
+/** Options of a scan. */
 export interface ScanOptions {
-  /** True: from the greatest key down. */
+  /** If true, the items are returned in descending key order. */
   readonly isReverse?: boolean | undefined;
-  /** Ends after so many items. */
+  /** The maximum number of items. */
   readonly limit?: number | undefined;
   /** Items in a page, 1 … {@link SCAN_PAGE_ITEMS_MAX}. */
   readonly pageItemsMax?: number | undefined;

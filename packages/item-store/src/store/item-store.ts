@@ -68,19 +68,19 @@ export interface ItemStoreStats {
  * Arguments are copied before a call returns, and results are copies, so callers may change their arrays.
  */
 export class ItemStore {
-  /** Keep writes apart from the destruction of their dataset; for {@link Catalog}. */
+  /** Prevents writes from overlapping with the destruction of their dataset. Used by {@link Catalog}. */
   readonly gates: DatasetGates;
-  /** Ids that were drawn in advance; for {@link Dataset}. */
+  /** Ids that were reserved in advance. Used by {@link Dataset}. */
   readonly idPools: IdPools = new IdPools(() => this.#check());
-  /** Snapshots and changes; undefined without their port. */
+  /** Access to snapshots and changes; undefined without `ports.past`. */
   readonly past: Past | undefined;
-  /** Knows the datasets, if the store has a server; for {@link Catalog}. */
+  /** The directory of datasets, if the store has a server. Used by {@link Catalog}. */
   readonly directory: StorePorts["directory"];
-  /** Judges the items that end by themselves; for {@link Dataset}. The calls of the store take and give values as they are stored. */
+  /** Evaluates item lifetimes for {@link Dataset}. The store's own calls accept and return values in their stored form. */
   readonly lifetimes: Lifetimes;
-  /** Deletes the items that have ended; undefined without its port. */
+  /** Deletes items whose lifetime has ended; undefined without `ports.lifetimes`. */
   readonly reaper: Reaper | undefined;
-  /** Reads changes for watchers; undefined without their port. */
+  /** Reads changes for watchers; undefined without `ports.watch`. */
   readonly logReader: LogReader | undefined;
   /** The callers of the procedure that wait for writes; for {@link Dataset}. */
   readonly wakes: Wakes;
@@ -91,7 +91,7 @@ export class ItemStore {
   #isClosed = false;
   #warmReadCount = 0;
 
-  /** @throws RangeError when the journal's halves are too small or too great. */
+  /** @throws RangeError when the journal's halves are too small or too large. */
   constructor(ports: StorePorts, options: ItemStoreOptions) {
     checkRetiredOptions(ports);
     checkStoreOptions(options);
@@ -146,8 +146,8 @@ export class ItemStore {
   /**
    * Passes the value of `key` to `read` and returns the result: {@link get} without a copy.
    *
-   * @param read - Is lent the value, undefined if there is none, while it runs. It does not write to it or keep it.
-   * @throws as {@link get}, and what `read` throws.
+   * @param read - Receives the value, or undefined if the key is absent. It must not modify the value, or keep a reference after returning.
+   * @throws as {@link get}, and any error that `read` throws.
    */
   view<T>(key: Key, read: (value: Uint8Array | undefined) => T, signal?: AbortSignal): Promise<T> {
     try {
@@ -193,7 +193,7 @@ export class ItemStore {
     return read(await this.#parts.meter.time("read", this.#parts.meter.begin(), this.#get(key, signal)));
   }
 
-  /** Like {@link get}, but synchronous: undefined if a block is not cached, or neither is the lock and the range is not followed. For warm paths. */
+  /** A synchronous {@link get} for warm paths. Returns undefined if a block is not cached, or if the range is neither locked here nor followed. */
   tryGet(key: Key): { readonly value: Uint8Array | undefined } | undefined {
     checkKey("key", key);
     this.#check();
@@ -239,8 +239,7 @@ export class ItemStore {
   }
 
   /**
-   * Writes all operations, or none; resolves when that is durable and everybody will see it. Of several writes to one key
-   * the last counts.
+   * Writes all operations atomically, and resolves when they are durable and visible to all members. If a key is written twice, the last write wins.
    *
    * @throws {@link CancelledError} `ERR_HOLDFAST_CANCELLED`, which may come when the write is already under way;
    *   {@link TransactionTooLargeError} `ERR_HOLDFAST_TRANSACTION_TOO_LARGE`; {@link ValueTooLongError}
@@ -283,13 +282,13 @@ export class ItemStore {
     return !this.#isOver && this.#parts.router.shipsWrites(this.#parts.ranges.of(key));
   }
 
-  /** Has the server add to a counter; for {@link Dataset}. Resolves with the living item before, or undefined if nothing was written. */
+  /** Asks the server to increment a counter; for {@link Dataset}. Resolves with the previous live item, or undefined if nothing was written. */
   shipIncrement(increment: Operation, signal: AbortSignal | undefined): Promise<Operation | undefined> {
     const shipped = this.#parts.router.increment(increment, this.#parts.ranges.of(increment.key), signal);
     return this.#parts.meter.time("transaction", this.#parts.meter.begin(), shipped);
   }
 
-  /** Has the server run the procedure; for {@link Dataset}. Resolves with its reply, or undefined if nothing was written. */
+  /** Asks the server to run the procedure; for {@link Dataset}. Resolves with the reply, or undefined if nothing was written. */
   shipCall(call: ProcedureCall, signal: AbortSignal | undefined): Promise<Uint8Array | undefined> {
     if (this.#isOver) return this.#refuse();
     const shipped = this.#parts.router.call(call, this.#parts.ranges.of(call.key), signal);
@@ -306,7 +305,7 @@ export class ItemStore {
     return ownOperations(operations, this.#parts.itemsBytesMax, this.#parts.valueBytesMax);
   }
 
-  /** Resolves when the writes that are under way have taken effect or never will, also those whose callers gave up. */
+  /** Resolves when every write in progress has either taken effect or failed for good, including writes whose callers cancelled. */
   async settled(): Promise<void> {
     await Promise.all([
       this.#parts.commits.settled(this.#parts.commits.position),
@@ -317,7 +316,7 @@ export class ItemStore {
   /**
    * Runs `run` so that all its reads and writes happen as if at one moment; it may run several times.
    *
-   * @throws {@link ConflictError} `ERR_HOLDFAST_CONFLICT` when others were faster in every attempt; otherwise as
+   * @throws {@link ConflictError} `ERR_HOLDFAST_CONFLICT` when every attempt conflicted with other writes; otherwise as
    *   {@link transact}, and whatever `run` throws.
    */
   async transaction<T>(run: (tx: LivingTransaction) => Promise<T>, signal?: AbortSignal): Promise<T> {
@@ -336,20 +335,20 @@ export class ItemStore {
     return await this.#parts.meter.time("transaction", beganMs, running);
   }
 
-  /** Has the segments that another reader's manifest lists in `range` spared, until the result is called or `manifest` is collected. */
+  /** Asks the server to reuse the segments that another reader's `manifest` lists in `range` last, until cancelled or `manifest` is collected. */
   async spare(manifest: { readonly view: StoreManifestView }, range: KeyRange): Promise<Cancel> {
     this.#check();
     return (await this.#parts.spared.hold(manifest, range, undefined)).release;
   }
 
-  /** Takes the higher limits of a volume that has grown. */
+  /** Raises the store's limits after the volume has grown. */
   raiseLimits(
     limits: Pick<ItemStoreOptions, "journalHalfBlocksMax" | "transactionBlocksMax" | "valueBytesMax">,
   ): void {
     this.#parts.raiseLimits(limits);
   }
 
-  /** The values of slots of a member that is removed, for its receipt. */
+  /** Reads the given slots of a removed member, for that member's receipt. */
   readSlots(rid: bigint, slots: readonly number[]): Promise<Receipt["slots"]> {
     return this.#parts.shipping.readSlots(rid, slots);
   }
@@ -403,7 +402,7 @@ export class ItemStore {
     return beganMs === undefined ? attempt : this.#parts.meter.timeAttempt("scan", beganMs, attempt);
   }
 
-  /** All rows of a range, each page as of its own moment. It cannot expire, so it suits work that frees space. */
+  /** Scans all rows of a range, reading each page at a separate point in time. The scan cannot expire, so it suits work that frees space. */
   scanStepwise(range: KeyRange, signal?: AbortSignal): AsyncGenerator<readonly ScanItem[]> {
     return stepwisePages(this.#sourcesWith(signal, "the scan"), copyRange("range", range), signal);
   }
@@ -431,7 +430,7 @@ export class ItemStore {
     await this.#parts.memtables.flush();
   }
 
-  /** Like {@link flush}, for what was written under lower cuts. */
+  /** Like {@link flush}, but only for writes made under cuts lower than `cut`. */
   async flushBefore(cut: number): Promise<void> {
     integerIn(0, 0xffff_ffff)("cut", cut);
     this.#checkFailure();
@@ -439,7 +438,7 @@ export class ItemStore {
   }
 
   /**
-   * Resolves when it is final, also for a replay, which writes lie before the cut that the port `cut` tells now. Writes go on meanwhile.
+   * Resolves when the set of writes that precede the current cut (`ports.cut`) is final, even after a replay. Writes continue during the call.
    *
    * @throws as {@link flush}.
    */
@@ -487,7 +486,7 @@ export class ItemStore {
     if (dataset !== undefined) this.wakes.wake(dataset);
   }
 
-  /** Ends the reads under a server's locks. Call it before the member reports to a new server. */
+  /** Stops the reads that rely on the current server's locks. Call this before the member reports to a new server. */
   leaveServer(): void {
     this.#parts.follower.stop();
   }
@@ -512,12 +511,12 @@ export class ItemStore {
     this.#failure = error;
   }
 
-  /** What is known to keep locks from being granted, for the errors of cancelled calls. */
+  /** Describes any known reason why locks are not being granted. The errors of cancelled calls include this text. */
   obstacle(): string | undefined {
     return this.#ports.locks.obstacle?.();
   }
 
-  /** What the store uses now. */
+  /** Returns the current resource use of the store. */
   stats(): ItemStoreStats {
     return {
       memtableBytes: this.#parts.memtables.sizeBytes,

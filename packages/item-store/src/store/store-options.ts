@@ -4,14 +4,14 @@ import type { JournalRegion } from "../types/journal-region.ts";
 
 /** Settings of a store, each with its default. */
 export interface ItemStoreOptions extends CacheLimits {
-  /** This member's journal; nothing was written to it under this rid. */
+  /** This member's journal. Nothing may have been written to it under this rid. */
   readonly journal: JournalRegion;
   /**
-   * Blocks that half the journal grows to while much is written, or for a long transaction; it shrinks again afterwards. Needs
-   * `resizeJournal` and `moveJournal` of the ports. By default the journal stays as it is.
+   * The size in blocks to which a journal half may grow under heavy writes or for a large transaction. The half shrinks again afterwards. Requires
+   * the ports `resizeJournal` and `moveJournal`. By default the journal keeps its size.
    */
   readonly journalHalfBlocksMax?: number | undefined;
-  /** Blocks that half the journal may take for one transaction, until that is flushed. Default `journalHalfBlocksMax`. */
+  /** The size in blocks to which a journal half may grow for one transaction, until that is flushed. Default: `journalHalfBlocksMax`. */
   readonly transactionBlocksMax?: number | undefined;
   /** Bytes of the longest value: 1 MiB by default, at most 16 MiB. */
   readonly valueBytesMax?: number | undefined;

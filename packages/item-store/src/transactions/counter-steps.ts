@@ -6,7 +6,7 @@ import { storedValueOf, userValueOf } from "../lifetimes/stored-value.ts";
 import { userKeyBytes } from "../keys/user-key.ts";
 import { shownKey } from "../errors/shown-key.ts";
 
-/** An increment met a value that is no counter, or would leave the safe integers. It changed nothing. */
+/** An increment found a value that is not a counter, or its result would not be a safe integer. Nothing was changed. */
 export class CounterError extends HoldfastError<
   "ERR_HOLDFAST_NOT_A_COUNTER" | "ERR_HOLDFAST_COUNTER_OVERFLOW",
   { readonly key: string }

@@ -15,9 +15,9 @@ import { ItemsHash } from "./range-reads.ts";
 
 /** Reads a range in a transaction, a page at a time. One call at a time. */
 export interface TransactionCursor<T> {
-  /** The next page, which the caller does not write to; empty at the end. All items of the page before count as taken. */
+  /** Returns the next page, which is empty at the end and must not be modified. All items of the previous page then count as consumed. */
   read(): Promise<readonly T[]>;
-  /** The body has seen the first `count` items of the present page. */
+  /** Records that the transaction's body has consumed the first `count` items of the current page. */
   take(count: number): void;
   close(): Promise<void>;
 }

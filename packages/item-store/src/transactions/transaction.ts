@@ -13,7 +13,7 @@ import type { TransactionCursor } from "./range-cursor.ts";
 /** Keys and ranges that one transaction may read. */
 export const TRANSACTION_READS_MAX = 65_536;
 
-/** What the body of a transaction may do. It may run several times, so it should do nothing else. */
+/** The operations available to the body of a transaction. The body may run several times, so it should have no other side effects. */
 export interface Transaction {
   /** The value of `key`, own writes included; undefined if absent. */
   get(key: Key): Promise<Uint8Array | undefined>;
@@ -23,7 +23,7 @@ export interface Transaction {
   del(key: Key): void;
 }
 
-/** A transaction with the reads that judge lifetimes. It commits only while the items that these reads have shown are alive. */
+/** A transaction whose reads respect item lifetimes. It commits only while the items returned by those reads are still alive. */
 export interface LivingTransaction extends Transaction {
   /** Like {@link Transaction.get}, but undefined for an item that has ended. */
   getLiving(key: Key): Promise<Uint8Array | undefined>;

@@ -2,32 +2,32 @@
  * What users can know and choose about a dataset.
  */
 
-/** Why a dataset accepts no writes. "restoring": a rollback or a clone is filling it. */
+/** The reason why a dataset rejects writes. "restoring" means that a rollback or a clone is filling the dataset. */
 export type WriteBan = "read-only" | "placeholder" | "receiving" | "restoring";
 
-/** A dataset as it is now. */
+/** The current name, state and properties of a dataset. */
 export interface DatasetInfo {
-  /** Its whole name, such as "shop/orders". */
+  /** The full name, such as "shop/orders". */
   readonly name: string;
-  /** Its number. A rename keeps it, and no other dataset of the volume ever gets it. */
+  /** The numeric id. It does not change on a rename, and is never reused within the volume. */
   readonly id: bigint;
-  /** Milliseconds since 1970, by the server's clock; 0 for `main` and for datasets that release 0.1.0 made. */
+  /** The creation time in milliseconds since 1970, by the server's clock; 0 for `main` and for datasets created by release 0.1.0. */
   readonly createdMs: number;
-  /** Writes are refused because a user has said so. */
+  /** True if a user has set the `readOnly` property. Writes are then rejected. */
   readonly isReadOnly: boolean;
-  /** It exists only as the parent of other datasets. Writes are refused, and replication may fill it. */
+  /** True if the dataset exists only as the parent of other datasets. It rejects writes, but replication may fill it. */
   readonly isPlaceholder: boolean;
-  /** It is a replica. Writes are refused until it is promoted. */
+  /** True if the dataset is a replica. It rejects writes until it is promoted. */
   readonly isReceiving: boolean;
-  /** A rollback or a clone is filling it. Writes are refused meanwhile. */
+  /** True while a rollback or a clone is filling the dataset. It rejects writes during that time. */
   readonly isRestoring: boolean;
-  /** The first id that `allocateIds` has not given. */
+  /** The first id that `allocateIds` has not yet allocated. */
   readonly nextId: bigint;
-  /** The user's own properties. */
+  /** The user-defined properties. */
   readonly user: Readonly<Record<string, string>>;
 }
 
-/** Changes of properties. Those that are absent stay as they are. Children do not inherit properties. */
+/** Changes to the properties of a dataset. Omitted properties keep their values. Child datasets do not inherit properties. */
 export interface DatasetProperties {
   readonly readOnly?: boolean;
   /** Another spelling of `readOnly`. */
@@ -36,13 +36,13 @@ export interface DatasetProperties {
   readonly placeholder?: boolean;
   /** Another spelling of `placeholder`. */
   readonly isPlaceholder?: boolean;
-  /** A name with the value undefined is removed. */
+  /** User-defined properties to set. The value undefined removes a property. */
   readonly user?: Readonly<Record<string, string | undefined>>;
 }
 
 /** Options of a call that waits for the server. */
 export interface DatasetCallOptions {
-  /** Ends the wait. A change that was already sent may still take effect. */
+  /** Cancels the wait. A change that was already sent may still take effect. */
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -70,12 +70,12 @@ export interface RenameDatasetOptions extends DatasetCallOptions {
 
 /** Options of destroying a dataset. */
 export interface DestroyDatasetOptions extends DatasetCallOptions {
-  /** Destroys its snapshots and the datasets below it too. A hold on any of their snapshots still prevents it. */
+  /** Also destroys the dataset's snapshots and descendants. The call still fails if any of their snapshots has a hold. */
   readonly recursive?: boolean;
 }
 
 /** Options of listing datasets. */
 export interface DatasetInfosOptions extends DatasetCallOptions {
-  /** Only this dataset and those below it. */
+  /** Lists only this dataset and its descendants. */
   readonly under?: string | undefined;
 }

@@ -5,10 +5,10 @@ import type { Key } from "@holdfast/wire-format/internal";
 /** A key or a value: bytes, or a string that is encoded as UTF-8. */
 export type Bytes = Uint8Array | string;
 
-/** One change in a batch: a value to put, or none to delete. */
+/** One change in a batch: a put if it has a value, and a deletion otherwise. */
 export interface Change extends LifetimeOptions {
   readonly key: Bytes;
-  /** Absent: the key is deleted. */
+  /** The value to write. If it is undefined, the key is deleted. */
   readonly value?: Bytes | undefined;
 }
 
@@ -26,9 +26,9 @@ export interface ScanOptions {
   readonly to?: Bytes;
   /** Selects only the keys that begin with this prefix. */
   readonly prefix?: Bytes;
-  /** At most so many items; none by default, as with `Infinity`. */
+  /** The maximum number of items. Default: `Infinity`. */
   readonly limit?: number;
-  /** A hint that the caller may stop after so many items: the scan need not read more at its first step. */
+  /** A hint that the caller may stop after this many items, so the first read of the scan need not fetch more. */
   readonly expectedItems?: number;
   /** If true, the items are returned in descending key order. */
   readonly reverse?: boolean;
@@ -37,14 +37,14 @@ export interface ScanOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** What a transaction may do; see {@link Dataset.transaction}. */
+/** The operations available in a transaction; see {@link Dataset.transaction}. */
 export interface DatasetTransaction {
   get(key: Bytes): Promise<Uint8Array | undefined>;
   put(key: Bytes, value: Bytes, options?: LifetimeOptions): void;
   delete(key: Bytes): void;
 }
 
-/** An item that a scan found: the caller's own, though the items of a page share memory. */
+/** An item returned by a scan. It belongs to the caller, but the items of one page share memory. */
 export interface ScanItem {
   readonly key: Key;
   readonly value: Uint8Array;

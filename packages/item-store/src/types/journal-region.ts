@@ -5,7 +5,7 @@ import { type StructCodec, struct, u32, u64 } from "@holdfast/wire-format/intern
 /** A run of blocks of the journal. */
 export interface JournalHalf extends BlockExtent {}
 
-/** Where a member's journal is: granted to it alone until it has left or is confirmed dead. */
+/** The location of a member's journal. The blocks belong to that member alone until it has left or is confirmed dead. */
 export interface JournalRegion {
   /** Holds the odd epochs. */
   readonly first: JournalHalf;
@@ -13,10 +13,10 @@ export interface JournalRegion {
   readonly second: JournalHalf;
 }
 
-/** Layout of one half's place. */
+/** The binary layout of the location of one journal half. */
 export const JournalHalf: StructCodec<JournalHalf> = struct("JournalHalf", { start: u64, lengthBlocks: u32 });
 
-/** Layout of a journal's place, for the member's record at the server. */
+/** The binary layout of a journal's location, as stored in the server's record of the member. */
 export const JournalRegion: StructCodec<JournalRegion> = struct("JournalRegion", {
   first: JournalHalf,
   second: JournalHalf,

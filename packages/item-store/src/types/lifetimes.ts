@@ -6,17 +6,17 @@ import type { Logger } from "@holdfast/environment";
 
 /** An owner of ephemeral items that can end before its member, such as the connection of one client. */
 export interface ItemOwner extends AsyncDisposable {
-  /** Ends its items, also those whose writes are under way. Resolves when no member reads them any more. Idempotent. */
+  /** Removes the owner's items, including those still being written. Resolves when no member can read them any more. Idempotent. */
   close(): Promise<void>;
 }
 
 /** How long an item lives. Without these options the item is permanent, even if it had a lifetime before. */
 export interface LifetimeOptions {
-  /** The item ends so many milliseconds after the call; at least 1. */
+  /** The item expires this many milliseconds after the call; at least 1. */
   readonly expiresMs?: number | undefined;
-  /** The item ends at this time, in milliseconds since 1970. A past time ends it at once. */
+  /** The item expires at this time, in milliseconds since 1970. With a time in the past, it expires immediately. */
   readonly expiresAtMs?: number | undefined;
-  /** The item ends when this member closes, dies or is evicted; with an owner, also when that closes. */
+  /** The item is removed when this member closes, dies or is evicted. If an owner is given, closing the owner also removes the item. */
   readonly ephemeral?: boolean | ItemOwner | undefined;
 }
 
@@ -27,7 +27,7 @@ export interface WriteOptions extends LifetimeOptions {
 
 /** Options of a put. */
 export interface PutOptions extends WriteOptions {
-  /** An existing item keeps its lifetime. The other options then count only if the put creates the key. */
+  /** If true, an existing item keeps its lifetime. The other lifetime options then apply only if the put creates the key. */
   readonly keepLifetime?: boolean | undefined;
 }
 
@@ -45,29 +45,29 @@ export interface ItemLifetime extends EntryLifetime {
   readonly ephemeral: boolean;
 }
 
-/** The owners that lived at one moment. */
+/** The set of owners that were alive at one point in time. */
 export interface Census {
-  /** Undefined if the census cannot tell. */
+  /** Returns whether `owner` has ended, or undefined if this census cannot tell. */
   hasEnded(owner: bigint): boolean | undefined;
   /** Equal in two censuses only if no owner has ended between them. */
   readonly bytes?: Uint8Array;
 }
 
-/** Knows the owners of ephemeral items. */
+/** Tracks the owners of ephemeral items. */
 export interface Owners {
-  /** The number of this member, or of one of its owners, for a write that follows. @throws TypeError for a closed or foreign owner. */
+  /** Returns the id of this member, or of one of its owners, for an upcoming write. @throws TypeError for a closed or foreign owner. */
   claim(owner: true | ItemOwner): bigint;
-  /** Those of `owners` that have ended. An end is final. */
+  /** Returns the subset of `owners` that have ended. An owner that has ended never becomes alive again. */
   findEnded(owners: ReadonlySet<bigint>, signal: AbortSignal | undefined): Promise<ReadonlySet<bigint>>;
-  /** The owners of a moment during the call. */
+  /** Returns the owners that were alive at some point during the call. */
   census?(signal: AbortSignal | undefined): Promise<Census>;
 }
 
-/** What lifetimes need of a member. */
+/** The services that a member provides for item lifetimes. */
 export interface LifetimePorts {
   readonly owners: Owners;
   readonly log: Logger;
-  /** True while this member serves a volume with lifetimes in its segments, and is counted in by its own server. */
+  /** True while this member is the server, its own server has admitted it, and the volume's segments hold items with lifetimes. */
   reapsSegments(): boolean;
 }
 

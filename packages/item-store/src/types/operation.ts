@@ -2,7 +2,7 @@
 import type { Key } from "@holdfast/wire-format";
 import type { KeyRange } from "@holdfast/wire-format/internal";
 
-/** One write: a value, or without one the deletion of the key. */
+/** One write: a put if it has a value, and a deletion otherwise. */
 export interface Operation {
   readonly key: Key;
   readonly value?: Uint8Array | undefined;

@@ -7,11 +7,11 @@ import type { EntryLifetime } from "./lifetimes.ts";
 
 /** A bookmark: a point in a dataset's history from which changes can be listed. It keeps no values. */
 export interface BookmarkInfo {
-  /** Name of its dataset. */
+  /** The name of the dataset. */
   readonly dataset: string;
   /** The name, without "@" or "#". */
   readonly name: string;
-  /** 32 hex digits. A snapshot shares them with its bookmarks and its replicas. */
+  /** 32 hex digits. A snapshot has the same GUID as its bookmarks and its replicas. */
   readonly guid: string;
   /** Orders the snapshots and bookmarks of one volume: a later one has a greater number. */
   readonly creation: number;
@@ -21,7 +21,7 @@ export interface BookmarkInfo {
 
 /** A snapshot: the readable state of a dataset at one point in time. */
 export interface SnapshotInfo extends BookmarkInfo {
-  /** Tags of the holds that keep it from being destroyed, in order. */
+  /** The tags of the holds that prevent the snapshot from being destroyed, in order. */
   readonly holds: readonly string[];
   /** Present if the snapshot is destroyed when the member that took it ends. */
   readonly isEphemeral?: true;
@@ -35,15 +35,15 @@ export interface PastOptions {
 
 /** Options of a call that names a snapshot or a bookmark. */
 export interface IdentityOptions extends PastOptions {
-  /** The name counts as unknown unless it has this GUID: it may have been destroyed and given again. */
+  /** The expected GUID. A snapshot or bookmark with another GUID counts as unknown, which guards against reuse of the name. */
   readonly guid?: string | undefined;
 }
 
 /** How to take a snapshot. */
 export interface SnapshotOptions extends PastOptions {
-  /** Includes all datasets below. */
+  /** Includes all descendants of the dataset. */
   readonly recursive?: boolean | undefined;
-  /** The server destroys it when this member has left or is evicted. It is not replicated. */
+  /** If true, the server destroys the snapshot when this member leaves or is evicted. Ephemeral snapshots are not replicated. */
   readonly ephemeral?: boolean | undefined;
 }
 
@@ -52,28 +52,28 @@ export interface DestroySnapshotOptions extends Omit<SnapshotOptions, "ephemeral
 
 /** Which changes to list. */
 export interface ChangesOptions extends PastOptions {
-  /** The earlier moment: a snapshot, or "#" and a bookmark. Without it, all items of `to` are listed. */
+  /** The starting point: a snapshot name, or "#" followed by a bookmark name. If omitted, all items of `to` are listed. */
   readonly from?: string | undefined;
   /** The later snapshot. */
   readonly to: string;
-  /** Lists only greater keys: to resume, pass the last key that was processed. */
+  /** Lists only the keys greater than this key. To resume, pass the last key that was processed. */
   readonly after?: Bytes | undefined;
   /** Selects only the keys that begin with this prefix. */
   readonly prefix?: Bytes | undefined;
-  /** At most so many changes. */
+  /** The maximum number of changes. */
   readonly limit?: number | undefined;
   /** Like {@link IdentityOptions.guid}, for `from`. */
   readonly fromGuid?: string | undefined;
   /** Like {@link IdentityOptions.guid}, for `to`. */
   readonly toGuid?: string | undefined;
-  /** With it, the list leaves out the keys that damage concerns, and does not fail. It is called for each damaged place. */
+  /** Called for each damaged part of the volume. If it is set, the listing skips the affected keys instead of failing. */
   readonly onDamage?: ((lost: LostItems) => void) | undefined;
 }
 
-/** A key that was written between two moments. {@link Dataset.batch} accepts it. */
+/** A key that was written between two points in a dataset's history. The entry can be passed to {@link Dataset.batch}. */
 export interface ChangedEntry extends EntryLifetime {
   readonly key: Uint8Array;
-  /** Its value at the later moment; undefined if it was deleted, or has ended by now. */
+  /** The value in the later snapshot; undefined if the key was deleted, or if the item's lifetime has ended since. */
   readonly value: Uint8Array | undefined;
 }
 

@@ -4,11 +4,11 @@
 import type { Key } from "@holdfast/wire-format";
 import type { IdentityOptions } from "./past.ts";
 
-/** What a rollback or a clone has written so far. Nothing of it is visible before the call ends. */
+/** The amount of data that a rollback or a clone has written so far. The data is not visible until the call completes. */
 export interface RestoreProgress {
-  /** Items, deletions included. */
+  /** The number of items, including deletions. */
   readonly itemCount: number;
-  /** Bytes of their keys and values. */
+  /** The total size of the keys and values, in bytes. */
   readonly sizeBytes: number;
 }
 
@@ -20,7 +20,7 @@ export interface CloneOptions extends IdentityOptions {
 
 /** Options of a rollback. */
 export interface RollbackOptions extends CloneOptions {
-  /** Also makes the dataset a receiving one, the reverse of `promote`: it then takes streams that build on the snapshot, and no writes. */
+  /** Also turns the dataset into a replica, the reverse of `promote`. It then accepts streams based on the snapshot, and rejects writes. */
   readonly demote?: boolean | undefined;
 }
 
@@ -32,9 +32,9 @@ export interface RunItem {
 
 /** A run that is being written. */
 export interface RunSink {
-  /** The number in all its keys. */
+  /** The id of the dataset, which is part of every key in the run. */
   readonly dataset: bigint;
-  /** Adds items whose keys rise. */
+  /** Adds items, which must be in ascending key order. */
   write(items: Iterable<RunItem>): Promise<void>;
 }
 
@@ -47,6 +47,6 @@ export interface Restore {
   readonly cloneName: string | undefined;
   readonly isDemotion: boolean;
   readonly signal: AbortSignal | undefined;
-  /** Writes the run. For a rollback all writes to the dataset are in the manifest by then, and no more follow. */
+  /** Writes the run. In a rollback, the manifest already has all writes to the dataset at this point, and no further writes follow. */
   readonly fill: (sink: RunSink) => Promise<void>;
 }

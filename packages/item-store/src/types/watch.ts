@@ -5,7 +5,7 @@
 export interface WatchOptions {
   /** Selects only the keys that begin with this prefix. */
   readonly prefix?: Uint8Array | string | undefined;
-  /** A position, from any process: the watch begins behind it. By default it begins when it is `ready`. */
+  /** The watch resumes after this position, which may come from any process. By default the watch starts when `ready` resolves. */
   readonly from?: string | undefined;
   /** Ends the watch with `ERR_HOLDFAST_CANCELLED`. */
   readonly signal?: AbortSignal | undefined;
@@ -35,7 +35,7 @@ export interface Watcher<Event = WatchEvent>
   return(): Promise<IteratorResult<Event, void>>;
 }
 
-/** A row as it is stored. */
+/** A row of a change log in its stored form. */
 export interface PlacedRow {
   readonly place: bigint;
   readonly bytes: Uint8Array;
@@ -43,12 +43,12 @@ export interface PlacedRow {
 
 /** A point in the changes of a dataset. */
 export interface LogPosition {
-  /** Names one unbroken log of one dataset. */
+  /** Identifies one log of one dataset. A log has no gaps. */
   readonly log: bigint;
   readonly place: bigint;
 }
 
-/** The rows of one log behind `after`, up to `last` or to the end. */
+/** The rows of one log that follow `after`, up to `last` or to the end of the log. */
 export interface LogSpan {
   readonly dataset: bigint;
   readonly after: bigint;

@@ -16,7 +16,7 @@ import { warnOfLostFields } from "./slips.ts";
 /** Turns values into bytes and back. */
 export interface Codec<T> {
   encode(value: T): Bytes;
-  /** May keep the bytes, unless {@link isBorrowing} is true. */
+  /** Decodes a value. It may keep a reference to `bytes`, unless {@link isBorrowing} is true. */
   decode(bytes: Uint8Array): T;
   /** True if `decode` neither keeps nor changes the bytes. That saves a copy of each value. */
   readonly isBorrowing?: boolean | undefined;

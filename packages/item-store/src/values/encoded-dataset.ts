@@ -30,7 +30,7 @@ import type { ItemCalls } from "./item-calls.ts";
 import type { ItemRangeOptions } from "./ranges.ts";
 import { shownKey } from "../errors/shown-key.ts";
 
-/** The calls that a view wraps. It only reads the values of `pages`, so these may be lent. */
+/** The calls that a view wraps. The view only reads the values from `pages`, so they need not be copies. */
 export type ByteItems = Pick<Dataset, Exclude<keyof ItemCalls<ByteTypes>, "transaction" | "watch">> &
   Partial<Pick<Dataset, "transaction" | "watch" | "view" | "pages">>;
 
@@ -40,13 +40,13 @@ export interface EncodedEntry<T> extends EntryLifetime {
   readonly value: T;
 }
 
-/** One change in a batch of a view: a value to put, or none to delete. */
+/** One change in a batch of a view: a put if it has a value, and a deletion otherwise. */
 export interface EncodedChange<T> extends LifetimeOptions {
   readonly key: string;
   readonly value?: T | undefined;
 }
 
-/** What a transaction of a view may do: the calls of a `TransactionPart`. */
+/** The operations available in a transaction of a view. They match those of `TransactionPart`. */
 export interface EncodedTransaction<T> {
   get(key: string, options?: PartOptions): Promise<T | undefined>;
   getMany(keys: readonly string[], options?: PartOptions): Promise<(T | undefined)[]>;
@@ -98,7 +98,7 @@ interface EncodedTypes<T> {
 let within: typeof partOfView;
 let inBytes: (view: EncodedDataset<unknown>, change: AnyChange) => Change & { readonly dataset: unknown };
 
-/** The calls of {@link Dataset} for values of one encoding. A read of another value rejects with `ERR_HOLDFAST_DECODING`. */
+/** A view of a {@link Dataset} with values in one encoding. Reading a value in another encoding rejects with `ERR_HOLDFAST_DECODING`. */
 export class EncodedDataset<T> implements ItemCalls<EncodedTypes<T>> {
   readonly #items: ByteItems;
   readonly #codec: Codec<T>;
@@ -153,7 +153,7 @@ export class EncodedDataset<T> implements ItemCalls<EncodedTypes<T>> {
     await this.#items.batch(encoded, options);
   }
 
-  /** Compares encoded bytes: two JSON objects differ if their fields stand in another order. */
+  /** Compares the encoded bytes, so two JSON objects with the same fields in a different order are not equal. */
   async compareAndSet(
     key: string,
     expected: T | undefined,
