@@ -25,11 +25,11 @@ import { checkSegments } from "./parts/segments.ts";
 import { checkTrees } from "./parts/trees.ts";
 import type { CheckOptions, CheckReport, Finding } from "./report.ts";
 
-/** What a check needs. */
+/** The external services that a check depends on. */
 export interface CheckPorts {
   readonly device: BlockDevice;
   readonly clock: Clock;
-  /** Takes a copy of the trees; by default they stay in memory. */
+  /** Stores the check's copy of the trees. By default the copy is kept in memory. */
   readonly shelf?: NodeShelf;
 }
 
@@ -47,7 +47,7 @@ const DEAD_ENDS: ReadonlyMap<string, Finding["part"]> = new Map([
 ]);
 
 /**
- * Checks all that the newest commit reaches. Damage is in the report, and no error.
+ * Checks all data that is reachable from the newest commit. Damage is listed in the report, and does not cause the call to reject.
  *
  * @throws {@link VolumeError} when the device holds no volume of a known format; {@link DeviceError} when it fails as a whole;
  *   {@link CancelledError}; `ERR_HOLDFAST_CHECK_OUTRUN`.

@@ -1,9 +1,9 @@
 /* Where a check keeps its copy of the trees. */
 import { invariant } from "@holdfast/environment";
 
-/** Keeps payloads of at most one block. */
+/** Stores payloads of at most one block each. */
 export interface NodeShelf {
-  /** Returns the number under which {@link get} finds it. */
+  /** Stores a payload, and returns the number to pass to {@link get}. */
   put(payload: Uint8Array): number;
   get(number: number): Uint8Array;
 }

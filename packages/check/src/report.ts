@@ -7,7 +7,7 @@ export interface CheckOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** How far a check has come. */
+/** The progress of a check. */
 export interface CheckProgress {
   readonly doneBytes: number;
   readonly totalBytes: number | undefined;
@@ -15,18 +15,18 @@ export interface CheckProgress {
 
 /** Items of one dataset that a damaged block may have held. */
 export interface DamagedItems {
-  /** Its name; "#" and its number if the name cannot be read. */
+  /** The name of the dataset, or "#" followed by its id if the name cannot be read. */
   readonly dataset: string;
-  /** No key below `from` or above `to` is concerned. Absent: up to that end of the dataset. */
+  /** The damage affects only keys between `from` and `to`, inclusive. If a bound is absent, the range extends to that end of the dataset. */
   readonly from?: Uint8Array | undefined;
   readonly to?: Uint8Array | undefined;
   /** False if reads of the dataset itself do not need the block. */
   readonly isLive: boolean;
-  /** The snapshots that may need it. */
+  /** The snapshots that may need the block. */
   readonly snapshots: readonly string[];
 }
 
-/** An object with damage between byte `start` and byte `end`, which is not included; without them, anywhere. */
+/** An object that is damaged from byte `start` up to, but not including, byte `end`. Without these fields, the damage may be anywhere. */
 export interface DamagedObject {
   readonly store: string;
   readonly name: string;
@@ -34,21 +34,21 @@ export interface DamagedObject {
   readonly end?: number;
 }
 
-/** One thing that is wrong. */
+/** One problem that a check found. */
 export interface Finding {
-  /** "damage": data is lost or in danger. "warning": a spare copy or space is lost, and no data. */
+  /** "damage": data is lost or at risk. "warning": a redundant copy or some space is lost, but no data. */
   readonly severity: "damage" | "warning";
   readonly part: "device" | "super" | "terms" | "tree" | "space" | "segment" | "journal" | "object";
   readonly message: string;
-  /** What to do. */
+  /** The recommended action. */
   readonly remedy: string;
-  /** The first block concerned, in units of 4 KiB. */
+  /** The number of the first affected block. A block has 4 KiB. */
   readonly block?: number | undefined;
   readonly items?: readonly DamagedItems[];
   readonly object?: DamagedObject;
 }
 
-/** What a check has read. */
+/** The amounts of data that a check has read. */
 export interface CheckCounts {
   readonly bytes: number;
   readonly treeNodes: number;
@@ -63,11 +63,11 @@ export interface CheckCounts {
 export interface CheckReport {
   /** True if there is no damage; there may be warnings. */
   readonly isSound: boolean;
-  /** False if damage hid parts of the volume, which may have more. */
+  /** False if damage made parts of the volume unreachable. Those parts may contain more damage. */
   readonly isComplete: boolean;
   readonly damageCount: number;
   readonly warningCount: number;
-  /** The first 1,000 of each severity, damage first. */
+  /** The first 1,000 findings of each severity, with damage listed first. */
   readonly findings: readonly Finding[];
   readonly checked: CheckCounts;
 }

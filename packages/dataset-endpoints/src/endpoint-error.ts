@@ -7,19 +7,19 @@ import { type ErrorCategory, type Facts, HoldfastError } from "@holdfast/environ
 export type EndpointErrorCode =
   /** The system's command is not installed, or can't be started. */
   | "ERR_HOLDFAST_ENDPOINT_COMMAND"
-  /** The command ran and refused; the message has what it said. */
+  /** The command ran and refused the operation. The message includes the command's output. */
   | "ERR_HOLDFAST_ENDPOINT_REFUSED"
-  /** The command said that it was done, and the version is not there. */
+  /** A dataset or snapshot does not exist, or another one has taken its name. */
   | "ERR_HOLDFAST_ENDPOINT_MISSING"
-  /** The stream ended before its end. */
+  /** The stream was truncated. */
   | "ERR_HOLDFAST_ENDPOINT_CUT"
-  /** Something else uses the dataset at the moment; the same call may work a little later. */
+  /** The dataset is currently in use. The same call may succeed a little later. */
   | "ERR_HOLDFAST_ENDPOINT_BUSY"
   /** The file system or a quota has no room left. */
   | "ERR_HOLDFAST_ENDPOINT_FULL"
-  /** The receiver has something that the stream does not fit on; a person must decide what to keep. */
+  /** The stream does not apply to the receiver's dataset. An operator must decide which data to keep. */
   | "ERR_HOLDFAST_ENDPOINT_CONFLICT"
-  /** A name, a root or an option that the system can't have. */
+  /** A name, a root or an option is not valid for this file system. */
   | "ERR_HOLDFAST_ENDPOINT_NAME";
 
 const categories: Readonly<Record<EndpointErrorCode, ErrorCategory>> = {
@@ -33,7 +33,7 @@ const categories: Readonly<Record<EndpointErrorCode, ErrorCategory>> = {
   ERR_HOLDFAST_ENDPOINT_NAME: "usage",
 };
 
-/** A file system that did not do what it was asked. */
+/** An operation on a ZFS or btrfs endpoint failed. */
 export class EndpointError extends HoldfastError<EndpointErrorCode> {
   static override readonly name: string = "EndpointError";
 

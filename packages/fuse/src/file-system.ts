@@ -2,7 +2,7 @@
  * What a mount shows. Calls name paths, versions and cursors, never node numbers, so a new process can answer them without its predecessor's state.
  */
 
-/** A file. Its bytes never change: other bytes have another version. */
+/** The attributes of a file. The content of one version never changes: different content must have a different `version`. */
 export interface FileAttributes {
   readonly type: "file";
   /** In bytes. */
@@ -14,16 +14,16 @@ export interface FileAttributes {
   readonly isExecutable?: boolean;
 }
 
-/** What a path names. */
+/** The attributes of the file or folder at a path. */
 export type Attributes = FileAttributes | { readonly type: "folder" };
 
 /** One name in a folder. */
 export interface FolderEntry {
   /** 1 to 1,024 bytes without "/" and NUL, and neither "." nor "..". Other names are logged and left out. */
   readonly name: string;
-  /** A file may give its type only; `stat` is then asked for the rest. */
+  /** For a file, the type alone is enough. The mount then calls `stat` for the other attributes. */
   readonly attributes: Attributes | { readonly type: "file" };
-  /** The `after` that continues a listing behind this entry; by default its name. */
+  /** The value of `after` that resumes a listing after this entry. Default: the entry's name. */
   readonly cursor?: string;
 }
 
@@ -39,7 +39,7 @@ export interface OpenFile {
   close?(): Promise<void>;
 }
 
-/** What `df` shows. */
+/** The figures that `df` shows for the mount. */
 export interface Usage {
   readonly usedBytes: number;
   readonly freeBytes: number;
@@ -47,19 +47,19 @@ export interface Usage {
 }
 
 /**
- * A read-only tree. The root's path is "", others look like "models/llama.gguf".
+ * A read-only tree of files. The path of the root is "", and other paths look like "models/llama.gguf".
  *
- * An error whose `code` is the name of an errno, such as "EACCES", reaches the program as that. Any other becomes EIO.
+ * If a method throws an error whose `code` is an errno name, such as "EACCES", the calling program gets that errno. Other errors become EIO.
  */
 export interface FileSystem {
-  /** Undefined if the path names nothing. Never called for the root. */
+  /** Returns the attributes of a path, or undefined if the path does not exist. Never called for the root. */
   stat(path: string, options: CallOptions): Promise<Attributes | undefined>;
-  /** The entries of a folder, always in the same order. A long listing is ended early and continued with `after`. */
+  /** Lists the entries of a folder, always in the same order. The mount may stop a long listing early and resume it with `after`. */
   list(
     path: string,
     options: CallOptions & { readonly after: string | undefined },
   ): AsyncIterable<FolderEntry> | Iterable<FolderEntry>;
-  /** Undefined if that version is gone. */
+  /** Opens one version of a file. Resolves with undefined if that version no longer exists. */
   open(path: string, options: CallOptions & { readonly version: string }): Promise<OpenFile | undefined>;
   usage?(options: CallOptions): Promise<Usage>;
 }

@@ -35,18 +35,18 @@ export interface MountOptions {
   readonly source?: string;
   /** Lets all users read. By default only the user who mounts can. */
   readonly allowsOthers?: boolean;
-  /** How long the kernel uses a name without asking again; 1,000 by default. */
+  /** How long the kernel caches the lookup of a name, in milliseconds; 1,000 by default. */
   readonly nameCacheMs?: number;
-  /** Closed files that are remembered; 100,000 by default, at least 1,000. Older ones lose their page cache. */
+  /** The number of closed files that the mount remembers; 100,000 by default, at least 1,000. Older files lose their page cache. */
   readonly knownFilesMax?: number;
   readonly log?: Logger;
-  /** Gives up mounting. */
+  /** Cancels the attempt to mount. */
   readonly signal?: AbortSignal;
 }
 
 /** How to mount with a serving process. */
 export interface SupervisedMountOptions extends MountOptions {
-  /** A process whose event loop stands still for so long is killed and replaced; 15,000 by default. */
+  /** The serving process is killed and replaced if its event loop is blocked for this many milliseconds; 15,000 by default. */
   readonly silenceMs?: number;
 }
 

@@ -3,55 +3,55 @@ import type { ProcessIdentity } from "@holdfast/environment";
 
 /** One operating system. */
 export interface Host {
-  /** For messages, such as "macOS". */
+  /** The name of the system for messages, such as "macOS". */
   readonly name: string;
-  /** True if it has `/bin/sh`, process groups and the signals of POSIX. */
+  /** True if the system has `/bin/sh`, process groups and POSIX signals. */
   readonly isPosix: boolean;
   readonly processes: HostProcesses;
   readonly sockets: HostSockets;
   readonly files: HostFiles;
 }
 
-/** The identity and the end of a process. */
+/** Identifies processes, and detects that they have exited. */
 export interface HostProcesses {
-  /** This process, or this thread where the system can tell its end. */
+  /** Returns the identity of this process, or of this thread if the system can detect the exit of a thread. */
   own(): ProcessIdentity;
-  /** True if the system's table of processes proves that `other` can never write again. Each doubt is a no. */
+  /** True if the system's process table proves that `other` can never write again. False in any case of doubt. */
   isGone(other: ProcessIdentity, own: ProcessIdentity): boolean;
 }
 
 /** Sockets between the processes of one host. */
 export interface HostSockets {
-  /** The longest path of a socket. */
+  /** The maximum length of a socket path, in bytes. */
   readonly pathBytesMax: number;
   /**
-   * Where the socket of a member must be. "folder": beside the volume, because this process may be in a container. "apart": under a name
-   * of the system. "either": apart, until a container needs it in the folder.
+   * Returns where a member must put its socket. "folder": next to the volume, because this process may be in a container. "apart": under a
+   * system-wide name. "either": under a system-wide name, until a container needs the socket in the folder.
    */
   place(): "folder" | "apart" | "either";
-  /** The path for `node:net` of the socket with this name of the system. */
+  /** Returns the `node:net` path of the socket with this system-wide name. */
   pathOfName(name: string): string;
-  /** True if such a socket is a file, which stays after a kill. */
+  /** True if a socket with a system-wide name is a file, which remains after its process is killed. */
   readonly areNamesFiles: boolean;
-  /** Equal for two processes that see the same names. */
+  /** Returns a string that is equal for two processes that see the same socket names. */
   realm(): string;
   /** False if a socket also refuses a connection while its queue is full, as that of a paused process may be. */
   readonly refusesOnlyWhenClosed: boolean;
 }
 
-/** The kind of a file system, and durable files. Each flag is one of open(2), and 0 where the system lacks it. */
+/** File system types and durable file access. Each flag is an open(2) flag, or 0 if the system does not support it. */
 export interface HostFiles {
-  /** Reads and writes go past the page cache. Without it the system cannot share a device with other hosts. */
+  /** Makes reads and writes bypass the page cache. Without this flag, the system cannot share a device with other hosts. */
   readonly directFlag: number;
-  /** A write is durable when it returns. Without it `fdatasync` must follow. */
+  /** Makes each write durable before it returns. Without this flag, `fdatasync` must follow the write. */
   readonly durableFlag: number;
-  /** No other opening with this flag succeeds while the descriptor is open. */
+  /** Locks the file: no other open with this flag succeeds while the descriptor is open. */
   readonly lockFlag: number;
-  /** Opening a folder with it gives a new file without a name, which `/proc/self/fd` can name later. */
+  /** Opening a folder with this flag creates an unnamed file, which can later be given a name through `/proc/self/fd`. */
   unnamedFlag(): number;
-  /** True if the owner and the mode of a file tell who may open it. */
+  /** True if the owner and the mode of a file determine which users may open it. */
   readonly hasModes: boolean;
-  /** The mount of a path without symbolic links; undefined if the system does not tell. */
+  /** Returns the mount that contains `path`, or undefined if the system does not report it. The path must not contain symbolic links. */
   mountOf(path: string): Promise<Mount | undefined>;
   /** Makes the names in a folder durable. */
   syncFolder(path: string | Buffer): Promise<void>;
@@ -59,11 +59,11 @@ export interface HostFiles {
 
 /** One mounted file system. */
 export interface Mount {
-  /** Where it is mounted. */
+  /** The mount point. */
   readonly point: string;
-  /** Such as `ext4` or `fuse.sshfs`. */
+  /** The file system type, such as `ext4` or `fuse.sshfs`. */
   readonly type: string;
-  /** A disk, a server, or the folder below a stacked file system. */
+  /** The source of the mount: a disk, a server, or the folder underneath a stacked file system. */
   readonly source: string;
   readonly options: readonly string[];
 }

@@ -22,82 +22,82 @@ import type { GrowthRoom } from "./with-growth.ts";
 
 /** The part of a program that grows its volume. */
 export interface Grower {
-  /** Called when blocks were refused to this member or to its server, also for work that no call waits for. */
+  /** Called when a request for blocks by this member or by its server was refused, including requests for background work. */
   readonly onShortage: () => void;
-  /** True if the volume may grow to a size that has all spares. */
+  /** True if the volume may grow large enough to have the full number of spares. */
   readonly mayGainSpares: () => boolean;
 }
 
-/** Whether a member serves: not at all, only its own thread and its principal, or members on other event loops too. */
+/** "member": not the server. "alone": serves only its own thread and its principal. "needed": also serves members on other event loops. */
 export type Standing = "member" | "alone" | "needed";
 
 /** The ports and settings of a member. */
 export interface OpenMemberOptions extends Required<SessionPorts>, RetiredOptions, FillingOptions {
-  /** The volume; the member does not close it. */
+  /** The device that holds the volume. The member does not close it. */
   readonly device: BlockDevice;
-  /** Detects that a process of this host has ended, and so can write no more. */
+  /** Detects that a process on this host has exited, and therefore can no longer write. */
   readonly processes?: Processes;
-  /** Shared by all openings of a process, so that a later member gives back the blocks of a former one that found no server. */
+  /** Shared by all openings in a process, so that a later member can return the blocks of an earlier member that could not reach a server. */
   readonly endedMembers?: EndedMembers;
   /**
-   * Shared by the openings of one volume that follow each other. After an eviction, the writes that may have taken effect wait until the
-   * next opening has found their outcome, or until `receipts.giveUp`. `ERR_HOLDFAST_EVICTED` then means that nothing was written.
+   * Shared by successive openings of one volume. After an eviction, writes that may have taken effect wait until the next opening has determined
+   * their outcome, or until `receipts.giveUp` is called. `ERR_HOLDFAST_EVICTED` then means that nothing was written.
    */
   readonly receipts?: Receipts | undefined;
-  /** Cuts dead members off from the volume, when this member serves. */
+  /** Cuts dead members off from the volume while this member is the server. */
   readonly fenceAgent?: FenceAgent;
-  /** The machine id of this host, which fence agents are told; at most 32 bytes. */
+  /** The machine id of this host, which is passed to fence agents; at most 32 bytes. */
   readonly machineId?: string;
   /** Does merges outside the event loop. */
   readonly merges?: MergeRunner;
-  /** Sockets beside the volume: members reach each other there first, and by their addresses otherwise. */
+  /** Sockets next to the volume. Members try these sockets first, and fall back to their listening addresses. */
   readonly sockets?: MemberSockets;
-  /** For the server's feed. Without them, a follower sends a request for each look; see docs/protocols/served-ranges.md. */
+  /** Shared files for the server's feed. Without them, a follower sends a request for each read of the feed; see docs/protocols/served-ranges.md. */
   readonly sharedFiles?: SharedFiles | undefined;
   /**
-   * True: writes hints, and renews its lease, only while they are needed; see docs/protocols/election.md. With `sockets`, it rests only while
-   * it has one and sees the server's. Without them, the caller knows that no other process opens the device.
+   * If true, the member writes hints and renews its lease only while needed; see docs/protocols/election.md. With `sockets`, it rests only while both
+   * its own socket and the server's are visible. Without `sockets`, the caller must ensure that no other process opens the device.
    */
   readonly rests?: boolean;
-  /** Where this member listens, so that it can serve; a member without one never votes. */
+  /** The address on which this member listens, so that it can become the server. A member without an address never votes. */
   readonly listenAddress?: string;
-  /** For a deputy: the random, odd number that its principal has named. No second opening is tried. */
+  /** For a deputy: the random, odd rid that its principal has appointed. If it is set, the opening is not retried after an eviction. */
   readonly rid?: bigint | undefined;
-  /** As `Member.appoint`, from the join on. */
+  /** Appoints this deputy as `Member.appoint` does, with effect from the time of joining. */
   readonly deputy?: bigint | undefined;
-  /** Called when a reign begins or ends while the membership lasts, and when the server's company may have changed. */
+  /** Called when this member starts or stops serving during its membership, and when the set of members that it serves may have changed. */
   readonly onStanding?: ((standing: Standing) => void) | undefined;
-  /** Told, while this member serves, whether named locks have leases. Their renewals must not wait behind a blocking request to the device. */
+  /** While this member serves, reports whether any named lock has a lease. Lease renewals must not be delayed by a blocking device request. */
   readonly onLeases?: ((hasLeases: boolean) => void) | undefined;
   /** Refuses a volume with another fsid. */
   readonly expectedFsid?: bigint;
   /** A name for display, such as host and process; at most 128 bytes of UTF-8. */
   readonly name?: string;
   readonly timing?: MemberTiming;
-  /** How long others wait for this member's named locks when it falls silent; 5,000 ms by default. */
+  /** How long other members wait for this member's named locks after it stops responding; 5,000 ms by default. */
   readonly lockLeaseMs?: number | undefined;
   /** Overrides the volume's number of votes for this member's campaigns; for tools that replace the only voter. */
   readonly votes?: number;
   /**
-   * True if `device` is certainly not the device of this server, which is alive and whose writes it does not show. The member then goes on
-   * with a volume of its own, and otherwise leaves. By default both devices must be local.
+   * Returns true if `device` is certainly a copy, and not the device of `server`. This matters when the server is alive but its writes do not appear
+   * on `device`: the member then uses a copy as a separate volume, and otherwise leaves. By default it is a copy if both devices are local.
    */
   readonly isCopyOf?: (server: ProcessRecord) => boolean;
-  /** Grows the volume to so many blocks before joining it, which a full volume may have no room for. */
+  /** Grows the volume to this many blocks before joining, because a full volume may have no room for another member. */
   readonly growsToBlocks?: bigint | undefined;
-  /** Given if this process grows the volume when it lacks blocks or spares. */
+  /** Set this if this process grows the volume when the volume runs out of blocks or spares. */
   readonly grower?: Grower | undefined;
-  /** Given if the volume grows by itself, in this process or in others. A status counts the room. */
+  /** Set this if the volume grows automatically, in this process or in another. The status then includes the room for growth. */
   readonly growthRoom?: GrowthRoom | undefined;
-  /** Called with a function that tells what the opening waits for. */
+  /** Called with a function that reports what the opening is currently waiting for. */
   readonly onAwaiting?: ((awaited: () => Awaited) => void) | undefined;
-  /** Fences members before joining, for the same reason; see `confirmEnds`. */
+  /** Fences members before joining, because a full volume may have no room for another member; see `confirmEnds`. */
   readonly fencesFirst?: FirstFences | undefined;
-  /** Accepts the loss of these journals before joining, since a server that replays one without that ends. */
+  /** Accepts the loss of these damaged journals before joining. Otherwise a server stops when it replays one of them. */
   readonly givesUpJournals?: readonly JournalRequest[] | undefined;
-  /** Ends the opening with this error after the growth and the fences, instead of joining. */
+  /** If set, the opening performs the growth and the fencing, and then fails with this error instead of joining. */
   readonly knownDamage?: JournalDamagedError | undefined;
-  /** True: this member writes values of up to 16 MiB, or an eighth of the volume. Every member reads them. */
+  /** If true, this member can write values of up to 16 MiB, or an eighth of the volume. Every member can read such values. */
   readonly longValues?: boolean | undefined;
   readonly storeLimits?: Omit<ItemStoreOptions, "journal">;
   readonly objectLimits?: Partial<ObjectLimits>;
@@ -113,8 +113,8 @@ export interface OpenMemberOptions extends Required<SessionPorts>, RetiredOption
 
 /** Requests that a process sends before it joins. */
 export interface FirstFences {
-  /** Processes whose blocks it may borrow. */
+  /** The rids of the fenced processes, whose blocks may be used before a server has answered. */
   readonly fenced: ReadonlySet<bigint>;
-  /** Runs at each server that it meets before it is a member. */
+  /** Sends the requests. Called for each server that the process contacts before it becomes a member. */
   readonly ask: (request: (command: number, body: Uint8Array) => Promise<Uint8Array>) => Promise<void>;
 }

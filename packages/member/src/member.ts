@@ -84,7 +84,7 @@ import type { OpenMemberOptions } from "./member-options.ts";
  */
 export const OPENINGS_MAX = 4;
 
-/** How to close. */
+/** Options of closing a member. */
 export interface CloseOptions {
   /** Cancels the wait. */
   readonly signal?: AbortSignal | undefined;
@@ -99,7 +99,7 @@ export interface MemberReport {
   readonly label: string;
   readonly term: bigint;
   readonly isConnected: boolean;
-  /** True while this process serves, also from its server's thread. */
+  /** True while this process is the server, including when the server runs in a separate thread. */
   readonly isServing: boolean;
 }
 
@@ -110,15 +110,15 @@ export class Member {
   readonly label: string;
   readonly store: ItemStore;
   readonly namedLocks: NamedLocks;
-  /** For the named locks of clients without the disk. */
+  /** Relays the named locks of clients without the disk. */
   readonly lockRelay: LockRelay;
-  /** For the ephemeral items of such clients. */
+  /** Tracks the owners of ephemeral items for clients without the disk. */
   readonly sessionOwners: Pick<ItemOwners, "identify" | "haveEnded">;
-  /** Aborts when this member begins to leave, or is lost, before its calls fail. */
+  /** Aborts when this member begins to leave or loses its membership, before its calls start to fail. */
   readonly ending: AbortSignal;
-  /** Takes streams of changes from other volumes. */
+  /** Receives streams of changes from other volumes. */
   readonly receiving: Receiving;
-  /** The figures behind a status page. */
+  /** Provides the data for a status page. */
   readonly monitoring: Pick<Monitoring, "meter" | "servers" | "activity" | "backedUp" | "inventory">;
   /** The steps of a repair. */
   readonly damage: Pick<
@@ -153,15 +153,15 @@ export class Member {
   }
 
   /**
-   * Opens a volume and resolves once this process is a member. By default it waits for a server without limit. If the server gives up
-   * on the process during the opening, the process starts again under a new rid. That is safe because it has written nothing yet.
+   * Opens a volume, and resolves once this process is a member. By default the call waits for a server indefinitely. If the server evicts the process
+   * during the opening, the process starts again under a new rid. That is safe because it has written nothing yet.
    *
    * @throws {@link EvictedError} when that happened {@link OPENINGS_MAX} times.
    * @throws {@link VolumeError} when the device does not hold the expected volume.
    * @throws {@link TransportError} when this process cannot listen.
-   * @throws {@link DeviceNotSharedError} when the device does not show what its living server writes, and is not known to be a copy.
+   * @throws {@link DeviceNotSharedError} when a live server's writes do not appear on the device, and the device is not known to be a copy.
    * @throws {@link NoSpaceError} when there is no room for its journal.
-   * @throws {@link CancelledError} when `signal` aborts; {@link OpenTimeoutError} after `openTimeoutMs`. Both say what was awaited.
+   * @throws {@link CancelledError} when `signal` aborts; {@link OpenTimeoutError} after `openTimeoutMs`. Both name the cause of the wait.
    * @throws RangeError when the timing is inconsistent, or a name or an address is too long.
    */
   static async open(options: OpenMemberOptions): Promise<Member> {
@@ -209,7 +209,7 @@ export class Member {
     return this.#parts.mayStillWrite;
   }
 
-  /** An existing dataset; "main" always exists. @throws {@link DatasetError} */
+  /** Opens an existing dataset; "main" always exists. @throws {@link DatasetError} */
   dataset(name = "main", options?: Cancellation): Promise<Dataset> {
     return this.#catalog.open(name, options);
   }
@@ -219,19 +219,19 @@ export class Member {
     return this.#catalog.create(name, options);
   }
 
-  /** The datasets with their properties, each directly before those below it. @throws {@link DatasetError} when `under` is unknown. */
+  /** Lists the datasets with their properties, each directly before its descendants. @throws {@link DatasetError} when `under` is unknown. */
   datasetInfos(options?: DatasetInfosOptions | AbortSignal): Promise<readonly DatasetInfo[]> {
     return this.#catalog.infos(options);
   }
 
-  /** The size and the free space of the volume. It costs the server less than a status. */
+  /** Returns the size and the free space of the volume. This is cheaper for the server than {@link status}. */
   async statfs(options?: Cancellation): Promise<VolumeStatfs> {
     return VolumeStatfs.decode(
       await this.#parts.link.request(DatasetCommand.statfs, EMPTY_BODY, signalOf(options)),
     );
   }
 
-  /** An owner for `{ ephemeral: owner }`: its items end when it closes, or with this member. It costs nothing until its first write. */
+  /** Creates an owner for `{ ephemeral: owner }`. Its items are removed when it closes or this member ends. It costs nothing until its first write. */
   itemOwner(): ItemOwner {
     return this.#parts.itemOwners.create();
   }
@@ -251,9 +251,9 @@ export class Member {
     return this.#catalog.transaction(run, options);
   }
 
-  /** Makes changes in several datasets at once, or none of them. */
+  /** Applies changes to several datasets atomically. */
   batch(changes: readonly VolumeChange[], options?: Cancellation): Promise<void>;
-  /** The same with views, or with datasets whose type is that of a member or of a client. */
+  /** Applies changes atomically to views, or to datasets that are typed as either a member's or a client's. */
   batch<Values extends readonly unknown[]>(
     changes: BatchChanges<Values>,
     options?: Cancellation,
@@ -267,7 +267,7 @@ export class Member {
     return this.#catalog.list(options);
   }
 
-  /** Takes snapshots of several datasets at one moment, all or none; see {@link Dataset.snapshot}. */
+  /** Atomically takes snapshots of several datasets at the same point in time; see {@link Dataset.snapshot}. */
   snapshot(
     datasets: readonly string[],
     name: string,
@@ -288,17 +288,17 @@ export class Member {
     return await (await this.#parts.objects()).list(options);
   }
 
-  /** Drops a store with all its objects, for good; false if there was none. Its space is freed in the background. */
+  /** Permanently deletes a store and its objects. Returns false if the store does not exist. Its space is freed in the background. */
   async dropObjectStore(name: string, options?: Cancellation): Promise<boolean> {
     return await (await this.#parts.objects()).drop(name, options);
   }
 
-  /** The size of the volume, as far as this member knows of its growth. */
+  /** The size of the volume in bytes, as last known to this member. */
   get sizeBytes(): number {
     return Number(blockOffset(this.#parts.geometry.layout.blockCount));
   }
 
-  /** The volume, or a dataset with those below it, as a side for `replicate` of `@holdfast/replication`. */
+  /** Returns the volume, or a dataset and its descendants, as an endpoint for `replicate` of `@holdfast/replication`. */
   async endpoint(options?: EndpointOptions | AbortSignal): Promise<VolumeEndpoint> {
     const { clock } = this.#parts;
     const stores: EndpointParts["stores"] = async (signal) =>
@@ -309,12 +309,12 @@ export class Member {
     return volumeEndpoint(parts, options);
   }
 
-  /** One moment of the whole volume as a stream of bytes, which `restoreVolume` reads. Writers go on. @throws {@link BackupError} */
+  /** Streams a point-in-time backup of the whole volume, which `restoreVolume` can read. Writers are not blocked. @throws {@link BackupError} */
   async *backup(options?: BackupOptions | AbortSignal): AsyncGenerator<Uint8Array, void, void> {
     yield* writeBackup(await this.backupParts(), options);
   }
 
-  /** For the code that writes and restores backups. */
+  /** Returns the internals that the code for writing and restoring backups needs. */
   async backupParts(): Promise<BackupParts<Member>> {
     return {
       member: this,
@@ -324,7 +324,7 @@ export class Member {
     };
   }
 
-  /** About how many blocks hold items that are deleted, and come free with the next merges. */
+  /** Estimates how many blocks hold deleted items and will be freed by the next merges. */
   async deletedBlocks(): Promise<number> {
     const reply = await this.#parts.link.request(DatasetCommand.deletedBlocks, EMPTY_BODY, undefined);
     return Number(DatasetOutcome.decode(reply).value);
@@ -344,8 +344,8 @@ export class Member {
   }
 
   /**
-   * Names another member of this process as its deputy, or none. The status then shows both as one, and this member has the short lease of
-   * a server; see docs/protocols/leaving.md. Resolves with true when a server has recorded it.
+   * Appoints another member of this process as this member's deputy, or none if undefined. The status then shows both as one member, and this member
+   * gets a server's short lease; see docs/protocols/leaving.md. Resolves with true when a server has recorded the appointment.
    */
   async appoint(deputy: bigint | undefined): Promise<boolean> {
     if (deputy !== undefined) checkRid("deputy", deputy);
@@ -353,15 +353,15 @@ export class Member {
   }
 
   /**
-   * Resigns as the server in favour of that voter, and stays a member. An ordinary election follows if the voter does not come. False if
-   * nothing was done: this member does not serve, that voter is absent, or a change of the server would be a risk now.
+   * Resigns as the server in favour of the voter `successor`, and stays a member. An ordinary election follows if that voter does not take over.
+   * Returns false and does nothing if this member is not the server, the voter is absent, or changing the server now would be a risk.
    */
   async handOver(successor: bigint): Promise<boolean> {
     checkRid("successor", successor);
     return !this.ending.aborted && (await this.#parts.reign?.handOver(successor)) === true;
   }
 
-  /** What each dataset, snapshot and object store holds; the parts add up to the volume. */
+  /** Reports the space used by each dataset, snapshot and object store. The parts add up to the size of the volume. */
   space(options?: SpaceOptions | AbortSignal): Promise<VolumeSpace> {
     return this.#space.read(options);
   }
@@ -399,7 +399,7 @@ export class Member {
   }
 
   /**
-   * Grows the volume to `blockCount` blocks, which the device must have already. A volume that has as many stays as it is.
+   * Grows the volume to `blockCount` blocks. The device must already be that large. Does nothing if the volume already has that many blocks.
    *
    * @throws {@link GrowRefusedError} when a member sees a shorter device; {@link OperationRefusedError} for a gain below 16 MiB.
    */
@@ -428,13 +428,13 @@ export class Member {
   }
 
   /**
-   * Writes back, returns locks and blocks, says farewell and hands over the server role. Idempotent: the first call's options count.
+   * Flushes writes, releases locks and blocks, leaves the volume and hands over the server role. Idempotent: only the first call's options apply.
    *
-   * The call waits for a server. If too few voters would remain, a voter also waits for others to join or to leave. Both waits are
-   * limited and logged. Acknowledged writes survive every outcome. On a full volume they may stay in the journal, with a warning.
+   * The call waits for a server. If too few voters would remain, a voter also waits for others to join or to leave. Both waits are bounded and
+   * logged. Acknowledged writes survive every outcome. On a full volume they may stay in the journal, with a warning.
    *
    * @throws {@link CloseTimeoutError} `ERR_HOLDFAST_CLOSE_TIMEOUT` after `timing.closeMs`; {@link CancelledError} when `signal`
-   *   aborts. The member then leaves without a farewell, as in a crash.
+   *   aborts. The member then leaves without notifying the server, as in a crash.
    * @throws the error that ended the membership earlier.
    */
   close(options?: CloseOptions | AbortSignal): Promise<void> {
@@ -446,7 +446,7 @@ export class Member {
     }
   }
 
-  /** Leaves without a farewell, as in a crash. All pending calls fail. */
+  /** Leaves without notifying the server, as in a crash. All pending calls fail. */
   async abandon(): Promise<void> {
     await this.#parts.departure.abandon();
   }

@@ -17,7 +17,7 @@ export interface FenceOptions {
   readonly force?: boolean;
   /** Another spelling of `force`. */
   readonly isForced?: boolean;
-  /** Promises that its process has ended, so that it reads nothing either. Its locks then do not wait for its lease. */
+  /** Asserts that the member's process has exited, so it cannot read either. Its locks are then released without waiting for its lease. */
   readonly hasEnded?: boolean | undefined;
   /** The operator's name, for display; at most 128 bytes of UTF-8. */
   readonly operator: string;
@@ -25,7 +25,7 @@ export interface FenceOptions {
   readonly signal?: AbortSignal;
 }
 
-/** A change of the votes that a volume asks for. */
+/** A change to the number of votes that a volume requires. */
 export interface TuneChange {
   /** Voters that must agree before one campaigns, 1 … 64. */
   readonly votes: number;

@@ -42,20 +42,20 @@ import { checkSnapshotName, guidOf, versionOf } from "./snapshot-names.ts";
 
 /** How {@link btrfsEndpoint} finds its datasets. */
 export interface BtrfsEndpointOptions {
-  /** Absolute path of a folder on a mounted btrfs; what is below it belongs to the endpoint. */
+  /** The absolute path of a folder on a mounted btrfs. Everything below this folder belongs to the endpoint. */
   readonly root: string;
-  /** Starts commands in another way than this process would: with sudo, over ssh, in a container. */
+  /** A custom way to start commands, for example with sudo, over ssh or in a container. */
   readonly run?: StartCommand | undefined;
   /**
-   * True: data that is compressed on disk is sent as it is. That takes Linux 6.0 at the sender and btrfs-progs 5.18 on both sides; the
-   * default is a stream that each version reads.
+   * If true, data that is compressed on disk is sent without decompressing it. This requires Linux 6.0 on the sender and btrfs-progs 5.18 on both
+   * sides. By default, the stream has a format that every version can read.
    */
   readonly compressed?: boolean | undefined;
   /** Another spelling of `compressed`. */
   readonly isCompressed?: boolean | undefined;
   /**
-   * True: streams come from somebody who must not write outside of the root. Those that btrfs can't confine, because they are built on a
-   * snapshot in another folder, are refused.
+   * Set this to true if the sender must not be able to write outside the root. The endpoint then refuses streams that btrfs cannot confine because
+   * they are based on a snapshot in another folder.
    */
   readonly mustConfine?: boolean | undefined;
 }
@@ -75,7 +75,7 @@ const OPTIONS: OptionChecks<BtrfsEndpointOptions> = {
 const DESTROYED_AT_ONCE = 100;
 
 /**
- * Subvolumes of a mounted btrfs as a side of a replication. The process needs root's rights, or `run` gives them to its commands.
+ * Creates a replication endpoint for subvolumes of a mounted btrfs. The process needs root privileges, unless `run` gives them to the commands.
  *
  * @example
  * const backup = btrfsEndpoint({ root: "/mnt/backup/alpha" });

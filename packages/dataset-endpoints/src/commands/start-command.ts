@@ -4,9 +4,9 @@
 import { spawn } from "node:child_process";
 import type { Readable, Writable } from "node:stream";
 
-/** A command that was started: a child process with pipes is one, and so can be a channel of an ssh library. */
+/** A started command, such as a child process with pipes or a channel of an ssh library. */
 export interface StartedCommand {
-  /** Undefined for one that could not be started; then "error" tells why. */
+  /** Undefined if the command could not be started. The "error" event then gives the reason. */
   readonly pid?: number | undefined;
   readonly stdin: Writable;
   readonly stdout: Readable;
@@ -17,8 +17,8 @@ export interface StartedCommand {
 }
 
 /**
- * Starts a command with its arguments, and all three of its standard streams as pipes. No shell may read the arguments, or they
- * must be quoted for it.
+ * Starts a command with the given arguments, and with all three standard streams as pipes. If the arguments pass through a shell, the function must
+ * quote them.
  *
  * @example
  * const asRoot: StartCommand = (name, args) => spawn("sudo", ["-n", name, ...args]);

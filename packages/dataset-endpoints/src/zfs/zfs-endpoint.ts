@@ -61,9 +61,9 @@ const LOOKED_AT_MAX = 50;
 const DESTROYED_MAX = 100;
 
 /**
- * ZFS datasets from a root on, as a side that sends, receives, or both.
+ * Creates a replication endpoint for a ZFS dataset and its descendants. The endpoint can send, receive, or both.
  *
- * @throws {@link EndpointError} `ERR_HOLDFAST_ENDPOINT_NAME` for a root that ZFS can't have.
+ * @throws {@link EndpointError} `ERR_HOLDFAST_ENDPOINT_NAME` when `root` is not a valid ZFS dataset name.
  * @example
  * const source = zfsEndpoint({ root: "tank/home" });
  * const target = zfsEndpoint({ root: "backup/home", run: (name, args) => spawn("sudo", ["-n", name, ...args]) });

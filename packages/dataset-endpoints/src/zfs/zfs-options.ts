@@ -15,13 +15,13 @@ import type { StartCommand } from "../commands/start-command.ts";
 
 /** Options of `zfsEndpoint`. */
 export interface ZfsEndpointOptions {
-  /** Dataset that all others stand below: "tank/home". That of a receiver may be missing; the one above it must exist. */
+  /** The top dataset of the endpoint, such as "tank/home". On a receiver it may be missing, but its parent must exist. */
   readonly root: string;
-  /** Starts `zfs` in another way: by sudo, over ssh. Without it, `zfs` runs here, as the user of this process. */
+  /** A custom way to start `zfs`, for example with sudo or over ssh. By default `zfs` runs locally, as the user of this process. */
   readonly run?: StartCommand;
   /**
-   * How encrypted datasets are sent. "raw", the default: as they are on disk, so that no key is needed and the receiver can't read them.
-   * "decrypt": in clear, and the receiver encrypts them or not, by its own settings.
+   * How encrypted datasets are sent. "raw", the default, sends them as stored on disk: no key is needed, and the receiver cannot read them. "decrypt"
+   * sends plaintext, and the receiver's own settings decide whether the data is encrypted again.
    */
   readonly encrypted?: "raw" | "decrypt";
   /**

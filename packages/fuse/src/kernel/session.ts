@@ -32,12 +32,12 @@ export interface SessionOptions {
   readonly log: Logger;
 }
 
-/** What a mount holds at the moment. */
+/** The resources that a mount currently uses. */
 export interface MountStatus {
   readonly nodeCount: number;
   /** Open files and folders. */
   readonly openCount: number;
-  /** Requests without an answer. */
+  /** The number of requests that have not been answered yet. */
   readonly waitingCount: number;
 }
 

@@ -24,7 +24,7 @@ export interface Mount extends AsyncDisposable {
   readonly directory: string;
   /** The process that runs the file system; undefined while it is being replaced. */
   readonly servingPid: number | undefined;
-  /** Resolves when the mount is gone, also after `umount` by somebody else; rejects if it broke. */
+  /** Resolves when the mount is gone, even if another process ran `umount`. Rejects if the mount failed. */
   readonly ended: Promise<void>;
   status(): MountStatus;
   /** Frees the directory at once, and resolves when the mount is gone. */
@@ -33,9 +33,9 @@ export interface Mount extends AsyncDisposable {
 
 /** How to unmount. */
 export interface UnmountOptions {
-  /** How long programs that still use the mount are served; 5,000 by default. Then their calls fail with ENOTCONN. */
+  /** How long programs that still use the mount are served, in milliseconds; 5,000 by default. Then their calls fail with ENOTCONN. */
   readonly graceMs?: number;
-  /** Ends that time early. */
+  /** Ends the grace period early. */
   readonly signal?: AbortSignal;
 }
 

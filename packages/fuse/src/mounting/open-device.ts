@@ -5,7 +5,7 @@ import { Device } from "../kernel/device.ts";
 import { MountError } from "../mount-error.ts";
 import { chooseMounter } from "./mounter.ts";
 
-/** Says why this process cannot mount; undefined if it has all that is needed. */
+/** Returns the reason why this process cannot mount file systems, or undefined if it can. */
 export function whyNoMounts(): string | undefined {
   try {
     openDevice().close();

@@ -24,7 +24,7 @@ import { type Answer, DEVICE_VARIABLE, LEAVING_MS, type Order, type Report } fro
 /** How to serve. */
 export interface ServeOptions {
   readonly log?: Logger;
-  /** Ends the service. Unanswered calls go to the next process, even if they fail here afterwards. */
+  /** Stops serving. Unanswered calls are passed to the next serving process, even if they later fail in this process. */
   readonly signal?: AbortSignal;
 }
 
@@ -36,7 +36,7 @@ const SERVE_OPTIONS: OptionChecks<ServeOptions> = {
 /**
  * Serves the mount of the `mountSupervised` call that started this process. Resolves when the process should clean up and exit; it has 10 s for that.
  *
- * @param start - Makes the file system. Its error goes to the supervisor, and is not thrown here.
+ * @param start - Creates the file system. If it throws, the error is reported to the supervisor, and `serveMount` does not reject.
  */
 export async function serveMount(
   start: (options: CallOptions) => FileSystem | Promise<FileSystem>,

@@ -50,14 +50,14 @@ export const PAUSE_MS_MIN = 5000;
 /** The longest pause. It is long because the blocks of each failed write stay in quarantine. */
 export const PAUSE_MS_MAX = 3_600_000;
 
-/** Does a member's merges somewhere else than in its event loop. */
+/** Runs a member's merges outside its event loop. */
 export interface MergeRunner {
   /**
-   * Does a job as `runCompaction` does. Every write must go through `ports.device`, and none may be in flight or start once the call has
-   * settled: that is how the member knows which writes may still land.
+   * Runs a job like `runCompaction`. Every write must go through `ports.device`, and no write may be in flight or start after the call has settled.
+   * The member relies on this to know which writes may still reach the device.
    */
   run(job: CompactionJob, ports: CompactionPorts): Promise<CompactionResult>;
-  /** Frees what is kept between jobs. Called when a membership has ended and its jobs are cancelled. */
+  /** Frees the resources kept between jobs. Called when a membership has ended and its jobs are cancelled. */
   release(): void;
 }
 

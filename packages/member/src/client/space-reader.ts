@@ -25,7 +25,7 @@ const WHAT = "measuring the space";
 
 /** Options of `space`. */
 export interface SpaceOptions extends DatasetCallOptions {
-  /** Counts every row instead of sampling large datasets. It takes longer than a scan of them. Default: false. */
+  /** Counts every row instead of sampling large datasets. This takes longer than scanning those datasets. Default: false. */
   readonly exact?: boolean | undefined;
   /** Another spelling of `exact`. */
   readonly isExact?: boolean | undefined;

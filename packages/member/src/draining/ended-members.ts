@@ -17,7 +17,7 @@ export interface EndedMember {
   readonly onTaken: () => void;
 }
 
-/** The undelivered notices of one process. All its openings share one list. */
+/** The notices of ended members that no server has accepted yet. All openings in a process share one list. */
 export class EndedMembers {
   readonly #waiting: Set<EndedMember> = new Set();
   readonly #listeners: Set<(ended: EndedMember) => void> = new Set();
@@ -30,12 +30,12 @@ export class EndedMembers {
     for (const listener of this.#listeners) listener(ended);
   }
 
-  /** The members of a volume that wait. */
+  /** Returns the ended members of a volume whose notices are still undelivered. */
   of(volume: string): readonly EndedMember[] {
     return [...this.#waiting].filter((ended) => ended.volume === volume);
   }
 
-  /** A server has taken this member's notice. */
+  /** Records that a server has accepted this member's notice. */
   taken(ended: EndedMember): void {
     if (this.#waiting.delete(ended)) ended.onTaken();
   }

@@ -1,20 +1,20 @@
 /* The public types of a volume's endpoint, and the names that it shows. */
 import type { DatasetReceiver, DatasetSender, EndpointTraits, VolumeCalls } from "@holdfast/environment";
 
-/** A volume as a side of a replication. Closing it leaves the volume open. */
+/** A volume as the source or target of a replication. Closing the endpoint leaves the volume open. */
 export type VolumeEndpoint = DatasetSender & DatasetReceiver & { readonly volume: VolumeCalls };
 
-/** Which part of a volume is the side. */
+/** Options of an endpoint, including the part of the volume that it exposes. */
 export interface EndpointOptions {
-  /** This dataset and those below it; the whole volume by default. At a target it need not exist. */
+  /** Exposes only this dataset and its descendants; the whole volume by default. On a target, the dataset need not exist. */
   readonly dataset?: string | undefined;
-  /** The only object stores that the side reads and writes; all by default. Stores belong to no dataset, so `dataset` does not limit them. */
+  /** The object stores that the endpoint may read and write; all by default. Stores belong to no dataset, so `dataset` does not limit them. */
   readonly stores?: readonly string[] | undefined;
-  /** The volume's URL, for messages and the commands in them; its fsid by default. */
+  /** The volume's URL, for messages and the commands that they suggest. By default the volume's fsid is shown. */
   readonly url?: string | undefined;
   /** Bytes of items in a frame, up to 1 MiB; 256 KiB by default. */
   readonly frameBytes?: number | undefined;
-  /** A larger object is received in parts of this size, and resumes behind the last whole part; 64 MiB by default. */
+  /** Larger objects are received in parts of this size, and a transfer resumes after the last complete part; 64 MiB by default. */
   readonly objectPartBytes?: number | undefined;
   /** Cancels this call. Each call of the endpoint takes its own signal. */
   readonly signal?: AbortSignal | undefined;

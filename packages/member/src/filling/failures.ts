@@ -19,7 +19,7 @@ const KINDS: Readonly<Record<string, FailureKind>> = {
   ERR_HOLDFAST_SPACE_QUARANTINED: "quarantined",
 };
 
-/** The bytes of an origin contradict the digest that it stated. */
+/** The bytes received from an origin do not match the digest that the origin stated. */
 export class WrongDigestError extends OriginError {
   static override readonly name: string = "WrongDigestError";
 

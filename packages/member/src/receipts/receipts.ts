@@ -27,7 +27,7 @@ export interface Claim {
 /** Settles a claim. Resolves with false if a later member must try again, and never rejects. */
 export type Fetch = (claim: Claim) => Promise<boolean>;
 
-/** The open claims of the successive openings of one volume. */
+/** Passes the outcome of an evicted member's unanswered writes from the next opening of the same volume back to that member. */
 export class Receipts {
   readonly #claims: Set<Claim> = new Set();
   readonly #holds: Set<{ readonly rid: bigint; readonly end: Promise<void> }> = new Set();
@@ -51,7 +51,7 @@ export class Receipts {
     return receipt.promise;
   }
 
-  /** For a member that has just been evicted: the result of an unanswered operation, or undefined if that had no effect (W20). */
+  /** Resolves with the result of a just-evicted member's unanswered operation, or with undefined if the operation had no effect (W20). */
   resultOf(rid: bigint, operation: bigint): Promise<Uint8Array | undefined> {
     const question: Question = { rid, operation, result: deferred() };
     this.#questions.add(question);
@@ -69,14 +69,14 @@ export class Receipts {
     };
   }
 
-  /** A member has joined, and fetches the receipts of those before it. */
+  /** Records that a member has joined, and uses `collect` to fetch the receipts of its predecessors. */
   joined(rid: bigint, collect: Fetch): void {
     this.#newest = rid;
     for (const claim of this.#claims)
       void collect(claim).then((isSettled) => isSettled && this.#claims.delete(claim));
   }
 
-  /** No member follows for now, so the writes that wait get an unknown outcome. A later member still drops their receipts. */
+  /** Fails the waiting writes with an unknown outcome, because no new member follows for now. A later member still deletes their receipts. */
   giveUp(cause: unknown): void {
     for (const { receipt } of this.#claims) receipt.reject(cause);
     for (const { result } of this.#questions) result.reject(cause);

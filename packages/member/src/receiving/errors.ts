@@ -11,7 +11,7 @@ export type ReceiveErrorCode =
   | "ERR_HOLDFAST_RECEIVE_SUPERSEDED"
   | "ERR_HOLDFAST_RECEIVE_BUSY";
 
-/** A stream or a rollback cannot take effect. The dataset is as it was. */
+/** A stream or a rollback cannot be applied. The dataset is unchanged. */
 export class ReceiveError extends HoldfastError<ReceiveErrorCode, { readonly dataset: string }> {
   static override readonly name: string = "ReceiveError";
 

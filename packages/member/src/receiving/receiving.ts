@@ -52,9 +52,9 @@ export class Receiving {
   }
 
   /**
-   * Begins a stream into a dataset. It resumes an unfinished one between the same snapshots, and replaces any other. Older sessions end.
+   * Begins receiving a stream into a dataset. An unfinished stream between the same snapshots is resumed, any other is replaced. Older sessions end.
    *
-   * @throws {@link ReceiveError} `ERR_HOLDFAST_RECEIVE_DIVERGED` when the dataset is not what the stream builds on.
+   * @throws {@link ReceiveError} `ERR_HOLDFAST_RECEIVE_DIVERGED` when the dataset does not match the base of the stream.
    */
   async begin(name: string, given: ReceiveOptions): Promise<Receiver> {
     checkDatasetName("name", name);
@@ -86,7 +86,7 @@ export class Receiving {
     );
   }
 
-  /** This volume's epoch of tokens, for the `accept` of a stream that it sends. */
+  /** Returns this volume's token epoch. When this volume sends a stream, pass the epoch to the receiver's `accept`. */
   async tokenEpoch(options?: Cancellation): Promise<bigint> {
     const signal = signalOf(options);
     checkLive(signal, "reading the epoch of tokens");
@@ -94,7 +94,7 @@ export class Receiving {
     return TokenEpochReply.decode(reply).tokenEpoch;
   }
 
-  /** Gives up a dataset's unfinished stream, if it has one, and frees its space. */
+  /** Discards a dataset's unfinished stream, if there is one, and frees its space. */
   async discard(name: string, options?: Cancellation): Promise<void> {
     checkDatasetName("name", name);
     const { signal } = strictOptionsOf(options, SIGNAL_OPTIONS);

@@ -4,11 +4,11 @@
 
 /** A stream: the changes from one snapshot to a later one, or all items of a snapshot. */
 export interface ReceiveOptions {
-  /** The newest snapshot of the receiving dataset. Without it the dataset must be absent, a placeholder, or an empty `main`. */
+  /** The GUID of the receiving dataset's newest snapshot. If omitted, the dataset must be absent, a placeholder, or an empty `main`. */
   readonly fromGuid?: string | undefined;
-  /** The snapshot that the acceptance adds. */
+  /** The snapshot that `accept` creates. */
   readonly to: { readonly name: string; readonly guid: string; readonly createdMs: number };
-  /** Cancels the beginning, and all calls of the receiver. */
+  /** Cancels `begin` and all calls of the receiver. */
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -16,13 +16,13 @@ export interface ReceiveOptions {
 export interface ReceivedChange {
   readonly key: Uint8Array;
   readonly value?: Uint8Array | undefined;
-  /** When the item ends, in whole milliseconds since 1970. */
+  /** When the item expires, in whole milliseconds since 1970. */
   readonly expiresAtMs?: number | undefined;
 }
 
-/** What an acceptance sets beside items and snapshot. */
+/** The values that `accept` sets in addition to the items and the snapshot. */
 export interface AcceptOptions {
-  /** The sender's `nextId`, so that no id is given again after a promotion. */
+  /** The sender's `nextId`, so that no id is allocated twice after a promotion. */
   readonly nextId?: bigint | undefined;
   /** The sender's epoch of tokens, so that tokens exceed the sender's after a promotion. */
   readonly tokenEpoch?: bigint | undefined;
@@ -30,15 +30,15 @@ export interface AcceptOptions {
 
 /** One session of a stream. End it with {@link accept} or {@link suspend}. After a failure only `suspend` works. */
 export interface Receiver {
-  /** The last key that earlier sessions have stored. The stream must go on no later than directly behind it. */
+  /** The last key that earlier sessions have stored. The sender must resume at or before the first key that follows it. */
   readonly after: Uint8Array | undefined;
-  /** Adds changes, and skips those up to {@link after}. Keys rise strictly. The arrays must not change before the call has ended. */
+  /** Adds changes, skipping keys up to {@link after}. Keys must be strictly ascending. Do not modify the arrays until the call has settled. */
   write(changes: readonly ReceivedChange[]): Promise<void>;
-  /** Lets all changes and the snapshot take effect, by one commit. */
+  /** Applies all changes and creates the snapshot, in one commit. */
   accept(options?: AcceptOptions): Promise<void>;
   /**
-   * Keeps as much as it can for a later session, whose `after` tells how much. Does nothing after {@link accept}. It logs its own failure
-   * and does not reject, so it hides no error in a `finally`.
+   * Saves as much as possible for a later session, whose `after` tells where to resume. Does nothing after {@link accept}. A failure is logged and
+   * the call does not reject, so it cannot mask another error in a `finally` block.
    */
   suspend(): Promise<void>;
 }
@@ -50,13 +50,13 @@ export interface PartialStream {
   readonly toGuid: string;
   /** The last key that is stored. */
   readonly after: Uint8Array | undefined;
-  /** The space that it takes. */
+  /** The space that the partial stream occupies, in bytes. */
   readonly sizeBytes: number;
 }
 
 /** Sizes of runs, for tests. */
 export interface ReceiveLimits {
-  /** Blocks of a full segment; by default those of a merged one. */
+  /** The number of blocks in a full segment; by default the same as in a merged segment. */
   readonly segmentBlocks: number;
   /** Segments that one commit stages, 1 to 16; 4 by default. */
   readonly segmentsPerStage: number;

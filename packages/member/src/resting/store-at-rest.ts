@@ -12,7 +12,7 @@ import type {
 } from "@holdfast/item-store/internal";
 import type { Key, KeyRange } from "@holdfast/wire-format";
 
-/** A write was attempted on a volume at rest. */
+/** A write was attempted on a volume that is open for reading only. */
 export class ReadOnlyError extends HoldfastError<"ERR_HOLDFAST_READ_ONLY", Record<string, never>> {
   static override readonly name: string = "ReadOnlyError";
 

@@ -74,7 +74,7 @@ import { StoreAtRest } from "./store-at-rest.ts";
 export { ReadOnlyError } from "./store-at-rest.ts";
 import { type GrowthRoom, withGrowth } from "../with-growth.ts";
 
-/** A process has opened the volume that was at rest. Repeat the read through a server. */
+/** A member opened the volume while this process was reading it without joining. Repeat the read through a server. */
 export class NoRestError extends HoldfastError<"ERR_HOLDFAST_NO_REST", Record<string, never>> {
   static override readonly name: string = "NoRestError";
 
