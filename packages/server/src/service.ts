@@ -39,7 +39,7 @@ export interface ServiceContext {
   readonly fsid: bigint;
   readonly superBlock: SuperBlock;
   readonly geometry: VolumeGeometry;
-  /** They rise when the volume grows. */
+  /** The sizes of the volume. They increase when the volume grows. */
   readonly sizes: VolumeSizes;
   readonly leadership: Leadership;
   readonly committer: Committer;
@@ -50,18 +50,18 @@ export interface ServiceContext {
   readonly roster: Roster;
   readonly rollCall: RollCall;
   readonly patience?: Patience | undefined;
-  /** Calls a hook of all services. Not for constructors: the other services may not exist yet. */
+  /** Returns the hooks, each of which calls all services. Do not use it in a constructor: the other services may not exist yet. */
   readonly hooks: () => ServiceHooks;
   /** The table of locks on ranges of keys. */
   readonly locks: LockServerDriver;
   readonly timing: MemberTiming;
-  /** The own member. Without it no range is served. */
+  /** The server's own member. Without it, no range is served. */
   readonly operationHost?: OperationHost | undefined;
-  /** Told whether members of other threads or processes are present, at the opening and after each change. */
+  /** Called at the opening and after each change, with true if members of other threads or processes are present. */
   readonly onCompany?: ((hasCompany: boolean) => void) | undefined;
-  /** Told whether any lease of named locks is recorded, after each change. */
+  /** Called after each change, with true if any lease of named locks is recorded. */
   readonly onLeases?: ((hasLeases: boolean) => void) | undefined;
-  /** Connects to a member's socket. True if its process has the connection. */
+  /** Connects to a member's socket. Resolves with true if the member's process has received the connection. */
   readonly knock?: ((rid: bigint) => Promise<boolean>) | undefined;
   readonly sessions: ServerSessions;
   /** The server's process, and its view of the others on its host. */
@@ -77,21 +77,21 @@ export interface ServiceContext {
 /** Answers a request of the present member `rid`. `body` is valid only until the first await. */
 export type Handler = (rid: bigint, body: Uint8Array) => Promise<Uint8Array>;
 
-/** The same without a promise, for answers that must keep their order with the server's own requests. */
+/** Like {@link Handler}, without a promise. Use it for answers that must stay in order with the server's own requests. */
 export type DirectHandler = (rid: bigint, body: Uint8Array, respond: Respond) => void;
 
 /** How a membership ended: by a farewell, by an eviction after the lease was over, or by an eviction with evidence of death. */
 export type Removal = "left" | "evicted" | "dead";
 
-/** The hooks that one service calls for all of them. Membership and the reign call the others. */
+/** The hooks that one service calls on all services. The membership service and the reign call the other hooks of {@link Service}. */
 export interface ServiceHooks {
-  /** All members of earlier servers have reported or are removed. It is called once. */
+  /** Called once, when all members of earlier servers have reported or have been removed. */
   recovered(): void;
   /** A dataset may have stopped being a replica or a placeholder. */
   datasetPromoted(): void;
   /** A rollback or a receive has changed the items of a dataset. */
   datasetReplaced(dataset: bigint): void;
-  /** Removes what the service keeps of a destroyed dataset, whose bases are gone by now. A later server may call it again. */
+  /** Removes the service's data about a destroyed dataset, whose bases are already gone. A later server may call this hook again. */
   datasetDestroyed(dataset: bigint): Promise<void>;
   /** The removal of a receipt is committed. */
   receiptDropped?(): void;
@@ -101,10 +101,10 @@ export interface ServiceHooks {
 
 /** One service of a server. */
 export interface Service extends Partial<ServiceHooks> {
-  /** Its requests, by command number. */
+  /** The service's request handlers, by command number. */
   readonly commands: ReadonlyMap<number, Handler>;
   readonly directCommands?: ReadonlyMap<number, DirectHandler>;
-  /** Those of `commands` whose sender need not be a present member. */
+  /** The commands whose sender need not be a present member. */
   readonly openCommands?: ReadonlySet<number>;
   /**
    * The opening is recorded, so commits are possible. Called before the first request. Each of `members` may hold locks of an earlier
@@ -113,19 +113,19 @@ export interface Service extends Partial<ServiceHooks> {
   opened?(members: readonly bigint[]): void;
   /** A member has joined, or has completed its report. */
   memberEntered?(rid: bigint): void;
-  /** A member has a connection again, or for the first time. */
+  /** A member has connected or reconnected. */
   memberConnected?(rid: bigint): void;
-  /** A member's connection is gone, or silent. It may return. */
+  /** A member's connection is closed or silent. The member may reconnect. */
   memberDisconnected?(rid: bigint): void;
-  /** A member is leaving or being evicted, and does no more work. It may be called several times for one member. */
+  /** A member is leaving or being evicted, and does no more work. This hook may be called several times for one member. */
   memberGone?(rid: bigint): void;
-  /** A member's locks may go to others. It may be called several times for one member. */
+  /** A member's locks may now be granted to other members. This hook may be called several times for one member. */
   memberRemoved?(rid: bigint, how: Removal): void;
-  /** Another number of votes is committed. */
+  /** A change of the number of votes is committed. */
   votesChanged?(): void;
-  /** Resolves when upkeep has ended that a leaving server lets finish; undefined if there is none. */
+  /** Resolves when the upkeep that a leaving server waits for has ended; undefined if there is no such upkeep. */
   tidied?(): Promise<unknown> | undefined;
-  /** True while a hand-over that nothing forces would do harm. */
+  /** True while an optional hand-over to another server would do harm, and should be postponed. */
   putsOffHandOver?(): boolean;
   /** The reign is over. */
   close?(error: unknown): void;

@@ -45,11 +45,11 @@ export const DamageRequest: MessageCodec<DamageRequest> = message("DamageRequest
   rowCount: optional(uint),
 });
 
-/** Names one version of an object. */
+/** Identifies the version of an object that is damaged. */
 export interface DamagedObjectReport {
   readonly store: string;
   readonly name: string;
-  /** The number of its head. */
+  /** The id in the object's head. */
   readonly object: number;
 }
 
@@ -60,21 +60,21 @@ export const DamagedObjectReport: MessageCodec<DamagedObjectReport> = message("D
   object: uint53,
 });
 
-/** What one damaged place has cost a dataset and its snapshots. */
+/** The items that a dataset and its snapshots have lost in one damaged place. */
 export interface DatasetLoss extends Omit<LostItems, "isWholeRange"> {
-  /** Its name. */
+  /** The name of the dataset. */
   readonly dataset: string;
   /** False if the dataset itself has newer values of these keys. */
   readonly isLive: boolean;
-  /** The snapshots that may lack them. */
+  /** The snapshots that may lack these items. */
   readonly snapshots: readonly string[];
 }
 
-/** What the damage of one segment has cost. */
+/** The rows and items that were lost through the damage of one segment. */
 export interface SegmentLoss {
   /** Rows that cannot be read, replaced ones included. */
   readonly rowCount: number;
-  /** Those that a dataset or a snapshot needs, at most. */
+  /** The maximum number of unreadable rows that a dataset or a snapshot needs. */
   readonly itemCount: number;
   /** Empty if nothing is lost. */
   readonly losses: readonly DatasetLoss[];
@@ -115,7 +115,7 @@ export const RepairReply: MessageCodec<RepairReply> = message("RepairReply", {
   problem: optional(string(512)),
 });
 
-/** Lets a server replay what is left of a damaged journal. The asker need not be a member. */
+/** Asks the server to replay the readable part of a damaged journal. The sender need not be a member. */
 export interface JournalRequest {
   readonly rid: bigint;
   /** The mark of the loss that was listed. No other loss is accepted. */
@@ -130,9 +130,9 @@ export const JournalRequest: MessageCodec<JournalRequest> = message("JournalRequ
 
 /** The state of the journal's member. */
 export interface JournalReply {
-  /** False once its journal is replayed. */
+  /** False once the member's journal has been replayed. */
   readonly isRecorded: boolean;
-  /** True if it runs. Nothing is given up then. */
+  /** True if the member is connected and not barred. No part of its journal is given up then. */
   readonly isConnected: boolean;
 }
 
@@ -149,11 +149,11 @@ export const DAMAGE_MESSAGES_MAX = 16;
 export interface DamageStatus {
   readonly segmentsCount: number;
   readonly objectsCount: number;
-  /** Items that datasets or snapshots have lost, at most. */
+  /** The maximum number of items that datasets or snapshots have lost. */
   readonly lostItemsCount: number;
-  /** A sentence for each of the first of them, without keys and names of objects. */
+  /** One sentence for each of the first cases of damage, without keys and object names. */
   readonly summaries: readonly string[];
-  /** The same with them. A client without the disk gets the summaries here too. */
+  /** The same sentences with keys and object names. A client without the disk gets the summaries here too. */
   readonly messages: readonly string[];
 }
 

@@ -8,10 +8,10 @@ import { ExtentMessage } from "./protocol.ts";
 /** The most runs of blocks that a notice excepts. */
 export const DRAIN_DOUBTS_MAX = 1024;
 
-/** No write of a member is in flight, and it begins none, in the blocks that this notice covers. It stays true, so it may be repeated. */
+/** States that a member has no write in flight to the covered blocks, and will start none. The notice stays true, so it may be repeated. */
 export interface DrainNotice {
   readonly rid: bigint;
-  /** The member goes on, and the notice covers what went into quarantine in earlier terms. Absent: the membership has ended. */
+  /** If present, the member continues, and the notice covers the blocks quarantined before this term. If absent, the membership has ended. */
   readonly belowTerm?: bigint | undefined;
   /** Blocks where a failed write may still land, in order. The notice does not cover them. */
   readonly doubtful: readonly BlockExtent[];

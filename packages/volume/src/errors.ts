@@ -25,7 +25,7 @@ export class EvictedError extends HoldfastError<"ERR_HOLDFAST_EVICTED", { readon
   }
 }
 
-/** The volume's server is alive, and this process does not read what it writes. */
+/** The volume's server is alive, but its writes are not visible on the device of this process. */
 export class DeviceNotSharedError extends HoldfastError<
   "ERR_HOLDFAST_DEVICE_NOT_SHARED",
   { readonly device: string; readonly address: string }
@@ -43,14 +43,14 @@ export class DeviceNotSharedError extends HoldfastError<
   }
 }
 
-/** This process did not become a member within its time limit. It leaves nothing behind. */
+/** This process did not become a member within its time limit. The attempt leaves nothing behind. */
 export class OpenTimeoutError extends HoldfastError<
   "ERR_HOLDFAST_OPEN_TIMEOUT",
   { readonly waitedMs: number }
 > {
   static override readonly name: string = "OpenTimeoutError";
 
-  /** @param awaited - What it waited for. */
+  /** @param awaited - The event or condition that the process waited for. */
   constructor(waitedMs: number, awaited: string, options?: ErrorOptions) {
     super(
       "ERR_HOLDFAST_OPEN_TIMEOUT",
@@ -71,14 +71,14 @@ export class ClosedError extends HoldfastError<"ERR_HOLDFAST_CLOSED", Record<str
   }
 }
 
-/** The server refused for good to have this member. */
+/** The server permanently refused this member. */
 export class SessionRefusedError extends HoldfastError<
   "ERR_HOLDFAST_SESSION_REFUSED",
   { readonly refusal: number }
 > {
   static override readonly name: string = "SessionRefusedError";
 
-  /** @param serverRelease - Given when the server's messages are those of another release. */
+  /** @param serverRelease - The server's release. Pass it if the server uses the messages of another release. */
   constructor(refusal: number, serverRelease?: string) {
     super(
       "ERR_HOLDFAST_SESSION_REFUSED",
@@ -91,7 +91,7 @@ export class SessionRefusedError extends HoldfastError<
   }
 }
 
-/** The server turned an operation down. */
+/** The server refused an operation. */
 export class OperationRefusedError extends HoldfastError<
   "ERR_HOLDFAST_OPERATION_REFUSED",
   { readonly command: number; readonly refusal: number }
@@ -116,7 +116,7 @@ export class OwnAddressError extends HoldfastError<
 > {
   static override readonly name: string = "OwnAddressError";
 
-  /** @param waitedMs - How long it tried, in milliseconds. */
+  /** @param waitedMs - How long the server tried to reach the address, in milliseconds. */
   constructor(term: bigint, address: string, waitedMs: number, options?: ErrorOptions) {
     super(
       "ERR_HOLDFAST_OWN_ADDRESS",
@@ -208,12 +208,12 @@ export function fenceRefused(rid: bigint, cause: OperationRefusedError): FenceRe
 /** Codes of {@link NoSpaceError}. */
 export type NoSpaceErrorCode = "ERR_HOLDFAST_NO_SPACE" | "ERR_HOLDFAST_SPACE_QUARANTINED";
 
-/** No block is left where this was to be written. */
+/** The volume has no free blocks that this write may use. */
 export class NoSpaceError extends HoldfastError<NoSpaceErrorCode, { readonly blocks: number }> {
   static override readonly name: string = "NoSpaceError";
 
   /**
-   * @param code - `ERR_HOLDFAST_SPACE_QUARANTINED` when it is the quarantine that holds much of the volume.
+   * @param code - `ERR_HOLDFAST_SPACE_QUARANTINED` if the quarantine holds much of the volume.
    * @param url - The volume, for the command that the message suggests.
    */
   constructor(blocks: number, what: string, code: NoSpaceErrorCode = "ERR_HOLDFAST_NO_SPACE", url?: string) {

@@ -38,13 +38,13 @@ export function checkVotes(votes: number): void {
 export interface FormatOptions {
   /** A display name, at most 64 bytes of UTF-8. */
   readonly label: string;
-  /** Voters that must agree before one campaigns, 1 … 64. */
+  /** The number of voters that must agree before one of them campaigns, 1 … 64. */
   readonly votes: number;
-  /** Term slots, at least 2 and few enough to leave room for data; by the size of the volume when absent. */
+  /** The number of term slots: at least 2, and few enough to leave room for data. The default depends on the size of the volume. */
   readonly termsMax?: number;
-  /** Tokens of named locks will be above those of this epoch: for a volume that takes the place of another one. */
+  /** Tokens of named locks will be greater than the tokens of this epoch. Use it for a volume that replaces another volume. */
   readonly tokenEpoch?: bigint;
-  /** Called now and then with the share done, 0 … 1. */
+  /** Called periodically with the completed fraction, 0 … 1. */
   readonly onProgress?: (share: number) => void;
 }
 
@@ -57,7 +57,7 @@ const BATCH_BLOCKS = 256;
 /**
  * Formats a device. Everything on it is lost.
  *
- * @returns What the super block says.
+ * @returns The content of the super block.
  * @throws {@link VolumeTooSmallError} `ERR_HOLDFAST_VOLUME_TOO_SMALL`; nothing was written then.
  * @throws RangeError when an option is out of range; nothing was written then.
  */

@@ -38,7 +38,7 @@ export async function truncationOf(
 
 /** The layout and the sizes of a volume, as far as one member or server knows them. */
 export class VolumeGeometry {
-  /** One object for all parts, which a growth changes in place. Read a size when it is needed. */
+  /** The current sizes. All components share this object, and growth changes it in place, so read a size only when it is needed. */
   readonly sizes: VolumeSizes;
   #layout: VolumeLayout;
 
@@ -51,7 +51,7 @@ export class VolumeGeometry {
     return this.#layout;
   }
 
-  /** Takes a committed size. False if it is no news. */
+  /** Applies a committed size. Returns false if that size is not greater than the known size. */
   follow(addedBlocks: bigint): boolean {
     const grown = grownLayout(this.#layout, addedBlocks);
     if (grown.blockCount <= this.#layout.blockCount) return false;

@@ -24,11 +24,11 @@ export const GrowReply: MessageCodec<GrowReply> = message<GrowReply>("GrowReply"
   shortMember: optional(string(NAME_BYTES_MAX)),
 });
 
-/** The volume cannot grow now, and has its former size. */
+/** The volume cannot grow now, and keeps its former size. */
 export class GrowRefusedError extends HoldfastError<"ERR_HOLDFAST_GROW_REFUSED", Record<string, never>> {
   static override readonly name: string = "GrowRefusedError";
 
-  /** The message without its first words. */
+  /** The message without the prefix "the volume cannot grow: ". */
   readonly reason: string;
 
   constructor(reason: string, options?: ErrorOptions) {

@@ -41,7 +41,7 @@ export const ScopeReport: MessageCodec<ScopeReport> = message("ScopeReport", {
   open: array(uint, OPEN_SCOPES_MAX),
 });
 
-/** One owner. */
+/** The owner of ephemeral items: one scope of one member. */
 export interface MemberScope {
   readonly rid: bigint;
   readonly scope: number;

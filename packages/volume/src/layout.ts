@@ -47,7 +47,7 @@ const TERMS_SHARE = 10n;
 export interface VolumeLayout {
   /** Blocks of the whole volume. */
   readonly blockCount: bigint;
-  /** Terms that can ever be won before the slots are renewed. */
+  /** The number of terms that can be won before the slots are renewed. */
   readonly termsMax: number;
   /** Number of the last block: the second super block. */
   readonly superCopyBlock: bigint;
@@ -55,7 +55,7 @@ export interface VolumeLayout {
   readonly dataBlock: bigint;
   /** Blocks that belong to extents. */
   readonly dataCount: bigint;
-  /** The election's part, but for the volume's identity. */
+  /** The region that elections use, without the volume's identity. */
   readonly quorum: Omit<QuorumRegion, "fsid">;
 }
 

@@ -47,9 +47,9 @@ export const ActivityReport: MessageCodec<ActivityReport> = message("ActivityRep
 /** The sum of one member's reports to this server. */
 export interface MemberActivity {
   readonly rid: bigint;
-  /** False if its newest report has not come in time. */
+  /** False if the member is not connected, or its newest report has not arrived in time. */
   readonly isCurrent: boolean;
-  /** Reads of one key, from memory or not, and scans. */
+  /** The number of scans and single-key reads, including reads from memory. */
   readonly readsCount: number;
   /** Writes and transactions. */
   readonly writesCount: number;
@@ -62,7 +62,7 @@ export interface ClusterActivity {
   readonly term: bigint;
   /** How long the server had served when it asked the members. */
   readonly servedMs: number;
-  /** Includes members that have left, so it never falls within a term. */
+  /** The totals. They include members that have left, so they never decrease within a term. */
   readonly tally: Tally;
   readonly members: readonly MemberActivity[];
 }
@@ -97,18 +97,18 @@ export interface DatasetSize {
   readonly usedBytes: number;
 }
 
-/** How far one copy of a dataset has come. */
+/** The progress of one copy of a dataset. */
 export interface ReplicationMark {
   readonly dataset: string;
   /** The job that sends the dataset; undefined if the dataset is itself a replica. */
   readonly job: string | undefined;
   /** When the newest snapshot of the copy was taken, in milliseconds since 1970. */
   readonly createdMs: number;
-  /** Newer snapshots of the source; undefined at a replica, which cannot know. */
+  /** The number of newer snapshots at the source; undefined at a replica, which cannot know this number. */
   readonly pendingCount: number | undefined;
 }
 
-/** The datasets of a volume, as far as a glance needs them. */
+/** A summary of the datasets of a volume and of their replication. */
 export interface Inventory {
   /** Largest first. */
   readonly datasets: readonly DatasetSize[];

@@ -26,7 +26,7 @@ import {
 
 /** A process and how it reaches the volume. */
 export interface ProcessRecord extends ProcessIdentity {
-  /** True if its writes end with it: the device is on its host. */
+  /** True if the device is on the host of the process, so that no write can outlast the process. */
   readonly isDeviceLocal: boolean;
 }
 

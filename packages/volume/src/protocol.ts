@@ -246,11 +246,11 @@ export interface TuneRequest {
 /** Codec of {@link TuneRequest}. */
 export const TuneRequest: MessageCodec<TuneRequest> = message("TuneRequest", { votes: uint, isForced: bool });
 
-/** Names an operation of a member. */
+/** Identifies an operation of a member. */
 export interface Operation {
   /** Rises with each operation of the member, from 1. */
   readonly operation: bigint;
-  /** Results of operations up to this one have arrived. */
+  /** The member has received the results of all operations up to this number. */
   readonly seen: bigint;
 }
 
@@ -392,9 +392,9 @@ export const FenceRequest: MessageCodec<FenceRequest> = message("FenceRequest", 
 
 /** The result of fencing a member. */
 export interface FenceReply {
-  /** Blocks that come back. */
+  /** The number of blocks that are released from quarantine. */
   readonly blocks: number;
-  /** True if it was a member, which is evicted first. */
+  /** True if the fenced process was still a member. It is then evicted first. */
   readonly wasMember: boolean;
 }
 
@@ -406,20 +406,20 @@ export interface QuarantineStatus {
   readonly rid: bigint;
   readonly blocks: number;
   readonly extentCount: number;
-  /** True if it is a member still: nothing can be confirmed yet. */
+  /** True if the owner is still a member, so its death cannot be confirmed yet. */
   readonly isMember: boolean;
   /** Display name; empty if unknown. */
   readonly name: string;
   readonly hostName: string;
   /** 0 when unknown. */
   readonly pid: number;
-  /** When it was given up, in milliseconds since 1970; 0 while it is a member. */
+  /** When the server gave up on the owner, in milliseconds since 1970; 0 while the owner is a member. */
   readonly sinceMs: bigint;
-  /** How its end was confirmed: `farewell`, `process`, `agent`, `operator`; `none`: it was not. */
+  /** How the owner's end was confirmed: `farewell`, `process`, `agent` or `operator`; `none` if it is not confirmed. */
   readonly evidence: string;
   /** The fence agent's latest message; empty if it was not asked. */
   readonly problem: string;
-  /** True if its process lives on the server's host. The blocks then need no operator. */
+  /** True if the owner's process is alive on the server's host. The blocks then need no action by an operator. */
   readonly livesHere?: boolean | undefined;
 }
 
@@ -447,15 +447,15 @@ export interface MemberStatus {
   readonly number: number;
   readonly isVoter: boolean;
   readonly isConnected: boolean;
-  /** True if it is silent, and stays a member until something that it holds is needed. */
+  /** True if the member is silent, but keeps its membership until something that it holds is needed. */
   readonly isAway: boolean;
-  /** True if it was evicted, and its locks wait for the replay of its journal. */
+  /** True if the member was evicted, and its locks wait for the replay of its journal. */
   readonly isEvicted: boolean;
   readonly address: string;
   readonly name: string;
-  /** The member in the server's thread of its process, which is not listed by itself. */
+  /** The rid of the member in the server's thread of the same process. That deputy is not listed separately. */
   readonly deputy?: bigint | undefined;
-  /** True if it is not connected, and its process lives on the server's host: it is paused or slow. */
+  /** True if the member is not connected, but its process is alive on the server's host: the process is paused or slow. */
   readonly livesHere?: boolean | undefined;
 }
 
@@ -473,16 +473,16 @@ export const MemberStatus: MessageCodec<MemberStatus> = message("MemberStatus", 
   livesHere: optional(bool),
 });
 
-/** A silent member with long times, for whose lease other members wait. */
+/** A silent member with long timeouts. Other members wait for its lease to end. */
 export interface LongWait {
-  /** The one with the longest wait. */
+  /** The member with the longest remaining wait. */
   readonly rid: bigint;
   readonly name: string;
-  /** The most that remains of the wait, in milliseconds. */
+  /** The maximum remaining wait, in milliseconds. */
   readonly remainingMs: number;
-  /** Further such members. */
+  /** The number of other such members. */
   readonly othersCount: number;
-  /** True if the process of one of them lives on the server's host. */
+  /** True if the process of any such member is alive on the server's host. */
   readonly livesHere?: boolean | undefined;
 }
 
@@ -501,31 +501,31 @@ export interface StatusReply {
   readonly isFull?: boolean | undefined;
   /** How much the volume of a folder can still grow by itself; absent if it cannot. */
   readonly growthBytes?: number | undefined;
-  /** Absent unless locks wait for a silent member with long times. */
+  /** Absent unless locks wait for a silent member with long timeouts. */
   readonly longWait?: LongWait | undefined;
-  /** What a request of the server to the device takes, in milliseconds; absent unless the device is slow. */
+  /** The duration of the server's requests to the device, in milliseconds; absent unless the device is slow. */
   readonly slowDeviceMs?: number | undefined;
-  /** The members whose device does not answer, while that of the server does; absent if there are none. */
+  /** The members whose device does not answer, although the server's device does; absent if there are none. */
   readonly hungMembers?: readonly bigint[] | undefined;
-  /** Why the fence's latest attempt on a dead member has failed; absent if it works, waits, or spares a living host. */
+  /** Why the latest attempt to fence a dead member failed; absent if the fence works, is waiting, or spares a running host. */
   readonly fenceFailure?: string | undefined;
   /** When the last backup was completed, in milliseconds since 1970; absent if none is recorded. */
   readonly lastBackupMs?: number | undefined;
-  /** Of the server's process, newest first; absent if there are none. */
+  /** The recent errors of the server's process, newest first; absent if there are none. */
   readonly recentErrors?: readonly RecentError[] | undefined;
-  /** The damaged segments that members have met; absent if there are none. */
+  /** The damaged segments that members have found; absent if there are none. */
   readonly damage?: DamageStatus | undefined;
   readonly term: bigint;
   readonly server: bigint;
-  /** Terms between two renewals of the slots. */
+  /** The number of terms between two renewals of the slots. */
   readonly termsMax: number;
-  /** Terms of these that are used up. */
+  /** How many of the `termsMax` terms are used up. */
   readonly termsUsed: number;
   /** Free, used and quarantined blocks add up to {@link StatusReply.totalBlocks}. */
   readonly freeBlocks: bigint;
   /** Free blocks that are reserved for deletions and compaction, and unavailable for new data. */
   readonly reservedBlocks: bigint;
-  /** Segments: items, their older versions, and what was deleted and not dropped yet. */
+  /** Blocks of segments: items, their older versions, and deleted items that have not been dropped yet. */
   readonly itemBlocks: bigint;
   /** The part of `itemBlocks` that merges have set aside for snapshots. */
   readonly snapshotBlocks: bigint;
@@ -534,9 +534,9 @@ export interface StatusReply {
   /** Objects, including unfinished ones and deleted ones that are still open. */
   readonly objectBlocks: bigint;
   readonly journalBlocks: bigint;
-  /** Given to members for what they write out next. */
+  /** Blocks granted to members for their next writes. */
   readonly grantedBlocks: bigint;
-  /** The server's trees, and what is set aside for them. */
+  /** Blocks of the server's trees, and blocks reserved for these trees. */
   readonly metadataBlocks: bigint;
   readonly quarantinedBlocks: bigint;
   /** True if the quarantine is large enough to need an operator's attention. Blocks of owners that live on the server's host do not count. */
@@ -545,9 +545,9 @@ export interface StatusReply {
   readonly quarantine: readonly QuarantineStatus[];
   readonly totalBlocks: bigint;
   readonly manifestVersion: bigint;
-  /** Voters that must agree before one campaigns. */
+  /** The number of voters that must agree before one of them campaigns. */
   readonly votes: number;
-  /** Segments of each level. */
+  /** The number of segments on each level. */
   readonly levels: readonly number[];
   /** Segments that only snapshots read. They are on no level. */
   readonly snapshotSegments: number;

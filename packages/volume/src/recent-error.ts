@@ -4,7 +4,7 @@ import { message, type MessageCodec, string, uint53 } from "@holdfast/wire-forma
 export interface RecentError {
   /** When it was last logged, in milliseconds since 1970. */
   readonly timeMs: number;
-  /** Its name in docs/reference/logs.md. */
+  /** The name of the event in docs/reference/logs.md. */
   readonly event: string;
   readonly message: string;
   /** The number of times that it was logged, with less than a day between occurrences. */

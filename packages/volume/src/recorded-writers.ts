@@ -8,13 +8,13 @@ import { VolumeState } from "./volume-state.ts";
 /** A process that may still write to the volume. */
 export interface Suspect {
   readonly rid: bigint;
-  /** For people. */
+  /** Display name. */
   readonly name: string;
   readonly address: string;
   readonly process: ProcessRecord;
-  /** Of its host; absent when unknown. */
+  /** The machine id of the process's host; absent if unknown. */
   readonly machineId?: string;
-  /** Absent if it ran without a fence. */
+  /** The fence tag of the process; absent if the process ran without a fence. */
   readonly fenceTag?: string;
 }
 

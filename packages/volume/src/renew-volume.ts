@@ -75,16 +75,16 @@ export interface RenewOptions extends Pick<WatchPorts, "wakeVoters"> {
   readonly isUnattended?: boolean;
 }
 
-/** What a renewal has done. */
+/** The result of a renewal of the term slots. */
 export interface RenewReport {
   readonly fsid: bigint;
   readonly generation: number;
-  /** The terms there are now: the first is taken. */
+  /** The first of the terms that exist after the renewal. This term is already used. */
   readonly firstTerm: bigint;
   readonly lastTerm: bigint;
-  /** True if an earlier one had been interrupted. */
+  /** True if this renewal resumed an interrupted one. */
   readonly wasResumed: boolean;
-  /** Ids in `fenced` that the volume does not record. Empty if an interrupted renewal was resumed: that one knew them. */
+  /** Ids in `fenced` that the volume does not record. Empty if an interrupted renewal was resumed, because that renewal knew them. */
   readonly strangers: readonly bigint[];
 }
 
@@ -106,14 +106,14 @@ export class RenewRefusedError extends HoldfastError<
 
   /** The processes that prevent the renewal. */
   readonly suspects: readonly Suspect[];
-  /** True if one of them is about to do what was asked for. */
+  /** True if one of the suspects is already renewing the term slots. */
   readonly isUnderWay: boolean;
-  /** True if waiting does not help: their end must be confirmed. */
+  /** True if waiting does not help: the death of the suspects must be confirmed. */
   readonly needsConfirmation: boolean;
 
   /**
-   * @param strangers - Given as fenced, and unknown to the volume: mostly mistyped.
-   * @param command - Renews the terms once the suspects are dead.
+   * @param strangers - Ids that were given as fenced, but are unknown to the volume. Usually they are mistyped.
+   * @param command - The command that renews the terms once the suspects are dead.
    */
   constructor(
     suspects: readonly Suspect[],

@@ -6,17 +6,17 @@ export const SERVED_RANGES_MAX = 2048;
 
 /** A lock range whose operations the server executes, or that is split among members. */
 export interface ServedRangeStatus {
-  /** Number of its dataset. */
+  /** The number of the range's dataset. */
   readonly dataset: bigint;
   /** Empty if the dataset was destroyed, or the catalog could not be read in time. */
   readonly datasetName: string;
-  /** The first byte of its keys. */
+  /** The first byte of the range's keys. */
   readonly firstByte: number;
-  /** Members that hold a part of it; 0 while it is served. */
+  /** The number of members that hold a part of the range; 0 while the range is served. */
   readonly parts: number;
-  /** How long it has been served; 0 while it is split. */
+  /** How long the range has been served; 0 while it is split. */
   readonly seconds: number;
-  /** Operations that have come to the server in that time. */
+  /** The number of operations that have reached the server in that time. */
   readonly operations: bigint;
 }
 

@@ -13,23 +13,23 @@ import { CHUNK_BLOCKS, LONG_VALUE_BYTES_MAX, SEGMENT_BLOCKS } from "@holdfast/se
 export interface VolumeSizes {
   /** Blocks of one metadata grant, and of one spare. */
   readonly grantBlocks: number;
-  /** Extents set aside for the servers to come. */
+  /** The number of extents that are reserved for later servers. */
   readonly sparesCount: number;
   /** Blocks of one half of the journal of a member that joins, or writes little. */
   readonly restingHalfBlocks: number;
-  /** Blocks that half a journal grows to while its member writes much. */
+  /** The number of blocks to which a journal half grows while its member writes heavily. */
   readonly journalHalfBlocks: number;
   /** Blocks of the longest transaction. Half a journal exceeds `journalHalfBlocks` only for such a transaction, and only until it is flushed. */
   readonly transactionBlocks: number;
-  /** Free blocks that stay in one run, so that half a journal at rest can grow for a transaction of up to 4 MiB; 0 if it need not. */
+  /** Free blocks kept in one run, so that a resting journal half can grow for a transaction of up to 4 MiB; 0 if it need not grow. */
   readonly keptRunBlocks: number;
   /** Blocks of a full segment that compaction writes. */
   readonly segmentBlocks: number;
-  /** Bytes of the longest value: 1 MiB on volumes from 256 MiB on. */
+  /** The maximum length of a value in bytes: 1 MiB on volumes of 256 MiB or more. */
   readonly valueBytesMax: number;
   /** Free blocks that each use must leave for more important uses. */
   readonly kept: KeptBlocks;
-  /** When a member's pool of blocks asks for more and gives back. */
+  /** The thresholds at which a member's pool requests and returns blocks. */
   readonly pool: PoolMarks;
 }
 
@@ -51,7 +51,7 @@ export interface KeptBlocks {
   readonly data: number;
 }
 
-/** What blocks are taken for. */
+/** The purpose for which blocks are taken. */
 export type BlockUse = keyof KeptBlocks;
 
 /** Sixteen servers may die before their second commit; on volumes below 64 MiB, whose spares would take half of them, fewer. */

@@ -49,7 +49,7 @@ import { renewCommand } from "./remedies.ts";
 
 /** The static facts of a volume. */
 export interface SuperBlock extends FirstSuperBlock {
-  /** The release that made the volume, or upgraded it last: the oldest that can open it. */
+  /** The release that created or last upgraded the volume. No older release can open the volume. */
   readonly release: string;
 }
 
@@ -65,21 +65,21 @@ export interface FirstSuperBlock {
   readonly blockCount: bigint;
   /** Term slots. */
   readonly termsMax: number;
-  /** The term before the first of these slots; 0 since mkfs. */
+  /** The term before the term of the first slot; 0 after mkfs. */
   readonly termBase: bigint;
   /** How often the slots were renewed. */
   readonly generation: number;
-  /** True while the slots are being renewed: nothing but another renewal opens the volume. */
+  /** True while the slots are being renewed. Only another renewal can open the volume then. */
   readonly isRenewing: boolean;
-  /** Voters that must agree before one campaigns, as mkfs had it; the newest record says what holds now. */
+  /** The number of voters that must agree before one of them campaigns, as set by mkfs. The newest record has the current number. */
   readonly votes: number;
-  /** Secret that members prove to know. */
+  /** The shared secret. Members must prove that they know it. */
   readonly key: Uint8Array;
   /** Display name. */
   readonly label: string;
   /** The random rid of the current or latest renewal; 0 if there was none. */
   readonly renewer: bigint;
-  /** Its process. */
+  /** The process of that renewal. */
   readonly renewerProcess: ProcessRecord;
 }
 
@@ -119,7 +119,7 @@ export type VolumeErrorCode =
   | "ERR_HOLDFAST_RENEWAL_UNFINISHED"
   | "ERR_HOLDFAST_SUPER_CORRUPT";
 
-/** A device that cannot be opened as the volume that was meant. */
+/** The device cannot be opened as the expected volume. */
 export class VolumeError extends HoldfastError<VolumeErrorCode, { readonly device: string }> {
   static override readonly name: string = "VolumeError";
 
@@ -144,7 +144,7 @@ const EARLIER_FORMAT_HASHES: ReadonlyMap<number, bigint> = new Map([
 /** A super block, and which of its copies were damaged. */
 export interface SuperReading {
   readonly superBlock: SuperBlock;
-  /** Blocks whose copy could not be used; the other one served. */
+  /** The blocks whose copy of the super block was unusable. The other copy was used. */
   readonly damagedCopies: readonly bigint[];
 }
 
@@ -169,8 +169,8 @@ export function sealSuperAt(superBlock: SuperBlock, address: bigint): Uint8Array
 /**
  * Reads both copies of the super block and checks that this code can open the volume.
  *
- * @throws {@link VolumeError} when the device is no volume, another format, truncated, not `expectedFsid`, or half renewed.
- * @throws {@link DeviceError} when neither copy serves and one of them could not be read.
+ * @throws {@link VolumeError} when the device is not a volume, has another format, is truncated or half renewed, or is not `expectedFsid`.
+ * @throws {@link DeviceError} when neither copy is usable and one of them could not be read.
  */
 export async function readSuper(
   device: BlockDevice,

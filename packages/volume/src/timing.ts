@@ -20,25 +20,25 @@ import {
 } from "@holdfast/net-reliable/internal";
 import { checkQuorumTiming, DEFAULT_QUORUM_TIMING, type QuorumTiming } from "@holdfast/quorum/internal";
 
-/** Times of a member, in milliseconds. */
+/** The timeouts and intervals of a member, in milliseconds. */
 export interface MemberTiming {
   readonly session: SessionTiming;
   readonly quorum: QuorumTiming;
-  /** How long a new server waits for this member's report of locks, and this server at least for others'. Reports that keep arriving prolong it. */
+  /** How long a new server waits for this member's lock report; as server, its least wait for other members. Arriving reports extend the wait. */
   readonly recoveryMs: number;
-  /** The limit of that wait; 30 times `recoveryMs` unless given. */
+  /** The upper limit of the wait for reports; 30 times `recoveryMs` by default. */
   readonly recoveryMaxMs?: number;
-  /** How long a server waits for this member after its connection broke, and this server at least for others. */
+  /** How long a server waits for this member after its connection broke. As server, this member waits at least as long for other members. */
   readonly memberTimeoutMs: number;
-  /** How much longer such a member stays while nothing that it holds is needed; an hour unless given, 0 for no courtesy. */
+  /** How much longer a silent member keeps its membership while nothing that it holds is needed. The default is one hour; 0 disables this. */
   readonly courtesyMs?: number;
   /** How long a member trusts its cached locks, counted from when it requested the last granted renewal. */
   readonly leaseMs: number;
-  /** The same for the server's own member: its successor waits no longer than this before it breaks that member's locks. */
+  /** Like `leaseMs`, for the server's own member. The next server waits no longer than this before it breaks that member's locks. */
   readonly ownLeaseMs: number;
   /** Interval at which an idle server checks whether it was superseded. */
   readonly watchMs: number;
-  /** How long a leaving voter waits to become dispensable. */
+  /** How long a leaving voter waits to become dispensable. After this time it leaves anyway. */
   readonly farewellMs: number;
   /** Time limit for closing. */
   readonly closeMs: number;
@@ -82,7 +82,7 @@ const MEMBER_TIMING: OptionChecks<MemberTiming> = {
   closeMs: ms,
 };
 
-/** Some times of a member. */
+/** A {@link MemberTiming} in which every field is optional. */
 export interface SomeTiming extends Partial<Omit<MemberTiming, "session" | "quorum">> {
   readonly session?: Partial<SessionTiming>;
   readonly quorum?: Partial<QuorumTiming>;

@@ -13,7 +13,7 @@ import {
   uint53,
 } from "@holdfast/wire-format/internal";
 
-/** What one snapshot reads. */
+/** The space of the item versions that one snapshot reads. */
 export interface SnapshotSpace {
   readonly name: string;
   readonly guid: string;
@@ -23,7 +23,7 @@ export interface SnapshotSpace {
   readonly sharedBytes: number;
 }
 
-/** One dataset, without those below it. */
+/** The space of one dataset, without its descendants. */
 export interface DatasetSpace {
   readonly name: string;
   /** True if a sample divided `usedBytes` among the dataset and its snapshots, or if writes in a journal may be missing. */
@@ -32,23 +32,23 @@ export interface DatasetSpace {
   readonly usedBytes: number;
   /** Versions that no snapshot reads, including replaced ones that compaction has yet to drop. */
   readonly aloneBytes: number;
-  /** Present versions that a snapshot reads too. */
+  /** Current versions that a snapshot reads too. */
   readonly sharedBytes: number;
   /** Versions that only snapshots read. Destroying all of them frees these. */
   readonly snapshotBytes: number;
-  /** Its part of {@link VolumeSpace.stagedBytes}. */
+  /** This dataset's part of {@link VolumeSpace.stagedBytes}. */
   readonly stagedBytes: number;
   /** Oldest first. */
   readonly snapshots: readonly SnapshotSpace[];
 }
 
-/** The named objects of one store. */
+/** The space of the named objects of one store. */
 export interface StoreSpace {
   readonly name: string;
   readonly usedBytes: number;
 }
 
-/** The figures from `freeBytes` to `quarantinedBytes` are of one moment, and their sum is exactly `totalBytes`. */
+/** The space of a volume. The fields from `freeBytes` to `quarantinedBytes` describe one moment, and their sum is exactly `totalBytes`. */
 export interface VolumeSpace {
   readonly totalBytes: number;
   /** The part of `freeBytes` that is kept for deletions and compaction. */
@@ -60,13 +60,13 @@ export interface VolumeSpace {
   readonly objectBytes: number;
   /** Unfinished receives, rollbacks and clones. */
   readonly stagedBytes: number;
-  /** What destroyed datasets and snapshots still take. A part of it may pass to older snapshots. */
+  /** The space that destroyed datasets and snapshots still occupy. A part of it may pass to older snapshots. */
   readonly freeingBytes: number;
   /** Items outside of datasets: those written through `Member.store`, and the catalog of format 1. */
   readonly otherBytes: number;
   /** The journals of members, empty or not. */
   readonly journalBytes: number;
-  /** Given to members for what they write out next. */
+  /** The space granted to members for their next writes. */
   readonly grantedBytes: number;
   readonly metadataBytes: number;
   readonly quarantinedBytes: number;
@@ -80,7 +80,7 @@ const name = string(DATASET_NAME_LENGTH_MAX);
 /** More rows than a volume has. */
 const ROWS_MAX = 1 << 24;
 
-/** Codec of the account. */
+/** Codec of {@link VolumeSpace}. */
 export const VolumeSpace: MessageCodec<VolumeSpace> = message("VolumeSpace", {
   totalBytes: uint53,
   reservedBytes: uint53,

@@ -47,13 +47,13 @@ export const StoredExtent: StructCodec<StoredExtent> = struct("StoredExtent", {
   lengthBlocks: u32,
 });
 
-/** An extent that a former server was granted, on its way into the quarantine tree. */
+/** An extent that was granted to a former server, and is not yet in the quarantine tree. */
 export interface OrphanedGrant extends BlockExtent {
   /** The server that may still write there. */
   readonly owner: bigint;
-  /** Its term. */
+  /** The term of that server. */
   readonly term: bigint;
-  /** True if it resigned: every write of that term was done when its last record was. */
+  /** True if that server resigned: all writes of its term had completed when its last record was written. */
   readonly isDrained: boolean;
 }
 
@@ -87,7 +87,7 @@ export interface VolumeState extends SecondVolumeState {
 
 /** The fields that the state has since format 2. */
 interface SecondVolumeState extends FirstVolumeState {
-  /** Format version of this record and of all that it names: {@link FORMAT_VERSION}, or an older one before the upgrade. */
+  /** Format version of this record and of all data that it refers to: {@link FORMAT_VERSION}, or an older version before the upgrade. */
   readonly formatVersion: number;
   /** Release of the server that wrote this record. */
   readonly release: string;
@@ -105,13 +105,13 @@ interface SecondVolumeState extends FirstVolumeState {
 
 /** The fields that the state has in every format version. */
 export interface FirstVolumeState {
-  /** Rises with each eviction: a member that sees another value than it knows asks before it acknowledges. */
+  /** Increases with each eviction. A member that reads an unexpected value asks the server before it acknowledges a write. */
   readonly evictGeneration: bigint;
   /** Free extents, in two orders. */
   readonly freeRoot: BlockRef;
-  /** Segments. */
+  /** The root of the manifest, which lists the segments. */
   readonly manifestRoot: BlockRef;
-  /** Members, what they hold, results of their operations. */
+  /** The root of the tree of members, their grants, and the results of their operations. */
   readonly membersRoot: BlockRef;
   /** Extents whose last writer is not confirmed dead. */
   readonly quarantineRoot: BlockRef;
@@ -121,9 +121,9 @@ export interface FirstVolumeState {
   readonly nextMember: number;
   /** Number for the next compaction job. */
   readonly nextJob: bigint;
-  /** How much is in the tree of free extents, and where the allocator goes on. */
+  /** The amount of space in the tree of free extents, and the position at which the allocator continues. */
   readonly free: FreeSpaceCounters;
-  /** How much is in quarantine. */
+  /** The amount of space in quarantine. */
   readonly quarantine: QuarantineTotals;
   /** Blocks of former servers that can no longer be written, but that trees still reached when this was confirmed. */
   readonly retained: QuarantineTotals;
@@ -133,11 +133,11 @@ export interface FirstVolumeState {
   readonly isResigned: boolean;
   /** Where the server of this record may write metadata. */
   readonly metadataGrants: readonly StoredExtent[];
-  /** Set aside for the next servers. */
+  /** The extents that are reserved for later servers. */
   readonly spares: readonly StoredExtent[];
   /** Grants of former servers. */
   readonly orphans: readonly OrphanedGrant[];
-  /** Voters that must agree before one campaigns: policy, so that members may know an older number for a while. */
+  /** The number of voters that must agree before one of them campaigns. It is only a policy, so members may use an older value for a while. */
   readonly votes: number;
 }
 

@@ -46,12 +46,12 @@ export class Committer {
     return this.#committed;
   }
 
-  /** True if that commit bans writes to a dataset. */
+  /** True if the {@link committed} state bans writes to a dataset. */
   isBanned(dataset: bigint): boolean {
     return this.#options.trees.datasets.bans.committed.has(dataset);
   }
 
-  /** The datasets whose writes are logged as of that commit. */
+  /** The datasets whose writes are logged as of the {@link committed} state. */
   get watched(): ReadonlySet<bigint> {
     return this.#options.trees.datasets.watched.committed;
   }
@@ -102,7 +102,7 @@ export class Committer {
     return this.#mutex.run(() => look(this.#options.trees));
   }
 
-  /** Like {@link read}, but returns or throws only when all that `look` saw is committed, and no successor can have changed it before. */
+  /** Like {@link read}, but settles only when all state that `look` saw is committed, and no successor can have changed that state earlier. */
   async readCommitted<T>(look: (trees: VolumeTrees) => Promise<T>): Promise<T> {
     let isDirty = false;
     try {
@@ -128,7 +128,7 @@ export class Committer {
     });
   }
 
-  /** Fails everything from now on, with `error`. Idempotent. */
+  /** Makes all work fail with `error` from now on. Idempotent. */
   stop(error: unknown): void {
     this.#failure ??= { error };
   }

@@ -24,7 +24,7 @@ export class Operations {
     this.#options = options;
   }
 
-  /** Applies an operation, or gives the result it had at this server or a former one. */
+  /** Applies an operation once. For a repeated operation, returns the result that this server or a former one stored. */
   once(
     rid: bigint,
     { operation, seen }: Operation,

@@ -192,7 +192,7 @@ export class VolumeTrees {
   }
 
   /**
-   * Makes sure that a commit could hold what has changed.
+   * Checks that the changes fit into one commit.
    *
    * @throws RangeError when the state does not fit a record.
    * @throws {@link NoSpaceError} `ERR_HOLDFAST_NO_SPACE` when more nodes have changed than blocks are granted for them.
@@ -225,7 +225,7 @@ export class VolumeTrees {
     };
   }
 
-  /** Undoes every change since the snapshot; no commit may lie between. */
+  /** Undoes every change since the snapshot. No commit may have happened since the snapshot was taken. */
   restore(snapshot: VolumeTreesSnapshot): void {
     Object.values(this.#trees).forEach((tree, index) => {
       const saved = snapshot.trees[index];
@@ -239,7 +239,7 @@ export class VolumeTrees {
     this.#manage(snapshot.data);
   }
 
-  /** A1: frees the blocks that `grown` has beyond `former`. What stands at the former end becomes a grant of {@link NOBODY}. */
+  /** A1: frees the blocks that `grown` has beyond `former`. The blocks after the former data area become a grant of {@link NOBODY}. */
   async grow(
     { former, grown }: Readonly<Record<"former" | "grown", VolumeLayout>>,
     loans: readonly Extent[] = [],
@@ -255,7 +255,7 @@ export class VolumeTrees {
   /**
    * Takes free blocks for `what`; the extent may be shorter than asked.
    *
-   * @param runBlocks - A run of this length will do in place of spared blocks.
+   * @param runBlocks - A run of this length is preferred to a longer run that contains spared blocks.
    * @throws {@link NoSpaceError} `ERR_HOLDFAST_NO_SPACE` when nothing is free.
    */
   async take(blocks: number, what: string, runBlocks?: number): Promise<Extent> {
@@ -267,7 +267,7 @@ export class VolumeTrees {
   /**
    * Takes one run of exactly `blocks` blocks, for writes that were already accepted.
    *
-   * @throws {@link NoSpaceError} as {@link takeFor}; also when no run is as long.
+   * @throws {@link NoSpaceError} as {@link takeFor}; also when no run is long enough.
    */
   async takeRun(blocks: number, what: string): Promise<Extent> {
     const hasRoom =
@@ -319,7 +319,7 @@ export class VolumeTrees {
   }
 
   /**
-   * Grants this server one run of blocks for term slots; the same run again until {@link keepForSlots}.
+   * Grants this server one run of blocks for term slots; later calls return the same run until {@link keepForSlots} is called.
    *
    * @throws {@link NoSpaceError} as {@link takeFor}; also when no run is long enough.
    */
@@ -355,8 +355,8 @@ export class VolumeTrees {
   }
 
   /**
-   * U11: records of snapshots may use the reserves, so that a full volume can be backed up. They leave the journal of a member that comes
-   * to destroy them.
+   * U11: records of snapshots may use the reserves, so that a full volume can be backed up. They must leave room for the journal of a
+   * member that joins to destroy snapshots.
    *
    * @throws {@link NoSpaceError} as {@link takeFor}.
    */
@@ -434,8 +434,8 @@ export class VolumeTrees {
   }
 
   /**
-   * Replacing a node frees no block while its server is not confirmed dead. So changes of a large tree stop before the room for a new
-   * member is gone: that member may have come to confirm the death.
+   * Checks that there is room to copy nodes. Replacing a node frees no block until the server that wrote it is confirmed dead. Changes of
+   * a large tree therefore stop while there is still room for a new member, which may be joining to confirm that death.
    *
    * @throws {@link NoSpaceError}
    */
@@ -446,7 +446,7 @@ export class VolumeTrees {
       throw new NoSpaceError(this.#dirtyNodes, "metadata", this.#quarantineCode);
   }
 
-  /** True if a retained extent was still a grant when {@link reachedElsewhere} looked, which therefore lacks its nodes. */
+  /** True if a retained extent was still a grant when {@link reachedElsewhere} ran. The result of that call lacks the extent's nodes. */
   isNewlyRetired({ start }: Extent): boolean {
     return this.#newlyRetired.has(start);
   }
@@ -462,12 +462,12 @@ export class VolumeTrees {
     return moves;
   }
 
-  /** Blocks outside own grants that may have become unused since {@link reachedElsewhere} looked. */
+  /** The number of blocks outside this server's grants that may have become unused since {@link reachedElsewhere} ran. */
   get droppedElsewhere(): number {
     return this.#droppedElsewhere;
   }
 
-  /** Moves grants of former servers into the quarantine and fills the spares up again. */
+  /** Moves the grants of former servers into quarantine, and refills the spares. */
   async settle(
     factsOf: (grant: OrphanedGrant) => Promise<FormerServerFacts | undefined> = () =>
       Promise.resolve(undefined),
@@ -492,7 +492,7 @@ export class VolumeTrees {
     return this.#state.spares.length < this.#options.sizes.sparesCount;
   }
 
-  /** Fills the spares up from blocks that have come back. It leaves room for the journal of a member that waits to join. */
+  /** Refills the spares from blocks that were freed. It leaves room for the journal of a member that waits to join. */
   async refillSpares(): Promise<void> {
     const { grantBlocks, restingHalfBlocks } = this.#options.sizes;
     while (this.lacksSpares && (await this.roomFor("accepted")) >= grantBlocks + 2 * restingHalfBlocks)
@@ -583,7 +583,7 @@ export class VolumeTrees {
     return state;
   }
 
-  /** The record of the last {@link flush} is committed: what it granted and freed may be used. */
+  /** Reports that the record of the last {@link flush} is committed. The blocks that it granted and freed may now be used. */
   recorded(): void {
     this.#isStateDirty = false;
     this.#metadata.commitDone();

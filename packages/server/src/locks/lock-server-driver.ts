@@ -67,25 +67,25 @@ export interface LockServerOptions {
 export interface ReclaimOutcome {
   /** 0, or a number of `LOCK_REFUSALS`. */
   readonly error: number;
-  /** True when the member says that it has reported everything: commit that, then call `reclaimed`. */
+  /** True if the member has reported all its locks. The caller commits that fact, and then calls `reclaimed`. */
   readonly isLast: boolean;
 }
 
 /** The lock service of one term. */
 export interface LockServerDriver {
-  /** Takes a LOCK request; `respond` is called once, when the lock is granted or refused. */
+  /** Handles a LOCK request; `respond` is called once, when the lock is granted or refused. */
   handleRequest(rid: bigint, body: Uint8Array, respond: Respond): void;
-  /** Refuses a member's request as served, if it still waits. */
+  /** Refuses a member's request, if it is still waiting, because the range is now served. */
   dismiss(rid: bigint, range: LockRange): void;
   /** Runs `work` while no member holds any of these locks, which are in key order. */
   seize<T>(ranges: readonly LockRange[], work: () => Promise<T>): Promise<T>;
-  /** Takes a RECLAIM request of an awaited member. */
+  /** Handles a RECLAIM request of an awaited member. */
   handleReclaim(rid: bigint, body: Uint8Array): ReclaimOutcome;
   /** Names the members that may hold locks from earlier terms. Call it once, even with an empty list: no lock is granted before. */
   beginRecovery(members: readonly bigint[]): void;
-  /** An awaited member has reported everything. Idempotent. */
+  /** Notes that an awaited member has reported all its locks. Idempotent. */
   reclaimed(rid: bigint): void;
-  /** A member left, or its eviction is committed and its journal replayed. Idempotent. */
+  /** Removes a member that has left, or whose eviction is committed and whose journal is replayed. Idempotent. */
   remove(rid: bigint): void;
   /** True while a request waits for this member to give up a lock. */
   isWanted(rid: bigint): boolean;
@@ -96,7 +96,7 @@ export interface LockServerDriver {
   /** The locks of which members hold parts. */
   splitLocks(): readonly SplitLock[];
   stats(): LockServerCounts;
-  /** The locks that are held for writing, including grants that have not left yet. */
+  /** The locks that are held for writing, including grants that have not been sent yet. */
   writeLocks(): ReturnType<LockServer["writeLocks"]>;
 }
 

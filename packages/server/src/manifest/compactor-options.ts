@@ -29,9 +29,9 @@ export interface CompactorOptions {
 
 /** Limits of compaction. */
 export interface CompactorLimits {
-  /** Jobs that one member is given at a time. */
+  /** The maximum number of jobs that one member runs at a time. */
   readonly jobsPerMember: number;
-  /** Level-0 segments at which writers wait for compaction. */
+  /** The number of level-0 segments at which writers wait for compaction. */
   readonly levelZeroMax: number;
 }
 

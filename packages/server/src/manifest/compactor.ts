@@ -67,7 +67,7 @@ const REWRITE_SEGMENTS = 4;
 /** Delay before a plan that lacked space is retried: blocks also return from pools and from the quarantine. */
 const LOOK_AGAIN_MS = 500;
 
-/** Keeps the levels in shape. */
+/** Plans compaction jobs and assigns them to members, to keep the levels within their limits. */
 export class Compactor {
   readonly damage: KnownDamage;
   readonly #jobs: CompactionJobs;
@@ -111,13 +111,13 @@ export class Compactor {
     });
   }
 
-  /** The manifest of `trees`. Call {@link loadManifest} first, or the first call holds up commits while it reads. */
+  /** The manifest of `trees`. Call {@link loadManifest} first; otherwise the first call blocks commits while it reads the manifest. */
   async viewOf({ manifest }: VolumeTrees): Promise<ManifestView> {
     this.#view = manifest.current ?? (await manifest.view());
     return this.#view;
   }
 
-  /** Resolves when the manifest is in memory. Commits go on meanwhile. */
+  /** Resolves when the manifest is in memory. Commits continue meanwhile. */
   async loadManifest(): Promise<void> {
     if (this.#view !== undefined) return;
     const { committer, clock } = this.#options;
@@ -146,7 +146,7 @@ export class Compactor {
     if (this.#failure !== undefined) throw this.#failure.error;
   }
 
-  /** I4: like {@link roomInLevelZero} for a run, which waits earlier than writers do. */
+  /** I4: like {@link roomInLevelZero}, for a run. A run starts to wait earlier than writers do. */
   async roomForRun(): Promise<void> {
     const isFull = (): boolean => {
       const { runs = [], sources = [] } = this.#view?.levelZero ?? {};
@@ -186,7 +186,7 @@ export class Compactor {
     return { view, bases: this.#bases.current };
   }
 
-  /** Has a member write a damaged segment anew. Resolves when its job has ended: with the reason if the segment stays. */
+  /** Makes a member rewrite a damaged segment. Resolves when the job has ended, with the reason if the segment was not replaced. */
   async repair(assessment: Assessment, alongside: Alongside): Promise<string | undefined> {
     const { committer, sizes, workers } = this.#options;
     const { ref, lostCount } = assessment.salvage;
@@ -218,7 +218,7 @@ export class Compactor {
     return this.#reclaiming.reclaim(isForFlush);
   }
 
-  /** True if a round has just freed nothing. */
+  /** True if a recent round of reclaiming freed nothing, and no block has been freed since. */
   get isReclaimFutile(): boolean {
     return this.#reclaiming.isFutile;
   }
@@ -234,7 +234,7 @@ export class Compactor {
     return this.#jobs.finish(trees, rid, id, encoded);
   }
 
-  /** The result of a member's job is committed. */
+  /** Reports that the result of a member's job is committed. */
   succeeded(rid: bigint, id: bigint): void {
     this.#jobs.succeeded(rid, id);
   }

@@ -39,7 +39,7 @@ export interface RosterOptions {
   readonly log: Logger;
 }
 
-/** What a roster tells its listener. */
+/** The events that a roster reports to its listener. */
 export interface RosterListener {
   /** The wait for a member begins. */
   readonly onAwaited?: (rid: bigint) => void;
@@ -124,12 +124,12 @@ export class Roster {
     return [...this.#present].filter((rid) => this.#connected.has(rid));
   }
 
-  /** True if no other member than the server's own works. */
+  /** True if the server's own member is the only worker. */
   get isAlone(): boolean {
     return this.workers().every((rid) => rid === this.own);
   }
 
-  /** The factor by which upkeep and policies are slower than usual (Y14); 1 unless the server is starved and has company. */
+  /** The factor by which upkeep and policies are slower than usual (Y14); 1 unless the server is starved and other members are working. */
   get slowdown(): number {
     const starvation = this.#options.patience?.starvation ?? "none";
     return starvation === "none" || this.isAlone ? 1 : SLOWDOWNS[starvation];
@@ -167,29 +167,29 @@ export class Roster {
     return this.#idleness.get(rid) ?? NOT_IDLE;
   }
 
-  /** Sets them. */
+  /** Sets the delays that {@link idlenessOf} returns. */
   setIdleness(rid: bigint, idleness: Idleness): void {
     this.#idleness.set(rid, idleness);
   }
 
-  /** Takes the times of a member, before any wait for it begins. */
+  /** Stores the timeouts of a member. Call it before any wait for that member begins. */
   learnTimes(rid: bigint, times: MemberTimes): void {
     this.#times.set(rid, times);
   }
 
-  /** Takes the record of a member that is recorded, or is about to be. */
+  /** Stores the process and the voter status of a member that is recorded, or is about to be. */
   learnRecord(rid: bigint, { isVoter, process }: Pick<MemberRecord, "isVoter" | "process">): void {
     this.#processes.set(rid, process);
     if (isVoter) this.voters.add(rid);
   }
 
-  /** The volume does not record this member. */
+  /** Forgets the process and the voter status of a member that the volume does not record. */
   forgetRecord(rid: bigint): void {
     this.#processes.delete(rid);
     this.voters.delete(rid);
   }
 
-  /** True if a connected member that has been overdue for so long should not count as silent yet. */
+  /** True if a connected member that is overdue by `overdueMs` should not count as silent yet. */
   isExcused(rid: bigint, overdueMs: number): boolean {
     return (this.#options.patience?.extensionMs(this.#suspect(rid), overdueMs) ?? 0) > 0;
   }
@@ -215,24 +215,24 @@ export class Roster {
     return [...this.#hungUntilMs].flatMap(([rid, untilMs]) => (now < untilMs ? [rid] : []));
   }
 
-  /** The times of a member, if it has stated them. */
+  /** The timeouts of a member, if it has stated them. */
   timesOf(rid: bigint): MemberTimes | undefined {
     return this.#times.get(rid);
   }
 
-  /** The member that has named this one as its deputy. */
+  /** The member that has named `deputy` as its deputy. */
   principalOf(deputy: bigint): bigint | undefined {
     for (const [rid, times] of this.#times) if (times.deputy === deputy) return rid;
     return undefined;
   }
 
-  /** True if a member has a deputy that is a member too. The deputy then stands for both as a voter. */
+  /** True if a member has a deputy that is a member too. The deputy then represents both as one voter. */
   hasDeputy(rid: bigint): boolean {
     const deputy = this.timesOf(rid)?.deputy;
     return deputy !== undefined && this.#present.has(deputy);
   }
 
-  /** Begins the grace period, in which these recorded members are to report. */
+  /** Begins the grace period, in which these recorded members must report their locks. */
   expect(members: readonly bigint[]): void {
     if (this.#isClosed) return;
     const others = members.filter((rid) => rid !== this.#options.own);
@@ -252,7 +252,7 @@ export class Roster {
     this.#options.patience?.heard(rid);
   }
 
-  /** Says that a request waits for the end of the grace period. Members without a lease are then no longer waited for. */
+  /** Notes that a request waits for the end of the grace period. The roster then stops waiting for members without a lease. */
   requestWaits(): void {
     this.#listener.onRequestWaits?.();
   }
@@ -288,12 +288,12 @@ export class Roster {
     return this.#away.has(rid);
   }
 
-  /** Says that something that a member holds is needed. If the member is away, it is evicted at once. */
+  /** Notes that something that a member holds is needed. If the member is away, it is evicted at once. */
   want(rid: bigint): void {
     if (this.#away.has(rid)) this.#listener.onWanted?.(rid, "wanted");
   }
 
-  /** Says that space is short. Members that are away can neither flush nor return blocks, so they are evicted. */
+  /** Notes that space is short. Members that are away can neither flush nor return blocks, so they are evicted. */
   wantSpace(): void {
     for (const rid of this.#away) this.#listener.onWanted?.(rid, "space");
   }
@@ -323,7 +323,7 @@ export class Roster {
     this.leave(rid);
   }
 
-  /** Bars a member that may hold locks: it is silent once its lease must be over. False if it was barred already. */
+  /** Bars a member that may hold locks. The member counts as silent once its lease must have ended. False if it was already barred. */
   condemn(rid: bigint): boolean {
     if (this.#barred.has(rid)) return false;
     const leaseEndsInMs = this.#away.has(rid) ? 0 : this.#leaseEndsInMs(rid);
@@ -338,21 +338,21 @@ export class Roster {
     this.#options.log.warn({ event: "member.expelled", rid, reason }, "a member broke the protocol");
   }
 
-  /** A member connected. */
+  /** Notes that a member has connected. */
   connected(rid: bigint): void {
     this.#connected.add(rid);
     this.#away.delete(rid);
     if (this.#present.has(rid)) this.#deadlines.disarm(rid);
   }
 
-  /** A member's connection is gone, or silent. */
+  /** Notes that a member's connection is closed or silent. */
   disconnected(rid: bigint): void {
     this.#connected.delete(rid);
     this.#standbys.delete(rid);
     if (this.#present.has(rid)) this.#awaitReturn(rid);
   }
 
-  /** Cancels all deadlines, and tells the listener nothing more. */
+  /** Cancels all deadlines. The listener is not called again. */
   close(): void {
     this.#isClosed = true;
     this.#listener = {};

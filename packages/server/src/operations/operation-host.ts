@@ -3,7 +3,7 @@ import type { OperateReply, OperationExecutor, Shipment } from "@holdfast/item-s
 import type { LockRange } from "@holdfast/lock-protocol";
 import type { ServedRangeStatus } from "@holdfast/volume";
 
-/** A server as its own member sees it, without messages. */
+/** The interface through which the server's own member calls the server directly, without messages. */
 export interface NearServer {
   isServed(range: LockRange): boolean;
   servedRanges(): readonly ServedRangeStatus[];
@@ -18,9 +18,9 @@ export interface OperationHost {
   readonly server: NearServer | undefined;
   /** Resolves when the member has its store and is counted in for `term` (D12). */
   executor(term: bigint): Promise<OperationExecutor>;
-  /** The destruction of a dataset is committed, and its items wait for a sweep. */
+  /** Called when the destruction of a dataset is committed, and its items wait for a sweep. */
   onDatasetDestroyed?(): void;
-  /** The server of this term has met a segment whose items end by themselves. */
+  /** Called when the server of this term has found a segment whose items have lifetimes. */
   onLifetimes?(term: bigint): void;
   attach(server: NearServer): void;
   detach(server: NearServer): void;

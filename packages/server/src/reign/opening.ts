@@ -14,11 +14,11 @@ import {
   withoutBlocks,
 } from "@holdfast/volume/internal";
 
-/** No extent is set aside for another server. */
+/** No spare extent is reserved for a new server. */
 export class NoSpareError extends HoldfastError<"ERR_HOLDFAST_NO_SPARE", { readonly term: bigint }> {
   static override readonly name: string = "NoSpareError";
 
-  /** @param remedy - What an operator can do. */
+  /** @param remedy - The action that an operator can take. */
   constructor(term: bigint, remedy: string = fenceRemedy()) {
     super(
       "ERR_HOLDFAST_NO_SPARE",

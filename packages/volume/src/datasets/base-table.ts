@@ -5,7 +5,7 @@ import type { BTree } from "@holdfast/btree";
 import { BaseRecord } from "./dataset-records.ts";
 import { DatasetSection, type SectionKey, TreeSection } from "./tree-section.ts";
 
-/** What identifies a base. */
+/** The fields that identify a base (a snapshot or a bookmark). */
 export type BaseName = Pick<BaseRecord, "dataset" | "kind" | "name">;
 
 /** What identifies the snapshot of a hold. */
@@ -49,7 +49,7 @@ export class BaseTable {
     }
   }
 
-  /** The snapshots in the state "cutting". It reads no others. */
+  /** The snapshots in the state "cutting". No other snapshot is read. */
   async *cutting(): AsyncGenerator<BaseRecord, void, void> {
     for await (const entry of this.#cutting.scan()) {
       const base = await this.get({ dataset: entry.word(0), kind: "snapshot", name: entry.text(2) });
@@ -64,14 +64,14 @@ export class BaseTable {
     return bases;
   }
 
-  /** The decided base of a name, if it has that GUID or none is given. */
+  /** The decided base with this name. If `guid` is given, the base must have that GUID. */
   async find(name: BaseName, guid: string | undefined): Promise<BaseRecord | undefined> {
     const base = await this.get(name);
     if (base === undefined || (guid !== undefined && base.guid !== guid)) return undefined;
     return (await this.#isDecided(base)) ? base : undefined;
   }
 
-  /** Enters a base, or replaces the one of its kind and name. */
+  /** Adds a base, or replaces the base of the same kind and name. */
   async put(base: BaseRecord): Promise<void> {
     this.#changed.add(base.dataset);
     await this.#bases.put(keyOf(base), BaseRecord.encode(base));
@@ -87,7 +87,7 @@ export class BaseTable {
     return await this.#bases.delete(keyOf(name));
   }
 
-  /** Makes a snapshot ephemeral: it ends with this member. */
+  /** Makes a snapshot ephemeral: the snapshot ends with the member `rid`. */
   setOwner(name: BaseName, rid: bigint): Promise<void> {
     const value = new Uint8Array(8);
     new DataView(value.buffer).setBigUint64(0, rid);
@@ -98,7 +98,7 @@ export class BaseTable {
     return (await this.#owners.get(keyOf(name))) !== undefined;
   }
 
-  /** The ephemeral snapshots with their members. It reads no others. */
+  /** The ephemeral snapshots with the members that own them. No other snapshot is read. */
   async *ephemeral(): AsyncGenerator<{ readonly base: BaseRecord; readonly owner: bigint }, void, void> {
     for await (const entry of this.#owners.scan()) {
       const { buffer, byteOffset, length } = entry.value;
@@ -126,7 +126,7 @@ export class BaseTable {
     return this.#holds.put([dataset, creation, tag]);
   }
 
-  /** False if there was no such hold. */
+  /** Removes a hold. Resolves with false if there was no such hold. */
   release({ dataset, creation }: Held, tag: string): Promise<boolean> {
     return this.#holds.delete([dataset, creation, tag]);
   }

@@ -3,7 +3,7 @@
  */
 import type { TreeSection } from "./tree-section.ts";
 
-/** The marks of one kind. */
+/** A set of marked datasets, stored in the tree and copied in memory. A change takes effect when it is committed. */
 export class DatasetMarks {
   readonly #marks: TreeSection;
   readonly #committed: Set<bigint> = new Set();
@@ -14,12 +14,12 @@ export class DatasetMarks {
     this.#marks = marks;
   }
 
-  /** Reads the marks, before the first change. */
+  /** Reads the marks. Call it before the first change. */
   async load(): Promise<void> {
     for await (const entry of this.#marks.scan()) this.#committed.add(entry.word(0));
   }
 
-  /** The datasets that the last commit marks. */
+  /** The datasets that are marked as of the last commit. */
   get committed(): ReadonlySet<bigint> {
     return this.#committed;
   }
@@ -36,14 +36,14 @@ export class DatasetMarks {
     await this.#marks.put([dataset]);
   }
 
-  /** False if it had no mark. */
+  /** Removes the mark of a dataset. Resolves with false if the dataset had no mark. */
   async delete(dataset: bigint): Promise<boolean> {
     const wasMarked = await this.#marks.delete([dataset]);
     if (wasMarked) this.#touched.set(dataset, false);
     return wasMarked;
   }
 
-  /** No change follows before {@link commitDone}. */
+  /** Notes the marks that the starting commit will record. No change may follow before {@link commitDone}. */
   async commitStarted(): Promise<void> {
     for (const dataset of this.#touched.keys())
       this.#touched.set(dataset, (await this.#marks.get([dataset])) !== undefined);

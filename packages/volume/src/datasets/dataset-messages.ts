@@ -252,7 +252,7 @@ export interface VolumeStatfs {
   readonly totalBlocks: bigint;
   /** Blocks that nothing uses and no member holds. */
   readonly freeBlocks: bigint;
-  /** Those of them that new items may take. The rest is reserved, or lies in runs that are too short. */
+  /** Free blocks that new items may take. The other free blocks are reserved, or lie in runs that are too short. */
   readonly availableBlocks: bigint;
 }
 

@@ -24,7 +24,7 @@ export const NO_PARENT = 0n;
 export interface DatasetLedger {
   readonly nextDataset: bigint;
   readonly nextCreation: number;
-  /** Rises when a name stops leading to its dataset. */
+  /** Increases when a name no longer refers to its dataset. */
   readonly namesVersion: number;
 }
 
@@ -37,21 +37,21 @@ export const DatasetLedger: MessageCodec<DatasetLedger> = message("DatasetLedger
 
 /** One dataset. */
 export interface DatasetRecord {
-  /** Never given twice. */
+  /** The number of the dataset. It is never reused. */
   readonly id: bigint;
   readonly parent: bigint;
-  /** The last part of its name. */
+  /** The last component of the dataset's name. */
   readonly part: string;
   /** Milliseconds since 1970; 0 for `main` and for datasets of format 1. */
   readonly createdMs: number;
   readonly isReadOnly: boolean;
-  /** It exists only as a parent, and a first receive may fill it. */
+  /** True if the dataset exists only as a parent. A first receive may fill it. */
   readonly isPlaceholder: boolean;
-  /** Only receives change it, until it is promoted. */
+  /** True if only receives may change the dataset, until it is promoted. */
   readonly isReceiving: boolean;
-  /** A rollback is under way. */
+  /** True while a rollback is in progress. */
   readonly isRestoring: boolean;
-  /** The first id that `allocateIds` has not given. It never falls. */
+  /** The first id that `allocateIds` has not returned. It never decreases. */
   readonly nextId: bigint;
 }
 
@@ -85,12 +85,12 @@ export interface BaseRecord {
   readonly name: string;
   /** 32 hexadecimal digits. */
   readonly guid: string;
-  /** It stands for the items with a lower number. Several bases of a dataset may have one cut. */
+  /** The base contains the items whose cut is lower than this number. Several bases of a dataset may have the same cut. */
   readonly cut: number;
   /** Rises from older to newer snapshots of a dataset. */
   readonly creation: number;
   readonly createdMs: number;
-  /** "cutting": members are entering the cut. "taken": all have. "whole": all its items are in segments. */
+  /** "cutting": members are entering the cut. "taken": all members have entered it. "whole": all items of the base are in segments. */
   readonly state: "cutting" | "taken" | "whole";
 }
 

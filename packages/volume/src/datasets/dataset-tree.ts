@@ -15,11 +15,11 @@ import { DatasetMarks } from "./dataset-marks.ts";
 
 /** A dataset that exists. */
 export interface NamedDataset extends DatasetRecord {
-  /** Its whole name, such as "a/b/c". */
+  /** The full name, such as "a/b/c". */
   readonly name: string;
 }
 
-/** Where a dataset stands. */
+/** The position of a dataset in the hierarchy: its parent and the last component of its name. */
 export type DatasetPlace = Pick<DatasetRecord, "parent" | "part">;
 
 const MAIN: DatasetRecord = {
@@ -37,9 +37,9 @@ export class DatasetTree {
   readonly bans: DatasetMarks;
   /** The datasets whose writes are logged. */
   readonly watched: DatasetMarks;
-  /** The records of their logs, by dataset. */
+  /** The log records of the watched datasets, by dataset. */
   readonly logs: TreeSection;
-  /** The users' own properties, by dataset and name. */
+  /** The user-defined properties, by dataset and name. */
   readonly properties: TreeSection;
   readonly #tree: BTree;
   readonly #ledger: TreeSection;
@@ -74,20 +74,20 @@ export class DatasetTree {
     await this.#ledger.put([], DatasetLedger.encode({ ...(await this.ledger()), ...change }));
   }
 
-  /** A creation number above all earlier ones of the volume. */
+  /** Allocates a creation number that is greater than all earlier ones of the volume. */
   async takeCreation(): Promise<number> {
     const { nextCreation } = await this.ledger();
     await this.amendLedger({ nextCreation: nextCreation + 1 });
     return nextCreation;
   }
 
-  /** The dataset of a number; undefined if it was destroyed, or never existed. */
+  /** The dataset with this number; undefined if it was destroyed, or never existed. */
   async get(id: bigint): Promise<NamedDataset | undefined> {
     const record = await this.#record(id);
     return record && (await this.#named(record));
   }
 
-  /** The dataset of a whole name. */
+  /** The dataset with this full name; undefined if there is none. */
   async find(name: string): Promise<NamedDataset | undefined> {
     let record: DatasetRecord | undefined;
     for (const part of name.split("/")) {
@@ -116,7 +116,7 @@ export class DatasetTree {
     }
   }
 
-  /** A dataset and all below it, parents first. */
+  /** A dataset and all its descendants, parents first. */
   async *subtree(top: NamedDataset): AsyncGenerator<NamedDataset, void, void> {
     yield top;
     for await (const entry of this.#children.scan([top.id])) {
@@ -125,7 +125,7 @@ export class DatasetTree {
     }
   }
 
-  /** Enters a dataset at a free place, under a new number. */
+  /** Adds a dataset at a free place, with a new number. */
   async create(fields: DatasetPlace & Partial<Omit<DatasetRecord, "id">>): Promise<DatasetRecord> {
     const { nextDataset } = await this.ledger();
     await this.amendLedger({ nextDataset: nextDataset + 1n });
@@ -134,7 +134,7 @@ export class DatasetTree {
     return record;
   }
 
-  /** Enters a dataset that has its number already. */
+  /** Adds a dataset that already has a number. */
   async enter(record: DatasetRecord): Promise<void> {
     await this.#children.put([...placeKey(record), record.id]);
     await this.put(record);
@@ -147,13 +147,13 @@ export class DatasetTree {
     else await this.bans.add(record.id);
   }
 
-  /** Moves a dataset, with all below it, to a free place outside of its subtree. */
+  /** Moves a dataset and its descendants to a free place outside its subtree. */
   async move(record: DatasetRecord, { parent, part }: DatasetPlace): Promise<void> {
     await this.#unlink(record);
     await this.enter({ ...record, parent, part });
   }
 
-  /** Ends a dataset and all below it. Their gates are shut meanwhile (X1). */
+  /** Destroys a dataset and its descendants. Their gates are closed during the change (X1). */
   async destroy(record: DatasetRecord): Promise<void> {
     await this.#unlink(record);
     await this.#records.delete([record.id]);

@@ -25,14 +25,14 @@ export const DatasetSection = {
   log: 21,
 } as const;
 
-/** The words of a key, and perhaps a text as the last part. */
+/** The words of a key, optionally with a string as the last part. */
 export type SectionKey = readonly (number | bigint | string)[];
 
 /** One entry of a section. */
 export interface SectionEntry {
   readonly value: Uint8Array;
   word(index: number): bigint;
-  /** The text behind the first `wordCount` words. */
+  /** The string that follows the first `wordCount` words of the key. */
   text(wordCount: number): string;
 }
 
@@ -56,7 +56,7 @@ export class TreeSection {
     return this.#tree.put(this.#encode(key), value);
   }
 
-  /** False if there was no such entry. */
+  /** Deletes an entry. Resolves with false if there was no such entry. */
   delete(key: SectionKey): Promise<boolean> {
     return this.#tree.delete(this.#encode(key));
   }

@@ -30,23 +30,23 @@ import { ReceiptRecord } from "./receipt-record.ts";
 
 /** The committed record of one member. */
 export interface MemberRecord {
-  /** Its number on this volume. */
+  /** The member's number on this volume. */
   readonly number: number;
-  /** True if it listens and votes. */
+  /** True if the member listens and votes. */
   readonly isVoter: boolean;
-  /** True once it is evicted, while its journal and blocks are being recovered. */
+  /** True once the member is evicted, while its journal and blocks are being recovered. */
   readonly isEvicted: boolean;
-  /** Term in which it joined. */
+  /** The term in which the member joined. */
   readonly joinedTerm: bigint;
-  /** Journal epochs up to this one stand in segments. */
+  /** The journal epochs up to this one have been written to segments. */
   readonly journalEpoch: bigint;
-  /** Where its journal is. */
+  /** The location of the member's journal. */
   readonly journal: JournalRegion;
-  /** Its address, empty without one. */
+  /** The member's address; empty if it has none. */
   readonly address: string;
   /** Display name. */
   readonly name: string;
-  /** Where it runs. */
+  /** The process in which the member runs. */
   readonly process: ProcessRecord;
 }
 
@@ -103,7 +103,7 @@ export class MemberRecords {
     this.#tree = tree;
   }
 
-  /** The record of a member, undefined if it is none. */
+  /** The record of a member; undefined if `rid` is not a member. */
   async get(rid: bigint): Promise<MemberRecord | undefined> {
     const value = await this.#tree.get(keyOf(rid, RECORD));
     return value === undefined ? undefined : MemberRecord.decode(value);
@@ -130,12 +130,12 @@ export class MemberRecords {
     return members;
   }
 
-  /** Records the times of a member. */
+  /** Records the timeouts of a member. */
   putTimes(rid: bigint, times: MemberTimes): Promise<void> {
     return this.#tree.put(keyOf(rid, TIMES), MemberTimes.encode(times));
   }
 
-  /** The times of members, by rid. A member that joined in an earlier format has none. */
+  /** The timeouts of the members, by rid. A member that joined under an earlier format has none. */
   async times(): Promise<ReadonlyMap<bigint, MemberTimes>> {
     const times = new Map<bigint, MemberTimes>();
     for await (const { key, value } of this.#tree.scan()) {
@@ -155,7 +155,7 @@ export class MemberRecords {
     return value === undefined ? "" : utf8.decode(value);
   }
 
-  /** Records what a fence must cut to stop the writes of a member or an owner. */
+  /** Records the tag that a fence must cut off to stop the writes of a member or an owner. */
   putFenceTag(rid: bigint, tag: string): Promise<void> {
     return this.#tree.put(keyOf(rid, FENCE_TAG), utf8.encode(tag));
   }
@@ -171,7 +171,7 @@ export class MemberRecords {
     if ((await this.living(rid)) !== undefined) await this.#tree.put(keyOf(rid, AWAY), new Uint8Array(0));
   }
 
-  /** Removes that note. */
+  /** Removes the note that a member is away. */
   async clearAway(rid: bigint): Promise<void> {
     await this.#tree.delete(keyOf(rid, AWAY));
   }
@@ -239,7 +239,7 @@ export class MemberRecords {
     return this.#tree.put(keyOf(rid, WANTS_RECEIPT), new Uint8Array(0));
   }
 
-  /** True if a member has that note. */
+  /** True if the member wants a receipt when it is evicted. */
   async wantsReceipt(rid: bigint): Promise<boolean> {
     return (await this.#tree.get(keyOf(rid, WANTS_RECEIPT))) !== undefined;
   }
@@ -255,7 +255,7 @@ export class MemberRecords {
     return this.#tree.put(keyOf(rid, RECEIPT), ReceiptRecord.encode(receipt));
   }
 
-  /** Forgets a receipt, and the results that have stayed for it. */
+  /** Removes a receipt, and the results of operations that were kept for it. */
   async removeReceipt(rid: bigint): Promise<void> {
     if ((await this.receipt(rid)) === undefined) return;
     await this.#deleteRange(keyOf(rid, RESULT, 0n), keyOf(rid, RESULT, LAST_WORD));
@@ -294,10 +294,10 @@ export class MemberRecords {
   }
 
   /**
-   * Notes that a member may not write to an extent any more; the rest of the grants it lay in stays. It may span grants
-   * that are neighbours: a member does not know where one ends and the next begins.
+   * Revokes a member's right to write to an extent. The rest of each affected grant remains. The extent may span adjacent grants,
+   * because a member does not know their boundaries.
    *
-   * @throws {@link NotGrantedError} `ERR_HOLDFAST_NOT_GRANTED` when a block of it is not granted.
+   * @throws {@link NotGrantedError} `ERR_HOLDFAST_NOT_GRANTED` when a block of the extent is not granted.
    */
   async revoke(rid: bigint, extent: StoredExtent): Promise<void> {
     const end = extent.start + BigInt(extent.lengthBlocks);
@@ -317,13 +317,13 @@ export class MemberRecords {
     return this.#tree.get(keyOf(rid, RESULT, operation));
   }
 
-  /** Stores the result of an operation, with its effect; drops those the member has seen. */
+  /** Stores the result of an operation in the same commit as its effect, and drops the results that the member has seen. */
   async keepResult(rid: bigint, operation: bigint, seen: bigint, result: Uint8Array): Promise<void> {
     await this.#deleteRange(keyOf(rid, RESULT, 0n), keyOf(rid, RESULT, seen));
     await this.#tree.put(keyOf(rid, RESULT, operation), result);
   }
 
-  /** Removes everything of a member, its record last. */
+  /** Removes all entries of a member. The member's record is removed last. */
   async remove(rid: bigint): Promise<void> {
     const lastKind = (await this.receipt(rid)) === undefined ? RESULT : GRANT;
     await this.#deleteRange(keyOf(rid, GRANT, 0n), keyOf(rid, lastKind, LAST_WORD));

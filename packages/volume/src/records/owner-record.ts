@@ -9,7 +9,7 @@ import { NAME_BYTES_MAX } from "../protocol.ts";
 import { NO_PROCESS, ProcessRecord } from "../process-record.ts";
 
 /**
- * How the death of a member was confirmed. Silence is no evidence.
+ * How the death of a member was confirmed. Silence is not evidence.
  *
  *   none      it is not confirmed
  *   farewell  the member left after all its writes had completed
@@ -29,7 +29,7 @@ export interface Evidence {
   readonly kind: EvidenceKind;
   /** Display name of the member or operator that confirmed it. */
   readonly by: string;
-  /** When, in milliseconds since 1970, for people; 0 when it was not. */
+  /** The time of the confirmation in milliseconds since 1970, for display only; 0 if there is no confirmation. */
   readonly atMs: bigint;
 }
 
@@ -59,10 +59,10 @@ export const Evidence: StructCodec<Evidence> = struct("Evidence", {
 export interface OwnerRecord {
   /** Display name. */
   readonly name: string;
-  /** Where it listened; empty without an address. */
+  /** The address at which the owner listened; empty if it had none. */
   readonly address: string;
   readonly process: ProcessRecord;
-  /** When it was given up, in milliseconds since 1970, for people. */
+  /** When the server gave up on the owner, in milliseconds since 1970. For display only. */
   readonly sinceMs: bigint;
   readonly evidence: Evidence;
 }

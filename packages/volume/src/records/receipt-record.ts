@@ -15,7 +15,7 @@ export interface ReceiptRecord {
   readonly epoch: bigint;
   /** Replayed entries of that epoch. */
   readonly entryCount: number;
-  /** Evictions so far, which orders the receipts by age. */
+  /** The number of evictions so far. It orders the receipts by age. */
   readonly evictGeneration: bigint;
   readonly process: ProcessRecord;
 }
