@@ -122,7 +122,7 @@ export class FreeSpace {
     return free;
   }
 
-  /** What the record of the commit being prepared keeps beside the tree's root. */
+  /** The counters that the record of the commit being prepared stores beside the tree's root. */
   get counters(): FreeSpaceCounters {
     return this.#counters;
   }

@@ -58,7 +58,7 @@ export class MetadataGrant {
     return this.#grants.has(block);
   }
 
-  /** What is granted and unused: what a server that leaves cleanly may hand over. */
+  /** The granted extents that are unused. A server that leaves cleanly may hand them over. */
   unused(): readonly Extent[] {
     return [...this.#available.extents()];
   }

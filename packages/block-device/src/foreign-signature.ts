@@ -6,7 +6,7 @@
 import { type BlockDevice, BLOCK_BYTES, objectWith } from "@holdfast/environment/internal";
 import { BLOCK_MAGIC } from "@holdfast/wire-format/internal";
 
-/** What was recognized, and where. */
+/** The kind and the position of a recognized signature. */
 export interface ForeignSignature {
   /** Name of the format, such as `ext2/3/4`, for a person to read. */
   readonly name: string;

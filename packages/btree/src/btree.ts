@@ -54,8 +54,8 @@ export interface BTreeOptions {
   /** The cache of clean nodes, which the trees of one volume should share. By default the tree has its own cache. */
   readonly cache?: NodeCache;
   /**
-   * Longest payload of a node, 164 … 4032 bytes. Small ones make deep trees of few entries, for
-   * tests. The same for the whole life of a tree.
+   * The maximum payload of a node, 164 … 4032 bytes. Tests use small values to get deep trees from few entries.
+   * The value must not change during the life of a tree.
    */
   readonly payloadBytesMax?: number;
 }
@@ -224,7 +224,7 @@ export class BTree {
     await this.#change({ key: copyBytes(key), value: copyBytes(value) });
   }
 
-  /** Deletes a key; false when it was not there. @throws as {@link get}. */
+  /** Deletes a key. Resolves with false if the key did not exist. @throws as {@link get}. */
   async delete(key: Uint8Array): Promise<boolean> {
     return await this.#change({ key: ownKey(key), value: undefined });
   }

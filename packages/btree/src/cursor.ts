@@ -12,7 +12,7 @@ export interface TreeEntry {
   readonly value: Uint8Array;
 }
 
-/** Which entries to walk over. */
+/** The range and the direction of a scan. */
 export interface ScanRange {
   /** The first key, included. By default the scan has no lower bound. */
   readonly from?: Uint8Array;

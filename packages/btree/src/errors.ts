@@ -5,7 +5,7 @@ export interface TreeCorruptFacts {
   readonly [fact: string]: string | number | bigint;
   /** Number of the block that holds the node. */
   readonly block: bigint;
-  /** The rule that it breaks, in words. */
+  /** A description of the rule that the node breaks. */
   readonly rule: string;
 }
 

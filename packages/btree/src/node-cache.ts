@@ -10,10 +10,10 @@ interface CachedNode {
 }
 
 /**
- * Nodes as the device holds them, the least recently used dropped first; one may serve several trees of one volume.
+ * An LRU cache of nodes as they are stored on the device. Several trees of one volume may share it.
  *
- * A node is found only by its whole reference, so a block that was freed and written again is never mistaken for
- * what it held before. Dirty nodes are not here: trees hold those themselves.
+ * A lookup compares the whole reference, so a block that was freed and written again is never mistaken for its former content.
+ * Dirty nodes are not cached: each tree holds its own.
  */
 export class NodeCache {
   readonly #limitNodes: number;
@@ -27,12 +27,12 @@ export class NodeCache {
     this.#limitNodes = limitNodes;
   }
 
-  /** Nodes held now. */
+  /** The number of nodes in the cache. */
   get nodeCount(): number {
     return this.#nodes.size;
   }
 
-  /** The node that `ref` names, if it is here. */
+  /** The node that `ref` refers to, if it is cached. */
   get(ref: BlockRef): TreeNode | undefined {
     const cached = this.#nodes.get(ref.address);
     if (cached === undefined || cached.ref.seq !== ref.seq || !equalBytes(cached.ref.hash, ref.hash))
@@ -42,7 +42,7 @@ export class NodeCache {
     return cached.node;
   }
 
-  /** Keeps a node, in place of an older one of the same block. */
+  /** Caches a node, and replaces an older node of the same block. */
   set(ref: BlockRef, node: TreeNode): void {
     this.#nodes.delete(ref.address);
     this.#nodes.set(ref.address, { ref, node });

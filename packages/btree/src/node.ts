@@ -21,7 +21,7 @@ export const NODE_HEADER_BYTES = 4;
 /** Bytes of an entry beside its key and value. */
 export const ENTRY_HEADER_BYTES = 3;
 
-/** What a branch refers to: a node on the device, or one in memory that no flush has written yet. */
+/** A child of a branch: a reference to a node on the device, or a node in memory that no flush has written yet. */
 export type Child = BlockRef | TreeNode;
 
 /** A node of level 0: keys and their values, in the order of the keys. */

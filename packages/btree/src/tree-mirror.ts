@@ -15,7 +15,7 @@ import { ROOT_PLACE, placeOf } from "./node-source.ts";
 /** Nodes that are read at a time: enough to hide the latency of a disk. */
 const READS_MAX = 16;
 
-/** How two versions differ. Each list is in key order, and is computed as it is walked. A changed value is in both. */
+/** The differences between two versions of a tree. Each list is in key order and computed lazily. A changed entry is in both lists. */
 export interface TreeChanges {
   readonly removed: Iterable<TreeEntry>;
   readonly added: Iterable<TreeEntry>;

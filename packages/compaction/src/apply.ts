@@ -14,20 +14,20 @@ import { orderOf } from "./output-run.ts";
 import { ASIDE_LEVEL } from "./versions/aside.ts";
 import { faultOfVersions } from "./versions/check-result.ts";
 
-/** What a result changed. */
+/** The changes that a compaction result made to the manifest. */
 export interface AppliedCompaction {
   /** Ids that left the manifest (a moved segment leaves one level and enters another). */
   readonly removedIds: ReadonlySet<bigint>;
-  /** Segments that entered it. */
+  /** The segments that were added to the manifest. */
   readonly added: readonly SegmentRef[];
   /** Blocks that are free once the change is committed: inputs, and granted blocks that hold nothing. */
   readonly freed: readonly SegmentExtent[];
 }
 
 /**
- * Enters a result into the manifest. The caller commits the tree, and restores it if this fails with an error of I/O.
+ * Applies a result to the manifest. The caller commits the tree, and restores it if this fails with an I/O error.
  *
- * @param job - The job as the server gave it out; undefined when it knows of none such.
+ * @param job - The job as the server assigned it; undefined if the server knows no such job.
  * @throws {@link CompactionRefusedError} `ERR_HOLDFAST_COMPACTION_REFUSED` nothing was changed.
  */
 export async function applyResult(

@@ -16,7 +16,7 @@ export class ManifestError extends HoldfastError<
   }
 }
 
-/** A compaction job that no planner makes: it came from a faulty or foreign peer and is not run. */
+/** A compaction job is invalid. It came from a faulty or foreign peer, and is not run. */
 export class CompactionJobError extends HoldfastError<
   "ERR_HOLDFAST_COMPACTION_JOB",
   { readonly job: bigint }
@@ -30,7 +30,7 @@ export class CompactionJobError extends HoldfastError<
   }
 }
 
-/** The extents granted with a job do not hold its output; the inputs are untouched. */
+/** The extents granted with a job are too small for its output. The inputs are unchanged. */
 export class CompactionSpaceError extends HoldfastError<
   "ERR_HOLDFAST_COMPACTION_SPACE",
   { readonly job: bigint; readonly outputCount: number }
@@ -47,7 +47,7 @@ export class CompactionSpaceError extends HoldfastError<
   }
 }
 
-/** A result that does not fit the job it answers, or the manifest of now; nothing was changed. */
+/** A result does not match its job or the current manifest. Nothing was changed. */
 export class CompactionRefusedError extends HoldfastError<
   "ERR_HOLDFAST_COMPACTION_REFUSED",
   { readonly job: bigint }

@@ -20,7 +20,7 @@ import {
 import { type CompactionPlan, JOB_INPUTS_MAX } from "./plan.ts";
 import { JobPast, PILES_MAX, PILE_REF_BYTES, SPARE_IDS } from "./versions/job-past.ts";
 
-/** Extents that a job grants at most. */
+/** The maximum number of extents that a job grants. */
 export const JOB_OUTPUTS_MAX = 256;
 
 /** Bytes of the longest encoded result: each output and rest with the longest keys, an unused extent and their framing; and the piles. */
@@ -34,7 +34,7 @@ export interface CompactionOutput {
   /** Identity of the segment that is written there. */
   readonly id: bigint;
   readonly extent: SegmentExtent;
-  /** True: the rest of a chunk with small segments of old versions, for more of them. */
+  /** True if the extent is the rest of a chunk that holds small segments of old versions, and is meant for more such segments. */
   readonly isShared?: boolean | undefined;
 }
 
@@ -47,13 +47,13 @@ export const CompactionOutput: MessageCodec<CompactionOutput> = message("Compact
 
 /** A merge, with all that its worker needs. */
 export interface CompactionJob extends Omit<CompactionPlan, "outputBlocks" | "nextCursor"> {
-  /** Identity of the job; never given twice on a volume. */
+  /** The id of the job. It is never reused on a volume. */
   readonly id: bigint;
-  /** Where the worker writes, in this order. */
+  /** The extents to which the worker writes, in this order. */
   readonly outputs: readonly CompactionOutput[];
-  /** Needed if a segment that it reads has cuts. */
+  /** The job's information about snapshots. Required if a segment that the job reads has cuts. */
   readonly past?: JobPast | undefined;
-  /** Set for the repair of its one segment: the rows that it gives up (damage/repair.ts). */
+  /** Set if the job repairs its single segment: the number of rows that the repair gives up (damage/repair.ts). */
   readonly lostCount?: number | undefined;
 }
 
@@ -85,7 +85,7 @@ export interface EarlyStop {
 /** The segments of a result. */
 export type Written = Pick<CompactionResult, "outputs" | "aside" | "stop">;
 
-/** What a worker did. Failure is the error code of the response; then nothing of the output counts. */
+/** The result of a job. A failure is reported by the error code of the response instead, and all output is then discarded. */
 export interface CompactionResult {
   /** The job. */
   readonly jobId: bigint;
@@ -93,9 +93,9 @@ export interface CompactionResult {
   readonly outputs: readonly SegmentRef[];
   /** Granted blocks that hold nothing. */
   readonly unused: readonly SegmentExtent[];
-  /** True: the inputs of a rewrite stay, since nothing would be won. */
+  /** True if the inputs of a rewrite are kept, because rewriting them would gain nothing. */
   readonly isKept: boolean;
-  /** Blocks that are live in inputs that stay, as far as the worker found out. */
+  /** The number of live blocks in the inputs that are kept, as far as the worker determined it. */
   readonly liveBlocks: number;
   /** Segments with versions that only snapshots see. */
   readonly aside?: readonly SegmentRef[] | undefined;
@@ -113,7 +113,7 @@ export const CompactionResult: MessageCodec<CompactionResult> = message("Compact
   stop: optional(message<EarlyStop>("EarlyStop", { key: keyKind, rests: array(segmentRef, SPARE_IDS) })),
 });
 
-/** The job that carries a plan out. */
+/** Builds the job that executes a plan. */
 export function jobOf(plan: CompactionPlan, id: bigint, outputs: readonly CompactionOutput[]): CompactionJob {
   const { outputBlocks: _, nextCursor: _next, ...asked } = plan;
   return { id, ...asked, outputs };

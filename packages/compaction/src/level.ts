@@ -44,7 +44,7 @@ export class Level {
     return new Level(build(refs, 0, refs.length));
   }
 
-  /** Segments in it. */
+  /** The number of segments on the level. */
   get length(): number {
     return countOf(this.#root);
   }
@@ -98,7 +98,7 @@ export class Level {
     return found !== undefined && compareBytes(found.first, key) <= 0 ? found : undefined;
   }
 
-  /** The segments of which much is deletions, last first. */
+  /** The segments with a large share of deletions, last first. */
   workedOff(): Iterable<SegmentRef> {
     return workedOffIn(this.#root);
   }

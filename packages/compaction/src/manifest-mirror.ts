@@ -11,7 +11,7 @@ import { isRunEntry, runRecordsOf } from "./runs/run-entries.ts";
 /** Entries that are decoded in one turn of the event loop: a few milliseconds. */
 const ENTRIES_PER_TURN = 1024;
 
-/** Follows a manifest from root to root. The first version is read whole; each later one costs what has changed. */
+/** Follows a manifest from root to root. The first version is read in full; for each later version, only the changes are read. */
 export class ManifestMirror {
   readonly #reader: NodeReader;
   readonly #clock: Pick<Clock, "yield"> | undefined;

@@ -22,7 +22,7 @@ export const LEVELS_MAX = 8;
 export interface ManifestChange {
   readonly removed: readonly SegmentRef[];
   readonly added: readonly SegmentRef[];
-  /** The segments of runs are here, not in the two lists. */
+  /** The changes to segments of runs. These segments are not in the other two lists. */
   readonly runs?: RunChange;
 }
 
@@ -83,7 +83,7 @@ export class ManifestView {
     return this.#levels.map(({ length }) => length);
   }
 
-  /** Segments in it. */
+  /** The number of segments in the view. */
   get segmentCount(): number {
     return this.#levels.reduce((count, level) => count + level.length, 0);
   }
@@ -122,7 +122,7 @@ export class ManifestView {
     return this.#levels[number] ?? Level.EMPTY;
   }
 
-  /** True if this segment is in it, on the level that it names. */
+  /** True if the view contains this segment on the level `ref.level`. */
   has(ref: SegmentRef): boolean {
     if (isAside(ref)) return this.groups.has(ref);
     const level = this.level(ref.level);
@@ -139,12 +139,12 @@ export class ManifestView {
     return sources;
   }
 
-  /** Segments that may hold keys of `range`, newest first, those of one level from 1 on by key. */
+  /** The segments that may hold keys of `range`, newest first. Within each level from 1 on, they are in key order. */
   sourcesIn(range: KeyRange): readonly SegmentRef[] {
     return this.runsIn(range).flat();
   }
 
-  /** The same in runs, newest first: each is a list of disjoint segments by key, to be read one after another. */
+  /** Like {@link sourcesIn}, grouped into runs, newest first. A run is a list of disjoint segments in key order, to be read in sequence. */
   runsIn(range: KeyRange): readonly (readonly SegmentRef[])[] {
     return this.#levels.flatMap((level, number) => {
       if (number === 0) return this.levelZero.within(range).map(({ from, to }) => level.slice(from, to));
@@ -153,7 +153,7 @@ export class ManifestView {
     });
   }
 
-  /** The runs of {@link runsIn}, each in the direction of a scan. A run costs only as much as is walked of it. */
+  /** The runs of {@link runsIn}, each in the direction of a scan. A run is evaluated lazily, so only the visited part has a cost. */
   walksIn(range: KeyRange, isReverse: boolean): readonly Iterable<SegmentRef>[] {
     const walks: Iterable<SegmentRef>[] = [];
     for (const source of this.levelZero.within(range))

@@ -12,10 +12,10 @@ import { ManifestView, compareFirst, rangeOf } from "./manifest-view.ts";
 import { ACCEPTANCES } from "./runs/run-entries.ts";
 import { StoredRuns } from "./runs/stored-runs.ts";
 
-/** What the manifest needs of its tree. */
+/** The methods that the manifest needs from its tree. */
 export type ManifestTree = Pick<BTree, "get" | "put" | "delete" | "scan">;
 
-/** The manifest. */
+/** The list of segments, stored in a tree. */
 export class Manifest {
   readonly runs: StoredRuns;
   readonly #tree: ManifestTree;
@@ -31,9 +31,9 @@ export class Manifest {
   }
 
   /**
-   * Enters a segment. One of level 0 that has no order yet becomes the newest of all on that level.
+   * Adds a segment. A level-0 segment that has no order yet becomes the newest of all on that level.
    *
-   * @returns The segment as entered.
+   * @returns The segment as it was recorded.
    */
   async add(ref: SegmentRef): Promise<SegmentRef> {
     const entered = ref.level === 0 && ref.order === 0n ? { ...ref, order: await this.nextOrder() } : ref;
@@ -41,7 +41,7 @@ export class Manifest {
     return entered;
   }
 
-  /** Takes a segment out; false when it was not there. */
+  /** Removes a segment. Resolves with false if the segment was not in the manifest. */
   async remove(ref: SegmentRef): Promise<boolean> {
     const removal = await this.runs.removalOf(ref);
     if (removal !== undefined) {
@@ -52,7 +52,7 @@ export class Manifest {
     return true;
   }
 
-  /** True when exactly this segment, with all that is said of it, is in the manifest. */
+  /** True if the manifest contains exactly this segment, with all fields equal. */
   async has(ref: SegmentRef): Promise<boolean> {
     for (const { key, value } of entriesOf(ref)) {
       const found = await this.#tree.get(key);

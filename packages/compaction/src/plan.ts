@@ -33,15 +33,15 @@ import type { Level } from "./level.ts";
 import { LEVELS_MAX, type ManifestView, blocksOf, hullOf, rangeOf } from "./manifest-view.ts";
 import { RUN_END_BLOCKS, runEndBlocksOf, segmentBlocksOf } from "./output-room.ts";
 
-/** What the planner may do. */
+/** The limits within which the planner works. */
 export interface CompactionLimits {
   /** Level 0 is compacted while it has more segments than this. */
   readonly level0Segments: number;
   /** Segments that level 1 may hold. */
   readonly level1Segments: number;
-  /** How many times more a level may hold than the level above. */
+  /** The ratio between the capacity of a level and the capacity of the level above. */
   readonly fanOut: number;
-  /** Segments that one job takes in at most; at least 2, at most {@link JOB_INPUTS_MAX}. */
+  /** The maximum number of input segments of one job; at least 2, at most {@link JOB_INPUTS_MAX}. */
   readonly inputsMax: number;
   /** Blocks of a full segment that a merge writes; default {@link SEGMENT_BLOCKS}. */
   readonly segmentBlocks?: number;
@@ -55,7 +55,7 @@ export const DEFAULT_COMPACTION_LIMITS: CompactionLimits = {
   inputsMax: 40,
 };
 
-/** Segments that a job names at most, on each of its two levels. */
+/** The maximum number of segments that a job lists on each of its two levels. */
 export const JOB_INPUTS_MAX = 64;
 
 /** A range of keys on one level where a job that runs may put segments. */
@@ -86,28 +86,28 @@ export const RUN_LOOK_MAX = 64;
 /** The inputs of running jobs, by id. With the segments themselves, planning need not search the levels for them. */
 export type BusySegments = ReadonlySet<bigint> | ReadonlyMap<bigint, SegmentRef>;
 
-/** Where each level goes on: the key from which its next segment is searched. A missing level starts at the front. */
+/** For each level, the key at which the search for its next segment starts. A level without an entry starts at the beginning. */
 export type LevelCursors = ReadonlyMap<number, Key>;
 
 /** A merge to be done. */
 export interface CompactionPlan {
-  /** Level that gives; the level below it takes. */
+  /** The source level. The output goes to the level below it. */
   readonly upperLevel: number;
   /** Segments of the upper level, newest first on level 0, else by key. At least one. */
   readonly upper: readonly SegmentRef[];
   /** Segments of the level below, by key. */
   readonly lower: readonly SegmentRef[];
-  /** Segments that may hide something of a rewrite's inputs; they are read and stay. */
+  /** Segments that may hide items in the inputs of a rewrite. They are read, but not replaced. */
   readonly newer: readonly SegmentRef[];
-  /** True: the one upper segment goes down as it is; nobody reads or writes it. */
+  /** True if the single upper segment moves down unchanged, without being read or written. */
   readonly isMove: boolean;
   /** True: the upper segments are written anew on their own level (rewrite.ts). */
   readonly isRewrite: boolean;
   /** True for a rewrite that counts even if it saves no chunk (versions/upkeep.ts). */
   readonly isUpkeep?: boolean | undefined;
-  /** True: a tombstone that reaches the lower level has done its work, and stays only for snapshots and bookmarks. */
+  /** True if a tombstone that reaches the lower level hides nothing more, and is kept only for snapshots and bookmarks. */
   readonly dropTombstones: boolean;
-  /** Greatest key that goes down; what lies behind stays on the upper level. Undefined: all goes down. */
+  /** The greatest key that moves down; greater keys stay on the upper level. If undefined, all keys move down. */
   readonly splitAfter: Key | undefined;
   /** Lengths, in blocks, of the extents to grant for the output. Empty for a move. */
   readonly outputBlocks: readonly number[];
@@ -119,7 +119,7 @@ export interface CompactionPlan {
  * Chooses the next merge; undefined when none is wanted or possible now.
  *
  * @param busyIds - Segments that are inputs of jobs still running.
- * @param spans - Where rewrites that run may put segments: also between their inputs.
+ * @param spans - The ranges in which running rewrites may put segments, including the gaps between their inputs.
  */
 export function planCompaction(
   view: ManifestView,

@@ -21,7 +21,7 @@ import { newestWithin } from "./versions/bases.ts";
 import { RowBases } from "./versions/row-bases.ts";
 import { VersionMerge } from "./versions/version-merge.ts";
 
-/** What a worker needs of its process. */
+/** The ports and ids that a worker needs from its process. */
 export interface CompactionPorts {
   readonly device: BlockDevice;
   /** Identity of the volume. */
@@ -38,9 +38,9 @@ export interface CompactionPorts {
 }
 
 /**
- * Does a job.
+ * Runs a compaction job.
  *
- * When it fails, no write of it is in flight any more. After a {@link DeviceError} one that failed may still arrive
+ * When the call fails, none of its writes is in flight. After a {@link DeviceError}, a failed write may still arrive
  * later, so the output extents must not be used for anything else until this member is confirmed dead.
  *
  * @throws {@link CompactionJobError} `ERR_HOLDFAST_COMPACTION_JOB` the job is malformed; nothing was read.

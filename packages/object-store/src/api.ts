@@ -21,13 +21,13 @@ export interface FetchOptions extends WaitOptions {
 export interface ObjectStoreOptions extends WaitOptions {
   /** False: fails if the store does not exist. True by default. */
   readonly create?: boolean | undefined;
-  /** The most bytes that the store may hold; `Infinity` removes the limit. It is kept on the volume. */
+  /** The maximum number of bytes in the store; `Infinity` removes the limit. The limit is stored on the volume. */
   readonly limitBytes?: number | bigint | undefined;
   /** Makes a new store a cache of this origin, given as an object or by its address. */
   readonly origin?: Origin | string | undefined;
-  /** How long a cache trusts a version without asking its origin; by default as the origin says, else 60,000. It is kept on the volume. */
+  /** How long a cache trusts a version without asking its origin. The default is the origin's value, or else 60,000. Stored on the volume. */
   readonly maxAgeMs?: number | undefined;
-  /** When a cache compares an object with the origin's digest: once it is whole (the default), or before the first byte is read. */
+  /** When a cache checks an object against the origin's digest: once the object is complete (the default), or before the first byte is read. */
   readonly verify?: "at-end" | "first" | undefined;
   /** False: this process never contacts the origin, and waits for other members to do so. */
   readonly fetch?: boolean | undefined;
@@ -47,7 +47,7 @@ export interface ObjectInfo {
   readonly headers?: OriginHeaders;
   /** 64 lower-case hexadecimal digits; present if the writer or the origin supplied the digest. */
   readonly sha256?: string;
-  /** In a cache, the origin's restriction: use it only while it is "fresh", or "never" keep it. */
+  /** In a cache, the origin's restriction. "fresh": use the object only while it is fresh. "never": do not keep the object. */
   readonly reuse?: "fresh" | "never";
   /** Bytes that are on the volume. Less than `size` only in a cache. */
   readonly filledBytes: number;
@@ -139,7 +139,7 @@ export interface ListFolderOptions extends FetchOptions {
   readonly limit?: number | undefined;
   /** If true, a cache lists the objects that it holds, without asking its origin. If false, it waits for an origin that is down. */
   readonly cached?: boolean | undefined;
-  /** Called with the reason when a cache's origin is down, so that the rest of the listing has only what the cache holds. */
+  /** Called with the reason when a cache's origin is down. The rest of the listing then has only the objects that the cache holds. */
   readonly onPartial?: ((reason: string) => void) | undefined;
   /** Called for each name that a cache's origin has but cannot deliver, such as a link that leads out of a directory. */
   readonly onLeftOut?: ((entry: { readonly name: string; readonly reason: string }) => void) | undefined;
@@ -161,7 +161,7 @@ export interface ObjectStoreInfo {
   readonly objectsCount: number;
   /** Bytes of its objects that are on the volume. The limit applies to this number. */
   readonly filledBytes: number;
-  /** The blocks that hold them, in bytes. */
+  /** The size of the blocks that hold the store's objects, in bytes. */
   readonly usedBytes: number;
   /** The bytes that can still be stored, given the free space of the volume and the store's limit. */
   readonly freeBytes: number;

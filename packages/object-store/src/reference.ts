@@ -44,7 +44,7 @@ export function objectReference(store: string, object: Omit<ObjectReference, "st
   return bytes;
 }
 
-/** The object that a value names; undefined if the value is no reference. */
+/** Parses a value as an object reference. Returns undefined if the value is not a reference. */
 export function parseObjectReference(value: Uint8Array): ObjectReference | undefined {
   checkBytes("value", value);
   if (!MAGIC.every((byte, index) => byte === value[index])) return undefined;

@@ -16,7 +16,7 @@ export const FETCHING_SHARE = 0.25;
 /** Pieces that one request plans at most. */
 const PLANNED_PIECES_MAX = 64;
 
-/** What decides how an object is fetched. */
+/** The properties of an object that determine how it is fetched. */
 export interface ObjectShape {
   readonly size: number;
   readonly hasRanges: boolean;
@@ -30,7 +30,7 @@ export interface PiecePlan extends ByteRange {
   readonly mostBytes: number;
 }
 
-/** Plans the fetching for a wish, in a cache that can hold `capacityBytes`. */
+/** Plans the fetches for a reader's requested range, in a cache that can hold `capacityBytes`. */
 export function planPieces(shape: ObjectShape, wish: RangeWish, capacityBytes: number): PiecePlan {
   const { size } = shape;
   const shareBytes = pieceWithin(capacityBytes * FETCHING_SHARE);

@@ -21,7 +21,7 @@ interface Run {
   aheadEnd: number;
 }
 
-/** The reading of one open object. */
+/** Tracks the reads of one open object to decide which ranges to prefetch. */
 export class ReadAhead {
   readonly #size: number;
   readonly #aheadBytesMax: number;
@@ -51,7 +51,7 @@ export class ReadAhead {
     return aheadEnd > end ? { start, end: aheadEnd, runStart: run.start } : undefined;
   }
 
-  /** A missing range with the prefetch behind it. A new server learns the prefetch in this way. */
+  /** Extends a missing range by the prefetch that follows it. A new server learns of the prefetch in this way. */
   widen({ start, end }: ByteRange): AheadRange {
     const run = this.#runs.find((known) => known.start < end && start < known.position);
     return { start, end: Math.max(end, run?.aheadEnd ?? end), runStart: run?.start ?? start };

@@ -15,7 +15,7 @@ const CALL = "the request to the origin";
  * An origin that is opened at its first call, and again after a failure to open or a `close`. It checks the arguments of each call and
  * reports cancellation, so that drivers need not.
  *
- * @param open - Its signal aborts when the origin is closed.
+ * @param open - Opens the origin. Its signal aborts when the origin is closed.
  */
 export function lazyOrigin(
   address: string | undefined,

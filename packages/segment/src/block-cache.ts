@@ -24,7 +24,7 @@ export interface CachedBlock {
   readonly evicted: () => void;
 }
 
-/** The cache. */
+/** A cache of the data blocks of segments, limited in bytes. */
 export class BlockCache {
   readonly #queue: Set<CachedBlock> = new Set();
   /** Stands before the oldest entry: a new iterator would first pass the places of all that were deleted. */
@@ -37,35 +37,35 @@ export class BlockCache {
     this.#limitBytes = limitBytes;
   }
 
-  /** Most bytes it holds. */
+  /** The maximum number of bytes that the cache holds. */
   get limitBytes(): number {
     return this.#limitBytes;
   }
 
-  /** Bytes it holds now, with its own objects. */
+  /** The bytes that the cache holds now, including an estimate for its bookkeeping objects. */
   get usedBytes(): number {
     return this.#usedBytes;
   }
 
-  /** Changes the limit; what exceeds it leaves at once. */
+  /** Changes the limit, and at once evicts the blocks that exceed it. */
   resize(limitBytes: number): void {
     this.#limitBytes = limitBytes;
     this.#makeRoom(0);
   }
 
-  /** True if a block would displace none. */
+  /** True if a block of this size fits without evicting another block. */
   hasRoom(blockBytes: number): boolean {
     return this.#usedBytes + blockBytes + ENTRY_BYTES <= this.#limitBytes;
   }
 
-  /** Decides about a block that is cheap to get again: true while there is room, and then so seldom that mostly frequent blocks get in. */
+  /** Decides whether to cache a block that is cheap to read again: always while there is room, then rarely, which favours frequent blocks. */
   admits(blockBytes: number): boolean {
     if (this.hasRoom(blockBytes)) return true;
     this.#offerCount = (this.#offerCount + 1) % ADMITTED_SHARE;
     return this.#offerCount === 0;
   }
 
-  /** Takes a block in; false when it is longer than the whole cache. */
+  /** Adds a block. Returns false if the block is larger than the whole cache. */
   insert(entry: CachedBlock): boolean {
     const sizeBytes = sizeOf(entry);
     if (sizeBytes > this.#limitBytes) return false;
@@ -75,7 +75,7 @@ export class BlockCache {
     return true;
   }
 
-  /** Takes a block out without calling `evicted`. Idempotent. */
+  /** Removes a block without calling `evicted`. Idempotent. */
   remove(entry: CachedBlock): void {
     if (this.#queue.delete(entry)) this.#usedBytes -= sizeOf(entry);
     // An iterator at rest keeps the set's former tables alive.

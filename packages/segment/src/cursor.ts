@@ -8,9 +8,9 @@ import { KEY_BYTES, KEY_BYTES_MAX, type Key } from "@holdfast/wire-format/intern
 import { ROW_SEQ } from "./format.ts";
 import { compareKeysAt, compareTailsAt, copyWords } from "./key-probe.ts";
 
-/** Where the current item of a cursor stands in memory. Overwritten by the next step. */
+/** The location in memory of a cursor's current item. The next step overwrites it. */
 export interface ItemPosition {
-  /** Holds the first 32 bytes of the key, and behind them the seq, 8 bytes little-endian, at {@link rowOffset}. */
+  /** Holds, at {@link rowOffset}, the first 32 bytes of the key followed by the seq (8 bytes, little-endian). */
   row: DataView;
   rowOffset: number;
   /** Holds the value at {@link valueOffset}. */
@@ -21,7 +21,7 @@ export interface ItemPosition {
   /** Holds the rest of a long key at {@link tailOffset}. */
   tails?: DataView;
   tailOffset?: number;
-  /** Bytes of that rest; 0 or absent for a key of 32 bytes. */
+  /** The length of the rest of the key in bytes; 0 or absent for a key of 32 bytes. */
   tailLength?: number;
   /** True if the bytes of the value never change, so that a view of them outlasts the next step. */
   isLasting?: boolean;
@@ -30,22 +30,22 @@ export interface ItemPosition {
 /** A walk over items in key order. Views are valid until the next step. */
 export interface ItemCursor {
   /**
-   * Goes to the next item, the first at the beginning. False: there is none.
+   * Advances to the next item; the first call goes to the first item. Resolves with false if no item is left.
    *
    * @throws {@link StaleSegmentError} `ERR_HOLDFAST_SEGMENT_STALE` the manifest is out of date; start over.
    */
   next(): Promise<boolean>;
-  /** Like {@link next} if that needs no I/O; undefined if it does: then await {@link next}. */
+  /** Like {@link next}, if the step needs no I/O. Otherwise returns undefined, and the caller must await {@link next}. */
   nextSync?(): boolean | undefined;
   readonly key: Key;
   readonly seq: bigint;
   /** Undefined for a tombstone. */
   readonly value: Uint8Array | undefined;
-  /** Where the item stands; cursors that keep items otherwise leave it out. */
+  /** The location of the item in memory; absent in cursors that store items in another form. */
   readonly position?: ItemPosition;
 }
 
-/** A cursor with its fast path. */
+/** A cursor that always has the fast path: `nextSync` and `position`. */
 export interface PositionedCursor extends ItemCursor {
   nextSync(): boolean | undefined;
   readonly position: ItemPosition;

@@ -7,7 +7,7 @@
 import { ROW_BYTES, ROW_SEQ } from "./format.ts";
 import type { SegmentCuts } from "./summary-extension.ts";
 
-/** The cuts from `from` to below `to`. */
+/** The cuts from `from` up to, but not including, `to`. */
 export interface CutWindow {
   readonly from: number;
   readonly to: number;

@@ -5,17 +5,17 @@ import { integerIn } from "@holdfast/environment/internal";
 import type { ItemPosition } from "./cursor.ts";
 import { ROW_SEQ, type SegmentSummary } from "./format.ts";
 
-/** Where a version stands among the cuts of its volume. */
+/** The position of an item's version among the cuts of its volume. */
 export interface ItemCuts {
-  /** The cut in force when it was written. */
+  /** The cut that was in force when the version was written. */
   readonly cut: number;
-  /** The cut of the oldest version that it has replaced; of a fresh write, its own. */
+  /** The cut of the oldest version that this version has replaced. For a new write, it equals `cut`. */
   readonly since: number;
 }
 
 const checkCut = integerIn(0, 0xffff_ffff);
 
-/** What a writer with `hasCuts` takes in place of a seq. @throws RangeError unless 0 ≤ since ≤ cut < 2^32. */
+/** Packs cuts into the number that a writer with `hasCuts` takes in place of a seq. @throws RangeError unless 0 ≤ since ≤ cut < 2^32. */
 export function seqOfCuts({ cut, since }: ItemCuts): bigint {
   checkCut("cut", cut);
   integerIn(0, cut)("since", since);

@@ -28,7 +28,7 @@ import { EXTENSION_BYTES_MAX, type ExtendedFields, extended } from "./summary-ex
 /** Blocks of an extent for one full segment: 4 MiB. */
 export const SEGMENT_BLOCKS: number = (4 * MIB) / BLOCK_BYTES;
 
-/** The least extent, in blocks, that holds any key and a value of 64 KiB with its data block, tail and footer. */
+/** The smallest extent, in blocks, that holds any key and a value of 64 KiB with its data block, tail and footer. */
 export const SEGMENT_BLOCKS_MIN = 32;
 
 /**
@@ -37,7 +37,7 @@ export const SEGMENT_BLOCKS_MIN = 32;
  */
 export const CHUNK_BLOCKS = 64;
 
-/** Longest value in bytes that the reserves of a volume are made for. A longer one is a long value. */
+/** The maximum value length, in bytes, for which the reserves of a volume are sized. A value above it is called a long value. */
 export const VALUE_BYTES_MAX: number = MIB;
 
 /** Bytes of the longest long value, without its lifetime. */
@@ -49,7 +49,7 @@ export const STORED_VALUE_BYTES_MAX: number = LONG_VALUE_BYTES_MAX + LIFETIME_BY
 /** A segment with a longer value says so in its reference: not every extent holds such a value. */
 export const SMALL_VALUE_BYTES_MAX = 65_536;
 
-/** Data blocks of items up to 1 KiB have at most so many bytes; those of small items have 4 KiB. */
+/** The maximum size in bytes of a data block with items of up to 1 KiB. Data blocks of small items have 4 KiB. */
 export const DATA_BLOCK_BYTES = 16_384;
 
 /** Bytes before the values of a data block: segment id u64, block number u32, item count u32. */
@@ -109,29 +109,29 @@ export const SegmentExtent: StructCodec<SegmentExtent> = struct("SegmentExtent",
   lengthBlocks: u32,
 });
 
-/** What the reference and the footer of a segment both say. */
+/** The fields that the reference and the footer of a segment have in common. */
 export interface SegmentSummary extends ExtendedFields {
-  /** Identity; never given twice on a volume. */
+  /** The id of the segment. It is never reused on a volume. */
   readonly id: bigint;
-  /** The blocks it uses, all of them; the footer is the last. */
+  /** All blocks that the segment uses. The last one is the footer. */
   readonly extent: SegmentExtent;
   /** Items, tombstones included; at least 1. */
   readonly itemCount: number;
-  /** Tombstones among them. */
+  /** The number of items that are tombstones. */
   readonly tombstoneCount: number;
   /** Greatest seq of an item. */
   readonly seqMax: bigint;
 }
 
-/** What the manifest keeps of a segment. */
+/** The manifest's entry for a segment. */
 export interface SegmentRef extends SegmentSummary {
   /** The footer block. */
   readonly footer: BlockRef;
   /** Level in the manifest; segments of one level overlap on level 0 only. */
   readonly level: number;
-  /** Given by the manifest when a level-0 segment is recorded: the greater is the newer. 0 until then. */
+  /** Assigned by the manifest when a level-0 segment is recorded, and 0 until then. A newer segment has a greater number. */
   readonly order: bigint;
-  /** Member that wrote it. */
+  /** The member that wrote the segment. */
   readonly writer: bigint;
 }
 
@@ -198,7 +198,7 @@ export function blocksFor(byteCount: number): number {
   return Math.ceil(byteCount / BLOCK_BYTES);
 }
 
-/** The least extent, in blocks, for one item whose value and key tail have so many bytes together: data block, index and footer. */
+/** The smallest extent, in blocks, for one item whose value and key tail total `itemBytes`. It includes data block, index and footer. */
 export function leastSegmentBlocks(itemBytes: number): number {
   return blocksFor(DATA_HEADER_BYTES + ROW_BYTES + itemBytes) + 2;
 }

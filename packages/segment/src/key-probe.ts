@@ -13,11 +13,11 @@ interface KeyPlace {
   readonly tailLength?: number;
 }
 
-/** A key made ready for looking up in many segments: its words and its hash. Reusable; no lookup keeps it. */
+/** A key prepared for lookups in many segments, with its words and its hash. It can be reused, because no lookup retains it. */
 export class KeyProbe {
   /** {@link hashKey} of the key. */
   hash = 0;
-  /** Bytes of the key behind its first 32. */
+  /** The number of bytes of the key after the first 32. */
   tailLength = 0;
   #bytes: Uint8Array = new Uint8Array(KEY_BYTES);
   #view: DataView = new DataView(this.#bytes.buffer);
@@ -26,7 +26,7 @@ export class KeyProbe {
     if (key !== undefined) this.set(key);
   }
 
-  /** Starts with the key's bytes. */
+  /** A view that starts with the key's bytes. */
   get view(): DataView {
     return this.#view;
   }
@@ -36,13 +36,13 @@ export class KeyProbe {
     return this.#bytes.subarray(0, KEY_BYTES + this.tailLength);
   }
 
-  /** Takes another key by copying it. */
+  /** Replaces the key with a copy of `key`. */
   set(key: Key): this {
     checkKey("key", key);
     return this.setBound(key).#hashed(key.length - KEY_BYTES);
   }
 
-  /** Like {@link set}, for a checked key that is only compared: {@link hash} is not its own. */
+  /** Like {@link set}, for a validated key that is only compared. {@link hash} is not updated. */
   setBound(key: Key): this {
     this.#makeRoom(key.length);
     this.#bytes.set(key);
@@ -50,7 +50,7 @@ export class KeyProbe {
     return this;
   }
 
-  /** Takes the key at the position of a cursor. */
+  /** Replaces the key with the key at the position of a cursor. */
   setAt({ row, rowOffset, tails = row, tailOffset = 0, tailLength = 0 }: KeyPlace): this {
     this.#makeRoom(KEY_BYTES + tailLength);
     copyWords(row, rowOffset, this.#view, 0, KEY_BYTES);

@@ -5,7 +5,7 @@
 import type { Format } from "@holdfast/wire-format";
 import type { ItemPosition } from "./cursor.ts";
 
-/** When an item ends: at its time or with its owner, whichever is first. */
+/** When an item ends: at its expiry time or with its owner, whichever comes first. */
 export interface Lifetime {
   /** Whole milliseconds since 1970, at least 1; `Infinity` for never. */
   readonly endMs: number;

@@ -30,21 +30,21 @@ export interface MergeOptions {
 
 /** A merge of cursors. */
 export interface MergedCursor extends PositionedCursor {
-  /** An older version of the current key, the newest of them at depth 1; undefined if there are fewer. */
+  /** An older version of the current key. Depth 1 is the newest of the older versions. Undefined if there are fewer than `depth`. */
   hiddenAt(depth: number): ItemPosition | undefined;
 }
 
 /**
- * Merges sorted cursors into one that shows each key once: the version with the greatest seq, and among equal seqs
- * that of the cursor that comes first.
+ * Merges sorted cursors into one cursor that yields each key once, in the version with the greatest seq. If seqs are equal, the earlier
+ * cursor in the list wins.
  *
- * @param cursors - Newest source first; none was stepped yet.
+ * @param cursors - Newest source first. No cursor may have been advanced yet.
  */
 export function mergeCursors(cursors: readonly ItemCursor[], options: MergeOptions): MergedCursor {
   return new MergeCursor(cursors, options);
 }
 
-/** Opens a cursor, at once if it can. */
+/** Opens a cursor, synchronously if possible. */
 export type OpenCursor = () => ItemCursor | Promise<ItemCursor>;
 
 /** Walks one cursor after another; each is opened when its turn comes. Their ranges rise (or fall) and are disjoint. */

@@ -20,12 +20,12 @@ import { type SegmentIndex, readSegmentIndex } from "./segment-index.ts";
 import { Scratch, StoredBlocks } from "./stored-blocks.ts";
 import { ValueCopies } from "./value-copies.ts";
 
-/** What a segment knows of a key. */
+/** The item that a segment holds for a key. */
 export interface SegmentItem {
   readonly seq: bigint;
   /**
-   * Undefined: the key was deleted. From {@link SegmentReader.get} the caller's own; from {@link SegmentReader.tryGet} lent by a cached
-   * block: valid for as long as one likes, and not to be written to.
+   * Undefined if the key was deleted. {@link SegmentReader.get} returns a copy that the caller owns. {@link SegmentReader.tryGet} returns
+   * a view of a cached block, which stays valid indefinitely and must not be modified.
    */
   readonly value: Uint8Array | undefined;
 }
@@ -36,7 +36,7 @@ export type Located = "found" | "absent" | "unread";
 /** The rows of one data block. */
 export type BlockRows = Pick<DataBlock, "itemCount" | "pointAt">;
 
-/** Is lent the block in which a key was found. True if the block cache need not keep it. It must not read blocks. */
+/** A callback that borrows the block in which a key was found. It returns true if the cache need not keep the block. It must not read blocks. */
 export type TakeRows = (reader: SegmentReader, number: number, rows: BlockRows) => boolean;
 
 const checkFsid = bigintIn(0n, U64_MAX);
@@ -47,9 +47,9 @@ const FOUND = noPosition();
 const SCRATCH = new Scratch();
 const COPIES = new ValueCopies();
 
-/** Reader of one segment; safe for any number of calls at once. */
+/** Reads one segment. Any number of calls may run concurrently. */
 export class SegmentReader {
-  /** The segment it reads. */
+  /** The segment that this reader reads. */
   readonly ref: SegmentRef;
   readonly #index: SegmentIndex;
   readonly #blocks: StoredBlocks;
@@ -63,7 +63,7 @@ export class SegmentReader {
   /**
    * Reads and verifies footer, index and filter.
    *
-   * @param cache - Shared by readers; without it this reader has one of its own.
+   * @param cache - A cache that readers share. By default the reader has its own cache.
    * @throws {@link StaleSegmentError} `ERR_HOLDFAST_SEGMENT_STALE` when the extent holds something else.
    */
   static async open(
@@ -78,7 +78,7 @@ export class SegmentReader {
     return new SegmentReader(device, ref, await readSegmentIndex(device, fsid, ref), cache);
   }
 
-  /** Bytes that the open reader keeps in memory beside the cache. */
+  /** The bytes that the open reader keeps in memory in addition to the cache. */
   get residentBytes(): number {
     return this.#index.sizeBytes;
   }
@@ -98,7 +98,7 @@ export class SegmentReader {
     return located === "found" ? itemAt(FOUND) : located;
   }
 
-  /** As {@link tryGet}, but it also takes a block that the device's page cache gives at once. */
+  /** Like {@link tryGet}, but also uses a block that the device's page cache can supply synchronously. */
   tryRead(probe: KeyProbe, take?: TakeRows): SegmentItem | "absent" | "unread" {
     const number = this.#index.candidateFor(probe);
     if (number < 0) return "absent";
@@ -116,7 +116,7 @@ export class SegmentReader {
   /**
    * The item with this key; undefined when the segment has none.
    *
-   * @throws {@link StaleSegmentError} `ERR_HOLDFAST_SEGMENT_STALE` when the extent holds something else by now.
+   * @throws {@link StaleSegmentError} `ERR_HOLDFAST_SEGMENT_STALE` when the extent no longer holds this segment.
    */
   async get(key: Key): Promise<SegmentItem | undefined> {
     checkKey("key", key);
@@ -128,25 +128,25 @@ export class SegmentReader {
     return locateIn(block, PROBE.set(wanted), FOUND) ? ownItem(itemAt(FOUND)) : undefined;
   }
 
-  /** Walks over the items in a range, both ends included; through the cache. */
+  /** Iterates over the items in a range, both ends included. It reads through the cache. */
   cursor(range: KeyRange, isReverse = false, pass?: PassBlock): PositionedCursor {
     checkRange("range", range);
     return new SegmentCursor(this.#index, range, isReverse, new CachedBlocks(this.#blocks)).passing(pass);
   }
 
-  /** Walks forward over the items in a range by large reads past the cache: for merging whole segments. */
+  /** Iterates forward over the items in a range, with large reads that bypass the cache. Use it to merge whole segments. */
   stream(range: KeyRange): PositionedCursor {
     checkRange("range", range);
     return new SegmentCursor(this.#index, range, false, new StreamedBlocks(this.#blocks));
   }
 
-  /** Walks forward over the items of a range that stand in {@link blocksIn}. No other block is read. */
+  /** Iterates forward over the items of a range that are in the blocks listed by {@link blocksIn}. No other block is read. */
   changed(range: KeyRange, { from, to }: CutWindow, pass?: PassBlock): PositionedCursor {
     const source = new ChangedBlocks(this.#blocks, this.blocksIn(range, from, to));
     return new SegmentCursor(this.#index, range, false, source).passing(pass);
   }
 
-  /** The data blocks of a range that hold an item with a cut from `from` to below `to`. None of them is read. */
+  /** The data blocks of a range that hold an item with `from` ≤ cut < `to`. No data block is read. */
   blocksIn(range: KeyRange, from: number, to: number = Infinity): readonly number[] {
     checkRange("range", range);
     const first = Math.max(0, this.#index.blockOf(PROBE.set(range.start)));
@@ -177,12 +177,12 @@ export class SegmentReader {
     return this.#blocks.cached(number);
   }
 
-  /** Reads one data block into the cache; one read for all who ask at once. */
+  /** Reads one data block into the cache. Concurrent callers share one read. */
   loadBlock(number: number): Promise<DataBlock> {
     return this.#blocks.load(number);
   }
 
-  /** Reads data blocks `from` … `to` (included) by one read into the front of `buffer` if they fit, else into new memory. */
+  /** Reads the data blocks `from` … `to` (inclusive) in one request: into the start of `buffer` if they fit, otherwise into new memory. */
   readBlocks(from: number, to: number, buffer?: Uint8Array): Promise<readonly DataBlock[]> {
     return this.#blocks.readFromDevice(from, to, buffer);
   }
@@ -197,7 +197,7 @@ export class SegmentReader {
     return this.#blocks.sizeOf(number);
   }
 
-  /** Gives its part of the cache back. Walks and lookups under way still end well. Idempotent. */
+  /** Releases the reader's blocks in the cache. Iterations and lookups in progress still complete. Idempotent. */
   close(): void {
     this.#blocks.close();
   }

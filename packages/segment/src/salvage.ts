@@ -17,21 +17,21 @@ import { SegmentReader } from "./reader.ts";
 import { plausibleKeyAt, rebuildSegment } from "./rebuild.ts";
 import { openFooterBlock } from "./segment-index.ts";
 
-/** Damaged data blocks that follow each other. */
+/** A run of consecutive damaged data blocks. */
 export interface Gap {
-  /** Their numbers; none if the segment has no index. */
+  /** The numbers of the blocks; empty if the segment has no index. */
   readonly numbers: readonly number[];
-  /** All keys that they may hold. */
+  /** The range of all keys that the blocks may hold. */
   readonly range: KeyRange;
-  /** The same between real keys: from the sound one before to the sound one behind, or to the ends of the segment. */
+  /** Like `range`, but bounded by real keys: the intact keys before and after the gap, or the ends of the segment. */
   readonly bounds: KeyRange;
 }
 
 /** The keys of the lost rows. */
 export interface LostKeys {
-  /** Those that are certain, in order. */
+  /** The lost keys that are known for certain, in order. */
   readonly known: readonly Key[];
-  /** Rows beside these. */
+  /** The number of lost rows whose keys are not in `known`. */
   readonly unknownCount: number;
   /** False if no lost row has this key. */
   mayInclude(key: Key): boolean;
@@ -39,12 +39,12 @@ export interface LostKeys {
 
 const PROBE = new KeyProbe();
 
-/** One reading of a segment that may be damaged. It keeps the segment in memory. */
+/** The result of reading a segment that may be damaged. It keeps the segment in memory. */
 export class Salvage {
   readonly ref: SegmentRef;
   /** Reads the rows that are left; undefined if none can be verified. */
   readonly reader: SegmentReader | undefined;
-  /** What is wrong with index or footer, if anything. */
+  /** The error in the index or the footer; undefined if both are intact. */
   readonly indexError: StaleSegmentError | undefined;
   readonly gaps: Gap[] = [];
   #lostCount: number;
@@ -76,7 +76,7 @@ export class Salvage {
     return this.#lostCount;
   }
 
-  /** False if no lost key can be made certain. */
+  /** True if the segment's key digest is available. Without it, no lost key can be confirmed. */
   get hasDigest(): boolean {
     return this.#digest !== undefined;
   }
@@ -99,7 +99,7 @@ export class Salvage {
     return this.reader?.locate(PROBE, noPosition()) !== "absent";
   }
 
-  /** Finds the lost keys among those in the damaged blocks and these others. */
+  /** Identifies the lost keys. The candidates are the keys found in the damaged blocks, and `others`. */
   identify(others: Iterable<Key>): LostKeys {
     const candidates = new Map<string, KeyHashes & { readonly key: Key }>();
     for (const key of [...this.#candidates, ...others])

@@ -14,7 +14,7 @@ import type { SegmentIndex } from "./segment-index.ts";
 /** Shared by all cursors, since making one costs more than a search. Never used across an await. */
 const PROBE = new KeyProbe();
 
-/** Called when a data block cannot be read. It resolves with that block from elsewhere, or with undefined to let the walk go on behind it. */
+/** Called when a data block cannot be read. It resolves with that block from another source, or with undefined to skip the block. */
 export type PassBlock = (number: number, error: unknown) => Promise<DataBlock | undefined>;
 
 /** The walk. */

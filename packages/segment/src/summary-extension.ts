@@ -21,16 +21,16 @@ export interface SegmentCuts {
   readonly min?: number;
   /** Greatest cut of an item. */
   readonly max: number;
-  /** True: every item has the cut `max`, whatever its row holds. False: each row holds its own in place of a seq. */
+  /** True: every item has the cut `max`, regardless of its row. False: each row holds its own cuts in place of a seq. */
   readonly isFixed: boolean;
 }
 
 /** The snapshots and bookmarks for which a merge kept deletions that hide nothing. */
 export interface KeptDeletions {
-  /** Each deletion was kept for one with a cut in this range. */
+  /** The start of the range of cuts. Each deletion was kept for a snapshot or a bookmark whose cut is in this range. */
   readonly firstCut: number;
   readonly lastCut: number;
-  /** How many the segment's datasets had in that range; at least 1. */
+  /** The number of snapshots and bookmarks that the segment's datasets had in that range; at least 1. */
   readonly baseCount: number;
 }
 

@@ -60,7 +60,7 @@ export const WRITE_BYTES: number = MIB;
 /** Below this, words are copied one by one, which is faster than making a view for a bulk copy. */
 const BULK_COPY_BYTES = 256;
 
-/** Where and as what a segment is written. */
+/** The location and the identity of a segment to be written. */
 export interface SegmentWriterOptions {
   readonly device: BlockDevice;
   /** Identity of the volume. */
@@ -69,15 +69,15 @@ export interface SegmentWriterOptions {
   readonly writer: bigint;
   /** Term under which the extent was granted. */
   readonly term: bigint;
-  /** Identity of the segment; never given twice on a volume. */
+  /** The id of the segment. It is never reused on a volume. */
   readonly id: bigint;
-  /** Level it is meant for. */
+  /** The level that the segment is written for. */
   readonly level: number;
-  /** The writer's own blocks, at least {@link SEGMENT_BLOCKS_MIN}; what stays unused is in {@link SegmentWriter.unused}. */
+  /** The writer's own blocks, at least {@link SEGMENT_BLOCKS_MIN}. {@link SegmentWriter.unused} returns the blocks that stay unused. */
   readonly extent: SegmentExtent;
-  /** Memory to build in, at least as long as the extent; free again when `finish` or `abandon` has settled. */
+  /** The memory in which the segment is built, at least as long as the extent. It may be reused once `finish` or `abandon` has settled. */
   readonly buffer?: Uint8Array;
-  /** True: each seq is made by {@link seqOfCuts}, and index and reference tell the cuts. */
+  /** True: each seq is made by {@link seqOfCuts}, and the index and the reference record the cuts. */
   readonly hasCuts?: boolean;
 }
 
@@ -146,9 +146,9 @@ export class SegmentWriter {
   }
 
   /**
-   * Adds one item; keys rise strictly. `value` undefined is a tombstone.
+   * Adds one item; keys must be strictly ascending. An undefined `value` is a tombstone.
    *
-   * @returns False when the segment is full: the item is not in it and goes first into the next one.
+   * @returns False if the segment is full. The item was not added, and must be the first item of the next segment.
    * @throws RangeError when the value exceeds 16 MiB, or fits into no segment of this extent.
    */
   add(key: Key, seq: bigint, value: Uint8Array | undefined): boolean {
@@ -163,7 +163,7 @@ export class SegmentWriter {
     return true;
   }
 
-  /** {@link add} without objects: copies the item from where a cursor has it. */
+  /** Like {@link add}, but copies the item from a cursor's position without allocating objects. */
   addAt(position: ItemPosition): boolean {
     const length = Math.max(0, position.valueLength);
     if (!this.#makeRoom(position, length)) return false;
@@ -179,7 +179,7 @@ export class SegmentWriter {
   }
 
   /**
-   * Writes what is left, flushes, and writes the footer durably.
+   * Writes the remaining data, flushes, and writes the footer durably.
    *
    * @throws {@link DeviceError} no write is in flight any more, but one that failed may still arrive later.
    * @throws RangeError when nothing was added.
@@ -206,7 +206,7 @@ export class SegmentWriter {
     return { id, extent: footer.extent, footer: refTo(block), level, order: 0n, writer, ...facts };
   }
 
-  /** Gives the segment up; resolves when none of its writes is in flight any more. Errors of writes do not matter. */
+  /** Abandons the segment, and resolves when none of its writes is in flight. Errors of these writes are ignored. */
   async abandon(): Promise<void> {
     this.#state = "closed";
     await Promise.all(this.#writes);

@@ -30,7 +30,7 @@ export interface BlockHeader {
   readonly writer: bigint;
   /** Orders versions of the same place or thing; its meaning belongs to the type. */
   readonly seq: bigint;
-  /** What the payload is: one of {@link BlockType}. */
+  /** The type of the payload: one of {@link BlockType}. */
   readonly type: number;
   /** Bytes of payload, 0 … {@link BLOCK_PAYLOAD_BYTES}. */
   readonly length: number;
@@ -71,14 +71,14 @@ export const BlockType = {
   journal: 9,
   election: 10,
   ticket: 11,
-  /** A record that says how far terms may go; what knows no such record must not go on from it. */
+  /** A record that limits how far terms may go. Code that does not know this type must not continue from such a record. */
   limitedRecord: 12,
 } as const;
 
 /** The header fields that the writer of a block supplies. */
 export type BlockIdentity = Pick<BlockHeader, "fsid" | "address" | "term" | "writer" | "seq" | "type">;
 
-/** What the reader of a block expects. */
+/** The header values that the reader of a block expects. */
 export interface BlockExpectation {
   readonly fsid: bigint;
   readonly address: bigint;

@@ -33,7 +33,7 @@ export interface AssessmentPorts {
   readonly pause: () => Promise<void>;
 }
 
-/** Who may have needed a lost row: the dataset itself, and the snapshots with `since < their cut ≤ cut`. */
+/** The readers that may have needed a lost row: the dataset itself, and the snapshots with `since < their cut ≤ cut`. */
 export interface Readers extends ItemCuts {
   readonly isLive: boolean;
 }
@@ -54,9 +54,9 @@ export interface Assessment {
   readonly keys: readonly LostKey[];
   /** Lost rows whose keys are not certain. */
   readonly unknownCount: number;
-  /** Those of such a row in each gap. */
+  /** For each gap, the readers that may have needed a lost row whose key is not certain. */
   readonly unknownReaders: ReadonlyMap<Gap, Readers>;
-  /** True if it may have more than {@link LOST_KEYS_MAX} keys. Then `keys` lacks some, and no repair is possible. */
+  /** True if the damage may affect more than {@link LOST_KEYS_MAX} keys. `keys` is then incomplete, and no repair is possible. */
   readonly isTooWide: boolean;
 }
 

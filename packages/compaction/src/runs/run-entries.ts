@@ -23,7 +23,7 @@ const RUN_KEY_BYTES = 9;
 
 const PART_OFFSET = 17;
 
-/** What all segments of a run get when it is accepted. */
+/** The values that all segments of a run receive when the run is accepted. */
 export interface Acceptance {
   /** Their age on level 0. */
   readonly order: bigint;
@@ -45,7 +45,7 @@ export interface AcceptedRun extends Acceptance {
   readonly run: bigint;
 }
 
-/** What the tree says about runs. */
+/** A record of the manifest's tree that describes a run. */
 export type RunRecord = RunSegment | AcceptedRun;
 
 /** True for the entries that this file describes. */

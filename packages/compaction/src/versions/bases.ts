@@ -23,7 +23,7 @@ export const DatasetBases: MessageCodec<DatasetBases> = message("DatasetBases", 
   all: array(uint, JOB_CUTS_MAX),
 });
 
-/** The bases of each dataset that has some. An entry is replaced, never changed. */
+/** The bases of each dataset that has any. An entry is replaced, never modified in place. */
 export type VolumeBases = ReadonlyMap<bigint, DatasetBases>;
 
 /** The bases of the datasets from `first` to `last`, in their order. */

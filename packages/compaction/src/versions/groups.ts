@@ -10,10 +10,10 @@ import { ManifestError } from "../errors.ts";
 import { Level } from "../level.ts";
 import { datasetOf, groupCutOf, leastCutOf, sharesChunk } from "./aside.ts";
 
-/** The versions that one snapshot sees, and no later one. */
+/** The versions that one snapshot sees, and that no later snapshot sees. */
 export interface Group {
   readonly dataset: bigint;
-  /** The cut of the snapshot. If that was destroyed, the group waits to be handed down. */
+  /** The cut of the snapshot. If the snapshot was destroyed, the group waits to be passed to an older snapshot. */
   readonly cut: number;
   readonly lanes: readonly Level[];
 }

@@ -32,9 +32,9 @@ const DATASET_CUTS = 4;
 export interface JobPast {
   /** V5: the bases of the datasets in its inputs when it was planned, by dataset. */
   readonly bases: readonly DatasetBases[];
-  /** Set if these were too many: the job knows only the bases of these datasets, and ends where it would need others. */
+  /** Set if there were too many bases to list. The job then knows only the bases of these datasets, and ends where it would need others. */
   readonly known: Readonly<Record<"first" | "last", bigint>> | undefined;
-  /** The job ends early when it has begun so many piles of old versions: one commit must hold its result. */
+  /** The job ends early when it has begun this many piles of old versions, because its result must fit into one commit. */
   readonly pilesMax: number;
   /** The first of {@link SPARE_IDS} ids. */
   readonly firstId: bigint;
@@ -50,14 +50,14 @@ export const JobPast: MessageCodec<JobPast> = message("JobPast", {
 
 /** A {@link JobPast} before the job has ids. */
 export interface PlannedPast extends Omit<JobPast, "firstId"> {
-  /** Lengths of the extents to grant behind those of the plan. */
+  /** The lengths of the extents to grant after the extents of the plan. */
   readonly asideBlocks: readonly number[];
 }
 
 /**
- * What a plan needs to keep old versions; undefined if it reads no row with a cut.
+ * Computes the bases and the space that a plan needs to keep old versions; undefined if the plan reads no row with a cut.
  *
- * @param bases - Read after the manifest that the plan was made of.
+ * @param bases - Read after the manifest that the plan was made from.
  */
 export function planPast(
   plan: CompactionPlan,

@@ -28,20 +28,20 @@ const DELETIONS_SHARE = 8;
 /** The state that upkeep is planned for. */
 export interface UpkeepState {
   readonly view: ManifestView;
-  /** Read after the view. */
+  /** The bases of the datasets. They must be read after the view. */
   readonly bases: VolumeBases;
   readonly busy: BusySegments;
   readonly spans: readonly JobSpan[];
   readonly segmentBlocks: number;
 }
 
-/** The planner. */
+/** Plans the upkeep of the segments that hold versions for snapshots. */
 export class Upkeep {
   /** The groups of datasets that needed nothing, with their bases at that time. */
   readonly #tidyDatasets: WeakMap<object, DatasetBases> = new WeakMap();
   readonly #tidyGroups: WeakSet<Group> = new WeakSet();
 
-  /** V6 for segments that the next older snapshot sees whole, or not at all. One that is removed and not added is free. */
+  /** V6 for segments that the next older snapshot sees completely or not at all. A segment that is removed and not added again is freed. */
   unreadStep(state: UpkeepState): ManifestChange | undefined {
     const removed: SegmentRef[] = [];
     const added: SegmentRef[] = [];

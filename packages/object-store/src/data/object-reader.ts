@@ -27,13 +27,13 @@ const NEW_CHUNK_BYTES: number = 64 * 1024;
 /** A device that damages a range each time it is fetched must not cause endless fetching. */
 const REPAIRS_MAX = 3;
 
-/** How a cache supplies the bytes that the volume lacks. After each wait, the reader locates again. */
+/** The callbacks through which a cache supplies bytes that the volume lacks. After each wait, the reader looks up the extents again. */
 export interface Gaps {
   /** Resolves when the byte at `start` has been recorded. The reader needs the bytes up to `end`. */
   missing(start: number, end: number, options: FetchOptions): Promise<void>;
   /** Resolves when a damaged extent is no longer recorded. */
   damaged(extent: ObjectExtent, options: FetchOptions): Promise<void>;
-  /** Called before each part of a read, which has at most 1 MiB. The reader will go on up to `wantedEnd`. */
+  /** Called before each part of a read; a part has at most 1 MiB. The reader will continue up to `wantedEnd`. */
   reading(start: number, end: number, wantedEnd: number): void;
 }
 

@@ -38,13 +38,13 @@ const WRITE_WEIGHT_MIN: number = WRITING_BYTES_MAX / 16;
 
 /** The sizes in which objects are written. */
 export interface ObjectLimits {
-  /** Most data in one extent, and between two records: whole pieces, up to 64 MiB. */
+  /** The maximum amount of data in one extent, and between two records: whole pieces, up to 64 MiB. */
   readonly extentBytesMax: number;
   /** Bytes of one write: whole pieces, up to 4 MiB. */
   readonly writeBytes: number;
-  /** Data up to this length is stored in the tree and takes no block; up to 512. */
+  /** Data up to this length is stored in the tree and takes no block. The limit is at most 512 bytes. */
   readonly inlineBytesMax: number;
-  /** Most blocks that are requested before a writer needs them. */
+  /** The maximum number of blocks that are requested before a writer needs them. */
   readonly grantBlocksMax: number;
 }
 
@@ -84,7 +84,7 @@ export interface WriteJob {
 /** The result of a job. */
 export interface Written {
   readonly size: number;
-  /** The final extents: durable, not recorded, and now the caller's. */
+  /** The final extents. They are durable but not recorded, and the caller now owns them. */
   readonly extents: readonly ObjectExtent[];
 }
 

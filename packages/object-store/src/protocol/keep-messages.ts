@@ -4,7 +4,7 @@ import { LISTED_OBJECTS_MAX, OBJECT_NAME_BYTES_MAX } from "./limits.ts";
 import { ObjectHead } from "./records.ts";
 import { utf8Text } from "./utf8-text.ts";
 
-/** Names a keep of the sender. */
+/** Identifies one of the sender's keeps. A keep lets a backup read the objects as they were at one moment. */
 export interface KeepRequest {
   /** A number that the sender never uses twice. */
   readonly keep: number;
@@ -18,7 +18,7 @@ export const KeepRequest: MessageCodec<KeepRequest> = message<KeepRequest>("Keep
   bound: uint53,
 });
 
-/** A version with the name that it has or had. */
+/** A version of an object, with its current or former name. */
 export interface KeptObject {
   readonly name: string;
   readonly head: ObjectHead;
@@ -26,9 +26,9 @@ export interface KeptObject {
 
 /** A page of the versions that were deleted, replaced or lengthened since a keep began, in that order. */
 export interface KeepPage {
-  /** False if this server does not know them all. */
+  /** False if this server does not know all of these versions. */
   readonly isWhole: boolean;
-  /** Entries of all pages. */
+  /** The total number of entries on all pages. */
   readonly count: number;
   readonly entries: readonly KeptObject[];
 }

@@ -60,7 +60,7 @@ export const LocateRequest: MessageCodec<LocateRequest> = message<LocateRequest>
 /** Extents in the order of their offsets. */
 export interface LocatedExtents {
   readonly extents: readonly ObjectExtent[];
-  /** The answer is complete up to this offset: what it lacks below is a hole. */
+  /** The answer is complete up to this offset. Any range below it that no extent covers is a hole. */
   readonly end: number;
 }
 

@@ -21,14 +21,14 @@ import { utf8Text } from "./utf8-text.ts";
 
 /** A range of an object, and the blocks that hold it. */
 export interface ObjectExtent {
-  /** First byte within the object. An append moves it, so no checksum may depend on it. */
+  /** The offset of the first byte within the object. An append changes the offset, so no checksum may depend on it. */
   readonly offset: number;
   /** Bytes of data, at least 1. */
   readonly bytes: number;
   readonly start: bigint;
   /** 0 if the seal is the data itself. */
   readonly lengthBlocks: number;
-  /** What a reader verifies the blocks with. The server does not look into it. */
+  /** The data with which a reader verifies the blocks. The server does not interpret it. */
   readonly seal: Uint8Array;
 }
 
@@ -41,13 +41,13 @@ export const ObjectExtent: MessageCodec<ObjectExtent> = message<ObjectExtent>("O
   seal: binary(EXTENT_SEAL_BYTES_MAX),
 });
 
-/** Says that replication brought an object. */
+/** Marks an object that was received through replication. */
 export interface ReceivedMark {
   /** The fsid of the sending volume, in hexadecimal. */
   readonly sender: string;
-  /** The number of the dataset that it came for. */
+  /** The number of the dataset for which the object was received. */
   readonly dataset: bigint;
-  /** True if it came with its store. It is then needed although no item names it. */
+  /** True if the object was received with its store. It is then needed even if no item refers to it. */
   readonly isWithStore?: boolean | undefined;
 }
 
@@ -63,7 +63,7 @@ const ReceivedMark: Kind<ReceivedMark> = {
   unpack: (data) => CurrentMark.unpack(Array.isArray(data) && data.length === 2 ? [...data, null] : data),
 };
 
-/** What the writer or the origin says about one version of an object. */
+/** The metadata that the writer or the origin supplies for one version of an object. */
 export interface ObjectAttributes {
   readonly size: number;
   readonly version: string;
@@ -71,7 +71,7 @@ export interface ObjectAttributes {
   readonly modifiedMs: number;
   readonly contentType?: string | undefined;
   readonly sha256?: Uint8Array | undefined;
-  /** Belongs to the cache, which declares its format. */
+  /** Opaque data of the cache, which defines the format. */
   readonly note?: Uint8Array | undefined;
   readonly received?: ReceivedMark | undefined;
 }
@@ -92,7 +92,7 @@ export const ObjectAttributes: MessageCodec<ObjectAttributes> = message<ObjectAt
 
 /** An object without its extents. */
 export interface ObjectHead {
-  /** Never given twice on a volume. An append keeps it, a replacement does not. */
+  /** The id of the object, never reused on a volume. An append keeps the id; a replacement gets a new one. */
   readonly id: number;
   readonly store: number;
   readonly attributes: ObjectAttributes;
@@ -102,7 +102,7 @@ export interface ObjectHead {
   readonly blocks: number;
   /** False for a draft, and for an object that was deleted or replaced. */
   readonly isNamed: boolean;
-  /** True if an origin has its bytes: it may have holes, and any member may fill them. */
+  /** True if an origin has the object's bytes. The object may then have holes, and any member may fill them. */
   readonly isCached: boolean;
   /** The last recorded use of a cached object, in milliseconds since 1970; otherwise 0. */
   readonly usedMs: number;
@@ -126,7 +126,7 @@ export interface StoreSettings {
   readonly origin?: string | undefined;
   /** Limit of {@link StoreCounts.filledBytes}. */
   readonly limitBytes?: number | undefined;
-  /** Belongs to the cache, which declares its format. */
+  /** Opaque data of the cache, which defines the format. */
   readonly note?: Uint8Array | undefined;
 }
 

@@ -7,7 +7,7 @@ import { utf8Text } from "./utf8-text.ts";
 
 /** A store as the server knows it. */
 export interface StoreState {
-  /** Never given twice on a volume. */
+  /** The id of the store. It is never reused on a volume. */
   readonly id: number;
   readonly name: string;
   readonly settings: StoreSettings;

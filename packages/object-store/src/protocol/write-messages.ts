@@ -14,10 +14,10 @@ import { NUMBERED, type Numbered } from "./numbered.ts";
 import { ObjectAttributes, ObjectExtent } from "./records.ts";
 import { utf8Text } from "./utf8-text.ts";
 
-/** Asks for blocks that items can spare. The answer is an extent, which may be shorter, or rounded up to whole chunks. */
+/** Requests blocks that items do not need. The answer is an extent, which may be shorter than requested, or rounded up to whole chunks. */
 export interface TakeObjectBlocksRequest extends Numbered {
   readonly blocks: number;
-  /** The shortest run that is of use when no whole chunk is left. */
+  /** The shortest run that is acceptable when no whole chunk is left. */
   readonly leastBlocks: number;
 }
 

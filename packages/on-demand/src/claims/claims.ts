@@ -68,7 +68,7 @@ export class Claims {
     return this.#scheduler.claimedBytes;
   }
 
-  /** Questions and pieces that are remembered. It returns to 0 when nothing is wanted. */
+  /** The number of questions and pieces that are being tracked. It returns to 0 when nothing is wanted. */
   get tasksCount(): number {
     return this.#tasks.all.size;
   }
@@ -83,7 +83,7 @@ export class Claims {
     return this.#heldBy(rid, claim)?.task.toClaim(claim);
   }
 
-  /** What the cache does now. */
+  /** The current activity of the cache. */
   activity(now: number): Omit<CacheActivity, "evictedBytes" | "damagedCount"> {
     const waiters = [...this.#waiters.values()].toSorted((a, b) => a.sinceMs - b.sinceMs);
     const troubles = new Map<string, CacheTrouble>();

@@ -11,14 +11,14 @@ export interface WantedObject {
   readonly size: number;
   readonly version: string;
   readonly sha256?: Uint8Array | undefined;
-  /** The member that may hold its bytes already, because it had to read them to describe it. */
+  /** The member that may already hold the object's bytes, because it had to read them to describe the object. */
   readonly describer?: bigint | undefined;
 }
 
 /** A member's request. */
 export interface Asker {
   readonly rid: bigint;
-  /** 0: nobody waits for the answer. */
+  /** Identifies the wait; 0 if no reader waits for the answer. */
   readonly ticket: number;
   readonly name: string;
   readonly mayFetch: boolean;
@@ -37,7 +37,7 @@ export interface RangeWanted {
   readonly gaps: readonly ByteRange[];
 }
 
-/** What the driver may tell the claims. */
+/** The events that the driver may pass to {@link Claims}. */
 export type ClaimsEvent =
   | RangeWanted
   /** With `hasStale`, an old version can be served, so the reader does not wait for an origin in trouble. */
@@ -55,7 +55,7 @@ export type ClaimsEvent =
     }
   /** The origin has answered, and the answer is being committed. The member is free for another claim meanwhile. */
   | { readonly type: "committing"; readonly rid: bigint; readonly claim: number }
-  /** A commit holds these bytes, whoever fetched them. */
+  /** These bytes are committed, regardless of which member fetched them. */
   | { readonly type: "recorded"; readonly object: number; readonly range: ByteRange }
   | { readonly type: "object-dropped"; readonly object: number }
   | { readonly type: "disconnected"; readonly rid: bigint }
@@ -66,7 +66,7 @@ export type ClaimsEvent =
 /** How a claim ended. */
 export type ClaimEnd = "done" | "failed" | "returned" | "lost" | "stalled";
 
-/** What the claims may ask of the driver. */
+/** The effects that {@link Claims} may ask the driver to perform. */
 export type ClaimsEffect =
   | { readonly type: "answer"; readonly rid: bigint; readonly ticket: number; readonly reply: WaitReply }
   | { readonly type: "grant"; readonly rid: bigint; readonly claim: Claim }

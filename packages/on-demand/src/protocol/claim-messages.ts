@@ -43,7 +43,7 @@ export interface ClaimedRange {
   readonly end: number;
   /** Present if the range is a whole object that has a digest. */
   readonly sha256?: Uint8Array | undefined;
-  /** True if an earlier fetcher was lost here. The first bytes are then recorded early. */
+  /** True if an earlier fetcher of this range was lost. The first bytes are then recorded early. */
   readonly isResumed: boolean;
 }
 
@@ -63,7 +63,7 @@ export interface Claim {
   readonly name: string;
   readonly range?: ClaimedRange | undefined;
   readonly after?: string | undefined;
-  /** Attempts in a row that have failed. */
+  /** The number of consecutive failed attempts. */
   readonly failuresCount: number;
 }
 

@@ -25,7 +25,7 @@ export type FailureKind =
   | "device"
   | "gone";
 
-/** For whom a member fetches: for nobody, for its own readers, or for all members. */
+/** The readers for which a member fetches: "none", its own ("reader"), or those of all members ("filler"). */
 export type FetcherRole = "none" | "reader" | "filler";
 
 export const objectName: Kind<string> = string(OBJECT_NAME_BYTES_MAX);

@@ -30,7 +30,7 @@ export interface RangeWish {
   readonly object: number;
   readonly start: number;
   readonly end: number;
-  /** Where its sequential reading began. */
+  /** The offset at which the reader's sequential reading began. */
   readonly runStart: number;
   readonly pieceBytesMin: number;
   readonly pieceBytesMax: number;
@@ -87,7 +87,7 @@ export interface FetchFailure {
   readonly kind: FailureKind;
   readonly message: string;
   readonly retryAfterMs?: number | undefined;
-  /** The fact of this name of an `OriginError`. */
+  /** The `headers` fact of an `OriginError`. */
   readonly headers?: string | undefined;
 }
 
@@ -99,7 +99,7 @@ export const FetchFailure: MessageCodec<FetchFailure> = message<FetchFailure>("F
   headers: optional(failureText),
 });
 
-/** Why a wait lasts. */
+/** The reason why a wait has not ended yet. */
 export interface WaitCause {
   readonly reason: CacheWaitReason;
   readonly message: string;
@@ -141,15 +141,15 @@ export const OriginPage: MessageCodec<OriginPage> = message<OriginPage>("OriginP
   hasMore: bool,
 });
 
-/** Without a failure, a cause or an outage, the wish is fulfilled. */
+/** The answer to a wait. The request is fulfilled if `failure`, `cause` and `outage` are all absent. */
 export interface WaitReply {
-  /** Waiting cannot help. */
+  /** Present if the request has failed, and waiting cannot help. */
   readonly failure?: FetchFailure | undefined;
-  /** Not yet: ask again. */
+  /** Present if the request is not fulfilled yet. The reader should ask again. */
   readonly cause?: WaitCause | undefined;
   /** Missing in the answer to a listing if the origin cannot list. */
   readonly page?: OriginPage | undefined;
-  /** The origin is down: a reader with a fallback uses that. */
+  /** Present if the origin is down. A reader that has a fallback uses the fallback. */
   readonly outage?: WaitCause | undefined;
 }
 
