@@ -9,23 +9,23 @@
 /** A named past state of a dataset. A snapshot has the data; a bookmark only identifies the state. */
 export interface DatasetVersion {
   readonly kind: "snapshot" | "bookmark";
-  /** Identity of the state: equal on each side that has it, whatever its name there. */
+  /** Identifies the state. The GUID is equal on every side that has the state, even if the names differ. */
   readonly guid: string;
-  /** Rises from older to newer within one dataset of one side. Orders of two sides have nothing to do with each other. */
+  /** Increases from older to newer versions within one dataset on one side. The values of two sides are not comparable. */
   readonly order: bigint;
   /** Its name, without the name of the dataset. */
   readonly name: string;
-  /** When it was made, in milliseconds since 1970, by the clock of the machine that made it. For people and for pruning. */
+  /** When the version was created, in milliseconds since 1970, by the clock of the machine that created it. For display and for pruning. */
   readonly createdMs: number;
   /** True if the snapshot has a hold, and so cannot be destroyed. */
   readonly isHeld?: boolean;
 }
 
-/** A stream that ended too early, and whose beginning a receiver has kept. */
+/** An interrupted stream whose beginning the receiver has kept. */
 export interface PartialReceive {
-  /** Identity of the version that was under way. */
+  /** The GUID of the version that was being transferred. */
   readonly toGuid: string;
-  /** Identity of the version that it was built on; a first transfer has none. */
+  /** The GUID of the stream's base version; absent for a first transfer. */
   readonly fromGuid?: string;
   /** The position to resume from, in the sender's format. */
   readonly position: string;
@@ -43,58 +43,58 @@ export interface DatasetState {
   readonly path: string;
   /** True if it has no data and exists only as the parent of other datasets. */
   readonly isPlaceholder: boolean;
-  /** True if it is empty and exists only because the system always has it. A first transfer may take its place. */
+  /** True if the dataset is empty and exists only because the system always has it. A first transfer may replace it. */
   readonly isVacant?: boolean;
-  /** True if its snapshots come from another side. A snapshot of its own would end that, so jobs make none. */
+  /** True if the dataset receives its snapshots from another side. A local snapshot would prevent further receives, so jobs create none. */
   readonly isReplica?: boolean;
   /** Its versions in any order. */
   readonly versions: readonly DatasetVersion[];
   readonly partial?: PartialReceive;
-  /** Only a volume has them. */
+  /** The dataset's settings. Only datasets of a volume have settings. */
   readonly settings?: DatasetSettings;
 }
 
-/** Data below a sender's root that none of its datasets has, so that no stream can bring it. */
+/** Data below a sender's root that belongs to none of its datasets, so that no stream can transfer it. */
 export interface DatasetOmission {
-  /** Where it is, below the root. A dataset that only holds others may have the same path. */
+  /** The path of the data below the root. A dataset that only contains other datasets may have the same path. */
   readonly path: string;
-  /** What it is and what can be done, in words for people. */
+  /** A human-readable description of the data and of possible remedies. */
   readonly reason: string;
 }
 
-/** What an endpoint can do, and how its conflicts are resolved by hand. */
+/** The capabilities of an endpoint, and the commands that resolve its conflicts manually. */
 export interface EndpointTraits {
   /** True if a stream can only be built on the newest snapshot that the receiver has. */
   readonly baseIsNewest: boolean;
-  /** True if a sender can go on from a version whose snapshot is gone. */
+  /** True if a sender can use a version as a base after its snapshot was destroyed. */
   readonly bookmarks: boolean;
   /** True if several versions can go in one stream. */
   readonly ranges: boolean;
-  /** Commands that people can type, with `{dataset}` and `{snapshot}` in places where the names belong, quoted for a shell. */
+  /** Commands that an operator can run. `{dataset}` and `{snapshot}` are placeholders for the names, quoted for a shell. */
   readonly remedies: {
-    /** Gives the dataset another name, so that a first transfer has room. */
+    /** Renames the dataset, to make room for a first transfer. */
     readonly setAside?: string;
-    /** Takes the dataset back to `{snapshot}` and destroys what came later. */
+    /** Rolls the dataset back to `{snapshot}` and destroys all later changes. */
     readonly rollBack?: string;
   };
 }
 
 /** One stream: takes a receiver from one version to a later one. */
 export interface TransferStep {
-  /** The version that the receiver has already; undefined for a whole first one. */
+  /** The version that the receiver already has; undefined for a full first transfer. */
   readonly from?: DatasetVersion;
-  /** Versions between the two that the stream brings along, from older to newer. */
+  /** The versions between `from` and `to` that the stream includes, oldest first. */
   readonly through: readonly DatasetVersion[];
   readonly to: DatasetVersion;
-  /** The beginning that the receiver has already. */
+  /** The beginning of the stream, which the receiver already has. */
   readonly partial?: PartialReceive;
   /** Between volumes: the stream has these objects instead of the items, and brings no version. */
   readonly objects?: readonly WantedObject[];
-  /** Between volumes: true if the items name objects, which the receiver must have kept since it was asked for them. */
+  /** Between volumes: true if the items refer to objects. The receiver must have kept these objects since it was asked about them. */
   readonly namesObjects?: boolean;
-  /** With `objects`: true if they come with their stores, and for no item. Each is sent in the version that it has by then. */
+  /** With `objects`: true if the objects are copied with their stores, not for an item. Each is sent in the version that is current then. */
   readonly isOfStores?: boolean;
-  /** With `objects`: the stores whose limits are the sender's. They do not hinder the stream, because a replica also keeps older objects. */
+  /** With `objects`: the stores whose limits were copied from the sender. The stream may exceed them, as a replica also keeps older objects. */
   readonly copiedLimits?: readonly string[];
 }
 
@@ -106,7 +106,7 @@ export interface TransferStep {
  * next one. The sender may then move the rest of the stream there directly, and ends its own iterator afterwards.
  */
 export interface StreamBypass {
-  /** The end that takes the bytes. Only endpoints of one package know what it is. */
+  /** The destination of the bytes. It is opaque except to endpoints of the same package. */
   receiver?: object | undefined;
   /** Called by the sender with the number of additional bytes that took the bypass. */
   moved(bytes: number): void;
@@ -114,7 +114,7 @@ export interface StreamBypass {
 
 /** A stream on its way to a receiver. */
 export interface TransferStream extends AsyncIterable<Uint8Array> {
-  /** Absent where the bytes have to be seen, to slow them down for example. */
+  /** Absent if this process must see the bytes, for example to limit the bandwidth. */
   readonly bypass?: StreamBypass | undefined;
 }
 
@@ -127,22 +127,22 @@ export interface ObjectVersion {
 
 /** An object that a receiver lacks. */
 export interface WantedObject extends ObjectVersion {
-  /** The length of the beginning that it has from an interrupted transfer. */
+  /** The number of bytes that the receiver already has from an interrupted transfer. */
   readonly offset?: number | undefined;
   /** In the copy of a whole volume: the version that the receiver has under this name. */
   readonly replaces?: string | undefined;
-  /** True if that version came for an item. */
+  /** True if the version in `replaces` was received for an item. */
   readonly replacesNamed?: boolean | undefined;
 }
 
-/** A part of a list of objects. It may be empty although more follow. */
+/** One page of a list of objects. A page may be empty although more pages follow. */
 export interface ObjectsPage {
-  /** Identity of the volume that has them. */
+  /** The identity of the volume that has the objects. */
   readonly sender: string;
   readonly objects: readonly ObjectVersion[];
   /** The position of the next page; the last page has none. */
   readonly next?: string | undefined;
-  /** In the copy of a whole volume: the receiver's paths of all its datasets. Objects that came for any of them may be replaced. */
+  /** In the copy of a whole volume: the receiver's paths of all datasets of the copy. Objects received for any of them may be replaced. */
   readonly peers?: readonly string[] | undefined;
   /** True if the objects are offered with their stores, and no stream of items follows. */
   readonly isOfStores?: boolean | undefined;
@@ -151,22 +151,22 @@ export interface ObjectsPage {
 /** Objects that a receiver does not have. */
 export interface LackingObjects {
   readonly wanted: readonly WantedObject[];
-  /** Their names belong to other objects, which this sender may not replace. */
+  /** The objects whose names belong to other objects at the receiver, which this sender may not replace. */
   readonly taken: readonly ObjectVersion[];
 }
 
 /** The volume behind an endpoint. */
 export interface VolumeFacts {
-  /** Its URL. The display name of a dataset is this, "#" and the dataset's name. */
+  /** The URL of the volume. The display name of a dataset consists of this URL, "#" and the dataset's name. */
   readonly url: string;
-  /** Equal for two ways to one volume, different for a copy; undefined if the volume does not exist. */
+  /** Equal for all paths to one volume, and different for a copy; undefined if the volume does not exist. */
   readonly identity?: string | undefined;
   readonly sizeBytes: number;
-  /** The permission bits of its file, if it is one and they are known. */
+  /** The permission bits of the volume's file; undefined if the volume is not a file, or the bits are unknown. */
   readonly mode?: number | undefined;
   readonly label?: string | undefined;
   readonly votes?: number | undefined;
-  /** True for a file that this caller may have grown. */
+  /** True if the volume is a file, and this caller is allowed to request its growth. */
   readonly mayGrow?: boolean | undefined;
   /** If the volume does not exist: the highest folder of its path that is missing too. */
   readonly missingFolder?: string | undefined;
@@ -177,7 +177,7 @@ export interface StoreDescription {
   readonly name: string;
   readonly limitBytes?: number | undefined;
   readonly origin?: string | undefined;
-  /** The bytes of a cache's other settings. Every cache has them, and no other store. */
+  /** The encoded remaining settings of a cache. Every cache has this field, and no other store has it. */
   readonly note?: readonly number[] | undefined;
 }
 
@@ -192,34 +192,34 @@ export interface StoresPage {
   readonly isConfined: boolean;
 }
 
-/** A part of the list of received objects. The beginning of an unfinished one has an `offset`. */
+/** One page of the list of received objects. A partly received object has an `offset`. */
 export interface ReceivedPage extends ObjectsPage {
   readonly objects: readonly WantedObject[];
 }
 
-/** The calls that copy what a volume has outside its snapshots. */
+/** The calls that copy the data of a volume that is not part of its snapshots. */
 export interface VolumeCopyCalls {
   stores(position: string | undefined, signal?: AbortSignal): Promise<StoresPage>;
   /**
-   * Makes a store, or changes its settings. No cache becomes another kind of store or the reverse, and a confined endpoint only makes stores
-   * without settings. Resolves with the store as it is afterwards.
+   * Creates a store or changes its settings, and resolves with the resulting store. A cache cannot become an ordinary store, or the
+   * reverse. A confined endpoint only creates stores without settings.
    */
   putStore(store: StoreDescription, signal?: AbortSignal): Promise<StoreDescription | undefined>;
-  /** Changes a replica or a placeholder. It keeps the user's properties that only it has. */
+  /** Changes the settings of a replica or a placeholder. User properties that only this dataset has are kept. */
   putSettings(path: string, settings: DatasetSettings, signal?: AbortSignal): Promise<void>;
-  /** The objects that came for these datasets. */
+  /** Lists the objects that were received for these datasets. */
   receivedObjects(
     paths: readonly string[],
     position: string | undefined,
     signal?: AbortSignal,
   ): Promise<ReceivedPage>;
-  /** Marks received objects that their sender has deleted, for the next {@link sweepReleased}. The endpoint may forget them. */
+  /** Marks received objects that their sender has deleted, for the next {@link sweepReleased}. The endpoint may forget the marks. */
   releaseObjects(objects: readonly ObjectVersion[], signal?: AbortSignal): Promise<void>;
-  /** Deletes the released objects that no item names. Resolves with false while it is not done: call it again. */
+  /** Deletes the released objects that no item refers to. Resolves with false if work remains: call it again. */
   sweepReleased(signal?: AbortSignal): Promise<boolean>;
 }
 
-/** What a Holdfast volume offers beside its datasets. Each call does a bounded amount of work, except `create` and `grow`. */
+/** The calls that a Holdfast volume offers in addition to its datasets. Each call does a bounded amount of work, except `create` and `grow`. */
 export interface VolumeCalls {
   /** Absent if the other host has release 0.2. */
   readonly copying?: VolumeCopyCalls | undefined;
@@ -228,7 +228,7 @@ export interface VolumeCalls {
   create(sizeBytes: number, signal?: AbortSignal, label?: string): Promise<void>;
   /** Grows the volume to at least this size, if {@link VolumeFacts.mayGrow}. */
   grow?(sizeBytes: number, signal?: AbortSignal): Promise<void>;
-  /** The objects that the items of a step name. */
+  /** Lists the objects that the items of a step refer to. */
   namedObjects(
     path: string,
     step: TransferStep,
@@ -237,41 +237,41 @@ export interface VolumeCalls {
   ): Promise<ObjectsPage>;
   /** All objects outside caches; none if the endpoint has only a part of the volume. */
   storedObjects(position: string | undefined, signal?: AbortSignal): Promise<ObjectsPage>;
-  /** Compares objects with those of this volume. With `path`, no object is swept until the next stream of items for it has ended. */
+  /** Compares objects with those of this volume. With `path`, no object is swept until the next stream of items for that path has ended. */
   lackingObjects(path: string | undefined, page: ObjectsPage, signal?: AbortSignal): Promise<LackingObjects>;
-  /** Deletes objects that came for items, and that no item names any more. Resolves with false while it is not done: call it again. */
+  /** Deletes objects that were received for items, and that no item refers to any more. Resolves with false if work remains: call it again. */
   sweepObjects(signal?: AbortSignal): Promise<boolean>;
 }
 
-/** What both sides offer. Each call may fail with any error; each ends soon after its signal aborts. */
+/** The calls that both senders and receivers offer. A call may fail with any error, and ends soon after its signal aborts. */
 export interface DatasetEndpoint {
   /** Present if the side is a Holdfast volume. Only another volume reads its streams. */
   readonly volume?: VolumeCalls | undefined;
   /** The display name of a dataset: "tank/home/ada" for the path "home/ada". */
   nameOf(path: string): string;
   traits(signal?: AbortSignal): Promise<EndpointTraits>;
-  /** All datasets from the root on, parents before what is below them. None if the root does not exist. */
+  /** Lists the root and all datasets below it, parents before their children. The list is empty if the root does not exist. */
   datasets(signal?: AbortSignal): AsyncIterable<DatasetState>;
-  /** One dataset, read anew; undefined if there is none. */
+  /** Reads the current state of one dataset; undefined if the dataset does not exist. */
   dataset(path: string, signal?: AbortSignal): Promise<DatasetState | undefined>;
   /** Makes a snapshot of each of these datasets, at one moment where the system can do that. */
   createSnapshots(paths: readonly string[], name: string, signal?: AbortSignal): Promise<void>;
-  /** Destroys snapshots, each only if it still has this identity. Held ones stay, and the call fails after the others are gone. */
+  /** Destroys snapshots, each only if it still has the given GUID. Held snapshots remain, and the call fails after destroying the others. */
   destroySnapshots(path: string, versions: readonly DatasetVersion[], signal?: AbortSignal): Promise<void>;
-  /** What went well since the last call, but should not stay as it is: the warnings of the system's commands, for example. */
+  /** Returns the warnings since the last call: problems that caused no failure but need attention, such as warnings of system commands. */
   takeWarnings?(signal?: AbortSignal): Promise<readonly string[]>;
   close(): Promise<void>;
 }
 
 /** The side that data comes from. `job` identifies a source and a target; a job never releases the holds of another job. */
 export interface DatasetSender extends DatasetEndpoint {
-  /** What a copy of all its datasets would lack. Absent where the datasets have everything. */
+  /** Lists the data that a copy of all the sender's datasets would lack. Absent if the datasets contain all data. */
   omissions?(signal?: AbortSignal): Promise<readonly DatasetOmission[]>;
   /** Keeps the step's versions from being destroyed until {@link settle}. May be repeated. */
   protect(path: string, step: TransferStep, job: string, signal?: AbortSignal): Promise<void>;
-  /** About how many bytes the stream will have; undefined if that can't be told. */
+  /** Estimates the size of the stream in bytes; undefined if no estimate is possible. */
   estimateBytes(path: string, step: TransferStep, signal?: AbortSignal): Promise<number | undefined>;
-  /** The stream. It is cut when its reader leaves. A piece is valid until the next one is asked for. */
+  /** Produces the stream, which is aborted when its reader stops iterating. A piece is valid until the next piece is requested. */
   send(
     path: string,
     step: TransferStep,
@@ -279,8 +279,8 @@ export interface DatasetSender extends DatasetEndpoint {
     bypass?: StreamBypass,
   ): AsyncIterable<Uint8Array>;
   /**
-   * Remembers that the receiver has `to`, so that the next transfer can be built on it, and releases all else that was held for this
-   * job on this dataset. Without `to` it only releases. May be repeated.
+   * Records that the receiver has `to`, so that the next transfer can use it as a base, and releases everything else that was held for
+   * this job on this dataset. Without `to`, the call only releases. It may be repeated.
    */
   settle(path: string, to: DatasetVersion | undefined, job: string, signal?: AbortSignal): Promise<void>;
   /** Removes all that {@link protect} and {@link settle} have left for this job on this dataset. May be repeated. */
@@ -292,17 +292,17 @@ export interface DatasetSender extends DatasetEndpoint {
 /** The side that data goes to. */
 export interface DatasetReceiver extends DatasetEndpoint {
   /**
-   * Identifies the pool or file system that has the root, or would get it: two disks that are mounted at one place in turn differ.
-   * Resolves with undefined if there is none. A volume tells its identity by {@link VolumeCalls.describe} instead.
+   * Identifies the pool or file system that contains the root, or would contain it. Two disks mounted in turn at one place have different
+   * ids. Resolves with undefined if there is no such storage. A volume reports its identity through {@link VolumeCalls.describe} instead.
    */
   readonly storageId?: ((signal?: AbortSignal) => Promise<string | undefined>) | undefined;
-  /** Makes an empty dataset that stands for a missing parent. */
+  /** Creates an empty dataset in place of a missing parent. */
   createPlaceholder(path: string, signal?: AbortSignal): Promise<void>;
-  /** Throws away the beginning of a stream that will not go on. */
+  /** Discards the received part of a stream that will not be resumed. */
   discardPartial(path: string, signal?: AbortSignal): Promise<void>;
   /**
-   * Takes a stream. Resolves only when the step's last version is there, by its identity. What was received can't be written to,
-   * where the system has a way to forbid that. A placeholder is replaced; nothing else is ever rolled back or overwritten.
+   * Receives a stream. Resolves only when the step's last version exists, as verified by its GUID. The received data is read-only if the
+   * system supports that. A placeholder is replaced; nothing else is ever rolled back or overwritten.
    */
   receive(path: string, step: TransferStep, bytes: TransferStream, signal?: AbortSignal): Promise<void>;
 }

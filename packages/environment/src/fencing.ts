@@ -8,15 +8,15 @@ import type { Cancel } from "./ports.ts";
 
 /** Identifies a process or thread among all that ever ran on its host. */
 export interface ProcessIdentity {
-  /** Name of the host, for people. */
+  /** The name of the host, for display. */
   readonly hostName: string;
-  /** New at each start of the host's kernel; empty when it is not known. */
+  /** Changes each time the host's kernel boots; empty if unknown. */
   readonly bootId: string;
   /** The namespace of the process id and the ticks: containers on one kernel may each have their own. 0 if unknown. */
   readonly namespace: bigint;
   /** 0 when not known. */
   readonly pid: number;
-  /** When it started, in the kernel's ticks since its own start: tells a process from a later one with its id. */
+  /** The start time of the process, in kernel ticks since boot. It distinguishes the process from a later one with the same id. */
   readonly startTime: bigint;
 }
 
@@ -42,11 +42,11 @@ export function isTraceable(process: ProcessIdentity): boolean {
   return process.bootId !== "" || isBootless(process);
 }
 
-/** What the kernel says of a living process at one moment. */
+/** The state of a live process at one moment, as the kernel reports it. */
 export interface ProcessActivity {
-  /** "runnable": a thread of it runs, or waits for a processor. "stopped": a signal or a tracer holds it. */
+  /** "runnable": a thread of the process runs, or waits for a processor. "stopped": a signal or a tracer has stopped the process. */
   readonly state: "runnable" | "waiting" | "stopped";
-  /** The processor time that it has used, in milliseconds. */
+  /** The processor time that the process has used, in milliseconds. */
   readonly ranMs: number;
 }
 
@@ -61,27 +61,27 @@ export interface Processes {
    * @param rid - The member that ran in the process, which may have left evidence behind.
    */
   isGone(process: ProcessIdentity, rid?: bigint): Promise<boolean>;
-  /** Like {@link isGone}, which may also count a living process that has closed the device. This never does. */
+  /** Like {@link isGone}, but never true for a live process. `isGone` may be true for a live process that has closed the device. */
   readonly hasExited?: ((process: ProcessIdentity, rid?: bigint) => Promise<boolean>) | undefined;
   /** True if a process that is gone has left a guard, which is still ending the work that ran under its named locks. */
   readonly hasGuard?: ((process: ProcessIdentity) => Promise<boolean>) | undefined;
-  /** Undefined if the process has ended, or this kernel does not show it. It only lengthens waits, so it may err. */
+  /** Undefined if the process has ended, or this kernel does not show it. The result is only used to extend waits, so it may be wrong. */
   readonly activityOf?: ((process: ProcessIdentity) => ProcessActivity | undefined) | undefined;
 }
 
 /** The member that an agent must fence. */
 export interface FenceTarget {
   readonly rid: bigint;
-  /** Where it listened; empty without an address. */
+  /** The address at which the member listened; empty if it had none. */
   readonly address: string;
   readonly process: ProcessIdentity;
   /** The machine id of its host; empty or absent when unknown. Containers and cloned hosts may share one. */
   readonly machineId?: string;
-  /** The later boot of its host in which a member lives now; empty or absent when none is known. */
+  /** The id of a later boot of the same host, in which a member is running now; empty or absent if none is known. */
   readonly currentBootId?: string;
   /** The {@link FenceAgent.tag} of the member's own agent; empty or absent if it had none. */
   readonly tag?: string;
-  /** True if a member that lives has the same tag. */
+  /** True if a live member has the same tag. */
   readonly isTagInUse?: boolean;
   /** A human-readable reason. */
   readonly reason: string;
@@ -93,40 +93,40 @@ export interface FenceAnswer {
   readonly rid: bigint;
   /** True: this member can never write to the volume again. */
   readonly isConfirmed: boolean;
-  /** True if it left a living host alone on purpose. Any other refusal is a failure, and makes the volume's status unhealthy. */
+  /** True if the agent deliberately spared a running host. Any other refusal is a failure, and makes the volume's status unhealthy. */
   readonly isSpared?: boolean;
   /** A human-readable explanation. */
   readonly detail: string;
 }
 
-/** An agent at work. */
+/** A fencing attempt in progress. */
 export interface Fence {
-  /** Resolves when the agent knows, or with a refusal when it does not within its time. Never rejects. */
+  /** Resolves with the agent's answer, or with a refusal if the agent has no answer within its time limit. Never rejects. */
   readonly answer: Promise<FenceAnswer>;
-  /** Ends the agent; the answer is a refusal then. */
+  /** Stops the agent. The answer is then a refusal. */
   readonly cancel: Cancel;
 }
 
-/** What a fence agent cuts off. */
+/** The unit that a fence agent cuts off: a whole host or one process. */
 export type FenceScope = "host" | "process";
 
 /** Cuts members off from the volume. Asking again about the same member is harmless. */
 export interface FenceAgent {
   /**
-   * What it cuts off. "host", the default: it is not asked about a boot in which a member lives. "process": it harms no other process of the
-   * host, and is asked about every dead member.
+   * The unit that the agent cuts off. "host" (the default): the agent is not asked about a boot in which a member is alive. "process": the
+   * agent harms no other process of the host, and is asked about every dead member.
    */
   readonly scope?: FenceScope;
-  /** What the agents of others must cut to fence this process, at most 160 bytes. It is committed before the process gets any block. */
+  /** The tag that other agents must cut off to fence this process, at most 160 bytes. It is committed before the process gets any block. */
   readonly tag?: string;
   /**
-   * How long a server leaves a dead member's host time to start another member, before it asks, in milliseconds. Default 0, but 30 s for a
-   * former server that never joined: its process may still be opening the volume.
+   * How long, in milliseconds, a server gives a dead member's host to start another member before it asks the agent. The default is 0, but
+   * 30 s for a former server that never joined, because its process may still be opening the volume.
    */
   readonly graceMs?: number;
   /**
-   * Called after an interruption of the device, before this process writes again. "holds": a cut of {@link tag} still stops its writes.
-   * "unknown" is asked again. An error ends the membership. Never rejects.
+   * Called after an interruption of the device, before this process writes again. "holds": cutting off {@link tag} still stops the writes
+   * of this process. "unknown": the check is repeated. An error ends the membership. Never rejects.
    */
   readonly checkTag?: () => Promise<"holds" | "unknown" | Error>;
   /** Begins to fence a member. */

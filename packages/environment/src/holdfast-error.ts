@@ -16,7 +16,7 @@ const CLASSES: unique symbol = Symbol.for("holdfast.classes");
 /** Facts about one occurrence of an error, ready for a structured log. */
 export type Facts = Readonly<Record<string, string | number | bigint | boolean>>;
 
-/** What kind of trouble an error is. */
+/** The category of an error. */
 export type ErrorCategory = "corruption" | "io" | "protocol" | "conflict" | "usage" | "retry" | "fenced";
 
 /**
@@ -27,11 +27,11 @@ export type ErrorCategory = "corruption" | "io" | "protocol" | "conflict" | "usa
 export abstract class HoldfastError<Code extends string = string, F extends Facts = Facts> extends Error {
   static override readonly name: string = "HoldfastError";
 
-  /** What went wrong, `ERR_HOLDFAST_…`. Stable across minor versions, unlike the message. */
+  /** The error code, `ERR_HOLDFAST_…`. Stable across minor versions, unlike the message. */
   readonly code: Code;
-  /** What a caller may do about it. */
+  /** The category, which tells a caller how it may react. */
   readonly category: ErrorCategory;
-  /** Where and with what: block numbers, terms, members. */
+  /** The details of this occurrence, such as block numbers, terms and members. */
   readonly facts: F;
 
   constructor(code: Code, category: ErrorCategory, message: string, facts: F, options?: ErrorOptions) {
@@ -147,7 +147,7 @@ export class TransportError extends HoldfastError<TransportErrorCode, { readonly
 export class CancelledError extends HoldfastError<"ERR_HOLDFAST_CANCELLED", Record<string, never>> {
   static override readonly name: string = "CancelledError";
 
-  /** @param options.obstacle - Why the wait had lasted, if that is known. */
+  /** @param options.obstacle - The cause of the wait, if it is known. */
   constructor(what: string, options?: ErrorOptions & { readonly obstacle?: string | undefined }) {
     const why = options?.obstacle === undefined ? "" : `: ${options.obstacle}`;
     super("ERR_HOLDFAST_CANCELLED", "usage", `${what} was cancelled${why}`, {}, options);

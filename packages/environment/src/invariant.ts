@@ -14,9 +14,9 @@ export class InvariantError extends Error {
 }
 
 /**
- * States what must be true here.
+ * Asserts a condition that must always hold.
  *
- * @throws {@link InvariantError} when it is not.
+ * @throws {@link InvariantError} if the condition is false.
  */
 export function invariant(condition: boolean, message: string): asserts condition {
   if (!condition) throw new InvariantError(message);

@@ -11,13 +11,13 @@ import { checkOptions, checkSignal, described, type OptionChecks, wrongType } fr
 import { isDecisive, isMisspelling, synonymOf } from "./option-names.ts";
 import { warnProgrammer } from "./web-globals.ts";
 
-/** The options of a call that has no others. */
+/** The options of a call whose only option is `signal`. */
 export interface SignalOptions {
   /** Cancels the call. */
   readonly signal?: AbortSignal | undefined;
 }
 
-/** The last argument of such a call. */
+/** The last argument of a call whose only option is `signal`: the options, or the signal itself. */
 export type Cancellation = SignalOptions | AbortSignal;
 
 /** The checks of {@link SignalOptions}. */
@@ -52,7 +52,7 @@ const warnedNames: Set<string> = new Set();
  * A checked copy of a call's options, with the known ones only. An option in Node's spelling (`reverse`) arrives under its other name
  * (`isReverse`).
  *
- * @param name - What messages call the argument.
+ * @param name - The name of the argument in error messages.
  * @throws TypeError or RangeError that names the option.
  */
 export function optionsOf<T extends object>(

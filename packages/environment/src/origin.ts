@@ -38,13 +38,13 @@ export interface OriginObject {
   readonly sha256?: string | undefined;
   /** A media type, in printable ASCII. */
   readonly contentType?: string | undefined;
-  /** Fields that `holdfast serve` sends with the object. With 2 more bytes each, they have at most 255 bytes in all. */
+  /** Header fields that `holdfast serve` sends with the object. Their total size, counting 2 extra bytes for each field, is at most 255 bytes. */
   readonly headers?: OriginHeaders | undefined;
   /** The time of the last change, in milliseconds since 1970. */
   readonly modifiedMs?: number | undefined;
   /** For how many milliseconds the origin allows this answer to be used without asking again, if it says so. */
   readonly freshMs?: number | undefined;
-  /** "fresh": the object must not be used after that time until the origin has confirmed it. "never": a shared cache must not keep it. */
+  /** "fresh": after `freshMs`, the object must not be used until the origin has confirmed it. "never": a shared cache must not keep it. */
   readonly reuse?: "fresh" | "never" | undefined;
 }
 
@@ -68,7 +68,7 @@ export interface OriginListOptions {
   readonly onProgress?: (() => void) | undefined;
 }
 
-/** Where the objects of a cache come from. Calls fail with {@link OriginError}, or with `CancelledError` when their signal aborts. */
+/** The source of the objects of a cache. Calls fail with {@link OriginError}, or with `CancelledError` when their signal aborts. */
 export interface Origin {
   /** Tells other processes how to open this origin. It is stored on the volume and shown, so it holds no secret. */
   readonly address?: string | undefined;
@@ -93,7 +93,7 @@ export interface Origin {
     signal: AbortSignal,
   ): AsyncIterable<Uint8Array>;
 
-  /** Lists what lies directly in `folder` ("" or a name that ends with "/"), ordered by UTF-8 bytes. A missing folder is empty. */
+  /** Lists the direct entries of `folder` ("" or a name that ends with "/"), ordered by UTF-8 bytes. A missing folder is empty. */
   list?(folder: string, signal: AbortSignal, options?: OriginListOptions): AsyncIterable<OriginEntry>;
 
   /** Releases connections and files. A later call opens them again. The code that made the origin closes it. */
@@ -102,7 +102,7 @@ export interface Origin {
 
 /** Codes of {@link OriginError}. */
 export type OriginErrorCode =
-  /** Passing: no connection, no answer in time, an answer cut short, an overloaded server. */
+  /** Temporary: no connection, no answer in time, a truncated answer, or an overloaded server. */
   | "ERR_HOLDFAST_ORIGIN_UNAVAILABLE"
   /** Permanent: the origin has no object of this name, or cannot have one. */
   | "ERR_HOLDFAST_ORIGIN_NOT_FOUND"
@@ -133,7 +133,7 @@ const CATEGORIES: Readonly<Record<OriginErrorCode, ErrorCategory>> = {
   ERR_HOLDFAST_ORIGIN_INVALID: "protocol",
 };
 
-/** An origin did not deliver. The message and the facts hold no secret, so they may be passed to other members. */
+/** A request to an origin failed. The message and the facts hold no secret, so they may be passed to other members. */
 export class OriginError extends HoldfastError<OriginErrorCode, OriginFacts> {
   static override readonly name: string = "OriginError";
 

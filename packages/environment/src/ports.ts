@@ -5,7 +5,7 @@
  * one suite in `tooling/conformance`, and every implementation of it, real or simulated, passes that suite.
  */
 
-/** Stops something that was armed; calling it again, or late, does nothing. */
+/** Cancels a timer or another pending action. A repeated or late call does nothing. */
 export type Cancel = () => void;
 
 /** Time of one process. */
@@ -17,7 +17,7 @@ export interface Clock {
    * behind. Use it for expiry times. If it is absent, `now` includes all time.
    */
   elapsed?(): number;
-  /** Milliseconds since 1970 for people to read, and for items that expire; may jump; no other rule may depend on it. */
+  /** Milliseconds since 1970. The value may jump. Use it only for display and for the expiry of items; no other rule may depend on it. */
   wallMs(): number;
   /** Calls `action` once when {@link now} has reached `deadlineMs`, never synchronously. */
   at(deadlineMs: number, action: () => void): Cancel;
@@ -66,9 +66,9 @@ export interface WriteOptions {
  * succeeded may return the shared promise of at-once.ts, so that its caller can go on in the same step.
  */
 export interface BlockDevice {
-  /** The URL it was opened by, for messages. */
+  /** The URL with which the device was opened, for messages. */
   readonly url: string;
-  /** Size in bytes. It never falls. */
+  /** The size in bytes. It never decreases. */
   readonly sizeBytes: bigint;
   /** Granularity of reads and writes in bytes: offsets and lengths are multiples of it. 512 or 4096. */
   readonly sectorBytes: number;
@@ -80,18 +80,18 @@ export interface BlockDevice {
   readonly outagesCount?: number;
   /** True while short requests may block the calling thread, so that the event loop does not turn while a caller waits for them. */
   readonly isBlocking?: boolean;
-  /** A faster way to read, for callers that verify what they get. Absent if the device has none. */
+  /** A faster way to read, for callers that verify the bytes that they read. Absent if the device has none. */
   readonly pageCache?: PageCache | undefined;
   /**
    * Fills `into` from `offsetBytes`.
    *
-   * @throws {@link DeviceError} `ERR_HOLDFAST_DEVICE_*`; `into` is undefined then.
+   * @throws {@link DeviceError} `ERR_HOLDFAST_DEVICE_*`; the content of `into` is then undefined.
    */
   read(offsetBytes: bigint, into: Uint8Array): Promise<void>;
   /**
-   * Writes `bytes` at `offsetBytes`. The caller leaves `bytes` alone until the promise settles.
+   * Writes `bytes` at `offsetBytes`. The caller must not modify `bytes` until the promise settles.
    *
-   * @throws {@link DeviceError} the bytes may be there, partly there, absent, or arrive later.
+   * @throws {@link DeviceError} the bytes may have been written completely, partly or not at all, or may be written later.
    */
   write(offsetBytes: bigint, bytes: Uint8Array, options: WriteOptions): Promise<void>;
   /** Resolves when every write that had completed before the call is on stable storage. */
@@ -116,9 +116,9 @@ export interface BlockDevice {
 export interface PageCache {
   /** As {@link BlockDevice.read}. */
   read(offsetBytes: bigint, into: Uint8Array): Promise<void>;
-  /** Fills `into` at once if the range is known to be in memory. False: `into` is undefined; use {@link read}. */
+  /** Fills `into` synchronously if the range is known to be in memory. After false, the content of `into` is undefined; use {@link read}. */
   tryRead(offsetBytes: bigint, into: Uint8Array): boolean;
-  /** Says that a range may have been written since it was read, so that {@link tryRead} would wait for the device. */
+  /** Notes that a range may have been written since it was read, so that {@link tryRead} would have to wait for the device. */
   forget(offsetBytes: bigint, lengthBytes: number): void;
 }
 
@@ -141,28 +141,28 @@ export interface ByteStreamHandlers {
 export interface ByteStream {
   /** Address of the other end, for messages. */
   readonly peer: string;
-  /** True if no byte can change on the way unnoticed, as behind TLS. */
+  /** True if any change of the bytes in transit is detected, as with TLS. */
   readonly isAuthenticated?: boolean;
-  /** True if both ends are in one thread, so that neither can fall silent alone: a session sends no heartbeats then. */
+  /** True if both ends are in one thread, so that neither end can fall silent alone. A session then sends no heartbeats. */
   readonly needsNoHeartbeat?: boolean;
-  /** Name of the other side, where each has a key of its own and has proved to know it. */
+  /** The authenticated name of the other side, if each peer has its own key. */
   readonly identity?: string;
-  /** Begins delivery; before it nothing is lost. Called exactly once. */
+  /** Starts delivery. No bytes that arrive earlier are lost. Call it exactly once. */
   start(handlers: ByteStreamHandlers): void;
-  /** Queues bytes; the stream copies them before it returns. False: stop until `drained`. */
+  /** Queues a copy of the bytes. If it returns false, stop writing until `drained` is called. */
   write(bytes: Uint8Array): boolean;
   /**
-   * Queues parts without copying them. True: the network has taken them, or the stream has ended. False: the caller must not change them
-   * until that is so and `written` is called, once. If a stream lacks this method, use `write`.
+   * Queues parts without copying them. Returns true if the network has taken them, or the stream has ended. After false, the caller must
+   * not change the parts until either has happened; `written` is then called once. If a stream lacks this method, use `write`.
    */
   writeParts?(parts: readonly Uint8Array[], written: () => void): boolean;
   /** Sends the queued bytes now. Every stream sends them by the end of the turn anyway. */
   flush?(): void;
   /** Bytes queued and not yet given to the network. */
   readonly queuedBytes: number;
-  /** Ends the stream after what is queued; `closed` follows. Idempotent. */
+  /** Ends the stream after the queued bytes are sent; `closed` follows. Idempotent. */
   close(): void;
-  /** Cuts the stream at once. Idempotent. */
+  /** Aborts the stream at once. Idempotent. */
   destroy(): void;
 }
 
@@ -172,7 +172,7 @@ export interface Listener {
   readonly address: string;
   /** True if other hosts cannot dial it: a loopback address or a Unix socket. */
   readonly isHostOnly?: boolean;
-  /** Stops accepting; streams already accepted live on. */
+  /** Stops accepting connections. Streams that were already accepted stay open. */
   close(): Promise<void>;
 }
 
@@ -204,39 +204,39 @@ export interface MemberSocket {
 }
 
 /**
- * Sockets beside a volume, one for each member that listens. Members that see the same place reach each other there, whatever
- * networks they are in.
+ * Sockets beside a volume, one for each member that listens. Members that share this location can reach each other through the sockets,
+ * even from different networks.
  */
 export interface MemberSockets {
-  /** Listens for a member. Undefined where there is no place for a socket: only the member's address reaches it then. */
+  /** Listens on a member's socket. Undefined if no socket can be placed; the member is then reachable only at its address. */
   listen(rid: bigint, accept: (stream: ByteStream) => void): Promise<MemberSocket | undefined>;
   /** Address of a member's socket, if it has one here. */
   addressOf(rid: bigint): Promise<string | undefined>;
-  /** True if the member's socket takes a connection, so its process lives. */
+  /** True if the member's socket accepts a connection, which shows that its process is alive. */
   answers?(rid: bigint): Promise<boolean>;
   /** Removes the sockets of killed members, except those still needed as evidence. */
   tidy(isNeeded: (rid: bigint) => boolean): Promise<void>;
 }
 
 /**
- * Files through which processes of one kernel pass bytes without a wait. A read that begins after a write has returned finds its bytes. A
- * read beside a write may find any mixture of old and new bytes.
+ * Files through which processes on one kernel exchange bytes without waiting. A read that begins after a write has returned sees the
+ * written bytes. A read concurrent with a write may see any mixture of old and new bytes.
  */
 export interface SharedFiles {
-  /** A new file of zeros, which no user may read who may not read the volume. @throws if there is no place for it. */
+  /** Creates a zero-filled file that only users who may read the volume can read. @throws if there is no place for the file. */
   create(sizeBytes: number): SharedFile;
-  /** Undefined unless a file has this name, and this process shares the memory of its writer. */
+  /** Opens a file for reading. Undefined unless a file has this name, and this process shares the memory of its writer. */
   open(name: string): SharedFileReader | undefined;
 }
 
 /** The writer's end of a shared file. */
 export interface SharedFile {
   readonly name: string;
-  /** @throws if some of the bytes may not be there. */
+  /** Writes bytes at an offset. @throws if some of the bytes may not have been written. */
   write(offsetBytes: number, bytes: Uint8Array): void;
-  /** Takes its name away. It then vanishes with the last process that has it open. */
+  /** Removes the file's name. The file disappears when the last process closes it. */
   hide(): void;
-  /** Empties, hides and closes it. That needs no space. @throws if readers may still find bytes. */
+  /** Empties, hides and closes the file. This needs no free space. @throws if readers may still find bytes. */
   discard(): void;
 }
 
@@ -263,7 +263,7 @@ export interface Cryptography {
   sha256?(): Digest;
 }
 
-/** Facts first, a short lower-case sentence last; the shape of a pino logger. */
+/** A logger with the interface of pino. Each method takes the facts first, and then a short lower-case message. */
 export interface Logger {
   debug(facts: object, message: string): void;
   info(facts: object, message: string): void;

@@ -38,7 +38,7 @@ const PORT_OR_PASSWORD = /^[^:/?#[]*:\d+(?=[/?#])/;
 /** Behind a port: a scope of packages, or a snapshot of a file system or of an export's dataset. */
 const PLAIN_PATH = /^\/(?:@[\w.-]+\/[^@]*|(?:zfs|btrfs):.*|[^#@]+#[^#@]+@[\w.-]+)$/;
 
-/** One word, such as an address, without its password, the values of its query, or the secret of the key that it is. */
+/** Removes the secrets from one word, such as an address: a password, the values of a query, or the secret part of a key. */
 export function withoutSecrets(word: string): string {
   if (word.startsWith("volume:")) return `volume:${withoutSecrets(word.replace(/^(?:volume:)+/, ""))}`;
   return withoutSureSecrets(mayHavePassword(word) ? withoutAnyLogin(word) : word);

@@ -7,8 +7,8 @@ export function quoteForShell(words: readonly string[]): string {
 }
 
 /**
- * Writes words for people to copy from a message. A character that a terminal would obey is written as its bytes in `$'…'`, so the
- * command shows as text and still means the same to bash, zsh and ksh.
+ * Formats a command that a user can copy from a message. A terminal control character is written as its bytes in `$'…'`, so the command
+ * is displayed as text and keeps its meaning in bash, zsh and ksh.
  */
 export function suggestedCommand(words: readonly string[]): string {
   return words.map((word) => (visible(word) === word ? quoteWord(word) : quoteBytes(word))).join(" ");

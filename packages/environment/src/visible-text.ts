@@ -1,6 +1,6 @@
 /* Names may have any character. What a terminal would obey is shown by its number instead. */
 
-/** Text in one line, without a character that moves the cursor, changes colours or turns the direction of writing. */
+/** Escapes the characters that break the line, move the cursor, change colours or change the direction of writing. */
 export function visible(text: string): string {
   return text.replaceAll(
     /[\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}]/gu,

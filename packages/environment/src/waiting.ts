@@ -56,7 +56,7 @@ export class Mutex {
     return result;
   }
 
-  /** The same, but a task that need not wait begins before the call returns. */
+  /** Like {@link run}, but a task that need not wait begins before the call returns. */
   runNow(task: () => Promise<void>): Promise<void> {
     if (this.#tail !== DONE) return this.run(task);
     const end = this.#hold();

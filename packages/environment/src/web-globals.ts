@@ -13,7 +13,7 @@ declare global {
   }
 }
 
-/** Turns text into UTF-8 and back, refusing what is not UTF-8. */
+/** Encodes text as UTF-8 and decodes it. Invalid UTF-8 is refused. */
 export interface Utf8 {
   encode(text: string): Uint8Array;
   /** @throws TypeError when the bytes are not valid UTF-8. */
@@ -33,7 +33,7 @@ const codecs = globalThis as unknown as TextCodecs;
 const encoder = new codecs.TextEncoder();
 const decoder = new codecs.TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 
-/** UTF-8 of this host. */
+/** The UTF-8 codec of this runtime. */
 export const utf8: Utf8 = {
   encode: (text) => encoder.encode(text),
   decode: (bytes) => decoder.decode(bytes),

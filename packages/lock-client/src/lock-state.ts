@@ -18,11 +18,11 @@ export interface Demand {
 /** One lock of the table. */
 export class LockState {
   readonly range: LockRange;
-  /** What this member holds, and reports to a new server. */
+  /** The mode that this member holds, and reports to a new server. */
   mode: LockMode = "null";
   /** Token of the grant that gave {@link mode}. */
   writeSeq = 0n;
-  /** What new local users may have now: weaker than {@link mode} while it is being given up or settles. */
+  /** The mode that new local users may get now. It is weaker than {@link mode} while the lock is being given up or is settling. */
   usable: LockMode = "null";
   /** Local users under READ. */
   readers = 0;

@@ -33,7 +33,7 @@ export type LockErrorCode =
   | "ERR_HOLDFAST_LOCK_REFUSED"
   | "ERR_HOLDFAST_LOCK_TABLE_FULL";
 
-/** A lock that could not be had. `facts.refusal` is the server's error number, or 0 when it was not asked. */
+/** A lock could not be acquired. `facts.refusal` is the server's error number, or 0 if the server was not asked. */
 export class LockError extends HoldfastError<LockErrorCode, { readonly refusal: number }> {
   static override readonly name: string = "LockError";
 

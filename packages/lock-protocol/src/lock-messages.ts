@@ -21,14 +21,14 @@ import {
 } from "@holdfast/wire-format/internal";
 import { lockMode, type LockMode } from "./lock-mode.ts";
 
-/** Asks for a mode of a lock; NULL gives the lock back. */
+/** Requests a lock in a mode. The mode NULL releases the lock. */
 export interface LockRequest {
   /** First key, the lock's name. */
   readonly start: Key;
   /** Last key, included. */
   readonly end: Key;
   readonly mode: LockMode;
-  /** What the member held when it asked; for diagnosis, since a repeat to a new server may be out of date. */
+  /** The mode that the member held when it asked. For diagnosis only, because it may be out of date in a request repeated to a new server. */
   readonly held: LockMode;
 }
 
@@ -40,15 +40,15 @@ export const LockRequest: StructCodec<LockRequest> = struct("LockRequest", {
   held: lockMode,
 });
 
-/** Grants what was asked for; replaces whatever the member held of this lock. */
+/** Grants the requested mode, which replaces the mode in which the member held this lock. */
 export interface LockGrant {
   readonly start: Key;
   readonly mode: LockMode;
   /** WRITE: the new fencing token. READ: the token of the last write grant the server knows, or 0. NULL: 0. */
   readonly writeSeq: bigint;
-  /** Reign of the server that granted. */
+  /** The term of the server that granted the lock. */
   readonly term: bigint;
-  /** Version of the committed manifest when the grant left; the member's own is at least this before it reads. */
+  /** The version of the committed manifest when the grant was sent. The member must have at least this version before it reads. */
   readonly manifestVersion: bigint;
 }
 
@@ -61,14 +61,14 @@ export const LockGrant: StructCodec<LockGrant> = struct("LockGrant", {
   manifestVersion: u64,
 });
 
-/** Asks a member to fall to a weaker mode. */
+/** Asks a member to downgrade a lock to a weaker mode. */
 export interface Invalidate {
   readonly start: Key;
   /** The strongest mode the member may keep. */
   readonly to: LockMode;
-  /** Reign of the server that asks. */
+  /** The term of the server that asks. */
   readonly term: bigint;
-  /** Token of the grant that is called back; for diagnosis. */
+  /** The token of the grant that is revoked; for diagnosis. */
   readonly writeSeq: bigint;
 }
 
@@ -80,10 +80,10 @@ export const Invalidate: StructCodec<Invalidate> = struct("Invalidate", {
   writeSeq: u64,
 });
 
-/** Answers an {@link Invalidate}: everything dirty is recorded at the server, and the mode is given up. */
+/** Answers an {@link Invalidate}: all dirty data is recorded at the server, and the member has given up the mode. */
 export interface InvalidateDone {
   readonly start: Key;
-  /** What the member still holds: the mode it was asked for, or a weaker one. */
+  /** The mode that the member still holds: the requested mode, or a weaker one. */
   readonly to: LockMode;
 }
 
@@ -93,7 +93,7 @@ export const InvalidateDone: StructCodec<InvalidateDone> = struct("InvalidateDon
   to: lockMode,
 });
 
-/** One lock that a member holds, told to a new server. */
+/** One lock that a member holds, as reported to a new server. */
 export interface LockReport {
   readonly start: Key;
   readonly end: Key;
@@ -114,7 +114,7 @@ export const LockReport: StructCodec<LockReport> = struct("LockReport", {
 /** Most locks in one {@link ReclaimRequest}: 37 KiB, well below a frame's limit. */
 export const RECLAIM_LOCKS_MAX = 500;
 
-/** A part of what a member holds, told to a new server. */
+/** One part of a member's report of its locks to a new server. */
 export interface ReclaimRequest {
   readonly locks: readonly LockReport[];
   /** True in the member's last part. */
@@ -136,7 +136,7 @@ export const ReclaimRequest: MessageCodec<ReclaimRequest> = message("ReclaimRequ
   isLast: bool,
 });
 
-/** Cuts what a member holds into messages: at least one, of which exactly the last says so. */
+/** Splits a member's locks into one or more messages. Only the last message has `isLast` set. */
 export function reclaimRequests(locks: readonly LockReport[]): readonly ReclaimRequest[] {
   const count = Math.max(1, Math.ceil(locks.length / RECLAIM_LOCKS_MAX));
   return Array.from({ length: count }, (_, index) => ({

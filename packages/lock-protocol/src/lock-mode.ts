@@ -6,7 +6,7 @@
  */
 import type { Field } from "@holdfast/wire-format";
 
-/** What a member may do under a lock. */
+/** The mode of a lock, which determines the access that its holder has. */
 export type LockMode = "null" | "read" | "write";
 
 /** The numbers of the modes on the wire. */
@@ -17,7 +17,7 @@ export const WRITE_ONLY_NUMBER = 3;
 
 const MODES_BY_NUMBER: readonly LockMode[] = ["null", "read", "write"];
 
-/** True when whoever holds `held` may do what `wanted` allows. */
+/** True if the mode `held` allows everything that the mode `wanted` allows. */
 export function covers(held: LockMode, wanted: LockMode): boolean {
   return held === wanted || held === "write" || wanted === "null";
 }
@@ -28,9 +28,9 @@ export function weakerMode(one: LockMode, other: LockMode): LockMode {
 }
 
 /**
- * The mode to which another member's grant must fall before a request can be granted; undefined when it may stay.
+ * The mode to which another member's grant must be downgraded before a request can be granted; undefined if the grant may stay.
  *
- * A NULL request never revokes anybody.
+ * A NULL request never revokes a grant.
  */
 export function conflictTarget(granted: LockMode, requested: LockMode): LockMode | undefined {
   if (granted === "null" || requested === "null") return undefined;

@@ -33,7 +33,7 @@ export class LockRange implements KeyRange {
   }
 }
 
-/** The range as a prepared one; itself when it already is. */
+/** Converts a range to a {@link LockRange}. A `LockRange` is returned unchanged. */
 export function lockRange(range: KeyRange): LockRange {
   return range instanceof LockRange ? range : new LockRange(range);
 }

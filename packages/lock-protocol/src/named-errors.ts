@@ -38,7 +38,7 @@ export class LockTimeoutError extends HoldfastError<
   }
 }
 
-/** The reason of a lock's signal if the holder did not release it. Without a cause, its lease ran out. */
+/** The abort reason of a lock's signal if the holder did not release the lock. If there is no `cause`, the lease expired. */
 export class LockLostError extends HoldfastError<
   "ERR_HOLDFAST_LOCK_LOST",
   { readonly lock: string; readonly token: bigint }
@@ -55,7 +55,7 @@ export class LockLostError extends HoldfastError<
   }
 }
 
-/** The reason of a lock's signal if the holder released it. */
+/** The abort reason of a lock's signal if the holder released the lock. */
 export class LockReleasedError extends HoldfastError<
   "ERR_HOLDFAST_LOCK_RELEASED",
   { readonly lock: string; readonly token: bigint }

@@ -162,7 +162,7 @@ export interface WaitStep {
   readonly waitsFor: string;
 }
 
-/** A cycle of waiting. It also answers a renewal: with the cycle that the client seems to be in, or without steps. */
+/** A cycle of waits. It is also the answer to a renewal: the cycle that the client seems to be in, or no steps if there is none. */
 export interface WaitCycle {
   readonly steps: readonly WaitStep[];
 }
@@ -197,9 +197,9 @@ export interface LockParty {
   /** Display name of its process. */
   readonly member: string;
   readonly mode: NamedLockMode;
-  /** Undefined while it waits. */
+  /** The holder's token; undefined for a waiter. */
   readonly token: bigint | undefined;
-  /** How long it has held or waited, up to 49 days. */
+  /** How long the party has held the lock or waited for it, up to 49 days. */
   readonly forMs: number;
 }
 
@@ -215,11 +215,11 @@ export interface ListedLock {
 export interface LockList {
   /** Sorted by name. */
   readonly locks: readonly ListedLock[];
-  /** Holders and waiters that did not fit. Locks with waiters are left out last. */
+  /** The number of holders and waiters that did not fit in the list. Locks with waiters are omitted last. */
   readonly omittedCount: number;
   /** Processes that have waited for each other for a second: deadlocks, unless independent tasks hold the locks. */
   readonly cycles: readonly WaitCycle[];
-  /** Longest time for which a new server still waits for reports before it grants anything; 0 otherwise. */
+  /** The longest time that a new server will still wait for reports before it grants any lock; 0 if the server is not waiting. */
   readonly recoveryMs: number;
 }
 

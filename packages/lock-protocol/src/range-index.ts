@@ -13,7 +13,7 @@ const CHUNK_RANGES_MAX = 512;
 export class RangeIndex {
   #chunks: LockRange[][] = [];
 
-  /** The range in the set that shares a key with `range`, the last one if there are several. */
+  /** The range in the set that shares a key with `range`; the last such range if there are several. */
   overlapping(range: LockRange): LockRange | undefined {
     const chunk = this.#chunks[this.#chunkFor(range.endId)];
     if (chunk === undefined) return undefined;
@@ -21,7 +21,7 @@ export class RangeIndex {
     return last !== undefined && last.endId >= range.id ? last : undefined;
   }
 
-  /** Adds a range; it overlaps none that is there. */
+  /** Adds a range, which must not overlap a range in the set. */
   add(range: LockRange): void {
     const at = Math.max(0, this.#chunkFor(range.id));
     const chunk = this.#chunks[at];
@@ -33,7 +33,7 @@ export class RangeIndex {
     if (chunk.length > CHUNK_RANGES_MAX) this.#chunks.splice(at + 1, 0, chunk.splice(CHUNK_RANGES_MAX / 2));
   }
 
-  /** Takes out the range that starts where `range` does. */
+  /** Removes the range that has the same start as `range`. */
   delete(range: LockRange): void {
     const at = this.#chunkFor(range.id);
     const chunk = this.#chunks[at];

@@ -15,9 +15,9 @@ export const RELAYED_LEASE_MAX_MS = 60_000;
 /** Room for a report of all its locks. */
 const body = binary(320 * 1024);
 
-/** A request of named locks, as the client gives it to a member. */
+/** A named-lock request, as a client sends it to a member. */
 export interface RoutedRequest {
-  /** Rises whenever the client turns to another member. */
+  /** Increases whenever the client switches to another member. */
   readonly route: number;
   readonly command: number;
   readonly body: Uint8Array;
@@ -30,9 +30,9 @@ export const RoutedRequest: MessageCodec<RoutedRequest> = message("RoutedRequest
   body,
 });
 
-/** The same, as the member gives it to the server. */
+/** A named-lock request, as the member forwards it to the server. */
 export interface RelayedRequest {
-  /** The client; the same number through every member. */
+  /** The rid of the client. It is the same through every member. */
   readonly rid: bigint;
   readonly request: RoutedRequest;
 }

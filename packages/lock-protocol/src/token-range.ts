@@ -3,6 +3,6 @@
 /** Consecutive tokens. */
 export interface TokenRange {
   readonly first: bigint;
-  /** The token behind the last one. */
+  /** The end of the range, exclusive. */
   readonly end: bigint;
 }

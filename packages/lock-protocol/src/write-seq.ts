@@ -11,7 +11,7 @@ export const WRITE_SEQ_COUNTER_BITS = 40n;
 
 const COUNTER_LIMIT = 1n << WRITE_SEQ_COUNTER_BITS;
 
-/** The write sequence number of the grant that `counter` numbers within its term, from 1. */
+/** The write sequence number of the grant with the number `counter` in a term. Counting starts at 1. */
 export function writeSeqOf(term: bigint, counter: bigint): bigint {
   invariant(counter > 0n && counter < COUNTER_LIMIT, "a term has fewer than 2^40 write grants");
   return (term << WRITE_SEQ_COUNTER_BITS) | counter;

@@ -73,7 +73,7 @@ export type LockServerEvent =
       readonly range: LockRange;
       readonly mode: LockMode;
     }
-  /** The members that may hold locks from earlier terms; sent once, possibly with nobody. */
+  /** The members that may hold locks from earlier terms. The event is sent once, even if the list is empty. */
   | { readonly type: "begin-recovery"; readonly members: readonly bigint[] }
   /** A part of what an awaited member holds. */
   | { readonly type: "reclaim"; readonly rid: bigint; readonly claims: readonly Claim[] }

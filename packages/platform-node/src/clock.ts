@@ -24,8 +24,8 @@ const DELAY_MS_MAX = 2 ** 31 - 1;
 const REAL_TIME: ProcessTime = { monotonicMs, wallMs: wallClockMs, setTimeout, clearTimeout };
 
 /**
- * Time of this process, which the fake timers of a test do not change. A timer that is armed keeps the process alive. Timers
- * stand still while the machine is suspended, and go on behind it.
+ * The clock of this process. The fake timers of a test do not affect it. A pending timer keeps the process alive. Timers pause while the
+ * machine is suspended, and continue when it resumes.
  */
 export const nodeClock: Clock = clockOf(REAL_TIME);
 

@@ -32,7 +32,7 @@ const OUTPUT_GRACE_MS = 200;
  * The agent at `path`, run once for each request, with `HOLDFAST_FENCE_RID` (16 hexadecimal digits),
  * `HOLDFAST_FENCE_ADDRESS`, `HOLDFAST_FENCE_HOST`, `HOLDFAST_FENCE_MACHINE_ID`, `HOLDFAST_FENCE_BOOT_ID`,
  * `HOLDFAST_FENCE_CURRENT_BOOT_ID`, `HOLDFAST_FENCE_PID`, `HOLDFAST_FENCE_TAG` and `HOLDFAST_FENCE_REASON`. It may print `fenced RID` to
- * show whom it fenced.
+ * show which member it fenced.
  */
 export function executableFenceAgent(path: string, limitMs: number = AGENT_LIMIT_MS): FenceAgent {
   checkText("path", path);

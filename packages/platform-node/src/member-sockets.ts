@@ -53,19 +53,19 @@ const LEFT_OVER_AGE_MS = 1000;
 export interface VolumeFile {
   /** Path of the volume's file. */
   readonly path: string;
-  /** The file itself, the same by every path that leads to it and different for a copy. */
+  /** Identifies the file. The value is the same for every path to the file, and different for a copy. */
   readonly identity: string;
   /** True if its file system is on a disk of this host. */
   readonly isOnLocalDisk: boolean;
-  /** The identity in the names of sockets that earlier releases have left. */
+  /** The identity that earlier releases used in the names of the sockets that they left behind. */
   readonly formerIdentity?: string;
-  /** The boot id, if other hosts see the folder too. Their sockets lead nowhere, so they are only tidied, and never dialled. */
+  /** The boot id, if other hosts share the folder. Sockets of other hosts are unreachable, so they are only cleaned up, never dialled. */
   readonly kernel?: string;
-  /** False if a socket in its folder may refuse connections while it is open. Default true. */
+  /** False if a socket in the file's folder may refuse connections although the socket is open. Default true. */
   readonly provesEnds?: boolean;
   /** True: on Linux the folder gets no socket until a container needs one, so that `fs.cp` can copy it after a kill. */
   readonly prefersSigns?: boolean;
-  /** lstat(2) on another thread, for a folder that may wait for a network. By default the calling thread looks, as it does to connect. */
+  /** Runs lstat(2) on another thread, for a folder that may block on a network. By default the calling thread runs it, as it does connect. */
   readonly statLink?: ((path: string) => Promise<BigIntStats>) | undefined;
 }
 
@@ -75,11 +75,11 @@ export interface SocketPorts {
   readonly log: Logger;
 }
 
-/** Sockets beside a volume's file, and what they tell of processes that this one cannot see. */
+/** The sockets beside a volume's file. They also show whether processes that this process cannot see have ended. */
 export class NodeMemberSockets implements MemberSockets {
   /** The processes of this host, and those of other containers that had a socket here. */
   readonly processes: Processes;
-  /** Undefined unless all who can open a file in the folder under one boot id share its page cache. */
+  /** Undefined unless all processes that can open a file in the folder under one boot id share its page cache. */
   readonly sharedFiles: SharedFiles | undefined;
   readonly #folder: string;
   readonly #isOnLocalDisk: boolean;
@@ -121,7 +121,7 @@ export class NodeMemberSockets implements MemberSockets {
     };
   }
 
-  /** Sockets beside a file; undefined beside anything else. */
+  /** Returns the sockets beside a regular file; undefined if the path is not a regular file. */
   static async beside(
     file: VolumeFile,
     transport: NodeTransport,
@@ -145,7 +145,7 @@ export class NodeMemberSockets implements MemberSockets {
     return this.#volumePath !== undefined && this.#provesEnds;
   }
 
-  /** True if the member's socket takes a connection, so its process lives. */
+  /** True if the member's socket accepts a connection, which shows that its process is alive. */
   async answers(rid: bigint): Promise<boolean> {
     const path = this.#pathOf(rid);
     const entry = await entryAt(path, this.#statLink);

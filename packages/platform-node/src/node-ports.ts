@@ -14,7 +14,7 @@ export interface NodePorts {
   readonly log: Logger;
 }
 
-/** The ports that most packages ask for; give `{ ...nodePorts, log }` to see all that happens. */
+/** The ports that most packages need. Pass `{ ...nodePorts, log }` to receive all log events. */
 export const nodePorts: NodePorts = {
   transport: nodeTransport,
   clock: nodeClock,

@@ -7,7 +7,7 @@ import { hasGuard } from "./process-guards.ts";
 const { processes } = currentHost();
 const own = processes.own();
 
-/** The processes of this host, as far as its system tells of them. */
+/** The processes of this host, as far as the operating system reports them. */
 export const nodeProcesses: Processes = {
   own,
   isGone: async (process) => processes.isGone(process, own),

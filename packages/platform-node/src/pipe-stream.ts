@@ -18,11 +18,11 @@ import { LINGER_MS, QUEUE_HIGH_BYTES, QUEUE_LOW_BYTES } from "./stream-limits.ts
 
 /** Two directions of one connection. A Duplex is both. */
 export interface PipeEnds {
-  /** Bytes from the other side; nobody has read from it yet. */
+  /** Bytes from the other side. The stream must not have been read yet. */
   readonly readable: Readable;
   /** Bytes to the other side. */
   readonly writable: Writable;
-  /** What the other side is called in messages. */
+  /** The name of the other side in messages. */
   readonly peer: string;
 }
 

@@ -23,7 +23,7 @@ import { LINGER_MS, QUEUE_HIGH_BYTES, QUEUE_LOW_BYTES } from "./stream-limits.ts
 /**
  * A stream over one end of a `MessageChannel`, whose other end has a stream too.
  *
- * @param peer - What the other end is called in messages.
+ * @param peer - The name of the other end in messages.
  */
 export function messagePortStream(port: MessagePort, peer: string): ByteStream {
   objectWith("on", "postMessage", "close")("port", port);

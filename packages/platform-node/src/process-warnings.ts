@@ -1,8 +1,8 @@
 import { isError, type Logger, visible } from "@holdfast/environment";
 
 /**
- * A logger for programs that have none: what somebody should look at becomes a warning of the process
- * (`process.on("warning", …)`, on stderr unless Node.js is told otherwise); all else is dropped.
+ * A logger for programs that have none. Warnings and errors become process warnings (`process.on("warning", …)`), which Node.js prints
+ * to stderr by default. Debug and info messages are dropped.
  */
 export const processWarnings: Logger = { debug: drop, info: drop, warn, error: warn };
 

@@ -19,7 +19,7 @@ import { cancelledDial, reasonOf, transportError } from "./failures.ts";
 const ADDRESS = /^stream:[\w.:/-]{1,200}$/;
 const MALFORMED = "an address of a switchboard must have the form stream:NAME";
 
-/** Makes the near end of a stream to `address`, or throws. */
+/** Creates the local end of a stream to `address`, or throws. */
 export type Connect = (address: string, signal?: AbortSignal) => Promise<ByteStream>;
 
 /** Dials and listens at addresses `stream:NAME`. */
@@ -27,13 +27,13 @@ export class Switchboard implements Transport {
   readonly #connect: Connect;
   readonly #listening: Map<string, (stream: ByteStream) => void> = new Map();
 
-  /** @param connect - Called by each dial; without one, nobody dials from here. */
+  /** @param connect - Called for each dial. Without it, this switchboard cannot dial. */
   constructor(connect: Connect = nobody) {
     checkFunction("connect", connect);
     this.#connect = connect;
   }
 
-  /** Gives a stream to whoever listens at `address`. False, and the stream is destroyed, when nobody does. */
+  /** Passes a stream to the listener at `address`. If there is no listener, destroys the stream and returns false. */
   offer(address: string, stream: ByteStream): boolean {
     checkText("address", address);
     objectWith("start", "write", "close", "destroy")("stream", stream);

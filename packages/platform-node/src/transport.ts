@@ -52,22 +52,22 @@ const POLL_MAX_US = 200;
 /** Longest name of a client. */
 const IDENTITY_LENGTH_MAX = 64;
 
-/** What a transport needs to speak TLS, and how it waits. */
+/** The TLS and polling settings of a transport. */
 export interface NodeTransportOptions {
-  /** A secret that both sides know, any length; the TLS key is derived from it. Without one there is no TLS. */
+  /** A secret of any length that both sides know. The TLS key is derived from it. Without a key, TLS is not available. */
   readonly key?: Uint8Array;
-  /** Name under which this side dials a listener that has a key for each client; letters of any kind, at most 64. */
+  /** The name under which this side dials a listener that has a key for each client; letters of any kind, at most 64. */
   readonly identity?: string;
   /**
-   * The key of each client that may connect, by its name, in place of `key` for all; undefined for a name that is unknown. Streams tell
-   * the name as their `identity`.
+   * Returns the key of a client by its name, or undefined for an unknown name. It replaces the single `key` for all clients. A stream
+   * reports the name as its `identity`.
    */
   keyOf?(identity: string): Uint8Array | undefined;
-  /** Told about strangers who do not know the key, at most one line in 10 s; silent by default. */
+  /** Logs peers that do not know the key, at most one line in 10 s; silent by default. */
   readonly log?: Logger;
   /**
-   * Longest wait for bytes, in microseconds, that is watched with a busy processor, where waits of that length were common
-   * lately; 200 by default, or 0, never, where there is one processor only.
+   * The longest time, in microseconds, for which the transport busy-polls for bytes if recent waits were that short.
+   * The default is 200, or 0 (never poll) on a host with one processor.
    */
   readonly pollMaxUs?: number;
   /** False: listeners and connections do not keep the process alive. Default true. */
@@ -85,13 +85,13 @@ const TRANSPORT_OPTIONS: OptionChecks<NodeTransportOptions> = {
 
 /** Counters of a transport since it was made. */
 export interface NodeTransportStats {
-  /** Handshakes at our listeners that failed: wrong key, unknown identity, no TLS, too slow or too many. */
+  /** The number of failed handshakes at this transport's listeners: wrong key, unknown identity, no TLS, too slow or too many. */
   readonly refusedHandshakesCount: number;
 }
 
 /** A listening address of this process. */
 export interface NodeListener extends Listener {
-  /** Lets the process end although somebody may still connect. */
+  /** Lets the process exit although the listener still accepts connections. */
   unref(): void;
 }
 

@@ -20,7 +20,7 @@ const CATEGORIES: Readonly<Record<ClientErrorCode, ErrorCategory>> = {
   ERR_HOLDFAST_OUTCOME_UNKNOWN: "io",
 };
 
-/** A call of a client without the disk failed on its way. It had no effect, unless the code is `ERR_HOLDFAST_OUTCOME_UNKNOWN`. */
+/** A call of a client without the disk failed in transit. The call had no effect, unless the code is `ERR_HOLDFAST_OUTCOME_UNKNOWN`. */
 export class ClientError extends HoldfastError<ClientErrorCode> {
   static override readonly name: string = "ClientError";
 
@@ -34,7 +34,7 @@ export function isClientErrorCode(code: string): code is ClientErrorCode {
   return Object.hasOwn(CATEGORIES, code);
 }
 
-/** A call needed a session that is over. It had no effect, and its caller begins again in the next session. */
+/** A call needed a session that has ended. The call had no effect, and its caller retries in the next session. */
 export class SessionEndedError extends ClientError {
   static override readonly name: string = "SessionEndedError";
 
@@ -73,7 +73,7 @@ export function forMembers(option: string): never {
   throw needsDisk(`the option ${option}`);
 }
 
-/** An error that a member of this host answered with. It is also an instance of the classes that it had there. */
+/** An error returned by a member on this host. It is also an instance of the classes that the error had in that member. */
 export class RemoteError extends HoldfastError<string, Record<string, never>> {
   static override readonly name: string = "RemoteError";
 

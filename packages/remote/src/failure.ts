@@ -32,7 +32,7 @@ export const Failure: MessageCodec<Failure> = message("Failure", {
   fields: FactList,
 });
 
-/** An error of the volume, as a member has reported it. It is also an instance of the classes that it had there. */
+/** An error of the volume, reported by a member. It is also an instance of the classes that the error had in that member. */
 export class MemberError extends HoldfastError {
   static override readonly name: string = "MemberError";
 }

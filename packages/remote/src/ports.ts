@@ -13,7 +13,7 @@ export interface RemotePorts {
 export interface ClientPorts extends RemotePorts {
   /** The default name of the client in lists of locks. */
   readonly processName: string;
-  /** A transport whose connections prove this key. */
+  /** Returns a transport whose connections authenticate with this key. */
   transportOf(key: ClientKey): Transport;
   /** Waits until this process may dial, and resolves with the function that ends its turn. Without it, no dial waits. */
   takeDialTurn?(signal: AbortSignal): Promise<() => void>;

@@ -7,11 +7,11 @@ import { ClientError } from "./errors.ts";
 
 /** The rights of a key, as they are written. */
 export interface Grants {
-  /** What it may read: "main", "shop/*", "store:images". For "lock:jobs/*" that is to list the locks. */
+  /** The resources that the key may read: "main", "shop/*", "store:images". For "lock:jobs/*", this is the right to list the locks. */
   readonly read: readonly string[];
-  /** What it may read and change. For locks that is to take them. */
+  /** The resources that the key may read and change. For locks, this is the right to acquire them. */
   readonly write: readonly string[];
-  /** What it may also rename, destroy or roll back, with its snapshots and properties. */
+  /** The resources that the key may also rename, destroy or roll back, including their snapshots and properties. */
   readonly manage: readonly string[];
 }
 

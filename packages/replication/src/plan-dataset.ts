@@ -51,7 +51,7 @@ export type DatasetPlan =
       readonly steps: readonly TransferStep[];
       /** The sender's version that the first step is built on; undefined for a first transfer. */
       readonly base?: DatasetVersion | undefined;
-      /** True if the receiver's partial receive can't go on, and must be discarded before the first step. */
+      /** True if the receiver's partial receive cannot be resumed, and must be discarded before the first step. */
       readonly discardsPartial: boolean;
     }
   | {
@@ -59,7 +59,7 @@ export type DatasetPlan =
       readonly state: "in-sync";
       /** The sender's newest version that the receiver has too: the next transfer will be built on it, so it must be kept. */
       readonly newest: DatasetVersion;
-      /** True if the receiver's partial receive can't go on, and is of no use any more. */
+      /** True if the receiver's partial receive cannot be resumed, and is no longer needed. */
       readonly discardsPartial: boolean;
     }
   | {
@@ -67,13 +67,13 @@ export type DatasetPlan =
       readonly state: "nothing-to-send";
     }
   | {
-      /** Both sides went on from `common`, each in its own way. */
+      /** Both sides have changed independently since `common`. */
       readonly state: "diverged";
       /** The newest version that both have, as the receiver has it. */
       readonly common: DatasetVersion;
       /** The receiver's snapshots after it. */
       readonly receiverOnly: readonly DatasetVersion[];
-      /** What would be transferred, if it could be. */
+      /** The sender's versions that would be transferred if the sides had not diverged. */
       readonly senderOnly: readonly DatasetVersion[];
     }
   | {
@@ -97,7 +97,7 @@ export type DatasetPlan =
       readonly state: "occupied";
     }
   | {
-      /** It would be a first transfer, and `initial` is "none". */
+      /** The dataset needs a first transfer, but `initial` is "none". */
       readonly state: "refused";
     };
 

@@ -7,7 +7,7 @@ import { type ErrorCategory, type Facts, HoldfastError } from "@holdfast/environ
 export type ReplicationErrorCode =
   /** A pattern, a mapping or a rule for pruning that can't be read. */
   | "ERR_HOLDFAST_REPLICATION_RULE"
-  /** What a side said of its datasets contradicts itself. */
+  /** A side's description of its datasets contradicts itself. */
   | "ERR_HOLDFAST_REPLICATION_PEER"
   /** The other end gives this client no right to do that. */
   | "ERR_HOLDFAST_REPLICATION_FORBIDDEN"

@@ -22,17 +22,17 @@ import type { ClientPorts } from "../ports.ts";
 export interface ConnectOptions {
   /** The content of a key file. */
   readonly key: string | Uint8Array;
-  /** Name of this process in lists of locks, after the name of its key; default host and process id. */
+  /** The name of this process in lists of locks, where it follows the name of its key. The default is the host name and the process id. */
   readonly name?: string;
   /** How long `connect`, and later each call, waits while no member can be reached; 15,000 ms by default. */
   readonly connectTimeoutMs?: number;
   /** How long others wait for this client's named locks when it falls silent: 100 to 60,000 ms, 10,000 by default. */
   readonly lockLeaseMs?: number;
-  /** Called when a further session has begun, and the ephemeral items of the former one have ended: put them again. */
+  /** Called when a new session has begun. The ephemeral items of the former session have ended, so put them again. */
   readonly onNewSession?: (address: string) => void;
   /** A pino logger, or anything shaped like one; silent by default. */
   readonly log?: Logger;
-  /** Gives up connecting. */
+  /** Cancels the attempt to connect. */
   readonly signal?: AbortSignal;
 }
 

@@ -4,7 +4,7 @@ import { Connection } from "./connection.ts";
 import { RemoteVolume } from "./remote-volume.ts";
 
 /**
- * Connects to a volume through one of its members. When that member fails, the client goes on through the next address.
+ * Connects to a volume through one of its members. When that member fails, the client continues at the next address.
  *
  * @param address - `tls://HOST:PORT`; several as an array, or with commas between them.
  * @throws {@link ClientError} `ERR_HOLDFAST_CLIENT_REFUSED`, `ERR_HOLDFAST_CLIENT_LIMIT`, `ERR_HOLDFAST_CLIENT_UNREACHABLE`.

@@ -98,9 +98,9 @@ import { watchThrough } from "./watch-through.ts";
 /** Only a member can skip damage. */
 type RemoteChangesOptions = Omit<ChangesOptions, "onDamage">;
 
-/** The calls of a `Dataset` that a client has, with the same arguments and results. An ephemeral item ends with the client's session. */
+/** The `Dataset` methods that a client supports, with the same arguments and results. An ephemeral item ends with the client's session. */
 export class RemoteDataset implements ItemCalls<ByteTypes> {
-  /** The name under which it was opened. */
+  /** The name under which the dataset was opened. */
   readonly name: string;
   readonly #connection: Connection;
   readonly #dataset: OpenedDataset;
@@ -113,7 +113,7 @@ export class RemoteDataset implements ItemCalls<ByteTypes> {
     this.#items = new RemoteItems(connection, { dataset, snapshot: undefined });
   }
 
-  /** What the argument `what` is called in requests. @throws TypeError unless it is a dataset of this client. */
+  /** Identifies `dataset` in requests; `what` names the argument in errors. @throws TypeError unless it is a dataset of this client. */
   static nameIn(connection: Connection, what: string, dataset: unknown): OpenedDataset {
     if (dataset instanceof RemoteDataset && dataset.#connection === connection) return dataset.#dataset;
     throw wrongType(what, "a dataset of this client", dataset);
@@ -219,7 +219,7 @@ export class RemoteDataset implements ItemCalls<ByteTypes> {
     }
   }
 
-  /** `run` may run several times, also because the session has changed. */
+  /** Runs a transaction. `run` may be called several times; a change of session also causes a retry. */
   async transaction<T>(
     run: (transaction: TransactionPart) => Promise<T>,
     options?: Cancellation,
@@ -228,7 +228,7 @@ export class RemoteDataset implements ItemCalls<ByteTypes> {
     return await transact(this.#connection, (partOf) => run(partOf(this.#dataset)), signalOf(options));
   }
 
-  /** The changes in their order. The watch goes on without a gap through the next member, and waits for one without limit. */
+  /** Watches the changes in order. If the member fails, the watch waits without limit for another member, and resumes without a gap. */
   watch(options?: WatchOptions | AbortSignal): Watcher {
     const { calls, watches } = this.#connection;
     return watchThrough(
@@ -308,13 +308,13 @@ export class RemoteDataset implements ItemCalls<ByteTypes> {
     return await this.#changes(options).estimate();
   }
 
-  /** `onProgress` is not called. */
+  /** Like `Dataset.rollback`, but `onProgress` is not called. */
   async rollback(snapshot: string, options?: RollbackOptions | AbortSignal): Promise<void> {
     const { guid, demote = false, signal } = strictOptionsOf(options, ROLLBACK_OPTIONS);
     await this.#ask(rollBack, { ...this.#snapshot("snapshot", snapshot, guid), demote }, signal);
   }
 
-  /** `onProgress` is not called. */
+  /** Like `Dataset.clone`, but `onProgress` is not called. */
   async clone(
     snapshot: string,
     newName: string,

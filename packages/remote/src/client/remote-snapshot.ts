@@ -18,7 +18,7 @@ import { listSnapshots } from "../calls/snapshot-calls.ts";
 import type { Connection } from "./connection.ts";
 import { RemoteItems } from "./remote-items.ts";
 
-/** The calls of a `Snapshot`. The first call looks the name up, and the handle then keeps to that snapshot. */
+/** The methods of a `Snapshot`. The first call resolves the name, and the handle then stays bound to that snapshot. */
 export class RemoteSnapshot {
   readonly name: string;
   readonly #connection: Connection;

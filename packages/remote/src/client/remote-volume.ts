@@ -87,7 +87,7 @@ export interface RemoteChange extends Change {
 export interface RemoteTransaction {
   in<T>(view: EncodedDataset<T>): EncodedTransaction<T>;
   in(dataset: RemoteDataset): TransactionPart;
-  /** The same for a dataset whose type is that of a member or of a client. */
+  /** An overload for a dataset whose static type is either a member's dataset or a client's dataset. */
   in(dataset: AnyDataset): TransactionPart;
 }
 
@@ -97,7 +97,7 @@ type NewDatasetOptions = WaitOptions & {
   readonly properties?: DatasetProperties;
 };
 
-/** The calls of a `Volume` that a client without the disk has, with the same arguments and results. Lists have what its key may read. */
+/** The `Volume` methods that a client without the disk has, with the same arguments and results. Lists omit entries that its key may not read. */
 export class RemoteVolume implements AsyncDisposable {
   /** Identity of the volume. */
   readonly fsid: bigint;
@@ -108,12 +108,12 @@ export class RemoteVolume implements AsyncDisposable {
     this.fsid = fsid;
   }
 
-  /** The member that it is connected to; undefined while there is none. */
+  /** The address of the member that the client is connected to; undefined while it is not connected. */
   get address(): string | undefined {
     return this.#connection.address;
   }
 
-  /** What its key may do. */
+  /** The rights of the client's key. */
   get rights(): Grants {
     return this.#connection.rights.grants;
   }
@@ -197,7 +197,7 @@ export class RemoteVolume implements AsyncDisposable {
   }
 
   batch(changes: readonly RemoteChange[], options?: Cancellation): Promise<void>;
-  /** The same with views, or with datasets whose type is that of a member or of a client. */
+  /** An overload for views, and for datasets whose static type is either a member's dataset or a client's dataset. */
   batch<Values extends readonly unknown[]>(
     changes: BatchChanges<Values>,
     options?: Cancellation,
@@ -219,7 +219,7 @@ export class RemoteVolume implements AsyncDisposable {
     await this.#connection.calls.ask(writeItems, { writes }, { signal: signalOf(options) });
   }
 
-  /** Opens a store. By default a missing one is created if the key may write to it. */
+  /** Opens a store. By default a missing store is created if the client's key may write to it. */
   async objects(
     name: string,
     given?: Pick<ObjectStoreOptions, "create" | "signal"> | AbortSignal,
@@ -250,7 +250,7 @@ export class RemoteVolume implements AsyncDisposable {
     return (await this.#connection.calls.ask(dropStore, { store: name }, { signal })).hasExisted;
   }
 
-  /** The lock stays held when the client turns to another member within its lease. */
+  /** Acquires a named lock. The lock stays held if the client switches to another member before its lease ends. */
   async lock(name: string, options?: LockOptions | AbortSignal): Promise<Lock> {
     return await this.#locksFor(name).lock(name, options);
   }
@@ -268,18 +268,18 @@ export class RemoteVolume implements AsyncDisposable {
     return await this.#connection.calls.ask(listLocks, { prefix }, { signal });
   }
 
-  /** It needs the right to read "*". */
+  /** Returns the size and the free space of the volume. The key needs the right to read "*". */
   async statfs(options?: Cancellation): Promise<VolumeStatfs> {
     return await this.#connection.calls.ask(readStatfs, {}, { signal: signalOf(options) });
   }
 
-  /** It needs the rights to read "*" and "store:*". No key allows `exact`. */
+  /** Returns how the volume's space is used. The key needs the rights to read "*" and "store:*". No key allows `exact`. */
   async space(options?: SpaceOptions | AbortSignal): Promise<VolumeSpace> {
     const { isExact = false, signal } = spaceOptionsOf(options);
     return await this.#connection.calls.ask(measureSpace, { isExact }, { signal });
   }
 
-  /** It needs the right to read "*". */
+  /** Returns the status of the volume. The key needs the right to read "*". */
   async status(options?: Cancellation): Promise<StatusReply> {
     return await this.#connection.calls.ask(readStatus, {}, { signal: signalOf(options) });
   }

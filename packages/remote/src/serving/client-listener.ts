@@ -29,7 +29,7 @@ import { type ListenerState, newListenerState } from "./served-session.ts";
 /**
  * Lets clients without the disk use a volume through its member.
  *
- * @throws TransportError if it cannot listen.
+ * @throws TransportError if the service cannot listen at its address.
  */
 export function serveClients(
   host: Required<Omit<Host, "clock">>,

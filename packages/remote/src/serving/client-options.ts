@@ -18,7 +18,7 @@ import { checkRights, type Grants } from "../rights.ts";
 export interface AllowedClient extends Partial<Grants> {
   /** The result of `makeClientKey`, or the content of a key file. */
   readonly key: string | Uint8Array;
-  /** Clients with this key at a time, at one member; 1,024 by default. */
+  /** The maximum number of concurrent clients with this key at one member; 1,024 by default. */
   readonly connections?: number;
 }
 
@@ -33,7 +33,7 @@ export interface ServeClientsOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** A listener for clients. It ends with its volume at the latest. */
+/** A listener for clients. It is closed at the latest when its volume closes. */
 export interface ClientService extends AsyncDisposable {
   /** The address with its port filled in. */
   readonly address: string;

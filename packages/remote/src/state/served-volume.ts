@@ -27,14 +27,14 @@ export interface ServedVolume extends Pick<
   | "fence"
 > {
   locks(options: ListLocksOptions): Promise<LockList>;
-  /** The figures of the status page. They travel as JSON. */
+  /** The figures of the status page. They are sent as JSON. */
   overview(): Promise<object>;
 }
 
 /** The part that a volume at rest has. */
 export type RestingVolume = Pick<ServedVolume, "dataset" | "datasetInfos" | "space" | "status" | "locks">;
 
-/** What clients with a key need of the member itself. */
+/** The parts of a member that are needed to serve clients with a key. */
 export type ServingMember = Pick<Member, "label" | "lockRelay" | "sessionOwners" | "ending">;
 
 /** Where calls run. */

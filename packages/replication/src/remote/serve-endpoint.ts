@@ -33,7 +33,7 @@ import {
 import { collect, line } from "./json-lines.ts";
 import { answerVolumeCall, READING_METHODS } from "./volume-calls.ts";
 
-/** What a client may do. */
+/** The endpoint that a client may use, and the client's rights. */
 export interface EndpointAccess {
   readonly endpoint: DatasetSender & DatasetReceiver;
   /** With `read` the client may list, send, and hold snapshots for sending. With `write` it may do everything. */

@@ -10,7 +10,7 @@ const WAITING_EVENTS_MAX = 10_000;
 
 /** Something that happened to one dataset; `path` is its path at the source. The objects of a volume's stores go last, as streams of `main`. */
 export type ReplicationEvent =
-  /** It is known what has to be sent. */
+  /** The steps to be sent are planned. */
   | {
       readonly type: "planned";
       readonly path: string;
@@ -34,14 +34,14 @@ export type ReplicationEvent =
       readonly expectedBytes?: number;
       readonly bytesPerSecond: number;
     }
-  /** It did not work and will be tried again. */
+  /** An attempt has failed, and will be repeated. */
   | {
       readonly type: "retry";
       readonly path: string;
       readonly error: Error;
       readonly waitMs: number;
     }
-  /** It is over for this dataset. */
+  /** The replication of this dataset has ended. */
   | { readonly type: "finished"; readonly path: string; readonly outcome: DatasetOutcome };
 
 /** Hands events from the run to one reader. */
