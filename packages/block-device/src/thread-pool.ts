@@ -132,6 +132,7 @@ export class ThreadPool {
     });
     const napsMs = monotonicMs() < this.#starvedUntilMs ? STARVED_PROBE_MS : PROBE_MS;
     const limitMs = mayNap ? napsMs : SPIN_MS;
+    let napCount = 0;
     for (const beganMs = monotonicMs(); !hasStarted(probe);) {
       const waitedMs = monotonicMs() - beganMs;
       if (waitedMs >= limitMs && !hasStarted(probe)) {
@@ -139,7 +140,11 @@ export class ThreadPool {
         this.#lateSinceMs = beganMs;
         return false;
       }
-      if (waitedMs >= SPIN_MS) Atomics.wait(probe, 0, 0, Math.min(waitedMs, limitMs - waitedMs));
+      if (waitedMs < SPIN_MS) continue;
+      // The woken thread may wait behind other work. A further job wakes a second one, which can have the processor that the nap frees.
+      if (napCount === 0) randomFill(new Uint8Array(1), () => {});
+      napCount += 1;
+      Atomics.wait(probe, 0, 0, Math.min(waitedMs, limitMs - waitedMs));
     }
     return true;
   }

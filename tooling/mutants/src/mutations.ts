@@ -259,7 +259,7 @@ export const MUTATIONS: readonly Mutation[] = [
     edits: [
       {
         file: "packages/item-store/src/writing/group-commit.ts",
-        text: "handled(this.#check())",
+        text: "handled(this.#check(checkBefore()))",
         replacement: "DONE",
       },
     ],

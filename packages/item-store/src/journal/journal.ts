@@ -111,6 +111,11 @@ export class Journal {
     this.#canMove = options.canMove ?? false;
   }
 
+  /** True if the device is on this host. */
+  get isLocal(): boolean {
+    return this.#device.isLocal;
+  }
+
   /** The epoch that is being written, from 1. */
   get epoch(): bigint {
     return this.#epoch;

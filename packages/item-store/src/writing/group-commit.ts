@@ -341,18 +341,20 @@ export class GroupCommit {
 
   /** The check begins when a replay would find the entry. On some devices that is before it is durable, and the two waits overlap. */
   readonly #appendAndCheck = (): Promise<void> => {
+    const { journal } = this.#options;
+    let before: Promise<void> | undefined;
     let checked: Promise<void> | undefined;
+    const checkBefore = (): Promise<void> => (before ??= handled(journal.checkBefore()));
     // If the write fails, its error comes first.
-    const check = (): Promise<void> => (checked ??= handled(this.#check()));
-    return after(
-      this.#options.journal.append(() => void check(), this.#options.cut()),
-      check,
-    );
+    const check = (): Promise<void> => (checked ??= handled(this.#check(checkBefore())));
+    const appended = journal.append(() => void check(), this.#options.cut());
+    // This read follows the write by a microtask, so both are under way together. Not over a network: the write may wait for a new connection.
+    if (appended !== DONE && journal.isLocal) void DONE.then(() => void checkBefore());
+    return after(appended, check);
   };
 
-  #check(): Promise<void> {
-    // An eviction is reported first: it would explain an overwritten journal, whose blocks may have been reused.
-    const before = handled(this.#options.journal.checkBefore());
+  /** An eviction is reported first: it would explain an overwritten journal, whose blocks may have been reused. */
+  #check(before: Promise<void>): Promise<void> {
     return after(this.#options.checkCommitted(), () => before);
   }
 
