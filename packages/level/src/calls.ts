@@ -59,7 +59,7 @@ export class Calls {
     return this.#counted(this.#line.read(keys, work));
   }
 
-  write(write: Write): Promise<void> {
+  write(write: Write): Promise<unknown> {
     return this.#write(
       write.changes.map(({ key }) => key),
       write,
@@ -69,9 +69,9 @@ export class Calls {
   /** Runs work that deletes keys of the range through the function that it is given. */
   clear(
     range: Range,
-    run: (remove: (changes: readonly Change[]) => Promise<void>) => Promise<void>,
+    run: (remove: (changes: readonly Change[]) => Promise<unknown>) => Promise<void>,
   ): Promise<void> {
-    const remove = (changes: readonly Change[]): Promise<void> =>
+    const remove = (changes: readonly Change[]): Promise<unknown> =>
       this.#write([], { changes, isAtomic: false });
     return this.#counted(this.#line.alone(boundsOf(range), () => run(remove)));
   }
@@ -100,21 +100,22 @@ export class Calls {
     await this.connection.close();
   }
 
-  async #write(keys: readonly Bytes[], write: Write): Promise<void> {
-    await this.#counted(
+  #write(keys: readonly Bytes[], write: Write): Promise<unknown> {
+    return this.#counted(
       this.#line.write(keys, this.#lanes, { step: write, sizeBytes: sizeOf(write.changes) }),
     );
   }
 
-  async #counted<T>(call: Promise<T>): Promise<T> {
+  #counted<T>(call: Promise<T>): Promise<T> {
     this.#runningCount += 1;
-    try {
-      return await call;
-    } finally {
-      this.#runningCount -= 1;
-      if (this.#runningCount === 0) this.#onIdle?.();
-    }
+    call.then(this.#ended, this.#ended);
+    return call;
   }
+
+  readonly #ended = (): void => {
+    this.#runningCount -= 1;
+    if (this.#runningCount === 0) this.#onIdle?.();
+  };
 
   async #commit(writes: readonly Write[]): Promise<void> {
     const [changes, views] = [changesOf(writes), this.views.live];

@@ -35,7 +35,7 @@ export function clearRange(
 async function removeAll(
   cursor: Cursor,
   limit: number,
-  remove: (changes: readonly Change[]) => Promise<void>,
+  remove: (changes: readonly Change[]) => Promise<unknown>,
 ): Promise<void> {
   try {
     for (let left = limit; left > 0;) {

@@ -118,17 +118,17 @@ export class HoldfastLevel<K = string, V = string> extends AbstractLevel<Buffer 
   }
 
   /** @internal */
-  _put(key: Bytes, value: Bytes): Promise<void> {
+  _put(key: Bytes, value: Bytes): Promise<unknown> {
     return this._batch([{ type: "put", key, value }]);
   }
 
   /** @internal */
-  _del(key: Bytes): Promise<void> {
+  _del(key: Bytes): Promise<unknown> {
     return this._batch([{ type: "del", key }]);
   }
 
   /** @internal */
-  _batch(operations: readonly Operation[]): Promise<void> {
+  _batch(operations: readonly Operation[]): Promise<unknown> {
     const changes: Change[] = [];
     for (const operation of operations) {
       const key = storedKey(operation.key);

@@ -40,7 +40,7 @@ export interface ImportOptions {
 /** Passes all entries of `source` to `write`. */
 export async function importEntries(
   source: ImportSource,
-  write: (changes: readonly Change[]) => Promise<void>,
+  write: (changes: readonly Change[]) => Promise<unknown>,
   { onProgress, signal }: ImportOptions,
 ): Promise<ImportProgress> {
   if (typeof source?.iterator !== "function")
