@@ -2025,6 +2025,9 @@ importers:
       '@holdfast/segment':
         specifier: workspace:^
         version: link:../../packages/segment
+      '@holdfast/server':
+        specifier: workspace:^
+        version: link:../../packages/server
       '@holdfast/volume':
         specifier: workspace:^
         version: link:../../packages/volume
@@ -2081,6 +2084,9 @@ importers:
 
   tooling/surface:
     dependencies:
+      '@holdfast/processes':
+        specifier: workspace:*
+        version: link:../processes
       typescript-api:
         specifier: 'catalog:'
         version: typescript@6.0.3
@@ -2115,12 +2121,15 @@ importers:
 
   tooling/tidy:
     devDependencies:
-      '@holdfast/member':
+      '@holdfast/quorum':
         specifier: workspace:*
-        version: link:../../packages/member
+        version: link:../../packages/quorum
       '@holdfast/tsconfig':
         specifier: workspace:*
         version: link:../tsconfig
+      '@holdfast/volume':
+        specifier: workspace:*
+        version: link:../../packages/volume
       '@types/node':
         specifier: 'catalog:'
         version: 20.19.43

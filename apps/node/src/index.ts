@@ -1,5 +1,3 @@
-export { ExtentError, FreeSpaceCorruptError, GrantExhaustedError } from "@holdfast/alloc-extent";
-export { TreeCorruptError } from "@holdfast/btree";
 export type {
   CheckCounts,
   CheckOptions,
@@ -9,27 +7,15 @@ export type {
   DamagedObject,
   Finding,
 } from "@holdfast/check";
-export {
-  CompactionJobError,
-  CompactionRefusedError,
-  CompactionSpaceError,
-  ManifestError,
-} from "@holdfast/compaction";
-export {
-  type Cancellation,
-  CancelledError,
-  DeviceError,
-  HoldfastError,
-  InvariantError,
-  type Logger,
-  type Origin,
-  type OriginEntry,
-  OriginError,
-  type OriginHeaders,
-  type OriginListOptions,
-  type OriginObject,
-  type SignalOptions,
-  TransportError,
+export type {
+  Cancellation,
+  Logger,
+  Origin,
+  OriginEntry,
+  OriginHeaders,
+  OriginListOptions,
+  OriginObject,
+  SignalOptions,
 } from "@holdfast/environment";
 export {
   type AllocateIdsOptions,
@@ -44,21 +30,13 @@ export {
   type ChangesOptions,
   type CloneOptions,
   type Codec,
-  CommitQueueFullError,
-  ConflictError,
-  CounterError,
   type CreateDatasetOptions,
   Dataset,
   type DatasetCallOptions,
-  DatasetDestroyedError,
-  DatasetError,
   type DatasetInfo,
   type DatasetInfosOptions,
   type DatasetProperties,
-  DatasetReadOnlyError,
-  DatasetStateError,
   type DatasetTransaction,
-  DecodingError,
   type DestroyDatasetOptions,
   type DestroySnapshotOptions,
   type EncodedChange,
@@ -72,34 +50,21 @@ export {
   type ItemOwner,
   type PutOptions as ItemPutOptions,
   type ItemRangeOptions,
-  JournalDamagedError,
-  JournalLostError,
-  JournalWriteError,
-  KeyTooLongError,
   type LifetimeOptions,
   type LostItems,
-  ManifestDamagedError,
-  OutcomeUnknownError,
   type PastOptions,
   type RenameDatasetOptions,
   type RestoreProgress,
   type RollbackOptions,
-  ScanExpiredError,
   type DatasetScanOptions as ScanOptions,
   type Snapshot,
-  SnapshotError,
   type SnapshotInfo,
   type SnapshotOptions,
-  SpaceFragmentedError,
-  StoreClosedError,
   type TransactionPart,
-  TransactionTooLargeError,
-  ValueTooLongError,
   type VolumeChange,
   type VolumeTransaction,
   type Watcher,
   type WatchEvent,
-  WatchExpiredError,
   type WatchOptions,
   type WriteBan,
   type WriteOptions,
@@ -111,35 +76,19 @@ export type {
   LockOptions,
   TryLockOptions,
 } from "@holdfast/lock-client";
-export {
-  DeadlockError,
-  LockError,
-  type LockList,
-  LockLostError,
-  LockReleasedError,
-  LockTimeoutError,
-} from "@holdfast/lock-protocol";
-export {
-  BackupError,
-  type BackupInfo,
-  type BackupOptions,
-  type CloseOptions,
-  CloseTimeoutError,
-  DeviceRolledBackError,
-  type EndpointOptions,
-  type FenceOptions,
-  type MemberReport,
-  NoRestError,
-  ReadOnlyError,
-  ReceiveError,
-  type SkippedDamage,
-  type SpaceOptions,
-  type TuneChange,
-  type VolumeEndpoint,
-  VolumeEndpointError,
-  WrongDigestError,
+export type { LockList } from "@holdfast/lock-protocol";
+export type {
+  BackupInfo,
+  BackupOptions,
+  CloseOptions,
+  EndpointOptions,
+  FenceOptions,
+  MemberReport,
+  SkippedDamage,
+  SpaceOptions,
+  TuneChange,
+  VolumeEndpoint,
 } from "@holdfast/member";
-export { RequestError, SessionError, StreamError } from "@holdfast/net-reliable";
 export {
   type AppendOptions,
   type CacheStatus,
@@ -150,8 +99,6 @@ export {
   type FolderEntry,
   type ListFolderOptions,
   type ListObjectsOptions,
-  ObjectDamagedError,
-  ObjectError,
   type ObjectInfo,
   type ObjectProgress,
   objectReference,
@@ -177,74 +124,36 @@ export {
   type S3OriginOptions,
 } from "@holdfast/origins";
 export { httpOrigin } from "./volume/origins/http-origin.ts";
-export {
-  CorruptionError,
-  DeposedError,
-  DeviceStalledError,
-  ElectionDeviceError,
-  RecordWriteError,
-  ResignedError,
-  SplitterReadError,
-  SplitterWriteError,
-  TermsExhaustedError,
-} from "@holdfast/quorum";
-export { StaleSegmentError } from "@holdfast/segment";
-export { NoSpareError, ServerStoppedError } from "@holdfast/server";
-export {
-  CheckOutrunError,
-  ClosedError,
-  type DamageStatus,
-  type DatasetLoss,
-  type DatasetSpace,
-  DeviceNotSharedError,
-  EvictedError,
-  FenceRefusedError,
-  type FenceReply,
-  FlushFailedError,
-  GrowRefusedError,
-  type MemberTiming,
-  NoSpaceError,
-  NotGrantedError,
-  OpenTimeoutError,
-  OperationRefusedError,
-  OwnAddressError,
-  type RecentError,
-  RenewIncompleteError,
-  RenewRefusedError,
-  type RenewReport,
-  SessionRefusedError,
-  type SnapshotSpace,
-  type SomeTiming,
-  type StatusReply,
-  type StoreSpace,
-  TooFewVotersError,
-  VolumeError,
-  type VolumeSpace,
-  type VolumeStatfs,
-  VolumeTooSmallError,
+export type {
+  DamageStatus,
+  DatasetLoss,
+  DatasetSpace,
+  FenceReply,
+  MemberTiming,
+  RecentError,
+  RenewReport,
+  SnapshotSpace,
+  SomeTiming,
+  StatusReply,
+  StoreSpace,
+  VolumeSpace,
+  VolumeStatfs,
 } from "@holdfast/volume";
-export {
-  type AllowedClient,
-  ClientError,
-  type ClientService,
-  type ConnectOptions,
-  MemberError,
-  MemberGoneError,
-  type RemoteChange,
-  type RemoteDataset,
-  RemoteError,
-  type RemoteItems,
-  type RemoteTransaction,
-  type RemoteVolume,
-  type ServeClientsOptions,
-  SessionEndedError,
+export type {
+  AllowedClient,
+  ClientService,
+  ConnectOptions,
+  RemoteChange,
+  RemoteDataset,
+  RemoteItems,
+  RemoteTransaction,
+  RemoteVolume,
+  ServeClientsOptions,
 } from "@holdfast/remote";
-export { BlockError, FrameError, MessageError } from "@holdfast/wire-format";
 export type { Access, AccessFence, AccessScan } from "./access/access.ts";
 export { makeClientKey } from "./access/client-key.ts";
 export { connectToMember } from "./access/connect-to-member.ts";
 export { connect } from "./access/connect.ts";
-export { FileError } from "./text/errors.ts";
 export { createObjectHandler } from "./http/object-handler.ts";
 export type { ObjectHandlerOptions } from "./http/responder.ts";
 export { createStatusHandler, type ShownDatabase } from "./http/status/status-handler.ts";
@@ -252,15 +161,14 @@ export type { StatusHandlerOptions } from "./http/status/status-site.ts";
 export type { ItemChange } from "./open/arguments.ts";
 export type { SavedBackup, SaveOptions } from "./open/backup.ts";
 export type { Database, DatabaseListener } from "./open/database.ts";
+export * from "./open/error-classes.ts";
 export { type ErrorCode, isHoldfastError } from "./open/error-code.ts";
-export { FullError, LocationError } from "./open/errors.ts";
 export type { Items, KeyWatchOptions } from "./open/items.ts";
 export {
   type LastingDataset,
   type LastingDatasetOptions,
   openLastingDataset,
 } from "./open/lasting-dataset.ts";
-export { DatasetFullError } from "./open/limits/errors.ts";
 export type { DatasetUsage } from "./open/transaction-types.ts";
 export type { DatabaseLock, Lead } from "./open/database-lock.ts";
 export type { LeadOptions, TakeLockOptions } from "./open/locks.ts";
@@ -296,15 +204,11 @@ export type {
 } from "./open/queue/options.ts";
 export type { JobCounts, JobInfo, JobPage, JobState } from "@holdfast/job-queue";
 export type { FailedJob, Queue, QueueTransaction, ScheduleInfo } from "./open/queue/queue.ts";
-export { UnrecoverableError } from "./open/queue/unrecoverable-error.ts";
 export type { QueueWorker } from "./open/queue/worker.ts";
 export type { DatabaseEvents } from "./open/shared-volume.ts";
 export type { Joinable, Transaction } from "./open/transaction-types.ts";
 export { checkVolume } from "./volume/checking/check-volume.ts";
-export { FenceAgentError } from "./volume/fencing/open-fence-agent.ts";
-export { FenceSetupError } from "./volume/fencing/fence-setup-error.ts";
 export type { GrowOptions, GrowReport } from "./volume/growing/grow-options.ts";
-export { ReopeningError } from "./volume/lasting/errors.ts";
 export { makeVolume, type MakeVolumeOptions } from "./volume/make-volume.ts";
 export type { DatabaseStatus, ProcessStatus } from "./volume/monitoring/health.ts";
 export type { Overview } from "./volume/monitoring/overview.ts";

@@ -1,7 +1,8 @@
 // A member that says of itself that it runs on another host. Prints its rid, and never ends.
 import { openBlockDevice } from "@holdfast/block-device";
 import { SILENT_LOGGER } from "@holdfast/environment";
-import { openMember, readSuper, VOLUME_FORMAT_HASH } from "@holdfast/member/internal";
+import { openMember } from "@holdfast/member/internal";
+import { readSuper, VOLUME_FORMAT_HASH } from "@holdfast/volume/internal";
 import {
   createNodeTransport,
   nodeClock,

@@ -5,6 +5,7 @@
  * extents that a member or one commit deals with is a short move of memory; the millions of a whole volume belong
  * into FreeSpace. Copies share their entries until one of them changes, so a snapshot is O(1).
  */
+import { partitionPoint } from "@holdfast/environment/internal";
 import { ExtentError } from "./errors.ts";
 import { type Extent, checkExtent, extentBetween, extentEnd } from "./extent.ts";
 
@@ -157,13 +158,7 @@ export class ExtentSet {
 
   /** Index of the last extent that starts at or before the block; -1 when there is none. */
   #indexAt(block: bigint): number {
-    let [low, high] = [0, this.#starts.length];
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if ((this.#starts[middle] as bigint) <= block) low = middle + 1;
-      else high = middle;
-    }
-    return low - 1;
+    return partitionPoint(this.#starts.length, (at) => (this.#starts[at] as bigint) <= block) - 1;
   }
 
   #unshare(): void {

@@ -22,6 +22,11 @@ export function extentBetween(start: bigint, end: bigint): Extent {
   return { start, lengthBlocks: Number(end - start) };
 }
 
+/** What is left of an extent after its first `blocks`. */
+export function restOf({ start, lengthBlocks }: Extent, blocks: number): Extent {
+  return { start: start + BigInt(blocks), lengthBlocks: lengthBlocks - blocks };
+}
+
 /** The part of an extent that consists of whole chunks: it starts and ends at multiples of `chunkBlocks`. */
 export function wholeChunks(extent: Extent, chunkBlocks: number): Extent | undefined {
   if (chunkBlocks === 1) return extent;

@@ -8,6 +8,7 @@ import {
   checkSignal,
   checkText,
   codeOf,
+  messageOf,
   type OptionChecks,
   optionsOf,
   sizeUpTo,
@@ -19,7 +20,7 @@ import { constants } from "node:fs";
 import { type FileHandle, open } from "node:fs/promises";
 import { dirname } from "node:path";
 import { AlignedPool } from "./aligned-pool.ts";
-import { openError, reasonOf, refusesDirect } from "./device-request.ts";
+import { openError, refusesDirect } from "./device-request.ts";
 import { checkMayFlush } from "./permission-model.ts";
 
 /** How to make a file. */
@@ -84,7 +85,7 @@ export async function createVolumeFile(
   } catch (cause) {
     if (cause instanceof CancelledError) throw cause;
     const isFolderMissing = codeOf(cause) === "ENOENT";
-    const reason = isFolderMissing ? `there is no folder ${dirname(path)}: make it first` : reasonOf(cause);
+    const reason = isFolderMissing ? `there is no folder ${dirname(path)}: make it first` : messageOf(cause);
     throw openError(path, reason, cause);
   }
 }

@@ -1,5 +1,6 @@
 import { fileURLToPath } from "node:url";
-import { openError, reasonOf } from "./device-request.ts";
+import { messageOf } from "@holdfast/environment/internal";
+import { openError } from "./device-request.ts";
 import { isNbdUrl } from "./nbd/nbd-url.ts";
 
 /**
@@ -19,7 +20,7 @@ function pathOfFileUrl(url: string): string {
   } catch (cause) {
     throw openError(
       url,
-      `it does not name a file on this host (${reasonOf(cause)}): write its path instead`,
+      `it does not name a file on this host (${messageOf(cause)}): write its path instead`,
       cause,
     );
   }

@@ -14,6 +14,7 @@ import {
   isError,
   isOutOfSpace,
   mayHavePassword,
+  messageOf,
   type OptionChecks,
   type WriteOptions,
   wrongType,
@@ -118,7 +119,7 @@ export function measureError(url: string, cause: unknown): DeviceError {
   const facts = { device: url, offsetBytes: 0n, lengthBytes: 0 };
   return new DeviceError(
     "ERR_HOLDFAST_DEVICE_READ",
-    `the size of device ${url} cannot be read: ${reasonOf(cause)}`,
+    `the size of device ${url} cannot be read: ${messageOf(cause)}`,
     facts,
     { cause },
   );
@@ -128,11 +129,6 @@ export function measureError(url: string, cause: unknown): DeviceError {
 export function graver<E extends Error>(first: E | undefined, second: E | undefined): E | undefined {
   if (first === undefined || second === undefined) return first ?? second;
   return isOutOfSpace(first) || isDeviceFenced(second) ? second : first;
-}
-
-/** The text of whatever was thrown. */
-export function reasonOf(error: unknown): string {
-  return isError(error) ? error.message : String(error);
 }
 
 /** True if the server of a file no longer knows it. Node.js has no name for ESTALE. */

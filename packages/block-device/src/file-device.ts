@@ -14,6 +14,7 @@ import {
   checkBytes,
   DONE,
   invariant,
+  messageOf,
   type PageCache,
   settling,
   type WriteOptions,
@@ -27,7 +28,6 @@ import {
   endsBeyond,
   graver,
   measureError,
-  reasonOf,
   requestError,
 } from "./device-request.ts";
 import {
@@ -230,7 +230,7 @@ export class FileDevice implements OpenedBlockDevice {
     cause: unknown,
   ): Error {
     const code = request.verb === "read" ? "ERR_HOLDFAST_DEVICE_READ" : "ERR_HOLDFAST_DEVICE_WRITE";
-    return requestError(code, this.url, request, reasonOf(cause), cause);
+    return requestError(code, this.url, request, messageOf(cause), cause);
   }
 
   async flush(): Promise<void> {
@@ -271,7 +271,7 @@ export class FileDevice implements OpenedBlockDevice {
     }
     const synced = this.#syncWritten(descriptor).catch((cause: unknown) => {
       const request = { verb: "write", offsetBytes, lengthBytes: bytes.length };
-      throw requestError("ERR_HOLDFAST_DEVICE_WRITE", this.url, request, reasonOf(cause), cause);
+      throw requestError("ERR_HOLDFAST_DEVICE_WRITE", this.url, request, messageOf(cause), cause);
     });
     try {
       visible?.();
@@ -324,7 +324,7 @@ export class FileDevice implements OpenedBlockDevice {
       this.#blocking.blocked(this.#blocking.nowMs() - beganMs);
     } catch (cause) {
       const request = { verb: "flush", offsetBytes: 0n, lengthBytes: 0 };
-      throw requestError("ERR_HOLDFAST_DEVICE_FLUSH", this.url, request, reasonOf(cause), cause);
+      throw requestError("ERR_HOLDFAST_DEVICE_FLUSH", this.url, request, messageOf(cause), cause);
     }
   }
 

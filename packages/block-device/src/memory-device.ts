@@ -6,7 +6,7 @@
  */
 import { randomUUID } from "node:crypto";
 import { checkBytes, checkText } from "@holdfast/environment/internal";
-import { setImmediate } from "@holdfast/environment/real-time";
+import { nextTurn } from "@holdfast/environment/real-time";
 import { checkRequest, checkWriteOptions, openError } from "./device-request.ts";
 import type { OpenedBlockDevice } from "./opened-block-device.ts";
 import { SparseBytes } from "./sparse-bytes.ts";
@@ -96,10 +96,4 @@ function memoryDevice(
       bytes = undefined;
     },
   };
-}
-
-function nextTurn(): Promise<void> {
-  return new Promise((resolve) => {
-    setImmediate(resolve);
-  });
 }

@@ -9,6 +9,7 @@ import {
   checkText,
   codeOf,
   DeviceError,
+  messageOf,
   objectWith,
   type OptionChecks,
   optionsOf,
@@ -22,7 +23,7 @@ import { BlockingCalls } from "./blocking-calls.ts";
 import { callingThread } from "./calling-thread.ts";
 import { identityOfDescriptor } from "./device-identity.ts";
 import { devicePath } from "./device-path.ts";
-import { openError, reasonOf, refusesDirect } from "./device-request.ts";
+import { openError, refusesDirect } from "./device-request.ts";
 import { closeDescriptor, openDescriptor, readSome, statPath } from "./file-calls.ts";
 import { FileDevice } from "./file-device.ts";
 import { fileSystemKind, isOnNfs } from "./file-systems.ts";
@@ -106,7 +107,7 @@ export async function openBlockDevice(
         `this process may not write to it (${codeOf(cause)}), so it is ${READ_ONLY}`,
         cause,
       );
-    throw openError(url, REASONS.get(codeOf(cause)) ?? reasonOf(cause), cause);
+    throw openError(url, REASONS.get(codeOf(cause)) ?? messageOf(cause), cause);
   }
 }
 

@@ -13,6 +13,7 @@
  * the middle into parts of at least (C - C/3)/2 = C/3 and at most C/2 + C/3: both fit, and neither is underfull,
  * which means below C/4. Parts of a branch hold at least 3C/8, so at least two children.
  */
+import { partitionPoint } from "@holdfast/environment/internal";
 import { BlockRef, compareBytes } from "@holdfast/wire-format/internal";
 
 /** Bytes in front of a node's entries. */
@@ -65,24 +66,12 @@ export function entryBytes(keyBytes: number, valueBytes: number): number {
 
 /** Index of the first key that is not before `key`; the count of keys when all are. */
 export function lowerBound(keys: readonly Uint8Array[], key: Uint8Array): number {
-  let [low, high] = [0, keys.length];
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (compareBytes(keys[middle] as Uint8Array, key) < 0) low = middle + 1;
-    else high = middle;
-  }
-  return low;
+  return partitionPoint(keys.length, (at) => compareBytes(keys[at] as Uint8Array, key) < 0);
 }
 
 /** Index of the last key that is not after `key`; -1 when all are. */
 export function floorIndex(keys: readonly Uint8Array[], key: Uint8Array): number {
-  let [low, high] = [0, keys.length];
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (compareBytes(keys[middle] as Uint8Array, key) <= 0) low = middle + 1;
-    else high = middle;
-  }
-  return low - 1;
+  return partitionPoint(keys.length, (at) => compareBytes(keys[at] as Uint8Array, key) <= 0) - 1;
 }
 
 /** The leaf with one entry set; `isPresent` tells whether the key already stands at `index`. */

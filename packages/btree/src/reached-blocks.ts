@@ -3,8 +3,7 @@
  *
  * Leaves are not read: their parents name them. So a tree of thousands of nodes costs a few dozen reads.
  */
-import type { Child } from "./node.ts";
-import { isNode } from "./node.ts";
+import { type Child, isNode } from "./node.ts";
 import type { Place } from "./node-codec.ts";
 import { type NodeSource, ROOT_PLACE, placeOf } from "./node-source.ts";
 

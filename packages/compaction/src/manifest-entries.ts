@@ -11,7 +11,7 @@
  * A segment that was set aside has its id and its order in place of the first key. So the many small outputs of one merge share leaves.
  */
 import { TREE_VALUE_BYTES_MAX } from "@holdfast/btree/internal";
-import { isRangeError } from "@holdfast/environment";
+import { concatBytes, isRangeError } from "@holdfast/environment/internal";
 import { SegmentRef } from "@holdfast/segment";
 import { KEY_BYTES, type Key, equalBytes } from "@holdfast/wire-format/internal";
 import { ManifestError } from "./errors.ts";
@@ -81,7 +81,7 @@ export function decodeManifestEntries(entries: Iterable<ManifestEntry>): Segment
       before !== undefined &&
       equalBytes(key, partKey(before.key, before.value.length / TREE_VALUE_BYTES_MAX))
     )
-      before.value = concatenate(before.value, value);
+      before.value = concatBytes([before.value, value]);
     else joined.push({ key, value });
   }
   return joined.map(decodeEntry);
@@ -110,14 +110,7 @@ function isLaterPart({ length }: Uint8Array): boolean {
 }
 
 function partKey(key: Uint8Array, part: number): Uint8Array {
-  return part === 0 ? key : concatenate(key, Uint8Array.of(part));
-}
-
-function concatenate(front: Uint8Array, back: Uint8Array): Uint8Array {
-  const bytes = new Uint8Array(front.length + back.length);
-  bytes.set(front);
-  bytes.set(back, front.length);
-  return bytes;
+  return part === 0 ? key : concatBytes([key, Uint8Array.of(part)]);
 }
 
 function decodeEntry({ key, value }: ManifestEntry): SegmentRef {

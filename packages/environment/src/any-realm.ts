@@ -31,6 +31,11 @@ function descendsFrom(value: unknown, name: string): boolean {
   return false;
 }
 
+/** The message of anything that was thrown. */
+export function messageOf(error: unknown): string {
+  return isError(error) ? error.message : String(error);
+}
+
 /** The code of an error of Holdfast or of the system, of whichever realm. */
 export function codeOf(error: unknown): string | undefined {
   const code: unknown = Reflect.get(Object(error), "code");

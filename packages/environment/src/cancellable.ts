@@ -1,6 +1,5 @@
 import { CancelledError } from "./holdfast-error.ts";
-import { onAbort } from "./on-abort.ts";
-import { unlessAborted } from "./on-abort.ts";
+import { onAbort, unlessAborted } from "./on-abort.ts";
 import { makeAborter } from "./web-globals.ts";
 
 /** Waits for `work` unless the caller cancels. `what` names the work in the {@link CancelledError}. */

@@ -1,5 +1,5 @@
 /* Errors on their way to another thread, process or host. They keep their classes, code, category, message and facts, but not their cause. */
-import { isError, isTypeError } from "./any-realm.ts";
+import { isTypeError, messageOf } from "./any-realm.ts";
 import { adoptClasses, classesOf, type ErrorCategory, type Facts, HoldfastError } from "./holdfast-error.ts";
 
 /** A fact as text, because JSON has no bigint. */
@@ -38,7 +38,7 @@ class RelayedError extends HoldfastError {}
 
 /** Describes anything that was thrown. */
 export function toPlain(error: unknown): PlainError {
-  const message = fitted(isError(error) ? error.message : String(error));
+  const message = fitted(messageOf(error));
   const plain = { isOfType: isTypeError(error), message };
   if (!(error instanceof HoldfastError))
     return { ...plain, code: undefined, classes: [], category: "usage", facts: [], fields: [] };

@@ -1,5 +1,5 @@
 import {
-  CancelledError,
+  cancellable,
   checkBoolean,
   checkLive,
   checkSignal,
@@ -11,7 +11,6 @@ import {
   optionsOf,
   outOfRange,
   SILENT_LOGGER,
-  unlessAborted,
   wrongType,
 } from "@holdfast/environment/internal";
 import { wallClockMs } from "@holdfast/environment/real-time";
@@ -128,11 +127,7 @@ async function mountBackend(
     const mounter = chooseMounter();
     const directory = await prepareMountPoint(path, { name, mounter, log });
     backend = startBackend(device, log);
-    await unlessAborted(
-      backend.started,
-      signal,
-      () => new CancelledError("mounting", { cause: signal?.reason }),
-    );
+    await cancellable(backend.started, signal, "mounting");
     // Starting may take long, and somebody else may have mounted meanwhile.
     await prepareMountPoint(directory, { name, mounter, log });
     const failure = await runProgram(mounter.attach({ directory, name, source, allowsOthers }), [

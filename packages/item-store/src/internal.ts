@@ -10,43 +10,12 @@ export { LONG_VALUE_BYTES_MAX } from "@holdfast/segment/internal";
 export { checkStoredLength } from "./keys/value-limit.ts";
 export { ItemTable, ROW_BYTES } from "./memtable/item-table.ts";
 export { ITEM_VALUE_BYTES_MAX } from "./types/operation.ts";
-export {
-  JOURNAL_HALF_BLOCKS_MAX,
-  JOURNAL_HALF_BLOCKS_MIN,
-  Journal,
-  entryItemsBytesMax,
-  halfOfEpoch,
-} from "./journal/journal.ts";
+export * from "./journal/journal.ts";
 export { JournalHalf, JournalRegion } from "./types/journal-region.ts";
-export {
-  EntryBuilder,
-  type EntryPlace,
-  type FoundEntry,
-  JOURNAL_ENTRY_BYTES_MAX,
-  JOURNAL_ITEM_BYTES,
-  JOURNAL_MAGIC,
-  JournalEntryHeader,
-  type ParsedHalf,
-  entrySizeBlocks,
-  itemSizeBytes,
-  parseJournalHalf,
-  visitItems,
-} from "./journal/journal-format.ts";
-export {
-  type CachedRange,
-  leadingKeys,
-  LOCK_FAMILIES_MAX,
-  LOCK_PREFIX_BYTES,
-  LOCK_RANGES_PER_FAMILY,
-  LockRanges,
-  lockRangeOf,
-} from "./keys/lock-ranges.ts";
-export {
-  checkLifetime,
-  putOptionsOf,
-  refuseMisnamedLifetime,
-  writeOptionsOf,
-} from "./lifetimes/lifetime-arguments.ts";
+export * from "./journal/journal-format.ts";
+export { hullOf } from "./keys/key-ranges.ts";
+export * from "./keys/lock-ranges.ts";
+export * from "./lifetimes/lifetime-arguments.ts";
 export { storedValueOf, userValueOf } from "./lifetimes/stored-value.ts";
 export type * from "./types/lifetimes.ts";
 export { type Codec, codecOf, DecodingError, type Encoding } from "./values/codecs.ts";
@@ -54,15 +23,7 @@ export { checkStep, incrementTogether } from "./datasets/counters.ts";
 export { CounterError } from "./transactions/counter-steps.ts";
 export * from "./values/encoded-dataset.ts";
 export * from "./values/encoded-snapshot.ts";
-export {
-  checkDeletedRange,
-  checkItemRange,
-  countRange,
-  deletedRangeOf,
-  deleteRange,
-  itemRangeOf,
-  type ItemRangeOptions,
-} from "./values/ranges.ts";
+export * from "./values/ranges.ts";
 export { MEMTABLE_BYTES_MAX } from "./flushing/memtables.ts";
 export { SCAN_PAGE_BYTES_MAX, SCAN_PAGE_ITEMS_MAX } from "./reading/page.ts";
 export type { ScanItem } from "./types/items.ts";
@@ -74,38 +35,13 @@ export type * from "./past/estimate.ts";
 export type * from "./ports/past-ports.ts";
 export type { Snapshot } from "./past/snapshot.ts";
 export type * from "./types/past.ts";
-export type {
-  StoreExtent,
-  StoreLease,
-  StoreLockHold,
-  StoreLocks,
-  StoreManifestView,
-  StorePool,
-  StorePorts,
-  StoreServer,
-  StoreSpace,
-} from "./ports/store-ports.ts";
-export {
-  CACHE_GENERATIONS_MAX,
-  type Lookup,
-  READ_CACHE_BYTES_MAX,
-  ReadCache,
-  UNKNOWN,
-} from "./caching/read-cache.ts";
+export type * from "./ports/store-ports.ts";
+export * from "./caching/read-cache.ts";
 export { type JournalReplay, type ReplayedJournal, replayJournal, verifyJournal } from "./journal/replay.ts";
 export type { JournalEnd, Receipt } from "./ports/receipt.ts";
 export { SCAN_PREFETCH_MAX, type ScanOptions } from "./scans/scan.ts";
 export type { OperationCaller, OperationExecutor } from "./ports/executor-port.ts";
-export {
-  OFFERED_PARTS_MAX,
-  OperateOutcome,
-  OperateReply,
-  OperateRequest,
-  type RangePart,
-  type Shipment,
-  type ShipmentResult,
-  STARVING_FAILURES,
-} from "./ports/served-messages.ts";
+export * from "./ports/served-messages.ts";
 export { keysOfSpan, placeOfLock } from "./ports/span-names.ts";
 export { FollowReply, FollowRequest, LookReply, LookRequest } from "./ports/follow-messages.ts";
 export type { FollowPorts } from "./ports/follow-ports.ts";
@@ -113,53 +49,21 @@ export { partHas } from "./served/parts.ts";
 export { partLockName, partOfLock } from "./ports/part-names.ts";
 export { SLOT_RANGE, SLOTS_PER_MEMBER } from "./ports/slots.ts";
 export { CACHE_BYTES_MIN, type CacheLimits, OPEN_SEGMENTS_MAX } from "./caching/cache-budget.ts";
-export {
-  FLUSH_FAILURES_MAX,
-  SHORTAGE_PATIENCE,
-  SHORTAGE_PAUSE_MS_MAX,
-  SHORTAGE_PAUSE_MS_MIN,
-  isShortOfSpace,
-} from "./flushing/shortage.ts";
+export * from "./flushing/shortage.ts";
 export { TableCursor, type TableRows } from "./memtable/table-cursor.ts";
 export type { TransactionCursor } from "./transactions/range-cursor.ts";
 export { TRANSACTION_ATTEMPTS_MAX } from "./transactions/run-transaction.ts";
-export {
-  type LivingTransaction,
-  TRANSACTION_READS_MAX,
-  type Transaction,
-} from "./transactions/transaction.ts";
-export {
-  DATASET_ZONE,
-  DatasetKeys,
-  USER_ITEM_TYPE,
-  USER_KEY_BYTES_MAX,
-  datasetOf,
-  datasetRange,
-  hasUserKey,
-  prefixRange,
-  userKey,
-  userKeyBytes,
-} from "./keys/user-key.ts";
+export * from "./transactions/transaction.ts";
+export * from "./keys/user-key.ts";
 export { type SegmentTarget, TABLE_SEGMENTS_MAX, writeSegments } from "./flushing/write-segments.ts";
 export * from "./errors/watch-errors.ts";
 export { isPlaceIn, LOG_ZONE, logKey, LogRow } from "./watch/log-format.ts";
-export type { PlacedRow } from "./types/watch.ts";
-export type { LogSpan } from "./types/watch.ts";
 export * from "./watch/paged-watcher.ts";
 export * from "./ports/watch-ports.ts";
 export { parsePosition } from "./watch/position.ts";
-export type { LogPosition } from "./types/watch.ts";
 export type * from "./types/watch.ts";
 export * from "./datasets/catalog.ts";
-export {
-  PROPERTY_NAME_LENGTH_MAX,
-  PROPERTY_VALUE_BYTES_MAX,
-  USER_PROPERTIES_MAX,
-  checkIdCount,
-  createOptionsOf,
-  IDS_OPTIONS,
-  propertiesOf,
-} from "./datasets/dataset-arguments.ts";
+export * from "./datasets/dataset-arguments.ts";
 export * from "./errors/dataset-errors.ts";
 export { datasetOfItemLock, gateLockOf, itemLockOf } from "./keys/dataset-locks.ts";
 export type * from "./ports/directory.ts";
@@ -167,7 +71,6 @@ export * from "./datasets/item-catalog.ts";
 export type * from "./datasets/any-dataset.ts";
 export type { VolumeChange } from "./datasets/changes.ts";
 export * from "./datasets/identity.ts";
-export { DatasetDestroyedError } from "./errors/dataset-errors.ts";
 export { deleteRemains } from "./datasets/remains.ts";
 export { itemsOf, ownEntryOf, pagesOf, type ScanWays } from "./scans/scan-steps.ts";
 export { isWaiting } from "./scans/short-scan.ts";
@@ -179,7 +82,6 @@ export type { VolumeTransaction } from "./datasets/volume-transaction.ts";
 export { refuseForeignBounds, refuseMisnamedValue } from "./datasets/misnamed-fields.ts";
 export { scanOptionsOf } from "./datasets/scan-options.ts";
 export { begun, type ByteTypes, Dataset, type DatasetStore, viewSoon } from "./datasets/dataset.ts";
-export { DatasetError } from "./errors/dataset-errors.ts";
 export type {
   Bytes,
   Change,
@@ -200,12 +102,6 @@ export { shownKey } from "./errors/shown-key.ts";
 export { checkAwaited, warnOfLostFields } from "./values/slips.ts";
 export { type JournalGap, type SalvagedJournal, salvageJournal } from "./damage/salvage-journal.ts";
 export type * from "./values/item-calls.ts";
-export {
-  callProcedure,
-  type ProcedureAnswer,
-  procedureItemsOf,
-  textReadsOf,
-} from "./datasets/call-procedure.ts";
+export * from "./datasets/call-procedure.ts";
 export type { ProcedureItems, ProcedureResult, TextItem, TextReads } from "./ports/procedure.ts";
 export type { Waker } from "./procedures/wakes.ts";
-export { mayWrite, WakeReply, WakeRequest } from "./ports/served-messages.ts";

@@ -14,6 +14,9 @@ import {
 } from "./records.ts";
 import type { Head } from "./states.ts";
 
+/** The longest id of a job, in characters. At three bytes for each character, an id still fits a key. */
+export const ID_LENGTH_MAX = 256;
+
 /** The states of a job that is not done. */
 export const JOB_STATES = ["waiting", "delayed", "active", "failed"] as const;
 

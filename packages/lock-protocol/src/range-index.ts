@@ -3,7 +3,7 @@
  *
  * A sorted list in chunks: O(log n) to look, O(CHUNK_RANGES_MAX) to change.
  */
-import { invariant } from "@holdfast/environment";
+import { invariant, partitionPoint } from "@holdfast/environment/internal";
 import type { LockRange } from "./lock-range.ts";
 
 // Half of this many entries move per change on average: a fraction of a microsecond, and 1 M ranges make 2 k chunks.
@@ -45,27 +45,15 @@ export class RangeIndex {
 
   /** The last chunk whose first range starts at or before `id`, or −1. */
   #chunkFor(id: string): number {
-    let low = 0;
-    let high = this.#chunks.length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      const first = this.#chunks[middle]?.[0];
-      if (first !== undefined && first.id <= id) low = middle + 1;
-      else high = middle;
-    }
-    return low - 1;
+    return partitionPoint(this.#chunks.length, (at) => startsBy(this.#chunks[at]?.[0], id)) - 1;
   }
 }
 
 /** How many ranges of the chunk start at or before `id`. */
 function upperBound(chunk: readonly LockRange[], id: string): number {
-  let low = 0;
-  let high = chunk.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    const range = chunk[middle];
-    if (range !== undefined && range.id <= id) low = middle + 1;
-    else high = middle;
-  }
-  return low;
+  return partitionPoint(chunk.length, (at) => startsBy(chunk[at], id));
+}
+
+function startsBy(range: LockRange | undefined, id: string): boolean {
+  return range !== undefined && range.id <= id;
 }

@@ -1,7 +1,7 @@
 /*
  * Derives from the log what an opening is waiting for, so that a warning, a timeout or a cancellation can give the reason.
  */
-import { isError, type Logger } from "@holdfast/environment";
+import { type Logger, messageOf } from "@holdfast/environment/internal";
 
 /** The part that this process has in elections. */
 export interface OwnVote {
@@ -112,8 +112,4 @@ export class AwaitedServer implements Logger {
     this.#server = server;
     this.#latestEvent = event;
   }
-}
-
-function messageOf(error: unknown): string {
-  return isError(error) ? error.message : String(error);
 }

@@ -1,15 +1,31 @@
 /* Undocumented names that a release exported. They keep working. This list never grows. */
 export {
   /** @deprecated Not part of the public interface. */
-  blockCountOf,
-  /** @deprecated Not part of the public interface. */
-  canJudge,
-  /** @deprecated Not part of the public interface. */
   Catalog,
   /** @deprecated Not part of the public interface. */
   CATALOG,
   /** @deprecated Not part of the public interface. */
   CatalogEntry,
+  /** @deprecated Not part of the public interface. */
+  type DatasetStore,
+  /** @deprecated Not part of the public interface. */
+  MAIN_DATASET,
+  /** @deprecated Not part of the public interface. */
+  MAIN_DATASET_NAME,
+  /** @deprecated Not part of the public interface. */
+  refuseForeignBounds,
+  /** @deprecated Not part of the public interface. */
+  refuseMisnamedValue,
+} from "@holdfast/item-store/internal";
+export {
+  /** @deprecated Not part of the public interface. */
+  NOBODY,
+} from "@holdfast/server/internal";
+export {
+  /** @deprecated Not part of the public interface. */
+  blockCountOf,
+  /** @deprecated Not part of the public interface. */
+  canJudge,
   /** @deprecated Not part of the public interface. */
   checkTiming,
   /** @deprecated Not part of the public interface. */
@@ -18,8 +34,6 @@ export {
   Command,
   /** @deprecated Not part of the public interface. */
   DATA_BLOCKS_MIN,
-  /** @deprecated Not part of the public interface. */
-  type DatasetStore,
   /** @deprecated Not part of the public interface. */
   datasetTreeEntry,
   /** @deprecated Not part of the public interface. */
@@ -32,11 +46,11 @@ export {
   EMPTY_STATE,
   /** @deprecated Not part of the public interface. */
   evictGenerationOf,
-  /** @deprecated Import it from `@holdfast/volume`. */
+  /** @deprecated Not part of the public interface. */
   Evidence,
   /** @deprecated Not part of the public interface. */
   EVIDENCE_DETAIL_BYTES_MAX,
-  /** @deprecated Import it from `@holdfast/volume`. */
+  /** @deprecated Not part of the public interface. */
   type EvidenceKind,
   /** @deprecated Not part of the public interface. */
   fenceRefused,
@@ -48,7 +62,7 @@ export {
   FIRST_FORMAT_VERSION,
   /** @deprecated Not part of the public interface. */
   FIRST_RELEASE,
-  /** @deprecated Import it from `@holdfast/volume`. */
+  /** @deprecated Not part of the public interface. */
   FirstVolumeState,
   /** @deprecated Not part of the public interface. */
   FORMAT_VERSION,
@@ -68,31 +82,17 @@ export {
   layoutFor,
   /** @deprecated Not part of the public interface. */
   leaseIsOverMs,
-  /** @deprecated Import it from `@holdfast/volume`. */
+  /** @deprecated Not part of the public interface. */
   LeaseRecord,
   /** @deprecated Not part of the public interface. */
   type LivingVoter,
   /** @deprecated Not part of the public interface. */
   livingVoters,
   /** @deprecated Not part of the public interface. */
-  loadBackup,
-  /** @deprecated Not part of the public interface. */
-  loadEndpoint,
-  /** @deprecated Not part of the public interface. */
-  loadObjects,
-  /** @deprecated Not part of the public interface. */
-  loadStoreParts,
-  /** @deprecated Not part of the public interface. */
-  MAIN_DATASET,
-  /** @deprecated Not part of the public interface. */
-  MAIN_DATASET_NAME,
-  /** @deprecated Not part of the public interface. */
-  type MemberCalls,
-  /** @deprecated Not part of the public interface. */
   type MemberProcess,
-  /** @deprecated Import it from `@holdfast/volume`. */
+  /** @deprecated Not part of the public interface. */
   MemberRecord,
-  /** @deprecated Import it from `@holdfast/volume`. */
+  /** @deprecated Not part of the public interface. */
   MemberRecords,
   /** @deprecated Not part of the public interface. */
   MESSAGE_FORMAT_HASH,
@@ -107,22 +107,16 @@ export {
   /** @deprecated Not part of the public interface. */
   NO_PROCESS,
   /** @deprecated Not part of the public interface. */
-  NOBODY,
-  /** @deprecated Not part of the public interface. */
   NodeBatch,
   /** @deprecated Not part of the public interface. */
   NodeStore,
   /** @deprecated Not part of the public interface. */
-  OPENINGS_MAX,
-  /** @deprecated Not part of the public interface. */
-  openReadOnly,
-  /** @deprecated Import it from `@holdfast/volume`. */
   OrphanedGrant,
   /** @deprecated Not part of the public interface. */
   ORPHANS_MAX,
   /** @deprecated Not part of the public interface. */
   ownerOf,
-  /** @deprecated Import it from `@holdfast/volume`. */
+  /** @deprecated Not part of the public interface. */
   OwnerRecord,
   /** @deprecated Not part of the public interface. */
   ownProcess,
@@ -132,37 +126,31 @@ export {
   quorumRegionOf,
   /** @deprecated Not part of the public interface. */
   readCurrentCommit,
-  /** @deprecated Import it from `@holdfast/volume`. */
+  /** @deprecated Not part of the public interface. */
   readSuper,
   /** @deprecated Not part of the public interface. */
   readSuperToRenew,
-  /** @deprecated Not part of the public interface. */
-  refuseForeignBounds,
-  /** @deprecated Not part of the public interface. */
-  refuseMisnamedValue,
   /** @deprecated Not part of the public interface. */
   RELEASE,
   /** @deprecated Not part of the public interface. */
   RELEASE_BYTES_MAX,
   /** @deprecated Not part of the public interface. */
   type RenewOptions,
-  /** @deprecated Import it from `@holdfast/volume`. */
+  /** @deprecated Not part of the public interface. */
   type RenewReport,
   /** @deprecated Not part of the public interface. */
   renewVolume,
-  /** @deprecated Not part of the public interface. */
-  type RestingPorts,
   /** @deprecated Not part of the public interface. */
   sealSuper,
   /** @deprecated Not part of the public interface. */
   sizesFor,
   /** @deprecated Not part of the public interface. */
   SPARES_MAX,
-  /** @deprecated Import it from `@holdfast/volume`. */
+  /** @deprecated Not part of the public interface. */
   StoredExtent,
   /** @deprecated Not part of the public interface. */
   SUPER_BLOCK,
-  /** @deprecated Import it from `@holdfast/volume`. */
+  /** @deprecated Not part of the public interface. */
   type SuperReading,
   /** @deprecated Not part of the public interface. */
   TERMS_MIN,
@@ -176,17 +164,13 @@ export {
   UNKNOWN_OWNER,
   /** @deprecated Not part of the public interface. */
   VOLUME_BYTES_MIN,
-  /** @deprecated Import it from `@holdfast/volume`. */
+  /** @deprecated Not part of the public interface. */
   VOLUME_FORMAT_HASH,
   /** @deprecated Not part of the public interface. */
   VOLUME_FORMATS,
   /** @deprecated Not part of the public interface. */
-  VOLUME_TRAITS,
-  /** @deprecated Not part of the public interface. */
-  VolumeAtRest,
-  /** @deprecated Import it from `@holdfast/volume`. */
   type VolumeLayout,
-  /** @deprecated Import it from `@holdfast/volume`. */
+  /** @deprecated Not part of the public interface. */
   VolumeState,
   /** @deprecated Not part of the public interface. */
   VOTES_MAX,
@@ -194,4 +178,26 @@ export {
   wallTime,
   /** @deprecated Not part of the public interface. */
   willSeeEnd,
+} from "@holdfast/volume/internal";
+export {
+  /** @deprecated Not part of the public interface. */
+  loadBackup,
+  /** @deprecated Not part of the public interface. */
+  loadEndpoint,
+  /** @deprecated Not part of the public interface. */
+  loadObjects,
+  /** @deprecated Not part of the public interface. */
+  loadStoreParts,
+  /** @deprecated Not part of the public interface. */
+  type MemberCalls,
+  /** @deprecated Not part of the public interface. */
+  OPENINGS_MAX,
+  /** @deprecated Not part of the public interface. */
+  openReadOnly,
+  /** @deprecated Not part of the public interface. */
+  type RestingPorts,
+  /** @deprecated Not part of the public interface. */
+  VOLUME_TRAITS,
+  /** @deprecated Not part of the public interface. */
+  VolumeAtRest,
 } from "./internal.ts";

@@ -3,21 +3,21 @@ import type {
   BlockDevice,
   FenceAgent,
   MemberSockets,
-  SharedFiles,
   Processes,
   RetiredOptions,
+  SharedFiles,
 } from "@holdfast/environment";
-import type { JournalDamagedError, ItemStoreOptions } from "@holdfast/item-store";
+import type { ItemStoreOptions, JournalDamagedError } from "@holdfast/item-store";
 import type { SessionPorts } from "@holdfast/net-reliable";
 import type { ObjectLimits } from "@holdfast/object-store";
-import { EndedMembers } from "./draining/ended-members.ts";
-import type { FillingOptions } from "./filling/filling.ts";
+import type { CompactorLimits } from "@holdfast/server";
 import type { JournalRequest, MemberTiming, ProcessRecord } from "@holdfast/volume";
+import type { Awaited } from "./awaited-server.ts";
 import type { MergeRunner } from "./client/compaction-worker.ts";
+import type { EndedMembers } from "./draining/ended-members.ts";
+import type { FillingOptions } from "./filling/filling.ts";
 import type { Receipts } from "./receipts/receipts.ts";
 import type { ReceiveLimits } from "./receiving/types.ts";
-import type { CompactorLimits } from "@holdfast/server";
-import type { Awaited } from "./awaited-server.ts";
 import type { GrowthRoom } from "./with-growth.ts";
 
 /** The part of a program that grows its volume. */

@@ -16,69 +16,69 @@ import {
   makeAborter,
   utf8,
 } from "@holdfast/environment/internal";
-import { ItemStore } from "@holdfast/item-store/internal";
+import type { ItemStore } from "@holdfast/item-store/internal";
 import type { NamedLockClient } from "@holdfast/lock-client";
-import { Patience, type QuorumRegion, RECORD_ADDRESS_BYTES_MAX, findBeacon } from "@holdfast/quorum/internal";
+import { findBeacon, Patience, type QuorumRegion, RECORD_ADDRESS_BYTES_MAX } from "@holdfast/quorum/internal";
+import { SharedListener } from "@holdfast/server/internal";
+import {
+  ClosedError,
+  Command,
+  EvictedError,
+  FENCE_TAG_BYTES_MAX,
+  FlushFailedError,
+  type JoinReply,
+  layoutFor,
+  MACHINE_ID_BYTES_MAX,
+  memberTimesOf,
+  type MemberTiming,
+  NAME_BYTES_MAX,
+  ownProcess,
+  quorumRegionOf,
+  readSuper,
+  type SuperBlock,
+  VOLUME_FORMAT_HASH,
+  VolumeGeometry,
+} from "@holdfast/volume/internal";
 import type { OwnVote } from "./awaited-server.ts";
-import { OperationLink } from "./client/operation-link.ts";
-import { isForgotten } from "./client/farewell-check.ts";
 import { CompactionWorker } from "./client/compaction-worker.ts";
 import { DamageLink } from "./client/damage-link.ts";
 import { DatasetSweeper } from "./client/dataset-sweeper.ts";
+import { ErrorMemory } from "./client/error-memory.ts";
+import { isForgotten } from "./client/farewell-check.ts";
 import { ItemOwners } from "./client/item-owners.ts";
 import { LongWaitNotices } from "./client/long-wait-notices.ts";
+import { withLossWatch } from "./client/loss-watch.ts";
 import { ManifestFollower } from "./client/manifest-follower.ts";
 import { MemberGrowth } from "./client/member-growth.ts";
 import { MemberSpace } from "./client/member-space.ts";
 import { Monitoring } from "./client/monitoring.ts";
+import { OperationLink } from "./client/operation-link.ts";
 import { ServerDirectory } from "./client/server-directory.ts";
 import { ServerLink } from "./client/server-link.ts";
 import { SparedBlocks } from "./client/spared-blocks.ts";
 import { StallWatch } from "./client/stall-watch.ts";
 import { TermStatusReader } from "./client/term-status-reader.ts";
-import { withLossWatch } from "./client/loss-watch.ts";
 import { withWriteGuard } from "./client/write-guard.ts";
 import { WriteWatch } from "./client/write-watch.ts";
-import {
-  ClosedError,
-  EvictedError,
-  FlushFailedError,
-  VOLUME_FORMAT_HASH,
-  memberTimesOf,
-  Command,
-  type JoinReply,
-  FENCE_TAG_BYTES_MAX,
-  MACHINE_ID_BYTES_MAX,
-  NAME_BYTES_MAX,
-  type MemberTiming,
-  layoutFor,
-  ownProcess,
-  quorumRegionOf,
-  VolumeGeometry,
-  type SuperBlock,
-  readSuper,
-} from "@holdfast/volume/internal";
-import { ErrorMemory } from "./client/error-memory.ts";
 import { WriteGate } from "./draining/write-gate.ts";
 import { createLockClient } from "./locks/lock-client-driver.ts";
-import type { LockClientDriver } from "./locks/locking.ts";
 import { LockRelay } from "./locks/lock-relay.ts";
+import type { LockClientDriver } from "./locks/locking.ts";
 import { createNamedLocks } from "./locks/named-locks.ts";
 import { TENURE_MS } from "./locks/tenures.ts";
 import type { OpenMemberOptions } from "./member-options.ts";
 import { type Listening, openWitness } from "./member-socket.ts";
 import { MemberObjects } from "./objects/member-objects.ts";
-import { fetchReceipt } from "./receipts/fetch-receipt.ts";
-import { MemberRuns } from "./receiving/member-runs.ts";
-import { Reign } from "./reign.ts";
-import { SharedListener } from "@holdfast/server/internal";
-import { Standby } from "./standby.ts";
 import { Departure } from "./parts/departure.ts";
 import { rescue, rescueOf } from "./parts/rescue.ts";
 import { ServerRequests } from "./parts/server-requests.ts";
 import { ServerSearch } from "./parts/server-search.ts";
 import { MemberStorePorts } from "./parts/store-ports.ts";
 import { Voting } from "./parts/voting.ts";
+import { fetchReceipt } from "./receipts/fetch-receipt.ts";
+import { MemberRuns } from "./receiving/member-runs.ts";
+import type { Reign } from "./reign.ts";
+import { Standby } from "./standby.ts";
 
 /** Idle locks kept before the oldest is given back, one per acquire. A thousand datasets with hexadecimal keys need 18,000. */
 const IDLE_LOCKS_MAX = 32_768;
@@ -229,7 +229,7 @@ export class MemberParts {
     });
     this.rid = rid;
     this.longWaits = new LongWaitNotices(options, device.url);
-    this.search = new ServerSearch(this, watched);
+    this.search = new ServerSearch(this);
     this.voting = new Voting(this, this.search);
     this.departure = new Departure(this, {
       gate,
@@ -241,55 +241,43 @@ export class MemberParts {
         this.voting.close();
       },
     });
-    this.link = this.#makeLink(timing);
+    const link = this.#makeLink();
+    this.link = link;
     const { name = hexId(rid), lockLeaseMs: leaseMs } = options;
-    this.namedLocks = createNamedLocks(this.link, rid, {
+    this.namedLocks = createNamedLocks(link, rid, {
       clock,
       log,
       name,
       leaseMs,
       stretcher: leaseMs === undefined ? this.patience.stretcher() : undefined,
     });
-    this.itemOwners = new ItemOwners(rid, this.link, log);
-    this.lockRelay = new LockRelay(this.link.call, this.superBlock.key, options.cryptography);
-    this.manifest = new ManifestFollower(options, fsid, this.link);
-    this.damage = new DamageLink(this.link, this.manifest);
-    this.spared = new SparedBlocks(this.link, this.manifest);
+    this.itemOwners = new ItemOwners(rid, link, log);
+    this.lockRelay = new LockRelay(link.call, superBlock.key, options.cryptography);
+    this.manifest = new ManifestFollower(options, fsid, link);
+    this.damage = new DamageLink(link, this.manifest);
+    this.spared = new SparedBlocks(link, this.manifest);
     const pool = new MemberPool(this.geometry.sizes.pool);
     const onGrown = (): void => {
       pool.setMarks(this.geometry.sizes.pool);
       this.store?.raiseLimits(this.storePorts.storeLimits());
     };
     this.growth = new MemberGrowth({ device, geometry: this.geometry, log, onGrown });
-    this.space = new MemberSpace(pool, this.link, log, this.#writes.doubtful);
-    this.worker = new CompactionWorker({
-      device,
-      fsid,
-      rid,
-      clock,
-      link: this.link,
-      log,
-      merges: given.merges,
-      damage: this.damage,
-    });
+    this.space = new MemberSpace(pool, link, log, this.#writes.doubtful);
+    const common = { device, fsid, rid, clock, log, link };
+    this.worker = new CompactionWorker({ ...common, merges: given.merges, damage: this.damage });
     this.locks = this.#makeLocks();
-    this.directory = new ServerDirectory(this.link, () => {
+    this.directory = new ServerDirectory(link, () => {
       invariant(this.store !== undefined, "datasets are used through a store");
       return this.store;
     });
     this.monitoring = new Monitoring({
       clock,
-      link: this.link,
+      link,
       directory: this.directory,
       cachedBytes: () => this.store?.stats().cachedBytes ?? 0,
     });
     this.runs = new MemberRuns({
-      device,
-      fsid,
-      rid,
-      clock,
-      log,
-      link: this.link,
+      ...common,
       directory: this.directory,
       doubtful: this.#writes.doubtful,
       sizes: this.geometry.sizes,
@@ -300,14 +288,14 @@ export class MemberParts {
     });
     this.sweeper = new DatasetSweeper({
       directory: this.directory,
-      link: this.link,
+      link,
       clock,
       log,
       closeMs: timing.closeMs,
       ownTerm: () => (this.reign?.isServing === true ? this.voting.wonTerm : undefined),
       refreshManifest: () => this.manifest.refresh(),
     });
-    this.operations = new OperationLink({ rid, link: this.link, locks: this.locks, log });
+    this.operations = new OperationLink({ rid, link, locks: this.locks, log });
     this.operations.onDatasetDestroyed = () => this.sweeper.destroyed();
     this.operations.onLifetimes = (term) => this.#reapIn(term);
     this.reign = this.voting.start(layout, {
@@ -397,63 +385,61 @@ export class MemberParts {
     );
   }
 
-  #makeLink(timing: MemberTiming): ServerLink {
-    const { name = "", machineId, fenceAgent, clock, device } = this.options;
+  #makeLink(): ServerLink {
+    const { options, superBlock, rid, timing, listener, region, search } = this;
+    const { name = "", machineId, fenceAgent, clock, device } = options;
     return new ServerLink(
       {
-        superBlock: this.superBlock,
-        rid: this.rid,
+        superBlock,
+        rid,
         join: {
-          isVoter: this.listener !== undefined,
-          address: this.listener?.address ?? "",
+          isVoter: listener !== undefined,
+          address: listener?.address ?? "",
           name,
-          process: ownProcess(this.options.processes, device),
-          times: { ...memberTimesOf(timing), deputy: this.options.deputy },
+          process: ownProcess(options.processes, device),
+          times: { ...memberTimesOf(timing), deputy: options.deputy },
           wantsShortJournal: !device.isLocal,
           machineId: machineId === "" ? undefined : machineId,
           fenceTag: fenceAgent?.tag,
-          wantsReceipt: this.options.receipts === undefined ? undefined : true,
+          wantsReceipt: options.receipts === undefined ? undefined : true,
         },
         timing,
-        rests: this.options.rests ?? false,
+        rests: options.rests ?? false,
         url: device.url,
-        beforeJoin: rescueOf(this.options) && ((ask) => rescue(this.options, this.growth, ask)),
-        findServer: (term) => this.search.findServer(term),
-        isForgotten: (term) => isForgotten({ device, clock, region: this.region, rid: this.rid }, term),
-        findBeacon: (id) => findBeacon(this.region, device, id),
+        beforeJoin: rescueOf(options) && ((ask) => rescue(options, this.growth, ask)),
+        findServer: (term) => search.findServer(term),
+        isForgotten: (term) => isForgotten({ device, clock, region, rid }, term),
+        findBeacon: (id) => findBeacon(region, device, id),
         patience: this.patience,
-        isServerExcused: (overdueMs, isGreeting) => this.search.isServerExcused(overdueMs, isGreeting),
-        onOtherDevice: (address) => this.search.foundOtherDevice(address),
-        isServerHere: () => this.search.isServerHere(),
-        onShortage: this.options.grower?.onShortage,
+        isServerExcused: (overdueMs, isGreeting) => search.isServerExcused(overdueMs, isGreeting),
+        onOtherDevice: (address) => search.foundOtherDevice(address),
+        isServerHere: () => search.isServerHere(),
+        onShortage: options.grower?.onShortage,
         onVotes: (votes) => {
-          this.search.votes = votes;
+          search.votes = votes;
         },
         handle: (_server, command, body, respond) => this.#requests.handle(command, body, respond),
-        serverRelease: () => this.search.serverRelease,
+        serverRelease: () => search.serverRelease,
         scopeReport: () => this.itemOwners.report(),
         sparedReport: () => this.spared.report(),
         onServer: (term) => {
           this.store?.leaveServer();
-          this.search.settle();
+          search.settle();
           this.namedLocks.meet(term);
           this.damage.meet();
-          this.monitoring.meet({ term, rid: this.search.serverAt?.rid ?? 0n });
+          this.monitoring.meet({ term, rid: search.serverAt?.rid ?? 0n });
         },
         onContact: (ask) => this.departure.metServer(ask),
         onCountedIn: (term) => this.departure.countedIn(term),
         onHeard: (term) => {
-          this.patience.heard(this.search.serverAt?.rid ?? 0n);
+          this.patience.heard(search.serverAt?.rid ?? 0n);
           this.reign?.heard(term);
         },
         onDisconnected: () => this.standby.disconnected(),
         onLost: (error) => this.#lost(error),
       },
       () => this.locks,
-      {
-        ...this.options,
-        transport: this.search.transportToServers(),
-      },
+      { ...options, transport: search.transportToServers() },
     );
   }
 
@@ -477,9 +463,7 @@ export class MemberParts {
   }
 
   #makeLocks(): LockClientDriver {
-    const { clock, log } = this.options;
-    const { link, rid } = this;
-    const manifest = this.manifest;
+    const { link, rid, manifest, clock, log } = this;
     return createLockClient({
       call: link.call,
       commandLock: Command.lock,

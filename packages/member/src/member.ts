@@ -14,7 +14,6 @@ import {
   U64_MAX,
   unlessAborted,
 } from "@holdfast/environment/internal";
-import { checkLockLease } from "@holdfast/lock-client/internal";
 import {
   type AnyChange,
   type BatchChanges,
@@ -33,50 +32,51 @@ import {
   type VolumeChange,
   type VolumeTransaction,
 } from "@holdfast/item-store/internal";
+import { checkLockLease } from "@holdfast/lock-client/internal";
 import type { ObjectStore, ObjectStoreInfo, ObjectStoreOptions } from "@holdfast/object-store";
+import {
+  checkTiming,
+  ClosedError,
+  Command,
+  DatasetCommand,
+  DatasetOutcome,
+  DEFAULT_MEMBER_TIMING,
+  EMPTY_BODY,
+  EvictedError,
+  fenceRefused,
+  FenceReply,
+  FenceRequest,
+  OpenTimeoutError,
+  OperationRefusedError,
+  Refusal,
+  StatusReply,
+  TooFewVotersError,
+  TuneOperation,
+  type VolumeSpace,
+  VolumeStatfs,
+} from "@holdfast/volume/internal";
 import { AwaitedServer } from "./awaited-server.ts";
-import { type GrowthRoom, withGrowth } from "./with-growth.ts";
 import type { BackupParts } from "./backup/backup-parts.ts";
 import type { BackupOptions } from "./backup/backup-types.ts";
 import { writeBackup } from "./backup/write-backup.ts";
+import type { DamageLink } from "./client/damage-link.ts";
+import type { ItemOwners } from "./client/item-owners.ts";
+import type { Monitoring } from "./client/monitoring.ts";
+import { type SpaceOptions, SpaceReader } from "./client/space-reader.ts";
 import { EndedMembers } from "./draining/ended-members.ts";
 import type { EndpointOptions, VolumeEndpoint } from "./endpoint/endpoint-options.ts";
 import type { EndpointParts } from "./endpoint/endpoint-parts.ts";
 import { volumeEndpoint } from "./endpoint/volume-endpoint.ts";
-import {
-  ClosedError,
-  EvictedError,
-  fenceRefused,
-  OpenTimeoutError,
-  OperationRefusedError,
-  TooFewVotersError,
-  Command,
-  DatasetCommand,
-  DatasetOutcome,
-  EMPTY_BODY,
-  VolumeStatfs,
-  FenceReply,
-  FenceRequest,
-  Refusal,
-  StatusReply,
-  TuneOperation,
-  checkTiming,
-  DEFAULT_MEMBER_TIMING,
-  type VolumeSpace,
-} from "@holdfast/volume/internal";
-import type { DamageLink } from "./client/damage-link.ts";
-import type { Monitoring } from "./client/monitoring.ts";
 import { CloseTimeoutError, leaveInOrder, type LeavingStep } from "./leaving.ts";
-import type { ItemOwners } from "./client/item-owners.ts";
 import type { LockRelay } from "./locks/lock-relay.ts";
 import type { NamedLocks } from "./locks/named-locks.ts";
+import type { OpenMemberOptions } from "./member-options.ts";
 import { type MemberParts, openParts } from "./member-parts.ts";
 import { type FenceOptions, fenceOptionsOf, type TuneChange, tuneRequestOf } from "./operator-arguments.ts";
 import type { Receiving } from "./receiving/receiving.ts";
 import { withDatasetNames } from "./served-names.ts";
-import { type SpaceOptions, SpaceReader } from "./client/space-reader.ts";
+import { withGrowth } from "./with-growth.ts";
 import { withinTime } from "./within-time.ts";
-import type { OpenMemberOptions } from "./member-options.ts";
 
 /**
  * The most attempts to open. An opening starts again if it was disconnected until the server forgot or evicted it. Each attempt may
@@ -128,11 +128,9 @@ export class Member {
   readonly #parts: MemberParts;
   readonly #catalog: Catalog;
   readonly #space: SpaceReader;
-  readonly #growthRoom: GrowthRoom | undefined;
   #closing: Promise<void> | undefined;
 
-  private constructor(parts: MemberParts, store: ItemStore, growthRoom: GrowthRoom | undefined) {
-    this.#growthRoom = growthRoom;
+  private constructor(parts: MemberParts, store: ItemStore) {
     this.#parts = parts;
     this.#space = new SpaceReader({
       request: (command, body, signal) =>
@@ -187,7 +185,7 @@ export class Member {
       });
       try {
         const reply = await unlessAborted(parts.link.joined, limit.signal, () => limit.signal.reason);
-        return new Member(parts, parts.makeStore(reply), options.growthRoom);
+        return new Member(parts, parts.makeStore(reply));
       } catch (error) {
         await parts.departure.abandon();
         if (!(error instanceof EvictedError) || opening === OPENINGS_MAX || options.rid !== undefined)
@@ -316,12 +314,8 @@ export class Member {
 
   /** Returns the internals that the code for writing and restoring backups needs. */
   async backupParts(): Promise<BackupParts<Member>> {
-    return {
-      member: this,
-      objects: await this.#parts.objects(),
-      directory: this.#parts.directory,
-      log: this.#parts.log,
-    };
+    const { directory, log } = this.#parts;
+    return { member: this, objects: await this.#parts.objects(), directory, log };
   }
 
   /** Estimates how many blocks hold deleted items and will be freed by the next merges. */
@@ -371,7 +365,7 @@ export class Member {
     const signal = signalOf(options);
     const status = StatusReply.decode(await this.#parts.link.request(Command.status, EMPTY_BODY, signal));
     const named = await withDatasetNames(status, this.#parts.directory, this.#parts.clock);
-    return await withGrowth(named, this.#growthRoom);
+    return await withGrowth(named, this.#parts.options.growthRoom);
   }
 
   /**
@@ -440,7 +434,7 @@ export class Member {
   close(options?: CloseOptions | AbortSignal): Promise<void> {
     try {
       const signal = signalOf(options);
-      return (this.#closing ??= this.#close({ signal }));
+      return (this.#closing ??= this.#close(signal));
     } catch (error) {
       return Promise.reject(error);
     }
@@ -451,13 +445,13 @@ export class Member {
     await this.#parts.departure.abandon();
   }
 
-  async #close({ signal }: CloseOptions): Promise<void> {
-    const { link, space, sweeper, worker, clock, log, timing } = this.#parts;
+  async #close(signal: AbortSignal | undefined): Promise<void> {
+    const { link, space, sweeper, worker, reign, departure, clock, log, timing } = this.#parts;
     this.#parts.ending.abort(new ClosedError());
     // Holders are told now. The farewell frees their locks, after the writes that are under way.
     this.#parts.namedLocks.fail(new ClosedError());
     // A volume that only short commands open must get rid of its logs too.
-    const tidied = this.#parts.reign?.tidied();
+    const tidied = reign?.tidied();
     const steps: readonly LeavingStep[] = [
       ...(tidied === undefined
         ? []
@@ -469,7 +463,7 @@ export class Member {
       { name: "write-back", run: () => this.store.close() },
       { name: "objects", run: () => this.#parts.closeObjects() },
       { name: "receives", run: () => this.#parts.runs.close() },
-      { name: "old versions", run: async () => await this.#parts.reign?.finishUpkeep(timing.closeMs / 5) },
+      { name: "old versions", run: async () => await reign?.finishUpkeep(timing.closeMs / 5) },
       { name: "compactions", run: () => worker.stop(timing.closeMs / 2) },
       { name: "blocks", run: () => space.settled() },
       { name: "farewell", run: () => this.#parts.farewell() },
@@ -481,7 +475,7 @@ export class Member {
       await leaveInOrder(steps, { clock, log, waitMs: timing.closeMs, signal, facts });
     } catch (error) {
       // The caller's time is used up.
-      if (error instanceof CloseTimeoutError) this.#parts.departure.giveUpRelease();
+      if (error instanceof CloseTimeoutError) departure.giveUpRelease();
       if (!isShortOfSpace(error)) throw error;
       // A refusal for lack of space means that nothing happened. But this member ends, and its writes are durable.
       log.warn(
@@ -489,8 +483,8 @@ export class Member {
         "the volume has no room to write this member's journal out: its writes stay there, and are replayed when there is room",
       );
     } finally {
-      await this.#parts.departure.leave();
-      await this.#parts.departure.release(signal);
+      await departure.leave();
+      await departure.release(signal);
     }
   }
 }

@@ -7,8 +7,7 @@
  *
  * The secret itself is never sent. The layer above decides where beacons are written and read.
  */
-import type { Cryptography } from "@holdfast/environment";
-import { utf8 } from "@holdfast/environment";
+import { type Cryptography, utf8 } from "@holdfast/environment";
 import { LONE_FRAME_BYTES, type StructCodec, bytes, struct, u64 } from "@holdfast/wire-format/internal";
 import { COMMAND_BEACON, COMMAND_SIGHTING } from "./codes.ts";
 import type { Nonces } from "./greeting.ts";

@@ -2,7 +2,7 @@
  * Code that the greetings of sessions and streams share. Their frames have no sequence number. The last field of an authenticated frame is
  * its proof: HMAC-SHA-256 with the volume's key over a salt (the side's label and the nonces) and the rest of the message.
  */
-import type { Cryptography } from "@holdfast/environment";
+import { concatBytes, type Cryptography } from "@holdfast/environment/internal";
 import { encodeFrame } from "@holdfast/wire-format/internal";
 
 /** Bytes of a proof. */
@@ -49,11 +49,5 @@ function proofOf(
   cryptography: Cryptography,
 ): Uint8Array {
   const parts = [...salt, body.subarray(0, body.length - PROOF_BYTES)];
-  const message = new Uint8Array(parts.reduce((sum, part) => sum + part.length, 0));
-  let offset = 0;
-  for (const part of parts) {
-    message.set(part, offset);
-    offset += part.length;
-  }
-  return cryptography.hmacSha256(key, message);
+  return cryptography.hmacSha256(key, concatBytes(parts));
 }

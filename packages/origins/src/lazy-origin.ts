@@ -1,12 +1,11 @@
 import {
-  CancelledError,
+  cancellable,
   checkLive,
   checkText,
   integerIn,
   type Origin,
   ORIGIN_ADDRESS_BYTES_MAX,
   outOfRange,
-  unlessAborted,
 } from "@holdfast/environment/internal";
 
 const CALL = "the request to the origin";
@@ -35,7 +34,7 @@ export function lazyOrigin(
       });
       opening = { origin, closing };
     }
-    return unlessAborted(opening.origin, signal, () => new CancelledError(CALL, { cause: signal.reason }));
+    return cancellable(opening.origin, signal, CALL);
   }
 
   return {

@@ -2,9 +2,9 @@
  * Waits for a socket that dials, whatever speaks on it afterwards.
  */
 import type { Socket } from "node:net";
-import { type Cancel, onAbort } from "@holdfast/environment/internal";
+import { type Cancel, messageOf, onAbort } from "@holdfast/environment/internal";
 import { clearTimeout, setTimeout } from "@holdfast/environment/real-time";
-import { cancelledDial, reasonOf, transportError } from "./failures.ts";
+import { cancelledDial, transportError } from "./failures.ts";
 
 /** A dial that nobody answers, not even to refuse it, is given up after this; the system would try for minutes. */
 const DIAL_TIMEOUT_MS = 5000;
@@ -48,7 +48,7 @@ export function dialled(dialling: Dialling, signal: AbortSignal | undefined): Pr
     }
 
     function onError(cause: unknown): void {
-      fail(transportError("ERR_HOLDFAST_DIAL", address, reasonOf(cause), cause));
+      fail(transportError("ERR_HOLDFAST_DIAL", address, messageOf(cause), cause));
     }
 
     function onClose(): void {

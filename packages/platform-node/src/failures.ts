@@ -1,7 +1,7 @@
 /*
  * Errors of dialling and listening, in words that say what to write instead.
  */
-import { CancelledError, isError, TransportError, type TransportErrorCode } from "@holdfast/environment";
+import { CancelledError, TransportError, type TransportErrorCode } from "@holdfast/environment";
 import { type HostAddress, formatHostAddress } from "./address.ts";
 
 const VERBS: Readonly<Record<TransportErrorCode, string>> = {
@@ -43,9 +43,4 @@ export function keyless(address: string): TransportError {
 /** The caller does not want the connection any more. */
 export function cancelledDial(address: string, signal: AbortSignal | undefined): CancelledError {
   return new CancelledError(`dialling ${address}`, { cause: signal?.reason });
-}
-
-/** What an error says. */
-export function reasonOf(error: unknown): string {
-  return isError(error) ? error.message : String(error);
 }

@@ -5,22 +5,22 @@
  * Everything else is a no: another code, a signal, too long a time, a line that names somebody else, a file that
  * cannot be run.
  */
-import { type ChildProcess, type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
+import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
 import { Socket } from "node:net";
 import {
+  checkText,
   deferred,
   type Fence,
   type FenceAgent,
   type FenceAnswer,
   type FenceTarget,
+  hasCode,
   hexId,
-  checkText,
-  isError,
+  messageOf,
   numberIn,
 } from "@holdfast/environment/internal";
 import { clearTimeout, setImmediate, setTimeout } from "@holdfast/environment/real-time";
 import { AgentOutput } from "./agent-output.ts";
-import { reasonOf } from "./failures.ts";
 
 /** An agent that takes longer is killed with all it started, and asked again later. */
 const AGENT_LIMIT_MS = 30_000;
@@ -44,7 +44,7 @@ function start(path: string, target: FenceTarget, limitMs: number): Fence {
   const { rid } = target;
   const answer = deferred<FenceAnswer>();
   const refuse = (detail: string): void => answer.resolve({ rid, isConfirmed: false, detail });
-  const cannotRun = (cause: unknown): void => refuse(`it cannot be run: ${reasonOf(cause)}`);
+  const cannotRun = (cause: unknown): void => refuse(`it cannot be run: ${messageOf(cause)}`);
   const child = tryToSpawn(path, target, cannotRun);
   if (child?.pid === undefined) {
     // Without file descriptors to spare it has not even streams.
@@ -60,7 +60,7 @@ function start(path: string, target: FenceTarget, limitMs: number): Fence {
     if (isOver) return;
     isOver = true;
     clearTimeout(timer);
-    killGroup(child);
+    if (child.pid !== undefined) killGroup(child.pid);
     refuse(detail);
   };
   const timer = setTimeout(() => end(`it did not answer within ${limitMs / 1000} s`), limitMs);
@@ -128,13 +128,12 @@ function environmentOf(target: FenceTarget): NodeJS.ProcessEnv {
   };
 }
 
-function killGroup({ pid }: ChildProcess): void {
-  if (pid === undefined) return;
+/** Kills the process group that this child leads. */
+export function killGroup(pid: number): void {
   try {
     process.kill(-pid, "SIGKILL");
   } catch (error) {
     // It ended by itself in this moment, or runs as somebody whom we may not signal: its answer does not count any more.
-    const code = isError(error) && "code" in error ? error.code : undefined;
-    if (code !== "ESRCH" && code !== "EPERM") throw error;
+    if (!hasCode(error, "ESRCH", "EPERM")) throw error;
   }
 }

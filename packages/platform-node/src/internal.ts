@@ -2,7 +2,7 @@
 export { formatHostAddress, isLoopback, parseAddress } from "./address.ts";
 export { backgroundClock, nodeClock } from "./clock.ts";
 export { nodeCryptography } from "./cryptography.ts";
-export { executableFenceAgent } from "./fence-agent.ts";
+export { executableFenceAgent, killGroup } from "./fence-agent.ts";
 export { readMachineId } from "./machine-id.ts";
 export { nodeProcesses } from "./node-processes.ts";
 export { parseProcessStat } from "@holdfast/host/internal";

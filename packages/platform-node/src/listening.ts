@@ -3,10 +3,10 @@
  */
 import { lstat, unlink } from "node:fs/promises";
 import { connect, type ListenOptions, type Server } from "node:net";
-import { codeOf } from "@holdfast/environment/internal";
+import { codeOf, messageOf } from "@holdfast/environment/internal";
 import { setImmediate } from "@holdfast/environment/real-time";
 import type { StreamAddress } from "./address.ts";
-import { reasonOf, transportError } from "./failures.ts";
+import { transportError } from "./failures.ts";
 import { shortSocketPath } from "./socket-path.ts";
 
 /**
@@ -19,7 +19,7 @@ export async function listening(server: Server, place: StreamAddress, address: s
     await tryListening(server, place);
   } catch (cause) {
     if (codeOf(cause) !== "EADDRINUSE")
-      throw transportError("ERR_HOLDFAST_LISTEN", address, reasonOf(cause), cause);
+      throw transportError("ERR_HOLDFAST_LISTEN", address, messageOf(cause), cause);
     if (place.type !== "unix" || !isFilePath(place.path) || !(await isFreed(place.path, address))) {
       const reason = "the address is already in use";
       throw transportError("ERR_HOLDFAST_ADDRESS_IN_USE", address, reason, cause);
@@ -75,7 +75,7 @@ async function isFreed(path: string, address: string): Promise<boolean> {
   } catch (cause) {
     // Whoever listened there has just stopped.
     if (codeOf(cause) === "ENOENT") return true;
-    throw transportError("ERR_HOLDFAST_LISTEN", address, reasonOf(cause), cause);
+    throw transportError("ERR_HOLDFAST_LISTEN", address, messageOf(cause), cause);
   }
 }
 

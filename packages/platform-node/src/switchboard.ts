@@ -6,15 +6,16 @@
  */
 import {
   type ByteStream,
-  type Listener,
-  type Transport,
   CancelledError,
   checkFunction,
   checkSignal,
   checkText,
+  type Listener,
+  messageOf,
   objectWith,
+  type Transport,
 } from "@holdfast/environment/internal";
-import { cancelledDial, reasonOf, transportError } from "./failures.ts";
+import { cancelledDial, transportError } from "./failures.ts";
 
 const ADDRESS = /^stream:[\w.:/-]{1,200}$/;
 const MALFORMED = "an address of a switchboard must have the form stream:NAME";
@@ -74,7 +75,7 @@ export class Switchboard implements Transport {
       return await this.#connect(address, signal);
     } catch (cause) {
       if (cause instanceof CancelledError) throw cause;
-      throw transportError("ERR_HOLDFAST_DIAL", address, reasonOf(cause), cause);
+      throw transportError("ERR_HOLDFAST_DIAL", address, messageOf(cause), cause);
     }
   }
 }

@@ -14,20 +14,21 @@ import {
 } from "node:tls";
 import {
   type ByteStream,
-  type Listener,
-  type Logger,
-  SILENT_LOGGER,
-  type Transport,
   checkBoolean,
   checkBytes,
   checkFunction,
   checkOptions,
   checkSignal,
   checkText,
+  type Listener,
+  type Logger,
+  messageOf,
   numberIn,
   objectWith,
   type OptionChecks,
+  SILENT_LOGGER,
   textUpTo,
+  type Transport,
 } from "@holdfast/environment/internal";
 import {
   type HostAddress,
@@ -37,7 +38,7 @@ import {
   parseAddress,
 } from "./address.ts";
 import { dialled } from "./dialling.ts";
-import { cancelledDial, insecure, keyless, malformed, reasonOf, transportError } from "./failures.ts";
+import { cancelledDial, insecure, keyless, malformed, transportError } from "./failures.ts";
 import { HANDSHAKE_TIMEOUT_MS, Handshakes } from "./handshakes.ts";
 import { listening, stopListening } from "./listening.ts";
 import { Polling } from "./polling.ts";
@@ -272,7 +273,7 @@ async function reachable(path: string, address: string): Promise<SocketPath> {
   try {
     return await shortSocketPath(path);
   } catch (cause) {
-    throw transportError("ERR_HOLDFAST_DIAL", address, reasonOf(cause), cause);
+    throw transportError("ERR_HOLDFAST_DIAL", address, messageOf(cause), cause);
   }
 }
 

@@ -5,13 +5,7 @@ export * from "./campaign.ts";
 export * from "./check.ts";
 export * from "./commit.ts";
 export { skippedHeartbeats } from "./crowd.ts";
-export {
-  type IoPorts,
-  type QuorumPorts,
-  type ReadPorts,
-  driveToOutcome,
-  runReading,
-} from "./driver/block-io.ts";
+export * from "./driver/block-io.ts";
 export * from "./driver/beacons.ts";
 export * from "./driver/election-device.ts";
 export * from "./driver/lead.ts";

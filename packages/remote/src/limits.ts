@@ -1,9 +1,7 @@
 /* The limits and times of clients without the disk (docs/hosts/clients.md). */
+import { KIB, MIB } from "@holdfast/environment/internal";
 import { JOURNAL_ENTRY_BYTES_MAX, LONG_VALUE_BYTES_MAX } from "@holdfast/item-store/internal";
 import { DEFAULT_SESSION_TIMING, type SessionTiming } from "@holdfast/net-reliable";
-
-const KIB = 1024;
-const MIB = 1024 * KIB;
 
 /** Clients of one member. Each has a socket, and costs a heartbeat a second. */
 export const CLIENTS_MAX = 4096;

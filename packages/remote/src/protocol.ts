@@ -45,14 +45,3 @@ export function partsOf(body: Uint8Array): Uint8Array[] {
     parts.push(body.subarray(start, start + FRAME_BODY_BYTES_MAX));
   return parts;
 }
-
-/** The reverse of {@link partsOf}, in memory of its own. */
-export function joinParts(parts: readonly Uint8Array[]): Uint8Array {
-  const body = new Uint8Array(parts.reduce((sum, { length }) => sum + length, 0));
-  let start = 0;
-  for (const part of parts) {
-    body.set(part, start);
-    start += part.length;
-  }
-  return body;
-}

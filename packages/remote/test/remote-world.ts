@@ -6,7 +6,8 @@
  */
 import { createHash } from "node:crypto";
 import { type Cryptography, MIB, type Transport, utf8 } from "@holdfast/environment/internal";
-import { formatVolume, type Member, openMember } from "@holdfast/member/internal";
+import { type Member, openMember } from "@holdfast/member/internal";
+import { formatVolume } from "@holdfast/volume/internal";
 import { MemoryDevice, MemoryNetwork, MemorySessionPorts } from "@holdfast/memory-ports";
 import {
   type AllowedClient,

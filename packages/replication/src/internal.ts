@@ -8,23 +8,12 @@ export * from "./replication-error.ts";
 export * from "./replicate.ts";
 export type { ReplicationEvent } from "./run/events.ts";
 export type { InitialPolicy, IntermediatePolicy, ReplicationOptions } from "./run/options.ts";
-export type {
-  DatasetOutcome,
-  LeftOutObjects,
-  OutcomeState,
-  ReplicationReport,
-  VolumeOutcome,
-} from "./run/outcome.ts";
+export type * from "./run/outcome.ts";
 export { type PatienceOptions, withPatience } from "./run/patience.ts";
 export { namesText, objectsText } from "./run/volume-findings.ts";
 export { connectEndpoint, type EndpointSession } from "./remote/connect-endpoint.ts";
 export { RemoteError } from "./remote/endpoint-messages.ts";
 export { type EndpointAccess, type EndpointService, serveEndpoint } from "./remote/serve-endpoint.ts";
 export { type KeepRule, parseKeepRules } from "./retention/keep-rules.ts";
-export {
-  planPruning,
-  type PruningDecision,
-  type PruningInput,
-  type PruningReason,
-} from "./retention/plan-pruning.ts";
+export * from "./retention/plan-pruning.ts";
 export type { AgedSnapshot } from "./retention/snapshot-ages.ts";

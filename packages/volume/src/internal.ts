@@ -58,15 +58,4 @@ export * from "./snapshot-messages.ts";
 export * from "./spared-blocks-messages.ts";
 export * from "./receives/receive-messages.ts";
 export * from "./receives/receive-table.ts";
-export {
-  DAMAGE_MESSAGES_MAX,
-  DamageCommand,
-  DamagedObjectReport,
-  DamageRequest,
-  type DamageStatus,
-  type DatasetLoss,
-  JournalReply,
-  JournalRequest,
-  RepairReply,
-  SegmentLoss,
-} from "./damage-messages.ts";
+export * from "./damage-messages.ts";

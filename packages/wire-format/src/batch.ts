@@ -8,8 +8,7 @@
  */
 import { FrameError } from "./errors.ts";
 import { bytes, u32, u53 } from "./fields.ts";
-import type { FrameSpace } from "./frame-space.ts";
-import { counterAt, putCounter } from "./frame-space.ts";
+import { counterAt, type FrameSpace, putCounter } from "./frame-space.ts";
 import { type StructCodec, struct } from "./struct.ts";
 import { framesChecksum } from "./frames-checksum.ts";
 import { xxhash32 } from "./xxhash32.ts";

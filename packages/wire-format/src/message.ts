@@ -6,7 +6,7 @@
  * @msgpack/msgpack carries them because it is the field's best kept codec (decision 3); the limit of
  * nesting, and that nothing is allocated beyond what arrived, are ours: the library has neither (measured).
  */
-import { isError } from "@holdfast/environment";
+import { messageOf } from "@holdfast/environment/internal";
 import { Decoder, Encoder, ExtensionCodec } from "@msgpack/msgpack";
 import { MessageError } from "./errors.ts";
 
@@ -108,7 +108,7 @@ function decodeData(name: string, bytes: Uint8Array): unknown {
   } catch (cause) {
     throw new MessageError(
       "ERR_HOLDFAST_MESSAGE_MALFORMED",
-      `${name} is not well-formed MessagePack: ${text(cause)}`,
+      `${name} is not well-formed MessagePack: ${messageOf(cause)}`,
       name,
       { cause },
     );
@@ -220,15 +220,16 @@ const TAGS: readonly Tagged[] = [
 ];
 
 function fieldError(key: string | undefined, cause: unknown): RangeError {
-  return new RangeError(`${key}: ${text(cause)}`, { cause });
+  return new RangeError(`${key}: ${messageOf(cause)}`, { cause });
 }
 
 function shapeError(name: string, cause: unknown): MessageError {
-  return new MessageError("ERR_HOLDFAST_MESSAGE_SHAPE", `${name} has the wrong shape: ${text(cause)}`, name, {
-    cause,
-  });
-}
-
-function text(cause: unknown): string {
-  return isError(cause) ? cause.message : String(cause);
+  return new MessageError(
+    "ERR_HOLDFAST_MESSAGE_SHAPE",
+    `${name} has the wrong shape: ${messageOf(cause)}`,
+    name,
+    {
+      cause,
+    },
+  );
 }

@@ -69,7 +69,7 @@ describe("block-device", async () => {
     blockDevice,
     calls,
     `
-      checkMayFlush readFolder
+    checkMayFlush readFolder readSome readSomeInPool syncInPool
     InFlight Negotiation ReplyParser devicePath isOnLocalDisk keepsSockets lastingIdentity mountOf
     isOnNetwork mountHazards parseNbdUrl warnOfMount
     checkRoomForThread closeDescriptor isThreadPoolFull openDescriptor readTextFile realPath statDescriptor statFileSystem statLink statPath syncDescriptor writeSome
@@ -136,7 +136,7 @@ describe("platform-node", () => {
     platformNode,
     calls,
     `
-    formatHostAddress isLoopback parseAddress
+    formatHostAddress killGroup isLoopback parseAddress
     NodeMemberSockets guardWordOf openFilesOf parseProcessStat wakeMembers
   `,
   );
@@ -368,7 +368,7 @@ describe("segment", async () => {
     `
     BlockCache KeyProbe Salvage SegmentWriter isBadRead compareKeysAt concatenateCursors copyKeyAt keyAt mergeCursors
     noPosition positioned seqAt valueAt comparePositions compareTailsAt hasLifetime lifetimeAt readLifetime withLifetime cutsOf leastSegmentBlocks seqOfCuts
-    RowBuffer cutAt setCutsAt sinceAt
+    RowBuffer cutAt setCutsAt sinceAt HeldKey copyWords blocksFor hasLifetimeAt earliestEndMs
   `,
   );
 });
@@ -433,6 +433,8 @@ describe("item-store", async () => {
     begun checkIdCount checkSnapshotDatasets ownOptions ownStrictOptions propertiesOf wantedBase wantedSnapshot
     checkAwaited codecOf countRange datasetBeside deleteRange encodeWith identityOf obstacleOf readingView storeOf warnOfLostFields writesSettled
     checkStep incrementTogether callProcedure mayWrite procedureItemsOf textReadsOf
+    plausibleKeysOf openEntry cutsOfEntry keysOfRun runOf familyNameOf familyOf isDeletionType isPermanent shippedBytes isShippable
+    Shortage hullOf hasUserKeyAt userKeyAt userKeyLength
   `,
   );
 });

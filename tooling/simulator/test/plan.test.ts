@@ -1,5 +1,5 @@
 import { assert, bigInt, property } from "fast-check";
-import { DEFAULT_MEMBER_TIMING } from "@holdfast/member/internal";
+import { DEFAULT_MEMBER_TIMING } from "@holdfast/volume/internal";
 import { describe, expect, test } from "vitest";
 import {
   drawConfig,

@@ -3,7 +3,8 @@
  * their own.
  */
 import { BLOCK_BYTES, type FenceAgent, utf8 } from "@holdfast/environment";
-import { formatVolume, type Member, openMember, renewVolume } from "@holdfast/member/internal";
+import { type Member, openMember } from "@holdfast/member/internal";
+import { formatVolume, renewVolume } from "@holdfast/volume/internal";
 import { BlockHeader, BlockType } from "@holdfast/wire-format";
 import { expect, test } from "vitest";
 import type { SimulatedPorts, SimulatedProcess } from "../src/index.ts";

@@ -1,4 +1,4 @@
-import { EMPTY_STATE, formatVolume, layoutFor, VolumeState } from "@holdfast/member/internal";
+import { EMPTY_STATE, formatVolume, layoutFor, VolumeState } from "@holdfast/volume/internal";
 import { readSlot, recordBlock, type CommitRecord } from "@holdfast/quorum/internal";
 import { BlockType, sealBlock } from "@holdfast/wire-format";
 import { expect, test } from "vitest";

@@ -2,7 +2,7 @@
  * docs/hosts/timing.md lists the default times; here it is held to them.
  */
 import { readFileSync } from "node:fs";
-import { DEFAULT_MEMBER_TIMING } from "@holdfast/member/internal";
+import { DEFAULT_MEMBER_TIMING } from "@holdfast/volume/internal";
 import { expect, test } from "vitest";
 import { REPOSITORY_ROOT } from "../src/index.ts";
 

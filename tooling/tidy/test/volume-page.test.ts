@@ -2,9 +2,9 @@
  * docs/formats/volume.md shows the layouts; here it is held to the declarations.
  */
 import { readFileSync } from "node:fs";
+import { HintNote } from "@holdfast/quorum";
 import {
   Evidence,
-  HintNote,
   layoutFor,
   LeaseRecord,
   MemberRecord,
@@ -16,7 +16,7 @@ import {
   SuperBlock,
   TicketMark,
   VolumeState,
-} from "@holdfast/member/internal";
+} from "@holdfast/volume/internal";
 import { describe, expect, test } from "vitest";
 import { REPOSITORY_ROOT } from "../src/index.ts";
 

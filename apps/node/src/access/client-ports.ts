@@ -1,7 +1,7 @@
 /* The ports of Node.js for a client without the disk. */
 import { hostname } from "node:os";
 import { createNodeTransport, nodePorts } from "@holdfast/platform-node";
-import { type ClientPorts, connect, type ConnectOptions, type RemoteVolume } from "@holdfast/remote";
+import type { ClientPorts } from "@holdfast/remote";
 import { takeDialTurn } from "./dial-turns.ts";
 
 /** TLS with the client's key. */
@@ -13,11 +13,3 @@ export const clientPorts: ClientPorts = {
   transportOf: ({ name, secret }) => createNodeTransport({ key: secret, identity: name, pollMaxUs: 0 }),
   takeDialTurn,
 };
-
-/** `connect` with these ports. */
-export function connectFromNode(
-  address: string | readonly string[],
-  options: ConnectOptions,
-): Promise<RemoteVolume> {
-  return connect(address, options, clientPorts);
-}

@@ -1,5 +1,5 @@
-import type { ConnectOptions, RemoteVolume } from "@holdfast/remote";
-import { connectFromNode } from "./client-ports.ts";
+import { type ConnectOptions, connect as connectWith, type RemoteVolume } from "@holdfast/remote";
+import { clientPorts } from "./client-ports.ts";
 
 /**
  * Connects to a volume through one of its members, for a program that cannot reach the disk.
@@ -15,5 +15,5 @@ export async function connect(
   address: string | readonly string[],
   options: ConnectOptions,
 ): Promise<RemoteVolume> {
-  return await connectFromNode(address, options);
+  return await connectWith(address, options, clientPorts);
 }

@@ -34,3 +34,12 @@ export async function withEnding<T>(use: (ending: AbortSignal) => Promise<T>): P
     stopListening();
   }
 }
+
+/** Like {@link withEnding}, but any failure after the signal is reported as the interruption. */
+export function interruptible<T>(work: (ending: AbortSignal) => Promise<T>): Promise<T> {
+  return withEnding((ending) =>
+    work(ending).catch((error: unknown) => {
+      throw ending.aborted ? ending.reason : error;
+    }),
+  );
+}

@@ -93,11 +93,15 @@ Data goes to standard output, everything else to standard error. Exit codes: 0 d
 6 check, repair or --skip-damage reports damage (other commands fail at damage with 1), or doctor a problem,
 7 condition not met, 130 SIGINT, 143 SIGTERM.`;
 
-// Loaded on demand: help and mistakes need none of them.
-const volumeCommands = (): Promise<typeof import("./commands/volume.ts")> => import("./commands/volume.ts");
-const tuneCommands = (): Promise<typeof import("./commands/tune.ts")> => import("./commands/tune.ts");
-const renewCommands = (): Promise<typeof import("./commands/renew.ts")> => import("./commands/renew.ts");
+interface RenewFlags {
+  readonly fenced?: readonly string[];
+  readonly fence?: string;
+  readonly fenceAgent?: string;
+  readonly fenceScope?: FenceScope;
+  readonly json?: boolean;
+}
 
+/** The implementations are loaded on demand: help and mistakes need none of them. */
 function makeProgram(isJson: boolean, exit: (code: number) => void): Command {
   const program = new Command("holdfast")
     .description(DESCRIPTION)
@@ -121,8 +125,8 @@ function makeProgram(isJson: boolean, exit: (code: number) => void): Command {
   addItemCommands(program);
   addBulkCommands(program, exit);
   addQueueCommands(program);
-  addObjectCommands(program, URL_TEXT);
-  addLockCommand(program, URL_TEXT, exit);
+  addObjectCommands(program);
+  addLockCommand(program, exit);
   common(program.command("locks").description("show the holders and waiters of named locks"))
     .option("--prefix <text>", "only names that begin with it")
     .action(async (url: string, { prefix = "", ...options }: CommonOptions & { prefix?: string }) =>
@@ -157,7 +161,7 @@ function addVolumeCommands(program: Command): void {
       ) => {
         const { size, label, votes, force = false, json = false } = options;
         const sizeBytes = size === undefined ? undefined : parseSize(size);
-        return (await volumeCommands()).runMkfs({
+        return (await import("./commands/volume.ts")).runMkfs({
           url,
           sizeBytes,
           label,
@@ -186,7 +190,7 @@ function addUpkeepCommands(program: Command): void {
     .action(
       async (url: string, options: CommonOptions & { votes: string; force?: boolean; offline?: boolean }) => {
         const { votes, force = false, offline = false, json = false } = options;
-        return (await tuneCommands()).runTune(
+        return (await import("./commands/tune.ts")).runTune(
           {
             url,
             votes: parseCount("--votes", votes, { least: 1, most: 64 }),
@@ -207,32 +211,11 @@ function addUpkeepCommands(program: Command): void {
     .option("--fence-agent <path>", "executable that fences the other members")
     .addOption(fenceScopeOption())
     .option("--json", "print JSON")
-    .action(
-      async (
-        url: string,
-        {
-          fenced = [],
-          fence,
-          fenceAgent,
-          fenceScope,
-          json = false,
-        }: {
-          fenced?: string[];
-          fence?: string;
-          fenceAgent?: string;
-          fenceScope?: FenceScope;
-          json?: boolean;
-        },
-      ) =>
-        (await renewCommands()).runRenew({
-          url,
-          fenced: new Set(fenced.map((text) => parseIdentity("--fenced", text))),
-          fence,
-          fenceAgent,
-          fenceScope,
-          isJson: json,
-        }),
-    );
+    .action(async (url: string, { fenced = [], fence, fenceAgent, fenceScope, json = false }: RenewFlags) => {
+      const { runRenew } = await import("./commands/renew.ts");
+      const rids = new Set(fenced.map((text) => parseIdentity("--fenced", text)));
+      await runRenew({ url, fenced: rids, fence, fenceAgent, fenceScope, isJson: json });
+    });
 }
 
 function addBulkCommands(program: Command, exit: (code: number) => void): void {

@@ -12,9 +12,8 @@ import {
   outOfRange,
   wrongType,
 } from "@holdfast/environment/internal";
-import type { ObjectHandlerOptions } from "./responder.ts";
+import { type ObjectHandlerOptions, Responder } from "./responder.ts";
 import type { StoreSource } from "./served-stores.ts";
-import { Responder } from "./responder.ts";
 
 const checkTime = numberIn(1, 0x7fff_ffff);
 

@@ -1,12 +1,7 @@
 /* The handle that `open` returns: the dataset "main", and the calls on the whole location. */
+import { unlessCode } from "../volume/unless-code.ts";
 import type { Volume } from "../volume/volume.ts";
-import {
-  cancellable,
-  checkText,
-  hasCode,
-  type SignalOptions,
-  strictOptionsOf,
-} from "@holdfast/environment/internal";
+import { cancellable, checkText, type SignalOptions, strictOptionsOf } from "@holdfast/environment/internal";
 import { hasOnlyLedger, isLedgerName } from "./limits/ledger-name.ts";
 import { type DatabaseStatus, healthOf } from "../volume/monitoring/health.ts";
 import { readQueues, sourceOfMember } from "../volume/monitoring/queues.ts";
@@ -76,10 +71,8 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
     const { stamp } = places;
     let id: bigint | undefined;
     const destroy = async (volume: Volume): Promise<void> => {
-      const [found] = await volume.datasetInfos({ under: name, signal }).catch((error: unknown) => {
-        if (!hasCode(error, "ERR_HOLDFAST_DATASET_UNKNOWN")) throw error;
-        return [];
-      });
+      const infos = volume.datasetInfos({ under: name, signal });
+      const [found] = (await unlessCode(infos, "ERR_HOLDFAST_DATASET_UNKNOWN")) ?? [];
       // The former membership may have done it, and a later dataset of that name must stay.
       if (id !== undefined && found?.id !== id) return;
       id = found?.id;

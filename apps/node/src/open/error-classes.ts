@@ -1,4 +1,4 @@
-/* The classes of the errors that the package exports. A test compares this list with index.ts. */
+/* The classes of the errors that the package exports. `ErrorCode` is made of their codes. */
 export { ExtentError, FreeSpaceCorruptError, GrantExhaustedError } from "@holdfast/alloc-extent";
 export { TreeCorruptError } from "@holdfast/btree";
 export {

@@ -5,7 +5,7 @@
  * at the same time therefore ask for the same size, and the volume grows once.
  */
 import { stat } from "node:fs/promises";
-import { cancellable, hasCode, HoldfastError, isError, MIB } from "@holdfast/environment/internal";
+import { cancellable, hasCode, HoldfastError, messageOf, MIB } from "@holdfast/environment/internal";
 import { JOURNAL_ENTRY_BYTES_MAX, LONG_VALUE_BYTES_MAX } from "@holdfast/item-store/internal";
 import { GrowRefusedError } from "@holdfast/volume";
 import { nodeClock } from "@holdfast/platform-node";
@@ -16,7 +16,7 @@ import { Volume } from "../volume/volume.ts";
 import { superOf } from "../volume/files/super-of.ts";
 import { FullError, SHORTAGES } from "./errors.ts";
 import { growDevice } from "../volume/growing/grow-device.ts";
-import { FIRST_SIZE_BYTES, growthRoomOf } from "../volume/growing/growth-room.ts";
+import { FIRST_SIZE_BYTES, growthRoomOf, inSteps } from "../volume/growing/growth-room.ts";
 import { volumeSizeOf } from "../volume/growing/volume-size.ts";
 
 /** The greatest step of the series: a refused write may have to wait for its zeros. */
@@ -165,7 +165,7 @@ export class Growth {
       return;
     this.#inTurn(() => this.#look(volume, cause)).catch((error: unknown) => {
       // The end of a membership is reported elsewhere.
-      if (!volume.hasEnded) this.#warn(isError(error) ? error.message : String(error));
+      if (!volume.hasEnded) this.#warn(messageOf(error));
     });
   }
 
@@ -301,10 +301,6 @@ function sizeAfter(
   // This volume takes that length already, so the limit is another one.
   if (fromBytes > 2 * LONGEST_SHARE * lengthBytes) return undefined;
   return Math.max(fromBytes + FIRST_SIZE_BYTES, inSteps(lengthBytes * LONGEST_SHARE));
-}
-
-function inSteps(bytes: number): number {
-  return Math.ceil(bytes / FIRST_SIZE_BYTES) * FIRST_SIZE_BYTES;
 }
 
 /** The first size of the series that has at least `bytes`: 16, 32, 48, 64, 96, 128, 192 MiB and so on, and whole GiB from 2 GiB on. */

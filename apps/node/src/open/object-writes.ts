@@ -4,7 +4,7 @@
  * An object changes by one commit. The next membership learns from the receipt whether that commit was made. If not, it writes bytes
  * again from their start, and continues a stream after the part that the server has recorded (docs/protocols/recovery.md).
  */
-import { BLOCK_BYTES, checkLive, hasCode, KIB, ownBytes, wrongType } from "@holdfast/environment/internal";
+import { BLOCK_BYTES, checkLive, KIB, ownBytes, wrongType } from "@holdfast/environment/internal";
 import { UploadTrail } from "@holdfast/member/internal";
 import { NoSpaceError } from "@holdfast/volume";
 import type {
@@ -17,6 +17,7 @@ import type {
 } from "@holdfast/object-store";
 import type { Lasting } from "../volume/lasting/lasting.ts";
 import type { Incarnation } from "../volume/lasting/incarnation.ts";
+import { unlessCode } from "../volume/unless-code.ts";
 import type { Volume } from "../volume/volume.ts";
 import { ObjectStream } from "./object-stream.ts";
 import type { SharedVolume } from "./shared-volume.ts";
@@ -99,9 +100,7 @@ export class ObjectWrites {
       const { availableBlocks } = await volume.statfs({ signal });
       if (availableBlocks < neededBlocks) throw new NoSpaceError(neededBlocks, "an object");
     };
-    await this.#shared.withRoom(volume, sizeBytes, probe).catch((error: unknown) => {
-      if (!hasCode(error, "ERR_HOLDFAST_NO_SPACE")) throw error;
-    });
+    await unlessCode(this.#shared.withRoom(volume, sizeBytes, probe), "ERR_HOLDFAST_NO_SPACE");
   }
 }
 

@@ -76,6 +76,8 @@ export async function openObjects(
   );
   const store = lastingStore(stores, name);
   const writes = new ObjectWrites(scope.shared, stores);
+  const stepsOf = <T>(begin: () => AsyncIterator<T>): AsyncGenerator<T, void, void> =>
+    steps(scope, keepOutcome(begin));
   return {
     name,
     put: (object, source, options) =>
@@ -86,21 +88,10 @@ export async function openObjects(
     stat: (object, options) => scope.call(() => store.stat(object, strictOptionsOf(options, FETCH))),
     read: (object, options) => scope.call(() => store.read(object, strictOptionsOf(options, READ))),
     usage: (options) => scope.call(() => store.usage(strictOptionsOf(options, SIGNAL_OPTIONS))),
-    list: (options) =>
-      steps(
-        scope,
-        keepOutcome(() => store.list(strictOptionsOf(options, LIST))),
-      ),
+    list: (options) => stepsOf(() => store.list(strictOptionsOf(options, LIST))),
     listFolder: (prefix, options) =>
-      steps(
-        scope,
-        keepOutcome(() => store.listFolder(prefix, strictOptionsOf(options, FOLDER))),
-      ),
-    stream: (object, options) =>
-      steps(
-        scope,
-        keepOutcome(() => store.stream(object, strictOptionsOf(options, READ))),
-      ),
+      stepsOf(() => store.listFolder(prefix, strictOptionsOf(options, FOLDER))),
+    stream: (object, options) => stepsOf(() => store.stream(object, strictOptionsOf(options, READ))),
     open: (object, options) =>
       scope.call(async () => owned(scope, await store.open(object, strictOptionsOf(options, OPEN)))),
   };

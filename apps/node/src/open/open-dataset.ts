@@ -1,6 +1,7 @@
 /* Opens a dataset of a database, and makes it if it is missing. Under each later membership its handle keeps to that very dataset. */
-import { hasCode, cancellable } from "@holdfast/environment/internal";
+import { cancellable } from "@holdfast/environment/internal";
 import { type Dataset, datasetBeside, type DatasetIdentity, identityOf } from "@holdfast/item-store/internal";
+import { unlessCode } from "../volume/unless-code.ts";
 import { isLedgerName } from "./limits/ledger-name.ts";
 import { limitRequestOf, openLimit } from "./limits/open-limit.ts";
 import type { Volume } from "../volume/volume.ts";
@@ -55,15 +56,8 @@ async function openParts(
 }
 
 async function openOrCreate(volume: Volume, name: string): Promise<Dataset> {
-  try {
-    return await volume.dataset(name);
-  } catch (error) {
-    if (!hasCode(error, "ERR_HOLDFAST_DATASET_UNKNOWN")) throw error;
-  }
-  try {
-    return await volume.createDataset(name, { parents: true });
-  } catch (error) {
-    if (!hasCode(error, "ERR_HOLDFAST_DATASET_EXISTS")) throw error;
-    return await volume.dataset(name);
-  }
+  const found = await unlessCode(volume.dataset(name), "ERR_HOLDFAST_DATASET_UNKNOWN");
+  if (found !== undefined) return found;
+  const made = await unlessCode(volume.createDataset(name, { parents: true }), "ERR_HOLDFAST_DATASET_EXISTS");
+  return made ?? (await volume.dataset(name));
 }

@@ -1,7 +1,7 @@
 /* The one membership that all handles of this thread on one location share. */
 import { EventEmitter } from "node:events";
 import { isDeepStrictEqual } from "node:util";
-import { hasCode, SILENT_LOGGER } from "@holdfast/environment/internal";
+import { SILENT_LOGGER } from "@holdfast/environment/internal";
 import { queueMicrotask } from "@holdfast/environment/real-time";
 import { type CloseOptions, Receipts } from "@holdfast/member";
 import { nodeClock } from "@holdfast/platform-node";
@@ -10,6 +10,7 @@ import { LastingVolume } from "../volume/lasting/lasting-volume.ts";
 import { openByPlan, type OpenVolumeOptions } from "../volume/open-volume.ts";
 import type { OpeningPlan } from "../volume/opening/plan.ts";
 import { OtherReleaseRemedy } from "../volume/opening/remedies/other-release.ts";
+import { unlessCode } from "../volume/unless-code.ts";
 import type { Volume } from "../volume/volume.ts";
 import { ServerThread } from "../volume/threads/server/server-thread.ts";
 import { ExitWatch } from "./exit.ts";
@@ -199,11 +200,6 @@ export class SharedVolume {
 }
 
 /** Undefined if a process has the volume open. */
-async function openAtRest(url: string, options: OpenVolumeOptions): Promise<Volume | undefined> {
-  try {
-    return await openByPlan(url, { ...options, isReadOnly: true }, {});
-  } catch (error) {
-    if (hasCode(error, "ERR_HOLDFAST_NO_REST")) return undefined;
-    throw error;
-  }
+function openAtRest(url: string, options: OpenVolumeOptions): Promise<Volume | undefined> {
+  return unlessCode(openByPlan(url, { ...options, isReadOnly: true }, {}), "ERR_HOLDFAST_NO_REST");
 }

@@ -1,6 +1,7 @@
 /*
  * A settings file in YAML. Every error is reported with its line and column. Unknown fields are errors.
  */
+import { messageOf } from "@holdfast/environment/internal";
 import { isMap, isScalar, LineCounter, type Node, type Pair, parseDocument, visit, type YAMLMap } from "yaml";
 import { FileError, UsageError } from "../text/errors.ts";
 import { textOf, withNewlines } from "../text/source-text.ts";
@@ -93,6 +94,15 @@ export class SettingsFile {
   failure(offset: number, problem: string, cause?: unknown): UsageError {
     const { line, col } = this.#lines.linePos(offset);
     return new UsageError(`${this.#path}:${Math.max(1, line)}:${Math.max(1, col)}: ${problem}`, { cause });
+  }
+
+  /** Runs `read`, and reports its error at the place of this node. */
+  readAt<T>(node: unknown, read: () => T): T {
+    try {
+      return read();
+    } catch (error) {
+      throw this.failure(startOf(node), messageOf(error), error);
+    }
   }
 
   #checkUnique({ items }: YAMLMap): void {

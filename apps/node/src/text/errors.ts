@@ -1,6 +1,5 @@
 /* Errors in a user's arguments and files. */
-import { HoldfastError } from "@holdfast/environment";
-import { isError } from "@holdfast/environment/internal";
+import { hasCode, HoldfastError, messageOf } from "@holdfast/environment/internal";
 
 /** A mistake in the arguments or the input of a command. */
 export class UsageError extends HoldfastError<"ERR_HOLDFAST_USAGE", Record<string, never>> {
@@ -16,9 +15,9 @@ export class FileError extends HoldfastError<"ERR_HOLDFAST_FILE", { readonly pat
   static override readonly name: string = "FileError";
 
   constructor(verb: "read" | "write", path: string, cause: unknown) {
-    const text = isError(cause) ? cause.message : String(cause);
-    const isThere = isError(cause) && "code" in cause && cause.code === "EEXIST";
-    const reason = isThere ? "it already exists: give the name of a new file" : text;
+    const reason = hasCode(cause, "EEXIST")
+      ? "it already exists: give the name of a new file"
+      : messageOf(cause);
     super("ERR_HOLDFAST_FILE", "io", `cannot ${verb} ${path}: ${reason}`, { path }, { cause });
   }
 }

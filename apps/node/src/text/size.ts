@@ -37,6 +37,11 @@ export function formatSize(bytes: bigint | number): string {
   return `${Number.isInteger(value) ? value : value.toFixed(1)} ${unit}`;
 }
 
+/** The same for a number of blocks. */
+export function formatBlocks(blocks: bigint | number): string {
+  return formatSize(BigInt(blocks) * 4096n);
+}
+
 /** A whole number in a range. */
 export function parseCount(
   name: string,
@@ -48,6 +53,14 @@ export function parseCount(
     throw new UsageError(`${name} must be a number from ${bounds.least} to ${bounds.most}, not "${text}"`);
   }
   return value;
+}
+
+/** The greatest `--limit` of a listing. */
+export const LIMIT_MAX = 4_000_000_000;
+
+/** The value of `--limit`, if it is given. */
+export function parseLimit(text: string | undefined): number | undefined {
+  return text === undefined ? undefined : parseCount("--limit", text, { least: 1, most: LIMIT_MAX });
 }
 
 /** An identity as the status prints it: 16 hexadecimal digits, or fewer. */

@@ -17,6 +17,15 @@ export function tableLines(rows: readonly (readonly string[])[]): readonly strin
   );
 }
 
+/** A table below its head, or the line `none` if it has no rows. */
+export function tableOr(
+  none: string,
+  head: readonly string[],
+  rows: readonly (readonly string[])[],
+): readonly string[] {
+  return rows.length === 0 ? [none] : tableLines([head, ...rows]);
+}
+
 /** A time in UTC, to the second; "-" for 0, which stands for an unknown one. */
 export function timeText(timeMs: number): string {
   return timeMs === 0 ? "-" : new Date(timeMs).toISOString().replace(/\.\d+/, "");

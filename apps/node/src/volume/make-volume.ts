@@ -20,6 +20,7 @@ import {
   checkSignal,
   checkText,
   DeviceError,
+  hexId,
   isError,
   type OptionChecks,
   optionsOf,
@@ -48,8 +49,10 @@ import { narrowMode } from "./files/file-privacy.ts";
 import { ignoreForGit } from "./files/folders.ts";
 import { FOLDER_LABEL } from "./files/volume-in-folder.ts";
 import { findForeignData } from "./files/foreign-data.ts";
-import { isRunning, makerOf, markFinished, markUnfinished } from "./files/unfinished-file.ts";
+import { makerOf, markFinished, markUnfinished } from "./files/unfinished-file.ts";
+import { unlessCode } from "./unless-code.ts";
 import { watchPorts } from "./watch-ports.ts";
+import { isThere } from "@holdfast/host/internal";
 
 /** Options of `makeVolume`. */
 export interface MakeVolumeOptions {
@@ -163,7 +166,7 @@ async function clearUnfinished(url: string): Promise<"taken" | undefined> {
   try {
     const maker = await makerOf(path);
     if (maker === undefined) return undefined;
-    if (!claim.isLocked && isRunning(maker)) return "taken";
+    if (!claim.isLocked && isThere(maker)) return "taken";
     const device = await openBlockDevice(url, { isReadOnly: true });
     const volume = await volumeOn(device).finally(() => device.close());
     // The maker may have died just after writing its super blocks.
@@ -361,7 +364,7 @@ async function contentOf(device: OpenedBlockDevice): Promise<string | undefined>
 async function volumeOn(device: OpenedBlockDevice): Promise<string | undefined> {
   try {
     const { superBlock } = await readSuper(device, VOLUME_FORMAT_HASH);
-    return `the Holdfast volume ${superBlock.fsid.toString(16).padStart(16, "0")}`;
+    return `the Holdfast volume ${hexId(superBlock.fsid)}`;
   } catch (error) {
     if (!(error instanceof VolumeError)) throw error;
     return error.code === "ERR_HOLDFAST_NOT_A_VOLUME" ? undefined : `a Holdfast volume (${error.code})`;
@@ -371,18 +374,10 @@ async function volumeOn(device: OpenedBlockDevice): Promise<string | undefined> 
 async function placeAt(url: string): Promise<Place> {
   if (url.startsWith("memory:")) return { type: "memory" };
   if (isNbdUrl(url)) return { type: "device" };
-  try {
-    const facts = await stat(pathOf(url), { bigint: true });
-    // Anything other than a file or a device is refused, with a clear message, when it is opened.
-    return facts.isFile() ? { type: "file", sizeBytes: facts.size } : { type: "device" };
-  } catch (error) {
-    if (isAbsent(error)) return { type: "nothing" };
-    throw error;
-  }
-}
-
-function isAbsent(error: unknown): boolean {
-  return isSystemError(error) && "code" in error && error.code === "ENOENT";
+  const facts = await unlessCode(stat(pathOf(url), { bigint: true }), "ENOENT");
+  if (facts === undefined) return { type: "nothing" };
+  // Anything other than a file or a device is refused, with a clear message, when it is opened.
+  return facts.isFile() ? { type: "file", sizeBytes: facts.size } : { type: "device" };
 }
 
 function isSystemError(error: unknown): error is Error {

@@ -5,8 +5,8 @@
 import { longWaitText } from "@holdfast/volume/internal";
 import {
   BLOCK_BYTES,
-  isError,
   type Logger,
+  messageOf,
   MIB,
   pathOperand,
   SILENT_LOGGER,
@@ -24,7 +24,7 @@ export function noticeOf(url: string, facts: object): string | undefined {
     );
   if (event === "member.awaited") return awaitedText(url, facts);
   if (event === "member.left-journal")
-    return `all acknowledged writes are durable, but some stay in a journal, and others may have to wait for them until there is room: ${isError(err) ? err.message : String(err)}`;
+    return `all acknowledged writes are durable, but some stay in a journal, and others may have to wait for them until there is room: ${messageOf(err)}`;
   if (event === "journal.cut-off")
     return `the last write of a dead member of ${withoutSecrets(url)} is incomplete, and is left out. If a crash cut it off, it was never acknowledged; if the device damaged it, older values are back. It had ${String(detail)}`;
   if (event !== "volume.upgraded") return undefined;

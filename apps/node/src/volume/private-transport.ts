@@ -2,13 +2,13 @@
 import {
   type ByteStream,
   type Clock,
-  hasCode,
   hexId,
   type Random,
   type Transport,
   TransportError,
 } from "@holdfast/environment/internal";
 import { streamPair } from "@holdfast/server/internal";
+import { unlessCode } from "./unless-code.ts";
 
 /** A transport with one listener at a time, whatever its address. */
 export function privateTransport(clock: Clock): Transport {
@@ -44,10 +44,7 @@ export function withoutNeedOfLoopback(
       return await (address === ownAddress ? inMemory : transport).dial(address, signal);
     },
     async listen(address, accept) {
-      const outer = await transport.listen(address, accept).catch((error: unknown) => {
-        if (!hasCode(error, "ERR_HOLDFAST_LISTEN")) throw error;
-        return undefined;
-      });
+      const outer = await unlessCode(transport.listen(address, accept), "ERR_HOLDFAST_LISTEN");
       ownAddress = outer?.address ?? `local:holdfast-without-tcp-${hexId(random.u64())}`;
       const inner = await inMemory.listen(ownAddress, accept);
       return { ...inner, close: () => inner.close().then(() => outer?.close()) };

@@ -5,6 +5,7 @@
  * takes at most {@link REPLIES_MAX} replies. Bytes that a server sends where it must wait are an error; between the
  * consent to TLS and its handshake they could be an intruder's.
  */
+import { concatBytes } from "@holdfast/environment/internal";
 import { NbdProtocolError, readableText } from "./nbd-error.ts";
 import {
   COMMAND,
@@ -118,10 +119,7 @@ export class Negotiation {
   #hold(bytes: Uint8Array): void {
     if (this.#stage === "handshake" || this.#stage === "ready")
       throw new NbdProtocolError("it sends data before it is asked");
-    const held = new Uint8Array(this.#held.length + bytes.length);
-    held.set(this.#held);
-    held.set(bytes, this.#held.length);
-    this.#held = held;
+    this.#held = concatBytes([this.#held, bytes]);
   }
 
   #take(count: number): DataView {

@@ -8,6 +8,7 @@ import {
   checkText,
   codeOf,
   type Logger,
+  messageOf,
   numberIn,
   objectWith,
   type OptionChecks,
@@ -15,7 +16,7 @@ import {
   SILENT_LOGGER,
 } from "@holdfast/environment/internal";
 import { identityOfExport } from "../device-identity.ts";
-import { openError, reasonOf } from "../device-request.ts";
+import { openError } from "../device-request.ts";
 import type { NbdConnection } from "./connection.ts";
 import { dialAgain } from "./dial-again.ts";
 import { dial } from "./dial.ts";
@@ -173,5 +174,5 @@ function whyNot({ place }: NbdAddress, cause: unknown): string {
     return `the server at ${where} did not finish the handshake in time`;
   const code = codeOf(cause);
   if (code === "ECONNREFUSED" || code === "ENOENT") return `no NBD server listens at ${where} (${code})`;
-  return `connecting to the server at ${where} failed: ${reasonOf(cause)}`;
+  return `connecting to the server at ${where} failed: ${messageOf(cause)}`;
 }

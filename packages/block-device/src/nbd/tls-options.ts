@@ -11,12 +11,13 @@ import {
   codeOf,
   HIDDEN,
   type Logger,
+  messageOf,
   MIB,
   SILENT_LOGGER,
   warnOfOpenKey,
   withoutKey,
 } from "@holdfast/environment/internal";
-import { openError, reasonOf } from "../device-request.ts";
+import { openError } from "../device-request.ts";
 import type { NbdTlsAddress } from "./nbd-url.ts";
 
 /** Those that a pre-shared key of any length works with, the fast one first; none that wants a certificate beside it. */
@@ -121,7 +122,7 @@ async function readOptional(url: string, path: string): Promise<Buffer | undefin
     bytes = await buffer(createReadStream(path, { end: FILE_BYTES_MAX }));
   } catch (cause) {
     if (codeOf(cause) === "ENOENT") return undefined;
-    throw openError(url, reasonOf(cause), cause);
+    throw openError(url, messageOf(cause), cause);
   }
   if (bytes.length > FILE_BYTES_MAX)
     throw openError(url, `${path} has more than 1 MiB, so it is not a file of keys or certificates`);

@@ -1,4 +1,5 @@
 /* Numbers at eight bytes each, outside the heap: an audit keeps a few for each object of a volume. */
+import { partitionPoint } from "@holdfast/environment/internal";
 
 /** A list that only grows. */
 export class NumberList {
@@ -30,13 +31,7 @@ export class NumberList {
 
   /** In a sorted list, how many are below `number`. */
   countBelow(number: number): number {
-    let [low, high] = [0, this.#length];
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if (this.at(middle) < number) low = middle + 1;
-      else high = middle;
-    }
-    return low;
+    return partitionPoint(this.#length, (index) => this.at(index) < number);
   }
 
   /** For a sorted list. */

@@ -1,6 +1,7 @@
 /*
  * The snapshots and bookmarks that a merge must respect, as cuts (docs/protocols/snapshots.md).
  */
+import { partitionPoint } from "@holdfast/environment/internal";
 import type { ItemCuts } from "@holdfast/segment";
 import { type MessageCodec, array, message, uint, uint64 } from "@holdfast/wire-format/internal";
 
@@ -53,12 +54,5 @@ export function countBases(
 }
 
 function countUpTo(cuts: readonly number[], limit: number): number {
-  let low = 0;
-  let high = cuts.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if ((cuts[middle] ?? 0) <= limit) low = middle + 1;
-    else high = middle;
-  }
-  return low;
+  return partitionPoint(cuts.length, (at) => (cuts[at] ?? 0) <= limit);
 }

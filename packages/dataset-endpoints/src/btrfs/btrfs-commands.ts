@@ -3,6 +3,8 @@
  */
 import { access, constants, rename } from "node:fs/promises";
 
+import { hasCode } from "@holdfast/environment/internal";
+
 import { runCommand } from "../commands/run-command.ts";
 import { CommandFailedError, type CommandOptions, type CommandResult } from "../commands/running-command.ts";
 import type { StartCommand } from "../commands/start-command.ts";
@@ -84,7 +86,7 @@ export class BtrfsCommands {
       await access(path, constants.W_OK);
       return false;
     } catch (error) {
-      return (error as { readonly code?: unknown }).code === "EROFS";
+      return hasCode(error, "EROFS");
     }
   }
 

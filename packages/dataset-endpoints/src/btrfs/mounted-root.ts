@@ -4,6 +4,8 @@
 import { realpath } from "node:fs/promises";
 import { posix } from "node:path";
 
+import { hasCode } from "@holdfast/environment/internal";
+
 import { foreignOutput } from "../commands/foreign-output.ts";
 import { runCommand } from "../commands/run-command.ts";
 import { CommandFailedError, type CommandOptions } from "../commands/running-command.ts";
@@ -50,7 +52,7 @@ export async function realFolder(root: string, options: CommandOptions): Promise
     return stdout.slice(0, -1);
   } catch (error) {
     if (error instanceof CommandFailedError && error.result.stderr.includes("No such file")) return undefined;
-    if ((error as { readonly code?: unknown }).code === "ENOENT") return undefined;
+    if (hasCode(error, "ENOENT")) return undefined;
     throw error;
   }
 }

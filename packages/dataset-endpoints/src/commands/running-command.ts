@@ -4,7 +4,7 @@
  * The end is the exit of the process together with the end of its stdout. Stderr is not waited for: an ssh that stays behind to share
  * its connection keeps it open for hours.
  */
-import { CancelledError, isError, onAbort, quoteForShell } from "@holdfast/environment/internal";
+import { CancelledError, messageOf, onAbort, quoteForShell } from "@holdfast/environment/internal";
 
 import { clearTimeout, setTimeout, type Timer } from "@holdfast/environment/real-time";
 import { EndpointError } from "../endpoint-error.ts";
@@ -204,7 +204,7 @@ function notStarted(words: readonly string[], cause: unknown): EndpointError {
   const remedy = debianPackage === undefined ? "" : `; on Debian: apt install ${debianPackage}`;
   const reason = isMissing
     ? `the command ${name} is not installed, or not in PATH${remedy}`
-    : `the command ${name} can't be run: ${isError(cause) ? cause.message : String(cause)}`;
+    : `the command ${name} can't be run: ${messageOf(cause)}`;
   return new EndpointError("ERR_HOLDFAST_ENDPOINT_COMMAND", reason, { command: shortened(words) }, { cause });
 }
 

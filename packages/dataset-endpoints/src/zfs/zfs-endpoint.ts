@@ -126,9 +126,7 @@ class ZfsEndpoint implements DatasetSender, DatasetReceiver {
 
   async createSnapshots(paths: readonly string[], name: string, signal?: AbortSignal): Promise<void> {
     checkText("name", name);
-    const snapshots = paths.map((path) =>
-      versionName(this.#checked(path, signal), { kind: "snapshot", name }),
-    );
+    const snapshots = paths.map((path) => snapshotName(this.#checked(path, signal), name));
     const { severalSnapshots } = await this.#commands.features();
     const groups = severalSnapshots ? [snapshots] : snapshots.map((snapshot) => [snapshot]);
     for (const group of groups)
@@ -171,10 +169,7 @@ class ZfsEndpoint implements DatasetSender, DatasetReceiver {
         const { name } = version as DatasetVersion;
         // Noted first: a hold that is placed while the caller leaves is released, too.
         held.add(name);
-        await this.#commands.hold(
-          { tag, snapshot: versionName(dataset, { kind: "snapshot", name }) },
-          signal,
-        );
+        await this.#commands.hold({ tag, snapshot: snapshotName(dataset, name) }, signal);
       }),
     );
   }
@@ -224,10 +219,7 @@ class ZfsEndpoint implements DatasetSender, DatasetReceiver {
     if (to !== undefined) await this.#moveCursor(dataset, to, job, marks, signal);
     await Promise.all(
       [...held].map(async (name) => {
-        await this.#commands.release(
-          { tag, snapshot: versionName(dataset, { kind: "snapshot", name }) },
-          signal,
-        );
+        await this.#commands.release({ tag, snapshot: snapshotName(dataset, name) }, signal);
         held.delete(name);
       }),
     );
@@ -238,7 +230,7 @@ class ZfsEndpoint implements DatasetSender, DatasetReceiver {
     await this.settle(path, undefined, job, signal);
     const { cursors } = await this.#marksOf(path, signal);
     for (const name of [...cursors].filter((cursor) => cursor.startsWith(cursorPrefix(job)))) {
-      const words = ["destroy", versionName(dataset, { kind: "bookmark", name })];
+      const words = ["destroy", bookmarkName(dataset, name)];
       await this.#commands.runUnless(/does not exist/, words, dataset, signal);
       cursors.delete(name);
     }
@@ -443,18 +435,14 @@ class ZfsEndpoint implements DatasetSender, DatasetReceiver {
     if (!cursors.has(cursor)) {
       // Somebody's bookmark is the base: it serves as well, and so does the old cursor until a snapshot arrives.
       if (to.kind === "bookmark" && !bookmarkCopies) return;
-      const words = [
-        "bookmark",
-        versionName(dataset, to),
-        versionName(dataset, { kind: "bookmark", name: cursor }),
-      ];
+      const words = ["bookmark", versionName(dataset, to), bookmarkName(dataset, cursor)];
       await this.#commands.runUnless(/bookmark exists/, words, dataset, signal);
       cursors.add(cursor);
     }
     const old = [...cursors].filter((name) => name !== cursor && name.startsWith(cursorPrefix(job)));
     await Promise.all(
       old.map(async (name) => {
-        const words = ["destroy", versionName(dataset, { kind: "bookmark", name })];
+        const words = ["destroy", bookmarkName(dataset, name)];
         await this.#commands.runUnless(/does not exist/, words, dataset, signal);
         cursors.delete(name);
       }),
@@ -580,10 +568,7 @@ class ZfsEndpoint implements DatasetSender, DatasetReceiver {
 
   async #checkArrival(path: string, to: DatasetVersion, signal: AbortSignal | undefined): Promise<void> {
     const dataset = this.nameOf(path);
-    const arrived = await this.#commands.look(
-      versionName(dataset, { kind: "snapshot", name: to.name }),
-      signal,
-    );
+    const arrived = await this.#commands.look(snapshotName(dataset, to.name), signal);
     if (arrived?.get("guid") === to.guid) return;
     // It may have been there before, under another name.
     const state = await this.dataset(path, signal);
@@ -594,6 +579,14 @@ class ZfsEndpoint implements DatasetSender, DatasetReceiver {
       { dataset, guid: to.guid },
     );
   }
+}
+
+function snapshotName(dataset: string, name: string): string {
+  return versionName(dataset, { kind: "snapshot", name });
+}
+
+function bookmarkName(dataset: string, name: string): string {
+  return versionName(dataset, { kind: "bookmark", name });
 }
 
 /** Refuses a stream that is about other versions than the step. */

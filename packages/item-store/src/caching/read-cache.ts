@@ -14,8 +14,7 @@
  * had left the cache.
  */
 import { STORED_VALUE_BYTES_MAX } from "@holdfast/segment/internal";
-import type { Key, KeyRange } from "@holdfast/wire-format/internal";
-import { compareBytes } from "@holdfast/wire-format/internal";
+import { compareBytes, type Key, type KeyRange } from "@holdfast/wire-format/internal";
 import { ItemTable, hashKey } from "../memtable/item-table.ts";
 import type { CachedRange, LockRanges } from "../keys/lock-ranges.ts";
 

@@ -4,7 +4,7 @@
  * A range is an ordinary allocation, committed before any of its ids is given, and it lives only in memory. So losing a pool at any moment
  * leaves a gap, and never repeats an id.
  */
-import { CancelledError, checkLive, unlessAborted } from "@holdfast/environment/internal";
+import { cancellable, checkLive } from "@holdfast/environment/internal";
 
 /** Ids in the first range of a pool. Each further range is twice as long, so a gap stays in proportion to the ids that were used. */
 const FIRST_RANGE_IDS = 1024;
@@ -53,7 +53,7 @@ export class IdPools {
       pool.drawing ??= refill(pool, request).finally(() => {
         pool.drawing = undefined;
       });
-      await unlessAborted(pool.drawing, signal, () => new CancelledError(WAIT, { cause: signal?.reason }));
+      await cancellable(pool.drawing, signal, WAIT);
     }
     const first = pool.next;
     pool.next += BigInt(count);

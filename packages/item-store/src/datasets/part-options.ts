@@ -1,13 +1,7 @@
 /*
  * The options of a transaction's calls on single keys.
  */
-import {
-  type Cancellation,
-  CancelledError,
-  checkLive,
-  signalOf,
-  unlessAborted,
-} from "@holdfast/environment/internal";
+import { cancellable, type Cancellation, checkLive, signalOf } from "@holdfast/environment/internal";
 
 /** `{ signal }`. A number is accepted and ignored, because `keys.map(transaction.get)` passes an index as the second argument. */
 export type PartOptions = Cancellation | number;
@@ -22,5 +16,5 @@ export function readWith<T>(given: PartOptions | undefined, read: () => Promise<
   const signal = partSignalOf(given);
   if (signal === undefined) return read();
   checkLive(signal, "the read");
-  return unlessAborted(read(), signal, () => new CancelledError("the read", { cause: signal.reason }));
+  return cancellable(read(), signal, "the read");
 }

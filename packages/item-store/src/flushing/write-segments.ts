@@ -21,6 +21,7 @@ import type { StoreExtent, StoreSpace } from "../ports/store-ports.ts";
 import { JOURNAL_ITEM_BYTES } from "../journal/journal-format.ts";
 import { isShortOfSpace } from "./shortage.ts";
 import type { TableCursor } from "../memtable/table-cursor.ts";
+import { blocksFor } from "@holdfast/segment/internal";
 
 /** Items packed between two turns of other events: under a millisecond of work. */
 const ITEMS_PER_TURN = 1024;
@@ -204,8 +205,4 @@ async function takeExtent(
   } finally {
     for (const extent of small) space.put(extent);
   }
-}
-
-function blocksFor(byteCount: number): number {
-  return Math.ceil(byteCount / BLOCK_BYTES);
 }

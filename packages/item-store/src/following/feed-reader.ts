@@ -4,7 +4,7 @@
  * D40. In the file only a whole mark at the reader's position is the end. Anything else may be a write in progress, a later lap or an
  * emptied file, and only the server can tell these apart.
  */
-import type { Clock, SharedFileReader } from "@holdfast/environment";
+import { type Clock, concatBytes, type SharedFileReader } from "@holdfast/environment/internal";
 import { EntryBytes, type FeedSink, MARK_BYTES } from "./feed-format.ts";
 import type { FeedPiece, FeedStart } from "../ports/follow-messages.ts";
 import type { FollowPorts } from "../ports/follow-ports.ts";
@@ -80,7 +80,7 @@ export class FeedReader {
       pieces.push(piece.bytes);
       position += piece.bytes.length;
       if (position < piece.end) continue;
-      this.#take(new EntryBytes(joined(pieces, position - from)), this.#position - from, position - from);
+      this.#take(new EntryBytes(concatBytes(pieces)), this.#position - from, position - from);
       if (wantsFile) this.#openFile(piece.file);
       return this.#position >= piece.end ? piece : undefined;
     }
@@ -138,14 +138,4 @@ export class FeedReader {
     this.#file?.close();
     this.#file = undefined;
   }
-}
-
-function joined(pieces: readonly Uint8Array[], length: number): Uint8Array {
-  const bytes = new Uint8Array(length);
-  let at = 0;
-  for (const piece of pieces) {
-    bytes.set(piece, at);
-    at += piece.length;
-  }
-  return bytes;
 }

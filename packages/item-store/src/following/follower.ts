@@ -4,13 +4,7 @@
  * Following costs a flush at its start, and then the work of applying each write. So a member follows only while it reads enough. Nothing
  * here concerns safety but {@link Follower.stop} and the order of the steps in {@link Follower.moment}.
  */
-import {
-  type Cancel,
-  CancelledError,
-  copyBytes,
-  HoldfastError,
-  unlessAborted,
-} from "@holdfast/environment/internal";
+import { type Cancel, cancellable, copyBytes, HoldfastError } from "@holdfast/environment/internal";
 import type { Key, KeyRange } from "@holdfast/wire-format";
 import type { CacheBudget } from "../caching/cache-budget.ts";
 import type { CachedRange, LockRanges } from "../keys/lock-ranges.ts";
@@ -134,7 +128,7 @@ export class Follower {
       const lacking = this.#lacking(served);
       if (lacking.length > 0) await this.#ask(lacking, []);
     };
-    await unlessAborted(inTurn(), signal, () => new CancelledError("the read", { cause: signal?.reason }));
+    await cancellable(inTurn(), signal, "the read");
   }
 
   /** D36: called before the member reports to a new server. */

@@ -7,7 +7,7 @@
  * That is why a reader needs neither a lock nor a lease.
  */
 import type { ManifestView } from "@holdfast/compaction";
-import { CancelledError, checkLive, type Clock, unlessAborted } from "@holdfast/environment/internal";
+import { cancellable, checkLive, type Clock } from "@holdfast/environment/internal";
 import { StaleSegmentError } from "@holdfast/segment";
 import { ManifestDamagedError } from "../errors/store-errors.ts";
 import type { Lifetimes } from "../lifetimes/lifetimes.ts";
@@ -106,11 +106,7 @@ export class Reading {
       this.#renewing ??= this.#renew().finally(() => {
         this.#renewing = undefined;
       });
-      await unlessAborted(
-        this.#renewing,
-        signal,
-        () => new CancelledError("the read", { cause: signal?.reason }),
-      );
+      await cancellable(this.#renewing, signal, "the read");
     }
   }
 

@@ -3,7 +3,7 @@
  * everything else that a scan does.
  */
 import { copyBytes } from "@holdfast/environment/internal";
-import { copyKeyAt, type ItemPosition, type PositionedCursor } from "@holdfast/segment/internal";
+import { copyKeyAt, copyWords, type ItemPosition, type PositionedCursor } from "@holdfast/segment/internal";
 import { KEY_BYTES } from "@holdfast/wire-format/internal";
 import type { ScanItem } from "../types/items.ts";
 
@@ -127,11 +127,4 @@ export async function readPage(
 
 function viewOf(source: DataView, offset: number, length: number): Uint8Array {
   return new Uint8Array(source.buffer, source.byteOffset + offset, length);
-}
-
-function copyWords(source: DataView, from: number, target: DataView, to: number, count: number): void {
-  let at = 0;
-  for (const whole = count - 3; at < whole; at += 4)
-    target.setInt32(to + at, source.getInt32(from + at, true), true);
-  for (; at < count; at += 1) target.setUint8(to + at, source.getUint8(from + at));
 }

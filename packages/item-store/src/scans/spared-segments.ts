@@ -1,7 +1,7 @@
 /*
  * The segments that the long scans of one store read. The server is told all of them whenever they change (W8 in docs/protocols/scans.md).
  */
-import { type Cancel, CancelledError, unlessAborted } from "@holdfast/environment/internal";
+import { type Cancel, cancellable } from "@holdfast/environment/internal";
 import type { SegmentRef } from "@holdfast/segment";
 import { compareBytes, type KeyRange, rangesOverlap } from "@holdfast/wire-format/internal";
 import type { StoreManifestView, StorePorts } from "../ports/store-ports.ts";
@@ -51,8 +51,7 @@ export class SparedSegments {
     const release = this.#use(entry);
     ABANDONED.register(reader, release);
     try {
-      const cancelled = (): Error => new CancelledError("the scan", { cause: signal?.reason });
-      return { isWhole: await unlessAborted(entry.isWhole, signal, cancelled), release };
+      return { isWhole: await cancellable(entry.isWhole, signal, "the scan"), release };
     } catch (error) {
       release();
       throw error;

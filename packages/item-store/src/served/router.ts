@@ -5,7 +5,7 @@
  * advice says (D4). A call that is shipped holds no lock (D13). A call that the server declines, or that is too large, insists on its locks
  * (D5). The log of a watched dataset counts as a served range.
  */
-import { CancelledError, unlessAborted } from "@holdfast/environment/internal";
+import { cancellable } from "@holdfast/environment/internal";
 import { type LockMode, type LockRange, lockIdOf } from "@holdfast/lock-protocol";
 import { type Key, rangesOverlap } from "@holdfast/wire-format/internal";
 import type { Follower } from "../following/follower.ts";
@@ -117,8 +117,7 @@ export class Router {
     const value = following === UNKNOWN ? UNKNOWN : await following;
     if (value !== UNKNOWN) return { value };
     if (this.#advice.has(range.range.id)) {
-      const cancelled = (): Error => new CancelledError("the operation", { cause: signal?.reason });
-      const item = await unlessAborted(this.#sharedReads.read(key, range), signal, cancelled);
+      const item = await cancellable(this.#sharedReads.read(key, range), signal, "the operation");
       if (item !== undefined) return { value: item.value };
     }
     const shipment = { reads: [{ key }], writes: [] };
@@ -363,8 +362,7 @@ export class Router {
   #ship(server: StoreServer, call: Call): Promise<OperateReply> {
     const { signal, gather } = call;
     const answered = this.#shipping.ship(server, call, this.#inherited(call));
-    const cancelled = (): Error => new CancelledError("the operation", { cause: signal?.reason });
-    return gather === undefined ? unlessAborted(answered, signal, cancelled) : answered;
+    return gather === undefined ? cancellable(answered, signal, "the operation") : answered;
   }
 
   /** Checked before any request: a lock fetched for a call that is then shipped would be revoked at once. */

@@ -1,4 +1,5 @@
 /* The writes of one run of a transaction. */
+import { partitionPoint } from "@holdfast/environment/internal";
 import type { KeyRange } from "@holdfast/wire-format";
 import type { Operation } from "../types/operation.ts";
 import { keyName } from "../keys/key-names.ts";
@@ -46,12 +47,6 @@ export class WriteSet {
 
   /** The number of sorted names below `name`. */
   #placeOf(name: string): number {
-    let [low, high] = [0, this.#sorted.length];
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if ((this.#sorted[middle] ?? name) < name) low = middle + 1;
-      else high = middle;
-    }
-    return low;
+    return partitionPoint(this.#sorted.length, (at) => (this.#sorted[at] ?? name) < name);
   }
 }

@@ -1,4 +1,5 @@
 /* Turns rows into whole changes. */
+import { concatBytes } from "@holdfast/environment/internal";
 import { type LoggedChange, LogRow } from "./log-format.ts";
 import type { LogPosition, PlacedRow } from "../types/watch.ts";
 import { positionText } from "./position.ts";
@@ -63,12 +64,5 @@ export class LogPage {
 }
 
 function joined(pieces: readonly Uint8Array[]): Uint8Array | undefined {
-  if (pieces.length <= 1) return pieces[0];
-  const whole = new Uint8Array(pieces.reduce((sum, { length }) => sum + length, 0));
-  let offset = 0;
-  for (const piece of pieces) {
-    whole.set(piece, offset);
-    offset += piece.length;
-  }
-  return whole;
+  return pieces.length <= 1 ? pieces[0] : concatBytes(pieces);
 }

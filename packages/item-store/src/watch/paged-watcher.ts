@@ -1,13 +1,12 @@
 /* The loop of a watch, over any source of pages: a log, or a member behind a socket. */
 import {
-  CancelledError,
+  cancellable,
   checkLive,
   checkSignal,
   deferred,
   type OptionChecks,
   optionsOf,
   ownBytes,
-  unlessAborted,
 } from "@holdfast/environment/internal";
 import { KeyTooLongError } from "../errors/store-errors.ts";
 import { USER_KEY_BYTES_MAX } from "../keys/user-key.ts";
@@ -185,6 +184,6 @@ export class PagedWatcher implements Watcher {
   }
 
   #unlessCancelled<T>(work: Promise<T>): Promise<T> {
-    return unlessAborted(work, this.#signal, () => new CancelledError(WHAT, { cause: this.#signal?.reason }));
+    return cancellable(work, this.#signal, WHAT);
   }
 }

@@ -9,6 +9,7 @@ import type { Logger } from "@holdfast/environment";
 import { Command, MoveJournalRequest, NoSpaceError } from "@holdfast/volume/internal";
 import type { MemberSpace } from "./member-space.ts";
 import type { ServerLink } from "./server-link.ts";
+import { restOf } from "@holdfast/alloc-extent/internal";
 
 /** The dependencies of a {@link MemberJournal}. */
 export interface MemberJournalOptions {
@@ -89,9 +90,4 @@ export class MemberJournal {
     log.info({ event: "journal.moved", ...facts }, "half the journal has another place or length");
     return to;
   }
-}
-
-/** The part of a half after its first `blocks` blocks. */
-function restOf({ start, lengthBlocks }: JournalHalf, blocks: number): JournalHalf {
-  return { start: start + BigInt(blocks), lengthBlocks: lengthBlocks - blocks };
 }

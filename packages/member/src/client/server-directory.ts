@@ -1,7 +1,7 @@
 /*
  * The datasets of a volume, as its server knows them (docs/protocols/datasets.md).
  */
-import { CancelledError, unlessAborted } from "@holdfast/environment/internal";
+import { cancellable } from "@holdfast/environment/internal";
 import {
   type CreateDatasetOptions,
   DatasetDestroyedError,
@@ -147,11 +147,7 @@ export class ServerDirectory implements DatasetDirectory, DatasetEditor {
     this.#carrying ??= this.#carryOver().finally(() => {
       this.#carrying = undefined;
     });
-    await unlessAborted(
-      this.#carrying,
-      signal,
-      () => new CancelledError("the call on the dataset", { cause: signal?.reason }),
-    );
+    await cancellable(this.#carrying, signal, "the call on the dataset");
     return await ask();
   }
 

@@ -1,13 +1,12 @@
 /* A member's part in the server's account of space. */
 import {
-  CancelledError,
+  cancellable,
   checkBoolean,
   checkLive,
   checkSignal,
   Mutex,
   type OptionChecks,
   optionsOf,
-  unlessAborted,
 } from "@holdfast/environment/internal";
 import type { DatasetCallOptions, ItemStore } from "@holdfast/item-store";
 import {
@@ -74,7 +73,7 @@ export class SpaceReader {
         if (signal?.aborted === true) await this.#link.request(Command.dropSpace, EMPTY_BODY);
       }
     });
-    return await unlessAborted(fetched, signal, () => new CancelledError(WHAT, { cause: signal?.reason }));
+    return await cancellable(fetched, signal, WHAT);
   }
 
   /** Undefined if the server changed between two parts. */

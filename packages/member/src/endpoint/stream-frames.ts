@@ -2,7 +2,7 @@
  * The frames of a stream between volumes (docs/formats/replication-stream.md). Each checksum covers the previous one, so a frame that is
  * lost, repeated, moved or from another stream is detected like damage. A reader passes on verified frames only.
  */
-import { CancelledError, checkLive, MIB, unlessAborted, utf8 } from "@holdfast/environment/internal";
+import { cancellable, checkLive, MIB, utf8 } from "@holdfast/environment/internal";
 import { type FrameSpace, framesChecksum, frameSpace } from "@holdfast/wire-format/internal";
 import { foreignStream, VolumeEndpointError } from "./endpoint-error.ts";
 
@@ -165,11 +165,7 @@ export class FrameReader {
     const signal = this.#signal;
     while (this.#rest.length === 0) {
       checkLive(signal, "receiving");
-      const next = await unlessAborted(
-        this.#pieces.next(),
-        signal,
-        () => new CancelledError("receiving", { cause: signal?.reason }),
-      );
+      const next = await cancellable(this.#pieces.next(), signal, "receiving");
       if (next.done === true) return false;
       this.#rest = next.value;
     }

@@ -1,16 +1,19 @@
 /* What the parts of a member see of each other. */
+import type { BlockDevice } from "@holdfast/environment/internal";
 import type { ItemStore } from "@holdfast/item-store/internal";
 import type { Patience, QuorumRegion } from "@holdfast/quorum/internal";
+import type { SharedListener } from "@holdfast/server/internal";
+import type { MemberTiming, SuperBlock, VolumeGeometry } from "@holdfast/volume/internal";
 import type { ServerLink } from "../client/server-link.ts";
-import type { MemberTiming, VolumeGeometry, SuperBlock } from "@holdfast/volume/internal";
 import type { OpenMemberOptions } from "../member-options.ts";
 import type { Reign } from "../reign.ts";
-import type { SharedListener } from "@holdfast/server/internal";
 
 /** `link`, `reign` and `store` are created after some of their users, which must not read them in a constructor. */
 export interface PartsContext {
   /** The caller's options, with the member's own device, clock and log. */
   readonly options: OpenMemberOptions;
+  /** The caller's device, without the watch over writes. */
+  readonly ownDevice: BlockDevice;
   readonly rid: bigint;
   readonly timing: MemberTiming;
   readonly superBlock: SuperBlock;

@@ -1,10 +1,10 @@
 /* How a member leaves: with a farewell, by abandoning its place, or because it was lost. Its blocks are released only after its last write. */
 import { onAbort } from "@holdfast/environment/internal";
-import { WriteWatch } from "../client/write-watch.ts";
 import { ClosedError, NoSpaceError } from "@holdfast/volume/internal";
+import type { WriteWatch } from "../client/write-watch.ts";
 import { Draining } from "../draining/draining.ts";
 import { EndedMembers } from "../draining/ended-members.ts";
-import { WriteGate } from "../draining/write-gate.ts";
+import type { WriteGate } from "../draining/write-gate.ts";
 import type { Listening } from "../member-socket.ts";
 import type { PartsContext } from "./context.ts";
 
@@ -24,8 +24,6 @@ export interface DepartureParts {
 export class Departure {
   readonly #parts: PartsContext;
   readonly #hooks: DepartureParts;
-  readonly #writes: WriteWatch;
-  readonly #listening: Listening | undefined;
   readonly #draining: Draining;
   /** True once a server may have recorded this member. */
   #hasMetServer = false;
@@ -37,9 +35,7 @@ export class Departure {
   constructor(parts: PartsContext, hooks: DepartureParts) {
     this.#parts = parts;
     this.#hooks = hooks;
-    this.#writes = hooks.writes;
-    this.#listening = hooks.listening;
-    this.#draining = this.#makeDraining(hooks.gate);
+    this.#draining = this.#makeDraining();
   }
 
   /** A server may have recorded this member. */
@@ -55,45 +51,41 @@ export class Departure {
 
   /** Stops the server role: without a membership, this process's locks could not be revoked, nor its blocks reclaimed. */
   lost(error: Error): void {
-    const { log, onLost } = this.#parts.options;
-    const isDeliberate = error instanceof ClosedError;
+    const { link, reign, rid, options } = this.#parts;
+    const { log, onLost, knownDamage } = options;
     // A process that was refused holds nothing. Its server resigns, or each refusal would leave a grant in quarantine.
-    const isRefused =
-      !this.#parts.link.hasJoined &&
-      (error instanceof NoSpaceError || error === this.#parts.options.knownDamage);
-    const stopped = (isRefused ? this.#parts.reign?.resign() : this.#parts.reign?.stop())?.catch(
-      (cause: unknown) =>
-        log.error(
-          { event: "server.stop-failed", rid: this.#parts.rid, err: cause },
-          "the server did not stop",
-        ),
+    const isRefused = !link.hasJoined && (error instanceof NoSpaceError || error === knownDamage);
+    const stopped = (isRefused ? reign?.resign() : reign?.stop())?.catch((cause: unknown) =>
+      log.error({ event: "server.stop-failed", rid, err: cause }, "the server did not stop"),
     );
     if (isRefused) this.#resigned = stopped;
-    if (this.#parts.link.hasJoined && !isDeliberate) void Promise.resolve(stopped).then(() => this.release());
+    const isDeliberate = error instanceof ClosedError;
     // Before the member has joined, the opening rejects with the error instead.
-    if (this.#parts.link.hasJoined && !isDeliberate) onLost?.(error);
+    if (!link.hasJoined || isDeliberate) return;
+    void Promise.resolve(stopped).then(() => this.release());
+    onLost?.(error);
   }
 
   /** Says farewell; see {@link ServerLink.farewell}. */
   async farewell(): Promise<void> {
+    const { writes } = this.#hooks;
     const isServing = (await this.#parts.reign?.quiet()) ?? false;
     // A server's writes in flight belong to its reign.
-    const mayBeWritten = this.#writes.hasFailed || (this.#writes.isWriting && !isServing);
-    if (mayBeWritten) {
-      await this.#hooks.returnBlocks();
-    }
+    const mayBeWritten = writes.hasFailed || (writes.isWriting && !isServing);
+    if (mayBeWritten) await this.#hooks.returnBlocks();
     await this.#parts.link.farewell({ mayBeWritten, isServing });
     this.#isForgotten = !mayBeWritten;
   }
 
   /** Hands over the server role, disconnects and stops listening. {@link release} must follow. */
   async leave(): Promise<void> {
+    const { listening } = this.#hooks;
     let isInOrder = false;
     try {
       isInOrder = (await this.#parts.reign?.resign()) ?? true;
     } finally {
       await this.#end();
-      await (isInOrder && this.#isForgotten ? this.#listening?.close() : this.#listening?.abandon());
+      await (isInOrder && this.#isForgotten ? listening?.close() : listening?.abandon());
     }
   }
 
@@ -112,9 +104,10 @@ export class Departure {
 
   /** Leaves without a farewell. */
   async abandon(): Promise<void> {
+    const { listening } = this.#hooks;
     this.#draining.giveUp();
     await this.#end();
-    await (this.#parts.link.hasJoined ? this.#listening?.abandon() : this.#listening?.close());
+    await (this.#parts.link.hasJoined ? listening?.abandon() : listening?.close());
   }
 
   async #end(): Promise<void> {
@@ -134,22 +127,23 @@ export class Departure {
     return (this.#hasMetServer && !this.#isForgotten) || this.#parts.reign?.hasUnreleasedGrants === true;
   }
 
-  #makeDraining(gate: WriteGate): Draining {
-    const { endedMembers = new EndedMembers(), log } = this.#parts.options;
-    const { rid, superBlock, timing } = this.#parts;
+  #makeDraining(): Draining {
+    const { options, rid, superBlock, timing, region } = this.#parts;
+    const { endedMembers = new EndedMembers(), log } = options;
+    const { gate, writes, listening } = this.#hooks;
     return new Draining({
-      ...this.#parts.options,
+      ...options,
       rid,
       superBlock,
       timing,
-      region: this.#parts.region,
+      region,
       ended: endedMembers,
       gate,
-      doubts: () => this.#writes.doubts,
+      doubts: () => writes.doubts,
       ask: (command, body) => this.#parts.link.request(command, body),
       // The socket was kept as evidence of this process's end.
       onConfirmed: () => {
-        this.#listening
+        listening
           ?.closeSocket()
           .catch((error: unknown) =>
             log.info({ event: "member.socket-stays", err: error }, "a socket stays"),

@@ -1,8 +1,8 @@
 /* An opening by an operator who mends the volume: it grows, fences or gives up journals before it joins. */
-import { MemberGrowth } from "../client/member-growth.ts";
-import { DamageCommand, JournalRequest } from "@holdfast/volume/internal";
-import type { OpenMemberOptions } from "../member-options.ts";
 import type { Rescue } from "@holdfast/server/internal";
+import { DamageCommand, JournalRequest } from "@holdfast/volume/internal";
+import type { MemberGrowth } from "../client/member-growth.ts";
+import type { OpenMemberOptions } from "../member-options.ts";
 
 /** The rescue that a small volume which may grow always has. */
 export const SMALL_RESCUE: Rescue = { fenced: new Set(), isOnlyWhileSmall: true };

@@ -1,27 +1,27 @@
 /* The requests that a server sends to its members. */
 import type { Respond } from "@holdfast/net-reliable";
 import { ObjectCommand, PinReport } from "@holdfast/object-store/internal";
-import { answerCut, isCutCommand } from "../client/cut-requests.ts";
-import { answerWriteOut } from "../client/space-reader.ts";
-import { CompactionWorker } from "../client/compaction-worker.ts";
-import { LongWaitNotices } from "../client/long-wait-notices.ts";
-import { MemberGrowth } from "../client/member-growth.ts";
-import { MemberSpace } from "../client/member-space.ts";
-import { Monitoring } from "../client/monitoring.ts";
-import { StallWatch } from "../client/stall-watch.ts";
-import { TermStatusReader } from "../client/term-status-reader.ts";
 import {
   Command,
   EMPTY_BODY,
-  Refusal,
   LongWait,
-  ServerLeaves,
   PaceOrder,
+  Refusal,
   RollCallReply,
+  ServerLeaves,
 } from "@holdfast/volume/internal";
+import type { CompactionWorker } from "../client/compaction-worker.ts";
+import { answerCut, isCutCommand } from "../client/cut-requests.ts";
+import type { LongWaitNotices } from "../client/long-wait-notices.ts";
+import type { MemberGrowth } from "../client/member-growth.ts";
+import type { MemberSpace } from "../client/member-space.ts";
+import type { Monitoring } from "../client/monitoring.ts";
+import { answerWriteOut } from "../client/space-reader.ts";
+import type { StallWatch } from "../client/stall-watch.ts";
+import type { TermStatusReader } from "../client/term-status-reader.ts";
 import type { LockClientDriver } from "../locks/locking.ts";
-import { MemberObjects } from "../objects/member-objects.ts";
-import { Standby } from "../standby.ts";
+import type { MemberObjects } from "../objects/member-objects.ts";
+import type { Standby } from "../standby.ts";
 import type { PartsContext } from "./context.ts";
 import type { Voting } from "./voting.ts";
 
@@ -50,21 +50,21 @@ export class ServerRequests {
   }
 
   handle(command: number, body: Uint8Array, respond: Respond): void {
-    if (command === Command.invalidate) this.#parts.locks.handleInvalidate(body, respond);
-    else if (command === Command.compact) this.#parts.worker.accept(body, respond);
+    const { locks, worker, store, monitoring, growth, link } = this.#parts;
+    if (command === Command.invalidate) locks.handleInvalidate(body, respond);
+    else if (command === Command.compact) worker.accept(body, respond);
     else if (command === Command.makeRoom) this.#makeRoom(respond);
-    else if (command === Command.writeOut) answerWriteOut(this.#parts.store, respond);
-    else if (command === Command.reportActivity) respond(0, this.#parts.monitoring.report());
+    else if (command === Command.writeOut) answerWriteOut(store, respond);
+    else if (command === Command.reportActivity) respond(0, monitoring.report());
     else if (command === Command.measureDevice || command === Command.grown)
-      this.#parts.growth.answer(command, body, respond);
+      growth.answer(command, body, respond);
     else if (command === Command.serverLeaves) this.#serverLeaves(body, respond);
     else if (command === Command.awaited) this.#awaited(body, respond);
     else if (command === Command.standBy || command === Command.callUp) this.#takeOrder(command, respond);
     else if (command === Command.pace) this.#takePace(body, respond);
     else if (command === Command.rollCall) void this.#answerRollCall(respond);
     else if (command === ObjectCommand.reportPins) void this.#reportPins(respond);
-    else if (isCutCommand(command))
-      answerCut({ link: this.#parts.link, store: this.#parts.store }, { command, body }, respond);
+    else if (isCutCommand(command)) answerCut({ link, store }, { command, body }, respond);
     else respond(Refusal.unknownCommand, EMPTY_BODY);
   }
 
@@ -84,10 +84,9 @@ export class ServerRequests {
   }
 
   async #answerRollCall(respond: Respond): Promise<void> {
-    const isDeviceWorking = await this.#parts.stalls.isAnswered(
-      async () => await this.#parts.termStatus.read(this.#parts.link.term),
-    );
-    respond(0, RollCallReply.encode({ wonTerm: this.#parts.voting.wonTerm, isDeviceWorking }));
+    const { stalls, termStatus, link, voting } = this.#parts;
+    const isDeviceWorking = await stalls.isAnswered(async () => await termStatus.read(link.term));
+    respond(0, RollCallReply.encode({ wonTerm: voting.wonTerm, isDeviceWorking }));
   }
 
   async #reportPins(respond: Respond): Promise<void> {
@@ -103,8 +102,8 @@ export class ServerRequests {
 
   /** Returns blocks that other members need. The server goes on after the answer, or after a timeout. */
   #makeRoom(respond: Respond): void {
-    const made = async (): Promise<void> =>
-      this.#parts.space.release((await this.#parts.store?.makeRoom()) ?? 0);
+    const { space, store } = this.#parts;
+    const made = async (): Promise<void> => space.release((await store?.makeRoom()) ?? 0);
     Promise.all([made(), this.#parts.usedObjects?.makeRoom()]).then(
       () => respond(0, EMPTY_BODY),
       // The store or the membership has ended. Both are reported elsewhere.

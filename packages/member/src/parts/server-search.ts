@@ -1,24 +1,24 @@
 /* Finds the server in the newest record of the volume, and judges whether it uses this device and whether its process lives. */
-import { type BlockDevice, DeviceError, type Transport } from "@holdfast/environment/internal";
-import { type CommitRecord, type Suspect, readNewestRecord } from "@holdfast/quorum/internal";
+import { DeviceError, type Transport } from "@holdfast/environment/internal";
+import { type CommitRecord, readNewestRecord, type Suspect } from "@holdfast/quorum/internal";
+import { ProcessWatch } from "@holdfast/server/internal";
+import {
+  FORMAT_VERSION,
+  grownLayout,
+  livingVoters,
+  type MemberProcess,
+  newerFormatError,
+  ownProcess,
+  readNewestHints,
+  sizesFor,
+  SPARES_MAX,
+  truncationOf,
+  VolumeState,
+} from "@holdfast/volume/internal";
 import { nearTransport } from "../client/near-transport.ts";
 import { RecordedServer } from "../client/recorded-server.ts";
 import { foreignVolume } from "../client/same-volume.ts";
 import { UnsharedDevice } from "../client/unshared-device.ts";
-import {
-  sizesFor,
-  SPARES_MAX,
-  FORMAT_VERSION,
-  livingVoters,
-  type MemberProcess,
-  ownProcess,
-  grownLayout,
-  truncationOf,
-  newerFormatError,
-  readNewestHints,
-  VolumeState,
-} from "@holdfast/volume/internal";
-import { ProcessWatch } from "@holdfast/server/internal";
 import { spareHoldMs } from "../spare-hold.ts";
 import type { PartsContext } from "./context.ts";
 
@@ -34,8 +34,6 @@ const COPY_MESSAGE = "this is a copy of a volume that is in use; it goes on as a
 /** The search of one member. */
 export class ServerSearch {
   readonly #parts: PartsContext;
-  /** The caller's device, without the watch over writes. */
-  readonly #device: BlockDevice;
   readonly #recordedServer: RecordedServer = new RecordedServer();
   /** The newest server, by its term. */
   readonly #servers: Map<bigint, MemberProcess> = new Map();
@@ -53,28 +51,27 @@ export class ServerSearch {
   readonly #serverWatch: ProcessWatch;
   readonly #unshared: UnsharedDevice;
 
-  constructor(parts: PartsContext, ownDevice: BlockDevice) {
+  constructor(parts: PartsContext) {
     const { device, clock, processes } = parts.options;
     const { heartbeatMs } = parts.timing.quorum;
     this.#parts = parts;
-    this.#device = ownDevice;
     this.votes = parts.superBlock.votes;
     this.#serverWatch = new ProcessWatch({
       clock,
       processes,
       own: ownProcess(processes, device),
       memberOf: (term) => Promise.resolve(this.#servers.get(term)),
-      isAwaited: (term) => this.#servers.has(term) && !this.#parts.link.isConnected,
-      onGone: (term) => this.#parts.reign?.vacated(term),
+      isAwaited: (term) => this.#servers.has(term) && !parts.link.isConnected,
+      onGone: (term) => parts.reign?.vacated(term),
     });
     this.#unshared = new UnsharedDevice({
       device,
       clock,
-      region: this.#parts.region,
+      region: parts.region,
       heartbeatMs,
-      slackMs: () => this.#parts.patience.slackMs,
-      postponeCampaign: (term) => this.#parts.reign?.heard(term),
-      leave: (error) => this.#parts.link.close(error),
+      slackMs: () => parts.patience.slackMs,
+      postponeCampaign: (term) => parts.reign?.heard(term),
+      leave: (error) => parts.link.close(error),
     });
   }
 
@@ -85,10 +82,9 @@ export class ServerSearch {
 
   /** True if the server's silence may be that of a process that waits for a processor. */
   isServerExcused(overdueMs: number, isGreeting: boolean): boolean {
+    if (this.serverAt === undefined) return false;
     const exchanges = isGreeting ? GREETING_EXCHANGES : 1;
-    return (
-      this.serverAt !== undefined && this.#parts.patience.extensionMs(this.serverAt, overdueMs, exchanges) > 0
-    );
+    return this.#parts.patience.extensionMs(this.serverAt, overdueMs, exchanges) > 0;
   }
 
   /** Forgets the doubts about the device. Call it when a server has accepted this member, or the membership has ended. */
@@ -102,16 +98,16 @@ export class ServerSearch {
 
   /** Reaches this process's own server in memory, and any other server by its socket or its address. */
   transportToServers(): Transport {
-    const { clock, transport, sockets, rests = false } = this.#parts.options;
+    const { options, listener, rid } = this.#parts;
+    const { clock, transport, sockets, rests = false } = options;
     const ridAt = (address: string): bigint | undefined =>
       this.serverAt?.address === address ? this.serverAt.rid : undefined;
     const remote = sockets === undefined ? transport : nearTransport(transport, sockets, ridAt);
-    const listener = this.#parts.listener;
     if (listener === undefined) return remote;
     return {
       // The rid decides: servers in two containers may have the same address.
       dial: (address, signal) =>
-        ridAt(address) === this.#parts.rid
+        ridAt(address) === rid
           ? listener.connectInMemory(clock, signal, { needsNoHeartbeat: rests })
           : remote.dial(address, signal),
       listen: (address, accept) => remote.listen(address, accept),
@@ -120,12 +116,14 @@ export class ServerSearch {
 
   /** Reads the server's address from the newest record, and notes how many votes replace that server. */
   async findServer(term: bigint): Promise<string | undefined> {
-    const { device, clock } = this.#parts.options;
+    // The first search may begin before `link` and `reign` exist.
+    const { options, ownDevice, region, superBlock, geometry, rid } = this.#parts;
+    const { device, clock, openTimeoutMs = Infinity, grower } = options;
     // The server may be missing because the file was truncated or replaced.
-    await this.#device.checkName?.();
-    const record = await readNewestRecord(this.#parts.region, { device, clock }, term);
+    await ownDevice.checkName?.();
+    const record = await readNewestRecord(region, { device, clock }, term);
     if (record === undefined) {
-      const error = await foreignVolume(device, this.#parts.superBlock);
+      const error = await foreignVolume(device, superBlock);
       if (error !== undefined) this.#parts.link.close(error);
       return undefined;
     }
@@ -133,7 +131,7 @@ export class ServerSearch {
     const unusable =
       state.formatVersion > FORMAT_VERSION
         ? newerFormatError(state, device.url)
-        : await truncationOf(device, grownLayout(this.#parts.geometry.layout, state.addedBlocks));
+        : await truncationOf(device, grownLayout(geometry.layout, state.addedBlocks));
     if (unusable !== undefined) {
       this.#parts.link.close(unusable);
       return undefined;
@@ -141,18 +139,17 @@ export class ServerSearch {
     const { votes, server, release } = state;
     this.votes = votes;
     this.serverRelease = release;
-    const { openTimeoutMs = Infinity, grower } = this.#parts.options;
     const limitMs = this.#parts.link.hasJoined ? Infinity : openTimeoutMs;
     // The few spares of a small volume need not be saved if a growth brings more.
-    const { sparesCount } = sizesFor(grownLayout(this.#parts.geometry.layout, state.addedBlocks).dataCount);
+    const { sparesCount } = sizesFor(grownLayout(geometry.layout, state.addedBlocks).dataCount);
     const isSaving = sparesCount === SPARES_MAX || grower?.mayGainSpares() !== true;
     this.spareHoldMs = isSaving ? spareHoldMs(state, limitMs) : 0;
     if (record.address === "") {
       this.#foundVacant(record);
       return undefined;
     }
-    const mayBeCopy = this.#parts.options.isCopyOf?.(server) ?? (device.isLocal && server.isDeviceLocal);
-    if (!mayBeCopy && record.writer !== this.#parts.rid) await this.#fillCaches();
+    const mayBeCopy = options.isCopyOf?.(server) ?? (device.isLocal && server.isDeviceLocal);
+    if (!mayBeCopy && record.writer !== rid) await this.#fillCaches();
     this.#mayBeCopy = mayBeCopy;
     this.#recordedServer.found(record);
     if (this.#recordedServer.isElsewhere) return undefined;
@@ -173,11 +170,12 @@ export class ServerSearch {
 
   /** Recognizes a server of this device by its changing hints. The beacons of another release may be unreadable. */
   async isServerHere(): Promise<boolean> {
-    const { device, clock } = this.#parts.options;
+    const { options, timing, patience, region } = this.#parts;
+    const { device, clock } = options;
     const { writer, address } = this.#recordedServer.record;
-    const watchMs = HINTS_WATCHED * this.#parts.timing.quorum.heartbeatMs + this.#parts.patience.slackMs;
+    const watchMs = HINTS_WATCHED * timing.quorum.heartbeatMs + patience.slackMs;
     if (!this.#mayBeCopy) this.#unshared.refused(this.#recordedServer.record);
-    const voters = await livingVoters(this.#parts.region, { device, clock }, watchMs);
+    const voters = await livingVoters(region, { device, clock }, watchMs);
     const isHere = voters.some(({ rid }) => rid === writer);
     if (!isHere && this.#mayBeCopy) this.#warnOfCopy(address);
     return isHere;
@@ -187,9 +185,8 @@ export class ServerSearch {
   isServerHeldUp(term: bigint): boolean {
     const server = this.serverAt;
     if (server === undefined || server.term < term) return false;
-    return (
-      (this.#parts.link.idleMs > 0 && this.#parts.link.isConnected) || this.#parts.patience.isHeldUp(server)
-    );
+    const { link, patience } = this.#parts;
+    return (link.idleMs > 0 && link.isConnected) || patience.isHeldUp(server);
   }
 
   /** B10: a cache that has not met the hints yet would show the first beacon, and hide later writes. */

@@ -1,5 +1,5 @@
 /* Connects the item store to the other parts of its member. */
-import { type Aborter, type BlockDevice, both, DONE, type Logger } from "@holdfast/environment/internal";
+import { type Aborter, both, DONE } from "@holdfast/environment/internal";
 import {
   ITEM_VALUE_BYTES_MAX,
   ItemStore,
@@ -10,35 +10,35 @@ import {
 } from "@holdfast/item-store/internal";
 import { executeQueueRequest } from "@holdfast/job-queue/internal";
 import { SegmentRef } from "@holdfast/segment";
-import { checkCommitted } from "../client/commit-check.ts";
-import { NewestSeen } from "../client/newest-seen.ts";
-import { OperationLink } from "../client/operation-link.ts";
-import { DamageLink } from "../client/damage-link.ts";
-import { ItemOwners } from "../client/item-owners.ts";
-import { ManifestFollower } from "../client/manifest-follower.ts";
-import { MemberJournal } from "../client/member-journal.ts";
-import { MemberSpace } from "../client/member-space.ts";
-import { Monitoring } from "../client/monitoring.ts";
-import { ServerDirectory } from "../client/server-directory.ts";
-import { SparedBlocks } from "../client/spared-blocks.ts";
-import { TermStatusReader } from "../client/term-status-reader.ts";
-import { watchLink } from "../client/watch-link.ts";
 import {
-  segmentsOfMember,
   ClosedError,
+  Command,
   EvictedError,
   FlushFailedError,
-  sparseHalfBlocksFor,
-  Command,
   type JoinReply,
-  RecordSegmentsRequest,
   longLimitsFor,
+  RecordSegmentsRequest,
+  segmentsOfMember,
+  sparseHalfBlocksFor,
 } from "@holdfast/volume/internal";
+import { checkCommitted } from "../client/commit-check.ts";
+import type { DamageLink } from "../client/damage-link.ts";
 import { followLink } from "../client/follow-link.ts";
+import type { ItemOwners } from "../client/item-owners.ts";
+import type { ManifestFollower } from "../client/manifest-follower.ts";
+import { MemberJournal } from "../client/member-journal.ts";
+import type { MemberSpace } from "../client/member-space.ts";
+import type { Monitoring } from "../client/monitoring.ts";
+import { NewestSeen } from "../client/newest-seen.ts";
+import type { OperationLink } from "../client/operation-link.ts";
+import type { ServerDirectory } from "../client/server-directory.ts";
+import type { SparedBlocks } from "../client/spared-blocks.ts";
+import type { TermStatusReader } from "../client/term-status-reader.ts";
+import { watchLink } from "../client/watch-link.ts";
 import type { LockClientDriver } from "../locks/locking.ts";
 import type { OpenMemberOptions } from "../member-options.ts";
 import type { Receipts } from "../receipts/receipts.ts";
-import { MemberRuns } from "../receiving/member-runs.ts";
+import type { MemberRuns } from "../receiving/member-runs.ts";
 import { SnapshotClient } from "../snapshots/snapshot-client.ts";
 import type { PartsContext } from "./context.ts";
 
@@ -47,9 +47,6 @@ const LONG_VALUES_QUEUED_MAX = 64;
 
 /** The parts that a store uses. */
 export interface StoreNeeds extends PartsContext {
-  /** The caller's device, without the watch over writes. */
-  readonly ownDevice: BlockDevice;
-  readonly log: Logger;
   readonly ending: Aborter;
   readonly locks: LockClientDriver;
   readonly operations: OperationLink;
@@ -80,9 +77,10 @@ export class MemberStorePorts {
 
   /** Creates the store of a member that has joined. */
   makeStore(reply: JoinReply): ItemStore {
-    const { device, clock, random, receipts } = this.#parts.options;
-    const { link, rid, space, log } = this.#parts;
-    const restingBlocks = device.isLocal ? 0 : this.#parts.geometry.sizes.restingHalfBlocks;
+    const parts = this.#parts;
+    const { link, rid, space, manifest, operations } = parts;
+    const { device, clock, random, log, receipts, sharedFiles } = parts.options;
+    const restingBlocks = device.isLocal ? 0 : parts.geometry.sizes.restingHalfBlocks;
     if (!device.isLocal) space.askSparingly();
     const journal = new MemberJournal(journalOf(reply), { space, link, log, restingBlocks });
     this.#journal = journal;
@@ -90,31 +88,31 @@ export class MemberStorePorts {
     return new ItemStore(
       {
         device,
-        fsid: this.#parts.superBlock.fsid,
+        fsid: parts.superBlock.fsid,
         rid,
         clock,
         random,
-        locks: this.#parts.locks,
-        server: this.#parts.operations,
+        locks: parts.locks,
+        server: operations,
         procedure: executeQueueRequest,
-        directory: this.#parts.directory,
-        past: new SnapshotClient(link, this.#parts.manifest, (restore) => this.#parts.runs.restore(restore)),
-        lifetimes: { owners: this.#parts.itemOwners, log, reapsSegments: () => this.#parts.reapsSegments },
-        watch: watchLink(link, this.#parts.manifest, { clock, rid: this.#parts.rid }),
+        directory: parts.directory,
+        past: new SnapshotClient(link, manifest, (restore) => parts.runs.restore(restore)),
+        lifetimes: { owners: parts.itemOwners, log, reapsSegments: () => parts.reapsSegments },
+        watch: watchLink(link, manifest, { clock, rid }),
         following: followLink(link, {
-          files: this.#parts.options.sharedFiles,
+          files: sharedFiles,
           log,
-          isServing: () => this.#parts.operations.server !== undefined,
+          isServing: () => operations.server !== undefined,
         }),
-        meter: this.#parts.monitoring.meter,
+        meter: parts.monitoring.meter,
         lease: link.lease,
         space,
         term: () => link.term,
         cut: () => link.cut,
-        manifest: () => this.#parts.manifest.current,
-        refreshManifest: () => this.#parts.manifest.refresh(),
-        reportDamage: (segment) => this.#parts.damage.report(segment),
-        spareBlocks: (extents) => this.#parts.spared.replace(extents),
+        manifest: () => manifest.current,
+        refreshManifest: () => manifest.refresh(),
+        reportDamage: (segment) => parts.damage.report(segment),
+        spareBlocks: (extents) => parts.spared.replace(extents),
         checkCommitted: () => this.#checkCommitted(),
         claimReceipt: receipts && ((failure, slots) => this.#claimReceipt(receipts, failure, slots)),
         moveJournal: (half, lengthBlocks) => journal.move(half, lengthBlocks),
@@ -143,11 +141,10 @@ export class MemberStorePorts {
 
   storeLimits(): NonNullable<OpenMemberOptions["storeLimits"]> {
     const { longValues = false, storeLimits } = this.#parts.options;
-    const { transactionBlocks, valueBytesMax } = longValues
-      ? longLimitsFor(this.#parts.geometry.layout.dataCount)
-      : this.#parts.geometry.sizes;
+    const { layout, sizes } = this.#parts.geometry;
+    const { transactionBlocks, valueBytesMax } = longValues ? longLimitsFor(layout.dataCount) : sizes;
     return {
-      journalHalfBlocksMax: this.#parts.geometry.sizes.journalHalfBlocks,
+      journalHalfBlocksMax: sizes.journalHalfBlocks,
       transactionBlocksMax: transactionBlocks,
       valueBytesMax,
       ...(longValues && { queueBytesMax: LONG_VALUES_QUEUED_MAX * LONG_VALUE_BYTES_MAX }),
@@ -179,18 +176,20 @@ export class MemberStorePorts {
 
   /** The server's member writes for all others. A volume of a fixed size keeps these blocks for data. */
   #sparseHalfBlocks(): number {
-    const isAllowed = this.#parts.options.grower !== undefined && this.#parts.reign?.isServing === true;
-    return isAllowed ? sparseHalfBlocksFor(this.#parts.geometry.layout.dataCount) : 0;
+    const { options, reign, geometry } = this.#parts;
+    const isAllowed = options.grower !== undefined && reign?.isServing === true;
+    return isAllowed ? sparseHalfBlocksFor(geometry.layout.dataCount) : 0;
   }
 
   #checkCommitted(): Promise<void> {
+    const { link, termStatus, reign, ownDevice } = this.#parts;
     const committed = checkCommitted({
-      link: this.#parts.link,
+      link,
       newestSeen: this.#newestSeen,
-      readTermStatus: (term) => this.#parts.termStatus.read(term, this.#parts.reign?.settledSeq(term)),
+      readTermStatus: (term) => termStatus.read(term, reign?.settledSeq(term)),
     });
     // Writes to a file that was removed or replaced must not be acknowledged.
-    return both(committed, this.#parts.ownDevice.checkName?.() ?? DONE);
+    return both(committed, ownDevice.checkName?.() ?? DONE);
   }
 
   async #recordSegments(segments: readonly SegmentRef[], journalEpoch: bigint): Promise<void> {

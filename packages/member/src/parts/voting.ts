@@ -1,12 +1,12 @@
 /* A member as a voter: it starts its reign, and leaves if it can never be elected and no other server appears. */
 import { type Cancel, isError } from "@holdfast/environment/internal";
-import { type Peer, CorruptionError } from "@holdfast/quorum/internal";
-import { nearTransport } from "../client/near-transport.ts";
-import { OperationLink } from "../client/operation-link.ts";
-import { type VolumeLayout, ownProcess } from "@holdfast/volume/internal";
-import { ErrorMemory } from "../client/error-memory.ts";
-import { Reign } from "../reign.ts";
+import { CorruptionError, type Peer } from "@holdfast/quorum/internal";
 import { DEFAULT_COMPACTOR_LIMITS } from "@holdfast/server/internal";
+import { ownProcess, type VolumeLayout } from "@holdfast/volume/internal";
+import type { ErrorMemory } from "../client/error-memory.ts";
+import { nearTransport } from "../client/near-transport.ts";
+import type { OperationLink } from "../client/operation-link.ts";
+import { Reign } from "../reign.ts";
 import { knockAt, probeAnswerOf, probeVoter } from "../voter-probe.ts";
 import type { PartsContext } from "./context.ts";
 import { rescueOf, SMALL_RESCUE } from "./rescue.ts";
@@ -39,42 +39,27 @@ export class Voting {
 
   /** Starts to vote; undefined if this member does not. */
   start(layout: VolumeLayout, { operationHost, recentErrors, onServing }: ServingParts): Reign | undefined {
-    const { compactorLimits = DEFAULT_COMPACTOR_LIMITS } = this.#parts.options;
-    const listener = this.#parts.listener;
+    const { options, listener, link, superBlock, rid, timing, region, patience } = this.#parts;
     if (listener === undefined) return undefined;
+    const { device, clock, random, cryptography, log, processes, fenceAgent, sockets } = options;
+    const { compactorLimits = DEFAULT_COMPACTOR_LIMITS, name = "", grower, onStanding } = options;
     const { transport, address: listenAddress } = listener;
-    const {
-      device,
-      clock,
-      random,
-      cryptography,
-      log,
-      processes,
-      fenceAgent,
-      sockets,
-      onStanding,
-      name = "",
-    } = this.#parts.options;
-    const { superBlock, rid, timing } = this.#parts;
-    const { bootId, hostName } = ownProcess(processes, device);
+    const own = ownProcess(processes, device);
+    const rescue = rescueOf(options);
     // Containers of one host have names of their own, but one boot.
-    const host = bootId === "" ? hostName : bootId;
+    const host = own.bootId === "" ? own.hostName : own.bootId;
     listener.answerWith(() => (this.#parts.reign?.isProbing === true ? probeAnswerOf(rid) : undefined));
     listener.watchArrivals(() => this.#parts.reign?.wake());
     const knock = async (other: bigint): Promise<boolean> =>
-      knockAt(this.#parts.options.transport, await sockets?.addressOf(other));
+      knockAt(options.transport, await sockets?.addressOf(other));
     return Reign.start({
-      mayRest: this.#parts.options.rests === true ? () => this.#mayRest() : undefined,
+      mayRest: options.rests === true ? () => this.#mayRest() : undefined,
       knock: (server) => knock(server.rid),
       isServerHeldUp: (term) => this.#search.isServerHeldUp(term),
-      hasDeputy: () => this.#parts.link.lease.deputy !== undefined,
-      network: {
-        host,
-        isHostOnly: listener.isHostOnly,
-        probe: (peer, signal) => this.#probe(peer, signal),
-      },
+      hasDeputy: () => link.lease.deputy !== undefined,
+      network: { host, isHostOnly: listener.isHostOnly, probe: (peer, signal) => this.#probe(peer, signal) },
       // An operator who mends the volume is not kept waiting.
-      holdMs: () => (rescueOf(this.#parts.options) === undefined ? this.#search.spareHoldMs : 0),
+      holdMs: () => (rescue === undefined ? this.#search.spareHoldMs : 0),
       server: {
         onlyHost: listener.isHostOnly ? host : undefined,
         device,
@@ -91,31 +76,29 @@ export class Voting {
         timing,
         compactorLimits,
         operationHost,
-        onShortage: this.#parts.options.grower?.onShortage,
+        onShortage: grower?.onShortage,
         onCompany: onStanding && ((hasCompany) => onStanding(hasCompany ? "needed" : "alone")),
-        onLeases: this.#parts.options.onLeases,
-        patience: this.#parts.patience,
+        onLeases: options.onLeases,
+        patience,
         knock,
         recentErrors,
         name,
-        process: ownProcess(processes, device),
+        process: own,
         processes,
         fenceAgent,
         sockets,
-        rescue:
-          rescueOf(this.#parts.options) ??
-          (this.#parts.options.grower?.mayGainSpares() === true ? SMALL_RESCUE : undefined),
+        rescue: rescue ?? (grower?.mayGainSpares() === true ? SMALL_RESCUE : undefined),
       },
-      region: this.#parts.region,
+      region,
       votes: () => this.#search.neededVotes,
       onServing: () => {
-        this.#parts.link.seek();
+        link.seek();
         onServing();
       },
       onEnded: () => onStanding?.("member"),
       onWon: (term) => {
         this.wonTerm = term;
-        this.#parts.link.lease.won(term);
+        link.lease.won(term);
       },
       onHalted: (error, isForGood) => this.#halted(error, isForGood),
     });

@@ -7,8 +7,14 @@ import {
   type SessionIdentity,
   startServerSessions,
 } from "@holdfast/net-reliable";
-import { Command, EMPTY_BODY, JoinReply, Membership, sessionIdentityOf } from "@holdfast/volume/internal";
-import { DEFAULT_MEMBER_TIMING } from "../../src/internal.ts";
+import {
+  Command,
+  DEFAULT_MEMBER_TIMING,
+  EMPTY_BODY,
+  JoinReply,
+  Membership,
+  sessionIdentityOf,
+} from "@holdfast/volume/internal";
 
 export const JOURNAL = [
   { start: 100n, lengthBlocks: 256 },

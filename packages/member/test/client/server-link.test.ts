@@ -2,17 +2,18 @@ import { SILENT_LOGGER } from "@holdfast/environment";
 import { RECLAIM_LOCKS_MAX, ReclaimRequest } from "@holdfast/lock-protocol/internal";
 import { COMMAND_FAREWELL, startServerSessions } from "@holdfast/net-reliable/internal";
 import {
-  NoSpaceError,
   Command,
+  DEFAULT_MEMBER_TIMING,
   EMPTY_BODY,
+  EvictedError,
+  NO_PROCESS,
+  NoSpaceError,
   type Operation,
   Refusal,
   TakeExtentRequest,
-  NO_PROCESS,
 } from "@holdfast/volume/internal";
 import { expect, test } from "vitest";
 import { ServerLink } from "../../src/client/server-link.ts";
-import { DEFAULT_MEMBER_TIMING, EvictedError } from "../../src/internal.ts";
 import { createLockClient } from "../../src/locks/lock-client-driver.ts";
 import type { LockClientDriver } from "../../src/locks/locking.ts";
 import { rangeOf } from "../server-world.ts";

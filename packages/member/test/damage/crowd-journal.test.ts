@@ -2,7 +2,8 @@
 import { deviceWith, MIB } from "@holdfast/environment/internal";
 import { DEFAULT_MEMBER_TIMING } from "@holdfast/volume";
 import { expect, test } from "vitest";
-import { damageOfEvicted, readSuper, VOLUME_FORMAT_HASH } from "../../src/internal.ts";
+import { readSuper, VOLUME_FORMAT_HASH } from "@holdfast/volume/internal";
+import { damageOfEvicted } from "../../src/internal.ts";
 import { cryptography, MemberWorld } from "../world/member-world.ts";
 
 async function joinMany(world: MemberWorld, count: number): Promise<void> {

@@ -1,5 +1,6 @@
 /* A member whose journal has three entries, of which the second is damaged. */
-import { type JournalLoss, journalLosses, readSuper, VOLUME_FORMAT_HASH } from "../../src/internal.ts";
+import { readSuper, VOLUME_FORMAT_HASH } from "@holdfast/volume/internal";
+import { type JournalLoss, journalLosses } from "../../src/internal.ts";
 import type { TestMember } from "../world/member-world.ts";
 import { changesOf, type DamagedVolume } from "./damaged-volume.ts";
 

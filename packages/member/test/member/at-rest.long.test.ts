@@ -3,7 +3,7 @@
  */
 import { importMutant } from "@holdfast/mutants";
 import { describe, expect, test } from "vitest";
-import { DEFAULT_MEMBER_TIMING } from "../../src/internal.ts";
+import { DEFAULT_MEMBER_TIMING } from "@holdfast/volume/internal";
 import { EventLoop } from "../world/event-loop.ts";
 import { linesOf, partition } from "../world/hosts.ts";
 import { textOf } from "../world/member-world.ts";

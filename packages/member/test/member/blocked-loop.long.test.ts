@@ -5,7 +5,7 @@
  */
 import { BLOCK_BYTES, type WriteOptions } from "@holdfast/environment";
 import { expect, test } from "vitest";
-import { DEFAULT_MEMBER_TIMING, EvictedError, HINTS_BLOCK, HINTS_COUNT } from "../../src/internal.ts";
+import { DEFAULT_MEMBER_TIMING, EvictedError, HINTS_BLOCK, HINTS_COUNT } from "@holdfast/volume/internal";
 import { EventLoop } from "../world/event-loop.ts";
 import { MemberWorld, type TestMember, textOf } from "../world/member-world.ts";
 

@@ -5,7 +5,8 @@ import type { WriteOptions } from "@holdfast/environment";
 import { readFileSync } from "node:fs";
 import { brotliDecompressSync } from "node:zlib";
 import { expect, test } from "vitest";
-import { readSuper, VOLUME_FORMAT_HASH, VolumeAtRest } from "../../src/internal.ts";
+import { readSuper, VOLUME_FORMAT_HASH } from "@holdfast/volume/internal";
+import { VolumeAtRest } from "../../src/internal.ts";
 import { MemberWorld, textOf } from "../world/member-world.ts";
 
 const NAMES = [

@@ -1,7 +1,7 @@
 import { MIB, type Processes } from "@holdfast/environment/internal";
 import { processOf } from "@holdfast/memory-ports";
 import { expect, test } from "vitest";
-import { DEFAULT_MEMBER_TIMING, EvictedError } from "../../src/internal.ts";
+import { DEFAULT_MEMBER_TIMING, EvictedError } from "@holdfast/volume/internal";
 import { EventLoop } from "../world/event-loop.ts";
 import { MemberWorld, type TestMember, type TestOptions, textOf } from "../world/member-world.ts";
 

@@ -7,7 +7,7 @@
  */
 import type { WriteOptions } from "@holdfast/environment";
 import { describe, expect, test } from "vitest";
-import { HINTS_BLOCK, HINTS_COUNT } from "../../src/internal.ts";
+import { HINTS_BLOCK, HINTS_COUNT } from "@holdfast/volume/internal";
 import { MemberWorld, type TestMember, textOf } from "../world/member-world.ts";
 
 const FATES = ["lost", "torn", "lands"] as const;

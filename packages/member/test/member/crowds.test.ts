@@ -1,6 +1,6 @@
 import { BLOCK_BYTES, deviceWith, MIB, sleep } from "@holdfast/environment/internal";
 import { expect, test } from "vitest";
-import { DEFAULT_MEMBER_TIMING } from "../../src/internal.ts";
+import { DEFAULT_MEMBER_TIMING } from "@holdfast/volume/internal";
 import { MemberWorld } from "../world/member-world.ts";
 
 const MEMBER_COUNT = 24;

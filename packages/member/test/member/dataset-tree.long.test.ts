@@ -1,7 +1,9 @@
 import { MIB } from "@holdfast/environment/internal";
 import { datasetRange } from "@holdfast/item-store";
 import { expect, test } from "vitest";
-import { Catalog, type Member, readSuper, VOLUME_FORMAT_HASH, VolumeAtRest } from "../../src/internal.ts";
+import { Catalog } from "@holdfast/item-store/internal";
+import { readSuper, VOLUME_FORMAT_HASH } from "@holdfast/volume/internal";
+import { type Member, VolumeAtRest } from "../../src/internal.ts";
 import { MemberWorld, type TestMember, textOf } from "../world/member-world.ts";
 
 const PARENTS = { parents: true };

@@ -2,7 +2,7 @@
  * Stories of processes that lose their membership or their reign and live on. Mutants run them too.
  */
 import { type BlockDevice, DeviceError, deviceWith, deferred } from "@holdfast/environment/internal";
-import { layoutFor } from "../../src/internal.ts";
+import { layoutFor } from "@holdfast/volume/internal";
 import { EventLoop } from "../world/event-loop.ts";
 import { MemberWorld, type TestMember, type TestOptions } from "../world/member-world.ts";
 

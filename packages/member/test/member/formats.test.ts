@@ -8,9 +8,8 @@ import { readFileSync } from "node:fs";
 import { brotliDecompressSync } from "node:zlib";
 import { writeSeqOf } from "@holdfast/lock-protocol";
 import { DeviceImage } from "@holdfast/memory-ports";
-import { SECOND_FORMAT_VERSION } from "@holdfast/volume/internal";
-import { expect, test } from "vitest";
 import {
+  EMPTY_STATE,
   FIRST_FORMAT_VERSION,
   FirstVolumeState,
   FORMAT_VERSION,
@@ -18,11 +17,12 @@ import {
   HINTS_COUNT,
   readSuper,
   RELEASE,
+  SECOND_FORMAT_VERSION,
   VOLUME_FORMAT_HASH,
   VOLUME_FORMATS,
   VolumeState,
-  EMPTY_STATE,
-} from "../../src/internal.ts";
+} from "@holdfast/volume/internal";
+import { expect, test } from "vitest";
 import { itemsAfter, ROUNDS } from "../fixtures/items.mjs";
 import { MemberWorld, type TestMember, textOf } from "../world/member-world.ts";
 

@@ -1,6 +1,7 @@
 import { importMutants } from "@holdfast/mutants";
 import { expect, test } from "vitest";
-import { DEFAULT_MEMBER_TIMING, type Standing } from "../../src/internal.ts";
+import { DEFAULT_MEMBER_TIMING } from "@holdfast/volume/internal";
+import { type Standing } from "../../src/internal.ts";
 import { EventLoop } from "../world/event-loop.ts";
 import { MemberWorld, type TestMember, textOf } from "../world/member-world.ts";
 import { handedOver, stopPair } from "./hand-overs.ts";

@@ -1,5 +1,5 @@
 /* A process with a server's thread, as two members. The story tells whether a read was stale, so that it can be played with a rule taken out. */
-import { DEFAULT_MEMBER_TIMING } from "../../src/internal.ts";
+import { DEFAULT_MEMBER_TIMING } from "@holdfast/volume/internal";
 import { EventLoop } from "../world/event-loop.ts";
 import { MemberWorld, type TestMember, type TestOptions, textOf } from "../world/member-world.ts";
 

@@ -1,6 +1,7 @@
 import { importMutants } from "@holdfast/mutants";
 import { describe, expect, test } from "vitest";
-import { openNewestCommit, readSuper, VOLUME_FORMAT_HASH } from "../../src/internal.ts";
+import { readSuper, VOLUME_FORMAT_HASH } from "@holdfast/volume/internal";
+import { openNewestCommit } from "../../src/internal.ts";
 import { collect, restoredFrom } from "../receiving/backup-rig.ts";
 import { complete, guidOf } from "../receiving/receive-rig.ts";
 import type { MemberWorld } from "../world/member-world.ts";

@@ -1,6 +1,6 @@
 import { sleep, type WriteOptions } from "@holdfast/environment";
 import { expect, test } from "vitest";
-import { DEFAULT_MEMBER_TIMING } from "../../src/internal.ts";
+import { DEFAULT_MEMBER_TIMING } from "@holdfast/volume/internal";
 import { MemberWorld, type TestMember, textOf } from "../world/member-world.ts";
 
 const { quorum, closeMs, farewellMs } = DEFAULT_MEMBER_TIMING;

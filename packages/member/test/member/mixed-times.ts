@@ -1,5 +1,5 @@
 /* Stories of members whose times differ. Each tells whether a read was stale, so that it can be played with a rule taken out. */
-import { DEFAULT_MEMBER_TIMING, type MemberTiming } from "../../src/internal.ts";
+import { DEFAULT_MEMBER_TIMING, type MemberTiming } from "@holdfast/volume/internal";
 import { EventLoop } from "../world/event-loop.ts";
 import { MemberWorld, type TestMember, textOf } from "../world/member-world.ts";
 

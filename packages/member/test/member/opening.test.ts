@@ -1,7 +1,7 @@
 import { TransportError } from "@holdfast/environment";
 import { NoSpaceError } from "@holdfast/volume";
 import { expect, test } from "vitest";
-import { DEFAULT_MEMBER_TIMING, SUPER_BLOCK, VolumeError } from "../../src/internal.ts";
+import { DEFAULT_MEMBER_TIMING, SUPER_BLOCK, VolumeError } from "@holdfast/volume/internal";
 import { MemberWorld } from "../world/member-world.ts";
 
 test("an address that somebody listens at is noticed when the volume is opened", async () => {

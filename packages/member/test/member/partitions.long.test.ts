@@ -3,7 +3,7 @@
  */
 import { MIB, type Processes } from "@holdfast/environment/internal";
 import { describe, expect, test } from "vitest";
-import { DEFAULT_MEMBER_TIMING } from "../../src/internal.ts";
+import { DEFAULT_MEMBER_TIMING } from "@holdfast/volume/internal";
 import { addressOf, linesOf, openVoters, partition } from "../world/hosts.ts";
 import { MemberWorld, type TestMember, textOf } from "../world/member-world.ts";
 

@@ -4,7 +4,7 @@
 import { type Logger, utf8 } from "@holdfast/environment";
 import { createHash } from "node:crypto";
 import { expect, test } from "vitest";
-import { readSuper, VOLUME_FORMAT_HASH } from "../../src/internal.ts";
+import { readSuper, VOLUME_FORMAT_HASH } from "@holdfast/volume/internal";
 import { MemberWorld, textOf } from "../world/member-world.ts";
 
 /** Words that occur in user data alone. */

@@ -3,7 +3,7 @@
  */
 import { MIB } from "@holdfast/environment/internal";
 import { expect, test } from "vitest";
-import { DEFAULT_MEMBER_TIMING } from "../../src/internal.ts";
+import { DEFAULT_MEMBER_TIMING } from "@holdfast/volume/internal";
 import { linesOf, openVoters, partition, SlowDevice } from "../world/hosts.ts";
 import { MemberWorld, type TestMember, textOf } from "../world/member-world.ts";
 

@@ -1,8 +1,14 @@
 import { blockOffset } from "@holdfast/environment";
 import { formatQuorum, readNewestRecord } from "@holdfast/quorum";
-import { layoutFor, VolumeState } from "@holdfast/volume/internal";
+import {
+  layoutFor,
+  quorumRegionOf,
+  readSuper,
+  renewVolume,
+  VOLUME_FORMAT_HASH,
+  VolumeState,
+} from "@holdfast/volume/internal";
 import { beforeEach, expect, test } from "vitest";
-import { quorumRegionOf, readSuper, renewVolume, VOLUME_FORMAT_HASH } from "../../src/internal.ts";
 import { MemberWorld, textOf } from "../world/member-world.ts";
 
 /** A server that died before its second commit. */

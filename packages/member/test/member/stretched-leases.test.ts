@@ -1,6 +1,6 @@
 import { importMutants } from "@holdfast/mutants";
 import { expect, test } from "vitest";
-import { DEFAULT_MEMBER_TIMING } from "../../src/internal.ts";
+import { DEFAULT_MEMBER_TIMING } from "@holdfast/volume/internal";
 import { linesOf, openVoters, SlowDevice } from "../world/hosts.ts";
 import { MemberWorld } from "../world/member-world.ts";
 import { readsStaleAfterStretch } from "./stretched-leases.ts";

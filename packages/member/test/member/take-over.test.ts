@@ -1,7 +1,7 @@
 import { CancelledError, deviceWith } from "@holdfast/environment/internal";
 import { importMutant } from "@holdfast/mutants";
 import { describe, expect, test } from "vitest";
-import { DEFAULT_MEMBER_TIMING } from "../../src/internal.ts";
+import { DEFAULT_MEMBER_TIMING } from "@holdfast/volume/internal";
 import { MemberWorld, type TestMember, textOf } from "../world/member-world.ts";
 
 const { quorum, recoveryMs } = DEFAULT_MEMBER_TIMING;

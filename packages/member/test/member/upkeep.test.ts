@@ -6,16 +6,17 @@ import {
   type FenceTarget,
 } from "@holdfast/environment";
 import { DeviceImage, processOf, TestProcesses } from "@holdfast/memory-ports";
-import { layoutFor, takeTicket } from "@holdfast/volume/internal";
-import { beforeEach, describe, expect, test } from "vitest";
 import {
+  layoutFor,
   livingVoters,
   quorumRegionOf,
   readSuper,
   renewVolume,
   SUPER_BLOCK,
+  takeTicket,
   VOLUME_FORMAT_HASH,
-} from "../../src/internal.ts";
+} from "@holdfast/volume/internal";
+import { beforeEach, describe, expect, test } from "vitest";
 import { MemberWorld, type TestMember, textOf } from "../world/member-world.ts";
 
 const NEVER = new AbortController().signal;

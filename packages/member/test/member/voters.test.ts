@@ -2,9 +2,14 @@
  * Who votes: members that gave an address to listen at, and nobody else.
  */
 import { blockOffset } from "@holdfast/environment";
-import { layoutFor } from "@holdfast/volume/internal";
+import {
+  layoutFor,
+  livingVoters,
+  quorumRegionOf,
+  readSuper,
+  VOLUME_FORMAT_HASH,
+} from "@holdfast/volume/internal";
 import { expect, test } from "vitest";
-import { livingVoters, quorumRegionOf, readSuper, VOLUME_FORMAT_HASH } from "../../src/internal.ts";
 import { MemberWorld, type TestMember } from "../world/member-world.ts";
 
 /** The rids whose hints change on the device. */

@@ -1,7 +1,8 @@
 /* Stories about the safety of backups. Each gives what went wrong, so that it can be played with a rule taken out. */
 import { deviceWith, MIB } from "@holdfast/environment/internal";
 import { MemoryDevice } from "@holdfast/memory-ports";
-import { BackupError, type Member, readSuper, VOLUME_FORMAT_HASH } from "../../src/internal.ts";
+import { readSuper, VOLUME_FORMAT_HASH } from "@holdfast/volume/internal";
+import { BackupError, type Member } from "../../src/internal.ts";
 import { collect, restoredFrom } from "./backup-rig.ts";
 import { contentOf, play } from "./receive-rig.ts";
 

@@ -1,7 +1,8 @@
 /* Volumes that deaths have left without a free block, a spare or a term, and the commands that bring them back. */
 import { blockOffset } from "@holdfast/environment";
 import { describe, expect, test } from "vitest";
-import { openNewestCommit, readSuper, unconfirmedEnds, VOLUME_FORMAT_HASH } from "../../src/internal.ts";
+import { readSuper, VOLUME_FORMAT_HASH } from "@holdfast/volume/internal";
+import { openNewestCommit, unconfirmedEnds } from "../../src/internal.ts";
 import { type MemberWorld, textOf } from "../world/member-world.ts";
 import {
   ABSENT,

@@ -1,7 +1,7 @@
 import { deviceWith, MIB, type WriteOptions } from "@holdfast/environment/internal";
 import { DeviceImage } from "@holdfast/memory-ports";
 import { expect, test } from "vitest";
-import { HINTS_BLOCK, HINTS_COUNT, SUPER_BLOCK } from "../../src/internal.ts";
+import { HINTS_BLOCK, HINTS_COUNT, SUPER_BLOCK } from "@holdfast/volume/internal";
 import { MemberWorld, textOf } from "../world/member-world.ts";
 import { check, commitOf, enlarge, readerOf, SMALL } from "./upkeep-rig.ts";
 

@@ -1,7 +1,7 @@
 /* A volume that began small, beside one that was made large. */
 import { BLOCK_BYTES, type BlockDevice, deviceWith, MIB } from "@holdfast/environment/internal";
 import { expect, test } from "vitest";
-import { formatVolume, readCurrentCommit, readSuper, VOLUME_FORMAT_HASH } from "../../src/internal.ts";
+import { formatVolume, readCurrentCommit, readSuper, VOLUME_FORMAT_HASH } from "@holdfast/volume/internal";
 import { MemberWorld } from "../world/member-world.ts";
 import { SMALL } from "./upkeep-rig.ts";
 

@@ -1,16 +1,14 @@
 /* Volumes that deaths have left without a free block or a spare, and the stories that mutants play on them. */
 import { deviceWith, MIB } from "@holdfast/environment/internal";
-import { canOpen, readCurrentCommit } from "@holdfast/volume/internal";
 import {
-  confirmEnds,
-  type EndsChoice,
-  type EndsReport,
+  canOpen,
+  readCurrentCommit,
   readSuper,
   renewVolume,
-  unconfirmedEnds,
-  type VolumeState,
   VOLUME_FORMAT_HASH,
-} from "../../src/internal.ts";
+  type VolumeState,
+} from "@holdfast/volume/internal";
+import { confirmEnds, type EndsChoice, type EndsReport, unconfirmedEnds } from "../../src/internal.ts";
 import { MemberWorld, type TestOptions, type WorldOptions } from "../world/member-world.ts";
 import { check } from "./upkeep-rig.ts";
 

@@ -1,15 +1,14 @@
 /* What the tests of checking and growing share, and the stories that mutants play too. */
 import { checkDevice, type CheckOptions, type CheckReport } from "@holdfast/check";
 import { BLOCK_BYTES, deviceWith, MIB } from "@holdfast/environment/internal";
-import type { VolumeCommit } from "@holdfast/volume/internal";
 import {
-  type Dataset,
-  type MemberCalls,
-  openReadOnly,
   readCurrentCommit,
   readSuper,
   VOLUME_FORMAT_HASH,
-} from "../../src/internal.ts";
+  type VolumeCommit,
+} from "@holdfast/volume/internal";
+import { type Dataset } from "@holdfast/item-store/internal";
+import { type MemberCalls, openReadOnly } from "../../src/internal.ts";
 import { MemberWorld } from "../world/member-world.ts";
 
 export const SMALL: { readonly sizeBytes: number } = { sizeBytes: 16 * MIB };

@@ -4,7 +4,8 @@
 import { type Cryptography, MIB, type Transport, utf8 } from "@holdfast/environment/internal";
 import { DeviceImage, ManualClock, MemoryNetwork, SeededRandom, MemoryDevice } from "@holdfast/memory-ports";
 import { createHash, createHmac } from "node:crypto";
-import { formatVolume, type Member, openMember, type OpenMemberOptions } from "../../src/internal.ts";
+import { formatVolume } from "@holdfast/volume/internal";
+import { type Member, openMember, type OpenMemberOptions } from "../../src/internal.ts";
 import type { EventLoop } from "./event-loop.ts";
 import { Host } from "./host.ts";
 

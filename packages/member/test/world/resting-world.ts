@@ -8,8 +8,13 @@ import {
   MIB,
   TransportError,
 } from "@holdfast/environment/internal";
-import { layoutFor } from "@holdfast/volume/internal";
-import { livingVoters, quorumRegionOf, readSuper, VOLUME_FORMAT_HASH } from "../../src/internal.ts";
+import {
+  layoutFor,
+  livingVoters,
+  quorumRegionOf,
+  readSuper,
+  VOLUME_FORMAT_HASH,
+} from "@holdfast/volume/internal";
 import { linesOf } from "./hosts.ts";
 import { MemberWorld, type TestMember, type TestOptions } from "./member-world.ts";
 

@@ -1,6 +1,7 @@
 /*
  * The extents of one object that a member knows. They may be out of date: a reader notices that by the checksums, and locates again.
  */
+import { partitionPoint } from "@holdfast/environment/internal";
 import type { LocatedExtents } from "../protocol/read-messages.ts";
 import type { ObjectExtent } from "../protocol/records.ts";
 
@@ -58,14 +59,10 @@ export class ExtentMap {
   }
 
   #firstEndingAfter(offset: number): number {
-    let low = 0;
-    for (let high = this.#extents.length; low < high;) {
-      const middle = (low + high) >>> 1;
-      const extent = this.#extents[middle];
-      if (extent !== undefined && extent.offset + extent.bytes <= offset) low = middle + 1;
-      else high = middle;
-    }
-    return low;
+    return partitionPoint(this.#extents.length, (at) => {
+      const extent = this.#extents[at];
+      return extent !== undefined && extent.offset + extent.bytes <= offset;
+    });
   }
 }
 

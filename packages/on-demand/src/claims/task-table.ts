@@ -3,6 +3,7 @@
  *
  * P1: there is one task for each question, and no two tasks lack the same byte. So all readers of a byte share one fetch.
  */
+import { partitionPoint } from "@holdfast/environment/internal";
 import { piecesOf } from "../pieces.ts";
 import { type ByteRange, rangesWithout } from "../ranges.ts";
 import type { RangeWanted } from "./events.ts";
@@ -81,11 +82,5 @@ function within(runs: readonly Run[], { start, end }: ByteRange): readonly Run[]
 
 /** The index of the first run that ends after `offset`. */
 function firstBeyond(runs: readonly Run[], offset: number): number {
-  let [low, high] = [0, runs.length];
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if ((runs[middle]?.end ?? Infinity) > offset) high = middle;
-    else low = middle + 1;
-  }
-  return low;
+  return partitionPoint(runs.length, (at) => (runs[at]?.end ?? Infinity) <= offset);
 }

@@ -4,8 +4,7 @@
  * The limit is counted in slices, each with its own timer. After a pause, a process finds its timers due and its I/O complete at the same
  * moment, and may handle either first. With slices, the pause uses up one slice instead of the whole limit.
  */
-import type { Clock } from "@holdfast/environment";
-import { deferred } from "@holdfast/environment";
+import { type Clock, deferred } from "@holdfast/environment";
 
 const SLICES = 4;
 

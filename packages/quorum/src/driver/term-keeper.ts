@@ -1,7 +1,7 @@
 /*
  * Prepares the slots for future terms while a server is serving, so that terms never run out.
  */
-import { type BlockExtent, blockOffset, invariant } from "@holdfast/environment";
+import { type BlockExtent, blockOffset, concatBytes, invariant } from "@holdfast/environment/internal";
 import { countIds } from "../block-reading.ts";
 import type { Leadership } from "../leadership.ts";
 import {
@@ -196,7 +196,7 @@ export class TermKeeper {
     const { device } = this.#ports;
     this.#options.beforeWrite?.();
     const writes = runs.map(({ address, blocks }) =>
-      device.write(blockOffset(address), joined(blocks), { isDurable: true }),
+      device.write(blockOffset(address), concatBytes(blocks), { isDurable: true }),
     );
     const results = await Promise.allSettled(writes);
     for (const result of results) {
@@ -205,14 +205,4 @@ export class TermKeeper {
       throw result.reason;
     }
   }
-}
-
-function joined(blocks: readonly Uint8Array[]): Uint8Array {
-  const bytes = new Uint8Array(blocks.reduce((sum, block) => sum + block.length, 0));
-  let offset = 0;
-  for (const block of blocks) {
-    bytes.set(block, offset);
-    offset += block.length;
-  }
-  return bytes;
 }

@@ -1,5 +1,5 @@
 /* The changes that an operator makes to a queue of jobs. Looking at jobs needs only the calls that read items. */
-import { askQueue, changeJobs } from "@holdfast/job-queue";
+import { askQueue, changeJobs, ID_LENGTH_MAX } from "@holdfast/job-queue/internal";
 import { array, bool, message, string } from "@holdfast/wire-format/internal";
 import { QUEUE_IDS_MAX } from "../limits.ts";
 import { DatasetName } from "../messages/item-messages.ts";
@@ -7,8 +7,8 @@ import { Nothing } from "../messages/kinds.ts";
 import { toWrite } from "../rights.ts";
 import type { Call } from "./call.ts";
 
-/** An id has 256 characters of up to three bytes. */
-const ID_BYTES_MAX = 768;
+/** A character of an id has up to three bytes. */
+const ID_BYTES_MAX = 3 * ID_LENGTH_MAX;
 
 /** Retries or removes jobs, all in one commit. An outcome is false if there was no such job. */
 export const changeQueue: Call<

@@ -1,21 +1,16 @@
 /* Rollbacks and clones. The member copies the items; the end of the caller's session cancels the copy. */
 import type { RestoreProgress } from "@holdfast/item-store/internal";
 import { bool, message, optional, uint53, uint64 } from "@holdfast/wire-format/internal";
-import { IN_DATASET, type InDataset } from "../messages/in-dataset.ts";
+import { type Base, IN_DATASET } from "../messages/in-dataset.ts";
 import { Word } from "../messages/kinds.ts";
 import { toManage, toRead, toWrite } from "../rights.ts";
 import type { Call } from "./call.ts";
-
-interface Restored extends InDataset {
-  readonly name: string;
-  readonly guid?: string | undefined;
-}
 
 const RESTORED = { ...IN_DATASET, name: Word, guid: optional(Word) };
 const PROGRESS = { itemCount: uint53, sizeBytes: uint53 };
 
 /** Gives a dataset the content of a snapshot. */
-export const rollBack: Call<Restored & { demote: boolean }, RestoreProgress> = {
+export const rollBack: Call<Base & { demote: boolean }, RestoreProgress> = {
   command: 170,
   kind: "write",
   isBulk: true,
@@ -32,7 +27,7 @@ export const rollBack: Call<Restored & { demote: boolean }, RestoreProgress> = {
 };
 
 /** Copies a snapshot into a new dataset, and returns its id. */
-export const cloneSnapshot: Call<Restored & { newName: string }, RestoreProgress & { id: bigint }> = {
+export const cloneSnapshot: Call<Base & { newName: string }, RestoreProgress & { id: bigint }> = {
   command: 171,
   kind: "write",
   isBulk: true,

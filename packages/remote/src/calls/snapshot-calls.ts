@@ -8,7 +8,7 @@ import {
 } from "@holdfast/item-store/internal";
 import { binary, bool, message, optional, uint53 } from "@holdfast/wire-format/internal";
 import { LOCAL_LIMITS, MESSAGE_ITEMS_MAX } from "../limits.ts";
-import { IN_DATASET, type InDataset } from "../messages/in-dataset.ts";
+import { type Base, IN_DATASET, type InDataset } from "../messages/in-dataset.ts";
 import { SentChange } from "../messages/item-messages.ts";
 import { listOf, Nothing, Word } from "../messages/kinds.ts";
 import { subtreeOf, toManage, toRead, toWrite } from "../rights.ts";
@@ -23,12 +23,6 @@ export interface ChangesRequest extends InDataset {
   readonly after: Uint8Array | undefined;
   readonly prefix: Uint8Array | undefined;
   readonly limit: number;
-}
-
-/** A snapshot or a bookmark. With a GUID, another one of that name counts as unknown. */
-interface Base extends InDataset {
-  readonly name: string;
-  readonly guid?: string | undefined;
 }
 
 const BASE = { ...IN_DATASET, name: Word, guid: optional(Word) };

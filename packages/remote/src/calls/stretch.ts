@@ -1,5 +1,5 @@
 /* Finds the keys for one step of a deletion. Each step reads at a different point in time. */
-import { HoldfastError } from "@holdfast/environment";
+import { hasCode } from "@holdfast/environment/internal";
 import type { Entry } from "@holdfast/item-store";
 
 /** The first items of a range. */
@@ -29,7 +29,7 @@ export async function firstStretch(
       }
       return found && { ...found, isLast: true };
     } catch (error) {
-      if (!(error instanceof HoldfastError && error.code === "ERR_HOLDFAST_SCAN_EXPIRED")) throw error;
+      if (!hasCode(error, "ERR_HOLDFAST_SCAN_EXPIRED")) throw error;
       if (found !== undefined) return found;
     }
   }

@@ -1,12 +1,9 @@
 /* Checks and copies the arguments of calls on items. */
-import { type Check, integerIn, ownBytes, wrongType } from "@holdfast/environment/internal";
+import { ownBytes, wrongType } from "@holdfast/environment/internal";
 import type { Bytes, ItemLifetime, PutOptions } from "@holdfast/item-store";
 import { checkItem } from "../check-item.ts";
 import type { SentChange, SentLifetime } from "../messages/item-messages.ts";
 import { ownLifetime } from "./own-changes.ts";
-
-/** The argument `by` of an increment. */
-export const checkStep: Check = integerIn(Number.MIN_SAFE_INTEGER, Number.MAX_SAFE_INTEGER);
 
 /** A key. */
 export function ownKey(key: Bytes, name = "key"): Uint8Array {

@@ -6,9 +6,10 @@
  */
 import {
   type Cancel,
+  concatBytes,
   copyBytes,
-  type Deferred,
   deferred,
+  type Deferred,
   type Logger,
   type Transport,
 } from "@holdfast/environment/internal";
@@ -27,7 +28,7 @@ import { SessionEndedError } from "../errors.ts";
 import { decodeFailure } from "../failure.ts";
 import { LEAVING_MS } from "../limits.ts";
 import type { RemotePorts } from "../ports.ts";
-import { Answer, Control, Handle, joinParts, NO_BYTES, partsOf } from "../protocol.ts";
+import { Answer, Control, Handle, NO_BYTES, partsOf } from "../protocol.ts";
 import { unreachable } from "./refusals.ts";
 
 /** How a link reaches its member, and how it names failures. */
@@ -243,5 +244,5 @@ export class Link {
 
 function joined(parts: readonly Uint8Array[]): Uint8Array {
   const [first = NO_BYTES] = parts;
-  return parts.length > 1 ? joinParts(parts) : first;
+  return parts.length > 1 ? concatBytes(parts) : first;
 }

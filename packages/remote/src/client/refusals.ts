@@ -1,5 +1,5 @@
 /* Says why a member gave no session. */
-import { isError } from "@holdfast/environment";
+import { codeOf, isError } from "@holdfast/environment/internal";
 import { REFUSAL, refusalName } from "@holdfast/net-reliable/internal";
 import { ClientError } from "../errors.ts";
 import { REFUSAL_CROWDED } from "../protocol.ts";
@@ -16,13 +16,13 @@ export function refused(address: string, predicate: string, options?: ErrorOptio
 
 /** True if a failed dial shows that the session at this address is gone. */
 export function isRefusedDial(error: unknown): boolean {
-  return isAlert(error) || codeOf(error) === "ECONNREFUSED";
+  return isAlert(error) || causeCodeOf(error) === "ECONNREFUSED";
 }
 
 /** The error for a failed dial. */
 export function dialFailure(address: string, client: string, cause: unknown): ClientError {
   if (isAlert(cause)) return refused(address, keyText(client), { cause });
-  const code = codeOf(cause);
+  const code = causeCodeOf(cause);
   return unreachable(address, `cannot be reached${code === undefined ? "" : ` (${code})`}`, { cause });
 }
 
@@ -42,10 +42,9 @@ function keyText(client: string): string {
 
 /** The other side speaks TLS, and has ended the handshake. */
 function isAlert(error: unknown): boolean {
-  return /^ERR_SSL_.*ALERT/.test(codeOf(error) ?? "");
+  return /^ERR_SSL_.*ALERT/.test(causeCodeOf(error) ?? "");
 }
 
-function codeOf(error: unknown): string | undefined {
-  const cause = isError(error) ? error.cause : undefined;
-  return isError(cause) && "code" in cause ? String(cause.code) : undefined;
+function causeCodeOf(error: unknown): string | undefined {
+  return isError(error) ? codeOf(error.cause) : undefined;
 }

@@ -1,9 +1,7 @@
 /* A dataset through a member. */
 import {
   type Cancellation,
-  checkBoolean,
   checkFunction,
-  checkSignal,
   keepOutcome,
   optionsOf,
   ownBytes,
@@ -24,6 +22,7 @@ import {
   checkDatasetName,
   checkIdCount,
   checkSnapshotName,
+  checkStep,
   CLONE_OPTIONS,
   type CloneOptions,
   type Codec,
@@ -49,6 +48,7 @@ import {
   putOptionsOf,
   ROLLBACK_OPTIONS,
   type RollbackOptions,
+  SNAPSHOT_OPTIONS,
   type SnapshotInfo,
   type SnapshotOptions,
   type TransactionPart,
@@ -86,7 +86,7 @@ import type { InDataset } from "../messages/in-dataset.ts";
 import { checkWrites, type SentChange } from "../messages/item-messages.ts";
 import { firstRange } from "../messages/page-range.ts";
 import type { Connection } from "./connection.ts";
-import { checkStep, lifetimeOf, ownDeletion, ownKey, ownPut } from "./item-arguments.ts";
+import { lifetimeOf, ownDeletion, ownKey, ownPut } from "./item-arguments.ts";
 import { ownChanges, ownLifetime } from "./own-changes.ts";
 import { RemoteChanges } from "./remote-changes.ts";
 import { RemoteItems } from "./remote-items.ts";
@@ -244,8 +244,7 @@ export class RemoteDataset implements ItemCalls<ByteTypes> {
   ): Promise<SnapshotInfo> {
     checkSnapshotName("name", name);
     const { recursive = false, signal } = optionsOf<SnapshotOptions>(options, {
-      signal: checkSignal,
-      recursive: checkBoolean,
+      ...SNAPSHOT_OPTIONS,
       ephemeral: forMembers,
     });
     return await this.#ask(takeSnapshot, { ...this.#within, name, recursive }, signal);

@@ -2,7 +2,7 @@
  * An open object through a member. The reader asks for pieces, a few ahead, so it sets the pace. In a new session the object is found again by
  * its name and version, so two versions never mix.
  */
-import { type Aborter, checkLive, HoldfastError, makeAborter, onAbort } from "@holdfast/environment/internal";
+import { type Aborter, checkLive, hasCode, makeAborter, onAbort } from "@holdfast/environment/internal";
 import {
   ObjectError,
   type ObjectInfo,
@@ -124,8 +124,7 @@ class Reader {
       if (signal.aborted) this.close();
     } catch (cause) {
       this.#checkOpen();
-      const code: unknown = cause instanceof HoldfastError ? cause.code : undefined;
-      if (code !== "ERR_HOLDFAST_OBJECT_UNKNOWN" && code !== "ERR_HOLDFAST_OBJECT_VERSION") throw cause;
+      if (!hasCode(cause, "ERR_HOLDFAST_OBJECT_UNKNOWN", "ERR_HOLDFAST_OBJECT_VERSION")) throw cause;
       const predicate = "was changed or deleted, and this client lost the former version with its session";
       throw new ObjectError("ERR_HOLDFAST_OBJECT_GONE", this.#place, predicate, { cause });
     } finally {

@@ -1,6 +1,7 @@
 /* The calls of a client's transaction on one dataset. */
-import { CancelledError, checkLive, keepOutcome, unlessAborted } from "@holdfast/environment/internal";
+import { cancellable, checkLive, keepOutcome } from "@holdfast/environment/internal";
 import {
+  checkStep,
   deletedRangeOf,
   itemRangeOf,
   partSignalOf,
@@ -18,7 +19,7 @@ import {
 } from "../calls/transaction-calls.ts";
 import type { DatasetName } from "../messages/item-messages.ts";
 import { firstRange } from "../messages/page-range.ts";
-import { checkStep, lifetimeOf, ownDeletion, ownKey, ownKeys, ownPut } from "./item-arguments.ts";
+import { lifetimeOf, ownDeletion, ownKey, ownKeys, ownPut } from "./item-arguments.ts";
 import { ownLifetime } from "./own-changes.ts";
 import type { RunScan, TransactionRun } from "./transaction-run.ts";
 
@@ -71,10 +72,6 @@ export function remotePart(run: TransactionRun, dataset: DatasetName): Transacti
 function cancelledBy(signal: AbortSignal | undefined): RunScan["unlessCancelled"] {
   return async (read) => {
     checkLive(signal, "the scan");
-    return await unlessAborted(
-      read(),
-      signal,
-      () => new CancelledError("the scan", { cause: signal?.reason }),
-    );
+    return await cancellable(read(), signal, "the scan");
   };
 }

@@ -3,7 +3,7 @@
  *
  * If the session ends before a commit was sent, nothing has happened, and the body runs again through the next member.
  */
-import { CancelledError, unlessAborted } from "@holdfast/environment/internal";
+import { cancellable } from "@holdfast/environment/internal";
 import type { TransactionPart } from "@holdfast/item-store";
 import { beginTransaction } from "../calls/transaction-calls.ts";
 import { SessionEndedError } from "../errors.ts";
@@ -20,13 +20,13 @@ export function transact<T>(
   body: Body<T>,
   signal: AbortSignal | undefined,
 ): Promise<T> {
-  const cancelled = (): Error => new CancelledError("the transaction", { cause: signal?.reason });
-  const cancellable: Body<T> = (partOf) => unlessAborted(Promise.resolve(body(partOf)), signal, cancelled);
+  const cancellableBody: Body<T> = (partOf) =>
+    cancellable(Promise.resolve(body(partOf)), signal, "the transaction");
   return transactions.run(async () => {
     for (;;) {
       const { link, handle } = await calls.open(beginTransaction, {}, { signal });
       try {
-        return await repeat(cancellable, () => new TransactionRun(calls, handle, { link, signal }));
+        return await repeat(cancellableBody, () => new TransactionRun(calls, handle, { link, signal }));
       } catch (error) {
         if (!(error instanceof SessionEndedError && link.state === "ended")) throw error;
       } finally {

@@ -14,3 +14,9 @@ export const IN_DATASET: { readonly dataset: Kind<string>; readonly id: Kind<big
   dataset: Word,
   id: optional(uint64),
 };
+
+/** A snapshot or a bookmark. With a GUID, another one of that name counts as unknown. */
+export interface Base extends InDataset {
+  readonly name: string;
+  readonly guid?: string | undefined;
+}

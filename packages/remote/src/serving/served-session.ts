@@ -7,10 +7,11 @@
 import {
   type Aborter,
   checkLive,
+  concatBytes,
   copyBytes,
-  isError,
   type Logger,
   makeAborter,
+  messageOf,
 } from "@holdfast/environment/internal";
 import type { Respond, ServerSessions, StreamMessage, StreamRequest } from "@holdfast/net-reliable";
 import { CALLS } from "../calls/call-table.ts";
@@ -28,7 +29,7 @@ import {
   WATCHES_MAX,
 } from "../limits.ts";
 import type { RemotePorts } from "../ports.ts";
-import { Answer, Control, Handle, joinParts, NO_BYTES } from "../protocol.ts";
+import { Answer, Control, Handle, NO_BYTES } from "../protocol.ts";
 import type { Rights } from "../rights.ts";
 import { Allowance, type Pool } from "../state/allowance.ts";
 import { OpenScans, type ScanPool } from "../state/open-scans.ts";
@@ -159,9 +160,9 @@ export class ServedSession implements TurnTaker {
       if (shared.uploadsCount > MEMBER_UPLOADS_MAX)
         throw overLimit(MEMBER_UPLOADS_MAX, "uploads of all clients");
       const reply = await this.#execute(putObject, body, { signal, stream, handle: 0 });
-      return { body: joinParts([Uint8Array.of(Answer.done), reply]) };
+      return { body: concatBytes([Uint8Array.of(Answer.done), reply]) };
     } catch (error) {
-      return { body: joinParts([Uint8Array.of(Answer.failed), this.#failure(error, signal)]) };
+      return { body: concatBytes([Uint8Array.of(Answer.failed), this.#failure(error, signal)]) };
     } finally {
       shared.uploadsCount -= 1;
     }
@@ -229,7 +230,7 @@ export class ServedSession implements TurnTaker {
       throw new ClientError("ERR_HOLDFAST_CLIENT_DENIED", `no key allows the call ${command}`);
     const [countMax, what] = KIND_LIMITS[call.kind];
     if (this.#counts[call.kind] >= countMax) throw overLimit(countMax, what);
-    const body = joinParts([...parts, last]);
+    const body = concatBytes([...parts, last]);
     this.#requestBytes.take(countedBytes({ call, body }));
     this.#counts[call.kind] += 1;
     return { call, body, handle: this.#callCount, aborter: makeAborter(), respond };
@@ -287,9 +288,7 @@ export class ServedSession implements TurnTaker {
       this.#shared.log.warn(facts, "a call of a client failed unexpectedly");
     }
     // A local caller may read the log anyway.
-    return this.#rights.isLocal
-      ? encodeFailure(error, isError(error) ? error.message : String(error))
-      : encodeFailure(error);
+    return this.#rights.isLocal ? encodeFailure(error, messageOf(error)) : encodeFailure(error);
   }
 }
 

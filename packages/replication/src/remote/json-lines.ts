@@ -1,7 +1,7 @@
 /*
  * Lines of text in a byte stream whose pieces begin and end anywhere.
  */
-import { copyBytes } from "@holdfast/environment/internal";
+import { concatBytes, copyBytes } from "@holdfast/environment/internal";
 import { ReplicationError } from "../replication-error.ts";
 import { CALL_BYTES_MAX } from "./endpoint-messages.ts";
 
@@ -13,7 +13,7 @@ export async function* linesOf(stream: AsyncIterable<Uint8Array>): AsyncGenerato
   for await (const piece of stream) {
     let start = 0;
     for (let end = piece.indexOf(NEWLINE); end >= 0; end = piece.indexOf(NEWLINE, start)) {
-      yield joined([...begun, piece.subarray(start, end)]);
+      yield concatBytes([...begun, piece.subarray(start, end)]);
       begun = [];
       start = end + 1;
     }
@@ -40,7 +40,7 @@ export async function collect(stream: AsyncIterable<Uint8Array>): Promise<Uint8A
     pieces.push(copyBytes(piece));
     checkLength(pieces);
   }
-  return joined(pieces);
+  return concatBytes(pieces);
 }
 
 function checkLength(pieces: readonly Uint8Array[]): void {
@@ -49,16 +49,6 @@ function checkLength(pieces: readonly Uint8Array[]): void {
       "ERR_HOLDFAST_REPLICATION_PEER",
       `the other end sent more than ${CALL_BYTES_MAX} bytes for one dataset`,
     );
-}
-
-function joined(pieces: readonly Uint8Array[]): Uint8Array {
-  const bytes = new Uint8Array(lengthOf(pieces));
-  let offset = 0;
-  for (const piece of pieces) {
-    bytes.set(piece, offset);
-    offset += piece.length;
-  }
-  return bytes;
 }
 
 function lengthOf(pieces: readonly Uint8Array[]): number {

@@ -1,10 +1,10 @@
 /* Gives replicas the read-only flags and the properties of their sources, and copies placeholders. These have no history: the present ones go. */
-import type { DatasetSettings } from "@holdfast/environment";
+import { type DatasetSettings, messageOf } from "@holdfast/environment/internal";
 import { ask, type CopyContext } from "./copy-context.ts";
 import type { DatasetOutcome } from "./outcome.ts";
 import { isPassing } from "./retries.ts";
 import type { DatasetPair } from "./survey.ts";
-import { messageOf, namesText } from "./volume-findings.ts";
+import { namesText } from "./volume-findings.ts";
 
 const PLAIN: DatasetSettings = { isReadOnly: false, user: {} };
 

@@ -1,8 +1,8 @@
 /* Gives the target the source's stores and caches with their settings, empty ones included. */
-import { type StoreDescription, suggestedCommand } from "@holdfast/environment";
+import { messageOf, type StoreDescription, suggestedCommand } from "@holdfast/environment/internal";
 import { ask, type CopyContext } from "./copy-context.ts";
 import { isPassing } from "./retries.ts";
-import { messageOf, namesText, type Omission } from "./volume-findings.ts";
+import { namesText, type Omission } from "./volume-findings.ts";
 import type { VolumeCopy } from "./volume-survey.ts";
 
 /** Resolves with the stores whose objects are not to be sent, and why. */

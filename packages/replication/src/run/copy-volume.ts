@@ -2,13 +2,14 @@
  * After the datasets of a run between volumes: copies what no snapshot holds, and names each difference that remains. It changes only what
  * belongs to a dataset that has arrived, so a run into the wrong volume leaves that one as it is.
  */
+import { messageOf } from "@holdfast/environment/internal";
 import type { CopyContext } from "./copy-context.ts";
 import { copySettings } from "./copy-settings.ts";
 import { copyStores } from "./copy-stores.ts";
 import { type DatasetOutcome, isGood, type ReplicationReport, type VolumeOutcome } from "./outcome.ts";
 import { bringStoredObjects, countPlannedObjects, countStoredObjects } from "./stored-objects.ts";
 import { newTally } from "./transfer.ts";
-import { messageOf, namesText, VolumeFindings } from "./volume-findings.ts";
+import { namesText, VolumeFindings } from "./volume-findings.ts";
 
 type Copied = Pick<VolumeOutcome, "objectsCount" | "deletedObjects">;
 

@@ -8,6 +8,7 @@ import {
   type DatasetVersion,
   isError,
   makeAborter,
+  messageOf,
   sleep,
   type TransferStep,
 } from "@holdfast/environment/internal";
@@ -213,8 +214,8 @@ async function released(
     });
     return error;
   } catch (cause) {
-    const message = isError(error) ? error.message : String(error);
-    const left = isError(cause) ? cause.message : String(cause);
+    const message = messageOf(error);
+    const left = messageOf(cause);
     return new Error(`${message}; what is held for it at the source is released by the next run (${left})`, {
       cause: error,
     });

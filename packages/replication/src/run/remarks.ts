@@ -1,7 +1,7 @@
 /*
  * What the sides have to say beside their datasets: data that no stream can bring, and warnings.
  */
-import { type DatasetOmission, isError } from "@holdfast/environment";
+import { type DatasetOmission, messageOf } from "@holdfast/environment/internal";
 import type { SettledOptions } from "./options.ts";
 import { type DatasetOutcome, isGood } from "./outcome.ts";
 import { withPatience } from "./patience.ts";
@@ -47,9 +47,7 @@ export async function takeWarnings(options: SettledOptions): Promise<readonly st
       try {
         return await withPatience(options, what, async (signal) => (await side.takeWarnings?.(signal)) ?? []);
       } catch (error) {
-        return options.signal.aborted
-          ? []
-          : [`${what} are not known: ${isError(error) ? error.message : String(error)}`];
+        return options.signal.aborted ? [] : [`${what} are not known: ${messageOf(error)}`];
       }
     }),
   );

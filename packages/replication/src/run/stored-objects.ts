@@ -2,14 +2,15 @@
  * Sends the objects of a volume's stores that the target lacks after the datasets, and finds those that the source has deleted. An object
  * counts as deleted only if a whole listing of the source has not shown its name.
  */
-import type {
-  DatasetVersion,
-  LackingObjects,
-  ObjectsPage,
-  ObjectVersion,
-  ReceivedPage,
-  WantedObject,
-} from "@holdfast/environment";
+import {
+  type DatasetVersion,
+  type LackingObjects,
+  messageOf,
+  type ObjectsPage,
+  type ObjectVersion,
+  type ReceivedPage,
+  type WantedObject,
+} from "@holdfast/environment/internal";
 import { takenRemedy } from "./bring-objects.ts";
 import { ask, type CopyContext, persist } from "./copy-context.ts";
 import type { VolumeOutcome } from "./outcome.ts";
@@ -17,7 +18,7 @@ import { withPatience } from "./patience.ts";
 import { isPassing } from "./retries.ts";
 import type { DatasetPair } from "./survey.ts";
 import { streamObjects } from "./transfer.ts";
-import { messageOf, objectsText, type Omission } from "./volume-findings.ts";
+import { objectsText, type Omission } from "./volume-findings.ts";
 import type { VolumeCopy } from "./volume-survey.ts";
 
 /** What the objects go along with. */

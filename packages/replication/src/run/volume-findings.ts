@@ -1,5 +1,5 @@
 /* Collects what a run has to say about two volumes, beside their datasets. */
-import { isError, type ObjectVersion } from "@holdfast/environment";
+import type { ObjectVersion } from "@holdfast/environment";
 import type { LeftOutObjects, VolumeOutcome } from "./outcome.ts";
 
 /** Why objects are not at the target. */
@@ -59,9 +59,4 @@ export function objectsText(count: number, { store, name }: Omit<ObjectVersion, 
 export function namesText(names: readonly string[]): string {
   const first = names.slice(0, NAMES_MAX).map((name) => JSON.stringify(name));
   return first.join(", ") + (names.length > first.length ? ` and ${names.length - first.length} more` : "");
-}
-
-/** The words of an error. */
-export function messageOf(error: unknown): string {
-  return isError(error) ? error.message : String(error);
 }

@@ -1,7 +1,7 @@
 /*
  * Gives each block of a volume to one use, and each byte of a segment to one dataset, as of one moment. Commits wait only for the totals.
  */
-import { ASIDE_LEVEL, groupCutOf, type ManifestView } from "@holdfast/compaction/internal";
+import { ASIDE_LEVEL, groupCutOf, type ManifestView, segmentsOf } from "@holdfast/compaction/internal";
 import { BLOCK_BYTES, type BlockDevice } from "@holdfast/environment";
 import { type SegmentRef, StaleSegmentError } from "@holdfast/segment";
 import { sizesFor, type VolumeSpace } from "@holdfast/volume/internal";
@@ -46,6 +46,7 @@ export async function takeCensus(sources: AccountSources, segments: SegmentRows)
     const { view, totals } = await sources.read(totalsOf);
     const pieces = new Map<bigint, Map<number, Piece[]>>();
     try {
+      // Level 0 comes first, since its segments are replaced soonest.
       for (const [index, ref] of segmentsOf(view).entries()) {
         if (index % SEGMENTS_PER_TURN === 0) await sources.pause();
         for (const [dataset, bytes] of await ownersOf(ref)) enter(pieces, dataset, { ref, bytes });
@@ -63,11 +64,6 @@ export async function viewAfter({ read }: AccountSources, error: StaleSegmentErr
   const view = await read((trees) => trees.manifest.view());
   if (segmentsOf(view).some(({ id }) => id === error.facts.segment)) throw error;
   return view;
-}
-
-/** Level 0 comes first, since its segments are replaced soonest. */
-function segmentsOf(view: ManifestView): readonly SegmentRef[] {
-  return [...view.levels.flat(), ...view.groups.segments()];
 }
 
 function enter(pieces: Map<bigint, Map<number, Piece[]>>, dataset: bigint, piece: Piece): void {

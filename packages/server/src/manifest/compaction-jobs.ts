@@ -9,25 +9,27 @@
  * because an immediate retry would most likely fail in a tight loop.
  */
 import {
+  applyResult,
+  chunkLengthsOf,
   CompactionJob,
   type CompactionPlan,
   CompactionResult,
+  type JobSpan,
   type ManifestView,
-  Rewrites,
-  applyResult,
-  chunkLengthsOf,
   occupiedBlocks,
   replacedBy,
+  type Rewrites,
+  spansOf,
   writtenBy,
 } from "@holdfast/compaction/internal";
 import type { Cancel, Facts } from "@holdfast/environment";
 import { CALL_ABORTED, CALL_ANSWER_DROPPED } from "@holdfast/net-reliable";
 import type { SegmentRef } from "@holdfast/segment/internal";
-import { Command, Refusal, NotGrantedError, NoSpaceError } from "@holdfast/volume/internal";
-import { RefusedError } from "../refusals.ts";
+import { Command, NoSpaceError, NotGrantedError, Refusal } from "@holdfast/volume/internal";
 import type { VolumeTrees } from "../commits/volume-trees.ts";
-import { type JobOrder, grantJob } from "./grant-job.ts";
+import { RefusedError } from "../refusals.ts";
 import type { CompactorOptions } from "./compactor-options.ts";
+import { grantJob, type JobOrder } from "./grant-job.ts";
 
 /** How long the inputs of a failed job are excluded from plans. */
 const REST_MS = 5000;
@@ -95,6 +97,11 @@ export class CompactionJobs {
     return [...this.#resting.values()];
   }
 
+  /** The spans of all running jobs. */
+  spans(): readonly JobSpan[] {
+    return this.running.flatMap(({ job }) => spansOf(job));
+  }
+
   stop(): void {
     this.#isStopped = true;
     this.#running.clear();
@@ -105,8 +112,7 @@ export class CompactionJobs {
   /** The member that should get the next job; undefined if all are busy. */
   nextWorker(): bigint | undefined {
     const { workers, limits } = this.#options;
-    const jobsOf = (rid: bigint): number =>
-      [...this.#running.values()].filter(({ worker }) => worker === rid).length;
+    const jobsOf = (rid: bigint): number => this.running.filter(({ worker }) => worker === rid).length;
     const free = workers().filter((rid) => jobsOf(rid) < limits.jobsPerMember);
     if (this.#practised !== undefined && !workers().includes(this.#practised)) this.#practised = undefined;
     if (this.#practised !== undefined && jobsOf(this.#practised) === 0) return this.#practised;
@@ -145,9 +151,8 @@ export class CompactionJobs {
    */
   async finish(trees: VolumeTrees, rid: bigint, id: bigint, encoded: Uint8Array): Promise<void> {
     const running = this.#running.get(id);
-    if (running === undefined || running.worker !== rid) {
+    if (running === undefined || running.worker !== rid)
       throw new RefusedError(Refusal.unknownJob, `compaction ${id} is not known to this server`);
-    }
     if (encoded.length === 0) return;
     const result = CompactionResult.decode(encoded);
     const { freed } = await applyResult(trees.manifest, running.job, result);

@@ -11,30 +11,31 @@ import {
   DEFAULT_COMPACTION_LIMITS,
   type LevelCursors,
   type ManifestView,
+  occupiedBlocks,
   PILES_MAX,
+  planCompaction,
+  planPast,
+  planRepair,
+  planSinking,
   Rewrites,
+  sharesChunk,
+  spansOf,
   Upkeep,
   type UpkeepState,
   type VolumeBases,
   WaitingFlushes,
-  occupiedBlocks,
-  planCompaction,
-  planSinking,
-  planPast,
-  planRepair,
-  sharesChunk,
-  spansOf,
 } from "@holdfast/compaction/internal";
 import { type Cancel, type Deferred, deferred } from "@holdfast/environment";
 import { CHUNK_BLOCKS, SEGMENT_BLOCKS, type SegmentRef } from "@holdfast/segment/internal";
 import type { BlockUse } from "@holdfast/volume/internal";
+import type { VolumeTrees } from "../commits/volume-trees.ts";
 import { KnownDamage } from "../damage/known-damage.ts";
 import { sinkRuns } from "../receives/sink-runs.ts";
-import type { VolumeTrees } from "../commits/volume-trees.ts";
-import { handDown } from "./hand-down.ts";
-import { KnownBases } from "./known-bases.ts";
 import { type Alongside, CompactionJobs, occupiedBlocksOf, type Start } from "./compaction-jobs.ts";
 import type { CompactorOptions } from "./compactor-options.ts";
+import { segmentsReadBy } from "./grant-job.ts";
+import { handDown } from "./hand-down.ts";
+import { KnownBases } from "./known-bases.ts";
 import { Reclaiming } from "./reclaiming.ts";
 
 /** At so many times its limit, level 0 takes no flush of any size while merges run. */
@@ -102,10 +103,7 @@ export class Compactor {
     this.#reclaiming = new Reclaiming(options, {
       lookForWork,
       // The inputs of a killed worker are resting, and may be the only segments with space to gain.
-      mayGain: () =>
-        this.#isPlanning ||
-        this.#jobs.running.length > 0 ||
-        this.#jobs.resting.some(({ isRepeated }) => !isRepeated),
+      mayGain: () => this.#isAtWork || this.#jobs.resting.some(({ isRepeated }) => !isRepeated),
       change: () => this.#change(),
       wake: () => this.#wake(),
     });
@@ -154,13 +152,7 @@ export class Compactor {
     };
     // Bulk writers keep level 0 full for as long as they write, so only other runs make it wait longer than they do.
     const hasRuns = (): boolean => (this.#view?.levelZero.runs.length ?? 0) > 0;
-    while (
-      this.#failure === undefined &&
-      isFull() &&
-      hasRuns() &&
-      (this.#isPlanning || this.#jobs.running.length > 0)
-    )
-      await this.#change();
+    while (this.#failure === undefined && isFull() && hasRuns() && this.#isAtWork) await this.#change();
     await this.roomInLevelZero(Infinity);
   }
 
@@ -225,7 +217,7 @@ export class Compactor {
 
   /** Ids of the segments that running jobs read. */
   idsInUse(): ReadonlySet<bigint> {
-    const inputs = this.#jobs.running.flatMap(({ job }) => [...job.upper, ...job.lower, ...job.newer]);
+    const inputs = this.#jobs.running.flatMap(({ job }) => segmentsReadBy(job));
     return new Set(inputs.map(({ id }) => id));
   }
 
@@ -289,6 +281,10 @@ export class Compactor {
     return Math.min(this.#options.dataBlocks / SCARCE_SHARE, SCARCE_BLOCKS_MAX);
   }
 
+  get #isAtWork(): boolean {
+    return this.#isPlanning || this.#jobs.running.length > 0;
+  }
+
   get #isLevelZeroFull(): boolean {
     return (this.#view?.levelZero.sources.length ?? 0) >= this.#options.limits.levelZeroMax;
   }
@@ -336,16 +332,11 @@ export class Compactor {
     const { committer, sizes, workers } = this.#options;
     if (committer.committed.cut === 0) return undefined;
     // Taken before the view: a job that ends in between is then in one of them.
-    const spans = this.#jobs.running.flatMap(({ job }) => spansOf(job));
+    const spans = this.#jobs.spans();
     const busy = this.#busy();
     const view = await this.#look();
-    const state: UpkeepState = {
-      view,
-      bases: this.#bases.current,
-      busy,
-      spans,
-      segmentBlocks: sizes.segmentBlocks,
-    };
+    const { segmentBlocks } = sizes;
+    const state: UpkeepState = { view, bases: this.#bases.current, busy, spans, segmentBlocks };
     const step = this.#upkeep.unreadStep(state);
     if (step !== undefined) {
       if (!(await handDown(committer, step))) return "no-space";
@@ -380,7 +371,7 @@ export class Compactor {
   /** Moves segments of runs that need no merge; undefined if there are none. */
   async #sink(): Promise<Start | undefined> {
     // Taken before the view: a job that ends in between is then in one of them.
-    const spans = this.#jobs.running.flatMap(({ job }) => spansOf(job));
+    const spans = this.#jobs.spans();
     const busy = this.#busy();
     const moves = planSinking(await this.#look(), { busy, spans });
     if (moves.length === 0) return undefined;
@@ -444,7 +435,7 @@ export class Compactor {
     }));
     const isWanted = this.#reclaiming.isWanted;
     if (!isWanted && forData > this.scarceBlocks) return "no-worker";
-    const spans = this.#jobs.running.flatMap(({ job }) => spansOf(job));
+    const spans = this.#jobs.spans();
     // Volumes of earlier releases have longer segments than this release would choose for their size.
     const inputsMax = Math.max(REWRITE_SEGMENTS * sizes.segmentBlocks, SEGMENT_BLOCKS);
     const mostBlocks = Math.min(forRewrite, inputsMax);
@@ -492,7 +483,7 @@ export class Compactor {
 
   #busy(): ReadonlyMap<bigint, SegmentRef> {
     const jobs = [...this.#jobs.running, ...this.#jobs.resting];
-    const inputs = jobs.flatMap(({ job }) => [...job.upper, ...job.lower, ...job.newer]);
+    const inputs = jobs.flatMap(({ job }) => segmentsReadBy(job));
     const damaged = Array.from(this.damage.segments.values(), ({ ref }) => ref);
     return new Map([...damaged, ...inputs].map((ref) => [ref.id, ref]));
   }

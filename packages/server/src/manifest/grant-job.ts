@@ -7,12 +7,12 @@ import {
   type CompactionOutput,
   type CompactionPlan,
   JOB_OUTPUTS_MAX,
+  jobOf,
   type PlannedPast,
   RUN_END_BLOCKS,
-  jobOf,
   runEndBlocksOf,
 } from "@holdfast/compaction/internal";
-import { CHUNK_BLOCKS, type SegmentExtent } from "@holdfast/segment/internal";
+import { CHUNK_BLOCKS, type SegmentExtent, type SegmentRef } from "@holdfast/segment/internal";
 import { type BlockUse, NoSpaceError, segmentOfCompaction } from "@holdfast/volume/internal";
 import type { VolumeTrees } from "../commits/volume-trees.ts";
 
@@ -34,7 +34,7 @@ export async function grantJob(
 ): Promise<CompactionJob | undefined> {
   if ((await trees.members.living(worker)) === undefined) return undefined;
   const view = trees.manifest.current ?? (await trees.manifest.view());
-  if (![...plan.upper, ...plan.lower, ...plan.newer].every((ref) => view.has(ref))) return undefined;
+  if (!segmentsReadBy(plan).every((ref) => view.has(ref))) return undefined;
   const number = trees.state.nextJob;
   trees.amend({ nextJob: number + 1n });
   const outputs: CompactionOutput[] = [];
@@ -63,6 +63,11 @@ export async function grantJob(
   }
   const firstId = segmentOfCompaction(number, JOB_OUTPUTS_MAX);
   return { ...jobOf(plan, number, outputs), past: { ...told, firstId } };
+}
+
+/** All segments that a plan or its job reads. */
+export function segmentsReadBy(work: CompactionPlan | CompactionJob): readonly SegmentRef[] {
+  return [...work.upper, ...work.lower, ...work.newer];
 }
 
 /** The longest free run in the chunks of recent small segments of old versions. Without it each job would begin a chunk. */

@@ -8,10 +8,10 @@ import { blocksOf } from "@holdfast/compaction/internal";
 import type { Leadership } from "@holdfast/quorum";
 import { SegmentRef } from "@holdfast/segment";
 import {
-  isSegmentOfMember,
   Command,
   CompactedRequest,
   EMPTY_BODY,
+  isSegmentOfMember,
   ManifestReply,
   type MemberRecord,
   RecordSegmentsRequest,
@@ -38,11 +38,9 @@ export class ManifestService implements Service {
     [Command.compacted, (rid, body) => this.compacted(rid, body)],
   ]);
   readonly #options: ManifestServiceOptions;
-  readonly #operations: Operations;
 
   constructor(options: ManifestServiceOptions) {
     this.#options = options;
-    this.#operations = options.operations;
   }
 
   memberGone(rid: bigint): void {
@@ -61,9 +59,9 @@ export class ManifestService implements Service {
   async record(rid: bigint, body: Uint8Array): Promise<Uint8Array> {
     const request = RecordSegmentsRequest.decode(body);
     const segments = request.segments.map((encoded) => SegmentRef.decode(encoded));
-    const { compactor } = this.#options;
+    const { compactor, operations } = this.#options;
     await compactor.roomInLevelZero(blocksOf(segments));
-    const result = await this.#operations.once(rid, request, async (trees, record) => {
+    const result = await operations.once(rid, request, async (trees, record) => {
       if (request.journalEpoch < record.journalEpoch)
         throw new RangeError("a journal's epochs must increase");
       for (const segment of segments) {
@@ -96,9 +94,9 @@ export class ManifestService implements Service {
   /** Takes the result of a compaction. If the result is rejected, the worker keeps the granted blocks and returns them itself. */
   async compacted(rid: bigint, body: Uint8Array): Promise<Uint8Array> {
     const request = CompactedRequest.decode(body);
-    const { compactor } = this.#options;
+    const { compactor, operations } = this.#options;
     try {
-      const result = await this.#operations.once(rid, request, async (trees) => {
+      const result = await operations.once(rid, request, async (trees) => {
         await compactor.finish(trees, rid, request.job, request.result);
         return EMPTY_BODY;
       });

@@ -4,6 +4,7 @@
 import {
   datasetOf,
   datasetOfItemLock,
+  hullOf,
   keysOfSpan,
   leadingKeys,
   LOCK_PREFIX_BYTES,
@@ -26,7 +27,6 @@ import { compareBytes, equalBytes, type Key, type KeyRange } from "@holdfast/wir
 import type { ServiceContext } from "../service.ts";
 import { type HandOver, HandOvers, NO_HAND_OVER } from "./hand-overs.ts";
 import { RangePolicy, type RangeUse } from "./range-policy.ts";
-import { hullOf } from "./spans.ts";
 
 /** Writes to a watched dataset that follow each other within this time get their ranges served. Rarer ones leave readers their caches. */
 const LOGGED_PAUSE_MS = 300;

@@ -2,7 +2,7 @@
  * Finds out whether the members in a served range keep to separate keys, and where to split it (D21).
  */
 import { copyBytes } from "@holdfast/environment/internal";
-import { partLockName, type RangePart } from "@holdfast/item-store/internal";
+import { hullOf, partLockName, type RangePart } from "@holdfast/item-store/internal";
 import { compareBytes, type KeyRange } from "@holdfast/wire-format/internal";
 
 /** Most parts of one range. More members gain more from sharing the server's journal writes. */
@@ -47,14 +47,6 @@ export class UsedKeyBounds {
     }
     return parts;
   }
-}
-
-/** The least range that has both. */
-export function hullOf(a: KeyRange, b: KeyRange): KeyRange {
-  return {
-    start: compareBytes(a.start, b.start) <= 0 ? a.start : b.start,
-    end: compareBytes(a.end, b.end) >= 0 ? a.end : b.end,
-  };
 }
 
 /** The shortest prefix of `right` that sorts after `left`: "user:2" between "user:1:57" and "user:2:30". */

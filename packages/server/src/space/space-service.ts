@@ -16,7 +16,6 @@ import {
   NoSpaceError,
   Refusal,
   SnapshotCommand,
-  type StoredExtent,
   TakeExtentRequest,
   TakeForDeletionsRequest,
 } from "@holdfast/volume/internal";
@@ -26,6 +25,7 @@ import type { Compactor } from "../manifest/compactor.ts";
 import { RefusedError } from "../refusals.ts";
 import type { Handler, Service } from "../service.ts";
 import { withSpace } from "./with-space.ts";
+import { restOf } from "@holdfast/alloc-extent/internal";
 
 /**
  * Most extents of a member whose neighbourhood is searched for free blocks. The search matters only on small volumes, where members have
@@ -200,9 +200,4 @@ export class SpaceService implements Service {
       return EMPTY_BODY;
     });
   }
-}
-
-/** An extent without its first `blocks` blocks. */
-function restOf({ start, lengthBlocks }: StoredExtent, blocks: number): StoredExtent {
-  return { start: start + BigInt(blocks), lengthBlocks: lengthBlocks - blocks };
 }

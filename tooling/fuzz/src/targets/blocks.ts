@@ -3,7 +3,7 @@
  * right: whoever reads the payload must refuse what cannot be, and end.
  */
 import { decodeNode } from "@holdfast/btree";
-import { NO_PROCESS, SuperBlock, VolumeState } from "@holdfast/member/internal";
+import { NO_PROCESS, SuperBlock, VolumeState } from "@holdfast/volume/internal";
 import {
   formatQuorum,
   type QuorumRegion,

@@ -3,7 +3,7 @@
  */
 import { BTree } from "@holdfast/btree";
 import type { CompactionJob, CompactionResult } from "@holdfast/compaction";
-import { EMPTY_STATE, type VolumeState } from "@holdfast/member/internal";
+import { EMPTY_STATE, type VolumeState } from "@holdfast/volume/internal";
 import type { CommitRecord } from "@holdfast/quorum";
 import type { SegmentRef } from "@holdfast/segment";
 import {

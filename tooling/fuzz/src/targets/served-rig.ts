@@ -5,7 +5,8 @@
  * look at the volume itself, and at the bytes of the answers.
  */
 import { InvariantError, SILENT_LOGGER, type Transport, utf8 } from "@holdfast/environment/internal";
-import { formatVolume, type Member, openMember } from "@holdfast/member/internal";
+import { type Member, openMember } from "@holdfast/member/internal";
+import { formatVolume } from "@holdfast/volume/internal";
 import { MemorySessionPorts, SparseDevice } from "@holdfast/memory-ports";
 import { type ClientSession, startClientSession } from "@holdfast/net-reliable";
 import {

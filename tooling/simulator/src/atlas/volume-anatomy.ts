@@ -3,7 +3,7 @@
  */
 import { BLOCK_BYTES, type BlockExtent } from "@holdfast/environment";
 import { entrySizeBlocks, JournalEntryHeader } from "@holdfast/item-store/internal";
-import type { VolumeLayout } from "@holdfast/member/internal";
+import { type VolumeLayout } from "@holdfast/volume/internal";
 import {
   placeOf,
   type QuorumRegion,

@@ -2,7 +2,7 @@
  * Sees what members and servers go through, by what they log and by what the world does to them.
  */
 import { HoldfastError } from "@holdfast/environment";
-import { DEFAULT_MEMBER_TIMING } from "@holdfast/member/internal";
+import { DEFAULT_MEMBER_TIMING } from "@holdfast/volume/internal";
 import type { Counters } from "../scenario/counters.ts";
 import type { SimulatedDisk } from "../world/disk.ts";
 import type { SimulatedProcess } from "../world/process.ts";

@@ -1,7 +1,7 @@
 /*
  * Sees what sessions and locks go through, by the frames that members and servers give to their streams.
  */
-import { Command } from "@holdfast/member/internal";
+import { Command } from "@holdfast/volume/internal";
 import {
   type Frame,
   FRAME_FLAG_RESPONSE,

@@ -2,7 +2,7 @@
  * A member that takes a lock, falls silent beyond its deadline, and then uses the lock again. The other clients share their keys, so
  * they would hardly ever leave a silent member's locks alone for so long.
  */
-import { DEFAULT_MEMBER_TIMING } from "@holdfast/member/internal";
+import { DEFAULT_MEMBER_TIMING } from "@holdfast/volume/internal";
 import type { RandomStream } from "../world/random-stream.ts";
 import type { ClientCalls, ClientCallsOptions } from "./client-calls.ts";
 import type { KeyWrite } from "./cluster.ts";

@@ -21,7 +21,7 @@ import {
   SPARES_MAX,
   VolumeState,
   type VolumeLayout,
-} from "@holdfast/member/internal";
+} from "@holdfast/volume/internal";
 import { firstLimits, recordBlock, sealRecord } from "@holdfast/quorum/internal";
 import { NO_BLOCK } from "@holdfast/wire-format";
 import type { RandomStream } from "../world/random-stream.ts";

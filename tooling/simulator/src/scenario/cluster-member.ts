@@ -10,23 +10,20 @@ import {
   makeAborter,
   utf8,
 } from "@holdfast/environment/internal";
+import { confirmEnds, type ConfirmEndsOptions, openMember, type Member } from "@holdfast/member/internal";
 import {
-  confirmEnds,
-  type ConfirmEndsOptions,
   formatVolume,
   layoutFor,
-  NOBODY,
-  openMember,
   quorumRegionOf,
   readSuper,
   type RenewOptions,
   RenewRefusedError,
   renewVolume,
-  type Dataset,
-  type Member,
   VOLUME_FORMAT_HASH,
   type VolumeLayout,
-} from "@holdfast/member/internal";
+} from "@holdfast/volume/internal";
+import { NOBODY } from "@holdfast/server/internal";
+import { type Dataset } from "@holdfast/item-store/internal";
 import type { ObjectTreeEntry } from "@holdfast/object-store/internal";
 import { type CommitRecord, CorruptionError, type QuorumRegion, type TermExtent } from "@holdfast/quorum";
 import type { Anatomy } from "../atlas/anatomy.ts";

@@ -1,5 +1,5 @@
 /* The times of simulated members. In some runs each process draws its own, so servers meet both slower and quicker members (G5). */
-import { DEFAULT_MEMBER_TIMING, type MemberTiming } from "@holdfast/member/internal";
+import { DEFAULT_MEMBER_TIMING, type MemberTiming } from "@holdfast/volume/internal";
 import type { RunConfig } from "../plan/run-config.ts";
 import type { SimulatedProcess } from "../world/process.ts";
 

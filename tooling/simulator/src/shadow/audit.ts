@@ -1,7 +1,7 @@
 /* Gives a committed state to the audit of `holdfast check`. So each simulated run also shows that it raises no false alarm. */
 import { type FreeItem, VolumeAudit } from "@holdfast/check/internal";
 import type { BlockExtent } from "@holdfast/environment";
-import type { VolumeLayout } from "@holdfast/member/internal";
+import { type VolumeLayout } from "@holdfast/volume/internal";
 import type { VolumeImage } from "./volume-image.ts";
 
 /** What an audit looks at. */

@@ -18,7 +18,7 @@
  */
 import { BLOCK_BYTES, type BlockExtent, invariant } from "@holdfast/environment";
 import { JournalEntryHeader } from "@holdfast/item-store/internal";
-import type { VolumeLayout } from "@holdfast/member/internal";
+import { type VolumeLayout } from "@holdfast/volume/internal";
 import { type CommitRecord, placeOf, type QuorumRegion } from "@holdfast/quorum/internal";
 import { type BlockHeader, BlockType } from "@holdfast/wire-format";
 import type { LandingWrite } from "../world/landings.ts";

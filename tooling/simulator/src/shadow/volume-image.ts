@@ -17,7 +17,7 @@ import {
   isRunEntry,
 } from "@holdfast/compaction/internal";
 import type { BlockExtent } from "@holdfast/environment";
-import { type MemberRecord, VolumeState } from "@holdfast/member/internal";
+import { type MemberRecord, VolumeState } from "@holdfast/volume/internal";
 import { type ObjectTreeEntry, objectTreeEntry } from "@holdfast/object-store/internal";
 import type { Medium } from "../world/medium.ts";
 import type { DatasetsImage } from "./dataset-audit.ts";

@@ -8,14 +8,22 @@ const PUBLISHED_SOURCE = /^(packages\/[^/]+|apps\/node)\/src\//;
 const NAMED_STATEMENT = /\b(?:import|export)\s+(?:type\s+)?\{([^}]*)\}\s+from\s+"([^"]+)"/g;
 const INTERNAL_IMPORT = /(?:\bfrom\s+|\bimport\()"(@holdfast\/[a-z-]+)\/internal"/g;
 
-/** The main entry of a published package names each export, so that no name becomes public by accident. */
+/** The main entry of a published package names each export, itself or in a list that it passes on, so that no name becomes public by accident. */
 export function namedExports(files: readonly SourceFile[]): readonly Finding[] {
   return files
-    .filter(({ path }) => /^(?:index|deprecated)\.ts$/.test(path.replace(PUBLISHED_SOURCE, "")))
+    .filter(({ path }) =>
+      /^(?:index|deprecated|open\/error-classes)\.ts$/.test(path.replace(PUBLISHED_SOURCE, "")),
+    )
     .flatMap(({ path, text }) =>
-      [...withoutComments(text).matchAll(/\bexport\s+(?:type\s+)?\*(?! from "\.\/deprecated\.ts")/g)].map(
-        ({ index }) => ({ path, line: lineAt(text, index), message: "list the names instead of export *" }),
-      ),
+      [
+        ...withoutComments(text).matchAll(
+          /\bexport\s+(?:type\s+)?\*(?! from "\.\/(?:deprecated|open\/error-classes)\.ts")/g,
+        ),
+      ].map(({ index }) => ({
+        path,
+        line: lineAt(text, index),
+        message: "list the names instead of export *",
+      })),
     );
 }
 

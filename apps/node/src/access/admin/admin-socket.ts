@@ -15,10 +15,11 @@ import { lstat, mkdir, readdir, realpath, rmdir, stat, unlink, writeFile } from 
 import { tmpdir } from "node:os";
 import { basename, dirname, join } from "node:path";
 import { devicePath } from "@holdfast/block-device/internal";
-import { codeOf, HoldfastError, isError } from "@holdfast/environment/internal";
+import { codeOf, hasCode, hexId, HoldfastError, isError, messageOf } from "@holdfast/environment/internal";
 import { wallClockMs } from "@holdfast/environment/real-time";
 import { nodeRandom, nodeTransport } from "@holdfast/platform-node";
 import { currentHost } from "@holdfast/host";
+import { unlessCode } from "../../volume/unless-code.ts";
 import {
   directoryBeside,
   hiddenName,
@@ -66,7 +67,7 @@ export interface LocalVolume {
  * @throws {@link SocketDirectoryError} `ERR_HOLDFAST_SOCKET_DIRECTORY` when there is none that this user alone can enter.
  */
 export async function newSocketAddresses(volume: LocalVolume): Promise<readonly string[]> {
-  const name = `${prefixOf(volume.device)}${nodeRandom.u64().toString(16).padStart(16, "0")}.sock`;
+  const name = `${prefixOf(volume.device)}${hexId(nodeRandom.u64())}.sock`;
   const own = await usableDirectory();
   const file = currentHost().isPosix ? await fileOf(volume) : undefined;
   const beside = file === undefined ? undefined : directoryBeside(file);
@@ -96,7 +97,7 @@ export async function socketAddresses(volume: LocalVolume): Promise<readonly str
 export async function publishSocket(address: string): Promise<void> {
   if (!address.startsWith(PIPE_PREFIX)) return;
   await writeFile(pathOf(address), "").catch((cause: unknown) => {
-    throw new SocketDirectoryError(pipeDirectory(), isError(cause) ? cause.message : String(cause), {
+    throw new SocketDirectoryError(pipeDirectory(), messageOf(cause), {
       cause,
     });
   });
@@ -119,12 +120,8 @@ export async function removeSocket(address: string): Promise<void> {
   await unlinkPair(path);
   const directory = dirname(path);
   if (basename(directory) !== hiddenName()) return;
-  try {
-    await rmdir(directory);
-  } catch (error) {
-    // Another member has a socket there, or was quicker.
-    if (!["ENOTEMPTY", "EEXIST", "ENOENT"].includes(codeOf(error) ?? "")) throw error;
-  }
+  // Another member may have a socket there, or may have been quicker.
+  await unlessCode(rmdir(directory), "ENOTEMPTY", "EEXIST", "ENOENT");
 }
 
 /**
@@ -184,16 +181,8 @@ async function isOld(path: string): Promise<boolean> {
 
 /** The shortcut goes first: only its admin socket leads to it. */
 async function unlinkPair(path: string): Promise<void> {
-  await unlinkOnce(shortcutBeside(path));
-  await unlinkOnce(path);
-}
-
-async function unlinkOnce(path: string): Promise<void> {
-  try {
-    await unlink(path);
-  } catch (error) {
-    if (codeOf(error) !== "ENOENT") throw error;
-  }
+  await unlessCode(unlink(shortcutBeside(path)), "ENOENT");
+  await unlessCode(unlink(path), "ENOENT");
 }
 
 /** Undefined if the volume is not a file. */
@@ -215,7 +204,7 @@ async function make(directory: string): Promise<SocketDirectoryError | undefined
     if (isOwn(await lstat(directory))) return undefined;
     return new SocketDirectoryError(directory, "other users can enter it");
   } catch (error) {
-    const reason = isError(error) ? error.message : String(error);
+    const reason = messageOf(error);
     return new SocketDirectoryError(directory, reason, { cause: error });
   }
 }
@@ -226,7 +215,7 @@ async function namesIn(directory: string): Promise<readonly string[]> {
     return isOwn(await lstat(directory)) ? await readdir(directory) : [];
   } catch (error) {
     // In a directory of another user there is no member of ours.
-    if (["ENOENT", "ENOTDIR", "EACCES"].includes(codeOf(error) ?? "")) return [];
+    if (hasCode(error, "ENOENT", "ENOTDIR", "EACCES")) return [];
     throw error;
   }
 }

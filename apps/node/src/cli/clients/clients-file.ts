@@ -18,7 +18,7 @@ import {
   parseClientKey,
 } from "@holdfast/remote/internal";
 import { UsageError } from "../../text/errors.ts";
-import { type FieldPair, SettingsFile, startOf } from "../../replication/settings-file.ts";
+import { type FieldPair, SettingsFile } from "../../replication/settings-file.ts";
 import { readKeyFile } from "../../replication/sides/key-file.ts";
 
 /** One entry of the file. */
@@ -60,11 +60,7 @@ function readEntry(file: SettingsFile, name: string, pair: FieldPair): Omit<List
   const take = <T>(field: string, check: (name: string, value: unknown) => void, otherwise: T): T => {
     const given = fields.get(field);
     const value = (given && file.valueOf(given)) ?? otherwise;
-    try {
-      check(field, value);
-    } catch (error) {
-      throw file.failure(startOf(given?.value), (error as Error).message, error);
-    }
+    file.readAt(given?.value, () => check(field, value));
     // The check has accepted it.
     return value as T;
   };

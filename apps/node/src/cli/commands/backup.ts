@@ -22,8 +22,14 @@ import {
 } from "../output/loss-text.ts";
 import { isStandardOutput, type ObjectOutput, openOutput } from "../output/object-output.ts";
 import { print, printWarning } from "../output/output.ts";
-import { PatientCaller } from "../reach/patient-caller.ts";
-import { joinVolume, type ReachOptions, superForCommand, useAndLeave, voiceOf } from "../reach/reach.ts";
+import {
+  joinVolume,
+  openBesideMembers,
+  patientCaller,
+  type ReachOptions,
+  superForCommand,
+  useAndLeave,
+} from "../reach/reach.ts";
 import { isWithoutRoom, readsAloneText } from "../reach/read-alone.ts";
 import { lostJournals, openSalvage } from "../reach/salvage.ts";
 
@@ -137,13 +143,7 @@ async function save(
     if (begun.hasOutput || !isWithoutRoom(error)) throw error;
     printWarning(isJson, readsAloneText(error));
     if (command.skipsDamage) return await saveFrom((await openSalvage(url)).volume, command, output, ending);
-    const { openByPlan } = await import("../../volume/open-volume.ts");
-    const volume = await openByPlan(
-      url,
-      { fsid: found.superBlock.fsid, device: found.device, isReadOnly: true },
-      { isBesideMembers: true },
-    );
-    return await saveFrom(volume, command, output, ending);
+    return await saveFrom(await openBesideMembers(url, found), command, output, ending);
   }
 }
 
@@ -153,13 +153,8 @@ async function saveFrom(
   output: ObjectOutput,
   ending: AbortSignal,
 ): Promise<readonly [Saved, Transfer]> {
-  const { path, waitMs, isJson, onDamage } = command;
-  const access = new PatientCaller(
-    new MemberCaller(volume),
-    waitMs,
-    ending,
-    voiceOf(command.url, { isJson }),
-  );
+  const { path, isJson, onDamage } = command;
+  const access = patientCaller(new MemberCaller(volume), command, ending);
   const seen: { info?: BackupInfo; isWhole?: true; snapshotsCount?: number } = {};
   const [, transfer] = await useAndLeave(access, isJson, () =>
     withByteProgress("backup", command, (onProgress) => {

@@ -4,21 +4,17 @@ import type { CheckReport, DamagedItems, Finding } from "@holdfast/check";
 import { isMemberAddress, needsDisk } from "@holdfast/remote/internal";
 import { checkVolume } from "../../volume/checking/check-volume.ts";
 import { counted } from "../../volume/monitoring/figures.ts";
-import { withEnding } from "../ending.ts";
+import { interruptible } from "../ending.ts";
 import { ExitCode } from "../exit-codes.ts";
 import { type ProgressStyle, transferText, withByteProgress } from "../output/byte-progress.ts";
-import { objectText } from "../output/loss-text.ts";
+import { holdersOf, objectText } from "../output/loss-text.ts";
 import { print } from "../output/output.ts";
 
 /** Checks a volume, and returns the exit code. */
 export async function runCheck(url: string, style: ProgressStyle): Promise<number> {
   if (isMemberAddress(url)) throw needsDisk("a check");
-  const [report, transfer] = await withEnding((signal) =>
-    withByteProgress("check", style, (onProgress) => checkVolume(url, { signal, onProgress })).catch(
-      (error: unknown) => {
-        throw signal.aborted ? signal.reason : error;
-      },
-    ),
+  const [report, transfer] = await interruptible((signal) =>
+    withByteProgress("check", style, (onProgress) => checkVolume(url, { signal, onProgress })),
   );
   const { treeNodes, segments, journals, objectExtents, replaced } = report.checked;
   const omittedCount = report.damageCount + report.warningCount - report.findings.length;
@@ -62,9 +58,8 @@ export function findingLines({
   ];
 }
 
-function itemsText({ dataset, from, to, isLive, snapshots }: DamagedItems): string {
-  const names = [...(isLive ? [dataset] : []), ...snapshots.map((name) => `${dataset}@${name}`)];
-  return `${names.join(", ") || `for ${dataset}`}: keys from ${keyText(from) ?? "the first"} to ${keyText(to) ?? "the last"}`;
+function itemsText({ from, to, ...holders }: DamagedItems): string {
+  return `${holdersOf(holders) || `for ${holders.dataset}`}: keys from ${keyText(from) ?? "the first"} to ${keyText(to) ?? "the last"}`;
 }
 
 function keyText(key: Uint8Array | undefined): string | undefined {

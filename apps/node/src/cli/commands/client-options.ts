@@ -1,5 +1,6 @@
 /* The options of `holdfast client`. */
 import type { Command } from "commander";
+import { gather } from "../options/common-options.ts";
 import type { AddFlags, ClientFlags } from "./client.ts";
 
 const FILE_TEXT = 'the file of clients that "holdfast run --clients" reads';
@@ -13,7 +14,6 @@ Example:
 A right is DATASET, store:NAME or lock:NAME. A "*" at its end matches any suffix.`;
 
 const commands = (): Promise<typeof import("./client.ts")> => import("./client.ts");
-const gather = (right: string, rights: readonly string[]): readonly string[] => [...rights, right];
 
 /** Adds `client` to the program. */
 export function addClientCommands(program: Command): void {

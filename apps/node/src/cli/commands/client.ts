@@ -7,7 +7,7 @@ import { checkRights, CLIENTS_MAX, type Grants } from "@holdfast/remote/internal
 import { type Document, isMap, parseDocument, YAMLMap } from "yaml";
 import { makeClientKey } from "../../access/client-key.ts";
 import { parseCount } from "../../text/size.ts";
-import { tableLines } from "../../text/text-table.ts";
+import { tableOr } from "../../text/text-table.ts";
 import { type ListedClient, parseClients, withKey } from "../clients/clients-file.ts";
 import { FileError, NotFoundError, UsageError } from "../../text/errors.ts";
 import { print, printedWarnings } from "../output/output.ts";
@@ -110,9 +110,7 @@ export async function runClientList(path: string, { json = false }: ClientFlags)
   await print(
     json,
     { clients },
-    rows.length === 0
-      ? ["no clients"]
-      : tableLines([["CLIENT", "READ", "WRITE", "MANAGE", "CONNECTIONS"], ...rows]),
+    tableOr("no clients", ["CLIENT", "READ", "WRITE", "MANAGE", "CONNECTIONS"], rows),
   );
 }
 

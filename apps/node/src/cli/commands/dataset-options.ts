@@ -1,7 +1,7 @@
 /* The options of `holdfast dataset`, `promote` and `df`. The implementations are loaded on demand. */
 import { refuseMoment } from "@holdfast/remote/internal";
 import type { Command } from "commander";
-import { common, type CommonOptions, reachOf } from "../options/common-options.ts";
+import { common, type CommonOptions, gather, reachOf } from "../options/common-options.ts";
 import type { DatasetCommand, PropertyFlags } from "./dataset.ts";
 
 /** The options that several commands on datasets and snapshots have. */
@@ -87,8 +87,4 @@ function withProperties(command: Command): Command {
     .option("--read-only", "refuse writes")
     .option("--placeholder", "only a parent of others: it refuses writes, and replication may fill it")
     .option("--property <name=value>", "a user property; may be repeated", gather, []);
-}
-
-function gather(word: string, earlier: readonly string[]): readonly string[] {
-  return [...earlier, word];
 }

@@ -7,7 +7,7 @@ import {
   parseSecondMoment,
   readChanges,
 } from "@holdfast/remote/internal";
-import { parseCount } from "../../text/size.ts";
+import { LIMIT_MAX, parseLimit } from "../../text/size.ts";
 import { guidOf } from "../options/find-moments.ts";
 import { type KeyEncoding, parseKey } from "../options/key-encoding.ts";
 import { toExported, toExportedKey } from "../options/record-format.ts";
@@ -25,8 +25,6 @@ export interface DiffFlags {
   readonly keyEncoding: KeyEncoding;
 }
 
-const LIMITS = { least: 1, most: 4_000_000_000 };
-
 /** Prints changes in key order, one a line. */
 export function runDiff(
   { url, isJson, reach }: DatasetCommand,
@@ -37,7 +35,7 @@ export function runDiff(
   const to = parseSecondMoment(words.to, from, "@");
   const prefix = boundOf(flags.prefix, flags);
   let after = boundOf(flags.after, flags);
-  let left = flags.limit === undefined ? Infinity : parseCount("--limit", flags.limit, LIMITS);
+  let left = parseLimit(flags.limit) ?? Infinity;
   const lineOf = (change: ChangedEntry): string =>
     isJson ? toJson(changeRecord(change, flags)) : changeText(change, flags);
   return withReadAccess(url, reach, async (access) => {
@@ -47,7 +45,7 @@ export function runDiff(
       const { changes, isLast } = await access.call(readChanges, {
         ...request,
         after,
-        limit: Math.min(left, LIMITS.most),
+        limit: Math.min(left, LIMIT_MAX),
       });
       const isRead = await writeOut(changes.map((change) => `${lineOf(change)}\n`).join(""));
       if (isLast || !isRead) return;

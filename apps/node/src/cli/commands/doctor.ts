@@ -4,7 +4,7 @@ import { isMemberAddress, needsDisk } from "@holdfast/remote/internal";
 import { type ExamineOptions, examineVolume } from "../../volume/doctor/examine-volume.ts";
 import type { Finding } from "../../volume/doctor/finding.ts";
 import { counted } from "../../volume/monitoring/figures.ts";
-import { withEnding } from "../ending.ts";
+import { interruptible } from "../ending.ts";
 import { ExitCode } from "../exit-codes.ts";
 import { print, standardError } from "../output/output.ts";
 import { unlessStuck } from "../reach/reach.ts";
@@ -22,10 +22,8 @@ export async function runDoctor({ url, isJson, ...options }: DoctorCommand): Pro
     const others = counted(options.hostsCount - 1, "other host");
     if (!isJson) standardError().write(`waiting up to ${options.waitMs / 1000} s for doctor on ${others}\n`);
   };
-  const report = await withEnding((signal) =>
-    unlessStuck(examineVolume(url, { ...options, signal, onWaiting }), signal).catch((error: unknown) => {
-      throw signal.aborted ? signal.reason : error;
-    }),
+  const report = await interruptible((signal) =>
+    unlessStuck(examineVolume(url, { ...options, signal, onWaiting }), signal),
   );
   const [code, result] = resultOf(report.findings, report.hosts.length);
   const lines = [...report.findings.flatMap(findingLines), `result   ${result}`];

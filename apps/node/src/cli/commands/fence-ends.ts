@@ -1,5 +1,5 @@
 /* The part of `holdfast fence` that works on the device: it needs no member of this host, no free block and no spare. */
-import { openBlockDevice, type OpenedBlockDevice } from "@holdfast/block-device";
+import type { OpenedBlockDevice } from "@holdfast/block-device";
 import { type Logger, type Processes, SILENT_LOGGER } from "@holdfast/environment";
 import {
   confirmEnds,
@@ -15,6 +15,7 @@ import { hostEvidence, isOneHost } from "../../volume/fencing/host-evidence.ts";
 import type { LocalSuper } from "../../volume/files/super-of.ts";
 import { joinWith, leave, type ReachOptions } from "../reach/reach.ts";
 import { watchPorts } from "../../volume/watch-ports.ts";
+import { withDevice } from "../reach/with-device.ts";
 
 /** The processes that an operator confirms as ended, and their volume. */
 export interface Confirmation extends ReachOptions {
@@ -28,14 +29,16 @@ export interface Confirmation extends ReachOptions {
 
 /** The processes that the volume records as able to write. */
 export async function unconfirmedOn(url: string): Promise<readonly UnconfirmedProcess[]> {
-  const device = await openBlockDevice(url, { isReadOnly: true });
-  return await using(device, async () => (await unconfirmedEnds(watchPorts(device))).processes);
+  return await withDevice(
+    url,
+    { isReadOnly: true },
+    async (device) => (await unconfirmedEnds(watchPorts(device))).processes,
+  );
 }
 
 /** True if this host knows that the member's process has exited. */
 export async function hasExitedOn(url: string, rid: bigint): Promise<boolean> {
-  const device = await openBlockDevice(url, { isReadOnly: true });
-  return await using(device, async () =>
+  return await withDevice(url, { isReadOnly: true }, async (device) =>
     (await exitedMembers({ device, clock: nodeClock }, await processesOf(device))).has(rid),
   );
 }
@@ -43,8 +46,7 @@ export async function hasExitedOn(url: string, rid: bigint): Promise<boolean> {
 /** Confirms to the server that the processes have ended. If no server runs, this process serves. */
 export async function confirmOn(confirmation: Confirmation, signal: AbortSignal): Promise<EndsReport> {
   const { url, choice, operator } = confirmation;
-  const device = await openBlockDevice(url, { oneHost: isOneHost({}) });
-  return await using(device, async () => {
+  return await withDevice(url, { oneHost: isOneHost({}) }, async (device) => {
     const processes = await processesOf(device);
     const exited = await exitedMembers({ device, clock: nodeClock }, processes);
     const hasEnded = (rid: bigint): boolean => confirmation.hasEnded || exited.has(rid);
@@ -90,12 +92,4 @@ function withoutWaitsFor(hasEnded: (rid: bigint) => boolean, log: Logger): Logge
 
 async function processesOf(device: OpenedBlockDevice): Promise<Processes> {
   return (await hostEvidence(device, { transport: createNodeTransport(), log: SILENT_LOGGER })).processes;
-}
-
-async function using<T>(device: OpenedBlockDevice, work: () => Promise<T>): Promise<T> {
-  try {
-    return await work();
-  } finally {
-    await device.close();
-  }
 }

@@ -2,17 +2,17 @@
  * `holdfast fence`: lists the quarantine, and records an operator's promise that a member can never write again.
  */
 import { hostname, userInfo } from "node:os";
-import { pathOperand, suggestedCommand } from "@holdfast/environment/internal";
+import { hexId, pathOperand, suggestedCommand } from "@holdfast/environment/internal";
 import type { EndsChoice, EndsReport, UnconfirmedProcess } from "@holdfast/member/internal";
 import { isMemberAddress } from "@holdfast/remote/internal";
 import type { QuarantineStatus, StatusReply } from "@holdfast/volume";
 import type { CommandAccess } from "../../access/command-access.ts";
 import { UsageError } from "../../text/errors.ts";
-import { formatSize } from "../../text/size.ts";
+import { formatBlocks } from "../../text/size.ts";
 import { tableLines } from "../../text/text-table.ts";
 import { counted } from "../../volume/monitoring/figures.ts";
 import { withEnding } from "../ending.ts";
-import { hex, print, printWarning } from "../output/output.ts";
+import { print, printWarning } from "../output/output.ts";
 import { type ReachOptions, superForCommand, withAccess, withRunningMember } from "../reach/reach.ts";
 import { type ProcessRow, processRows } from "./process-rows.ts";
 
@@ -56,7 +56,7 @@ export async function runFenceMany(command: FenceManyCommand, reach: ReachOption
   const { fenced, living, shortage } = await confirm(url, { choice, hasEnded }, reach);
   const blocks = fenced.reduce((sum, end) => sum + (end.isReleased ? end.blocks : 0), 0);
   await print(isJson, { url, blocks, fenced, living, hasRoom: shortage === undefined }, [
-    `fenced ${counted(fenced.length, "member")}: ${sizeOf(BigInt(blocks))} came back`,
+    `fenced ${counted(fenced.length, "member")}: ${formatBlocks(blocks)} came back`,
     ...processLines(fenced, ({ isReleased }) => (isReleased ? "" : WAITS_FOR_ROOM)),
     ...(living.length === 0 ? [] : ["alive, and not fenced:", ...processLines(living, () => "")]),
   ]);
@@ -127,7 +127,7 @@ function list({ url, isJson }: FenceCommand, reach: ReachOptions): Promise<void>
         ...quarantineLines(status),
         ...(absent.length === 0 ? [] : ["also absent", ...absentLines(absent)]),
         ...(away.length === 0 ? [] : ["also away, paused or dead, and not evicted yet"]),
-        ...away.map(({ rid, name }) => `  ${hex(rid)}  ${name}`),
+        ...away.map(({ rid, name }) => `  ${hexId(rid)}  ${name}`),
       ],
     );
   };
@@ -152,9 +152,9 @@ async function fence(
   }));
   const { blocks, wasMember, via } =
     answered ?? (await fenceAlone(url, { choice: { type: "member", rid, isForced }, hasEnded }, reach));
-  const outcome = wasMember && blocks === 0 ? WAITS_FOR_ROOM : `${sizeOf(BigInt(blocks))} came back`;
+  const outcome = wasMember && blocks === 0 ? WAITS_FOR_ROOM : `${formatBlocks(blocks)} came back`;
   await print(isJson, { url, rid, blocks, wasMember, via }, [
-    `fenced ${hex(rid)}: ${wasMember ? "evicted it; " : ""}${outcome}`,
+    `fenced ${hexId(rid)}: ${wasMember ? "evicted it; " : ""}${outcome}`,
   ]);
 }
 
@@ -192,7 +192,7 @@ function processLines<T extends Omit<UnconfirmedProcess, "isMember" | "isVoting"
 ): readonly string[] {
   const rows = processRows(processes, noteOf).map((other) => [
     idsOf(other.rids),
-    sizeOf(BigInt(other.blocks)),
+    formatBlocks(other.blocks),
     other.hostName === "" ? "host unknown" : `host ${other.hostName}, process ${other.pid}`,
     other.name,
     noteOf(other),
@@ -209,7 +209,7 @@ export function quarantineDocument({ quarantine }: Pick<StatusReply, "quarantine
 export function quarantineLines(status: StatusReply): readonly string[] {
   const { quarantine, quarantinedBlocks, totalBlocks, isQuarantineAlarming } = status;
   if (quarantinedBlocks === 0n) return ["quarantine  empty"];
-  const sum = `${sizeOf(quarantinedBlocks)} of ${sizeOf(totalBlocks)}`;
+  const sum = `${formatBlocks(quarantinedBlocks)} of ${formatBlocks(totalBlocks)}`;
   const alarm = isQuarantineAlarming ? ": more than a tenth, fence dead members" : "";
   return [`quarantine  ${sum}${alarm}`, ...processRows(quarantine, stateOf).map(ownerLine)];
 }
@@ -217,7 +217,7 @@ export function quarantineLines(status: StatusReply): readonly string[] {
 function ownerLine(owner: ProcessRow<QuarantineStatus>): string {
   const { rids, blocks, name, sinceMs } = owner;
   const since = sinceMs === 0n ? "" : `, gone since ${new Date(Number(sinceMs)).toISOString()}`;
-  return `  ${idsOf(rids)}  ${sizeOf(BigInt(blocks))}  ${name || namelessText(owner)}${since}, ${stateOf(owner)}`;
+  return `  ${idsOf(rids)}  ${formatBlocks(blocks)}  ${name || namelessText(owner)}${since}, ${stateOf(owner)}`;
 }
 
 function stateOf({ isMember, evidence, problem, livesHere }: QuarantineStatus): string {
@@ -228,7 +228,7 @@ function stateOf({ isMember, evidence, problem, livesHere }: QuarantineStatus): 
 }
 
 function idsOf(rids: readonly bigint[]): string {
-  return rids.map((rid) => hex(rid)).join(",");
+  return rids.map(hexId).join(",");
 }
 
 /** The name is recorded at the join. An owner without a name either never joined or gave none. */
@@ -261,8 +261,4 @@ function operator(): string {
     // In a container a user id may have no name. The number is used instead.
   }
   return `${user}@${hostname()}`.slice(0, OPERATOR_LENGTH_MAX);
-}
-
-function sizeOf(blocks: bigint): string {
-  return formatSize(blocks * 4096n);
 }

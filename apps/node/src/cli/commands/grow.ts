@@ -2,7 +2,7 @@
 import { growDevice, type GrowTarget } from "../../volume/growing/grow-device.ts";
 import { openByPlan } from "../../volume/open-volume.ts";
 import { withByteProgress } from "../output/byte-progress.ts";
-import { withEnding } from "../ending.ts";
+import { interruptible } from "../ending.ts";
 import { UsageError } from "../../text/errors.ts";
 import { print } from "../output/output.ts";
 import { joinWith, leave, type ReachOptions, superForCommand } from "../reach/reach.ts";
@@ -21,7 +21,7 @@ export async function runGrow({ url, size, isQuiet }: GrowCommand, reach: ReachO
   const { isJson } = reach;
   const sizeBytes = size === undefined ? undefined : parseSize(size);
   const found = await superForCommand(url, reach);
-  const [report] = await withEnding((signal) => {
+  const [report] = await interruptible((signal) => {
     const commit: GrowTarget["commit"] = async (blockCount, lacksVoters) => {
       const votes = (await lacksVoters()) ? { campaignVotes: 1 } : {};
       const volume = await joinWith(
@@ -33,9 +33,7 @@ export async function runGrow({ url, size, isQuiet }: GrowCommand, reach: ReachO
     };
     return withByteProgress("grow", { isQuiet, isJson }, (onProgress) =>
       growDevice({ url, identity: found.device, commit }, { sizeBytes, signal, onProgress }),
-    ).catch((error: unknown) => {
-      throw signal.aborted ? signal.reason : error;
-    });
+    );
   });
   if (sizeBytes !== undefined && sizeBytes < report.formerSizeBytes)
     throw new UsageError(

@@ -14,7 +14,7 @@ import {
   type SourceRecord,
 } from "../import/source-record.ts";
 import { recordsOf } from "../import/source-records.ts";
-import { Expired, Repeats, Shortened } from "../import/tallies.ts";
+import { Tallies } from "../import/tallies.ts";
 import { type ImportedChange, toChange } from "../import/to-change.ts";
 import { openFileInput } from "../input/file-input.ts";
 import { itemCheckOf, type ValueForm, valueInForm } from "../input/readable-items.ts";
@@ -89,9 +89,7 @@ class ImportRun {
   readonly #command: ImportCommand;
   readonly #skipped: SkippedRecords;
   readonly #notes: SourceNotes = { warnings: [] };
-  readonly #repeats = new Repeats();
-  readonly #shortened = new Shortened();
-  readonly #expired = new Expired();
+  readonly #tallies = new Tallies();
   readonly #sample: ExportedRecord[] = [];
   #count = 0;
   readonly #longestBytes: number;
@@ -150,9 +148,7 @@ class ImportRun {
     const [records, skipped, { readAs }] = [this.#count, this.#skipped, this.#notes];
     if (records === 0 && skipped.count > 0) throw new UsageError("the source has no valid record");
     if (records === 0) printWarning(isJson, "the source has no records");
-    if (this.#repeats.count > 0) printWarning(isJson, this.#repeats.text);
-    if (this.#shortened.records > 0) printWarning(isJson, this.#shortened.text);
-    if (this.#expired.count > 0) printWarning(isJson, this.#expired.text);
+    for (const warning of this.#tallies.warnings) printWarning(isJson, warning);
     const rate = Math.round(records / Math.max(seconds, 0.001));
     const way = via === "local member" || via === "remote member" ? `a ${via}` : "an own membership";
     const outcome = isDryRun
@@ -162,8 +158,7 @@ class ImportRun {
       isJson,
       {
         records,
-        repeatedKeys: this.#repeats.count,
-        shortenedRecords: this.#shortened.records,
+        ...this.#tallies.counts,
         skippedRecords: skipped.count,
         skippedPath: skipped.path,
         readAs,
@@ -201,12 +196,11 @@ class ImportRun {
       return undefined;
     }
     // Numbers never repeat.
-    if (rule.type !== "number") this.#repeats.look(change.key, record.where);
-    this.#expired.look(change.expiresAtMs, record.where);
+    if (rule.type !== "number") this.#tallies.lookAtKey(change.key, record.where);
+    this.#tallies.lookAtFields(change, record.where);
     this.#count += 1;
     if (change.leftOut === undefined) return change;
-    const { leftOut, ...item } = change;
-    this.#shortened.count(leftOut, record.where);
+    const { leftOut: _, ...item } = change;
     return item;
   }
 

@@ -17,7 +17,7 @@ import {
   withValueForm,
 } from "../options/item-flags.ts";
 import type { ReachOptions } from "../reach/reach.ts";
-import { parseCount } from "../../text/size.ts";
+import { parseLimit } from "../../text/size.ts";
 import { bytesOf } from "../../text/typed-words.ts";
 import type { GetCommand } from "./get.ts";
 
@@ -105,15 +105,9 @@ export function addItemCommands(program: Command): void {
     .option("--limit <count>", "print at most this many")
     .option("--reverse", "from the greatest key down")
     .action(async (url: string, flags: RangeOptions & { limit?: string; reverse?: boolean }) => {
-      const { keyEncoding, limit, reverse = false } = flags;
-      const scan = {
-        ...boundsOf(flags),
-        ...(limit !== undefined && {
-          limit: parseCount("--limit", limit, { least: 1, most: 4_000_000_000 }),
-        }),
-        isReverse: reverse,
-        keyEncoding,
-      };
+      const { keyEncoding, reverse = false } = flags;
+      const [bounds, limit] = [boundsOf(flags), parseLimit(flags.limit)];
+      const scan = { ...bounds, ...(limit !== undefined && { limit }), isReverse: reverse, keyEncoding };
       return (await import("./items.ts")).runScan(target(url, flags), scan, reachOf(flags));
     });
 }

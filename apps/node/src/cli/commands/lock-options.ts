@@ -5,6 +5,7 @@ import { ExitCode } from "../exit-codes.ts";
 import { UsageError } from "../../text/errors.ts";
 import { parseCount } from "../../text/size.ts";
 import { requirePosix } from "../../text/require-posix.ts";
+import { parseWait, SERVER_WAIT_MS, URL_TEXT } from "../options/common-options.ts";
 
 interface LockFlags {
   readonly shared?: boolean;
@@ -19,9 +20,6 @@ interface LockFlags {
   readonly json?: boolean;
 }
 
-/** Without `--wait`, the command waits for a server as long as other commands do. */
-const SERVER_WAIT_MS = 15_000;
-
 const AFTER_HELP = `
 Example:
   holdfast lock ./volume.hf backup -- rsync -a /srv/ /mnt/backup/
@@ -31,12 +29,12 @@ stopped if the lock is lost. The exit code is the command's, or 4 if the lock wa
 the command cannot be started.`;
 
 /** Adds `lock` to the program. */
-export function addLockCommand(program: Command, urlText: string, exit: (code: number) => void): void {
+export function addLockCommand(program: Command, exit: (code: number) => void): void {
   program
     .command("lock")
     .description("run a command while holding a named lock")
     .usage("[options] <url> <name> -- <command...>")
-    .argument("<url>", urlText)
+    .argument("<url>", URL_TEXT)
     .argument("<name>", "name of the lock, 1 to 1024 bytes")
     .argument("<command...>", "program and arguments; no shell reads them")
     .option("--shared", "share the lock with other shared holders")
@@ -70,8 +68,7 @@ export function addLockCommand(program: Command, urlText: string, exit: (code: n
         throw new UsageError('write "--" between the name of the lock and the command');
       if (words[0] === "") throw new UsageError("the command is an empty string; is a variable not set?");
       const { wait, listen, json = false } = flags;
-      const waitMs =
-        wait === undefined ? undefined : 1000 * parseCount("--wait", wait, { least: 1, most: 86_400 });
+      const waitMs = wait === undefined ? undefined : parseWait(wait);
       // Node.js resets ignored signals when it starts, so nohup has no effect on this process.
       if (flags.ignoreHangup === true) process.on("SIGHUP", () => {});
       const { runLock } = await import("./lock.ts");
@@ -88,6 +85,7 @@ export function addLockCommand(program: Command, urlText: string, exit: (code: n
           leavesChildren: flags.leaveChildren === true,
           ignoresHangup: flags.ignoreHangup === true,
         },
+        // Without `--wait`, the command waits for a server as long as other commands do.
         { waitMs: waitMs ?? SERVER_WAIT_MS, listen, isJson: json },
       );
       exit(code);

@@ -1,13 +1,14 @@
 /*
  * `holdfast lock`: runs a command under a named lock. The process is a member or a client itself, so that the lock ends with it.
  */
+import { hexId } from "@holdfast/environment/internal";
 import { checkLockName, type Lock } from "@holdfast/lock-client/internal";
 import { LockTimeoutError, type NamedLockMode } from "@holdfast/lock-protocol";
 import { isMemberAddress } from "@holdfast/remote/internal";
 import type { Volume } from "../../volume/volume.ts";
 import { withEnding } from "../ending.ts";
 import { CommandStartError, runGuarded } from "../job/guarded-command.ts";
-import { hex, printError, printWarning } from "../output/output.ts";
+import { printError, printWarning } from "../output/output.ts";
 import { joinVolume, type ReachOptions, reachRemote, superForCommand } from "../reach/reach.ts";
 
 /** What to run under which lock. */
@@ -80,7 +81,7 @@ export function runLock(command: LockCommand, reach: ReachOptions): Promise<numb
 
 function enclosingTokens({ fsid }: Pick<Volume, "fsid">): readonly bigint[] {
   const words = (process.env[HELD_VARIABLE] ?? "").matchAll(
-    new RegExp(String.raw`${hex(fsid)}:(\d{1,20})\b`, "g"),
+    new RegExp(String.raw`${hexId(fsid)}:(\d{1,20})\b`, "g"),
   );
   return Array.from(words, ([, token = ""]) => BigInt(token));
 }
@@ -90,6 +91,6 @@ function environmentOf({ fsid }: Pick<Volume, "fsid">, { name, token }: Lock): N
     ...process.env,
     HOLDFAST_LOCK_NAME: name,
     HOLDFAST_LOCK_TOKEN: String(token),
-    [HELD_VARIABLE]: `${process.env[HELD_VARIABLE] ?? ""} ${hex(fsid)}:${token}`.trim(),
+    [HELD_VARIABLE]: `${process.env[HELD_VARIABLE] ?? ""} ${hexId(fsid)}:${token}`.trim(),
   };
 }

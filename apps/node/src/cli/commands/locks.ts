@@ -5,7 +5,7 @@ import { formatDuration } from "../../text/duration.ts";
 import { UsageError } from "../../text/errors.ts";
 import { print } from "../output/output.ts";
 import { type ReachOptions, withReadAccess } from "../reach/reach.ts";
-import { tableLines } from "../../text/text-table.ts";
+import { tableOr } from "../../text/text-table.ts";
 import { rawByteIn } from "../../text/typed-words.ts";
 
 /** Lists the locks whose names begin with `prefix`. */
@@ -34,9 +34,7 @@ function linesOf({ locks, cycles, omittedCount, recoveryMs }: LockList): readonl
     ]),
   );
   return [
-    ...(rows.length === 0
-      ? ["no locks"]
-      : tableLines([["LOCK", "STATE", "MODE", "FOR", "TOKEN", "MEMBER"], ...rows])),
+    ...tableOr("no locks", ["LOCK", "STATE", "MODE", "FOR", "TOKEN", "MEMBER"], rows),
     ...(omittedCount === 0 ? [] : [`and ${omittedCount} more: choose some with --prefix`]),
     ...(recoveryMs === 0
       ? []

@@ -12,7 +12,7 @@ import {
 import { UsageError } from "../../text/errors.ts";
 import { warnOfLeftOut } from "../output/left-out.ts";
 import { print, toJson, writeOut } from "../output/output.ts";
-import { formatSize, parseCount } from "../../text/size.ts";
+import { formatSize, parseLimit } from "../../text/size.ts";
 import { tableLines } from "../../text/text-table.ts";
 import { type StoreCommand, type StoresCommand, withStore, withStores } from "../reach/with-stores.ts";
 
@@ -69,10 +69,7 @@ export function runObjectList(
   if (argument !== undefined && flags.prefix !== undefined)
     throw new UsageError("the prefix is given twice: omit one");
   const { prefix = argument ?? "", after, cached, folders = false } = flags;
-  const limit =
-    flags.limit === undefined
-      ? undefined
-      : parseCount("--limit", flags.limit, { least: 1, most: 4_000_000_000 });
+  const limit = parseLimit(flags.limit);
   return withStore(command, async (store, calls) => {
     let outage: string | undefined;
     const options: ListFolderOptions = {

@@ -1,9 +1,15 @@
 /* The options of `holdfast object`, `cache`, `fill`, `serve` and `mount`. The implementations are loaded on demand. */
 import { type Command, Option } from "commander";
 import { DEFAULT_LISTEN_ADDRESS } from "../../volume/listen-address.ts";
+import {
+  logLevelOption,
+  parseWait,
+  repeatable,
+  SERVER_WAIT_MS,
+  URL_TEXT,
+} from "../options/common-options.ts";
 import type { ServiceCommand } from "../reach/lasting-service.ts";
 import type { OriginFlags } from "../options/origin-flags.ts";
-import { parseCount } from "../../text/size.ts";
 import type { StoreCommand, StoresCommand } from "../reach/with-stores.ts";
 import type { WarmFlags } from "./cache-warm.ts";
 import type { CreateFlags } from "./cache.ts";
@@ -29,7 +35,6 @@ interface ServiceFlags extends Flags {
 /** Adds a command whose first argument is the volume. */
 type AddCommand = (name: string, description: string) => Command;
 
-const SERVER_WAIT_MS = 15_000;
 const STORE_TEXT = "name of the store";
 const CACHE_TEXT = "name of the cache";
 const NAME_TEXT = "name of the object, 1 to 1024 bytes";
@@ -54,11 +59,7 @@ Example:
 It asks for no credentials: every client that reaches the address can read the served stores.`;
 
 /** Adds the commands on objects to the program. */
-export function addObjectCommands(program: Command, urlText: string): void {
-  const under =
-    (parent: Command): AddCommand =>
-    (name, description) =>
-      parent.command(name).description(description).argument("<url>", urlText);
+export function addObjectCommands(program: Command): void {
   const object = program
     .command("object")
     .description("store, read, list and delete objects of any size")
@@ -203,7 +204,7 @@ function addServices(add: AddCommand): void {
     .argument("[stores...]", "only these stores; default all")
     .option("--http <address>", "HOST:PORT for clients; port 0 is any free one", "127.0.0.1:8080")
     .option("--root <store>", "serve only this store, as /NAME")
-    .addOption(repeated("--allow-host <name>", 'answer for this host name too, or for "*"'))
+    .addOption(repeatable("--allow-host <name>", 'answer for this host name too, or for "*"'))
     .option("--rewrite-links", "in index pages of caches, turn links to origins into links to this server")
     .option("--public-url <url>", "where clients reach this server, if that is through a proxy")
     .option("--requests <count>", "requests that are answered at a time", "1024")
@@ -223,11 +224,7 @@ function addServices(add: AddCommand): void {
       .option("--no-vote", "never be the volume's server, and never vote")
       .option("--name <name>", "name in the status; default host/process")
       .option("--wait <seconds>", "fail if the process has not joined within this time; default never")
-      .addOption(
-        new Option("--log-level <level>", "minimum level of log lines")
-          .choices(["debug", "info", "warn", "error", "silent"])
-          .default("info"),
-      )
+      .addOption(logLevelOption())
       .option("--json", "print JSON");
 }
 
@@ -247,18 +244,16 @@ function addMount(add: AddCommand): Command {
 function withCredentials(command: Command): Command {
   return command
     .option("--origin <origin>", "the cache's origin, to be opened with this process's credentials")
-    .addOption(repeated("--header <header>", '"NAME: VALUE" for the origin, or @FILE with such lines'))
+    .addOption(repeatable("--header <header>", '"NAME: VALUE" for the origin, or @FILE with such lines'))
     .option("--ca-file <path>", "certificates to trust for the origin");
 }
 
-function repeated(flags: string, description: string): Option {
-  return new Option(flags, `${description}; may be repeated`)
-    .argParser((word, words: readonly string[]) => [...words, word])
-    .default([], "none");
+function under(parent: Command): AddCommand {
+  return (name, description) => parent.command(name).description(description).argument("<url>", URL_TEXT);
 }
 
 function waitOf({ wait }: Flags): number | undefined {
-  return wait === undefined ? undefined : 1000 * parseCount("--wait", wait, { least: 1, most: 86_400 });
+  return wait === undefined ? undefined : parseWait(wait);
 }
 
 function storesCommand(url: string, flags: Flags): StoresCommand {

@@ -11,12 +11,13 @@ import {
   listJobs,
   listSchedules,
   QUEUES_DATASET,
+  ID_LENGTH_MAX,
   type Schedule,
 } from "@holdfast/job-queue/internal";
 import { changeQueue, pauseQueue, QUEUE_IDS_MAX } from "@holdfast/remote/internal";
 import type { CommandAccess } from "../../access/command-access.ts";
 import { NotFoundError, UsageError } from "../../text/errors.ts";
-import { tableLines, timeText } from "../../text/text-table.ts";
+import { tableLines, tableOr, timeText } from "../../text/text-table.ts";
 import { rawByteIn } from "../../text/typed-words.ts";
 import { counted } from "../../volume/monitoring/figures.ts";
 import { readQueues } from "../../volume/monitoring/queues.ts";
@@ -46,8 +47,6 @@ export interface JobChoice {
   readonly isAllFailed: boolean;
 }
 
-const ID_LENGTH_MAX = 256;
-
 /** The characters of data or of an error in a row of a list. */
 const SHOWN_LENGTH_MAX = 60;
 
@@ -63,7 +62,7 @@ export function runQueueList(
       const { queues, problems } = await readQueues(sourceOfAccess(access));
       for (const problem of problems) printWarning(reach.isJson, problem);
       const sorted = queues.toSorted((a, b) => (a.name < b.name ? -1 : 1));
-      const lines = sorted.length === 0 ? ["no queues"] : tableLines([QUEUE_HEAD, ...sorted.map(queueRow)]);
+      const lines = tableOr("no queues", QUEUE_HEAD, sorted.map(queueRow));
       return await print(reach.isJson, { queues: sorted }, lines);
     }
     const items = await readsOf(access, name);
@@ -75,9 +74,7 @@ export function runQueueList(
     const cursors = Object.fromEntries(unfinished.map((page) => [page.state, page.cursor]));
     const schedules = state === undefined && !reach.isJson ? await listSchedules(items) : [];
     await print(reach.isJson, { queue: name, jobs, cursors }, [
-      ...(jobs.length === 0
-        ? ["no jobs"]
-        : tableLines([["ID", "STATE", "PRIORITY", "STARTS", "TIME", "ERROR OR DATA"], ...jobs.map(jobRow)])),
+      ...tableOr("no jobs", ["ID", "STATE", "PRIORITY", "STARTS", "TIME", "ERROR OR DATA"], jobs.map(jobRow)),
       ...unfinished.map((page) => `more jobs: --state ${page.state} --cursor ${page.cursor}`),
       ...(schedules.length === 0
         ? []

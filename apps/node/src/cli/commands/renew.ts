@@ -1,10 +1,10 @@
 /*
  * `holdfast renew`: resets the term slots. This is also the remedy when they are used up.
  */
-import type { FenceScope } from "@holdfast/environment";
+import { type FenceScope, hexId } from "@holdfast/environment/internal";
 import { openFenceAgent } from "../../volume/fencing/open-fence-agent.ts";
 import { renewTerms } from "../../volume/fencing/renew-terms.ts";
-import { hex, print, printWarning } from "../output/output.ts";
+import { print, printWarning } from "../output/output.ts";
 
 /** The input of `renew`. */
 export interface RenewCommand {
@@ -20,14 +20,8 @@ export interface RenewCommand {
 }
 
 /** Renews the term slots. */
-export async function runRenew({
-  url,
-  fenced,
-  fence,
-  fenceAgent,
-  fenceScope,
-  isJson,
-}: RenewCommand): Promise<void> {
+export async function runRenew(command: RenewCommand): Promise<void> {
+  const { url, fenced, fence, fenceAgent, fenceScope, isJson } = command;
   const agent = fenceAgent === undefined ? undefined : await openFenceAgent(fenceAgent, fenceScope);
   const { fsid, generation, firstTerm, lastTerm, wasResumed, strangers } = await renewTerms(url, {
     fenced,
@@ -35,7 +29,7 @@ export async function runRenew({
     ...(agent === undefined ? {} : { fenceAgent: agent }),
   });
   if (strangers.length > 0)
-    printWarning(isJson, `given as fenced, but unknown to the volume: ${strangers.map(hex).join(", ")}`);
+    printWarning(isJson, `given as fenced, but unknown to the volume: ${strangers.map(hexId).join(", ")}`);
   const resumed = wasResumed ? ", resuming an interrupted renewal" : "";
   await print(
     isJson,
@@ -49,7 +43,7 @@ export async function runRenew({
       strangers,
     },
     [
-      `renewed the terms of volume ${hex(fsid)} for the ${ordinal(generation)} time${resumed}: ${firstTerm} to ${lastTerm}`,
+      `renewed the terms of volume ${hexId(fsid)} for the ${ordinal(generation)} time${resumed}: ${firstTerm} to ${lastTerm}`,
     ],
   );
 }

@@ -4,7 +4,7 @@ import { extname } from "node:path";
 import { devicePath, openBlockDevice } from "@holdfast/block-device/internal";
 import {
   DeviceError,
-  HoldfastError,
+  hasCode,
   MIB,
   modeText,
   pathOperand,
@@ -21,7 +21,7 @@ import { FOLDER_LABEL } from "../../volume/files/volume-in-folder.ts";
 import { ENCODING_PROPERTY } from "../../volume/recorded-encoding.ts";
 import { superOf } from "../../volume/files/super-of.ts";
 import { type ProgressStyle, type Transfer, withByteProgress } from "../output/byte-progress.ts";
-import { withEnding } from "../ending.ts";
+import { interruptible } from "../ending.ts";
 import { FileError, UsageError } from "../../text/errors.ts";
 import { type FileInput, openFileInput } from "../input/file-input.ts";
 import { print, printWarning } from "../output/output.ts";
@@ -74,8 +74,7 @@ export async function runRestore(
       restoreVolume(input.chunks(signal, report), url, options),
     );
   }).catch((error: unknown) => {
-    const isFull = error instanceof HoldfastError && error.code === "ERR_HOLDFAST_NO_SPACE";
-    throw isFull ? tooSmall(url) : error;
+    throw hasCode(error, "ERR_HOLDFAST_NO_SPACE") ? tooSmall(url) : error;
   });
   // The group could write, so members of other users may have relied on it.
   if (formerMode !== undefined && (formerMode & 0o022) !== 0 && modeAt(url) !== formerMode) {
@@ -124,14 +123,6 @@ async function deviceBytesAt(url: string): Promise<bigint | number> {
   const device = await openBlockDevice(url, { isReadOnly: true });
   await device.close();
   return device.sizeBytes;
-}
-
-function interruptible<T>(work: (signal: AbortSignal) => Promise<T>): Promise<T> {
-  return withEnding((signal) =>
-    work(signal).catch((error: unknown) => {
-      throw signal.aborted ? signal.reason : error;
-    }),
-  );
 }
 
 function verify(

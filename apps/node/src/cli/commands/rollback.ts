@@ -16,8 +16,7 @@ import { UsageError } from "../../text/errors.ts";
 import { withEnding } from "../ending.ts";
 import { type Transfer, transferText, withByteProgress } from "../output/byte-progress.ts";
 import { print } from "../output/output.ts";
-import { PatientCaller } from "../reach/patient-caller.ts";
-import { joinVolume, superForCommand, useAndLeave, voiceOf, withAccess } from "../reach/reach.ts";
+import { joinVolume, patientCaller, superForCommand, useAndLeave, withAccess } from "../reach/reach.ts";
 import type { DatasetCommand } from "./dataset.ts";
 
 /** The input of both commands. */
@@ -69,13 +68,9 @@ function copy(
 ): Promise<Copied> {
   const { url, reach, snapshot } = command;
   return withEnding(async (ending) => {
-    const volume = await joinVolume(
-      url,
-      await superForCommand(url, reach),
-      { ...reach, purpose: "any" },
-      ending,
-    );
-    const access = new PatientCaller(new MemberCaller(volume), reach.waitMs, ending, voiceOf(url, reach));
+    const found = await superForCommand(url, reach);
+    const volume = await joinVolume(url, found, { ...reach, purpose: "any" }, ending);
+    const access = patientCaller(new MemberCaller(volume), { ...reach, url }, ending);
     let items = 0;
     const [, transfer] = await useAndLeave(access, reach.isJson, () =>
       withByteProgress(snapshot, command, (report) =>

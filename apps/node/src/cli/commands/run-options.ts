@@ -1,11 +1,18 @@
 /* The options of `holdfast run`. */
 import type { FenceScope } from "@holdfast/environment";
 import { checkClientAddress } from "@holdfast/remote/internal";
-import { type Command, Option } from "commander";
-import { parseCacheSize, parseCount } from "../../text/size.ts";
+import type { Command } from "commander";
+import { parseCacheSize } from "../../text/size.ts";
 import { DEFAULT_LISTEN_ADDRESS } from "../../volume/listen-address.ts";
 import { UsageError } from "../../text/errors.ts";
-import { COPY_TEXT, fenceOption, fenceScopeOption, SECONDS, URL_TEXT } from "../options/common-options.ts";
+import {
+  COPY_TEXT,
+  fenceOption,
+  fenceScopeOption,
+  logLevelOption,
+  parseWait,
+  URL_TEXT,
+} from "../options/common-options.ts";
 import type { RunCommand } from "./running-member.ts";
 
 interface RunFlags {
@@ -69,11 +76,7 @@ export function addRunCommand(program: Command, exit: (code: number) => void): v
       "--timing <times>",
       "comma-separated: a factor for all time-outs, such as 4, and single time-outs, such as memberTimeoutMs=10000",
     )
-    .addOption(
-      new Option("--log-level <level>", "minimum level of log lines")
-        .choices(["debug", "info", "warn", "error", "silent"])
-        .default("info"),
-    )
+    .addOption(logLevelOption())
     .option("--json", "print JSON")
     .action(async (url: string, flags: RunFlags) => {
       const command = commandOf(url, flags);
@@ -95,7 +98,7 @@ export function commandOf(url: string, flags: RunFlags): RunCommand {
     fence: flags.fence,
     fenceAgent: flags.fenceAgent,
     fenceScope: flags.fenceScope ?? "host",
-    openTimeoutMs: flags.wait === undefined ? undefined : 1000 * parseCount("--wait", flags.wait, SECONDS),
+    openTimeoutMs: flags.wait === undefined ? undefined : parseWait(flags.wait),
     cacheBytes: flags.cache === undefined ? undefined : parseCacheSize(flags.cache),
     times: flags.timing,
     usesPageCache: flags.pageCache,

@@ -1,7 +1,7 @@
 /*
  * `holdfast run`: runs a member until a signal stops it.
  */
-import { CancelledError, deferred } from "@holdfast/environment";
+import { CancelledError, deferred, hexId } from "@holdfast/environment/internal";
 import { currentHost } from "@holdfast/host";
 import type { Logger } from "pino";
 import { startAdminServers } from "../../access/admin/admin-servers.ts";
@@ -12,7 +12,7 @@ import { onEnding } from "../ending.ts";
 import { ExitCode } from "../exit-codes.ts";
 import { LogOutput } from "../output/log-output.ts";
 import { makeLog } from "../output/make-log.ts";
-import { hex, textOf } from "../output/output.ts";
+import { textOf } from "../output/output.ts";
 import { startShortcut } from "../shortcut/shortcut-server.ts";
 import { joinToRun } from "./run-membership.ts";
 import { timingOf } from "./run-times.ts";
@@ -121,7 +121,7 @@ function announce({ command, membership, found }: RunningMember, services: reado
   // The output may have no reader.
   new LogOutput(1).write(
     textOf(command.isJson, Object.assign({ fsid, rid, label, pid }, ...services.map(({ facts }) => facts)), [
-      `member ${hex(rid)} of volume ${hex(fsid)} runs as process ${pid}; stop it with SIGTERM`,
+      `member ${hexId(rid)} of volume ${hexId(fsid)} runs as process ${pid}; stop it with SIGTERM`,
       ...services.flatMap(({ line }) => line ?? []),
     ]),
   );

@@ -3,14 +3,14 @@ import { formatSize } from "../../text/size.ts";
 import { locationOf } from "../../volume/files/volume-in-folder.ts";
 import { Growth } from "../../open/growth.ts";
 import { shrinkFolder } from "../../volume/shrinking/shrink-folder.ts";
-import { withEnding } from "../ending.ts";
+import { interruptible } from "../ending.ts";
 import { print } from "../output/output.ts";
 import { joinWith, type ReachOptions, superForCommand } from "../reach/reach.ts";
 
 /** Shrinks the volume of a folder, and prints both sizes. */
 export async function runShrink(url: string, reach: ReachOptions): Promise<void> {
   const found = await superForCommand(url, reach);
-  const report = await withEnding((signal) =>
+  const report = await interruptible((signal) =>
     shrinkFolder(url, {
       // A full volume has no room for a member.
       join: (plan) =>
@@ -20,8 +20,6 @@ export async function runShrink(url: string, reach: ReachOptions): Promise<void>
           signal,
         ),
       signal,
-    }).catch((error: unknown) => {
-      throw signal.aborted ? signal.reason : error;
     }),
   );
   const { formerSizeBytes, sizeBytes } = report;

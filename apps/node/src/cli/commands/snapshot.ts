@@ -12,7 +12,7 @@ import {
   type Sign,
   takeSnapshots,
 } from "@holdfast/remote/internal";
-import { tableLines, timeText } from "../../text/text-table.ts";
+import { tableOr, timeText } from "../../text/text-table.ts";
 import { NotFoundError, UsageError } from "../../text/errors.ts";
 import { findBookmarks, findSnapshots, forEachOf, parseSelection } from "../options/find-moments.ts";
 import { print } from "../output/output.ts";
@@ -59,7 +59,7 @@ export function runSnapshotList(
     await print(
       isJson,
       { snapshots },
-      rows.length === 0 ? ["no snapshots"] : tableLines([["SNAPSHOT", "CREATED", "GUID", "HOLDS"], ...rows]),
+      tableOr("no snapshots", ["SNAPSHOT", "CREATED", "GUID", "HOLDS"], rows),
     );
   });
 }
@@ -103,11 +103,7 @@ export function runBookmarkList(
   return withReadAccess(url, reach, async (access) => {
     const bookmarks = await findBookmarks(access, selection);
     const rows = bookmarks.map((bookmark) => cellsOf(bookmark, "#"));
-    await print(
-      isJson,
-      { bookmarks },
-      rows.length === 0 ? ["no bookmarks"] : tableLines([["BOOKMARK", "CREATED", "GUID"], ...rows]),
-    );
+    await print(isJson, { bookmarks }, tableOr("no bookmarks", ["BOOKMARK", "CREATED", "GUID"], rows));
   });
 }
 
@@ -127,18 +123,10 @@ export function runHold(
 ): Promise<void> {
   const selection = { ...parseMoment(snapshot), recursive };
   return withAccess(url, reach, async (access) => {
-    const holds = (await findSnapshots(access, selection)).map(({ dataset, name, guid }) => ({
-      dataset,
-      name,
-      guid,
-      tag,
-    }));
+    const snapshots = await findSnapshots(access, selection);
+    const holds = snapshots.map(({ dataset, name, guid }) => ({ dataset, name, guid, tag }));
     await forEachOf(holds, (hold) => access.call(setHold, { ...hold, isHeld: true }));
-    await print(
-      isJson,
-      { holds },
-      holds.map((hold) => `put the hold "${tag}" on "${momentText(hold)}"`),
-    );
+    await print(isJson, { holds }, holdLines("put", holds));
   });
 }
 
@@ -153,11 +141,7 @@ export function runRelease(
     if (holds.length === 0)
       throw new NotFoundError(`"${snapshot}" has no hold "${tag}"; "holdfast hold list" shows the holds`);
     await forEachOf(holds, (hold) => access.call(setHold, { ...hold, isHeld: false }));
-    await print(
-      isJson,
-      { holds },
-      holds.map((hold) => `released the hold "${tag}" on "${momentText(hold)}"`),
-    );
+    await print(isJson, { holds }, holdLines("released", holds));
   });
 }
 
@@ -170,17 +154,17 @@ export function runHoldList(
   return withReadAccess(url, reach, async (access) => {
     const holds = holdsOf(await findSnapshots(access, selection));
     const rows = holds.map((hold) => [momentText(hold), hold.tag]);
-    await print(
-      isJson,
-      { holds },
-      rows.length === 0 ? ["no holds"] : tableLines([["SNAPSHOT", "TAG"], ...rows]),
-    );
+    await print(isJson, { holds }, tableOr("no holds", ["SNAPSHOT", "TAG"], rows));
   });
 }
 
-function holdsOf(
-  snapshots: readonly SnapshotInfo[],
-): readonly Record<"dataset" | "name" | "guid" | "tag", string>[] {
+type Hold = Record<"dataset" | "name" | "guid" | "tag", string>;
+
+function holdLines(verb: string, holds: readonly Hold[]): readonly string[] {
+  return holds.map((hold) => `${verb} the hold "${hold.tag}" on "${momentText(hold)}"`);
+}
+
+function holdsOf(snapshots: readonly SnapshotInfo[]): readonly Hold[] {
   return snapshots.flatMap(({ dataset, name, guid, holds }) =>
     holds.map((tag) => ({ dataset, name, guid, tag })),
   );

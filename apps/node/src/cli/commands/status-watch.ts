@@ -3,7 +3,7 @@ import { HoldfastError, sleep, visible } from "@holdfast/environment";
 import { nodeClock } from "@holdfast/platform-node";
 import { takeOverview } from "@holdfast/remote/internal";
 import type { CommandAccess } from "../../access/command-access.ts";
-import { formatSize, parseCount } from "../../text/size.ts";
+import { formatBlocks, parseCount } from "../../text/size.ts";
 import { timeText } from "../../text/text-table.ts";
 import { healthOf } from "../../volume/monitoring/health.ts";
 import type { Overview } from "../../volume/monitoring/overview.ts";
@@ -113,9 +113,7 @@ async function look(access: CommandAccess, url: string): Promise<Frame> {
   // An overview would make this command the server.
   const resting = access.via === "volume at rest" ? await access.status() : undefined;
   if (resting?.server === 0n) {
-    const [free, total] = [resting.freeBlocks, resting.totalBlocks].map((blocks) =>
-      formatSize(blocks * 4096n),
-    );
+    const [free, total] = [resting.freeBlocks, resting.totalBlocks].map(formatBlocks);
     return {
       state: "at rest",
       timeMs: Date.now(),

@@ -4,13 +4,13 @@
  * Votes are policy, not safety: the term slots alone decide an election. So if too few voters run to elect a server,
  * this command may elect itself with one vote, change the number, and leave.
  */
-import { openBlockDevice } from "@holdfast/block-device";
 import { blockOffset } from "@holdfast/environment";
 import { layoutFor, livingVoters, quorumRegionOf, type SuperBlock } from "@holdfast/volume/internal";
 import { superOf } from "../../volume/files/super-of.ts";
 import { print } from "../output/output.ts";
 import { type ReachOptions, withAccess } from "../reach/reach.ts";
 import { watchPorts } from "../../volume/watch-ports.ts";
+import { withDevice } from "../reach/with-device.ts";
 
 /** The input of `tune`. */
 export interface TuneCommand {
@@ -39,12 +39,9 @@ export async function runTune(command: TuneCommand, reach: ReachOptions): Promis
 
 /** True if no voter's hints change. */
 async function isDeserted(url: string, superBlock: SuperBlock): Promise<boolean> {
-  const device = await openBlockDevice(url, { isReadOnly: true });
-  try {
+  return await withDevice(url, { isReadOnly: true }, async (device) => {
     const layout = layoutFor(blockOffset(superBlock.blockCount), superBlock.termsMax);
     const voters = await livingVoters(quorumRegionOf(superBlock, layout), watchPorts(device));
     return voters.length === 0;
-  } finally {
-    await device.close();
-  }
+  });
 }

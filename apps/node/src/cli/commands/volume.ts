@@ -2,14 +2,10 @@
  * Commands on the volume as a whole: mkfs, status.
  */
 import { devicePath, warnOfMount } from "@holdfast/block-device/internal";
+import { hexId } from "@holdfast/environment/internal";
 import { measureSpace } from "@holdfast/remote/internal";
-import {
-  longWaitText,
-  type MemberStatus,
-  type StatusReply,
-  type SuperBlock,
-} from "@holdfast/volume/internal";
-import { formatSize } from "../../text/size.ts";
+import { longWaitText, type MemberStatus, type StatusReply } from "@holdfast/volume/internal";
+import { formatBlocks, formatSize } from "../../text/size.ts";
 import { copyOnWriteOf } from "../../volume/files/copy-on-write.ts";
 import { givenLabel } from "../../volume/files/volume-in-folder.ts";
 import { makeVolumeBy } from "../../volume/make-volume.ts";
@@ -20,9 +16,9 @@ import { readQueues } from "../../volume/monitoring/queues.ts";
 import { sourceOfAccess } from "../reach/queue-source.ts";
 import { defaultName } from "../../volume/node-member.ts";
 import { noticeLog } from "../../volume/notices.ts";
-import { withEnding } from "../ending.ts";
+import { interruptible } from "../ending.ts";
 import { healthLines } from "../output/health-text.ts";
-import { hex, print, printWarning } from "../output/output.ts";
+import { print, printWarning } from "../output/output.ts";
 import { startProgress } from "../output/progress.ts";
 import { servedDocument, servedLines } from "../output/served-text.ts";
 import { type ReachOptions, withReadAccess } from "../reach/reach.ts";
@@ -40,33 +36,19 @@ export interface MkfsCommand {
 }
 
 /** Formats a file or a device. */
-export async function runMkfs({
-  url,
-  sizeBytes,
-  label,
-  votes,
-  isForced,
-  isJson,
-}: MkfsCommand): Promise<void> {
-  const progress = startProgress("mkfs", false);
-  const make = async (signal: AbortSignal): Promise<SuperBlock> => {
-    try {
-      return await makeVolumeBy(url, {
-        signal,
-        ...(sizeBytes === undefined ? {} : { sizeBytes }),
-        label,
-        votes,
-        isForced,
-        onProgress: (share) => progress.update(Math.round(share * 100), 100),
-      });
-    } catch (error) {
-      signal.throwIfAborted();
-      throw error;
-    } finally {
-      progress.stop();
-    }
-  };
-  const made = await withEnding(make);
+export async function runMkfs(command: MkfsCommand): Promise<void> {
+  const { url, sizeBytes, label, votes, isForced, isJson } = command;
+  const progress = startProgress("mkfs");
+  const made = await interruptible((signal) =>
+    makeVolumeBy(url, {
+      signal,
+      ...(sizeBytes === undefined ? {} : { sizeBytes }),
+      label,
+      votes,
+      isForced,
+      onProgress: (share) => progress.update(Math.round(share * 100), 100),
+    }),
+  ).finally(() => progress.stop());
   const bytes = made.blockCount * 4096n;
   const path = devicePath(url);
   const copies = path === undefined ? undefined : await copyOnWriteOf(path);
@@ -74,7 +56,7 @@ export async function runMkfs({
     isJson,
     { url, fsid: made.fsid, label, votes, sizeBytes: Number(bytes), terms: made.termsMax },
     [
-      `made volume ${hex(made.fsid)} on ${url}: ${formatSize(bytes)}, ${made.termsMax} terms, ${votes} ${votes === 1 ? "vote" : "votes"}`,
+      `made volume ${hexId(made.fsid)} on ${url}: ${formatSize(bytes)}, ${made.termsMax} terms, ${votes} ${votes === 1 ? "vote" : "votes"}`,
       ...(copies?.isCopied === false ? [copies.text] : []),
     ],
   );
@@ -109,14 +91,14 @@ export async function runStatus(
     await print(reach.isJson, { url, fsid, label, ...state, space, via: access.via }, [
       ...healthLines(health, Date.now()),
       "",
-      `volume    ${hex(fsid)}${name} on ${url}, format ${status.formatVersion}`,
+      `volume    ${hexId(fsid)}${name} on ${url}, format ${status.formatVersion}`,
       ...(showsDetails ? detailLines(status) : []),
       ...warnings.map((message) => `warning   ${message}`),
       ...(showsDetails ? servedLines(status.served) : []),
       `members   ${members.length}`,
       ...members.map(
         (member) =>
-          `  ${hex(member.rid)}  ${member.name}${member.isVoter ? "" : ", no voter"}${stateOf(member)}`,
+          `  ${hexId(member.rid)}  ${member.name}${member.isVoter ? "" : ", no voter"}${stateOf(member)}`,
       ),
       ...(space === undefined ? [] : ["", ...holderLines(space)]),
     ]);
@@ -129,8 +111,8 @@ function detailLines(status: StatusReply): readonly string[] {
     `server    ${serverText(status, server)}`,
     `terms     ${termsText(status)}`,
     `votes     ${votesText(status)}`,
-    `space     ${sizeOf(status.freeBlocks)} free of ${sizeOf(status.totalBlocks)}, ${sizeOf(status.quarantinedBlocks)} in quarantine`,
-    `kept      ${sizeOf(status.reservedBlocks)} of the free space, only for deletions and compaction`,
+    `space     ${formatBlocks(status.freeBlocks)} free of ${formatBlocks(status.totalBlocks)}, ${formatBlocks(status.quarantinedBlocks)} in quarantine`,
+    `kept      ${formatBlocks(status.reservedBlocks)} of the free space, only for deletions and compaction`,
     `used      ${usesText(status)}`,
     ...(status.quarantinedBlocks === 0n ? [] : quarantineLines(status)),
     `segments  ${segmentsText(status)}`,
@@ -152,7 +134,7 @@ function warningsOf(status: StatusReply, url: string): readonly string[] {
 function serverText({ server, term, release }: StatusReply, member: MemberStatus | undefined): string {
   if (server === 0n)
     return `none, no process has the volume open; the last one was Holdfast ${release}, from election ${term}`;
-  return `${hex(server)} ${member?.name ?? ""} since election ${term}, Holdfast ${release}${isOwn(member) ? OWN : ""}`;
+  return `${hexId(server)} ${member?.name ?? ""} since election ${term}, Holdfast ${release}${isOwn(member) ? OWN : ""}`;
 }
 
 /** A command that elects itself uses up a term each time. */
@@ -211,18 +193,14 @@ function usesText({
   metadataBlocks,
 }: StatusReply): string {
   return [
-    `items ${sizeOf(itemBlocks - snapshotBlocks - stagedBlocks)}`,
-    ...(snapshotBlocks > 0n ? [`set aside for snapshots ${sizeOf(snapshotBlocks)}`] : []),
-    ...(stagedBlocks > 0n ? [`staged ${sizeOf(stagedBlocks)}`] : []),
-    ...(objectBlocks > 0n ? [`objects ${sizeOf(objectBlocks)}`] : []),
-    `journals ${sizeOf(journalBlocks)}`,
-    `given to members ${sizeOf(grantedBlocks)}`,
-    `metadata ${sizeOf(metadataBlocks)}`,
+    `items ${formatBlocks(itemBlocks - snapshotBlocks - stagedBlocks)}`,
+    ...(snapshotBlocks > 0n ? [`set aside for snapshots ${formatBlocks(snapshotBlocks)}`] : []),
+    ...(stagedBlocks > 0n ? [`staged ${formatBlocks(stagedBlocks)}`] : []),
+    ...(objectBlocks > 0n ? [`objects ${formatBlocks(objectBlocks)}`] : []),
+    `journals ${formatBlocks(journalBlocks)}`,
+    `given to members ${formatBlocks(grantedBlocks)}`,
+    `metadata ${formatBlocks(metadataBlocks)}`,
   ].join(", ");
-}
-
-function sizeOf(blocks: bigint): string {
-  return formatSize(blocks * 4096n);
 }
 
 /** Counts as numbers; identities stay bigint and are printed as hexadecimal. */

@@ -5,7 +5,7 @@ import { nodeClock } from "@holdfast/platform-node";
 import { watchItems, watchThrough } from "@holdfast/remote/internal";
 import type { CommandAccess } from "../../access/command-access.ts";
 import { UsageError } from "../../text/errors.ts";
-import { parseCount } from "../../text/size.ts";
+import { parseLimit } from "../../text/size.ts";
 import { standardError, textOf, toJson, writeOut } from "../output/output.ts";
 import { type ReachOptions, withAccess } from "../reach/reach.ts";
 import { boundOf, changeRecord, changeText, type DiffFlags } from "./diff.ts";
@@ -16,8 +16,6 @@ export interface WatchFlags extends Omit<DiffFlags, "after"> {
   readonly from?: string;
   readonly initial?: boolean;
 }
-
-const LIMITS = { least: 1, most: 4_000_000_000 };
 
 /** Errors that mean that the member has ended, in addition to those of the category "fenced". */
 const MEMBER_ENDS: ReadonlySet<string> = new Set([
@@ -51,7 +49,7 @@ class PrintedWatch {
     this.#flags = flags;
     this.#reach = reach;
     this.#prefix = boundOf(flags.prefix, flags) ?? new Uint8Array(0);
-    this.#leftCount = flags.limit === undefined ? Infinity : parseCount("--limit", flags.limit, LIMITS);
+    this.#leftCount = parseLimit(flags.limit) ?? Infinity;
   }
 
   async run(url: string): Promise<void> {

@@ -1,68 +1,57 @@
 /* Counters for the warnings of an import. */
 import { KeyTally } from "./key-tally.ts";
+import type { ImportedChange } from "./to-change.ts";
 
-/** Records with the key of an earlier record. They replace it, which the user may not expect. */
-export class Repeats {
+/** The number of records of one kind, and the place of the first. */
+interface Tally {
+  count: number;
+  first: string;
+}
+
+/** The records that are imported, but perhaps not as the user expects. */
+export class Tallies {
   readonly #keys = new KeyTally();
-  #count = 0;
-  #first = "";
+  /** Records with the key of an earlier record. They replace it. */
+  readonly #repeated: Tally = { count: 0, first: "" };
+  /** Records of `{"key", "value"}` with further fields. These fields are not stored. */
+  readonly #shortened: Tally = { count: 0, first: "" };
+  /** Records that have already expired, as all do whose time is given in seconds. No reader sees their items. */
+  readonly #expired: Tally = { count: 0, first: "" };
 
-  get count(): number {
-    return this.#count;
+  /** The fields for `--json`. */
+  get counts(): { readonly repeatedKeys: number; readonly shortenedRecords: number } {
+    return { repeatedKeys: this.#repeated.count, shortenedRecords: this.#shortened.count };
   }
 
   /** For people. */
-  get text(): string {
+  get warnings(): readonly string[] {
+    const [repeated, shortened, expired] = [this.#repeated, this.#shortened, this.#expired];
     const least = this.#keys.isWhole ? "" : "at least ";
-    return `${least}${this.#count} ${this.#count === 1 ? "record" : "records"} had the key of an earlier one and took its place, first ${this.#first}`;
+    return [
+      repeated.count > 0 &&
+        `${least}${repeated.count} ${repeated.count === 1 ? "record" : "records"} had the key of an earlier one and took its place, first ${repeated.first}`,
+      shortened.count > 0 &&
+        `${recordsHave(shortened)} more fields than "key" and "value", which were not imported, first ${shortened.first}: "--key key" imports whole records`,
+      expired.count > 0 &&
+        `${recordsHave(expired)} expired already and cannot be read, first ${expired.first}: "expiresAtMs" counts milliseconds since 1970`,
+    ].filter((warning) => warning !== false);
   }
 
-  look(key: Uint8Array, where: string): void {
-    if (!this.#keys.add(key)) return;
-    if (this.#count === 0) this.#first = where;
-    this.#count += 1;
-  }
-}
-
-/** Records that have already expired, as all do whose time is given in seconds. No reader sees their items. */
-export class Expired {
-  #count = 0;
-  #first = "";
-
-  get count(): number {
-    return this.#count;
+  lookAtKey(key: Uint8Array, where: string): void {
+    if (this.#keys.add(key)) note(this.#repeated, where);
   }
 
-  /** For people. */
-  get text(): string {
-    const those = this.#count === 1 ? "1 record has" : `${this.#count} records have`;
-    return `${those} expired already and cannot be read, first ${this.#first}: "expiresAtMs" counts milliseconds since 1970`;
-  }
-
-  look(expiresAtMs: number | undefined, where: string): void {
-    if (expiresAtMs === undefined || expiresAtMs > Date.now()) return;
-    if (this.#count === 0) this.#first = where;
-    this.#count += 1;
+  lookAtFields({ expiresAtMs, leftOut }: ImportedChange, where: string): void {
+    if (expiresAtMs !== undefined && expiresAtMs <= Date.now()) note(this.#expired, where);
+    if (leftOut !== undefined) note(this.#shortened, `${JSON.stringify(leftOut)} in ${where}`);
   }
 }
 
-/** Records of `{"key", "value"}` with further fields. These fields are not stored, which the user may not expect. */
-export class Shortened {
-  #records = 0;
-  #first = "";
+function note(tally: Tally, place: string): void {
+  if (tally.count === 0) tally.first = place;
+  tally.count += 1;
+}
 
-  get records(): number {
-    return this.#records;
-  }
-
-  /** For people. */
-  get text(): string {
-    const those = this.#records === 1 ? "1 record has" : `${this.#records} records have`;
-    return `${those} more fields than "key" and "value", which were not imported, first ${this.#first}: "--key key" imports whole records`;
-  }
-
-  count(field: string, where: string): void {
-    if (this.#records === 0) this.#first = `${JSON.stringify(field)} in ${where}`;
-    this.#records += 1;
-  }
+function recordsHave({ count }: Tally): string {
+  return count === 1 ? "1 record has" : `${count} records have`;
 }

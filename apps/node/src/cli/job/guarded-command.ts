@@ -6,8 +6,8 @@
  * `/proc` only a group reaches them, and the lock matters more than `/dev/tty`.
  */
 import { isatty } from "node:tty";
-import { HoldfastError, onAbort } from "@holdfast/environment/internal";
-import { codeOf, Job } from "./job.ts";
+import { codeOf, HoldfastError, onAbort } from "@holdfast/environment/internal";
+import { Job } from "./job.ts";
 import { hasProcessTable } from "./process-table.ts";
 
 /** A command, and when to stop it. */
@@ -33,7 +33,7 @@ export class CommandStartError extends HoldfastError<
 
   constructor(program: string, cause: unknown) {
     const isMissing = codeOf(cause) === "ENOENT";
-    const message = `cannot run ${program}: ${isMissing ? "there is no such program" : `it cannot be executed (${codeOf(cause)})`}`;
+    const message = `cannot run ${program}: ${isMissing ? "there is no such program" : `it cannot be executed (${codeOf(cause) ?? String(cause)})`}`;
     super("ERR_HOLDFAST_COMMAND_START", "usage", message, { exitCode: isMissing ? 127 : 126 }, { cause });
   }
 }

@@ -13,6 +13,7 @@ import { closeSync } from "node:fs";
 import { constants } from "node:os";
 import { Readable } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
+import { codeOf } from "@holdfast/environment/internal";
 import { isGivenDescriptor } from "./given-descriptors.ts";
 import {
   type JobMarks,
@@ -197,13 +198,10 @@ export class Job {
     } catch (error) {
       if (codeOf(error) === "ESRCH") return false;
       if (name !== 0)
-        this.#options.warn(`cannot send ${name} to process ${Math.abs(target)}: ${codeOf(error)}`);
+        this.#options.warn(
+          `cannot send ${name} to process ${Math.abs(target)}: ${codeOf(error) ?? String(error)}`,
+        );
     }
     return true;
   }
-}
-
-/** The code of an error of the system. */
-export function codeOf(error: unknown): string {
-  return String(error instanceof Error && "code" in error ? error.code : error);
 }

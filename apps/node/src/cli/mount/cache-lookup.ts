@@ -4,16 +4,13 @@
  * The kernel looks a path up part by part, and does not say whether another part follows. An origin that cannot list does not know its folders, so they are
  * guessed: a name without an extension is a folder unless the origin delivers something other than an index page for it.
  */
-import { HoldfastError, signalWithin } from "@holdfast/environment/internal";
+import { hasCode, signalWithin } from "@holdfast/environment/internal";
 import type { FetchOptions, ObjectInfo, ObjectStore } from "@holdfast/object-store";
 import { hasExtension } from "../../volume/objects/file-names.ts";
 import { hasFolder } from "../../volume/objects/folder-listing.ts";
 
 /** Longest time that the lookup of a known object waits for an origin that is down. */
 const FOLDER_CHECK_MS = 2000;
-
-/** Web servers give these errors for folders whose index they do not show. */
-const REFUSALS: ReadonlySet<string> = new Set(["ERR_HOLDFAST_ORIGIN_DENIED", "ERR_HOLDFAST_ORIGIN_INVALID"]);
 
 /** Undefined if the name is neither an object nor a folder. */
 export async function lookUpInCache(
@@ -67,6 +64,7 @@ async function askOrigin(
   }
 }
 
+/** Web servers give these errors for folders whose index they do not show. */
 function isRefusal(error: unknown): boolean {
-  return error instanceof HoldfastError && REFUSALS.has(error.code);
+  return hasCode(error, "ERR_HOLDFAST_ORIGIN_DENIED", "ERR_HOLDFAST_ORIGIN_INVALID");
 }

@@ -21,8 +21,8 @@ export const URL_TEXT = "folder of a database, path of a file or block device, o
 /** Describes `--copy` in the help. */
 export const COPY_TEXT = "this disk or export is a copy of a volume that is in use";
 
-/** The bounds of `--wait`. */
-export const SECONDS = { least: 1, most: 86_400 };
+/** The default of `--wait`, for commands that treat a missing option differently. */
+export const SERVER_WAIT_MS = 15_000;
 
 /** Descriptions of the arguments after the volume. */
 const ARGUMENTS: Readonly<Record<string, string>> = {
@@ -59,6 +59,28 @@ export function fenceScopeOption(): Option {
   return new Option("--fence-scope <scope>", text).choices(["host", "process"]);
 }
 
+/** `--log-level`. */
+export function logLevelOption(text: string = "minimum level of log lines"): Option {
+  return new Option("--log-level <level>", text)
+    .choices(["debug", "info", "warn", "error", "silent"])
+    .default("info");
+}
+
+/** An option that may be repeated. It takes one value each time, so other arguments may follow it. */
+export function repeatable(flags: string, description: string): Option {
+  return new Option(flags, `${description}; may be repeated`).argParser(gather).default([], "none");
+}
+
+/** Collects the values of an option that is repeated. */
+export function gather(word: string, earlier: readonly string[]): readonly string[] {
+  return [...earlier, word];
+}
+
+/** The value of `--wait`, in milliseconds. */
+export function parseWait(text: string): number {
+  return 1000 * parseCount("--wait", text, { least: 1, most: 86_400 });
+}
+
 /** Adds `--key-encoding`. */
 export function withKeyEncoding(command: Command): Command {
   return command.addOption(
@@ -76,5 +98,5 @@ export function reachOf({
   json = false,
   isFolder = false,
 }: CommonOptions): ReachOptions {
-  return { waitMs: 1000 * parseCount("--wait", wait, SECONDS), listen, isCopy: copy, isJson: json, isFolder };
+  return { waitMs: parseWait(wait), listen, isCopy: copy, isJson: json, isFolder };
 }

@@ -10,6 +10,7 @@
  * empty. Then the count is logged in place of the missing lines.
  */
 import { constants, openSync, write, writeSync } from "node:fs";
+import { hasCode } from "@holdfast/environment/internal";
 import { currentHost } from "@holdfast/host";
 import { factsOfDescriptor } from "../../volume/files/file-facts.ts";
 
@@ -121,15 +122,11 @@ export class LogOutput {
         next = next.subarray(writeSync(this.#writer.descriptor, next));
         if (next.length === 0) next = this.#waiting.shift();
       } catch (error) {
-        if (!isFull(error) || performance.now() > untilMs) return;
+        if (!hasCode(error, "EAGAIN") || performance.now() > untilMs) return;
         Atomics.wait(sleeper, 0, 0, 10);
       }
     }
   }
-}
-
-function isFull(error: unknown): boolean {
-  return error instanceof Error && "code" in error && error.code === "EAGAIN";
 }
 
 function writerFor(descriptor: number): Writer {

@@ -19,7 +19,11 @@ export function lostItemLines(verb: string, holders: string, lost: LostItems): r
 }
 
 /** The dataset and the snapshots that have a loss. */
-export function holdersOf({ dataset, isLive, snapshots }: DatasetLoss): string {
+export function holdersOf({
+  dataset,
+  isLive,
+  snapshots,
+}: Pick<DatasetLoss, "dataset" | "isLive" | "snapshots">): string {
   return [...(isLive ? [dataset] : []), ...snapshots.map((name) => `${dataset}@${name}`)].join(", ");
 }
 

@@ -1,11 +1,10 @@
 /*
  * The log of a process that runs for long: lines of JSON on standard error.
  */
-import { visibleJson } from "@holdfast/environment/internal";
+import { hexId, visibleJson } from "@holdfast/environment/internal";
 import { type Logger, pino } from "pino";
 import { concealedJson } from "../call-secrets.ts";
 import { LogOutput } from "./log-output.ts";
-import { hex } from "./output.ts";
 
 /** Fields that are 64-bit identities, and are printed in hexadecimal as everywhere else. Other bigints are counts. */
 const IDENTITIES: ReadonlySet<string> = new Set([
@@ -31,7 +30,7 @@ export function makeLog(level: string): Logger {
 function readable(facts: Record<string, unknown>): Record<string, unknown> {
   const told = Object.entries(facts).map(([name, value]) => {
     if (typeof value !== "bigint") return [name, value] as const;
-    return [name, IDENTITIES.has(name) ? hex(value) : Number(value)] as const;
+    return [name, IDENTITIES.has(name) ? hexId(value) : Number(value)] as const;
   });
   return Object.fromEntries(told);
 }

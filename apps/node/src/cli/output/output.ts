@@ -5,7 +5,14 @@
  */
 import { closeSync } from "node:fs";
 import { isatty } from "node:tty";
-import { HoldfastError, type Logger, visible, visibleJson } from "@holdfast/environment/internal";
+import {
+  hasCode,
+  hexId,
+  HoldfastError,
+  type Logger,
+  visible,
+  visibleJson,
+} from "@holdfast/environment/internal";
 import { currentHost } from "@holdfast/host";
 import { concealed } from "../call-secrets.ts";
 import { factsOfDescriptor } from "../../volume/files/file-facts.ts";
@@ -24,13 +31,8 @@ export function textOf(isJson: boolean, document: unknown, lines: readonly strin
 /** JSON in which 64-bit integers are hexadecimal strings, as everywhere in this program's output. */
 export function toJson(document: unknown): string {
   return visibleJson(
-    JSON.stringify(document, (_key, value: unknown) => (typeof value === "bigint" ? hex(value) : value)),
+    JSON.stringify(document, (_key, value: unknown) => (typeof value === "bigint" ? hexId(value) : value)),
   );
-}
-
-/** 16 hexadecimal digits. */
-export function hex(value: bigint): string {
-  return value.toString(16).padStart(16, "0");
 }
 
 /** Prints an error as one line of text, or as a JSON document. A bug in this program is printed with its stack. */
@@ -119,7 +121,7 @@ function guarded(stream: NodeJS.WriteStream): NodeJS.WriteStream {
 function ignore(): void {}
 
 function isReaderGone(error: Error): boolean {
-  return "code" in error && (error.code === "EPIPE" || error.code === "ERR_STREAM_DESTROYED");
+  return hasCode(error, "EPIPE", "ERR_STREAM_DESTROYED");
 }
 
 function describe(error: unknown): { readonly code: string; readonly message: string } {

@@ -13,9 +13,8 @@ export interface Progress {
 
 const LINE_EVERY_MS = 5000;
 
-/** Progress of `what`; silent when `isQuiet`. */
-export function startProgress(what: string, isQuiet: boolean): Progress {
-  if (isQuiet) return { update: () => {}, stop: () => {} };
+/** Progress of `what`. */
+export function startProgress(what: string): Progress {
   return standardError().isTTY ? bar(what) : lines(what);
 }
 

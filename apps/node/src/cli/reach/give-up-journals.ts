@@ -1,5 +1,4 @@
 /* Joins a volume that a damaged journal keeps from opening, and has the server replay what is left of it. */
-import { openBlockDevice } from "@holdfast/block-device";
 import { deferred, hexId, sleep } from "@holdfast/environment/internal";
 import { type JournalLoss, type Member, unconfirmedEnds } from "@holdfast/member/internal";
 import { nodeClock } from "@holdfast/platform-node";
@@ -8,6 +7,7 @@ import type { Volume } from "../../volume/volume.ts";
 import { UnavailableError } from "../exit-codes.ts";
 import { type ReachOptions, withOwnVolume } from "./reach.ts";
 import { watchPorts } from "../../volume/watch-ports.ts";
+import { withDevice } from "./with-device.ts";
 
 /** The pause between two questions about a replay. */
 const POLL_MS = 100;
@@ -22,8 +22,11 @@ export async function withJournalsGivenUp<T>(
   use: (volume: Volume, signal: AbortSignal, givenUp: readonly JournalLoss[]) => Promise<T>,
 ): Promise<T> {
   const givesUpJournals = journals.map(({ rid, mark }) => ({ rid, mark }));
+  const { hasVoters } = await withDevice(url, { isReadOnly: true }, (device) =>
+    unconfirmedEnds(watchPorts(device)),
+  );
   // No other voter can start before the repair.
-  const votes = (await hasVoters(url)) ? {} : { campaignVotes: 1 };
+  const votes = hasVoters ? {} : { campaignVotes: 1 };
   const joined = deferred<Member>();
   const open = (_url: string, options: OpenVolumeOptions): Promise<Volume> =>
     openByPlan(url, options, { givesUpJournals, onMember: (member) => joined.resolve(member) });
@@ -33,15 +36,6 @@ export async function withJournalsGivenUp<T>(
       if (await isReplayed(await joined.promise, loss, { signal, waitMs: reach.waitMs })) givenUp.push(loss);
     return await use(volume, signal, givenUp);
   });
-}
-
-async function hasVoters(url: string): Promise<boolean> {
-  const device = await openBlockDevice(url, { isReadOnly: true });
-  try {
-    return (await unconfirmedEnds(watchPorts(device))).hasVoters;
-  } finally {
-    await device.close();
-  }
 }
 
 /** Waits for the replay; false if the member runs. */

@@ -1,19 +1,15 @@
 /* A command that works on objects until SIGTERM or SIGINT, with a log. It joins the volume again after an eviction. */
 import { CancelledError, type Logger } from "@holdfast/environment";
-import { type LastingObjects, openLastingObjects } from "../../volume/objects/lasting-objects.ts";
+import type { LastingObjects } from "../../volume/objects/lasting-objects.ts";
 import { withEnding } from "../ending.ts";
 import { LogOutput } from "../output/log-output.ts";
 import { makeLog } from "../output/make-log.ts";
 import { textOf } from "../output/output.ts";
+import { joinAsService, type ServiceMembership } from "./join-as-service.ts";
 import { useAndLeave } from "./reach.ts";
 
-/** How a service takes part in the volume. */
-export interface ServiceCommand {
-  readonly url: string;
-  readonly listen: string | false;
-  readonly name: string | undefined;
-  /** Undefined: it waits until it is a member. */
-  readonly openTimeoutMs: number | undefined;
+/** The input of a service. */
+export interface ServiceCommand extends ServiceMembership {
   readonly logLevel: string;
   readonly isJson: boolean;
 }
@@ -28,32 +24,20 @@ export interface Service {
   readonly announce: (document: object, line: string) => void;
 }
 
-const WAITING_MS = 15_000;
-
 /** Resolves after an end that a signal asked for. @throws what ended the membership for good. */
 export function runService(
   command: ServiceCommand,
   work: (service: Service) => Promise<void>,
 ): Promise<void> {
-  const { url, listen, name, openTimeoutMs, logLevel, isJson } = command;
+  const { logLevel, isJson } = command;
   const log = makeLog(logLevel);
   const output = new LogOutput(1);
   const announce = (document: object, line: string): void => output.write(textOf(isJson, document, [line]));
   return withEnding(async (ending) => {
     const lost = new AbortController();
     const signal = AbortSignal.any([ending, lost.signal]);
-    const waiting = setInterval(
-      () => log.warn({ event: "run.waiting", isVoter: listen !== false }, "no server yet"),
-      WAITING_MS,
-    );
     try {
-      const volume = await openLastingObjects(url, {
-        listen,
-        log,
-        signal,
-        ...(name === undefined ? {} : { name }),
-        ...(openTimeoutMs === undefined ? {} : { openTimeoutMs }),
-      }).finally(() => clearInterval(waiting));
+      const volume = await joinAsService(command, { log, signal });
       volume.ended.catch((error: unknown) => lost.abort(error));
       await useAndLeave(volume, isJson, () => work({ volume, log, signal, announce }));
     } catch (error) {

@@ -2,7 +2,7 @@
  * Explains why a command that becomes a member finds no server, from the last relevant warning of its membership. Warnings that always
  * concern the user are printed at once.
  */
-import { type Logger, pathOperand, suggestedCommand } from "@holdfast/environment/internal";
+import { type Logger, messageOf, pathOperand, suggestedCommand } from "@holdfast/environment/internal";
 import { noticeOf } from "../../volume/notices.ts";
 
 /** Events that are printed although the command continues. */
@@ -91,8 +91,4 @@ const ELSEWHERE =
 
 function isOfThisHost(address: unknown): boolean {
   return String(address).startsWith("tcp:");
-}
-
-function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }

@@ -21,7 +21,7 @@ import { withEnding } from "../ending.ts";
 import { UnavailableError } from "../exit-codes.ts";
 import { printedWarnings, printWarning } from "../output/output.ts";
 import { OpeningDiagnostics } from "./opening-diagnostics.ts";
-import { PatientCaller, type WaitVoice } from "./patient-caller.ts";
+import { PatientCaller } from "./patient-caller.ts";
 import { isWithoutRoom, readAlone, readsAloneText } from "./read-alone.ts";
 import { WaitLimit } from "./wait-limit.ts";
 
@@ -77,9 +77,8 @@ export function withAccess<T>(
 ): Promise<T> {
   return withEnding(async (ending) => {
     const [inner, volume] = await findVolume(url, { ...options, purpose }, ending);
-    const access = new CommandAccess(new PatientCaller(inner, options.waitMs, ending, voiceOf(url, options)));
-    const finish = (): Promise<T> => use(access, ending, volume);
-    return await useAndLeave(access, options.isJson, () => unlessStuck(finish(), ending));
+    const access = new CommandAccess(patientCaller(inner, { ...options, url }, ending));
+    return await useAndLeave(access, options.isJson, () => unlessStuck(use(access, ending, volume), ending));
   });
 }
 
@@ -93,7 +92,7 @@ export function withRunningMember<T>(
   return withEnding(async (ending) => {
     const inner = await reachLocalMember(url, await superOf(url, SILENT_LOGGER), options, ending);
     if (inner === undefined) return undefined;
-    const access = new CommandAccess(new PatientCaller(inner, options.waitMs, ending, voiceOf(url, options)));
+    const access = new CommandAccess(patientCaller(inner, { ...options, url }, ending));
     return await useAndLeave(access, options.isJson, () => unlessStuck(use(access), ending));
   });
 }
@@ -108,7 +107,7 @@ export function withOwnVolume<T>(
     const found = await superForCommand(url, options);
     const open = options.open ?? (await import("../../volume/open-volume.ts")).openVolume;
     const volume = await joinWith(open, { ...options, purpose: "any", url, found }, ending);
-    const access = new PatientCaller(new MemberCaller(volume), options.waitMs, ending, voiceOf(url, options));
+    const access = patientCaller(new MemberCaller(volume), { ...options, url }, ending);
     return await useAndLeave(access, options.isJson, () =>
       access.whileServed((signal) => use(volume, signal)),
     );
@@ -131,9 +130,13 @@ export async function unlessStuck<T>(work: Promise<T>, ending: AbortSignal): Pro
   }
 }
 
-/** How a command on this volume reports long waits. */
-export function voiceOf(url: string, { isJson }: Pick<ReachOptions, "isJson">): WaitVoice {
-  return { url, tell: (message) => printWarning(isJson, message) };
+/** Limits the waits of a caller by `--wait`, and reports long waits of the server. */
+export function patientCaller(
+  inner: VolumeCaller,
+  { url, waitMs, isJson }: ReachOptions & { readonly url: string },
+  ending: AbortSignal,
+): PatientCaller {
+  return new PatientCaller(inner, waitMs, ending, { url, tell: (message) => printWarning(isJson, message) });
 }
 
 /** The outcome of a command is that of its work. A failure to leave undoes nothing, so it is a warning. */
@@ -306,15 +309,20 @@ export async function joinWith<T>(
     if (purpose !== "any" && isWithoutRoom(error)) {
       if (options.onNoRoom === undefined) tell(readsAloneText(error));
       else options.onNoRoom(error);
-      const { openByPlan } = await import("../../volume/open-volume.ts");
-      return await openByPlan(
-        url,
-        { fsid: superBlock.fsid, device, isReadOnly: true },
-        { isBesideMembers: true },
-      );
+      return await openBesideMembers(url, options.found);
     }
     throw signal.aborted ? new UnavailableError(waitMs, log.latest) : error;
   } finally {
     limit.end();
   }
+}
+
+/** Reads a volume from the device alone, although members may run. */
+export async function openBesideMembers(url: string, { superBlock, device }: LocalSuper): Promise<Volume> {
+  const { openByPlan } = await import("../../volume/open-volume.ts");
+  return await openByPlan(
+    url,
+    { fsid: superBlock.fsid, device, isReadOnly: true },
+    { isBesideMembers: true },
+  );
 }

@@ -1,5 +1,5 @@
 /* What a reading command does when it cannot become a member: it may not write to the volume, or the volume has no room. */
-import { HoldfastError } from "@holdfast/environment";
+import { hasCode, HoldfastError } from "@holdfast/environment/internal";
 import { ReadingNeedsMemberError } from "../exit-codes.ts";
 
 /** Awaits a read-only opening. @throws {@link ReadingNeedsMemberError} when a member runs. */
@@ -7,8 +7,7 @@ export async function readAlone<T>(url: string, opening: Promise<T>): Promise<T>
   try {
     return await opening;
   } catch (cause) {
-    const isServed = cause instanceof HoldfastError && cause.code === "ERR_HOLDFAST_NO_REST";
-    throw isServed ? new ReadingNeedsMemberError(url, { cause }) : cause;
+    throw hasCode(cause, "ERR_HOLDFAST_NO_REST") ? new ReadingNeedsMemberError(url, { cause }) : cause;
   }
 }
 

@@ -7,6 +7,7 @@ import { Volume } from "../../volume/volume.ts";
 import type { RepairParts } from "../../volume/repairing/repair-volume.ts";
 import { withEnding } from "../ending.ts";
 import { watchPorts } from "../../volume/watch-ports.ts";
+import { withDevice } from "./with-device.ts";
 
 /** A volume as a repair of its journals would leave it. Closing `volume` closes the device. */
 export interface Salvage {
@@ -16,12 +17,9 @@ export interface Salvage {
 
 /** What the damaged journals of dead members have lost. */
 export async function lostJournals(url: string): Promise<readonly JournalLoss[]> {
-  const device = await openBlockDevice(url, { isReadOnly: true });
-  try {
-    return await journalLosses(await superBlockOf(device), watchPorts(device));
-  } finally {
-    await device.close();
-  }
+  return await withDevice(url, { isReadOnly: true }, async (device) =>
+    journalLosses(await superBlockOf(device), watchPorts(device)),
+  );
 }
 
 /** The caller must warn the user about {@link lostJournals}. */

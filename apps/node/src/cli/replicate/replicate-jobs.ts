@@ -49,10 +49,5 @@ export async function checkJobs(path: string | undefined, isJson: boolean): Prom
 }
 
 function jobDocument({ name, source, target, everyMs }: ReplicationJob): object {
-  return {
-    job: name,
-    source: source.text,
-    target: target.text,
-    ...(everyMs === undefined ? {} : { everyMs }),
-  };
+  return { job: name, source: source.text, target: target.text, everyMs };
 }

@@ -4,8 +4,10 @@
 import { type Command, Option } from "commander";
 import type { JobValues } from "../../replication/jobs/job.ts";
 import { UsageError } from "../../text/errors.ts";
+import { logLevelOption, repeatable } from "../options/common-options.ts";
 import type { ResolveOptions } from "./replicate-resolve.ts";
 import type { TargetsOptions } from "./replicate-targets.ts";
+import type { RunSettings } from "./replicate.ts";
 
 const LISTEN_TEXT = "where to listen as a member of a volume that other hosts share, e.g. auto";
 
@@ -236,11 +238,7 @@ function addServeCommand(replicate: Command, exit: (code: number) => void): void
       "let other hosts send to this one, or fetch from it, by tls:// sides, until a signal ends it",
     )
     .argument("<file>", "file that lists the clients, with their keys and sides")
-    .addOption(
-      new Option("--log-level <level>", "minimum log level")
-        .choices(["debug", "info", "warn", "error", "silent"])
-        .default("info"),
-    )
+    .addOption(logLevelOption("minimum log level"))
     .option("--json", "print JSON")
     .action(async (path: string, { logLevel, json = false }: OutputOptions & { logLevel: string }) => {
       const { runReplicateServe } = await import("./replicate-serve.ts");
@@ -316,18 +314,7 @@ function withOutput(command: Command): Command {
     .option("--json", "print JSON");
 }
 
-/** An option that may be repeated. It takes one value each time, so other arguments may follow it. */
-function repeatable(flags: string, description: string): Option {
-  return new Option(flags, `${description}; may be repeated`)
-    .argParser((value: string, values: readonly string[]) => [...values, value])
-    .default([], "none");
-}
-
-function settingsOf({ dryRun = false, json = false, quiet = false }: OutputOptions): {
-  readonly isDryRun: boolean;
-  readonly isJson: boolean;
-  readonly isQuiet: boolean;
-} {
+function settingsOf({ dryRun = false, json = false, quiet = false }: OutputOptions): RunSettings {
   return { isDryRun: dryRun, isJson: json, isQuiet: quiet };
 }
 

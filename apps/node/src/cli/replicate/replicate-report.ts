@@ -39,11 +39,11 @@ export function reportDocument(job: ReplicationJob, report: JobReport, isDryRun:
     target: job.target.text,
     isDryRun,
     isInSync: report.isGood,
-    ...(report.failure === undefined ? {} : { failure: report.failure }),
-    ...(report.snapshot === undefined ? {} : { snapshot: report.snapshot }),
-    ...(report.created === undefined ? {} : { created: report.created }),
+    failure: report.failure,
+    snapshot: report.snapshot,
+    created: report.created,
     ...volumeDocument(report),
-    ...(report.plannedObjectsCount === undefined ? {} : { plannedObjects: report.plannedObjectsCount }),
+    plannedObjects: report.plannedObjectsCount,
     bytes: report.bytes,
     seconds: report.durationMs / 1000,
     datasets: report.datasets.map(datasetDocument),
@@ -123,7 +123,7 @@ function datasetDocument(dataset: DatasetResult): object {
     ...facts,
     isInSync: isGood,
     snapshots: snapshotsCount,
-    ...(newest === undefined ? {} : { newest: versionDocument(newest) }),
+    newest: newest && versionDocument(newest),
     missing: missing.map(versionDocument),
     pruning: prunings.map(({ side, dataset: name, decisions }) => ({
       side,
@@ -132,7 +132,7 @@ function datasetDocument(dataset: DatasetResult): object {
         name: snapshot.name,
         isKept,
         reason,
-        ...(rule === undefined ? {} : { rule }),
+        rule,
       })),
     })),
   };
@@ -147,10 +147,10 @@ function resultOf(dataset: DatasetResult): string {
   const pruned = prunings
     .map(({ side, decisions }) => {
       const count = decisions.filter(({ isKept }) => !isKept).length;
-      return count === 0 ? "" : `, ${snapshotsOf(count)} destroyed at the ${side}`;
+      return count === 0 ? "" : `, ${counted(count, "snapshot")} destroyed at the ${side}`;
     })
     .join("");
-  const sent = snapshotsCount === 0 ? "" : ` ${snapshotsOf(snapshotsCount)}, ${sizeOf(bytes)}`;
+  const sent = snapshotsCount === 0 ? "" : ` ${counted(snapshotsCount, "snapshot")}, ${sizeOf(bytes)}`;
   return `${wordOf(state)}${sent}${pruned}${reason === undefined ? "" : `: ${reason}`}`;
 }
 
@@ -158,7 +158,7 @@ function countsOf({ datasets }: JobReport): string {
   const counts = new Map<string, number>();
   for (const { state } of datasets) counts.set(wordOf(state), (counts.get(wordOf(state)) ?? 0) + 1);
   const parts = [...counts].map(([word, count]) => `${count} ${word}`);
-  return `${datasets.length} ${datasets.length === 1 ? "dataset" : "datasets"}: ${parts.join(", ")}`;
+  return `${counted(datasets.length, "dataset")}: ${parts.join(", ")}`;
 }
 
 function plannedSize({ state, expectedBytes }: DatasetResult): string {
@@ -171,7 +171,7 @@ function plannedSteps(dataset: DatasetResult): string {
   if (state !== "planned") return reason === undefined ? wordOf(state) : `${wordOf(state)}: ${reason}`;
   const last = missing.at(-1)?.name ?? "";
   const base = newest === undefined ? "a whole first transfer" : `built on ${newest.name}`;
-  return `${snapshotsOf(snapshotsCount)} up to ${last}, ${base}`;
+  return `${counted(snapshotsCount, "snapshot")} up to ${last}, ${base}`;
 }
 
 function pruningRows({ dataset, decisions }: SidePruning): readonly (readonly string[])[] {
@@ -197,8 +197,4 @@ function fateOf(reason: SidePruning["decisions"][number]["reason"], rule: string
     case "newest":
       return "stays: it is the newest";
   }
-}
-
-function snapshotsOf(count: number): string {
-  return count === 1 ? "1 snapshot" : `${count} snapshots`;
 }

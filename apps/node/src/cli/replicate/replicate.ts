@@ -3,8 +3,7 @@
  */
 import { HoldfastError } from "@holdfast/environment";
 import { nodeClock } from "@holdfast/platform-node";
-import type { JobValues, ReplicationJob } from "../../replication/jobs/job.ts";
-import { readJob, checkJobName } from "../../replication/jobs/job.ts";
+import { checkJobName, type JobValues, readJob, type ReplicationJob } from "../../replication/jobs/job.ts";
 import { JobStates, stateFolder } from "../../replication/jobs/job-state.ts";
 import { openSide } from "../../replication/sides/open-side.ts";
 import { recordRun } from "../../replication/jobs/record-run.ts";

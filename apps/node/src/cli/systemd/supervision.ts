@@ -4,9 +4,8 @@
  * A member is alive if its server answers a request, or if it knows that it has no server. A restart would not bring a server back, and
  * between hosts it would leave blocks in quarantine.
  */
-import type { Logger } from "@holdfast/environment";
+import { hexId, type Logger } from "@holdfast/environment/internal";
 import { access } from "node:fs/promises";
-import { hex } from "../output/output.ts";
 import type { Notifier } from "./notifier.ts";
 
 /** The part of the current membership that supervision uses. */
@@ -70,5 +69,5 @@ function probeMsOf(environment: NodeJS.ProcessEnv): number {
 function statusOf(member: SupervisedMember): string {
   const { isConnected, isServing } = member.report();
   const role = isServing ? "serves" : "is connected to the server";
-  return `member ${hex(member.rid)} ${isConnected ? role : "waits for a server"}`;
+  return `member ${hexId(member.rid)} ${isConnected ? role : "waits for a server"}`;
 }

@@ -8,8 +8,7 @@ import {
   outOfRange,
 } from "@holdfast/environment/internal";
 import { checkHostName, listOf } from "../object-handler.ts";
-import type { ShownVolume, StatusHandlerOptions } from "./status-site.ts";
-import { StatusSite } from "./status-site.ts";
+import { type ShownVolume, type StatusHandlerOptions, StatusSite } from "./status-site.ts";
 
 /** A handle returned by `open`. */
 export interface ShownDatabase {

@@ -120,14 +120,8 @@ export class HoldfastStore extends Store {
     session: StoredSession,
     callback?: StoreCallback,
   ): Promise<void> {
-    return answer(callback, async () => {
-      const [key, text, life] = [
-        this.#keys.itemKeyOf(id),
-        recordTextOf(id, session),
-        lifeOf(session, this.#ttlMs),
-      ];
-      await this.#items.use((items) => replaceGeneration(items, { id, key, generation, text, life }));
-    });
+    const replacement = { id, generation, session, ttlMs: this.#ttlMs };
+    return answer(callback, () => replaceGeneration(this.#items, this.#keys, replacement));
   }
 
   /** Updates the session's cookie and expiry, if the session exists. */

@@ -1,8 +1,10 @@
 /* What the stores for express-session and @fastify/session share: one item for each session, which ends with its cookie. */
 import { callbackify } from "node:util";
 import { type Check, numberIn } from "@holdfast/environment/internal";
-import type { Items } from "../items.ts";
 import { jsonTextOf } from "../json-text.ts";
+import type { Transaction } from "../transaction-types.ts";
+import type { KeySpace } from "./key-space.ts";
+import type { OwnItems } from "./own-items.ts";
 
 /** A Node.js-style callback. Without one, a method returns a promise of the result. */
 export type StoreCallback<T = void> = (error: unknown, result?: T) => void;
@@ -45,29 +47,27 @@ export function lifeOf(
 /** A session to store in place of one generation of it. */
 export interface Replacement {
   readonly id: string;
-  readonly key: string;
   readonly generation: string;
-  readonly text: string;
-  readonly life: ReturnType<typeof lifeOf>;
+  readonly session: StoredSession;
+  readonly ttlMs: number;
 }
 
 /** `compareAndSet` of @fastify/session. @throws an Error with the code `ENOENT` if the session was destroyed or regenerated. */
 export async function replaceGeneration(
-  items: Items<string>,
-  { id, key, generation, text, life }: Replacement,
+  own: OwnItems<string>,
+  keys: KeySpace,
+  { id, generation, session, ttlMs }: Replacement,
 ): Promise<void> {
-  const isReplaced = await items.update(
-    key,
-    async (item) => {
-      const found = await item.get(key);
-      if (found === undefined) return false;
-      const { session } = recordOf<{ [METADATA]?: { generation?: string } } | null>(found);
-      if ((session?.[METADATA]?.generation ?? id) !== generation) return false;
-      item.put(key, text, life);
-      return true;
-    },
-    { sizeBytes: text.length },
-  );
+  const [key, text, life] = [keys.itemKeyOf(id), recordTextOf(id, session), lifeOf(session, ttlMs)];
+  const replace = async (item: Transaction<string>): Promise<boolean> => {
+    const found = await item.get(key);
+    if (found === undefined) return false;
+    const stored = recordOf<{ [METADATA]?: { generation?: string } } | null>(found).session;
+    if ((stored?.[METADATA]?.generation ?? id) !== generation) return false;
+    item.put(key, text, life);
+    return true;
+  };
+  const isReplaced = await own.use((items) => items.update(key, replace, { sizeBytes: text.length }));
   if (!isReplaced)
     throw Object.assign(new Error("the session has ended, or was regenerated"), { code: "ENOENT" });
 }

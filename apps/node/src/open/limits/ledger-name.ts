@@ -1,5 +1,5 @@
 /* A ledger is a child of its dataset, so renames, backups and recursive replication take it along. */
-import { hasCode } from "@holdfast/environment/internal";
+import { unlessCode } from "../../volume/unless-code.ts";
 import type { Volume } from "../../volume/volume.ts";
 
 const SUFFIX = "/holdfast.limit";
@@ -20,10 +20,11 @@ export async function hasOnlyLedger(
   name: string,
   signal: AbortSignal | undefined,
 ): Promise<boolean> {
-  const [, child, other] = await volume.datasetInfos({ under: name, signal }).catch((error: unknown) => {
-    if (!hasCode(error, "ERR_HOLDFAST_DATASET_UNKNOWN")) throw error;
-    return [];
-  });
+  const infos = await unlessCode(
+    volume.datasetInfos({ under: name, signal }),
+    "ERR_HOLDFAST_DATASET_UNKNOWN",
+  );
+  const [, child, other] = infos ?? [];
   if (child?.name !== ledgerNameOf(name) || other !== undefined) return false;
   return (await (await volume.dataset(name, signal)).snapshots({ signal })).length === 0;
 }

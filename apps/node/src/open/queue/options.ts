@@ -11,8 +11,9 @@ import {
   type OptionChecks,
   outOfRange,
   type SignalOptions,
+  textUpTo,
 } from "@holdfast/environment/internal";
-import { JOB_STATES, type JobState } from "@holdfast/job-queue/internal";
+import { ID_LENGTH_MAX, JOB_STATES, type JobState } from "@holdfast/job-queue/internal";
 import { checkedLater } from "../options.ts";
 import type { Transaction } from "../transaction-types.ts";
 
@@ -109,9 +110,6 @@ const PAGE_JOBS_MAX = 10_000;
 /** A century. Due times then keep the width that their keys have. */
 const DURATION_MS_MAX = 100 * 365 * 24 * 3_600_000;
 
-/** At three bytes for each character, an id still fits a key. */
-const ID_LENGTH_MAX = 256;
-
 /** A worker's claim lists its jobs, and is written at each step. */
 const CONCURRENCY_MAX = 1000;
 
@@ -140,12 +138,6 @@ export function checkJobState(name: string, value: unknown): asserts value is Jo
   if (!JOB_STATES.some((state) => state === value))
     throw outOfRange(name, '"waiting", "delayed", "active" or "failed"', value);
 }
-
-const checkCron: Check = (name, value) => {
-  checkText(name, value);
-  if (value.length > CRON_LENGTH_MAX)
-    throw outOfRange(name, `text of at most ${CRON_LENGTH_MAX} characters`, value);
-};
 
 const checkTimeout: Check = numberIn(1, DURATION_MS_MAX);
 
@@ -201,7 +193,7 @@ export const LIST_OPTIONS: OptionChecks<ListJobsOptions> = {
 
 /** The checks of {@link ScheduleOptions}. */
 export const SCHEDULE_OPTIONS: OptionChecks<ScheduleOptions> = {
-  cron: checkCron,
+  cron: textUpTo(CRON_LENGTH_MAX),
   everyMs: integerIn(EVERY_MS_MIN, DURATION_MS_MAX),
   timeZone: checkText,
   data: checkedLater,

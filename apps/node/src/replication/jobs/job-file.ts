@@ -12,7 +12,7 @@
  */
 import { homedir } from "node:os";
 import { isAbsolute, join } from "node:path";
-import { isError } from "@holdfast/environment";
+import { hasCode } from "@holdfast/environment/internal";
 import { currentHost } from "@holdfast/host";
 import { FileError, UsageError } from "../../text/errors.ts";
 import { checkJobName, JOB_FIELDS, readJob, type ReplicationJob } from "./job.ts";
@@ -44,17 +44,13 @@ export async function readJobFile(path: string | undefined): Promise<JobFile> {
     try {
       return { path: place, jobs: parseJobs(place, await readSettingsText(place)) };
     } catch (error) {
-      if (path !== undefined || !isAbsence(error)) throw error;
+      const isAbsent = error instanceof FileError && hasCode(error.cause, "ENOENT");
+      if (path !== undefined || !isAbsent) throw error;
     }
   }
   throw new UsageError(
     `there is no job file at ${places.join(" or ")}: write one, or name yours with --config`,
   );
-}
-
-function isAbsence(error: unknown): boolean {
-  const cause = error instanceof FileError ? error.cause : undefined;
-  return isError(cause) && "code" in cause && cause.code === "ENOENT";
 }
 
 function parseJobs(path: string, text: string): readonly ReplicationJob[] {
@@ -83,11 +79,7 @@ function parseJob(
     const pair = fields.get(field);
     return file.failure(startOf(pair?.value ?? pair?.key ?? key), `${field} of "${name}": ${problem}`, cause);
   };
-  try {
-    checkJobName(name);
-  } catch (error) {
-    throw file.failure(startOf(key), (error as Error).message, error);
-  }
+  file.readAt(key, () => checkJobName(name));
   const values = Object.fromEntries(
     [...fields].map(([field, pair]) => {
       const read = file.valueOf(pair);

@@ -5,7 +5,7 @@
 import { mkdir, readdir, readFile, rename, rm, stat, writeFile } from "node:fs/promises";
 import { homedir } from "node:os";
 import { isAbsolute, join } from "node:path";
-import { isError, OWNER_MODE } from "@holdfast/environment/internal";
+import { hasCode, isError, OWNER_MODE } from "@holdfast/environment/internal";
 import type { OutcomeState } from "@holdfast/replication";
 import { FileError } from "../../text/errors.ts";
 import { claimFile } from "../../volume/files/file-claim.ts";
@@ -126,7 +126,7 @@ export class JobStates {
         return known;
       }
     } catch (cause) {
-      if (isAbsent(cause)) return undefined;
+      if (hasCode(cause, "ENOENT")) return undefined;
       throw new FileError("read", path, cause);
     }
     throw new FileError(
@@ -142,7 +142,7 @@ export class JobStates {
     try {
       names = await readdir(this.#folder);
     } catch (cause) {
-      if (isAbsent(cause)) return [];
+      if (hasCode(cause, "ENOENT")) return [];
       throw new FileError("read", this.#folder, cause);
     }
     const jobs = names.filter((name) => name.endsWith(SUFFIX)).map((name) => name.slice(0, -SUFFIX.length));
@@ -268,8 +268,4 @@ function isKnownJob(value: unknown): value is KnownJob {
 function isKnownTarget(value: unknown): boolean {
   const { id, cursor, place, bases } = (value ?? {}) as Partial<KnownTarget>;
   return [id, cursor, place].every((text) => typeof text === "string") && typeof (bases ?? 0) === "object";
-}
-
-function isAbsent(error: unknown): boolean {
-  return isError(error) && "code" in error && error.code === "ENOENT";
 }

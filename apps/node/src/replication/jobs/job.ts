@@ -4,7 +4,7 @@
  */
 import { createHash } from "node:crypto";
 import { basename } from "node:path";
-import { HoldfastError, isTypeError } from "@holdfast/environment";
+import { HoldfastError, isTypeError, messageOf } from "@holdfast/environment/internal";
 import { type InitialPolicy, type KeepRule, parseKeepRules } from "@holdfast/replication";
 import { UsageError } from "../../text/errors.ts";
 import { parseCount, parseSize } from "../../text/size.ts";
@@ -23,7 +23,7 @@ import {
   parseTargetAddress,
   type SideAddress,
 } from "../sides/side-address.ts";
-import { readJobSettings, type SideSettings } from "../sides/side-settings.ts";
+import { readJobSettings, readSwitch, type SideSettings } from "../sides/side-settings.ts";
 import { requirePosix } from "../../text/require-posix.ts";
 
 /** A side of a job, as written and as parsed. */
@@ -156,7 +156,7 @@ export function readJob(name: string | undefined, values: JobValues, fail: Field
   const target = read.needed("target", (value) => readSide(value, source));
   if (JSON.stringify(source.address) === JSON.stringify(target.address))
     throw fail("target", "it is the source: choose another place");
-  const hasChildren = read.optional("children", readBoolean) ?? true;
+  const hasChildren = read.optional("children", readSwitch) ?? true;
   const filter = read.optional("filter", (value) => readFilterRules(readRules<FilterRules>(value, source)));
   if (!hasChildren && filter !== undefined)
     throw fail("filter", "the datasets below the source are excluded, so there is nothing to choose from");
@@ -199,7 +199,7 @@ export function readJob(name: string | undefined, values: JobValues, fail: Field
       mapping: read.optional("mapping", (value) => readMappingRules(readRules<MappingRules>(value, source))),
     },
     initial: read.optional("initial", readInitial) ?? "newest",
-    isNewestOnly: read.optional("newest-only", readBoolean) ?? false,
+    isNewestOnly: read.optional("newest-only", readSwitch) ?? false,
     snapshots,
     snapshotPrefix,
     isSilentOnSnapshots: values.snapshot === undefined && snapshots === undefined,
@@ -208,7 +208,7 @@ export function readJob(name: string | undefined, values: JobValues, fail: Field
       after: read.optional("after-snapshot", readHook),
       timeoutMs: read.optional("hook-timeout", (value) => parseDuration(readText(value))),
     },
-    skipsTakenObjects: read.optional("skip-taken-objects", readBoolean) ?? false,
+    skipsTakenObjects: read.optional("skip-taken-objects", readSwitch) ?? false,
     skippedStores: read.optional("skip-store", (value) => [value].flat().map(readText)) ?? [],
     keepAtSource,
     keepAtTarget,
@@ -286,11 +286,6 @@ function readText(value: unknown): string {
   return text;
 }
 
-function readBoolean(value: unknown): boolean {
-  if (typeof value !== "boolean") throw new UsageError("it must be true or false");
-  return value;
-}
-
 function readSide(value: unknown, source?: JobSide): JobSide {
   const text = readText(value);
   return {
@@ -317,7 +312,7 @@ function readRegex(value: unknown): RegExp {
   try {
     return new RegExp(text, "u");
   } catch (cause) {
-    throw new UsageError(`"${text}" is not a JavaScript regular expression: ${(cause as Error).message}`, {
+    throw new UsageError(`"${text}" is not a JavaScript regular expression: ${messageOf(cause)}`, {
       cause,
     });
   }

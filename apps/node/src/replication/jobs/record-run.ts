@@ -2,7 +2,7 @@
  * Runs a job, and writes its state at the start and at the end. Two processes never run one job at the same time. If the state cannot
  * be written, data is still replicated.
  */
-import { HoldfastError, isError } from "@holdfast/environment";
+import { HoldfastError, isError, messageOf } from "@holdfast/environment/internal";
 import type { ReplicationEvent } from "@holdfast/replication";
 import type { ReplicationJob } from "./job.ts";
 import { basesOf, begun, ended, type JobStates, type KnownJob, targetsOf, withTargets } from "./job-state.ts";
@@ -135,8 +135,4 @@ async function needed(job: ReplicationJob, states: JobStates): Promise<ReadonlyS
 function isElsewhere(job: ReplicationJob, before: KnownJob): boolean {
   const isUnidentified = before.targets?.at(-1)?.id === UNIDENTIFIED;
   return before.source !== job.source.text || (isUnidentified && before.target !== job.target.text);
-}
-
-function messageOf(error: unknown): string {
-  return isError(error) ? error.message : String(error);
 }

@@ -6,7 +6,7 @@
  */
 import { spawn } from "node:child_process";
 import type { Socket } from "node:net";
-import { type Clock, deferred, HoldfastError, isError, onAbort } from "@holdfast/environment/internal";
+import { type Clock, deferred, HoldfastError, messageOf, onAbort } from "@holdfast/environment/internal";
 import type { ReplicationJob } from "./job.ts";
 
 /** The run whose snapshots are made. */
@@ -75,10 +75,7 @@ async function runHook(
   const facts = { HOLDFAST_JOB: job.name, HOLDFAST_SOURCE: job.source.text, HOLDFAST_SNAPSHOT: snapshot };
   const env = { ...process.env, ...facts, ...variables };
   const { failure, said } = await runShell(command, { env, clock, timeoutMs, signal }).catch(
-    (error: unknown) => ({
-      failure: "could not start",
-      said: isError(error) ? error.message : String(error),
-    }),
+    (error: unknown) => ({ failure: "could not start", said: messageOf(error) }),
   );
   if (failure !== undefined) return `the ${name} hook ${failure}${said === "" ? "" : `: ${said}`}`;
   if (said !== "") warn(`the ${name} hook says: ${said}`);

@@ -6,8 +6,8 @@ import {
   type DatasetReceiver,
   type DatasetSender,
   type DatasetState,
-  isError,
-} from "@holdfast/environment";
+  messageOf,
+} from "@holdfast/environment/internal";
 import { type PatienceOptions, withPatience } from "@holdfast/replication/internal";
 import { targetId } from "../../volume/cursor-name.ts";
 import { type JobTargets, UNIDENTIFIED } from "./job-targets.ts";
@@ -70,8 +70,9 @@ export async function removeForgotten(
         });
       targets.drop(target);
     } catch (error) {
-      const reason = isError(error) ? error.message : String(error);
-      warnings.push(`the bookmarks of the forgotten target ${target.id} are still at the source: ${reason}`);
+      warnings.push(
+        `the bookmarks of the forgotten target ${target.id} are still at the source: ${messageOf(error)}`,
+      );
     }
   }
   return warnings;

@@ -58,8 +58,7 @@ export async function readClientsFile(path: string): Promise<ClientsFile> {
       throw file.failure(startOf(pair.key), `the sides of "${entry.name}" and "${rival.name}" overlap`);
   }
   return {
-    listen:
-      listen === undefined ? DEFAULT_LISTEN : wordOf(file, new Map([["listen", listen]]), "listen", listen),
+    listen: listen === undefined ? DEFAULT_LISTEN : wordOf(file, top, "listen", listen),
     clients: entries.map(({ entry }) => entry),
   };
 }
@@ -78,13 +77,8 @@ function readClient(file: SettingsFile, name: string, pair: FieldPair, folder: s
       `rights of "${name}" are read or write, not "${rights}"`,
     );
   const text = wordOf(file, fields, "side", pair);
-  let side: LocalSide;
-  try {
-    side = absoluteSide(parseLocalSide(text), folder);
-  } catch (error) {
-    throw file.failure(startOf(fields.get("side")?.value), (error as Error).message, error);
-  }
-  side = readStores(file, fields.get("stores"), side);
+  const named = file.readAt(fields.get("side")?.value, () => absoluteSide(parseLocalSide(text), folder));
+  const side = readStores(file, fields.get("stores"), named);
   // As in most configurations, a relative path begins where the file is.
   return {
     name,
@@ -112,11 +106,7 @@ function readStores(file: SettingsFile, field: FieldPair | undefined, side: Loca
   if (field === undefined) return withStores(side, undefined);
   const stores = file.valueOf(field);
   if (!Array.isArray(stores)) throw file.failure(startOf(field.key), "stores must be a list, like [files]");
-  try {
-    return withStores(side, stores);
-  } catch (error) {
-    throw file.failure(startOf(field.value), (error as Error).message, error);
-  }
+  return file.readAt(field.value, () => withStores(side, stores));
 }
 
 function wordOf(file: SettingsFile, fields: Fields, name: string, owner: FieldPair): string {

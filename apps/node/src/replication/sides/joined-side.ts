@@ -5,7 +5,7 @@
 import { realpath } from "node:fs/promises";
 import { posix } from "node:path";
 import { isDeepStrictEqual } from "node:util";
-import { isError } from "@holdfast/environment";
+import { hasCode } from "@holdfast/environment/internal";
 import { UsageError } from "../../text/errors.ts";
 import { type LocalSide, parseLocalSide, pathWithin, sideText, withStores } from "./side-address.ts";
 import { readSideSettings, SIDE_FIELDS, type SideField, type SideSettings } from "./side-settings.ts";
@@ -125,7 +125,7 @@ async function realPlace(path: string): Promise<string> {
   try {
     return await realpath(path);
   } catch (error) {
-    if (!(isError(error) && "code" in error && error.code === "ENOENT")) throw error;
+    if (!hasCode(error, "ENOENT")) throw error;
     return posix.join(await realPlace(posix.dirname(path)), posix.basename(path));
   }
 }

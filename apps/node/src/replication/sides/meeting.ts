@@ -4,7 +4,7 @@
  */
 import { connect, type Socket } from "node:net";
 import { pipeline } from "node:stream/promises";
-import { deferred, HoldfastError } from "@holdfast/environment";
+import { deferred, hasCode } from "@holdfast/environment/internal";
 import { clearTimeout, setImmediate, setTimeout } from "@holdfast/environment/real-time";
 import { COMMAND_FAREWELL, type ServerSessions, startServerSessions } from "@holdfast/net-reliable/internal";
 import { nodePorts } from "@holdfast/platform-node";
@@ -76,7 +76,7 @@ async function serve(path: string, name: string, access: EndpointAccess): Promis
     clearTimeout(timer);
     await access.endpoint.close();
     // Another process of this meeting began to listen first.
-    if (error instanceof HoldfastError && error.code === "ERR_HOLDFAST_ADDRESS_IN_USE") return undefined;
+    if (hasCode(error, "ERR_HOLDFAST_ADDRESS_IN_USE")) return undefined;
     throw error;
   }
   return { over: over.promise };
@@ -96,8 +96,7 @@ function reach(path: string): Promise<Socket | undefined> {
     const socket = connect(path);
     socket.once("connect", () => resolve(socket));
     socket.once("error", (error) => {
-      const isNobody = "code" in error && (error.code === "ENOENT" || error.code === "ECONNREFUSED");
-      if (isNobody) resolve(undefined);
+      if (hasCode(error, "ENOENT", "ECONNREFUSED")) resolve(undefined);
       else reject(error);
     });
   });

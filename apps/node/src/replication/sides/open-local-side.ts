@@ -8,7 +8,7 @@ import type { SideSettings } from "./side-settings.ts";
 /** Opens a side of this host. A `stranger` is confined, and must not reach anything else on the host. */
 export async function openLocalSide(
   side: LocalSide,
-  user: "owner" | "stranger" = "owner",
+  user: "owner" | "stranger",
   { settings = {}, ...options }: MembershipOptions & { readonly settings?: SideSettings | undefined } = {},
 ): Promise<DatasetSender & DatasetReceiver> {
   const { root } = side;

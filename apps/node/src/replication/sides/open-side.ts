@@ -1,12 +1,7 @@
 /*
  * Opens a side of a replication, wherever it is.
  */
-import {
-  CancelledError,
-  type DatasetReceiver,
-  type DatasetSender,
-  unlessAborted,
-} from "@holdfast/environment/internal";
+import { cancellable, type DatasetReceiver, type DatasetSender } from "@holdfast/environment/internal";
 import type { ClientSession } from "@holdfast/net-reliable";
 import { connectEndpoint, endpointBelow } from "@holdfast/replication";
 import { UsageError } from "../../text/errors.ts";
@@ -85,10 +80,10 @@ async function connected(
     close: () => sayFarewell(session),
   });
   try {
-    return await unlessAborted(
+    return await cancellable(
       failure === undefined ? greeting : Promise.race([greeting, failure]),
       signal,
-      () => new CancelledError("the connection", { cause: signal?.reason }),
+      "the connection",
     );
   } catch (error) {
     session.close();

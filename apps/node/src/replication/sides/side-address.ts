@@ -199,7 +199,7 @@ function volumeOfDatabase(url: string): string {
 function parseVolumeSide(
   text: string,
   exists: (path: string) => boolean,
-  volumeOf = (url: string): string => url,
+  volumeOf: (url: string) => string,
 ): VolumeSide {
   const [, named = text, root = ""] = /^(.*)#([^#]*)$/s.exec(text) ?? [];
   const url = volumeOf(named);

@@ -102,7 +102,8 @@ function readEncrypted(value: unknown): SideSettings["encrypted"] {
   return value;
 }
 
-function readSwitch(value: unknown): boolean {
+/** A field that is true or false. @throws {@link UsageError} */
+export function readSwitch(value: unknown): boolean {
   if (typeof value !== "boolean") throw new UsageError("it must be true or false");
   return value;
 }

@@ -3,7 +3,6 @@
  */
 import { type ClientSession, startClientSession } from "@holdfast/net-reliable";
 import { createNodeTransport, nodePorts } from "@holdfast/platform-node";
-import { formatAddress } from "./format-address.ts";
 import { REMOTE_TIMING } from "./remote-timing.ts";
 
 /** The address of the other host, and the credentials of the client. */
@@ -20,9 +19,9 @@ export interface TlsSide {
  * @throws TransportError `ERR_HOLDFAST_DIAL` if the host does not answer, or refuses the name or the key.
  */
 export async function startTlsSession(side: TlsSide, signal?: AbortSignal): Promise<ClientSession> {
-  const { client: identity, key } = side;
+  const { client: identity, host, port, key } = side;
   const transport = createNodeTransport({ key, identity });
-  const address = formatAddress(side);
+  const address = `tls://${host.includes(":") ? `[${host}]` : host}:${port}`;
   // A session retries for ever, so dial once first to report a wrong address or key.
   (await transport.dial(address, signal)).destroy();
   return startClientSession(

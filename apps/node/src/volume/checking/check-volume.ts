@@ -1,9 +1,8 @@
 /* Checks a volume with the drivers of Node.js. */
 import { openBlockDevice } from "@holdfast/block-device";
-import type { CheckOptions, CheckReport } from "@holdfast/check";
+import { checkDevice, type CheckOptions, type CheckReport } from "@holdfast/check";
 import type { BlockDevice } from "@holdfast/environment";
 import { nodeClock } from "@holdfast/platform-node";
-import { checkDevice } from "@holdfast/check";
 import { FileShelf } from "./file-shelf.ts";
 
 /**

@@ -9,9 +9,10 @@
 import type { BigIntStats } from "node:fs";
 import { stat } from "node:fs/promises";
 import { type OpenedBlockDevice, openBlockDevice } from "@holdfast/block-device";
-import { isError, Mutex, type ProcessIdentity, type Processes } from "@holdfast/environment";
+import { Mutex, type ProcessIdentity, type Processes } from "@holdfast/environment";
 import { DeviceComparison, type SuperBlock } from "@holdfast/volume/internal";
 import { nodeClock, nodeRandom, openFilesOf } from "@holdfast/platform-node/internal";
+import { unlessCode } from "../unless-code.ts";
 
 /** The processes of this host. A process that cannot reach the device also counts as gone. */
 export function processesBeside(
@@ -92,7 +93,8 @@ async function isClosedIn(
   const opened: OpenedBlockDevice[] = [];
   try {
     for (const path of paths) {
-      const facts = await factsAt(path);
+      // It may have been closed meanwhile.
+      const facts = await unlessCode(stat(path, { bigint: true }), "ENOENT");
       if (facts === undefined || !canHold(facts, device)) continue;
       const other = await openBlockDevice(path, { isReadOnly: true });
       opened.push(other);
@@ -114,14 +116,4 @@ async function isClosedIn(
 /** A block device may map to anything. A file that is shorter than the volume cannot hold it. */
 function canHold(facts: BigIntStats, { sizeBytes }: OpenedBlockDevice): boolean {
   return facts.isBlockDevice() || (facts.isFile() && facts.size >= sizeBytes);
-}
-
-/** Undefined: it was closed meanwhile. */
-async function factsAt(path: string): Promise<BigIntStats | undefined> {
-  try {
-    return await stat(path, { bigint: true });
-  } catch (error) {
-    if (isError(error) && "code" in error && error.code === "ENOENT") return undefined;
-    throw error;
-  }
 }

@@ -4,6 +4,7 @@ import { mkdir, open, readdir, stat } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { hasCode } from "@holdfast/environment/internal";
 import { currentHost } from "@holdfast/host";
+import { unlessCode } from "../unless-code.ts";
 import { handOver } from "./ownership.ts";
 import { VOLUME_NAME } from "./volume-in-folder.ts";
 
@@ -11,13 +12,8 @@ import { VOLUME_NAME } from "./volume-in-folder.ts";
 const IGNORED = "/.gitignore\n/.holdfast-*\n/volume.hf*\n";
 
 /** Undefined if nothing is there. */
-export async function statOf(path: string): Promise<Stats | undefined> {
-  try {
-    return await stat(path);
-  } catch (error) {
-    if (hasCode(error, "ENOENT")) return undefined;
-    throw error;
-  }
+export function statOf(path: string): Promise<Stats | undefined> {
+  return unlessCode(stat(path), "ENOENT");
 }
 
 /** Makes a folder and those above it, durably. */
@@ -37,9 +33,7 @@ export async function makeFolder(path: string): Promise<void> {
 /** Gives the folder of a new database a `.gitignore`, because the volume holds all data and its own key. A folder with other files gets none. */
 export async function ignoreForGit(volumePath: string): Promise<void> {
   if (basename(volumePath) !== VOLUME_NAME || !(await readdir(dirname(volumePath))).every(isOwn)) return;
-  await writeNewFile(join(dirname(volumePath), ".gitignore"), IGNORED).catch((error: unknown) => {
-    if (!hasCode(error, "EEXIST")) throw error;
-  });
+  await unlessCode(writeNewFile(join(dirname(volumePath), ".gitignore"), IGNORED), "EEXIST");
 }
 
 function isOwn(name: string): boolean {

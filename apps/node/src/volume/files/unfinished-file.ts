@@ -5,7 +5,7 @@
  * again.
  */
 import { type FileHandle, open } from "node:fs/promises";
-import { BLOCK_BYTES } from "@holdfast/environment";
+import { BLOCK_BYTES } from "@holdfast/environment/internal";
 
 const MARK = "This file is not a Holdfast volume yet. It is being made by process ";
 
@@ -31,15 +31,6 @@ export async function makerOf(path: string): Promise<number | undefined> {
     const text = buffer.toString("latin1");
     return text.startsWith(MARK) ? Number.parseInt(text.slice(MARK.length), 10) : undefined;
   });
-}
-
-/** True if this host has a process with that id. It stands in for the lock on a file where there is none. */
-export function isRunning(pid: number): boolean {
-  try {
-    return process.kill(pid, 0);
-  } catch (error) {
-    return Reflect.get(Object(error), "code") !== "ESRCH";
-  }
 }
 
 async function writeFirstBlock(path: string, block: Uint8Array): Promise<void> {

@@ -7,6 +7,11 @@ import { capPathOf, readCap } from "./size-cap.ts";
 /** The size of a new volume, and the smallest growth. */
 export const FIRST_SIZE_BYTES: number = 16 * MIB;
 
+/** Rounds a size up to a multiple of {@link FIRST_SIZE_BYTES}, and to at least one. */
+export function inSteps(bytes: number): number {
+  return Math.max(1, Math.ceil(bytes / FIRST_SIZE_BYTES)) * FIRST_SIZE_BYTES;
+}
+
 /**
  * The bytes that both the greatest size and the file system allow. 0 if that is less than one growth.
  *

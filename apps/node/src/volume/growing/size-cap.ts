@@ -2,8 +2,9 @@
 import { randomUUID } from "node:crypto";
 import { rename, rm } from "node:fs/promises";
 import { readTextFile } from "@holdfast/block-device/internal";
-import { hasCode, isError, visible } from "@holdfast/environment/internal";
+import { messageOf, visible } from "@holdfast/environment/internal";
 import { writeNewFile } from "../files/folders.ts";
+import { unlessCode } from "../unless-code.ts";
 
 /** The file of the record. @param volumePath - Without symbolic links. */
 export function capPathOf(volumePath: string): string {
@@ -25,7 +26,7 @@ export async function recordCap(path: string, maxSizeBytes: number): Promise<voi
     if (maxSizeBytes > Number.MAX_SAFE_INTEGER) await rm(path, { force: true });
     else await replace(path, `${Math.floor(maxSizeBytes)}\n`);
   } catch (error) {
-    const message = `commands will not know this maxSizeBytes: ${isError(error) ? error.message : String(error)}`;
+    const message = `commands will not know this maxSizeBytes: ${messageOf(error)}`;
     process.emitWarning(visible(message), { type: "HoldfastWarning", code: "ERR_HOLDFAST_FILE" });
   }
 }
@@ -41,11 +42,6 @@ async function replace(path: string, text: string): Promise<void> {
   }
 }
 
-async function textOf(path: string): Promise<string | undefined> {
-  try {
-    return await readTextFile(path);
-  } catch (error) {
-    if (hasCode(error, "ENOENT")) return undefined;
-    throw error;
-  }
+function textOf(path: string): Promise<string | undefined> {
+  return unlessCode(readTextFile(path), "ENOENT");
 }

@@ -1,8 +1,7 @@
 /* Finds out whether the program uses OpenTelemetry, without loading anything if it does not. */
 import type { Logger } from "@holdfast/environment";
 import type { Member } from "@holdfast/member";
-import type { TelemetryApi } from "./telemetry.ts";
-import { startTelemetry } from "./telemetry.ts";
+import { startTelemetry, type TelemetryApi } from "./telemetry.ts";
 
 /** Version 1 of the API keeps the registered providers under this key. */
 const REGISTRY = Symbol.for("opentelemetry.js.api.1");

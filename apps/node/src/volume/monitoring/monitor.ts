@@ -3,12 +3,11 @@ import { resolve, sep } from "node:path";
 import { devicePath } from "@holdfast/block-device/internal";
 import {
   BLOCK_BYTES,
-  CancelledError,
+  cancellable,
   checkLive,
   hexId,
   HoldfastError,
   sleep,
-  unlessAborted,
 } from "@holdfast/environment/internal";
 import { wallClockMs } from "@holdfast/environment/real-time";
 import type { ListedLock, LockList } from "@holdfast/lock-protocol";
@@ -67,8 +66,7 @@ export class Monitor {
   /** Waits until there is a server. */
   async overview(signal: AbortSignal | undefined): Promise<Overview> {
     checkLive(signal, "the overview");
-    const cancelled = (): Error => new CancelledError("the overview", { cause: signal?.reason });
-    return structuredClone(await unlessAborted(this.#latest(), signal, cancelled));
+    return structuredClone(await cancellable(this.#latest(), signal, "the overview"));
   }
 
   async #look(): Promise<Overview> {

@@ -1,6 +1,7 @@
 /*
  * A store whose reads outlast a membership. An open object is found again by its name and version, so two versions never mix.
  */
+import { hasCode } from "@holdfast/environment/internal";
 import {
   type ListFolderOptions,
   ObjectError,
@@ -121,8 +122,7 @@ async function openAgain(store: ObjectStore, { name, version }: OpenObject): Pro
   try {
     return await store.open(name, { version });
   } catch (cause) {
-    const code = cause instanceof ObjectError ? cause.code : undefined;
-    if (code !== "ERR_HOLDFAST_OBJECT_UNKNOWN" && code !== "ERR_HOLDFAST_OBJECT_VERSION") throw cause;
+    if (!hasCode(cause, "ERR_HOLDFAST_OBJECT_UNKNOWN", "ERR_HOLDFAST_OBJECT_VERSION")) throw cause;
     const predicate = "was changed or deleted, and this process lost the former version with its membership";
     throw new ObjectError("ERR_HOLDFAST_OBJECT_GONE", { store: store.name, name }, predicate, { cause });
   }

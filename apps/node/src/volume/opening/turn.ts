@@ -10,7 +10,9 @@ import { availableParallelism } from "node:os";
 import { dirname, join } from "node:path";
 import { type Cancel, checkLive, hasCode, sleep } from "@holdfast/environment/internal";
 import { backgroundClock, nodeClock, nodeRandom } from "@holdfast/platform-node/internal";
+import { unlessCode } from "../unless-code.ts";
 import type { OpenVolumeOptions } from "./options.ts";
+import { isThere } from "@holdfast/host/internal";
 
 /** A turn is a symbolic link to "PID-TIME", which one system call creates atomically. */
 const TURN_PREFIX = ".holdfast-turn-";
@@ -105,34 +107,21 @@ function keepTouching(turn: string): Cancel {
 }
 
 async function isTouched(turn: string): Promise<boolean> {
-  try {
-    return Math.abs(nodeClock.wallMs() - (await lstat(turn)).mtimeMs) < SILENCE_MS;
-  } catch (error) {
-    if (hasCode(error, "ENOENT")) return false;
-    throw error;
-  }
+  const nowMs = nodeClock.wallMs();
+  const facts = await unlessCode(lstat(turn), "ENOENT");
+  return facts !== undefined && Math.abs(nowMs - facts.mtimeMs) < SILENCE_MS;
 }
 
 async function remove(turn: string, mark: string): Promise<void> {
   if ((await markAt(turn)) === mark) await rm(turn, { force: true });
 }
 
-async function markAt(turn: string): Promise<string | undefined> {
-  try {
-    return await readlink(turn);
-  } catch (error) {
-    if (hasCode(error, "ENOENT")) return undefined;
-    throw error;
-  }
+function markAt(turn: string): Promise<string | undefined> {
+  return unlessCode(readlink(turn), "ENOENT");
 }
 
 /** A process of another container may be taken for dead. One more process then opens the volume. */
 function isRunning(mark: string): boolean {
   const pid = Number.parseInt(mark, 10);
-  if (!(pid > 0)) return false;
-  try {
-    return process.kill(pid, 0);
-  } catch (error) {
-    return hasCode(error, "EPERM");
-  }
+  return pid > 0 && isThere(pid);
 }

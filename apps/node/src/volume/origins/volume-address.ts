@@ -3,8 +3,7 @@ import { resolve } from "node:path";
 import { devicePath } from "@holdfast/block-device/internal";
 import { hasSecrets, type Origin } from "@holdfast/environment/internal";
 import { lazyOrigin } from "@holdfast/origins";
-import type { OpenVolume } from "./volume-driver.ts";
-import { volumeDriver } from "./volume-driver.ts";
+import { type OpenVolume, volumeDriver } from "./volume-driver.ts";
 
 /** The objects of a store on the volume at `source`, which is opened at the first request. */
 export function storeOrigin(source: string, store: string, open: OpenVolume): Origin {

@@ -2,7 +2,7 @@
 import { BLOCK_BYTES, hasCode, HoldfastError, invariant, OWNER_MODE } from "@holdfast/environment/internal";
 import type { Member, VolumeCopy } from "@holdfast/member/internal";
 import { formatVolume } from "@holdfast/volume";
-import { FIRST_SIZE_BYTES } from "../growing/growth-room.ts";
+import { FIRST_SIZE_BYTES, inSteps } from "../growing/growth-room.ts";
 import { makeVolumeBy } from "../make-volume.ts";
 import { openByPlan } from "../open-volume.ts";
 import type { Volume } from "../volume.ts";
@@ -70,8 +70,4 @@ async function withGrowth(
     if (sizeBytes >= maxBytes) throw NO_GAIN;
     await volume.grow({ sizeBytes, signal });
   }
-}
-
-function inSteps(bytes: number): number {
-  return Math.max(1, Math.ceil(bytes / FIRST_SIZE_BYTES)) * FIRST_SIZE_BYTES;
 }

@@ -1,4 +1,4 @@
-import { DEFAULT_MEMBER_TIMING } from "@holdfast/member/internal";
+import { DEFAULT_MEMBER_TIMING } from "@holdfast/volume/internal";
 import { expect, test } from "vitest";
 import { timingOf } from "../../../src/cli/commands/run-times.ts";
 import { ExitCode } from "../../../src/cli/exit-codes.ts";

@@ -3,7 +3,7 @@
  */
 import { openBlockDevice, removeMemoryDevice } from "@holdfast/block-device";
 import { type Clock, CancelledError, deviceWith } from "@holdfast/environment/internal";
-import { formatVolume, readSuper, renewVolume, VOLUME_FORMAT_HASH } from "@holdfast/member/internal";
+import { formatVolume, readSuper, renewVolume, VOLUME_FORMAT_HASH } from "@holdfast/volume/internal";
 import { nodeClock, nodeProcesses, nodeRandom } from "@holdfast/platform-node";
 import { expect, test } from "vitest";
 import { renewTerms } from "../../../src/index.ts";

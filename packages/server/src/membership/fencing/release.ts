@@ -8,6 +8,7 @@
  * server writes nodes only to its own grants, so an unreachable block elsewhere stays unreachable, and the findings of a sweep remain valid
  * while it runs. They do not cover a grant that the server retires meanwhile, which waits for the next sweep (O11).
  */
+import { partitionPoint } from "@holdfast/environment/internal";
 import {
   type Extent,
   extentBetween,
@@ -110,11 +111,5 @@ function piecesOf(extent: Extent, reached: readonly bigint[]): readonly Piece[] 
 
 /** Index of the first of `sorted` that is not below `from`. */
 function firstFrom(sorted: readonly bigint[], from: bigint): number {
-  let [low, high] = [0, sorted.length];
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if ((sorted[middle] ?? from) < from) low = middle + 1;
-    else high = middle;
-  }
-  return low;
+  return partitionPoint(sorted.length, (at) => (sorted[at] ?? from) < from);
 }

@@ -4,6 +4,7 @@
  * A table maps the first part of a name to its object, and to a further table for the rest of longer names. A store's first table has the
  * id of the store. No table is empty. A name sorts before its continuations, so a depth-first walk is in order.
  */
+import { concatBytes } from "@holdfast/environment/internal";
 import type { BTree } from "@holdfast/btree";
 import { NAME_PART_BYTES, NameEntry, ObjectKey, ObjectSection } from "@holdfast/object-store/internal";
 import { equalBytes } from "@holdfast/wire-format/internal";
@@ -56,7 +57,7 @@ export class NameTables {
       if (entry.object !== 0 && rest.length === 0) yield { name: part, object: entry.object };
       if (entry.table === 0) continue;
       for await (const { name, object } of this.scan(entry.table, rest))
-        yield { name: joined(part, name), object };
+        yield { name: concatBytes([part, name]), object };
     }
   }
 
@@ -77,11 +78,4 @@ function keyOf(table: number, name: Uint8Array): Uint8Array {
 
 function restOf(name: Uint8Array): Uint8Array {
   return name.subarray(NAME_PART_BYTES);
-}
-
-function joined(part: Uint8Array, rest: Uint8Array): Uint8Array {
-  const name = new Uint8Array(part.length + rest.length);
-  name.set(part);
-  name.set(rest, part.length);
-  return name;
 }

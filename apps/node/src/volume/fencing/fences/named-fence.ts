@@ -11,7 +11,7 @@ import {
   type Fence,
   type FenceAgent,
   type FenceTarget,
-  isError,
+  messageOf,
   signalWithin,
   unlessAborted,
   utf8,
@@ -104,7 +104,7 @@ function start(chosen: ChosenFence, fence: OpenedFence, target: FenceTarget): Fe
       rid,
       isConfirmed: false,
       isSpared: error instanceof SparedSignal,
-      detail: reasonOf(error),
+      detail: messageOf(error),
     }),
   );
   return { answer, cancel: () => stopping.abort() };
@@ -130,9 +130,4 @@ async function inTime<T>(
   } catch (error) {
     throw signal.aborted ? givenUp() : error;
   }
-}
-
-function reasonOf(error: unknown): string {
-  if (error instanceof FenceSetupError) return `${error.facts.problem}; ${error.facts.remedy}`;
-  return isError(error) ? error.message : String(error);
 }

@@ -1,7 +1,8 @@
 /* Runs a program for a fence: without a shell, with bounded output, and not longer than its signal allows. */
 import { spawn } from "node:child_process";
-import { isError, onAbort } from "@holdfast/environment/internal";
+import { onAbort } from "@holdfast/environment/internal";
 import { FenceSetupError } from "../fence-setup-error.ts";
+import { killGroup } from "@holdfast/platform-node/internal";
 
 /** The largest output that is read is the OSD map of a Ceph cluster. */
 const OUTPUT_BYTES_MAX = 64 << 20;
@@ -79,14 +80,4 @@ export function runProgram(
       finish(code ?? -1);
     });
   });
-}
-
-function killGroup(pid: number): void {
-  try {
-    process.kill(-pid, "SIGKILL");
-  } catch (error) {
-    // It has ended, or runs as another user: its answer does not count any more.
-    const code = isError(error) && "code" in error ? error.code : undefined;
-    if (code !== "ESRCH" && code !== "EPERM") throw error;
-  }
 }

@@ -4,6 +4,7 @@ import {
   fromPlain,
   HoldfastError,
   isError,
+  messageOf,
   type PlainError,
   toPlain,
 } from "@holdfast/environment/internal";
@@ -48,7 +49,7 @@ export type FromDeputy =
 export function packError(error: unknown): PackedError {
   if (error instanceof HoldfastError) return toPlain(error);
   // Its cause may be anything.
-  const plain = new Error(isError(error) ? error.message : String(error));
+  const plain = new Error(messageOf(error));
   if (isError(error) && error.stack !== undefined) plain.stack = error.stack;
   return plain;
 }

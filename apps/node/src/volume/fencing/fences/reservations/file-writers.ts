@@ -2,6 +2,7 @@
 import { type BigIntStats, constants } from "node:fs";
 import { lstat, readdir, readlink, stat } from "node:fs/promises";
 import { hasCode } from "@holdfast/environment/internal";
+import { unlessCode } from "../../../unless-code.ts";
 
 /** The processes that may write to a file. */
 export interface FileWriters {
@@ -41,10 +42,15 @@ async function writesTo(link: string, isFile: (facts: BigIntStats) => boolean): 
   // The permissions of the link show how the file was opened.
   if ((((await unlessGone(lstat(link)))?.mode ?? 0) & constants.S_IWUSR) === 0) return false;
   // Files of a broken mount, or of another user's FUSE program, cannot be examined. No disk is opened through those.
-  return await stat(link, { bigint: true }).then(isFile, (error: unknown) => {
-    if (hasCode(error, "ENOENT", "ESRCH", "ESTALE", "ENOTCONN", "EACCES")) return false;
-    throw error;
-  });
+  const facts = await unlessCode(
+    stat(link, { bigint: true }),
+    "ENOENT",
+    "ESRCH",
+    "ESTALE",
+    "ENOTCONN",
+    "EACCES",
+  );
+  return facts !== undefined && isFile(facts);
 }
 
 async function list(folder: string): Promise<readonly string[]> {
@@ -52,8 +58,5 @@ async function list(folder: string): Promise<readonly string[]> {
 }
 
 function unlessGone<T>(looking: Promise<T>): Promise<T | undefined> {
-  return looking.catch((error: unknown) => {
-    if (hasCode(error, "ENOENT", "ESRCH")) return undefined;
-    throw error;
-  });
+  return unlessCode(looking, "ENOENT", "ESRCH");
 }

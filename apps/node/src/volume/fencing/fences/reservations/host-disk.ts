@@ -2,8 +2,8 @@
 import { constants } from "node:fs";
 import { open, readFile, readlink, realpath, stat } from "node:fs/promises";
 import { basename, dirname } from "node:path";
-import { hasCode } from "@holdfast/environment/internal";
 import { devicePath, type OpenedBlockDevice } from "@holdfast/block-device/internal";
+import { unlessCode } from "../../../unless-code.ts";
 import { FenceSetupError } from "../../fence-setup-error.ts";
 import { runProgram } from "../run-program.ts";
 import { findWriters } from "./file-writers.ts";
@@ -67,10 +67,7 @@ function tool(program: string, remedy: string): RunTool {
 }
 
 async function checkSight(): Promise<void> {
-  const namespace = await readlink("/proc/1/ns/pid").catch((error: unknown) => {
-    if (hasCode(error, "EACCES", "EPERM", "ENOENT")) return undefined;
-    throw error;
-  });
+  const namespace = await unlessCode(readlink("/proc/1/ns/pid"), "EACCES", "EPERM", "ENOENT");
   if (namespace !== HOST_NAMESPACE) throw blind("all processes");
 }
 
@@ -87,10 +84,7 @@ async function whileUnwritten(
 ): Promise<Obstacle | undefined> {
   await checkSight();
   // The kernel grants this to one process of all containers. So no other process registers, writes and is fenced between look and action.
-  const claim = await open(path, constants.O_RDONLY | constants.O_EXCL).catch((error: unknown) => {
-    if (hasCode(error, "EBUSY")) return undefined;
-    throw error;
-  });
+  const claim = await unlessCode(open(path, constants.O_RDONLY | constants.O_EXCL), "EBUSY");
   if (claim === undefined)
     return { problem: "it is mounted, a path of dm-multipath, or in exclusive use", remedy: "end that use" };
   try {
@@ -120,8 +114,5 @@ function named(pids: readonly number[]): string {
 }
 
 function attribute(path: string): Promise<string | undefined> {
-  return readFile(path, "utf8").catch((error: unknown) => {
-    if (hasCode(error, "ENOENT")) return undefined;
-    throw error;
-  });
+  return unlessCode(readFile(path, "utf8"), "ENOENT");
 }
