@@ -13,6 +13,8 @@ import {
 } from "node:child_process";
 import { closeSync, openSync } from "node:fs";
 import { basename } from "node:path";
+import type { Readable } from "node:stream";
+import { text } from "node:stream/consumers";
 import { fileURLToPath } from "node:url";
 
 /** The exit code, the name of the fatal signal, or the error of a program that could not be started. */
@@ -106,6 +108,21 @@ export class Child<Question extends Serializable = Serializable, Answer = unknow
     return this.#ending === undefined;
   }
 
+  /** Its standard output. @throws Error unless that is a pipe. */
+  get stdout(): Readable {
+    return this.#piped("stdout");
+  }
+
+  /** Its standard error. @throws Error unless that is a pipe. */
+  get stderr(): Readable {
+    return this.#piped("stderr");
+  }
+
+  /** All of its standard output, followed by all of its standard error. Call it right after the start. */
+  async printed(): Promise<string> {
+    return (await Promise.all([text(this.stdout), text(this.stderr)])).join("");
+  }
+
   /** Sends a message. A child that has ended does not get it. */
   tell(message: Question): void {
     this.process.send(message, () => {});
@@ -151,6 +168,12 @@ export class Child<Question extends Serializable = Serializable, Answer = unknow
     if (how !== "disconnect") this.signal(how);
     else if (this.process.connected) this.process.disconnect();
     return this.ended;
+  }
+
+  #piped(name: "stdout" | "stderr"): Readable {
+    const stream = this.process[name];
+    if (stream === null) throw new Error(`the ${name} of ${this.#name} is not a pipe`);
+    return stream;
   }
 
   #hear(message: Answer): void {

@@ -26,6 +26,13 @@ test("a question fails when the child ends, and so does each later one", async (
   await expect(child.ask("b")).rejects.toThrow("child has ended with 3");
 });
 
+test("the printed text has the standard output before the standard error, and needs pipes", async () => {
+  const words = [process.execPath, "-e", `console.error("second"); console.log("first")`];
+
+  expect(await start(words, { stdio: "pipe" }).printed()).toBe("first\nsecond\n");
+  await expect(start(words, { stdio: "ignore" }).printed()).rejects.toThrow("is not a pipe");
+});
+
 test("an answer that is sent just before the exit arrives", async () => {
   const child = run(`process.on("message", () => process.send("last", () => process.exit()))`);
 

@@ -1,11 +1,13 @@
 /*
  * What the command line takes and answers: its help says the commands, arguments and options, and a session with each command tells exit codes and the fields of `--json`.
  */
-import { execFile, spawn } from "node:child_process";
+import { execFile } from "node:child_process";
+import { once } from "node:events";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
+import { type Ending, start } from "@holdfast/processes";
 
 /** Commands as people type them, in their order; `run` is a member meanwhile. */
 const BEFORE_MEMBERS = ["mkfs volume.hf --size 64M --label name --votes 1 --json", "renew volume.hf --json"];
@@ -92,19 +94,12 @@ export async function recordCommands(command: string, program: URL): Promise<rea
     writeFileSync(join(folder, "people.jsonl"), '{"id":"ada","born":1815}\n{"id":"alan","born":1912}\n');
     const lines = await readHelp(program, [[]]);
     for (const line of BEFORE_MEMBERS) lines.push(...describeAnswer(line, await run(line)));
-    const member = spawn(process.execPath, [command, "run", "volume.hf", "--log-level", "silent", "--json"], {
-      cwd: folder,
-      stdio: ["ignore", "pipe", "inherit"],
-    });
-    const ended = new Promise<number | null>((resolve) => member.once("close", resolve));
-    const ready = await new Promise<string>((resolve) => {
-      member.stdout.once("data", (bytes: Buffer) => resolve(bytes.toString()));
-      void ended.then(() => resolve(""));
-    });
+    const words = [process.execPath, command, "run", "volume.hf", "--log-level", "silent", "--json"];
+    const member = start(words, { cwd: folder, stdio: ["ignore", "pipe", "inherit"] });
+    const output = String(await Promise.race([once(member.stdout, "data"), member.ended.then(() => "")]));
     for (const line of [...BESIDE_A_MEMBER, ...BESIDE_A_MEMBER_SINCE_0_2])
       lines.push(...describeAnswer(line, await run(line)));
-    member.kill("SIGTERM");
-    lines.push(...describeAnswer("run volume.hf --json", { code: (await ended) ?? -1, output: ready }));
+    lines.push(...describeAnswer("run volume.hf --json", { code: await member.stop("SIGTERM"), output }));
     return [...new Set(lines)].toSorted();
   } finally {
     rmSync(folder, { recursive: true });
@@ -112,23 +107,15 @@ export async function recordCommands(command: string, program: URL): Promise<rea
 }
 
 interface Answer {
-  readonly code: number;
+  readonly code: Ending;
   /** Standard output, and standard error behind it. */
   readonly output: string;
 }
 
 /** Runs one command to its end. */
 async function answerOf(command: string, cwd: string, args: readonly string[]): Promise<Answer> {
-  const child = spawn(process.execPath, [command, ...args], {
-    cwd,
-    stdio: ["ignore", "pipe", "pipe"],
-  });
-  let output = "";
-  let errors = "";
-  child.stdout.on("data", (bytes: Buffer) => (output += bytes.toString()));
-  child.stderr.on("data", (bytes: Buffer) => (errors += bytes.toString()));
-  const code = await new Promise<number | null>((resolve) => child.once("close", resolve));
-  return { code: code ?? -1, output: output + errors };
+  const child = start([process.execPath, command, ...args], { cwd, stdio: ["ignore", "pipe", "pipe"] });
+  return { output: await child.printed(), code: await child.ended };
 }
 
 /** The words that name a command. */

@@ -1,7 +1,6 @@
 /*
  * The two ways of reading under kills: through the library, and through a mount.
  */
-import { execFile, spawn } from "node:child_process";
 import { createHash } from "node:crypto";
 import { on, once } from "node:events";
 import { appendFileSync } from "node:fs";
@@ -9,7 +8,7 @@ import { mkdir, readFile } from "node:fs/promises";
 import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
 import { createInterface } from "node:readline";
-import { promisify } from "node:util";
+import { start } from "@holdfast/processes";
 import { generatedContent } from "@holdfast/test-origin";
 import type { Cast } from "./cast.ts";
 import { OBJECT, type Span, STORE } from "./orders.ts";
@@ -54,40 +53,33 @@ export async function randomRanges(
 export async function md5sumOnMount({ scene }: Cast, onRead: (read: Span) => void): Promise<Workload> {
   const content = generatedContent(scene.sizeBytes);
   const hash = createHash("md5");
-  for (let start = 0; start < content.length; start += HASHED_BYTES)
-    hash.update(content.subarray(start, start + HASHED_BYTES));
+  for (let at = 0; at < content.length; at += HASHED_BYTES)
+    hash.update(content.subarray(at, at + HASHED_BYTES));
   const expected = hash.digest("hex");
 
   const directory = join(dirname(scene.url), "mount");
   await mkdir(directory);
-  const mount = spawn(process.execPath, [
-    COMMAND,
-    "mount",
-    scene.url,
-    STORE,
-    directory,
-    "--no-vote",
-    "--json",
-  ]);
-  const exited = once(mount, "close");
-  const gone = exited.then(() => Promise.reject(new Error(`the mount has ended; see ${scene.logPath}`)));
+  const words = [process.execPath, COMMAND, "mount", scene.url, STORE, directory, "--no-vote", "--json"];
+  const mount = start(words, { stdio: "pipe" });
+  const gone = mount.ended.then(() => Promise.reject(new Error(`the mount has ended; see ${scene.logPath}`)));
   const log = createInterface(mount.stderr).on("line", (line) => appendFileSync(scene.logPath, `${line}\n`));
   const lines = on(log, "line");
   await Promise.race([once(mount.stdout, "data"), gone]);
-  const summing = promisify(execFile)("md5sum", [join(directory, OBJECT)]);
+  const summing = start(["md5sum", join(directory, OBJECT)], { stdio: "pipe" });
+  const printed = summing.printed();
   let readBytes = 0;
   return {
     async read() {
-      const { stdout } = await summing;
-      if (!stdout.startsWith(expected))
-        throw new Error(`md5sum printed ${stdout.trim()} instead of ${expected}`);
+      const output = await printed;
+      if (!output.startsWith(expected))
+        throw new Error(`md5sum printed ${output.trim()} instead of ${expected}`);
     },
     async readBytes() {
       // The file goes when md5sum ends.
-      const counters = await readFile(`/proc/${summing.child.pid}/io`, "utf8").catch(() => "");
-      const start = readBytes;
-      readBytes = Math.max(start, Number(/rchar: (\d+)/.exec(counters)?.[1] ?? 0) - OTHER_FILES_BYTES);
-      onRead({ start, end: readBytes });
+      const counters = await readFile(`/proc/${summing.process.pid}/io`, "utf8").catch(() => "");
+      const before = readBytes;
+      readBytes = Math.max(before, Number(/rchar: (\d+)/.exec(counters)?.[1] ?? 0) - OTHER_FILES_BYTES);
+      onRead({ start: before, end: readBytes });
       return readBytes;
     },
     async nextServingPid() {
@@ -97,9 +89,8 @@ export async function md5sumOnMount({ scene }: Cast, onRead: (read: Span) => voi
       }
     },
     async close() {
-      summing.child.kill("SIGKILL");
-      mount.kill("SIGTERM");
-      await exited;
+      summing.signal("SIGKILL");
+      await mount.stop("SIGTERM");
     },
   };
 }
