@@ -214,7 +214,7 @@ describe("quorum", async () => {
     `
     Beacons areTermsUsedUp isStillResting readRestingRecord Campaign Check Commit Election FlapHold Patience RecordSearch Sightings SlotReading
     TermRecordReading TermSearch beaconBlocks checkQuorumTiming checkRecordFits countIds
-    driveToOutcome electionRegion findBeacon firstRecordHalf firstRecords firstTerm
+    performRead performWrite runCheck driveToOutcome electionRegion findBeacon firstRecordHalf firstRecords firstTerm
     formatHintsAndSlots formatQuorum formatRecordsBehind halfOf lastTerm
     newElectionHeader newestWithin nextGeneration placeOf readBeacon
     readElectionHeader readHint findCurrentRecord readNewestRecord readRecord readRecordToRenew readSlot
@@ -284,7 +284,7 @@ describe("alloc-extent", () => {
     `
     FreeSpace MetadataGrant coveringExtents extentBetween extentCovers extentEnd extentsOverlap
     isQuarantineAlarming quarantineEntry quarantineKey quarantineRange quarantineValue
-    quarantineWith quarantineWithout wholeChunks
+    quarantineWith quarantineWithout restOf wholeChunks
   `,
   );
 });
