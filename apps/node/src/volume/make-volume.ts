@@ -84,7 +84,7 @@ const MAKE_OPTIONS: OptionChecks<MakeVolumeOptions> = {
 
 /** The kind of target at a URL before formatting. */
 type Place =
-  | { readonly type: "nothing" | "device" | "memory" }
+  | { readonly type: "nothing" | "device" | "memory"; readonly isFolder?: boolean }
   | { readonly type: "file"; readonly sizeBytes: bigint };
 
 const MAKING = "making the volume";
@@ -265,6 +265,8 @@ function checkPossible(
     throw new RangeError(`a label must have at most ${LABEL_BYTES_MAX} bytes`);
   if (sizeBytes !== undefined) {
     layoutFor(sizeBytes);
+    if (place.type === "device" && place.isFolder === true)
+      throw new RangeError(`${url} is a folder: give the name of a file in it`);
     if (place.type === "device" || place.type === "memory")
       throw new RangeError(`${withoutSecrets(url)} has a fixed size: omit the size`);
     if (place.type === "file" && place.sizeBytes > sizeBytes)
@@ -377,7 +379,9 @@ async function placeAt(url: string): Promise<Place> {
   const facts = await unlessCode(stat(pathOf(url), { bigint: true }), "ENOENT");
   if (facts === undefined) return { type: "nothing" };
   // Anything other than a file or a device is refused, with a clear message, when it is opened.
-  return facts.isFile() ? { type: "file", sizeBytes: facts.size } : { type: "device" };
+  return facts.isFile()
+    ? { type: "file", sizeBytes: facts.size }
+    : { type: "device", isFolder: facts.isDirectory() };
 }
 
 function isSystemError(error: unknown): error is Error {

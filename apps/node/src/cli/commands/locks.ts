@@ -33,8 +33,9 @@ function linesOf({ locks, cycles, omittedCount, recoveryMs }: LockList): readonl
       member,
     ]),
   );
+  const none = recoveryMs === 0 ? "no locks" : "no locks known yet";
   return [
-    ...tableOr("no locks", ["LOCK", "STATE", "MODE", "FOR", "TOKEN", "MEMBER"], rows),
+    ...tableOr(none, ["LOCK", "STATE", "MODE", "FOR", "TOKEN", "MEMBER"], rows),
     ...(omittedCount === 0 ? [] : [`and ${omittedCount} more: choose some with --prefix`]),
     ...(recoveryMs === 0
       ? []

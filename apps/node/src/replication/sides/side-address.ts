@@ -206,8 +206,10 @@ function parseVolumeSide(
   const path = devicePath(url);
   const isVolume =
     path === undefined ? isNbdUrl(url) : path !== url || NAME_OF_FILE.test(path) || exists(path);
-  if (!isVolume || path === "")
-    throw new UsageError(`"${text}" is not a side of a replication: write it like ${EXAMPLES}`);
+  if (!isVolume || path === "") {
+    const advice = /^\.{0,2}\//.test(named) ? "there is no database at this path; write a side" : "write it";
+    throw new UsageError(`"${text}" is not a side of a replication: ${advice} like ${EXAMPLES}`);
+  }
   if (root !== "" && !isDatasetName(root))
     throw new UsageError(
       `"${root}" cannot name a dataset${root.includes("@") ? ": choose snapshots with --snapshots" : ""}`,

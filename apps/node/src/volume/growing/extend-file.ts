@@ -51,7 +51,7 @@ async function appendZeros(
     const { bavail, bsize } = await statFileSystem(path);
     if (totalBytes > bavail * bsize)
       throw new GrowRefusedError(
-        `${path} needs ${formatSize(totalBytes)} more, and its file system has ${formatSize(bavail * bsize)} free; ask for less, or make room`,
+        `${path} needs ${formatSize(totalBytes)} more, and its file system has ${formatSize(bavail * bsize)} free; make room there`,
       );
     const zeros = new Uint8Array(PIECE_BYTES);
     for (let leftBytes = totalBytes; leftBytes > 0;) {

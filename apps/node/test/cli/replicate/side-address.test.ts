@@ -26,6 +26,7 @@ test.each([
 
 test.each([
   ["tank/home", '"tank/home" is not a side of a replication: write it like zfs:tank/home'],
+  ["./mistyped", "there is no database at this path"],
   ["btrfs:data", "no absolute path"],
   ["zfs:", '"zfs:" names nothing'],
   ["ssh://-oProxyCommand=x/zfs:tank", "is not a host"],
