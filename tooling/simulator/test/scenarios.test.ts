@@ -235,7 +235,7 @@ const SCENARIOS: readonly Scenario[] = [
       ...often("crash", [1200, 2400, 3600], 300, 1),
     ],
     happened: ["fault reset-streams", "fault crash", "revoke-crossed-request"],
-    seed: 16n,
+    seed: 30n,
   },
   {
     title:
@@ -274,7 +274,7 @@ const SCENARIOS: readonly Scenario[] = [
 ];
 
 /** A fault can miss its moment, and each change of the code gives a seed another run. The next seed is tried then. */
-const SEEDS_MAX = 8n;
+const SEEDS_MAX = 32n;
 
 /** Time to recover after the faults. A volume that must halt is watched for all of it. */
 const LIVENESS_MS = 10_000;

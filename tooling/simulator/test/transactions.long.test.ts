@@ -20,16 +20,21 @@ test.each([
   ["served", "crash-server"],
   ["split", "slow-links"],
 ])("transactions on %s ranges are serializable under the fault %s", A_WHILE, async (layout, fault) => {
-  const args = ["--seeds", "2", "--transactions", layout, "--faults", fault, "--chaos", "2500"];
+  let readCount = 0;
 
-  const { last, counters } = await runSeeds({
-    arguments: parseSimulateArguments(args),
-    makeCluster: () => new MemberCluster(),
-    onProgress: () => {},
-  });
+  // Not each seed brings a range into this state.
+  for (let seed = 1; seed <= 2 || (readCount === 0 && seed <= 12); seed += 1) {
+    const args = ["--seed", String(seed), "--transactions", layout, "--faults", fault, "--chaos", "2500"];
+    const { last, counters } = await runSeeds({
+      arguments: parseSimulateArguments(args),
+      makeCluster: () => new MemberCluster(),
+      onProgress: () => {},
+    });
+    expect(last?.violations).toEqual([]);
+    readCount += new Map(counters).get(`range-read-${layout}`) ?? 0;
+  }
 
-  expect(last?.violations).toEqual([]);
-  expect(new Map(counters).get(`range-read-${layout}`)).toBeGreaterThan(0);
+  expect(readCount).toBeGreaterThan(0);
 });
 
 test.each(RULES)("without the rule %s, transactions have no serial order", A_WHILE, async (rule, layout) => {

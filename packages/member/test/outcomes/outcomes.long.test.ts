@@ -61,8 +61,8 @@ async function evictedInWrite(
   const stage = await Stage.open("follows", { processes });
   const { items, member } = await stage.subject();
   await stage.world.finish(items.increment("c"));
-  let stepCount = 0;
-  stage.onStep = () => void ((stepCount += 1) === 2 && stage.stop());
+  let writeCount = 0;
+  stage.onWritten = () => void ((writeCount += 1) === 1 && stage.stop());
   const sum = items.increment("c");
   sum.catch(() => {});
   await stage.removal(member.rid);

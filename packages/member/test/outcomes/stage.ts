@@ -49,6 +49,8 @@ export class Stage {
   readonly others: Actor[] = [];
   /** Called before and after each request of any process to the device. */
   onStep: () => void = () => {};
+  /** Called when a write of any process has reached the device. */
+  onWritten: () => void = () => {};
   /** Called when a server begins to read a journal. */
   onReplay: () => void = () => {};
   readonly #options: TestOptions;
@@ -186,7 +188,8 @@ export class Stage {
       this.onStep();
     };
     return deviceWith(device, {
-      write: (offset, bytes, options) => stepping(() => device.write(offset, bytes, options), 1),
+      write: (offset, bytes, options) =>
+        stepping(() => device.write(offset, bytes, options).then(() => this.onWritten()), 1),
       read: (offset, into) => {
         if (into.length < REPLAY_READ_BYTES) return stepping(() => device.read(offset, into), 0);
         this.onReplay();
