@@ -214,8 +214,11 @@ export interface MemberSockets {
   addressOf(rid: bigint): Promise<string | undefined>;
   /** True if the member's socket accepts a connection, which shows that its process is alive. */
   answers?(rid: bigint): Promise<boolean>;
-  /** Removes the sockets of killed members, except those still needed as evidence. */
-  tidy(isNeeded: (rid: bigint) => boolean): Promise<void>;
+  /**
+   * Removes the sockets of killed members, except those still needed as evidence. A process may join and die during the call, so
+   * `isNeededNow` is asked again for each socket that is found dead.
+   */
+  tidy(isNeeded: (rid: bigint) => boolean, isNeededNow?: (rid: bigint) => Promise<boolean>): Promise<void>;
 }
 
 /**

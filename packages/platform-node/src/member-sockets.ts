@@ -189,11 +189,15 @@ export class NodeMemberSockets implements MemberSockets {
     return entry.isSocket() ? `unix:${path}` : `local:${basename(path)}`;
   }
 
-  async tidy(isNeeded: (rid: bigint) => boolean): Promise<void> {
+  async tidy(
+    isNeeded: (rid: bigint) => boolean,
+    isNeededNow?: (rid: bigint) => Promise<boolean>,
+  ): Promise<void> {
     try {
       for await (const { name } of await opendir(this.#folder)) {
         const rid = this.#ridOf(name);
-        if (rid !== undefined && !isNeeded(rid)) await this.#removeIfLeftOver(join(this.#folder, name));
+        if (rid !== undefined && !isNeeded(rid))
+          await this.#removeIfLeftOver(join(this.#folder, name), () => isNeededNow?.(rid));
         // A server that was killed had no time to hide it. A living one makes another for the next reader.
         if (name.startsWith(this.#prefix) && name.endsWith(SHARED_FILE_SUFFIX))
           await isRemoved(join(this.#folder, name), this.#log);
@@ -226,10 +230,10 @@ export class NodeMemberSockets implements MemberSockets {
     }
   }
 
-  async #removeIfLeftOver(path: string): Promise<void> {
+  async #removeIfLeftOver(path: string, isNeeded: () => Promise<boolean> | undefined): Promise<void> {
     const entry = await entryAt(path, this.#statLink);
     const isOld = entry !== undefined && wallClockMs() - Number(entry.mtimeMs) > LEFT_OVER_AGE_MS;
-    if (!isOld || (await knock(path, entry))) return;
+    if (!isOld || (await knock(path, entry)) || (await isNeeded()) === true) return;
     if (entry.isFile() && currentHost().sockets.areNamesFiles)
       await isRemoved(pathBehindSign(path), this.#log);
     await isRemoved(path, this.#log);

@@ -220,6 +220,10 @@ describe("what killed members left", () => {
 
     await (await socketsOf({ identity: "file:1:2:4" })).tidy(() => false);
     await sockets.tidy((rid) => rid === RID);
+    await sockets.tidy(
+      () => false,
+      async (rid) => rid === RID,
+    );
     expect(await socketFiles()).toContain(left);
     await sockets.tidy(() => false);
 

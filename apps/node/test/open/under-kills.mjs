@@ -7,9 +7,10 @@
 import assert from "node:assert/strict";
 import { fork } from "node:child_process";
 import { once } from "node:events";
-import { createReadStream, statSync } from "node:fs";
+import { createReadStream, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { inspect } from "node:util";
 import { checkVolume, open, openVolume, restoreVolume } from "holdfast";
 
 const [folder, word] = process.argv.slice(2);
@@ -73,7 +74,10 @@ async function drive(killsCount) {
   );
   assert((await db.get("turns")) >= Math.max(...seen.turns), "a turn was lost");
   const volume = await openVolume(join(folder, "volume.hf"));
-  while ((await volume.status()).quarantinedBlocks > 0n) await sleep(50);
+  for (let looks = 0; (await volume.status()).quarantinedBlocks > 0n; looks += 1) {
+    if (looks === 2000) assert.fail(inspect([(await volume.status()).quarantine, readdirSync(folder)]));
+    await sleep(50);
+  }
   await volume.close();
   await db.backup(`${folder}.backup`);
   await db.close();

@@ -1,4 +1,5 @@
 import { FencingRig } from "../world/index.ts";
+import { deferred } from "@holdfast/environment/internal";
 import { processOf, TestAgent, TestProcesses } from "@holdfast/memory-ports";
 import { NO_EVIDENCE } from "@holdfast/volume/internal";
 import { expect, test } from "vitest";
@@ -24,6 +25,35 @@ test("B4: what a dead member could write to stays in quarantine while nothing co
   expect(await ownerOf(rig)).toMatchObject({ name: "m11", address: "memory:11", evidence: NO_EVIDENCE });
   expect(await rig.audit()).toEqual([]);
   expect(rig.world.clock.timersCount).toBe(0);
+});
+
+test("a member that joins and dies while old sockets are removed keeps the socket that proves its end", async () => {
+  const [late, stranger] = [12n, 13n];
+  const slowFolder = deferred<void>();
+  const removed: bigint[] = [];
+  let isSlow = false;
+  const rig = await FencingRig.start(undefined, 1n, {
+    sockets: {
+      listen: async () => undefined,
+      addressOf: async () => undefined,
+      async tidy(isNeeded, isNeededNow) {
+        if (!isSlow) return;
+        await slowFolder.promise;
+        for (const rid of [late, stranger])
+          if (!isNeeded(rid) && !(await isNeededNow?.(rid))) removed.push(rid);
+      },
+    },
+  });
+  await rig.loses(DEAD);
+  isSlow = true;
+  const confirmed = rig.fencing.confirm(DEAD, rig.fencing.evidence("operator", "ada"));
+  await rig.pass(1000);
+
+  await rig.loses(late);
+  slowFolder.resolve();
+  await confirmed;
+
+  expect(removed).toEqual([stranger]);
 });
 
 test("B4: once its end is confirmed all of it is free, and its owner forgotten", async () => {

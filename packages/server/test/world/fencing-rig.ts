@@ -1,6 +1,6 @@
 /* Fencing at one server over a volume in memory. The test plays its members, their processes and the fence agent. */
 import { processOf, type TestAgent, type TestProcesses } from "@holdfast/memory-ports";
-import { SILENT_LOGGER } from "@holdfast/environment";
+import { type MemberSockets, SILENT_LOGGER } from "@holdfast/environment";
 import { Evictions, Fencing } from "../../src/internal.ts";
 import type { ProcessRecord } from "@holdfast/volume";
 import { auditBlocks } from "./block-audit.ts";
@@ -10,6 +10,7 @@ import { ServerWorld } from "./server-world.ts";
 /** Optional ports of a fencing test. */
 export interface FencingRigOptions {
   readonly processes?: TestProcesses;
+  readonly sockets?: MemberSockets;
   readonly agent?: TestAgent;
 }
 
@@ -20,7 +21,7 @@ export class FencingRig {
   readonly fencing: Fencing;
   readonly fatal: unknown[] = [];
 
-  private constructor(server: ServerRig, rid: bigint, { processes, agent }: FencingRigOptions) {
+  private constructor(server: ServerRig, rid: bigint, { processes, agent, sockets }: FencingRigOptions) {
     this.server = server;
     const { device, fsid, clock } = server.world;
     const { committer, leadership } = server.server;
@@ -33,7 +34,7 @@ export class FencingRig {
       process: processOf(Number(rid)),
       processes,
       agent,
-      sockets: undefined,
+      sockets,
       clock,
       committer,
       onFatal,

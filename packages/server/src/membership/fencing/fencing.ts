@@ -393,7 +393,11 @@ export class Fencing {
     const known = await committer.read(async ({ members }) => {
       return new Set([...(await members.list()).keys(), ...(await members.owners()).keys()]);
     });
-    await sockets.tidy((rid) => known.has(rid));
+    const isKnownNow = (rid: bigint): Promise<boolean> =>
+      committer.read(
+        async ({ members }) => ((await members.get(rid)) ?? (await members.owner(rid))) !== undefined,
+      );
+    await sockets.tidy((rid) => known.has(rid), isKnownNow);
   }
 
   #isSweepDue(droppedNodes: number): boolean {
