@@ -12,7 +12,10 @@ const server = await runServer({
   configPath: join(folder, "config.yaml"),
   self_path: join(folder, "config.yaml"),
   storage: join(folder, "storage"),
-  uplinks: { upstream: { url: upstream, timeout: "300s" } },
+  // A failed request to upstream becomes a 404, which npm does not repeat. On a busy machine, a kept connection may have closed unnoticed.
+  uplinks: {
+    upstream: { url: upstream, timeout: "300s", max_fails: 1000, agent_options: { keepAlive: false } },
+  },
   packages: { holdfast: own, "@holdfast/*": own, "**": { access: "$all", proxy: "upstream" } },
   max_body_size: "100mb",
   web: { enable: false },
