@@ -119,3 +119,22 @@ test("a process that has read little spends no time on the items beside the one 
 
   expect([store.tryGet(key("a3")), await read(store, "a3")]).toEqual([undefined, ["3"]]);
 });
+
+test.each([
+  { does: "only reads", writes: false, neighbour: "3" },
+  { does: "also writes", writes: true, neighbour: undefined },
+])(
+  "after a few hundred gets, a process that $does has the neighbour $neighbour",
+  async ({ writes, neighbour }) => {
+    const server = new Server();
+    await write(openMember(server, 11n).store, { a1: "1", a2: "2", a3: "3" });
+    Object.defineProperty(server.manifest.view, "blocks", { value: 1000 });
+    const { store } = openReader(server);
+    if (writes) await store.transact([{ key: key("other"), value: text("unflushed") }]);
+    await read(store, ...Array.from({ length: 200 }, () => "a1"), "a2");
+    await server.compact();
+    await write(store, { other: "fetches the manifest" });
+
+    expect(fromText(store.tryGet(key("a3"))?.value)).toBe(neighbour);
+  },
+);

@@ -105,11 +105,11 @@ export class StoredBlocks {
     return this.#verified(number, space);
   }
 
-  /** Reads one block into the block cache; one read for all who ask at once. */
-  load(number: number): Promise<DataBlock> {
+  /** Reads one block into the block cache; one read for all who ask at once. @param keepsGroup - The blocks that this read brings along are kept too. */
+  load(number: number, keepsGroup = false): Promise<DataBlock> {
     const loading = this.#loading.get(number);
     if (loading !== undefined) return loading;
-    const loaded = this.#load(number).finally(() => this.#loading.delete(number));
+    const loaded = this.#load(number, keepsGroup).finally(() => this.#loading.delete(number));
     this.#loading.set(number, loaded);
     return loaded;
   }
@@ -179,8 +179,8 @@ export class StoredBlocks {
     this.#cached.clear();
   }
 
-  async #load(number: number): Promise<DataBlock> {
-    const near = this.#device.pageCache && (await this.#loadNear(number));
+  async #load(number: number, keepsGroup: boolean): Promise<DataBlock> {
+    const near = this.#device.pageCache && (await this.#loadNear(number, keepsGroup));
     const block = near ?? (await this.readFromDevice(number, number))[0];
     invariant(block !== undefined, "a read gives the block that was asked for");
     this.keep(number, block);
@@ -188,14 +188,15 @@ export class StoredBlocks {
   }
 
   /** A block through the page cache, in memory of its own. */
-  async #loadNear(number: number): Promise<DataBlock | undefined> {
+  async #loadNear(number: number, keepsGroup: boolean): Promise<DataBlock | undefined> {
     const wider = this.#widened(number, number);
     if (wider !== undefined) {
       const buffer = SPARE_BUFFERS.pop() ?? new Uint8Array(GROUP_BYTES_MAX);
       // A bad sector beside the block must not fail its read. The buffer of a failed read may still be written to.
       const run = await this.#readRun(wider.from, wider.to, buffer).catch(() => undefined);
       if (run !== undefined) {
-        const block = this.blockIn(run, number)?.copy();
+        if (keepsGroup) this.keepWhileRoom(run);
+        const block = this.#cached.get(number)?.block ?? this.blockIn(run, number)?.copy();
         if (SPARE_BUFFERS.length < SPARE_BUFFERS_MAX) SPARE_BUFFERS.push(buffer);
         return block;
       }

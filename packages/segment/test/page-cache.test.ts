@@ -47,9 +47,7 @@ test("a page cache that still holds a former segment gives no old value and no e
 });
 
 /** A segment of about 150 blocks behind a page cache that has only what was read. It notes the length of each read. */
-async function coldSegment(
-  refuses: (lengthBytes: number) => boolean,
-): Promise<{ readonly reader: SegmentReader; readonly items: readonly Item[]; readonly reads: number[] }> {
+async function coldSegment(refuses: (lengthBytes: number) => boolean, cache?: BlockCache) {
   const device = new MemoryDevice(1 << 20);
   const items = Array.from({ length: 4000 }, (_, number) => item(number));
   const ref = await writeSegment(device, items, { start: 0n, lengthBlocks: 256 });
@@ -67,13 +65,13 @@ async function coldSegment(
     },
     forget: () => {},
   };
-  const reader = await SegmentReader.open({ ...deviceWith(device, {}), pageCache }, FSID, ref);
-  return { reader, items, reads };
+  const reader = await SegmentReader.open({ ...deviceWith(device, {}), pageCache }, FSID, ref, cache);
+  return { reader, items, reads, device };
 }
 
-async function getAll(reader: SegmentReader, items: readonly Item[]): Promise<readonly string[]> {
+async function getAll(reader: SegmentReader, items: readonly Item[], keepsGroup = false) {
   const found: Item[] = [];
-  for (const { key } of items) found.push({ ...((await reader.get(key)) as Item), key });
+  for (const { key } of items) found.push({ ...((await reader.get(key, keepsGroup)) as Item), key });
   return linesOf(found);
 }
 
@@ -91,4 +89,44 @@ test("a bad sector in its group does not fail the get of a sound block", async (
   const { reader, items } = await coldSegment((lengthBytes) => lengthBytes > 4096);
 
   expect(await getAll(reader, items)).toEqual(linesOf(items));
+});
+
+/** Gets a key of each group of blocks, so that all groups but the first few are read whole. */
+async function touchGroups(reader: SegmentReader, items: readonly Item[], keepsGroup: boolean) {
+  const touched = items.filter((_, index) => index % 250 === 0);
+  expect(await getAll(reader, touched, keepsGroup)).toEqual(linesOf(touched));
+}
+
+test.each([true, false])(
+  "the blocks of a group need no second read if it is kept: %s",
+  async (keepsGroup) => {
+    const { reader, items } = await coldSegment(() => false);
+
+    await touchGroups(reader, items, keepsGroup);
+
+    const cached = items.slice(2001, 3001).filter(({ key }) => reader.tryGet(new KeyProbe(key)) !== "unread");
+    expect(cached.length === 1000).toBe(keepsGroup);
+  },
+);
+
+test("a kept group pushes no block out of a full cache", async () => {
+  const { reader, items } = await coldSegment(() => false, new BlockCache(40 * 4096));
+
+  await touchGroups(reader, items.slice(0, 2250), true);
+  const before = Array.from({ length: reader.blockCount }, (_, number) => reader.cachedBlock(number));
+  await reader.get(keyOf(3000), true);
+
+  const lost = before.filter((block, number) => block !== undefined && !reader.cachedBlock(number));
+  expect(lost).toHaveLength(1);
+});
+
+test("a damaged block in a kept group fails its own gets only", async () => {
+  const { reader, items, device } = await coldSegment(() => false);
+  await touchGroups(reader, items.slice(0, 2000), true);
+  const [number = 0] = reader.blocksIn({ start: keyOf(3100), end: keyOf(3100) }, 0);
+  device.damage(BigInt(number));
+
+  await touchGroups(reader, items.slice(2000), true);
+
+  await expect(reader.get(keyOf(3100), true)).rejects.toThrow(StaleSegmentError);
 });

@@ -3,7 +3,7 @@
  *
  * Indexes with their filters come first: about 2 bytes for each item save a read in every lookup. Blocks and items share what they leave.
  */
-import { MIB } from "@holdfast/environment/internal";
+import { BLOCK_BYTES, MIB } from "@holdfast/environment/internal";
 import { BLOCK_CACHE_BYTES, BlockCache } from "@holdfast/segment";
 import { READ_CACHE_BYTES_MAX, ReadCache } from "./read-cache.ts";
 
@@ -17,6 +17,13 @@ const FULL_INDEX_BYTES = 65_536;
 
 /** The part of the budget that indexes may take. */
 const INDEX_SHARE = 7 / 8;
+
+const SMALL_VOLUME_BLOCKS_MAX = (64 * MIB) / BLOCK_BYTES;
+
+/** True if it pays to cache what nobody has asked for yet. With more data, such copies cost more than the reads of the page cache that they save. */
+export function isWorthCachingWhole({ blocks = 0 }: { readonly blocks?: number | undefined }): boolean {
+  return blocks <= SMALL_VOLUME_BLOCKS_MAX;
+}
 
 /** The limits of a store's caches. */
 export interface CacheLimits {

@@ -1,11 +1,10 @@
 /*
  * Caches the other items of a data block that a get has found its key in. They cost a tenth of a miss each, and unlike the block they
- * outlast merges. That pays only in a process that reads much: a young one would spend its first seconds on it.
+ * outlast merges. That pays only in a process that reads much: a young one that also writes would spend its first seconds on it.
  *
  * An item is cached as if it had been read in the same step: under the lock of its whole range, and only if no newer segment may have its
- * key. Each block is taken once, in place of its copy in the block cache, so this needs no further memory.
+ * key. Each block is taken once.
  */
-import { BLOCK_BYTES, MIB } from "@holdfast/environment/internal";
 import {
   type BlockRows,
   KeyProbe,
@@ -15,15 +14,17 @@ import {
 } from "@holdfast/segment/internal";
 import type { Key } from "@holdfast/wire-format";
 import { type CachedRange, LOCK_PREFIX_BYTES } from "../keys/lock-ranges.ts";
+import type { ItemTable } from "../memtable/item-table.ts";
 import type { OpenSegments } from "./open-segments.ts";
 import type { StorePorts } from "../ports/store-ports.ts";
+import { isWorthCachingWhole } from "../caching/cache-budget.ts";
 import type { ReadCache } from "../caching/read-cache.ts";
-
-/** With more blocks in the manifest, copies of items that nobody has asked for cost more than the reads of the page cache that they save. */
-const MANIFEST_BLOCKS_MAX = (64 * MIB) / BLOCK_BYTES;
 
 /** Taking all blocks pays after so many lookups for each. Until then they stay in the block cache. */
 const FINDS_PER_BLOCK = 32;
+
+/** Without recent writes, misses are most of a process's work. So it waits only until it has read more than a few keys. */
+const QUIET_FINDS_PER_BLOCK = 1 / 8;
 
 /** So many blocks are taken in a few milliseconds. */
 const CHEAP_BLOCKS = 256;
@@ -35,6 +36,7 @@ const [ROW, NEWER_ROW] = [noPosition(), noPosition()];
 /** What {@link Neighbours} works with. */
 export interface NeighbourSources {
   readonly ports: Pick<StorePorts, "manifest">;
+  readonly memtables: { readonly tables: readonly Pick<ItemTable, "rowCount">[] };
   readonly cache: ReadCache;
   readonly readers: OpenSegments;
   /** False under the lock of a part: other members write the rest of the range. */
@@ -53,11 +55,12 @@ export class Neighbours {
 
   /** Caches the items of `range` in a block of the present manifest. True if the block cache need not keep the block. */
   take(range: CachedRange, reader: SegmentReader, number: number, rows: BlockRows): boolean {
-    const { ports, cache, coversWhole } = this.#sources;
+    const { ports, memtables, cache, coversWhole } = this.#sources;
     if (rows.itemCount === 1 || !cache.hasRoom) return false;
-    const { blocks = 0 } = ports.manifest().view;
-    if (blocks > MANIFEST_BLOCKS_MAX) return true;
-    if (cache.findsTotal < FINDS_PER_BLOCK * (blocks - CHEAP_BLOCKS)) return false;
+    const { view } = ports.manifest();
+    if (!isWorthCachingWhole(view)) return true;
+    const findsPerBlock = memtables.tables[0]?.rowCount === 0 ? QUIET_FINDS_PER_BLOCK : FINDS_PER_BLOCK;
+    if (cache.findsTotal < findsPerBlock * ((view.blocks ?? 0) - CHEAP_BLOCKS)) return false;
     const taken = this.#taken.get(reader) ?? new Set();
     const newer = taken.has(number) || !coversWhole(range) ? undefined : this.#newerThan(reader, rows);
     if (newer === undefined) return false;

@@ -50,7 +50,7 @@ export class Reads {
     this.#memtables.tables.map((table) => table.snapshot()(range, false));
 
   constructor({ ports, memtables, cache, segments, deadlines, coversWhole, isMerged }: ReadSources) {
-    this.#neighbours = new Neighbours({ ports, cache, readers: segments.readers, coversWhole });
+    this.#neighbours = new Neighbours({ ports, memtables, cache, readers: segments.readers, coversWhole });
     this.#isMerged = isMerged;
     this.#deadlines = deadlines;
     this.#ports = ports;

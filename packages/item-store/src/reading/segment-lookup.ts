@@ -16,6 +16,7 @@ import type { Key, KeyRange } from "@holdfast/wire-format";
 import type { DamagedSegments, Witness } from "../damage/damaged-segments.ts";
 import { type IsMerged, OpenSegments, type OpenSegmentsOptions } from "./open-segments.ts";
 import type { StoreManifestView } from "../ports/store-ports.ts";
+import { isWorthCachingWhole } from "../caching/cache-budget.ts";
 import { type Lookup, UNKNOWN } from "../caching/read-cache.ts";
 
 /** Cursors over the rows in memory that are newer than all segments. */
@@ -68,7 +69,7 @@ export class SegmentLookup {
         reader = this.#readers.find(ref) ?? (await this.#readers.open(ref, isMerged));
         const known = reader.tryGet(this.#probe.set(key));
         if (known === "absent") continue;
-        const item = known === "unread" ? await reader.get(key) : known;
+        const item = known === "unread" ? await reader.get(key, isWorthCachingWhole(view)) : known;
         if (item !== undefined) return item.value;
       } catch (error) {
         if (await isMerged?.(ref, error)) throw error;
