@@ -1,8 +1,8 @@
 /* Backup files. A damaged one never passes for whole; one whose frames lie under right checksums is read or refused. */
+import { concatBytes } from "@holdfast/environment/internal";
 import { loadBackup, loadEndpoint } from "@holdfast/member/internal";
 import { equalBytes } from "@holdfast/wire-format/internal";
 import { FindingError, type FuzzTarget, isRefusal, type Verdict } from "../target.ts";
-import { concatenated } from "./pieces.ts";
 import { piecesOf } from "./replica-streams.ts";
 
 type Frame = readonly [type: number, body: Uint8Array];
@@ -25,7 +25,7 @@ export async function backupTargets(): Promise<readonly FuzzTarget[]> {
   const streamOf = (frames: readonly Frame[]): Uint8Array => {
     const writer = new FrameWriter();
     const sealed = frames.map(([type, body]) => writer.add(body).seal(type).slice());
-    return concatenated([streamPreamble(), ...sealed, writer.seal(FrameType.end)]);
+    return concatBytes([streamPreamble(), ...sealed, writer.seal(FrameType.end)]);
   };
   const frames: readonly Frame[] = [
     [BackupFrame.begin, BackupBegin.encode({ ...VOLUME, datasetsCount: 1, storesCount: 1, objectsCount: 0 })],

@@ -1,6 +1,7 @@
 /*
  * Messages about datasets, snapshots and receives, values of the datasets tree, and the entries of runs in the manifest.
  */
+import { concatBytes } from "@holdfast/environment/internal";
 import { Acceptance, decodeRunEntries, ManifestView } from "@holdfast/compaction/internal";
 import { LogRow } from "@holdfast/item-store/internal";
 import { SegmentRef } from "@holdfast/segment";
@@ -20,7 +21,6 @@ import {
 } from "@holdfast/volume/internal";
 import { type FuzzTarget, verdictOf } from "../target.ts";
 import { family } from "./family.ts";
-import { concatenated } from "./pieces.ts";
 import { sampleSegment } from "./samples.ts";
 
 /** The targets of this file. */
@@ -48,7 +48,7 @@ function runEntries(): FuzzTarget {
   return {
     name: "entries of runs",
     weight: 2,
-    seeds: [concatenated(entries.flatMap(({ key, value }) => [key, value]))],
+    seeds: [concatBytes(entries.flatMap(({ key, value }) => [key, value]))],
     isFixedLength: false,
     feed: (input) =>
       verdictOf(() => {

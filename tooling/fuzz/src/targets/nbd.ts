@@ -2,9 +2,10 @@
  * What an NBD server sends: its handshake, and its replies, simple and in chunks. Whatever comes: the export is one that
  * makes sense, each request is answered once, and no byte goes outside the memory of the read that asked for it.
  */
+import { concatBytes } from "@holdfast/environment/internal";
 import { InFlight, Negotiation, ReplyParser, type ReplyTarget } from "@holdfast/block-device/internal";
 import { FindingError, type FuzzTarget, type Verdict, verdictOf } from "../target.ts";
-import { chunksOf, concatenated } from "./pieces.ts";
+import { chunksOf } from "./pieces.ts";
 
 const EXPORT_NAME = "volume";
 const GREETING: Uint8Array = Buffer.from("NBDMAGICIHAVEOPT\0\u0003", "latin1");
@@ -38,7 +39,7 @@ function handshake(): FuzzTarget {
   return {
     name: "handshakes of an NBD server",
     weight: 6,
-    seeds: [accepted, unknown].map((said) => concatenated([GREETING, ...said])),
+    seeds: [accepted, unknown].map((said) => concatBytes([GREETING, ...said])),
     isFixedLength: false,
     feed: (input, entropy) => {
       const isSecure = (entropy & 3) === 0;
@@ -48,7 +49,7 @@ function handshake(): FuzzTarget {
         let bytes = input;
         if (isSecure) {
           // What comes before TLS cannot be changed here: only the rest is under fire.
-          negotiation.handle({ type: "bytes", bytes: concatenated([GREETING, option(START_TLS, ACK)]) });
+          negotiation.handle({ type: "bytes", bytes: concatBytes([GREETING, option(START_TLS, ACK)]) });
           negotiation.handle({ type: "secured" });
           bytes = input.subarray(GREETING.length);
         }
@@ -90,7 +91,7 @@ function replies(name: string, isStructured: boolean): FuzzTarget {
   return {
     name,
     weight: 6,
-    seeds: [concatenated([...others, ...all]), concatenated([failed, ...others])],
+    seeds: [concatBytes([...others, ...all]), concatBytes([failed, ...others])],
     isFixedLength: false,
     feed: (input, entropy) => feedReplies(input, entropy, isStructured),
   };
@@ -129,7 +130,7 @@ function chunked({ offsetBytes, lengthBytes }: (typeof READS)[number], slot: num
   const half = lengthBytes / 2;
   const data = Buffer.concat([fields([offsetBytes + half, 8]), Buffer.alloc(half, slot + 1)]);
   const hole = fields([offsetBytes, 8], [half, 4]);
-  return concatenated([chunk(slot, 1, 0, data), chunk(slot, 2, 0, hole), chunk(slot, 0, 1, Buffer.alloc(0))]);
+  return concatBytes([chunk(slot, 1, 0, data), chunk(slot, 2, 0, hole), chunk(slot, 0, 1, Buffer.alloc(0))]);
 }
 
 function chunk(slot: number, type: number, flags: number, payload: Uint8Array): Uint8Array {

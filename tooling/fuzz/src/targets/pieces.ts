@@ -12,14 +12,3 @@ export function chunksOf(input: Uint8Array, entropy: number): readonly Uint8Arra
 export function garbage(): Uint8Array {
   return Uint8Array.from({ length: 300 }, (_, index) => Math.imul(index + 1, 0x9e37_79b1) >>> 24);
 }
-
-/** All parts, one behind the other. */
-export function concatenated(parts: readonly Uint8Array[]): Uint8Array {
-  const whole = new Uint8Array(parts.reduce((sum, { length }) => sum + length, 0));
-  let offset = 0;
-  for (const part of parts) {
-    whole.set(part, offset);
-    offset += part.length;
-  }
-  return whole;
-}

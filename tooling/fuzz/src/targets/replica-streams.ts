@@ -1,10 +1,11 @@
 /*
  * Streams between volumes. A damaged stream gives a beginning of its frames and never ends well; a sender that lies gets a refusal.
  */
+import { concatBytes } from "@holdfast/environment/internal";
 import { loadEndpoint, VolumeEndpointError } from "@holdfast/member/internal";
 import { equalBytes } from "@holdfast/wire-format/internal";
 import { FindingError, type FuzzTarget, isRefusal, type Verdict, verdictOf } from "../target.ts";
-import { chunksOf, concatenated } from "./pieces.ts";
+import { chunksOf } from "./pieces.ts";
 
 /** A put of "a" and a deletion of "bc". */
 const ITEMS = Uint8Array.of(1, 0, 3, 0, 0, 0, 97, 1, 2, 3, 2, 0, 255, 255, 255, 255, 98, 99);
@@ -16,7 +17,7 @@ export async function replicaStreamTargets(): Promise<readonly FuzzTarget[]> {
     await loadEndpoint();
   const writer = new FrameWriter();
   const frames = BODIES.map((body) => writer.add(body).seal(FrameType.items).slice());
-  const stream = concatenated([streamPreamble(), ...frames, writer.seal(FrameType.end)]);
+  const stream = concatBytes([streamPreamble(), ...frames, writer.seal(FrameType.end)]);
   const read = async (input: Uint8Array, entropy: number): Promise<Verdict> => {
     const reader = new FrameReader(piecesOf(input, entropy), undefined);
     for (const sent of [...BODIES, undefined]) {
@@ -76,7 +77,7 @@ async function lyingObjectTarget(): Promise<FuzzTarget> {
     receiveObjects,
     streamPreamble,
   } = await loadEndpoint();
-  const dataBytes = concatenated(BODIES).length;
+  const dataBytes = concatBytes(BODIES).length;
   const object = { store: "files", name: "a", version: "1", modifiedMs: 1 };
   return {
     name: "objects of a stream",
@@ -88,7 +89,7 @@ async function lyingObjectTarget(): Promise<FuzzTarget> {
     async feed(input, entropy) {
       const writer = new FrameWriter();
       const frame = (type: number, body: Uint8Array): Uint8Array => writer.add(body).seal(type).slice();
-      const stream = concatenated([
+      const stream = concatBytes([
         streamPreamble(),
         frame(FrameType.objectsBegin, ObjectsBegin.encode({ sender: "0".repeat(16) })),
         frame(FrameType.object, input),
@@ -101,7 +102,7 @@ async function lyingObjectTarget(): Promise<FuzzTarget> {
           new FrameReader(piecesOf(stream, entropy), undefined),
           async (_sender, { size, offset }, next) => {
             for await (const bytes of next(size - offset)) stored.push(bytes.slice());
-            if (concatenated(stored).length !== size - offset)
+            if (concatBytes(stored).length !== size - offset)
               throw new FindingError("an object has another size than its description");
           },
           undefined,
@@ -110,7 +111,7 @@ async function lyingObjectTarget(): Promise<FuzzTarget> {
         if (isRefusal(error)) return "refused";
         throw error;
       }
-      if (!equalBytes(concatenated(stored), concatenated(BODIES)))
+      if (!equalBytes(concatBytes(stored), concatBytes(BODIES)))
         throw new FindingError("an object has other bytes than were sent");
       return "accepted";
     },

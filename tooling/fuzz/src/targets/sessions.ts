@@ -4,7 +4,7 @@
  * does not notice.
  */
 import { createHmac } from "node:crypto";
-import { type Cryptography, utf8 } from "@holdfast/environment";
+import { concatBytes, type Cryptography, utf8 } from "@holdfast/environment/internal";
 import {
   ClientMachine,
   DEFAULT_SESSION_TIMING,
@@ -23,7 +23,7 @@ import {
   writeBatchHeader,
 } from "@holdfast/wire-format/internal";
 import { FindingError, type FuzzTarget, type Verdict, verdictOf } from "../target.ts";
-import { chunksOf, concatenated, garbage } from "./pieces.ts";
+import { chunksOf, garbage } from "./pieces.ts";
 
 const IDENTITY: SessionIdentity = { fsid: 7n, formatHash: 9n, key: new Uint8Array(32).fill(1) };
 const CRYPTOGRAPHY: Cryptography = {
@@ -55,7 +55,7 @@ function honestConversation(): { readonly toServer: Uint8Array; readonly toClien
   const wire = new Wire(new TestServer(), ATTACKER);
   for (const request of REQUESTS) wire.ask(request);
   wire.pump();
-  return { toServer: concatenated(wire.toServer), toClient: concatenated(wire.toClient) };
+  return { toServer: concatBytes(wire.toServer), toClient: concatBytes(wire.toClient) };
 }
 
 function atServer(name: string, seeds: readonly Uint8Array[]): FuzzTarget {
@@ -93,7 +93,7 @@ function lyingMember(toServer: Uint8Array): FuzzTarget {
       const header = frameSpace(new Uint8Array(BATCH_HEADER_BYTES));
       const numbers = { seq: entropy % 3, recvSeq: (entropy >>> 8) % 5 === 0 ? entropy : 0 };
       writeBatchHeader(header, 0, numbers, { frames, start: 0, end: frames.bytes.length });
-      const verdict = server.receive(concatenated([greeting, header.bytes, frames.bytes]), entropy);
+      const verdict = server.receive(concatBytes([greeting, header.bytes, frames.bytes]), entropy);
       bystander.ask("still there?");
       bystander.pump();
       if (bystander.takeAnswers() !== 1) throw new FindingError("another member's session was disturbed");
@@ -154,13 +154,13 @@ function sightings(): FuzzTarget {
   client.begin(CLIENT_NONCE, 0);
   const first = connect();
   carry(first);
-  const greeting = concatenated(said.splice(0));
+  const greeting = concatBytes(said.splice(0));
   first.receive(greeting, 0);
   machine.beaconLeft(first, beacon);
   carry(first);
   client.sighted(beacon.secret);
   carry(first);
-  const sighting = concatenated(said);
+  const sighting = concatBytes(said);
   machine.ended(first, 0);
   return {
     name: "sightings of a beacon at a server",
@@ -187,7 +187,7 @@ function sightings(): FuzzTarget {
 /** The parser alone, with more kinds of frames than a session sends. */
 function frames(): FuzzTarget {
   const bodies = REQUESTS.map((request) => utf8.encode(request));
-  const seed = concatenated(
+  const seed = concatBytes(
     bodies.map((body, index) =>
       encodeFrame(
         { seq: index + 1, recvSeq: index, id: index + 1, command: index, error: 0, flags: index % 2 },

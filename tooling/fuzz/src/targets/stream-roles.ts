@@ -2,7 +2,7 @@
  * The four roles of a side of an exchange: answering and asking, at the server and at a member; each with what its other side
  * says in whole exchanges.
  */
-import { CancelledError, utf8 } from "@holdfast/environment";
+import { concatBytes, CancelledError, utf8 } from "@holdfast/environment/internal";
 import {
   CHALLENGE_FRAME_BYTES,
   type ReceivedStream,
@@ -15,7 +15,7 @@ import {
 } from "@holdfast/net-reliable/internal";
 import { LONE_FRAME_BYTES, equalBytes } from "@holdfast/wire-format/internal";
 import { FindingError } from "../target.ts";
-import { concatenated, garbage } from "./pieces.ts";
+import { garbage } from "./pieces.ts";
 import { type HandStream, RID, SAME_BYTE, StreamSides } from "./stream-sides.ts";
 
 /** What was read of a stream that came whole. */
@@ -140,7 +140,7 @@ async function recorded(way: "toServer" | "toClient", ask: Ask): Promise<Said> {
   const record = async (pieces: readonly Uint8Array[], command: number): Promise<Uint8Array> => {
     const { sides } = await openSides();
     const [, wire] = await Promise.all([ask(sides, pieces, command), sides.connect()]);
-    return concatenated(wire[way]);
+    return concatBytes(wire[way]);
   };
   return {
     summed: [await record(SHORT, SUMMED), await record(LONG, SUMMED)],
@@ -157,7 +157,7 @@ function makeSide(said: Said, sides: () => StreamSides, begin: StreamSide["begin
     checkRest: () => sides().checkRest(),
     checkService: async () => {
       const [{ bytes }] = await Promise.all([askServer(sides(), SHORT, SUMMED), sides().connect()]);
-      if (!equalBytes(bytes, concatenated(SHORT))) throw new FindingError("an honest exchange was disturbed");
+      if (!equalBytes(bytes, concatBytes(SHORT))) throw new FindingError("an honest exchange was disturbed");
     },
   };
 }
@@ -189,7 +189,7 @@ class Echo {
 async function readWhole({ body, stream }: ReceivedStream): Promise<Read> {
   const pieces: Uint8Array[] = [];
   for await (const piece of stream) pieces.push(piece.slice());
-  return { body, bytes: concatenated(pieces) };
+  return { body, bytes: concatBytes(pieces) };
 }
 
 async function* from(pieces: readonly Uint8Array[]): AsyncGenerator<Uint8Array> {

@@ -3,10 +3,11 @@
  * who asks, at the server and at a member. Whatever comes: the exchange ends with its connection, in an error that is
  * documented; what is read to a whole end is what was said; and another exchange does not notice.
  */
+import { concatBytes } from "@holdfast/environment/internal";
 import { StreamError, StreamFrameLayout } from "@holdfast/net-reliable/internal";
 import { crc32c, equalBytes } from "@holdfast/wire-format/internal";
 import { FindingError, type FuzzTarget, type Verdict } from "../target.ts";
-import { chunksOf, concatenated, garbage } from "./pieces.ts";
+import { chunksOf, garbage } from "./pieces.ts";
 import {
   answering,
   asking,
@@ -21,7 +22,7 @@ import {
 } from "./stream-roles.ts";
 import { calm } from "./stream-sides.ts";
 
-const SAID: readonly Uint8Array[] = [SHORT, LONG].map(concatenated);
+const SAID: readonly Uint8Array[] = [SHORT, LONG].map(concatBytes);
 
 const HEADER_BYTES = StreamFrameLayout.sizeBytes;
 const DATA_FRAME = 2;
@@ -59,7 +60,7 @@ function lying(name: string, side: StreamSide): FuzzTarget {
   const { greetingBytes, summed, unsummed } = side;
   const greeting = unsummed.slice(0, greetingBytes);
   const feed = async (input: Uint8Array, entropy: number): Promise<Verdict> => {
-    const read = await fire(side, concatenated([greeting, sealed(input)]), entropy);
+    const read = await fire(side, concatBytes([greeting, sealed(input)]), entropy);
     return read === undefined ? "refused" : "accepted";
   };
   const seeds = [unsummed, ...summed].map((bytes) => bytes.slice(greetingBytes));
