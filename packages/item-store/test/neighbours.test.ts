@@ -138,3 +138,35 @@ test.each([
     expect(fromText(store.tryGet(key("a3"))?.value)).toBe(neighbour);
   },
 );
+
+test.each([
+  { size: "small", blocks: 10_000, isReadAgain: false },
+  { size: "large", blocks: 1 << 20, isReadAgain: true },
+])(
+  "a new process reads the blocks of a $size volume again: $isReadAgain",
+  async ({ blocks, isReadAgain }) => {
+    const server = new Server();
+    const names = Array.from({ length: 48 }, (_, index) => `a${100 + index}`);
+    const writer = openMember(server, 11n).store;
+    for (const name of names) await writer.transact([{ key: key(name), value: text(name.repeat(1000)) }]);
+    await writer.flush();
+    await server.compact();
+    Object.defineProperty(server.manifest.view, "blocks", { value: blocks });
+    const { device } = server;
+    const reads: bigint[] = [];
+    const pageCache: PageCache = {
+      tryRead: () => false,
+      read: (at, into) => {
+        reads.push(at);
+        return device.read(at, into);
+      },
+      forget: () => {},
+    };
+    Object.assign(device, { pageCache });
+
+    const values = await read(openMember(server, 12n).store, ...names);
+
+    expect(values).toEqual(names.map((name) => name.repeat(1000)));
+    expect(reads.length > names.length / 2).toBe(isReadAgain);
+  },
+);
