@@ -101,11 +101,12 @@ export class Field {
     return this.names.filter((name) => name !== host.name);
   }
 
-  /** Who serves now, by its own word; somebody else if nobody does. */
+  /** Who serves now, by its own word; somebody else if nobody does. It never resolves after the healing, because nothing would undo the fault. */
   async server(otherwise: Host): Promise<Host> {
     for (const host of this.fleet.up()) {
       if (host.process?.state !== "running") continue;
       const status = await this.fleet.call(host, (member) => member.status());
+      if (this.#isOver) return await new Promise(() => {});
       if (status.type === "value" && status.value.isServing) return host;
     }
     return otherwise;
