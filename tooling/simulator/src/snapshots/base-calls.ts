@@ -1,7 +1,7 @@
 /*
  * Takes, lists, holds and destroys snapshots and bookmarks. A listing has all that are there and none that is gone; a hold keeps its snapshot.
  */
-import type { BookmarkInfo } from "@holdfast/item-store";
+import { type BookmarkInfo, SNAPSHOTS_MAX } from "@holdfast/item-store/internal";
 import type { Host } from "../scenario/fleet.ts";
 import type { RandomStream } from "../world/random-stream.ts";
 import { BaseReads } from "./base-reads.ts";
@@ -28,8 +28,9 @@ export class BaseCalls {
     this.reads = new BaseReads(access);
   }
 
-  /** Takes one snapshot of several datasets. */
+  /** Takes one snapshot of several datasets, unless one of them may be at its limit. A long run takes more than it destroys. */
   async take(host: Host, pictures: ReadonlyMap<Subject, Picture>): Promise<void> {
+    if ([...pictures.keys()].some(mayBeFull)) return;
     const name = this.#access.newName("snap");
     const bases = Array.from(pictures, ([subject, picture]) =>
       announce({ subject, picture, name, kind: "snapshot" }),
@@ -144,4 +145,10 @@ export class BaseCalls {
       if (subject.presence === "there") holds.add(tag);
     });
   }
+}
+
+function mayBeFull({ bases }: Subject): boolean {
+  return (
+    bases.filter(({ kind, presence }) => kind === "snapshot" && presence !== "gone").length >= SNAPSHOTS_MAX
+  );
 }
