@@ -42,6 +42,11 @@ export type { StoreCallback };
 /** A session in a list. */
 export type ListedSession = SessionData & { readonly id: string };
 
+interface Settings {
+  readonly text: string;
+  readonly maxAgeMs: number;
+}
+
 /** By default a session expires at most this much earlier than its cookie. */
 const MARGIN_MS_MAX = 60_000;
 const MARGIN_SHARE = 1 / 10;
@@ -65,7 +70,7 @@ export class HoldfastStore extends Store {
   readonly #ttlMs: number;
   readonly #touchAfterMs: number | undefined;
   /** The settings that each request's cookie had when its session was read. */
-  readonly #readSettings: WeakMap<object, string> = new WeakMap();
+  readonly #readSettings: WeakMap<object, Settings> = new WeakMap();
   /** The id under which each copy of a session has been in this store. */
   readonly #storedIds: WeakMap<object, string> = new WeakMap();
   readonly #requests: RunningRequests = new RunningRequests();
@@ -194,10 +199,9 @@ export class HoldfastStore extends Store {
       const stored = recordOf<SessionData>(text).session;
       const storedEndMs = (await transaction.lifetime(key))?.expiresAtMs ?? 0;
       // Settings such as `maxAge` differ if this request or another one has changed them. The changes of another request are kept.
-      const isDue =
-        settings === settingsOf(stored)
-          ? endMs - storedEndMs >= marginMs
-          : settings !== this.#readSettings.get(session);
+      const isDue = areSame(settings, settingsOf(stored))
+        ? endMs - storedEndMs >= marginMs
+        : !areSame(settings, this.#readSettings.get(session));
       const touched = { id, session: { ...stored, cookie: session.cookie } };
       if (isDue) transaction.put(key, JSON.stringify(touched), { expiresAtMs: endMs });
     });
@@ -208,6 +212,14 @@ export class HoldfastStore extends Store {
 export default HoldfastStore;
 
 /** A cookie without its expiry. The middleware's object and its JSON give the same text. */
-function settingsOf({ cookie }: Partial<SessionData>): string {
-  return JSON.stringify(cookie ?? {}, (name, value: unknown) => (name === "expires" ? undefined : value));
+function settingsOf({ cookie }: Partial<SessionData>): Settings {
+  const text = JSON.stringify(cookie ?? {}, (name, value: unknown) =>
+    name === "expires" || name === "originalMaxAge" ? undefined : value,
+  );
+  return { text, maxAgeMs: cookie?.originalMaxAge ?? 0 };
+}
+
+/** The middleware computes the age anew from two readings of the clock, so it shrinks by itself. A cookie only counts seconds. */
+function areSame(one: Settings, other: Settings | undefined): boolean {
+  return one.text === other?.text && Math.abs(one.maxAgeMs - other.maxAgeMs) < 1000;
 }

@@ -100,6 +100,22 @@ describe("holdfast/express-session", () => {
     expect(await visit(`${url}/${look}`)).toBe(expected);
   });
 
+  test("a slow request does not undo /remember when the middleware has shortened its maxAge by a moment", async () => {
+    const store = closedLater(new HoldfastStore(":memory:", { touchAfterMs: 0 }));
+    const lasting = (originalMaxAge: number) => ({
+      cookie: { originalMaxAge, expires: new Date(Date.now() + originalMaxAge) },
+    });
+    await store.set("a", lasting(HOUR_MS));
+    const slow = store.createSession({ sessionID: "a" } as never, (await store.get("a")) as never);
+    await store.touch("a", lasting(720 * HOUR_MS));
+
+    // The middleware computes it anew from two readings of the clock.
+    slow.cookie.originalMaxAge = HOUR_MS - 3;
+    await store.touch("a", slow);
+
+    expect((await store.get("a"))?.cookie.originalMaxAge).toBe(720 * HOUR_MS);
+  });
+
   test("a request that changes nothing writes only when the end has moved by the margin", async () => {
     const db = await openHere(":memory:");
     const [store, items] = [new HoldfastStore(db), await db.dataset("express-session")];
