@@ -136,7 +136,7 @@ test("a large cache does not fill the heap with keys, and takes texts again once
   let count = 0;
   while (count < 100_000 && cache.addText(key(`a${count}`.padEnd(256)), undefined, range)) count += 1;
 
-  expect(count * 256).toBeLessThan(16 * 2 ** 20);
+  expect(count * 256).toBeLessThan(2 ** 20);
   cache.drop({ start: key("a"), end: key("z") }, ranges);
   expect(cache.findText("a0".padEnd(256), range)).toBe(UNKNOWN);
   expect(cache.addText(key("a"), undefined, range)).toBe(true);

@@ -47,8 +47,8 @@ const ROOMY_SHARE = 1 / 2;
 /** From this part on, the oldest generation will soon be dropped. */
 const CROWDED_SHARE = 2 / 3;
 
-/** Text keys live in V8's heap, which may be small. Beyond this, items go into the tables. */
-const TEXT_HEAP_BYTES_MAX = 16 * 1024 * 1024;
+/** Default limit of the JavaScript heap that text keys take. */
+const TEXT_HEAP_BYTES_MAX = 1024 * 1024;
 
 interface Generation {
   /** Counts up. */
@@ -70,6 +70,7 @@ export class ReadCache {
   /** All lookups so far. */
   findsTotal = 0;
   #bytesMax: number;
+  readonly #textHeapBytesMax: number;
   #generations: Generation[] = [];
   #generationCount = 0;
   #stamp = 1;
@@ -83,8 +84,12 @@ export class ReadCache {
   #floor = 0;
   #textHeapBytes = 0;
 
-  /** @param bytesMax - The size limit of the cache in bytes. With 0, nothing is cached. */
-  constructor(bytesMax: number) {
+  /**
+   * @param bytesMax - The size limit of the cache in bytes. With 0, nothing is cached.
+   * @param textHeapBytesMax - While text keys take so much of the JavaScript heap, further items go into the tables.
+   */
+  constructor(bytesMax: number, textHeapBytesMax: number = TEXT_HEAP_BYTES_MAX) {
+    this.#textHeapBytesMax = textHeapBytesMax;
     this.#bytesMax = bytesMax;
     this.#begin();
   }
@@ -149,7 +154,7 @@ export class ReadCache {
 
   /** Caches the newest value of a user's key, read in this step, for {@link findText}. False if it is not kept. */
   addText(key: Key, value: Uint8Array | undefined, range: CachedRange): boolean {
-    if (this.#bytesMax === 0 || this.#textHeapBytes >= TEXT_HEAP_BYTES_MAX) return false;
+    if (this.#bytesMax === 0 || this.#textHeapBytes >= this.#textHeapBytesMax) return false;
     const text = (value?.length ?? 0) <= SHELF_VALUE_BYTES_MAX ? asciiOf(key) : undefined;
     if (text !== undefined) this.#shelve((range.texts ??= new Map()), text, value);
     return text !== undefined;
