@@ -1,5 +1,4 @@
 /* Opens a member with the drivers of Node.js: that of an application, or that of a server's thread. */
-import { getHeapStatistics } from "node:v8";
 import { type OpenedBlockDevice, usableMemoryBytes } from "@holdfast/block-device";
 import type { Logger } from "@holdfast/environment";
 import { ownHostName } from "@holdfast/host/internal";
@@ -17,7 +16,7 @@ import {
   nodePorts,
   readMachineId,
 } from "@holdfast/platform-node/internal";
-import { defaultCacheBytes, textHeapBytesIn } from "./cache-size.ts";
+import { defaultCacheBytes } from "./cache-size.ts";
 import { proofOfCopy } from "./files/copy-proof.ts";
 import { processesBeside } from "./files/device-holders.ts";
 import { hostEvidence, type HostOptions } from "./fencing/host-evidence.ts";
@@ -108,10 +107,7 @@ export async function openNodeMember(
     ...(sockets === undefined ? {} : { sockets, sharedFiles: sockets.sharedFiles }),
     isCopyOf: settings.isCopy === true ? () => true : await proofOfCopy(device, processes.own),
     machineId: await readMachineId(),
-    storeLimits: {
-      cacheBytes: settings.cacheBytes ?? defaultCacheBytes(usableMemoryBytes()),
-      textHeapBytesMax: textHeapBytesIn(getHeapStatistics().heap_size_limit),
-    },
+    storeLimits: { cacheBytes: settings.cacheBytes ?? defaultCacheBytes(usableMemoryBytes()) },
     name: settings.name ?? defaultName(),
     longValues: settings.longValues,
     lockLeaseMs: settings.lockLeaseMs,

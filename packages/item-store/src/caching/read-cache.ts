@@ -12,16 +12,11 @@
  * A reader takes a stamp ({@link ReadCache.stamp}) before it reads a segment, and passes it in with the result. The result is not cached if
  * a flush has ended or the range was dropped since. Otherwise a slow reader could bring back an item whose deletion had been flushed and
  * had left the cache.
- *
- * What is read by a text key stands on a generation's shelf in place of its table, and is found before the memtables are asked. So it has
- * no stamp: it is cached in the step that reads it, and forgotten in the step that writes its key or drops its range.
  */
 import { STORED_VALUE_BYTES_MAX } from "@holdfast/segment/internal";
 import { compareBytes, type Key, type KeyRange } from "@holdfast/wire-format/internal";
 import { ItemTable, hashKey } from "../memtable/item-table.ts";
 import type { CachedRange, LockRanges } from "../keys/lock-ranges.ts";
-import { asciiOf } from "../keys/text-key.ts";
-import { SHELF_SLOTS, SHELF_VALUE_BYTES_MAX, type TextIndex, TextShelf } from "./text-shelf.ts";
 
 /** Default limit of the cache, 64 MiB. */
 export const READ_CACHE_BYTES_MAX: number = 64 * 1024 * 1024;
@@ -47,14 +42,10 @@ const ROOMY_SHARE = 1 / 2;
 /** From this part on, the oldest generation will soon be dropped. */
 const CROWDED_SHARE = 2 / 3;
 
-/** Default limit of the JavaScript heap that text keys take. */
-const TEXT_HEAP_BYTES_MAX = 1024 * 1024;
-
 interface Generation {
   /** Counts up. */
   readonly number: number;
   readonly table: ItemTable;
-  readonly shelf: TextShelf;
   /** Stamp of all rows; undefined: each row has its own. */
   readonly stamp: number | undefined;
 }
@@ -70,7 +61,6 @@ export class ReadCache {
   /** All lookups so far. */
   findsTotal = 0;
   #bytesMax: number;
-  readonly #textHeapBytesMax: number;
   #generations: Generation[] = [];
   #generationCount = 0;
   #stamp = 1;
@@ -82,14 +72,9 @@ export class ReadCache {
   #keptFrom = 0;
   /** Rows with a lower stamp are ignored. Raised when a range is dropped that is not a lock range. */
   #floor = 0;
-  #textHeapBytes = 0;
 
-  /**
-   * @param bytesMax - The size limit of the cache in bytes. With 0, nothing is cached.
-   * @param textHeapBytesMax - While text keys take so much of the JavaScript heap, further items go into the tables.
-   */
-  constructor(bytesMax: number, textHeapBytesMax: number = TEXT_HEAP_BYTES_MAX) {
-    this.#textHeapBytesMax = textHeapBytesMax;
+  /** @param bytesMax - The size limit of the cache in bytes. With 0, nothing is cached. */
+  constructor(bytesMax: number) {
     this.#bytesMax = bytesMax;
     this.#begin();
   }
@@ -97,7 +82,7 @@ export class ReadCache {
   /** Changes the size limit, and evicts any excess immediately. The limit must not change to or from 0. */
   resize(bytesMax: number): void {
     this.#bytesMax = bytesMax;
-    if (sizeOf(this.#newest()) > bytesMax) this.#begin();
+    if (this.#newest().table.sizeBytes > bytesMax) this.#begin();
     else this.#trim();
   }
 
@@ -116,7 +101,7 @@ export class ReadCache {
   /** Bytes in the cache. */
   get sizeBytes(): number {
     let sizeBytes = 0;
-    for (const generation of this.#generations) sizeBytes += sizeOf(generation);
+    for (const { table } of this.#generations) sizeBytes += table.sizeBytes;
     return sizeBytes;
   }
 
@@ -129,46 +114,11 @@ export class ReadCache {
       const row = table.find(key, hash);
       if (row < 0 || (stamp ?? table.smallSeqAt(row)) < validFrom) continue;
       const value = table.valueAt(row);
-      if (this.#isLeaving(index)) this.#insert(key, value, hash);
+      if (index > 1 && index === this.#generations.length - 1 && this.#isCrowded)
+        this.#insert(key, value, hash);
       return value;
     }
     return this.isComplete(range) ? undefined : UNKNOWN;
-  }
-
-  /** Looks up a key by its text. No memtable has a newer value. */
-  findText(text: string, { texts }: CachedRange): Lookup {
-    const entry = texts?.get(text);
-    if (texts === undefined || entry === undefined) return UNKNOWN;
-    this.findsTotal += 1;
-    const index = (this.#generationCount - (entry % SHELF_SLOTS)) % SHELF_SLOTS;
-    const value = (this.#generations[index] as Generation).shelf.valueAt(entry);
-    if (this.#isLeaving(index)) this.#shelve(texts, text, value);
-    return value;
-  }
-
-  /** {@link findText} for a key in bytes. */
-  findAsText(key: Key, range: CachedRange): Lookup {
-    const text = range.texts && asciiOf(key);
-    return text === undefined ? UNKNOWN : this.findText(text, range);
-  }
-
-  /** Caches the newest value of a user's key, read in this step, for {@link findText}. False if it is not kept. */
-  addText(key: Key, value: Uint8Array | undefined, range: CachedRange): boolean {
-    if (this.#bytesMax === 0 || this.#textHeapBytes >= this.#textHeapBytesMax) return false;
-    const text = (value?.length ?? 0) <= SHELF_VALUE_BYTES_MAX ? asciiOf(key) : undefined;
-    if (text !== undefined) this.#shelve((range.texts ??= new Map()), text, value);
-    return text !== undefined;
-  }
-
-  /** False while writes need not call {@link forgetText}. */
-  get hasTexts(): boolean {
-    return this.#textHeapBytes > 0;
-  }
-
-  /** `key`, which lies in `range`, is written in this step. */
-  forgetText(key: Key, { texts }: CachedRange): void {
-    const text = texts && asciiOf(key);
-    if (text !== undefined) texts?.delete(text);
   }
 
   /** True if the result of a read that began at `stamp` may be cached. */
@@ -235,7 +185,7 @@ export class ReadCache {
       }
       return;
     }
-    this.#add(table, this.#stamp);
+    this.#generations.unshift({ number: this.#nextNumber(), table, stamp: this.#stamp });
     this.#begin();
   }
 
@@ -247,17 +197,11 @@ export class ReadCache {
     if (isLockRange) {
       known.validFrom = this.nextStamp();
       known.completeFrom = Infinity;
-      known.texts?.clear();
     } else {
       this.#floor = this.nextStamp();
-      while (this.#generations.length > 0) this.#dropOldest();
+      this.#generations = [];
       this.#begin();
     }
-  }
-
-  /** True if the generation will soon be dropped. */
-  #isLeaving(index: number): boolean {
-    return index > 1 && index === this.#generations.length - 1 && this.#isCrowded;
   }
 
   get #isCrowded(): boolean {
@@ -269,7 +213,7 @@ export class ReadCache {
   /** An adoption takes the places of two generations, however small the table is, and each lookup passes them. */
   #isBetterCopied({ rowCount, sizeBytes }: ItemTable): boolean {
     const pushedOut = this.#generations.slice(CACHE_GENERATIONS_MAX - 2);
-    const lostBytes = pushedOut.reduce((sum, generation) => sum + sizeOf(generation), 0);
+    const lostBytes = pushedOut.reduce((sum, { table }) => sum + table.sizeBytes, 0);
     const isWorthIt =
       lostBytes > 2 * sizeBytes || this.findsTotal - this.#flushedFinds > FINDS_PER_COPY * rowCount;
     return rowCount < ADOPT_ROWS_MIN || (rowCount <= COPY_ROWS_MAX && isWorthIt);
@@ -277,17 +221,9 @@ export class ReadCache {
 
   #insert(key: Key, value: Uint8Array | undefined, hash?: number): void {
     if (this.#bytesMax === 0) return;
-    this.#newest().table.put(key, this.#rowStamp, value, hash);
-    this.#grown();
-  }
-
-  #shelve(texts: TextIndex, text: string, value: Uint8Array | undefined): void {
-    this.#textHeapBytes += this.#newest().shelf.put(texts, text, value);
-    this.#grown();
-  }
-
-  #grown(): void {
-    if (sizeOf(this.#newest()) * CACHE_GENERATIONS_MAX > this.#bytesMax) this.#begin();
+    const { table } = this.#newest();
+    table.put(key, this.#rowStamp, value, hash);
+    if (table.sizeBytes * CACHE_GENERATIONS_MAX > this.#bytesMax) this.#begin();
     else this.#trim();
   }
 
@@ -296,15 +232,13 @@ export class ReadCache {
   }
 
   #begin(): Generation {
-    const generation = this.#add(new ItemTable(STORED_VALUE_BYTES_MAX), undefined);
-    this.#trim();
-    return generation;
-  }
-
-  #add(table: ItemTable, stamp: number | undefined): Generation {
-    const number = (this.#generationCount += 1);
-    const generation = { number, table, shelf: new TextShelf(number % SHELF_SLOTS), stamp };
+    const generation = {
+      number: this.#nextNumber(),
+      table: new ItemTable(STORED_VALUE_BYTES_MAX),
+      stamp: undefined,
+    };
     this.#generations.unshift(generation);
+    this.#trim();
     return generation;
   }
 
@@ -313,17 +247,12 @@ export class ReadCache {
       this.#generations.length > 1 &&
       (this.#generations.length > CACHE_GENERATIONS_MAX || this.sizeBytes > this.#bytesMax)
     ) {
-      this.#dropOldest();
+      this.#generations.pop();
     }
   }
 
-  #dropOldest(): void {
-    const { shelf } = this.#generations.pop() as Generation;
-    shelf.clear();
-    this.#textHeapBytes -= shelf.heapBytes;
+  #nextNumber(): number {
+    this.#generationCount += 1;
+    return this.#generationCount;
   }
-}
-
-function sizeOf({ table, shelf }: Generation): number {
-  return table.sizeBytes + shelf.sizeBytes;
 }

@@ -8,7 +8,6 @@
  */
 import type { ItemCalls } from "../values/item-calls.ts";
 import { DatasetKeys } from "../keys/user-key.ts";
-import { encoded, type SoughtKey, TextKey } from "../keys/text-key.ts";
 import type { ItemStore } from "../store/item-store.ts";
 import type { ItemsAtRest } from "../store/items-at-rest.ts";
 import type { Operation } from "../types/operation.ts";
@@ -142,7 +141,7 @@ export class Dataset implements ItemCalls<ByteTypes> {
   #hasWarned = false;
 
   static {
-    viewIn = (dataset, key, read, signal) => dataset.#view(TextKey.of(dataset.#keys, key), read, signal);
+    viewIn = (dataset, key, read, signal) => dataset.#view(dataset.#keys.key(key), read, signal);
   }
 
   constructor(
@@ -245,7 +244,7 @@ export class Dataset implements ItemCalls<ByteTypes> {
     // An async function would cost a warm read a fifth of its time.
     try {
       checkFunction("read", read);
-      return Promise.resolve(this.#view(TextKey.of(this.#keys, key), read, signalOf(options)));
+      return Promise.resolve(this.#view(this.#keys.key(key), read, signalOf(options)));
     } catch (error) {
       return Promise.reject(error);
     }
@@ -554,7 +553,7 @@ export class Dataset implements ItemCalls<ByteTypes> {
 
   /** Lends a value to `read` if the dataset still exists after the value was fetched. */
   #view<T>(
-    key: SoughtKey,
+    key: Key,
     read: (value: Uint8Array | undefined) => T,
     signal: AbortSignal | undefined,
   ): T | Promise<T> {
@@ -562,12 +561,10 @@ export class Dataset implements ItemCalls<ByteTypes> {
     const checked = (stored: Uint8Array | undefined): T | Promise<T> =>
       life?.isCertain !== false && lifetimes.isPlain(stored)
         ? read(stored && userValueOf(stored))
-        : this.#living(encoded(key), copyOf(stored), signal).then((row) => read(row && userValueOf(row)));
+        : this.#living(key, copyOf(stored), signal).then((row) => read(row && userValueOf(row)));
     // A promise that resolves with a promise takes on its result.
     return (
-      store.viewSoon === undefined
-        ? store.view(encoded(key), checked, signal)
-        : store.viewSoon(key, checked, signal)
+      store.viewSoon === undefined ? store.view(key, checked, signal) : store.viewSoon(key, checked, signal)
     ) as T | Promise<T>;
   }
 

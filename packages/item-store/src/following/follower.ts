@@ -8,7 +8,6 @@ import { type Cancel, cancellable, copyBytes, HoldfastError } from "@holdfast/en
 import type { Key, KeyRange } from "@holdfast/wire-format";
 import type { CacheBudget } from "../caching/cache-budget.ts";
 import type { CachedRange, LockRanges } from "../keys/lock-ranges.ts";
-import { encoded, type SoughtKey } from "../keys/text-key.ts";
 import type { StorePorts } from "../ports/store-ports.ts";
 import { type Lookup, UNKNOWN } from "../caching/read-cache.ts";
 import { hullOf, overlapOf } from "../keys/key-ranges.ts";
@@ -82,13 +81,13 @@ export class Follower {
   }
 
   /** The value of a key, if neither its look nor its blocks need a wait. */
-  tryGet(key: SoughtKey, range: CachedRange): Lookup {
+  tryGet(key: Key, range: CachedRange): Lookup {
     const following = this.near(range);
     return following?.readFile() === true ? this.known(following, key, range) : UNKNOWN;
   }
 
   /** {@link Following.known}, counted as a read. */
-  known(following: Following, key: SoughtKey, range: CachedRange): Lookup {
+  known(following: Following, key: Key, range: CachedRange): Lookup {
     const value = following.known(key, range);
     if (value !== UNKNOWN) this.#got(key, range);
     return value;
@@ -154,9 +153,9 @@ export class Follower {
     return served.map((key) => ranges.of(key)).filter((range) => this.#following?.has(range) !== true);
   }
 
-  #got(key: SoughtKey, range: CachedRange): void {
+  #got(key: Key, range: CachedRange): void {
     if (!this.#countRead()) return;
-    const own = copyBytes(encoded(key));
+    const own = copyBytes(key);
     this.#note(range, { start: own, end: own });
   }
 

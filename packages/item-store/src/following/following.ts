@@ -9,7 +9,6 @@ import { type SegmentRef, StaleSegmentError } from "@holdfast/segment";
 import type { Key, KeyRange } from "@holdfast/wire-format";
 import type { CommitDeadlines } from "../lifetimes/deadlines.ts";
 import { type CachedRange, LOCK_PREFIX_BYTES, type LockRanges } from "../keys/lock-ranges.ts";
-import type { SoughtKey } from "../keys/text-key.ts";
 import type { StorePorts } from "../ports/store-ports.ts";
 import { type Lookup, type ReadCache, UNKNOWN } from "../caching/read-cache.ts";
 import { Reads } from "../reading/reads.ts";
@@ -96,7 +95,7 @@ export class Following {
   }
 
   /** The value of a key, if that needs no wait. The caller has had a look since its call began. */
-  known(key: SoughtKey, range: CachedRange): Lookup {
+  known(key: Key, range: CachedRange): Lookup {
     const followed = this.overlay.followed(range);
     if (followed === undefined || this.#isOverdue()) return UNKNOWN;
     const value = this.#reads.tryGet(key, followed);

@@ -86,8 +86,6 @@ export class Overlay implements FeedSink {
     this.itemCount += 1;
     this.hasOwnedRows ||= hasLifetime(value) && readLifetime(value).owner !== undefined;
     this.#activeTable().put(key, 0n, kind === RecordKind.value ? value : undefined);
-    const begun = this.#cache.hasTexts ? this.followed(this.#ranges.of(key)) : undefined;
-    if (begun !== undefined) this.#cache.forgetText(key, begun);
   }
 
   /** The member's manifest has this version. */
@@ -111,7 +109,7 @@ export class Overlay implements FeedSink {
 
   #begin(key: Key): void {
     const { range } = this.#ranges.of(key);
-    const begun = { range, validFrom: Infinity, completeFrom: Infinity, texts: undefined };
+    const begun = { range, validFrom: Infinity, completeFrom: Infinity };
     this.#begun.set(range.id, begun);
     const step = (): void => {
       if (this.#begun.get(range.id) === begun) begun.validFrom = this.#cache.nextStamp();

@@ -5,7 +5,6 @@
  */
 import { LockRange } from "@holdfast/lock-protocol";
 import { KEY_BYTES, type Key, type KeyRange, compareBytes } from "@holdfast/wire-format/internal";
-import { type SoughtKey, TextKey } from "./text-key.ts";
 
 /** Bytes that the keys of one lock range have in common. */
 export const LOCK_PREFIX_BYTES = 11;
@@ -89,8 +88,6 @@ export interface CachedRange {
   validFrom: number;
   /** The read cache has every item of the range from this generation on. Infinity means that the cache does not have them all. */
   completeFrom: number;
-  /** Where the read cache has the items that it finds by their text. */
-  texts?: Map<string, number> | undefined;
 }
 
 type Family = (CachedRange | undefined)[];
@@ -118,8 +115,7 @@ export class LockRanges {
   }
 
   /** The lock range that covers `key`. */
-  of(key: SoughtKey): CachedRange {
-    if (key instanceof TextKey) return this.at(key.keys.all.start, key.text.charCodeAt(0));
+  of(key: Key): CachedRange {
     return this.at(key, key[FAMILY_BYTES] ?? 0);
   }
 
@@ -148,7 +144,7 @@ export class LockRanges {
 
   #make(family: Family, key: Key, byte: number): CachedRange {
     const range = new LockRange(keysOfRun(key, { first: byte, last: byte }));
-    const made = { range, validFrom: this.#nextStamp(), completeFrom: Infinity, texts: undefined };
+    const made = { range, validFrom: this.#nextStamp(), completeFrom: Infinity };
     family[byte] = made;
     this.#familyOfRange.set(range, family);
     return made;

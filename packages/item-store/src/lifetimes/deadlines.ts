@@ -5,11 +5,10 @@
  * writes unwritten: reads of these keys wait for it. Other members wait anyway, for its locks.
  */
 import { type Cancel, type Clock, type Deferred, deferred } from "@holdfast/environment";
-import { type KeyRange, rangeHas } from "@holdfast/wire-format/internal";
+import { type Key, type KeyRange, rangeHas } from "@holdfast/wire-format/internal";
 import type { GroupCommit } from "../writing/group-commit.ts";
 import type { Operation } from "../types/operation.ts";
 import { keyName } from "../keys/key-names.ts";
-import { encoded, type SoughtKey } from "../keys/text-key.ts";
 import type { Lifetimes } from "./lifetimes.ts";
 import type { SeenAlive } from "../types/lifetimes.ts";
 
@@ -73,9 +72,9 @@ export class CommitDeadlines {
   }
 
   /** Resolves when the overdue commits that write `key` are applied or given up; undefined if there is none. */
-  overdueAt(key: SoughtKey): Promise<unknown> | undefined {
+  overdueAt(key: Key): Promise<unknown> | undefined {
     if (this.#byKey.size === 0) return undefined;
-    const pending = this.#byKey.get(keyName(encoded(key)));
+    const pending = this.#byKey.get(keyName(key));
     return pending && allDone([...pending].filter(isDueAt(this.#sources.clock.wallMs())));
   }
 

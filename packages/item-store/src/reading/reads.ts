@@ -4,7 +4,7 @@
  * Memtables, then the read cache, then the segments of the manifest. The first two and the manifest are looked at
  * with no await in between: a flush that ends moves items from a memtable to cache and manifest in one step, so
  * they are seen in one of them. After the await of a segment's read, memory is asked again, since a local commit may
- * have come in between. A text key is first looked up as it is, among the cached items that no memtable can hide.
+ * have come in between.
  *
  * Z10: a key that an overdue commit writes is not known until that commit is applied.
  *
@@ -17,7 +17,6 @@ import { ManifestDamagedError } from "../errors/store-errors.ts";
 import { hashKey } from "../memtable/item-table.ts";
 import type { CommitDeadlines } from "../lifetimes/deadlines.ts";
 import type { CachedRange } from "../keys/lock-ranges.ts";
-import { type SoughtKey, TextKey } from "../keys/text-key.ts";
 import type { Memtables } from "../flushing/memtables.ts";
 import { Neighbours, type NeighbourSources } from "./neighbours.ts";
 import type { IsMerged } from "./open-segments.ts";
@@ -61,11 +60,8 @@ export class Reads {
   }
 
   /** Looks `key` up in memory, including cached blocks of segments. */
-  tryGet(key: SoughtKey, range: CachedRange): Lookup {
-    if (this.#deadlines.overdueAt(key) !== undefined) return UNKNOWN;
-    if (!(key instanceof TextKey)) return this.#inMemory(key, range);
-    const cached = this.#cache.findText(key.text, range);
-    return cached === UNKNOWN ? this.#forText(key.key, range) : cached;
+  tryGet(key: Key, range: CachedRange): Lookup {
+    return this.#deadlines.overdueAt(key) === undefined ? this.#inMemory(key, range) : UNKNOWN;
   }
 
   /**
@@ -96,26 +92,15 @@ export class Reads {
 
   #inMemory(key: Key, range: CachedRange): Lookup {
     const known = this.#remembered(key, range);
-    if (known !== UNKNOWN) return known;
-    const cached = this.#cache.findAsText(key, range);
-    return cached === UNKNOWN ? this.#inBlocks(key, range, false) : cached;
+    return known === UNKNOWN ? this.#inBlocks(key, range) : known;
   }
 
-  /** Like `#inMemory` for a text that the cache lacks. */
-  #forText(key: Key, range: CachedRange): Lookup {
-    const known = this.#remembered(key, range);
-    if (known === UNKNOWN) return this.#inBlocks(key, range, true);
-    this.#cache.addText(key, known, range);
-    return known;
-  }
-
-  #inBlocks(key: Key, range: CachedRange, isText: boolean): Lookup {
+  #inBlocks(key: Key, range: CachedRange): Lookup {
     const sources = this.#ports.manifest().view.sourcesFor(key);
     const value = this.#segments.tryGet(key, sources, (reader, number, rows) =>
-      this.#neighbours.take(range, { reader, number, rows }, isText),
+      this.#neighbours.take(range, reader, number, rows),
     );
-    if (value !== UNKNOWN && !(isText && this.#cache.addText(key, value, range)))
-      this.#cache.add(key, value, range, this.#cache.stamp);
+    if (value !== UNKNOWN) this.#cache.add(key, value, range, this.#cache.stamp);
     return value;
   }
 

@@ -10,7 +10,6 @@ import { type LockMode, type LockRange, lockIdOf } from "@holdfast/lock-protocol
 import { type Key, rangesOverlap } from "@holdfast/wire-format/internal";
 import type { Follower } from "../following/follower.ts";
 import type { CachedRange, LockRanges } from "../keys/lock-ranges.ts";
-import { encoded, type SoughtKey } from "../keys/text-key.ts";
 import type { HeldLocks, StoreLockHold, StorePorts, StoreServer } from "../ports/store-ports.ts";
 import { UNKNOWN } from "../caching/read-cache.ts";
 import { overlapOf } from "../keys/key-ranges.ts";
@@ -97,7 +96,7 @@ export class Router {
   }
 
   /** The lock for reading one key, if it is cached. */
-  tryRead(key: SoughtKey, range: CachedRange): StoreLockHold | undefined {
+  tryRead(key: Key, range: CachedRange): StoreLockHold | undefined {
     return this.#ports.locks.tryAcquire(range.range, "read") ?? this.#tryReadPart(key, range);
   }
 
@@ -293,8 +292,8 @@ export class Router {
   }
 
   /** Apart from {@link tryRead}, so that a warm read allocates no closure. */
-  #tryReadPart(key: SoughtKey, { range }: CachedRange): StoreLockHold | undefined {
-    return this.parts.tryAcquire(range, "read", () => [encoded(key)]);
+  #tryReadPart(key: Key, { range }: CachedRange): StoreLockHold | undefined {
+    return this.parts.tryAcquire(range, "read", () => [key]);
   }
 
   /**

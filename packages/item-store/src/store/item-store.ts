@@ -30,7 +30,6 @@ import type { Operation } from "../types/operation.ts";
 import { Lifetimes } from "../lifetimes/lifetimes.ts";
 import { Reaper } from "./reaper.ts";
 import type { CachedRange } from "../keys/lock-ranges.ts";
-import { encoded, type SoughtKey } from "../keys/text-key.ts";
 import type { ScanItem } from "../types/items.ts";
 import { Past } from "../past/past.ts";
 import { PastItems } from "../past/past-items.ts";
@@ -162,7 +161,7 @@ export class ItemStore {
 
   /** Like {@link view}, without a promise if the value is in memory; for {@link Dataset}, which has checked the arguments. */
   viewSoon<T>(
-    key: SoughtKey,
+    key: Key,
     read: (value: Uint8Array | undefined) => T,
     signal: AbortSignal | undefined,
   ): T | Promise<T> {
@@ -170,9 +169,9 @@ export class ItemStore {
     if (this.#isOver) return this.#refuse();
     this.#warmReadCount += 1;
     if (this.#warmReadCount % WARM_READS_PER_TURN === 0)
-      return this.#viewNextTurn(copyBytes(encoded(key)), read, signal);
+      return this.#viewNextTurn(copyBytes(key), read, signal);
     const known = this.#atOnce(key);
-    return known === UNKNOWN ? this.#viewLater(copyBytes(encoded(key)), read, signal) : read(known);
+    return known === UNKNOWN ? this.#viewLater(copyBytes(key), read, signal) : read(known);
   }
 
   async #viewNextTurn<T>(
@@ -203,7 +202,7 @@ export class ItemStore {
   }
 
   /** Reads from the file of a feed, or under a cached lock. */
-  #atOnce(key: SoughtKey): Lookup {
+  #atOnce(key: Key): Lookup {
     const range = this.#parts.ranges.of(key);
     const followed = this.#parts.follower.tryGet(key, range);
     const known = followed === UNKNOWN ? this.#known(key, range) : followed;
@@ -231,7 +230,7 @@ export class ItemStore {
   }
 
   /** Looks a key up in memory, if its lock is cached and the lease is valid. */
-  #known(key: SoughtKey, range: CachedRange = this.#parts.ranges.of(key)): Lookup {
+  #known(key: Key, range: CachedRange = this.#parts.ranges.of(key)): Lookup {
     const hold = this.#parts.router.tryRead(key, range);
     if (hold === undefined) return UNKNOWN;
     const value = this.#parts.reads.tryGet(key, range);

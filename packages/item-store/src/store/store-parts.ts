@@ -165,9 +165,6 @@ export class StoreParts {
         this.publisher.committed(group);
         for (const { items } of group) this.executor.sleepers.committed(items.operations);
       },
-      onWritten: (key) => {
-        if (cache.hasTexts) cache.forgetText(key, this.ranges.of(key));
-      },
       onLifetime: (stored) => {
         this.#hasOwnedRows ||= readLifetime(stored).owner !== undefined;
         store.onLifetime();
