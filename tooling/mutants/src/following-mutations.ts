@@ -45,6 +45,16 @@ export const FOLLOWING_MUTATIONS: readonly Mutation[] = [
     ],
   },
   {
+    rule: "text-needs-look",
+    omission: "a follower answers a cached text without a look",
+    edits: [{ file: `${FOLLOWING}/following.ts`, text: " || !this.readFile() || ", replacement: " || " }],
+  },
+  {
+    rule: "text-after-look",
+    omission: "a follower answers the value that it had cached before its look",
+    edits: [{ file: `${FOLLOWING}/following.ts`, text: "this.position === position", replacement: "true" }],
+  },
+  {
     rule: "followed-read-needs-lease",
     omission: "a follower goes on reading after its lease has ended",
     edits: [

@@ -39,6 +39,39 @@ export const ITEM_MUTATIONS: readonly Mutation[] = [
     ],
   },
   {
+    rule: "commit-forgets-text",
+    omission: "a value that is cached by its text outlasts the member's own write",
+    edits: [
+      {
+        file: "packages/item-store/src/writing/group-commit.ts",
+        text: "this.#options.onWritten?.(key);",
+        replacement: "",
+      },
+    ],
+  },
+  {
+    rule: "feed-forgets-text",
+    omission: "a value that is cached by its text outlasts a write in the feed",
+    edits: [
+      {
+        file: "packages/item-store/src/following/overlay.ts",
+        text: "this.#cache.hasTexts",
+        replacement: "false",
+      },
+    ],
+  },
+  {
+    rule: "lost-lock-forgets-text",
+    omission: "a value that is cached by its text outlasts its lock",
+    edits: [
+      {
+        file: "packages/item-store/src/caching/read-cache.ts",
+        text: "this.forgetTexts(known);",
+        replacement: "",
+      },
+    ],
+  },
+  {
     rule: "order-under-one-lock",
     omission: "a write passes an earlier one that waits for space under the same lock",
     edits: [

@@ -74,7 +74,7 @@ export const TRANSACTION_MUTATIONS: readonly Mutation[] = [
   {
     rule: "gets-await-overdue",
     omission: "a get does not wait for a commit that stands before an end that has come",
-    edits: [{ file: DEADLINES, text: "this.#byKey.size === 0", replacement: "true" }],
+    edits: [{ file: DEADLINES, text: "this.#byKey.size > 0", replacement: "false" }],
   },
   {
     rule: "scans-await-overdue",

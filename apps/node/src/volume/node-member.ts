@@ -1,4 +1,5 @@
 /* Opens a member with the drivers of Node.js: that of an application, or that of a server's thread. */
+import { getHeapStatistics } from "node:v8";
 import { type OpenedBlockDevice, usableMemoryBytes } from "@holdfast/block-device";
 import type { Logger } from "@holdfast/environment";
 import { ownHostName } from "@holdfast/host/internal";
@@ -16,7 +17,7 @@ import {
   nodePorts,
   readMachineId,
 } from "@holdfast/platform-node/internal";
-import { defaultCacheBytes } from "./cache-size.ts";
+import { defaultCacheBytes, textHeapBytesIn } from "./cache-size.ts";
 import { proofOfCopy } from "./files/copy-proof.ts";
 import { processesBeside } from "./files/device-holders.ts";
 import { hostEvidence, type HostOptions } from "./fencing/host-evidence.ts";
@@ -107,7 +108,10 @@ export async function openNodeMember(
     ...(sockets === undefined ? {} : { sockets, sharedFiles: sockets.sharedFiles }),
     isCopyOf: settings.isCopy === true ? () => true : await proofOfCopy(device, processes.own),
     machineId: await readMachineId(),
-    storeLimits: { cacheBytes: settings.cacheBytes ?? defaultCacheBytes(usableMemoryBytes()) },
+    storeLimits: {
+      cacheBytes: settings.cacheBytes ?? defaultCacheBytes(usableMemoryBytes()),
+      textHeapBytesMax: textHeapBytesIn(getHeapStatistics().heap_size_limit),
+    },
     name: settings.name ?? defaultName(),
     longValues: settings.longValues,
     lockLeaseMs: settings.lockLeaseMs,

@@ -15,6 +15,21 @@ test("30,000 puts at once do not end a process with a small heap", async () => {
   expect([await program.line(), await program.exit()]).toEqual(["30000", 0]);
 });
 
+test("gets of many keys do not fill a small heap", async () => {
+  const program = new Program(
+    await newFolder(),
+    `const db = await open(folder);
+    let sum = 0;
+    const before = (gc(), process.memoryUsage().heapUsed);
+    for (let index = 0; index < 60_000; index += 1) sum += (await db.get(String(index).padStart(250, "k"))) ?? 1;
+    console.log(String([sum, (gc(), process.memoryUsage().heapUsed) - before < 8 * 2 ** 20]));
+    await db.close();`,
+    { env: { NODE_OPTIONS: "--max-old-space-size=128 --expose-gc" } },
+  );
+
+  expect([await program.line(), await program.exit()]).toEqual(["60000,true", 0]);
+});
+
 test("a put that is refused fails none of those that were made with it", async () => {
   const db = await openHere(await newFolder());
   const keys = ["row/1", `row/${"x".repeat(2000)}`, "row/2"];

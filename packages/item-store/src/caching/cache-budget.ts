@@ -33,6 +33,8 @@ export interface CacheLimits {
   readonly readCacheBytesMax?: number | undefined;
   /** The maximum bytes of cached segment blocks. Without `cacheBytes`, the default is 64 MiB. */
   readonly blockCacheBytesMax?: number | undefined;
+  /** The bytes of the JavaScript heap that a cache of items may spend on text keys, which it finds sooner. The default is 1 MiB. */
+  readonly textHeapBytesMax?: number | undefined;
 }
 
 /** The caches of one store. */
@@ -43,16 +45,18 @@ export class CacheBudget {
   readonly #totalBytes: number;
   readonly #itemBytesMax: number;
   readonly #blockBytesMax: number;
+  readonly #textHeapBytesMax: number | undefined;
   #indexBytes = 0;
   #lent: ReadCache | undefined;
 
-  constructor({ cacheBytes, readCacheBytesMax, blockCacheBytesMax }: CacheLimits = {}) {
+  constructor({ cacheBytes, readCacheBytesMax, blockCacheBytesMax, textHeapBytesMax }: CacheLimits = {}) {
+    this.#textHeapBytesMax = textHeapBytesMax;
     this.#totalBytes = cacheBytes ?? Infinity;
     this.#itemBytesMax = readCacheBytesMax ?? cacheBytes ?? READ_CACHE_BYTES_MAX;
     this.#blockBytesMax = blockCacheBytesMax ?? cacheBytes ?? BLOCK_CACHE_BYTES;
     this.indexBytesMax =
       cacheBytes === undefined ? OPEN_SEGMENTS_MAX * FULL_INDEX_BYTES : cacheBytes * INDEX_SHARE;
-    this.items = new ReadCache(this.#itemBytesMax);
+    this.items = new ReadCache(this.#itemBytesMax, this.#textHeapBytesMax);
     this.blocks = new BlockCache(this.#blockBytesMax);
     this.addIndexBytes(0);
   }
@@ -69,7 +73,7 @@ export class CacheBudget {
 
   /** A second cache of items, for followed ranges. It has half their share until {@link takeBack}. */
   lend(): ReadCache {
-    const lent = new ReadCache(this.#itemBytesMax);
+    const lent = new ReadCache(this.#itemBytesMax, this.#textHeapBytesMax);
     this.#lent = lent;
     this.addIndexBytes(0);
     return lent;

@@ -12,11 +12,16 @@
  * A reader takes a stamp ({@link ReadCache.stamp}) before it reads a segment, and passes it in with the result. The result is not cached if
  * a flush has ended or the range was dropped since. Otherwise a slow reader could bring back an item whose deletion had been flushed and
  * had left the cache.
+ *
+ * Where gets name text keys, an item stands on a generation's shelf in place of its table, and is found before the memtables are asked. So
+ * it has no stamp: it is cached in the step that reads it, and forgotten in the step that writes its key or drops its range.
  */
 import { STORED_VALUE_BYTES_MAX } from "@holdfast/segment/internal";
 import { compareBytes, type Key, type KeyRange } from "@holdfast/wire-format/internal";
 import { ItemTable, hashKey } from "../memtable/item-table.ts";
 import type { CachedRange, LockRanges } from "../keys/lock-ranges.ts";
+import { asciiOf } from "../keys/text-key.ts";
+import { heapBytesOf, SHELF_SLOTS, SHELF_VALUE_BYTES_MAX, type TextIndex, TextShelf } from "./text-shelf.ts";
 
 /** Default limit of the cache, 64 MiB. */
 export const READ_CACHE_BYTES_MAX: number = 64 * 1024 * 1024;
@@ -42,10 +47,14 @@ const ROOMY_SHARE = 1 / 2;
 /** From this part on, the oldest generation will soon be dropped. */
 const CROWDED_SHARE = 2 / 3;
 
+/** Default limit of the JavaScript heap that text keys take. */
+const TEXT_HEAP_BYTES_MAX = 1024 * 1024;
+
 interface Generation {
   /** Counts up. */
   readonly number: number;
   readonly table: ItemTable;
+  readonly shelf: TextShelf;
   /** Stamp of all rows; undefined: each row has its own. */
   readonly stamp: number | undefined;
 }
@@ -56,11 +65,17 @@ export const UNKNOWN: unique symbol = Symbol("unknown");
 /** The result of a lookup in memory: the value, undefined if the key is absent, or {@link UNKNOWN}. */
 export type Lookup = Uint8Array | undefined | typeof UNKNOWN;
 
+/** The text by which the item of `key`, which lies in `range`, may be cached. */
+export function textIn({ texts }: CachedRange, key: Key): string | undefined {
+  return texts && asciiOf(key);
+}
+
 /** The read cache of one member. */
 export class ReadCache {
   /** All lookups so far. */
   findsTotal = 0;
   #bytesMax: number;
+  readonly #textHeapBytesMax: number;
   #generations: Generation[] = [];
   #generationCount = 0;
   #stamp = 1;
@@ -72,9 +87,14 @@ export class ReadCache {
   #keptFrom = 0;
   /** Rows with a lower stamp are ignored. Raised when a range is dropped that is not a lock range. */
   #floor = 0;
+  #textHeapBytes = 0;
 
-  /** @param bytesMax - The size limit of the cache in bytes. With 0, nothing is cached. */
-  constructor(bytesMax: number) {
+  /**
+   * @param bytesMax - The size limit of the cache in bytes. With 0, nothing is cached.
+   * @param textHeapBytesMax - While text keys take so much of the JavaScript heap, further items go into the tables.
+   */
+  constructor(bytesMax: number, textHeapBytesMax: number = TEXT_HEAP_BYTES_MAX) {
+    this.#textHeapBytesMax = textHeapBytesMax;
     this.#bytesMax = bytesMax;
     this.#begin();
   }
@@ -82,7 +102,7 @@ export class ReadCache {
   /** Changes the size limit, and evicts any excess immediately. The limit must not change to or from 0. */
   resize(bytesMax: number): void {
     this.#bytesMax = bytesMax;
-    if (this.#newest().table.sizeBytes > bytesMax) this.#begin();
+    if (sizeOf(this.#newest()) > bytesMax) this.#begin();
     else this.#trim();
   }
 
@@ -101,7 +121,7 @@ export class ReadCache {
   /** Bytes in the cache. */
   get sizeBytes(): number {
     let sizeBytes = 0;
-    for (const { table } of this.#generations) sizeBytes += table.sizeBytes;
+    for (const generation of this.#generations) sizeBytes += sizeOf(generation);
     return sizeBytes;
   }
 
@@ -114,11 +134,48 @@ export class ReadCache {
       const row = table.find(key, hash);
       if (row < 0 || (stamp ?? table.smallSeqAt(row)) < validFrom) continue;
       const value = table.valueAt(row);
-      if (index > 1 && index === this.#generations.length - 1 && this.#isCrowded)
-        this.#insert(key, value, hash);
+      if (index > 1 && this.#isLeaving(index)) this.#insert(key, value, hash);
       return value;
     }
     return this.isComplete(range) ? undefined : UNKNOWN;
+  }
+
+  /** Looks up a key by its text. No memtable has a newer value. From now on the items of `range` are cached by their text. */
+  findText(text: string, range: CachedRange): Lookup {
+    const texts = (range.texts ??= new Map());
+    const entry = texts.get(text);
+    if (entry === undefined) return UNKNOWN;
+    this.findsTotal += 1;
+    const index = (this.#generationCount - (entry % SHELF_SLOTS)) % SHELF_SLOTS;
+    const value = (this.#generations[index] as Generation).shelf.valueAt(entry);
+    if (index > 1 && this.#isLeaving(index)) this.#shelve(texts, text, value);
+    return value;
+  }
+
+  /** Caches the newest value of a key, read in this step, for {@link findText}. False if it is not kept. @param text - From {@link textIn}. */
+  addText(text: string | undefined, value: Uint8Array | undefined, { texts }: CachedRange): boolean {
+    if (text === undefined || texts === undefined || (value?.length ?? 0) > SHELF_VALUE_BYTES_MAX)
+      return false;
+    if (this.#bytesMax === 0 || this.#textHeapBytes >= this.#textHeapBytesMax) return false;
+    this.#shelve(texts, text, value);
+    return true;
+  }
+
+  /** False while writes need not call {@link forgetText}. */
+  get hasTexts(): boolean {
+    return this.#textHeapBytes > 0;
+  }
+
+  /** `key`, which lies in `range`, is written in this step. */
+  forgetText(key: Key, range: CachedRange): void {
+    const text = textIn(range, key);
+    if (text !== undefined && range.texts?.delete(text) === true) this.#textHeapBytes -= heapBytesOf(text);
+  }
+
+  /** Others may write `range` from now on. */
+  forgetTexts(range: CachedRange): void {
+    for (const text of range.texts?.keys() ?? []) this.#textHeapBytes -= heapBytesOf(text);
+    range.texts?.clear();
   }
 
   /** True if the result of a read that began at `stamp` may be cached. */
@@ -136,11 +193,13 @@ export class ReadCache {
     return this.sizeBytes < this.#bytesMax * ROOMY_SHARE;
   }
 
-  /** Like {@link add}, for an item that was read in this step, and that the cache may have already. */
+  /** Caches the newest value of a key, read in this step, unless the cache has it already. */
   addUnlessKnown(key: Key, value: Uint8Array | undefined, range: CachedRange): void {
+    if (!this.accepts(range, this.#stamp)) return;
+    const text = textIn(range, key);
+    if (text !== undefined && (range.texts?.has(text) === true || this.addText(text, value, range))) return;
     const hash = hashKey(key);
-    if (this.accepts(range, this.#stamp) && this.find(key, range, hash) === UNKNOWN)
-      this.#insert(key, value, hash);
+    if (this.find(key, range, hash) === UNKNOWN) this.#insert(key, value, hash);
   }
 
   /** Bytes of items that one scan may keep here. */
@@ -185,7 +244,7 @@ export class ReadCache {
       }
       return;
     }
-    this.#generations.unshift({ number: this.#nextNumber(), table, stamp: this.#stamp });
+    this.#add(table, this.#stamp);
     this.#begin();
   }
 
@@ -197,11 +256,17 @@ export class ReadCache {
     if (isLockRange) {
       known.validFrom = this.nextStamp();
       known.completeFrom = Infinity;
+      this.forgetTexts(known);
     } else {
       this.#floor = this.nextStamp();
-      this.#generations = [];
+      while (this.#generations.length > 0) this.#dropOldest();
       this.#begin();
     }
+  }
+
+  /** True if the generation will soon be dropped. */
+  #isLeaving(index: number): boolean {
+    return index === this.#generations.length - 1 && this.#isCrowded;
   }
 
   get #isCrowded(): boolean {
@@ -213,7 +278,7 @@ export class ReadCache {
   /** An adoption takes the places of two generations, however small the table is, and each lookup passes them. */
   #isBetterCopied({ rowCount, sizeBytes }: ItemTable): boolean {
     const pushedOut = this.#generations.slice(CACHE_GENERATIONS_MAX - 2);
-    const lostBytes = pushedOut.reduce((sum, { table }) => sum + table.sizeBytes, 0);
+    const lostBytes = pushedOut.reduce((sum, generation) => sum + sizeOf(generation), 0);
     const isWorthIt =
       lostBytes > 2 * sizeBytes || this.findsTotal - this.#flushedFinds > FINDS_PER_COPY * rowCount;
     return rowCount < ADOPT_ROWS_MIN || (rowCount <= COPY_ROWS_MAX && isWorthIt);
@@ -221,9 +286,19 @@ export class ReadCache {
 
   #insert(key: Key, value: Uint8Array | undefined, hash?: number): void {
     if (this.#bytesMax === 0) return;
-    const { table } = this.#newest();
-    table.put(key, this.#rowStamp, value, hash);
-    if (table.sizeBytes * CACHE_GENERATIONS_MAX > this.#bytesMax) this.#begin();
+    this.#newest().table.put(key, this.#rowStamp, value, hash);
+    this.#grown();
+  }
+
+  #shelve(texts: TextIndex, text: string, value: Uint8Array | undefined): void {
+    const { size } = texts;
+    this.#newest().shelf.put(texts, text, value);
+    if (texts.size > size) this.#textHeapBytes += heapBytesOf(text);
+    this.#grown();
+  }
+
+  #grown(): void {
+    if (sizeOf(this.#newest()) * CACHE_GENERATIONS_MAX > this.#bytesMax) this.#begin();
     else this.#trim();
   }
 
@@ -232,13 +307,15 @@ export class ReadCache {
   }
 
   #begin(): Generation {
-    const generation = {
-      number: this.#nextNumber(),
-      table: new ItemTable(STORED_VALUE_BYTES_MAX),
-      stamp: undefined,
-    };
-    this.#generations.unshift(generation);
+    const generation = this.#add(new ItemTable(STORED_VALUE_BYTES_MAX), undefined);
     this.#trim();
+    return generation;
+  }
+
+  #add(table: ItemTable, stamp: number | undefined): Generation {
+    const number = (this.#generationCount += 1);
+    const generation = { number, table, shelf: new TextShelf(number % SHELF_SLOTS), stamp };
+    this.#generations.unshift(generation);
     return generation;
   }
 
@@ -247,12 +324,16 @@ export class ReadCache {
       this.#generations.length > 1 &&
       (this.#generations.length > CACHE_GENERATIONS_MAX || this.sizeBytes > this.#bytesMax)
     ) {
-      this.#generations.pop();
+      this.#dropOldest();
     }
   }
 
-  #nextNumber(): number {
-    this.#generationCount += 1;
-    return this.#generationCount;
+  #dropOldest(): void {
+    const { shelf } = this.#generations.pop() as Generation;
+    this.#textHeapBytes -= shelf.clear();
   }
+}
+
+function sizeOf({ table, shelf }: Generation): number {
+  return table.sizeBytes + shelf.sizeBytes;
 }

@@ -8,6 +8,7 @@
  */
 import type { ItemCalls } from "../values/item-calls.ts";
 import { DatasetKeys } from "../keys/user-key.ts";
+import { UNKNOWN } from "../caching/read-cache.ts";
 import type { ItemStore } from "../store/item-store.ts";
 import type { ItemsAtRest } from "../store/items-at-rest.ts";
 import type { Operation } from "../types/operation.ts";
@@ -77,6 +78,7 @@ export type DatasetStore = Pick<ItemStore, "get" | "view" | "tryGet" | "scan" | 
     Pick<
       ItemStore,
       | "viewSoon"
+      | "findText"
       | "isServed"
       | "shipIncrement"
       | "shipCall"
@@ -141,7 +143,7 @@ export class Dataset implements ItemCalls<ByteTypes> {
   #hasWarned = false;
 
   static {
-    viewIn = (dataset, key, read, signal) => dataset.#view(dataset.#keys.key(key), read, signal);
+    viewIn = (dataset, key, read, signal) => dataset.#viewSoon(key, read, signal);
   }
 
   constructor(
@@ -244,7 +246,7 @@ export class Dataset implements ItemCalls<ByteTypes> {
     // An async function would cost a warm read a fifth of its time.
     try {
       checkFunction("read", read);
-      return Promise.resolve(this.#view(this.#keys.key(key), read, signalOf(options)));
+      return Promise.resolve(this.#viewSoon(key, read, signalOf(options)));
     } catch (error) {
       return Promise.reject(error);
     }
@@ -551,15 +553,39 @@ export class Dataset implements ItemCalls<ByteTypes> {
     );
   }
 
+  /** Encodes the key only if no plain value is cached by its text. */
+  #viewSoon<T>(
+    key: Bytes,
+    read: (value: Uint8Array | undefined) => T,
+    signal: AbortSignal | undefined,
+  ): T | Promise<T> {
+    const store = this.#store;
+    const stored =
+      typeof key === "string" && store.findText !== undefined && signal?.aborted !== true
+        ? store.findText(this.#keys, key)
+        : UNKNOWN;
+    if (stored === UNKNOWN) return this.#view(this.#keys.key(key), read, signal);
+    if (this.#isPlain(stored)) return read(stored && userValueOf(stored));
+    return this.#living(this.#keys.key(key), copyOf(stored), signal).then((row) =>
+      read(row && userValueOf(row)),
+    );
+  }
+
+  /** True if a row that was just fetched needs no further look, neither at its lifetime nor at the dataset's. */
+  #isPlain(stored: Uint8Array | undefined): boolean {
+    const { life, lifetimes } = this.#binding;
+    return life?.isCertain !== false && lifetimes.isPlain(stored);
+  }
+
   /** Lends a value to `read` if the dataset still exists after the value was fetched. */
   #view<T>(
     key: Key,
     read: (value: Uint8Array | undefined) => T,
     signal: AbortSignal | undefined,
   ): T | Promise<T> {
-    const { life, lifetimes, store } = this.#binding;
+    const store = this.#store;
     const checked = (stored: Uint8Array | undefined): T | Promise<T> =>
-      life?.isCertain !== false && lifetimes.isPlain(stored)
+      this.#isPlain(stored)
         ? read(stored && userValueOf(stored))
         : this.#living(key, copyOf(stored), signal).then((row) => read(row && userValueOf(row)));
     // A promise that resolves with a promise takes on its result.

@@ -8,6 +8,7 @@ import { type Cancel, cancellable, copyBytes, HoldfastError } from "@holdfast/en
 import type { Key, KeyRange } from "@holdfast/wire-format";
 import type { CacheBudget } from "../caching/cache-budget.ts";
 import type { CachedRange, LockRanges } from "../keys/lock-ranges.ts";
+import type { DatasetKeys } from "../keys/user-key.ts";
 import type { StorePorts } from "../ports/store-ports.ts";
 import { type Lookup, UNKNOWN } from "../caching/read-cache.ts";
 import { hullOf, overlapOf } from "../keys/key-ranges.ts";
@@ -86,6 +87,14 @@ export class Follower {
     return following?.readFile() === true ? this.known(following, key, range) : UNKNOWN;
   }
 
+  /** {@link Following.findText}, counted as a read. */
+  findText(keys: DatasetKeys, text: string, range: CachedRange): Lookup {
+    const following = this.#following;
+    const value = following?.hasFile === true ? following.findText(text, range) : UNKNOWN;
+    if (value !== UNKNOWN && this.#countRead()) this.#noteKey(keys.key(text), range);
+    return value;
+  }
+
   /** {@link Following.known}, counted as a read. */
   known(following: Following, key: Key, range: CachedRange): Lookup {
     const value = following.known(key, range);
@@ -154,8 +163,10 @@ export class Follower {
   }
 
   #got(key: Key, range: CachedRange): void {
-    if (!this.#countRead()) return;
-    const own = copyBytes(key);
+    if (this.#countRead()) this.#noteKey(copyBytes(key), range);
+  }
+
+  #noteKey(own: Key, range: CachedRange): void {
     this.#note(range, { start: own, end: own });
   }
 

@@ -102,6 +102,19 @@ export class Following {
     return this.#counts() ? value : UNKNOWN;
   }
 
+  /** The value that is cached by this text, with a look at the file. A miss costs no look. */
+  findText(text: string, range: CachedRange): Lookup {
+    const { overlay, position } = this;
+    const { cache } = this.#sources;
+    const followed = overlay.followed(range);
+    if (followed === undefined) return UNKNOWN;
+    const before = cache.findText(text, followed);
+    if (before === UNKNOWN || !this.readFile() || this.#isOverdue()) return UNKNOWN;
+    // A write of the key and the end of its range both remove the entry.
+    const value = this.position === position ? before : cache.findText(text, followed);
+    return this.#counts() ? value : UNKNOWN;
+  }
+
   /** The value of a key that the caller does not change; {@link UNKNOWN} if the server must be asked. */
   async get(key: Key, range: CachedRange, signal: AbortSignal | undefined): Promise<Lookup> {
     if (!(await this.look(signal))) return UNKNOWN;

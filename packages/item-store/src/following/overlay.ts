@@ -86,6 +86,8 @@ export class Overlay implements FeedSink {
     this.itemCount += 1;
     this.hasOwnedRows ||= hasLifetime(value) && readLifetime(value).owner !== undefined;
     this.#activeTable().put(key, 0n, kind === RecordKind.value ? value : undefined);
+    const begun = this.#cache.hasTexts ? this.followed(this.#ranges.of(key)) : undefined;
+    if (begun !== undefined) this.#cache.forgetText(key, begun);
   }
 
   /** The member's manifest has this version. */
@@ -108,8 +110,9 @@ export class Overlay implements FeedSink {
   }
 
   #begin(key: Key): void {
+    this.#end(key);
     const { range } = this.#ranges.of(key);
-    const begun = { range, validFrom: Infinity, completeFrom: Infinity };
+    const begun = { range, validFrom: Infinity, completeFrom: Infinity, texts: undefined };
     this.#begun.set(range.id, begun);
     const step = (): void => {
       if (this.#begun.get(range.id) === begun) begun.validFrom = this.#cache.nextStamp();
@@ -121,7 +124,9 @@ export class Overlay implements FeedSink {
   #end(key: Key): void {
     const { id } = this.#ranges.of(key).range;
     const begun = this.#begun.get(id);
-    if (begun !== undefined) begun.validFrom = Infinity;
+    if (begun === undefined) return;
+    begun.validFrom = Infinity;
+    this.#cache.forgetTexts(begun);
     this.#begun.delete(id);
   }
 }

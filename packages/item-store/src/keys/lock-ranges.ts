@@ -88,6 +88,8 @@ export interface CachedRange {
   validFrom: number;
   /** The read cache has every item of the range from this generation on. Infinity means that the cache does not have them all. */
   completeFrom: number;
+  /** Where the read cache has the items that it finds by their text. Undefined until a get names one. */
+  texts?: Map<string, number> | undefined;
 }
 
 type Family = (CachedRange | undefined)[];
@@ -144,7 +146,7 @@ export class LockRanges {
 
   #make(family: Family, key: Key, byte: number): CachedRange {
     const range = new LockRange(keysOfRun(key, { first: byte, last: byte }));
-    const made = { range, validFrom: this.#nextStamp(), completeFrom: Infinity };
+    const made = { range, validFrom: this.#nextStamp(), completeFrom: Infinity, texts: undefined };
     family[byte] = made;
     this.#familyOfRange.set(range, family);
     return made;

@@ -71,9 +71,14 @@ export class CommitDeadlines {
     return all.some(isBound) ? this.#checkOf(this.#enter(all.filter(isBound)), NO_OWNERS) : NO_DEADLINES;
   }
 
+  /** False while no key can be overdue. */
+  get hasAny(): boolean {
+    return this.#byKey.size > 0;
+  }
+
   /** Resolves when the overdue commits that write `key` are applied or given up; undefined if there is none. */
   overdueAt(key: Key): Promise<unknown> | undefined {
-    if (this.#byKey.size === 0) return undefined;
+    if (!this.hasAny) return undefined;
     const pending = this.#byKey.get(keyName(key));
     return pending && allDone([...pending].filter(isDueAt(this.#sources.clock.wallMs())));
   }

@@ -2,8 +2,8 @@
  * Caches the other items of a data block that a get has found its key in. They cost a tenth of a miss each, and unlike the block they
  * outlast merges. That pays only in a process that reads much: a young one that also writes would spend its first seconds on it.
  *
- * An item is cached as if it had been read in the same step: under the lock of its whole range, and only if no newer segment may have its
- * key. Each block is taken once.
+ * An item is cached as if it had been read in the same step: under the lock of its whole range, and only if neither a memtable nor a
+ * newer segment may have its key. Each block is taken once.
  */
 import {
   type BlockRows,
@@ -14,11 +14,12 @@ import {
 } from "@holdfast/segment/internal";
 import type { Key } from "@holdfast/wire-format";
 import { type CachedRange, LOCK_PREFIX_BYTES } from "../keys/lock-ranges.ts";
-import type { ItemTable } from "../memtable/item-table.ts";
+import { hashKey } from "../memtable/item-table.ts";
+import type { Memtables } from "../flushing/memtables.ts";
 import type { OpenSegments } from "./open-segments.ts";
 import type { StorePorts } from "../ports/store-ports.ts";
 import { isWorthCachingWhole } from "../caching/cache-budget.ts";
-import type { ReadCache } from "../caching/read-cache.ts";
+import { type ReadCache, UNKNOWN } from "../caching/read-cache.ts";
 
 /** Taking all blocks pays after so many lookups for each. Until then they stay in the block cache. */
 const FINDS_PER_BLOCK = 32;
@@ -36,7 +37,7 @@ const [ROW, NEWER_ROW] = [noPosition(), noPosition()];
 /** What {@link Neighbours} works with. */
 export interface NeighbourSources {
   readonly ports: Pick<StorePorts, "manifest">;
-  readonly memtables: { readonly tables: readonly Pick<ItemTable, "rowCount">[] };
+  readonly memtables: Pick<Memtables, "find" | "tables">;
   readonly cache: ReadCache;
   readonly readers: OpenSegments;
   /** False under the lock of a part: other members write the rest of the range. */
@@ -68,8 +69,8 @@ export class Neighbours {
     for (let row = 0; row < rows.itemCount; row += 1) {
       rows.pointAt(row, ROW);
       const { key } = PROBE.setAt(ROW);
-      if (ROW.valueLength >= 0 && isIn(range, key) && isAbsentIn(newer))
-        cache.addUnlessKnown(key, valueAt(ROW), range);
+      if (ROW.valueLength < 0 || !isIn(range, key) || !isAbsentIn(newer)) continue;
+      if (memtables.find(key, hashKey(key)) === UNKNOWN) cache.addUnlessKnown(key, valueAt(ROW), range);
     }
     return true;
   }

@@ -4,7 +4,7 @@
  * Memtables, then the read cache, then the segments of the manifest. The first two and the manifest are looked at
  * with no await in between: a flush that ends moves items from a memtable to cache and manifest in one step, so
  * they are seen in one of them. After the await of a segment's read, memory is asked again, since a local commit may
- * have come in between.
+ * have come in between. Before all these come the items that are cached by their text, which no memtable can hide.
  *
  * Z10: a key that an overdue commit writes is not known until that commit is applied.
  *
@@ -21,7 +21,7 @@ import type { Memtables } from "../flushing/memtables.ts";
 import { Neighbours, type NeighbourSources } from "./neighbours.ts";
 import type { IsMerged } from "./open-segments.ts";
 import type { StorePorts } from "../ports/store-ports.ts";
-import { type Lookup, type ReadCache, UNKNOWN } from "../caching/read-cache.ts";
+import { type Lookup, type ReadCache, textIn, UNKNOWN } from "../caching/read-cache.ts";
 import type { MemoryRows, SegmentLookup } from "./segment-lookup.ts";
 
 /** Manifests that one read goes through before it gives up and lets its caller try again. */
@@ -91,17 +91,22 @@ export class Reads {
   }
 
   #inMemory(key: Key, range: CachedRange): Lookup {
+    const cache = this.#cache;
+    const text = textIn(range, key);
+    const byText = text === undefined ? UNKNOWN : cache.findText(text, range);
+    if (byText !== UNKNOWN) return byText;
     const known = this.#remembered(key, range);
-    return known === UNKNOWN ? this.#inBlocks(key, range) : known;
+    const value = known === UNKNOWN ? this.#inBlocks(key, range) : known;
+    if (value !== UNKNOWN && !cache.addText(text, value, range) && known === UNKNOWN)
+      cache.add(key, value, range, cache.stamp);
+    return value;
   }
 
   #inBlocks(key: Key, range: CachedRange): Lookup {
     const sources = this.#ports.manifest().view.sourcesFor(key);
-    const value = this.#segments.tryGet(key, sources, (reader, number, rows) =>
+    return this.#segments.tryGet(key, sources, (reader, number, rows) =>
       this.#neighbours.take(range, reader, number, rows),
     );
-    if (value !== UNKNOWN) this.#cache.add(key, value, range, this.#cache.stamp);
-    return value;
   }
 
   #remembered(key: Key, range: CachedRange): Lookup {

@@ -44,6 +44,7 @@ const STORE_OPTIONS: OptionChecks<ItemStoreOptions> = {
   cacheBytes: integerIn(CACHE_BYTES_MIN, Number.MAX_SAFE_INTEGER),
   readCacheBytesMax: bytesMax,
   blockCacheBytesMax: bytesMax,
+  textHeapBytesMax: bytesMax,
   queueBytesMax: bytesMax,
   feedBytes: integerIn(1024, 2 ** 30),
   onFailed: checkFunction,

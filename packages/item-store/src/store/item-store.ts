@@ -30,6 +30,8 @@ import type { Operation } from "../types/operation.ts";
 import { Lifetimes } from "../lifetimes/lifetimes.ts";
 import { Reaper } from "./reaper.ts";
 import type { CachedRange } from "../keys/lock-ranges.ts";
+import { ASCII_END } from "../keys/text-key.ts";
+import type { DatasetKeys } from "../keys/user-key.ts";
 import type { ScanItem } from "../types/items.ts";
 import { Past } from "../past/past.ts";
 import { PastItems } from "../past/past-items.ts";
@@ -172,6 +174,27 @@ export class ItemStore {
       return this.#viewNextTurn(copyBytes(key), read, signal);
     const known = this.#atOnce(key);
     return known === UNKNOWN ? this.#viewLater(copyBytes(key), read, signal) : read(known);
+  }
+
+  /**
+   * The short get: the value that is cached by a user's text; for {@link Dataset}. It is lent as in {@link view}. Only valid keys are
+   * found. No lock is taken, because the entries of a range are removed before its lock is given away.
+   */
+  findText(keys: DatasetKeys, text: string): Lookup {
+    const firstCode = text.charCodeAt(0);
+    // The get that yields to other events also tells the lock client that the lock is in use.
+    const isTurnDue = (this.#warmReadCount + 1) % WARM_READS_PER_TURN === 0;
+    if (!(firstCode < ASCII_END) || isTurnDue || this.#isOver) return UNKNOWN;
+    const { ranges, follower, cache, deadlines, meter } = this.#parts;
+    const range = ranges.at(keys.all.start, firstCode);
+    let value = follower.findText(keys, text, range);
+    if (value === UNKNOWN) {
+      value = cache.findText(text, range);
+      if (value === UNKNOWN || deadlines.hasAny || !this.#ports.lease.isValid) return UNKNOWN;
+    }
+    this.#warmReadCount += 1;
+    meter.cachedReadsCount += 1;
+    return value;
   }
 
   async #viewNextTurn<T>(

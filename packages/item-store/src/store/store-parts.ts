@@ -67,7 +67,7 @@ export class StoreParts {
   readonly #renewal: ManifestRenewal;
   readonly memtables: Memtables;
   readonly commits: GroupCommit;
-  readonly #deadlines: CommitDeadlines;
+  readonly deadlines: CommitDeadlines;
   readonly spared: SparedSegments;
   readonly reads: Reads;
   /** What scans and transactions work with. */
@@ -165,6 +165,9 @@ export class StoreParts {
         this.publisher.committed(group);
         for (const { items } of group) this.executor.sleepers.committed(items.operations);
       },
+      onWritten: (key) => {
+        if (cache.hasTexts) cache.forgetText(key, this.ranges.of(key));
+      },
       onLifetime: (stored) => {
         this.#hasOwnedRows ||= readLifetime(stored).owner !== undefined;
         store.onLifetime();
@@ -177,7 +180,7 @@ export class StoreParts {
       commits: this.commits,
       onDue: (dueMs) => this.publisher.due(dueMs),
     });
-    this.#deadlines = deadlines;
+    this.deadlines = deadlines;
     this.spared = new SparedSegments(ports);
     this.reads = new Reads({
       ports,
@@ -265,7 +268,7 @@ export class StoreParts {
       pace: this.#scanPace,
       renewal: this.#renewal,
       lifetimes: this.lifetimes,
-      deadlines: this.#deadlines,
+      deadlines: this.deadlines,
       spared: this.spared,
       route: (call) => this.router.route(call),
       tryRoute: (call) => this.router.tryAcquire(call),

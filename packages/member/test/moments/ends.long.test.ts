@@ -130,6 +130,21 @@ test("Z10: a reader that has seen an end finds the other writes of a transaction
   expect((await crowd.finish(Promise.all([found, paying])))[0]).toEqual([undefined, "yes"]);
 });
 
+test("Z10: a get of a cached text waits for an overdue commit of its own member", async () => {
+  const { crowd, one, other } = await gatherIn("cached");
+  const reservation = KINDS.expiring(crowd);
+  await crowd.finish(write(one.items, reservation.lifetime));
+  await crowd.read(other, "reserved");
+  for (let count = 0; count < 3; count += 1) await crowd.finish(one.items.get("paid"));
+
+  const found = lookDuringCommit(crowd, reservation, async () => textOf(await one.items.get("paid")));
+  const paying = one.items.transaction(async (transaction) => {
+    if ((await transaction.get("reserved")) !== undefined) transaction.put("paid", "yes");
+  });
+
+  expect((await crowd.finish(Promise.all([found, paying])))[0]).toBe("yes");
+});
+
 function write(items: Dataset, lifetime: LifetimeOptions): Promise<void> {
   return items.batch([
     { key: "reserved", value: "ada", ...lifetime },

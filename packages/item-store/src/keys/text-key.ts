@@ -1,0 +1,33 @@
+/* Users' keys as text, so that a cached value is found before its key is encoded. */
+import { KEY_BYTES, type Key } from "@holdfast/wire-format/internal";
+import { USER_KEY_OFFSET, userKeyLength } from "./user-key.ts";
+
+/** Longer texts would fill the heap with few items. */
+const TEXT_LENGTH_MAX = 256;
+
+/** The characters below this are their own bytes. */
+export const ASCII_END = 0x80;
+
+const LENGTH_OFFSET = KEY_BYTES - 1;
+
+/** An array for the characters of each length of key. Never used across a call. */
+const CODES: number[][] = [];
+
+/**
+ * The ASCII text that has this key, which lies among the keys of users; undefined if there is none. The string is new, whereas a user's
+ * string may be a slice that keeps a much longer one alive.
+ */
+export function asciiOf(key: Key): string | undefined {
+  const length = userKeyLength(key);
+  if (length > TEXT_LENGTH_MAX || (key.length === KEY_BYTES && USER_KEY_OFFSET + length > LENGTH_OFFSET))
+    return undefined;
+  const codes = (CODES[length] ??= Array.from({ length }, () => 0));
+  let bits = 0;
+  let place = USER_KEY_OFFSET;
+  for (let index = 0; index < length; index += 1, place += 1) {
+    if (place === LENGTH_OFFSET) place += 1;
+    bits |= codes[index] = key[place] as number;
+  }
+  for (; place < LENGTH_OFFSET; place += 1) if (key[place] !== 0) return undefined;
+  return bits < ASCII_END ? String.fromCharCode.apply(undefined, codes) : undefined;
+}
