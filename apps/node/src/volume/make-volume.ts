@@ -263,20 +263,21 @@ function checkPossible(
 ): void {
   if (Buffer.byteLength(label) > LABEL_BYTES_MAX)
     throw new RangeError(`a label must have at most ${LABEL_BYTES_MAX} bytes`);
+  const isFolder = place.type === "device" && place.isFolder === true;
+  const noFile = `${url} is a folder: give the name of a file in it`;
   if (sizeBytes !== undefined) {
     layoutFor(sizeBytes);
-    if (place.type === "device" && place.isFolder === true)
-      throw new RangeError(`${url} is a folder: give the name of a file in it`);
+    if (isFolder) throw new RangeError(noFile);
     if (place.type === "device" || place.type === "memory")
       throw new RangeError(`${withoutSecrets(url)} has a fixed size: omit the size`);
     if (place.type === "file" && place.sizeBytes > sizeBytes)
       throw new RangeError(
         `${url} has ${place.sizeBytes} bytes, more than the size asked for: omit the size`,
       );
-  } else if (place.type === "nothing") {
+  } else if (place.type === "nothing" || isFolder) {
     throw new DeviceError(
       "ERR_HOLDFAST_DEVICE_OPEN",
-      `there is no ${url}: give a size to make a file, or check the path`,
+      isFolder ? noFile : `there is no ${url}: give a size to make a file, or check the path`,
       { device: url, offsetBytes: 0n, lengthBytes: 0 },
     );
   } else if (place.type === "file") {

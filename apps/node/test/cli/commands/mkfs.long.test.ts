@@ -146,6 +146,7 @@ test.each([
     message: "huge.hf of 4398046511104000 bytes does not fit: . has ",
   },
   { args: [".", "--size", "16M"], code: 2, message: ". is a folder: give the name of a file in it" },
+  { args: ["."], code: 1, message: ". is a folder: give the name of a file in it" },
   {
     args: ["backup-12:30.hf", "--size", "4000T"],
     code: 1,
