@@ -20,7 +20,7 @@ import { STORED_VALUE_BYTES_MAX } from "@holdfast/segment/internal";
 import { compareBytes, type Key, type KeyRange } from "@holdfast/wire-format/internal";
 import { ItemTable, hashKey } from "../memtable/item-table.ts";
 import type { CachedRange, LockRanges } from "../keys/lock-ranges.ts";
-import { asciiOf } from "../keys/text-key.ts";
+import { textIn } from "../keys/text-key.ts";
 import { heapBytesOf, SHELF_SLOTS, SHELF_VALUE_BYTES_MAX, type TextIndex, TextShelf } from "./text-shelf.ts";
 
 /** Default limit of the cache, 64 MiB. */
@@ -64,11 +64,6 @@ export const UNKNOWN: unique symbol = Symbol("unknown");
 
 /** The result of a lookup in memory: the value, undefined if the key is absent, or {@link UNKNOWN}. */
 export type Lookup = Uint8Array | undefined | typeof UNKNOWN;
-
-/** The text by which the item of `key`, which lies in `range`, may be cached. */
-export function textIn({ texts }: CachedRange, key: Key): string | undefined {
-  return texts && asciiOf(key);
-}
 
 /** The read cache of one member. */
 export class ReadCache {

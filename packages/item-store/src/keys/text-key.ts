@@ -1,5 +1,6 @@
 /* Users' keys as text, so that a cached value is found before its key is encoded. */
 import { KEY_BYTES, type Key } from "@holdfast/wire-format/internal";
+import type { CachedRange } from "./lock-ranges.ts";
 import { USER_KEY_OFFSET, userKeyLength } from "./user-key.ts";
 
 /** Longer texts would fill the heap with few items. */
@@ -13,11 +14,16 @@ const LENGTH_OFFSET = KEY_BYTES - 1;
 /** An array for the characters of each length of key. Never used across a call. */
 const CODES: number[][] = [];
 
+/** The text by which the item of `key`, which lies in `range`, may be cached. */
+export function textIn({ texts }: CachedRange, key: Key): string | undefined {
+  return texts && asciiOf(key);
+}
+
 /**
  * The ASCII text that has this key, which lies among the keys of users; undefined if there is none. The string is new, whereas a user's
  * string may be a slice that keeps a much longer one alive.
  */
-export function asciiOf(key: Key): string | undefined {
+function asciiOf(key: Key): string | undefined {
   const length = userKeyLength(key);
   if (length > TEXT_LENGTH_MAX || (key.length === KEY_BYTES && USER_KEY_OFFSET + length > LENGTH_OFFSET))
     return undefined;

@@ -17,11 +17,12 @@ import { ManifestDamagedError } from "../errors/store-errors.ts";
 import { hashKey } from "../memtable/item-table.ts";
 import type { CommitDeadlines } from "../lifetimes/deadlines.ts";
 import type { CachedRange } from "../keys/lock-ranges.ts";
+import { textIn } from "../keys/text-key.ts";
 import type { Memtables } from "../flushing/memtables.ts";
 import { Neighbours, type NeighbourSources } from "./neighbours.ts";
 import type { IsMerged } from "./open-segments.ts";
 import type { StorePorts } from "../ports/store-ports.ts";
-import { type Lookup, type ReadCache, textIn, UNKNOWN } from "../caching/read-cache.ts";
+import { type Lookup, type ReadCache, UNKNOWN } from "../caching/read-cache.ts";
 import type { MemoryRows, SegmentLookup } from "./segment-lookup.ts";
 
 /** Manifests that one read goes through before it gives up and lets its caller try again. */
