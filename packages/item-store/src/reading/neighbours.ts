@@ -66,11 +66,13 @@ export class Neighbours {
     const newer = taken.has(number) || !coversWhole(range) ? undefined : this.#newerThan(reader, rows);
     if (newer === undefined) return false;
     this.#taken.set(reader, taken.add(number));
+    const hasWrites = memtables.tables.some(({ rowCount }) => rowCount > 0);
     for (let row = 0; row < rows.itemCount; row += 1) {
       rows.pointAt(row, ROW);
       const { key } = PROBE.setAt(ROW);
       if (ROW.valueLength < 0 || !isIn(range, key) || !isAbsentIn(newer)) continue;
-      if (memtables.find(key, hashKey(key)) === UNKNOWN) cache.addUnlessKnown(key, valueAt(ROW), range);
+      if (!hasWrites || memtables.find(key, hashKey(key)) === UNKNOWN)
+        cache.addUnlessKnown(key, valueAt(ROW), range);
     }
     return true;
   }
