@@ -1,9 +1,14 @@
 /* The safety rules of following (docs/protocols/served-ranges.md), and the change that breaks each. */
-import type { Mutation } from "./mutation.ts";
+import type { Edit, Mutation } from "./mutation.ts";
 
 const STORE = "packages/item-store/src";
 const FOLLOWING = `${STORE}/following`;
 const PUBLISH = "if (this.#failure === undefined) this.#options.publish?.(group);";
+const NO_TEXT_LOOK: Edit = {
+  file: `${FOLLOWING}/following.ts`,
+  text: " || !this.readFile() || ",
+  replacement: " || ",
+};
 
 /** The mutations of following. */
 export const FOLLOWING_MUTATIONS: readonly Mutation[] = [
@@ -42,12 +47,13 @@ export const FOLLOWING_MUTATIONS: readonly Mutation[] = [
         replacement: "following !== undefined",
       },
       { file: `${FOLLOWING}/following.ts`, text: "await this.look(signal)", replacement: "true" },
+      NO_TEXT_LOOK,
     ],
   },
   {
     rule: "text-needs-look",
     omission: "a follower answers a cached text without a look",
-    edits: [{ file: `${FOLLOWING}/following.ts`, text: " || !this.readFile() || ", replacement: " || " }],
+    edits: [NO_TEXT_LOOK],
   },
   {
     rule: "text-after-look",
