@@ -105,6 +105,21 @@ test("a get of a cached text is refused if it is cancelled, and after the store 
   await expect(items.get("a")).rejects.toMatchObject({ code: "ERR_HOLDFAST_STORE_CLOSED" });
 });
 
+test("the gets of a large volume make no entries for texts, and still see each write", async () => {
+  const server = new Server();
+  const view = Object.create(server.manifest.view, { blocks: { value: 1_000_000 } });
+  const sizes: number[] = [];
+  for (const ports of [{}, { manifest: () => ({ version: 1n, view }) }]) {
+    const { store, read } = open(new Server(), 11n, { ports });
+    await store.transact([{ key: key("a"), value: text("1") }]);
+    const before = store.stats().readCacheBytes;
+    expect(await read("a")).toBe("1");
+    sizes.push(store.stats().readCacheBytes - before);
+  }
+
+  expect(sizes.map((bytes) => bytes > 0)).toEqual([true, false]);
+});
+
 test("a loop of gets of a cached text lets other events in", async () => {
   const { items, read } = open(new Server(), 11n);
   await read("a");

@@ -52,6 +52,9 @@ import { StoreParts } from "./store-parts.ts";
 /** Warm reads between two turns of other events: a loop of them must let an invalidation in. */
 const WARM_READS_PER_TURN = 1000;
 
+/** In a volume with more blocks of segments, most texts would not be cached, and each of their gets would pay for the attempt. */
+const TEXT_BLOCKS_MAX = 16_384;
+
 /** The current resource use of a store. */
 export interface ItemStoreStats {
   /** Bytes of items that are in no manifest yet. */
@@ -187,6 +190,8 @@ export class ItemStore {
     if (!(firstCode < ASCII_END) || isTurnDue || this.#isOver) return UNKNOWN;
     const { ranges, follower, cache, deadlines, meter } = this.#parts;
     const range = ranges.at(keys.all.start, firstCode);
+    if (range.texts === undefined && (this.#ports.manifest().view.blocks ?? 0) > TEXT_BLOCKS_MAX)
+      return UNKNOWN;
     let value = follower.findText(keys, text, range);
     if (value === UNKNOWN) {
       value = cache.findText(text, range);
