@@ -130,6 +130,42 @@ test("a loop of gets of a cached text lets other events in", async () => {
   expect(turn.hasCome).toBe(true);
 });
 
+test("synchronous reads between the gets of a loop do not keep other events out", async () => {
+  const { items, read } = open(new Server(), 11n);
+  await read("a");
+  for (const between of [1, 2, 3]) {
+    const turn = { hasCome: false };
+    setImmediate(() => (turn.hasCome = true));
+    for (let count = 0; count < 2000; count += 1) {
+      expect(items.tryGetMany(Array.from({ length: between }, () => "a"))).toHaveLength(between);
+      await items.get("a");
+    }
+    expect(turn.hasCome).toBe(true);
+  }
+});
+
+test("tryGet and tryGetMany give copies, see each write, and do not answer without a lease or a lock", async () => {
+  const server = new Server();
+  const { member, items, read } = open(server, 11n);
+  const tried = () => [
+    items.tryGet("a1") && fromText(items.tryGet("a1")?.value),
+    items.tryGetMany(["a1", text("a1"), "a2"])?.map(fromText),
+  ];
+  await items.put("a1", "1");
+  await Promise.all([read("a1"), read("a2")]);
+  items.tryGet("a1")?.value?.fill(0);
+  items.tryGetMany(["a1"])?.[0]?.fill(0);
+  expect(tried()).toEqual(["1", ["1", "1", undefined]]);
+
+  await items.put("a1", "2");
+  expect(tried()).toEqual(["2", ["2", "2", undefined]]);
+  member.isLeaseValid = false;
+  expect(tried()).toEqual([undefined, undefined]);
+  await read("a1");
+  await open(server, 12n).items.put("a1", "3");
+  expect(tried()).toEqual([undefined, undefined]);
+});
+
 test("a key that is written and read again and again does not use up the room for texts", () => {
   const { cache, range } = cacheOf(1 << 30);
   for (let round = 0; round < 50_000; round += 1) {

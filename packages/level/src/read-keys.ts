@@ -50,14 +50,12 @@ async function withoutLongKeys(
 
 function cached(dataset: Dataset | undefined, keys: readonly Bytes[]): Values | undefined {
   if (dataset === undefined || keys.length > TRANSACTION_KEYS_MAX) return undefined;
-  const values: (Uint8Array | undefined)[] = [];
+  const [first] = keys;
   try {
-    for (const key of keys) {
-      const known = dataset.tryGet(key);
-      if (known === undefined) return undefined;
-      values.push(known.value);
-    }
-    return values;
+    if (first === undefined || keys.length > 1) return dataset.tryGetMany(keys);
+    // Unlike `tryGetMany`, this also answers for an item with a lifetime.
+    const known = dataset.tryGet(first);
+    return known && [known.value];
   } catch (error) {
     // The connection decides about a lost membership.
     if (isFenced(error)) return undefined;

@@ -30,8 +30,10 @@ async function slowDataset(below: (count: number) => number): Promise<Dataset> {
     };
   for (const name of ["batch", "snapshot", "transaction"] as const)
     Object.assign(slow, { [name]: delayed(plain[name]) });
-  const tryGet = plain.tryGet.bind(plain);
-  return Object.assign(slow, { tryGet: (key: string) => (below(30) === 0 ? undefined : tryGet(key)) });
+  return Object.assign(slow, {
+    tryGet: (key: string) => (below(30) === 0 ? undefined : plain.tryGet(key)),
+    tryGetMany: (keys: string[]) => (below(3) === 0 ? undefined : plain.tryGetMany(keys)),
+  });
 }
 
 async function play({ HoldfastLevel }: typeof level, steps: number): Promise<void> {

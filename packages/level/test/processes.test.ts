@@ -66,3 +66,18 @@ test(
     ]);
   },
 );
+
+test("getMany shows no half of another process's batch", { tags: "long" }, async () => {
+  const folder = join(await newFolder(), "db");
+  const writer = start(folder);
+  const keys = Array.from({ length: 50 }, (_, index) => `m${index}`);
+  await writer.ask(`batches 1 ${keys.join()}`);
+  const db = closing(new HoldfastLevel(folder));
+
+  const written = writer.ask(`batches 2000 ${keys.join()}`);
+  for (let values: unknown[] = []; values[0] !== "1999";) {
+    values = await db.getMany(keys);
+    expect(new Set(values).size).toBe(1);
+  }
+  await written;
+});

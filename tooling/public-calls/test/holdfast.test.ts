@@ -229,6 +229,10 @@ const calls: Readonly<Record<string, PublicCall>> = {
     arguments: [argument("snapshot", "monday", "text"), argument("newName", "twin", "text"), options],
   },
   "Dataset.tryGet": { call: dataset.tryGet.bind(dataset), arguments: [key] },
+  "Dataset.tryGetMany": {
+    call: dataset.tryGetMany.bind(dataset),
+    arguments: [argument("keys", [], "array")],
+  },
   "Dataset.put": { call: dataset.put.bind(dataset), arguments: [key, value, optionsOrSignal] },
   "Dataset.as": { call: dataset.as.bind(dataset), arguments: [argument("encoding", "json", "text")] },
   "Dataset.lifetime": { call: dataset.lifetime.bind(dataset), arguments: [key, cancellation] },

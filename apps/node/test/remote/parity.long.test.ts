@@ -11,7 +11,7 @@ const MANAGER = { key: KEY, manage: ["*", "store:*", "lock:*"] };
 const FOR_MEMBERS = {
   volume:
     "backup check endpoint fence grow hasEnded isReadOnly itemOwner mayStillWrite overview repair report rid serveClients sizeBytes tune",
-  dataset: "tryGet",
+  dataset: "tryGet tryGetMany",
   transaction: "useReserve waitFor",
 };
 

@@ -79,6 +79,7 @@ export type DatasetStore = Pick<ItemStore, "get" | "view" | "tryGet" | "scan" | 
       ItemStore,
       | "viewSoon"
       | "findText"
+      | "tryAtOneMoment"
       | "isServed"
       | "shipIncrement"
       | "shipCall"
@@ -254,15 +255,29 @@ export class Dataset implements ItemCalls<ByteTypes> {
 
   /** Like {@link get}, but synchronous. Returns `{ value }` if the cache can answer immediately, and undefined otherwise. */
   tryGet(key: Bytes): { readonly value: Uint8Array | undefined } | undefined {
-    const { life, lifetimes, store } = this.#binding;
-    const own = this.#keys.key(key);
-    const known = store.tryGet(own);
-    if (life?.isCertain === false) return undefined;
+    const known = this.#tryRow(key);
     if (!hasLifetime(known?.value)) return known;
     const { endMs, owner } = readLifetime(known.value);
     // Z12: the second look finds a renewal that is under way.
-    if (endMs <= lifetimes.nowMs) return store.tryGet(own) && { value: undefined };
+    if (endMs <= this.#binding.lifetimes.nowMs) return this.#tryRow(key) && { value: undefined };
     return owner === undefined ? { value: copyBytes(userValueOf(known.value)) } : undefined;
+  }
+
+  /**
+   * Returns the values that `keys` have at one point in time, if the cache can answer immediately and none of the items has a lifetime. Returns
+   * undefined otherwise. In contrast, a write of another member may take effect between two calls of {@link tryGet}.
+   */
+  tryGetMany(keys: readonly Bytes[]): (Uint8Array | undefined)[] | undefined {
+    if (!Array.isArray(keys)) throw wrongType("keys", "an array", keys);
+    return this.#store.tryAtOneMoment?.(() => {
+      const values: (Uint8Array | undefined)[] = [];
+      for (const key of keys) {
+        const known = this.#tryRow(key);
+        if (known === undefined || hasLifetime(known.value)) return undefined;
+        values.push(known.value);
+      }
+      return values;
+    });
   }
 
   /** Returns the remaining lifetime of an item, or undefined if the key does not exist. */
@@ -562,13 +577,24 @@ export class Dataset implements ItemCalls<ByteTypes> {
     const store = this.#store;
     const stored =
       typeof key === "string" && store.findText !== undefined && signal?.aborted !== true
-        ? store.findText(this.#keys, key)
+        ? store.findText(this.#keys, key, true)
         : UNKNOWN;
     if (stored === UNKNOWN) return this.#view(this.#keys.key(key), read, signal);
     if (this.#isPlain(stored)) return read(stored && userValueOf(stored));
     return this.#living(this.#keys.key(key), copyOf(stored), signal).then((row) =>
       read(row && userValueOf(row)),
     );
+  }
+
+  /** A copy of a row that is in memory, if the dataset is known to exist. */
+  #tryRow(key: Bytes): ReturnType<DatasetStore["tryGet"]> {
+    const { life, store } = this.#binding;
+    const stored =
+      typeof key === "string" && store.findText !== undefined
+        ? store.findText(this.#keys, key, false)
+        : UNKNOWN;
+    const known = stored === UNKNOWN ? store.tryGet(this.#keys.key(key)) : { value: copyOf(stored) };
+    return life?.isCertain === false ? undefined : known;
   }
 
   /** True if a row that was just fetched needs no further look, neither at its lifetime nor at the dataset's. */

@@ -59,6 +59,7 @@ export class Following {
   #lastRequest: Promise<unknown> = Promise.resolve();
   #refreshing: Promise<void> | undefined;
   #isOver = false;
+  #isLookShared = false;
 
   /** The manifest is newer than `start`. */
   constructor(start: FeedStart, sources: FollowingSources) {
@@ -132,9 +133,20 @@ export class Following {
 
   /** Keeps up with a file, at no cost to the server. False without one. */
   readFile(): boolean {
+    if (this.#isLookShared) return true;
     const hasReachedEnd = this.#reader.readFile();
     this.#catchUp();
     return hasReachedEnd;
+  }
+
+  /** D33: runs synchronous reads after one look at the file, which stands for theirs. Undefined if the look needs a request. */
+  withOneLook<T>(reads: () => T): T | undefined {
+    this.#isLookShared = this.readFile();
+    try {
+      return this.#isLookShared ? reads() : undefined;
+    } finally {
+      this.#isLookShared = false;
+    }
   }
 
   /** A look with its time, without a wait; undefined if it needs {@link askForSight}. */

@@ -182,13 +182,16 @@ export class ItemStore {
   /**
    * The short get: the value that is cached by a user's text; for {@link Dataset}. It is lent as in {@link view}. Only valid keys are
    * found. No lock is taken, because the entries of a range are removed before its lock is given away.
+   *
+   * @param mayYield - False for a synchronous call, which must not use up the turn that a later get owes to other events.
    */
-  findText(keys: DatasetKeys, text: string): Lookup {
-    const firstCode = text.charCodeAt(0);
-    // The get that yields to other events also tells the lock client that the lock is in use.
-    const isTurnDue = (this.#warmReadCount + 1) % WARM_READS_PER_TURN === 0;
-    if (!(firstCode < ASCII_END) || isTurnDue || this.#isOver) return UNKNOWN;
+  findText(keys: DatasetKeys, text: string, mayYield: boolean): Lookup {
     const { ranges, follower, cache, deadlines, meter } = this.#parts;
+    const firstCode = text.charCodeAt(0);
+    // A few reads take the long way, which yields if it may, and tells the lock client that the lock is in use.
+    const isTurnDue =
+      ((mayYield ? this.#warmReadCount : meter.cachedReadsCount) + 1) % WARM_READS_PER_TURN === 0;
+    if (!(firstCode < ASCII_END) || isTurnDue || this.#isOver) return UNKNOWN;
     const range = ranges.at(keys.all.start, firstCode);
     if (range.texts === undefined && (this.#ports.manifest().view.blocks ?? 0) > TEXT_BLOCKS_MAX)
       return UNKNOWN;
@@ -197,9 +200,15 @@ export class ItemStore {
       value = cache.findText(text, range);
       if (value === UNKNOWN || deadlines.hasAny || !this.#ports.lease.isValid) return UNKNOWN;
     }
-    this.#warmReadCount += 1;
+    if (mayYield) this.#warmReadCount += 1;
     meter.cachedReadsCount += 1;
     return value;
+  }
+
+  /** Runs synchronous reads so that they see one moment (D33); for {@link Dataset}. Undefined if that needs a wait. */
+  tryAtOneMoment<T>(reads: () => T): T | undefined {
+    const { following } = this.#parts.follower;
+    return following?.hasFile === true ? following.withOneLook(reads) : reads();
   }
 
   async #viewNextTurn<T>(

@@ -14,6 +14,7 @@ async function everyRead(items: Dataset, key: string): Promise<ReadonlySet<strin
     await items.transaction((transaction) => transaction.get(key)),
     (await items.scan({ prefix: key }).next()).value?.value,
     (items.tryGet(key) ?? { value: await items.get(key) }).value,
+    ...(items.tryGetMany([key]) ?? []),
   ];
   return new Set([...values.map(textOf), await items.view(key, textOf)]);
 }

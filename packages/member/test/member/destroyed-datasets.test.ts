@@ -42,7 +42,7 @@ test.each(["server", "user"] as const)(
     const { member } = members[who];
 
     await world.finish(member.destroyDataset("old"));
-    expect(old.tryGet("k")).toBeUndefined();
+    expect([old.tryGet("k"), old.tryGetMany(["k"])]).toEqual([undefined, undefined]);
     expect(await world.finish(member.datasets())).toEqual(["main"]);
     const fresh = await world.finish(member.createDataset("old"));
 

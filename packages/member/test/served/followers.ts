@@ -11,11 +11,20 @@ export class Kernel implements SharedFiles {
   openCount = 0;
   isFull = false;
   onWrite: () => void = () => {};
+  /** What the next read finds in place of the file. */
+  #earlier: Uint8Array | undefined;
+  #newest: { bytes: Uint8Array } | undefined;
   #fileCount = 0;
+
+  /** Later writes reach the newest file after its next read, as those of a process on another processor may. */
+  delayWrites(): void {
+    this.#earlier = this.#newest?.bytes.slice();
+  }
 
   create(sizeBytes: number): ReturnType<SharedFiles["create"]> {
     const [name, content] = [String((this.#fileCount += 1)), { bytes: new Uint8Array(sizeBytes) }];
     this.named.set(name, content);
+    this.#newest = content;
     this.openCount += 1;
     return {
       name,
@@ -36,7 +45,8 @@ export class Kernel implements SharedFiles {
   open(name: string): ReturnType<SharedFiles["open"]> {
     const content = this.named.get(name);
     const read = (offset: number, into: Uint8Array, length: number): boolean => {
-      const found = content?.bytes.subarray(offset, offset + length) ?? [];
+      const found = (this.#earlier ?? content?.bytes)?.subarray(offset, offset + length) ?? [];
+      this.#earlier = undefined;
       into.set(found);
       return found.length === length;
     };

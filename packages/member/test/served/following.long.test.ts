@@ -70,6 +70,29 @@ test.each(RULES)("%s", async (...[_name, story, ways, seen, rule]) => {
   }
 });
 
+test.each([
+  ["text", ["counter", "c1"]],
+  ["bytes", ["counter", "c1"].map((name) => new TextEncoder().encode(name))],
+])("D33: tryGetMany tears no batch that lands between two of its keys in %s", async (_kind, keys) => {
+  const { crowd, kernel, one, other } = await followed();
+  const write = (value: string) => crowd.finish(other.items.batch(keys.map((key) => ({ key, value }))));
+  const read = () => one.items.tryGetMany(keys)?.map(textOf);
+  await write("1");
+  expect(read()).toEqual(["1", "1"]);
+
+  one.loop.block();
+  kernel.delayWrites();
+  await write("2");
+
+  expect([read(), read(), one.items.tryGet("c1")?.value].flat()).toEqual([
+    "1",
+    "1",
+    "2",
+    "2",
+    Uint8Array.of(0x32),
+  ]);
+});
+
 async function commitsOf(crowd: Crowd): Promise<unknown> {
   const [server] = crowd.members;
   return server && (await crowd.finish(server.member.status())).commits;
