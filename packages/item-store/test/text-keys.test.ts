@@ -1,6 +1,6 @@
 import { SeededRandom } from "@holdfast/memory-ports";
 import { expect, test } from "vitest";
-import { Dataset, ItemTable, LockRanges, ReadCache, UNKNOWN } from "../src/internal.ts";
+import { type Bytes, Dataset, ItemTable, LockRanges, ReadCache, UNKNOWN } from "../src/internal.ts";
 import { DATASET, fromText, key, openMember, Server, text } from "./world.ts";
 
 function open(server: Server, rid: bigint, options: Parameters<typeof openMember>[2] = {}) {
@@ -164,6 +164,20 @@ test("tryGet and tryGetMany give copies, see each write, and do not answer witho
   await read("a1");
   await open(server, 12n).items.put("a1", "3");
   expect(tried()).toEqual([undefined, undefined]);
+});
+
+test("getMany sees each write of a cached text, and reads the keys that it was called with", async () => {
+  const { items } = open(new Server(), 11n);
+  for (const value of ["1", "2"]) {
+    await items.put("a", value);
+    const bytes = text("a");
+    const keys = Array.from({ length: 100 }, (_, index): Bytes => (index % 2 === 0 ? "a" : bytes));
+    const values = items.getMany(keys);
+    bytes.fill(0x62);
+    keys.fill("b");
+
+    expect(new Set((await values).map(fromText))).toEqual(new Set([value]));
+  }
 });
 
 test("a key that is written and read again and again does not use up the room for texts", () => {

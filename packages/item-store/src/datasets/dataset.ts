@@ -230,7 +230,7 @@ export class Dataset implements ItemCalls<ByteTypes> {
   async getMany(keys: readonly Bytes[], options?: Cancellation): Promise<(Uint8Array | undefined)[]> {
     const signal = signalOf(options);
     checkLive(signal, "the read");
-    const values = await getMany(this.#keys, keys, (key) => this.#view(key, copyOf, signal));
+    const values = await getMany(this.#keys, keys, (own, key) => this.#viewSoon(key, copyOf, signal, own));
     await this.#binding.life?.confirm(signal);
     return values;
   }
@@ -568,18 +568,19 @@ export class Dataset implements ItemCalls<ByteTypes> {
     );
   }
 
-  /** Encodes the key only if no plain value is cached by its text. */
+  /** Encodes the key only if no plain value is cached by its text. @param own - The key, if it is encoded already. */
   #viewSoon<T>(
     key: Bytes,
     read: (value: Uint8Array | undefined) => T,
     signal: AbortSignal | undefined,
+    own?: Key,
   ): T | Promise<T> {
     const store = this.#store;
     const stored =
       typeof key === "string" && store.findText !== undefined && signal?.aborted !== true
         ? store.findText(this.#keys, key, true)
         : UNKNOWN;
-    if (stored === UNKNOWN) return this.#view(this.#keys.key(key), read, signal);
+    if (stored === UNKNOWN) return this.#view(own ?? this.#keys.key(key), read, signal);
     if (this.#isPlain(stored)) return read(stored && userValueOf(stored));
     return this.#living(this.#keys.key(key), copyOf(stored), signal).then((row) =>
       read(row && userValueOf(row)),

@@ -47,13 +47,11 @@ import { runTransaction } from "../transactions/run-transaction.ts";
 import type { LivingTransaction, TransactionSources } from "../transactions/transaction.ts";
 import { LogReader } from "../watch/log-reader.ts";
 import type { ItemStoreOptions } from "./store-options.ts";
+import { isWorthCachingWhole } from "../caching/cache-budget.ts";
 import { StoreParts } from "./store-parts.ts";
 
 /** Warm reads between two turns of other events: a loop of them must let an invalidation in. */
 const WARM_READS_PER_TURN = 1000;
-
-/** In a volume with more blocks of segments, most texts would not be cached, and each of their gets would pay for the attempt. */
-const TEXT_BLOCKS_MAX = 16_384;
 
 /** The current resource use of a store. */
 export interface ItemStoreStats {
@@ -193,8 +191,8 @@ export class ItemStore {
       ((mayYield ? this.#warmReadCount : meter.cachedReadsCount) + 1) % WARM_READS_PER_TURN === 0;
     if (!(firstCode < ASCII_END) || isTurnDue || this.#isOver) return UNKNOWN;
     const range = ranges.at(keys.all.start, firstCode);
-    if (range.texts === undefined && (this.#ports.manifest().view.blocks ?? 0) > TEXT_BLOCKS_MAX)
-      return UNKNOWN;
+    // In a large volume most texts would not be cached, and each of their gets would pay for the attempt.
+    if (range.texts === undefined && !isWorthCachingWhole(this.#ports.manifest().view)) return UNKNOWN;
     let value = follower.findText(keys, text, range);
     if (value === UNKNOWN) {
       value = cache.findText(text, range);
