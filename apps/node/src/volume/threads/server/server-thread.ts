@@ -15,8 +15,8 @@ import { DeputyThread } from "./deputy-thread.ts";
 import type { DeputySettings } from "./messages.ts";
 import { startServerWorker } from "./start-server-worker.ts";
 
-/** Others must have depended on this process for this long. A short command has ended by then. */
-const START_MS = 500;
+/** Others must have depended on this process for this long. A short command has ended by then, and a later hand-over would meet a service's first load. */
+const START_MS = 200;
 
 /** That time doubles with each short-lived thread, up to this limit. A thread that lives this long resets it. */
 const START_MS_MAX = 60_000;
