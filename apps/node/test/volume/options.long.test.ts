@@ -93,7 +93,7 @@ const ACCESS: Rows = {
 const FINAL = /^(deleteRange|destroy|drop|repair|rollback)/;
 
 /** These wait for nothing, or end their handle. */
-const WITHOUT_ROW = new Set(["as", "close", "constructor", "itemOwner", "report", "tryGet"]);
+const WITHOUT_ROW = new Set(["as", "close", "constructor", "itemOwner", "report", "tryGet", "tryGetMany"]);
 
 const place = useWorkplace();
 let url = "";
