@@ -166,6 +166,16 @@ test("tryGet and tryGetMany give copies, see each write, and do not answer witho
   expect(tried()).toEqual([undefined, undefined]);
 });
 
+test("tryGetMany refuses a bad key even if the cache cannot answer for the keys before it", () => {
+  const { items } = open(new Server(), 11n);
+
+  expect(items.tryGetMany(["a", "b"])).toBeUndefined();
+  expect(() => items.tryGetMany(["a", "b".repeat(1025)])).toThrow(
+    expect.objectContaining({ code: "ERR_HOLDFAST_KEY_TOO_LONG" }),
+  );
+  expect(() => items.tryGetMany(["a", 1 as never])).toThrow("must be a string or a Uint8Array");
+});
+
 test("getMany sees each write of a cached text, and reads the keys that it was called with", async () => {
   const { items } = open(new Server(), 11n);
   for (const value of ["1", "2"]) {

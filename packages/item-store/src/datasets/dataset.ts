@@ -269,7 +269,7 @@ export class Dataset implements ItemCalls<ByteTypes> {
    */
   tryGetMany(keys: readonly Bytes[]): (Uint8Array | undefined)[] | undefined {
     if (!Array.isArray(keys)) throw wrongType("keys", "an array", keys);
-    return this.#store.tryAtOneMoment?.(() => {
+    const answer = this.#store.tryAtOneMoment?.(() => {
       const values: (Uint8Array | undefined)[] = [];
       for (const key of keys) {
         const known = this.#tryRow(key);
@@ -278,6 +278,9 @@ export class Dataset implements ItemCalls<ByteTypes> {
       }
       return values;
     });
+    // Whether a bad key is refused must not depend on what the cache holds.
+    if (answer === undefined) for (const key of keys) this.#keys.key(key);
+    return answer;
   }
 
   /** Returns the remaining lifetime of an item, or undefined if the key does not exist. */
