@@ -85,7 +85,7 @@ export class DatasetDestroyedError extends HoldfastError<
     super(
       "ERR_HOLDFAST_DATASET_DESTROYED",
       "usage",
-      `the dataset that was opened as "${dataset}" has been destroyed, and this call wrote nothing; if the name is in use again, open it again`,
+      `the dataset that was opened as "${dataset}" has been destroyed, so this call had no effect; if the name is in use again, open it again`,
       { dataset },
     );
   }

@@ -16,7 +16,7 @@ class ReplacedError extends HoldfastError<"ERR_HOLDFAST_DATASET_DESTROYED", { re
   static override readonly name: string = "ReplacedError";
 
   constructor(dataset: string) {
-    const message = `the dataset that was opened as "${dataset}" has been renamed or destroyed, and this call wrote nothing; open it again`;
+    const message = `the dataset that was opened as "${dataset}" has been renamed or destroyed, so this call had no effect; open it again`;
     super("ERR_HOLDFAST_DATASET_DESTROYED", "usage", message, { dataset });
   }
 }
