@@ -1,5 +1,5 @@
 import type { PageCache } from "@holdfast/environment";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import type { ItemStore } from "../src/index.ts";
 import { fromText, key, openMember, Server, text } from "./world.ts";
 
@@ -132,6 +132,29 @@ test.each([
     const { store } = openReader(server);
     if (writes) await store.transact([{ key: key("other"), value: text("unflushed") }]);
     await read(store, ...Array.from({ length: 200 }, () => "a1"), "a2");
+    await server.compact();
+    await write(store, { other: "fetches the manifest" });
+
+    expect(fromText(store.tryGet(key("a3"))?.value)).toBe(neighbour);
+  },
+);
+
+test.each([
+  { gets: 10_000, seconds: 1, neighbour: undefined },
+  { gets: 10_000, seconds: 6, neighbour: "3" },
+  { gets: 200, seconds: 6, neighbour: undefined },
+])(
+  "after $gets gets in $seconds s, a process that also writes has the neighbour $neighbour",
+  async ({ gets, seconds, neighbour }) => {
+    const server = new Server();
+    await write(openMember(server, 11n).store, { a1: "1", a2: "2", a3: "3" });
+    Object.defineProperty(server.manifest.view, "blocks", { value: 1000 });
+    const now = vi.spyOn(server.clock, "now").mockReturnValue(0);
+    const { store } = openReader(server);
+    await store.transact([{ key: key("other"), value: text("unflushed") }]);
+    await read(store, "a1-opens-the-segment", ...Array.from({ length: gets }, () => "a1"));
+    now.mockReturnValue(seconds * 1000);
+    await read(store, "a2");
     await server.compact();
     await write(store, { other: "fetches the manifest" });
 

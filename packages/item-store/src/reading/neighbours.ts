@@ -27,6 +27,9 @@ const FINDS_PER_BLOCK = 32;
 /** Without recent writes, misses are most of a process's work. So it waits only until it has read more than a few keys. */
 const QUIET_FINDS_PER_BLOCK = 1 / 8;
 
+/** A process that also writes waits no longer than this after its first miss, if it has made so many lookups. By then its code is compiled. */
+const GROWN = { afterMs: 5000, finds: 8192 };
+
 /** So many blocks are taken in a few milliseconds. */
 const CHEAP_BLOCKS = 256;
 
@@ -36,7 +39,7 @@ const [ROW, NEWER_ROW] = [noPosition(), noPosition()];
 
 /** What {@link Neighbours} works with. */
 export interface NeighbourSources {
-  readonly ports: Pick<StorePorts, "manifest">;
+  readonly ports: Pick<StorePorts, "manifest" | "clock">;
   readonly memtables: Pick<Memtables, "find" | "tables">;
   readonly cache: ReadCache;
   readonly readers: OpenSegments;
@@ -49,6 +52,7 @@ export class Neighbours {
   readonly #sources: NeighbourSources;
   /** The numbers of the blocks that were taken. */
   readonly #taken: WeakMap<SegmentReader, Set<number>> = new WeakMap();
+  #grownMs: number | undefined;
 
   constructor(sources: NeighbourSources) {
     this.#sources = sources;
@@ -60,8 +64,7 @@ export class Neighbours {
     if (rows.itemCount === 1 || !cache.hasRoom) return false;
     const { view } = ports.manifest();
     if (!isWorthCachingWhole(view)) return true;
-    const findsPerBlock = memtables.tables[0]?.rowCount === 0 ? QUIET_FINDS_PER_BLOCK : FINDS_PER_BLOCK;
-    if (cache.findsTotal < findsPerBlock * ((view.blocks ?? 0) - CHEAP_BLOCKS)) return false;
+    if (!this.#pays((view.blocks ?? 0) - CHEAP_BLOCKS)) return false;
     const taken = this.#taken.get(reader) ?? new Set();
     const newer = taken.has(number) || !coversWhole(range) ? undefined : this.#newerThan(reader, rows);
     if (newer === undefined) return false;
@@ -75,6 +78,14 @@ export class Neighbours {
         cache.addUnlessKnown(key, valueAt(ROW), range);
     }
     return true;
+  }
+
+  #pays(costlyBlocks: number): boolean {
+    const { ports, memtables, cache } = this.#sources;
+    this.#grownMs ??= ports.clock.now() + GROWN.afterMs;
+    if (cache.findsTotal >= GROWN.finds && ports.clock.now() >= this.#grownMs) return true;
+    const findsPerBlock = memtables.tables[0]?.rowCount === 0 ? QUIET_FINDS_PER_BLOCK : FINDS_PER_BLOCK;
+    return cache.findsTotal >= findsPerBlock * costlyBlocks;
   }
 
   /** The segments that may have newer items for these rows; undefined unless all are open. */
