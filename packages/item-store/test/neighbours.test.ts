@@ -142,7 +142,9 @@ test.each([
 test.each([
   { gets: 10_000, seconds: 1, neighbour: undefined },
   { gets: 10_000, seconds: 6, neighbour: "3" },
-  { gets: 200, seconds: 6, neighbour: undefined },
+  // One of many processes on a processor makes no more gets than these. It must not go on missing.
+  { gets: 200, seconds: 6, neighbour: "3" },
+  { gets: 20, seconds: 6, neighbour: undefined },
 ])(
   "after $gets gets in $seconds s, a process that also writes has the neighbour $neighbour",
   async ({ gets, seconds, neighbour }) => {

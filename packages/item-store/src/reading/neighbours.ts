@@ -21,14 +21,14 @@ import type { StorePorts } from "../ports/store-ports.ts";
 import { isWorthCachingWhole } from "../caching/cache-budget.ts";
 import { type ReadCache, UNKNOWN } from "../caching/read-cache.ts";
 
-/** Taking all blocks pays after so many lookups for each. Until then they stay in the block cache. */
-const FINDS_PER_BLOCK = 32;
+/** A process that has read only a few keys may never want more. It takes no block before it has made so many lookups for each. */
+const FINDS_PER_BLOCK = 1 / 8;
 
-/** Without recent writes, misses are most of a process's work. So it waits only until it has read more than a few keys. */
-const QUIET_FINDS_PER_BLOCK = 1 / 8;
-
-/** A process that also writes waits no longer than this after its first miss, if it has made so many lookups. By then its code is compiled. */
-const GROWN = { afterMs: 5000, finds: 8192 };
+/**
+ * A process that also writes waits so long after its first miss, until its code is compiled. It must not wait for many lookups instead:
+ * where many processes share a processor, these take each of them half a minute.
+ */
+const YOUNG_MS = 5000;
 
 /** So many blocks are taken in a few milliseconds. */
 const CHEAP_BLOCKS = 256;
@@ -82,10 +82,11 @@ export class Neighbours {
 
   #pays(costlyBlocks: number): boolean {
     const { ports, memtables, cache } = this.#sources;
-    this.#grownMs ??= ports.clock.now() + GROWN.afterMs;
-    if (cache.findsTotal >= GROWN.finds && ports.clock.now() >= this.#grownMs) return true;
-    const findsPerBlock = memtables.tables[0]?.rowCount === 0 ? QUIET_FINDS_PER_BLOCK : FINDS_PER_BLOCK;
-    return cache.findsTotal >= findsPerBlock * costlyBlocks;
+    if (costlyBlocks <= 0) return true;
+    const nowMs = ports.clock.now();
+    this.#grownMs ??= nowMs + YOUNG_MS;
+    const isQuiet = memtables.tables[0]?.rowCount === 0;
+    return (isQuiet || nowMs >= this.#grownMs) && cache.findsTotal >= FINDS_PER_BLOCK * costlyBlocks;
   }
 
   /** The segments that may have newer items for these rows; undefined unless all are open. */
