@@ -1,5 +1,6 @@
 /*
- * The records that a release kept in a folder mean the same today, and work goes on with them. `fixtures/make-folder.mjs` says what they are.
+ * The records that a release kept in a folder mean the same today, and work goes on with them. `fixtures/make-folder.mjs` and
+ * `make-records.mjs` say what they are.
  */
 import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
@@ -10,9 +11,18 @@ import { describe, expect, onTestFinished, test } from "vitest";
 import { checkVolume, type Database } from "../../src/index.ts";
 import { HoldfastStore as LimitStore } from "../../src/open/adapters/express-rate-limit.ts";
 import { HoldfastStore as SessionStore } from "../../src/open/adapters/express-session.ts";
+import { HoldfastStore as FastifyStore } from "../../src/open/adapters/fastify-session.ts";
 import { createKeyv } from "../../src/open/adapters/keyv.ts";
+import { holdfastDriver } from "../../src/open/adapters/unstorage.ts";
 import { FAR_END_MS } from "../fixtures/contents.mjs";
-import { CENTURY_MS, FILLING, LIMIT_BYTES, LONG_KEY, sessionOf } from "../fixtures/folder-contents.mjs";
+import {
+  CENTURY_MS,
+  ENCODED,
+  FILLING,
+  LIMIT_BYTES,
+  LONG_KEY,
+  sessionOf,
+} from "../fixtures/folder-contents.mjs";
 import { all, newFolder, openHere } from "./stage.ts";
 
 const CLIENT = "192.0.2.1";
@@ -20,20 +30,22 @@ const CLIENT = "192.0.2.1";
 /** The key, the value as JSON, and 128 bytes. */
 const ITEM_BYTES = "item/0".length + FILLING.length + 2 + 128;
 
-describe.each(["0.3.0-dev"])("in a folder of release %s", (release) => {
-  /** The volume must be sound after the work. */
-  async function withFolder(work: (db: Database) => Promise<void>): Promise<void> {
-    const folder = await newFolder();
-    const packed = await readFile(new URL(`../fixtures/${release}/folder.hf.br`, import.meta.url));
-    await mkdir(folder, { mode: 0o700 });
-    await writeFile(join(folder, "volume.hf"), await promisify(brotliDecompress)(packed), { mode: 0o600 });
-    // Nobody confirms the end of the killed process, which ran on another host. That would be a warning.
-    const db = await openHere(folder, { create: false, volume: { log: SILENT_LOGGER } });
-    expect(await all(db.scan())).toEqual([{ key: "user/ada", value: { born: 1815 } }]);
-    await work(db);
-    await db.close();
-    expect(await checkVolume(join(folder, "volume.hf"))).toMatchObject({ isSound: true, isComplete: true });
-  }
+/** The volume must be sound after the work. */
+async function withFixture(name: string, work: (db: Database) => Promise<void>): Promise<void> {
+  const folder = await newFolder();
+  const packed = await readFile(new URL(`../fixtures/${name}.hf.br`, import.meta.url));
+  await mkdir(folder, { mode: 0o700 });
+  await writeFile(join(folder, "volume.hf"), await promisify(brotliDecompress)(packed), { mode: 0o600 });
+  // Nobody confirms the end of the killed process, which ran on another host. That would be a warning.
+  const db = await openHere(folder, { create: false, volume: { log: SILENT_LOGGER } });
+  expect(await all(db.scan())).toEqual([{ key: "user/ada", value: { born: 1815 } }]);
+  await work(db);
+  await db.close();
+  expect(await checkVolume(join(folder, "volume.hf"))).toMatchObject({ isSound: true, isComplete: true });
+}
+
+describe.each(["0.3.0-dev", "0.3.0-dev+6fe6724d"])("in a folder of release %s", (release) => {
+  const withFolder = withFixture.bind(undefined, `${release}/folder`);
 
   test("each job has its state, and a worker does those that are due, also that of a killed worker", () =>
     withFolder(async (db) => {
@@ -165,5 +177,48 @@ describe.each(["0.3.0-dev"])("in a folder of release %s", (release) => {
         1,
       ]);
       expect(await pages.get("answer")).toBe("<p>42</p>");
+    }));
+});
+
+describe.each(["0.3.0-dev+6fe6724d"])("among the further records of release %s", (release) => {
+  const withRecords = withFixture.bind(undefined, `${release}/records`);
+
+  test("each encoding gives the values that were stored", () =>
+    withRecords(async (db) => {
+      for (const encoding of ["json", "text", "bytes", "structured"] as const) {
+        const entries = await all((await db.dataset<unknown>(encoding, { encoding })).scan());
+        expect(Object.fromEntries(entries.map(({ key, value }) => [key, value]))).toEqual(ENCODED[encoding]);
+      }
+    }));
+
+  test("a paused queue has its priorities and its schedule, and goes on when it is resumed", () =>
+    withRecords(async (db) => {
+      const reports = await db.queue<string>("reports");
+      expect(await reports.isPaused()).toBe(true);
+      expect(await reports.schedules()).toMatchObject([{ name: "nightly", timeZone: "Europe/Berlin" }]);
+      expect(await reports.get("far")).toMatchObject({ state: "delayed", priority: 2 });
+
+      await reports.resume();
+      const started: string[] = [];
+      await new Promise((ended) => {
+        const worker = reports.work(({ data }) => {
+          if (started.push(data) === 3) ended(worker.close());
+        });
+      });
+
+      expect(started).toEqual(["urgent", "usual", "nightly"]);
+    }));
+
+  test("unstorage has its items, and Fastify its session", () =>
+    withRecords(async (db) => {
+      const storage = holdfastDriver(db);
+
+      expect(await storage.getKeys()).toEqual([LONG_KEY, "pages:home", "pages:logo"]);
+      expect([await storage.getItem("pages:home"), await storage.getItemRaw("pages:logo")]).toEqual([
+        "<p>42</p>",
+        Uint8Array.of(0, 255),
+      ]);
+      expect((await storage.getMeta("pages:logo"))?.ttl).toBeGreaterThan(CENTURY_MS / 2000);
+      expect(await new FastifyStore(db).get("ada")).toEqual(sessionOf("ada", FAR_END_MS));
     }));
 });
