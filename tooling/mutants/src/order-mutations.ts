@@ -3,7 +3,7 @@ import type { Mutation } from "./mutation.ts";
 const READS = "apps/node/src/open/reads.ts";
 const WRITES = "apps/node/src/open/writes.ts";
 
-/** Mutations of the order of calls under `open` (W16). The tests in apps/node/test/open/order catch them. */
+/** Mutations of the order of calls under `open` (W16, W21). The tests in apps/node/test/open/order catch them. */
 export const ORDER_MUTATIONS: readonly Mutation[] = [
   {
     rule: "order-write-write",
@@ -78,6 +78,17 @@ export const ORDER_MUTATIONS: readonly Mutation[] = [
         file: "apps/node/src/open/items.ts",
         text: "await transact(this.#parts, run, onlySignal(options))",
         replacement: "await this.#writes.alone({}, () => transact(this.#parts, run, undefined), undefined)",
+      },
+    ],
+  },
+  {
+    rule: "order-body-passes",
+    omission: "the calls of a body that runs again wait for all earlier writes",
+    edits: [
+      {
+        file: "apps/node/src/open/order/bodies.ts",
+        text: "new Origin(this.#knownFrom)",
+        replacement: "undefined",
       },
     ],
   },

@@ -69,6 +69,7 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
     const { shared } = this.#scope;
     const { places } = shared.line;
     const { stamp } = places;
+    const origin = shared.line.bodies.calling?.origin;
     let id: bigint | undefined;
     const destroy = async (volume: Volume): Promise<void> => {
       const infos = volume.datasetInfos({ under: name, signal });
@@ -78,7 +79,7 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
       id = found?.id;
       // Calls that were made before this one must not find their dataset gone.
       const extent = id === undefined ? [] : new CallLine(shared.line, id).extentOf({});
-      const earlier = places.before(stamp, { extent, kind: undefined });
+      const earlier = places.before(stamp, { extent, kind: undefined, origin });
       if (earlier !== undefined) await cancellable(earlier, signal, "destroying the dataset");
       await volume.destroyDataset(name, { recursive: await hasOnlyLedger(volume, name, signal), signal });
     };

@@ -152,14 +152,21 @@ function inOrder(ways: ScanWays, line: CallLine, options: ScanOptions): ScanWays
     },
     async *pages() {
       turn ??= line.turn(options);
+      let rest: ReturnType<ScanWays["pages"]> | undefined;
       try {
         if (turn.ready !== undefined) await readyUnlessAborted(turn, options);
-        for await (const page of ways.pages()) {
-          turn.end();
-          yield page;
-        }
+        // The scans before it have fetched the locks, so one that has waited tries its one pass again.
+        const isCrowded = line.firstPages.waitersCount > 0;
+        const begin = (): Promise<IteratorResult<readonly Entry[]>> =>
+          (rest = isCrowded ? pagesOf(ways) : ways.pages()).next();
+        const first = await line.firstPages.run(begin, options.signal);
+        turn.end();
+        if (first.done === true || rest === undefined) return;
+        yield first.value;
+        yield* rest;
       } finally {
         turn.end();
+        await rest?.return();
       }
     },
   };

@@ -18,10 +18,8 @@ type Access = "read" | "write" | "both";
 /** The order of one transaction, from its call on. */
 export class TransactionOrder {
   readonly trace: BodyTrace;
-  readonly #stamp: number;
 
   constructor(line: CallLine) {
-    this.#stamp = line.places.stamp;
     this.trace = new BodyTrace(line.bodies);
   }
 
@@ -33,9 +31,11 @@ export class TransactionOrder {
     const touch = (keys: CallKeys, access: Access): Transaction<T> => {
       const extent = line.extentOf(keys);
       if (access !== "write") trace.reads(extent);
-      if (access !== "read") trace.writes(extent);
-      const earlier = line.places.before(this.#stamp, {
+      const refusal = access === "read" ? undefined : trace.outer?.refusalOf(extent);
+      if (refusal !== undefined) throw refusal;
+      const earlier = line.places.before(trace.stamp, {
         extent,
+        origin: trace.outer?.origin,
         kind: access === "read" ? READING : undefined,
       });
       if (earlier !== undefined) run.waitFor?.(earlier);

@@ -37,6 +37,8 @@ export interface Transacting {
   readonly signal: AbortSignal | undefined;
   /** Absent for a transaction that is part of a call which has its place. */
   readonly order?: TransactionOrder;
+  /** True if the body of another transaction, which may have a turn, waits for this one. */
+  readonly isNested?: boolean;
 }
 
 /** The assumed size of a transaction. The real size is known only afterwards. */
@@ -71,9 +73,10 @@ export async function transact<T, R>(
   const { scope, line } = home;
   scope.checkWritable();
   const order = new TransactionOrder(line);
+  const isNested = order.trace.outer !== undefined;
   scope.begin();
   try {
-    const result = await transactWithin(home, (within) => body(within(home)), { signal, order });
+    const result = await transactWithin(home, (within) => body(within(home)), { signal, order, isNested });
     order.trace.committed();
     return result;
   } finally {
@@ -85,7 +88,7 @@ export async function transact<T, R>(
 export function transactWithin<R>(
   home: DatasetParts,
   body: (within: Within) => R | Promise<R>,
-  { sizeBytes = USUAL_BYTES, signal, order }: Transacting,
+  { sizeBytes = USUAL_BYTES, signal, order, isNested = false }: Transacting,
 ): Promise<R> {
   let lanes: TallyLanes | undefined;
   let ofBody: unknown;
@@ -96,6 +99,7 @@ export function transactWithin<R>(
     if (rids.at(-1) !== rid && rids.push(rid) > TRANSACTION_ATTEMPTS_MAX)
       return Promise.reject(new ConflictError(TRANSACTION_ATTEMPTS_MAX));
     return membership.volume.transaction(async (inner) => {
+      if (isNested) inner.goAlone?.();
       const run = new Run({ inner, tenure: { value, membership }, home, order });
       const runBody = (): Promise<R> => run.later.behind(() => body(run.within));
       let result: R;
@@ -107,7 +111,7 @@ export function transactWithin<R>(
       if (run.tally !== undefined) {
         // Deletions must not be refused for the counters that they change.
         if (!run.hasPut) inner.useReserve?.();
-        await run.tally.count((lanes ??= new TallyLanes()));
+        await run.tally.count((lanes ??= new TallyLanes(isNested ? "other" : "same")));
       }
       return result;
     }, signal);

@@ -4,7 +4,10 @@
  * Writes that wait at one key share a commit. Puts and deletions share a batch, in which a watch still sees each of them. Increments share
  * an operation, and other writes that read first a transaction. Puts or deletions that begin together under one lock share a batch too. In
  * a dataset with a limit, each write is a transaction with the ledger, so all writes of a handle share one.
+ *
+ * A write from the body of a transaction that runs again shares nothing, because the others may wait for the turn of that transaction.
  */
+import { isUtf8 } from "node:buffer";
 import {
   CancelledError,
   type Gathering,
@@ -44,7 +47,7 @@ import { lastingWays } from "./lasting-scan.ts";
 import type { SetOptions } from "./options.ts";
 import { type CallKeys, WriteLanes } from "./order/call-line.ts";
 import { change } from "./remedies.ts";
-import { owned, transactWithin } from "./transaction.ts";
+import { owned, type Transacting, transactWithin } from "./transaction.ts";
 import type { DatasetParts, ItemsParts, Transaction, Within } from "./transaction-types.ts";
 
 /** A change with a text key. */
@@ -97,6 +100,10 @@ const AS_ENCODED: Codec<Bytes> = { encode: (value) => value, decode: (bytes) => 
 const BATCHES: Gathering<BlindStep> = gatheringOf(commitBatch);
 const INCREMENTS: Gathering<CountingStep> = gatheringOf(commitIncrements);
 const TRANSACTIONS: Gathering<Step> = gatheringOf(commitTransaction);
+const NESTED: WriteLanes<Step> = new WriteLanes(
+  gatheringOf((steps, signal) => commitTransaction(steps, signal, { isNested: true })),
+  "by-key",
+);
 
 /** What the handles of one membership share. */
 class SharedLanes {
@@ -176,7 +183,7 @@ export class Writes<T> {
   }
 
   increment(key: string, by: number = 1, { signal, ...life }: PutOptions = {}): Promise<number> {
-    if (this.#counted !== undefined)
+    if (this.#forced !== undefined)
       return this.update(key, (items) => items.increment(key, by, lifeOf(life)), { signal });
     checkStep("by", by);
     const step = { parts: this.#parts, sizeBytes: ITEM_BYTES, isDeletion: false, key, by, life };
@@ -212,7 +219,7 @@ export class Writes<T> {
     const step = this.#stepOf(this.#itemBytes + sizeBytes, isDeletion, (within) =>
       update(within(this.#parts)),
     );
-    return this.#enter([key], this.#counted ?? this.#shared.transactions, step, signal);
+    return this.#enter([key], this.#forced ?? this.#shared.transactions, step, signal);
   }
 
   /** It is many writes, and each has a known outcome. So it goes on under the next membership with its exact count. */
@@ -233,6 +240,11 @@ export class Writes<T> {
     return this.#refusal(keys) ?? scope.call(() => line.alone(keys, work, cancelling));
   }
 
+  /** The lanes of the present call, if it must be a transaction whatever it writes. */
+  get #forced(): WriteLanes<Step> | undefined {
+    return this.#parts.line.bodies.calling === undefined ? this.#counted : NESTED;
+  }
+
   /** In a lane, a step that does nothing ends after all earlier ones. */
   #settled(): Promise<unknown> {
     if (this.#counted === undefined) return settled(this.#parts);
@@ -247,7 +259,8 @@ export class Writes<T> {
   ): Promise<void> {
     const keys = changes.map(({ key }) => key);
     const step = this.#blindStepOf(changes, alone);
-    if (this.#counted !== undefined) return this.#enter(keys, this.#counted, step, signal);
+    const forced = this.#forced;
+    if (forced !== undefined) return this.#enter(keys, forced, step, signal);
     // A write that can be cancelled stays alone, so that the store can still withdraw it.
     const company = signal === undefined ? companyOf(keys, step) : undefined;
     return this.#enter(keys, this.#shared.batches, step, signal, company);
@@ -261,20 +274,26 @@ export class Writes<T> {
   ): Promise<R> {
     const sizeBytes = this.#itemBytes + (value?.length ?? 0);
     const step = this.#stepOf(sizeBytes, value === undefined, (within) => write(within(this.#encoded)));
-    if (this.#counted !== undefined) return this.#enter([key], this.#counted, step, signal);
+    const forced = this.#forced;
+    if (forced !== undefined) return this.#enter([key], forced, step, signal);
     // The result of a step is that of its `apply`.
     return this.alone([key], async () => (await commitTransaction([step], signal))[0] as R, signal);
   }
 
   /** Its range is taken already. */
   async #deletePage(page: readonly Change[], signal: AbortSignal | undefined): Promise<void> {
-    if (this.#counted === undefined) {
+    const lanes = this.#forced;
+    // A transaction takes only keys that are text.
+    if (
+      lanes === undefined ||
+      (this.#counted === undefined && !page.every(({ key }) => isUtf8(bytesOf(key))))
+    ) {
       const step = { parts: this.#parts, sizeBytes: page.length * ITEM_BYTES };
       return await commitWrite(step, (dataset) => dataset.batch(page, signal), signal);
     }
     const changes = page.map(({ key }) => ({ key: utf8.decode(bytesOf(key)) }));
     const step = this.#blindStepOf(changes, () => Promise.resolve());
-    await this.#parts.line.write([], this.#counted, { step, sizeBytes: step.sizeBytes, signal });
+    await this.#parts.line.write([], lanes, { step, sizeBytes: step.sizeBytes, signal });
   }
 
   #blindStepOf(changes: readonly TextChange[], alone: BlindStep["alone"]): BlindStep {
@@ -323,15 +342,9 @@ export class Writes<T> {
     return line.write(keys, lanes, write) as Promise<R>;
   }
 
-  /** Refuses a write through the wrong handle. Its transaction fails with the same error, so the body need not await the write. */
   #refusal(keys: CallKeys): Promise<never> | undefined {
     const { line, scope } = this.#parts;
-    if (scope.isReadOnly) return Promise.reject(new ReadOnlyError());
-    const error = line.bodies.areRunning ? line.bodies.called(line.extentOf(keys)) : undefined;
-    if (error === undefined) return undefined;
-    const refused = Promise.reject(error);
-    void Promise.allSettled([refused]);
-    return refused;
+    return scope.isReadOnly ? Promise.reject(new ReadOnlyError()) : line.refusal(keys);
   }
 }
 
@@ -365,6 +378,7 @@ function commitBatch(steps: readonly BlindStep[], signal: AbortSignal | undefine
 async function commitTransaction(
   steps: readonly Step[],
   signal: AbortSignal | undefined,
+  { isNested = false }: Pick<Transacting, "isNested"> = {},
 ): Promise<readonly unknown[]> {
   const [first] = steps;
   if (first === undefined) return [];
@@ -373,7 +387,7 @@ async function commitTransaction(
     for (const { apply } of steps) results.push(await apply(within));
     return results;
   };
-  return await transactWithin(first.parts, body, { sizeBytes: sizeOf(steps), signal });
+  return await transactWithin(first.parts, body, { sizeBytes: sizeOf(steps), signal, isNested });
 }
 
 /** The steps of a lane have one key. */

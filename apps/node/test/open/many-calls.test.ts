@@ -15,6 +15,21 @@ test("30,000 puts at once do not end a process with a small heap", async () => {
   expect([await program.line(), await program.exit()]).toEqual(["30000", 0]);
 });
 
+test("20,000 counts at once do not end a process with a small heap", async () => {
+  const program = new Program(
+    await newFolder(),
+    `const prefixes = Array.from({ length: 20_000 }, (_, index) => "order/" + index + "/");
+    const writer = await open(folder);
+    await writer.batch(prefixes.map((prefix) => ({ key: prefix + 1, value: 1 })));
+    await writer.close();
+    const db = await open(folder);
+    console.log((await Promise.all(prefixes.map((prefix) => db.count({ prefix })))).reduce((a, b) => a + b));`,
+    { env: { NODE_OPTIONS: "--max-old-space-size=160" } },
+  );
+
+  expect([await program.line(), await program.exit()]).toEqual(["20000", 0]);
+});
+
 test("gets of many keys do not fill a small heap", async () => {
   const program = new Program(
     await newFolder(),

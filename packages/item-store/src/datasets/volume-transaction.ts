@@ -26,6 +26,8 @@ export interface VolumeTransaction {
    * transactions must not add more than a few KiB of data, or they use up the reserve that is needed to free space on the volume.
    */
   useReserve?(): void;
+  /** Lets the commit of this attempt pass the member's other operations. Intended for a write that a transaction with a turn waits for. */
+  goAlone?(): void;
   /** Makes the later calls of this attempt, and its commit, wait for `earlier`. Intended for layers that order operations themselves. */
   waitFor?(earlier: Promise<void>): void;
 }
@@ -95,6 +97,7 @@ function volumeTransactionOf(store: DatasetStore, run: Run, lives: Set<DatasetEx
   return {
     in: within,
     useReserve: () => run.inner.useReserve?.(),
+    goAlone: () => run.inner.goAlone?.(),
     waitFor: (earlier) => run.order.writeAfterReading(() => earlier),
   };
 }

@@ -63,6 +63,8 @@ export interface Shipment {
   readonly isIncrement?: boolean | undefined;
   /** True if the writes count as deletions on a full volume. */
   readonly usesReserve?: boolean | undefined;
+  /** True if a turn lasts until it is answered, so that it may take a reserved slot (D16). The server is not told. */
+  readonly isUrgent?: boolean | undefined;
   readonly scan?: ShippedScan | undefined;
   /** A call of the procedure. The only item of the answer holds its reply. */
   readonly call?: ProcedureCall | undefined;

@@ -8,7 +8,7 @@
 import { copyBytes, deferred, HoldfastError, settling } from "@holdfast/environment/internal";
 import type { LockMode } from "@holdfast/lock-protocol";
 import { hasLifetime, readLifetime } from "@holdfast/segment/internal";
-import type { Key } from "@holdfast/wire-format";
+import type { Key, KeyRange } from "@holdfast/wire-format";
 import type { Publisher } from "../following/publisher.ts";
 import type { Operation, RangeRead } from "../types/operation.ts";
 import { AliveTally } from "../lifetimes/seen-alive.ts";
@@ -25,6 +25,7 @@ import { acquireAll, checkedSizeBytes, releaseAll, tryAcquireAll, want } from ".
 import type { HeldLocks } from "../ports/store-ports.ts";
 import { incremented } from "../transactions/counter-steps.ts";
 import { keyName, rangeNames } from "../keys/key-names.ts";
+import { ALL_KEYS, hullOf } from "../keys/key-ranges.ts";
 import { KeptKeys } from "./kept-keys.ts";
 import {
   DECLINED,
@@ -45,6 +46,9 @@ import type { ExecutorSources } from "./executor-sources.ts";
 
 /** From this many failures on, a turn starts from committed values: a tentative one may never come true. */
 const EXACT_FROM_FAILURES = 2;
+
+/** From this many failures on, a turn guards whole lock ranges: a scan with a limit may reach other keys in each run. */
+const WIDE_FROM_FAILURES = 12;
 
 interface Work {
   readonly caller: OperationCaller;
@@ -177,20 +181,27 @@ export class Executor implements OperationExecutor {
 
   /**
    * The queues that an operation passes: those of its keys, and those of the lock ranges in which it has read a range. A transaction that
-   * keeps failing on a range also holds back the plain writes there.
+   * keeps failing on a range also holds back the writes there. Other transactions pass it at first with keys outside its ranges, because its
+   * own body may wait for them.
    */
-  #namesOf({ reads, ranges, writes, failureCount = 0 }: Work): readonly string[] {
+  #namesOf({ reads, ranges, writes, failureCount }: Work): readonly string[] {
     const names = new Set<string>();
+    const failedCount = failureCount ?? 0;
     for (const { name } of reads) names.add(name);
-    for (const read of ranges)
-      for (const name of rangeNames(read)) {
+    const first = ranges[0];
+    if (first !== undefined) {
+      const guarded = failedCount >= WIDE_FROM_FAILURES ? ALL_KEYS : ranges.reduce<KeyRange>(hullOf, first);
+      for (const name of ranges.flatMap(rangeNames)) {
+        if (failedCount >= EXACT_FROM_FAILURES && !names.has(name))
+          names.add(this.#kept.guard(name, guarded));
         names.add(name);
-        if (failureCount >= EXACT_FROM_FAILURES) names.add(writersOf(name));
       }
-    for (const { name } of writes) {
+    }
+    for (const { name, key } of writes) {
       names.add(name);
-      const writers = writersOf(name.slice(0, LOCK_PREFIX_BYTES));
-      if (this.#kept.queues.has(writers)) names.add(writers);
+      const lockName = name.slice(0, LOCK_PREFIX_BYTES);
+      const writers = this.#kept.guardOf(lockName, failureCount === undefined ? undefined : key);
+      if (writers !== undefined) names.add(writers);
     }
     return [...names];
   }
@@ -465,11 +476,6 @@ export class Executor implements OperationExecutor {
     if (walk !== undefined || shippedBytes(items) > SHIPPED_BYTES_MAX) return DECLINED;
     return { outcome: OperateOutcome.done, items };
   }
-}
-
-/** The queue of the plain writes to the lock range of this name. */
-function writersOf(lockName: string): string {
-  return `${lockName}w`;
 }
 
 function named({ key, value }: Operation): NamedItem {

@@ -5,6 +5,8 @@
  * on turns, and a turn holds no lock.
  */
 import { type Cancel, type Clock, doublingPause } from "@holdfast/environment/internal";
+import { type Key, type KeyRange, rangeHas } from "@holdfast/wire-format/internal";
+import { ALL_KEYS, hullOf } from "../keys/key-ranges.ts";
 import { NameQueues, type Place } from "./name-queues.ts";
 
 /** Length of a turn after the first failure: enough for a round trip on a busy machine. It doubles with each further one. */
@@ -13,17 +15,40 @@ const KEPT_MS_MIN = 50;
 /** The longest turn. A slower body gets none. */
 export const KEPT_MS_MAX = 1000;
 
+/** Hulls that are remembered. Without its hull, a queue guards its whole lock range. */
+const GUARDED_MAX = 1024;
+
 /** The queues and turns of one store. The item of a place is its member. */
 export class KeptKeys {
   readonly queues: NameQueues<bigint> = new NameQueues();
   readonly #clock: Clock;
   readonly #slowdown: () => number;
   readonly #turns: Map<bigint, { readonly place: Place<bigint>; readonly cancelEnd: Cancel }> = new Map();
+  /** For each queue of writes to a lock range, the hull of the keys that it guards while it has an entry. */
+  readonly #guarded: Map<string, KeyRange> = new Map();
   #lastTurn = 0n;
 
   constructor(clock: Clock, slowdown: () => number = () => 1) {
     this.#slowdown = slowdown;
     this.#clock = clock;
+  }
+
+  /** The queue of the writes to a lock range, for a transaction that needs `range` there unchanged. */
+  guard(lockName: string, range: KeyRange): string {
+    const name = writersOf(lockName);
+    if (this.#guarded.size >= GUARDED_MAX) this.#guarded.clear();
+    this.#guarded.set(
+      name,
+      this.queues.has(name) ? hullOf(this.#guarded.get(name) ?? ALL_KEYS, range) : range,
+    );
+    return name;
+  }
+
+  /** That queue, if it has an entry. With a key, only if that lies among the guarded ones. */
+  guardOf(lockName: string, key: Key | undefined): string | undefined {
+    const name = writersOf(lockName);
+    if (!this.queues.has(name)) return undefined;
+    return key === undefined || rangeHas(this.#guarded.get(name) ?? ALL_KEYS, key) ? name : undefined;
   }
 
   /** Makes a turn of a place at the heads, and returns its number. */
@@ -54,4 +79,8 @@ export class KeptKeys {
     this.resume(turn, place.item);
     this.queues.leave(place);
   }
+}
+
+function writersOf(lockName: string): string {
+  return `${lockName}w`;
 }

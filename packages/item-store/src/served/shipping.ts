@@ -67,7 +67,7 @@ export class Shipping {
   ): Promise<OperateReply> {
     const isWrite = mayWrite(shipment);
     const window = isWrite || shipment.failureCount !== undefined ? this.#slots : this.#reads;
-    const slot = window.tryTake() ?? (await window.take(shipment.turn === undefined ? "ordinary" : "urgent"));
+    const slot = window.tryTake() ?? (await window.take(shipment.isUrgent === true ? "urgent" : "ordinary"));
     try {
       // The callers whose writes have just been answered come again within this turn.
       if (gather !== undefined) await this.#sources.ports.clock.yield();

@@ -1,7 +1,7 @@
 /*
  * Limits the unanswered operations of a member by handing out numbers (D16).
  *
- * Some numbers are reserved for transactions that have their turn. Operations that wait for that turn to end could otherwise take them all.
+ * Some numbers are reserved for transactions that have their turn, and for the writes that these wait for. Operations that wait for that turn to end could otherwise take them all.
  */
 import { Line } from "@holdfast/environment/internal";
 import { SLOTS_PER_MEMBER } from "../ports/slots.ts";

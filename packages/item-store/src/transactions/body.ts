@@ -53,6 +53,7 @@ export class Body implements LivingTransaction, Watcher {
   /** True if the volume has taken back the space of a moment that the run read from. */
   hasExpired = false;
   usesReserve = false;
+  goesAlone = false;
   readonly #sources: TransactionSources;
   readonly #given: Given;
   readonly #signal: AbortSignal | undefined;
@@ -84,6 +85,10 @@ export class Body implements LivingTransaction, Watcher {
 
   useReserve(): void {
     this.usesReserve = true;
+  }
+
+  goAlone(): void {
+    this.goesAlone = true;
   }
 
   /** The key is checked and the value copied, so that the body cannot alter a recorded read. */

@@ -147,8 +147,8 @@ export class TransactionCommit {
   /** A shared operation has no turn, one rule for space, and cannot be taken back for one caller. */
   #share({ wanted, shipment, signal }: Call): Promise<boolean> | undefined {
     const { router } = this.#sources;
-    const { ranges, usesReserve, failureCount, alive } = shipment;
-    const isPlain = failureCount === 0 && (ranges ?? usesReserve ?? signal) === undefined;
+    const { ranges, usesReserve, isUrgent, failureCount, alive } = shipment;
+    const isPlain = failureCount === 0 && (ranges ?? usesReserve ?? isUrgent ?? signal) === undefined;
     if (!isPlain || !router.areShipped(wanted)) return undefined;
     const { reads, writes } = this.#body;
     return router.sharedCommits.commit({ reads, writes: writes.byName, alive, ranges: wanted.keys() });
@@ -164,7 +164,8 @@ export class TransactionCommit {
     const alive = writes.length === 0 ? undefined : this.#alive;
     const rangeReads = this.#ranges.length === 0 ? undefined : this.#ranges;
     const usesReserve = this.#body.usesReserve ? true : undefined;
-    const shipment = { reads, ranges: rangeReads, alive, writes, usesReserve, failureCount, turn };
+    const isUrgent = this.#body.goesAlone || turn !== undefined ? true : undefined;
+    const shipment = { reads, ranges: rangeReads, alive, writes, usesReserve, isUrgent, failureCount, turn };
     return { wanted, scanned: rangeReads, shipment, signal };
   }
 

@@ -34,6 +34,9 @@ const RENEWALS_PER_LEASE = 4;
 /** A member that rests renews an unused lease for so long, in milliseconds. A read after that waits for one answer of the server. */
 const UNUSED_MS_MAX = 5000;
 
+/** Waiters that go on in one turn of the event loop. Thousands would outlast the lease together, and all begin again. */
+const WOKEN_MAX = 256;
+
 /** The settings and ports of a {@link Lease}. */
 export interface LeaseOptions {
   readonly clock: Clock;
@@ -169,11 +172,19 @@ export class Lease {
   #extend(askedMs: number): void {
     if (this.#failure !== undefined) return;
     this.#untilMs = Math.max(this.#untilMs, askedMs + this.#lengthMs);
-    if (this.#isRunningAt(this.time())) {
-      for (const waiter of this.#waiters) waiter.resolve();
-      this.#waiters.clear();
-    }
+    this.#wake();
     this.#renewLater();
+  }
+
+  #wake(): void {
+    if (!this.#isRunningAt(this.time())) return;
+    let wokenCount = 0;
+    for (const waiter of this.#waiters) {
+      if (wokenCount === WOKEN_MAX) return void this.#options.clock.yield().then(() => this.#wake());
+      wokenCount += 1;
+      this.#waiters.delete(waiter);
+      waiter.resolve();
+    }
   }
 
   #isRunningAt(now: number): boolean {

@@ -271,3 +271,17 @@ test("who waits when the membership ends is told why", async () => {
 
   await expect(waiting).rejects.toBe(lost);
 });
+
+test("thousands of waiting reads do not all go on at once, which would outlast the lease", async () => {
+  const { clock, lease } = fixture();
+  let wokenCount = 0;
+  const waits = Array.from({ length: 5000 }, () => lease.valid().then(() => (wokenCount += 1)));
+
+  lease.countedIn(1n, clock.now());
+  await waits[0];
+
+  expect(wokenCount).toBeLessThan(500);
+  await clock.advance(1);
+  await Promise.all(waits);
+  expect(wokenCount).toBe(5000);
+});

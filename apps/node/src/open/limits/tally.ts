@@ -9,6 +9,12 @@ import type { Limit, Transaction, Within } from "../transaction-types.ts";
 /** The lanes of one transaction, through all its runs. */
 export class TallyLanes {
   readonly #chosen: Map<Limit, { readonly lane: number; readonly isFinal: boolean }> = new Map();
+  readonly #first: "same" | "other";
+
+  /** @param first - "other" for a transaction that must not meet the one which has chosen last. */
+  constructor(first: "same" | "other") {
+    this.#first = first;
+  }
 
   /**
    * The second run takes another lane. Later runs stay there, because transactions take turns only at a key on which they conflict
@@ -17,7 +23,7 @@ export class TallyLanes {
   next(limit: Limit): number {
     const last = this.#chosen.get(limit);
     if (last?.isFinal === true) return last.lane;
-    const lane = limit.lane(last === undefined ? "same" : "other");
+    const lane = limit.lane(last === undefined ? this.#first : "other");
     this.#chosen.set(limit, { lane, isFinal: last !== undefined });
     return lane;
   }

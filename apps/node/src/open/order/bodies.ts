@@ -1,15 +1,16 @@
 /*
- * Finds a write that a transaction's body makes through the database instead of the transaction.
+ * Tells which calls a transaction's body makes through the database instead of the transaction.
  *
- * If the body has read that key, the write conflicts with the transaction, which runs again and repeats the write. `AsyncLocalStorage` can
- * tell where a write comes from, but on Node.js 20 it slows every promise of the process. So a run is traced only if this thread has written
- * one of its keys during the run before. Such a write thus happens once at most.
+ * That matters once the body runs again. The server may then hold other writes back until the transaction commits, so the body's calls
+ * must not wait for those (W21 in docs/protocols/order.md). And a write to a key that the body has read would make it run again for
+ * ever.
+ *
+ * `AsyncLocalStorage` can tell where a call comes from, but on Node.js 20 it slows every promise of the process. So a first run is never
+ * traced, and a later one only if this thread has made other calls meanwhile.
  */
 import { AsyncLocalStorage } from "node:async_hooks";
 import { type Extent, isSpan, overlaps, type Span } from "./extents.ts";
-
-/** Writes that are remembered for the running bodies. A body that outlasts more is traced if it runs again. */
-const WRITES_MAX = 4096;
+import { Origin, type Places } from "./places.ts";
 
 const WRONG_HANDLE =
   "the body of a transaction has written through the database to a key that it has read, so the transaction would repeat that write " +
@@ -18,79 +19,51 @@ const WRONG_HANDLE =
 const traced: AsyncLocalStorage<BodyTrace> = new AsyncLocalStorage();
 let tracedCount = 0;
 
-interface Write {
-  readonly extent: Extent;
-  /** The number of runs that had begun when it was called. */
-  readonly runsCount: number;
-}
-
-/** The bodies that run on one location, and the writes of this thread meanwhile. */
+/** The transactions of one location. */
 export class Bodies {
-  #writes: Write[] = [];
-  /** The writes before the remembered ones. */
-  #forgottenCount = 0;
-  #runsCount = 0;
-  #runningCount = 0;
+  readonly places: Places;
+  /** The transactions that were called. Each has the count before it as its number. */
+  calledCount = 0;
+  /** The greatest number of those that have committed. */
+  lastCommitted = -1;
 
-  /** False if a write need not be reported. */
-  get areRunning(): boolean {
-    return this.#runningCount > 0;
+  constructor(places: Places) {
+    this.places = places;
   }
 
-  /** Reports a plain write at its call. Returns the error that refuses it, if it must not be made. */
-  called(extent: Extent): TypeError | undefined {
-    const refusal = callingBody(this)?.refusalOf(extent);
-    if (refusal === undefined) this.remember({ extent, runsCount: this.#runsCount });
-    return refusal;
-  }
-
-  remember(write: Write): void {
-    if (!this.areRunning) return;
-    if (this.#writes.length === WRITES_MAX) this.#forget();
-    this.#writes.push(write);
-  }
-
-  get runsCount(): number {
-    return this.#runsCount;
-  }
-
-  /** Counts a run. The result ends it, and gives the writes that were called and made meanwhile; undefined if they were too many. */
-  begin(): () => readonly Extent[] | undefined {
-    const [from, runsCount] = [this.#forgottenCount + this.#writes.length, (this.#runsCount += 1)];
-    this.#runningCount += 1;
-    return () => {
-      const writes =
-        from < this.#forgottenCount ? undefined : this.#writes.slice(from - this.#forgottenCount);
-      this.#runningCount -= 1;
-      if (this.#runningCount === 0) this.#forget();
-      return writes?.filter((write) => write.runsCount >= runsCount).map(({ extent }) => extent);
-    };
-  }
-
-  #forget(): void {
-    this.#forgottenCount += this.#writes.length;
-    if (this.#writes.length > 0) this.#writes = [];
+  /** The traced body that makes the present call. A call that comes after the end of its run is an ordinary one. */
+  get calling(): BodyTrace | undefined {
+    const body = tracedCount === 0 ? undefined : traced.getStore();
+    return body?.bodies === this && body.isTraced ? body : undefined;
   }
 }
 
 /** The runs of one transaction's body. */
 export class BodyTrace {
   readonly bodies: Bodies;
+  /** The stamp of the first call after that of the transaction. */
+  readonly stamp: number;
   /** The body in which this transaction was called, if that is known. */
-  readonly #outer: BodyTrace | undefined;
-  readonly #runsCount: number;
+  readonly outer: BodyTrace | undefined;
+  /** What its calls have in common. Undefined until a run is traced. */
+  origin: Origin | undefined;
+  isTraced = false;
+  readonly #number: number;
   /** What all runs so far have read: a run may write a key before it reads it. */
   readonly #names: Set<string> = new Set();
   readonly #spans: Span[] = [];
-  #written: Extent[] = [];
-  #isSuspect = false;
-  #isTraced = false;
+  /** The stamp of the first call after the last run that was not traced. */
+  #knownFrom: number | undefined;
+  /** True if another transaction was called and has committed during one run. */
+  #mayNest = false;
   #refusal: TypeError | undefined;
 
   constructor(bodies: Bodies) {
     this.bodies = bodies;
-    this.#outer = callingBody(bodies);
-    this.#runsCount = bodies.runsCount;
+    this.stamp = bodies.places.stamp;
+    this.outer = bodies.calling;
+    this.#number = bodies.calledCount;
+    bodies.calledCount += 1;
   }
 
   reads(extent: Extent): void {
@@ -98,49 +71,46 @@ export class BodyTrace {
     else for (const name of extent) this.#names.add(name);
   }
 
-  /** @throws TypeError if this transaction is itself a write through the wrong handle. */
-  writes(extent: Extent): void {
-    const refusal = this.#outer?.refusalOf(extent);
-    if (refusal !== undefined) throw refusal;
-    this.#written.push(extent);
-  }
-
   /** One run. @throws TypeError if it has written through the wrong handle, even if it has caught that error. */
   async run<R>(body: () => Promise<R>): Promise<R> {
-    const end = this.bodies.begin();
-    const isTraced = this.#isSuspect;
-    [this.#written, this.#refusal, this.#isTraced] = [[], undefined, isTraced];
-    if (isTraced) tracedCount += 1;
+    const { places, calledCount } = this.bodies;
+    if (this.#knownFrom !== undefined && (this.#mayNest || places.stamp !== this.stamp)) {
+      this.origin ??= this.outer?.origin ?? new Origin(this.#knownFrom);
+      return await this.#runTraced(body);
+    }
     try {
-      const result = await (isTraced ? traced.run(this, body) : body());
-      if (this.#refusal !== undefined) throw this.#refusal;
-      return result;
+      return await body();
     } finally {
-      this.#isTraced = false;
-      if (isTraced && (tracedCount -= 1) === 0) traced.disable();
-      const writes = end();
-      this.#isSuspect ||= writes?.some((extent) => this.#hasRead(extent)) ?? true;
+      this.#knownFrom = places.stamp;
+      this.#mayNest = this.bodies.lastCommitted >= calledCount;
     }
   }
 
-  /** Reports the writes to the bodies that have run since before this transaction was called. */
   committed(): void {
-    for (const extent of this.#written) this.bodies.remember({ extent, runsCount: this.#runsCount });
+    this.bodies.lastCommitted = Math.max(this.bodies.lastCommitted, this.#number);
   }
 
-  /** The error for a write from within the body. One that comes after its end is an ordinary write. */
+  /** The error for a write from within the body, if it must not be made. */
   refusalOf(extent: Extent): TypeError | undefined {
-    if (!this.#isTraced || !this.#hasRead(extent)) return undefined;
+    if (!this.isTraced || !this.#hasRead(extent)) return undefined;
     return (this.#refusal ??= new TypeError(WRONG_HANDLE));
+  }
+
+  async #runTraced<R>(body: () => Promise<R>): Promise<R> {
+    [this.#refusal, this.isTraced] = [undefined, true];
+    tracedCount += 1;
+    try {
+      const result = await traced.run(this, body);
+      if (this.#refusal !== undefined) throw this.#refusal;
+      return result;
+    } finally {
+      this.isTraced = false;
+      if ((tracedCount -= 1) === 0) traced.disable();
+    }
   }
 
   #hasRead(extent: Extent): boolean {
     if (this.#spans.some((span) => overlaps(span, extent))) return true;
     return isSpan(extent) ? overlaps([...this.#names], extent) : extent.some((name) => this.#names.has(name));
   }
-}
-
-function callingBody(bodies: Bodies): BodyTrace | undefined {
-  const body = tracedCount === 0 ? undefined : traced.getStore();
-  return body?.bodies === bodies ? body : undefined;
 }

@@ -6,12 +6,13 @@ import {
   Gatherer,
   type Gathering,
   onAbort,
+  Semaphore,
   unlessAborted,
 } from "@holdfast/environment/internal";
 import { type Bytes, type Dataset, identityOf, storeOf } from "@holdfast/item-store/internal";
 import { Bodies } from "./bodies.ts";
 import { endingOf, type Extent, extentOf, type KeyBounds } from "./extents.ts";
-import { type Claim, Places, READING } from "./places.ts";
+import { Places, READING, type Use } from "./places.ts";
 
 /** The keys of a call: a list, or all within bounds. */
 export type CallKeys = readonly Bytes[] | KeyBounds;
@@ -56,9 +57,14 @@ export class WriteLanes<Step> {
     this.#only = width === "one" ? new Gatherer(gathering) : undefined;
   }
 
+  /** A lane that no other write shares. @internal */
+  apart(): Gatherer<Step> {
+    return new Gatherer(this.#gathering);
+  }
+
   /** The lane for a write that follows none. @internal */
   next(dataset: string, { company, sizeBytes }: LaneWrite<Step>): Gatherer<Step> {
-    if (this.#only !== undefined || company === undefined) return this.#only ?? new Gatherer(this.#gathering);
+    if (this.#only !== undefined || company === undefined) return this.#only ?? this.apart();
     const name = dataset + company;
     const latest = this.#latest.get(name);
     if (latest?.takesAtOnce(sizeBytes) === true) return latest;
@@ -70,6 +76,9 @@ export class WriteLanes<Step> {
   }
 }
 
+/** Scans that fetch their first page at once. Each needs some KiB meanwhile, and thousands would keep the garbage collector busy. */
+const FIRST_PAGES_MAX = 256;
+
 /** Datasets of volumes that the program has opened itself have the order of their member. */
 const ofStores: WeakMap<object, CallLine> = new WeakMap();
 
@@ -79,12 +88,15 @@ export class CallLine {
   readonly places: Places;
   /** @internal */
   readonly bodies: Bodies;
+  /** A scan holds a slot from its turn until it has its first page. @internal */
+  readonly firstPages: Semaphore;
   readonly #dataset: string;
 
   /** @internal */
   constructor(location?: CallLine, datasetId?: bigint) {
     this.places = location?.places ?? new Places();
-    this.bodies = location?.bodies ?? new Bodies();
+    this.bodies = location?.bodies ?? new Bodies(this.places);
+    this.firstPages = location?.firstPages ?? new Semaphore(FIRST_PAGES_MAX);
     this.#dataset = datasetId === undefined ? "" : `${datasetId}:`;
   }
 
@@ -101,6 +113,24 @@ export class CallLine {
     return extentOf(this.#dataset, keys);
   }
 
+  /** The use of these keys by the present caller. @internal */
+  useOf(keys: CallKeys, kind: Use["kind"]): Use {
+    return { extent: this.extentOf(keys), kind, origin: this.bodies.calling?.origin };
+  }
+
+  /**
+   * Refuses a write through the wrong handle. Its transaction fails with the same error, so the body need not await the write.
+   *
+   * @internal
+   */
+  refusal(keys: CallKeys): Promise<never> | undefined {
+    const error = this.bodies.calling?.refusalOf(this.extentOf(keys));
+    if (error === undefined) return undefined;
+    const refused = Promise.reject(error);
+    void Promise.allSettled([refused]);
+    return refused;
+  }
+
   /** True if no earlier write stands in the way of a read. A read that completes at once then needs no place. */
   isReadable(keys: CallKeys): boolean {
     return !this.places.hasWrites || this.places.isReadable(this.extentOf(keys));
@@ -115,7 +145,7 @@ export class CallLine {
 
   /** Takes the place of a read. The caller must end it. */
   turn(keys: CallKeys): ReadTurn {
-    return this.#turn({ extent: this.extentOf(keys), kind: READING });
+    return this.#turn(this.useOf(keys, READING));
   }
 
   /** Runs a read after the earlier writes to its keys. Later writes to them wait for its end. */
@@ -125,20 +155,21 @@ export class CallLine {
 
   /** Runs work after the earlier writes to all keys. It holds up no later call. @internal */
   async afterWrites<R>(work: () => Promise<R>, signal: AbortSignal | undefined): Promise<R> {
-    const earlier = this.places.before(this.places.stamp, { extent: this.extentOf({}), kind: READING });
+    const earlier = this.places.before(this.places.stamp, this.useOf({}, READING));
     if (earlier !== undefined) await unlessCancelled(earlier, { signal }, "the wait for earlier writes");
     return await work();
   }
 
   /** Runs a write after all earlier calls on its keys, and before all later ones. */
   alone<R>(keys: CallKeys, work: () => Promise<R>, cancelling?: Cancelling): Promise<R> {
-    return run(this.#turn({ extent: this.extentOf(keys), kind: undefined }), work, cancelling, "the write");
+    return run(this.#turn(this.useOf(keys, undefined)), work, cancelling, "the write");
   }
 
   /** Like {@link alone}, but writes of the same `lanes` need not wait for each other. Resolves with the result that their commit gives. */
   write<Step>(keys: readonly Bytes[], lanes: WriteLanes<Step>, write: LaneWrite<Step>): Promise<unknown> {
     const { places } = this;
     const { step, sizeBytes, signal } = write;
+    const { extent, origin } = this.useOf(keys, lanes);
     return new Promise((resolve, reject) => {
       let lane: Gatherer<Step> | undefined;
       let { onAnswered } = write;
@@ -162,11 +193,13 @@ export class CallLine {
       };
       const begin = (followed: object | undefined): object => {
         // A write follows only those of its own kind.
-        lane = (followed as Gatherer<Step> | undefined) ?? lanes.next(this.#dataset, write);
+        lane =
+          (followed as Gatherer<Step> | undefined) ??
+          (origin === undefined ? lanes.next(this.#dataset, write) : lanes.apart());
         lane.add(gathered);
         return lane;
       };
-      const place = places.enter({ extent: this.extentOf(keys), kind: lanes, begin });
+      const place = places.enter({ extent, kind: lanes, origin, begin });
       const unwatch = onAbort(signal, () => {
         reject(cancelled("the write", write));
         onAnswered?.();
@@ -177,10 +210,10 @@ export class CallLine {
     });
   }
 
-  #turn(claim: Pick<Claim, "extent" | "kind">): ReadTurn {
+  #turn({ extent, kind, origin }: Use): ReadTurn {
     const { places } = this;
     let begin: (() => void) | undefined;
-    const place = places.enter({ extent: claim.extent, kind: claim.kind, begin: () => begin?.() });
+    const place = places.enter({ extent, kind, origin, begin: () => begin?.() });
     const ready = place.state === "begun" ? undefined : new Promise<void>((resolve) => (begin = resolve));
     return { ready, end: () => places.leave(place) };
   }

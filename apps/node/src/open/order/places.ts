@@ -1,22 +1,33 @@
 /*
- * The calls of one thread on one location that have not ended, in the order in which they were made (W16 in docs/protocols/recovery.md).
+ * The calls of one thread on one location that have not ended, in the order in which they were made (W16 in docs/protocols/order.md).
  *
  * A call begins when each earlier call that shares a key with it has ended. There are two exceptions. Reads do not wait for reads. And a
  * write may follow earlier writes into their lane, which commits them in order. A call keeps its place while it waits for a membership,
  * for growth or for room, so nothing below this class has to keep an order.
  *
- * A call joins the queues of all its keys at once, and waits only for earlier calls. So no two calls wait for each other.
+ * A call joins the queues of all its keys at once, and waits only for earlier calls. So no two calls wait for each other. Spans, and
+ * the calls of a transaction's body, join no queue: indexes find them, and the calls that they wait for.
  */
-import { endingOf, ENDINGS_COUNT, type Extent, isSpan, overlaps } from "./extents.ts";
+import { ExtentIndex } from "./extent-index.ts";
+import { endingOf, ENDINGS_COUNT, type Extent, isSpan } from "./extents.ts";
 
 /** The kind of all reads. Any other object is a kind of writes that may share a lane. */
 export const READING: object = {};
 
-/** What a call asks for. */
-export interface Claim {
+/** Beyond this many writes in its range, a short scan waits for all of them instead of comparing them with the keys that it reaches. */
+const LISTED_WRITES_MAX = 64;
+
+/** The keys of a call, and how it uses them. */
+export interface Use {
   readonly extent: Extent;
   /** Undefined for a write that shares its keys with no other call. */
   readonly kind: object | undefined;
+  /** Present for a call from the body of a transaction that runs again. */
+  readonly origin?: Origin | undefined;
+}
+
+/** What a call asks for. */
+export interface Claim extends Use {
   /**
    * Called in its turn, which may be before `enter` returns. It must not call the user's code.
    *
@@ -29,11 +40,12 @@ export interface Claim {
 /** One call, from `enter` to `leave`. */
 export interface Place {
   readonly claim: Claim;
+  readonly extent: Extent;
   /** The number of calls that were made before it. */
   readonly stamp: number;
   state: "waiting" | "begun" | "left";
   lane: object | undefined;
-  /** The queues that have not admitted it, and one more while it waits for a call of which one side is a span. */
+  /** The queues that have not admitted it, and one more while it waits for a call that an index has found. */
   blockedCount: number;
   onLeft: (() => void)[] | undefined;
 }
@@ -46,10 +58,37 @@ interface Queue {
   waiting: Set<Place> | undefined;
 }
 
+/** Calls that can be searched. */
+export class Calls {
+  readonly reads: ExtentIndex<Place> = new ExtentIndex();
+  readonly writes: ExtentIndex<Place> = new ExtentIndex();
+
+  of({ kind }: Use): ExtentIndex<Place> {
+    return kind === READING ? this.reads : this.writes;
+  }
+
+  /** One that conflicts with a use, and was made before this stamp. It is a late one, which the others seldom outlast. */
+  conflicting({ extent, kind }: Use, stamp: number): Place | undefined {
+    return (
+      this.writes.latest(extent, stamp) ?? (kind === READING ? undefined : this.reads.latest(extent, stamp))
+    );
+  }
+}
+
+/** W21: the calls of one body. They wait for each other, and for other calls only if those were made before `stamp`. */
+export class Origin {
+  readonly stamp: number;
+  readonly calls: Calls = new Calls();
+
+  constructor(stamp: number) {
+    this.stamp = stamp;
+  }
+}
+
 /** The order of one location. */
 export class Places {
-  readonly #all: Set<Place> = new Set();
-  readonly #spans: Set<Place> = new Set();
+  readonly #queued: Calls = new Calls();
+  readonly #unqueued: Calls = new Calls();
   readonly #queues: Map<string, Queue> = new Map();
   /** The number of queues for each ending of their names. */
   readonly #endings: Uint32Array = new Uint32Array(ENDINGS_COUNT);
@@ -70,9 +109,10 @@ export class Places {
 
   /** Adds a call at the end. It must {@link leave}. */
   enter(claim: Claim): Place {
-    const { extent } = claim;
+    const { extent, origin } = claim;
     const place: Place = {
       claim,
+      extent,
       stamp: this.#stamp,
       state: "waiting",
       lane: undefined,
@@ -80,50 +120,55 @@ export class Places {
       onLeft: undefined,
     };
     this.#stamp += 1;
-    this.#all.add(place);
     if (claim.kind !== READING) this.#writesCount += 1;
-    if (isSpan(extent)) this.#spans.add(place);
-    else for (const name of extent) this.#join(name, place);
-    this.#passSpans(place);
+    const names = queuedNamesOf(claim);
+    (names === undefined ? this.#unqueued : this.#queued).of(claim).add(place);
+    origin?.calls.of(claim).add(place);
+    for (const name of names ?? []) this.#join(name, place);
+    this.#passUnqueued(place);
     return place;
   }
 
   /** The call has ended, or will have no effect. Idempotent. */
   leave(place: Place): void {
     if (place.state === "left") return;
-    const { extent, kind } = place.claim;
+    const { claim } = place;
     place.state = "left";
-    this.#all.delete(place);
-    if (kind !== READING) this.#writesCount -= 1;
-    if (isSpan(extent)) this.#spans.delete(place);
-    else for (const name of extent) this.#quit(name, place);
+    if (claim.kind !== READING) this.#writesCount -= 1;
+    const names = queuedNamesOf(claim);
+    (names === undefined ? this.#unqueued : this.#queued).of(claim).delete(place);
+    claim.origin?.calls.of(claim).delete(place);
+    for (const name of names ?? []) this.#quit(name, place);
     for (const action of place.onLeft ?? []) action();
     this.#beginDue();
   }
 
-  /** True if no call has a key with this ending. That is far quicker to tell than whether one has the key. */
+  /** True if no write has a key with this ending. That is far quicker to tell than whether one has the key. */
   isUnused(ending: number): boolean {
-    return this.#spans.size === 0 && this.#endings[ending] === 0;
+    return this.#unqueued.writes.size === 0 && this.#endings[ending] === 0;
   }
 
   /** True if a read of this extent may begin at once. For a key on which reads wait, the answer is false too. */
   isReadable(extent: Extent): boolean {
-    const claim = { extent, kind: READING };
-    if (!isSpan(extent) && extent.some((name) => this.#mayConflict(name, claim))) return false;
-    return this.#lastBefore(this.#stamp, claim) === undefined;
+    const use = { extent, kind: READING };
+    if (!isSpan(extent) && extent.some((name) => this.#mayConflict(name, use))) return false;
+    return this.#conflicting(use, this.#stamp) === undefined;
   }
 
-  /** The extents of the writes that a read of `extent` would wait for. */
+  /** Extents that cover the writes which a read of `extent` would wait for. */
   writesIn(extent: Extent): readonly Extent[] {
-    const claims = Array.from(this.#writesCount === 0 ? [] : this.#all, ({ claim }) => claim);
-    return claims.filter((claim) => conflicts(claim, { extent, kind: READING })).map((claim) => claim.extent);
+    const extents: Extent[] = [];
+    for (const { writes } of [this.#queued, this.#unqueued])
+      for (let last = writes.latest(extent, this.#stamp); last; last = writes.latest(extent, last.stamp))
+        if (extents.push(last.extent) > LISTED_WRITES_MAX) return [extent];
+    return extents;
   }
 
-  /** Resolves when the calls before `stamp` that conflict with a claim have left; undefined if there is none. It holds up no later call. */
-  before(stamp: number, claim: Pick<Claim, "extent" | "kind">): Promise<void> | undefined {
-    const earlier = this.#lastBefore(stamp, claim);
+  /** Resolves when the calls before `stamp` that conflict with a use have left; undefined if there is none. It holds up no later call. */
+  before(stamp: number, use: Use): Promise<void> | undefined {
+    const earlier = this.#conflicting(use, stamp);
     if (earlier === undefined) return undefined;
-    return new Promise((resolve) => (earlier.onLeft ??= []).push(() => resolve(this.before(stamp, claim))));
+    return new Promise((resolve) => (earlier.onLeft ??= []).push(() => resolve(this.before(stamp, use))));
   }
 
   #join(name: string, place: Place): void {
@@ -168,12 +213,15 @@ export class Places {
   }
 
   /** A place waits for one such call at a time, and then looks again. So memory does not grow with the pairs of calls. */
-  #passSpans(place: Place): void {
+  #passUnqueued(place: Place): void {
     if (place.state === "left") return;
-    const others = isSpan(place.claim.extent) ? this.#all : this.#spans;
-    const earlier = others.size === 0 ? undefined : lastAmong(others, place.stamp, place.claim);
+    const { claim, stamp } = place;
+    const earlier =
+      queuedNamesOf(claim) === undefined
+        ? this.#conflicting(claim, stamp)
+        : this.#unqueued.conflicting(claim, stamp);
     if (earlier !== undefined) {
-      (earlier.onLeft ??= []).push(() => this.#passSpans(place));
+      (earlier.onLeft ??= []).push(() => this.#passUnqueued(place));
       return;
     }
     this.#unblock(place);
@@ -191,8 +239,8 @@ export class Places {
       const { claim } = place;
       place.state = "begun";
       place.lane = claim.begin(place.lane) ?? undefined;
-      if (place.lane === undefined || isSpan(claim.extent)) continue;
-      for (const name of claim.extent) {
+      if (place.lane === undefined) continue;
+      for (const name of queuedNamesOf(claim) ?? []) {
         const queue = this.#queues.get(name);
         if (queue !== undefined) this.#admit(queue);
       }
@@ -200,14 +248,18 @@ export class Places {
     this.#due.length = 0;
   }
 
-  #lastBefore(stamp: number, claim: Pick<Claim, "extent" | "kind">): Place | undefined {
-    if (claim.kind === READING ? this.#writesCount === 0 : this.#all.size === 0) return undefined;
-    const { extent } = claim;
-    const mayMeetKeys = isSpan(extent) || extent.some((name) => this.#mayConflict(name, claim));
-    return lastAmong(mayMeetKeys ? this.#all : this.#spans, stamp, claim);
+  #conflicting(use: Use, ownStamp: number): Place | undefined {
+    const { extent, origin } = use;
+    const stamp = Math.min(ownStamp, origin?.stamp ?? Infinity);
+    const mayMeetKeys = isSpan(extent) || extent.some((name) => this.#mayConflict(name, use));
+    return (
+      origin?.calls.conflicting(use, ownStamp) ??
+      this.#unqueued.conflicting(use, stamp) ??
+      (mayMeetKeys ? this.#queued.conflicting(use, stamp) : undefined)
+    );
   }
 
-  #mayConflict(name: string, { kind }: Pick<Claim, "kind">): boolean {
+  #mayConflict(name: string, { kind }: Use): boolean {
     const queue = this.#queues.get(name);
     if (queue === undefined) return false;
     return kind !== READING || queue.lastAdmitted.claim.kind !== READING || (queue.waiting?.size ?? 0) > 0;
@@ -222,19 +274,7 @@ function mayFollow(place: Place, last: Place): boolean {
   return last.state !== "waiting" && last.lane !== undefined && (place.lane ?? last.lane) === last.lane;
 }
 
-function lastAmong(
-  places: ReadonlySet<Place>,
-  stamp: number,
-  claim: Pick<Claim, "extent" | "kind">,
-): Place | undefined {
-  let last: Place | undefined;
-  for (const place of places) {
-    if (place.stamp >= stamp) break;
-    if (conflicts(place.claim, claim)) last = place;
-  }
-  return last;
-}
-
-function conflicts(one: Pick<Claim, "extent" | "kind">, other: Pick<Claim, "extent" | "kind">): boolean {
-  return (one.kind !== READING || other.kind !== READING) && overlaps(one.extent, other.extent);
+/** Undefined for a call that joins no queue. */
+function queuedNamesOf({ extent, origin }: Use): readonly string[] | undefined {
+  return origin !== undefined || isSpan(extent) ? undefined : extent;
 }

@@ -2,6 +2,7 @@
 import { createReadStream } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { deferred } from "@holdfast/environment";
 import { onTestFinished } from "vitest";
 import type { Database, Transaction } from "../../../src/index.ts";
 import { newFolder } from "../stage.ts";
@@ -58,6 +59,21 @@ export const bodyMayAwaitLaterCall: Play = async (holdfast, patienceMs) => {
   await db.put("key", 1);
   const body = async (): Promise<void> => await db.put("log", await db.getMany(["key"]));
   return await ends(db.transaction(body), patienceMs);
+};
+
+export const bodyPassesHeldWrite: Play = async (holdfast, patienceMs) => {
+  const db = await openIn(holdfast);
+  const [secondRun, held] = [deferred<void>(), deferred<void>()];
+  const finish = secondRun.promise.then(() => (held.resolve(), slowWrite(db, "log")));
+  let runCount = 0;
+  const body = async (own: Transaction): Promise<void> => {
+    own.put("copy", (await own.get("key")) ?? 0);
+    if ((runCount += 1) === 1) return await db.put("key", 1);
+    secondRun.resolve();
+    await held.promise;
+    await db.get("log");
+  };
+  return await ends(db.transaction(body), patienceMs).finally(async () => await (await finish)());
 };
 
 export const readPassesOtherKeys: Play = async (holdfast, patienceMs) => {

@@ -5,6 +5,7 @@ import { tryPrograms } from "./model.ts";
 import {
   backupSeesEarlierWrite,
   bodyMayAwaitLaterCall,
+  bodyPassesHeldWrite,
   cancelledWriteHoldsNoneUp,
   readPassesOtherKeys,
 } from "./plays.ts";
@@ -13,6 +14,7 @@ import * as subject from "./subject.ts";
 const PLAYS = [
   ["a backup sees a write that was called before it", backupSeesEarlierWrite, "order-backup"],
   ["a transaction holds up no plain call", bodyMayAwaitLaterCall, "order-transaction-holds-nothing"],
+  ["a body that runs again waits for no write of other code", bodyPassesHeldWrite, "order-body-passes"],
   ["a read does not wait for writes to other keys", readPassesOtherKeys, "order-other-keys"],
   ["a cancelled write holds up no later call", cancelledWriteHoldsNoneUp, "order-cancelled-leaves"],
 ] as const;
