@@ -15,6 +15,7 @@ import {
   type Logger,
   makeAborter,
   utf8,
+  DONE,
 } from "@holdfast/environment/internal";
 import type { ItemStore } from "@holdfast/item-store/internal";
 import type { NamedLockClient } from "@holdfast/lock-client";
@@ -407,6 +408,8 @@ export class MemberParts {
         rests: options.rests ?? false,
         url: device.url,
         beforeJoin: rescueOf(options) && ((ask) => rescue(options, this.growth, ask)),
+        // Cached reads never touch the file, so nothing else would tell them that it was deleted or replaced.
+        beforeRenewal: device.isLocal ? () => this.ownDevice.checkName?.() ?? DONE : undefined,
         findServer: (term) => search.findServer(term),
         isForgotten: (term) => isForgotten({ device, clock, region, rid }, term),
         findBeacon: (id) => findBeacon(region, device, id),

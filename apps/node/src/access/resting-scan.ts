@@ -12,8 +12,8 @@ export interface RestingScan {
   readonly pages: AsyncIterable<readonly Entry[]>;
   /** Rejects with {@link NoRestError} once a writer has come. */
   readonly confirm: () => Promise<void>;
-  /** Becomes a member, and has the segments spared. */
-  readonly spare: () => Promise<Cancel>;
+  /** Becomes a member, and has the segments spared. Undefined if the writer has left again. */
+  readonly spare: () => Promise<Cancel | undefined>;
 }
 
 /** A new server needs longer than this to replace a segment and to use its space again. */
@@ -55,7 +55,7 @@ class Lookout {
       .confirm()
       .catch((error: unknown) => {
         if (error instanceof NoRestError && !this.#isEnded)
-          this.#sparing = this.#scan.spare().catch(() => undefined);
+          this.#sparing = this.#spare().catch(() => undefined);
       })
       .finally(() => (this.#looking = undefined)));
   }
@@ -64,5 +64,11 @@ class Lookout {
     this.#isEnded = true;
     clearInterval(this.#timer);
     void this.#sparing?.then((release) => release?.());
+  }
+
+  async #spare(): Promise<Cancel | undefined> {
+    const release = await this.#scan.spare();
+    if (release === undefined) this.#sparing = undefined;
+    return release;
   }
 }

@@ -123,9 +123,10 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
     if (isClosed) return undefined;
     shared.needMembership();
     const { now } = shared.lasting;
-    // A failure shows as an outage on the page, and the next request tries again.
-    if (now === undefined) void Promise.allSettled([shared.lasting.current(undefined)]);
-    return now?.value;
+    if (now?.value.isReadOnly === false) return now.value;
+    // A failure shows as an outage on the page, and the next request tries again. At rest, a read finds out whether it can join by now.
+    void Promise.allSettled([shared.lasting.repeat((volume) => volume.statfs(), undefined)]);
+    return undefined;
   }
 
   /** The size that the volume has, or may grow to. @internal */

@@ -8,11 +8,16 @@ import {
   ownEntryOf,
   ResumableScan,
   type DatasetScanOptions as ScanOptions,
+  ScanExpiredError,
   type ScanWays,
   type Snapshot,
+  spareMoment,
 } from "@holdfast/item-store/internal";
+import { NoRestError } from "@holdfast/member";
 import { equalBytes } from "@holdfast/wire-format/internal";
-import type { Lasting, Work } from "../volume/lasting/lasting.ts";
+import { restingPages } from "../access/resting-scan.ts";
+import type { Lasting, Tenure, Work } from "../volume/lasting/lasting.ts";
+import { steps } from "./dropped.ts";
 import type { Scope } from "./scope.ts";
 
 type Pages = AsyncGenerator<readonly Entry[], void, void>;
@@ -35,8 +40,61 @@ export function lastingWays(
         membership === now.membership ? attempt : Promise.resolve(undefined);
       return dataset.repeat(wait, options.signal, scope);
     },
-    pages: () => dataset.resume((items) => scan.pages(items), options.signal, scope),
+    pages() {
+      if (dataset.now?.membership.volume.isReadOnly === false)
+        return dataset.resume((items) => scan.pages(items), options.signal, scope);
+      const begin = (): Pages => pagesAtRestOrNot(dataset, scan, options.signal);
+      return scope === undefined ? begin() : steps(scope, begin);
+    },
   };
+}
+
+async function* pagesAtRestOrNot(
+  dataset: Lasting<Dataset>,
+  scan: ResumableScan,
+  signal: AbortSignal | undefined,
+): Pages {
+  const begun = await dataset.repeat(async (value, membership) => {
+    if (!membership.volume.isReadOnly) return undefined;
+    const pages = pagesAtRest(dataset, { value, membership }, scan);
+    return { pages, first: await pages.next() };
+  }, signal);
+  if (begun === undefined) return yield* dataset.resume((items) => scan.pages(items), signal);
+  try {
+    if (begun.first.done !== true) yield begun.first.value;
+    yield* begun.pages;
+  } finally {
+    await begun.pages.return();
+  }
+}
+
+/** No other opening can read its moment, so it keeps its own open, while the other calls go on to the next. */
+async function* pagesAtRest(dataset: Lasting<Dataset>, own: Tenure<Dataset>, scan: ResumableScan): Pages {
+  const release = own.membership.keep();
+  let latest = own.membership;
+  try {
+    yield* restingPages({
+      pages: scan.pages(own.value),
+      async confirm() {
+        if (latest.isOver) throw new NoRestError();
+        await latest.volume.statfs();
+      },
+      async spare() {
+        latest.outdateIfResting();
+        const { value, membership } = await dataset.current(undefined);
+        latest = membership;
+        return membership.volume.isReadOnly
+          ? undefined
+          : await spareMoment({ resting: own.value, member: value });
+      },
+    });
+  } catch (error) {
+    // A count that begins again needs the newer state.
+    if (error instanceof ScanExpiredError) own.membership.outdateIfResting();
+    throw error;
+  } finally {
+    await release();
+  }
 }
 
 /** A scan of a snapshot, which must be the same one under each membership. */

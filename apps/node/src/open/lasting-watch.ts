@@ -1,5 +1,5 @@
 /* A watch of a database. Under the next membership it continues from its position. It keeps the process alive until it ends. */
-import { type Cancel, invariant, onAbort } from "@holdfast/environment/internal";
+import { type Cancel, invariant, onAbort, withoutSecrets } from "@holdfast/environment/internal";
 import {
   type Dataset,
   PagedWatcher,
@@ -9,7 +9,11 @@ import {
   type WatchSource,
   type WatchWish,
 } from "@holdfast/item-store/internal";
-import type { Lasting } from "../volume/lasting/lasting.ts";
+import { ReadOnlyError } from "@holdfast/member";
+import { VolumeError } from "@holdfast/volume";
+import { hasEarlierFormat } from "../volume/files/earlier-format.ts";
+import type { Volume } from "../volume/volume.ts";
+import type { Lasting, Work } from "../volume/lasting/lasting.ts";
 import type { Scope } from "./scope.ts";
 import type { SharedVolume } from "./shared-volume.ts";
 
@@ -60,7 +64,8 @@ class Source {
   }
 
   async begin({ prefix, from }: WatchWish, signal: AbortSignal): Promise<string> {
-    const start = async (dataset: Dataset): Promise<string> => {
+    const start: Work<Dataset, Promise<string>> = async (dataset, { volume }) => {
+      if (volume.isReadOnly) throw await refusalAtRest(volume, this.#shared.found.url);
       const first = dataset.watch({ prefix, from, signal });
       return await first.ready.finally(() => first.close());
     };
@@ -91,4 +96,13 @@ class Source {
     this.#release?.();
     this.#release = undefined;
   }
+}
+
+/** Why a handle that needs a member is still at rest. Its read fails instead, and so leads to a membership, if a writer has come since. */
+async function refusalAtRest(volume: Volume, url: string): Promise<Error> {
+  await volume.statfs();
+  if (!(await hasEarlierFormat(url))) return new ReadOnlyError();
+  const location = withoutSecrets(url);
+  const message = `${location} has the format of an earlier release, and a watch would upgrade it: open it once without readOnly`;
+  return new VolumeError("ERR_HOLDFAST_FORMAT_VERSION", message, location);
 }

@@ -11,7 +11,7 @@ import {
 } from "@holdfast/environment/internal";
 import type { AppendOptions, ObjectStore, OpenObject, PutOptions } from "@holdfast/object-store";
 import { lastingStore, openStores } from "../volume/objects/lasting-store.ts";
-import { closeWithScope } from "./dropped.ts";
+import { closerOf, closeWithScope, steps } from "./dropped.ts";
 import { ObjectWrites } from "./object-writes.ts";
 import { checkedLater } from "./options.ts";
 import type { Scope } from "./scope.ts";
@@ -125,33 +125,4 @@ function owned(scope: Scope, object: OpenObject): OpenObject {
     close,
     [Symbol.asyncDispose]: close,
   };
-}
-
-/** A function of its own, because closures of one function keep each other's variables alive. */
-function closerOf(scope: Scope, closable: { close(): Promise<unknown> }): () => Promise<void> {
-  return async () => void (await closable.close().finally(scope.shared.lasting.hold()));
-}
-
-/** Only a step under way counts as a call: a loop may be left without `return`. */
-async function* steps<T>(
-  scope: Scope,
-  begin: () => AsyncIterator<T>,
-  call: Scope["call"] = (work) => scope.call(work),
-): AsyncGenerator<T, void, void> {
-  const { lasting } = scope.shared;
-  const iterator = begin();
-  const next = (): Promise<IteratorResult<T>> => call(() => iterator.next().finally(lasting.hold()));
-  const end = closerOf(scope, closableOf(iterator));
-  // Only this generator refers to `next`.
-  const forget = closeWithScope(scope, next, end);
-  try {
-    for (let step = await next(); step.done !== true; step = await next()) yield step.value;
-  } finally {
-    forget();
-    await end();
-  }
-}
-
-function closableOf(iterator: AsyncIterator<unknown>): { close(): Promise<unknown> } {
-  return { close: async () => await iterator.return?.() };
 }

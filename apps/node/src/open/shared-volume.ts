@@ -7,10 +7,8 @@ import { type CloseOptions, Receipts } from "@holdfast/member";
 import { nodeClock } from "@holdfast/platform-node";
 import type { Lasting, Work } from "../volume/lasting/lasting.ts";
 import { LastingVolume } from "../volume/lasting/lasting-volume.ts";
-import { openByPlan, type OpenVolumeOptions } from "../volume/open-volume.ts";
+import { openByPlan } from "../volume/open-volume.ts";
 import type { OpeningPlan } from "../volume/opening/plan.ts";
-import { OtherReleaseRemedy } from "../volume/opening/remedies/other-release.ts";
-import { unlessCode } from "../volume/unless-code.ts";
 import type { Volume } from "../volume/volume.ts";
 import { ServerThread } from "../volume/threads/server/server-thread.ts";
 import { ExitWatch } from "./exit.ts";
@@ -19,6 +17,7 @@ import type { FoundVolume } from "./location.ts";
 import type { MemberOptions } from "./options.ts";
 import { CallLine } from "./order/call-line.ts";
 import { change, withRoom } from "./remedies.ts";
+import { type Need, restOrJoin, type RestOrJoin } from "./rest-or-join.ts";
 import { VolumeFile } from "./volume-file.ts";
 
 /** Events of a database's membership. */
@@ -55,8 +54,8 @@ export class SharedVolume {
   readonly #thread: ServerThread = new ServerThread();
   #growth: Growth | undefined;
   #isOfOpen = false;
-  /** True while it reads the device without joining whenever no process has the volume open. */
-  #mayRest = false;
+  /** It never falls. */
+  #need: Need = "reading";
   #handlesCount = 0;
   #hasJoined = false;
 
@@ -87,11 +86,13 @@ export class SharedVolume {
             receipts,
             wallMs: this.wallMs,
           });
-        const resting = this.#mayRest ? await openAtRest(found.url, options) : undefined;
-        if (resting !== undefined && this.#mayRest) return resting;
-        await resting?.close();
-        const plan = { ...succession, rest: { isPrivate: false }, remedies: [new OtherReleaseRemedy()] };
-        return await (this.#growth?.open(found.url, options, plan) ?? openByPlan(found.url, options, plan));
+        const { url } = found;
+        const join: RestOrJoin["join"] = (given) => {
+          const plan = { ...succession, ...given, rest: { isPrivate: false } };
+          this.#file.check();
+          return this.#growth?.open(url, options, plan) ?? openByPlan(url, options, plan);
+        };
+        return await restOrJoin({ url, options, need: () => this.#need, hasJoined: this.#hasJoined, join });
       },
       receipts,
       rejoining: { role: "program", outlastsEvictions: true, log: member.log ?? SILENT_LOGGER },
@@ -103,6 +104,8 @@ export class SharedVolume {
         if (volume.isReadOnly) return;
         if (this.#hasJoined) queueMicrotask(() => this.events.emit("rejoined"));
         this.#hasJoined = true;
+        // The moment of a scan passes from member to member, but not to a volume at rest.
+        this.needMembership();
       },
     });
     this.#exit = new ExitWatch(this.lasting);
@@ -124,7 +127,7 @@ export class SharedVolume {
       readOnly ? "reading" : "writing",
     );
     shared.#isOfOpen = true;
-    if (shared.#growth !== undefined)
+    if (shared.#growth !== undefined && !readOnly)
       shared.#growth.maxSizeBytes = Math.min(shared.#growth.maxSizeBytes, maxSizeBytes);
     return shared;
   }
@@ -140,8 +143,7 @@ export class SharedVolume {
       new SharedVolume(found, member);
     inUse.add(shared);
     shared.#handlesCount += 1;
-    if (purpose === "writing") shared.needMembership();
-    else if (shared.#handlesCount === 1) shared.#mayRest = true;
+    if (purpose === "writing") shared.#raise("writing");
     if (found.grows) shared.#growth ??= new Growth();
     return shared;
   }
@@ -154,10 +156,9 @@ export class SharedVolume {
   /** The time by which items end and jobs are due, in milliseconds since 1970. */
   readonly wallMs = (): number => (this.found.clock ?? nodeClock).wallMs();
 
-  /** From now on this process is a member, also if its handles only read. */
+  /** From now on this process is a member, also if its handles only read. They stay at rest on a volume of an earlier format. */
   needMembership(): void {
-    this.#mayRest = false;
-    this.lasting.now?.membership.outdateIfResting();
+    if (this.#need === "reading") this.#raise("membership");
   }
 
   /** The size that the volume has, or may grow to. */
@@ -197,9 +198,9 @@ export class SharedVolume {
       this.found.free?.();
     }
   }
-}
 
-/** Undefined if a process has the volume open. */
-function openAtRest(url: string, options: OpenVolumeOptions): Promise<Volume | undefined> {
-  return unlessCode(openByPlan(url, { ...options, isReadOnly: true }, {}), "ERR_HOLDFAST_NO_REST");
+  #raise(need: Need): void {
+    this.#need = need;
+    this.lasting.now?.membership.outdateIfResting();
+  }
 }

@@ -115,10 +115,14 @@ test.skipIf(!MAY_MOUNT)(
 
     const reader = new Program(
       folder,
-      `console.log(String(await (await open(folder, { readOnly: true })).getMany(["ada", "bob"])));`,
+      `const db = await open(folder, { readOnly: true });
+      console.log(String(await db.getMany(["ada", "bob"])));
+      console.log(await db.watch().ready.catch(({ code }) => code), await db.get("bob"));`,
       { command },
     );
 
-    expect([await reader.line(), await reader.exit()]).toEqual(["1815,1", 0]);
+    expect(await reader.line()).toBe("1815,1");
+    // Only the call that needs a member fails.
+    expect([await reader.line(), await reader.exit()]).toEqual(["ERR_HOLDFAST_READ_ONLY 1", 0]);
   },
 );

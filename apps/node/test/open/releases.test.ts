@@ -63,6 +63,24 @@ test.each(["format", "messages"] as const)(
   },
 );
 
+test.each(["format", "messages"] as const)(
+  "a reader of a release with other %s that has waited for an old process lets it start again",
+  { tags: "long" },
+  async (change) => {
+    const folder = await newFolder();
+    const service = await openHere(folder, { volume: { name: "service" } });
+    await service.put("count", 1);
+    const read = "open(folder, { readOnly: true }).then((db) => (process.stdin.resume(), db.get('count')))";
+    const report = next(folder, read, change);
+    expect(await report.line()).toContain('"service"');
+
+    await service.close();
+    expect(await report.line()).toBe("1");
+
+    expect(await (await openHere(folder)).increment("count")).toBe(2);
+  },
+);
+
 test(
   "a wait with a time limit names the old process, and a copy of the volume does not wait",
   { tags: "long" },

@@ -9,6 +9,7 @@ import {
   type Deferred,
   DeviceError,
   deferred,
+  DONE,
   isError,
 } from "@holdfast/environment/internal";
 import { RECLAIM_LOCKS_MAX, ReclaimRequest } from "@holdfast/lock-protocol/internal";
@@ -92,6 +93,8 @@ export interface ServerLinkOptions {
   readonly beforeJoin?:
     | ((ask: (command: number, body: Uint8Array) => Promise<Uint8Array>) => Promise<void>)
     | undefined;
+  /** Runs before each renewal of the lease. It reports its own failures. */
+  readonly beforeRenewal?: (() => Promise<void>) | undefined;
   /** Handles requests from the server. */
   readonly handle: RequestHandler;
   /** A frame came from the server of this term. */
@@ -145,7 +148,12 @@ export class ServerLink {
       leaseMs: options.timing.leaseMs,
       ownLeaseMs: options.timing.ownLeaseMs,
       rests: options.rests ?? false,
-      ask: (answered) => this.#renew(EMPTY_BODY, answered),
+      ask: (answered) => {
+        const renew = (): void => this.#renew(EMPTY_BODY, answered);
+        const ready = options.beforeRenewal?.() ?? DONE;
+        if (ready === DONE) renew();
+        else void Promise.allSettled([ready]).then(() => this.#failure ?? renew());
+      },
       askStretch: (stretchMs, answered) => {
         const times = memberTimesOf(options.timing, stretchMs);
         // A member whose own long turns make its renewals slow needs several of them to report to a new server.

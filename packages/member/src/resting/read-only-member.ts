@@ -40,7 +40,15 @@ export async function openReadOnly(superBlock: SuperBlock, ports: RestingPorts):
   return readOnlyMember(await VolumeAtRest.recover(superBlock, ports), superBlock, ports).calls;
 }
 
-/** The same beside members that run, with backups and an endpoint that only reads. @throws as {@link VolumeAtRest.ofNewestCommit}. */
+/** The same with backups and an endpoint that only reads. @throws as {@link VolumeAtRest.recover}. */
+export async function openForCopies(
+  superBlock: SuperBlock,
+  ports: RestingPorts,
+): Promise<MemberCalls & Pick<Member, "backup">> {
+  return withBackups(await VolumeAtRest.recover(superBlock, ports), superBlock, ports);
+}
+
+/** The same beside members that run. @throws as {@link VolumeAtRest.ofNewestCommit}. */
 export async function openNewestCommit(
   superBlock: SuperBlock,
   ports: RestingPorts,

@@ -373,6 +373,8 @@ export class VolumeAtRest {
 
   async #confirm(): Promise<void> {
     if (this.#isClosed) throw new ClosedError();
+    // No writer ever comes to a file that has lost its name.
+    await this.#ports.device.checkName?.();
     if (await isStillResting(this.#region, this.#ports, this.#record)) return;
     const { term, seq } = this.#record;
     const newest = this.#isAlone ? await findCurrentRecord(this.#region, this.#ports, term) : undefined;

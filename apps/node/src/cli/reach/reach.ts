@@ -4,6 +4,7 @@
 import { basename } from "node:path";
 import { warnOfMount } from "@holdfast/block-device/internal";
 import { deferred, DeviceError, onAbort, signalWithin, SILENT_LOGGER } from "@holdfast/environment/internal";
+import { openNewestCommit } from "@holdfast/member/internal";
 import { isMemberAddress } from "@holdfast/remote/internal";
 import type { SuperBlock } from "@holdfast/volume";
 import type { VolumeCaller } from "../../access/access.ts";
@@ -323,6 +324,6 @@ export async function openBesideMembers(url: string, { superBlock, device }: Loc
   return await openByPlan(
     url,
     { fsid: superBlock.fsid, device, isReadOnly: true },
-    { isBesideMembers: true },
+    { read: openNewestCommit },
   );
 }

@@ -1,5 +1,10 @@
 /* The membership of a side. It begins with the first call, and ends when it is idle or lost. */
-import { NoRestError, type VolumeEndpoint, VolumeEndpointError } from "@holdfast/member/internal";
+import {
+  NoRestError,
+  openNewestCommit,
+  type VolumeEndpoint,
+  VolumeEndpointError,
+} from "@holdfast/member/internal";
 import { hasEarlierFormat } from "../../volume/files/earlier-format.ts";
 import { LastingVolume } from "../../volume/lasting/lasting-volume.ts";
 import type { Incarnation } from "../../volume/lasting/incarnation.ts";
@@ -84,7 +89,7 @@ export function sideCalls({ url, root, stores }: VolumeSide, options: Membership
     async read(call) {
       if (!(await hasEarlierFormat(url))) return await use(call);
       try {
-        const reader = await openByPlan(url, { isReadOnly: true }, { isBesideMembers: true });
+        const reader = await openByPlan(url, { isReadOnly: true }, { read: openNewestCommit });
         try {
           return await call(await reader.endpoint(place));
         } finally {

@@ -11,9 +11,13 @@ export interface LocalSuper extends SuperReading {
 }
 
 /** Reads the super block without joining. A renewal may be unfinished; the next opening completes it. */
-export async function superOf(url: string, log: Logger = SILENT_LOGGER): Promise<LocalSuper> {
+export async function superOf(
+  url: string,
+  log: Logger = SILENT_LOGGER,
+  signal?: AbortSignal,
+): Promise<LocalSuper> {
   if (isMemberAddress(url)) throw needsDisk("this command");
-  const device = await openBlockDevice(url, { isReadOnly: true, log });
+  const device = await openBlockDevice(url, { isReadOnly: true, log, ...(signal && { signal }) });
   try {
     return { ...(await readSuperToRenew(device, VOLUME_FORMAT_HASH)), device: device.identity };
   } finally {

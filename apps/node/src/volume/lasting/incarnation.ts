@@ -1,7 +1,7 @@
 /* One of the successive openings of a volume. */
-import { CancelledError, HoldfastError } from "@holdfast/environment";
+import { CancelledError, hasCode, HoldfastError } from "@holdfast/environment/internal";
 import { OutcomeUnknownError } from "@holdfast/item-store";
-import type { Receipts } from "@holdfast/member";
+import type { CloseOptions, Receipts } from "@holdfast/member";
 import type { Volume } from "../volume.ts";
 
 /** One membership of several. */
@@ -9,6 +9,8 @@ export class Incarnation {
   readonly volume: Volume;
   readonly #knowsOutcomes: boolean;
   #isLeft = false;
+  #isCloseDue = false;
+  #keptCount = 0;
 
   constructor(volume: Volume, receipts?: Receipts) {
     this.volume = volume;
@@ -35,10 +37,25 @@ export class Incarnation {
     if (this.volume.isReadOnly) this.leave();
   }
 
+  /** Keeps a volume at rest open until the result is called, even if it is outdated meanwhile. Call it exactly once. */
+  keep(): () => Promise<void> {
+    this.#keptCount += 1;
+    return async () => {
+      this.#keptCount -= 1;
+      if (this.#isCloseDue) await this.close();
+    };
+  }
+
+  /** Closes the volume, now or when it is no longer kept. */
+  async close(options?: CloseOptions): Promise<void> {
+    this.#isCloseDue = true;
+    if (this.#keptCount === 0) await this.volume.close(options);
+  }
+
   /** True if a call failed because this membership is over, so that it may succeed under the next one. */
   async isLostWith(error: unknown): Promise<boolean> {
     if (!(error instanceof HoldfastError)) return false;
-    if (error.code === "ERR_HOLDFAST_NO_REST") this.outdateIfResting();
+    if (hasCode(error, "ERR_HOLDFAST_NO_REST", "ERR_HOLDFAST_DEVICE_REPLACED")) this.outdateIfResting();
     // A call may learn of an eviction before the member does. Any answer of the server informs the member.
     if (!this.isOver && error.category === "fenced") await Promise.allSettled([this.volume.statfs()]);
     return this.isOver;

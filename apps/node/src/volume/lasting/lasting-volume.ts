@@ -239,7 +239,7 @@ export class LastingVolume extends Lasting<Volume> {
     const { close } = this.#options;
     membership.leave();
     try {
-      await (close === undefined ? membership.volume.close(options) : close(membership, options));
+      await (close === undefined ? membership.close(options) : close(membership, options));
     } catch (error) {
       // A lost member only repeats why it was lost, and an evicted one has nothing left to do.
       if (!membership.isLost && !(error instanceof EvictedError)) throw error;

@@ -6,7 +6,7 @@ import {
   warnOfMount,
 } from "@holdfast/block-device/internal";
 import { checkLive, unlessAborted, visible } from "@holdfast/environment/internal";
-import { openNewestCommit, openReadOnly } from "@holdfast/member/internal";
+import { openReadOnly } from "@holdfast/member/internal";
 import { backgroundClock } from "@holdfast/platform-node/internal";
 import { readSuper, VOLUME_FORMAT_HASH } from "@holdfast/volume/internal";
 import { resolveListenAddress } from "../addresses/auto-address.ts";
@@ -59,7 +59,7 @@ export async function attempt(
     // Any process that can read the volume may join it, through TLS too: the volume's key is the key of the connections.
     const { superBlock } = await readSuper(device, VOLUME_FORMAT_HASH, fsid);
     if (options.isReadOnly === true) {
-      const read = plan.isBesideMembers === true ? openNewestCommit : openReadOnly;
+      const read = plan.read ?? openReadOnly;
       return new Volume(await read(superBlock, restingPorts(device, superBlock)), device);
     }
     const { growsToBlocks, fencesFirst, givesUpJournals, rest, threadKeeper } = plan;

@@ -1,6 +1,6 @@
 /* What an opening does beyond the user's options, and what its attempts share. */
 import { type Cancel, CancelledError, signalWithin } from "@holdfast/environment/internal";
-import type { Awaited, Member, OpenMemberOptions, Receipts } from "@holdfast/member/internal";
+import type { Awaited, Member, OpenMemberOptions, openReadOnly, Receipts } from "@holdfast/member/internal";
 import { nodeClock } from "@holdfast/platform-node";
 import { OpenTimeoutError } from "@holdfast/volume";
 import type { ServerThread } from "../threads/server/server-thread.ts";
@@ -16,8 +16,10 @@ export interface OpeningPlan extends Pick<
 > {
   /** The volume grows to so many blocks before this process needs any. */
   readonly growsToBlocks?: bigint | undefined;
-  /** True: a read-only opening also works while members run. It is for a command, which reads once. */
-  readonly isBesideMembers?: boolean;
+  /** How a read-only opening reads the volume, if not as `openVolume` does. */
+  readonly read?: typeof openReadOnly;
+  /** When the time limit began, if that was before this opening. */
+  readonly beganMs?: number;
   /** The member rests if others can wake it (docs/protocols/election.md). A private one listens on no socket. */
   readonly rest?: { readonly isPrivate: boolean };
   /** True for the volume of a folder: processes open it a few at a time. */
@@ -61,8 +63,8 @@ export class Opening {
     this.url = url;
     this.options = options;
     this.plan = plan;
-    this.#untilMs = nodeClock.now() + openTimeoutMs;
-    this.signal = signalWithin(openTimeoutMs, signal);
+    this.#untilMs = (plan.beganMs ?? nodeClock.now()) + openTimeoutMs;
+    this.signal = signalWithin(this.leftMs, signal);
   }
 
   /** The time until the limit, in milliseconds. */

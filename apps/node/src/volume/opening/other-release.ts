@@ -8,7 +8,6 @@ import { openBlockDevice } from "@holdfast/block-device";
 import { HoldfastError, sleep, visible, withoutSecrets } from "@holdfast/environment/internal";
 import { otherRelease, type OtherRelease } from "@holdfast/member/internal";
 import {
-  FORMAT_VERSION,
   readSuperToRenew,
   RELEASE,
   SessionRefusedError,
@@ -16,9 +15,9 @@ import {
 } from "@holdfast/volume/internal";
 import { REFUSAL } from "@holdfast/net-reliable";
 import { backgroundClock, nodeClock, nodeProcesses, openFilesOf } from "@holdfast/platform-node/internal";
-import { processesBeside } from "../../files/device-holders.ts";
-import { watchPorts } from "../../watch-ports.ts";
-import type { Opening, Remedy } from "../plan.ts";
+import { processesBeside } from "../files/device-holders.ts";
+import { watchPorts } from "../watch-ports.ts";
+import type { Opening } from "./plan.ts";
 
 /** The polling interval. The volume may have no server for up to this long. */
 const LOOK_EVERY_MS = 200;
@@ -35,30 +34,29 @@ const NAMED_MAX = 8;
 /** The most processes that are remembered as reported. A volume has fewer members. */
 const TOLD_MAX = 2048;
 
-/** Waits until no process of another release uses the volume. */
-export class OtherReleaseRemedy implements Remedy {
+/** True if a server has refused this process for its release. */
+export function isOfOtherRelease(error: unknown): error is SessionRefusedError {
+  return error instanceof SessionRefusedError && error.facts.refusal === REFUSAL.WRONG_FORMAT;
+}
+
+/** The wait of one opening, until no process of another release uses the volume. */
+export class OtherReleaseWait {
+  readonly #opening: Opening;
   readonly #beganMs: number = nodeClock.now();
   #told: Set<string> | undefined;
-  #hasLooked = false;
 
-  async prepare(opening: Opening): Promise<void> {
-    const { fsid, isReadOnly } = opening.options;
-    // A volume that this process has joined before has this format.
-    if (this.#hasLooked || fsid !== undefined || isReadOnly === true) return;
-    this.#hasLooked = true;
-    if (await hasEarlierFormat(opening)) await this.#untilAlone(opening);
+  constructor(opening: Opening) {
+    this.#opening = opening;
   }
 
-  async mend(error: unknown, opening: Opening): Promise<boolean> {
-    if (!(error instanceof SessionRefusedError) || error.facts.refusal !== REFUSAL.WRONG_FORMAT) return false;
-    await opening.stepAside();
-    const text = `a server of another release to end (${error.message})`;
-    if (!(await this.#untilAlone(opening))) await this.#pause(opening, REFUSED_PAUSE_MS, { text, names: [] });
-    return true;
+  /** Waits after an attempt that another process has made fail. `awaited` describes the wait if the volume lists no such process. */
+  async after(awaited: string): Promise<void> {
+    if (!(await this.untilAlone())) await this.#pause(REFUSED_PAUSE_MS, { text: awaited, names: [] });
   }
 
   /** False if there was no process to wait for. */
-  async #untilAlone(opening: Opening): Promise<boolean> {
+  async untilAlone(): Promise<boolean> {
+    const opening = this.#opening;
     const { signal } = opening.options;
     const device = await openBlockDevice(opening.url, signal === undefined ? {} : { signal });
     try {
@@ -74,7 +72,7 @@ export class OtherReleaseRemedy implements Remedy {
         const other = await otherRelease({ ...watchPorts(device), clock: backgroundClock }, isRunning);
         if (other === undefined) return hasWaited;
         const names = other.members.map(nameOf);
-        await this.#pause(opening, LOOK_EVERY_MS, { text: awaitedText(other), names });
+        await this.#pause(LOOK_EVERY_MS, { text: awaitedText(other), names });
       }
     } catch (error) {
       // The opening handles damage itself, and has its own errors.
@@ -87,10 +85,10 @@ export class OtherReleaseRemedy implements Remedy {
 
   /** Reports the wait once, and again for each new process. */
   async #pause(
-    opening: Opening,
     pauseMs: number,
     { text, names }: { readonly text: string; readonly names: readonly string[] },
   ): Promise<void> {
+    const opening = this.#opening;
     const { signal, log } = opening.options;
     if (signal?.aborted === true || opening.leftMs === 0) throw opening.givenUp(text);
     const told = this.#told;
@@ -103,17 +101,6 @@ export class OtherReleaseRemedy implements Remedy {
     }
     await sleep(backgroundClock, Math.min(pauseMs, opening.leftMs), signal);
   }
-}
-
-/** False if the volume cannot be read: the opening then reports the reason. */
-async function hasEarlierFormat({ url, options: { signal } }: Opening): Promise<boolean> {
-  const read = async (): Promise<number> => {
-    const device = await openBlockDevice(url, { isReadOnly: true, ...(signal && { signal }) });
-    const reading = readSuperToRenew(device, VOLUME_FORMAT_HASH).finally(() => device.close());
-    return (await reading).superBlock.formatVersion;
-  };
-  const [version] = await Promise.allSettled([read()]);
-  return version.status === "fulfilled" && version.value < FORMAT_VERSION;
 }
 
 function awaitedText({ release, members }: OtherRelease): string {
