@@ -99,6 +99,7 @@ export * from "./metering/tally.ts";
 export { type LostItems, lostItemsText } from "./errors/lost-items.ts";
 export { lostItemsOf } from "./damage/user-keys.ts";
 export { shownKey } from "./errors/shown-key.ts";
+export { Expectation } from "./values/expectation.ts";
 export { checkAwaited, warnOfLostFields } from "./values/slips.ts";
 export { type JournalGap, type SalvagedJournal, salvageJournal } from "./damage/salvage-journal.ts";
 export type * from "./values/item-calls.ts";

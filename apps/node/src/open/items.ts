@@ -17,6 +17,7 @@ import {
   type EncodedEntry,
   type EncodedReads,
   encodeWith,
+  expectationOf,
   IDS_OPTIONS,
   type ItemLifetime,
   readingView,
@@ -139,7 +140,7 @@ export class Items<T = unknown> {
 
   /**
    * Writes `value` if the key holds `expected`, and returns false otherwise.
-   * For both arguments, undefined means that the key does not exist. Values are compared by their stored bytes.
+   * For both arguments, undefined means that the key does not exist. Values are compared as `get` returns them, and the order of fields does not count.
    */
   compareAndSet(
     key: string,
@@ -148,7 +149,7 @@ export class Items<T = unknown> {
     options?: SetOptions,
   ): Promise<boolean> {
     return settling(() => {
-      const values = { expected: this.#given(expected), encoded: this.#given(value) };
+      const values = { expected: expectationOf(this.#codec, expected), encoded: this.#given(value) };
       return this.#writes.compareAndSet(keyOf(key), values, setOptionsOf(options));
     });
   }

@@ -30,6 +30,7 @@ import {
   type Dataset,
   deleteRange,
   deletedRangeOf,
+  type Expectation,
   incrementTogether,
   type ItemLifetime,
   type ItemRangeOptions,
@@ -39,7 +40,6 @@ import {
   writesSettled,
 } from "@holdfast/item-store/internal";
 import { ReadOnlyError } from "@holdfast/member";
-import { equalBytes } from "@holdfast/wire-format/internal";
 import type { Work } from "../volume/lasting/lasting.ts";
 import type { Incarnation } from "../volume/lasting/incarnation.ts";
 import { SHORTAGES } from "./errors.ts";
@@ -167,15 +167,17 @@ export class Writes<T> {
 
   compareAndSet(
     key: string,
-    { expected, encoded }: Readonly<Record<"expected" | "encoded", Bytes | undefined>>,
+    {
+      expected,
+      encoded,
+    }: { readonly expected: Expectation<T> | undefined; readonly encoded: Bytes | undefined },
     { signal, ...life }: PutOptions = {},
   ): Promise<boolean> {
-    const wanted = expected === undefined ? undefined : ownBytes("expected", expected);
     const value = encoded === undefined ? undefined : ownValueOf(encoded);
     return this.#conditional(key, { value, signal }, async (items) => {
       const found = await items.get(key);
       const isExpected =
-        found === undefined || wanted === undefined ? found === wanted : equalBytes(bytesOf(found), wanted);
+        found === undefined ? expected === undefined : expected?.isMetBy(bytesOf(found)) === true;
       if (isExpected && value !== undefined) items.put(key, value, lifeOf(life));
       else if (isExpected && found !== undefined) items.delete(key);
       return isExpected;

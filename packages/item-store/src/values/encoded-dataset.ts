@@ -5,7 +5,9 @@ import {
   type Cancellation,
   checkFunction,
   copyBytes,
+  isBytes,
   objectWith,
+  ownBytes,
   utf8,
   wrongType,
 } from "@holdfast/environment/internal";
@@ -25,6 +27,8 @@ import { itemsOf } from "../scans/scan-steps.ts";
 import { DecodedWatcher } from "../watch/decoded-watcher.ts";
 import type { Watcher, WatchEvent, WatchOptions } from "../types/watch.ts";
 import { type Codec, codecOf, DecodingError, type Encoding } from "./codecs.ts";
+import { Expectation } from "./expectation.ts";
+import { putOptionsOf } from "../lifetimes/lifetime-arguments.ts";
 import { checkAwaited } from "./slips.ts";
 import type { ItemCalls } from "./item-calls.ts";
 import type { ItemRangeOptions } from "./ranges.ts";
@@ -66,6 +70,11 @@ export function encodeWith<T>(codec: Codec<T>, value: T): Bytes {
   // A batch would take it for a deletion.
   if (bytes === undefined) throw wrongType("the result of encode", "a string or a Uint8Array", bytes);
   return bytes;
+}
+
+/** What `compareAndSet` expects; undefined for a missing item. */
+export function expectationOf<T>(codec: Codec<T>, expected: T | undefined): Expectation<T> | undefined {
+  return expected === undefined ? undefined : new Expectation(codec, encodeWith(codec, expected));
 }
 
 /** A view within a transaction. @param partOf - Gives the transaction's part for the items that the view wraps. */
@@ -153,14 +162,21 @@ export class EncodedDataset<T> implements ItemCalls<EncodedTypes<T>> {
     await this.#items.batch(encoded, options);
   }
 
-  /** Compares the encoded bytes, so two JSON objects with the same fields in a different order are not equal. */
+  /** Writes `value` if the stored value decodes to `expected`. The order of an object's fields does not count. */
   async compareAndSet(
     key: string,
     expected: T | undefined,
     value: T | undefined,
     options?: PutOptions | AbortSignal,
   ): Promise<boolean> {
-    return await this.#items.compareAndSet(key, this.#given(expected), this.#given(value), options);
+    const expectation = expectationOf(this.#codec, expected);
+    const encoded = this.#given(value);
+    // A second attempt comes later, and a codec may use its array again.
+    const own = isBytes(encoded) ? ownBytes("value", encoded) : encoded;
+    const swap = (bytes?: Uint8Array): Promise<boolean> =>
+      this.#items.compareAndSet(key, bytes, own, options);
+    const get = (): Promise<Uint8Array | undefined> => this.#items.get(key, putOptionsOf(options).signal);
+    return await (expectation?.swapIn({ get, swap }) ?? swap());
   }
 
   increment(key: string, by?: number, options?: WriteOptions | AbortSignal): Promise<number> {

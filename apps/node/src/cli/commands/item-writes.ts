@@ -4,7 +4,7 @@ import { HoldfastError } from "@holdfast/environment";
 import { checkItem, compareAndSet, deleteKeys, increment, type SentChange } from "@holdfast/remote/internal";
 import { type CommandAccess, writtenDataset } from "../../access/command-access.ts";
 import { ConditionError, ExitCode, exitCodeFor } from "../exit-codes.ts";
-import { itemCheckOf, type ValueForm, valueInForm } from "../input/readable-items.ts";
+import { itemCheckOf, jsonExpectationOf, type ValueForm, valueInForm } from "../input/readable-items.ts";
 import { readValue, valueBytesMaxOf } from "../input/value-input.ts";
 import { nameOfKey } from "../options/key-encoding.ts";
 import { toExportedKey } from "../options/record-format.ts";
@@ -65,7 +65,7 @@ export async function runPut(
     await withAccess(url, reach, (access) => check(access).then(() => access.write(dataset, [change])));
   else {
     const expected = condition.expected && valueInForm(Buffer.from(condition.expected), form);
-    await changeIf({ url, dataset }, { change, condition: { expected } }, { ...reach, check });
+    await changeIf({ url, dataset }, { change, condition: { expected }, form }, { ...reach, check });
   }
   await print(isJson, { ...toExportedKey(key), bytes: value.length, dataset }, []);
 }
@@ -126,17 +126,26 @@ async function changeIf(
   {
     change,
     condition: { expected },
-  }: { readonly change: SentChange & { readonly key: Buffer }; readonly condition: ItemCondition },
+    form = "checked",
+  }: {
+    readonly change: SentChange & { readonly key: Buffer };
+    readonly condition: ItemCondition;
+    readonly form?: ValueForm;
+  },
   reach: CheckedReach,
 ): Promise<void> {
-  const { isSet } = await writeOnce(url, reach, (access) =>
-    access.call(compareAndSet, { dataset: writtenDataset(dataset), expected, change }),
-  );
+  const isSet = await writeOnce(url, reach, async (access) => {
+    const swap = async (bytes: Uint8Array | undefined): Promise<boolean> =>
+      (await access.call(compareAndSet, { dataset: writtenDataset(dataset), expected: bytes, change })).isSet;
+    if (await swap(expected)) return true;
+    const expectation = expected && (await jsonExpectationOf(access, { dataset, form }, expected));
+    return (await expectation?.swapIn({ get: () => access.get(dataset, change.key), swap })) ?? false;
+  });
   if (!isSet) throw unmet(change.key, expected);
 }
 
 /** Makes a write that must not be repeated. Exit codes 4 and 5 invite a retry, so they are used only if nothing was written. */
-async function writeOnce<Reply extends object>(
+async function writeOnce<Reply>(
   url: string,
   reach: CheckedReach,
   write: (access: CommandAccess) => Promise<Reply>,

@@ -1,13 +1,23 @@
 /* Keeps a command from writing an item that the programs of its dataset cannot read: one such item would make each of their scans fail. */
+import { Expectation } from "@holdfast/item-store/internal";
 import { describeDatasets } from "@holdfast/remote/internal";
 import type { CommandAccess } from "../../access/command-access.ts";
+import { STRUCTURED } from "../../open/structured.ts";
 import { UsageError } from "../../text/errors.ts";
-import { problemOfItem, recordedEncodingOf } from "../../volume/recorded-encoding.ts";
+import { problemOfItem, type RecordedEncoding, recordedEncodingOf } from "../../volume/recorded-encoding.ts";
 
 /** "checked": as given, if programs can read it. "string": as a string of JSON. "raw": as given, in any case. */
 export type ValueForm = "checked" | "string" | "raw";
 
 type Item = Parameters<typeof problemOfItem>[1];
+
+interface Target {
+  readonly dataset: string;
+  readonly form: ValueForm;
+}
+
+/** JavaScript may round a number of this length, and two tokens of a script must not become equal by that. */
+const LONG_NUMBER = /(?:\d\.?){16}/;
 
 const PROBLEMS = {
   key: "the key is not valid UTF-8",
@@ -26,12 +36,9 @@ export function valueInForm(value: Buffer, form: ValueForm): Buffer {
 /** Resolves with a check of items for a dataset. The check throws a {@link UsageError}. */
 export async function itemCheckOf(
   access: Pick<CommandAccess, "call">,
-  { dataset, form }: { readonly dataset: string; readonly form: ValueForm },
+  { dataset, form }: Target,
 ): Promise<(item: Item) => void> {
-  // The write itself refuses the name of a snapshot, with the reason.
-  if (form === "raw" || /[@#]/.test(dataset)) return () => {};
-  const { infos } = await access.call(describeDatasets, { name: dataset, recursive: false });
-  const encoding = recordedEncodingOf(infos[0]?.user ?? {});
+  const encoding = await encodingIn(access, { dataset, form });
   return (item) => {
     const problem = encoding && problemOfItem(encoding, item);
     if (problem === undefined) return;
@@ -40,4 +47,24 @@ export async function itemCheckOf(
       `${PROBLEMS[problem]}, and programs read "${dataset}" as ${encoding === "json" ? "JSON" : "text"}: add ${remedy} to store it anyway`,
     );
   };
+}
+
+/** An expected value as the programs of a dataset with JSON compare it. Undefined if only the bytes count. */
+export async function jsonExpectationOf(
+  access: Pick<CommandAccess, "call">,
+  target: Target,
+  expected: Uint8Array,
+): Promise<Expectation<unknown> | undefined> {
+  if (LONG_NUMBER.test(Buffer.from(expected).toString())) return undefined;
+  return (await encodingIn(access, target)) === "json" ? new Expectation(STRUCTURED, expected) : undefined;
+}
+
+async function encodingIn(
+  access: Pick<CommandAccess, "call">,
+  { dataset, form }: Target,
+): Promise<RecordedEncoding | undefined> {
+  // The write itself refuses the name of a snapshot, with the reason.
+  if (form === "raw" || /[@#]/.test(dataset)) return undefined;
+  const { infos } = await access.call(describeDatasets, { name: dataset, recursive: false });
+  return recordedEncodingOf(infos[0]?.user ?? {});
 }

@@ -1,0 +1,69 @@
+/*
+ * The value that `compareAndSet` expects. One value has many forms in bytes: JSON may have other blanks or another order of fields, a codec
+ * may read older forms, and one that encrypts never writes the same bytes twice. So bytes that differ are compared by what they decode to.
+ */
+import { copyBytes, ownBytes } from "@holdfast/environment/internal";
+import { equalBytes } from "@holdfast/wire-format/internal";
+import type { Codec } from "./codecs.ts";
+import { type Likeness, likenessOf } from "./same-value.ts";
+
+/** The calls of a store that compares only bytes, for one key and one new value. */
+export interface ByteSwap {
+  readonly get: () => Promise<Uint8Array | undefined>;
+  readonly swap: (expected: Uint8Array) => Promise<boolean>;
+}
+
+/** An expected value. It is kept in bytes, so the caller may change its object after the call. */
+export class Expectation<T> {
+  readonly #codec: Codec<T>;
+  readonly #bytes: Uint8Array;
+
+  constructor(codec: Codec<T>, encoded: string | Uint8Array) {
+    this.#codec = codec;
+    this.#bytes = ownBytes("expected", encoded);
+  }
+
+  /** True if these bytes hold the expected value. @throws TypeError if that cannot be told. */
+  isMetBy(stored: Uint8Array): boolean {
+    if (equalBytes(stored, this.#bytes)) return true;
+    const likeness = this.#likenessOf(stored);
+    if (likeness === "same" || likeness === "different") return likeness === "same";
+    // A codec that always writes a value in one way has seen a difference, which the instances do not show.
+    if (equalBytes(this.#rewritten(this.#bytes), this.#bytes)) return false;
+    if (likeness === "alike") return true;
+    throw new TypeError(
+      "expected cannot be compared: its bytes vary, and it holds an instance that hides its state; give the class a method toJSON, or use a transaction",
+    );
+  }
+
+  /** Swaps if the item holds the expected value. Each further round means that another write has changed the bytes, but not the value. */
+  async swapIn({ get, swap }: ByteSwap): Promise<boolean> {
+    for (let bytes: Uint8Array | undefined = this.#bytes; !(await swap(bytes));) {
+      bytes = await get();
+      if (bytes === undefined || !this.isMetBy(bytes)) return false;
+    }
+    return true;
+  }
+
+  /** The expected value has passed the codec, which may have changed it, as JSON does with -0. So the stored one passes it too. */
+  #likenessOf(stored: Uint8Array): Likeness {
+    let found: T, wanted: T;
+    try {
+      const rewritten = this.#rewritten(stored);
+      if (equalBytes(rewritten, this.#bytes)) return "same";
+      [found, wanted] = [this.#decode(rewritten), this.#decode(this.#bytes)];
+    } catch {
+      // What the codec cannot read or write is not the value that it has just written.
+      return "different";
+    }
+    return likenessOf(found, wanted);
+  }
+
+  #rewritten(bytes: Uint8Array): Uint8Array {
+    return ownBytes("the result of encode", this.#codec.encode(this.#decode(bytes)));
+  }
+
+  #decode(bytes: Uint8Array): T {
+    return this.#codec.decode(this.#codec.isBorrowing === true ? bytes : copyBytes(bytes));
+  }
+}

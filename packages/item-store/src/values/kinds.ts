@@ -1,0 +1,49 @@
+/* What can be told about an object of any realm from outside. */
+
+/** The built-in classes whose content a program can read. */
+const OPEN_KINDS: ReadonlySet<string> = new Set(["Object", "Array", "Map", "Set", "Date", "RegExp"]);
+
+/** A use of a private field, but not the call of a private method. */
+const PRIVATE_FIELD = /\bthis\.#[\w$]+(?![\w$(])/;
+
+const withPrivateFields: WeakMap<object, boolean> = new WeakMap();
+
+/** The name of the built-in class, such as "Map", or the object's own tag. It is "Object" for an instance of an ordinary class. */
+export function kindOf(value: object): string {
+  return Object.prototype.toString.call(value).slice(8, -1);
+}
+
+/** True for a literal, and for a direct instance of `Array`, `Map`, `Set`, `Date` or `RegExp`. */
+export function isPlain(value: object): boolean {
+  const kind = kindOf(value);
+  const prototype = Reflect.getPrototypeOf(value);
+  const base = prototype && Reflect.getPrototypeOf(prototype);
+  if (kind === "Object") return base === null;
+  return OPEN_KINDS.has(kind) && (base === null || Reflect.getPrototypeOf(base) === null);
+}
+
+/** True for an instance of a class that has private fields, or that shows no field at all. */
+export function hasHiddenFields(value: object): boolean {
+  if (isPlain(value)) return false;
+  const kind = kindOf(value);
+  if ((kind === "Object" || !OPEN_KINDS.has(kind)) && Object.keys(value).length === 0) return true;
+  return usesPrivateFields(Reflect.getPrototypeOf(value));
+}
+
+/** True if neither the fields of an instance nor a method `toJSON` show its state. */
+export function hidesState(value: object): boolean {
+  return typeof Reflect.get(value, "toJSON") !== "function" && hasHiddenFields(value);
+}
+
+/** The language has no reflection of private fields. Only the source text of a class shows them. */
+function usesPrivateFields(prototype: object | null): boolean {
+  if (prototype === null) return false;
+  let uses = withPrivateFields.get(prototype);
+  if (uses === undefined) {
+    const maker: unknown = Reflect.get(prototype, "constructor");
+    const source = typeof maker === "function" ? Function.prototype.toString.call(maker) : "";
+    uses = PRIVATE_FIELD.test(source) || usesPrivateFields(Reflect.getPrototypeOf(prototype));
+    withPrivateFields.set(prototype, uses);
+  }
+  return uses;
+}
