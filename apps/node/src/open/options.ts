@@ -17,12 +17,12 @@ import {
   strictOptionsOf,
   wrongType,
 } from "@holdfast/environment/internal";
-import type { Codec, Encoding } from "@holdfast/item-store";
+import { type Codec, type Encoding, parseJson } from "@holdfast/item-store/internal";
 import type { OpenVolumeOptions } from "../volume/open-volume.ts";
 import { FIRST_SIZE_BYTES } from "../volume/growing/growth-room.ts";
 import { type IncludedBounds, includedBounds } from "../text/key-bounds.ts";
 import { jsonTextOf } from "./json-text.ts";
-import { STRUCTURED } from "./structured.ts";
+import { STRUCTURED } from "./structured/codec.ts";
 
 /** How values are stored. */
 export type ValueEncoding<T> = "json" | "structured" | "text" | "bytes" | Codec<T>;
@@ -213,11 +213,9 @@ const BYTES: Codec<Uint8Array> = {
   decode: (bytes) => bytes,
 };
 
-const decoder = new TextDecoder("utf-8", { fatal: true });
-
 const JSON_VALUES: Codec<unknown> = {
   encode: (value) => jsonTextOf(value, "value"),
-  decode: (bytes): unknown => JSON.parse(decoder.decode(bytes)),
+  decode: parseJson,
   isBorrowing: true,
 };
 

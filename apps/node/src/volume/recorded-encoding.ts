@@ -1,5 +1,6 @@
 /* A dataset records the encoding in which programs use it, so that commands write nothing there that the programs cannot read. */
 import { isUtf8 } from "node:buffer";
+import { parseJson } from "@holdfast/item-store/internal";
 
 /** The user property that holds the record. Any value but those of {@link RecordedEncoding} turns the check off. */
 export const ENCODING_PROPERTY = "holdfast:encoding";
@@ -22,7 +23,7 @@ export function problemOfItem(
   if (value === undefined) return undefined;
   if (!isUtf8(value)) return "value";
   try {
-    if (encoding === "json") JSON.parse(new TextDecoder().decode(value));
+    if (encoding === "json") parseJson(value);
     return undefined;
   } catch {
     return "json";

@@ -39,13 +39,15 @@ export class ValueTooLongError extends HoldfastError<
 > {
   static override readonly name: string = "ValueTooLongError";
 
-  constructor(lengthBytes: number, maxBytes: number) {
+  /** @param field - Where an encoding has stopped. `lengthBytes` is then the length up to that field. */
+  constructor(lengthBytes: number, maxBytes: number, field?: string) {
     const remedy = largerVolumeFor(lengthBytes, maxBytes);
+    const length = field === undefined ? `${lengthBytes}${remedy}` : `${lengthBytes} or more up to ${field}`;
     const isVolumeSmall = remedy !== "";
     super(
       "ERR_HOLDFAST_VALUE_TOO_LONG",
       "usage",
-      `a value has at most ${maxBytes} bytes${isVolumeSmall ? " on this volume" : ""}, this one has ${lengthBytes}${remedy}`,
+      `a value has at most ${maxBytes} bytes${isVolumeSmall ? " on this volume" : ""}, this one has ${length}`,
       { lengthBytes, maxBytes },
     );
   }

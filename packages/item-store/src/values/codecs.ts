@@ -8,10 +8,9 @@ import {
   objectWith,
   outOfRange,
   utf8,
-  wrongType,
 } from "@holdfast/environment/internal";
 import type { Bytes } from "../types/items.ts";
-import { warnOfLostFields } from "./slips.ts";
+import { jsonOf, parseJson } from "./json.ts";
 
 /** Turns values into bytes and back. */
 export interface Codec<T> {
@@ -48,13 +47,8 @@ const TEXT: Codec<unknown> = {
 };
 
 const JSON_TEXT: Codec<unknown> = {
-  encode(value) {
-    const text: string | undefined = JSON.stringify(value);
-    if (text === undefined) throw wrongType("value", "a value that JSON can hold", value);
-    warnOfLostFields("value", value, text);
-    return text;
-  },
-  decode: (bytes): unknown => JSON.parse(utf8.decode(bytes)),
+  encode: (value) => jsonOf("value", value),
+  decode: parseJson,
   isBorrowing: true,
 };
 

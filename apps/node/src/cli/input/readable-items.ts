@@ -2,7 +2,7 @@
 import { Expectation } from "@holdfast/item-store/internal";
 import { describeDatasets } from "@holdfast/remote/internal";
 import type { CommandAccess } from "../../access/command-access.ts";
-import { STRUCTURED } from "../../open/structured.ts";
+import { STRUCTURED } from "../../open/structured/codec.ts";
 import { UsageError } from "../../text/errors.ts";
 import { problemOfItem, type RecordedEncoding, recordedEncodingOf } from "../../volume/recorded-encoding.ts";
 

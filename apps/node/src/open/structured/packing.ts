@@ -1,0 +1,183 @@
+/*
+ * Copies a value into the types of MessagePack, and names each field that it refuses or changes.
+ *
+ * An object that the value holds several times is copied once and counted each time. So a cycle, or a value that would be too long, is
+ * refused after work in proportion to the memory that it takes.
+ */
+import { Buffer } from "node:buffer";
+import { types } from "node:util";
+import { described } from "@holdfast/environment/internal";
+import {
+  checkAwaited,
+  hasHiddenFields,
+  isPlain,
+  isThenable,
+  kindOf,
+  placeOf,
+  ValueTooLongError,
+  warnOfLoss,
+} from "@holdfast/item-store/internal";
+import { LONG_VALUE_BYTES_MAX } from "@holdfast/segment/internal";
+import { encode, ExtData } from "@msgpack/msgpack";
+import { Type, VIEWS } from "./extensions.ts";
+
+interface Copy {
+  readonly packable: unknown;
+  readonly bytes: number;
+  /** Where it was made. In a deeper place it may be nested too deeply. */
+  readonly depth: number;
+}
+
+const DEPTH_MAX = 64;
+
+const LONE_SURROGATE = /\p{Surrogate}/u;
+
+/** Most extensions are short, and the library would begin each with 2 KiB. */
+const EXTENSION_OPTIONS = { initialBufferSize: 64 };
+
+const NIL = Uint8Array.of(0xc0);
+
+/** The copying of one value. */
+export class Packing {
+  readonly #path: (string | number)[] = ["value"];
+  /** An object whose copy is being made has no entry but undefined. */
+  readonly #copies: Map<object, Copy | undefined> = new Map();
+  /** The result will be at least this long. */
+  #bytes = 0;
+
+  /** @throws TypeError for what the encoding cannot hold; {@link ValueTooLongError} for what no volume can. */
+  packable(value: unknown): unknown {
+    if (typeof value === "string") {
+      this.#bytes += value.length;
+      return LONE_SURROGATE.test(value) ? extension(Type.text, JSON.stringify(value)) : value;
+    }
+    if (typeof value === "object") return value && this.#once(value);
+    if (value === undefined) return new ExtData(Type.undefined, NIL);
+    if (typeof value === "bigint") return extension(Type.bigint, this.packable(String(value)));
+    if (typeof value === "function" || typeof value === "symbol") throw this.#refusal(`a ${typeof value}`);
+    return Object.is(value, -0) ? new ExtData(Type.minusZero, NIL) : value;
+  }
+
+  #once(value: object): unknown {
+    const [copies, depth, bytesBefore] = [this.#copies, this.#path.length, this.#bytes];
+    const copy = copies.get(value);
+    if (copy !== undefined && depth <= copy.depth) {
+      this.#bytes += copy.bytes;
+      return copy.packable;
+    }
+    if (copy === undefined && copies.has(value)) throw this.#refusal("a cycle");
+    if (depth > DEPTH_MAX) throw this.#refusal(`part of a cycle, or nested deeper than ${DEPTH_MAX}`);
+    copies.set(value, undefined);
+    const packable = this.#object(value);
+    copies.set(value, { packable, bytes: this.#bytes - bytesBefore, depth });
+    return packable;
+  }
+
+  #object(value: object): unknown {
+    if (Array.isArray(value)) return this.#array(value);
+    const kind = kindOf(value);
+    const builtIn = kind === "Object" && isPlain(value) ? undefined : this.#builtIn(value, kind);
+    if (builtIn !== undefined) return builtIn;
+    if (isThenable(value)) checkAwaited(placeOf(this.#path), value);
+    if (kind !== "Object") throw this.#refusal(`of the type ${described(kind)}`);
+    const fields = Object.entries(value);
+    const toJson: unknown = Reflect.get(value, "toJSON");
+    if (typeof toJson === "function" && fields.length === 0)
+      return this.#part("toJSON", Reflect.apply(toJson, value, [String(this.#path.at(-1))]));
+    const packable = this.#fields(fields);
+    if (typeof toJson === "function" || hasHiddenFields(value))
+      this.#warn("is an instance", "only the public fields: convert it to a plain object");
+    else if (Object.getOwnPropertySymbols(value).some((name) => isEnumerable(value, name)))
+      this.#warn("has a field that is named by a symbol", "only the other fields");
+    return packable;
+  }
+
+  #array(array: readonly unknown[]): unknown {
+    this.#checkLength(array.length);
+    const packable = this.#elements(array);
+    if (Object.keys(array).length !== array.length || hasHiddenFields(array))
+      this.#warn("is an array with holes or named fields", "only the elements, and undefined for a hole");
+    return packable;
+  }
+
+  /** Undefined for any other object. */
+  #builtIn(value: object, kind: string): unknown {
+    if (types.isArrayBuffer(value)) return this.#binary(kind, new Uint8Array(value));
+    if (ArrayBuffer.isView(value) && (kind === "Uint8Array" || Object.hasOwn(VIEWS, kind))) {
+      const bytes = new Uint8Array(value.buffer, value.byteOffset, value.byteLength);
+      return this.#binary(Buffer.isBuffer(value) ? "Buffer" : kind, bytes);
+    }
+    const packable = this.#content(value);
+    if (packable !== undefined && (Object.keys(value).length > 0 || hasHiddenFields(value)))
+      this.#warn(`is a ${kind} with fields of its own`, `only the ${kind}`);
+    return packable;
+  }
+
+  #content(value: object): unknown {
+    if (types.isMap(value)) return extension(Type.map, this.#elements([...value]));
+    if (types.isSet(value)) return extension(Type.set, this.#elements([...value]));
+    if (types.isRegExp(value)) return extension(Type.regExp, this.#elements([value.source, value.flags]));
+    if (!types.isDate(value)) return undefined;
+    if (Number.isNaN(value.getTime())) throw this.#refusal("an invalid Date");
+    // It may be of another realm, or a fake of a test.
+    return new Date(value.getTime());
+  }
+
+  #binary(kind: string, bytes: Uint8Array): unknown {
+    this.#bytes += bytes.length;
+    return kind === "Uint8Array" ? bytes : extension(Type.binary, [kind, bytes]);
+  }
+
+  #elements(elements: readonly unknown[]): unknown[] {
+    const packables: unknown[] = [];
+    for (let index = 0; index < elements.length; index += 1)
+      packables.push(this.#part(index, elements[index]));
+    return packables;
+  }
+
+  #fields(fields: [string, unknown][]): unknown {
+    for (const field of fields) {
+      this.#bytes += field[0].length;
+      field[1] = this.#part(...field);
+    }
+    // The decoder refuses the first name, and would change the others.
+    if (!fields.some(([name]) => name === "__proto__" || LONE_SURROGATE.test(name)))
+      return Object.fromEntries(fields);
+    const nameOf = (name: string): unknown => new Packing().packable(name);
+    return extension(
+      Type.fields,
+      fields.map(([name, part]) => [nameOf(name), part]),
+    );
+  }
+
+  #part(step: string | number, part: unknown): unknown {
+    this.#path.push(step);
+    this.#bytes += 1;
+    const packable = this.packable(part);
+    this.#checkLength(0);
+    this.#path.pop();
+    return packable;
+  }
+
+  #checkLength(comingBytes: number): void {
+    const bytes = this.#bytes + comingBytes;
+    if (bytes > LONG_VALUE_BYTES_MAX)
+      throw new ValueTooLongError(bytes, LONG_VALUE_BYTES_MAX, placeOf(this.#path));
+  }
+
+  #warn(what: string, stored: string): void {
+    warnOfLoss(this.#path, `${what}, and the encoding "structured" stores ${stored}`);
+  }
+
+  #refusal(what: string): TypeError {
+    return new TypeError(`${placeOf(this.#path)} is ${what}, which the encoding "structured" cannot hold`);
+  }
+}
+
+function extension(type: number, content: unknown): ExtData {
+  return new ExtData(type, encode(content, EXTENSION_OPTIONS));
+}
+
+function isEnumerable(value: object, name: symbol): boolean {
+  return Object.prototype.propertyIsEnumerable.call(value, name);
+}

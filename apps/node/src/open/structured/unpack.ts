@@ -1,0 +1,68 @@
+/* Reads the MessagePack of a structured value. */
+import { Buffer } from "node:buffer";
+import { isBytes, utf8 } from "@holdfast/environment/internal";
+import { decode, type DecoderOptions, ExtensionCodec } from "@msgpack/msgpack";
+import { Type, VIEWS } from "./extensions.ts";
+
+/** The library drops a leading U+FEFF from strings that are longer than this. */
+const INTACT_BYTES_MAX = 200;
+
+const BYTE_ORDER_MARK = Buffer.from("\ufeff");
+
+const WHOLE_NAMES: NonNullable<DecoderOptions["keyDecoder"]> = {
+  canBeCached: () => true,
+  decode: (bytes, offset, length) => utf8.decode(bytes.subarray(offset, offset + length)),
+};
+
+/** Leaves the content of each extension unread. */
+const NO_EXTENSIONS = { tryToEncode: (): null => null, decode: (): null => null };
+
+let extensionCodec: ExtensionCodec | undefined;
+
+/** The value. It may keep a reference to `bytes`. */
+export function unpack(bytes: Uint8Array): unknown {
+  extensionCodec ??= readersOfExtensions();
+  const mayLoseMark =
+    bytes.length > INTACT_BYTES_MAX &&
+    Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).includes(BYTE_ORDER_MARK);
+  if (!mayLoseMark) return decode(bytes, { extensionCodec });
+  // The library gives the bytes of strings only in a form that cannot be told from binary values. The first reading tells them apart.
+  return withWholeStrings(
+    decode(bytes, { extensionCodec, keyDecoder: WHOLE_NAMES }),
+    decode(bytes, { extensionCodec: NO_EXTENSIONS, keyDecoder: WHOLE_NAMES, rawStrings: true }),
+  );
+}
+
+/** Decodes each string of `value` again from the same place in `raw`. */
+function withWholeStrings(value: unknown, raw: unknown): unknown {
+  if (isBytes(raw)) return typeof value === "string" ? utf8.decode(raw) : value;
+  if (typeof raw !== "object" || raw === null) return value;
+  // Both readings have arrays and objects in the same places.
+  const parts = value as Record<string, unknown>;
+  for (const [name, part] of Object.entries(raw)) parts[name] = withWholeStrings(parts[name], part);
+  return parts;
+}
+
+function readersOfExtensions(): ExtensionCodec {
+  const codec = new ExtensionCodec();
+  // Each extension holds what the writer has put there.
+  const read = <Content>(type: number, make: (content: Content) => unknown): void =>
+    codec.register({ type, encode: () => null, decode: (bytes) => make(unpack(bytes) as Content) });
+  read(Type.undefined, () => undefined);
+  read(Type.minusZero, () => -0);
+  read<string>(Type.bigint, BigInt);
+  read<string>(Type.text, JSON.parse);
+  read<[unknown, unknown][]>(Type.map, (entries) => new Map(entries));
+  read<unknown[]>(Type.set, (members) => new Set(members));
+  read<[string, string]>(Type.regExp, ([source, flags]) => new RegExp(source, flags));
+  read<[string, unknown][]>(Type.fields, Object.fromEntries);
+  read<[string, Uint8Array]>(Type.binary, ([kind, bytes]) => {
+    const { buffer } = new Uint8Array(bytes);
+    if (kind === "ArrayBuffer") return buffer;
+    if (kind === "Buffer") return Buffer.from(buffer);
+    const View = Object.hasOwn(VIEWS, kind) ? VIEWS[kind] : undefined;
+    if (View === undefined) throw new TypeError("the value has bytes of an unknown type");
+    return new View(buffer);
+  });
+  return codec;
+}

@@ -1,0 +1,168 @@
+/*
+ * JSON that says what it cannot hold, and where.
+ *
+ * `JSON.stringify` changes many values in silence, and it never returns from a value that shares its parts at each level. So one pass over
+ * the value comes first. That pass calls no getter and no `toJSON`, which may give something else the second time.
+ */
+import { utf8, wrongType } from "@holdfast/environment/internal";
+import { LONG_VALUE_BYTES_MAX } from "@holdfast/segment/internal";
+import { ValueTooLongError } from "../errors/store-errors.ts";
+import { hasHiddenFields, kindOf } from "./kinds.ts";
+import { isThenable, placeOf, warnOfLoss } from "./slips.ts";
+
+const LOSSES: ReadonlyMap<string, string> = new Map([
+  ["Map", "is a Map, which JSON stores as {}: convert it with Object.fromEntries"],
+  ["Set", "is a Set, which JSON stores as {}: convert it to an array"],
+  ["Promise", "is a Promise, which JSON stores as {}: await it first"],
+  ["RegExp", "is a RegExp, which JSON stores as {}: convert it to a string"],
+  ["Error", "is an Error, which JSON stores without its message: copy the fields that you need"],
+]);
+
+const BOXES: ReadonlySet<string> = new Set(["Number", "String", "Boolean", "BigInt"]);
+
+/** The pass must not overflow the stack where `JSON.stringify` would not. It leaves deeper parts to that. */
+const DEPTH_MAX = 500;
+
+const BYTE_ORDER_MARK = 0xfeff;
+
+/** Half the cost of asking for a descriptor. Every runtime has it, but its types do not. */
+const getterOf = Reflect.get(Object.prototype, "__lookupGetter__") as (this: object, name: string) => unknown;
+
+/**
+ * The JSON of a value. Warns of each field that will not come back as it is.
+ * @throws TypeError, which calls the value `name`, if JSON cannot hold it; {@link ValueTooLongError} if no volume can.
+ */
+export function jsonOf(name: string, value: unknown): string {
+  const pass = new Pass(name, false);
+  pass.visit(value);
+  if (pass.refusal !== undefined) throw pass.refusal;
+  let text: string | undefined;
+  try {
+    text = JSON.stringify(value);
+  } catch (cause) {
+    const reason = pass.suspicion ?? String(Reflect.get(Object(cause), "message")).split("\n")[0];
+    throw new TypeError(`${name} must be a value that JSON can hold: ${reason}`, { cause });
+  }
+  if (text === undefined) throw wrongType(name, "a value that JSON can hold", value);
+  // The text is made, so this pass only warns.
+  if (pass.hasSkippedGetter && /\{\}|null/.test(text)) new Pass(name, true).visit(value);
+  return text;
+}
+
+/** The value of JSON in UTF-8. A file from an editor may begin with a byte order mark. */
+export function parseJson(bytes: Uint8Array): unknown {
+  const text = utf8.decode(bytes);
+  return JSON.parse(text.charCodeAt(0) === BYTE_ORDER_MARK ? text.slice(1) : text);
+}
+
+/** One pass over a value. It ends at the first refusal. */
+class Pass {
+  refusal: Error | undefined;
+  /** What `JSON.stringify` will probably refuse. A program may have taught it to write a bigint, and its depth depends on the stack. */
+  suspicion: string | undefined;
+  hasSkippedGetter = false;
+  readonly #path: (string | number)[];
+  readonly #ancestors: object[] = [];
+  readonly #callsGetters: boolean;
+  /** The text will be at least this long. */
+  #bytes = 0;
+
+  constructor(name: string, callsGetters: boolean) {
+    this.#path = [name];
+    this.#callsGetters = callsGetters;
+  }
+
+  visit(value: unknown): void {
+    if (typeof value !== "object") return this.#visitPrimitive(value);
+    if (value === null) return;
+    // Its author has chosen how it is stored.
+    if (typeof (value as { readonly toJSON?: unknown }).toJSON === "function") return this.#visitDate(value);
+    const isArray = Array.isArray(value);
+    if (!isArray && Object.getPrototypeOf(value) !== Object.prototype && !this.#visitInstance(value)) return;
+    if (isArray) this.#bytes += 2 * value.length;
+    const ancestors = this.#ancestors;
+    if (this.#bytes > LONG_VALUE_BYTES_MAX || ancestors.length >= DEPTH_MAX || ancestors.includes(value))
+      return this.#stop(value);
+    ancestors.push(value);
+    if (isArray) this.#visitElements(value);
+    else this.#visitFields(value);
+    ancestors.pop();
+  }
+
+  #visitElements(elements: readonly unknown[]): void {
+    for (let index = 0; index < elements.length && this.refusal === undefined; index += 1) {
+      const part = elements[index];
+      if (typeof part === "string") this.#bytes += part.length;
+      else if (!Number.isFinite(part)) this.#visitPart(index, part);
+    }
+    if (this.#bytes > LONG_VALUE_BYTES_MAX) this.#stop(elements);
+  }
+
+  #visitFields(fields: object): void {
+    for (const name of Object.keys(fields)) {
+      if (this.refusal !== undefined) return;
+      if (!this.#callsGetters && getterOf.call(fields, name) !== undefined) {
+        this.hasSkippedGetter = true;
+        continue;
+      }
+      const part = (fields as Readonly<Record<string, unknown>>)[name];
+      // A field that is left out reads as undefined too.
+      if (part === undefined) continue;
+      this.#bytes += name.length + 4;
+      if (typeof part === "string") this.#bytes += part.length;
+      else if (!Number.isFinite(part)) this.#visitPart(name, part);
+    }
+  }
+
+  #visitPart(step: string | number, part: unknown): void {
+    if (part === null || typeof part === "boolean") return;
+    this.#path.push(step);
+    this.visit(part);
+    this.#path.pop();
+  }
+
+  #visitPrimitive(value: unknown): void {
+    const type = typeof value;
+    if (type === "bigint") this.suspicion ??= `${placeOf(this.#path)} is a bigint`;
+    else if (type === "number" && !Number.isFinite(value))
+      warnOfLoss(this.#path, `is ${String(value)}, which JSON stores as null`);
+    // In place of the whole value, the others are refused.
+    else if (this.#path.length === 1) return;
+    else if (type === "undefined") warnOfLoss(this.#path, "is undefined, which JSON stores as null");
+    else if (type === "function" || type === "symbol")
+      warnOfLoss(this.#path, `is a ${type}, which JSON does not store`);
+  }
+
+  #visitDate(value: object): void {
+    if (kindOf(value) === "Date" && Number.isNaN(value.valueOf()))
+      warnOfLoss(this.#path, "is an invalid Date, which JSON stores as null");
+  }
+
+  /** True if JSON stores its fields, and they are worth a visit. */
+  #visitInstance(value: object): boolean {
+    const kind = isThenable(value) ? "Promise" : kindOf(value);
+    if (BOXES.has(kind)) this.#visitPrimitive(value.valueOf());
+    else if (ArrayBuffer.isView(value) || kind === "ArrayBuffer")
+      warnOfLoss(
+        this.#path,
+        `is of the type ${kind}, which JSON stores as a plain object: convert it to text`,
+      );
+    else {
+      const hidden = "is an instance whose private state JSON does not store: give its class a method toJSON";
+      const loss = LOSSES.get(kind) ?? (hasHiddenFields(value) ? hidden : undefined);
+      if (loss !== undefined) warnOfLoss(this.#path, loss);
+      return true;
+    }
+    return false;
+  }
+
+  #stop(value: object): void {
+    if (this.#bytes > LONG_VALUE_BYTES_MAX)
+      this.refusal ??= new ValueTooLongError(this.#bytes, LONG_VALUE_BYTES_MAX, placeOf(this.#path));
+    else if (this.#ancestors.includes(value))
+      this.refusal = new TypeError(
+        `${this.#path[0]} must be a value that JSON can hold: ${placeOf(this.#path)} is a cycle`,
+      );
+    else this.suspicion ??= `${placeOf(this.#path)} is part of a cycle, or nested too deeply`;
+  }
+}
