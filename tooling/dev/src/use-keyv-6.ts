@@ -41,6 +41,38 @@ let runsCount = 0;
 for (const _ of [1, 2]) assert.equal(await cache.wrap("answer", () => (runsCount += 1) * 42, 60_000), 42);
 assert.ok((await cache.ttl("answer")) > Date.now());
 
+// Random calls that are not awaited, against a Keyv with a Map that gets one call after the other. The clock moves between the rounds.
+let [seed, nowMs] = [Number(process.env.SEED ?? 1), Date.now()];
+const oneOf = (choices) => choices[(seed = (seed * 48_271) % 0x7fff_ffff) % choices.length];
+const KEYS = ["a", "a:b", "a/b", "a\\0", "__proto__", "\\ufeffa", "\\ud800", "\\ud801", "k".repeat(800) + 1, "k".repeat(800) + 2];
+const VALUES = [null, 0, "", ":x", "\\ufeff" + "x".repeat(300), "\\udc00", { a: [1.5] }, Buffer.of(0xff)];
+const entryOf = () => ({ key: oneOf(KEYS), value: oneOf(VALUES), ttl: oneOf([undefined, 0, 500, 1500]) });
+const CALLS = [
+  ...["set", "set", "set"].map((name) => () => [name, ...Object.values(entryOf())]),
+  ...["get", "getRaw", "has", "delete"].map((name) => () => [name, oneOf(KEYS)]),
+  ...["getMany", "hasMany", "deleteMany"].map((name) => () => [name, [oneOf(KEYS), oneOf(KEYS)]]),
+  () => ["setMany", [entryOf(), entryOf()]],
+  () => [oneOf(["iterator", "iterator", "clear"])],
+];
+const answerOf = async (one, [name, ...words]) => {
+  if (name !== "iterator") return await one[name](...words);
+  const entries = new Map();
+  for await (const [key, value] of one.iterator()) entries.set(key, value);
+  return entries;
+};
+const realNow = Date.now;
+Date.now = () => nowMs;
+const [reference, adapter] = [new Keyv(), createKeyv(":memory:")];
+for (let round = 0; round < Number(process.env.PROGRAMS ?? 100); round += 1, nowMs += oneOf([0, 1000])) {
+  const told = "SEED=" + (process.env.SEED ?? 1) + ", round " + round;
+  const calls = Array.from({ length: 12 }, () => oneOf(CALLS)());
+  await reference.getMany(KEYS);
+  const found = await Promise.all(calls.map((call) => answerOf(adapter, call)));
+  for (const [index, call] of calls.entries())
+    assert.deepEqual([told, call, found[index]], [told, call, await answerOf(reference, call)]);
+}
+Date.now = realNow;
+
 const acknowledged = [];
 const start = () => fork(process.argv[1], ["worker"]).on("message", (key) => acknowledged.push(key));
 const workers = [start(), start(), start(), start()];

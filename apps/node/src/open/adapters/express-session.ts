@@ -216,7 +216,9 @@ function settingsOf({ cookie }: Partial<SessionData>): Settings {
   const text = JSON.stringify(cookie ?? {}, (name, value: unknown) =>
     name === "expires" || name === "originalMaxAge" ? undefined : value,
   );
-  return { text, maxAgeMs: cookie?.originalMaxAge ?? 0 };
+  const maxAgeMs = cookie?.originalMaxAge;
+  // A cookie without an age is not one of the age 0, which ends the session.
+  return { text: `${typeof maxAgeMs === "number"} ${text}`, maxAgeMs: maxAgeMs ?? 0 };
 }
 
 /** The middleware computes the age anew from two readings of the clock, so it shrinks by itself. A cookie only counts seconds. */

@@ -42,12 +42,27 @@ export function likeKeyv5<Keyv extends object>(keyv: Keyv): Keyv {
   };
   return new Proxy(keyv, {
     get(target, name): unknown {
+      if (name === "iterator") return () => entriesOf(keyv, order);
       if (typeof name !== "string" || !(READS.has(name) || WRITES.has(name)))
         return Reflect.get(target, name);
       return (...words: unknown[]) =>
         order.run(keysOf(words[0]), WRITES.has(name), async () => await run(name, words));
     },
   });
+}
+
+/** The first step of an iterator fixes its moment, so that step is a read of all keys. */
+async function* entriesOf(keyv: object, order: KeyvCallOrder): AsyncGenerator<unknown, void> {
+  // Each Keyv of this version has the method.
+  const entries = (keyv as { iterator(): AsyncGenerator<unknown, void> }).iterator();
+  try {
+    const first = await order.run(undefined, false, () => entries.next());
+    if (first.done === true) return;
+    yield first.value;
+    yield* entries;
+  } finally {
+    await entries.return();
+  }
 }
 
 function keysOf(first: unknown): Call["keys"] {
@@ -61,7 +76,7 @@ class KeyvCallOrder {
   /** The calls under way by their keys, and under undefined those on all keys. */
   readonly #calls: Map<unknown, Set<Call>> = new Map();
 
-  run(keys: Call["keys"], isWrite: boolean, work: () => Promise<unknown>): Promise<unknown> {
+  run<R>(keys: Call["keys"], isWrite: boolean, work: () => Promise<R>): Promise<R> {
     const sets =
       keys === undefined
         ? [...this.#calls.values()]

@@ -253,6 +253,11 @@ class OrderedStore extends KeyvHoldfast {
     return Promise.resolve().then(() => super.clear());
   }
 
+  override async *iterator<Value>(namespace?: string): AsyncGenerator<[string, Awaited<Value>], void> {
+    await Promise.resolve();
+    yield* super.iterator<Value>(namespace);
+  }
+
   override close(): Promise<void> {
     return Promise.resolve().then(() => super.close());
   }

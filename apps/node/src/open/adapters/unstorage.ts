@@ -1,4 +1,5 @@
 /* A driver for unstorage, the storage of Nuxt and Nitro. It imports nothing of that package. */
+import { isUtf8 } from "node:buffer";
 import { checkText, isBytes, numberIn, type OptionChecks, utf8 } from "@holdfast/environment/internal";
 import type { ItemLifetimeOptions } from "../options.ts";
 import { AdapterWatch } from "./adapter-watch.ts";
@@ -138,8 +139,8 @@ function lifeOf(ttl: number): ItemLifetimeOptions {
   return ttl === 0 || ttl > TTL_MAX ? {} : { expiresMs: Math.ceil(ttl * 1000) };
 }
 
-/** unstorage parses the text, also of a value that was set raw. */
+/** unstorage parses text, also that of bytes which were set raw. It passes any other value on as it is. */
 function textOf(value: unknown): string | null {
-  if (value === null || typeof value === "string") return value;
-  return isBytes(value) ? utf8.decode(value) : JSON.stringify(value);
+  // The type of a driver has no other values, but the memory driver returns them too.
+  return (isBytes(value) && isUtf8(value) ? utf8.decode(value) : value) as string | null;
 }

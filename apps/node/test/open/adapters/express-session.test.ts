@@ -176,3 +176,12 @@ describe("holdfast/express-session", () => {
     expect(await new Promise((resolve) => void store.set("a", unfit, resolve))).toBeInstanceOf(TypeError);
   });
 });
+
+test("a request that sets maxAge to 0 ends a session whose cookie had no expiry", async () => {
+  const store = closedLater(new HoldfastStore(":memory:"));
+  await store.set("ada", { cookie: { originalMaxAge: null, expires: null } });
+
+  await store.touch("ada", { cookie: { originalMaxAge: 0, expires: new Date() } });
+
+  expect(await store.get("ada")).toBeNull();
+});

@@ -164,3 +164,11 @@ describe("holdfast/keyv", () => {
     expect(await cache.get(["before", "after"])).toEqual([1, 2]);
   });
 });
+
+test("the iterator of createKeyv does not overtake a set that was not awaited", async () => {
+  const keyv = createKeyv(await openHere(":memory:"));
+
+  const [, first] = await Promise.all([keyv.set("a", 1), keyv.iterator?.(undefined).next()]);
+
+  expect(first?.value).toEqual(["a", 1]);
+});

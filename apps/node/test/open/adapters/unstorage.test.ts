@@ -66,3 +66,15 @@ test("a watch tells the changes of another storage", async () => {
 
   await expect.poll(() => events).toEqual(["update a:b", "remove a:b"]);
 });
+
+test("a long text keeps its leading U+FEFF, and getItem returns raw values that are no text", async () => {
+  const storage = storageWith({ location: ":memory:" });
+  const values = [`\ufeff${"name;city\n".repeat(30)}`, Uint8Array.of(0xff), new Map([["id", 7n]])];
+
+  for (const value of values) {
+    await storage.setItemRaw("upload", value);
+    expect([await storage.getItemRaw("upload"), await storage.getItem("upload")]).toEqual([value, value]);
+  }
+  await storage.setItemRaw("upload", Buffer.from('{"a":1}'));
+  expect(await storage.getItem("upload")).toEqual({ a: 1 });
+});
