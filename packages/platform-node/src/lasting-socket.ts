@@ -67,17 +67,6 @@ export class LastingSocket implements MemberSocket {
     await Promise.all([this.#first.close(), this.#replacement?.close()]);
   }
 
-  /** Takes the member's name back from a file that stands in its place. */
-  async uncover(): Promise<void> {
-    const earlier = this.#looking;
-    const replaced = (async () => {
-      await earlier;
-      if (!this.#isClosed) await this.#replace();
-    })();
-    this.#looking = Promise.allSettled([replaced]).then(() => {});
-    await replaced;
-  }
-
   leaveBehind(): void {
     this.#first.unref();
   }

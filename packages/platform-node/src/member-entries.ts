@@ -49,8 +49,10 @@ export class LocalEntries {
 
   /** True if a process that needs sockets in the folder may be there. */
   async areSocketsWanted(): Promise<boolean> {
-    // A member that listens under a name too has no need of the folder.
-    for (const path of this.#paths("socket")) if (!(await isListening(pathBehindSign(path)))) return true;
+    // A member that listens under a name too has no need of the folder. Neither has a dead one, whose socket would otherwise be passed on
+    // from each killed process to the next.
+    for (const path of this.#paths("socket"))
+      if (!(await isListening(pathBehindSign(path))) && (await isListening(path))) return true;
     return lstatSync(this.requestPath, { throwIfNoEntry: false }) !== undefined || this.#hasForeignSigns();
   }
 

@@ -7,7 +7,16 @@
  * request of a worker thread. So a sign that is no longer open proves an end. An empty sign is locked, and any process can test that. Where
  * locks do not work, the sign holds the number of its descriptor, which only the same process can test.
  */
-import { closeSync, constants, fstatSync, lstatSync, openSync, readFileSync, writeSync } from "node:fs";
+import {
+  closeSync,
+  constants,
+  fstatSync,
+  lstatSync,
+  openSync,
+  readFileSync,
+  rmSync,
+  writeSync,
+} from "node:fs";
 import { codeOf } from "@holdfast/environment/internal";
 import { currentHost } from "@holdfast/host";
 
@@ -34,6 +43,8 @@ export function openSign(path: string): number {
     return descriptor;
   } catch (error) {
     closeSync(descriptor);
+    // On a full disk the name can still go to a socket, which needs no block.
+    rmSync(path, { force: true });
     throw error;
   }
 }
@@ -62,7 +73,8 @@ export function isClosedHere(path: string, { descriptor }: SignText): boolean {
   const sign = lstatSync(path, { bigint: true, throwIfNoEntry: false });
   try {
     const open = fstatSync(descriptor, { bigint: true });
-    return sign !== undefined && (open.ino !== sign.ino || open.dev !== sign.dev);
+    // A socket may have taken the name since the sign was read.
+    return sign?.isFile() === true && (open.ino !== sign.ino || open.dev !== sign.dev);
   } catch (error) {
     return codeOf(error) === "EBADF";
   }

@@ -43,7 +43,7 @@ import { nodeProcesses } from "./node-processes.ts";
 import { foldersOfOpenFiles } from "./open-files.ts";
 import { nodeRandom } from "./random.ts";
 import { NodeSharedFiles, SHARED_FILE_SUFFIX } from "./shared-files.ts";
-import { listenBehindSign, pathBehindSign, SignedSocket } from "./signed-socket.ts";
+import { pathAside, pathBehindSign, SignedSocket } from "./signed-socket.ts";
 import type { NodeTransport } from "./transport.ts";
 
 /** A socket that is younger may belong to a process that has bound it and does not listen yet. */
@@ -152,6 +152,18 @@ export class NodeMemberSockets implements MemberSockets {
     return entry !== undefined && (await knock(path, entry));
   }
 
+  /** The members that {@link answers} is true for. None if the folder cannot be listed. */
+  async answering(): Promise<readonly bigint[]> {
+    const names = await readdir(this.#folder).catch((error: unknown) => {
+      if (codeOf(error) !== "EACCES") throw error;
+      return [];
+    });
+    const rids: bigint[] = [];
+    for (const rid of new Set(names.flatMap((name) => this.#ridOf(name) ?? [])))
+      if (await this.answers(rid)) rids.push(rid);
+    return rids;
+  }
+
   async listen(rid: bigint, accept: (stream: ByteStream) => void): Promise<MemberSocket | undefined> {
     const options: LastingSocketOptions = {
       path: this.#pathOf(rid),
@@ -165,21 +177,19 @@ export class NodeMemberSockets implements MemberSockets {
     };
     const place = currentHost().sockets.place();
     const wantsSign = place === "apart" || (place === "either" && this.#prefersSigns && this.areBesideVolume);
-    // First, so that others know the socket in the folder for one that a sign is about to cover.
-    const named = wantsSign ? await this.#tolerating(options, listenBehindSign(options)) : undefined;
-    const inFolder = { ...options, ...(named && { onMade: () => {} }) };
-    const covered =
-      place === "apart" ? undefined : await this.#tolerating(options, LastingSocket.open(inFolder));
     const entries = new LocalEntries(this.#folder, this.#prefix);
-    const { requestPath } = entries;
-    const signed =
-      named &&
-      (await this.#tolerating(options, SignedSocket.open({ ...options, covered, requestPath }, named)));
+    const requestPath = place === "apart" ? undefined : entries.requestPath;
+    const signed = wantsSign
+      ? await this.#tolerating(options, SignedSocket.open({ ...options, requestPath }))
+      : undefined;
+    const socket =
+      signed ??
+      (place === "apart" ? undefined : await this.#tolerating(options, LastingSocket.open(options)));
     // Each member makes its entry before it looks at the others. So of two that start together, one sees the other.
-    if (covered !== undefined && signed !== undefined && (await entries.areSocketsWanted()))
-      await signed.uncover();
+    if (signed !== undefined && place === "either" && (await entries.areSocketsWanted()))
+      await signed.replaceSign();
     if (this.areBesideVolume) await entries.requestSockets();
-    return signed ?? covered;
+    return socket;
   }
 
   async addressOf(rid: bigint): Promise<string | undefined> {
@@ -244,8 +254,11 @@ export class NodeMemberSockets implements MemberSockets {
     for (const prefix of this.#prefixes) {
       const path = this.#pathOf(rid, prefix);
       const entry = await entryAt(path, this.#statLink);
+      if (entry?.isFile() === true) return this.#isSignProof(path, other);
+      // In this order: a socket that was there before its sign had gone has begun to listen.
+      if ((await entryAt(pathAside(path), this.#statLink)) !== undefined)
+        return this.#isSignProof(pathAside(path), other);
       if (entry === undefined) continue;
-      if (entry.isFile()) return this.#isSignProof(path, other);
       return (
         this.#isSocketProof(other) &&
         !(await isAnswered(path)) &&

@@ -2,22 +2,28 @@
  * The socket of a member under a name of the system, with its sign beside the volume (member-sign.ts).
  *
  * A container sees neither that name nor the process. It asks for sockets in the folder by a file, for which each member looks every two
- * seconds.
+ * seconds. Until then the member binds nothing in the folder, so a kill at any moment leaves only plain files there.
+ *
+ * A socket refuses connections between `bind` and `listen`, which would prove the death of a member that others know already. So the sign
+ * stands aside under another name until the socket listens, and a socket proves nothing while that file exists.
  */
-import { closeSync, existsSync, renameSync } from "node:fs";
+import { closeSync, existsSync, futimesSync, renameSync } from "node:fs";
 import { basename } from "node:path";
 import type { MemberSocket } from "@holdfast/environment";
-import { clearInterval, setInterval, type Timer } from "@holdfast/environment/real-time";
+import { clearInterval, setInterval, type Timer, wallClockMs } from "@holdfast/environment/real-time";
 import { currentHost } from "@holdfast/host";
 import { isRemoved, LastingSocket, type LastingSocketOptions, LOOK_EVERY_MS } from "./lasting-socket.ts";
 import { openSign } from "./member-sign.ts";
 
 /** Options of {@link SignedSocket}. */
 export interface SignedSocketOptions extends LastingSocketOptions {
-  /** The member's socket in the folder, which the sign covers until it is asked for. */
-  readonly covered: LastingSocket | undefined;
-  /** The file that asks for it. */
-  readonly requestPath: string;
+  /** The file that asks for a socket in the folder. Undefined on a system that has none there. */
+  readonly requestPath: string | undefined;
+}
+
+/** Where the sign at `path` stands while its socket is made. The name is that of an entry of the same member, and is tidied like one. */
+export function pathAside(path: string): string {
+  return path.replace(/(-[0-9a-f]{8})?\.sock$/, "-00000000.sock");
 }
 
 /** The path for `node:net` of the socket that the sign at `path` stands for. */
@@ -31,7 +37,10 @@ export class SignedSocket implements MemberSocket {
   readonly #named: MemberSocket;
   readonly #timer: Timer;
   #descriptor: number;
-  #isUncovered = false;
+  /** The socket that has taken the place of the sign. */
+  #inFolder: LastingSocket | undefined;
+  #replacing: Promise<void> | undefined;
+  #isLeftBehind = false;
 
   private constructor(options: SignedSocketOptions, named: MemberSocket) {
     this.#options = options;
@@ -40,8 +49,9 @@ export class SignedSocket implements MemberSocket {
     this.#timer = setInterval(() => void this.#look(), LOOK_EVERY_MS).unref();
   }
 
-  /** Places the sign of `named`. No other process may know the member yet. @throws the error of the file system, and closes `named`. */
-  static async open(options: SignedSocketOptions, named: MemberSocket): Promise<SignedSocket> {
+  /** Listens, and places the sign. No other process may know the member yet. @throws the error of the transport, or of the file system. */
+  static async open(options: SignedSocketOptions): Promise<SignedSocket> {
+    const named = await listenBehindSign(options);
     try {
       return new SignedSocket(options, named);
     } catch (error) {
@@ -50,46 +60,62 @@ export class SignedSocket implements MemberSocket {
     }
   }
 
-  /** Puts the socket in the place of the sign, if the folder can have one. */
-  async uncover(): Promise<void> {
-    if (this.#isUncovered || this.#options.covered === undefined) return;
-    this.#isUncovered = true;
-    await this.#options.covered.uncover().catch((error: unknown) => {
-      this.#isUncovered = false;
-      this.#tell(error);
-    });
+  /** Puts a socket in the place of the sign, if the folder can have one. */
+  async replaceSign(): Promise<void> {
+    if (this.#inFolder !== undefined) return;
+    await (this.#replacing ??= this.#listenInFolder()
+      .catch((error: unknown) => this.#tell(error))
+      .finally(() => (this.#replacing = undefined)));
   }
 
   async close(): Promise<void> {
-    const { covered, path, log } = this.#options;
+    const { path, log } = this.#options;
     clearInterval(this.#timer);
+    await this.#replacing;
     // Windows removes no file that is open without sharing.
     closeSync(this.#descriptor);
-    await Promise.all([covered === undefined ? isRemoved(path, log) : covered.close(), this.#named.close()]);
+    await Promise.all([this.#inFolder?.close() ?? isRemoved(path, log), this.#named.close()]);
   }
 
   leaveBehind(): void {
-    this.#options.covered?.leaveBehind();
+    this.#isLeftBehind = true;
+    this.#inFolder?.leaveBehind();
     this.#named.leaveBehind();
   }
 
-  #placeSign(): number {
-    const { covered, path, draftPath, onMade } = this.#options;
-    const descriptor = openSign(covered === undefined ? path : draftPath);
+  async #listenInFolder(): Promise<void> {
+    const { path, log } = this.#options;
+    const aside = pathAside(path);
+    // Only old entries are tidied.
+    futimesSync(this.#descriptor, wallClockMs() / 1000, wallClockMs() / 1000);
+    renameSync(path, aside);
     try {
-      if (covered !== undefined) renameSync(draftPath, path);
+      this.#inFolder = await LastingSocket.open(this.#options);
     } catch (error) {
-      closeSync(descriptor);
+      renameSync(aside, path);
       throw error;
     }
-    onMade();
+    clearInterval(this.#timer);
+    if (this.#isLeftBehind) this.#inFolder.leaveBehind();
+    await isRemoved(aside, log);
+  }
+
+  #placeSign(): number {
+    const descriptor = openSign(this.#options.path);
+    this.#options.onMade();
     return descriptor;
   }
 
-  /** A covered socket takes a name that a cleaner has freed by itself. */
   async #look(): Promise<void> {
-    const { covered, path, neededPath, requestPath } = this.#options;
-    if (covered !== undefined) return existsSync(requestPath) ? await this.uncover() : undefined;
+    if (this.#replacing !== undefined) return;
+    this.#renewSign();
+    const { requestPath } = this.#options;
+    if (requestPath !== undefined && existsSync(requestPath)) await this.replaceSign();
+  }
+
+  /** A cleaner of old files may have removed it. */
+  #renewSign(): void {
+    const { path, neededPath } = this.#options;
     if (existsSync(path) || !existsSync(neededPath)) return;
     try {
       const former = this.#descriptor;
@@ -110,7 +136,7 @@ export class SignedSocket implements MemberSocket {
 }
 
 /** Listens under the name that the sign at `options.path` will stand for. */
-export async function listenBehindSign(options: LastingSocketOptions): Promise<MemberSocket> {
+async function listenBehindSign(options: LastingSocketOptions): Promise<MemberSocket> {
   const { path, draftPath, transport, accept } = options;
   if (currentHost().sockets.areNamesFiles)
     return await LastingSocket.open({

@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { Worker } from "node:worker_threads";
 import { SILENT_LOGGER, type ProcessIdentity } from "@holdfast/environment";
+import { currentHost } from "@holdfast/host";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { createNodeTransport, NodeMemberSockets, nodeProcesses, type VolumeFile } from "../src/index.ts";
 
@@ -136,7 +137,7 @@ describe("a socket that a cleaner has removed", () => {
   });
 
   test("is not left behind by a thread that is terminated: its last writes may still be under way", async () => {
-    const workerData = join(folder, "volume.hf");
+    const workerData = { path: join(folder, "volume.hf") };
     const worker = new Worker(new URL("member-socket-thread.mjs", import.meta.url), { workerData });
     await once(worker, "message");
     await clean();
@@ -204,6 +205,55 @@ test.each([
 
   expect(await processes.isGone(former, RID)).toBe(isOnLocalDisk);
   expect(await processes.isGone({ ...former, bootId: "" }, RID)).toBe(false);
+});
+
+describe.skipIf(currentHost().sockets.place() !== "either")("a member with a sign", () => {
+  const container = { ...nodeProcesses.own, namespace: nodeProcesses.own.namespace + 1n, pid: 1 };
+
+  async function leaveDeadSocket(): Promise<string> {
+    const child = spawn(process.execPath, [PROGRAM, join(folder, "volume.hf"), "killed"], { stdio: "pipe" });
+    await once(child.stdout, "data");
+    child.kill("SIGKILL");
+    await once(child, "exit");
+    return (await addressOf(await socketsOf())).slice("unix:".length);
+  }
+
+  test("does not take over a socket from one that was killed", async () => {
+    await leaveDeadSocket();
+    const sockets = await socketsOf({ prefersSigns: true });
+
+    const socket = await sockets.listen(1n, (stream) => stream.destroy());
+
+    expect(await sockets.addressOf(1n)).toMatch(/^local:/);
+    await socket?.close();
+  });
+
+  test("gives its name to a socket for a container, and a thread that is terminated leaves neither", async () => {
+    const sockets = await socketsOf();
+    const ofContainer = await sockets.listen(1n, (stream) => stream.destroy());
+    const workerData = { path: join(folder, "volume.hf"), prefersSigns: true };
+    const worker = new Worker(new URL("member-socket-thread.mjs", import.meta.url), { workerData });
+    await once(worker, "message");
+    expect([await addressOf(sockets), await sockets.answers(RID)]).toEqual([
+      expect.stringMatching(/^unix:/),
+      true,
+    ]);
+
+    await worker.terminate();
+    await ofContainer?.close();
+
+    expect(await socketFiles()).toEqual([]);
+  });
+
+  test("is not taken for dead while its socket does not listen yet", async () => {
+    const { processes } = await socketsOf();
+    const aside = (await leaveDeadSocket()).replace(".sock", "-00000000.sock");
+    await writeFile(aside, `${currentHost().sockets.realm()} 20\n`);
+
+    expect(await processes.isGone(container, RID)).toBe(false);
+    await rm(aside);
+    expect(await processes.isGone(container, RID)).toBe(true);
+  });
 });
 
 describe("what killed members left", () => {

@@ -1,15 +1,19 @@
 /* Folders that survive a crash. */
 import type { Stats } from "node:fs";
-import { mkdir, open, readdir, stat } from "node:fs/promises";
+import { mkdir, open, readdir, rename, rm, stat } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { hasCode } from "@holdfast/environment/internal";
 import { currentHost } from "@holdfast/host";
 import { unlessCode } from "../unless-code.ts";
+import { newDraftPath } from "./drafts.ts";
 import { handOver } from "./ownership.ts";
 import { VOLUME_NAME } from "./volume-in-folder.ts";
 
 /** Only the files of the database: the folder may get others later. */
 const IGNORED = "/.gitignore\n/.holdfast-*\n/volume.hf*\n";
+
+/** Each process that opens the folder meanwhile may remove the draft of a text. */
+const ATTEMPTS_MAX = 100;
 
 /** Undefined if nothing is there. */
 export function statOf(path: string): Promise<Stats | undefined> {
@@ -33,22 +37,30 @@ export async function makeFolder(path: string): Promise<void> {
 /** Gives the folder of a new database a `.gitignore`, because the volume holds all data and its own key. A folder with other files gets none. */
 export async function ignoreForGit(volumePath: string): Promise<void> {
   if (basename(volumePath) !== VOLUME_NAME || !(await readdir(dirname(volumePath))).every(isOwn)) return;
-  await unlessCode(writeNewFile(join(dirname(volumePath), ".gitignore"), IGNORED), "EEXIST");
+  await writeWholeText(join(dirname(volumePath), ".gitignore"), IGNORED);
 }
 
 function isOwn(name: string): boolean {
   return name.startsWith(".holdfast-") || name.startsWith(VOLUME_NAME);
 }
 
-/** Writes a short text to a file that does not exist. */
-export async function writeNewFile(path: string, text: string, durability?: "durable"): Promise<void> {
-  const file = await open(path, "wx");
-  try {
-    await handOver(path);
-    await file.writeFile(text);
-    if (durability === "durable") await file.sync();
-  } finally {
-    await file.close();
+/** Writes or replaces a short text beside a volume. A kill leaves at most a draft, which the next process removes. */
+export async function writeWholeText(path: string, text: string, durability?: "durable"): Promise<void> {
+  for (let attempt = 1; ; attempt += 1) {
+    const draft = newDraftPath(dirname(path));
+    const file = await open(draft, "wx");
+    try {
+      await handOver(draft);
+      await file.writeFile(text);
+      if (durability === "durable") await file.sync();
+      await file.close();
+      return await rename(draft, path);
+    } catch (error) {
+      if (!hasCode(error, "ENOENT") || attempt === ATTEMPTS_MAX) throw error;
+    } finally {
+      await file.close();
+      await rm(draft, { force: true });
+    }
   }
 }
 

@@ -1,9 +1,8 @@
 /* The `maxSizeBytes` that a program has last given, recorded beside the volume for the commands. Programs obey only their own option. */
-import { randomUUID } from "node:crypto";
-import { rename, rm } from "node:fs/promises";
+import { rm } from "node:fs/promises";
 import { readTextFile } from "@holdfast/block-device/internal";
 import { messageOf, visible } from "@holdfast/environment/internal";
-import { writeNewFile } from "../files/folders.ts";
+import { writeWholeText } from "../files/folders.ts";
 import { unlessCode } from "../unless-code.ts";
 
 /** The file of the record. @param volumePath - Without symbolic links. */
@@ -32,14 +31,7 @@ export async function recordCap(path: string, maxSizeBytes: number): Promise<voi
 }
 
 async function replace(path: string, text: string): Promise<void> {
-  if ((await textOf(path)) === text) return;
-  const draft = `${path}-${randomUUID()}`;
-  try {
-    await writeNewFile(draft, text, "durable");
-    await rename(draft, path);
-  } finally {
-    await rm(draft, { force: true });
-  }
+  if ((await textOf(path)) !== text) await writeWholeText(path, text, "durable");
 }
 
 function textOf(path: string): Promise<string | undefined> {
