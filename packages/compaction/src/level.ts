@@ -98,6 +98,11 @@ export class Level {
     return found !== undefined && compareBytes(found.first, key) <= 0 ? found : undefined;
   }
 
+  /** True if {@link workedOff} has a segment. */
+  get hasWorkedOff(): boolean {
+    return this.#root?.hasWorkedOff === true;
+  }
+
   /** The segments with a large share of deletions, last first. */
   workedOff(): Iterable<SegmentRef> {
     return workedOffIn(this.#root);

@@ -93,6 +93,11 @@ export class ManifestView {
     return this.#levels.reduce((sum, level) => sum + level.blocks, 0);
   }
 
+  /** True if a segment has so many deletions that compaction is about to drop them. */
+  hasWorkedOff(): boolean {
+    return this.#levels.some((level) => level.hasWorkedOff);
+  }
+
   /** The segments of each run that is not accepted, by key. They are on no level, and no reader sees them. */
   get staged(): ReadonlyMap<bigint, Level> {
     return this.#runs.staged;

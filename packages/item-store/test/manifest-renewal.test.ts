@@ -1,11 +1,13 @@
 import { expect, test } from "vitest";
+import { ManifestView } from "@holdfast/compaction";
 import type { SegmentRef } from "@holdfast/segment";
-import { ManifestRenewal } from "../src/reading/manifest-renewal.ts";
+import { ManifestRenewal } from "../src/flushing/manifest-renewal.ts";
 
 test("a scan over many deletions looks for a newer manifest, once a second at most", () => {
   let [now, lookCount] = [0, 0];
   const renewal = new ManifestRenewal({
     clock: { now: () => now, wallMs: () => 0, at: () => () => {}, yield: async () => {} },
+    manifest: () => ({ version: 1n, view: ManifestView.EMPTY }),
     refreshManifest: async () => {
       lookCount += 1;
     },

@@ -24,6 +24,7 @@ import type { JournalSize } from "../journal/journal-size.ts";
 import { type Writes, KeptDeletions } from "./kept-deletions.ts";
 import type { StoreExtent, StorePorts, StoreSpace } from "../ports/store-ports.ts";
 import { type Lookup, type ReadCache, UNKNOWN } from "../caching/read-cache.ts";
+import type { ManifestRenewal } from "./manifest-renewal.ts";
 import { FLUSH_FAILURES_MAX, isShortOfSpace, Shortage } from "./shortage.ts";
 import { blocksForLayers, blocksToWrite, endBlocksFor, itemsBytesOf } from "./write-segments.ts";
 import { writeWithRetries } from "./write-with-retries.ts";
@@ -61,6 +62,7 @@ export interface MemtableOptions {
   readonly journal: Journal;
   readonly size: JournalSize;
   readonly cache: ReadCache;
+  readonly renewal: ManifestRenewal;
   /** The turn that groups of the commit take. */
   readonly turn: Mutex;
   readonly bytesMax: number;
@@ -130,6 +132,7 @@ export class Memtables {
   #wait: BlockWait | undefined;
   /** A run that was taken to make the journal long enough for the first transaction. */
   #run: StoreExtent | undefined;
+  #hasEnded = false;
   #cancelDeletions: Cancel | undefined;
   #cancelRest: Cancel | undefined;
   /** The journal's count of written blocks at the last check. */
@@ -239,6 +242,8 @@ export class Memtables {
 
   /** Ends timers and waits for space, once the store has ended. */
   ended(): void {
+    this.#hasEnded = true;
+    this.#options.renewal.ended();
     this.#shortage.retryNow();
     this.#cancelDeletions?.();
     this.#cancelRest?.();
@@ -383,16 +388,19 @@ export class Memtables {
       this.#options.journal.isNearlyFull ||
       this.#active.layers.length >= LAYERS_DUE;
     if (isDue && this.#frozen === undefined) this.#freeze();
-    if (this.#active.tombstoneCount >= DELETIONS_MAX) this.#writeDeletionsSoon();
+    this.#writeDeletionsSoon();
   }
 
+  /** Called after each group, and after each flush: one that is under way keeps the active table from being frozen. */
   #writeDeletionsSoon(): void {
+    if (this.#active.tombstoneCount < DELETIONS_MAX || this.#hasEnded) return;
     const { turn, journal, ports } = this.#options;
     this.#cancelDeletions ??= ports.clock.at(ports.clock.now() + DELETIONS_MS, () => {
       this.#cancelDeletions = undefined;
-      // The next group of the commit looks again if another flush is under way.
       turn
-        .run(async () => this.#freezeIf(journal.epoch))
+        .run(async () => {
+          if (this.#active.tombstoneCount >= DELETIONS_MAX) this.#freezeIf(journal.epoch);
+        })
         .catch((error: unknown) => this.#options.failed(error));
     });
   }
@@ -482,6 +490,8 @@ export class Memtables {
     cache.adopt(table);
     journal.recorded(epoch);
     this.#frozen = undefined;
+    this.#options.renewal.flushed();
+    this.#writeDeletionsSoon();
   }
 
   /** The next epoch in this half would not be safe from a late write of this one. */

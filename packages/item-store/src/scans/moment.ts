@@ -17,7 +17,7 @@ import type { CommitDeadlines } from "../lifetimes/deadlines.ts";
 import type { Lifetimes } from "../lifetimes/lifetimes.ts";
 import type { Census } from "../types/lifetimes.ts";
 import type { LockRanges } from "../keys/lock-ranges.ts";
-import type { ManifestRenewal } from "../reading/manifest-renewal.ts";
+import type { ManifestRenewal } from "../flushing/manifest-renewal.ts";
 import type { Memtables } from "../flushing/memtables.ts";
 import type { HeldLocks, StoreManifestView, StorePorts } from "../ports/store-ports.ts";
 import type { ReadCache } from "../caching/read-cache.ts";

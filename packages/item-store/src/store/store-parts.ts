@@ -13,7 +13,7 @@ import { JournalSize } from "../journal/journal-size.ts";
 import { CommitDeadlines } from "../lifetimes/deadlines.ts";
 import { Lifetimes } from "../lifetimes/lifetimes.ts";
 import { LockRanges } from "../keys/lock-ranges.ts";
-import { ManifestRenewal } from "../reading/manifest-renewal.ts";
+import { ManifestRenewal } from "../flushing/manifest-renewal.ts";
 import { MEMTABLE_BYTES_MAX, Memtables } from "../flushing/memtables.ts";
 import { CallMeter } from "../metering/call-meter.ts";
 import type { StorePorts } from "../ports/store-ports.ts";
@@ -137,6 +137,7 @@ export class StoreParts {
       journal: this.journal,
       size,
       cache,
+      renewal: this.#renewal,
       turn,
       get bytesMax() {
         return isServing() ? Math.min(memtableBytesMax, SERVING_MEMTABLE_BYTES_MAX) : memtableBytesMax;
