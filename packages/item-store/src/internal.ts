@@ -91,7 +91,16 @@ export type {
 } from "./types/items.ts";
 export type * from "./types/datasets.ts";
 export * from "./keys/dataset-names.ts";
-export { BOOKMARKS_MAX, HOLDS_MAX, SNAPSHOT_DATASETS_MAX, SNAPSHOTS_MAX } from "./keys/snapshot-limits.ts";
+export {
+  areSnapshotsAllowed,
+  BOOKMARKS_MAX,
+  HOLDS_MAX,
+  isTemporarySnapshot,
+  SNAPSHOT_DATASETS_MAX,
+  SNAPSHOTS_MAX,
+  TEMPORARY_SNAPSHOTS_MAX,
+  temporarySnapshotName,
+} from "./keys/snapshot-limits.ts";
 export { CLONE_OPTIONS, ROLLBACK_OPTIONS } from "./restoring/restore.ts";
 export type * from "./types/restoring.ts";
 export { CallMeter, type EndedCall } from "./metering/call-meter.ts";

@@ -5,6 +5,8 @@ import {
   lockRangeOf,
   MAIN_DATASET,
   SNAPSHOTS_MAX,
+  TEMPORARY_SNAPSHOTS_MAX,
+  temporarySnapshotName,
   userKey,
 } from "@holdfast/item-store/internal";
 import { Operations, SnapshotService } from "../src/internal.ts";
@@ -24,6 +26,7 @@ import {
 } from "@holdfast/volume/internal";
 import { FRAME_BODY_BYTES_MAX } from "@holdfast/wire-format/internal";
 import { expect, test } from "vitest";
+import { listBases } from "../src/snapshots/bases.ts";
 import { ServerRig, ServerWorld } from "./world/index.ts";
 
 const [CALLER, WRITER] = [5n, 6n];
@@ -79,10 +82,10 @@ async function serve(given?: ServerWorld) {
     committer,
     writer,
     ask,
-    take: (datasets = [MAIN_DATASET]) =>
+    take: (datasets = [MAIN_DATASET], name = "s") =>
       ask(
         SnapshotCommand.take,
-        TakeSnapshotRequest.encode({ ...rig.nextOperation(), datasets, name: "s", isRecursive: true }),
+        TakeSnapshotRequest.encode({ ...rig.nextOperation(), datasets, name, isRecursive: true }),
       ),
     destroy: () =>
       ask(
@@ -306,6 +309,10 @@ test("V8: snapshots, bookmarks and holds are refused beyond their limits", async
 
   expect(replies.map(({ problem }) => problem?.refusal)).toEqual(replies.map(() => SnapshotRefusal.limit));
   expect((await label(SnapshotCommand.hold, "0", base)).problem).toBeUndefined();
+  // A backup still gets its snapshot, and the list still fits its answer.
+  expect((await take([MAIN_DATASET], temporarySnapshotName("backup", CALLER, 1))).problem).toBeUndefined();
+  const { bases } = await committer.read(({ datasets }) => listBases(datasets, MAIN_DATASET));
+  expect(bases).toHaveLength(SNAPSHOTS_MAX + BOOKMARKS_MAX);
 });
 
 test("a subtree whose names fit no answer is refused before any change", async () => {
@@ -333,7 +340,7 @@ test("the longest list of bases fits one message", () => {
   const holds = Array.from({ length: HOLDS_MAX }, () => name);
   const bases = Array.from({ length: SNAPSHOTS_MAX + BOOKMARKS_MAX }, (_, index) => ({
     ...entry,
-    holds: index < SNAPSHOTS_MAX ? holds : [],
+    holds: index < SNAPSHOTS_MAX + TEMPORARY_SNAPSHOTS_MAX ? holds : [],
   }));
 
   const body = SnapshotReply.encode({ problem: undefined, datasets: [{ name, bases }], manifestVersion: 1n });

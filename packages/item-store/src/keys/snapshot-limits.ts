@@ -1,9 +1,16 @@
 /*
  * The limits of snapshots. All bases of a dataset, with their holds, fit one message.
  */
+import { hexId } from "@holdfast/environment/internal";
 
 /** Snapshots of one dataset (V8): a merge may have a segment open for each of them. */
 export const SNAPSHOTS_MAX = 256;
+
+/** Temporary snapshots of one dataset that do not count towards {@link SNAPSHOTS_MAX}. A merge has room for them too. */
+export const TEMPORARY_SNAPSHOTS_MAX = 16;
+
+/** The name tells, because it is stored and sent already: `shrink` receives such a snapshot in another volume. */
+const TEMPORARY_NAME = /-temporary-[0-9a-f]{16}-\d+$/;
 
 /** Bookmarks of one dataset. */
 export const BOOKMARKS_MAX = 1024;
@@ -13,3 +20,21 @@ export const HOLDS_MAX = 16;
 
 /** Datasets that one call takes a snapshot of. The answer names them all, so long names lower this limit. */
 export const SNAPSHOT_DATASETS_MAX = 10_000;
+
+/** The name of a snapshot that Holdfast needs only for one piece of work, such as a backup. */
+export function temporarySnapshotName(purpose: string, rid: bigint, number: number): string {
+  return `${purpose}-temporary-${hexId(rid)}-${number}`;
+}
+
+/** True for a name of {@link temporarySnapshotName}. */
+export function isTemporarySnapshot(name: string): boolean {
+  return TEMPORARY_NAME.test(name);
+}
+
+/** True if one dataset may have snapshots of all these names. */
+export function areSnapshotsAllowed(names: readonly string[]): boolean {
+  return (
+    names.length - Math.min(TEMPORARY_SNAPSHOTS_MAX, names.filter(isTemporarySnapshot).length) <=
+    SNAPSHOTS_MAX
+  );
+}

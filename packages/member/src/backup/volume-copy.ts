@@ -167,7 +167,10 @@ async function historyOf(fixed: FixedDataset, dataset: Dataset, signal: AbortSig
       name,
       `"${name}" is a replica, whose replication job would not recognize the new file: promote it first`,
     );
-  const kept = (await dataset.snapshots({ signal })).filter(({ isEphemeral }) => isEphemeral !== true);
+  // U12: a hold keeps an ephemeral snapshot after its member.
+  const kept = (await dataset.snapshots({ signal })).filter(
+    ({ isEphemeral, holds }) => isEphemeral !== true || holds.length > 0,
+  );
   const bookmarks = await dataset.bookmarks({ signal });
   const bare = bookmarks.find(({ guid }) => kept.every((snapshot) => snapshot.guid !== guid));
   if (bare !== undefined)

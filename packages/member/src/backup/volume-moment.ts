@@ -2,8 +2,13 @@
  * One moment of a whole volume: an ephemeral snapshot of all datasets, taken within a keep of all objects. Both end with this member, so
  * a killed backup leaves nothing behind.
  */
-import { checkLive, hexId } from "@holdfast/environment/internal";
-import type { Dataset, DatasetInfo, SnapshotInfo } from "@holdfast/item-store";
+import { checkLive } from "@holdfast/environment/internal";
+import {
+  type Dataset,
+  type DatasetInfo,
+  type SnapshotInfo,
+  temporarySnapshotName,
+} from "@holdfast/item-store/internal";
 import { GONE, tolerating } from "../endpoint/endpoint-parts.ts";
 import type { ItemSource } from "../endpoint/item-stream.ts";
 import type { KeptStore, ObjectKeep } from "../objects/object-keep.ts";
@@ -72,7 +77,7 @@ export class VolumeMoment {
     const { member, objects } = this.#parts;
     const keep = objects.keep();
     this.#keep = keep;
-    this.#name = `backup-${hexId(member.rid)}-${keep.number}`;
+    this.#name = temporarySnapshotName("backup", member.rid, keep.number);
     const before = await member.datasetInfos({ signal });
     const names = before.map(({ name }) => name);
     for (const name of names) this.#datasets.push(await member.dataset(name, signal));

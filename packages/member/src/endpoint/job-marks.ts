@@ -1,9 +1,9 @@
 /*
  * What a job leaves at its source: holds on the snapshots of a transfer, and a bookmark of the snapshot that the target has. The new
- * bookmark exists before the old one and the holds go, so there is a base at each moment.
+ * bookmark exists before the holds go, and before the old one if there is room for both. So there is a base at each moment.
  */
-import type { DatasetVersion, TransferStep } from "@holdfast/environment";
-import type { Dataset } from "@holdfast/item-store";
+import { type DatasetVersion, hasCode, type TransferStep } from "@holdfast/environment/internal";
+import { BOOKMARKS_MAX, type Dataset } from "@holdfast/item-store/internal";
 import { JOB_MARK_PREFIX } from "@holdfast/volume/internal";
 import { GONE, tolerating } from "./endpoint-parts.ts";
 
@@ -19,9 +19,16 @@ export async function holdStep(
   { from, to }: TransferStep,
   { job, signal }: JobCall,
 ): Promise<void> {
-  for (const version of [to, from])
-    if (version?.kind === "snapshot")
-      await dataset.hold(version.name, tagOf(job), { guid: version.guid, signal });
+  for (const version of [to, from]) {
+    if (version?.kind !== "snapshot") continue;
+    const { name, guid } = version;
+    await dataset.hold(name, tagOf(job), { guid, signal }).catch(async (error: unknown) => {
+      if (!hasCode(error, "ERR_HOLDFAST_SNAPSHOT_LIMIT")) throw error;
+      // A snapshot with no room for the job's hold is held already. The holds of other jobs end too soon to count.
+      const { holds } = await dataset.at(name).info({ signal });
+      if (holds.every((tag) => tag.startsWith(JOB_MARK_PREFIX))) throw error;
+    });
+  }
 }
 
 /** Moves the job's bookmark to `to`. */
@@ -31,14 +38,21 @@ export async function moveBookmark(
   { job, signal }: JobCall,
 ): Promise<void> {
   const prefix = `${tagOf(job)}:`;
-  const own = (await dataset.bookmarks({ signal })).filter(({ name }) => name.startsWith(prefix));
+  const all = await dataset.bookmarks({ signal });
+  const own = all.filter(({ name }) => name.startsWith(prefix));
+  const destroyOld = async (): Promise<void> => {
+    for (const { name, guid } of own)
+      if (guid !== to.guid) await tolerating(GONE, dataset.destroyBookmark(name, { guid, signal }));
+  };
+  // Without room for both, the held snapshot is the base in between.
+  const needsRoom = all.length >= BOOKMARKS_MAX && to.kind === "snapshot";
+  if (needsRoom) await destroyOld();
   if (!own.some(({ guid }) => guid === to.guid))
     await dataset.bookmark(to.kind === "bookmark" ? `#${to.name}` : to.name, prefix + to.guid, {
       guid: to.guid,
       signal,
     });
-  for (const { name, guid } of own)
-    if (guid !== to.guid) await tolerating(GONE, dataset.destroyBookmark(name, { guid, signal }));
+  if (!needsRoom) await destroyOld();
 }
 
 /** Destroys the job's bookmarks. */

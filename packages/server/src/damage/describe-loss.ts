@@ -8,6 +8,8 @@ import {
   LOG_ZONE,
   lostItemsOf,
   lostItemsText,
+  isTemporarySnapshot,
+  SNAPSHOTS_MAX,
 } from "@holdfast/item-store/internal";
 import type { Gap } from "@holdfast/segment";
 import type { BaseRecord, DatasetLoss, SegmentLoss } from "@holdfast/volume";
@@ -110,7 +112,9 @@ function lossOf(
     bounds,
   });
   const names = owner.snapshots.filter((snapshot) => snapshots.has(snapshot)).map(({ name }) => name);
-  return [{ dataset: owner.name, isLive, snapshots: names, ...items }];
+  // A report has room for the snapshots that users may have.
+  const listed = names.length > SNAPSHOTS_MAX ? names.filter((name) => !isTemporarySnapshot(name)) : names;
+  return [{ dataset: owner.name, isLive, snapshots: listed, ...items }];
 }
 
 async function ownersIn(

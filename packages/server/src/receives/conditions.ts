@@ -1,7 +1,12 @@
 /*
  * What must hold for a receive. It is checked at the beginning, with each stage, and in the commit of the acceptance.
  */
-import { checkDatasetName, isDatasetName, SNAPSHOTS_MAX, writeBanOf } from "@holdfast/item-store/internal";
+import {
+  areSnapshotsAllowed,
+  checkDatasetName,
+  isDatasetName,
+  writeBanOf,
+} from "@holdfast/item-store/internal";
 import {
   type BaseRecord,
   type DatasetPlace,
@@ -83,7 +88,8 @@ async function checkStream(
     throw refused(fromGuid === undefined ? "occupied" : "otherBase");
   if ((await new ReceiveTable(datasets).head(dataset)) !== fromGuid) throw refused("otherBase");
   if (snapshots.some((base) => base.name === snapshot || base.guid === guid)) throw refused("snapshotExists");
-  if (snapshots.length >= SNAPSHOTS_MAX) throw refused("tooManySnapshots");
+  if (!areSnapshotsAllowed([...snapshots.map(({ name }) => name), snapshot]))
+    throw refused("tooManySnapshots");
 }
 
 async function newestLasting(

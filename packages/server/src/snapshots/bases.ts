@@ -3,7 +3,13 @@
  *
  * Each function throws a {@link ProblemError} where a rule forbids its work.
  */
-import { BOOKMARKS_MAX, HOLDS_MAX, SNAPSHOTS_MAX } from "@holdfast/item-store/internal";
+import {
+  areSnapshotsAllowed,
+  BOOKMARKS_MAX,
+  HOLDS_MAX,
+  isTemporarySnapshot,
+  SNAPSHOTS_MAX,
+} from "@holdfast/item-store/internal";
 import type {
   BaseAddress,
   BaseEntry,
@@ -52,12 +58,16 @@ export async function entryOf({ bases }: DatasetTree, base: BaseRecord): Promise
   return { ...base, isBookmark, holds: await bases.holds(base), isEphemeral: await bases.isEphemeral(base) };
 }
 
-/** All bases of a dataset. */
+/** All bases of a dataset. If they fill the answer, it lacks the temporary snapshots, which their makers know by name. */
 export async function listBases(datasets: DatasetTree, id: bigint): Promise<DatasetBases> {
   const { name } = await existingDataset(datasets, id);
   const bases: BaseEntry[] = [];
   for (const base of await datasets.bases.decidedOf(id)) bases.push(await entryOf(datasets, base));
-  return { name, bases };
+  const fits = bases.length <= SNAPSHOTS_MAX + BOOKMARKS_MAX;
+  return {
+    name,
+    bases: fits ? bases : bases.filter((base) => base.isBookmark || !isTemporarySnapshot(base.name)),
+  };
 }
 
 /** Enters a snapshot or a bookmark under a free name. */
@@ -65,7 +75,10 @@ export async function addBase(trees: VolumeTrees, { dataset, base }: FoundBase):
   const { bases } = trees.datasets;
   if ((await bases.get(base)) !== undefined) throw new ProblemError("exists", dataset);
   const countMax = base.kind === "snapshot" ? SNAPSHOTS_MAX : BOOKMARKS_MAX;
-  if ((await bases.of(dataset.id)).filter(({ kind }) => kind === base.kind).length >= countMax)
+  const names = [...(await bases.of(dataset.id)), base].flatMap(({ kind, name }) =>
+    kind === base.kind ? [name] : [],
+  );
+  if (base.kind === "snapshot" ? !areSnapshotsAllowed(names) : names.length > countMax)
     throw new ProblemError(
       "limit",
       dataset,

@@ -1,8 +1,12 @@
 /* `holdfast export`: a dataset as the JSON lines that `import` reads. */
-import { randomUUID } from "node:crypto";
 import { devicePath } from "@holdfast/block-device/internal";
 import { visibleJson } from "@holdfast/environment/internal";
-import type { ChangedEntry, Entry, LostItems } from "@holdfast/item-store";
+import {
+  type ChangedEntry,
+  type Entry,
+  type LostItems,
+  temporarySnapshotName,
+} from "@holdfast/item-store/internal";
 import { type JournalLoss, PRESENT } from "@holdfast/member/internal";
 import { isMemberAddress, needsDisk } from "@holdfast/remote/internal";
 import { hasEarlierFormat } from "../../volume/files/earlier-format.ts";
@@ -87,7 +91,7 @@ async function writeSound(
   try {
     return await withOwnVolume(url, reach, async (volume, signal) => {
       const dataset = await volume.dataset(name, signal);
-      const to = given ?? `export-${randomUUID()}`;
+      const to = given ?? temporarySnapshotName("export", volume.rid, 1);
       if (given === undefined) await dataset.snapshot(to, { ephemeral: true });
       begun.hasOutput = true;
       return await writePages(dataset.changePages({ to, onDamage, signal }), write);

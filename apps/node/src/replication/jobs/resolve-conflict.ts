@@ -7,6 +7,8 @@ import {
   MAIN_DATASET_NAME,
   SnapshotError,
   type SnapshotInfo,
+  SNAPSHOTS_MAX,
+  temporarySnapshotName,
 } from "@holdfast/item-store/internal";
 import { nodeClock } from "@holdfast/platform-node";
 import type { DatasetVersion } from "@holdfast/environment";
@@ -43,10 +45,17 @@ export async function setDatasetAside(volume: Volume, name: string, signal: Abor
 /** `main` cannot be renamed, so it is copied and then emptied. Nothing is deleted that the copy does not have. */
 async function moveMain(volume: Volume, newName: string, signal: AbortSignal): Promise<void> {
   const main = await volume.dataset(MAIN_DATASET_NAME, signal);
-  refuseHeld(await main.snapshots({ signal }));
+  const snapshots = await main.snapshots({ signal });
+  refuseHeld(snapshots);
   const { isReceiving, isReadOnly } = await main.info({ signal });
   if (isReceiving) await main.promote({ signal });
-  const last = await main.snapshot(snapshotName("set-aside", nodeClock.wallMs()), { signal });
+  const nowMs = nodeClock.wallMs();
+  // The copy keeps this snapshot only if it has room for it.
+  const hasRoom = snapshots.length < SNAPSHOTS_MAX;
+  const name = hasRoom
+    ? snapshotName("set-aside", nowMs)
+    : temporarySnapshotName("set-aside", volume.rid, Math.floor(nowMs));
+  const last = await main.snapshot(name, { signal });
   const endpoint = await volume.endpoint();
   const copied =
     (await endpoint.dataset(MAIN_DATASET_NAME, signal))?.versions.filter(({ kind }) => kind === "snapshot") ??
@@ -65,6 +74,7 @@ async function moveMain(volume: Volume, newName: string, signal: AbortSignal): P
   for await (const page of copy.at(last.name).pages({ signal }))
     for (let at = 0; at < page.length; at += DELETED_AT_ONCE)
       await deleteUnchanged(main, page.slice(at, at + DELETED_AT_ONCE), signal);
+  if (!hasRoom) await copy.destroySnapshot(name, { signal });
 }
 
 function deleteUnchanged(dataset: Dataset, entries: readonly Entry[], signal: AbortSignal): Promise<void> {
