@@ -20,6 +20,7 @@ import {
   readSuper,
   recordedWriters,
   RELEASE,
+  type Suspect,
   VOLUME_FORMAT_HASH,
   type VolumeCommit,
 } from "@holdfast/volume/internal";
@@ -66,6 +67,19 @@ export async function memberProcesses(ports: DevicePorts): Promise<ReadonlyMap<b
     new MemberRecords(new BTree(state.membersRoot, new NodeStore(ports.device, region.fsid))).list(),
   );
   return new Map(Array.from(members, ([rid, { process }]) => [rid, process]));
+}
+
+/**
+ * The members, former members and former servers whose end the newest commit does not confirm.
+ *
+ * @throws as {@link unconfirmedEnds}.
+ */
+export function possibleWriters(ports: DevicePorts): Promise<readonly Suspect[]> {
+  return fromNewestCommit(
+    ports,
+    async ({ record, region }) =>
+      (await recordedWriters(record, new NodeStore(ports.device, region.fsid))).possible,
+  );
 }
 
 /**

@@ -12,6 +12,7 @@ import {
 import { BLOCK_BYTES, checkLive, checkText, HoldfastError, wrongType } from "@holdfast/environment/internal";
 import { formatVolume, VolumeError } from "@holdfast/volume";
 import { nodeRandom } from "@holdfast/platform-node";
+import { removeDraftsBeside } from "../volume/files/drafts.ts";
 import { isOfFolder } from "../volume/files/super-of.ts";
 import { VOLUME_NAME } from "../volume/files/volume-in-folder.ts";
 import { LocationError } from "./errors.ts";
@@ -71,6 +72,8 @@ async function findAt(path: string, creation: Creation): Promise<FoundVolume> {
   const isFolder = (await statOf(path))?.isDirectory() ?? true;
   const isNew = isFolder && (await prepareFolder(path, creation));
   const url = await realpath(isFolder ? join(path, VOLUME_NAME) : path);
+  // The join would be too late: by then a `shrink` may have replaced the file that this process is about to open.
+  if (creation.readOnly !== true) await removeDraftsBeside(url);
   const facts = await stat(url);
   // The driver would only say that it cannot open such a device.
   if (facts.isFile() && facts.size < BLOCK_BYTES)

@@ -50,6 +50,7 @@ import { ignoreForGit } from "./files/folders.ts";
 import { FOLDER_LABEL } from "./files/volume-in-folder.ts";
 import { findForeignData } from "./files/foreign-data.ts";
 import { makerOf, markFinished, markUnfinished } from "./files/unfinished-file.ts";
+import { findUser } from "./files/volume-users.ts";
 import { unlessCode } from "./unless-code.ts";
 import { watchPorts } from "./watch-ports.ts";
 import { isThere } from "@holdfast/host/internal";
@@ -106,8 +107,8 @@ const DEVICE_BYTES_MIN = 4096n;
  * Processes may call it together for one file: one makes the volume, and the others get `ERR_HOLDFAST_VOLUME_EXISTS` when it can be opened.
  * If that one is killed, the next takes its place.
  *
- * @throws {@link VolumeError} `ERR_HOLDFAST_VOLUME_EXISTS` when it holds anything and is not forced, a volume that a voter has
- *   open (to see that takes a second), or, if forced, one that another process is making.
+ * @throws {@link VolumeError} `ERR_HOLDFAST_VOLUME_EXISTS` when it holds anything and is not forced, a volume that a process of
+ *   this host or a voter has open (to see that takes a second), or, if forced, one that another process is making.
  * @throws {@link VolumeTooSmallError} `ERR_HOLDFAST_VOLUME_TOO_SMALL`.
  * @throws {@link DeviceError} `ERR_HOLDFAST_DEVICE_OPEN` when it cannot be opened or made, or a file has no room on its disk.
  * @throws {@link CancelledError} when `signal` aborts.
@@ -329,25 +330,35 @@ function usedError(url: string, content: string): VolumeError {
   );
 }
 
-/** A running member would take the new volume for its own, damaged one, and use up its terms. */
+/** A member would take the new volume for its own, damaged one, and use up its terms. One that is stopped would write into it later. */
 async function refuseOpen(url: string, place: Place): Promise<void> {
   if (place.type !== "device" && !(place.type === "file" && place.sizeBytes >= DEVICE_BYTES_MIN)) return;
   const device = await openBlockDevice(url, { isReadOnly: true });
   try {
-    const { superBlock } = await readSuper(device, VOLUME_FORMAT_HASH);
-    const layout = layoutFor(blockOffset(superBlock.blockCount), superBlock.termsMax);
-    const voters = await livingVoters(quorumRegionOf(superBlock, layout), watchPorts(device));
-    if (voters.length === 0) return;
-    throw new VolumeError(
-      "ERR_HOLDFAST_VOLUME_EXISTS",
-      `${url} is open: stop the processes that use it first ("holdfast status" lists them)`,
-      url,
-    );
-  } catch (error) {
-    // No member can be using a target that is not a volume, or that cannot be opened.
-    if (!(error instanceof VolumeError) || error.code === "ERR_HOLDFAST_VOLUME_EXISTS") throw error;
+    const refusal = (advice: string): VolumeError =>
+      new VolumeError(
+        "ERR_HOLDFAST_VOLUME_EXISTS",
+        `${url} is open: stop the processes that use it first${advice}`,
+        url,
+      );
+    if (await hasLivingVoters(device)) throw refusal(' ("holdfast status" lists them)');
+    const user = await findUser(device);
+    if (user !== undefined) throw refusal(`; one is ${user}`);
   } finally {
     await device.close();
+  }
+}
+
+/** They may be on other hosts. */
+async function hasLivingVoters(device: OpenedBlockDevice): Promise<boolean> {
+  try {
+    const { superBlock } = await readSuper(device, VOLUME_FORMAT_HASH);
+    const layout = layoutFor(blockOffset(superBlock.blockCount), superBlock.termsMax);
+    return (await livingVoters(quorumRegionOf(superBlock, layout), watchPorts(device))).length > 0;
+  } catch (error) {
+    // No member can be using a target that is not a volume, or that cannot be opened.
+    if (error instanceof VolumeError) return false;
+    throw error;
   }
 }
 

@@ -9,8 +9,9 @@ import { expect, test } from "vitest";
 import { open, openVolume } from "../../src/index.ts";
 import { HOLDFAST } from "../installed-module.ts";
 import { runHere } from "../run-here.ts";
-import { all, newFolder, openHere } from "./stage.ts";
+import { all, newFolder, openHere, Program } from "./stage.ts";
 
+const COMMAND = new URL("../command/holdfast.cjs", HOLDFAST);
 const MIB = 2 ** 20;
 const KILLS_COUNT = Number(process.env["SHRINK_KILLS"] ?? 8);
 
@@ -138,24 +139,59 @@ test("a folder in use, and one whose bookmark would be lost, stay as they are", 
 });
 
 function startShrink(folder: string): Child {
-  const command = fileURLToPath(new URL("../command/holdfast.cjs", HOLDFAST));
-  return start([process.execPath, command, "shrink", folder], { stdio: "ignore" });
+  return start([process.execPath, fileURLToPath(COMMAND), "shrink", folder], { stdio: "ignore" });
+}
+
+/** A shrink that has made its copy, and replaces the volume when it gets a line. */
+async function shrinkBeforeRename(folder: string): Promise<Program> {
+  const before = `const fs = (await import("node:fs")).promises, { rename } = fs;
+    fs.rename = async (from, to) => {
+      console.log("copied");
+      await new Promise((resolve) => process.stdin.once("data", resolve));
+      process.stdin.destroy();
+      await rename(from, to);
+    };
+    process.argv = [process.execPath, "holdfast", "shrink", folder];
+    process.execArgv = [];`;
+  const program = new Program(folder, "", { before, module: COMMAND.href });
+  expect(await program.line()).toBe("copied");
+  return program;
 }
 
 test("a write is not lost when its process opens the folder while shrink is paused", async () => {
   const folder = await bloatedFolder();
-  const child = startShrink(folder);
-  const hasDraft = (): boolean => readdirSync(folder).some((name) => name.startsWith(".holdfast-draft-"));
-  await expect.poll(hasDraft, { interval: 2 }).toBe(true);
-  child.signal("SIGSTOP");
+  const shrink = await shrinkBeforeRename(folder);
 
   const db = await open(folder);
   await db.put("late", true);
   await db.close();
-  child.signal("SIGCONT");
+  shrink.child.stdin?.write("\n");
 
-  expect(await child.ended).not.toBe(0);
+  expect(await shrink.exit()).toBe(1);
   expect(await (await openHere(folder)).get("late")).toBe(true);
+});
+
+test("a process that has begun to open the folder during the copy keeps its file", async () => {
+  const folder = await bloatedFolder();
+  const shrink = await shrinkBeforeRename(folder);
+  // It has the file open, and is not a member yet.
+  const before = `const { prototype } = (await import("node:net")).Server, { listen } = prototype;
+    prototype.listen = function (...args) {
+      prototype.listen = listen;
+      console.log("opening");
+      process.stdin.once("data", () => listen.apply(this, args));
+      return this;
+    };`;
+  const service = new Program(folder, `console.log(await (await open(folder)).increment("starts"));`, {
+    before,
+  });
+  await service.line();
+
+  shrink.child.stdin?.write("\n");
+  const ending = await shrink.exit();
+  service.child.stdin?.write("\n");
+
+  expect([ending, await service.line()]).toEqual([1, "1"]);
 });
 
 test("shrink survives a kill at any moment", { timeout: 900_000 }, async () => {

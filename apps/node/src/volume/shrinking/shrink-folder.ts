@@ -2,12 +2,12 @@
  * Makes the volume of a folder smaller: its content is copied into a draft, which then takes its name.
  *
  * Until that rename the volume is as it was, so a kill loses nothing. No write of another process is lost either: this process makes the
- * draft and then finds no other member, and each later member removes the draft before it writes (files/drafts.ts).
+ * draft and then finds no other user, and each later member removes the draft before it writes (files/drafts.ts).
  */
 import type { Stats } from "node:fs";
 import { chmod, chown, lstat, mkdir, realpath, rename, rm, stat } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
-import { devicePath, isOnNetwork } from "@holdfast/block-device/internal";
+import { devicePath, isOnNetwork, openBlockDevice } from "@holdfast/block-device/internal";
 import { checkLive, HoldfastError, sleep } from "@holdfast/environment/internal";
 import { type Member, VolumeCopy } from "@holdfast/member/internal";
 import { nodeClock } from "@holdfast/platform-node";
@@ -16,6 +16,7 @@ import { newDraftPath } from "../files/drafts.ts";
 import { statOf, syncFolder } from "../files/folders.ts";
 import { handOver, unlessImpossible } from "../files/ownership.ts";
 import { locationOf, VOLUME_NAME } from "../files/volume-in-folder.ts";
+import { findUser } from "../files/volume-users.ts";
 import type { OpeningPlan } from "../opening/plan.ts";
 import type { Volume } from "../volume.ts";
 import { fillDraft } from "./fill-draft.ts";
@@ -41,8 +42,8 @@ const LOOK_EVERY_MS = 50;
 class InUseError extends HoldfastError<"ERR_HOLDFAST_IN_USE", { readonly location: string }> {
   static override readonly name: string = "InUseError";
 
-  constructor(location: string, options?: ErrorOptions) {
-    const message = `${location} is in use, and was left as it is: stop its processes, and shrink it again`;
+  constructor(location: string, { user, ...options }: ErrorOptions & { readonly user?: string } = {}) {
+    const message = `${location} is in use${user === undefined ? "" : ` by ${user}`}, and was left as it is: stop its processes, and shrink it again`;
     super("ERR_HOLDFAST_IN_USE", "conflict", message, { location }, options);
   }
 }
@@ -50,12 +51,17 @@ class InUseError extends HoldfastError<"ERR_HOLDFAST_IN_USE", { readonly locatio
 /** @throws `ERR_HOLDFAST_IN_USE`; {@link UsageError} for a volume that would lose something. */
 export async function shrinkFolder(url: string, shrinking: Shrinking): Promise<ShrinkReport> {
   const path = await replaceablePathOf(url);
+  // Before the join, which would evict a process that is stopped, and so end its locks.
+  await checkUnused(url);
   const [folder, former] = [dirname(path), await stat(path)];
   const draftFolder = newDraftPath(folder);
   const draft = join(draftFolder, "draft.hf");
   const state = { hasDraft: false };
   try {
     const sizeBytes = await withMember(shrinking, async (volume, member) => {
+      // After the join, which removes the draft that a killed creator of the volume has left as a second name.
+      if ((await stat(path)).nlink > 1)
+        throw new UsageError(`${url} has a hard link, which would keep the old file: remove that first`);
       await mkdir(draftFolder);
       state.hasDraft = true;
       await handOver(draftFolder);
@@ -89,8 +95,6 @@ async function replaceablePathOf(url: string): Promise<string> {
     throw new UsageError(
       `${url} is not the folder of a database: move such a file to FOLDER/${VOLUME_NAME} first`,
     );
-  if ((await stat(path)).nlink > 1)
-    throw new UsageError(`${url} has a hard link, which would keep the old file: remove that first`);
   if (await isOnNetwork(path))
     throw new UsageError(
       `${url} is on a network file system, where other hosts may miss the change: use backup and restore`,
@@ -116,7 +120,14 @@ async function withMember<T>(
   }
 }
 
+async function checkUnused(url: string, ownRid?: bigint): Promise<void> {
+  const device = await openBlockDevice(url, { isReadOnly: true });
+  const user = await findUser(device, ownRid).finally(() => device.close());
+  if (user !== undefined) throw new InUseError(locationOf(url), { user });
+}
+
 async function checkAlone(volume: Volume, url: string, signal: AbortSignal): Promise<void> {
+  await checkUnused(url, volume.rid);
   for (const untilMs = nodeClock.now() + LEAVING_MS; ; await sleep(nodeClock, LOOK_EVERY_MS, signal)) {
     const others = (await volume.status({ signal })).members.filter(
       ({ rid, isEvicted }) => rid !== volume.rid && !isEvicted,

@@ -1,0 +1,112 @@
+/* Nothing replaces or overwrites the volume of a process that is only stopped, as by Ctrl-Z or a debugger. */
+import { spawnSync } from "node:child_process";
+import { linkSync, openSync, closeSync, statSync, writeSync } from "node:fs";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { currentHost } from "@holdfast/host";
+import { start } from "@holdfast/processes";
+import { expect, test } from "vitest";
+import { makeVolume, open, openVolume } from "../../src/index.ts";
+import { HOLDFAST } from "../installed-module.ts";
+import { runHere } from "../run-here.ts";
+import { newFolder, Program } from "./stage.ts";
+
+const CONTAINER = ["--map-root-user", "--kill-child", "--pid", "--net", "--fork", "--mount-proc"];
+const MAY_UNSHARE = spawnSync("unshare", [...CONTAINER, "true"]).status === 0;
+
+const SERVICE = `const db = await open(folder); let lostCount = 0; db.on("lost", () => (lostCount += 1));
+  console.log(await db.increment("n"));
+  process.stdin.on("data", async () => console.log(await db.increment("n"), lostCount));`;
+
+/** A folder that could shrink, and its service. `wake` resolves with the service's next count, and how often it was evicted. */
+async function stoppedService(): Promise<{
+  readonly folder: string;
+  readonly file: string;
+  readonly pid: number | undefined;
+  readonly wake: () => Promise<string | undefined>;
+}> {
+  const folder = await newFolder();
+  await (await open(folder)).close();
+  await runHere(["grow", folder, "--size", "32M"]);
+  const service = new Program(folder, SERVICE);
+  await service.line();
+  service.child.kill("SIGSTOP");
+  const wake = (): Promise<string | undefined> => {
+    service.child.kill("SIGCONT");
+    service.child.stdin?.write("\n");
+    return service.line();
+  };
+  return { folder, file: join(folder, "volume.hf"), pid: service.child.pid, wake };
+}
+
+test("shrink refuses the folder of a stopped process, which keeps its membership", async () => {
+  const { folder, pid, wake } = await stoppedService();
+
+  const { code, stderr } = await runHere(["shrink", folder, "--json"]);
+
+  expect([code, stderr]).toEqual([1, expect.stringMatching(`ERR_HOLDFAST_IN_USE.*by process ${pid},`)]);
+  expect(await wake()).toBe("2 0");
+});
+
+test("shrink refuses the folder of a stopped process that was evicted", { tags: "long" }, async () => {
+  const { folder, file, wake } = await stoppedService();
+  const volume = await openVolume(file);
+  await (await volume.dataset()).put("n", "7");
+  await volume.close();
+
+  expect((await runHere(["shrink", folder])).stderr).toContain("is in use");
+
+  expect(await wake()).toBe("8 1");
+});
+
+test.skipIf(!MAY_UNSHARE || currentHost().sockets.place() === "folder")(
+  "shrink in a container refuses the folder of a stopped process of the host",
+  { tags: "long" },
+  async () => {
+    const { folder, wake } = await stoppedService();
+    const command = fileURLToPath(new URL("../command/holdfast.cjs", HOLDFAST));
+
+    const shrink = start(["unshare", ...CONTAINER, process.execPath, command, "shrink", folder], {
+      stdio: "ignore",
+    });
+
+    expect([await shrink.ended, await wake()]).toEqual([1, "2 0"]);
+  },
+);
+
+test("mkfs --force and restore --force refuse it, also by another name", { tags: "long" }, async () => {
+  const [{ folder, file, pid, wake }, other] = [await stoppedService(), await newFolder()];
+  const [backup, link] = [join(other, "backup"), join(other, "link.hf")];
+  const db = await open(other);
+  await db.backup(backup);
+  await db.close();
+  linkSync(file, link);
+
+  const results = [
+    await runHere(["restore", backup, folder, "--force"]),
+    await runHere(["mkfs", link, "--force"]),
+  ];
+
+  for (const { stderr } of results) expect(stderr).toContain(`one is process ${pid}`);
+  expect(await wake()).toBe("2 0");
+});
+
+test("a damaged volume is not formatted under a stopped process either", async () => {
+  const { file } = await stoppedService();
+  const descriptor = openSync(file, "r+");
+  writeSync(descriptor, Buffer.alloc(statSync(file).size));
+  closeSync(descriptor);
+
+  await expect(makeVolume(file, { force: true })).rejects.toThrow("is open: stop the processes");
+});
+
+test("shrink takes the draft of a killed creator for no hard link", async () => {
+  const folder = await newFolder();
+  await (await open(folder)).close();
+  linkSync(join(folder, "volume.hf"), join(folder, ".holdfast-draft-1-a"));
+  expect((await runHere(["shrink", folder])).code).toBe(0);
+
+  linkSync(join(folder, "volume.hf"), join(folder, "other.hf"));
+
+  expect((await runHere(["shrink", folder])).stderr).toContain("has a hard link");
+});
