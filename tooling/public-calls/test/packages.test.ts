@@ -431,7 +431,8 @@ describe("item-store", async () => {
     ItemCatalog checkDatasetName datasetOfItemLock deleteRemains gateLockOf isDatasetName itemLockOf writeBanOf
     isShortOfSpace parseJournalHalf replayJournal salvageJournal verifyJournal visitItems writeSegments PastItems unknownBase
     begun checkIdCount checkSnapshotDatasets ownOptions ownStrictOptions propertiesOf wantedBase wantedSnapshot
-    checkAwaited codecOf countRange datasetBeside deleteRange encodeWith identityOf obstacleOf readingView storeOf warnOfLostFields writesSettled
+    checkAwaited codecOf countRange datasetBeside deleteRange encodeWith identityOf obstacleOf readingView storeOf writesSettled
+    Expectation expectationOf hasHiddenFields isPlain isThenable jsonOf kindOf parseJson placeOf warnOfLoss
     checkStep incrementTogether callProcedure mayWrite procedureItemsOf textReadsOf
     plausibleKeysOf openEntry cutsOfEntry keysOfRun runOf familyNameOf familyOf isDeletionType isPermanent shippedBytes isShippable
     Shortage hullOf hasUserKeyAt userKeyAt userKeyLength

@@ -19,14 +19,12 @@ test.for([
     const db = await openHere(":memory:", { encoding });
     const keys = wellFormedText.filter((key) => key !== "");
 
-    const property = fc
-      .asyncProperty(keys, values, async (key, value: unknown) => {
-        await db.put(key, value);
-        deepStrictEqual(await db.page({ limit: 2 }), [{ key, value }]);
-        deepStrictEqual(await db.transaction((transaction) => transaction.get(key)), value);
-        expect(await db.compareAndSet(key, await db.get(key), undefined)).toBe(true);
-      })
-      .afterEach(async () => void (await db.deleteRange({ prefix: "" })));
+    const property = fc.asyncProperty(keys, values, async (key, value: unknown) => {
+      await db.put(key, value);
+      deepStrictEqual(await db.page({ from: key, to: key, limit: 1 }), [{ key, value }]);
+      deepStrictEqual(await db.transaction((transaction) => transaction.get(key)), value);
+      expect(await db.compareAndSet(key, await db.get(key), undefined)).toBe(true);
+    });
 
     await fc.assert(property, runs(100));
   },
