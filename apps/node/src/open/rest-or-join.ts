@@ -4,7 +4,7 @@
  * Handles that only read must leave a volume to the release that writes it. Joining a volume of an earlier format would upgrade it, and a
  * member keeps the processes of another release out. So they never join such a format, and try to rest again after each wait.
  */
-import { hasCode } from "@holdfast/environment/internal";
+import { hasCode, isError } from "@holdfast/environment/internal";
 import { openForCopies } from "@holdfast/member/internal";
 import { nodeClock } from "@holdfast/platform-node";
 import { hasEarlierFormat } from "../volume/files/earlier-format.ts";
@@ -62,7 +62,7 @@ async function openInTheEnd({ url, options, need, hasJoined, join }: RestOrJoin)
         continue;
       }
       // A reader that may not write loses only the call that needs a member.
-      const isBarred = need() === "membership" && !hasJoined && hasCode(error, "ERR_HOLDFAST_DEVICE_OPEN");
+      const isBarred = need() === "membership" && !hasJoined && isWriteBarred(error);
       const instead = isBarred ? await openAtRest(url, options) : undefined;
       if (instead !== undefined && need() !== "writing") return instead;
       await instead?.close();
@@ -75,6 +75,12 @@ async function openInTheEnd({ url, options, need, hasJoined, join }: RestOrJoin)
 function openAtRest(url: string, options: OpenVolumeOptions): Promise<Volume | undefined> {
   const opened = openByPlan(url, { ...options, isReadOnly: true }, { read: openForCopies });
   return unlessCode(opened, "ERR_HOLDFAST_NO_REST");
+}
+
+/** False for a failure that may pass, such as a lack of descriptors. */
+function isWriteBarred(error: unknown): boolean {
+  if (!isError(error) || !hasCode(error, "ERR_HOLDFAST_DEVICE_OPEN")) return false;
+  return hasCode(error.cause, "EROFS", "EACCES", "EPERM", "ERR_ACCESS_DENIED");
 }
 
 /** False if the volume cannot be read: the opening then reports the reason. */
