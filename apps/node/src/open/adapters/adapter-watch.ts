@@ -6,14 +6,21 @@ import type { OwnItems } from "./own-items.ts";
 
 const PAUSE_MS = 1000;
 
+/** What to watch. */
+export interface Watching {
+  readonly prefix: string;
+  /** Runs each time that the watch has begun, before its first change. Earlier changes may have been missed. */
+  readonly onBegun?: () => Promise<void>;
+}
+
 /** Passes each change to a listener, until {@link AdapterWatch.close} or the end of its database. */
 export class AdapterWatch<T> {
   readonly #ending: AbortController = new AbortController();
   readonly #begun: Deferred<void> = deferred();
   readonly #ended: Promise<void>;
 
-  constructor(items: OwnItems<T>, prefix: string, listener: (event: WatchEvent<string, T>) => void) {
-    this.#ended = this.#run(items, prefix, listener);
+  constructor(items: OwnItems<T>, watching: Watching, listener: (event: WatchEvent<string, T>) => void) {
+    this.#ended = this.#run(items, watching, listener);
   }
 
   /** Resolves when later writes will be seen, or the first attempt has failed. */
@@ -28,23 +35,30 @@ export class AdapterWatch<T> {
 
   async #run(
     items: OwnItems<T>,
-    prefix: string,
+    { prefix, onBegun }: Watching,
     listener: (event: WatchEvent<string, T>) => void,
   ): Promise<void> {
     const { signal } = this.#ending;
     while (!signal.aborted) {
       try {
         const watcher = await items.use(async (dataset) => dataset.watch({ prefix, signal }));
-        await watcher.ready;
-        this.#begun.resolve();
-        // An exception of the listener is one of the program, and no failure of the watch.
-        for await (const event of watcher) void Promise.resolve(event).then(listener);
+        try {
+          await watcher.ready;
+          await onBegun?.();
+          this.#begun.resolve();
+          // An exception of the listener is one of the program, and no failure of the watch.
+          for await (const event of watcher) void Promise.resolve(event).then(listener);
+        } finally {
+          watcher.close();
+        }
         return;
       } catch (error) {
         this.#begun.resolve();
         if (signal.aborted || hasCode(error, "ERR_HOLDFAST_CLOSED")) return;
         process.emitWarning(isError(error) ? error : String(error));
-        await Promise.allSettled([sleep(nodeClock, PAUSE_MS, signal)]);
+        // A watch that has fallen behind can begin again at once, and would miss more in a pause.
+        if (!hasCode(error, "ERR_HOLDFAST_WATCH_EXPIRED"))
+          await Promise.allSettled([sleep(nodeClock, PAUSE_MS, signal)]);
       }
     }
   }

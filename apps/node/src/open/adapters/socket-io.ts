@@ -74,7 +74,7 @@ class Channel {
       dataset,
       open: (db) => db.dataset<Envelope>(dataset, { encoding: "structured" }),
     });
-    this.#watch = new AdapterWatch(this.#items, "", (event) => {
+    this.#watch = new AdapterWatch(this.#items, { prefix: "" }, (event) => {
       for (const adapter of this.#adapters.values()) adapter.receive(event);
     });
   }

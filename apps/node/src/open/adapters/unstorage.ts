@@ -116,7 +116,7 @@ export function holdfastDriver(
       else await Promise.all((await list(start)).map(remove));
     },
     async watch(listener) {
-      const watch = new AdapterWatch(own, keys.prefix, ({ key: itemKey, value }) => {
+      const watch = new AdapterWatch(own, { prefix: keys.prefix }, ({ key: itemKey, value }) => {
         const key = keys.keyOf(itemKey) ?? value?.key;
         if (key !== undefined) listener(value === undefined ? "remove" : "update", key);
       });
