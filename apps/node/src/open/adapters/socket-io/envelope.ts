@@ -1,0 +1,77 @@
+/* The value of a server's item: its latest message. The messages are those of the cluster protocol of `socket.io-adapter`. */
+import { Buffer } from "node:buffer";
+import { randomUUID } from "node:crypto";
+import { types } from "node:util";
+import { copyBytes } from "@holdfast/environment/internal";
+import type { ClusterMessage, ClusterResponse, MessageType } from "socket.io-adapter";
+
+/** The answer of a server that lacks the namespace of a request. */
+interface Absence extends Pick<ClusterResponse, "uid" | "nsp"> {
+  readonly type: MessageType.ADAPTER_CLOSE;
+  readonly data: { readonly requestId: string };
+}
+
+/** A message for the server that made a request. */
+export type Answer = ClusterResponse | Absence;
+
+/** A message without its sender and its namespace. */
+export type Content<Message> = Message extends unknown ? Omit<Message, "uid" | "nsp"> : never;
+
+/** A message as JSON, as a client would get it. Each binary value stands apart, and the JSON has `{ [mark]: index }` in its place. */
+export interface Envelope {
+  /** The key of the server that an answer is for. */
+  readonly to: string | undefined;
+  readonly namespace: string;
+  readonly json: string;
+  readonly mark: string;
+  readonly binaries: readonly Uint8Array[];
+  /** The key stands for all namespaces of a server. Without it, the key stands for `namespace` alone, and its owner needs heartbeats. */
+  readonly isOfServer?: true;
+}
+
+/** False for an item that a program has put into the dataset. */
+export function isEnvelope(value: unknown): value is Envelope {
+  return ["namespace", "json", "mark"].every((name) => typeof Reflect.get(Object(value), name) === "string");
+}
+
+/** Copies the message, so its sender may change it afterwards. @throws TypeError if JSON cannot hold it. */
+export function envelopeOf(message: { readonly nsp: string }, to: string | undefined): Envelope {
+  const [mark, binaries]: [string, Uint8Array[]] = [randomUUID(), []];
+  const json = JSON.stringify(message, function setApart(this: object, name: string, value: unknown) {
+    // `value` has passed `toJSON`, which a Buffer has.
+    const bytes = bytesOf(Reflect.get(this, name)) ?? bytesOf(value);
+    return bytes === undefined ? value : { [mark]: binaries.push(copyBytes(bytes)) - 1 };
+  });
+  return { to, namespace: message.nsp, json, mark, binaries, isOfServer: true };
+}
+
+/** The message of an envelope that is for all servers. */
+export function messageOf(envelope: Envelope): ClusterMessage {
+  // Only adapters write envelopes.
+  return parse(envelope) as ClusterMessage;
+}
+
+/** The message of an envelope that is for one server. */
+export function answerOf(envelope: Envelope): Answer {
+  // Only adapters write envelopes.
+  return parse(envelope) as Answer;
+}
+
+/** Undefined if the sender of the message expects no answer. */
+export function requestIdOf(message: ClusterMessage): string | undefined {
+  return "data" in message && "requestId" in message.data ? message.data.requestId : undefined;
+}
+
+function parse({ json, mark, binaries }: Envelope): unknown {
+  const putBack = (_name: string, value: unknown): unknown => {
+    const bytes = binaries[Number(Reflect.get(Object(value), mark))];
+    return bytes === undefined ? value : Buffer.from(bytes);
+  };
+  return JSON.parse(json, binaries.length === 0 ? undefined : putBack);
+}
+
+function bytesOf(value: unknown): Uint8Array | undefined {
+  if (typeof value !== "object") return undefined;
+  if (ArrayBuffer.isView(value)) return new Uint8Array(value.buffer, value.byteOffset, value.byteLength);
+  return types.isArrayBuffer(value) ? new Uint8Array(value) : undefined;
+}

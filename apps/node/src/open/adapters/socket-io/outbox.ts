@@ -1,0 +1,95 @@
+/*
+ * The messages of one server on their way into the dataset, in their order.
+ *
+ * A new folder keeps only 512 KiB of changes for watchers, and a burst would push messages out before the other servers have read them.
+ * So the outbox asks them now and then to confirm what they have read, and holds messages back while too much is unconfirmed.
+ */
+import { Buffer } from "node:buffer";
+import { KIB, MIB } from "@holdfast/environment/internal";
+import { CommitQueueFullError } from "@holdfast/item-store/internal";
+import type { Envelope } from "./envelope.ts";
+
+/** Half of the changes that a new folder keeps. A larger message travels alone. */
+const UNCONFIRMED_BYTES_MAX = 256 * KIB;
+
+/** As much as may wait among the writes of a handle. */
+const WAITING_BYTES_MAX = 1024 * MIB;
+
+/** The approximate size of a change without its message. */
+const CHANGE_BYTES = 200;
+
+/** Where messages go. */
+export interface Outlet {
+  /** Nothing is written before it resolves. */
+  readonly ready: Promise<void>;
+  /** Writes take effect in the order of the calls. */
+  readonly write: (envelope: Envelope) => Promise<void>;
+  /** Resolves when all servers have read the earlier writes, and rejects if one is overdue. */
+  readonly confirm: () => Promise<void>;
+}
+
+/** It has no timer, and an idle one writes nothing. */
+export class Outbox {
+  readonly #outlet: Outlet;
+  #emptied: Promise<unknown>;
+  #confirmed: Promise<void> | undefined;
+  #isReady = false;
+  #waitingBytes = 0;
+  #unconfirmedBytes = 0;
+  /** The part of the unconfirmed bytes that no request for confirmation follows yet. */
+  #unaskedBytes = 0;
+
+  constructor(outlet: Outlet) {
+    this.#outlet = outlet;
+    this.#emptied = outlet.ready.then(() => (this.#isReady = true));
+  }
+
+  /** Resolves when the writes of all earlier messages have begun. */
+  get emptied(): Promise<unknown> {
+    return this.#emptied;
+  }
+
+  /** Resolves when the message is written. */
+  async send(envelope: Envelope): Promise<void> {
+    const sizeBytes = sizeOf(envelope);
+    if (this.#waitingBytes > 0 && this.#waitingBytes + sizeBytes > WAITING_BYTES_MAX)
+      throw new CommitQueueFullError(this.#waitingBytes, WAITING_BYTES_MAX);
+    // A write that begins within the call is one that the closing of the handle waits for.
+    if (this.#isReady && this.#waitingBytes === 0 && this.#hasRoomFor(sizeBytes))
+      return await this.#write(envelope, sizeBytes);
+    this.#waitingBytes += sizeBytes;
+    await new Promise<void>((resolve) => {
+      this.#emptied = this.#emptied.then(async () => {
+        if (!this.#hasRoomFor(sizeBytes)) await this.#confirmed;
+        if (!this.#hasRoomFor(sizeBytes)) await this.#confirm();
+        this.#waitingBytes -= sizeBytes;
+        resolve(this.#write(envelope, sizeBytes));
+      });
+    });
+  }
+
+  #hasRoomFor(sizeBytes: number): boolean {
+    return this.#unconfirmedBytes === 0 || this.#unconfirmedBytes + sizeBytes <= UNCONFIRMED_BYTES_MAX;
+  }
+
+  #write(envelope: Envelope, sizeBytes: number): Promise<void> {
+    const written = this.#outlet.write(envelope);
+    this.#unconfirmedBytes += sizeBytes;
+    this.#unaskedBytes += sizeBytes;
+    // It asks early, so that a steady flow need not wait.
+    if (this.#unaskedBytes >= UNCONFIRMED_BYTES_MAX / 2) this.#confirmed = this.#confirm();
+    return written;
+  }
+
+  async #confirm(): Promise<void> {
+    const askedBytes = this.#unaskedBytes;
+    this.#unaskedBytes = 0;
+    // One server that is stuck must not stop the others. It warns by itself if it has missed messages.
+    await Promise.allSettled([this.#outlet.confirm()]);
+    this.#unconfirmedBytes -= askedBytes;
+  }
+}
+
+function sizeOf({ json, binaries }: Envelope): number {
+  return binaries.reduce((sum, { length }) => sum + length, CHANGE_BYTES + Buffer.byteLength(json));
+}
