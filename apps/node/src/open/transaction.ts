@@ -99,6 +99,8 @@ export function transactWithin<R>(
     if (rids.at(-1) !== rid && rids.push(rid) > TRANSACTION_ATTEMPTS_MAX)
       return Promise.reject(new ConflictError(TRANSACTION_ATTEMPTS_MAX));
     return membership.volume.transaction(async (inner) => {
+      // Without an order it stands for plain calls, and a watch reports each of those.
+      if (order === undefined) inner.keepEachWrite?.();
       if (isNested) inner.goAlone?.();
       const run = new Run({ inner, tenure: { value, membership }, home, order });
       const runBody = (): Promise<R> => run.later.behind(() => body(run.within));

@@ -1,8 +1,8 @@
 /*
  * The writes of one dataset. Each takes its place in the line, and keeps it until its outcome is final.
  *
- * Writes that wait at one key share a commit. Puts and deletions share a batch, in which a watch still sees each of them. Increments share
- * an operation, and other writes that read first a transaction. Puts or deletions that begin together under one lock share a batch too. In
+ * Writes that wait at one key share a commit. Puts and deletions share a batch, and other writes that read first a transaction; a watch still
+ * sees each of them. Increments share an operation. Puts or deletions that begin together under one lock share a batch too. In
  * a dataset with a limit, each write is a transaction with the ledger, so all writes of a handle share one.
  *
  * A write from the body of a transaction that runs again shares nothing, because the others may wait for the turn of that transaction.
@@ -90,6 +90,9 @@ const COUNTED_ITEM_BYTES = 512;
 
 /** Writes share a commit up to this size. The server executes none that is much larger for its members. */
 const SHARED_BYTES_MAX = 128 * KIB;
+
+/** Stands for a stored value of unknown size. A commit then holds few copies of a long one. */
+const ASSUMED_VALUE: Bytes = " ".repeat(4 * KIB);
 
 /** The most bytes that may wait in the line, as many as may wait for the journal. */
 const WAITING_BYTES_MAX = 1024 * MIB;
@@ -205,7 +208,7 @@ export class Writes<T> {
   /** A row holds the value and the lifetime together, so the stored bytes are written again. */
   setLifetime(key: string, { signal, ...life }: PutOptions = {}): Promise<boolean> {
     checkLifetime("options", life);
-    return this.#conditional(key, { value: "", signal }, async (items) => {
+    return this.#conditional(key, { value: ASSUMED_VALUE, signal }, async (items) => {
       const found = await items.get(key);
       if (found !== undefined) items.put(key, found, lifeOf(life));
       return found !== undefined;
@@ -268,7 +271,7 @@ export class Writes<T> {
     return this.#enter(keys, this.#shared.batches, step, signal, company);
   }
 
-  /** A transaction shows only its last write of a key to a watch. So these have one each, unless their dataset has a limit. */
+  /** It reads the stored bytes first, and may write them again. Their size is unknown, so it shares a commit only where it must. */
   #conditional<R>(
     key: string,
     { value, signal }: { readonly value: Bytes | undefined; readonly signal: AbortSignal | undefined },

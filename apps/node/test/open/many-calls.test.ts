@@ -95,3 +95,23 @@ test.each(["k", "é", "aé", "éa", "éab", "ab"])("a get of %s waits for the pu
 
   expect(found).toBe("new");
 });
+
+test.each([{}, { limitBytes: 1 << 20 }])(
+  "a watch reports each of many writes of one key, in a dataset with %o",
+  async (options) => {
+    const items = await (await evictable()).db.dataset<number>("events", options);
+    const watch = items.watch();
+    await watch.ready;
+
+    await Promise.all([
+      ...[1, 2, 3].map((value) => items.put("key", value)),
+      items.delete("key"),
+      items.batch([4, 5].map((value) => ({ key: "key", value }))),
+      ...[5, 6, 7].map((value) => items.compareAndSet("key", value, value + 1)),
+    ]);
+
+    const seen: unknown[] = [];
+    for await (const { value } of watch) if (seen.push(value) && value === 8) break;
+    expect(seen).toEqual([1, 2, 3, undefined, 4, 5, 6, 7, 8]);
+  },
+);

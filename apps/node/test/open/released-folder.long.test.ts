@@ -186,7 +186,7 @@ describe.each(["0.3.0-dev+6fe6724d"])("among the further records of release %s",
   test("each encoding gives the values that were stored", () =>
     withRecords(async (db) => {
       for (const encoding of ["json", "text", "bytes", "structured"] as const) {
-        const entries = await all((await db.dataset<unknown>(encoding, { encoding })).scan());
+        const entries = await all((await db.dataset(encoding, { encoding })).scan());
         expect(Object.fromEntries(entries.map(({ key, value }) => [key, value]))).toEqual(ENCODED[encoding]);
       }
     }));

@@ -26,6 +26,8 @@ export interface VolumeTransaction {
    * transactions must not add more than a few KiB of data, or they use up the reserve that is needed to free space on the volume.
    */
   useReserve?(): void;
+  /** Lets watches report each write of this attempt, and not only the last one of each key. Intended for layers that commit several calls together. */
+  keepEachWrite?(): void;
   /** Lets the commit of this attempt pass the member's other operations. Intended for a write that a transaction with a turn waits for. */
   goAlone?(): void;
   /** Makes the later calls of this attempt, and its commit, wait for `earlier`. Intended for layers that order operations themselves. */
@@ -97,6 +99,7 @@ function volumeTransactionOf(store: DatasetStore, run: Run, lives: Set<DatasetEx
   return {
     in: within,
     useReserve: () => run.inner.useReserve?.(),
+    keepEachWrite: () => run.inner.keepEachWrite?.(),
     goAlone: () => run.inner.goAlone?.(),
     waitFor: (earlier) => run.order.writeAfterReading(() => earlier),
   };

@@ -122,6 +122,8 @@ export function guardedTransaction(inner: LivingTransaction, valueBytesMax: numb
     getLiving: (key) => inner.getLiving(key),
     scanLiving: (scan) => inner.scanLiving({ ...scan, range: copyRange("range", scan.range) }),
     useReserve: () => inner.useReserve?.(),
+    keepEachWrite: () => inner.keepEachWrite?.(),
+    goAlone: () => inner.goAlone?.(),
     put: (key, value) => inner.put(ownKey("key", key), ownValue("value", value, valueBytesMax)),
     del: (key) => inner.del(ownKey("key", key)),
   };

@@ -87,6 +87,10 @@ export class Body implements LivingTransaction, Watcher {
     this.usesReserve = true;
   }
 
+  keepEachWrite(): void {
+    this.writes.keepEach();
+  }
+
   goAlone(): void {
     this.goesAlone = true;
   }

@@ -31,6 +31,8 @@ export interface LivingTransaction extends Transaction {
   scanLiving(scan: TransactionScan): TransactionCursor<ScanItem>;
   /** Lets the writes of this run count as deletions on a full volume. */
   useReserve?(): void;
+  /** Lets watches report each write of this run, and not only the last one of each key. */
+  keepEachWrite?(): void;
   /** Lets the commit of this run pass the member's other operations, which may wait for a turn. */
   goAlone?(): void;
 }

@@ -10,10 +10,16 @@ export class WriteSet {
   /** Names sort as their keys do. */
   #sorted: string[] = [];
   #unsorted: string[] = [];
+  #each: Operation[] | undefined;
 
-  /** In the order of each key's first write. */
+  /** What the commit writes, in the order of each key's first write unless each write is kept. */
   get all(): readonly Operation[] {
-    return [...this.#byName.values()];
+    return this.#each ?? [...this.#byName.values()];
+  }
+
+  /** From now on a write that is replaced is committed too, so that watches report it. */
+  keepEach(): void {
+    this.#each ??= [...this.#byName.values()];
   }
 
   get byName(): ReadonlyMap<string, Operation> {
@@ -28,6 +34,7 @@ export class WriteSet {
     const name = keyName(write.key);
     if (!this.#byName.has(name)) this.#unsorted.push(name);
     this.#byName.set(name, write);
+    this.#each?.push(write);
   }
 
   /** The writes to a range, in key order. */

@@ -22,11 +22,12 @@ test(`the index finds the call that a search through all calls finds (seed ${SEE
       if (verb === "delete")
         for (const old of calls.splice(number % (calls.length + 1), 1)) index.delete(old);
       const expected = calls.findLast((other) => other.stamp < before && overlaps(other.extent, keys));
-      if (verb === "search") expect(index.latest(keys, before)).toBe(expected);
+      if (verb === "search" && index.latest(keys, before) !== expected) return false;
     }
+    return true;
   });
 
-  fc.assert(agrees, { seed: SEED });
+  expect(() => fc.assert(agrees, { seed: SEED })).not.toThrow();
 });
 
 test("many counts and puts at once are not compared pair by pair", () => {

@@ -67,7 +67,7 @@ export class World {
     });
     db.on("lost", () => (this.wasEvicted = true));
     const values = await db.dataset("values", { encoding: options.values });
-    const texts = await db.dataset<unknown>("texts", { encoding: options.texts });
+    const texts = await db.dataset("texts", { encoding: options.texts });
     return (this.handles[slot] = { options, db, items: { values, texts } });
   }
 
