@@ -41,6 +41,7 @@ const NOT_CALLED = {
   Dataset: "Volume.dataset makes it",
   WriteLanes: "an adapter makes it with its own functions",
   "WriteLanes.next": "only a CallLine calls it",
+  "WriteLanes.apart": "only a CallLine calls it",
   ...Object.fromEntries(
     [
       "",
@@ -51,6 +52,8 @@ const NOT_CALLED = {
       ".turn",
       ".read",
       ".afterWrites",
+      ".useOf",
+      ".refusal",
       ".alone",
       ".write",
     ].map((call) => [`CallLine${call}`, "an adapter has checked the keys of its user"]),

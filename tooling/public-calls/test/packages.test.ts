@@ -432,6 +432,7 @@ describe("item-store", async () => {
     isShortOfSpace parseJournalHalf replayJournal salvageJournal verifyJournal visitItems writeSegments PastItems unknownBase
     begun checkIdCount checkSnapshotDatasets ownOptions ownStrictOptions propertiesOf wantedBase wantedSnapshot
     checkAwaited codecOf countRange datasetBeside deleteRange encodeWith identityOf obstacleOf readingView storeOf writesSettled
+    areSnapshotsAllowed isTemporarySnapshot temporarySnapshotName
     Expectation expectationOf hasHiddenFields isPlain isThenable jsonOf kindOf parseJson placeOf warnOfLoss
     checkStep incrementTogether callProcedure mayWrite procedureItemsOf textReadsOf
     plausibleKeysOf openEntry cutsOfEntry keysOfRun runOf familyNameOf familyOf isDeletionType isPermanent shippedBytes isShippable

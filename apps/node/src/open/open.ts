@@ -1,5 +1,5 @@
 /* The entry point for most programs: a database that creates itself, grows and rejoins automatically. */
-import { optionsOf, strictOptionsOf } from "@holdfast/environment/internal";
+import { hasCode, optionsOf, strictOptionsOf } from "@holdfast/environment/internal";
 import { Database } from "./database.ts";
 import { FIRST_SIZE_BYTES } from "../volume/growing/growth-room.ts";
 import { VOLUME_OPTIONS } from "../volume/opening/options.ts";
@@ -9,6 +9,9 @@ import { OPEN_OPTIONS, type OpenOptions } from "./options.ts";
 import { Scope } from "./scope.ts";
 import { SharedVolume } from "./shared-volume.ts";
 import { capPathOf, recordCap } from "../volume/growing/size-cap.ts";
+
+/** A file is replaced seldom, so a second failure has another cause. */
+const ATTEMPTS_MAX = 2;
 
 /**
  * Opens a database, and creates it if it does not exist. Any number of processes may open it at the same time.
@@ -40,16 +43,20 @@ export async function open<T>(location: string | URL, given?: OpenOptions<T>): P
   // A mistake must not leave a new folder behind.
   if (member !== undefined) optionsOf(member, VOLUME_OPTIONS);
   const creation = { create, readOnly, sizeBytes: FIRST_SIZE_BYTES, maxSizeBytes, clock, signal };
-  const found = await findVolume(location, creation);
-  const shared = SharedVolume.take(found, { member, maxSizeBytes, readOnly });
-  const scope = new Scope(shared, { readOnly });
-  try {
-    if (found.grows && !readOnly && maxSizeBytes !== undefined)
-      await recordCap(capPathOf(found.url), await shared.capacityBytes());
-    return new Database(await openItems(scope, MAIN, options));
-  } catch (error) {
-    // The first error is more useful than one from closing.
-    await Promise.allSettled([scope.close({})]);
-    throw error;
+  for (let attempt = 1; ; attempt += 1) {
+    const found = await findVolume(location, { ...creation, create: create && attempt === 1 });
+    const shared = SharedVolume.take(found, { member, maxSizeBytes, readOnly });
+    const scope = new Scope(shared, { readOnly });
+    try {
+      if (found.grows && !readOnly && maxSizeBytes !== undefined)
+        await recordCap(capPathOf(found.url), await shared.capacityBytes());
+      return new Database(await openItems(scope, MAIN, options));
+    } catch (error) {
+      const isReplaced = hasCode(error, "ERR_HOLDFAST_LOCATION", "ERR_HOLDFAST_DEVICE_REPLACED");
+      // The first error is more useful than one from closing.
+      await Promise.allSettled([scope.close({})]);
+      // `shrink` or a restore may have replaced the file meanwhile. No handle has shown the old one yet.
+      if (!isReplaced || attempt === ATTEMPTS_MAX) throw error;
+    }
   }
 }

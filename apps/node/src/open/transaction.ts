@@ -39,6 +39,8 @@ export interface Transacting {
   readonly order?: TransactionOrder;
   /** True if the body of another transaction, which may have a turn, waits for this one. */
   readonly isNested?: boolean;
+  /** True if it stands for several calls, each of which a watch must report. */
+  readonly keepsEachWrite?: boolean;
 }
 
 /** The assumed size of a transaction. The real size is known only afterwards. */
@@ -88,7 +90,7 @@ export async function transact<T, R>(
 export function transactWithin<R>(
   home: DatasetParts,
   body: (within: Within) => R | Promise<R>,
-  { sizeBytes = USUAL_BYTES, signal, order, isNested = false }: Transacting,
+  { sizeBytes = USUAL_BYTES, signal, order, isNested = false, keepsEachWrite = false }: Transacting,
 ): Promise<R> {
   let lanes: TallyLanes | undefined;
   let ofBody: unknown;
@@ -99,8 +101,7 @@ export function transactWithin<R>(
     if (rids.at(-1) !== rid && rids.push(rid) > TRANSACTION_ATTEMPTS_MAX)
       return Promise.reject(new ConflictError(TRANSACTION_ATTEMPTS_MAX));
     return membership.volume.transaction(async (inner) => {
-      // Without an order it stands for plain calls, and a watch reports each of those.
-      if (order === undefined) inner.keepEachWrite?.();
+      if (keepsEachWrite) inner.keepEachWrite?.();
       if (isNested) inner.goAlone?.();
       const run = new Run({ inner, tenure: { value, membership }, home, order });
       const runBody = (): Promise<R> => run.later.behind(() => body(run.within));

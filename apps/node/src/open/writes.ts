@@ -66,6 +66,8 @@ interface Step {
   readonly sizeBytes: number;
   /** True if a full volume takes it. */
   readonly isDeletion: boolean;
+  /** True for an increment. A watch sees only the last of those that share a commit. */
+  readonly isCounting?: boolean;
   /** Makes it within a transaction. */
   readonly apply: (within: Within) => unknown;
 }
@@ -189,7 +191,10 @@ export class Writes<T> {
 
   increment(key: string, by: number = 1, { signal, ...life }: PutOptions = {}): Promise<number> {
     if (this.#forced !== undefined)
-      return this.update(key, (items) => items.increment(key, by, lifeOf(life)), { signal });
+      return this.update(key, (items) => items.increment(key, by, lifeOf(life)), {
+        isCounting: true,
+        signal,
+      });
     checkStep("by", by);
     const step = { parts: this.#parts, sizeBytes: ITEM_BYTES, isDeletion: false, key, by, life };
     return this.#enter([key], this.#shared.increments, step, signal);
@@ -202,7 +207,7 @@ export class Writes<T> {
       const ended = { expiresMs: 0, expiresAtMs: life.expiresAtMs, ephemeral: false };
       return { value, ...((await items.lifetime(key)) ?? ended) };
     };
-    return this.update(key, count, { signal });
+    return this.update(key, count, { isCounting: true, signal });
   }
 
   /** A row holds the value and the lifetime together, so the stored bytes are written again. */
@@ -219,12 +224,12 @@ export class Writes<T> {
   update<R>(
     key: string,
     update: (items: Transaction<T>) => R | Promise<R>,
-    { sizeBytes = 0, isDeletion = false, signal }: Updating,
+    { sizeBytes = 0, isDeletion = false, isCounting = false, signal }: Updating,
   ): Promise<R> {
     const step = this.#stepOf(this.#itemBytes + sizeBytes, isDeletion, (within) =>
       update(within(this.#parts)),
     );
-    return this.#enter([key], this.#forced ?? this.#shared.transactions, step, signal);
+    return this.#enter([key], this.#forced ?? this.#shared.transactions, { ...step, isCounting }, signal);
   }
 
   /** It is many writes, and each has a known outcome. So it goes on under the next membership with its exact count. */
@@ -359,6 +364,8 @@ export interface Updating {
   readonly sizeBytes?: number;
   /** True if it only deletes. */
   readonly isDeletion?: boolean;
+  /** True if it only counts. A watch then sees only the last of the updates that share a commit. */
+  readonly isCounting?: boolean;
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -392,7 +399,13 @@ async function commitTransaction(
     for (const { apply } of steps) results.push(await apply(within));
     return results;
   };
-  return await transactWithin(first.parts, body, { sizeBytes: sizeOf(steps), signal, isNested });
+  const keepsEachWrite = steps.some(({ isCounting }) => isCounting !== true);
+  return await transactWithin(first.parts, body, {
+    sizeBytes: sizeOf(steps),
+    signal,
+    isNested,
+    keepsEachWrite,
+  });
 }
 
 /** The steps of a lane have one key. */

@@ -1,5 +1,5 @@
 /* A handle that only reads, while its folder changes. */
-import { existsSync, readdirSync, readlinkSync } from "node:fs";
+import { existsSync, readdirSync, readlinkSync, renameSync } from "node:fs";
 import { cp, mkdir, readFile, rename, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { brotliDecompressSync } from "node:zlib";
@@ -136,3 +136,18 @@ test("the size that a reader names does not limit the writers of its thread", as
 
   expect((await db.get("large"))?.length).toBe(12 * 2 ** 20);
 });
+
+test.skipIf(process.platform === "win32")(
+  "a file that is replaced while it is being opened is opened anew",
+  async () => {
+    const folder = await filled();
+    const [path, copy] = [join(folder, "volume.hf"), `${folder}.copy`];
+    await cp(path, copy);
+    const replace = (): void => void (existsSync(copy) && renameSync(copy, path));
+
+    const db = await openHere(folder, { volume: { log: { ...SILENT_LOGGER, info: replace } } });
+
+    expect(existsSync(copy)).toBe(false);
+    expect(await db.increment("count")).toBe(1);
+  },
+);

@@ -129,7 +129,9 @@ export class HoldfastStore {
       if (totalHits !== (before?.totalHits ?? 0)) item.put(key, totalHits, { expiresAtMs: endMs });
       return { totalHits, resetTime: new Date(endMs) };
     };
-    return await this.#items.use((items) => items.update(key, (item) => count(item, items.wallMs())));
+    return await this.#items.use((items) =>
+      items.update(key, (item) => count(item, items.wallMs()), { isCounting: true }),
+    );
   }
 }
 
