@@ -108,7 +108,7 @@ export * from "./metering/tally.ts";
 export { type LostItems, lostItemsText } from "./errors/lost-items.ts";
 export { lostItemsOf } from "./damage/user-keys.ts";
 export { shownKey } from "./errors/shown-key.ts";
-export { Expectation } from "./values/expectation.ts";
+export { Expectation, type Expected } from "./values/expectation.ts";
 export { jsonOf, parseJson } from "./values/json.ts";
 export { hasHiddenFields, isPlain, kindOf } from "./values/kinds.ts";
 export { checkAwaited, isThenable, placeOf, warnOfLoss } from "./values/slips.ts";

@@ -21,7 +21,7 @@ let today: readonly string[] = [];
 
 /** No program could call these: 0.2 exported `RemoteVolume` only as a type, and no release has exported the symbol `JOIN`. */
 const isReachable = (finding: string): boolean =>
-  !/^holdfast (RemoteVolume\.connect\b|\S+\.\[JOIN\]\(joining\)\.)/.test(finding);
+  !/^holdfast\S* (RemoteVolume\.connect\b|\S+\.\[JOIN\]\(joining\)\.)/.test(finding);
 
 beforeAll(async () => {
   today = await recordSurface(ROOT, inject("command"));

@@ -50,6 +50,9 @@ export async function open<T>(location: string | URL, given?: OpenOptions<T>): P
     try {
       if (found.grows && !readOnly && maxSizeBytes !== undefined)
         await recordCap(capPathOf(found.url), await shared.capacityBytes());
+      // An earlier handle may be at rest on a volume that was overwritten, which only a read shows.
+      if (shared.lasting.now?.value.isReadOnly === true)
+        await shared.lasting.repeat((volume) => volume.statfs(), signal);
       return new Database(await openItems(scope, MAIN, options));
     } catch (error) {
       const isReplaced = hasCode(error, "ERR_HOLDFAST_LOCATION", "ERR_HOLDFAST_DEVICE_REPLACED");

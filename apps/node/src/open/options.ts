@@ -22,7 +22,7 @@ import type { OpenVolumeOptions } from "../volume/open-volume.ts";
 import { FIRST_SIZE_BYTES } from "../volume/growing/growth-room.ts";
 import { type IncludedBounds, includedBounds } from "../text/key-bounds.ts";
 import { jsonTextOf } from "./json-text.ts";
-import { STRUCTURED } from "./structured/codec.ts";
+import { MARK, STRUCTURED } from "./structured/codec.ts";
 
 /** How values are stored. */
 export type ValueEncoding<T> = "json" | "structured" | "text" | "bytes" | Codec<T>;
@@ -215,7 +215,10 @@ const BYTES: Codec<Uint8Array> = {
 
 const JSON_VALUES: Codec<unknown> = {
   encode: (value) => jsonTextOf(value, "value"),
-  decode: parseJson,
+  decode(bytes) {
+    if (bytes[0] === MARK) throw new TypeError('it was written with the encoding "structured"');
+    return parseJson(bytes);
+  },
   isBorrowing: true,
 };
 

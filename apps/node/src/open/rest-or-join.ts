@@ -13,7 +13,6 @@ import { isOfOtherRelease, OtherReleaseWait } from "../volume/opening/other-rele
 import { Opening, type OpeningPlan } from "../volume/opening/plan.ts";
 import { unlessCode } from "../volume/unless-code.ts";
 import type { Volume } from "../volume/volume.ts";
-import { LocationError } from "./errors.ts";
 
 /** What the handles of a location need. A watch needs a membership, although it only reads. */
 export type Need = "reading" | "membership" | "writing";
@@ -29,18 +28,8 @@ export interface RestOrJoin {
   readonly join: (plan: Pick<OpeningPlan, "beganMs">) => Promise<Volume>;
 }
 
-/** Waits while processes of another release use the volume. @throws {@link LocationError} if the location has another volume by now. */
-export async function restOrJoin(given: RestOrJoin): Promise<Volume> {
-  try {
-    return await openInTheEnd(given);
-  } catch (error) {
-    // A new file may have got the inode of the deleted one.
-    const isOther = given.options.fsid !== undefined && hasCode(error, "ERR_HOLDFAST_VOLUME_FSID");
-    throw isOther ? new LocationError(given.url, "replaced") : error;
-  }
-}
-
-async function openInTheEnd({ url, options, need, hasJoined, join }: RestOrJoin): Promise<Volume> {
+/** Waits while processes of another release use the volume. */
+export async function restOrJoin({ url, options, need, hasJoined, join }: RestOrJoin): Promise<Volume> {
   const plan = { beganMs: nodeClock.now() };
   const others = new OtherReleaseWait(new Opening(url, options, plan));
   for (;;) {

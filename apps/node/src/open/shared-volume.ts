@@ -1,7 +1,7 @@
 /* The one membership that all handles of this thread on one location share. */
 import { EventEmitter } from "node:events";
 import { isDeepStrictEqual } from "node:util";
-import { SILENT_LOGGER } from "@holdfast/environment/internal";
+import { hasCode, SILENT_LOGGER } from "@holdfast/environment/internal";
 import { queueMicrotask } from "@holdfast/environment/real-time";
 import { type CloseOptions, Receipts } from "@holdfast/member";
 import { nodeClock } from "@holdfast/platform-node";
@@ -92,7 +92,12 @@ export class SharedVolume {
           this.#file.check();
           return this.#growth?.open(url, options, plan) ?? openByPlan(url, options, plan);
         };
-        return await restOrJoin({ url, options, need: () => this.#need, hasJoined: this.#hasJoined, join });
+        try {
+          return await restOrJoin({ url, options, need: () => this.#need, hasJoined: this.#hasJoined, join });
+        } catch (error) {
+          const isOther = opening.fsid !== undefined && hasCode(error, "ERR_HOLDFAST_VOLUME_FSID");
+          throw isOther ? this.#file.overwritten() : error;
+        }
       },
       receipts,
       rejoining: { role: "program", outlastsEvictions: true, log: member.log ?? SILENT_LOGGER },

@@ -8,6 +8,7 @@ import { LocationError } from "./errors.ts";
 export class VolumeFile {
   readonly #url: string;
   readonly #inode: bigint | undefined;
+  #isOverwritten = false;
 
   constructor(url: string) {
     this.#url = url;
@@ -16,7 +17,13 @@ export class VolumeFile {
 
   /** True if the path still leads to it, or the volume is not a regular file. */
   isInPlace(): boolean {
-    return this.#inode === undefined || inodeOf(this.#url) === this.#inode;
+    return !this.#isOverwritten && (this.#inode === undefined || inodeOf(this.#url) === this.#inode);
+  }
+
+  /** Notes that the same inode holds another volume, and gives the error for that. */
+  overwritten(): LocationError {
+    this.#isOverwritten = true;
+    return new LocationError(this.#url, "replaced");
   }
 
   /** @throws {@link LocationError} unless it is in place. */

@@ -30,7 +30,7 @@ import {
   type Dataset,
   deleteRange,
   deletedRangeOf,
-  type Expectation,
+  type Expected,
   incrementTogether,
   type ItemLifetime,
   type ItemRangeOptions,
@@ -172,17 +172,14 @@ export class Writes<T> {
 
   compareAndSet(
     key: string,
-    {
-      expected,
-      encoded,
-    }: { readonly expected: Expectation<T> | undefined; readonly encoded: Bytes | undefined },
+    { expected, encoded }: { readonly expected: Expected | undefined; readonly encoded: Bytes | undefined },
     { signal, ...life }: PutOptions = {},
   ): Promise<boolean> {
     const value = encoded === undefined ? undefined : ownValueOf(encoded);
     return this.#conditional(key, { value, signal }, async (items) => {
       const found = await items.get(key);
-      const isExpected =
-        found === undefined ? expected === undefined : expected?.isMetBy(bytesOf(found)) === true;
+      const stored = found === undefined ? undefined : bytesOf(found);
+      const isExpected = expected?.isMetBy(stored) ?? stored === undefined;
       if (isExpected && value !== undefined) items.put(key, value, lifeOf(life));
       else if (isExpected && found !== undefined) items.delete(key);
       return isExpected;

@@ -1,11 +1,11 @@
 /* A handle that only reads, while its folder changes. */
-import { existsSync, readdirSync, readlinkSync, renameSync } from "node:fs";
+import { createReadStream, existsSync, readdirSync, readlinkSync, renameSync } from "node:fs";
 import { cp, mkdir, readFile, rename, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { brotliDecompressSync } from "node:zlib";
 import { SILENT_LOGGER } from "@holdfast/environment";
 import { expect, test } from "vitest";
-import { type Database, open } from "../../src/index.ts";
+import { type Database, open, restoreVolume } from "../../src/index.ts";
 import { digestOf } from "../holdfast-process.ts";
 import { all, newFolder, openHere, Program } from "./stage.ts";
 
@@ -102,6 +102,20 @@ test.skipIf(process.platform === "win32").for([
   if (change !== "deleted") await rename(`${folder}.new`, folder);
 
   for (const read of reads) await expect.poll(() => outcomeOf(read(db))).toBe("ERR_HOLDFAST_LOCATION");
+});
+
+test("a reader stops serving a volume that a restore has overwritten, and a new handle reads the new one", async () => {
+  const [folder, backup] = [await filled(), `${await newFolder()}.backup`];
+  const writer = await open(folder);
+  await writer.backup(backup);
+  await writer.put("user/0001", "after the backup");
+  await writer.close();
+  const db = await openHere(folder, { readOnly: true });
+
+  await restoreVolume(createReadStream(backup), join(folder, "volume.hf"), { force: true });
+
+  expect(await (await openHere(folder, { readOnly: true })).get("user/0001")).toBe("old");
+  expect(await outcomeOf(db.get("user/0001"))).toBe("ERR_HOLDFAST_LOCATION");
 });
 
 test("a reader leaves an earlier format as it is, and can watch once a writer has upgraded it", async () => {

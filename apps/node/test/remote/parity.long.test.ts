@@ -12,7 +12,7 @@ const FOR_MEMBERS = {
   volume:
     "backup check endpoint fence grow hasEnded isReadOnly itemOwner mayStillWrite overview repair report rid serveClients sizeBytes tune",
   dataset: "tryGet tryGetMany",
-  transaction: "useReserve waitFor",
+  transaction: "goAlone keepEachWrite useReserve waitFor",
 };
 
 function namesOf(handle: object): readonly string[] {

@@ -27,7 +27,7 @@ import { itemsOf } from "../scans/scan-steps.ts";
 import { DecodedWatcher } from "../watch/decoded-watcher.ts";
 import type { Watcher, WatchEvent, WatchOptions } from "../types/watch.ts";
 import { type Codec, codecOf, DecodingError, type Encoding } from "./codecs.ts";
-import { Expectation } from "./expectation.ts";
+import { Expectation, type Expected, UnwritableExpectation } from "./expectation.ts";
 import { putOptionsOf } from "../lifetimes/lifetime-arguments.ts";
 import { checkAwaited } from "./slips.ts";
 import type { ItemCalls } from "./item-calls.ts";
@@ -73,8 +73,13 @@ export function encodeWith<T>(codec: Codec<T>, value: T): Bytes {
 }
 
 /** What `compareAndSet` expects; undefined for a missing item. */
-export function expectationOf<T>(codec: Codec<T>, expected: T | undefined): Expectation<T> | undefined {
-  return expected === undefined ? undefined : new Expectation(codec, encodeWith(codec, expected));
+export function expectationOf<T>(codec: Codec<T>, expected: T | undefined): Expected | undefined {
+  if (expected === undefined) return undefined;
+  try {
+    return new Expectation(codec, encodeWith(codec, expected));
+  } catch (refusal) {
+    return new UnwritableExpectation(codec, { expected, refusal });
+  }
 }
 
 /** A view within a transaction. @param partOf - Gives the transaction's part for the items that the view wraps. */

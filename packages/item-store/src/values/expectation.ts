@@ -13,8 +13,16 @@ export interface ByteSwap {
   readonly swap: (expected: Uint8Array) => Promise<boolean>;
 }
 
+/** What `compareAndSet` asks of an expected value. */
+export interface Expected {
+  /** True if these bytes hold the expected value; undefined stands for a missing item. @throws TypeError if that cannot be told. */
+  isMetBy(stored: Uint8Array | undefined): boolean;
+  /** Swaps if the item holds the expected value. */
+  swapIn(store: ByteSwap): Promise<boolean>;
+}
+
 /** An expected value. It is kept in bytes, so the caller may change its object after the call. */
-export class Expectation<T> {
+export class Expectation<T> implements Expected {
   readonly #codec: Codec<T>;
   readonly #bytes: Uint8Array;
 
@@ -23,8 +31,8 @@ export class Expectation<T> {
     this.#bytes = ownBytes("expected", encoded);
   }
 
-  /** True if these bytes hold the expected value. @throws TypeError if that cannot be told. */
-  isMetBy(stored: Uint8Array): boolean {
+  isMetBy(stored: Uint8Array | undefined): boolean {
+    if (stored === undefined) return false;
     if (equalBytes(stored, this.#bytes)) return true;
     const likeness = this.#likenessOf(stored);
     if (likeness === "same" || likeness === "different") return likeness === "same";
@@ -36,7 +44,7 @@ export class Expectation<T> {
     );
   }
 
-  /** Swaps if the item holds the expected value. Each further round means that another write has changed the bytes, but not the value. */
+  /** Each further round means that another write has changed the bytes, but not the value. */
   async swapIn({ get, swap }: ByteSwap): Promise<boolean> {
     for (let bytes: Uint8Array | undefined = this.#bytes; !(await swap(bytes));) {
       bytes = await get();
@@ -65,5 +73,40 @@ export class Expectation<T> {
 
   #decode(bytes: Uint8Array): T {
     return this.#codec.decode(this.#codec.isBorrowing === true ? bytes : copyBytes(bytes));
+  }
+}
+
+/**
+ * An expected value that its codec refuses to write, but may have read: JSON has numbers that become Infinity, and any depth. Unless the
+ * item holds it, it is a mistake of the caller, who gets the refusal.
+ */
+export class UnwritableExpectation<T> implements Expected {
+  readonly #codec: Codec<T>;
+  readonly #given: { readonly expected: T; readonly refusal: unknown };
+
+  constructor(codec: Codec<T>, given: { readonly expected: T; readonly refusal: unknown }) {
+    this.#codec = codec;
+    this.#given = given;
+  }
+
+  isMetBy(stored: Uint8Array | undefined): true {
+    if (stored === undefined || !this.#isIn(stored)) throw this.#given.refusal;
+    return true;
+  }
+
+  async swapIn({ get, swap }: ByteSwap): Promise<boolean> {
+    for (;;) {
+      const bytes = await get();
+      if (this.isMetBy(bytes) && bytes !== undefined && (await swap(bytes))) return true;
+    }
+  }
+
+  #isIn(stored: Uint8Array): boolean {
+    try {
+      return likenessOf(this.#codec.decode(copyBytes(stored)), this.#given.expected) === "same";
+    } catch {
+      // What the codec cannot read is not a value that it has read.
+      return false;
+    }
   }
 }

@@ -20,10 +20,10 @@ export function checkAwaited(name: string, value: unknown): void {
   if (isThenable(value)) throw new TypeError(`${name} must not be a promise: await it first`);
 }
 
-/** Warns that a field will not come back as it is: once in a process for each name of a field. `loss` continues the sentence. */
+/** Warns that a field will not come back as it is: once in a process for each name of a field and each loss. `loss` continues the sentence. */
 export function warnOfLoss(path: FieldPath, loss: string): void {
   if (warnedFields.size >= WARNED_FIELDS_MAX) return;
-  const field = described(path.findLast((step) => typeof step === "string"));
+  const field = described(path.findLast((step) => typeof step === "string")) + loss;
   if (warnedFields.has(field)) return;
   warnedFields.add(field);
   warnProgrammer("value.field-lost", `${placeOf(path)} ${visible(loss)}`);

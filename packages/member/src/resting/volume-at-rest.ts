@@ -65,6 +65,7 @@ import {
   VolumeTrees,
   withLivingOwners,
 } from "@holdfast/server/internal";
+import { foreignVolume } from "../client/same-volume.ts";
 import { type SpaceOptions, spaceOptionsOf } from "../client/space-reader.ts";
 import { directoryAtRest } from "./directory-at-rest.ts";
 import { replayInMemory, type StoredItems } from "./memory-replay.ts";
@@ -88,6 +89,9 @@ export class NoRestError extends HoldfastError<"ERR_HOLDFAST_NO_REST", Record<st
   }
 }
 
+/** The super block is read again after this time. A restore takes longer than that to fill the volume that it has made. */
+const IDENTITY_MS = 10;
+
 /** The ports for reading. The device is open for reading, and the caller closes it. */
 export interface RestingPorts extends Pick<WatchPorts, "wakeVoters"> {
   readonly device: BlockDevice;
@@ -103,6 +107,7 @@ export interface RestingPorts extends Pick<WatchPorts, "wakeVoters"> {
  */
 export class VolumeAtRest {
   readonly #ports: RestingPorts;
+  readonly #superBlock: SuperBlock;
   readonly #layout: VolumeLayout;
   readonly #region: QuorumRegion;
   readonly #record: CommitRecord;
@@ -113,11 +118,17 @@ export class VolumeAtRest {
   /** True if damaged journals are read as far as they can be. */
   #isSalvaging = false;
   #isClosed = false;
+  #identifiedMs = -Infinity;
   #stored: StoredItems | undefined;
   #openTrees: VolumeTrees | undefined;
   #catalog: Promise<Catalog> | undefined;
 
-  private constructor(ports: RestingPorts, { layout, region, record, state }: VolumeCommit) {
+  private constructor(
+    ports: RestingPorts,
+    superBlock: SuperBlock,
+    { layout, region, record, state }: VolumeCommit,
+  ) {
+    this.#superBlock = superBlock;
     this.#ports = ports;
     this.#layout = layout;
     this.#region = region;
@@ -141,7 +152,7 @@ export class VolumeAtRest {
     const grown = grownLayout(layout, state.addedBlocks);
     const truncation = await truncationOf(device, grown);
     if (truncation !== undefined) throw truncation;
-    const rest = new VolumeAtRest(ports, { layout: grown, region, record, state });
+    const rest = new VolumeAtRest(ports, superBlock, { layout: grown, region, record, state });
     return state.isResigned && (await rest.#hasNoMembers()) ? rest : undefined;
   }
 
@@ -167,7 +178,7 @@ export class VolumeAtRest {
     const commit = await readCurrentCommit(superBlock, ports);
     const truncation = await truncationOf(ports.device, commit.layout);
     if (truncation !== undefined) throw truncation;
-    const rest = new VolumeAtRest(ports, commit);
+    const rest = new VolumeAtRest(ports, superBlock, commit);
     rest.#isAlone = true;
     rest.#members = await rest.#read(() => rest.#trees().members.list());
     return rest;
@@ -375,10 +386,20 @@ export class VolumeAtRest {
     if (this.#isClosed) throw new ClosedError();
     // No writer ever comes to a file that has lost its name.
     await this.#ports.device.checkName?.();
+    await this.#checkIdentity();
     if (await isStillResting(this.#region, this.#ports, this.#record)) return;
     const { term, seq } = this.#record;
     const newest = this.#isAlone ? await findCurrentRecord(this.#region, this.#ports, term) : undefined;
     if (newest?.type !== "found" || newest.record.term !== term || newest.record.seq !== seq)
       throw new NoRestError();
+  }
+
+  /** A new volume in the same file may leave the blocks of the old one as they are. */
+  async #checkIdentity(): Promise<void> {
+    const { device, clock } = this.#ports;
+    const nowMs = clock.now();
+    if (nowMs - this.#identifiedMs < IDENTITY_MS) return;
+    if ((await foreignVolume(device, this.#superBlock)) !== undefined) throw new NoRestError();
+    this.#identifiedMs = nowMs;
   }
 }

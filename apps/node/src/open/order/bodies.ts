@@ -13,7 +13,7 @@ import { type Extent, isSpan, overlaps, type Span } from "./extents.ts";
 import { Origin, type Places } from "./places.ts";
 
 const WRONG_HANDLE =
-  "the body of a transaction has written through the database to a key that it has read, so the transaction would repeat that write " +
+  "the body of a transaction has written through the database to a key or a range that it has read, so the transaction would repeat that write " +
   "and never commit: write through the argument of the body, as in transaction.put(key, value)";
 
 const traced: AsyncLocalStorage<BodyTrace> = new AsyncLocalStorage();

@@ -11,7 +11,8 @@ import { Type } from "./extensions.ts";
 import { Packing } from "./packing.ts";
 import { unpack } from "./unpack.ts";
 
-const MARK = 0xc1;
+/** The first byte of a value that is not JSON. */
+export const MARK = 0xc1;
 
 /** The codec. `encode` throws a TypeError that names the field for what it cannot hold. An instance of a class comes back as a plain object. */
 export const STRUCTURED: Codec<unknown> = {

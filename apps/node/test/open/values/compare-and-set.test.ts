@@ -167,3 +167,22 @@ test("a program matches what holdfast put has stored, and --if-equals what a pro
   expect(await codeOf(...put)).toBe(0);
   expect(await db.compareAndSet("owner", { name: "eve" }, undefined)).toBe(true);
 });
+
+test.each([
+  ["json", "1e999"],
+  ["structured", `${"[".repeat(70)}${"]".repeat(70)}`],
+] as const)("a value that %s reads but would not write matches too", async (encoding, text) => {
+  const db = await openHere(":memory:", { encoding });
+  await (await db.dataset("main", { encoding: "text" })).put("key", text);
+  const found = await db.get("key");
+
+  expect(await db.compareAndSet("key", found, 1)).toBe(true);
+  await expect(db.compareAndSet("key", found, 2)).rejects.toThrow(TypeError);
+});
+
+test("a program that has not switched to structured values is told the encoding of one", async () => {
+  const db = await openHere(":memory:");
+  await (await db.dataset("main", { encoding: "structured" })).put("key", { count: 5 });
+
+  await expect(db.get("key")).rejects.toThrow('written with the encoding "structured"');
+});

@@ -156,6 +156,25 @@ const replace = fc.constantFrom("deleted", "moved").map((how) =>
   }),
 );
 
+/** It may overwrite the file only under readers. */
+const overwrite = fc.constant(
+  outside("the backup is restored over the folder", "between", async (world) => {
+    const { folder, backup, surroundings } = world;
+    if (backup === undefined) return;
+    await endVisit(world, "closes");
+    for (const [at, handle] of world.handles.entries())
+      if (handle?.options.readOnly === false) await world.close(at);
+    const { code, stderr } = await surroundings.workplace.run([
+      "restore",
+      `${folder}.backup`,
+      `${folder}/`,
+      "--force",
+    ]);
+    if (code === 0) await afterReplacement(world, copyOf(backup));
+    else expect(stderr).toContain("is open");
+  }),
+);
+
 /** A second folder, which the release before has written. Whatever a reader tries there, that release must find it unchanged. */
 const readsEarlier = fc.constantFrom("watch", "backup", "status").map((verb) =>
   step(`a reader of an earlier format calls ${verb}`, async ({ folder, surroundings }) => {
@@ -179,8 +198,9 @@ export const anyEvent: fc.Arbitrary<Step> = fc.oneof(
   { weight: 6, arbitrary: leaves },
   { weight: 10, arbitrary: writes },
   { weight: 2, arbitrary: shrink },
-  { weight: 3, arbitrary: backUp },
+  { weight: 4, arbitrary: backUp },
   { weight: 2, arbitrary: replace },
+  { weight: 3, arbitrary: overwrite },
   owns,
   readsEarlier,
 );
