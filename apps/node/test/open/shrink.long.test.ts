@@ -204,13 +204,15 @@ test("shrink survives a kill at any moment", { timeout: 900_000 }, async () => {
   renew();
   const beganMs = performance.now();
   await startShrink(folder).ended;
-  const wholeMs = performance.now() - beganMs;
+  let wholeMs = performance.now() - beganMs;
 
   for (let killsCount = 0; killsCount < KILLS_COUNT;) {
     if (sizeOf(folder) === 16) renew();
     const child = startShrink(folder);
     await sleep(wholeMs * (0.2 + 0.8 * Math.random()));
     if ((await child.stop("SIGKILL")) === "SIGKILL") killsCount += 1;
+    // The machine may have been busier during the measurement, and no later kill would then come in time.
+    else wholeMs *= 0.8;
 
     expect(await contentOf(folder)).toEqual(before);
     expect(readdirSync(folder).filter((name) => name.includes("draft"))).toEqual([]);
