@@ -103,8 +103,11 @@ export class SharedVolume {
       rejoining: { role: "program", outlastsEvictions: true, log: member.log ?? SILENT_LOGGER },
       patienceMs: PATIENCE_MS,
       onBusy: (isBusy) => this.#exit.keep(isBusy),
-      // A listener that throws must not break the membership.
-      onLost: (error) => queueMicrotask(() => this.events.emit("lost", error)),
+      onLost: (error) => {
+        if (hasCode(error, "ERR_HOLDFAST_DEVICE_REPLACED")) this.#file.lost();
+        // A listener that throws must not break the membership.
+        queueMicrotask(() => this.events.emit("lost", error));
+      },
       onJoined: ({ volume }) => {
         if (volume.isReadOnly) return;
         if (this.#hasJoined) queueMicrotask(() => this.events.emit("rejoined"));

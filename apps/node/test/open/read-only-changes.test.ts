@@ -1,5 +1,13 @@
 /* A handle that only reads, while its folder changes. */
-import { createReadStream, existsSync, readdirSync, readlinkSync, renameSync } from "node:fs";
+import {
+  createReadStream,
+  existsSync,
+  readdirSync,
+  readlinkSync,
+  renameSync,
+  statSync,
+  writeFileSync,
+} from "node:fs";
 import { cp, mkdir, readFile, rename, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { brotliDecompressSync } from "node:zlib";
@@ -103,6 +111,29 @@ test.skipIf(process.platform === "win32").for([
 
   for (const read of reads) await expect.poll(() => outcomeOf(read(db))).toBe("ERR_HOLDFAST_LOCATION");
 });
+
+test.skipIf(process.platform === "win32")(
+  "a handle does not go on with a copy that has got the inode of its deleted file",
+  async () => {
+    const folder = await filled();
+    const [path, copy] = [join(folder, "volume.hf"), `${folder}.copy`];
+    await cp(path, copy);
+    const { ino } = statSync(path);
+    const db = await openHere(folder, { volume: { log: SILENT_LOGGER } });
+    await db.put("user/0001", "new");
+    await rm(path);
+    await expect.poll(() => outcomeOf(db.get("user/0001"))).toBe("ERR_HOLDFAST_LOCATION");
+
+    // Many file systems give the lowest free inode to the next file.
+    let count = 0;
+    do writeFileSync(`${path}.${(count += 1)}`, "");
+    while (count < 20 && statSync(`${path}.${count}`).ino !== ino);
+    await writeFile(`${path}.${count}`, await readFile(copy));
+    await rename(`${path}.${count}`, path);
+
+    expect(await outcomeOf(db.get("user/0001"))).toBe("ERR_HOLDFAST_LOCATION");
+  },
+);
 
 test("a reader stops serving a volume that a restore has overwritten, and a new handle reads the new one", async () => {
   const [folder, backup] = [await filled(), `${await newFolder()}.backup`];
