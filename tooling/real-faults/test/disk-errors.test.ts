@@ -1,9 +1,19 @@
 import { expect, test } from "vitest";
-import { hasNbdkit, placeOnLoopback, until } from "../src/index.ts";
+import { type CrewMember, hasNbdkit, placeOnLoopback, until } from "../src/index.ts";
 import { freshVolume, startCrew, startDisk, startOnDisks } from "./stage.ts";
 
 // Skipped where nbdkit is not installed (Debian: nbdkit).
 const testOnDisks = hasNbdkit() ? test : test.skip;
+
+/** "made", or the code of the refusal. */
+async function create(member: CrewMember): Promise<string> {
+  try {
+    await member.ask({ kind: "create-dataset", name: "late" });
+    return "made";
+  } catch (error) {
+    return (error as Error).message;
+  }
+}
 
 testOnDisks(
   "a server whose writes fail is replaced, acknowledges nothing more, and serves no more",
@@ -11,17 +21,30 @@ testOnDisks(
     const { crew, server, disk, others } = await startOnDisks();
 
     await disk.failWrites();
-    const refused = server
-      .ask({ kind: "create-dataset", name: "never" })
-      .catch((error: Error) => error.message);
-    await crew.server(others);
+    const told = create(server);
+    const next = await crew.server(others);
     await crew.goOn(others);
 
-    expect(await refused).toMatch(/ERR_HOLDFAST/);
+    // Its member repeats the request to the next server, unless a write of its own has failed by then.
+    expect([await told, await create(next)].join(", ")).toMatch(
+      /^(ERR_HOLDFAST\w+, made|made, ERR_HOLDFAST_DATASET_EXISTS)$/,
+    );
     expect(server.isAlive).toBe(true);
     await disk.recover();
     await crew.goOn(others);
     expect(await crew.verdict(others[0])).toEqual([]);
+  },
+);
+
+testOnDisks(
+  "a change that a server cannot write is made by the next one, if its member is idle",
+  async () => {
+    const { crew, server, disk, others } = await startOnDisks({ isLoaded: false });
+
+    await disk.failWrites();
+
+    expect(await create(server)).toBe("made");
+    expect(await create(await crew.server(others))).toBe("ERR_HOLDFAST_DATASET_EXISTS");
   },
 );
 

@@ -46,7 +46,7 @@ export function without(members: readonly CrewMember[], one: CrewMember): readon
 }
 
 /** Three members, each with a path of its own to the volume; the server's can be told to fail. */
-export async function startOnDisks(): Promise<{
+export async function startOnDisks({ isLoaded = true } = {}): Promise<{
   readonly crew: Crew;
   readonly server: CrewMember;
   readonly disk: FaultyDisk;
@@ -58,6 +58,6 @@ export async function startOnDisks(): Promise<{
   const server = await crew.server();
   const disk = disks.find(({ url }) => url === server.place.url);
   if (disk === undefined) throw new Error("the server has no disk");
-  await crew.load();
+  if (isLoaded) await crew.load();
   return { crew, server, disk, others: without(crew.members, server) };
 }
