@@ -19,6 +19,7 @@ import type { FillingOptions } from "./filling/filling.ts";
 import type { Receipts } from "./receipts/receipts.ts";
 import type { ReceiveLimits } from "./receiving/types.ts";
 import type { GrowthRoom } from "./with-growth.ts";
+import type { WatchWrites } from "@holdfast/quorum/internal";
 
 /** The part of a program that grows its volume. */
 export interface Grower {
@@ -59,6 +60,8 @@ export interface OpenMemberOptions extends Required<SessionPorts>, RetiredOption
    * its own socket and the server's are visible. Without `sockets`, the caller must ensure that no other process opens the device.
    */
   readonly rests?: boolean;
+  /** With it, a member that rests has neither timers nor heartbeats while no process uses the volume. */
+  readonly watchWrites?: WatchWrites | undefined;
   /** The address on which this member listens, so that it can become the server. A member without an address never votes. */
   readonly listenAddress?: string;
   /** For a deputy: the random, odd rid that its principal has appointed. If it is set, the opening is not retried after an eviction. */

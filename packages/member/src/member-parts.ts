@@ -19,7 +19,13 @@ import {
 } from "@holdfast/environment/internal";
 import type { ItemStore } from "@holdfast/item-store/internal";
 import type { NamedLockClient } from "@holdfast/lock-client";
-import { findBeacon, Patience, type QuorumRegion, RECORD_ADDRESS_BYTES_MAX } from "@holdfast/quorum/internal";
+import {
+  findBeacon,
+  Patience,
+  type QuorumRegion,
+  RECORD_ADDRESS_BYTES_MAX,
+  Stillness,
+} from "@holdfast/quorum/internal";
 import { SharedListener } from "@holdfast/server/internal";
 import {
   ClosedError,
@@ -80,6 +86,7 @@ import { fetchReceipt } from "./receipts/fetch-receipt.ts";
 import { MemberRuns } from "./receiving/member-runs.ts";
 import type { Reign } from "./reign.ts";
 import { Standby } from "./standby.ts";
+import type { SleepPolicy } from "@holdfast/net-reliable";
 
 /** Idle locks kept before the oldest is given back, one per acquire. A thousand datasets with hexadecimal keys need 18,000. */
 const IDLE_LOCKS_MAX = 32_768;
@@ -165,6 +172,8 @@ export class MemberParts {
   readonly #errors: ErrorMemory;
   readonly longWaits: LongWaitNotices;
   readonly patience: Patience;
+  /** Undefined if this member never sleeps. */
+  readonly stillness: Stillness | undefined;
   readonly stalls: StallWatch;
   readonly standby: Standby;
   readonly manifest: ManifestFollower;
@@ -185,6 +194,7 @@ export class MemberParts {
     const { hintsBlock, hintsCount } = this.region;
     const { heartbeatMs } = timing.quorum;
     this.patience = new Patience({ clock: given.clock, heartbeatMs, processes: given.processes });
+    this.stillness = given.watchWrites && new Stillness(this.patience.clock, given.watchWrites);
     this.stalls = new StallWatch(given.device, {
       clock: this.patience.clock,
       link: () => this.link,
@@ -406,6 +416,7 @@ export class MemberParts {
         },
         timing,
         rests: options.rests ?? false,
+        sleep: this.stillness && this.#sleepPolicy(this.stillness),
         url: device.url,
         beforeJoin: rescueOf(options) && ((ask) => rescue(options, this.growth, ask)),
         // Cached reads never touch the file, so nothing else would tell them that it was deleted or replaced.
@@ -446,6 +457,22 @@ export class MemberParts {
     );
   }
 
+  #sleepPolicy(stillness: Stillness): SleepPolicy {
+    return {
+      maySleep: () => stillness.isStill && this.reign?.isQuiet === true,
+      asleep: (wake) => {
+        const cancel = stillness.onceStirred(wake);
+        this.standby.sleep(true);
+        return () => {
+          cancel();
+          // The silence counts from now.
+          this.reign?.heard(this.link.term);
+          this.standby.sleep(false);
+        };
+      },
+    };
+  }
+
   #lost(error: Error): void {
     if (this.link.hasJoined && !(error instanceof ClosedError))
       this.log.error(
@@ -456,6 +483,7 @@ export class MemberParts {
     this.search.settle();
     this.standby.close();
     this.stalls.close();
+    this.stillness?.close();
     this.sweeper.stop();
     this.locks.loseAll(error);
     this.namedLocks.fail(error);

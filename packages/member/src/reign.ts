@@ -105,6 +105,11 @@ export class Reign {
     return this.#role !== undefined;
   }
 
+  /** True while no other process needs this voter's hints. */
+  get isQuiet(): boolean {
+    return this.#isStandingBy || this.#voter.isResting === true;
+  }
+
   /** True while this process is to answer the probes of other voters. */
   get isProbing(): boolean {
     return this.#voter.isProbing;
@@ -151,6 +156,7 @@ export class Reign {
 
   /** See {@link Voter.wake}. */
   wake(): void {
+    this.#options.server.stillness?.stir();
     this.#voter.wake?.();
   }
 
@@ -244,6 +250,7 @@ export class Reign {
         network,
         holdMs,
         mayRest,
+        upkeep: server.stillness,
         knock,
         hasDeputy,
         patience: server.patience,

@@ -1,7 +1,8 @@
 /*
  * Whether a member stands by: it writes no hints, and renews its lease only while it reads (docs/protocols/election.md).
  *
- * Only a server begins a standby. It ends without one, so no loss of other members leaves this one idle.
+ * Only a server begins a standby. It ends without one, so no loss of other members leaves this one idle. The voter also stands by while the
+ * connection sleeps, because the server's silence then means nothing.
  */
 import type { Cancel, Clock } from "@holdfast/environment";
 
@@ -17,6 +18,7 @@ export interface StandbyOptions {
 export class Standby {
   readonly #options: StandbyOptions;
   #isStandingBy = false;
+  #isAsleep = false;
   #cancelLapse: Cancel | undefined;
 
   constructor(options: StandbyOptions) {
@@ -28,7 +30,13 @@ export class Standby {
     this.close();
     if (isStandingBy === this.#isStandingBy) return;
     this.#isStandingBy = isStandingBy;
-    this.#options.onChange(isStandingBy);
+    this.#options.onChange(isStandingBy || this.#isAsleep);
+  }
+
+  /** The connection has fallen asleep, or has woken. */
+  sleep(isAsleep: boolean): void {
+    this.#isAsleep = isAsleep;
+    if (!this.#isStandingBy) this.#options.onChange(isAsleep);
   }
 
   /** The connection to the server is gone. */

@@ -25,7 +25,7 @@ import {
   isWelcomeProven,
 } from "./greeting.ts";
 import { firstPartBytes } from "./early-flush.ts";
-import { type Idleness, Liveness, type LivenessVerdict, longerIdleness } from "./liveness.ts";
+import { type Idleness, Liveness, type LivenessVerdict, longerIdleness, SLEEP_OFFER_MS } from "./liveness.ts";
 import type { SessionLimits } from "./limits.ts";
 import type { Done } from "./pending-requests.ts";
 import type { SessionEvents } from "./session-events.ts";
@@ -209,9 +209,17 @@ export class ClientMachine {
     );
   }
 
-  /** The frame to send when {@link tick} wants a heartbeat. The client is as idle as the server. */
-  heartbeat(): Uint8Array {
-    return this.#session.heartbeat(this.#session.idleness.peerMs);
+  /** The frame to send when {@link tick} wants a heartbeat. The client is as idle as the server, but decides by itself about a sleep. */
+  heartbeat(maySleep = false): Uint8Array {
+    const { peerMs } = this.#session.idleness;
+    return this.#session.heartbeat(peerMs > SLEEP_OFFER_MS ? peerMs : maySleep ? SLEEP_OFFER_MS : 0);
+  }
+
+  /** Begins a sleep if both sides offer it. Returns the liveness of the connection then, which must be woken before the next {@link tick}. */
+  sleep(): Liveness | undefined {
+    if (this.#link?.step !== "open" || !this.#session.isSleepAgreed) return undefined;
+    this.#link.liveness.sleep();
+    return this.#link.liveness;
   }
 
   /** Sends a request; see {@link Session.call}. A bound call is for the present server only and does not wait. */

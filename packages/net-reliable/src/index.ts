@@ -19,6 +19,7 @@ export type {
   ServerContact,
 } from "./driver/client-options.ts";
 export { startClientSession } from "./driver/client-session.ts";
+export type { SleepPolicy } from "./driver/sleep-policy.ts";
 export type { ServerSessions, ServerSessionsOptions, ServerSessionsStats } from "./driver/server-options.ts";
 export { startServerSessions } from "./driver/server-sessions.ts";
 export type { SessionPorts } from "./driver/session-ports.ts";

@@ -7,6 +7,7 @@ export * from "./driver/client-options.ts";
 export * from "./driver/client-session.ts";
 export * from "./driver/server-options.ts";
 export * from "./driver/server-sessions.ts";
+export type { SleepPolicy } from "./driver/sleep-policy.ts";
 export type { SessionPorts } from "./driver/session-ports.ts";
 export * from "./driver/stream-ports.ts";
 export * from "./errors.ts";

@@ -21,6 +21,9 @@ export function longerIdleness(first: Idleness, second: Idleness = NOT_IDLE): Id
 /** The longest delay that a heartbeat can announce, in milliseconds. It bounds how long a dead peer keeps its connection. */
 export const IDLE_MS_MAX = 60_000;
 
+/** Announced as a delay, it offers to go without heartbeats. To a peer that cannot sleep it is a delay that changes nothing. */
+export const SLEEP_OFFER_MS = 1;
+
 /**
  * Decides when to send a heartbeat and when the peer is dead. Call `tick` every `heartbeatMs`.
  *
@@ -35,6 +38,7 @@ export class Liveness {
   #wasPeerIdle = false;
   #wasLate = false;
   #overdueAt: number | undefined;
+  #isAsleep = false;
 
   constructor(timing: SessionTiming, now: number) {
     this.#timing = timing;
@@ -46,6 +50,24 @@ export class Liveness {
   /** True from the peer's time-out until it is heard again. */
   get isOverdue(): boolean {
     return this.#overdueAt !== undefined;
+  }
+
+  /** True from {@link sleep} until {@link wake}. No tick is needed meanwhile. */
+  get isAsleep(): boolean {
+    return this.#isAsleep;
+  }
+
+  /** Both sides have agreed to be silent. */
+  sleep(): void {
+    this.#isAsleep = true;
+  }
+
+  /** The peer's time-out begins anew, if the connection was asleep. */
+  wake(now: number): void {
+    if (!this.#isAsleep) return;
+    this.#isAsleep = false;
+    this.#tickedAt = now;
+    this.heard(now);
   }
 
   /** Bytes came from the peer. */

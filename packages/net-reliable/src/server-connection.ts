@@ -6,7 +6,7 @@ import { SessionError } from "./errors.ts";
 import { type DueFrame, FirstFrame } from "./first-frame.ts";
 import { GREETING_FRAME_BYTES, challengeFrame } from "./greeting.ts";
 import { firstPartBytes } from "./early-flush.ts";
-import type { Liveness } from "./liveness.ts";
+import { type Liveness, SLEEP_OFFER_MS } from "./liveness.ts";
 import type { Session } from "./session.ts";
 import type { StreamGreeting } from "./streams/stream-greeting-layouts.ts";
 import { STREAM_GREETING_FRAME_BYTES } from "./streams/stream-greeting.ts";
@@ -154,10 +154,11 @@ export class ServerConnection {
   }
 
   /** The frame to send when {@link liveness} wants a heartbeat. `idleMs` delays the next ones, unless the member owes an answer. */
-  heartbeat(idleMs = 0): Uint8Array {
+  heartbeat(idleMs = 0, maySleep = false): Uint8Array {
     const session = this.#session;
     if (session === undefined) return new Uint8Array(0);
-    return session.heartbeat(session.pendingCount === 0 ? idleMs : 0);
+    const isSleepDue = maySleep && session.idleness.peerMs === SLEEP_OFFER_MS;
+    return session.heartbeat(session.pendingCount > 0 ? 0 : isSleepDue ? SLEEP_OFFER_MS : idleMs);
   }
 
   /** Stops receiving. */

@@ -270,7 +270,7 @@ export class ServerMachine {
   }
 
   /** Call it every {@link tickMs}. Ends dead, slow and overflowed connections, and returns those that need a heartbeat. */
-  tick(now: number): readonly ServerConnection[] {
+  tick(now: number, maySleep = false): readonly ServerConnection[] {
     const { forgetMs } = this.#config.timing;
     const greetingTimeoutMs = this.#config.timing.greetingTimeoutMs + (this.#config.greetingSlackMs?.() ?? 0);
     for (const connection of this.#greeting.keys()) {
@@ -288,7 +288,8 @@ export class ServerMachine {
       } else if (peer.isSilent) {
         // It gets no heartbeats, so a member whose bytes are lost on the way dials again.
         if (now - peer.awaySince >= forgetMs) this.#cutSilent(connection, now);
-      } else if (!this.#exempt.has(connection) && this.#tickPeer(peer, connection, now) === "beat")
+      } else if (maySleep && peer.session.isSleepAgreed) connection.liveness.sleep();
+      else if (!this.#exempt.has(connection) && this.#tickPeer(peer, connection, now) === "beat")
         beating.push(connection);
     }
     return beating;
@@ -385,7 +386,7 @@ export class ServerMachine {
     let hasExempt = false;
     for (const { connection } of this.#peers.values()) {
       if (connection === undefined) continue;
-      if (!this.#exempt.has(connection)) return false;
+      if (!this.#exempt.has(connection) && !connection.liveness.isAsleep) return false;
       hasExempt = true;
     }
     return hasExempt && this.#greeting.size === 0;

@@ -30,7 +30,7 @@ import {
   SMALL_ANSWER_BYTES,
   type SessionLimits,
 } from "./limits.ts";
-import { IDLE_MS_MAX, type Idleness, NOT_IDLE } from "./liveness.ts";
+import { IDLE_MS_MAX, type Idleness, NOT_IDLE, SLEEP_OFFER_MS } from "./liveness.ts";
 import { type Chunk, Outbox } from "./outbox.ts";
 import { type Done, type PendingRequest, PendingRequests } from "./pending-requests.ts";
 import type { Respond, SessionEvents } from "./session-events.ts";
@@ -104,6 +104,12 @@ export class Session {
   /** The announced heartbeat delays that are still in effect. */
   get idleness(): Idleness {
     return this.#idleFramesCount === this.#receivedSeq + this.#outbox.lastSeq ? this.#idleness : NOT_IDLE;
+  }
+
+  /** True while both sides offer to go without heartbeats. */
+  get isSleepAgreed(): boolean {
+    const { ownMs, peerMs } = this.idleness;
+    return ownMs === SLEEP_OFFER_MS && peerMs === SLEEP_OFFER_MS;
   }
 
   /** True if {@link drain} would write something. */

@@ -68,6 +68,8 @@ export interface ServiceContext {
   readonly process: ProcessRecord;
   readonly processes: Processes | undefined;
   readonly clock: Clock;
+  /** Sets the timers of upkeep that a still volume does not need. */
+  readonly stillness?: Pick<Clock, "at"> | undefined;
   readonly random: Random;
   readonly log: Logger;
   /** Ends the reign. Call it when background work fails. */

@@ -25,6 +25,28 @@ export const LIVENESS_MUTATIONS: readonly Mutation[] = [
     ],
   },
   {
+    rule: "successor-wakes-sleepers",
+    omission: "a new server does not knock at the members that it waits for",
+    edits: [
+      {
+        file: "packages/server/src/reign/server-role.ts",
+        text: "stillness === undefined || knock === undefined",
+        replacement: "true",
+      },
+    ],
+  },
+  {
+    rule: "owners-stay-awake",
+    omission: "connections sleep although something waits for a member",
+    edits: [
+      {
+        file: "packages/server/src/reign/server-role.ts",
+        text: "this.#hasLeases || roster.workers().some((rid) => services.isWanted(rid))",
+        replacement: "false",
+      },
+    ],
+  },
+  {
     rule: "fence-before-join",
     omission: "an operator has to become a member before it confirms ends",
     edits: [

@@ -37,6 +37,9 @@ const UNUSED_MS_MAX = 5000;
 /** Waiters that go on in one turn of the event loop. Thousands would outlast the lease together, and all begin again. */
 const WOKEN_MAX = 256;
 
+/** A member that rests renews a stretched lease so often without a use. That is enough for the stretch to shrink twice. */
+const UNUSED_RENEWALS_MAX = 8;
+
 /** The settings and ports of a {@link Lease}. */
 export interface LeaseOptions {
   readonly clock: Clock;
@@ -81,6 +84,7 @@ export class Lease {
   #usedMs: number = Number.NEGATIVE_INFINITY;
   /** True while renewals are suspended for lack of use. The next check resumes them. */
   #isSuspended = false;
+  #unusedRenewalsCount = 0;
   #failure: { readonly error: Error } | undefined;
   readonly #waiters: Set<Deferred<void>> = new Set();
 
@@ -211,11 +215,12 @@ export class Lease {
     this.#cancelTimer();
     if (this.#appointments.length > 0) return this.#renew();
     this.#cancelTimer = clock.at(clock.now() + this.#lengthMs / RENEWALS_PER_LEASE, () => {
-      // Only renewals show that a stretch can end.
-      const isUnused =
-        this.time() - this.#usedMs > (this.#isShort ? leaseMs : UNUSED_MS_MAX) && this.#stretchMs === 0;
+      const isUnused = this.time() - this.#usedMs > (this.#isShort ? leaseMs : UNUSED_MS_MAX);
+      this.#unusedRenewalsCount = isUnused ? this.#unusedRenewalsCount + 1 : 0;
+      // Only renewals show that a stretch can end. But those of many idle volumes would keep each other slow.
+      const isSettled = this.#stretchMs === 0 || (rests && this.#unusedRenewalsCount > UNUSED_RENEWALS_MAX);
       this.#isSuspended =
-        (this.#isShort || rests || this.isStandingBy) && isUnused && this.#waiters.size === 0;
+        (this.#isShort || rests || this.isStandingBy) && isUnused && isSettled && this.#waiters.size === 0;
       if (!this.#isSuspended) this.#renew();
     });
   }

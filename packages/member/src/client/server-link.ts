@@ -23,6 +23,7 @@ import {
   type RequestHandler,
   type ServerContact,
   type SessionPorts,
+  type SleepPolicy,
   startClientSession,
 } from "@holdfast/net-reliable/internal";
 import { Patience, REPORT_TURNS } from "@holdfast/quorum/internal";
@@ -47,6 +48,7 @@ import {
   type SuperBlock,
   NoSpaceError,
   SPARE_BLOCKS_COMMAND,
+  WatchCommand,
 } from "@holdfast/volume/internal";
 import type { LockClientDriver } from "../locks/locking.ts";
 import { Lease } from "./lease.ts";
@@ -87,6 +89,8 @@ export interface ServerLinkOptions {
   readonly sparedReport?: () => Uint8Array | undefined;
   /** See `LeaseOptions.rests`. */
   readonly rests?: boolean;
+  /** Lets the connection sleep while this member waits for nothing but the news of its watches and queues. */
+  readonly sleep?: SleepPolicy | undefined;
   /** The volume, for the commands that errors suggest. */
   readonly url?: string;
   /** Runs before each attempt to join. Its error ends the opening. */
@@ -130,6 +134,8 @@ export class ServerLink {
   #term = 0n;
   #evictGeneration = 0n;
   #cut = 0;
+  /** Requests that the server answers only after a write, which wakes the connection. */
+  #newsRequestsCount = 0;
   #failure: Error | undefined;
   #waiters: { readonly after: bigint; readonly done: Deferred<void> }[] = [];
   #lastOperation = 0n;
@@ -141,7 +147,7 @@ export class ServerLink {
     this.#joined.promise.catch(() => {});
     this.#clock = ports.clock;
     const { heartbeatMs } = options.timing.quorum;
-    const { patience = new Patience({ clock: ports.clock, heartbeatMs }) } = options;
+    const { patience = new Patience({ clock: ports.clock, heartbeatMs }), sleep } = options;
     this.lease = new Lease({
       clock: ports.clock,
       stretcher: patience.stretcher(),
@@ -175,6 +181,10 @@ export class ServerLink {
         findBeacon: options.findBeacon,
         isServerExcused: (overdueMs, isGreeting) => options.isServerExcused?.(overdueMs, isGreeting) === true,
         idleMs: () => this.idleMs,
+        sleep: sleep && {
+          maySleep: () => sleep.maySleep() && this.#session.stats().pendingCount === this.#newsRequestsCount,
+          asleep: (wake) => sleep.asleep(wake),
+        },
         onOtherDevice: options.onOtherDevice,
         handle: options.handle,
         onServer: (contact) => this.#register(contact),
@@ -252,10 +262,14 @@ export class ServerLink {
    */
   async request(command: number, body: Uint8Array, signal?: AbortSignal): Promise<Uint8Array> {
     if (this.#failure !== undefined) throw this.#failure;
+    const isForNews = command === WatchCommand.read || command === Command.awaitWake;
+    if (isForNews) this.#newsRequestsCount += 1;
     try {
       return await this.#session.request(command, body, signal);
     } catch (error) {
       throw this.#translate(command, error);
+    } finally {
+      if (isForNews) this.#newsRequestsCount -= 1;
     }
   }
 

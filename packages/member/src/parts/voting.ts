@@ -39,7 +39,7 @@ export class Voting {
 
   /** Starts to vote; undefined if this member does not. */
   start(layout: VolumeLayout, { operationHost, recentErrors, onServing }: ServingParts): Reign | undefined {
-    const { options, listener, link, superBlock, rid, timing, region, patience } = this.#parts;
+    const { options, listener, link, superBlock, rid, timing, region, patience, stillness } = this.#parts;
     if (listener === undefined) return undefined;
     const { device, clock, random, cryptography, log, processes, fenceAgent, sockets } = options;
     const { compactorLimits = DEFAULT_COMPACTOR_LIMITS, name = "", grower, onStanding } = options;
@@ -80,6 +80,7 @@ export class Voting {
         onCompany: onStanding && ((hasCompany) => onStanding(hasCompany ? "needed" : "alone")),
         onLeases: options.onLeases,
         patience,
+        stillness,
         knock,
         recentErrors,
         name,

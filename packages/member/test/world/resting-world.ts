@@ -2,7 +2,9 @@
  * Members that rest: processes of one host with sockets beside their volume, and a count of what they do.
  */
 import {
+  type BlockDevice,
   blockOffset,
+  type Cancel,
   deviceWith,
   type MemberSockets,
   MIB,
@@ -30,6 +32,8 @@ export class RestingWorld {
   /** The members whose socket is in the folder. */
   readonly folder: Set<bigint> = new Set();
   readonly #counts = { writes: 0, reads: 0, timers: 0 };
+  /** The writes of all processes, as the times of a file show them. */
+  #writesTotal = 0;
 
   private constructor(world: MemberWorld) {
     this.world = world;
@@ -46,6 +50,20 @@ export class RestingWorld {
     return place;
   }
 
+  /** The same, and the members can tell whether the volume is written. */
+  static async sleeping(
+    count: number,
+    options: (index: number) => TestOptions = () => ({}),
+  ): Promise<RestingWorld> {
+    const place = new RestingWorld(await MemberWorld.format({ sizeBytes: 32 * MIB }));
+    while (place.members.length < count) {
+      const given = options(place.members.length);
+      await place.open({ watchWrites: (onLook) => place.#watchWrites(onLook, given.loop), ...given });
+    }
+    await place.world.clock.advance(CALM_MS);
+    return place;
+  }
+
   get electionsCount(): number {
     return linesOf(this.members, "election.won").length;
   }
@@ -54,7 +72,7 @@ export class RestingWorld {
     const { world, folder } = this;
     const device = deviceWith(world.device, {
       read: (offset, into) => this.#count("reads", world.device.read(offset, into)),
-      write: (offset, bytes, how) => this.#count("writes", world.device.write(offset, bytes, how)),
+      write: (offset, bytes, how) => this.#count("writes", this.#write(offset, bytes, how)),
     });
     const sockets: MemberSockets = {
       listen: async (rid, accept) => {
@@ -106,6 +124,7 @@ export class RestingWorld {
     const { network } = this.world;
     return this.world.begin({
       listenAddress: "stranger",
+      device: deviceWith(this.world.device, { write: (...request) => this.#write(...request) }),
       network: {
         listen: (address, accept) => network.listen(address, accept),
         dial: (address) =>
@@ -114,6 +133,26 @@ export class RestingWorld {
             : Promise.reject(new TransportError("ERR_HOLDFAST_DIAL", "no route", address)),
       },
     });
+  }
+
+  #write(...request: Parameters<BlockDevice["write"]>): Promise<void> {
+    this.#writesTotal += 1;
+    return this.world.device.write(...request);
+  }
+
+  #watchWrites(onLook: (isWritten: boolean) => void, loop: TestOptions["loop"]): Cancel {
+    const { clock } = this.world;
+    let seenTotal = this.#writesTotal;
+    const lookLater = (): Cancel =>
+      clock.at(clock.now() + 1000, () => {
+        cancel = lookLater();
+        if (loop?.isBlocked === true) return;
+        const isWritten = seenTotal !== this.#writesTotal;
+        seenTotal = this.#writesTotal;
+        onLook(isWritten);
+      });
+    let cancel = lookLater();
+    return () => cancel();
   }
 
   #count<T>(kind: "writes" | "reads" | "timers", result: T): T {

@@ -30,6 +30,7 @@ import { AttemptPace } from "./attempt-pace.ts";
 import { type SessionPorts, failLater, randomRid, refuseUnknown, withLog } from "./session-ports.ts";
 import { ClientStreams } from "./stream-client.ts";
 import type { ReceivedStream, StreamRequestOptions } from "./stream-ports.ts";
+import type { SleepPolicy } from "./sleep-policy.ts";
 
 /** Drives one client machine. */
 export class ClientDriver implements ClientSession {
@@ -62,6 +63,8 @@ export class ClientDriver implements ClientSession {
 
   /** True while the client neither dials nor has a connection: it is searching for a server, or will after a pause. */
   #isLooking = false;
+  /** Set while the connection sleeps. */
+  #endSleep: (() => void) | undefined;
 
   constructor(options: ClientSessionOptions, ports: SessionPorts) {
     const { address, handle = refuseUnknown, limits, timing = DEFAULT_SESSION_TIMING } = options;
@@ -188,6 +191,7 @@ export class ClientDriver implements ClientSession {
   close(): void {
     if (this.#isClosed) return;
     this.#isClosed = true;
+    this.#endSleep?.();
     this.#flush();
     this.#attempt += 1;
     this.#cancelTimer();
@@ -334,6 +338,7 @@ export class ClientDriver implements ClientSession {
     const now = this.#ports.clock.now();
     // The output for these bytes is flushed at the end of this call, without a microtask.
     this.#isFlushDue = true;
+    if (this.#endSleep !== undefined) this.#wake();
     if (!this.#machine.isOpen) this.#pace.answered();
     try {
       this.#machine.receive(bytes, now);
@@ -431,6 +436,7 @@ export class ClientDriver implements ClientSession {
   #lost(stream: ByteStream): void {
     if (this.#stream !== stream) return;
     const wasOpen = this.#machine.isOpen;
+    this.#endSleep?.();
     this.#stream = undefined;
     this.#machine.end();
     this.#streams.disconnected();
@@ -452,6 +458,9 @@ export class ClientDriver implements ClientSession {
   #tick(): void {
     const stream = this.#stream;
     if (stream === undefined) return;
+    const { sleep } = this.#options;
+    const maySleep = sleep?.maySleep() === true;
+    if (maySleep && this.#fallsAsleep(sleep)) return;
     const idleMs = this.#options.idleMs?.() ?? 0;
     const verdict = this.#machine.tick(this.#ports.clock.now(), this.#isExcused, {
       ownMs: idleMs,
@@ -462,11 +471,32 @@ export class ClientDriver implements ClientSession {
       this.#hangUp(stream);
       return;
     }
-    if (verdict === "beat" && !this.#isBlocked) this.#write(this.#machine.heartbeat());
+    if (verdict === "beat" && !this.#isBlocked) this.#write(this.#machine.heartbeat(maySleep));
     this.#armTick();
   }
 
+  #fallsAsleep(policy: SleepPolicy): boolean {
+    const liveness = this.#machine.sleep();
+    if (liveness === undefined) return false;
+    const ended = policy.asleep(() => this.#wake());
+    this.#endSleep = () => {
+      this.#endSleep = undefined;
+      liveness.wake(this.#ports.clock.now());
+      ended();
+    };
+    return true;
+  }
+
+  /** The next tick comes at once, so that the server hears of the end of the sleep. */
+  #wake(): void {
+    if (this.#endSleep === undefined) return;
+    const { clock } = this.#ports;
+    this.#endSleep();
+    this.#cancelTimer = clock.at(clock.now(), () => this.#tick());
+  }
+
   #flushSoon(): void {
+    if (this.#endSleep !== undefined) this.#wake();
     if (this.#isFlushDue) return;
     this.#isFlushDue = true;
     void Promise.resolve().then(() => this.#flush());

@@ -7,6 +7,7 @@ import type { Respond } from "../session-events.ts";
 import type { StreamLimits } from "../streams/stream-limits.ts";
 import type { SessionTiming } from "../timing.ts";
 import type { ReceivedStream, StreamHandler, StreamRequestOptions, StreamStats } from "./stream-ports.ts";
+import type { SleepPolicy } from "./sleep-policy.ts";
 
 /**
  * Handles a peer's request. Handlers run in order, synchronously while frames are parsed. The memory of `body` is reused after the call, so
@@ -69,6 +70,8 @@ export interface ClientSessionOptions {
   isServerExcused?(overdueMs: number, isGreeting: boolean): boolean;
   /** Extra milliseconds between the heartbeats of both sides, which the layer above has agreed with the server. Called at each heartbeat. */
   idleMs?(): number;
+  /** Lets the connection sleep if the server agrees. */
+  readonly sleep?: SleepPolicy | undefined;
   /** `DEFAULT_SESSION_LIMITS` where not given. */
   readonly limits?: Partial<SessionLimits>;
   /** Handles the server's requests; `rid` is the member's own. Without it they fail with `CALL_UNKNOWN`. */

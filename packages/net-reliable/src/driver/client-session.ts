@@ -25,6 +25,7 @@ const OPTIONS: OptionChecks<ClientSessionOptions> = {
   greetingSlackMs: checkFunction,
   isServerExcused: checkFunction,
   idleMs: checkFunction,
+  sleep: objectWith("maySleep", "asleep"),
   limits: objectWith(),
   handle: checkFunction,
   handleStream: checkFunction,

@@ -9,6 +9,7 @@ import type { StreamLimits } from "../streams/stream-limits.ts";
 import type { SessionPace, SessionTiming } from "../timing.ts";
 import type { RequestHandler } from "./client-options.ts";
 import type { ReceivedStream, StreamHandler, StreamRequestOptions, StreamStats } from "./stream-ports.ts";
+import type { SleepPolicy } from "./sleep-policy.ts";
 
 /** Options of a server's sessions. */
 export interface ServerSessionsOptions extends RetiredOptions {
@@ -33,6 +34,8 @@ export interface ServerSessionsOptions extends RetiredOptions {
    * member owes no answer. Called at each heartbeat. The client must be of a release that has this option.
    */
   idleMsOf?(rid: bigint): number;
+  /** Lets the connections of members that offer it sleep. Whatever wakes one wakes all. */
+  readonly sleep?: SleepPolicy | undefined;
   /** Extra milliseconds beyond `greetingTimeoutMs` for a greeting whose beacon is on a slow device. Called each time. */
   greetingSlackMs?(): number;
   /** If given, it decides whether the server keeps waiting for members that are silent. */

@@ -47,6 +47,7 @@ const OPTIONS: OptionChecks<ServerSessionsOptions> = {
   timing: objectWith(),
   paceOf: checkFunction,
   idleMsOf: checkFunction,
+  sleep: objectWith("maySleep", "asleep"),
   greetingSlackMs: checkFunction,
   patience: objectWith("isExcused", "heard"),
   limits: objectWith(),
@@ -113,6 +114,8 @@ class ServerDriver implements ServerSessions {
   /** When the latest connection was accepted that has ended without a byte. */
   #endedKnockMs = Number.NEGATIVE_INFINITY;
   #cancelTick: Cancel = () => {};
+  /** Set while any connection sleeps. */
+  #endSleep: Cancel | undefined;
   readonly #refused: Record<string, number> = {};
   readonly #cut: CutCounts = cutCounts();
   readonly #ended: Record<EndReason, number> = {
@@ -227,6 +230,8 @@ class ServerDriver implements ServerSessions {
   async close(): Promise<void> {
     if (this.#isClosed) return;
     this.#isClosed = true;
+    this.#endSleep?.();
+    this.#endSleep = undefined;
     this.#cancelTick();
     this.#flush();
     this.#machine.close();
@@ -337,6 +342,7 @@ class ServerDriver implements ServerSessions {
     // The output for these bytes is flushed at the end of this call, without a microtask.
     this.#isFlushDue = true;
     wire.hasSpoken = true;
+    if (connection.liveness.isAsleep) this.#wake();
     if (connection.liveness.isOverdue) this.#machine.heardAgain(connection);
     try {
       connection.receive(bytes, now);
@@ -397,17 +403,40 @@ class ServerDriver implements ServerSessions {
   }
 
   #tick(): void {
-    for (const connection of this.#machine.tick(this.#ports.clock.now())) {
+    const { sleep } = this.#options;
+    const maySleep = sleep?.maySleep() === true;
+    if (!maySleep) this.#wakeConnections();
+    for (const connection of this.#machine.tick(this.#ports.clock.now(), maySleep)) {
       const wire = this.#wires.get(connection);
       if (wire !== undefined && !wire.isBlocked)
-        wire.write(connection.heartbeat(this.#options.idleMsOf?.(connection.rid)));
+        wire.write(connection.heartbeat(this.#options.idleMsOf?.(connection.rid), maySleep));
     }
-    if (!this.#isClosed) this.#armTick();
+    if (this.#isClosed) return;
+    if (maySleep && [...this.#wires.keys()].some(({ liveness }) => liveness.isAsleep))
+      this.#endSleep ??= sleep.asleep(() => this.#wake());
+    this.#armTick();
+  }
+
+  /** The next tick comes at once, so that a member hears of the end of the sleep. */
+  #wake(): void {
+    if (this.#endSleep === undefined) return;
+    const { clock } = this.#ports;
+    this.#wakeConnections();
+    this.#cancelTick();
+    this.#cancelTick = clock.at(clock.now(), () => this.#tick());
+  }
+
+  #wakeConnections(): void {
+    if (this.#endSleep === undefined) return;
+    this.#endSleep();
+    this.#endSleep = undefined;
+    for (const { liveness } of this.#wires.keys()) liveness.wake(this.#ports.clock.now());
   }
 
   #markDirty(connection: ServerConnection): void {
     const wire = this.#wires.get(connection);
     if (wire === undefined || wire.isDirty) return;
+    if (connection.liveness.isAsleep) this.#wake();
     wire.isDirty = true;
     this.#dirty.push(wire);
     if (this.#isFlushDue) return;

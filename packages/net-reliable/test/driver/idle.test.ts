@@ -8,8 +8,26 @@ const IDLE_MS = 2900;
 /** The usual time in which silence is noticed. */
 const USUAL_MS = timing.peerTimeoutMs + 2 * timing.heartbeatMs;
 
-/** A client and a server that lets it be idle, on a wire that counts messages and can fall silent. */
-async function idlePair() {
+/** A policy that allows a sleep until it is told otherwise. */
+class Sleeper {
+  isAllowed = true;
+  /** Set during a sleep. */
+  wake: (() => void) | undefined;
+
+  maySleep(): boolean {
+    return this.isAllowed;
+  }
+
+  asleep(wake: () => void): () => void {
+    this.wake = wake;
+    return () => (this.wake = undefined);
+  }
+}
+
+const SIDES = ["client", "server"] as const;
+
+/** A client and a server that lets it be idle, on a wire that counts messages and can fall silent. With policies it lets it sleep instead. */
+async function idlePair(sleep?: { readonly client?: Sleeper; readonly server?: Sleeper }) {
   const world = new World();
   const wire = { messagesCount: 0, isSilent: false };
   const tapped = (stream: ByteStream): ByteStream => ({
@@ -38,10 +56,13 @@ async function idlePair() {
   };
   const common = { identity, timing, handle: () => {} };
   const server = await startServerSessions(
-    { ...common, listenAddress: "memory:1", idleMsOf: () => IDLE_MS },
+    { ...common, listenAddress: "memory:1", idleMsOf: () => (sleep ? 0 : IDLE_MS), sleep: sleep?.server },
     world.ports,
   );
-  const client = startClientSession({ ...common, address: server.address }, world.portsWith({ transport }));
+  const client = startClientSession(
+    { ...common, address: server.address, sleep: sleep?.client },
+    world.portsWith({ transport }),
+  );
   await world.clock.advance(1000);
   return { clock: world.clock, wire, server, client };
 }
@@ -97,4 +118,58 @@ test("N31: a request that crosses a heartbeat, or ends a long silence, cuts no h
   }
 
   expect(client.stats()).toMatchObject({ greetedCount: 1, cutSilentCount: 0 });
+});
+
+test("N32: a connection whose sides agree has no heartbeats, and sleeps again after a request", async () => {
+  const sleep = { client: new Sleeper(), server: new Sleeper() };
+  const { clock, wire, server, client } = await idlePair(sleep);
+  client.call(1, bytesOf("a"), () => {});
+  expect(sleep.client.wake).toBeUndefined();
+  await clock.advance(1000);
+  wire.messagesCount = 0;
+
+  await clock.advance(3_600_000);
+
+  expect(wire.messagesCount).toBe(0);
+  expect([client.isConnected, server.isConnected(client.rid)]).toEqual([true, true]);
+});
+
+test.each(SIDES)("N32: heartbeats go on if only the %s can sleep", async (side) => {
+  const { clock, wire, client } = await idlePair({ [side]: new Sleeper() });
+  wire.messagesCount = 0;
+
+  await clock.advance(100 * timing.heartbeatMs);
+
+  expect(wire.messagesCount).toBe(200);
+  expect(client.stats()).toMatchObject({ greetedCount: 1, cutSilentCount: 0 });
+});
+
+test.each(SIDES)(
+  "N32: a %s that may not sleep any more wakes the other side, and both notice a silence",
+  async (side) => {
+    const sleep = { client: new Sleeper(), server: new Sleeper() };
+    const { clock, wire, server, client } = await idlePair(sleep);
+    await clock.advance(60_000);
+
+    sleep[side].isAllowed = false;
+    sleep[side].wake?.();
+    await clock.advance(10_000);
+    expect(client.stats()).toMatchObject({ greetedCount: 1, cutSilentCount: 0 });
+    wire.isSilent = true;
+    await clock.advance(USUAL_MS);
+
+    expect([client.isConnected, server.isConnected(client.rid)]).toEqual([false, false]);
+  },
+);
+
+test("N32: a side that asks a sleeping peer notices its silence in the usual time", async () => {
+  const { clock, wire, server, client } = await idlePair({ client: new Sleeper(), server: new Sleeper() });
+  wire.isSilent = true;
+  await clock.advance(60_000);
+
+  client.call(1, bytesOf("a"), () => {});
+  server.call(client.rid, 1, bytesOf("b"), () => {});
+  await clock.advance(USUAL_MS);
+
+  expect([client.isConnected, server.isConnected(client.rid)]).toEqual([false, false]);
 });

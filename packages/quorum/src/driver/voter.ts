@@ -8,6 +8,7 @@ import {
   blockOffset,
   type Cancel,
   checkRetiredOptions,
+  type Clock,
   DeviceError,
   type RetiredOptions,
 } from "@holdfast/environment/internal";
@@ -59,6 +60,8 @@ export interface VoterOptions extends RetiredOptions {
    * a server and other processes can trigger {@link Voter.wake}.
    */
   readonly mayRest?: (() => Promise<boolean>) | undefined;
+  /** Sets the timer for the next look of a voter that rests or stands by. It may be late while no process writes. Default: the clock. */
+  readonly upkeep?: Pick<Clock, "at"> | undefined;
   /**
    * Connects to a server that may be resting, and resolves with true if that woke it. Without it, the voter waits one second longer for the
    * server.
@@ -412,10 +415,11 @@ class VoterDriver implements Voter {
   }
 
   #lookLater(): void {
-    const { mayRest } = this.#options;
-    if (mayRest === undefined || this.#isStopped) return;
     const { clock } = this.#ports;
-    this.#cancelLook = clock.at(clock.now() + REST_LOOK_MS, () => this.#run(this.#look(mayRest)));
+    const { mayRest, upkeep = clock } = this.#options;
+    if (mayRest === undefined || this.#isStopped) return;
+    const timers = this.#rest.isResting || this.#campaign.isStandingBy ? upkeep : clock;
+    this.#cancelLook = timers.at(clock.now() + REST_LOOK_MS, () => this.#run(this.#look(mayRest)));
   }
 
   async #look(mayRest: () => Promise<boolean>): Promise<void> {

@@ -50,9 +50,9 @@ export class PaceService implements Service {
   }
 
   #reviewLater(): void {
-    const { clock, roster } = this.#context;
+    const { clock, roster, stillness = clock } = this.#context;
     if (this.#cancelReview !== undefined || (roster.isAlone && this.#orders.size === 0)) return;
-    this.#cancelReview = clock.at(clock.now() + REVIEW_MS, () => {
+    this.#cancelReview = (this.#orders.size === 0 ? stillness : clock).at(clock.now() + REVIEW_MS, () => {
       this.#cancelReview = undefined;
       this.#review();
       this.#reviewLater();

@@ -34,8 +34,8 @@ import type { DirectHandler, Handler, Service, ServiceContext } from "../service
 import { Advice } from "./advice.ts";
 import type { NearServer, OperationHost } from "./operation-host.ts";
 
-/** A wait ends after this time, so that a member whose callers have all gone has no request left. */
-const WAKE_WAIT_MS_MAX = 60_000;
+/** A wait ends after this time, so that a member whose callers have all gone has no request left. Each end wakes a still volume. */
+const WAKE_WAIT_MS_MAX = 600_000;
 
 /** The operations of one reign. */
 export class OperationService implements Service, NearServer {

@@ -12,6 +12,8 @@ import { type MemberTiming, OwnAddressError } from "@holdfast/volume";
 /** The settings and ports of an {@link AddressWatch}. */
 export interface AddressWatchOptions {
   readonly clock: Clock;
+  /** A report is a write, so none comes while the volume is still. */
+  readonly stillness?: Pick<Clock, "at"> | undefined;
   readonly timing: MemberTiming;
   readonly term: bigint;
   readonly address: string;
@@ -42,8 +44,8 @@ export class AddressWatch {
   /** Schedules the next reading of the hints. */
   start(): void {
     if (this.#isStopped) return;
-    const { clock, onEnd } = this.#options;
-    this.#cancel = clock.at(clock.now() + this.#patienceMs, () => {
+    const { clock, onEnd, stillness = clock } = this.#options;
+    this.#cancel = stillness.at(clock.now() + this.#patienceMs, () => {
       this.#hasReport().then((hasReport) => (hasReport ? this.#check(0) : this.start()), onEnd);
     });
   }

@@ -75,6 +75,7 @@ export class ServerParts {
     const watch = new DeviceWatch(options.device);
     this.watchdog = new Watchdog({
       clock,
+      stillness: options.stillness,
       timing,
       watch,
       devicePace: options.devicePace,
@@ -119,6 +120,7 @@ export class ServerParts {
       knock: options.knock,
       sessions,
       clock,
+      stillness: options.stillness,
       random: options.random,
       log,
       onFatal,

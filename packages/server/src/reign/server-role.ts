@@ -32,6 +32,7 @@ import {
   type Leadership,
   LONG_TURN_MS,
   type Patience,
+  type Stillness,
 } from "@holdfast/quorum/internal";
 import {
   Command,
@@ -90,6 +91,8 @@ export interface ServerRoleOptions extends Required<SessionPorts> {
   readonly devicePace?: DevicePace | undefined;
   /** How much longer this server waits for silent members; not at all unless given. */
   readonly patience?: Patience | undefined;
+  /** Lets the upkeep and the connections sleep. The server stirs it with each request. */
+  readonly stillness?: Stillness | undefined;
   /** Told whether any lease of named locks is recorded, after each change. */
   readonly onLeases?: ((hasLeases: boolean) => void) | undefined;
   /** Connects to a member's socket. True if its process has the connection. */
@@ -136,6 +139,7 @@ export class ServerRole {
   readonly #parts: ServerParts;
   readonly #addressWatch: AddressWatch;
   #isEnded = false;
+  #hasLeases = false;
   #successor: bigint | undefined;
   /** Resolves when a deposed server has signed out of its term. */
   #signedOut: Promise<void> = Promise.resolve();
@@ -152,6 +156,10 @@ export class ServerRole {
       ...options,
       leadership,
       sessions,
+      onLeases: (hasLeases) => {
+        this.#hasLeases = hasLeases;
+        options.onLeases?.(hasLeases);
+      },
       status: () => this.#status(),
       onFatal: (error) => this.#end(error),
     });
@@ -170,7 +178,7 @@ export class ServerRole {
    * @throws when listening or the opening commit fails; the term is lost then.
    */
   static async start(options: ServerRoleOptions, leadership: Leadership): Promise<ServerRole> {
-    const { device, superBlock, listenAddress, timing, rescue } = options;
+    const { device, superBlock, listenAddress, timing, rescue, stillness } = options;
     const layout = await adoptedLayout(options, leadership);
     const { adopted } = leadership;
     const loan = rescue && (await loanFor({ device, fsid: superBlock.fsid, layout, adopted }, rescue));
@@ -194,6 +202,10 @@ export class ServerRole {
         },
         paceOf: (rid) => (role === undefined ? undefined : role.#parts.roster.timesOf(rid)),
         idleMsOf: (rid) => (role === undefined ? 0 : role.#idleMsOf(rid)),
+        sleep: stillness && {
+          maySleep: () => stillness.isStill && role !== undefined && !role.#watchesAnybody(),
+          asleep: (wake) => stillness.onceStirred(wake),
+        },
         // The key and this address do not prove a shared device: every copy of the device has them too.
         leaveBeacon: () =>
           new Promise((resolve, reject) => {
@@ -201,6 +213,7 @@ export class ServerRole {
           }),
         admit: ({ rid }) => (role === undefined ? 0 : role.#admit(rid)),
         handle: (rid, command, body, respond) => {
+          stillness?.stir();
           const kept = role === undefined ? copyBytes(body) : body;
           whenBuilt((built) => built.#parts.router.receive(rid, command, kept, respond));
         },
@@ -349,9 +362,18 @@ export class ServerRole {
       },
       "this member serves",
     );
+    this.#inBackground(this.#wakeSleepers([...members.keys()]));
     this.#parts.router.open();
     this.#parts.terms.open();
     this.#inBackground(this.#settle(evicted));
+  }
+
+  /** A member that sleeps on its connection to a stopped server would notice this one too late for its report. */
+  async #wakeSleepers(members: readonly bigint[]): Promise<void> {
+    const { stillness, knock, rid: own } = this.#options;
+    if (stillness === undefined || knock === undefined) return;
+    const missing = members.filter((rid) => rid !== own && !this.#sessions.isConnected(rid));
+    await Promise.all(missing.map((rid) => knock(rid)));
   }
 
   /** Finishes the work that former servers left. This may take long, and needs the server's own member. */
@@ -379,6 +401,12 @@ export class ServerRole {
     const { roster, services } = this.#parts;
     const idleMs = roster.idleMsOf(rid);
     return idleMs > 0 && services.isWanted(rid) ? 0 : idleMs;
+  }
+
+  /** True if a named lock or an ephemeral item must end in time, or anything else waits for a member. That member may be the own one. */
+  #watchesAnybody(): boolean {
+    const { roster, services } = this.#parts;
+    return this.#hasLeases || roster.workers().some((rid) => services.isWanted(rid));
   }
 
   #admit(rid: bigint): number {

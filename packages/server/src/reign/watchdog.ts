@@ -21,6 +21,8 @@ export type DevicePace = Pick<Voter, "slackMs" | "stallMs"> & Partial<Pick<Voter
 /** What a watchdog needs. */
 export interface WatchdogOptions {
   readonly clock: Clock;
+  /** No successor is announced, and no write stalls, while the volume is still. */
+  readonly stillness?: Pick<Clock, "at"> | undefined;
   readonly timing: Pick<MemberTiming, "watchMs" | "memberTimeoutMs" | "quorum">;
   /** Watches the server's writes other than records. */
   readonly watch: DeviceWatch;
@@ -62,12 +64,11 @@ export class Watchdog {
 
   #arm(): void {
     if (this.#isStopped) return;
-    const { clock, timing, devicePace, watch } = this.#options;
+    const { clock, timing, devicePace, watch, stillness = clock } = this.#options;
     // No voter campaigns without waking this one.
     const isCalm = devicePace?.isResting === true && watch.waitingTicks === 0 && this.#missingTicks === 0;
-    this.#cancel = clock.at(clock.now() + Math.max(timing.watchMs, isCalm ? REST_LOOK_MS : 0), () =>
-      this.#look(),
-    );
+    const dueMs = clock.now() + Math.max(timing.watchMs, isCalm ? REST_LOOK_MS : 0);
+    this.#cancel = (isCalm ? stillness : clock).at(dueMs, () => this.#look());
   }
 
   #look(): void {
