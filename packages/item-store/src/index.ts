@@ -1,4 +1,5 @@
-export { CACHE_BYTES_MIN, type CacheLimits, OPEN_SEGMENTS_MAX } from "./caching/cache-budget.ts";
+export { type CacheLimits, OPEN_SEGMENTS_MAX } from "./caching/cache-budget.ts";
+export { CACHE_BYTES_MIN } from "./caching/cache-pool.ts";
 export type { LostItems } from "./errors/lost-items.ts";
 export type {
   AnyChange,

@@ -3,6 +3,7 @@ import { SparseDevice } from "@holdfast/memory-ports";
 import { type SegmentRef, SegmentWriter } from "@holdfast/segment";
 import { expect, test } from "vitest";
 import { CacheBudget } from "../src/caching/cache-budget.ts";
+import { CachePool } from "../src/caching/cache-pool.ts";
 import { CACHE_BYTES_MIN, datasetRange } from "../src/index.ts";
 import { OpenSegments } from "../src/reading/open-segments.ts";
 import { DATASET, FSID, Server, contents, key, openMember } from "./world.ts";
@@ -30,6 +31,63 @@ test("gets and scans of more than the cache holds stay within cacheBytes", async
 
   expect(Math.max(mostBytes, store.stats().cachedBytes)).toBeLessThanOrEqual(CACHE_BYTES_MIN);
   expect(mostBytes).toBeGreaterThan(0.75 * CACHE_BYTES_MIN);
+});
+
+/** Stores of the same items that share so many MiB. `second` runs a review, if any is due. */
+async function pooled(storesCount: number, totalMiB: number) {
+  const reviews = new Set<() => void>();
+  const cachePool = new CachePool({ cacheBytes: totalMiB * 2 ** 20, textHeapBytesMax: 2 ** 20 }, (review) => {
+    reviews.add(review);
+    return () => void reviews.delete(review);
+  });
+  const server = await filled();
+  const stores = Array.from(
+    { length: storesCount },
+    (_, index) => openMember(server, 12n + BigInt(index), { cachePool }).store,
+  );
+  const second = (): void => reviews.forEach((review) => review());
+  const read = async (index: number): Promise<void> => {
+    for (const [number, key] of KEYS.entries()) {
+      expect((await stores[index]?.get(key))?.[0]).toBe(number % 256);
+      if (number % 50 === 0) second();
+    }
+  };
+  const cachedMiB = (): number[] => stores.map((store) => store.stats().cachedBytes / 2 ** 20);
+  return { stores, reviews, second, read, cachedMiB };
+}
+
+test("the caches of many stores stay within one budget together", async () => {
+  const { stores, read, cachedMiB } = await pooled(5, 8);
+
+  for (const index of stores.keys()) {
+    await read(index);
+    expect(cachedMiB().reduce((sum, each) => sum + each)).toBeLessThanOrEqual(8);
+  }
+
+  expect(Math.min(...cachedMiB())).toBeGreaterThan(0.75);
+});
+
+test("a busy store takes what stores that have long been idle hold", async () => {
+  const { stores, second, read, cachedMiB } = await pooled(5, 8);
+  for (const index of stores.keys()) await read(index);
+  const [evenMiB = 0] = cachedMiB();
+
+  for (let count = 0; count < 60; count += 1) second();
+  await read(0);
+
+  expect(cachedMiB()[0]).toBeGreaterThan(2 * evenMiB);
+  expect(Math.max(...cachedMiB().slice(1))).toBeLessThanOrEqual(1);
+});
+
+test("the last store of a budget has all of it, without reviews", async () => {
+  const { stores, reviews, read, cachedMiB } = await pooled(3, 4);
+
+  await stores[1]?.close();
+  stores[2]?.fail(new Error("evicted"));
+  await read(0);
+
+  expect(reviews.size).toBe(0);
+  expect(cachedMiB()[0]).toBeGreaterThan(3);
 });
 
 test("sixteen gets at a time are sixteen reads of one block at a time", async () => {

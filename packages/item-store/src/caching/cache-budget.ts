@@ -3,12 +3,10 @@
  *
  * Indexes with their filters come first: about 2 bytes for each item save a read in every lookup. Blocks and items share what they leave.
  */
-import { BLOCK_BYTES, MIB } from "@holdfast/environment/internal";
+import { BLOCK_BYTES, type Cancel, MIB } from "@holdfast/environment/internal";
 import { BLOCK_CACHE_BYTES, BlockCache } from "@holdfast/segment";
+import type { CachePool, CacheShare } from "./cache-pool.ts";
 import { READ_CACHE_BYTES_MAX, ReadCache } from "./read-cache.ts";
-
-/** The smallest cache budget. It is enough for the indexes that one lookup needs. */
-export const CACHE_BYTES_MIN: number = MIB;
 
 /** Without `cacheBytes`, the cache has room for the indexes of this many full segments of small items. */
 export const OPEN_SEGMENTS_MAX = 512;
@@ -27,7 +25,7 @@ export function isWorthCachingWhole({ blocks = 0 }: { readonly blocks?: number |
 
 /** The limits of a store's caches. */
 export interface CacheLimits {
-  /** The total bytes of cached items, data blocks, indexes and filters; at least {@link CACHE_BYTES_MIN}. If omitted, each has its own limit. */
+  /** The total bytes of cached items, data blocks, indexes and filters; at least 1 MiB. If omitted, each has its own limit. */
   readonly cacheBytes?: number | undefined;
   /** The maximum bytes of cached clean items. Without `cacheBytes`, the default is {@link READ_CACHE_BYTES_MAX}. */
   readonly readCacheBytesMax?: number | undefined;
@@ -35,29 +33,61 @@ export interface CacheLimits {
   readonly blockCacheBytesMax?: number | undefined;
   /** The bytes of the JavaScript heap that a cache of items may spend on text keys, which it finds sooner. The default is 1 MiB. */
   readonly textHeapBytesMax?: number | undefined;
+  /** A budget that this store shares with others. It replaces `cacheBytes` and `textHeapBytesMax`. */
+  readonly cachePool?: CachePool | undefined;
 }
 
 /** The caches of one store. */
 export class CacheBudget {
   readonly items: ReadCache;
   readonly blocks: BlockCache;
-  readonly indexBytesMax: number;
-  readonly #totalBytes: number;
+  /** Gives the share of a pool back. */
+  readonly close: Cancel;
+  /** Called when the limit of the indexes has fallen below what they take. */
+  onIndexesTooLarge: (() => void) | undefined;
+  #totalBytes: number;
   readonly #itemBytesMax: number;
   readonly #blockBytesMax: number;
-  readonly #textHeapBytesMax: number | undefined;
+  #textHeapBytesMax: number | undefined;
   #indexBytes = 0;
   #lent: ReadCache | undefined;
 
-  constructor({ cacheBytes, readCacheBytesMax, blockCacheBytesMax, textHeapBytesMax }: CacheLimits = {}) {
+  constructor(limits: CacheLimits = {}) {
+    const { readCacheBytesMax, blockCacheBytesMax, cachePool } = limits;
+    const { cacheBytes, textHeapBytesMax } = cachePool?.total ?? limits;
     this.#textHeapBytesMax = textHeapBytesMax;
     this.#totalBytes = cacheBytes ?? Infinity;
     this.#itemBytesMax = readCacheBytesMax ?? cacheBytes ?? READ_CACHE_BYTES_MAX;
     this.#blockBytesMax = blockCacheBytesMax ?? cacheBytes ?? BLOCK_CACHE_BYTES;
-    this.indexBytesMax =
-      cacheBytes === undefined ? OPEN_SEGMENTS_MAX * FULL_INDEX_BYTES : cacheBytes * INDEX_SHARE;
     this.items = new ReadCache(this.#itemBytesMax, this.#textHeapBytesMax);
     this.blocks = new BlockCache(this.#blockBytesMax);
+    this.addIndexBytes(0);
+    this.close = cachePool?.enter(this) ?? (() => {});
+  }
+
+  get indexBytesMax(): number {
+    return this.#totalBytes === Infinity
+      ? OPEN_SEGMENTS_MAX * FULL_INDEX_BYTES
+      : this.#totalBytes * INDEX_SHARE;
+  }
+
+  /** Bytes of the JavaScript heap that text keys take now. */
+  get textHeapBytes(): number {
+    return this.items.textHeapBytes;
+  }
+
+  /** All lookups of items so far. */
+  get findsTotal(): number {
+    return this.items.findsTotal + (this.#lent?.findsTotal ?? 0);
+  }
+
+  /** Takes other limits, and evicts any excess. */
+  resize({ cacheBytes, textHeapBytesMax }: CacheShare): void {
+    this.#totalBytes = cacheBytes;
+    this.#textHeapBytesMax = textHeapBytesMax;
+    this.items.textHeapBytesMax = textHeapBytesMax;
+    if (this.#lent !== undefined) this.#lent.textHeapBytesMax = textHeapBytesMax;
+    if (this.#indexBytes > this.indexBytesMax) this.onIndexesTooLarge?.();
     this.addIndexBytes(0);
   }
 

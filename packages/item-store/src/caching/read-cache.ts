@@ -69,8 +69,9 @@ export type Lookup = Uint8Array | undefined | typeof UNKNOWN;
 export class ReadCache {
   /** All lookups so far. */
   findsTotal = 0;
+  /** While text keys take so much of the JavaScript heap, further items go into the tables. */
+  textHeapBytesMax: number;
   #bytesMax: number;
-  readonly #textHeapBytesMax: number;
   #generations: Generation[] = [];
   #generationCount = 0;
   #stamp = 1;
@@ -84,12 +85,9 @@ export class ReadCache {
   #floor = 0;
   #textHeapBytes = 0;
 
-  /**
-   * @param bytesMax - The size limit of the cache in bytes. With 0, nothing is cached.
-   * @param textHeapBytesMax - While text keys take so much of the JavaScript heap, further items go into the tables.
-   */
+  /** @param bytesMax - The size limit of the cache in bytes. With 0, nothing is cached. */
   constructor(bytesMax: number, textHeapBytesMax: number = TEXT_HEAP_BYTES_MAX) {
-    this.#textHeapBytesMax = textHeapBytesMax;
+    this.textHeapBytesMax = textHeapBytesMax;
     this.#bytesMax = bytesMax;
     this.#begin();
   }
@@ -111,6 +109,11 @@ export class ReadCache {
     this.#stamp += 1;
     this.#rowStamp += 1n;
     return this.#stamp;
+  }
+
+  /** Bytes of the JavaScript heap that text keys take. */
+  get textHeapBytes(): number {
+    return this.#textHeapBytes;
   }
 
   /** Bytes in the cache. */
@@ -151,7 +154,7 @@ export class ReadCache {
   addText(text: string | undefined, value: Uint8Array | undefined, { texts }: CachedRange): boolean {
     if (text === undefined || texts === undefined || (value?.length ?? 0) > SHELF_VALUE_BYTES_MAX)
       return false;
-    if (this.#bytesMax === 0 || this.#textHeapBytes >= this.#textHeapBytesMax) return false;
+    if (this.#bytesMax === 0 || this.#textHeapBytes >= this.textHeapBytesMax) return false;
     this.#shelve(texts, text, value);
     return true;
   }

@@ -38,6 +38,7 @@ export class OpenSegments {
   constructor(options: OpenSegmentsOptions) {
     this.#options = options;
     this.damage = new DamagedSegments(options);
+    options.budget.onIndexesTooLarge = () => this.#makeRoom(0);
   }
 
   /** The reader of a segment if it is open. */

@@ -14,7 +14,7 @@ import {
 import { LONG_VALUE_BYTES_MAX } from "@holdfast/segment/internal";
 import { checkKey, copyRange, type Key } from "@holdfast/wire-format/internal";
 import { TransactionTooLargeError } from "../errors/store-errors.ts";
-import { CACHE_BYTES_MIN } from "../caching/cache-budget.ts";
+import { CACHE_BYTES_MIN } from "../caching/cache-pool.ts";
 import { ITEM_VALUE_BYTES_MAX, type Operation } from "../types/operation.ts";
 import type { ItemStoreOptions } from "./store-options.ts";
 import { JOURNAL_HALF_BLOCKS_MAX, JOURNAL_HALF_BLOCKS_MIN } from "../journal/journal.ts";
@@ -45,6 +45,7 @@ const STORE_OPTIONS: OptionChecks<ItemStoreOptions> = {
   readCacheBytesMax: bytesMax,
   blockCacheBytesMax: bytesMax,
   textHeapBytesMax: bytesMax,
+  cachePool: objectWith("enter"),
   queueBytesMax: bytesMax,
   feedBytes: integerIn(1024, 2 ** 30),
   onFailed: checkFunction,

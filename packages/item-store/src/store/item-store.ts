@@ -582,6 +582,7 @@ export class ItemStore {
     this.#isClosed = true;
     this.#parts.memtables.ended();
     this.#parts.segments.forget();
+    this.#parts.budget.close();
   }
 
   #fail(error: unknown): void {
@@ -596,6 +597,7 @@ export class ItemStore {
     this.#parts.commits.fail(error, receipt);
     this.wakes.wakeAll();
     this.#parts.memtables.ended();
+    this.#parts.budget.close();
   }
 
   #claimReceipt(failure: unknown): Promise<Receipt> | undefined {
