@@ -33,16 +33,20 @@ export function callingThread(): CallingThread | undefined {
   };
 }
 
+/** One descriptor serves all devices of this thread. */
+let scheduler: { readonly descriptor: number; readonly text: Buffer; usersCount: number } | undefined;
+
 function openScheduler(): Pick<CallingThread, "queuedMs" | "close"> {
-  let descriptor: number;
   try {
-    descriptor = openSync(SCHEDULER_FILE, "r");
+    scheduler ??= { descriptor: openSync(SCHEDULER_FILE, "r"), text: Buffer.alloc(64), usersCount: 0 };
   } catch {
     // Waits for a processor then count against the device, and fewer requests block.
     return {};
   }
-  const text = Buffer.alloc(64);
+  const shared = scheduler;
+  const { descriptor, text } = shared;
   let [isOpen, queuedMs] = [true, 0];
+  shared.usersCount += 1;
   return {
     queuedMs() {
       if (!isOpen) return queuedMs;
@@ -51,6 +55,9 @@ function openScheduler(): Pick<CallingThread, "queuedMs" | "close"> {
     },
     close() {
       isOpen = false;
+      shared.usersCount -= 1;
+      if (shared.usersCount > 0) return;
+      scheduler = undefined;
       closeSync(descriptor);
     },
   };

@@ -93,7 +93,7 @@ export {
 export { ClientError, MemberError, MemberGoneError, RemoteError, SessionEndedError } from "@holdfast/remote";
 export { BlockError, FrameError, MessageError } from "@holdfast/wire-format";
 export { FileError } from "../text/errors.ts";
-export { FullError, LocationError } from "./errors.ts";
+export { FullError, LocationError, TooManyDatabasesError } from "./errors.ts";
 export { DatasetFullError } from "./limits/errors.ts";
 export { UnrecoverableError } from "./queue/unrecoverable-error.ts";
 export { FenceAgentError } from "../volume/fencing/open-fence-agent.ts";

@@ -31,6 +31,23 @@ export class LocationError extends HoldfastError<
   }
 }
 
+/** The process has too few free file descriptors for another database. Those that are open are not affected. */
+export class TooManyDatabasesError extends HoldfastError<
+  "ERR_HOLDFAST_TOO_MANY_DATABASES",
+  { readonly location: string }
+> {
+  static override readonly name: string = "TooManyDatabasesError";
+
+  constructor(location: string, lack: string) {
+    super(
+      "ERR_HOLDFAST_TOO_MANY_DATABASES",
+      "retry",
+      `${JSON.stringify(location)} cannot be opened, because ${lack}: close other databases, or raise the limit of open files ("ulimit -n")`,
+      { location },
+    );
+  }
+}
+
 /** The refusals of a volume that lacks blocks. Nothing was written. */
 export const SHORTAGES: readonly string[] = [
   "ERR_HOLDFAST_NO_SPACE",

@@ -22,7 +22,8 @@ import type { OpenVolumeOptions } from "../volume/open-volume.ts";
 import type { Volume } from "../volume/volume.ts";
 import { FIRST_SIZE_BYTES } from "../volume/growing/growth-room.ts";
 import { lastingWays } from "./lasting-scan.ts";
-import { findVolume, type FoundVolume, MEMORY } from "./location.ts";
+import { findWithRoom } from "./find-with-room.ts";
+import { type FoundVolume, MEMORY } from "./location.ts";
 import { checkedLater } from "./options.ts";
 import { CallLine } from "./order/call-line.ts";
 import { change } from "./remedies.ts";
@@ -83,7 +84,7 @@ export async function openLastingDataset(
   if (onLost !== undefined) checkFunction("volume.onLost", onLost);
   const found: FoundVolume = location.startsWith("file:")
     ? { url: location, isNew: false, grows: false }
-    : await findVolume(location === MEMORY ? resolve(location) : location, { create, sizeBytes, signal });
+    : await findWithRoom(location === MEMORY ? resolve(location) : location, { create, sizeBytes, signal });
   onFound?.(found.isNew);
   const listener = (error: Error): void => onLost?.(error);
   const handle = new Handle(() => {

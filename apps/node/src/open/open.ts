@@ -3,7 +3,8 @@ import { hasCode, optionsOf, strictOptionsOf } from "@holdfast/environment/inter
 import { Database } from "./database.ts";
 import { FIRST_SIZE_BYTES } from "../volume/growing/growth-room.ts";
 import { VOLUME_OPTIONS } from "../volume/opening/options.ts";
-import { findVolume, MEMORY } from "./location.ts";
+import { findWithRoom } from "./find-with-room.ts";
+import { MEMORY } from "./location.ts";
 import { MAIN, openItems } from "./open-dataset.ts";
 import { OPEN_OPTIONS, type OpenOptions } from "./options.ts";
 import { Scope } from "./scope.ts";
@@ -44,7 +45,7 @@ export async function open<T>(location: string | URL, given?: OpenOptions<T>): P
   if (member !== undefined) optionsOf(member, VOLUME_OPTIONS);
   const creation = { create, readOnly, sizeBytes: FIRST_SIZE_BYTES, maxSizeBytes, clock, signal };
   for (let attempt = 1; ; attempt += 1) {
-    const found = await findVolume(location, { ...creation, create: create && attempt === 1 });
+    const found = await findWithRoom(location, { ...creation, create: create && attempt === 1 });
     const shared = SharedVolume.take(found, { member, maxSizeBytes, readOnly });
     const scope = new Scope(shared, { readOnly });
     try {

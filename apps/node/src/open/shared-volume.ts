@@ -156,6 +156,16 @@ export class SharedVolume {
     return shared;
   }
 
+  /** The memberships of this thread. */
+  static get count(): number {
+    return inUse.size;
+  }
+
+  /** True if a further handle of that location would share a membership. */
+  static has(found: FoundVolume): boolean {
+    return SharedVolume.#at(found).length > 0;
+  }
+
   /** A folder that was deleted and made again has another volume under the same name. */
   static #at({ url }: FoundVolume): readonly SharedVolume[] {
     return [...inUse].filter((shared) => shared.found.url === url && shared.#file.isInPlace());

@@ -1,6 +1,5 @@
 /* Opens a member with the drivers of Node.js: that of an application, or that of a server's thread. */
-import { getHeapStatistics } from "node:v8";
-import { type OpenedBlockDevice, usableMemoryBytes } from "@holdfast/block-device";
+import { devicePath, type OpenedBlockDevice } from "@holdfast/block-device/internal";
 import type { Logger } from "@holdfast/environment";
 import { ownHostName } from "@holdfast/host/internal";
 import {
@@ -17,12 +16,13 @@ import {
   nodePorts,
   readMachineId,
 } from "@holdfast/platform-node/internal";
-import { defaultCacheBytes, textHeapBytesIn } from "./cache-size.ts";
 import { proofOfCopy } from "./files/copy-proof.ts";
 import { processesBeside } from "./files/device-holders.ts";
+import { watchWritesOf } from "./files/write-looks.ts";
 import { hostEvidence, type HostOptions } from "./fencing/host-evidence.ts";
 import { DEFAULT_LISTEN_ADDRESS } from "./listen-address.ts";
-import { ThreadedMerges } from "./threads/merges/threaded-merges.ts";
+import { cacheLimitsFor } from "./shared-caches.ts";
+import { sharedMerges } from "./threads/merges/shared-merges.ts";
 import { privateTransport, withoutNeedOfLoopback } from "./private-transport.ts";
 
 /** Options of `openVolume` that are plain data, and so can be sent to another thread. */
@@ -96,6 +96,7 @@ export async function openNodeMember(
   const mayLackLoopback = sockets !== undefined && listen === DEFAULT_LISTEN_ADDRESS;
   const shared = mayLackLoopback ? withoutNeedOfLoopback(transport, nodePorts) : transport;
   const canBeWoken = device.isLocal && sockets?.areBesideVolume === true;
+  const restingFile = rest !== undefined && canBeWoken ? devicePath(device.url) : undefined;
   return await openMember({
     ...nodePorts,
     ...(keepsAlive ? {} : { clock: backgroundClock }),
@@ -103,19 +104,17 @@ export async function openNodeMember(
     transport: rest?.isPrivate === true ? privateTransport(nodePorts.clock) : shared,
     log,
     endedMembers,
-    merges: new ThreadedMerges(log),
+    merges: sharedMerges(log),
     processes: processesBeside(device, superBlock, processes),
     ...(sockets === undefined ? {} : { sockets, sharedFiles: sockets.sharedFiles }),
     isCopyOf: settings.isCopy === true ? () => true : await proofOfCopy(device, processes.own),
     machineId: await readMachineId(),
-    storeLimits: {
-      cacheBytes: settings.cacheBytes ?? defaultCacheBytes(usableMemoryBytes()),
-      textHeapBytesMax: textHeapBytesIn(getHeapStatistics().heap_size_limit),
-    },
+    storeLimits: cacheLimitsFor(settings.cacheBytes),
     name: settings.name ?? defaultName(),
     longValues: settings.longValues,
     lockLeaseMs: settings.lockLeaseMs,
     rests: rest !== undefined && (rest.isPrivate || canBeWoken),
+    watchWrites: restingFile === undefined ? undefined : watchWritesOf(restingFile),
     ...(listen === false ? {} : { listenAddress: listen }),
     ...(timing === undefined ? {} : { timing: completeTiming(timing) }),
     ...(votes === undefined ? {} : { votes }),

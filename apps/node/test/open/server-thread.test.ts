@@ -3,6 +3,7 @@ import { stat, writeFile } from "node:fs/promises";
 import { Worker } from "node:worker_threads";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { checkVolume, type Database, type Logger, openVolume } from "../../src/index.ts";
+import { DeputyHost } from "../../src/volume/threads/server/deputy-host.ts";
 import { ServerThread } from "../../src/volume/threads/server/server-thread.ts";
 import { newFolder, openHere, Program } from "./stage.ts";
 
@@ -202,10 +203,12 @@ test.each([
     const note = (facts: object): void => void events.push(Reflect.get(facts, "event"));
     const record = (call: string) => (): Promise<boolean> => Promise.resolve(events.push(call) > 0);
     let startsCount = 0;
-    const thread = new ServerThread(() => {
-      startsCount += 1;
-      return start();
-    });
+    const thread = new ServerThread(
+      new DeputyHost(() => {
+        startsCount += 1;
+        return start();
+      }),
+    );
     onTestFinished(() => thread.close(undefined));
     const { onStanding } = thread.prepare();
     const member = {

@@ -1,5 +1,5 @@
 /*
- * Decides where the merges of one member run: in a thread, or in the event loop if they are small or no thread is available.
+ * Decides where merges run: in a thread, or in the event loop if they are small or no thread is available.
  */
 import { isThreadPoolFull } from "@holdfast/block-device/internal";
 import {
@@ -33,9 +33,11 @@ const DEFAULT_LIMITS: ThreadLimits = { jobBlocksMin: 64, startBlocks: 4096, idle
 /** After this many threads in a row have died, merges run in the event loop. */
 export const DEATHS_MAX = 3;
 
-/** The merges of one member on Node.js. */
+type Log = Pick<Logger, "debug" | "warn">;
+
+/** The merges of members on Node.js. */
 export class ThreadedMerges implements MergeRunner {
-  readonly #log: Logger;
+  readonly #log: Log;
   readonly #start: StartWorker;
   readonly #limits: ThreadLimits;
   #thread: MergeThread | undefined;
@@ -45,7 +47,7 @@ export class ThreadedMerges implements MergeRunner {
   #deathCount = 0;
   #retryAtMs: number | undefined;
 
-  constructor(log: Logger, start: StartWorker = startWorker, limits: ThreadLimits = DEFAULT_LIMITS) {
+  constructor(log: Log, start: StartWorker = startWorker, limits: ThreadLimits = DEFAULT_LIMITS) {
     this.#log = log;
     this.#start = start;
     this.#limits = limits;

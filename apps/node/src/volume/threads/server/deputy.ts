@@ -1,45 +1,44 @@
-/* One server's thread, as its process sees it. It keeps the process alive only while its end is awaited. */
-import type { Worker } from "node:worker_threads";
+/* One deputy, as its principal's thread sees it. It keeps the process alive only while its end is awaited. */
+import type { MessagePort } from "node:worker_threads";
 import { type Deferred, deferred, type Logger, onAbort } from "@holdfast/environment/internal";
+import type { DeputyHost } from "./deputy-host.ts";
 import { type DeputySettings, type FromDeputy, type ToDeputy, unpackError } from "./messages.ts";
 
-/** A worker that runs server-main.ts. */
-export class DeputyThread {
-  readonly #worker: Worker;
+/** A member in the server's thread, which runs deputy-main.ts. */
+export class Deputy {
+  /** Resolves when it has ended, with its error or that of the thread if there was one. */
+  readonly ended: Promise<unknown>;
+  readonly #port: MessagePort;
+  readonly #keepAlive: () => void;
   readonly #log: Logger;
   readonly #onShortage: () => void;
   readonly #loaded: Deferred<boolean> = deferred();
-  readonly #ended: Deferred<unknown> = deferred();
+  readonly #served: Deferred<void> = deferred();
+  readonly #left: Deferred<unknown> = deferred();
   #joined: Deferred<boolean> | undefined;
   #isOver = false;
 
-  /** @param onShortage - Called when its server lacks blocks. */
-  constructor(worker: Worker, log: Logger, onShortage: () => void) {
-    this.#onShortage = onShortage;
-    let cause: unknown;
-    this.#worker = worker;
+  /** @param onShortage - Called when its server lacks blocks. @throws the error of starting the thread. */
+  constructor(host: DeputyHost, log: Logger, onShortage: () => void) {
+    const { port, keepAlive, release } = host.take((cause) => this.#left.resolve(cause));
+    this.#port = port;
+    this.#keepAlive = keepAlive;
     this.#log = log;
-    worker.on("message", (message: FromDeputy) => this.#receive(message));
-    worker.on("error", (error) => {
-      cause = error;
-    });
-    worker.on("exit", () => {
+    this.#onShortage = onShortage;
+    port.on("message", (message: FromDeputy) => this.#receive(message)).unref();
+    this.ended = this.#left.promise.then(async (cause) => {
       this.#isOver = true;
       this.#loaded.resolve(false);
       this.#joined?.resolve(false);
-      this.#ended.resolve(cause);
+      this.#served.resolve();
+      await release();
+      return cause;
     });
-    worker.unref();
   }
 
   /** Resolves with true when its program runs, and with false if it has ended before. */
   get loaded(): Promise<boolean> {
     return this.#loaded.promise;
-  }
-
-  /** Resolves when the thread has ended, with its error if it had one. */
-  get ended(): Promise<unknown> {
-    return this.#ended.promise;
   }
 
   /** True once it has ended, or was told to. */
@@ -55,19 +54,21 @@ export class DeputyThread {
     return this.#joined.promise;
   }
 
-  /** Makes it end unless it serves soon. */
-  expectRole(): void {
+  /** Makes it end unless it serves soon. Resolves when it does either. */
+  expectRole(): Promise<void> {
     this.#send({ type: "expect-role" });
+    return this.#served.promise;
   }
 
-  /** Ends it cleanly, or as in a crash when `signal` aborts. */
+  /** Ends it cleanly, or without a farewell when `signal` aborts. */
   async close(signal?: AbortSignal): Promise<void> {
-    const terminate = (): void => void this.#worker.terminate();
+    const abort = (): void => this.#send({ type: "abort" });
     this.#isOver = true;
-    this.#worker.ref();
-    if (this.#joined === undefined || signal?.aborted === true) terminate();
-    else this.#send({ type: "close" });
-    await this.ended.finally(onAbort(signal, terminate));
+    this.#keepAlive();
+    // It has opened nothing, and the thread may still be loading.
+    if (this.#joined === undefined) this.#left.resolve(undefined);
+    this.#send({ type: signal?.aborted === true ? "abort" : "close" });
+    await this.ended.finally(onAbort(signal, abort));
   }
 
   #receive(message: FromDeputy): void {
@@ -76,10 +77,14 @@ export class DeputyThread {
         return this.#loaded.resolve(true);
       case "joined":
         return this.#joined?.resolve(true);
+      case "serves":
+        return this.#served.resolve();
       case "shortage":
         return this.#onShortage();
       case "refused":
         return this.#joined?.reject(unpackError(message.error));
+      case "left":
+        return this.#left.resolve(message.error && unpackError(message.error));
       case "log": {
         const { level, facts, error } = message;
         return this.#log[level]({ ...facts, ...(error && { err: unpackError(error) }) }, message.message);
@@ -88,6 +93,6 @@ export class DeputyThread {
   }
 
   #send(message: ToDeputy): void {
-    this.#worker.postMessage(message, []);
+    this.#port.postMessage(message, []);
   }
 }

@@ -1,4 +1,4 @@
-/* The messages between a process and its server's thread. Everything else passes between their members, as between any two. */
+/* The messages between a principal and its deputy. Everything else passes between their members, as between any two. */
 import {
   type FenceScope,
   fromPlain,
@@ -25,18 +25,19 @@ export interface DeputySettings {
   readonly member: MemberSettings;
 }
 
-/** A message to the thread. After `expect-role` it ends unless it serves soon. */
+/** A message to the deputy. After `expect-role` it ends unless it serves soon, and after `abort` it does not wait for a farewell. */
 export type ToDeputy =
   | { readonly type: "open"; readonly rid: bigint; readonly settings: DeputySettings }
-  | { readonly type: "expect-role" | "close" };
+  | { readonly type: "expect-role" | "close" | "abort" };
 
 /** An error in a message. A bug stays an `Error`, to keep its stack. */
 export type PackedError = PlainError | Error;
 
-/** A message of the thread. After `refused` it takes another `open`. */
+/** A message of the deputy. After `refused` it takes another `open`, and `left` is its last one. */
 export type FromDeputy =
-  | { readonly type: "loaded" | "joined" | "shortage" }
+  | { readonly type: "loaded" | "joined" | "serves" | "shortage" }
   | { readonly type: "refused"; readonly error: PackedError }
+  | { readonly type: "left"; readonly error: PackedError | undefined }
   | {
       readonly type: "log";
       readonly level: "info" | "warn" | "error";

@@ -1,19 +1,19 @@
 /*
  * Moves the server off the event loop of the application, once others depend on it (docs/protocols/leaving.md).
  *
- * The member of the application is the principal. It starts a thread, names the thread's member as its deputy, and hands the role to it.
- * The thread outlasts an eviction of the principal: the others go on, and the next membership names the same deputy.
+ * The member of the application is the principal. It names a member in the server's thread as its deputy, and hands the role to it.
+ * The deputy outlasts an eviction of the principal: the others go on, and the next membership names the same deputy.
  *
  * No guarantee depends on this file. After any failure here, some voter serves.
  */
-import type { Worker } from "node:worker_threads";
 import { doubledPause, type Logger, sleep } from "@holdfast/environment/internal";
 import { clearTimeout, monotonicMs, setTimeout, type Timer } from "@holdfast/environment/real-time";
 import type { Member, OpenMemberOptions, Standing } from "@holdfast/member";
 import { backgroundClock, nodeRandom } from "@holdfast/platform-node/internal";
-import { DeputyThread } from "./deputy-thread.ts";
+import { lackOfDescriptors } from "../../descriptor-room.ts";
+import { Deputy } from "./deputy.ts";
+import { DeputyHost } from "./deputy-host.ts";
 import type { DeputySettings } from "./messages.ts";
-import { startServerWorker } from "./start-server-worker.ts";
 
 /** Others must have depended on this process for this long. A short command has ended by then, and a later hand-over would meet a service's first load. */
 const START_MS = 200;
@@ -35,12 +35,14 @@ export interface Principal {
   readonly withRoom: (open: () => Promise<boolean>) => Promise<boolean>;
 }
 
-/** The successive server's threads of one process on one volume. */
+const HOST = new DeputyHost();
+
+/** The server's thread as one volume uses it: the successive deputies of this process there. */
 export class ServerThread {
-  readonly #start: () => Worker;
+  readonly #host: DeputyHost;
   #principal: Principal | undefined;
   #standing: Standing = "member";
-  #thread: DeputyThread | undefined;
+  #thread: Deputy | undefined;
   #deputy: bigint | undefined;
   /** True once the present thread may serve. */
   #isHandedOver = false;
@@ -48,8 +50,8 @@ export class ServerThread {
   #startMs = START_MS;
   #timer: Timer | undefined;
 
-  constructor(start: () => Worker = startServerWorker) {
-    this.#start = start;
+  constructor(host: DeputyHost = HOST) {
+    this.#host = host;
   }
 
   /** The options of the next membership. */
@@ -109,9 +111,11 @@ export class ServerThread {
       );
     const thread = await this.#load(log);
     if (thread !== undefined) {
-      const isHandedOver = await this.#handOver(principal, thread).catch(failed);
-      if (isHandedOver === true) thread.expectRole();
-      else await thread.close();
+      await this.#host.inTurn(async () => {
+        const isHandedOver =
+          this.#hasDescriptors(log) && (await this.#handOver(principal, thread).catch(failed));
+        await (isHandedOver === true ? thread.expectRole() : thread.close());
+      });
       const cause = await thread.ended;
       if (cause !== undefined) failed(cause);
       log.info({ event: "server.thread-ended", rid: this.#deputy }, "the server's thread has ended");
@@ -124,10 +128,10 @@ export class ServerThread {
   }
 
   /** Starts a thread. Undefined if it has ended before its program ran. */
-  async #load(log: Logger): Promise<DeputyThread | undefined> {
+  async #load(log: Logger): Promise<Deputy | undefined> {
     let cause: unknown;
     try {
-      const thread = new DeputyThread(this.#start(), log, () => this.#principal?.onShortage?.());
+      const thread = new Deputy(this.#host, log, () => this.#principal?.onShortage?.());
       this.#thread = thread;
       if (await thread.loaded) return thread;
       cause = await thread.ended;
@@ -135,19 +139,29 @@ export class ServerThread {
       cause = error;
     }
     // Without an error it was closed.
-    if (cause === undefined) return undefined;
-    // The cause may pass, as a lack of file descriptors does. So the next attempt follows, but in silence.
-    if (this.#hasWarnedOfNoThread) return undefined;
+    if (cause !== undefined) this.#warnOfNoThread(log, cause);
+    return undefined;
+  }
+
+  #hasDescriptors(log: Logger): boolean {
+    const { placesCount } = this.#host;
+    const lack = placesCount > 1 ? lackOfDescriptors(placesCount) : undefined;
+    if (lack !== undefined) this.#warnOfNoThread(log, new Error(lack));
+    return lack === undefined;
+  }
+
+  /** The cause may pass, as a lack of file descriptors does. So the next attempt follows, but in silence. */
+  #warnOfNoThread(log: Logger, cause: unknown): void {
+    if (this.#hasWarnedOfNoThread) return;
     this.#hasWarnedOfNoThread = true;
     log.warn(
       { event: "server.no-thread", err: cause },
       "no thread is available; the server runs in the event loop",
     );
-    return undefined;
   }
 
   /** False if the thread is not needed any more. @throws the error of the deputy's opening. */
-  async #handOver(principal: Principal, thread: DeputyThread): Promise<boolean> {
+  async #handOver(principal: Principal, thread: Deputy): Promise<boolean> {
     const { member, settings, log, withRoom } = principal;
     const isWanted = (): boolean => this.#standing === "needed" && !thread.isOver && !member.ending.aborted;
     let rid = 0n;

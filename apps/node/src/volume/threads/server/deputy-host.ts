@@ -1,0 +1,92 @@
+/* The one server's thread that the deputies of all volumes share. It lives from the first deputy until the last one has ended. */
+import { MessageChannel, type MessagePort, type Worker } from "node:worker_threads";
+import { Semaphore, sleep } from "@holdfast/environment/internal";
+import { backgroundClock } from "@holdfast/platform-node/internal";
+import { startServerWorker } from "./start-server-worker.ts";
+
+/** A hand-over that takes longer waits for its own disk or members, and lets the next one begin. */
+const TURN_MS_MAX = 2000;
+
+/** The place of one deputy in the thread. */
+export interface Place {
+  readonly port: MessagePort;
+  /** Keeps the process alive until the place is released. */
+  readonly keepAlive: () => void;
+  /** Gives the place back. After the last one it resolves when the thread has ended. */
+  readonly release: () => Promise<void>;
+}
+
+interface Tenant {
+  readonly onThreadEnded: (cause: unknown) => void;
+  keepsAlive: boolean;
+}
+
+interface Thread {
+  readonly worker: Worker;
+  readonly tenants: Set<Tenant>;
+}
+
+/** Starts and ends the thread. */
+export class DeputyHost {
+  readonly #startWorker: () => Worker;
+  readonly #turns: Semaphore = new Semaphore(1);
+  #thread: Thread | undefined;
+
+  constructor(start: () => Worker = startServerWorker) {
+    this.#startWorker = start;
+  }
+
+  /** The places that are taken. */
+  get placesCount(): number {
+    return this.#thread?.tenants.size ?? 0;
+  }
+
+  /** Runs hand-overs one after the other. Together they would make each successor too late for its election. */
+  inTurn<T>(handOver: () => Promise<T>): Promise<T> {
+    return new Promise((resolve) => {
+      void this.#turns.run(async () => {
+        const over = new AbortController();
+        resolve(handOver().finally(() => over.abort()));
+        await Promise.allSettled([sleep(backgroundClock, TURN_MS_MAX, over.signal)]);
+      });
+    });
+  }
+
+  /** @param onThreadEnded - Called if the thread ends while the place is taken. @throws the error of starting the thread. */
+  take(onThreadEnded: Tenant["onThreadEnded"]): Place {
+    const thread = (this.#thread ??= this.#start());
+    const { worker, tenants } = thread;
+    const tenant: Tenant = { onThreadEnded, keepsAlive: false };
+    const { port1: port, port2: farPort } = new MessageChannel();
+    worker.postMessage(farPort, [farPort]);
+    tenants.add(tenant);
+    return {
+      port,
+      keepAlive: () => {
+        tenant.keepsAlive = true;
+        if (tenants.has(tenant)) worker.ref();
+      },
+      release: async () => {
+        port.close();
+        tenants.delete(tenant);
+        if (![...tenants].some(({ keepsAlive }) => keepsAlive)) worker.unref();
+        if (tenants.size > 0) return;
+        if (this.#thread === thread) this.#thread = undefined;
+        await worker.terminate();
+      },
+    };
+  }
+
+  #start(): Thread {
+    const thread: Thread = { worker: this.#startWorker(), tenants: new Set() };
+    let cause: unknown;
+    thread.worker.on("error", (error) => (cause = error));
+    thread.worker.on("exit", (code) => {
+      if (this.#thread === thread) this.#thread = undefined;
+      cause ??= new Error(`the thread ended with exit code ${code}`);
+      for (const { onThreadEnded } of thread.tenants) onThreadEnded(cause);
+    });
+    thread.worker.unref();
+    return thread;
+  }
+}
