@@ -7,7 +7,7 @@
  */
 import type { BigIntStats } from "node:fs";
 import { codeOf } from "@holdfast/environment/internal";
-import { readTextFile, statDescriptor, statPath } from "./file-calls.ts";
+import { closeDescriptor, openDescriptor, readTextFile, statDescriptor, statPath } from "./file-calls.ts";
 import type { NbdAddress } from "./nbd/nbd-url.ts";
 import { majorMinor } from "./system-facts.ts";
 
@@ -16,6 +16,17 @@ export async function identityOfDescriptor(descriptor: number): Promise<string> 
   const facts = await statDescriptor(descriptor);
   if (!facts.isBlockDevice()) return identityOfFile(facts);
   return (await identityOfLoop(facts.rdev)) ?? `disk:${majorMinor(facts.rdev)}`;
+}
+
+/**
+ * The `dev` of a file or folder, on which all versions of Node.js agree. Where `stat` gives 0 or more than 32 bits, as it may on Windows, only
+ * `fstat` tells that.
+ */
+export async function deviceNumberOf(path: string): Promise<bigint> {
+  const { dev } = await statPath(path);
+  if (dev !== 0n && dev === BigInt.asUintN(32, dev)) return dev;
+  const descriptor = await openDescriptor(path, "r");
+  return (await statDescriptor(descriptor).finally(() => closeDescriptor(descriptor))).dev;
 }
 
 /** Identity of an export: servers are told apart by their address, whatever they serve. */

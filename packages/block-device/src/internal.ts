@@ -1,5 +1,6 @@
 /* For the packages of this repository: the documented names and all others. Any release may change the others. */
 export { type CreateOptions, createVolumeFile } from "./create-volume-file.ts";
+export { deviceNumberOf } from "./device-identity.ts";
 export { devicePath } from "./device-path.ts";
 export * from "./file-calls.ts";
 export { detectForeignSignature, type ForeignSignature } from "./foreign-signature.ts";

@@ -15,6 +15,7 @@ import { type BigIntStats, readlinkSync, statSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { codeOf, DeviceError, DONE, type Logger } from "@holdfast/environment/internal";
 import { monotonicMs } from "@holdfast/environment/real-time";
+import { isSameFile } from "@holdfast/host/internal";
 import { isStale, measureError } from "./device-request.ts";
 import { closeDescriptor, openDescriptor, realPath, statDescriptor, statPath } from "./file-calls.ts";
 
@@ -76,7 +77,7 @@ export class NamedFile {
     const { isLocal } = this.#options;
     if (this.#nfsFolder !== undefined) await refreshNames(this.#nfsFolder);
     const found = isLocal ? factsNow(this.#path) : await factsAt(this.#path);
-    if (found !== undefined && isSame(found, this.#opened)) {
+    if (found !== undefined && isSameFile(found, this.#opened)) {
       this.#checkSize(found);
       this.#followedMs = now;
       return;
@@ -141,10 +142,6 @@ export class NamedFile {
     const path = ownPathOf(descriptor) ?? "unknown";
     log.warn({ event: "device.renamed", device: url, path }, "the volume's file was renamed; it stays open");
   }
-}
-
-function isSame(first: BigIntStats, second: BigIntStats): boolean {
-  return first.ino === second.ino && first.dev === second.dev;
 }
 
 /** Where an open file stands now, with " (deleted)" behind it if it has lost that name; undefined where /proc is not mounted. */

@@ -1,8 +1,11 @@
+import fs from "node:fs";
 import { link, mkdtemp, open, rename, rm, symlink, truncate, unlink } from "node:fs/promises";
+import { syncBuiltinESMExports } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type Logger, SILENT_LOGGER } from "@holdfast/environment";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, onTestFinished, test, vi } from "vitest";
+import { deviceNumberOf } from "../src/device-identity.ts";
 import { createVolumeFile, openBlockDevice, type OpenedBlockDevice } from "../src/index.ts";
 import { NamedFile } from "../src/named-file.ts";
 
@@ -30,6 +33,34 @@ test("a file that keeps its name is in its place, also under another one beside 
 
   await expect(device.checkName?.()).resolves.toBeUndefined();
   await device.close();
+});
+
+test.each([
+  ["0", () => 0n],
+  ["64 bits", (dev: bigint) => dev | (0x5eedn << 32n)],
+])("writes are not refused where stat gives a device number of %s, as on Windows 11", async (_, changed) => {
+  const { statSync } = fs;
+  const factsAt = (path: fs.PathLike): fs.BigIntStats => {
+    const facts = statSync(path, { bigint: true });
+    return String(path).startsWith(directory) ? Object.assign(facts, { dev: changed(facts.dev) }) : facts;
+  };
+  const [path, device] = await opened();
+  const [newer, other] = await opened();
+  const spies = [
+    vi.spyOn(fs, "statSync").mockImplementation(factsAt),
+    vi.spyOn(fs.promises, "stat").mockImplementation(async (given) => factsAt(given)),
+  ];
+  syncBuiltinESMExports();
+  onTestFinished(async () => {
+    for (const spy of spies) spy.mockRestore();
+    syncBuiltinESMExports();
+    await Promise.all([device.close(), other.close()]);
+  });
+
+  await expect(device.checkName?.()).resolves.toBeUndefined();
+  expect(await deviceNumberOf(directory)).toBe(statSync(directory, { bigint: true }).dev);
+  await rename(newer, path);
+  await expect(device.checkName?.()).rejects.toMatchObject(REPLACED);
 });
 
 test("a file that another one was moved over is replaced, and so is one that was deleted", async () => {

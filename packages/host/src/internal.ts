@@ -1,5 +1,6 @@
 /* For the packages of this repository: the documented names and all others. Any release may change the others. */
 export * from "./index.ts";
+export { isSameFile } from "./file-identity.ts";
 export { parseMountTable } from "./macos.ts";
 export { isThere, mountAt, ownHostName } from "./posix.ts";
 export { hasKillPending, isShown } from "./linux/process-end.ts";

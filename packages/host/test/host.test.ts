@@ -7,6 +7,7 @@ import os from "node:os";
 import { syncBuiltinESMExports } from "node:module";
 import { join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
+import { isSameFile } from "../src/file-identity.ts";
 import { currentHost } from "../src/index.ts";
 import { ownHostName } from "../src/posix.ts";
 import { windows } from "../src/windows.ts";
@@ -73,6 +74,14 @@ test("a folder lies on a mount, and its names can be made durable", async () => 
   await files.syncFolder(folder);
 
   expect(folder.startsWith((await files.mountOf(folder))?.point ?? "no mount")).toBe(true);
+});
+
+test("files differ by their device, and by the last digit of a number of NTFS", () => {
+  const file = { dev: 0x9c3e41d7n, ino: 0x0120_0000_0001_a2b4n };
+
+  expect(isSameFile(file, { ...file })).toBe(true);
+  expect(isSameFile(file, { ...file, dev: file.dev + 1n })).toBe(false);
+  expect(isSameFile(file, { dev: 0n, ino: file.ino + 1n })).toBe(false);
 });
 
 test("long names of hosts fit a record, and still differ", () => {

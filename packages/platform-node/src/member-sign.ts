@@ -18,7 +18,7 @@ import {
   writeSync,
 } from "node:fs";
 import { codeOf } from "@holdfast/environment/internal";
-import { currentHost } from "@holdfast/host";
+import { currentHost, isSameFile } from "@holdfast/host/internal";
 
 /** What a sign without a lock says. */
 export interface SignText {
@@ -74,7 +74,7 @@ export function isClosedHere(path: string, { descriptor }: SignText): boolean {
   try {
     const open = fstatSync(descriptor, { bigint: true });
     // A socket may have taken the name since the sign was read.
-    return sign?.isFile() === true && (open.ino !== sign.ino || open.dev !== sign.dev);
+    return sign?.isFile() === true && !isSameFile(open, sign);
   } catch (error) {
     return codeOf(error) === "EBADF";
   }

@@ -5,7 +5,7 @@ import type { BackupInfo, BackupOptions, SkippedDamage } from "@holdfast/member"
 import { MemberCaller } from "../../access/member-caller.ts";
 import { FileError, UsageError } from "../../text/errors.ts";
 import { timeText } from "../../text/text-table.ts";
-import { checkBackupTarget, isSameFile } from "../../volume/files/backup-target.ts";
+import { checkBackupTarget, isTheVolume } from "../../volume/files/backup-target.ts";
 import { writeWholeFile } from "../../volume/files/whole-file.ts";
 import { countSnapshots, LEFT_BEHIND, LEFT_BEHIND_NOTE } from "../../volume/left-behind.ts";
 import { counted } from "../../volume/monitoring/figures.ts";
@@ -105,7 +105,7 @@ export function backupText(
 
 /** @throws {@link UsageError} if writing one of the two would destroy the other. */
 export function checkDistinct({ path, url }: { readonly path: string; readonly url: string }): void {
-  if (isSameFile({ path, url })) throw new UsageError(`${path} cannot be both the backup and the volume`);
+  if (isTheVolume({ path, url })) throw new UsageError(`${path} cannot be both the backup and the volume`);
 }
 
 async function outputFor({ url, path, isForced }: BackupCommand): Promise<ObjectOutput> {

@@ -9,6 +9,7 @@ import { Socket } from "node:net";
 import { sep } from "node:path";
 import { devicePath } from "@holdfast/block-device/internal";
 import { OWNER_MODE, unlessAborted } from "@holdfast/environment/internal";
+import { isTheVolume } from "../../volume/files/backup-target.ts";
 import { modeOfCopy } from "../../volume/files/file-privacy.ts";
 import { FileError } from "../../text/errors.ts";
 import { writeOut, writeTo } from "./output.ts";
@@ -45,8 +46,7 @@ async function outputOf(path: string, volumeUrl: string): Promise<ObjectOutput> 
     throw new Error("it is a directory: name a file in it");
   const mode = modeOfCopy({ source: devicePath(volumeUrl), target: path });
   if (stats === undefined) return toFile(target, undefined, mode);
-  const volume = factsOfPath(volumeUrl.replace(/^file:/, ""));
-  if (volume?.dev === stats.dev && volume.ino === stats.ino) throw new Error("it is the volume itself");
+  if (isTheVolume({ path, url: volumeUrl })) throw new Error("it is the volume itself");
   if (stats.isFIFO()) {
     // Each write gets its own error through its callback.
     const pipe = new Socket({ fd: openSync(target, "w"), readable: false }).on("error", () => {});

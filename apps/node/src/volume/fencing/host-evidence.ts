@@ -4,6 +4,7 @@
  */
 import { dirname } from "node:path";
 import {
+  deviceNumberOf,
   devicePath,
   isOnLocalDisk,
   isOnNetwork,
@@ -125,7 +126,10 @@ async function socketsOf(
       throw new RangeError(`sockets need a folder on a local file system, and ${folder} is not one`);
     // A copy of the folder must give no evidence about the original's members. After a reboot, this disk may be the copy of a running
     // host's.
-    const place = { identity: `${identity} ${facts.dev}:${facts.ino}`, isOnLocalDisk: false };
+    const place = {
+      identity: `${identity} ${await deviceNumberOf(folder)}:${facts.ino}`,
+      isOnLocalDisk: false,
+    };
     return NodeMemberSockets.inFolder(await realPath(folder), place, { transport, log });
   }
   const isShared = await isOnNetwork(path);

@@ -3,6 +3,7 @@ import { statSync } from "node:fs";
 import { resolve } from "node:path";
 import { devicePath } from "@holdfast/block-device/internal";
 import { DeviceError } from "@holdfast/environment";
+import { isSameFile } from "@holdfast/host/internal";
 import { VolumeError } from "@holdfast/volume";
 import { FileError } from "../../text/errors.ts";
 import { bytesOf } from "../../text/typed-words.ts";
@@ -18,11 +19,11 @@ export interface BackupTarget {
 }
 
 /** True if writing one of the two would destroy the other. */
-export function isSameFile({ path, url }: Pick<BackupTarget, "path" | "url">): boolean {
+export function isTheVolume({ path, url }: Pick<BackupTarget, "path" | "url">): boolean {
   const [file, volume] = [bytesOf(path), devicePath(url) ?? ""].map((name) =>
     statSync(name, { bigint: true, throwIfNoEntry: false }),
   );
-  return file !== undefined && file.dev === volume?.dev && file.ino === volume.ino;
+  return file !== undefined && volume !== undefined && isSameFile(file, volume);
 }
 
 /**
@@ -37,7 +38,7 @@ export async function checkBackupTarget(target: BackupTarget, howToForce: string
   if (found === undefined) return "file";
   if (found.isBlockDevice()) throw new FileError("write", path, "it is a disk: name a file");
   if (!found.isFile()) return "other";
-  if (isSameFile(target) || (await isVolume(path)))
+  if (isTheVolume(target) || (await isVolume(path)))
     throw new FileError(
       "write",
       path,

@@ -10,6 +10,7 @@ import type { BigIntStats } from "node:fs";
 import { stat } from "node:fs/promises";
 import { type OpenedBlockDevice, openBlockDevice } from "@holdfast/block-device";
 import { Mutex, type ProcessIdentity, type Processes } from "@holdfast/environment";
+import { isSameFile } from "@holdfast/host/internal";
 import { DeviceComparison, type SuperBlock } from "@holdfast/volume/internal";
 import { nodeClock, nodeRandom, openFilesOf } from "@holdfast/platform-node/internal";
 import { unlessCode } from "../unless-code.ts";
@@ -79,7 +80,7 @@ async function isStillHeld(holding: Holding | undefined): Promise<boolean> {
   if (holding === undefined) return false;
   // If the descriptor cannot be seen, the full inspection decides.
   const now = await stat(holding.path, { bigint: true }).catch(() => undefined);
-  return now?.dev === holding.facts.dev && now.ino === holding.facts.ino;
+  return now !== undefined && isSameFile(now, holding.facts);
 }
 
 async function isClosedIn(

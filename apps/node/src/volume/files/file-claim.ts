@@ -17,6 +17,7 @@ import {
   statPath,
 } from "@holdfast/block-device/internal";
 import { OWNER_MODE } from "@holdfast/environment/internal";
+import { isSameFile } from "@holdfast/host/internal";
 import { handOver } from "./ownership.ts";
 
 /** Exit code of `flock` when another process has the lock. */
@@ -100,7 +101,7 @@ async function lock(file: number): Promise<"locked" | "taken" | "impossible"> {
 async function isAt(path: string, file: number): Promise<boolean> {
   try {
     const [found, own] = await Promise.all([statPath(path), statDescriptor(file)]);
-    return found.ino === own.ino && found.dev === own.dev;
+    return isSameFile(found, own);
   } catch {
     return false;
   }

@@ -8,6 +8,7 @@
 import { stat } from "node:fs/promises";
 import { devicePath, type OpenedBlockDevice } from "@holdfast/block-device/internal";
 import { HoldfastError, type ProcessIdentity, SILENT_LOGGER } from "@holdfast/environment";
+import { isSameFile } from "@holdfast/host/internal";
 import { possibleWriters } from "@holdfast/member/internal";
 import { createNodeTransport, nodeClock, openFilesOf } from "@holdfast/platform-node/internal";
 import type { Suspect } from "@holdfast/volume/internal";
@@ -55,7 +56,7 @@ async function hasOpen(process: ProcessIdentity, url: string, { processes }: Hos
     const other = await stat(descriptor, { bigint: true }).catch(() => undefined);
     const isSame = own.isBlockDevice()
       ? other?.isBlockDevice() === true && other.rdev === own.rdev
-      : other?.dev === own.dev && other.ino === own.ino;
+      : other !== undefined && isSameFile(other, own);
     if (isSame) return true;
   }
   return false;
