@@ -6,7 +6,7 @@
  * only tell who certainly shares a device. It holds until the host restarts and is never stored.
  */
 import type { BigIntStats } from "node:fs";
-import { codeOf } from "@holdfast/environment/internal";
+import { hasCode } from "@holdfast/environment/internal";
 import { closeDescriptor, openDescriptor, readTextFile, statDescriptor, statPath } from "./file-calls.ts";
 import type { NbdAddress } from "./nbd/nbd-url.ts";
 import { majorMinor } from "./system-facts.ts";
@@ -51,7 +51,7 @@ async function identityOfLoop(rdev: bigint): Promise<string | undefined> {
     const sectors = await readTextFile(`${directory}/size`);
     return facts.isFile() && facts.size / 512n === BigInt(sectors.trim()) ? identityOfFile(facts) : undefined;
   } catch (error) {
-    if (["ENOENT", "ENOTDIR", "ENXIO", "EACCES"].includes(codeOf(error) ?? "")) return undefined;
+    if (hasCode(error, "ENOENT", "ENOTDIR", "ENXIO", "EACCES", "EPERM")) return undefined;
     throw error;
   }
 }

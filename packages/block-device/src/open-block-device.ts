@@ -41,6 +41,10 @@ const REASONS: ReadonlyMap<string | undefined, string> = new Map([
   ["EBUSY", "it is mounted or in exclusive use"],
   ["ENOENT", "there is no such file: check the path, or make it first"],
   ["EACCES", "permission denied: check the permissions of the file and of the folders above it (EACCES)"],
+  [
+    "EPERM",
+    "the system forbids it: check the permissions of the file, and the devices that a container may use (EPERM)",
+  ],
 ]);
 
 /** What the system says when only the right to write is missing. */

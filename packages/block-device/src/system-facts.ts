@@ -3,7 +3,7 @@
  */
 import { totalmem } from "node:os";
 import { dirname } from "node:path";
-import { codeOf } from "@holdfast/environment/internal";
+import { codeOf, hasCode } from "@holdfast/environment/internal";
 import { readFolder, readTextFile, realPath, statFileSystem, statPath } from "./file-calls.ts";
 import { fileSystemKind } from "./file-systems.ts";
 
@@ -87,11 +87,14 @@ export function majorMinor(device: bigint): string {
   return `${major}:${minor}`;
 }
 
-/** Undefined if the file system that holds `path` names no disk. */
+/** Undefined if the file system that holds `path` names no disk, or a sandbox closes /sys. */
 async function isDiskLocal(path: string): Promise<boolean | undefined> {
   const { dev } = await statPath(path);
   const directory = `/sys/dev/block/${majorMinor(dev)}`;
-  return (await readText(`${directory}/size`)) === undefined ? undefined : await isLocalDisk(directory, 0);
+  const size = await readText(`${directory}/size`).catch((error: unknown) => {
+    if (!isRefused(error)) throw error;
+  });
+  return size === undefined ? undefined : await isLocalDisk(directory, 0);
 }
 
 async function isLocalDisk(directory: string, depth: number): Promise<boolean> {
@@ -113,7 +116,7 @@ async function isLocalBacking(path: string): Promise<boolean> {
   try {
     return ["exclusive", "local"].includes(await fileSystemKind(dirname(path)));
   } catch (error) {
-    if (isAbsent(error) || codeOf(error) === "EACCES") return false;
+    if (isAbsent(error) || isRefused(error)) return false;
     throw error;
   }
 }
@@ -166,4 +169,8 @@ async function list(path: string): Promise<readonly string[]> {
 /** ENXIO: a loop device's backing file, once it has none; ENOTDIR and EINVAL: an attribute this kind of disk lacks. */
 function isAbsent(error: unknown): boolean {
   return ["ENOENT", "ENOTDIR", "EINVAL", "ENXIO"].includes(codeOf(error) ?? "");
+}
+
+function isRefused(error: unknown): boolean {
+  return hasCode(error, "EACCES", "EPERM");
 }

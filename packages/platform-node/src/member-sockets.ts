@@ -22,7 +22,7 @@ import { lstat, opendir, readdir, realpath } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import {
   type ByteStream,
-  codeOf,
+  hasCode,
   hexId,
   isBootless,
   isTraceable,
@@ -155,7 +155,7 @@ export class NodeMemberSockets implements MemberSockets {
   /** The members that {@link answers} is true for. None if the folder cannot be listed. */
   async answering(): Promise<readonly bigint[]> {
     const names = await readdir(this.#folder).catch((error: unknown) => {
-      if (codeOf(error) !== "EACCES") throw error;
+      if (!hasCode(error, "EACCES", "EPERM")) throw error;
       return [];
     });
     const rids: bigint[] = [];
@@ -321,7 +321,7 @@ export async function wakeMembers(
   const nameOf = (rid: bigint): string => `${prefix}${hexId(rid)}${ENTRY_SUFFIX}`;
   await new LocalEntries(folder, prefix).requestSockets();
   const names = await readdir(folder).catch((error: unknown) => {
-    if (codeOf(error) !== "EACCES") throw error;
+    if (!hasCode(error, "EACCES", "EPERM")) throw error;
     return rids.map(nameOf);
   });
   for (const name of names)

@@ -54,6 +54,22 @@ test("processes that make a folder without hard links together lose no write", a
   expect(await (await openHere(folder)).get("starts")).toBe(3);
 });
 
+test.each(["EPERM", "EACCES"])("a folder opens where a sandbox refuses /sys with %s", async (code) => {
+  const before = refusing(
+    "node:fs/promises",
+    `const { readFile } = module;
+    module.readFile = (path, ...rest) => String(path).startsWith("/sys/") ? Promise.reject(Object.assign(new Error("refused"), { code: "${code}" })) : readFile(path, ...rest);`,
+  );
+
+  const program = new Program(
+    await newFolder(),
+    `console.log(String(await (await open(folder)).increment("a")));`,
+    { before },
+  );
+
+  expect([await program.line(), await program.exit()]).toEqual(["1", 0]);
+});
+
 test("under the permission model a folder is refused with the reason, and can be read", async () => {
   const [folder, missing] = [await newFolder(), await newFolder()];
   const db = await open(folder);

@@ -215,7 +215,7 @@ async function namesIn(directory: string): Promise<readonly string[]> {
     return isOwn(await lstat(directory)) ? await readdir(directory) : [];
   } catch (error) {
     // In a directory of another user there is no member of ours.
-    if (hasCode(error, "ENOENT", "ENOTDIR", "EACCES")) return [];
+    if (hasCode(error, "ENOENT", "ENOTDIR", "EACCES", "EPERM")) return [];
     throw error;
   }
 }

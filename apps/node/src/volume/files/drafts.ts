@@ -36,7 +36,7 @@ export async function removeDraftsBeside(url: string): Promise<void> {
     if (basename(path) === VOLUME_NAME) drafts = await draftsIn(dirname(path));
   } catch (error) {
     // `shrink` refuses a folder that not all of its users can list. A deleted volume refuses the member's first write.
-    if (!hasCode(error, "EACCES", "ENOENT")) throw error;
+    if (!hasCode(error, "EACCES", "EPERM", "ENOENT")) throw error;
   }
   for (const draft of drafts) await rm(draft, { force: true, recursive: true, maxRetries: 3 });
 }

@@ -1,7 +1,9 @@
 /* The decisions of Ceph's fence, with stand-ins for `rbd` and `ceph`. `npm run soak -- replace-hosts` runs it on Ceph. */
+import fs from "node:fs";
 import { mkdir, readFile, rm, symlink, writeFile } from "node:fs/promises";
+import { syncBuiltinESMExports } from "node:module";
 import { delimiter } from "node:path";
-import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { Blocklist } from "../../../../src/volume/fencing/fences/ceph/blocklist.ts";
 import { clientsAt } from "../../../../src/volume/fencing/fences/ceph/bridge-clients.ts";
 import { kernelClientOf } from "../../../../src/volume/fencing/fences/ceph/kernel-client.ts";
@@ -152,6 +154,31 @@ test("a mapped image must be the named one, and have a kernel client of its own"
   await map(1, { client_addr: DEAD });
   await expect(client()).rejects.toThrow("noshare");
 });
+
+test.each(["EPERM", "EACCES"])(
+  "a member starts although Linux refuses the options of a mapping with %s",
+  async (code) => {
+    const sysfs = place.path(`sys-${code}`);
+    for (const folder of ["dev/block", "bus/rbd/devices/0"])
+      await mkdir(`${sysfs}/${folder}`, { recursive: true });
+    await symlink("../../devices/rbd/0/block/rbd0", `${sysfs}/dev/block/252:0`);
+    for (const [name, text] of Object.entries({ pool: "rbd", name: "volume", client_addr: OWN }))
+      await writeFile(`${sysfs}/bus/rbd/devices/0/${name}`, `${text}\n`);
+    const spy = vi.spyOn(fs.promises, "readFile").mockImplementation(async (path) => {
+      if (typeof path !== "string" || path.endsWith("/config_info"))
+        throw Object.assign(new Error(code), { code });
+      return fs.readFileSync(path, "utf8");
+    });
+    syncBuiltinESMExports();
+    onTestFinished(() => {
+      spy.mockRestore();
+      syncBuiltinESMExports();
+    });
+
+    expect(await kernelClientOf({ number: "252:0", spec: "rbd/volume" }, sysfs)).toBe(OWN);
+    expect(spy).toHaveBeenCalledWith(expect.stringContaining("config_info"), "utf8");
+  },
+);
 
 test("a host whose kernel client is on the blocklist is told at its next opening that it is fenced", async () => {
   const sysfs = place.path("fenced-sys");

@@ -29,7 +29,7 @@ export async function kernelClientOf(
   const client = await read(id, "client_addr");
   const others = (await readdir(devices)).filter((other) => other !== id);
   const isShared = (await Promise.all(others.map((other) => read(other, "client_addr")))).includes(client);
-  // Only root may read the options. They may hold a key, so no message shows them.
+  // Only root with CAP_SYS_ADMIN may read the options. They may hold a key, so no message shows them.
   const options = await read(id, "config_info");
   if (isShared || (options !== "" && !options.split(/[ ,]/).includes("noshare")))
     throw new FenceSetupError({
@@ -39,8 +39,8 @@ export async function kernelClientOf(
   return client;
 }
 
-/** Older kernels lack some files, and an image may be unmapped at any time. */
+/** Older kernels lack some files, and an image may be unmapped at any time. A file's mode refuses with EACCES, a missing capability with EPERM. */
 function orEmpty(error: NodeJS.ErrnoException): string {
-  if (["ENOENT", "ENODEV", "EACCES"].includes(error.code ?? "")) return "";
+  if (["ENOENT", "ENODEV", "EACCES", "EPERM"].includes(error.code ?? "")) return "";
   throw error;
 }
