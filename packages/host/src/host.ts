@@ -45,8 +45,10 @@ export interface HostFiles {
   readonly directFlag: number;
   /** Makes each write durable before it returns. Without this flag, `fdatasync` must follow the write. */
   readonly durableFlag: number;
-  /** Locks the file: no other open with this flag succeeds while the descriptor is open. */
+  /** An open with this flag fails while the file is kept by {@link keepFlags}, or by this flag. */
   readonly lockFlag: number;
+  /** The access mode and flags that keep a file for as long as its descriptor is open. Other programs can still read it. */
+  readonly keepFlags: number;
   /** Opening a folder with this flag creates an unnamed file, which can later be given a name through `/proc/self/fd`. */
   unnamedFlag(): number;
   /** True if the owner and the mode of a file determine which users may open it. */

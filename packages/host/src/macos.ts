@@ -31,6 +31,7 @@ export const macOs: Host = {
   files: {
     ...posix.files,
     lockFlag: O_EXLOCK | constants.O_NONBLOCK,
+    keepFlags: constants.O_WRONLY | O_EXLOCK | constants.O_NONBLOCK,
     mountOf: async (path) => mountAt(path, await listMounts()),
   },
 };

@@ -1,5 +1,6 @@
 /* A system of which only POSIX is known, such as a BSD. The other systems begin with it. */
 import { createHash } from "node:crypto";
+import { constants } from "node:fs";
 import { open } from "node:fs/promises";
 import { hostname } from "node:os";
 import {
@@ -30,6 +31,7 @@ export const posix: Host = {
     directFlag: 0,
     durableFlag: 0,
     lockFlag: 0,
+    keepFlags: constants.O_WRONLY,
     unnamedFlag: () => 0,
     hasModes: true,
     mountOf: () => Promise.resolve(undefined),

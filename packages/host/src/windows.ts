@@ -2,11 +2,12 @@
  * Windows, for one host with a local disk. The facts are those of libuv's src/win/fs.c and pipe.c, and of Microsoft's pages on the calls.
  *
  * `fdatasync` is `FlushFileBuffers`, which also flushes the drive. libuv opens files with all three modes of sharing, so an open file can be
- * renamed and deleted, but not replaced. A file that is opened without sharing stays closed to others until the kernel has closed the
- * handles of its process, after its last thread. That proves an end, whatever process has its number by then, and also after a restart.
+ * renamed and deleted, but not replaced. An open without sharing fails while any process has the file open, and the kernel closes the
+ * handles of a process after its last thread. That proves an end, whatever process has its number by then, and also after a restart.
  *
  * A named pipe has the default rights: only its user, administrators and the system can write to it.
  */
+import { constants } from "node:fs";
 import { win32 } from "node:path";
 import { hasCode } from "@holdfast/environment/internal";
 import type { Host, Mount } from "./host.ts";
@@ -32,6 +33,8 @@ export const windows: Host = {
   files: {
     ...posix.files,
     lockFlag: WITHOUT_SHARING,
+    // Many programs refuse to share a file with a writer.
+    keepFlags: constants.O_RDONLY,
     hasModes: false,
     mountOf: (path) => Promise.resolve(driveOf(path)),
     syncFolder,

@@ -1,7 +1,16 @@
 /* One suite for the port. It runs on each system, and asks only what that system declares. */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { closeSync, constants, mkdtempSync, openSync, realpathSync, rmSync, writeFileSync } from "node:fs";
+import {
+  closeSync,
+  constants,
+  mkdtempSync,
+  openSync,
+  readFileSync,
+  realpathSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { connect, createServer } from "node:net";
 import os from "node:os";
 import { syncBuiltinESMExports } from "node:module";
@@ -34,7 +43,7 @@ test("the end of a killed process is proven, by the table of processes or by its
   writeFileSync(path, "");
   const text = `
     const host = (await import(${JSON.stringify(new URL("../dist/index.js", import.meta.url).href)})).currentHost();
-    process.getBuiltinModule("node:fs").openSync(process.argv[1], host.files.lockFlag);
+    process.getBuiltinModule("node:fs").openSync(process.argv[1], host.files.keepFlags);
     process.send(host.processes.own());
     process.on("disconnect", () => process.exit());`;
   const child = spawn(process.execPath, ["--input-type=module", "-e", text, path], {
@@ -46,6 +55,7 @@ test("the end of a killed process is proven, by the table of processes or by its
     processes.isGone(other, processes.own()) || (files.lockFlag !== 0 && isFree(path));
 
   const before = isProven();
+  expect(readFileSync(path, "utf8")).toBe("");
   child.kill("SIGKILL");
   await once(child, "exit");
 

@@ -4,8 +4,8 @@
  * process.
  *
  * The member keeps its sign open. The kernel closes that descriptor after the last thread of a process, and Node.js closes it after the last
- * request of a worker thread. So a sign that is no longer open proves an end. An empty sign is locked, and any process can test that. Where
- * locks do not work, the sign holds the number of its descriptor, which only the same process can test.
+ * request of a worker thread. So a sign that is no longer open proves an end. Any process can test an empty sign, by trying to lock it.
+ * Where locks do not work, the sign holds the number of its descriptor, which only the same process can test.
  */
 import {
   closeSync,
@@ -30,12 +30,12 @@ export interface SignText {
 /** It holds no secret, and members of other users must read it. */
 const SIGN_MODE = 0o644;
 
-const { O_CREAT, O_EXCL, O_RDONLY, O_WRONLY } = constants;
+const { O_CREAT, O_EXCL, O_RDONLY } = constants;
 
 /** Makes a sign, and returns its descriptor. */
 export function openSign(path: string): number {
   const { files, sockets } = currentHost();
-  const descriptor = openSync(path, O_WRONLY | O_CREAT | O_EXCL | files.lockFlag, SIGN_MODE);
+  const descriptor = openSync(path, O_CREAT | O_EXCL | files.keepFlags, SIGN_MODE);
   try {
     // Some file systems ignore the flag.
     if (files.lockFlag === 0 || readSign(path) !== undefined)
@@ -49,19 +49,17 @@ export function openSign(path: string): number {
   }
 }
 
-/** "released" for a locked sign whose member has ended. Undefined while it is locked, and if it cannot be read. */
+/** "released" for an empty sign that no process keeps. Undefined while one does, and if it cannot be read. */
 export function readSign(path: string): SignText | "released" | undefined {
   const { lockFlag } = currentHost().files;
   try {
-    const descriptor = openSync(path, O_RDONLY | lockFlag);
-    try {
-      const text = readFileSync(descriptor, "latin1");
-      const [, realm, number] = /^(\d*) (\d{1,9})\n$/.exec(text) ?? [];
-      if (realm !== undefined) return { realm, descriptor: Number(number) };
-      return text === "" && lockFlag !== 0 ? "released" : undefined;
-    } finally {
-      closeSync(descriptor);
-    }
+    const text = readFileSync(path, "latin1");
+    const [, realm, number] = /^(\d*) (\d{1,9})\n$/.exec(text) ?? [];
+    if (realm !== undefined) return { realm, descriptor: Number(number) };
+    if (text !== "" || lockFlag === 0) return undefined;
+    // On Windows the lock keeps other programs out, so nothing is done under it.
+    closeSync(openSync(path, O_RDONLY | lockFlag));
+    return "released";
   } catch (error) {
     if (codeOf(error) === undefined) throw error;
     return undefined;

@@ -254,7 +254,8 @@ export class NodeMemberSockets implements MemberSockets {
     for (const prefix of this.#prefixes) {
       const path = this.#pathOf(rid, prefix);
       const entry = await entryAt(path, this.#statLink);
-      if (entry?.isFile() === true) return this.#isSignProof(path, other);
+      // A tool that restores or syncs files may have put a copy in the place of a living member's sign.
+      if (entry?.isFile() === true) return this.#isSignProof(path, other) && !(await knock(path, entry));
       // In this order: a socket that was there before its sign had gone has begun to listen.
       if ((await entryAt(pathAside(path), this.#statLink)) !== undefined)
         return this.#isSignProof(pathAside(path), other);

@@ -72,7 +72,7 @@ export class SignedSocket implements MemberSocket {
     const { path, log } = this.#options;
     clearInterval(this.#timer);
     await this.#replacing;
-    // Windows removes no file that is open without sharing.
+    // On Windows an open file may keep its name.
     closeSync(this.#descriptor);
     await Promise.all([this.#inFolder?.close() ?? isRemoved(path, log), this.#named.close()]);
   }

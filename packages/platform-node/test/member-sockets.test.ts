@@ -1,6 +1,17 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { link, mkdir, mkdtemp, readdir, rename, rm, symlink, utimes, writeFile } from "node:fs/promises";
+import {
+  copyFile,
+  link,
+  mkdir,
+  mkdtemp,
+  readdir,
+  rename,
+  rm,
+  symlink,
+  utimes,
+  writeFile,
+} from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -243,6 +254,19 @@ describe.skipIf(currentHost().sockets.place() !== "either")("a member with a sig
     await ofContainer?.close();
 
     expect(await socketFiles()).toEqual([]);
+  });
+
+  test("is not taken for dead when a tool has replaced its sign by a copy", async () => {
+    const sockets = await socketsOf({ prefersSigns: true });
+    const socket = await sockets.listen(RID, (stream) => stream.destroy());
+    const [name = ""] = await socketFiles();
+    await copyFile(join(folder, name), join(folder, "copy"));
+    await rename(join(folder, "copy"), join(folder, name));
+
+    const isGone = await sockets.processes.isGone(nodeProcesses.own, RID);
+    await socket?.close();
+
+    expect(isGone).toBe(false);
   });
 
   test("is not taken for dead while its socket does not listen yet", async () => {
