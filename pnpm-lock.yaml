@@ -1197,6 +1197,9 @@ importers:
       '@holdfast/environment':
         specifier: workspace:*
         version: link:../environment
+      '@holdfast/host':
+        specifier: workspace:*
+        version: link:../host
       https-proxy-agent:
         specifier: 'catalog:'
         version: 7.0.6

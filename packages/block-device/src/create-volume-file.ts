@@ -15,9 +15,9 @@ import {
   U64_MAX,
   VOLUME_MODE,
 } from "@holdfast/environment/internal";
-import { currentHost } from "@holdfast/host";
+import { currentHost, open } from "@holdfast/host/internal";
 import { constants } from "node:fs";
-import { type FileHandle, open } from "node:fs/promises";
+import type { FileHandle } from "node:fs/promises";
 import { dirname } from "node:path";
 import { AlignedPool } from "./aligned-pool.ts";
 import { openError, refusesDirect } from "./device-request.ts";

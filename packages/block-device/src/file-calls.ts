@@ -3,6 +3,7 @@
  */
 import fs, { type BigIntStats, type StatsFs } from "node:fs";
 import { promisify } from "node:util";
+import { despiteHolds } from "@holdfast/host/internal";
 import { threadPool } from "./thread-pool.ts";
 
 const BIG = { bigint: true } as const;
@@ -34,7 +35,9 @@ export function realPath(path: string): Promise<string> {
 
 /** The content of a file in UTF-8. */
 export function readTextFile(path: string): Promise<string> {
-  return ask("readFile", [path, "utf8"], () => fs.promises.readFile(path, "utf8"));
+  return despiteHolds("opening", () =>
+    ask("readFile", [path, "utf8"], () => fs.promises.readFile(path, "utf8")),
+  );
 }
 
 /** The names in a folder. */
@@ -44,14 +47,16 @@ export function readFolder(path: string): Promise<string[]> {
 
 /** Opens a file with the flags of open(2), or those of Node.js. Only {@link closeDescriptor} may close it. */
 export function openDescriptor(path: string, flags: number | string, mode?: number): Promise<number> {
-  return threadPool().once({
-    inPool: () => promisify(fs.open)(path, flags, mode),
-    inThread: async (thread) => {
-      const descriptor = await thread.call<number>("open", path, flags, mode);
-      thread.descriptors.add(descriptor);
-      return descriptor;
-    },
-  });
+  return despiteHolds("opening", () =>
+    threadPool().once({
+      inPool: () => promisify(fs.open)(path, flags, mode),
+      inThread: async (thread) => {
+        const descriptor = await thread.call<number>("open", path, flags, mode);
+        thread.descriptors.add(descriptor);
+        return descriptor;
+      },
+    }),
+  );
 }
 
 /** Closes a descriptor on the thread that has opened it. If that needs the pool, and the pool is full, it resolves before. */

@@ -237,7 +237,7 @@ export interface SharedFile {
   readonly name: string;
   /** Writes bytes at an offset. @throws if some of the bytes may not have been written. */
   write(offsetBytes: number, bytes: Uint8Array): void;
-  /** Removes the file's name. The file disappears when the last process closes it. */
+  /** Removes the file's name, if the system can do so while it is open. The file then disappears when the last process closes it. */
   hide(): void;
   /** Empties, hides and closes the file. This needs no free space. @throws if readers may still find bytes. */
   discard(): void;

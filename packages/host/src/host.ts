@@ -51,12 +51,25 @@ export interface HostFiles {
   readonly keepFlags: number;
   /** Opening a folder with this flag creates an unnamed file, which can later be given a name through `/proc/self/fd`. */
   unnamedFlag(): number;
+  /** Makes a new file vanish with its last descriptor. Without this flag, the file is unlinked while it is open. */
+  readonly temporaryFlag: number;
+  /** False if a deleted file keeps its name while it is open. Other programs then list it, and fail to open it. */
+  readonly unlinksOpenFiles: boolean;
+  readonly holdCodes: HoldCodes;
   /** True if the owner and the mode of a file determine which users may open it. */
   readonly hasModes: boolean;
   /** Returns the mount that contains `path`, or undefined if the system does not report it. The path must not contain symbolic links. */
   mountOf(path: string): Promise<Mount | undefined>;
   /** Makes the names in a folder durable. */
   syncFolder(path: string | Buffer): Promise<void>;
+}
+
+/** The codes with which calls fail while another program has the file open. */
+export interface HoldCodes {
+  /** Of opening and linking. */
+  readonly opening: readonly string[];
+  /** Of renaming, replacing and deleting. */
+  readonly removing: readonly string[];
 }
 
 /** One mounted file system. */

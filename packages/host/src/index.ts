@@ -1,2 +1,2 @@
 export { currentHost } from "./current-host.ts";
-export type { Host, HostFiles, HostProcesses, HostSockets, Mount } from "./host.ts";
+export type { HoldCodes, Host, HostFiles, HostProcesses, HostSockets, Mount } from "./host.ts";

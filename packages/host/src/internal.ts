@@ -2,6 +2,7 @@
 export * from "./index.ts";
 export { isSameFile } from "./file-identity.ts";
 export { parseMountTable } from "./macos.ts";
+export { despiteHolds, link, open, rename, rm, truncate, unlink } from "./patient-files.ts";
 export { isThere, mountAt, ownHostName } from "./posix.ts";
 export { hasKillPending, isShown } from "./linux/process-end.ts";
 export {

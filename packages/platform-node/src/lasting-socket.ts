@@ -111,9 +111,9 @@ export class LastingSocket implements MemberSocket {
 }
 
 /** Removes a file beside the volume. False if it stays. */
-export async function isRemoved(path: string, log: Logger): Promise<boolean> {
+export async function isRemoved(path: string, log: Logger, remove: typeof unlink = unlink): Promise<boolean> {
   try {
-    await unlink(path);
+    await remove(path);
     return true;
   } catch (error) {
     if (codeOf(error) === "ENOENT") return true;

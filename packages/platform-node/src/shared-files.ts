@@ -14,6 +14,7 @@ import {
   type SharedFileReader,
   type SharedFiles,
 } from "@holdfast/environment/internal";
+import { currentHost } from "@holdfast/host";
 
 const { O_CREAT, O_EXCL, O_NOFOLLOW, O_NONBLOCK, O_RDONLY, O_WRONLY } = constants;
 
@@ -55,7 +56,9 @@ export class NodeSharedFiles implements SharedFiles {
         for (let done = 0; done < bytes.length;)
           done += writeSync(fd, bytes, done, bytes.length - done, offsetBytes + done);
       },
-      hide: () => this.#remove(path),
+      hide: () => {
+        if (currentHost().files.unlinksOpenFiles) this.#remove(path);
+      },
       discard: () => {
         ftruncateSync(fd, 0);
         closeSync(fd);

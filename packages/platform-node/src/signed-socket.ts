@@ -11,7 +11,7 @@ import { closeSync, existsSync, futimesSync, renameSync } from "node:fs";
 import { basename } from "node:path";
 import type { MemberSocket } from "@holdfast/environment";
 import { clearInterval, setInterval, type Timer, wallClockMs } from "@holdfast/environment/real-time";
-import { currentHost } from "@holdfast/host";
+import { currentHost, unlink } from "@holdfast/host/internal";
 import { isRemoved, LastingSocket, type LastingSocketOptions, LOOK_EVERY_MS } from "./lasting-socket.ts";
 import { openSign } from "./member-sign.ts";
 
@@ -72,9 +72,9 @@ export class SignedSocket implements MemberSocket {
     const { path, log } = this.#options;
     clearInterval(this.#timer);
     await this.#replacing;
-    // On Windows an open file may keep its name.
+    // On Windows an open file may keep its name. This `unlink` also waits for other programs to close it.
     closeSync(this.#descriptor);
-    await Promise.all([this.#inFolder?.close() ?? isRemoved(path, log), this.#named.close()]);
+    await Promise.all([this.#inFolder?.close() ?? isRemoved(path, log, unlink), this.#named.close()]);
   }
 
   leaveBehind(): void {

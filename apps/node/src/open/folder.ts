@@ -4,9 +4,10 @@
  * A new volume is made as a draft with a unique name, and then linked to its final name. link(2) replaces nothing, so one of several
  * processes wins, and no process sees half a volume. Waiting for another process's draft is only an optimisation.
  */
-import { link, rename, rm, statfs, writeFile } from "node:fs/promises";
+import { statfs, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { hasCode, sleep, VOLUME_MODE } from "@holdfast/environment/internal";
+import { link, rename, rm } from "@holdfast/host/internal";
 import { nodeClock } from "@holdfast/platform-node";
 import { formatSize } from "../text/size.ts";
 import { makeVolumeBy } from "../volume/make-volume.ts";

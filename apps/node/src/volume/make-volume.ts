@@ -2,7 +2,7 @@
  * Makes a volume on a file or a device without destroying data by mistake. A target that is not empty is refused unless forced, and
  * nothing is written before all possible checks have passed.
  */
-import { stat, statfs, truncate } from "node:fs/promises";
+import { stat, statfs } from "node:fs/promises";
 import { dirname } from "node:path";
 import {
   createVolumeFile,
@@ -53,7 +53,7 @@ import { makerOf, markFinished, markUnfinished } from "./files/unfinished-file.t
 import { findUser } from "./files/volume-users.ts";
 import { unlessCode } from "./unless-code.ts";
 import { watchPorts } from "./watch-ports.ts";
-import { isThere } from "@holdfast/host/internal";
+import { isThere, truncate } from "@holdfast/host/internal";
 
 /** Options of `makeVolume`. */
 export interface MakeVolumeOptions {

@@ -115,6 +115,29 @@ describe.skipIf(!HAS_WINE)("under Wine (needs wine, and WINDOWS_NODE)", () => {
     expect(line).toBe("1815,5 16");
   });
 
+  test("watchers and backup tools can open each file of an open database", async () => {
+    const line = await runText(`
+      import { readdirSync, readFileSync } from "node:fs";
+      import { open } from "holdfast";
+      const db = await open("watched");
+      await db.increment("visits");
+      console.log(readdirSync("watched").filter((name) => readFileSync("watched/" + name).length === 0).join());
+      await db.close();`);
+
+    expect(line).toMatch(/\.sock$/);
+  });
+
+  test("short holds of an antivirus program fail no opening and no backup", async () => {
+    const line = await runText(readFileSync(new URL("held-files.mjs", import.meta.url), "utf8"));
+
+    expect(JSON.parse(line)).toEqual({
+      count: 3,
+      warnings: [],
+      names: [".gitignore", "volume.hf"],
+      refused: expect.arrayContaining(["open", "rename", "rm"]),
+    });
+  });
+
   test("a network drive is refused with the reason", async () => {
     const line = await runText(`
       import { mkdirSync } from "node:fs";

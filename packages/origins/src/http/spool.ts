@@ -5,11 +5,12 @@
  * The files are unlinked before they are written, so a killed process leaves no data behind.
  */
 import { createHash, randomUUID } from "node:crypto";
-import { type FileHandle, open, unlink } from "node:fs/promises";
+import { type FileHandle, open } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { OriginError } from "@holdfast/environment";
 import { clearTimeout, setTimeout, type Timer } from "@holdfast/environment/real-time";
+import { unlink } from "@holdfast/host/internal";
 import { type Call, PROGRESS } from "../body.ts";
 import { codeOf } from "../failures.ts";
 

@@ -11,14 +11,14 @@
  * the user can write to such a pipe, and both ends prove that they know the volume's key.
  */
 import type { Stats } from "node:fs";
-import { lstat, mkdir, readdir, realpath, rmdir, stat, unlink, writeFile } from "node:fs/promises";
+import { lstat, mkdir, readdir, realpath, rmdir, stat, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { basename, dirname, join } from "node:path";
 import { devicePath } from "@holdfast/block-device/internal";
 import { codeOf, hasCode, hexId, HoldfastError, isError, messageOf } from "@holdfast/environment/internal";
 import { wallClockMs } from "@holdfast/environment/real-time";
 import { nodeRandom, nodeTransport } from "@holdfast/platform-node";
-import { currentHost } from "@holdfast/host";
+import { currentHost, unlink } from "@holdfast/host/internal";
 import { unlessCode } from "../../volume/unless-code.ts";
 import {
   directoryBeside,

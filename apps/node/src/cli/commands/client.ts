@@ -1,8 +1,9 @@
 /* `holdfast client`: edits a file of clients. It keeps the comments, and replaces the file atomically. */
 import { existsSync } from "node:fs";
-import { chown, open, realpath, rename, rm, stat, writeFile } from "node:fs/promises";
+import { chown, realpath, stat, writeFile } from "node:fs/promises";
 import { dirname, resolve } from "node:path";
 import { OWNER_MODE, suggestedCommand, withoutSecrets } from "@holdfast/environment/internal";
+import { open, rename, rm } from "@holdfast/host/internal";
 import { checkRights, CLIENTS_MAX, type Grants } from "@holdfast/remote/internal";
 import { type Document, isMap, parseDocument, YAMLMap } from "yaml";
 import { makeClientKey } from "../../access/client-key.ts";

@@ -4,11 +4,12 @@
  */
 import { randomBytes } from "node:crypto";
 import { constants, openSync, type Stats } from "node:fs";
-import { access, open, realpath, rename, rm } from "node:fs/promises";
+import { access, realpath } from "node:fs/promises";
 import { Socket } from "node:net";
 import { sep } from "node:path";
 import { devicePath } from "@holdfast/block-device/internal";
 import { OWNER_MODE, unlessAborted } from "@holdfast/environment/internal";
+import { open, rename, rm } from "@holdfast/host/internal";
 import { isTheVolume } from "../../volume/files/backup-target.ts";
 import { modeOfCopy } from "../../volume/files/file-privacy.ts";
 import { FileError } from "../../text/errors.ts";

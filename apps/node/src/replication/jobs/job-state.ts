@@ -2,10 +2,11 @@
  * The state of each job between runs: when it last succeeded, and which snapshots are missing. Each job has its own file, so that jobs
  * do not overwrite each other. The file is replaced atomically, so a reader sees the state of one run.
  */
-import { mkdir, readdir, readFile, rename, rm, stat, writeFile } from "node:fs/promises";
+import { mkdir, readdir, readFile, stat, writeFile } from "node:fs/promises";
 import { homedir } from "node:os";
 import { isAbsolute, join } from "node:path";
 import { hasCode, isError, OWNER_MODE } from "@holdfast/environment/internal";
+import { despiteHolds, rename, rm } from "@holdfast/host/internal";
 import type { OutcomeState } from "@holdfast/replication";
 import { FileError } from "../../text/errors.ts";
 import { claimFile } from "../../volume/files/file-claim.ts";
@@ -106,7 +107,7 @@ export class JobStates {
     try {
       await mkdir(this.#folder, { recursive: true });
       // Reports the reason if the file cannot be created.
-      await writeFile(path, "", { flag: "a", mode: OWNER_MODE });
+      await despiteHolds("opening", () => writeFile(path, "", { flag: "a", mode: OWNER_MODE }));
     } catch (cause) {
       throw new FileError("write", path, cause);
     }
@@ -120,7 +121,7 @@ export class JobStates {
       const { mtimeNs: writtenNs } = await stat(path, { bigint: true });
       const before = this.#read.get(path);
       if (before?.writtenNs === writtenNs) return before.known;
-      const known: unknown = JSON.parse(await readFile(path, "utf8"));
+      const known: unknown = JSON.parse(await despiteHolds("opening", () => readFile(path, "utf8")));
       if (isKnownJob(known)) {
         this.#read.set(path, { writtenNs, known });
         return known;
@@ -155,7 +156,8 @@ export class JobStates {
     // Only the process that has claimed the job writes, so one temporary name is enough.
     const draft = `${path}.new`;
     try {
-      await writeFile(draft, `${JSON.stringify(known)}\n`, { flush: true, mode: OWNER_MODE });
+      const text = `${JSON.stringify(known)}\n`;
+      await despiteHolds("opening", () => writeFile(draft, text, { flush: true, mode: OWNER_MODE }));
       await rename(draft, path);
     } catch (cause) {
       await rm(draft, { force: true });

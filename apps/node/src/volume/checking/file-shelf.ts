@@ -2,10 +2,11 @@
  * Keeps the first tree nodes of a check in memory, and the rest in a temporary file. The file has no name, so it ends with the process.
  */
 import { randomUUID } from "node:crypto";
-import { closeSync, openSync, readSync, unlinkSync, writeFileSync } from "node:fs";
+import { closeSync, constants, openSync, readSync, unlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { NodeShelf } from "@holdfast/check";
+import { currentHost } from "@holdfast/host";
 import { FileError } from "../../text/errors.ts";
 
 /** 16 MiB. */
@@ -44,8 +45,13 @@ export class FileShelf implements NodeShelf {
   #open(): number {
     if (this.#descriptor !== undefined) return this.#descriptor;
     const path = join(tmpdir(), `holdfast-check-${randomUUID()}`);
-    this.#descriptor = openSync(path, "wx+", 0o600);
-    unlinkSync(path);
+    const { temporaryFlag } = currentHost().files;
+    this.#descriptor = openSync(
+      path,
+      constants.O_RDWR | constants.O_CREAT | constants.O_EXCL | temporaryFlag,
+      0o600,
+    );
+    if (temporaryFlag === 0) unlinkSync(path);
     return this.#descriptor;
   }
 }

@@ -5,10 +5,10 @@
  * a clock: either its draft is gone and cannot replace the volume, or the volume is replaced already and the member's writes are refused.
  */
 import { randomUUID } from "node:crypto";
-import { rm } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { hasCode } from "@holdfast/environment/internal";
 import { devicePath, readFolder, realPath } from "@holdfast/block-device/internal";
+import { rm } from "@holdfast/host/internal";
 import { nodeClock } from "@holdfast/platform-node";
 import { VOLUME_NAME } from "./volume-in-folder.ts";
 

@@ -8,7 +8,6 @@
  */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { unlink } from "node:fs/promises";
 import {
   closeDescriptor,
   openDescriptor,
@@ -17,7 +16,7 @@ import {
   statPath,
 } from "@holdfast/block-device/internal";
 import { OWNER_MODE } from "@holdfast/environment/internal";
-import { isSameFile } from "@holdfast/host/internal";
+import { isSameFile, unlink } from "@holdfast/host/internal";
 import { handOver } from "./ownership.ts";
 
 /** Exit code of `flock` when another process has the lock. */

@@ -1,9 +1,9 @@
 /* Folders that survive a crash. */
 import type { Stats } from "node:fs";
-import { mkdir, open, readdir, rename, rm, stat } from "node:fs/promises";
+import { mkdir, open, readdir, stat } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { hasCode } from "@holdfast/environment/internal";
-import { currentHost } from "@holdfast/host";
+import { currentHost, rename, rm } from "@holdfast/host/internal";
 import { unlessCode } from "../unless-code.ts";
 import { newDraftPath } from "./drafts.ts";
 import { handOver } from "./ownership.ts";

@@ -1,8 +1,8 @@
 /*
  * Looks through a whole file for data that formatting would destroy. An image or a database may well begin with zeros.
  */
-import { open } from "node:fs/promises";
 import { BLOCK_BYTES, checkLive, MIB } from "@holdfast/environment/internal";
+import { open } from "@holdfast/host/internal";
 import { BLOCK_MAGIC, BlockHeader } from "@holdfast/wire-format/internal";
 
 const ZEROS_BYTES = MIB;

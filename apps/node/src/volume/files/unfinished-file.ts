@@ -4,8 +4,9 @@
  * If the formatting process is killed, the mark shows that the file holds only that process's data. The next process may then start
  * again.
  */
-import { type FileHandle, open } from "node:fs/promises";
+import type { FileHandle } from "node:fs/promises";
 import { BLOCK_BYTES } from "@holdfast/environment/internal";
+import { open } from "@holdfast/host/internal";
 
 const MARK = "This file is not a Holdfast volume yet. It is being made by process ";
 

@@ -1,7 +1,7 @@
 /* The `maxSizeBytes` that a program has last given, recorded beside the volume for the commands. Programs obey only their own option. */
-import { rm } from "node:fs/promises";
 import { readTextFile } from "@holdfast/block-device/internal";
 import { messageOf, visible } from "@holdfast/environment/internal";
+import { rm } from "@holdfast/host/internal";
 import { writeWholeText } from "../files/folders.ts";
 import { unlessCode } from "../unless-code.ts";
 

@@ -5,14 +5,14 @@
  * for, and then depose it. A process that waits for its turn only checks a few files. Turns are only an optimisation: no guarantee
  * depends on them.
  */
-import { lstat, lutimes, readlink, rm, symlink } from "node:fs/promises";
+import { lstat, lutimes, readlink, symlink } from "node:fs/promises";
 import { availableParallelism } from "node:os";
 import { dirname, join } from "node:path";
 import { type Cancel, checkLive, hasCode, sleep } from "@holdfast/environment/internal";
 import { backgroundClock, nodeClock, nodeRandom } from "@holdfast/platform-node/internal";
 import { unlessCode } from "../unless-code.ts";
 import type { OpenVolumeOptions } from "./options.ts";
-import { isThere } from "@holdfast/host/internal";
+import { isThere, rm } from "@holdfast/host/internal";
 
 /** A turn is a symbolic link to "PID-TIME", which one system call creates atomically. */
 const TURN_PREFIX = ".holdfast-turn-";

@@ -5,10 +5,11 @@
  * draft and then finds no other user, and each later member removes the draft before it writes (files/drafts.ts).
  */
 import type { Stats } from "node:fs";
-import { chmod, chown, lstat, mkdir, realpath, rename, rm, stat } from "node:fs/promises";
+import { chmod, chown, lstat, mkdir, realpath, stat } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { devicePath, isOnNetwork, openBlockDevice } from "@holdfast/block-device/internal";
 import { checkLive, HoldfastError, sleep } from "@holdfast/environment/internal";
+import { rename, rm } from "@holdfast/host/internal";
 import { type Member, VolumeCopy } from "@holdfast/member/internal";
 import { nodeClock } from "@holdfast/platform-node";
 import { UsageError } from "../../text/errors.ts";
