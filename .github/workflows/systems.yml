@@ -18,7 +18,11 @@ jobs:
       fail-fast: false
       matrix:
         system: [ubuntu-latest, macos-latest, windows-latest]
-        node: [20, 24]
+        # The oldest supported version, and the latest of a line with long-term support.
+        node: ["20.19.0", "24"]
+        include:
+          # Its libuv 1.49 gives a file different device numbers in `stat` and `fstat`, from Windows Server 2025 on.
+          - { system: windows-2025, node: "22.16.0" }
     steps:
       - uses: actions/checkout@v5
         with:
@@ -34,26 +38,31 @@ jobs:
       - run: node tooling/dev/first-steps.mjs
 
   tests:
-    name: Tests of open (${{ matrix.system }})
+    name: Tests of open (${{ matrix.system }}, Node.js ${{ matrix.node }})
     runs-on: ${{ matrix.system }}
     timeout-minutes: 30
     strategy:
       fail-fast: false
       matrix:
         system: [ubuntu-latest, macos-latest, windows-latest]
+        node: ["22"]
+        include:
+          - { system: windows-latest, node: "20.19.0" }
+          - { system: windows-2025, node: "22.16.0" }
     steps:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
       - uses: actions/setup-node@v5
         with:
-          node-version: 22
+          node-version: ${{ matrix.node }}
           package-manager-cache: false
       - run: node tooling/dev/bootstrap.mjs
       - run: node node_modules/typescript/bin/tsc -b
       - run: >-
           node node_modules/vitest/vitest.mjs run --root . --config tooling/vitest/workspace.config.ts --project real
           packages/host/test/host.test.ts
+          packages/host/test/patient-files.test.ts
           apps/node/test/open/calls.test.ts
           apps/node/test/open/everyday-calls.test.ts
           apps/node/test/open/many-calls.test.ts
