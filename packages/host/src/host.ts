@@ -37,6 +37,8 @@ export interface HostSockets {
   realm(): string;
   /** False if a socket also refuses a connection while its queue is full, as that of a paused process may be. */
   readonly refusesOnlyWhenClosed: boolean;
+  /** True if connecting waits while the queue of a socket is full. Such a socket can be opened like a file, which then fails with EBUSY. */
+  readonly waitsWhileFull: boolean;
 }
 
 /** File system types and durable file access. Each flag is an open(2) flag, or 0 if the system does not support it. */

@@ -27,6 +27,7 @@ export const linux: Host = {
     areNamesFiles: false,
     realm: () => String(namespaceNumber("net")),
     refusesOnlyWhenClosed: true,
+    waitsWhileFull: false,
   },
   files: {
     ...posix.files,

@@ -26,6 +26,7 @@ export const posix: Host = {
     areNamesFiles: true,
     realm: () => "",
     refusesOnlyWhenClosed: false,
+    waitsWhileFull: false,
   },
   files: {
     directFlag: 0,

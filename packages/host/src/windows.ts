@@ -35,6 +35,7 @@ export const windows: Host = {
     place: () => "apart",
     pathOfName: (name) => `\\\\.\\pipe\\${name}`,
     areNamesFiles: false,
+    waitsWhileFull: true,
   },
   files: {
     ...posix.files,

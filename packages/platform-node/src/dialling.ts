@@ -2,12 +2,18 @@
  * Waits for a socket that dials, whatever speaks on it afterwards.
  */
 import type { Socket } from "node:net";
-import { type Cancel, messageOf, onAbort } from "@holdfast/environment/internal";
-import { clearTimeout, setTimeout } from "@holdfast/environment/real-time";
+import { type Cancel, messageOf, onAbort, sleep } from "@holdfast/environment/internal";
+import { clearTimeout, monotonicMs, setTimeout } from "@holdfast/environment/real-time";
+import { currentHost } from "@holdfast/host";
+import { nodeClock } from "./clock.ts";
 import { cancelledDial, transportError } from "./failures.ts";
+import { isPipeFull } from "./named-pipe.ts";
 
 /** A dial that nobody answers, not even to refuse it, is given up after this; the system would try for minutes. */
 const DIAL_TIMEOUT_MS = 5000;
+
+/** The pause between two looks at a pipe that is full. */
+const FULL_PAUSE_MS = 10;
 
 /** A socket on its way. */
 export interface Dialling {
@@ -20,6 +26,25 @@ export interface Dialling {
 }
 
 /**
+ * Calls `connect` once the local socket at `path` can take a connection without a wait.
+ *
+ * @throws as {@link dialled} does.
+ */
+export async function whenNotFull<T>(
+  { path, address }: { readonly path: string; readonly address: string },
+  connect: () => Promise<T>,
+  signal: AbortSignal | undefined,
+): Promise<T> {
+  const untilMs = monotonicMs() + DIAL_TIMEOUT_MS;
+  while (currentHost().sockets.waitsWhileFull && isPipeFull(path)) {
+    if (monotonicMs() >= untilMs) throw unanswered(address);
+    await sleep(nodeClock, FULL_PAUSE_MS);
+    if (signal?.aborted === true) throw cancelledDial(address, signal);
+  }
+  return await connect();
+}
+
+/**
  * Resolves when the socket is ready; it is paused then and has no listeners of ours.
  *
  * @throws TransportError `ERR_HOLDFAST_DIAL`; CancelledError when `signal` aborts; the socket is destroyed then.
@@ -27,9 +52,7 @@ export interface Dialling {
 export function dialled(dialling: Dialling, signal: AbortSignal | undefined): Promise<void> {
   const { socket, address, readyEvent } = dialling;
   return new Promise((resolve, reject) => {
-    const timer = setTimeout(() => {
-      fail(transportError("ERR_HOLDFAST_DIAL", address, `no answer within ${DIAL_TIMEOUT_MS} ms`));
-    }, DIAL_TIMEOUT_MS);
+    const timer = setTimeout(() => fail(unanswered(address)), DIAL_TIMEOUT_MS);
     socket.on(readyEvent, onReady);
     socket.on("error", onError);
     socket.on("close", onClose);
@@ -71,4 +94,8 @@ export function dialled(dialling: Dialling, signal: AbortSignal | undefined): Pr
       unwatch?.();
     }
   });
+}
+
+function unanswered(address: string): Error {
+  return transportError("ERR_HOLDFAST_DIAL", address, `no answer within ${DIAL_TIMEOUT_MS} ms`);
 }

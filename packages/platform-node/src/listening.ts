@@ -5,8 +5,10 @@ import { lstat, unlink } from "node:fs/promises";
 import { connect, type ListenOptions, type Server } from "node:net";
 import { codeOf, messageOf } from "@holdfast/environment/internal";
 import { setImmediate } from "@holdfast/environment/real-time";
+import { currentHost } from "@holdfast/host";
 import type { StreamAddress } from "./address.ts";
 import { transportError } from "./failures.ts";
+import { knockAtPipe } from "./named-pipe.ts";
 import { shortSocketPath } from "./socket-path.ts";
 
 /**
@@ -90,6 +92,7 @@ export async function isListening(path: string): Promise<boolean> {
 }
 
 async function failureOfConnecting(path: string): Promise<string | undefined> {
+  if (currentHost().sockets.waitsWhileFull) return knockAtPipe(path);
   const short = await shortSocketPath(path);
   const probe = connect({ path: short.path });
   try {

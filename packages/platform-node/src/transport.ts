@@ -37,7 +37,7 @@ import {
   isLoopback,
   parseAddress,
 } from "./address.ts";
-import { dialled } from "./dialling.ts";
+import { dialled, whenNotFull } from "./dialling.ts";
 import { cancelledDial, insecure, keyless, malformed, transportError } from "./failures.ts";
 import { HANDSHAKE_TIMEOUT_MS, Handshakes } from "./handshakes.ts";
 import { listening, stopListening } from "./listening.ts";
@@ -254,16 +254,19 @@ async function dialPlain(
   const short = target.type === "unix" ? await reachable(target.path, address) : undefined;
   const where =
     target.type === "unix" ? { path: target.path, ...short } : { ...hostOf(target), noDelay: true };
-  const socket = connect({ ...where, onread: readDialled(reading) });
   try {
-    await dialled({ socket, address, readyEvent: "connect", objection }, signal);
+    return await (short === undefined ? open() : whenNotFull({ path: short.path, address }, open, signal));
   } finally {
     short?.release();
   }
-  return new SocketStream(socket, address, polling, reading);
 
-  function objection(): string | undefined {
-    const { remoteAddress } = socket;
+  async function open(): Promise<SocketStream> {
+    const socket = connect({ ...where, onread: readDialled(reading) });
+    await dialled({ socket, address, readyEvent: "connect", objection: () => objection(socket) }, signal);
+    return new SocketStream(socket, address, polling, reading);
+  }
+
+  function objection({ remoteAddress }: Socket): string | undefined {
     if (target.type === "unix" || remoteAddress === undefined || isLoopback(remoteAddress)) return undefined;
     return `${target.host} is ${remoteAddress}, another host, and connections to other hosts must use TLS`;
   }

@@ -138,6 +138,38 @@ describe.skipIf(!HAS_WINE)("under Wine (needs wine, and WINDOWS_NODE)", () => {
     });
   });
 
+  test("the full pipe of a paused process stalls no look at it, and no exit", async () => {
+    writeFileSync(
+      join(project, "pipes.ts"),
+      `export { isListening, nodeTransport } from ${JSON.stringify(fileURLToPath(new URL("../../../../packages/platform-node/src/internal.ts", import.meta.url)))};`,
+    );
+    await bundleProgram(join(project, "pipes.ts"), join(project, "pipes.mjs"));
+
+    const line = await runText(`
+      import { once } from "node:events";
+      import { createServer } from "node:net";
+      import { isMainThread, parentPort, Worker } from "node:worker_threads";
+      import { isListening, nodeTransport } from "./pipes.mjs";
+      const path = "//./pipe/paused".replaceAll("/", "\\\\");
+      if (isMainThread) {
+        const paused = new Worker(new URL(import.meta.url));
+        await once(paused, "message");
+        const answers = [];
+        for (let visit = 0; visit < 6; visit += 1) {
+          answers.push(await isListening(path));
+          await nodeTransport.dial("local:paused", AbortSignal.timeout(50)).then((stream) => stream.destroy(), String);
+        }
+        console.log(answers.every(Boolean), process.getActiveResourcesInfo().includes("ConnectWrap"));
+        process.exit();
+      }
+      createServer().listen(path, () => {
+        parentPort.postMessage("listens");
+        Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);
+      });`);
+
+    expect(line).toBe("true false");
+  });
+
   test("a network drive is refused with the reason", async () => {
     const line = await runText(`
       import { mkdirSync } from "node:fs";

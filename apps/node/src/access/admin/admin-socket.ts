@@ -15,9 +15,9 @@ import { lstat, mkdir, readdir, realpath, rmdir, stat, writeFile } from "node:fs
 import { tmpdir } from "node:os";
 import { basename, dirname, join } from "node:path";
 import { devicePath } from "@holdfast/block-device/internal";
-import { codeOf, hasCode, hexId, HoldfastError, isError, messageOf } from "@holdfast/environment/internal";
+import { hasCode, hexId, HoldfastError, messageOf } from "@holdfast/environment/internal";
 import { wallClockMs } from "@holdfast/environment/real-time";
-import { nodeRandom, nodeTransport } from "@holdfast/platform-node";
+import { isListening, nodeRandom, parseAddress } from "@holdfast/platform-node/internal";
 import { currentHost, unlink } from "@holdfast/host/internal";
 import { unlessCode } from "../../volume/unless-code.ts";
 import {
@@ -105,13 +105,12 @@ export async function publishSocket(address: string): Promise<void> {
 
 /** True if the process that listened there is gone: it was killed, and left the socket behind. */
 export async function isAbandoned(address: string): Promise<boolean> {
-  try {
-    (await nodeTransport.dial(address)).destroy();
-    return false;
-  } catch (error) {
-    const reason = isError(error) ? codeOf(error.cause) : undefined;
-    return reason === "ECONNREFUSED" || reason === "ENOENT";
-  }
+  const place = parseAddress(address);
+  // The way to a long path leads through its folder, which may be gone.
+  return (
+    place?.type === "unix" &&
+    !(await isListening(place.path).catch((error: unknown) => !hasCode(error, "ENOENT")))
+  );
 }
 
 /** Removes the socket of a member that is gone, and its directory if it stands beside a volume and is empty. */
