@@ -9,11 +9,12 @@
  */
 import { closeSync, existsSync, futimesSync, renameSync } from "node:fs";
 import { basename } from "node:path";
-import type { MemberSocket } from "@holdfast/environment";
-import { clearInterval, setInterval, type Timer, wallClockMs } from "@holdfast/environment/real-time";
+import type { Cancel, MemberSocket } from "@holdfast/environment";
+import { wallClockMs } from "@holdfast/environment/real-time";
 import { currentHost, unlink } from "@holdfast/host/internal";
 import { isRemoved, LastingSocket, type LastingSocketOptions, LOOK_EVERY_MS } from "./lasting-socket.ts";
 import { openSign } from "./member-sign.ts";
+import { repeatTogether } from "./shared-timers.ts";
 
 /** Options of {@link SignedSocket}. */
 export interface SignedSocketOptions extends LastingSocketOptions {
@@ -35,7 +36,7 @@ export function pathBehindSign(path: string): string {
 export class SignedSocket implements MemberSocket {
   readonly #options: SignedSocketOptions;
   readonly #named: MemberSocket;
-  readonly #timer: Timer;
+  readonly #stopLooks: Cancel;
   #descriptor: number;
   /** The socket that has taken the place of the sign. */
   #inFolder: LastingSocket | undefined;
@@ -46,7 +47,7 @@ export class SignedSocket implements MemberSocket {
     this.#options = options;
     this.#named = named;
     this.#descriptor = this.#placeSign();
-    this.#timer = setInterval(() => void this.#look(), LOOK_EVERY_MS).unref();
+    this.#stopLooks = repeatTogether(LOOK_EVERY_MS, () => void this.#look());
   }
 
   /** Listens, and places the sign. No other process may know the member yet. @throws the error of the transport, or of the file system. */
@@ -70,7 +71,7 @@ export class SignedSocket implements MemberSocket {
 
   async close(): Promise<void> {
     const { path, log } = this.#options;
-    clearInterval(this.#timer);
+    this.#stopLooks();
     await this.#replacing;
     // On Windows an open file may keep its name. This `unlink` also waits for other programs to close it.
     closeSync(this.#descriptor);
@@ -95,7 +96,7 @@ export class SignedSocket implements MemberSocket {
       renameSync(aside, path);
       throw error;
     }
-    clearInterval(this.#timer);
+    this.#stopLooks();
     if (this.#isLeftBehind) this.#inFolder.leaveBehind();
     await isRemoved(aside, log);
   }

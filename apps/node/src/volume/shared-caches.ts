@@ -2,8 +2,8 @@
 import { getHeapStatistics } from "node:v8";
 import { usableMemoryBytes } from "@holdfast/block-device";
 import { type CacheLimits, CachePool } from "@holdfast/item-store/internal";
+import { repeatTogether } from "@holdfast/platform-node/internal";
 import { defaultCacheBytes, textHeapBytesIn } from "./cache-size.ts";
-import { eachSecond } from "./each-second.ts";
 
 let pool: CachePool | undefined;
 
@@ -11,9 +11,8 @@ let pool: CachePool | undefined;
 export function cacheLimitsFor(cacheBytes: number | undefined): CacheLimits {
   const textHeapBytesMax = textHeapBytesIn(getHeapStatistics().heap_size_limit);
   if (cacheBytes !== undefined) return { cacheBytes, textHeapBytesMax };
-  pool ??= new CachePool(
-    { cacheBytes: defaultCacheBytes(usableMemoryBytes()), textHeapBytesMax },
-    eachSecond,
+  pool ??= new CachePool({ cacheBytes: defaultCacheBytes(usableMemoryBytes()), textHeapBytesMax }, (review) =>
+    repeatTogether(1000, review),
   );
   return { cachePool: pool };
 }

@@ -1,8 +1,8 @@
 /* Tells from the times of a local file whether any process has written to it. That costs a hundredth of a reading of the hints. */
 import { statSync } from "node:fs";
 import { resolve } from "node:path";
-import type { WatchWrites } from "@holdfast/quorum/internal";
-import { eachSecond } from "../each-second.ts";
+import { repeatTogether } from "@holdfast/platform-node/internal";
+import { REST_LOOK_MS, type WatchWrites } from "@holdfast/quorum/internal";
 
 /** A file that is replaced, removed or out of reach counts as written, so that its members look at it themselves. */
 export function watchWritesOf(given: string): WatchWrites {
@@ -10,7 +10,7 @@ export function watchWritesOf(given: string): WatchWrites {
   const path = resolve(given);
   return (onLook) => {
     let seenMs = changedMsOf(path);
-    return eachSecond(() => {
+    return repeatTogether(REST_LOOK_MS, () => {
       const formerMs = seenMs;
       seenMs = changedMsOf(path);
       onLook(seenMs === undefined || seenMs !== formerMs);
