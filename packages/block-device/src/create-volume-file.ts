@@ -15,7 +15,7 @@ import {
   U64_MAX,
   VOLUME_MODE,
 } from "@holdfast/environment/internal";
-import { currentHost, open } from "@holdfast/host/internal";
+import { currentHost, open, syncFile } from "@holdfast/host/internal";
 import { constants } from "node:fs";
 import type { FileHandle } from "node:fs/promises";
 import { dirname } from "node:path";
@@ -116,7 +116,7 @@ async function growAndClose(
     if (size >= sizeBytes) return;
     if (isSparse === true) await file.truncate(sizeBytes);
     else await writeZeros(file, { start: size, end: sizeBytes }, signal);
-    await file.sync();
+    await syncFile(file);
   } finally {
     await file.close();
   }
@@ -136,7 +136,7 @@ async function writeZeros(
     const { bytesWritten } = await file.write(zeros, 0, wanted, position);
     position += bytesWritten;
     if (position - durableEnd < SYNC_BYTES) continue;
-    await file.sync();
+    await syncFile(file);
     durableEnd = position;
   }
 }

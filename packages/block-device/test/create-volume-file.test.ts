@@ -1,5 +1,7 @@
 import { spawnSync } from "node:child_process";
-import { mkdtemp, open, readFile, rm, stat, statfs, writeFile } from "node:fs/promises";
+import fs from "node:fs";
+import { mkdtemp, readFile, rm, stat, statfs, writeFile } from "node:fs/promises";
+import { syncBuiltinESMExports } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from "vitest";
@@ -84,12 +86,16 @@ test("a file that cannot be made says so and keeps the cause", async () => {
 
 test("who gives up a file of many megabytes waits for the disk to store a part of them, not all", async () => {
   const path = join(directory, "given-up");
-  const probe = await open(join(directory, "probe"), "w");
-  const handles = Object.getPrototypeOf(probe);
-  await probe.close();
   const giving = new AbortController();
-  const sync = vi.spyOn(handles, "sync").mockImplementation(async () => giving.abort());
-  onTestFinished(() => sync.mockRestore());
+  const sync = vi.spyOn(fs, "fsync").mockImplementation((_, done) => {
+    giving.abort();
+    done(null);
+  });
+  syncBuiltinESMExports();
+  onTestFinished(() => {
+    sync.mockRestore();
+    syncBuiltinESMExports();
+  });
 
   await expect(createVolumeFile(path, 512n << 20n, { signal: giving.signal })).rejects.toMatchObject({
     code: "ERR_HOLDFAST_CANCELLED",

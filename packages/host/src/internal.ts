@@ -13,3 +13,4 @@ export {
   threadOf,
 } from "./linux/process-identity.ts";
 export { parseMountInfo } from "./linux/mount-info.ts";
+export { syncFile, syncFileData } from "./flush.ts";

@@ -9,6 +9,7 @@ import {
   type ProcessIdentity,
   UNKNOWN_PROCESS,
 } from "@holdfast/environment/internal";
+import { syncFile } from "./flush.ts";
 import type { Host, Mount } from "./host.ts";
 
 /** A record on the volume has room for the longest name of Linux. macOS allows 255 bytes. */
@@ -69,7 +70,7 @@ export function isThere(pid: number): boolean {
 /** Opens a file or a folder, and flushes it. */
 export async function syncOpened(path: string | Buffer, flags: string): Promise<void> {
   const opened = await open(path, flags);
-  await opened.sync().finally(() => opened.close());
+  await syncFile(opened).finally(() => opened.close());
 }
 
 /** The mount that a path without links leads to. `mounts` are in the order of mounting: a later one hides those at and below its point. */

@@ -3,7 +3,7 @@ import { existsSync } from "node:fs";
 import { chown, realpath, stat, writeFile } from "node:fs/promises";
 import { dirname, resolve } from "node:path";
 import { OWNER_MODE, suggestedCommand, withoutSecrets } from "@holdfast/environment/internal";
-import { open, rename, rm } from "@holdfast/host/internal";
+import { open, rename, rm, syncFile } from "@holdfast/host/internal";
 import { checkRights, CLIENTS_MAX, type Grants } from "@holdfast/remote/internal";
 import { type Document, isMap, parseDocument, YAMLMap } from "yaml";
 import { makeClientKey } from "../../access/client-key.ts";
@@ -142,7 +142,7 @@ async function edit<T>(path: string, change: (draft: Draft) => Promise<T>): Prom
     }
     const result = await change(draft);
     await file.writeFile(draft.document.toString({ flowCollectionPadding: false }));
-    await file.sync();
+    await syncFile(file);
     await rename(next, target);
     return result;
   } catch (error) {

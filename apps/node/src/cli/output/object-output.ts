@@ -9,7 +9,7 @@ import { Socket } from "node:net";
 import { sep } from "node:path";
 import { devicePath } from "@holdfast/block-device/internal";
 import { OWNER_MODE, unlessAborted } from "@holdfast/environment/internal";
-import { open, rename, rm } from "@holdfast/host/internal";
+import { open, rename, rm, syncFileData } from "@holdfast/host/internal";
 import { isTheVolume } from "../../volume/files/backup-target.ts";
 import { modeOfCopy } from "../../volume/files/file-privacy.ts";
 import { FileError } from "../../text/errors.ts";
@@ -89,7 +89,7 @@ async function toFile(target: Buffer, replaced: Stats | undefined, mode: number)
         // A program stays executable for those who may read it.
         await file.chmod(replaced.mode & (mode | ((mode & 0o444) >> 2)));
         // Otherwise a power failure could lose both the old and the new content.
-        await file.datasync();
+        await syncFileData(file);
       }
       await file.close();
       signal.throwIfAborted();

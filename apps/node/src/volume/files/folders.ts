@@ -3,7 +3,7 @@ import type { Stats } from "node:fs";
 import { mkdir, open, readdir, stat } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { hasCode } from "@holdfast/environment/internal";
-import { currentHost, rename, rm } from "@holdfast/host/internal";
+import { currentHost, rename, rm, syncFile } from "@holdfast/host/internal";
 import { unlessCode } from "../unless-code.ts";
 import { newDraftPath } from "./drafts.ts";
 import { handOver } from "./ownership.ts";
@@ -52,7 +52,7 @@ export async function writeWholeText(path: string, text: string, durability?: "d
     try {
       await handOver(draft);
       await file.writeFile(text);
-      if (durability === "durable") await file.sync();
+      if (durability === "durable") await syncFile(file);
       await file.close();
       return await rename(draft, path);
     } catch (error) {

@@ -6,7 +6,7 @@
  */
 import type { FileHandle } from "node:fs/promises";
 import { BLOCK_BYTES } from "@holdfast/environment/internal";
-import { open } from "@holdfast/host/internal";
+import { open, syncFileData } from "@holdfast/host/internal";
 
 const MARK = "This file is not a Holdfast volume yet. It is being made by process ";
 
@@ -38,7 +38,7 @@ async function writeFirstBlock(path: string, block: Uint8Array): Promise<void> {
   const file = await open(path, "r+");
   await withFile(file, async () => {
     await file.write(block, 0, block.length, 0);
-    await file.datasync();
+    await syncFileData(file);
   });
 }
 

@@ -8,7 +8,7 @@ import { once } from "node:events";
 import { constants, existsSync, lstatSync } from "node:fs";
 import { copyFile, type FileHandle, open, realpath } from "node:fs/promises";
 import { sep } from "node:path";
-import { currentHost, link, rename, rm } from "@holdfast/host/internal";
+import { currentHost, link, rename, rm, syncFile } from "@holdfast/host/internal";
 import { FileError } from "../../text/errors.ts";
 import { bytesOf } from "../../text/typed-words.ts";
 import { syncFolder } from "./folders.ts";
@@ -59,7 +59,7 @@ export async function writeWholeFile<T>(
     )
       await opened.chown(owner.uid, owner.gid).catch(unlessImpossible).catch(fail);
     const result = await fill((bytes) => opened.writeFile(bytes).catch(fail));
-    await file.sync().catch(fail);
+    await syncFile(file).catch(fail);
     if (!existsSync(part)) {
       const folder = await open(beside("."), "r").catch(fail);
       await giveName({ file, folder }, partName)
@@ -96,7 +96,7 @@ async function giveName(
   if (!existsSync(path))
     await copyFile(`/proc/self/fd/${file.fd}`, path, constants.COPYFILE_EXCL | constants.COPYFILE_FICLONE);
   const named = await open(path, "r");
-  await named.sync().finally(() => named.close());
+  await syncFile(named).finally(() => named.close());
 }
 
 /** A link never replaces a file. Some file systems have no links. */
