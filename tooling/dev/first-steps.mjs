@@ -7,14 +7,16 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 
 const root = new URL("../../", import.meta.url);
-const example = /^```ts\n([^]*?)^```/m.exec(readFileSync(new URL("README.md", root), "utf8"))?.[1];
-assert(example !== undefined, "the README has no example");
+const readme = readFileSync(new URL("README.md", root), "utf8");
+const install = /^ {4}(npm install .*)$/m.exec(readme)?.[1];
+const example = /^```ts\n([^]*?)^```/m.exec(readme)?.[1];
+assert(install !== undefined && example !== undefined, "the README lacks its first command or its example");
 
 const project = mkdtempSync(join(tmpdir(), "holdfast-first-steps-"));
 try {
   writeFileSync(join(project, "package.json"), '{ "private": true }\n');
   writeFileSync(join(project, "first.mjs"), example);
-  run(`npm install "git+${root.href.slice(0, -1)}"`);
+  run(install.replace("git+file:///path/to/holdfast", `"git+${root.href.slice(0, -1)}"`));
   assert.match(run("node first.mjs"), /^visits 1$/m);
   assert.match(run("node first.mjs"), /^visits 2$/m);
   assert.match(run("npx --no holdfast get ./data user/ada"), /"born":1815/);

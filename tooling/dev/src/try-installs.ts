@@ -6,11 +6,11 @@
  *
  * Git URLs are tried with the files as they are here, committed or not. Ends with `N passed, N failed`; status 1 if any failed.
  */
-import { execFileSync } from "node:child_process";
 import { appendFileSync, mkdirSync, mkdtempSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { pathToFileURL } from "node:url";
+import { commitSources } from "./committed-sources.ts";
+import { typeInstallLine } from "./install-lines.ts";
 import { checkInstalledPages } from "./installed-pages.ts";
 import { CommandError, NewMachine } from "./new-machine.ts";
 import { tryRelease } from "./release/try-release.ts";
@@ -29,8 +29,8 @@ mkdirSync(join(scratch, "bin"));
 symlinkSync(join(ROOT, "node_modules/pnpm/bin/pnpm.cjs"), join(scratch, "bin/pnpm"));
 
 const root = readManifest(".");
-const sources = commitSources("sources");
-const broken = commitSources("broken", (folder) =>
+const sources = commitSources(join(scratch, "sources"));
+const broken = commitSources(join(scratch, "broken"), (folder) =>
   appendFileSync(join(folder, "packages/wire-format/src/index.ts"), "export x y;\n"),
 );
 
@@ -41,24 +41,23 @@ const ATTEMPTS: { readonly name: string; readonly tools?: readonly string[]; rea
     name: "pnpm, from a git URL",
     tools: pnpm,
     attempt: async (machine) => {
-      const approval = `--allow-build=holdfast@${sources.url}#${sources.commit}`;
-      await machine.run("pnpm", "add", approval, sources.url);
+      await typeInstallLine(machine, "pnpm add --allow-build", sources);
       await useHoldfast(machine, "pnpm");
     },
   },
   {
     name: "npm, from a git URL",
     attempt: async (machine) => {
-      await machine.run("npm", "install", sources.url);
+      await typeInstallLine(machine, "npm install", sources);
       await useHoldfast(machine, "npm");
     },
   },
   {
     name: "npm, from a git URL whose sources do not compile",
     attempt: async (machine) => {
-      const error: unknown = await machine
-        .run("npm", "install", broken.url)
-        .catch((reason: unknown) => reason);
+      const error: unknown = await typeInstallLine(machine, "npm install", broken).catch(
+        (reason: unknown) => reason,
+      );
       if (!(error instanceof CommandError) || !error.message.includes("holdfast could not be built"))
         throw new Error(`the failure was not told: ${String(error)}`);
     },
@@ -127,31 +126,4 @@ async function runQueue(): Promise<void> {
     if (failure === undefined) console.log(`passed in ${seconds} s: ${next.name}`);
     else console.error(`FAILED after ${seconds} s: ${next.name}\n${failure}`);
   }
-}
-
-/** Makes a repository of the files as they are here, with a change if one is given. */
-function commitSources(
-  name: string,
-  change?: (folder: string) => void,
-): { readonly url: string; readonly commit: string } {
-  const folder = join(scratch, name);
-  const git = (...args: readonly string[]): string =>
-    execFileSync(
-      "git",
-      ["-C", folder, "-c", "user.name=holdfast", "-c", "user.email=holdfast@localhost", ...args],
-      {
-        encoding: "utf8",
-        stdio: ["ignore", "pipe", "inherit"],
-      },
-    ).trim();
-  mkdirSync(folder);
-  git("init", "--quiet", "--initial-branch=main");
-  git(`--work-tree=${ROOT}`, "add", "--all", ROOT);
-  git("commit", "--quiet", "--message=The files as they are");
-  if (change !== undefined) {
-    git("reset", "--quiet", "--hard");
-    change(folder);
-    git("commit", "--quiet", "--all", "--message=A change");
-  }
-  return { url: `git+${pathToFileURL(folder).href}`, commit: git("rev-parse", "HEAD") };
 }

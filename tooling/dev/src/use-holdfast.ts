@@ -73,7 +73,7 @@ export async function runHoldfast(machine: NewMachine, version: string): Promise
 }
 
 /** The first program of the README. */
-function firstProgram(): string {
+export function firstProgram(): string {
   const [, program] = /^```ts\n(.*?)^```$/ms.exec(readFileSync(join(ROOT, "README.md"), "utf8")) ?? [];
   if (program === undefined) throw new Error("the README shows no program");
   return program;
