@@ -10,16 +10,28 @@ export interface RequestTarget {
   /** Still encoded, without the first slash. */
   readonly path: string;
   readonly query: URLSearchParams;
+  /** The prefix that a framework has removed from the path, such as "/files"; else empty. */
+  readonly mount: string;
+  /** True if the client has asked for that prefix without a final slash. The framework has added one. */
+  readonly lacksSlash: boolean;
 }
+
+/** Express and Connect remove the path at which a handler is mounted from `url`, and keep the client's target here. */
+type MountedRequest = IncomingMessage & { readonly originalUrl?: string | undefined };
 
 const TARGET = /^(?:https?:\/\/([^/?]+))?\/([^?]*)(\?.*)?$/i;
 
 /** @throws {@link HttpRefusal} if the target is not a path. */
-export function targetOf({ url = "", headers }: IncomingMessage): RequestTarget {
+export function targetOf({ url = "", headers, originalUrl = url }: MountedRequest): RequestTarget {
   // HTTP/1.0 needs no Host.
   const [, authority = headers.host ?? "localhost", path, query] = TARGET.exec(url) ?? [];
   if (path === undefined) throw new HttpRefusal(400, 'the path must begin with "/"');
-  return { authority, path, query: new URLSearchParams(query) };
+  const asked = `/${TARGET.exec(originalUrl)?.[2] ?? path}`;
+  const lacksSlash = path === "" && !asked.endsWith("/");
+  const whole = lacksSlash ? `${asked}/` : asked;
+  // A path that the program has rewritten has no prefix.
+  const mount = whole.endsWith(`/${path}`) ? whole.slice(0, -1 - path.length) : "";
+  return { authority, path, query: new URLSearchParams(query), mount, lacksSlash };
 }
 
 /** The name that a part of a path stands for. @throws {@link HttpRefusal} */

@@ -22,7 +22,7 @@ export interface RouteOptions {
   readonly root?: string | undefined;
   /** In the HTML and JSON of caches, turns links to the origins of served caches into links to this server. */
   readonly rewriteLinks?: boolean | undefined;
-  /** The URL at which clients reach the handler, for rewritten links. By default it is made from the `Host` header. */
+  /** The URL at which clients reach the handler, for rewritten links. By default it is made from the `Host` header and the path at which Express has mounted the handler. */
   readonly publicUrl?: string | undefined;
 }
 
@@ -37,6 +37,8 @@ export class HttpRouter {
   }
 
   async route(exchange: HttpExchange, target: RequestTarget): Promise<void> {
+    // The links of a listing are relative to its folder.
+    if (target.lacksSlash) return redirectToFolder(exchange, { ...target, path: target.mount });
     const name = this.#options.root ?? nameOf(target.path.split("/", 1).join(""));
     if (name === "" && target.path === "")
       return sendStores(exchange, await this.#stores.list(exchange.signal), target.query);
@@ -88,11 +90,13 @@ export class HttpRouter {
   /** Undefined unless the store is a cache of an HTTP origin. */
   async #links(
     { request, signal }: HttpExchange,
-    { authority }: RequestTarget,
+    { authority, mount }: RequestTarget,
     storeName: string,
   ): Promise<LinkMap | undefined> {
-    const { root, publicUrl = `${"encrypted" in request.socket ? "https" : "http"}://${authority}` } =
-      this.#options;
+    const {
+      root,
+      publicUrl = `${"encrypted" in request.socket ? "https" : "http"}://${authority}${withoutMarkup(mount)}`,
+    } = this.#options;
     const caches = (await this.#stores.list(signal)).filter(({ origin = "" }) => /^https?:/.test(origin));
     const own = caches.find(({ name }) => name === storeName);
     if (own === undefined) return undefined;
@@ -162,6 +166,11 @@ async function isFolderForBrowser(
 function redirectToFolder(exchange: HttpExchange, { path, query }: RequestTarget): void {
   const last = encodeURIComponent(nameOf(path.slice(path.lastIndexOf("/") + 1)));
   exchange.answer(302, { Location: `./${last}/${query.size === 0 ? "" : `?${String(query)}`}` });
+}
+
+/** A client chooses the parameters in a mount's path, and that goes into pages. */
+function withoutMarkup(path: string): string {
+  return path.replaceAll(/["&'<>\\`]/g, (mark) => `%${mark.charCodeAt(0).toString(16)}`);
 }
 
 function withSlash(url: string): string {

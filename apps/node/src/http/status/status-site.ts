@@ -10,7 +10,7 @@ import {
 } from "@holdfast/environment/internal";
 import { checkHost } from "../host-check.ts";
 import { HttpRefusal } from "../refusal.ts";
-import { targetOf } from "../request-target.ts";
+import { type RequestTarget, targetOf } from "../request-target.ts";
 import type { Volume } from "../../volume/volume.ts";
 import { grafanaDashboard } from "./grafana.ts";
 import type { Overview } from "../../volume/monitoring/overview.ts";
@@ -26,7 +26,7 @@ export interface ShownVolume extends Pick<Volume, "fsid" | "hasEnded"> {
 
 /** How to serve the status. */
 export interface StatusHandlerOptions {
-  /** The prefix of all paths, such as "/holdfast". Not needed if a framework removes it. */
+  /** The prefix of all paths, such as "/holdfast". It may be left out if a framework removes it, as `app.use` of Express does. */
   readonly basePath?: string | undefined;
   /** Host names to answer for beside IP addresses and "localhost"; "*" allows all. The probes answer for every name. */
   readonly allowedHosts?: readonly string[] | undefined;
@@ -35,6 +35,15 @@ export interface StatusHandlerOptions {
 }
 
 type Answer = readonly [status: number, type: string, text: string];
+
+const PATHS: ReadonlySet<string> = new Set([
+  "",
+  "healthz",
+  "readyz",
+  "status.json",
+  "metrics",
+  "grafana.json",
+]);
 
 const TEXT = "text/plain; charset=utf-8";
 const HTML = "text/html; charset=utf-8";
@@ -100,12 +109,10 @@ export class StatusSite {
   }
 
   async #route(request: IncomingMessage): Promise<Answer> {
-    const { authority, path: whole } = targetOf(request);
+    const target = targetOf(request);
     if (request.method !== "GET" && request.method !== "HEAD")
       throw new HttpRefusal(405, "this server is read-only");
-    const path = `/${whole}/`.startsWith(`${this.#basePath}/`)
-      ? whole.slice(this.#basePath.length)
-      : undefined;
+    const path = pathsBelow(this.#basePath, target).find((one) => PATHS.has(one));
     if (path === "healthz")
       return this.#volume()?.hasEnded === true ? [503, TEXT, `${ENDED}\n`] : [200, TEXT, "ok\n"];
     if (path === "readyz") {
@@ -113,7 +120,7 @@ export class StatusSite {
       if (probed instanceof HttpRefusal) throw probed;
       return [200, TEXT, "ok\n"];
     }
-    checkHost(authority, this.#allowedHosts);
+    checkHost(target.authority, this.#allowedHosts);
     if (path === "") return pageOf(await this.#wait(this.#look));
     if (path === "status.json") return jsonOf(await this.#wait(this.#look));
     if (path === "metrics") return metricsOf(await this.#wait(this.#look), this.#fsid);
@@ -167,6 +174,16 @@ export class StatusSite {
       `The status cannot be read${error instanceof HoldfastError ? ` (${error.code})` : ""}: see the member's log.`,
     );
   }
+}
+
+/** The readings of a path below `basePath`. That may begin at any segment of the prefix that a framework has removed, or behind it. */
+function pathsBelow(basePath: string, { mount, path }: RequestTarget): readonly string[] {
+  const whole = `${mount}/${path}`;
+  return Array.from(`${mount}/`.matchAll(/\//g), ({ index }) => index)
+    .filter(
+      (index) => `${whole}/`.startsWith(`${basePath}/`, index) && index + basePath.length >= mount.length,
+    )
+    .map((index) => whole.slice(index + basePath.length + 1));
 }
 
 function pageOf(look: Overview | HttpRefusal): Answer {
