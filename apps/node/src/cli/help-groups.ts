@@ -3,7 +3,7 @@ import type { Command } from "commander";
 
 const GROUPS: Readonly<Record<string, string>> = {
   "Look at a database:": "status get scan count ttl watch df",
-  "Change its items:": "put del incr import export dataset",
+  "Change its items:": "init put del incr import export dataset",
   "Jobs and locks:": "queue lock locks",
   "Keep it safe and small:": "backup restore check repair shrink",
   "Snapshots and replicas:": "snapshot diff rollback clone bookmark hold release replicate promote",

@@ -85,7 +85,7 @@ const DESCRIPTION = `Works with the database that a program opens with open("./d
   holdfast put ./data user/ada '{"born":1815}'
   holdfast backup ./data monday.backup
 
-A <url> is such a folder, or a volume that "holdfast mkfs" has made on a file or a disk.`;
+A <url> is such a folder, which "holdfast init" can create too, or a volume that "holdfast mkfs" has made.`;
 
 const AFTER_HELP = `
 Data goes to standard output, everything else to standard error. Exit codes: 0 done, 1 failure, 2 mistake in the call,
@@ -145,6 +145,14 @@ function makeProgram(isJson: boolean, exit: (code: number) => void): Command {
 }
 
 function addVolumeCommands(program: Command): void {
+  program
+    .command("init")
+    .description("create an empty database in a folder, unless it has one")
+    .argument("<folder>", "path; created if it is missing")
+    .option("--json", "print JSON")
+    .action(async (folder: string, { json = false }: { json?: boolean }) =>
+      (await import("./commands/init.ts")).runInit(folder, { isJson: json }),
+    );
   program
     .command("mkfs")
     .description("make a volume on a file or a device; everything on it is lost")

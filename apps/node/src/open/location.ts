@@ -62,6 +62,11 @@ export async function findVolume(location: string | URL, creation: Creation): Pr
   }
 }
 
+/** False for URLs and ":memory:". */
+export function isPlainPath(location: string): boolean {
+  return location !== MEMORY && !location.startsWith("file:") && !VOLUME_URL.test(location);
+}
+
 function textOf(location: string | URL): string {
   if (typeof location === "string" && location !== "") return location;
   if (typeof location === "object" && location?.protocol === "file:") return fileURLToPath(location.href);

@@ -168,7 +168,7 @@ test("a volume that does not exist, a directory and an unknown kind of URL canno
   expect(results.map(({ code, stderr }) => ({ code, stderr }))).toEqual(
     [
       "missing.hf cannot be opened: there is no such file: check the path, or make it first",
-      ". cannot be opened: it is a folder that contains no volume.hf: name the folder of a database, or a volume",
+      ". cannot be opened: it is a folder that contains no volume.hf: name the folder of a database, or a volume; to create a database there, run holdfast init .",
       "rbd:pool/image cannot be opened: there is no driver for this kind of URL; if it is a file, write ./rbd:pool/image",
     ].map((message) => ({ code: 1, stderr: `holdfast: device ${message} (ERR_HOLDFAST_DEVICE_OPEN)\n` })),
   );

@@ -1,5 +1,5 @@
 /* Commands on a database that `open` has made. */
-import { readdir, stat, writeFile } from "node:fs/promises";
+import { mkdir, readdir, stat, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { open, type OpenOptions, openVolume } from "../../src/index.ts";
@@ -30,6 +30,32 @@ test.each([
     code: "ERR_HOLDFAST_DEVICE_OPEN",
     message: expect.stringContaining(`there is no database at ${words[1]}: check the path`),
   });
+});
+
+test.for(["missing", "empty"])(
+  "import into a folder that is %s names the command that creates a database",
+  async (state) => {
+    const [folder, file] = [await newFolder(), place.path("people.csv")];
+    if (state === "empty") await mkdir(folder);
+    await writeFile(file, "id,born\nada,1815\n");
+    const importing = ["import", folder, file, "--key", "id", "--json"];
+
+    const refusal = errorOf(await place.run(importing));
+    const made = await place.succeed(["init", folder, "--json"]);
+    await place.succeed(importing);
+    const again = await place.succeed(["init", folder, "--json"]);
+
+    expect(refusal.message).toContain(`run holdfast init ${folder}`);
+    expect([JSON.parse(made), JSON.parse(again)]).toEqual([true, false].map((isNew) => ({ folder, isNew })));
+    expect(await (await openHere(folder)).get("ada")).toEqual({ id: "ada", born: "1815" });
+  },
+);
+
+test("init refuses what is no folder", async () => {
+  await writeFile(place.path("file"), "text");
+
+  for (const word of [place.path("file"), ":memory:", "nbd://127.0.0.1/disk", ""])
+    expect(await place.run(["init", word])).toMatchObject({ code: 2, stdout: "" });
 });
 
 test(

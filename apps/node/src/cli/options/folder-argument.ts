@@ -1,6 +1,6 @@
 /* Lets commands take the folder of a database as its <url>. */
 import { existsSync } from "node:fs";
-import { DeviceError } from "@holdfast/environment";
+import { DeviceError, pathOperand, suggestedCommand } from "@holdfast/environment/internal";
 import type { Command } from "commander";
 
 /** How the driver ends its message on a missing path. */
@@ -27,7 +27,7 @@ export function acceptFolders(command: Command): void {
     if (!existsSync(path) && command.name() !== "restore")
       throw new DeviceError(
         "ERR_HOLDFAST_DEVICE_OPEN",
-        `device ${url} cannot be opened: it is a folder that contains no ${VOLUME_NAME}: name the folder of a database, or a volume`,
+        `device ${url} cannot be opened: it is a folder that contains no ${VOLUME_NAME}: name the folder of a database, or a volume; ${creationHint(url)}`,
         { device: url, offsetBytes: 0n, lengthBytes: 0 },
       );
     command.processedArgs[place] = path;
@@ -39,8 +39,12 @@ export function acceptFolders(command: Command): void {
 export function withFolderHint(error: unknown): unknown {
   if (!(error instanceof DeviceError) || error.code !== "ERR_HOLDFAST_DEVICE_OPEN") return error;
   if (!error.message.endsWith(NO_FILE) || NAME_OF_VOLUME.test(error.facts.device)) return error;
-  const message = `there is no database at ${error.facts.device}: check the path; a program makes a database with open(), and "holdfast mkfs" a volume`;
+  const message = `there is no database at ${error.facts.device}: check the path; ${creationHint(error.facts.device)}`;
   return new DeviceError(error.code, message, error.facts, { cause: error });
+}
+
+function creationHint(folder: string): string {
+  return `to create a database there, run ${suggestedCommand(["holdfast", "init", pathOperand(folder)])}`;
 }
 
 async function isGrowingFile(url: string): Promise<boolean> {

@@ -11,7 +11,7 @@ import { rawByteIn } from "../../text/typed-words.ts";
 const MAY_BE_EMPTY: ReadonlySet<string> = new Set(["label", "prefix", "number", "if-equals"]);
 
 /** Arguments that name a path. An empty one usually comes from a variable that is not set. */
-const PLACES: ReadonlySet<string> = new Set(["url", "file"]);
+const PLACES: ReadonlySet<string> = new Set(["url", "file", "folder"]);
 
 /** Arguments and options that are bytes; everything else is text. */
 const BYTES: ReadonlySet<string> = new Set([
@@ -36,7 +36,8 @@ const SYNONYMS: readonly (readonly string[])[] = [
   ["del", "rm", "destroy", "drop", "release", "delete", "remove", "unset"],
   ["scan", "list", "ls", "keys", "range"],
   ["incr", "increment", "inc", "incrby", "decr"],
-  ["create", "mkfs", "init", "format", "new"],
+  ["create", "init", "new"],
+  ["create", "mkfs", "format"],
   ["status", "info", "stat", "stats", "show"],
   ["rename", "mv", "move"],
   ["check", "fsck", "verify"],
