@@ -12,6 +12,7 @@ import { nodeClock } from "@holdfast/platform-node";
 import { formatSize } from "../text/size.ts";
 import { makeVolumeBy } from "../volume/make-volume.ts";
 import { FOLDER_LABEL, VOLUME_NAME } from "../volume/files/volume-in-folder.ts";
+import { warnOfBuildOutput } from "./build-output.ts";
 import { LocationError } from "./errors.ts";
 import { FIRST_SIZE_BYTES } from "../volume/growing/growth-room.ts";
 import { draftsIn, newDraftPath } from "../volume/files/drafts.ts";
@@ -47,6 +48,7 @@ export async function prepareFolder(path: string, creation: Creation): Promise<b
     if (!creation.create) throw new LocationError(path, "missing");
     await makeFolder(path);
     isNew = await create(file, creation);
+    if (isNew) warnOfBuildOutput(path);
   }
   // Each process does this, because the creator may have been killed first.
   if (creation.readOnly !== true) await syncFolder(path);
