@@ -131,6 +131,8 @@ class Page {
 }
 
 function isShown(member: ts.Declaration): boolean {
+  // An overload that only repeats a read for its implementers.
+  if (ts.isFunctionLike(member) && member.typeParameters?.[0]?.name.text === "_") return false;
   // Users cannot name a symbol of the package's own.
   const name = ts.getNameOfDeclaration(member);
   if (name !== undefined && ts.isComputedPropertyName(name) && ts.isIdentifier(name.expression)) return false;

@@ -1,4 +1,9 @@
-/* One dataset of a database, with text keys and decoded values. */
+/*
+ * One dataset of a database, with text keys and decoded values.
+ *
+ * Each read takes an optional type, as in `get<User>(key)`, and has a second overload that no call selects. That lets a program implement
+ * the read without generics, as a test's fake does. The fake's parameters get their types only if both overloads have equal type parameters.
+ */
 import {
   checkSignal,
   checkText,
@@ -93,6 +98,8 @@ export class Items<T = unknown> {
   }
 
   /** Returns the value of a key, or undefined if the key does not exist. */
+  get<Value extends T = T>(key: string, options?: SignalOptions): NoInfer<Promise<Value | undefined>>;
+  get<_ extends T = T>(key: string, options?: SignalOptions): Promise<T | undefined>;
   get(key: string, options?: SignalOptions): Promise<T | undefined> {
     // An async function would cost a warm read a tenth of its time.
     try {
@@ -103,6 +110,11 @@ export class Items<T = unknown> {
   }
 
   /** Returns the values of several keys, in the order of `keys`. To read them at one point in time, use a {@link transaction}. */
+  getMany<Value extends T = T>(
+    keys: readonly string[],
+    options?: SignalOptions,
+  ): NoInfer<Promise<(Value | undefined)[]>>;
+  getMany<_ extends T = T>(keys: readonly string[], options?: SignalOptions): Promise<(T | undefined)[]>;
   async getMany(keys: readonly string[], options?: SignalOptions): Promise<(T | undefined)[]> {
     return await this.#view.getMany(keysOf(keys), onlySignal(options));
   }
@@ -206,12 +218,18 @@ export class Items<T = unknown> {
   }
 
   /** Iterates over the items in key order, as they were when the iteration began. A scan does not block writers. */
+  scan<Value extends T = T>(
+    options?: KeyRangeOptions,
+  ): NoInfer<AsyncGenerator<EncodedEntry<Value>, void, void>>;
+  scan<_ extends T = T>(options?: KeyRangeOptions): AsyncGenerator<EncodedEntry<T>, void, void>;
   scan(options?: KeyRangeOptions): AsyncGenerator<EncodedEntry<T>, void, void> {
     this.#parts.onDecodedUse?.();
     return scanOf(this.#view, options);
   }
 
   /** The items of a scan as an array. For the next page, pass the last key as `after`, or as `before` with `reverse`. */
+  page<Value extends T = T>(options: PageOptions): NoInfer<Promise<EncodedEntry<Value>[]>>;
+  page<_ extends T = T>(options: PageOptions): Promise<EncodedEntry<T>[]>;
   page(options: PageOptions): Promise<EncodedEntry<T>[]> {
     return pageOf(this, options);
   }
@@ -241,6 +259,8 @@ export class Items<T = unknown> {
    * Reports every put and deletion by any process, exactly once and in the same order for all watchers.
    * The process stays alive until the watch ends.
    */
+  watch<Value extends T = T>(options?: KeyWatchOptions): NoInfer<Watcher<WatchEvent<string, Value>>>;
+  watch<_ extends T = T>(options?: KeyWatchOptions): Watcher<WatchEvent<string, T>>;
   watch(options?: KeyWatchOptions): Watcher<WatchEvent<string, T>> {
     this.#parts.onDecodedUse?.();
     return this.#view.watch(strictOptionsOf(options, WATCH_OPTIONS));

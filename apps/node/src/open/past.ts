@@ -90,21 +90,34 @@ export class PastItems<T = unknown> {
   }
 
   /** The value that a key had. */
+  get<Value extends T = T>(key: string, options?: SignalOptions): NoInfer<Promise<Value | undefined>>;
+  get<_ extends T = T>(key: string, options?: SignalOptions): Promise<T | undefined>;
   async get(key: string, options?: SignalOptions): Promise<T | undefined> {
     return await this.#view.get(keyOf(key), onlySignal(options));
   }
 
   /** The values that several keys had, in their order. */
+  getMany<Value extends T = T>(
+    keys: readonly string[],
+    options?: SignalOptions,
+  ): NoInfer<Promise<(Value | undefined)[]>>;
+  getMany<_ extends T = T>(keys: readonly string[], options?: SignalOptions): Promise<(T | undefined)[]>;
   async getMany(keys: readonly string[], options?: SignalOptions): Promise<(T | undefined)[]> {
     return await this.#view.getMany(keysOf(keys), onlySignal(options));
   }
 
   /** The items in key order. */
+  scan<Value extends T = T>(
+    options?: KeyRangeOptions,
+  ): NoInfer<AsyncGenerator<EncodedEntry<Value>, void, void>>;
+  scan<_ extends T = T>(options?: KeyRangeOptions): AsyncGenerator<EncodedEntry<T>, void, void>;
   async *scan(options?: KeyRangeOptions): AsyncGenerator<EncodedEntry<T>, void, void> {
     yield* this.#view.scan(rangeOf(options));
   }
 
   /** The items of a scan as an array. */
+  page<Value extends T = T>(options: PageOptions): NoInfer<Promise<EncodedEntry<Value>[]>>;
+  page<_ extends T = T>(options: PageOptions): Promise<EncodedEntry<T>[]>;
   page(options: PageOptions): Promise<EncodedEntry<T>[]> {
     return pageOf(this, options);
   }

@@ -15,14 +15,23 @@ import type { Scope } from "./scope.ts";
 
 /** The reads and writes of a transaction in one dataset. They take effect in the order of the calls, and each call sees the earlier writes. */
 export interface Transaction<T = unknown> {
-  get(key: string, options?: SignalOptions): Promise<T | undefined>;
-  getMany(keys: readonly string[], options?: SignalOptions): Promise<(T | undefined)[]>;
+  get<Value extends T = T>(key: string, options?: SignalOptions): NoInfer<Promise<Value | undefined>>;
+  get<_ extends T = T>(key: string, options?: SignalOptions): Promise<T | undefined>;
+  getMany<Value extends T = T>(
+    keys: readonly string[],
+    options?: SignalOptions,
+  ): NoInfer<Promise<(Value | undefined)[]>>;
+  getMany<_ extends T = T>(keys: readonly string[], options?: SignalOptions): Promise<(T | undefined)[]>;
   has(key: string, options?: SignalOptions): Promise<boolean>;
   /** Returns the remaining lifetime of an item, or undefined if the key does not exist. */
   lifetime(key: string, options?: SignalOptions): Promise<ItemLifetime | undefined>;
   /** Iterates over items in key order. Until the commit, no other writer can add an item to the part of the range that was read. */
-  scan(options?: KeyRangeOptions): AsyncGenerator<EncodedEntry<T>, void, void>;
-  page(options: PageOptions): Promise<EncodedEntry<T>[]>;
+  scan<Value extends T = T>(
+    options?: KeyRangeOptions,
+  ): NoInfer<AsyncGenerator<EncodedEntry<Value>, void, void>>;
+  scan<_ extends T = T>(options?: KeyRangeOptions): AsyncGenerator<EncodedEntry<T>, void, void>;
+  page<Value extends T = T>(options: PageOptions): NoInfer<Promise<EncodedEntry<Value>[]>>;
+  page<_ extends T = T>(options: PageOptions): Promise<EncodedEntry<T>[]>;
   count(options?: KeyRangeOptions): Promise<number>;
   put(key: string, value: T, options?: SetOptions): void;
   delete(key: string, options?: SignalOptions): void;
