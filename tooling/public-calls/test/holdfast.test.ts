@@ -12,8 +12,11 @@ const monday = dataset.at("monday");
 const store = await volume.objects("store");
 const stored = await store.put("name", "bytes");
 const object = await store.open("name");
+const db = await holdfast.open(":memory:");
+const queue = await db.queue("queue");
 
 afterAll(async () => {
+  await db.close();
   await volume.close();
   removeMemoryDevice("public-calls");
 });
@@ -274,6 +277,7 @@ const calls: Readonly<Record<string, PublicCall>> = {
 testRefusals(calls);
 
 const open = (given: object): unknown => holdfast.openVolume(URL, given);
+const replaces = argument("replaces", "name", "text", "undefined");
 const make = (given: object): unknown => holdfast.makeVolume("memory:another?size=64M", given);
 const renew = (given: object): unknown => holdfast.renewTerms(URL, given);
 const fence = (given: object): unknown => volume.fence(1n, { operator: "test", ...given });
@@ -308,6 +312,9 @@ testRefusals({
     argument("onLost", () => undefined, "function", "undefined"),
     signal,
   ]),
+  ...optionsOf("Queue.work", (given) => queue.work(() => {}, given), [replaces]),
+  ...optionsOf("Database.watch", (given) => db.watch(given), [replaces]),
+  ...optionsOf("Database.leader", (given) => db.leader("name", given), [replaces]),
   ...optionsOf("makeVolume", make, [
     argument("sizeBytes", 1n, "count", "bigint", "undefined"),
     argument("label", "", "text", "undefined"),

@@ -51,6 +51,7 @@ import {
 import { pageOf, scanOf } from "./scan-of.ts";
 import { destroySnapshot, PastItems, rollBack, takeSnapshot } from "./past.ts";
 import { ItemReads } from "./reads.ts";
+import { checkReplaces, type ReplacingOptions } from "./replacing.ts";
 import { transact } from "./transaction.ts";
 import {
   type DatasetUsage,
@@ -63,7 +64,7 @@ import {
 import { type TimedCount, type Updating, Writes } from "./writes.ts";
 
 /** Which changes to watch. */
-export interface KeyWatchOptions extends SignalOptions {
+export interface KeyWatchOptions extends ReplacingOptions, SignalOptions {
   /** Selects only the keys that begin with this prefix. */
   readonly prefix?: string | undefined;
   /** The watch resumes after this position, which may come from any process. By default the watch begins when `ready` resolves. */
@@ -73,6 +74,7 @@ export interface KeyWatchOptions extends SignalOptions {
 const WATCH_OPTIONS: OptionChecks<KeyWatchOptions> = {
   prefix: checkText,
   from: checkText,
+  replaces: checkReplaces,
   signal: checkSignal,
 };
 

@@ -14,26 +14,27 @@ import { VolumeError } from "@holdfast/volume";
 import { hasEarlierFormat } from "../volume/files/earlier-format.ts";
 import type { Volume } from "../volume/volume.ts";
 import type { Lasting, Work } from "../volume/lasting/lasting.ts";
-import type { Scope } from "./scope.ts";
+import { replacePredecessor, type ReplacingOptions } from "./replacing.ts";
 import type { SharedVolume } from "./shared-volume.ts";
+import type { DatasetParts } from "./transaction-types.ts";
 
-/** Begins a watch. It ends without an error when its handle closes. */
+/** Begins a watch. It ends without an error when its handle closes, or a successor replaces it. */
 export function lastingWatch(
-  scope: Scope,
-  dataset: Lasting<Dataset>,
-  options: WatchOptions | AbortSignal | undefined,
+  { scope, dataset, identity }: DatasetParts,
+  { replaces, ...options }: WatchOptions & ReplacingOptions,
 ): Watcher {
   scope.shared.needMembership();
   const source = new Source(scope.shared, dataset);
-  const forget = scope.addWatch(() => watcher.close());
-  let unwatch: Cancel | undefined;
+  const stop = (): void => watcher.close();
+  const cancels: Cancel[] = [scope.addWatch(stop)];
   const end = (): void => {
-    forget();
-    unwatch?.();
+    for (const cancel of cancels) cancel();
     source.stop();
   };
   const begin = async (wish: WatchWish): Promise<WatchSource> => {
-    unwatch = onAbort(wish.signal, end);
+    cancels.push(onAbort(wish.signal, end));
+    // Only now, so that a call with a wrong option leaves its predecessor running.
+    cancels.push(replacePredecessor(scope, { role: ["watch", identity.name], name: replaces, stop }));
     const start = await scope.wait(wish.signal, (signal) => source.begin(wish, signal));
     return { start, next: () => source.next(), passed: () => source.passed, stop: end };
   };

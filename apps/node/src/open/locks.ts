@@ -15,23 +15,35 @@ import { nodeClock } from "@holdfast/platform-node";
 import type { Volume } from "../volume/volume.ts";
 import type { DatabaseLock, Lead } from "./database-lock.ts";
 import { Leadership } from "./leadership.ts";
+import { checkReplaces, replacePredecessor, type ReplacingOptions } from "./replacing.ts";
 import type { Scope } from "./scope.ts";
 
 /** How to wait for the leadership. */
-export interface LeadOptions extends SignalOptions {
+export interface LeadOptions extends ReplacingOptions, SignalOptions {
   /** Limits the wait, in milliseconds. */
   readonly timeoutMs?: number | undefined;
 }
 
 /** How to take a lock. */
-export interface TakeLockOptions extends LeadOptions {
+export interface TakeLockOptions extends SignalOptions {
+  /** Limits the wait, in milliseconds. */
+  readonly timeoutMs?: number | undefined;
   /** "exclusive" by default. */
   readonly mode?: "exclusive" | "shared" | undefined;
 }
 
-const LEAD_OPTIONS: OptionChecks<LeadOptions> = { signal: checkSignal, timeoutMs: numberIn(0, Infinity) };
+/** One call of `leader`. */
+interface Campaign {
+  readonly timeoutMs: number | undefined;
+  readonly signal: AbortSignal;
+  readonly end: Cancel;
+}
 
-const LOCK_OPTIONS: OptionChecks<TakeLockOptions> = { ...LEAD_OPTIONS, mode: oneOf("exclusive", "shared") };
+const WAIT_OPTIONS = { signal: checkSignal, timeoutMs: numberIn(0, Infinity) };
+
+const LEAD_OPTIONS: OptionChecks<LeadOptions> = { ...WAIT_OPTIONS, replaces: checkReplaces };
+
+const LOCK_OPTIONS: OptionChecks<TakeLockOptions> = { ...WAIT_OPTIONS, mode: oneOf("exclusive", "shared") };
 
 /** A new member must get a lease before its first lock. That must not fail because the pause has left little of a call's time. */
 const REJOINED_WAIT_MS_MIN = 2000;
@@ -63,22 +75,22 @@ export class DatabaseLocks {
 
   /** `signal` ends the leadership too. */
   async leader(name: string, given: LeadOptions | undefined): Promise<DatabaseLock> {
-    const options = strictOptionsOf(given, LEAD_OPTIONS);
-    const lock = await this.lock(name, options);
-    if (options.signal?.aborted === true) await lock.release();
-    else
-      onAbort(
-        lock.signal,
-        onAbort(options.signal, () => void lock.release()),
-      );
+    const { end, ...options } = this.#campaign(name, given);
+    const lock = await this.lock(name, options).catch((error: unknown) => {
+      end();
+      throw error;
+    });
+    onAbort(lock.signal, end);
+    if (options.signal.aborted) await lock.release();
+    else onAbort(options.signal, () => void lock.release());
     return lock;
   }
 
   /** Runs `lead` each time that this process leads, until it has ended with the lock still held, or `signal` aborts. */
   async lead(name: string, lead: Lead, given: LeadOptions | undefined): Promise<void> {
     checkFunction("lead", lead);
-    const options = strictOptionsOf(given, LEAD_OPTIONS);
-    const isEnded = (): boolean => options.signal?.aborted === true || this.#scope.isClosing;
+    const { end, ...options } = this.#campaign(name, given);
+    const isEnded = (): boolean => options.signal.aborted || this.#scope.isClosing;
     const release = this.#scope.shared.lasting.hold();
     try {
       while (!isEnded()) {
@@ -90,12 +102,25 @@ export class DatabaseLocks {
       }
     } finally {
       release();
+      end();
     }
   }
 
   /** A leader's function that closes the handle would wait for itself. */
   releaseCaller(): void {
     for (const leadership of this.#leaderships) if (leadership.isCaller) void leadership.release();
+  }
+
+  /** Checks the options of a leader. The signal of the result also aborts when a successor replaces the leader. */
+  #campaign(name: string, given: LeadOptions | undefined): Campaign {
+    const { replaces, signal, timeoutMs } = strictOptionsOf(given, LEAD_OPTIONS);
+    const ending = new AbortController();
+    const stop = (): void => ending.abort(new Error("a later call has replaced this leader"));
+    const cancels = [
+      onAbort(signal, () => ending.abort(signal?.reason)),
+      replacePredecessor(this.#scope, { role: ["leader", name], name: replaces, stop }),
+    ];
+    return { timeoutMs, signal: ending.signal, end: () => cancels.forEach((cancel) => cancel()) };
   }
 
   /** False if the leadership has ended before the function. */

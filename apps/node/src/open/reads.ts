@@ -20,6 +20,7 @@ import {
 import type { Tenure, Work } from "../volume/lasting/lasting.ts";
 import { entriesOf, lastingWays } from "./lasting-scan.ts";
 import { lastingWatch } from "./lasting-watch.ts";
+import type { ReplacingOptions } from "./replacing.ts";
 import { type CallKeys, type CallLine, type ReadTurn, readyUnlessAborted } from "./order/call-line.ts";
 import { type KeyBounds, overlaps } from "./order/extents.ts";
 import type { DatasetParts } from "./transaction-types.ts";
@@ -92,8 +93,8 @@ export class ItemReads implements ByteReads {
     return pagesOf(inOrder(lastingWays(scope, dataset, options), line, options));
   }
 
-  watch(options?: WatchOptions | AbortSignal): Watcher {
-    return lastingWatch(this.#parts.scope, this.#parts.dataset, options);
+  watch(options: WatchOptions & ReplacingOptions = {}): Watcher {
+    return lastingWatch(this.#parts, options);
   }
 
   /** Runs work that reads these keys and may be done twice. */

@@ -140,6 +140,10 @@ kill -INT $!; wait $!`,
       "live.mjs": `&
 until curl -s http://127.0.0.1:3001/socket.io/; do kill -0 $!; sleep 0.05; done
 kill -INT $!; wait $!`,
+      "reloaded.mjs": `>said &
+node --input-type=module -e 'await (await (await (await import("holdfast")).open("./data")).queue("mail")).add({ to: "alan" })'
+until grep -q 'mail to alan' said; do kill -0 $!; sleep 0.05; done
+kill $!`,
       "storage.mjs": "| grep 1815",
     },
     leftOut: { defineNuxtConfig: "it needs Nuxt" },

@@ -16,6 +16,7 @@ import {
 import { ID_LENGTH_MAX, JOB_STATES, type JobState } from "@holdfast/job-queue/internal";
 import { checkedLater } from "../options.ts";
 import type { Transaction } from "../transaction-types.ts";
+import { checkReplaces, type ReplacingOptions } from "../replacing.ts";
 
 /** How a job is run, retried and remembered. */
 export interface JobRules {
@@ -56,7 +57,7 @@ export interface AddJobOptions extends JobOptions, SignalOptions {
 }
 
 /** Options of a worker. */
-export interface WorkOptions extends SignalOptions {
+export interface WorkOptions extends ReplacingOptions, SignalOptions {
   /** The maximum number of jobs that run at the same time; 1 to 1,000. Default 1. */
   readonly concurrency?: number | undefined;
   /** A process that is paused for longer than this loses its jobs; in milliseconds, at least 1,000. Default 60,000. */
@@ -174,6 +175,7 @@ export const WORK_OPTIONS: OptionChecks<WorkOptions> = {
   leaseMs: numberIn(LEASE_MS_MIN, DURATION_MS_MAX),
   timeoutMs: checkTimeout,
   onError: checkFunction,
+  replaces: checkReplaces,
   signal: checkSignal,
 };
 

@@ -19,6 +19,7 @@ import { nodeClock } from "@holdfast/platform-node";
 import { Items } from "../items.ts";
 import { onlySignal } from "../options.ts";
 import { CallLine } from "../order/call-line.ts";
+import { replacePredecessor } from "../replacing.ts";
 import type { ItemsParts } from "../transaction-types.ts";
 import { Alarm, DUE_WAIT_MS_MAX } from "./alarm.ts";
 import { Attempts, type JobHandler } from "./attempts.ts";
@@ -117,10 +118,12 @@ export class Worker<Data> implements QueueWorker {
     if (unwatchClock !== undefined) onAbort(signal, unwatchClock);
     this.#isolation = new Isolation({ wake: this.#alarm.ring, isQuiet: () => this.#isQuiet });
     this.#waker = { wake: () => this.#outdate(), signal };
+    const stop = (): void => this.#stop("closing");
     const cancels: readonly Cancel[] = [
       scope.shared.lasting.hold(),
       scope.addUser(() => this.close()),
-      onAbort(options.signal, () => this.#stop("closing")),
+      onAbort(options.signal, stop),
+      replacePredecessor(scope, { role: ["worker", identity.name], name: options.replaces, stop }),
     ];
     this.#ended = scope
       .wait(undefined, (closed) => this.#run(closed))

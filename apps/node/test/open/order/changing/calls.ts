@@ -274,8 +274,11 @@ const job = call(
     const work = async (): Promise<unknown> => {
       if (due.length > 0 && (await queue.counts()).waiting === due.length)
         await new Promise((ended) => {
+          const options = { replaces: "program" };
+          queue.work(() => started.push("by a replaced worker"), options);
           const worker = queue.work(
-            (next) => void (started.push(next.id) === due.length && ended(worker.close())),
+            (next) => void (started.push(next.id) >= due.length && ended(worker.close())),
+            options,
           );
         });
       return [started, (await queue.counts()).waiting];

@@ -1,0 +1,43 @@
+/*
+ * The option `replaces`: a worker, a watch or a leader stops its predecessor of the same name.
+ *
+ * A development server runs an edited module again, and tells the old one nothing. It may load this package anew as well, so the register
+ * belongs to the global object. Other releases share it: its keys and values must keep their form.
+ */
+import { type Cancel, type Check, checkText } from "@holdfast/environment/internal";
+import type { Scope } from "./scope.ts";
+
+/** The option of calls that outlast a hot reload. */
+export interface ReplacingOptions {
+  /** A name of your choice, for hot reloads. The call ends an earlier call of this thread with the same name on the same queue, dataset or lock. */
+  readonly replaces?: string | undefined;
+}
+
+/** What a call does, and the name of the queue, dataset or lock on which it does that. */
+export type Role = readonly [kind: "worker" | "watch" | "leader", subject: string];
+
+const REGISTER: unique symbol = Symbol.for("holdfast.replaceable");
+
+const shared: typeof globalThis & { [REGISTER]?: Map<string, () => void> } = globalThis;
+
+/** An empty name usually comes from a variable that is not set. */
+export const checkReplaces: Check = (name, value) => {
+  checkText(name, value);
+  if (value === "") throw new RangeError(`${name} is empty: give a name, or leave it out`);
+};
+
+/** Stops the predecessor, and lets a successor call `stop`. The caller calls the result when it has ended. */
+export function replacePredecessor(
+  scope: Scope,
+  { role, name, stop }: { readonly role: Role; readonly name: string | undefined; readonly stop: () => void },
+): Cancel {
+  if (name === undefined || scope.isClosed) return () => {};
+  const register = (shared[REGISTER] ??= new Map<string, () => void>());
+  const key = JSON.stringify([scope.shared.found.url, ...role, name]);
+  const stopPredecessor = register.get(key);
+  register.set(key, stop);
+  stopPredecessor?.();
+  return () => {
+    if (register.get(key) === stop) register.delete(key);
+  };
+}
