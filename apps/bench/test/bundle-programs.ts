@@ -9,7 +9,7 @@ import { build, type Plugin } from "rolldown";
 const PACKAGE = fileURLToPath(new URL("..", import.meta.url));
 
 /** The modules of the installed package, by the names that the workspace has for them. */
-const INSTALLED: Readonly<Record<string, string>> = { holdfast: "index.mjs", "@holdfast/level": "level.mjs" };
+const INSTALLED: Readonly<Record<string, string>> = { holdfast: "index.js", "@holdfast/level": "level.js" };
 
 /**
  * Makes the suites start bundles. Returns the function that undoes it.
@@ -44,7 +44,7 @@ function installedIn(packages: string): Plugin {
     resolveId: {
       filter: { id: /^(?:holdfast|@holdfast\/level)$/ },
       handler: (name) => ({
-        id: join(packages, "holdfast/dist/commonjs", INSTALLED[name] ?? ""),
+        id: join(packages, "holdfast/dist/module", INSTALLED[name] ?? ""),
         external: "absolute",
       }),
     },

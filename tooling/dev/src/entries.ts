@@ -12,8 +12,8 @@ export const ENTRIES: Readonly<Record<string, string>> = {
   unstorage: "apps/node/dist/open/adapters/unstorage",
 };
 
-/**
- * Folders in `dist`, each with all entries and their types. `module` is for bundlers, Bun and Deno. Node.js loads `commonjs` from bytecode,
- * for `import` and `require` alike, so a process has one copy. Jest loads it as it is.
- */
+/** Folders in `dist`, for `import` and for `require`. Each has all entries, their types, and the same code. */
 export const FORMATS = ["module", "commonjs"] as const;
+
+/** One of {@link FORMATS}. */
+export type Format = (typeof FORMATS)[number];

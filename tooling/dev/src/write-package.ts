@@ -9,6 +9,6 @@ export async function writePackageCode(
   programs: CommandBundle["programs"] = {},
 ): Promise<string> {
   await bundleModule(dist);
-  // The command starts the module's merge thread.
+  // The command starts the module's threads.
   return await bundleCommand({ target: join(dist, "command"), programs, modulePath: "../module/index.js" });
 }

@@ -125,7 +125,7 @@ export class SharedVolume {
     { member, maxSizeBytes = Infinity, readOnly }: HandleOptions,
   ): SharedVolume {
     const first = SharedVolume.#at(found).find((shared) => shared.#isOfOpen);
-    if (first !== undefined && member !== undefined && !isDeepStrictEqual(member, first.member))
+    if (first !== undefined && member !== undefined && !isAlike(member, first.member))
       throw new TypeError(
         'this process has the location open with other "volume" options: give them to the first open, and share its handle',
       );
@@ -221,4 +221,12 @@ export class SharedVolume {
     this.#need = need;
     this.lasting.now?.membership.outdateIfResting();
   }
+}
+
+/** A framework may run the user's module once for each of its bundles, and each run makes a logger of its own. The first one gets the events. */
+function isAlike(one: MemberOptions, other: MemberOptions): boolean {
+  return isDeepStrictEqual(
+    { ...one, log: one.log === undefined },
+    { ...other, log: other.log === undefined },
+  );
 }

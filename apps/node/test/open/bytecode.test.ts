@@ -25,7 +25,7 @@ async function installation() {
   const root = join(dirname(await newFolder()), "holdfast");
   const filter = (path: string) => !/bytecode-|dist\/(command|module)/.test(path);
   await cp(join(inject("packages"), "holdfast"), root, { recursive: true, filter });
-  const chunks = join(root, "dist/commonjs");
+  const chunks = join(root, "dist");
   const run = async () =>
     (await promisify(execFile)(process.execPath, ["-e", PROGRAM], { cwd: root })).stdout;
   const files = async (pattern: RegExp) =>

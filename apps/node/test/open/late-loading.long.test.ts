@@ -66,7 +66,7 @@ test("a program goes on with all features after a deploy has deleted its release
   await cp(join(inject("packages"), "holdfast"), release, { recursive: true });
   const program = new Program(
     folder,
-    `const holdfast = await import(${JSON.stringify(pathToFileURL(join(release, "dist/commonjs/index.mjs")))});
+    `const holdfast = await import(${JSON.stringify(pathToFileURL(join(release, "dist/module/index.js")))});
     const db = await holdfast.open(folder);
     let signal;
     ${FEATURES}

@@ -8,7 +8,7 @@ import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type OutputChunk, type Plugin, rolldown } from "rolldown";
 import { ROOT } from "../workspace.ts";
-import { licencesOf } from "./licences.ts";
+import { licencesOf } from "../licences.ts";
 
 /** What to bundle, and where to. */
 export interface CommandBundle {

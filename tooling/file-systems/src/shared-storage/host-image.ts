@@ -3,7 +3,7 @@
  *
  * `holdfast` is a command there, and programs below /app import "holdfast".
  */
-import { readFileSync, realpathSync, rmSync } from "node:fs";
+import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 
@@ -17,7 +17,6 @@ const REPOSITORY = fileURLToPath(new URL("../../../..", import.meta.url));
 
 /** The parts of the package that a member or a command loads. */
 const PACKAGE_PARTS = ["package.json", "dist/command", "dist/commonjs", "dist/module"];
-const DEPENDENCIES = ["@msgpack/msgpack", "https-proxy-agent", "mrmime"];
 
 /** What a host has besides. */
 export interface HostContents {
@@ -36,10 +35,9 @@ export function makeHostImage(image: string, contents: HostContents, tell: (line
     unpack(join(cache, "apt"), root);
   });
   outputOf(["npm", "run", "prepare"], { cwd: REPOSITORY });
-  const installed = [
-    ...PACKAGE_PARTS.map((part) => [`holdfast/${part}`, join(REPOSITORY, part)] as const),
-    ...withDependencies(DEPENDENCIES, join(REPOSITORY, "node_modules")),
-  ].map(([place, path]) => [`/app/node_modules/${place}`, path] as const);
+  const installed = PACKAGE_PARTS.map(
+    (part) => [`/app/node_modules/holdfast/${part}`, join(REPOSITORY, part)] as const,
+  );
   makeGuestImage(image, {
     kernel: kernelIn(root),
     modules: ["sd_mod", "sg", "iscsi_tcp", "nfsv3", "nfsv4"],
@@ -53,20 +51,6 @@ export function makeHostImage(image: string, contents: HostContents, tell: (line
       "mkdir -p /usr/bin /run/lock /etc/iscsi; ln -s /bin/env /usr/bin/env",
       "ln -s /app/node_modules/holdfast/dist/command/holdfast.cjs /bin/holdfast",
     ].join("\n"),
-  });
-}
-
-/** The names and folders of these packages, and of all that they need. pnpm keeps the dependencies of a package beside it. */
-function withDependencies(names: readonly string[], modules: string): readonly (readonly [string, string])[] {
-  return names.flatMap((name) => {
-    const folder = realpathSync(join(modules, name));
-    const { dependencies = {} }: { readonly dependencies?: object } = JSON.parse(
-      readFileSync(join(folder, "package.json"), "utf8"),
-    );
-    return [
-      [name, folder] as const,
-      ...withDependencies(Object.keys(dependencies), folder.slice(0, -name.length)),
-    ];
   });
 }
 

@@ -90,7 +90,7 @@ function judge([warm, last]: readonly Memory[]): void {
 }
 
 async function start(): Promise<Program> {
-  const module = pathToFileURL(join(directory, "dist/commonjs/index.mjs")).href;
+  const module = pathToFileURL(join(directory, "dist/module/index.js")).href;
   const child: Program = startModule(PROGRAM, [module, join(directory, "data")]);
   children.add(child);
   void child.ended.then(() => children.delete(child));

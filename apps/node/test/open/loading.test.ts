@@ -1,0 +1,74 @@
+/* `require` and `import` of the installed package. */
+import { execFile } from "node:child_process";
+import { dirname } from "node:path";
+import { promisify } from "node:util";
+import { expect, inject, test } from "vitest";
+import { newFolder } from "./stage.ts";
+
+async function run(text: string, ...flags: readonly string[]): Promise<string> {
+  const words = [...flags, "-e", `(async (folder) => {${text}})(process.argv[1])`, await newFolder()];
+  const { stdout, stderr } = await promisify(execFile)(process.execPath, words, {
+    cwd: dirname(inject("packages")),
+  });
+  return stdout + stderr;
+}
+
+test("a process that requires and imports the package has one copy of it", async () => {
+  const said = await run(`
+    for (const [name, value] of [["holdfast", "open"], ["holdfast/level", "HoldfastLevel"]])
+      console.log(typeof require(name)[value], require(name)[value] === (await import(name))[value]);`);
+
+  expect(said).toBe("function true\nfunction true\n");
+});
+
+test("a loader that cannot require modules gets a build whose subpaths share their classes", async () => {
+  const text = `
+    const { open, HoldfastError } = require("holdfast");
+    const level = new (require("holdfast/level").HoldfastLevel)(folder + "-level");
+    await level.put("ada", "1815");
+    const db = await open(folder);
+    await db.put("ada", await level.get("ada"));
+    const missing = new (require("holdfast/level").HoldfastLevel)("memory:none");
+    const error = await missing.open().catch((error) => error.cause);
+    console.log(require.resolve("holdfast").endsWith("commonjs/index.js"), await db.get("ada"), error instanceof HoldfastError);`;
+
+  expect(await run(text, "--no-experimental-require-module")).toBe("true 1815 true\n");
+});
+
+test("a tracer with the conditions of a bundler finds the files that Node.js loads", async () => {
+  const text = `
+    const { resolve } = await import("data:text/javascript,export const resolve = (...given) => import.meta.resolve(...given)");
+    for (const name of ["holdfast", "holdfast/keyv"]) console.log(require.resolve(name), resolve(name, "file://" + process.cwd() + "/"));`;
+  const flags = ["--experimental-import-meta-resolve", "--no-warnings"];
+  const conditions = ["module", "production", "bun", "deno"].map((name) => `--conditions=${name}`);
+
+  const found = await run(text, ...flags);
+
+  expect(found).toMatch(/index\.js file:.*index\.js\n.*keyv\.js file:.*keyv\.js\n$/);
+  expect(await run(text, ...flags, ...conditions)).toBe(found);
+});
+
+test("an adapter uses the copy of its package that the program has, by import and by require", async () => {
+  const said = await run(`
+    const [imported, required] = [await import("holdfast/keyv"), require("holdfast/keyv")];
+    const own = require("node:module").createRequire(require.resolve("holdfast"));
+    const { Keyv } = await import("file://" + own.resolve("keyv").replace(/cjs$/, "js"));
+    console.log(imported.createKeyv(":memory:") instanceof Keyv, required.createKeyv(":memory:") instanceof own("keyv").Keyv);`);
+
+  expect(said).toBe("true true\n");
+});
+
+test("a program that imports the file for require gets its names", async () => {
+  const said = await run(`console.log(typeof (await import("file://" + require.resolve("holdfast"))).open);`);
+
+  expect(said).toBe("function\n");
+});
+
+test("a stack trace leads to the line in the installed file", async () => {
+  const said = await run(`
+    const { stack } = await require("holdfast").open(":memory:", { readOnly: true }).catch((error) => error);
+    const [, file, line] = /\\((.*):(\\d+):\\d+\\)/.exec(stack);
+    console.log(require("node:fs").readFileSync(file, "utf8").split("\\n")[line - 1]);`);
+
+  expect(said).toContain("readOnly needs a database that exists");
+});

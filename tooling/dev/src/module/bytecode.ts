@@ -1,0 +1,75 @@
+/*
+ * Part of the loader: starts scripts from bytecode. Node.js would parse all of them, and compile each function at its first call.
+ *
+ * The first process that the package's owner runs saves the bytecode of the functions that it has used. That lies in the package, so it
+ * is as trustworthy as the scripts are. Without it a program only starts more slowly.
+ */
+import type { Script, ScriptOptions } from "node:vm";
+
+const fs = process.getBuiltinModule("node:fs");
+const path = process.getBuiltinModule("node:path");
+const vm = process.getBuiltinModule("node:vm");
+const zlib = process.getBuiltinModule("node:zlib");
+
+/** A process has used its usual functions by then. */
+const SAVE_AFTER_MS = 5000;
+
+/** V8 notices neither damaged bytecode nor an edit that keeps the length of the source. So the bytecode follows a checksum of both. */
+const CHECKSUM_BYTES = 4;
+
+/** The bytecode for threads of one role, and for this Node.js with its flags. */
+export class Bytecode {
+  readonly #dist: string;
+  readonly #folder: string;
+  readonly #unsaved: { readonly file: string; readonly seed: number; readonly script: Script }[] = [];
+
+  constructor(dist: string, role: string) {
+    const tag = process.getBuiltinModule("node:v8").cachedDataVersionTag();
+    this.#dist = dist;
+    this.#folder = path.join(dist, `bytecode-${role}-${process.version}-${tag}`);
+  }
+
+  /** Compiles a script from its bytecode. If there is none, it is saved later. */
+  compile(name: string, source: string, options: ScriptOptions): Script {
+    const file = path.join(this.#folder, `${encodeURIComponent(name)}.bin`);
+    const seed = zlib.crc32(source);
+    const cachedData = bytecodeIn(file, seed);
+    const script = new vm.Script(source, { ...options, cachedData });
+    if (cachedData === undefined && this.#unsaved.push({ file, seed, script }) === 1) {
+      process.getBuiltinModule("node:timers").setTimeout(this.#save, SAVE_AFTER_MS).unref();
+      process.once("exit", this.#save);
+    }
+    return script;
+  }
+
+  readonly #save = (): void => {
+    process.off("exit", this.#save);
+    for (const { file, seed, script } of this.#unsaved.splice(0))
+      unlessRefused(() => {
+        // Files of another user, such as root, would keep the owner from removing the package.
+        if (fs.statSync(this.#dist).uid !== (process.geteuid?.() ?? 0)) return;
+        fs.accessSync(this.#dist, fs.constants.W_OK);
+        fs.mkdirSync(this.#folder, { recursive: true, mode: 0o755 });
+        const [checksum, bytecode] = [Buffer.alloc(CHECKSUM_BYTES), script.createCachedData()];
+        checksum.writeUInt32LE(zlib.crc32(bytecode, seed));
+        fs.writeFileSync(file, Buffer.concat([checksum, bytecode]), { mode: 0o644 });
+      });
+  };
+}
+
+function bytecodeIn(file: string, seed: number): Buffer | undefined {
+  const saved = unlessRefused(() => fs.readFileSync(file));
+  if (saved === undefined || saved.length <= CHECKSUM_BYTES) return undefined;
+  const bytecode = saved.subarray(CHECKSUM_BYTES);
+  return saved.readUInt32LE() === zlib.crc32(bytecode, seed) ? bytecode : undefined;
+}
+
+/** Undefined if the file is missing, or the system does not permit the call. */
+function unlessRefused<T>(call: () => T): T | undefined {
+  try {
+    return call();
+  } catch (error) {
+    if (error instanceof Error && "code" in error) return undefined;
+    throw error;
+  }
+}

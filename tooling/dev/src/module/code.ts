@@ -1,0 +1,22 @@
+/* The library as the installed package holds it: as text, which every bundler and tracer carries along unchanged. */
+
+/** The file beside the loader that has the {@link Code}. */
+export const CODE_FILE = "_code.js";
+
+/** The name of the loader's file, and of its script. */
+export const LOADER = "_loader.js";
+
+/** A CommonJS module as a function expression, whose parameters are `exports`, `require`, `module` and `startThread`. */
+export interface Script {
+  /** The number of lines before it in {@link CODE_FILE}. */
+  readonly lineOffset: number;
+  readonly source: string;
+}
+
+/** One build of the library. */
+export interface Code {
+  /** The hash of all scripts. */
+  readonly build: string;
+  /** Chunks by their file names, and other libraries by their package names. */
+  readonly scripts: Readonly<Record<string, Script>>;
+}

@@ -1,0 +1,79 @@
+/* The texts of the files that Node.js, bundlers and tracers see. Each format reaches only files of its own, by static imports. */
+import { createHash } from "node:crypto";
+import type { Format } from "../entries.ts";
+import { CODE_FILE, LOADER } from "./code.ts";
+
+/** What a program can import. */
+export interface Entry {
+  readonly fileName: string;
+  readonly exports: readonly string[];
+  /** The package that the entry shares with the program. */
+  readonly peer: string | undefined;
+}
+
+/** The file of an entry. */
+export function entryFile({ fileName, exports, peer }: Entry, format: Format): string {
+  const peerArgument = peer === undefined ? "" : `, { name: "${peer}", exports: peer }`;
+  return [
+    peer === undefined ? "" : importOf("peer", peer, format),
+    ownImports(format),
+    `const entry = loader.load(code, "${fileName}"${peerArgument});\n`,
+    ...(format === "module" ? moduleExports(exports) : commonExports(exports)),
+  ].join("");
+}
+
+/** The file of a thread's program, which the command starts. */
+export function threadFile(fileName: string): string {
+  return `${ownImports("module")}loader.runThread(code, "${fileName}");\n`;
+}
+
+/** The text of {@link CODE_FILE}. A script keeps its lines, so stack traces lead to them, and people can read and patch it. */
+export function codeFile(modules: ReadonlyMap<string, string>, licences: string, format: Format): string {
+  const build = createHash("sha256");
+  const lines = [`${format === "module" ? "export default" : "module.exports ="} { scripts: {`];
+  let lineOffset = 1;
+  for (const [name, code] of modules) {
+    const source = asciiOf(`(function (exports, require, module, startThread) {${code}\n})`);
+    build.update(source);
+    // V8 reads a template literal half as fast.
+    const literal = source.replaceAll(/['\\]/g, "\\$&").replaceAll("\r", "\\r").replaceAll("\n", "\\n\\\n");
+    lines.push(`"${name}": { lineOffset: ${lineOffset}, source: '${literal}' },`);
+    lineOffset += source.split("\n").length;
+  }
+  // Minifiers keep a comment that begins like this.
+  lines.push(`}, build: "${build.digest("hex").slice(0, 16)}" };`, `/*!\n${asciiOf(licences)}\n*/\n`);
+  return lines.join("\n");
+}
+
+function moduleExports(names: readonly string[]): readonly string[] {
+  return names.map((name) =>
+    name === "default" ? "export default entry.default;\n" : `export const ${name} = entry.${name};\n`,
+  );
+}
+
+function commonExports(names: readonly string[]): readonly string[] {
+  const lines = names.map((name) => `exports.${name} = entry.${name};\n`);
+  return names.includes("default")
+    ? ['Object.defineProperty(exports, "__esModule", { value: true });\n', ...lines]
+    : lines;
+}
+
+function ownImports(format: Format): string {
+  const code =
+    format === "module" ? `import code from "./${CODE_FILE}";\n` : importOf("code", `./${CODE_FILE}`, format);
+  return code + importOf("loader", `./${LOADER}`, format);
+}
+
+function importOf(name: string, specifier: string, format: Format): string {
+  return format === "module"
+    ? `import * as ${name} from "${specifier}";\n`
+    : `const ${name} = require("${specifier}");\n`;
+}
+
+/** A text with one other character takes twice the memory. */
+function asciiOf(text: string): string {
+  return text.replaceAll(
+    /[\u0080-\uffff]/g,
+    (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, "0")}`,
+  );
+}
