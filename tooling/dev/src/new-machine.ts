@@ -1,7 +1,7 @@
 /*
  * A machine on which nobody has installed anything: Node.js, npm, git, an empty home and an empty cache.
  */
-import { spawn } from "node:child_process";
+import { type ChildProcess, spawn } from "node:child_process";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
@@ -90,6 +90,12 @@ export class NewMachine {
     const status = await ended;
     if (status !== 0 && status !== 143)
       throw new CommandError(`${command.join(" ")} ended with ${String(status)}`);
+  }
+
+  /** Starts a program in the project, with further variables. The caller reads its output and ends it. */
+  start([program, ...args]: readonly [string, ...string[]], variables: NodeJS.ProcessEnv): ChildProcess {
+    const env = { ...this.#environment, ...variables };
+    return spawn(program, args, { cwd: this.project, env, stdio: ["ignore", "pipe", "pipe"] });
   }
 
   /** Writes a file of the project. */

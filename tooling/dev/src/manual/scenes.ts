@@ -30,6 +30,7 @@ holdfast serve origin.hf --http 127.0.0.1:8000 &`;
 const WEB = { "https://example.org/": "http://127.0.0.1:8000/" };
 const DISK = { "/dev/vdb": "volume.hf" };
 const HAS_USING = Number.parseInt(process.versions.node, 10) >= 24;
+const FRAMEWORK = "it needs a framework, which npm run soak -- frameworks installs";
 const REGISTRIES = "it needs public registries; npm run faults has the same clients with local ones";
 
 /** By the name of the page, without its folder. */
@@ -66,6 +67,9 @@ holdfast put data.hf ada 1815`,
     leftOut: { ipmitool: "it powers a host off" },
   },
   "first-five-minutes.md": { test: "apps/node/test/cli/first-five-minutes.long.test.ts" },
+  "frameworks.md": {
+    leftOut: { "await visit()": FRAMEWORK, defineEventHandler: FRAMEWORK, "@Module": FRAMEWORK },
+  },
   "from-bullmq.md": {
     args: "| grep -x ada@example.org",
     leftOut: { 'from "bullmq"': "it needs Redis and a package of others" },
