@@ -8,12 +8,15 @@
  */
 import type { BigIntStats } from "node:fs";
 import { stat } from "node:fs/promises";
-import { type OpenedBlockDevice, openBlockDevice } from "@holdfast/block-device";
+import { devicePath, type OpenedBlockDevice, openBlockDevice } from "@holdfast/block-device/internal";
 import { Mutex, type ProcessIdentity, type Processes } from "@holdfast/environment";
-import { isSameFile } from "@holdfast/host/internal";
 import { DeviceComparison, type SuperBlock } from "@holdfast/volume/internal";
 import { nodeClock, nodeRandom, openFilesOf } from "@holdfast/platform-node/internal";
 import { unlessCode } from "../unless-code.ts";
+import { holdsFile } from "./held-files.ts";
+
+/** An inspection takes many system calls and descriptors, in threads that the requests of all devices need too. */
+const looks = new Mutex();
 
 /** The processes of this host. A process that cannot reach the device also counts as gone. */
 export function processesBeside(
@@ -23,9 +26,7 @@ export function processesBeside(
 ): Processes {
   const comparison = new DeviceComparison(device, superBlock, nodeRandom);
   const patience = new QueryTimes();
-  // Each inspection takes many system calls, in threads that the device's requests need too.
-  const looks = new Mutex();
-  const holdings: Holdings = new Map();
+  const ownPath = devicePath(device.url);
   return {
     own: processes.own,
     hasGuard: processes.hasGuard,
@@ -34,8 +35,11 @@ export function processesBeside(
     isGone: async (process, rid) => {
       if (await processes.isGone(process, rid)) return true;
       if (!patience.isOver(process, nodeClock.now())) return false;
-      if (await isStillHeld(holdings.get(process.pid))) return false;
-      return looks.run(() => isClosedIn(process, device, { comparison, holdings }));
+      return looks.run(async () => {
+        // The usual case: a member of this very volume.
+        if (ownPath !== undefined && (await holdsFile(process, ownPath))) return false;
+        return await isClosedIn(process, device, comparison);
+      });
     },
   };
 }
@@ -66,29 +70,11 @@ class QueryTimes {
   }
 }
 
-/** The descriptor through which a process had this device open at the last inspection. */
-interface Holding {
-  readonly path: string;
-  readonly facts: BigIntStats;
-}
-
-/** By process id. */
-type Holdings = Map<number, Holding>;
-
-/** One system call instead of a full inspection, which a busy server would repeat for each member that is late. */
-async function isStillHeld(holding: Holding | undefined): Promise<boolean> {
-  if (holding === undefined) return false;
-  // If the descriptor cannot be seen, the full inspection decides.
-  const now = await stat(holding.path, { bigint: true }).catch(() => undefined);
-  return now !== undefined && isSameFile(now, holding.facts);
-}
-
 async function isClosedIn(
   process: ProcessIdentity,
   device: OpenedBlockDevice,
-  { comparison, holdings }: { readonly comparison: DeviceComparison; readonly holdings: Holdings },
+  comparison: DeviceComparison,
 ): Promise<boolean> {
-  holdings.delete(process.pid);
   const paths = await openFilesOf(process);
   if (paths === undefined) return false;
   const opened: OpenedBlockDevice[] = [];
@@ -99,11 +85,7 @@ async function isClosedIn(
       if (facts === undefined || !canHold(facts, device)) continue;
       const other = await openBlockDevice(path, { isReadOnly: true });
       opened.push(other);
-      // The usual case: a member of this very volume.
-      if (other.identity !== device.identity) continue;
-      if (holdings.size >= PROCESSES_MAX) holdings.clear();
-      holdings.set(process.pid, { path, facts });
-      return false;
+      if (other.identity === device.identity) return false;
     }
     return await comparison.isNoneOf(opened);
   } catch {
