@@ -49,6 +49,8 @@ export interface OpenMemberOptions extends Required<SessionPorts>, RetiredOption
   readonly fenceAgent?: FenceAgent;
   /** The machine id of this host, which is passed to fence agents; at most 32 bytes. */
   readonly machineId?: string;
+  /** Runs each replay of a journal, which holds that journal in memory. A process with many volumes lets them take turns. */
+  readonly replayInTurn?: (<T>(replay: () => Promise<T>) => Promise<T>) | undefined;
   /** Does merges outside the event loop. */
   readonly merges?: MergeRunner;
   /** Sockets next to the volume. Members try these sockets first, and fall back to their listening addresses. */

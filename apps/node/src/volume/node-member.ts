@@ -24,6 +24,7 @@ import { DEFAULT_LISTEN_ADDRESS } from "./listen-address.ts";
 import { cacheLimitsFor } from "./shared-caches.ts";
 import { sharedMerges } from "./threads/merges/shared-merges.ts";
 import { privateTransport, withoutNeedOfLoopback } from "./private-transport.ts";
+import { turnsOf } from "./turns.ts";
 
 /** Options of `openVolume` that are plain data, and so can be sent to another thread. */
 export interface MemberSettings extends HostOptions {
@@ -51,6 +52,9 @@ export interface OpenedVolume {
 
 /** The members of this thread that have ended, until a server has taken their blocks back. */
 const endedMembers = new EndedMembers();
+
+/** The death of one process gives a replay to each volume that it had open. One volume alone does as many at a time. */
+const replayInTurn = turnsOf(8);
 
 /** The default name of a process in the status. */
 export function defaultName(): string {
@@ -105,6 +109,7 @@ export async function openNodeMember(
     log,
     endedMembers,
     merges: sharedMerges(log),
+    replayInTurn,
     processes: processesBeside(device, superBlock, processes),
     ...(sockets === undefined ? {} : { sockets, sharedFiles: sockets.sharedFiles }),
     isCopyOf: settings.isCopy === true ? () => true : await proofOfCopy(device, processes.own),

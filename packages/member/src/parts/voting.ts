@@ -76,6 +76,7 @@ export class Voting {
         timing,
         compactorLimits,
         operationHost,
+        inTurn: options.replayInTurn,
         onShortage: grower?.onShortage,
         onCompany: onStanding && ((hasCompany) => onStanding(hasCompany ? "needed" : "alone")),
         onLeases: options.onLeases,

@@ -69,6 +69,8 @@ export interface EvictionsOptions {
   readonly onStalled?: (rid: bigint) => void;
   /** True if fencing would release nothing, since the owners of the quarantine live on this host. */
   readonly isQuarantineOfLiving?: () => boolean;
+  /** Runs each replay of a journal, which holds that journal in memory. A process with many volumes lets them take turns. */
+  readonly inTurn?: (<T>(replay: () => Promise<T>) => Promise<T>) | undefined;
   /** Called each time that a replay finds no space. */
   readonly onShortage?: (() => void) | undefined;
   /** Called for each dataset after a damaged journal was given up. */
@@ -271,7 +273,9 @@ export class Evictions {
         // The next server starts from the mark.
         if (this.#isClosing) return undefined;
       }
-      return await this.#replay(rid, record);
+      const { inTurn } = this.#options;
+      if (inTurn === undefined) return await this.#replay(rid, record);
+      return await inTurn(async () => (this.#isClosing ? undefined : await this.#replay(rid, record)));
     } finally {
       this.#replayCount -= 1;
       this.#queued.shift()?.();

@@ -41,7 +41,7 @@ import type { Roster } from "./roster.ts";
 export interface MembershipOptions
   extends
     Omit<ServiceContext, "random" | "rollCall">,
-    Pick<EvictionsOptions, "onShortage">,
+    Pick<EvictionsOptions, "inTurn" | "onShortage">,
     Omit<FencingServiceOptions, "roster" | "remove" | "removeEnded" | "onLooked" | "isStalled"> {
   /** The server's own member. */
   readonly own: bigint;

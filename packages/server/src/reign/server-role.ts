@@ -61,6 +61,7 @@ import { livesHere } from "../membership/fencing/lives-here.ts";
 import { statusOf } from "../status.ts";
 import { upgradeVolume } from "./upgrade.ts";
 import type { DevicePace } from "./watchdog.ts";
+import type { EvictionsOptions } from "../membership/evictions.ts";
 
 /** What a reign needs. */
 export interface ServerRoleOptions extends Required<SessionPorts> {
@@ -99,6 +100,8 @@ export interface ServerRoleOptions extends Required<SessionPorts> {
   readonly knock?: ((rid: bigint) => Promise<boolean>) | undefined;
   /** The latest warnings and errors of this process, for the status. */
   readonly recentErrors?: () => readonly RecentError[];
+  /** See {@link EvictionsOptions.inTurn}. */
+  readonly inTurn?: EvictionsOptions["inTurn"];
   /** Called when the replay of a journal has to wait for space. */
   readonly onShortage?: (() => void) | undefined;
   /** Called when the connection of a member has ended. */

@@ -13,7 +13,7 @@ import { type Child, startModule } from "@holdfast/processes";
 import { type Database, open } from "holdfast";
 
 type Order = "measure" | "count";
-type Service = Child<Order, unknown>;
+type Service = Child<Order>;
 
 interface Use {
   readonly residentMiB: number;

@@ -1,11 +1,7 @@
 /* The one server's thread that the deputies of all volumes share. It lives from the first deputy until the last one has ended. */
 import { MessageChannel, type MessagePort, type Worker } from "node:worker_threads";
-import { Semaphore, sleep } from "@holdfast/environment/internal";
-import { backgroundClock } from "@holdfast/platform-node/internal";
+import { type InTurn, turnsOf } from "../../turns.ts";
 import { startServerWorker } from "./start-server-worker.ts";
-
-/** A hand-over that takes longer waits for its own disk or members, and lets the next one begin. */
-const TURN_MS_MAX = 2000;
 
 /** The place of one deputy in the thread. */
 export interface Place {
@@ -28,8 +24,9 @@ interface Thread {
 
 /** Starts and ends the thread. */
 export class DeputyHost {
+  /** Runs hand-overs one after the other. Together they would make each successor too late for its election. */
+  readonly inTurn: InTurn = turnsOf(1);
   readonly #startWorker: () => Worker;
-  readonly #turns: Semaphore = new Semaphore(1);
   #thread: Thread | undefined;
 
   constructor(start: () => Worker = startServerWorker) {
@@ -39,17 +36,6 @@ export class DeputyHost {
   /** The places that are taken. */
   get placesCount(): number {
     return this.#thread?.tenants.size ?? 0;
-  }
-
-  /** Runs hand-overs one after the other. Together they would make each successor too late for its election. */
-  inTurn<T>(handOver: () => Promise<T>): Promise<T> {
-    return new Promise((resolve) => {
-      void this.#turns.run(async () => {
-        const over = new AbortController();
-        resolve(handOver().finally(() => over.abort()));
-        await Promise.allSettled([sleep(backgroundClock, TURN_MS_MAX, over.signal)]);
-      });
-    });
   }
 
   /** @param onThreadEnded - Called if the thread ends while the place is taken. @throws the error of starting the thread. */
