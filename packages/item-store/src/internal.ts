@@ -48,7 +48,7 @@ export type { FollowPorts } from "./ports/follow-ports.ts";
 export { partHas } from "./served/parts.ts";
 export { partLockName, partOfLock } from "./ports/part-names.ts";
 export { SLOT_RANGE, SLOTS_PER_MEMBER } from "./ports/slots.ts";
-export { type CacheLimits, OPEN_SEGMENTS_MAX } from "./caching/cache-budget.ts";
+export { CacheBudget, type CacheLimits, OPEN_SEGMENTS_MAX } from "./caching/cache-budget.ts";
 export { CACHE_BYTES_MIN, CachePool } from "./caching/cache-pool.ts";
 export * from "./flushing/shortage.ts";
 export { TableCursor, type TableRows } from "./memtable/table-cursor.ts";

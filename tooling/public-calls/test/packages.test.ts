@@ -72,6 +72,7 @@ describe("block-device", async () => {
     checkMayFlush readFolder readSome readSomeInPool syncInPool
     InFlight Negotiation ReplyParser devicePath isOnLocalDisk keepsSockets lastingIdentity mountOf
     isOnNetwork mountHazards parseNbdUrl warnOfMount
+    deviceNumberOf
     checkRoomForThread closeDescriptor isThreadPoolFull openDescriptor readTextFile realPath statDescriptor statFileSystem statLink statPath syncDescriptor writeSome
   `,
   );
@@ -136,6 +137,7 @@ describe("platform-node", () => {
     platformNode,
     calls,
     `
+    isListening repeatTogether
     formatHostAddress killGroup isLoopback parseAddress
     NodeMemberSockets guardWordOf openFilesOf parseProcessStat wakeMembers
   `,
@@ -212,7 +214,7 @@ describe("quorum", async () => {
     quorum,
     calls,
     `
-    Beacons areTermsUsedUp isStillResting readRestingRecord Campaign Check Commit Election FlapHold Patience RecordSearch Sightings SlotReading
+    Beacons areTermsUsedUp isStillResting readRestingRecord Campaign Check Commit Election FlapHold Patience Stillness RecordSearch Sightings SlotReading
     TermRecordReading TermSearch beaconBlocks checkQuorumTiming checkRecordFits countIds
     performRead performWrite runCheck driveToOutcome electionRegion findBeacon firstRecordHalf firstRecords firstTerm
     formatHintsAndSlots formatQuorum formatRecordsBehind halfOf lastTerm
@@ -429,7 +431,7 @@ describe("item-store", async () => {
     changeInBytes isPlaceIn openCursor partOfView partSignalOf putOptionsOf readWith snapshotView spareMoment viewSoon
     EncodedDataset checkDeletedRange checkItemRange checkLifetime refuseMisnamedLifetime storedValueOf userValueOf writeOptionsOf
     ItemCatalog checkDatasetName datasetOfItemLock deleteRemains gateLockOf isDatasetName itemLockOf writeBanOf
-    isShortOfSpace parseJournalHalf replayJournal salvageJournal verifyJournal visitItems writeSegments PastItems unknownBase
+    isShortOfSpace parseJournalHalf replayJournal salvageJournal verifyJournal visitItems writeSegments CacheBudget CachePool PastItems unknownBase
     begun checkIdCount checkSnapshotDatasets ownOptions ownStrictOptions propertiesOf wantedBase wantedSnapshot
     checkAwaited codecOf countRange datasetBeside deleteRange encodeWith identityOf obstacleOf readingView storeOf writesSettled
     areSnapshotsAllowed isTemporarySnapshot temporarySnapshotName

@@ -32,6 +32,8 @@ export interface ItemsAtRestOptions {
   readonly fsid: bigint;
   readonly clock: Clock;
   readonly manifest: { readonly version: bigint; readonly view: StoreManifestView };
+  /** Its caches; by default with limits of their own. The caller closes them. */
+  readonly budget?: CacheBudget | undefined;
   /** Without it there are no snapshots. */
   readonly past?: PastPorts;
   /** Resolves if no writer had started before the call. Its error replaces the result of the read. */
@@ -56,7 +58,7 @@ export class ItemsAtRest {
     this.#segments = new SegmentLookup({
       device: options.device,
       fsid: options.fsid,
-      budget: new CacheBudget(),
+      budget: options.budget ?? new CacheBudget(),
     });
     this.lifetimes = new Lifetimes({ clock: options.clock });
     const items = new PastItems(this.#segments.readers);

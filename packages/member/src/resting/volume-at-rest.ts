@@ -18,6 +18,8 @@ import {
   HoldfastError,
 } from "@holdfast/environment/internal";
 import {
+  CacheBudget,
+  type CacheLimits,
   ItemsAtRest,
   replayJournal,
   salvageJournal,
@@ -97,6 +99,8 @@ export interface RestingPorts extends Pick<WatchPorts, "wakeVoters"> {
   readonly device: BlockDevice;
   readonly clock: Clock;
   readonly growthRoom?: GrowthRoom | undefined;
+  /** Limits the caches of the items. A share of a pool is given back by `close`. */
+  readonly cacheLimits?: CacheLimits | undefined;
   /** True if the process of a former member lives on this host. */
   readonly livesHere?: (member: MemberProcess) => Promise<boolean>;
 }
@@ -117,6 +121,7 @@ export class VolumeAtRest {
   #isAlone = false;
   /** True if damaged journals are read as far as they can be. */
   #isSalvaging = false;
+  #budget: CacheBudget | undefined;
   #isClosed = false;
   #identifiedMs = -Infinity;
   #stored: StoredItems | undefined;
@@ -229,6 +234,7 @@ export class VolumeAtRest {
   /** Later reads reject with {@link ClosedError}. */
   close(): void {
     this.#isClosed = true;
+    this.#budget?.close();
   }
 
   /** Opens an existing dataset for reading. @throws {@link DatasetError} */
@@ -342,7 +348,9 @@ export class VolumeAtRest {
     const { datasetsRoot, hasItemCatalog, manifestVersion } = this.#state;
     const tree = new DatasetTree(new BTree(datasetsRoot, new NodeStore(device, fsid)));
     const past = pastAtRest(tree.bases, { version: manifestVersion, view }, (look) => this.#read(look));
+    this.#budget ??= new CacheBudget(this.#isClosed ? {} : this.#ports.cacheLimits);
     const items = new ItemsAtRest({
+      budget: this.#budget,
       device,
       fsid,
       clock,

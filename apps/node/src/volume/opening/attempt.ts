@@ -21,6 +21,7 @@ import { findKnownDamage, openNodeMember } from "../node-member.ts";
 import { noticeLog } from "../notices.ts";
 import { originOpeners } from "../origins/origin-at.ts";
 import { restingPorts } from "../resting-ports.ts";
+import { cacheLimitsFor } from "../shared-caches.ts";
 import { deputySettingsOf } from "../threads/server/deputy-settings.ts";
 import { type Principal, ServerThread } from "../threads/server/server-thread.ts";
 import { Volume } from "../volume.ts";
@@ -60,7 +61,8 @@ export async function attempt(
     const { superBlock } = await readSuper(device, VOLUME_FORMAT_HASH, fsid);
     if (options.isReadOnly === true) {
       const read = plan.read ?? openReadOnly;
-      return new Volume(await read(superBlock, restingPorts(device, superBlock)), device);
+      const ports = { ...restingPorts(device, superBlock), cacheLimits: cacheLimitsFor(options.cacheBytes) };
+      return new Volume(await read(superBlock, ports), device);
     }
     const { growsToBlocks, fencesFirst, givesUpJournals, rest, threadKeeper } = plan;
     const opened = { url, device, superBlock, log };
