@@ -22,7 +22,7 @@ import type { OpenVolumeOptions } from "../volume/open-volume.ts";
 import type { Volume } from "../volume/volume.ts";
 import { FIRST_SIZE_BYTES } from "../volume/growing/growth-room.ts";
 import { lastingWays } from "./lasting-scan.ts";
-import { findWithRoom } from "./find-with-room.ts";
+import { openWithRoom } from "./opening-room.ts";
 import { type FoundVolume, MEMORY } from "./location.ts";
 import { checkedLater } from "./options.ts";
 import { CallLine } from "./order/call-line.ts";
@@ -82,24 +82,29 @@ export async function openLastingDataset(
   const { signal, onLost, ...member } = volume ?? {};
   if (signal !== undefined) checkSignal("volume.signal", signal);
   if (onLost !== undefined) checkFunction("volume.onLost", onLost);
-  const found: FoundVolume = location.startsWith("file:")
-    ? { url: location, isNew: false, grows: false }
-    : await findWithRoom(location === MEMORY ? resolve(location) : location, { create, sizeBytes, signal });
-  onFound?.(found.isNew);
   const listener = (error: Error): void => onLost?.(error);
-  const handle = new Handle(() => {
-    const shared = SharedVolume.takeEqual(found, member);
-    shared.events.on("lost", listener);
-    return { shared, listener, dataset: shared.lasting.derive(openDataset) };
-  });
-  try {
-    await handle.open(signal);
-    return handle;
-  } catch (error) {
-    // The first error is more useful than one from closing.
-    await Promise.allSettled([handle.release()]);
-    throw error;
-  }
+  const open = async (found: FoundVolume): Promise<LastingDataset> => {
+    onFound?.(found.isNew);
+    const handle = new Handle(() => {
+      const shared = SharedVolume.takeEqual(found, member);
+      shared.events.on("lost", listener);
+      return { shared, listener, dataset: shared.lasting.derive(openDataset) };
+    });
+    try {
+      await handle.open(signal);
+      return handle;
+    } catch (error) {
+      // The first error is more useful than one from closing.
+      await Promise.allSettled([handle.release()]);
+      throw error;
+    }
+  };
+  if (location.startsWith("file:")) return await open({ url: location, isNew: false, grows: false });
+  return await openWithRoom(
+    location === MEMORY ? resolve(location) : location,
+    { create, sizeBytes, signal },
+    open,
+  );
 }
 
 interface Share {

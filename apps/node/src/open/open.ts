@@ -3,9 +3,9 @@ import { hasCode, optionsOf, strictOptionsOf } from "@holdfast/environment/inter
 import { Database } from "./database.ts";
 import { FIRST_SIZE_BYTES } from "../volume/growing/growth-room.ts";
 import { VOLUME_OPTIONS } from "../volume/opening/options.ts";
-import { findWithRoom } from "./find-with-room.ts";
-import { MEMORY } from "./location.ts";
+import { type FoundVolume, MEMORY } from "./location.ts";
 import { MAIN, openItems } from "./open-dataset.ts";
+import { openWithRoom } from "./opening-room.ts";
 import { OPEN_OPTIONS, type OpenOptions } from "./options.ts";
 import { Scope } from "./scope.ts";
 import { SharedVolume } from "./shared-volume.ts";
@@ -45,22 +45,34 @@ export async function open<T>(location: string | URL, given?: OpenOptions<T>): P
   if (member !== undefined) optionsOf(member, VOLUME_OPTIONS);
   const creation = { create, readOnly, sizeBytes: FIRST_SIZE_BYTES, maxSizeBytes, clock, signal };
   for (let attempt = 1; ; attempt += 1) {
-    const found = await findWithRoom(location, { ...creation, create: create && attempt === 1 });
-    const shared = SharedVolume.take(found, { member, maxSizeBytes, readOnly });
-    const scope = new Scope(shared, { readOnly });
+    let isFound = false;
     try {
-      if (found.grows && !readOnly && maxSizeBytes !== undefined)
-        await recordCap(capPathOf(found.url), await shared.capacityBytes());
-      // An earlier handle may be at rest on a volume that was overwritten, which only a read shows.
-      if (shared.lasting.now?.value.isReadOnly === true)
-        await shared.lasting.repeat((volume) => volume.statfs(), signal);
-      return new Database(await openItems(scope, MAIN, options));
+      return await openWithRoom(location, { ...creation, create: create && attempt === 1 }, (found) => {
+        isFound = true;
+        return openFound(found, options);
+      });
     } catch (error) {
-      const isReplaced = hasCode(error, "ERR_HOLDFAST_LOCATION", "ERR_HOLDFAST_DEVICE_REPLACED");
-      // The first error is more useful than one from closing.
-      await Promise.allSettled([scope.close({})]);
+      const isReplaced = isFound && hasCode(error, "ERR_HOLDFAST_LOCATION", "ERR_HOLDFAST_DEVICE_REPLACED");
       // `shrink` or a restore may have replaced the file meanwhile. No handle has shown the old one yet.
       if (!isReplaced || attempt === ATTEMPTS_MAX) throw error;
     }
+  }
+}
+
+async function openFound<T>(found: FoundVolume, options: OpenOptions<T>): Promise<Database<T>> {
+  const { readOnly = false, signal, maxSizeBytes, volume: member } = options;
+  const shared = SharedVolume.take(found, { member, maxSizeBytes, readOnly });
+  const scope = new Scope(shared, { readOnly });
+  try {
+    if (found.grows && !readOnly && maxSizeBytes !== undefined)
+      await recordCap(capPathOf(found.url), await shared.capacityBytes());
+    // An earlier handle may be at rest on a volume that was overwritten, which only a read shows.
+    if (shared.lasting.now?.value.isReadOnly === true)
+      await shared.lasting.repeat((volume) => volume.statfs(), signal);
+    return new Database(await openItems(scope, MAIN, options));
+  } catch (error) {
+    // The first error is more useful than one from closing.
+    await Promise.allSettled([scope.close({})]);
+    throw error;
   }
 }

@@ -10,16 +10,19 @@ const FREE_MIN = 48;
 /** For connections that an open volume may yet need. */
 const FREE_PER_VOLUME = 2;
 
+/** The most that an opening takes at one time. */
+const FREE_PER_OPENING = 16;
+
 /** Says what is missing if a process with so many volumes should not start another member. Only Linux tells. */
-export function lackOfDescriptors(volumesCount: number): string | undefined {
+export function lackOfDescriptors(volumesCount: number, openingsCount = 0): string | undefined {
   const limit = numberIn("/proc/self/limits", /^Max open files +(\d+)/m);
-  const neededCount = FREE_MIN + FREE_PER_VOLUME * volumesCount;
+  const neededCount = FREE_MIN + FREE_PER_VOLUME * volumesCount + FREE_PER_OPENING * openingsCount;
   // The size of the kernel's table is quicker to read, and is never below the count.
   const tableSize = numberIn("/proc/self/status", /^FDSize:\s+([1-9]\d*)/m);
   if (limit === undefined || tableSize === undefined || tableSize + neededCount <= limit) return undefined;
   const usedCount = readdirSync("/proc/self/fd").length;
   if (usedCount + neededCount <= limit) return undefined;
-  return `this process uses ${usedCount} of its ${limit} file descriptors, and its ${volumesCount} databases keep ${neededCount} free`;
+  return `this process uses ${usedCount} of its ${limit} file descriptors, and ${neededCount} must stay free for its ${volumesCount} databases`;
 }
 
 function numberIn(path: string, pattern: RegExp): number | undefined {

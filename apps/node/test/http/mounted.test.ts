@@ -41,6 +41,15 @@ test.for([
   },
 );
 
+test("a status handler with a basePath leaves the app's other routes alone", async () => {
+  const app = express().use(createStatusHandler(volume(), { basePath: "/x" }));
+  const url = await urlOf(app.all("/xy", (_, response) => void response.send("mine")));
+
+  const answers = [await fetch(`${url}/xy`, { method: "POST" }), await fetch(`${url}/x/readyz`)];
+
+  expect(await Promise.all(answers.map((answer) => answer.text()))).toEqual(["mine", "ok\n"]);
+});
+
 test.for([undefined, "files"])(
   "the links of a mounted object handler stay below its path (root %s)",
   async (root) => {

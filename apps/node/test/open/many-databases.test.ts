@@ -100,6 +100,10 @@ test("a folder that is deleted takes no other folder's server with it", { tags: 
   expect(await Promise.all(guests.slice(1).map(serverOf))).toEqual(["host", "host"]);
 });
 
+const WITH_FEW_DESCRIPTORS = {
+  command: ["sh", "-c", `ulimit -n 100 && exec "$@"`, "sh", process.execPath, "--input-type=module", "-e"],
+};
+
 /** It reads what Linux counts. */
 const testOnLinux = process.platform === "linux" ? test : test.skip;
 
@@ -138,17 +142,7 @@ testOnLinux(
     await all.pop().close();
     await all.pop().close();
     console.log(await (await open(folder + "/later")).increment("count"));`,
-      {
-        command: [
-          "sh",
-          "-c",
-          `ulimit -n 100 && exec "$@"`,
-          "sh",
-          process.execPath,
-          "--input-type=module",
-          "-e",
-        ],
-      },
+      WITH_FEW_DESCRIPTORS,
     );
 
     expect(await program.line()).toMatch(
@@ -156,5 +150,20 @@ testOnLinux(
     );
     expect(existsSync(`${folder}/${await program.line()}`)).toBe(false);
     expect([await program.line(), await program.line(), await program.exit()]).toEqual(["1,1", "1", 0]);
+  },
+);
+
+testOnLinux(
+  "databases that are opened at once are refused in the same way, and not with EMFILE",
+  async () => {
+    const program = new Program(
+      await newFolder(),
+      `const opened = await Promise.allSettled(Array.from({ length: 20 }, (_, index) => open(folder + "/" + index)));
+    const outcomes = await Promise.all(opened.map(({ value, reason }) => value?.increment("count") ?? reason.code));
+    console.log(String([...new Set(outcomes)].sort()));`,
+      WITH_FEW_DESCRIPTORS,
+    );
+
+    expect([await program.line(), await program.exit()]).toEqual(["1,ERR_HOLDFAST_TOO_MANY_DATABASES", 0]);
   },
 );

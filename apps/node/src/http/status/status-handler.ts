@@ -42,7 +42,9 @@ export function createStatusHandler(
   const own = { ...options, allowedHosts: structuredClone(options.allowedHosts) };
   const site = new StatusSite(shown, own);
   void site.beginCounting();
-  return (request, response) => {
+  return (request, response, next?: unknown) => {
+    // Express gives its middleware the handler that follows.
+    if (typeof next === "function" && site.isOutside(request)) return void next();
     site.respond(request, response).catch((error: Error) => response.destroy(error));
   };
 }

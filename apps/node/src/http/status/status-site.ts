@@ -92,6 +92,13 @@ export class StatusSite {
     await this.#look();
   }
 
+  /** True if a request is for a path that does not begin with `basePath`. */
+  isOutside(request: IncomingMessage): boolean {
+    return (
+      request.url?.startsWith("/") === true && pathsBelow(this.#basePath, targetOf(request)).length === 0
+    );
+  }
+
   async respond(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const [status, type, text] = await this.#route(request).catch((error: unknown): Answer => {
       const refusal = this.#refusalFor(error);
