@@ -26,7 +26,8 @@ const MEASURE_MS = 20_000;
 const { values } = parseArgs({
   options: {
     counts: { type: "string", default: "1,20,200" },
-    "settle-seconds": { type: "string", default: "60" },
+    // The upkeep after the writes takes half a minute, and V8 gives memory back about a minute after the last load.
+    "settle-seconds": { type: "string", default: "120" },
     workers: { type: "boolean", default: false },
     service: { type: "string" },
   },
