@@ -69,7 +69,8 @@ function unlessRefused<T>(call: () => T): T | undefined {
   try {
     return call();
   } catch (error) {
-    if (error instanceof Error && "code" in error) return undefined;
+    // The errors of Node.js may be of another realm than `Error`.
+    if (Reflect.has(Object(error), "code")) return undefined;
     throw error;
   }
 }
