@@ -11,7 +11,8 @@ import { mkdirSync } from "node:fs";
 import { type AddressInfo, createServer } from "node:net";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { NewMachine } from "./new-machine.ts";
+import type { NewMachine } from "./new-machine.ts";
+import { runTrials } from "./run-trials.ts";
 import { readManifest, tarballOf } from "./workspace.ts";
 
 interface Server {
@@ -83,23 +84,10 @@ const configureServer = (server) => void server.middlewares.use((request, respon
   server.ssrLoadModule("/jobs.js").then(({ report }) => report()).then((text) => response.end(text), next));
 export default { appType: "custom", plugins: [{ name: "app", configureServer }] };`;
 
-const count = { passed: 0, failed: 0 };
-for (const name of process.argv.length > 2 ? process.argv.slice(2) : Object.keys(SERVERS)) {
-  const machine = new NewMachine();
-  try {
-    const server = SERVERS[name];
-    if (server === undefined) throw new Error(`the servers are ${Object.keys(SERVERS).join(", ")}`);
-    console.log(`passed: ${name}: members after each edit: ${(await tryServer(machine, server)).join(", ")}`);
-    count.passed += 1;
-  } catch (error) {
-    console.error(`FAILED: ${name}\n${error instanceof Error ? error.message : String(error)}`);
-    count.failed += 1;
-  } finally {
-    machine.remove();
-  }
-}
-console.log(`${count.passed} passed, ${count.failed} failed`);
-process.exitCode = count.failed === 0 ? 0 : 1;
+await runTrials(
+  new Map(Object.entries(SERVERS)),
+  async (machine, server) => `members after each edit: ${(await tryServer(machine, server)).join(", ")}`,
+);
 
 /** Resolves with the number of members after each edit. */
 async function tryServer(machine: NewMachine, { packages, command }: Server): Promise<readonly number[]> {

@@ -5,11 +5,12 @@
  *
  * Ends with `N passed, N failed`; status 1 if any failed.
  */
-import { NewMachine } from "../new-machine.ts";
+import type { NewMachine } from "../new-machine.ts";
 import { readManifest, tarballOf } from "../workspace.ts";
 import { type App, APPS } from "./apps.ts";
 import { tryJest } from "./jest.ts";
 import { tryApp } from "./try-app.ts";
+import { runTrials } from "../run-trials.ts";
 
 interface Trial extends Pick<App, "packages" | "nodeMajorMin" | "savesAsDev"> {
   /** Resolves with what it has seen. */
@@ -24,25 +25,10 @@ const TRIALS: ReadonlyMap<string, Trial> = new Map([
   ]),
 ]);
 
-const names = process.argv.length > 2 ? process.argv.slice(2) : [...TRIALS.keys()];
-const count = { passed: 0, failed: 0 };
-for (const name of names) {
-  const machine = new NewMachine();
-  try {
-    const trial = TRIALS.get(name);
-    if (trial === undefined) throw new Error(`the trials are ${[...TRIALS.keys()].join(", ")}`);
-    await install(machine, trial);
-    console.log(`passed: ${name}: ${await trial.run(machine)}`);
-    count.passed += 1;
-  } catch (error) {
-    console.error(`FAILED: ${name}\n${error instanceof Error ? error.message : String(error)}`);
-    count.failed += 1;
-  } finally {
-    machine.remove();
-  }
-}
-console.log(`${count.passed} passed, ${count.failed} failed`);
-process.exitCode = count.failed === 0 ? 0 : 1;
+await runTrials(TRIALS, async (machine, trial) => {
+  await install(machine, trial);
+  return await trial.run(machine);
+});
 
 async function install(
   machine: NewMachine,
