@@ -1,10 +1,12 @@
 /*
  * A block device over a file or a raw device.
  *
- * Two descriptors: one for plain requests, one that makes each write durable (O_DSYNC). Both bypass the page cache
- * (O_DIRECT) wherever the file system can, which is what makes several hosts see one content. Requests longer than
- * a slot of the pool go in pieces, all at once; the promise settles after the last of them, so that no memory is
- * touched afterwards. A third descriptor, for reading only, may go through the page cache.
+ * A direct device bypasses the page cache (O_DIRECT), which makes several hosts see one content. It has a descriptor for plain requests, one
+ * that makes each write durable (O_DSYNC), and possibly a third for verified reads through the page cache. A cached device does everything
+ * with one descriptor, and syncs it after a durable write (file-syncs.ts).
+ *
+ * Requests longer than a slot of the pool go in pieces, all at once. The promise settles after the last of them, so that no memory is touched
+ * afterwards.
  *
  * Requests go to another thread (thread-pool.ts), unless blocking-calls.ts lets a short one block.
  */
@@ -12,6 +14,7 @@ import { fdatasyncSync } from "node:fs";
 import {
   after,
   checkBytes,
+  DeviceError,
   DONE,
   invariant,
   messageOf,
@@ -40,6 +43,7 @@ import {
 } from "./file-calls.ts";
 import { type Transfer, transferNow, transferWhole } from "./file-handle.ts";
 import { FilePageCache } from "./file-page-cache.ts";
+import { FileSyncs } from "./file-syncs.ts";
 import type { NamedFile } from "./named-file.ts";
 import type { OpenedBlockDevice } from "./opened-block-device.ts";
 import { threadPool } from "./thread-pool.ts";
@@ -67,12 +71,14 @@ export interface FileDeviceFacts {
   readonly identity: string;
   /** For reads, and writes that need not be durable. */
   readonly descriptor: number;
-  /** For durable writes; undefined on a device that is open for reading only. */
+  /** For durable writes: the same one unless the device is direct; undefined on a device that is open for reading only. */
   readonly durableDescriptor: number | undefined;
-  /** True if a write to that one is durable only after a sync. */
-  readonly needsSync?: boolean;
   /** For reads through the page cache; undefined if there are none. */
   readonly cachedDescriptor?: number | undefined;
+  /** Opens the file once more, without O_DIRECT. Resolves with undefined if other kernels may use it. */
+  readonly openCached?: (() => Promise<number | undefined>) | undefined;
+  /** True if a cached device has a `pageCache` too. */
+  readonly usesPageCache?: boolean | undefined;
   /** Undefined for a disk. */
   readonly name: NamedFile | undefined;
   /** Asks the system for the present size, in bytes. */
@@ -88,23 +94,24 @@ export class FileDevice implements OpenedBlockDevice {
   readonly sectorBytes: number;
   readonly isLocal: boolean;
   readonly isAttached: boolean;
-  readonly isDirect: boolean;
+  isDirect: boolean;
+  isCached: boolean;
   readonly isReadOnly: boolean;
   readonly identity: string;
-  readonly pageCache: PageCache | undefined;
-  readonly #cachedDescriptor: number | undefined;
-  readonly #descriptor: number;
-  readonly #durableDescriptor: number | undefined;
-  readonly #needsSync: boolean;
+  pageCache: PageCache | undefined;
+  readonly #facts: FileDeviceFacts;
+  #cachedDescriptor: number | undefined;
+  #descriptor: number;
+  #durableDescriptor: number | undefined;
+  /** Undefined while the device is direct. */
+  #syncs: FileSyncs | undefined;
   readonly #pool: AlignedPool;
   readonly #name: NamedFile | undefined;
-  readonly #measure: FileDeviceFacts["measure"];
   readonly #blocking: BlockingCalls | undefined;
   readonly #inFlight = new Set<Promise<unknown>>();
-  /** Durable writes that have not reached the page cache yet. */
-  readonly #unsynced = new Set<Promise<void>>();
-  #lastSync: Promise<void> | undefined;
-  #nextSync: Promise<void> | undefined;
+  #caching: Promise<void> | undefined;
+  /** The descriptors of a device that is no longer direct. */
+  #unneeded: (number | undefined)[] = [];
   #closing: Promise<void> | undefined;
 
   constructor(facts: FileDeviceFacts, pool: AlignedPool) {
@@ -118,19 +125,45 @@ export class FileDevice implements OpenedBlockDevice {
     this.isReadOnly = facts.durableDescriptor === undefined;
     this.#descriptor = facts.descriptor;
     this.#durableDescriptor = facts.durableDescriptor;
-    this.#needsSync = facts.needsSync ?? false;
+    this.isCached = !facts.isDirect;
+    this.#syncs = facts.isDirect ? undefined : new FileSyncs(facts.descriptor);
     this.#pool = pool;
     this.#name = facts.name;
-    this.#measure = facts.measure;
+    this.#facts = facts;
     this.#blocking = facts.blocking;
-    const descriptor = facts.cachedDescriptor;
-    this.#cachedDescriptor = descriptor;
-    if (descriptor !== undefined)
-      this.pageCache = new FilePageCache({
-        descriptor,
-        isClosed: () => this.#closing !== undefined,
-        read: (offsetBytes, into) => this.#read(offsetBytes, into, descriptor),
-      });
+    this.#cachedDescriptor = facts.cachedDescriptor;
+    if (facts.cachedDescriptor !== undefined) this.pageCache = this.#newPageCache();
+  }
+
+  async useCache(): Promise<void> {
+    checkRequest(this, this.#closing !== undefined, "caching", 0n, 0);
+    if (this.isCached || this.isReadOnly) return;
+    await (this.#caching ??= this.#track(this.#useCache()));
+    // Requests under way may still use them. They then stay open until the device closes.
+    if (this.#inFlight.size === 0) await this.#track(closeAll(this.#unneeded.splice(0)));
+  }
+
+  /** The first descriptor stays open, because the file's name is checked through it. */
+  async #useCache(): Promise<void> {
+    const descriptor = await this.#facts.openCached?.();
+    if (descriptor === undefined) return;
+    this.#unneeded = [this.#durableDescriptor, this.#cachedDescriptor];
+    this.#descriptor = descriptor;
+    this.#durableDescriptor = descriptor;
+    this.#cachedDescriptor = undefined;
+    this.#syncs = new FileSyncs(descriptor);
+    this.isDirect = false;
+    this.isCached = true;
+    if (this.#facts.usesPageCache === true) this.pageCache ??= this.#newPageCache();
+  }
+
+  #newPageCache(): PageCache {
+    const descriptor = (): number => this.#cachedDescriptor ?? this.#descriptor;
+    return new FilePageCache({
+      descriptor,
+      isClosed: () => this.#closing !== undefined,
+      read: (offsetBytes, into) => this.#read(offsetBytes, into, descriptor()),
+    });
   }
 
   get isBlocking(): boolean {
@@ -170,22 +203,22 @@ export class FileDevice implements OpenedBlockDevice {
     checkRequest(this, this.#closing !== undefined, "write", offsetBytes, bytes.length);
     const descriptor = options.isDurable ? this.#durableDescriptor : this.#descriptor;
     if (this.isReadOnly || descriptor === undefined) {
-      const request = { verb: "write", offsetBytes, lengthBytes: bytes.length };
-      throw requestError("ERR_HOLDFAST_DEVICE_WRITE", this.url, request, "it was opened for reading only");
+      const refused = { verb: "write", offsetBytes, lengthBytes: bytes.length };
+      throw requestError("ERR_HOLDFAST_DEVICE_WRITE", this.url, refused, "it was opened for reading only");
     }
     const { isDurable, visible } = options;
     // Only the writer of a journal waits for `visible`. A blocking write has nothing to overlap, so it is one durable call.
-    const isOfJournal = isDurable && visible !== undefined && bytes.length <= ROUND_BYTES_MAX;
+    const isOfJournal = visible !== undefined && bytes.length <= ROUND_BYTES_MAX;
     const journal = isOfJournal ? this.#blocking : undefined;
     const beganMs = journal?.nowMs() ?? 0;
+    const request = { verb: "write", offsetBytes, bytes, descriptor } as const;
     const hasBlocked = this.#tryNow(
-      { verb: "write", offsetBytes, bytes, descriptor },
+      request,
       isOfJournal ? "round" : "other",
+      isDurable ? this.#syncs : undefined,
     );
-    if (hasBlocked && isOfJournal && this.#tellsVisible && !this.isBlocking) visible();
-    const written = hasBlocked
-      ? DONE
-      : this.#track(this.#writeInPool({ offsetBytes, bytes, descriptor }, options));
+    if (hasBlocked && isDurable && isOfJournal && this.#tellsVisible && !this.isBlocking) visible();
+    const written = hasBlocked ? DONE : this.#track(this.#writeInPool(request, options));
     return journal === undefined ? written : after(written, () => journal.wrote(journal.nowMs() - beganMs));
   }
 
@@ -200,29 +233,44 @@ export class FileDevice implements OpenedBlockDevice {
   ): Promise<void> {
     if (isDurable && visible !== undefined && this.#tellsVisible)
       return this.#writeThenSync(offsetBytes, bytes, { descriptor, visible });
-    if (isDurable && this.#needsSync) return this.#writeThenSync(offsetBytes, bytes, { descriptor });
-    return this.#inPieces(offsetBytes, bytes, "write", descriptor);
+    const write = (): Promise<void> => this.#inPieces(offsetBytes, bytes, "write", descriptor);
+    if (!isDurable || this.#syncs === undefined) return write();
+    return this.#syncs.durably(write).catch((cause: unknown) => {
+      if (cause instanceof DeviceError) throw cause;
+      throw this.#transferError({ verb: "write", offsetBytes, lengthBytes: bytes.length }, cause);
+    });
   }
 
-  /** Makes a request on the calling thread. False if it may not block, and was not made. */
-  #tryNow({ verb, offsetBytes, bytes, descriptor }: Request, kind: "round" | "other"): boolean {
+  /** Makes a request on the calling thread, and then a sync if `syncs` is given. False if it is left to another thread. */
+  #tryNow(
+    { verb, offsetBytes, bytes, descriptor }: Request,
+    kind: "round" | "other",
+    syncs?: FileSyncs,
+  ): boolean {
     const [blocking, lengthBytes] = [this.#blocking, bytes.length];
-    if (lengthBytes > this.#pool.slotBytesMax || blocking?.mayBlock(kind) !== true) return false;
-    const slot = this.#pool.tryTake(lengthBytes);
-    if (slot === undefined) return false;
-    const memory = this.#pool.bytesOf(slot, lengthBytes);
+    if (lengthBytes > this.#pool.slotBytesMax || syncs?.isIdle === false || blocking?.mayBlock(kind) !== true)
+      return false;
+    const needsSlot = this.#needsAlignment(descriptor);
+    const slot = needsSlot ? this.#pool.tryTake(lengthBytes) : undefined;
+    if (needsSlot && slot === undefined) return false;
+    const memory = slot === undefined ? bytes : this.#pool.bytesOf(slot, lengthBytes);
     const beganMs = blocking.nowMs();
     try {
-      if (verb === "write") memory.set(bytes);
+      if (needsSlot && verb === "write") memory.set(bytes);
       transferNow({ verb, descriptor, bytes: memory, position: Number(offsetBytes) });
-      if (verb === "read") bytes.set(memory);
-      return true;
+      if (needsSlot && verb === "read") bytes.set(memory);
+      return syncs?.trySync() ?? true;
     } catch (cause) {
       throw this.#transferError({ verb, offsetBytes, lengthBytes }, cause);
     } finally {
-      this.#pool.give(slot);
+      if (slot !== undefined) this.#pool.give(slot);
       blocking.blocked(blocking.nowMs() - beganMs);
     }
+  }
+
+  /** A request may have begun while the device was direct. */
+  #needsAlignment(descriptor: number): boolean {
+    return this.isDirect || descriptor !== this.#descriptor;
   }
 
   #transferError(
@@ -260,21 +308,15 @@ export class FileDevice implements OpenedBlockDevice {
   async #writeThenSync(
     offsetBytes: bigint,
     bytes: Uint8Array,
-    { descriptor, visible }: { readonly descriptor: number; readonly visible?: () => void },
+    { descriptor, visible }: { readonly descriptor: number; readonly visible: () => void },
   ): Promise<void> {
-    const written = this.#inPieces(offsetBytes, bytes, "write", this.#descriptor);
-    if (this.#needsSync) this.#unsynced.add(written);
-    try {
-      await written;
-    } finally {
-      this.#unsynced.delete(written);
-    }
+    await this.#inPieces(offsetBytes, bytes, "write", this.#descriptor);
     const synced = this.#syncWritten(descriptor).catch((cause: unknown) => {
       const request = { verb: "write", offsetBytes, lengthBytes: bytes.length };
       throw requestError("ERR_HOLDFAST_DEVICE_WRITE", this.url, request, messageOf(cause), cause);
     });
     try {
-      visible?.();
+      visible();
     } finally {
       await synced;
     }
@@ -282,17 +324,8 @@ export class FileDevice implements OpenedBlockDevice {
 
   /** A direct write to a local file leaves no error in the page cache that a late copy could take away. So its sync may be made twice. */
   #syncWritten(descriptor: number): Promise<void> {
-    if (this.#needsSync) return this.#sharedSync(descriptor);
-    if (!this.#tellsVisible || threadPool().isInDoubt) return syncDescriptor(descriptor);
+    if (threadPool().isInDoubt) return syncDescriptor(descriptor);
     return this.#attempt(syncInPool(descriptor), () => syncDescriptor(descriptor));
-  }
-
-  /** A flush of the whole drive takes up to 18 ms on a Mac. It begins when the writes under way have ended, and serves them all. */
-  #sharedSync(descriptor: number): Promise<void> {
-    return (this.#nextSync ??= Promise.allSettled([this.#lastSync, ...this.#unsynced]).then(() => {
-      this.#nextSync = undefined;
-      return (this.#lastSync = syncDescriptor(descriptor));
-    }));
   }
 
   /** Goes on with `instead` if the pool is full. The first call keeps its descriptor open until it has ended. */
@@ -309,7 +342,7 @@ export class FileDevice implements OpenedBlockDevice {
 
   async #raiseSize(): Promise<void> {
     try {
-      const found = (await this.#measure?.()) ?? 0n;
+      const found = (await this.#facts.measure?.()) ?? 0n;
       if (found > this.sizeBytes) this.sizeBytes = found - (found % BigInt(this.sectorBytes));
     } catch (cause) {
       throw measureError(this.url, cause);
@@ -318,10 +351,13 @@ export class FileDevice implements OpenedBlockDevice {
 
   async #sync(): Promise<void> {
     try {
-      if (this.#blocking?.mayBlock("other") !== true) return await syncDescriptor(this.#descriptor);
-      const beganMs = this.#blocking.nowMs();
-      fdatasyncSync(this.#descriptor);
-      this.#blocking.blocked(this.#blocking.nowMs() - beganMs);
+      const [syncs, blocking] = [this.#syncs, this.#blocking];
+      if (syncs?.isIdle === false || blocking?.mayBlock("other") !== true)
+        return await (syncs?.flush() ?? syncDescriptor(this.#descriptor));
+      const beganMs = blocking.nowMs();
+      if (syncs === undefined) fdatasyncSync(this.#descriptor);
+      else syncs.flushNow();
+      blocking.blocked(blocking.nowMs() - beganMs);
     } catch (cause) {
       const request = { verb: "flush", offsetBytes: 0n, lengthBytes: 0 };
       throw requestError("ERR_HOLDFAST_DEVICE_FLUSH", this.url, request, messageOf(cause), cause);
@@ -332,9 +368,12 @@ export class FileDevice implements OpenedBlockDevice {
   async #close(): Promise<void> {
     while (this.#inFlight.size > 0) await Promise.allSettled(this.#inFlight);
     this.#blocking?.close();
-    await closeDescriptor(this.#descriptor);
-    if (this.#cachedDescriptor !== undefined) await closeDescriptor(this.#cachedDescriptor);
-    if (this.#durableDescriptor !== undefined) await closeDescriptor(this.#durableDescriptor);
+    await closeAll([
+      this.#facts.descriptor,
+      this.#cachedDescriptor,
+      this.#durableDescriptor,
+      ...this.#unneeded.splice(0),
+    ]);
   }
 
   async #track(request: Promise<void>): Promise<void> {
@@ -384,7 +423,8 @@ export class FileDevice implements OpenedBlockDevice {
   async #transferOnce(transfer: Transfer): Promise<void> {
     const { verb, bytes } = transfer;
     const some = verb === "read" ? readSome : writeSome;
-    if (isPageAligned(bytes)) return transferWhole(transfer, some);
+    if (!this.#needsAlignment(transfer.descriptor) || isPageAligned(bytes))
+      return transferWhole(transfer, some);
     const taken = this.#pool.take(bytes.length);
     const slot = taken instanceof Promise ? await taken : taken;
     const memory = this.#pool.bytesOf(slot, bytes.length);
@@ -414,4 +454,9 @@ export class FileDevice implements OpenedBlockDevice {
       return this.#transferOnce(transfer);
     });
   }
+}
+
+async function closeAll(descriptors: readonly (number | undefined)[]): Promise<void> {
+  for (const descriptor of new Set(descriptors))
+    if (descriptor !== undefined) await closeDescriptor(descriptor);
 }

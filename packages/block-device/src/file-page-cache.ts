@@ -22,7 +22,7 @@ const MEMORY_SHARE = 1 / 2;
 /** What the page cache needs of its device. */
 export interface CachedFile {
   /** Opened without O_DIRECT. */
-  readonly descriptor: number;
+  descriptor(): number;
   isClosed(): boolean;
   /** Reads from that descriptor on another thread. */
   read(offsetBytes: bigint, into: Uint8Array): Promise<void>;
@@ -70,7 +70,7 @@ export class FilePageCache implements PageCache {
 
   #copy(position: number, into: Uint8Array): boolean {
     try {
-      return readSync(this.#file.descriptor, into, 0, into.length, position) === into.length;
+      return readSync(this.#file.descriptor(), into, 0, into.length, position) === into.length;
     } catch (error) {
       // The caller goes on with `read`, which reports a failure of the system.
       if (isError(error) && "syscall" in error) return false;

@@ -3,6 +3,7 @@
  */
 import { constants } from "node:fs";
 import { access as checkAccess } from "node:fs/promises";
+import { resolve } from "node:path";
 import {
   checkBoolean,
   checkSignal,
@@ -157,21 +158,70 @@ async function openPath(url: string, path: string, options: OpenOptions): Promis
           isOnNfs: !found.isLocal && (await isOnNfs(path)),
         })
       : undefined;
-    const isCached = options.usesPageCache === true && facts.isFile() && (await allowsCachedReads(path));
-    const cachedDescriptor = isCached ? await openDescriptor(path, constants.O_RDONLY) : undefined;
+    const usesPageCache = options.usesPageCache === true && facts.isFile();
+    const cachedDescriptor = usesPageCache ? await openForCachedReads(path, descriptors) : undefined;
+    // The program may change its working directory.
+    const file = { url, path: resolve(path), identity };
+    const openCached = facts.isFile() && found.isLocal ? () => reopenCached(file) : undefined;
     const measure = async (): Promise<bigint> => name?.measure() ?? (await diskFacts(facts.rdev)).sizeBytes;
     const { mayBlock = false } = options;
     const isDedicated = typeof mayBlock === "function" ? mayBlock : () => mayBlock;
-    const thread = found.isLocal && !descriptors.needsSync ? callingThread() : undefined;
+    const thread = found.isLocal ? callingThread() : undefined;
     const blocking = thread && new BlockingCalls(thread, isDedicated);
     return new FileDevice(
-      { url, identity, name, ...found, ...descriptors, cachedDescriptor, sizeBytes, measure, blocking },
+      {
+        url,
+        identity,
+        name,
+        ...found,
+        ...descriptors,
+        cachedDescriptor,
+        openCached,
+        usesPageCache,
+        sizeBytes,
+        measure,
+        blocking,
+      },
       sharedPool(),
     );
   } catch (error) {
     await closeDescriptor(descriptors.descriptor);
-    if (descriptors.durableDescriptor !== undefined) await closeDescriptor(descriptors.durableDescriptor);
+    if (descriptors.isDirect && descriptors.durableDescriptor !== undefined)
+      await closeDescriptor(descriptors.durableDescriptor);
     throw error;
+  }
+}
+
+async function openForCachedReads(
+  path: string,
+  { descriptor, isDirect }: Descriptors,
+): Promise<number | undefined> {
+  if (!isDirect) return (await fileSystemKind(path)) === "exclusive" ? descriptor : undefined;
+  return (await allowsCachedReads(path)) ? await openDescriptor(path, constants.O_RDONLY) : undefined;
+}
+
+/** Undefined if other kernels may use the file. */
+async function reopenCached({
+  url,
+  path,
+  identity,
+}: Readonly<Record<"url" | "path" | "identity", string>>): Promise<number | undefined> {
+  let descriptor: number | undefined;
+  try {
+    if ((await fileSystemKind(path)) !== "exclusive") return undefined;
+    descriptor = await openDescriptor(path, constants.O_RDWR);
+    if ((await identityOfDescriptor(descriptor)) === identity) return descriptor;
+    const facts = { device: url, offsetBytes: 0n, lengthBytes: 0 };
+    throw new DeviceError(
+      "ERR_HOLDFAST_DEVICE_REPLACED",
+      `device ${url} was replaced while it was opened`,
+      facts,
+    );
+  } catch (cause) {
+    if (descriptor !== undefined) await closeDescriptor(descriptor);
+    throw cause instanceof DeviceError
+      ? cause
+      : openError(url, REASONS.get(codeOf(cause)) ?? messageOf(cause), cause);
   }
 }
 
@@ -193,10 +243,9 @@ interface Descriptors {
   readonly descriptor: number;
   readonly durableDescriptor: number | undefined;
   readonly isDirect: boolean;
-  readonly needsSync: boolean;
 }
 
-/** Opens both descriptors with O_DIRECT, or both without where that is impossible. */
+/** Opens two descriptors with O_DIRECT, or one without where that is impossible. */
 async function openDescriptors(
   path: string,
   options: OpenOptions,
@@ -204,16 +253,16 @@ async function openDescriptors(
 ): Promise<Descriptors> {
   const { O_EXCL, O_RDONLY, O_RDWR } = constants;
   const { directFlag: direct, durableFlag: durable } = currentHost().files;
-  const needsSync = durable === 0;
   const access = options.isReadOnly === true ? O_RDONLY : O_RDWR;
   // The claim of the first descriptor would refuse a second one; and O_EXCL means nothing for an existing file.
   const claim = options.isExclusive === true && isBlockDevice ? O_EXCL : 0;
   const first = await openDirect(path, access | claim, direct);
   const { descriptor, isDirect } = first;
-  if (access === O_RDONLY) return { descriptor, isDirect, needsSync, durableDescriptor: undefined };
+  if (access === O_RDONLY) return { descriptor, isDirect, durableDescriptor: undefined };
+  if (!isDirect) return { descriptor, isDirect, durableDescriptor: descriptor };
   try {
-    const durableDescriptor = await openDescriptor(path, access | durable | (isDirect ? direct : 0));
-    return { descriptor, isDirect, needsSync, durableDescriptor };
+    const durableDescriptor = await openDescriptor(path, access | durable | direct);
+    return { descriptor, isDirect, durableDescriptor };
   } catch (error) {
     await closeDescriptor(descriptor);
     throw error;

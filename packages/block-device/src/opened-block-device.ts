@@ -35,7 +35,7 @@ export interface OpenOptions {
 /** A block device of this package: the `BlockDevice` port, and details for operators. */
 export interface OpenedBlockDevice extends BlockDevice {
   /**
-   * True if requests bypass the page cache of this host. False on file systems without O_DIRECT: then all members must
+   * True if requests bypass the page cache of this host. False without O_DIRECT, and after {@link useCache}: then all members must
    * be on this host, and a read may be torn.
    */
   readonly isDirect: boolean;
@@ -45,4 +45,9 @@ export interface OpenedBlockDevice extends BlockDevice {
    * whatever path or link; that of a copy differs. Holds until the host restarts. Devices with different ones may still share their data.
    */
   readonly identity: string;
+  /**
+   * Lets all further requests use the page cache, if the device is a writable file on a file system of one kernel. `isCached` tells the
+   * outcome. All processes that write to the file must make this call.
+   */
+  useCache?(): Promise<void>;
 }

@@ -21,6 +21,9 @@ export function deviceWith(device: BlockDevice, calls: Partial<DeviceCalls>): Bl
     get isBlocking() {
       return device.isBlocking ?? false;
     },
+    get isCached() {
+      return device.isCached ?? false;
+    },
     // An overridden `read` must see every read.
     pageCache: calls.read === undefined ? device.pageCache : undefined,
     read: (offsetBytes, into) => device.read(offsetBytes, into),

@@ -80,6 +80,12 @@ export interface BlockDevice {
   readonly outagesCount?: number;
   /** True while short requests may block the calling thread, so that the event loop does not turn while a caller waits for them. */
   readonly isBlocking?: boolean;
+  /**
+   * True if all processes read and write through the page cache of one kernel. A completed write then outlasts its process, and a durable
+   * write or a flush also flushes the writes of the other processes. A read may return bytes that never become stable. Once the kernel has
+   * failed to write any page back, {@link flush} rejects for good, while durable writes may succeed again.
+   */
+  readonly isCached?: boolean;
   /** A faster way to read, for callers that verify the bytes that they read. Absent if the device has none. */
   readonly pageCache?: PageCache | undefined;
   /**

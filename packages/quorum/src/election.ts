@@ -30,7 +30,7 @@ import {
 import { CorruptionError, SplitterReadError, SplitterWriteError, TermsExhaustedError } from "./errors.ts";
 import type { CommitRecord } from "./record.ts";
 import { type RecordFinding, RecordSearch } from "./record-search.ts";
-import { firstTerm, type QuorumRegion, splitterBlock } from "./region.ts";
+import { firstTerm, type QuorumRegion, splitterBlock, useOf } from "./region.ts";
 import { sealMark } from "./slot.ts";
 import { isOfRenewedSlots } from "./term-limits.ts";
 import { TermWalk } from "./term-walk.ts";
@@ -52,6 +52,8 @@ export interface ElectionConfig extends RetiredOptions {
    * If undefined, the attempt continues to the next free term. Safety does not depend on this (E0).
    */
   readonly yieldAbove: bigint | undefined;
+  /** True if reads may return marks that are not stable (E11). */
+  readonly isCached?: boolean | undefined;
 }
 
 /** The events of an election. */
@@ -80,6 +82,7 @@ type Step =
   | { readonly type: "foresee"; readonly records: RecordSearch; readonly search: TermWalk }
   | { readonly type: "mark-void"; readonly search: TermWalk }
   | { readonly type: "confirm-void"; readonly reading: SlotReading; readonly search: TermWalk }
+  | { readonly type: "reclaim"; readonly search: TermWalk }
   | { readonly type: "claim" | "announce" }
   | { readonly type: "look" | "confirm"; readonly reading: SlotReading }
   | { readonly type: "adopt"; readonly search: RecordSearch };
@@ -95,6 +98,7 @@ export class Election {
   readonly #nextId: NextId = countIds();
   #step: Step = { type: "idle" };
   #marks: bigint[] = [];
+  #unannounced: bigint | undefined;
   /** With the extents that the walk has entered. */
   #region: QuorumRegion;
   /** The bank that the walk has reached, as a region. */
@@ -163,6 +167,7 @@ export class Election {
       }
       case "idle":
       case "mark-void":
+      case "reclaim":
       case "claim":
       case "announce":
         invariant(false, `no read is under way in step ${step.type}`);
@@ -177,6 +182,8 @@ export class Election {
         this.#step = { type: "confirm-void", reading, search: step.search };
         return [reading.request];
       }
+      case "reclaim":
+        return this.#markOrClaim(step.search);
       case "claim":
         return this.#read("look", splitterBlock(this.#use, this.#term) + 1n, 1);
       case "announce":
@@ -202,6 +209,7 @@ export class Election {
     this.#region = region;
     this.#use = use;
     this.#marks = [...unmarked];
+    if (this.#config.isCached === true) this.#unannounced = search.end.unannounced ?? this.#unannounced;
     if (unmarked.length === 0 && isFirstMarked) return this.#precheckRecord(search);
     const terms = Math.min(IDENTITY_TERMS, use.termsMax);
     const reading = this.#readingOf(splitterBlock(use, firstTerm(use)), 2 * terms);
@@ -263,8 +271,22 @@ export class Election {
     const { yieldAbove } = this.#config;
     if (yieldAbove !== undefined && free > yieldAbove + 1n)
       return this.#end({ type: "lost", term: free - 1n });
+    if (this.#unannounced !== undefined) return this.#reclaim(this.#unannounced, search);
+    this.#use = search.end.use;
     this.#step = { type: "claim" };
     return [this.#writeMark(splitterBlock(this.#use, free), false)];
+  }
+
+  /**
+   * E11: a claim whose write has failed may vanish from the cache, and leave a pristine term below this attempt's. So the attempt writes
+   * that claim anew, as a late rival for that term would.
+   */
+  #reclaim(term: bigint, search: TermWalk): readonly ElectionEffect[] {
+    this.#unannounced = undefined;
+    this.#term = term;
+    this.#use = useOf(this.#region, term);
+    this.#step = { type: "reclaim", search };
+    return [this.#writeMark(splitterBlock(this.#use, term), false)];
   }
 
   /** E1: the check of a lower term stops at the first pristine term. */
@@ -321,7 +343,7 @@ export class Election {
 
   #afterFailedWrite(cause: unknown): readonly ElectionEffect[] {
     invariant(
-      this.#step.type === "claim" || this.#step.type === "announce" || this.#step.type === "mark-void",
+      ["claim", "reclaim", "announce", "mark-void"].includes(this.#step.type),
       "a write was under way",
     );
     const x = splitterBlock(this.#use, this.#term);

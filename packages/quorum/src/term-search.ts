@@ -26,6 +26,8 @@ export interface TermWindow {
   readonly last: bigint;
   /** The highest claimed term that was read, if any. It and all lower terms are touched. */
   readonly marked: bigint | undefined;
+  /** The highest claimed term of the whole search, if it has no announcement. Its claim may not be stable. */
+  readonly unannounced?: bigint | undefined;
   /** The newest record among the terms read below {@link free}. It is "none" if there is no free term. */
   readonly newest: RecordFinding;
   /** True if the first of these terms is marked. That is a first sign that the slots belong to this volume. */
@@ -63,6 +65,7 @@ export class TermSearch {
   #high: bigint;
   #probes: readonly bigint[] = [];
   #reading: SlotReading;
+  #unannounced: bigint | undefined;
   #window: TermWindow | undefined;
 
   /**
@@ -116,6 +119,8 @@ export class TermSearch {
       if (state === "unmarked") unmarked.push(term);
       if (this.#isClaimed(term)) marked = term;
     }
+    if (marked !== undefined)
+      this.#unannounced = this.#splitterStates(marked)[1]?.state === "mark" ? undefined : marked;
     if (free === this.#low && free > firstTerm(this.#region)) return this.#startOver();
     if (free !== undefined || unmarked.length > 0 || last === lastTerm(this.#region)) {
       const newest = this.#newestBelow(free);
@@ -123,7 +128,17 @@ export class TermSearch {
         ({ state }) => state === "mark",
       );
       const isOfAnotherLap = false;
-      this.#window = { unmarked, free, last, marked, newest, isFirstMarked, isOfAnotherLap, isBlind: false };
+      this.#window = {
+        unmarked,
+        free,
+        last,
+        marked,
+        unannounced: this.#unannounced,
+        newest,
+        isFirstMarked,
+        isOfAnotherLap,
+        isBlind: false,
+      };
       return undefined;
     }
     this.#low = last;

@@ -80,6 +80,7 @@ export class TermWalk {
   #use: QuorumRegion;
   #locations = 0;
   #marked: bigint | undefined;
+  #unannounced: bigint | undefined;
   /** True once it has gone over a seam. */
   #hasCrossed = false;
   /** The end of a bank whose successor is ready but not known to be open. */
@@ -146,6 +147,7 @@ export class TermWalk {
     }
     const { free, last, isBlind, unmarked } = window;
     this.#marked = window.marked ?? this.#marked;
+    if ((window.marked ?? window.unannounced) !== undefined) this.#unannounced = window.unannounced;
     if (this.#closed !== undefined && window.marked === undefined) return this.#stopAtSeam(this.#closed);
     this.#closed = undefined;
     const { markedUpTo } = this.#options;
@@ -259,6 +261,7 @@ export class TermWalk {
       ...window,
       ...more,
       marked: this.#marked,
+      unannounced: this.#unannounced,
     };
     return undefined;
   }

@@ -114,6 +114,7 @@ export class SegmentWriter {
   /** Where the open data block starts, and where its next value goes, in bytes. */
   #blockStart = 0;
   #valueEnd: number = DATA_HEADER_BYTES;
+  #needsFlush = false;
   #writtenEnd = 0;
   #usedBlocks = 0;
   #state: "open" | "full" | "closed" = "open";
@@ -193,7 +194,7 @@ export class SegmentWriter {
     const footer = this.#buildTail();
     this.#startWrite((footer.extent.lengthBlocks - 1) * BLOCK_BYTES);
     await this.#settle();
-    await device.flush();
+    if (this.#needsFlush) await device.flush();
     const address = extent.start + BigInt(footer.extent.lengthBlocks - 1);
     const block = sealBlock(
       { fsid, address, term, writer, seq: id, type: BlockType.segmentFooter },
@@ -375,8 +376,11 @@ export class SegmentWriter {
     const bytes = this.#out.subarray(this.#writtenEnd, end);
     const offset = blockOffset(extent.start) + BigInt(this.#writtenEnd);
     this.#writtenEnd = end;
+    // Each durable write of any process would wait for these pages, and a failure in one of those would leave them in doubt.
+    const isDurable = device.isCached === true;
+    this.#needsFlush ||= !isDurable;
     this.#writes.push(
-      device.write(offset, bytes, { isDurable: false }).catch((error: unknown) => {
+      device.write(offset, bytes, { isDurable }).catch((error: unknown) => {
         this.#writeError ??= error;
       }),
     );

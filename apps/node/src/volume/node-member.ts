@@ -9,7 +9,12 @@ import {
   openMember,
   type OpenMemberOptions,
 } from "@holdfast/member/internal";
-import { completeTiming, type SomeTiming, type SuperBlock } from "@holdfast/volume/internal";
+import {
+  completeTiming,
+  FOURTH_FORMAT_VERSION,
+  type SomeTiming,
+  type SuperBlock,
+} from "@holdfast/volume/internal";
 import {
   backgroundClock,
   createNodeTransport,
@@ -18,6 +23,7 @@ import {
 } from "@holdfast/platform-node/internal";
 import { proofOfCopy } from "./files/copy-proof.ts";
 import { processesBeside } from "./files/device-holders.ts";
+import { FOLDER_LABEL } from "./files/volume-in-folder.ts";
 import { watchWritesOf } from "./files/write-looks.ts";
 import { hostEvidence, type HostOptions } from "./fencing/host-evidence.ts";
 import { DEFAULT_LISTEN_ADDRESS } from "./listen-address.ts";
@@ -50,6 +56,8 @@ export interface OpenedVolume {
   readonly log: Logger;
 }
 
+type MoreOptions = Partial<OpenMemberOptions> & Required<Pick<OpenMemberOptions, "origins">>;
+
 /** The members of this thread that have ended, until a server has taken their blocks back. */
 const endedMembers = new EndedMembers();
 
@@ -78,11 +86,30 @@ export function findKnownDamage(
   });
 }
 
-/** Joins the volume. `more` goes to `openMember` as it is. The caller closes the device. */
+/** Joins the volume; that of a folder through the page cache. `more` goes to `openMember` as it is. The caller closes the device. */
 export async function openNodeMember(
+  opened: OpenedVolume,
+  settings: MemberSettings,
+  more: MoreOptions,
+): Promise<Member> {
+  const { device, superBlock } = opened;
+  const isOfFolder = superBlock.label === FOLDER_LABEL;
+  if (isOfFolder && superBlock.formatVersion > FOURTH_FORMAT_VERSION) await device.useCache?.();
+  const member = await join(opened, settings, more);
+  try {
+    // Earlier releases bypass the cache. A server upgrades the volume before it admits a member, so they are shut out by now.
+    if (isOfFolder) await device.useCache?.();
+    return member;
+  } catch (error) {
+    await Promise.allSettled([member.close({})]);
+    throw error;
+  }
+}
+
+async function join(
   { device, superBlock, log }: OpenedVolume,
   settings: MemberSettings,
-  more: Partial<OpenMemberOptions> & Required<Pick<OpenMemberOptions, "origins">>,
+  more: MoreOptions,
 ): Promise<Member> {
   const { listen = DEFAULT_LISTEN_ADDRESS, timing, votes, pollMaxUs, keepsAlive = true, rest } = settings;
   const transport = createNodeTransport({

@@ -456,7 +456,14 @@ class VoterDriver implements Voter {
       "there is no server, starting an election",
     );
     const claim = this.#ports.random.u64();
-    const election = new Election({ region, rid, claim, fromTerm, yieldAbove });
+    const election = new Election({
+      region,
+      rid,
+      claim,
+      fromTerm,
+      yieldAbove,
+      isCached: this.#ports.device.isCached,
+    });
     const first = election.handle({ type: "start" });
     const beforeWrite = (): void => {
       if (this.#isStopped) throw new StoppedSignal();

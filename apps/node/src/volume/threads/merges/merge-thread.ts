@@ -80,7 +80,7 @@ export class MergeThread {
     checkLive(signal, "the compaction");
     this.#mergeCount += 1;
     const number = this.#mergeCount;
-    const { url, sizeBytes, sectorBytes, isLocal } = device;
+    const { url, sizeBytes, sectorBytes, isLocal, isCached = false } = device;
     this.#send({
       type: "merge",
       merge: number,
@@ -88,7 +88,7 @@ export class MergeThread {
       fsid,
       rid,
       term,
-      device: { url, sizeBytes, sectorBytes, isLocal },
+      device: { url, sizeBytes, sectorBytes, isLocal, isCached },
     });
     const merge: Merge = { device, requests: new Set(), outcome: deferred() };
     this.#merges.set(number, merge);

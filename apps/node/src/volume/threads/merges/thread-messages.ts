@@ -19,7 +19,7 @@ export interface MergeOrder extends Pick<CompactionPorts, "fsid" | "rid" | "term
   /** Names this merge in later messages. */
   readonly merge: number;
   readonly job: CompactionJob;
-  readonly device: Pick<BlockDevice, "url" | "sizeBytes" | "sectorBytes" | "isLocal">;
+  readonly device: Pick<BlockDevice, "url" | "sizeBytes" | "sectorBytes" | "isLocal" | "isCached">;
 }
 
 /** One call of the device. */
