@@ -53,7 +53,7 @@ export {
 export { FollowReply, FollowRequest, LookReply, LookRequest } from "./ports/follow-messages.ts";
 export type { FollowPorts } from "./ports/follow-ports.ts";
 export { COMMIT_QUEUE_BYTES_MAX, GROUP_BYTES_MAX } from "./writing/group-commit.ts";
-export type { Operation } from "./types/operation.ts";
+export type { Durability, Operation } from "./types/operation.ts";
 export { ItemStore, type ItemStoreStats } from "./store/item-store.ts";
 export type { ItemStoreOptions } from "./store/store-options.ts";
 export { ItemTable } from "./memtable/item-table.ts";

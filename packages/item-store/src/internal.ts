@@ -1,7 +1,7 @@
 /* For the packages of this repository: the documented names and all others. Any release may change the others. */
 export * from "./errors/store-errors.ts";
 export { COMMIT_QUEUE_BYTES_MAX, GROUP_BYTES_MAX } from "./writing/group-commit.ts";
-export type { Operation } from "./types/operation.ts";
+export type { Durability, Operation } from "./types/operation.ts";
 export { ItemsAtRest, type ItemsAtRestOptions } from "./store/items-at-rest.ts";
 export { ItemStore, type ItemStoreStats } from "./store/item-store.ts";
 export type { ItemStoreOptions } from "./store/store-options.ts";

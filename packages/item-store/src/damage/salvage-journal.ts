@@ -13,6 +13,7 @@ import type { JournalHalf } from "../types/journal-region.ts";
 import {
   cutsOfEntry,
   entrySizeBlocks,
+  flushedCountAt,
   type FoundEntry,
   JournalEntryHeader,
   openEntry,
@@ -65,14 +66,21 @@ interface Hole {
 
 type Piece = { readonly bytes: Uint8Array; readonly entry: FoundEntry } | Hole;
 
+interface Pieces {
+  readonly pieces: readonly Piece[];
+  readonly endBlock: number;
+}
+
 /** Changes nothing, so it can be repeated. @throws {@link DeviceError} when no block of a half can be read. */
 export async function salvageJournal(replay: JournalReplay): Promise<SalvagedJournal> {
   const { device, region, sinceEpoch } = replay;
-  const epochs = [];
+  const epochs: (Pieces & { readonly epoch: bigint; readonly image: HalfImage })[] = [];
   // W3: at most two epochs are unrecorded.
-  for (const epoch of [sinceEpoch + 1n, sinceEpoch + 2n]) {
+  for (const epoch of [sinceEpoch + 2n, sinceEpoch + 1n]) {
     const image = await imageOf(device, halfOfEpoch(region, epoch));
-    epochs.push({ epoch, image, ...piecesOf(image, { ...replay, epoch }) });
+    const found = piecesOf(image, { ...replay, epoch });
+    const wasFlushed = epochs.some(({ pieces }) => pieces.length > 0) || image.unreadable.size > 0;
+    epochs.unshift({ epoch, image, ...(wasFlushed ? found : untilUnflushedGap(found, image)) });
   }
   const last = epochs.findLast(({ pieces }) => pieces.length > 0);
   const lastEpoch = last?.epoch ?? sinceEpoch;
@@ -118,10 +126,7 @@ function isUnreadable(error: unknown): boolean {
 }
 
 /** The valid entries of an epoch and the holes between them, and the block behind the last one. */
-function piecesOf(
-  image: HalfImage,
-  place: EpochPlace,
-): { readonly pieces: readonly Piece[]; readonly endBlock: number } {
+function piecesOf(image: HalfImage, place: EpochPlace): Pieces {
   const { bytes, half } = image;
   const pieces: Piece[] = [];
   let [endBlock, index] = [0, 0];
@@ -138,6 +143,19 @@ function piecesOf(
     [endBlock, index] = [block + entrySizeBlocks(header.length), header.index + 1];
   }
   return { pieces, endBlock };
+}
+
+/** W23: a gap among entries that were never flushed is no damage, and ends the epoch. */
+function untilUnflushedGap(found: Pieces, { half }: HalfImage): Pieces {
+  const last = found.pieces.at(-1);
+  const flushedCount = last !== undefined && "entry" in last ? flushedCountAt(last.entry.header) : 0;
+  let index = 0;
+  for (const [at, piece] of found.pieces.entries()) {
+    if ("entry" in piece) index = piece.entry.header.index + 1;
+    else if (index >= flushedCount)
+      return { pieces: found.pieces.slice(0, at), endBlock: Number(piece.block - half.start) };
+  }
+  return found;
 }
 
 function holeIn(

@@ -5,6 +5,7 @@ import { type Logger, wrongType } from "@holdfast/environment/internal";
 import type { Lifetimes } from "../lifetimes/lifetimes.ts";
 import { isWaiting, type ScanAttempt } from "../scans/short-scan.ts";
 import type { DatasetKeys } from "../keys/user-key.ts";
+import type { Durability } from "../types/operation.ts";
 import type { DatasetStore } from "./dataset.ts";
 import type { Entry } from "../types/items.ts";
 import type { DatasetExistence } from "./existence.ts";
@@ -16,6 +17,8 @@ export interface Binding {
   readonly id: bigint;
   readonly keys: DatasetKeys;
   readonly lifetimes: Lifetimes;
+  /** Strict by default. */
+  readonly durability?: Durability;
   readonly log?: Logger;
   /** Undefined if the dataset cannot be destroyed. */
   readonly life: DatasetExistence | undefined;

@@ -52,7 +52,11 @@ export async function callProcedure(dataset: Dataset, options: ProcedureOptions)
   const { store, life, keys, id, lifetimes } = binding;
   const { procedure, waker, signal } = options;
   checkLive(signal, "the call");
-  const call = { key: keys.key(options.key), request: utf8.encode(options.request) };
+  const call = {
+    key: keys.key(options.key),
+    request: utf8.encode(options.request),
+    isRelaxed: binding.durability === "relaxed" || undefined,
+  };
   const ship = (): Promise<Uint8Array | undefined> => {
     // Inside the gate, so that a destruction wakes it.
     if (waker !== undefined) store.wakes?.add(id, waker);

@@ -68,22 +68,18 @@ export async function incrementTogether(
 }
 
 /** Resolves with the outcomes of the first steps. The others are left for the next write. */
-function commit(
-  { store, life }: Binding,
-  key: Key,
-  steps: readonly Step[],
-  signal?: AbortSignal,
-): Promise<Outcomes> {
+function commit(binding: Binding, key: Key, steps: readonly Step[], signal?: AbortSignal): Promise<Outcomes> {
+  const { store, life, durability } = binding;
   const transact = (): Promise<Outcomes> =>
     store.transaction(async (transaction) => {
       const { outcomes, value } = apply(key, await transaction.getLiving(key), steps);
-      if (value !== undefined) transaction.put(key, value);
+      if (value !== undefined) transaction.put(key, value, durability);
       return outcomes;
     }, signal);
   const run = (): Promise<Outcomes> => {
     const isShipped = store.isServed?.(key) === true && !steps.some((step) => step.signal?.aborted);
     return isShipped
-      ? ship(store, key, steps, signal).then((outcomes) => outcomes ?? transact())
+      ? ship(binding, key, steps, signal).then((outcomes) => outcomes ?? transact())
       : transact();
   };
   return life?.during(run, signal) ?? run();
@@ -91,13 +87,16 @@ function commit(
 
 /** Undefined if the server has written nothing. */
 async function ship(
-  store: DatasetStore,
+  { store, durability }: Binding,
   key: Key,
   all: readonly Step[],
   signal: AbortSignal | undefined,
 ): Promise<Outcomes | undefined> {
   const steps = all.slice(0, SHIPPED_STEPS_MAX).map((step) => ({ ...step, signal: undefined }));
   const bys = utf8.encode(steps.map(({ by }) => by).join());
-  const before = await store.shipIncrement?.({ key, value: storedValueOf(bys, steps[0]?.lifetime) }, signal);
+  const before = await store.shipIncrement?.(
+    { key, value: storedValueOf(bys, steps[0]?.lifetime), isRelaxed: durability === "relaxed" || undefined },
+    signal,
+  );
   return before && apply(key, before.value, steps).outcomes;
 }

@@ -11,7 +11,7 @@ import { DatasetKeys } from "../keys/user-key.ts";
 import { UNKNOWN } from "../caching/read-cache.ts";
 import type { ItemStore } from "../store/item-store.ts";
 import type { ItemsAtRest } from "../store/items-at-rest.ts";
-import type { Operation } from "../types/operation.ts";
+import type { Durability, Operation } from "../types/operation.ts";
 import { ScanExpiredError } from "../errors/store-errors.ts";
 import { putOptionsOf, writeOptionsOf } from "../lifetimes/lifetime-arguments.ts";
 import { Lifetimes } from "../lifetimes/lifetimes.ts";
@@ -97,6 +97,8 @@ export type DatasetStore = Pick<ItemStore, "get" | "view" | "tryGet" | "scan" | 
       | "obstacle"
       | "settled"
       | "copyOf"
+      | "flushWrites"
+      | "mayRelax"
     >
   > &
   Partial<Pick<ItemsAtRest, "fixedManifest">>;
@@ -153,6 +155,7 @@ export class Dataset implements ItemCalls<ByteTypes> {
     id: bigint,
     log: Logger = SILENT_LOGGER,
     life?: DatasetExistence,
+    durability: Durability = "strict",
   ) {
     this.#store = store;
     this.name = name;
@@ -164,6 +167,7 @@ export class Dataset implements ItemCalls<ByteTypes> {
       id,
       keys: this.#keys,
       life,
+      durability,
       log,
       lifetimes: store.lifetimes ?? Lifetimes.NONE,
       pages: (plan) => this.#pages(plan),
@@ -562,8 +566,10 @@ export class Dataset implements ItemCalls<ByteTypes> {
     );
   }
 
-  #write(operations: readonly Operation[], signal: AbortSignal | undefined): Promise<void> {
-    const { store, life } = this.#binding;
+  #write(given: readonly Operation[], signal: AbortSignal | undefined): Promise<void> {
+    const { store, life, durability } = this.#binding;
+    const operations =
+      durability === "relaxed" ? given.map(({ key, value }) => ({ key, value, isRelaxed: true })) : given;
     if (life === undefined) return store.transact(operations, signal);
     return (
       life.tryDuring(() => store.transact(operations, signal)) ??

@@ -1,5 +1,6 @@
 /* What a layer that outlasts a member needs to know of a handle. */
 import { invariant } from "@holdfast/environment";
+import type { Durability } from "../types/operation.ts";
 import { type Binding, findBinding } from "./binding.ts";
 import { Dataset } from "./dataset.ts";
 import { MAIN_DATASET } from "../keys/dataset-names.ts";
@@ -26,6 +27,22 @@ export function storeOf(dataset: Dataset): object {
 export function datasetBeside(other: Dataset, { id, name }: DatasetIdentity): Dataset {
   const { store, log } = bindingOf(other);
   return new Dataset(store, name, id, log, id === MAIN_DATASET ? undefined : existenceOf(store, name, id));
+}
+
+/** Another handle of the same dataset, whose writes have this durability. */
+export function withDurability(dataset: Dataset, durability: Durability): Dataset {
+  const { store, id, log, life } = bindingOf(dataset);
+  return new Dataset(store, dataset.name, id, log, life, durability);
+}
+
+/** False if relaxed writes of this member are durable too. */
+export function mayRelax(dataset: Dataset): boolean {
+  return bindingOf(dataset).store.mayRelax?.() ?? false;
+}
+
+/** Resolves when the writes that any member has acknowledged are durable. */
+export async function flushWrites(dataset: Dataset): Promise<void> {
+  await bindingOf(dataset).store.flushWrites?.();
 }
 
 /** Resolves when the writes that the member has under way have taken effect or never will, also those whose callers gave up. */

@@ -87,7 +87,7 @@ export function partOf(run: Run, binding: Binding): TransactionPart {
     delete(key, options) {
       const own = keys.key(key);
       partSignalOf(options);
-      order.write(() => inner.del(own));
+      order.write(() => inner.del(own, binding.durability));
     },
     async lifetime(key, options) {
       const own = keys.key(key);
@@ -135,15 +135,15 @@ class PartCalls {
 
   put(key: Key, value: Uint8Array, options: PutOptions): void {
     const { inner, order } = this.#run;
-    const { lifetimes } = this.#binding;
+    const { lifetimes, durability } = this.#binding;
     const stored = lifetimes.wrap(value, options);
-    if (options.keepLifetime !== true && order.isIdle) return inner.put(key, stored);
+    if (options.keepLifetime !== true && order.isIdle) return inner.put(key, stored, durability);
     const own = ownBytes("value", stored);
-    if (options.keepLifetime !== true) return order.write(() => inner.put(key, own));
+    if (options.keepLifetime !== true) return order.write(() => inner.put(key, own, durability));
     order.writeAfterReading(async () => {
       const before = await this.read(key);
       const kept = hasLifetime(before) ? readLifetime(before) : undefined;
-      inner.put(key, before === undefined ? own : storedValueOf(userValueOf(own), kept));
+      inner.put(key, before === undefined ? own : storedValueOf(userValueOf(own), kept), durability);
     });
   }
 
@@ -155,7 +155,8 @@ class PartCalls {
     if (typeof sum !== "number") throw sum;
     const kept = hasLifetime(stored) ? readLifetime(stored) : undefined;
     const lifetime = stored === undefined ? this.#binding.lifetimes.begin(options) : kept;
-    if (sum !== before) this.#run.inner.put(key, storedValueOf(utf8.encode(String(sum)), lifetime));
+    if (sum !== before)
+      this.#run.inner.put(key, storedValueOf(utf8.encode(String(sum)), lifetime), this.#binding.durability);
     return sum;
   }
 
@@ -172,7 +173,7 @@ class PartCalls {
       onProgress?.(count);
     });
     // Only now, so that a call that fails has deleted nothing.
-    for (const key of keys) this.#run.inner.del(key);
+    for (const key of keys) this.#run.inner.del(key, this.#binding.durability);
     return keys.length;
   }
 

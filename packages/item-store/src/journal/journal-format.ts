@@ -16,7 +16,8 @@
  *       44     4  checksum of the entry before it in this epoch; 0 for the first
  *       48     4  cut that the member knew when it wrote the entry; 0 without snapshots
  *       52     4  cut that the entry before it has taken in its check, also if that entry is in the epoch before
- *       56     8  zero
+ *       56     4  count of the entries directly before it that were not yet flushed when it was written
+ *       60     4  zero
  *       64     …  items: the key's head 32 bytes, seq u64, lengths u32 (item-lengths.ts), the value's length u32 if it does not fit
  *                 there, the key's tail, the value
  *
@@ -64,6 +65,7 @@ const TOMBSTONE = 0xffff_ffff;
 const LENGTHS_OFFSET = KEY_BYTES + 8;
 const CUT_OFFSET = 48;
 const PREVIOUS_CUT_OFFSET = 52;
+const UNFLUSHED_OFFSET = 56;
 
 /** The header of an entry. */
 export interface JournalEntryHeader {
@@ -83,7 +85,7 @@ export interface JournalEntryHeader {
   readonly itemCount: number;
   /** Checksum of the entry before, 0 for the first. */
   readonly previous: number;
-  /** The two cuts, then zeros. */
+  /** The two cuts, the count of unflushed entries, then zeros. */
   readonly reserved: Uint8Array;
 }
 
@@ -112,6 +114,8 @@ export interface EntryPlace {
   readonly cut?: number;
   /** The cut that the entry before has taken; 0 by default. */
   readonly previousCut?: number;
+  /** The entries directly before it that may not be stable; 0 by default. */
+  readonly unflushedCount?: number;
 }
 
 /** One valid entry found in a half. */
@@ -128,8 +132,10 @@ export interface ParsedHalf {
   readonly entries: readonly FoundEntry[];
   /** Blocks that the valid entries take. */
   readonly usedBlocks: number;
-  /** Block behind the valid entries that holds another entry newer than `sinceEpoch`: proof of damage before it. */
+  /** Block behind the valid entries whose entry, newer than `sinceEpoch`, proves that the missing one was stable: that is damage. */
   readonly strayBlock: number | undefined;
+  /** The entries behind the valid ones that prove no such thing. A loss of power leaves such a gap. */
+  readonly stranded?: readonly FoundEntry[];
 }
 
 const RESERVED = new Uint8Array(16);
@@ -200,6 +206,7 @@ export class EntryBuilder {
     JournalEntryHeader.write(this.#view, 0, { checksum: 0, ...header, reserved: RESERVED });
     u32.write(this.#view, CUT_OFFSET, place.cut ?? 0);
     u32.write(this.#view, PREVIOUS_CUT_OFFSET, place.previousCut ?? 0);
+    u32.write(this.#view, UNFLUSHED_OFFSET, place.unflushedCount ?? 0);
     const checksum = crc32c(block, 4, this.#end);
     this.#view.setUint32(0, checksum, true);
     return { block, checksum };
@@ -210,8 +217,8 @@ export class EntryBuilder {
  * Finds the entries of one half: the first says the epoch, each next must follow it; the first that does not ends
  * the epoch. Never throws, whatever the bytes are.
  *
- * Entries are written one at a time, each only when the one before was on stable storage. So an entry of an epoch
- * after `sinceEpoch` that stands behind the end proves that something before it was whole once: see `strayBlock`.
+ * W23: each entry says which entries before it were on stable storage. So an entry of an epoch after `sinceEpoch` that stands behind the
+ * end may prove that the missing one was whole once: see `strayBlock`.
  */
 export function parseJournalHalf(
   half: Uint8Array,
@@ -230,12 +237,26 @@ export function parseJournalHalf(
     offset += entrySizeBlocks(header.length) * BLOCK_BYTES;
   }
   const isOld = entries.length > 0 && epoch <= sinceEpoch;
+  const behind = isOld ? [] : entriesBehind(half, offset, owner, sinceEpoch);
+  const stray = behind.find(
+    ({ header }) =>
+      header.index <= entries.length ||
+      flushedCountAt(header) > entries.length ||
+      (epoch !== 0n && header.epoch !== epoch),
+  );
   return {
     epoch,
     entries,
     usedBlocks: offset / BLOCK_BYTES,
-    strayBlock: isOld ? undefined : findStray(half, offset, owner, sinceEpoch),
+    strayBlock: stray && Math.floor(stray.itemsOffset / BLOCK_BYTES),
+    stranded: stray === undefined ? behind : [],
   };
+}
+
+/** The entries of its epoch that were stable when this one was written. */
+export function flushedCountAt({ index, reserved }: JournalEntryHeader): number {
+  const view = new DataView(reserved.buffer, reserved.byteOffset, reserved.length);
+  return index - u32.read(view, UNFLUSHED_OFFSET - CUT_OFFSET);
 }
 
 /** The two cuts in the header of an entry. */
@@ -340,15 +361,18 @@ function itemEndAt(view: DataView, offset: number, end: number): number | undefi
   return tail + tailBytes + Math.max(0, valueBytes);
 }
 
-function findStray(
+function entriesBehind(
   half: Uint8Array,
   from: number,
   owner: { readonly fsid: bigint; readonly rid: bigint },
   sinceEpoch: bigint,
-): number | undefined {
+): readonly FoundEntry[] {
+  const found: FoundEntry[] = [];
   for (let offset = from; offset < half.length; offset += BLOCK_BYTES) {
     const header = openEntry(half, offset, owner);
-    if (header !== undefined && header.epoch > sinceEpoch) return offset / BLOCK_BYTES;
+    if (header === undefined || header.epoch <= sinceEpoch) continue;
+    found.push({ header, itemsOffset: offset + HEADER_BYTES });
+    offset += (entrySizeBlocks(header.length) - 1) * BLOCK_BYTES;
   }
-  return undefined;
+  return found;
 }

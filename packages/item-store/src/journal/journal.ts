@@ -3,7 +3,8 @@
  *
  * These rules make an acknowledged group survive:
  *
- *   1. There is one durable write at a time. The next begins only when the previous one is on stable storage.
+ *   1. There is one write at a time. A strict entry is on stable storage, with all before it, when the next begins. Relaxed entries are
+ *      flushed later, but before the first entry of the next epoch (W24).
  *   2. A half is reused only when its epoch is recorded, that is, when its items are in segments of a committed manifest.
  *   3. No write follows a failed one, because it is unknown which of its bytes will reach the device, or when.
  *   4. A half that had a write sent twice, over two connections, is replaced when its epoch ends. The first attempt may still land:
@@ -22,6 +23,7 @@ import {
   settling,
 } from "@holdfast/environment/internal";
 import { JournalLostError, JournalWriteError } from "../errors/store-errors.ts";
+import type { Durability } from "../types/operation.ts";
 import {
   EntryBuilder,
   JOURNAL_ENTRY_BYTES_MAX,
@@ -76,6 +78,10 @@ export class Journal {
   /** Of the halves that have moved. */
   readonly #capacities: WeakMap<JournalHalf, number> = new WeakMap();
   #isWriting = false;
+  /** Entries of all epochs: those that are written, those of them that are stable, and those that a later entry calls stable. */
+  #writtenCount = 0;
+  #flushedCount = 0;
+  #provenCount = 0;
   /** The cut that the newest entry has taken, and its epoch if its header names a lower one. */
   #newestCut = 0;
   #renumberedEpoch = 0n;
@@ -141,6 +147,16 @@ export class Journal {
     return this.#writtenBlocks;
   }
 
+  /** True while an entry may not be on stable storage. */
+  get hasUnflushed(): boolean {
+    return this.#flushedCount < this.#writtenCount;
+  }
+
+  /** True if a replay would take damage to a stable entry other than the newest for a loss of power. One more entry mends that. */
+  get lacksProof(): boolean {
+    return this.#provenCount < Math.min(this.#flushedCount, this.#writtenCount - 1);
+  }
+
   /** Where an epoch stands, or would stand. */
   half(epoch: bigint): JournalHalf {
     return halfOfEpoch(this.#region, epoch);
@@ -181,14 +197,19 @@ export class Journal {
   }
 
   /**
-   * Writes the entry that was built; resolves when it is on stable storage. The result is {@link DONE} if the device has blocked.
+   * Writes the entry that was built; resolves when it is on stable storage, or in the cache if it is relaxed. The result is {@link DONE} if the device has blocked.
    *
    * @param visible - Called earlier, when a replay would find the entry, if the device can tell.
    * @param cut - The newest cut that the member knows.
    * @throws {@link JournalWriteError} `ERR_HOLDFAST_JOURNAL_WRITE`: the outcome is unknown and nothing may follow.
    */
-  append(visible?: () => void, cut = 0): Promise<void> {
+  append(visible?: () => void, cut = 0, durability: Durability = "strict"): Promise<void> {
     invariant(!this.#isWriting, "one journal entry is written at a time, and none after a failed one");
+    const flushedCount = this.#flushedCount;
+    const unflushedCount = this.#writtenCount - flushedCount;
+    if (unflushedCount > this.#index) return this.flush().then(() => this.append(visible, cut, durability));
+    // W22. A durable write answers only for its own bytes, and a flush for all.
+    const isDurable = durability === "strict" && unflushedCount === 0;
     const { block, checksum } = this.entry.finish({
       fsid: this.#fsid,
       rid: this.#rid,
@@ -197,6 +218,7 @@ export class Journal {
       previous: this.#previous,
       cut,
       previousCut: this.#newestCut,
+      unflushedCount,
     });
     const address = halfOfEpoch(this.#region, this.#epoch).start + BigInt(this.#usedBlocks);
     const lengthBlocks = block.length / BLOCK_BYTES;
@@ -207,7 +229,7 @@ export class Journal {
     this.#newest = { epoch: this.#epoch, address, checksum };
     const epoch = this.#epoch;
     const repeated = this.#canMove ? (): void => void this.#doubtfulEpochs.add(epoch) : undefined;
-    const appended = (): void => {
+    const appended = (): Promise<void> => {
       this.#isWriting = false;
       this.#usedBlocks += lengthBlocks;
       this.#itemsBytes += itemsBytes;
@@ -216,11 +238,26 @@ export class Journal {
       this.#previous = checksum;
       this.#newestCut = cut;
       this.#renumberedEpoch = 0n;
+      this.#writtenCount += 1;
+      this.#provenCount = flushedCount;
+      if (isDurable) this.#flushedCount = this.#writtenCount;
+      return isDurable || durability === "relaxed" ? DONE : this.flush();
     };
-    const written = this.#device.write(blockOffset(address), block, { isDurable: true, repeated, visible });
+    const written = this.#device.write(blockOffset(address), block, { isDurable, repeated, visible });
     return after(written, appended, (cause) => {
       throw new JournalWriteError(epoch, address, { cause });
     });
+  }
+
+  /** Makes the entries so far stable. Others may be written meanwhile. @throws as {@link append}. */
+  async flush(): Promise<void> {
+    const writtenCount = this.#writtenCount;
+    try {
+      await this.#device.flush();
+    } catch (cause) {
+      throw new JournalWriteError(this.#epoch, this.half(this.#epoch).start, { cause });
+    }
+    this.#flushedCount = Math.max(this.#flushedCount, writtenCount);
   }
 
   /** The entry that was just written takes this cut. The next entry says so (U2). */

@@ -4,6 +4,8 @@
  * These may include a group that was written but not acknowledged, which is harmless. A torn last entry is left out, and reported:
  * it may as well be an acknowledged one that is damaged. A missing epoch or
  * entry whose existence later ones prove is an error: treating it as the end of the journal would silently lose acknowledged writes.
+ *
+ * A loss of power may also leave a gap among entries that were not flushed. The replay ends there, and reports the entries behind it (W23).
  */
 import { BLOCK_BYTES, type BlockDevice, MIB, blockOffset } from "@holdfast/environment/internal";
 import { STORED_VALUE_BYTES_MAX } from "@holdfast/segment/internal";
@@ -13,7 +15,13 @@ import { JournalDamagedError } from "../errors/store-errors.ts";
 import { ItemTable } from "../memtable/item-table.ts";
 import { halfOfEpoch, JOURNAL_HALF_BLOCKS_MAX } from "./journal.ts";
 import type { JournalHalf, JournalRegion } from "../types/journal-region.ts";
-import { cutsOfEntry, type ParsedHalf, parseJournalHalf, visitItems } from "./journal-format.ts";
+import {
+  cutsOfEntry,
+  type ParsedHalf,
+  parseJournalHalf,
+  plausibleKeysOf,
+  visitItems,
+} from "./journal-format.ts";
 
 /** Bytes of one read of a replay. */
 const READ_BYTES: number = MIB;
@@ -37,7 +45,7 @@ export interface ReplayedJournal {
   readonly entryCount?: number | undefined;
   /** The items, newest version of each key in each cut, ready to be written as segments in key order. */
   readonly table: ItemTable;
-  /** The partial entry after the last valid one, if there is any: its first block, and the keys that are still readable. */
+  /** What is left out after the last valid entry, if there is a trace of it: its first block, and the keys that are still readable. */
   readonly cutOff?: { readonly block: bigint; readonly keys: readonly Key[] } | undefined;
 }
 
@@ -47,6 +55,7 @@ interface EpochEnd {
   readonly bytes: Uint8Array;
   readonly epoch: bigint;
   readonly endBlock: number;
+  readonly parsed?: Pick<ParsedHalf, "stranded">;
 }
 
 /**
@@ -70,11 +79,14 @@ export async function verifyJournal(replay: JournalReplay): Promise<void> {
   await openHalves(replay);
 }
 
-/** The first broken entry that stands at one of these ends. */
+/** The first of these ends that has a broken entry, or entries behind a gap. */
 export function cutOffIn({ fsid, rid }: JournalReplay, ends: readonly EpochEnd[]): ReplayedJournal["cutOff"] {
-  for (const { half, bytes, epoch, endBlock } of ends) {
+  for (const { half, bytes, epoch, endBlock, parsed } of ends) {
     const entry = readBrokenEntry(bytes.subarray(endBlock * BLOCK_BYTES), { fsid, rid, epoch });
-    if (entry !== undefined) return { block: half.start + BigInt(endBlock), keys: entry.keys };
+    const stranded = parsed?.stranded ?? [];
+    if (entry === undefined && stranded.length === 0) continue;
+    const keys = [...(entry?.keys ?? []), ...stranded.flatMap((found) => plausibleKeysOf(bytes, found))];
+    return { block: half.start + BigInt(endBlock), keys };
   }
   return undefined;
 }
@@ -110,6 +122,16 @@ async function openHalves(
       );
     lastEpoch = parsed.epoch;
   }
+  for (const { half, parsed } of halves) {
+    const epoch = parsed.stranded?.[0]?.header.epoch ?? 0n;
+    if (epoch > lastEpoch + 1n)
+      throw new JournalDamagedError(
+        `epoch ${lastEpoch + 1n} is missing`,
+        epoch,
+        half.start,
+        replay.device.url,
+      );
+  }
   const [older, newer] = unrecorded;
   if (older !== undefined && newer !== undefined && cutOffIn(replay, [endOf(older)]) !== undefined) {
     // The first read may have raced the write of that entry. This one follows the start of the next epoch, so it cannot.
@@ -124,7 +146,7 @@ async function openHalves(
 }
 
 function endOf({ half, bytes, parsed }: OpenedHalf): EpochEnd {
-  return { half, bytes, epoch: parsed.epoch, endBlock: parsed.usedBlocks };
+  return { half, bytes, parsed, epoch: parsed.epoch, endBlock: parsed.usedBlocks };
 }
 
 function tableOf(halves: readonly OpenedHalf[]): ItemTable {

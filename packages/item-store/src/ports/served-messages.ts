@@ -48,6 +48,8 @@ export interface ProcedureCall {
   /** Any key of the lock range that it works on. */
   readonly key: Key;
   readonly request: Uint8Array;
+  /** True if its writes are relaxed. */
+  readonly isRelaxed?: boolean | undefined;
 }
 
 /** An operation for the server to execute: a scan, a call of the procedure, or reads and writes. */
@@ -131,7 +133,11 @@ export interface OperateReply extends ShipmentResult {
 export const DECLINED: ShipmentResult = { outcome: OperateOutcome.declined, items: [] };
 
 const items = array(
-  message<Operation>("ShippedItem", { key: keyKind, value: optional(binary(SHIPPED_BYTES_MAX)) }),
+  message<Operation>("ShippedItem", {
+    key: keyKind,
+    value: optional(binary(SHIPPED_BYTES_MAX)),
+    isRelaxed: optional(bool),
+  }),
   ITEMS_MAX,
 );
 
@@ -186,7 +192,11 @@ export const OperateRequest: MessageCodec<OperateRequest> = message("OperateRequ
   usesReserve: optional(bool),
   isIncrement: optional(bool),
   call: optional(
-    message<ProcedureCall>("ProcedureCall", { key: keyKind, request: binary(SHIPPED_BYTES_MAX) }),
+    message<ProcedureCall>("ProcedureCall", {
+      key: keyKind,
+      request: binary(SHIPPED_BYTES_MAX),
+      isRelaxed: optional(bool),
+    }),
   ),
 });
 

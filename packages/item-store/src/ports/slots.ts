@@ -30,13 +30,13 @@ export const SLOT_RANGE: KeyRange = lockRangeOf(slotKey(0n, 0));
 /** Where a write is recorded. */
 export type Slot = Pick<OperateRequest, "slot" | "sequence">;
 
-/** The item that proves that an operation was executed. */
+/** The item that proves that an operation was executed. It leaves the durability to the writes of that operation. */
 export function slotItem(rid: bigint, { slot, sequence }: Slot, result?: Uint8Array): Operation {
   wordView.setBigUint64(0, sequence, true);
   const value = new Uint8Array(word.length + (result?.length ?? 0));
   value.set(word);
   if (result !== undefined) value.set(result, word.length);
-  return { key: slotKey(rid, slot), value };
+  return { key: slotKey(rid, slot), value, isRelaxed: true };
 }
 
 /** The items of the answer that a slot's value stands for; undefined unless it proves that this operation was executed. */

@@ -141,6 +141,8 @@ export interface StorePorts extends RetiredOptions {
   readonly server?: StoreServer;
   /** The procedure that this store runs for requests of other members while it serves them. */
   readonly procedure?: Procedure;
+  /** True while writes that are marked as relaxed need not wait for the device. That needs a device that `isCached`. */
+  readonly mayRelax?: () => boolean;
   /** Measures the calls of a store that has a server. */
   readonly meter?: CallMeter;
   /** Without this port, the store has no snapshots. */

@@ -132,7 +132,10 @@ export class ProcedureExecutor {
       caller.onError(error);
       return { verdict: "declined" };
     }
-    const [reads, writes] = [[...run.reads.values()], [...run.writes.values()]];
+    const reads = [...run.reads.values()];
+    const writes: NamedItem[] = [];
+    for (const { name, key, value } of run.writes.values())
+      writes.push({ name, key, value, isRelaxed: call.isRelaxed });
     const reply = utf8.encode(result.reply);
     if (reply.length > SHIPPED_BYTES_MAX || !admission.isLive(caller)) return { verdict: "declined" };
     // D28: before the validation, which finds the earlier writes.

@@ -478,8 +478,8 @@ export class Executor implements OperationExecutor {
   }
 }
 
-function named({ key, value }: Operation): NamedItem {
-  return { name: keyName(key), key, value };
+function named({ key, value, isRelaxed }: Operation): NamedItem {
+  return { name: keyName(key), key, value, isRelaxed };
 }
 
 /** Undefined if a step that writes nothing fails. The caller then does the work itself, and gets the error of its own attempt. */

@@ -125,12 +125,13 @@ export function guardedTransaction(inner: LivingTransaction, valueBytesMax: numb
     useReserve: () => inner.useReserve?.(),
     keepEachWrite: () => inner.keepEachWrite?.(),
     goAlone: () => inner.goAlone?.(),
-    put: (key, value) => inner.put(ownKey("key", key), ownValue("value", value, valueBytesMax)),
-    del: (key) => inner.del(ownKey("key", key)),
+    put: (key, value, durability) =>
+      inner.put(ownKey("key", key), ownValue("value", value, valueBytesMax), durability),
+    del: (key, durability) => inner.del(ownKey("key", key), durability),
   };
 }
 
-interface OwnOperation {
+interface OwnOperation extends Operation {
   key: Key;
   value: Uint8Array | undefined;
 }
@@ -152,8 +153,8 @@ function checkedOperation(
   valueName: string,
 ): OwnOperation {
   checkObject(name, operation);
-  const { key, value } = operation as Partial<Operation>;
+  const { key, value, isRelaxed } = operation as Partial<Operation>;
   checkKey(keyName, key);
   if (value !== undefined) checkBytes(valueName, value);
-  return { key, value };
+  return { key, value, isRelaxed: isRelaxed === true || undefined };
 }

@@ -465,6 +465,17 @@ export class ItemStore {
     await this.#parts.memtables.flush();
   }
 
+  /** Resolves when the writes that any member has acknowledged are durable; for {@link Dataset}. @throws {@link JournalWriteError} */
+  async flushWrites(): Promise<void> {
+    if (this.#isOver) await this.#refuse();
+    if (this.#ports.device.isCached === true) await this.#parts.commits.flush();
+  }
+
+  /** False if relaxed writes are durable too; for {@link Dataset}. */
+  mayRelax(): boolean {
+    return this.#ports.mayRelax?.() ?? false;
+  }
+
   /** Like {@link flush}, but only for writes made under cuts lower than `cut`. */
   async flushBefore(cut: number): Promise<void> {
     integerIn(0, 0xffff_ffff)("cut", cut);
@@ -572,6 +583,8 @@ export class ItemStore {
     await this.#parts.shipping.settled();
     await this.#parts.commits.settled(this.#parts.commits.position);
     this.#checkFailure();
+    // A full volume may refuse the segments.
+    if (this.#parts.journal.hasUnflushed) await this.#parts.commits.flush();
     try {
       await this.#parts.memtables.close();
     } catch (error) {

@@ -161,6 +161,7 @@ export class StoreParts {
       space: ports.space,
       queueBytesMax: options.queueBytesMax ?? COMMIT_QUEUE_BYTES_MAX,
       checkCommitted: () => ports.checkCommitted(),
+      mayRelax: ports.mayRelax,
       cut,
       publish: (group) => {
         this.publisher.committed(group);

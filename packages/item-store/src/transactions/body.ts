@@ -6,7 +6,7 @@ import { hasLifetime, type Lifetime, LIFETIME_BYTES, readLifetime } from "@holdf
 import { checkKey, type Key, type KeyRange } from "@holdfast/wire-format/internal";
 import { ScanExpiredError } from "../errors/store-errors.ts";
 import type { Following } from "../following/following.ts";
-import type { Operation, RangeRead } from "../types/operation.ts";
+import type { Durability, Operation, RangeRead } from "../types/operation.ts";
 import { hasEnded } from "../lifetimes/lifetimes.ts";
 import { AliveTally, outlasts } from "../lifetimes/seen-alive.ts";
 import type { CachedRange } from "../keys/lock-ranges.ts";
@@ -133,14 +133,14 @@ export class Body implements LivingTransaction, Watcher {
     return cursor;
   }
 
-  put(key: Key, value: Uint8Array): void {
+  put(key: Key, value: Uint8Array, durability?: Durability): void {
     this.#checkOpen();
-    this.writes.set({ key, value });
+    this.writes.set({ key, value, isRelaxed: durability === "relaxed" || undefined });
   }
 
-  del(key: Key): void {
+  del(key: Key, durability?: Durability): void {
     this.#checkOpen();
-    this.writes.set({ key });
+    this.writes.set({ key, isRelaxed: durability === "relaxed" || undefined });
   }
 
   /** Ends the watches and the scans; reads and writes fail from now on. Idempotent. */

@@ -1,5 +1,6 @@
 /* A transaction of a store as its body sees it, and what it works with. */
 import type { Key, KeyRange } from "@holdfast/wire-format";
+import type { Durability } from "../types/operation.ts";
 import type { GroupCommit } from "../writing/group-commit.ts";
 import type { ScanItem } from "../types/items.ts";
 import type { Reads } from "../reading/reads.ts";
@@ -18,9 +19,9 @@ export interface Transaction {
   /** The value of `key`, own writes included; undefined if absent. */
   get(key: Key): Promise<Uint8Array | undefined>;
   /** Writes at commit. */
-  put(key: Key, value: Uint8Array): void;
+  put(key: Key, value: Uint8Array, durability?: Durability): void;
   /** Deletes at commit. */
-  del(key: Key): void;
+  del(key: Key, durability?: Durability): void;
 }
 
 /** A transaction whose reads respect item lifetimes. It commits only while the items returned by those reads are still alive. */

@@ -32,8 +32,13 @@ export class WriteSet {
 
   set(write: Operation): void {
     const name = keyName(write.key);
-    if (!this.#byName.has(name)) this.#unsorted.push(name);
-    this.#byName.set(name, write);
+    const before = this.#byName.get(name);
+    if (before === undefined) this.#unsorted.push(name);
+    // W22: a strict write makes its transaction durable, also if a relaxed one replaces it.
+    this.#byName.set(
+      name,
+      before && write.isRelaxed === true ? { ...write, isRelaxed: before.isRelaxed } : write,
+    );
     this.#each?.push(write);
   }
 

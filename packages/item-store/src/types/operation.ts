@@ -6,7 +6,12 @@ import type { KeyRange } from "@holdfast/wire-format/internal";
 export interface Operation {
   readonly key: Key;
   readonly value?: Uint8Array | undefined;
+  /** True if the write may be acknowledged before it is durable. That happens only if all writes of its commit allow it. */
+  readonly isRelaxed?: boolean | undefined;
 }
+
+/** When a write resolves. "strict": once it is on stable storage. "relaxed": once the kernel has it. */
+export type Durability = "strict" | "relaxed";
 
 /** The living items that a range had. */
 export interface RangeRead extends KeyRange {

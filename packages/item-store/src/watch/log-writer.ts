@@ -143,7 +143,8 @@ export class LogWriter {
       for (const row of rowsFor(dataset)) {
         this.#count += BigInt(Math.max(1, row.changes.length));
         const value = LogRow.encode(row);
-        operations.push({ key: logKey(dataset, (token << 64n) | this.#count), value });
+        // The changes decide how durable their rows are.
+        operations.push({ key: logKey(dataset, (token << 64n) | this.#count), value, isRelaxed: true });
         seqs.push(token);
         itemsBytes += itemSizeBytes(value);
       }

@@ -1,7 +1,7 @@
 /*
  * Group commit: transactions queue, and all that are waiting when the journal becomes free form one entry.
  *
- * Each group goes through these steps: write the journal entry durably; check that this member was not evicted before the entry could be read;
+ * Each group goes through these steps: write the journal entry, durably unless it is relaxed (write-back.ts); check that this member was not evicted before the entry could be read;
  * put the items into the memtable; answer the transactions. Journal order and order of effect are the same, and no reader sees
  * an unacknowledged write. A group takes the cut that is known after its check (U1 in docs/protocols/snapshots.md).
  *
@@ -27,6 +27,7 @@ import type { HeldLocks, StorePool } from "../ports/store-ports.ts";
 import { type JournalEnd, type Receipt, wasReplayed } from "../ports/receipt.ts";
 import { isShortOfSpace } from "../flushing/shortage.ts";
 import type { Operation } from "../types/operation.ts";
+import { WriteBack } from "./write-back.ts";
 
 /** Items of one group, 1 MiB, unless a single transaction is longer: bounds how long the first of a group waits. */
 export const GROUP_BYTES_MAX = 1_048_576;
@@ -70,6 +71,8 @@ export interface GroupCommitOptions {
   readonly space: StorePool;
   readonly queueBytesMax: number;
   checkCommitted(): Promise<void>;
+  /** True while relaxed writes need not wait for the device. Default: never. */
+  readonly mayRelax?: (() => boolean) | undefined;
   /** The newest cut that the member knows. */
   cut(): number;
   /** Told of each group after its check, before anybody can learn of it. It may end the store. */
@@ -116,6 +119,7 @@ export class GroupCommit {
   /** True if the last group has passed it, and the next one may too. */
   #wasPassed = false;
   readonly #holdUp: HoldUp;
+  readonly #writeBack: WriteBack;
   /** While it is set, no group begins. */
   #hold: { readonly untilMs: number; readonly over: Promise<void> } | undefined;
   /** "due": groups begin after this microtask, so that transactions of the same turn join the first one. */
@@ -126,6 +130,14 @@ export class GroupCommit {
   constructor(options: GroupCommitOptions) {
     this.#options = options;
     this.#holdUp = new HoldUp(options.clock, options.space);
+    const { journal, clock, turn, mayRelax = () => false } = options;
+    this.#writeBack = new WriteBack({
+      journal,
+      clock,
+      mayRelax,
+      prove: () => turn.run(() => this.#proveFlush()),
+      failed: (error) => options.failed(error),
+    });
   }
 
   /** Transactions submitted so far: a position in the order of effect. */
@@ -196,6 +208,12 @@ export class GroupCommit {
    */
   close(error: Error): void {
     this.#closed ??= error;
+    this.#writeBack.stop();
+  }
+
+  /** Makes all acknowledged writes durable. A failure ends the commit, so that a replay saves what the cache still has. */
+  flush(): Promise<void> {
+    return this.#options.journal.flush().catch(this.#endWith);
   }
 
   /** Takes a transaction out again that is in no group yet; false when it is too late. */
@@ -232,6 +250,7 @@ export class GroupCommit {
   /** Fails everything that waits, now and later. With a `receipt`, the group under way gets the outcome that it tells. */
   fail(error: unknown, receipt?: Promise<Receipt>): void {
     this.#failure ??= error;
+    this.#writeBack.stop();
     this.#waiting?.wait.abandon();
     this.#waiting = undefined;
     const [group, queue, end] = [this.#group, this.#queue, this.#groupEnd];
@@ -290,11 +309,22 @@ export class GroupCommit {
   async #noteCut(): Promise<boolean> {
     const { journal } = this.#options;
     if (this.#failure !== undefined) throw this.#failure;
+    // W26: a loss of power must neither take a write out of a snapshot, nor the entry that keeps one out.
+    if (journal.hasUnflushed) await this.flush();
     if (journal.misnumberedEpoch === undefined) return true;
     if (journal.misnumberedEpoch !== journal.epoch || !journal.hasRoom(0)) return false;
     journal.entry.begin(0);
     await journal.append(undefined, this.#options.cut()).catch(this.#endWith);
     return true;
+  }
+
+  /** W23. An epoch that has ended or is full needs no proof, because its items are on their way into segments. */
+  async #proveFlush(): Promise<void> {
+    const { journal } = this.#options;
+    if ((this.#failure ?? this.#closed) !== undefined || !journal.lacksProof) return;
+    if (journal.entryCount === 0 || !journal.hasRoom(0, journal.reserveBlocks)) return;
+    journal.entry.begin(0);
+    await journal.append(undefined, this.#options.cut(), "relaxed").catch(this.#endWith);
   }
 
   /** Ends the commit before the turn passes on: its next holder must not take a failed group for a finished one. */
@@ -350,10 +380,11 @@ export class GroupCommit {
     const checkBefore = (): Promise<void> => (before ??= handled(journal.checkBefore()));
     // If the write fails, its error comes first.
     const check = (): Promise<void> => (checked ??= handled(this.#check(checkBefore())));
-    const appended = journal.append(() => void check(), this.#options.cut());
+    const durability = this.#writeBack.durabilityOf(this.#group);
+    const appended = journal.append(() => void check(), this.#options.cut(), durability);
     // This read follows the write by a microtask, so both are under way together. Not over a network: the write may wait for a new connection.
     if (appended !== DONE && journal.isLocal) void DONE.then(() => void checkBefore());
-    return after(appended, check);
+    return after(durability === "strict" ? appended : after(appended, () => this.#writeBack.wrote()), check);
   };
 
   /** An eviction is reported first: it would explain an overwritten journal, whose blocks may have been reused. */

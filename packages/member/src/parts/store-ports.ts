@@ -104,6 +104,8 @@ export class MemberStorePorts {
           log,
           isServing: () => operations.server !== undefined,
         }),
+        // The flushes of other hosts would not reach the cache of this one.
+        mayRelax: () => device.isCached === true && device.isLocal && parts.listener?.isHostOnly !== false,
         meter: parts.monitoring.meter,
         lease: link.lease,
         space,
