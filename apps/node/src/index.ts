@@ -169,6 +169,7 @@ export {
   type LastingDatasetOptions,
   openLastingDataset,
 } from "./open/lasting-dataset.ts";
+export type { Durability } from "@holdfast/item-store";
 export type { DatasetUsage } from "./open/transaction-types.ts";
 export type { DatabaseLock, Lead } from "./open/database-lock.ts";
 export type { LeadOptions, TakeLockOptions } from "./open/locks.ts";
@@ -185,6 +186,7 @@ export type {
   SetOptions,
   ValueEncoding,
   WhenFull,
+  DurabilityOptions,
   PageOptions,
   TimedCountOptions,
 } from "./open/options.ts";
@@ -210,6 +212,7 @@ export type { Joinable, Transaction } from "./open/transaction-types.ts";
 export { checkVolume } from "./volume/checking/check-volume.ts";
 export type { GrowOptions, GrowReport } from "./volume/growing/grow-options.ts";
 export { makeVolume, type MakeVolumeOptions } from "./volume/make-volume.ts";
+export type { ProcessDurability } from "./volume/monitoring/durability.ts";
 export type { DatabaseStatus, ProcessStatus } from "./volume/monitoring/health.ts";
 export type { Overview } from "./volume/monitoring/overview.ts";
 export type { QueueStatus } from "./volume/monitoring/queues.ts";

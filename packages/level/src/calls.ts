@@ -24,6 +24,8 @@ export interface Write {
   readonly changes: readonly Change[];
   /** False if it may be written in parts. */
   readonly isAtomic: boolean;
+  /** True if it must be durable, and with it the writes that share its commit. */
+  readonly isSync: boolean;
 }
 
 /** The calls of one open database. */
@@ -68,11 +70,11 @@ export class Calls {
 
   /** Runs work that deletes keys of the range through the function that it is given. */
   clear(
-    range: Range,
+    { range, isSync }: { readonly range: Range; readonly isSync: boolean },
     run: (remove: (changes: readonly Change[]) => Promise<unknown>) => Promise<void>,
   ): Promise<void> {
     const remove = (changes: readonly Change[]): Promise<unknown> =>
-      this.#write([], { changes, isAtomic: false });
+      this.#write([], { changes, isAtomic: false, isSync });
     return this.#counted(this.#line.alone(boundsOf(range), () => run(remove)));
   }
 
@@ -121,17 +123,18 @@ export class Calls {
     const [changes, views] = [changesOf(writes), this.views.live];
     if (views.length > 0) await this.views.hide(changes, views);
     const isAtomic = writes.length > 1 || writes[0]?.isAtomic === true;
-    await (isAtomic ? this.connection.write(changes) : this.#inParts(changes));
+    const isSync = writes.some((write) => write.isSync);
+    await (isAtomic ? this.connection.write(changes, isSync) : this.#inParts(changes, isSync));
   }
 
-  async #inParts(changes: readonly Change[]): Promise<void> {
+  async #inParts(changes: readonly Change[], isSync: boolean): Promise<void> {
     try {
-      await this.connection.write(changes);
+      await this.connection.write(changes, isSync);
     } catch (error) {
       if (changes.length === 1 || !isTooLarge(error)) throw error;
       const half = changes.length >>> 1;
-      await this.#inParts(changes.slice(0, half));
-      await this.#inParts(changes.slice(half));
+      await this.#inParts(changes.slice(0, half), isSync);
+      await this.#inParts(changes.slice(half), isSync);
     }
   }
 }

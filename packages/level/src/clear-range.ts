@@ -22,11 +22,11 @@ export function checkClearOptions(options: object): void {
 /** Deletes the keys that an iterator with these options would give, step by step. */
 export function clearRange(
   calls: Calls,
-  options: CursorOptions,
+  { isSync, ...options }: CursorOptions & { readonly isSync: boolean },
   snapshot: SharedSnapshot | undefined,
 ): Promise<void> {
   const { range, limit } = options;
-  return calls.clear(range, (remove) => {
+  return calls.clear({ range, isSync }, (remove) => {
     const cursor = new Cursor(calls, { ...options, mayResume: true }, snapshot ?? calls.views.open(range));
     return removeAll(cursor, limit < 0 ? Infinity : limit, remove);
   });

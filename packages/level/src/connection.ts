@@ -26,11 +26,12 @@ export interface Connection {
   read<T>(work: (dataset: Dataset) => Promise<T>): Promise<T>;
   /** A scan of the live dataset. Its values are lent. */
   pages(options: ScanOptions): AsyncGenerator<readonly Entry[], void, void>;
-  write(changes: readonly Change[]): Promise<void>;
+  /** With `isSync` the write is durable, whatever the database has chosen. */
+  write(changes: readonly Change[], isSync: boolean): Promise<void>;
   close(): Promise<void>;
 }
 
-/** The connection to a dataset whose volume the program opens and closes itself. */
+/** The connection to a dataset whose volume the program opens and closes itself. All its writes are durable. */
 export function borrowed(dataset: Dataset): Connection {
   return {
     dataset,
@@ -71,8 +72,10 @@ export async function lasting(location: string, options: HoldfastLevelOptions): 
     },
     read: (work) => handle.read(work),
     pages: (scan) => handle.pages(scan),
-    write: (changes) =>
-      handle.write((dataset) => dataset.batch(changes), sizeOf(changes)).catch(throwOfWrite),
+    write: (changes, isSync) =>
+      handle
+        .write((dataset) => dataset.batch(changes), sizeOf(changes), isSync ? "strict" : options.durability)
+        .catch(throwOfWrite),
     close: () => handle.close(),
   };
 }

@@ -1,7 +1,14 @@
 /*
  * The database. Methods with an underscore are those that abstract-level calls, with encoded keys and values, while it is open.
  */
-import { AbstractLevel } from "abstract-level";
+import {
+  type AbstractBatchOperation,
+  type AbstractBatchOptions,
+  type AbstractChainedBatch,
+  type AbstractDelOptions,
+  AbstractLevel,
+  type AbstractPutOptions,
+} from "abstract-level";
 import { type Bytes, type Change, ClosedError, Dataset, Volume } from "holdfast";
 import { Calls } from "./calls.ts";
 import { checkClearOptions, clearRange } from "./clear-range.ts";
@@ -18,7 +25,7 @@ import {
 import { type EntryOptions, LevelIterator } from "./level-iterator.ts";
 import { LevelSnapshot } from "./level-snapshot.ts";
 import { openDataset } from "./open-dataset.ts";
-import type { HoldfastLevelOptions } from "./options.ts";
+import type { HoldfastLevelOptions, SyncOptions } from "./options.ts";
 import { Range, type RangeOptions } from "./range.ts";
 import { readKeys } from "./read-keys.ts";
 import type { SharedSnapshot } from "./shared-snapshot.ts";
@@ -43,7 +50,7 @@ const FEATURES = {
 };
 
 /**
- * An abstract-level database that several processes open at once. Every write is durable when it resolves.
+ * An abstract-level database that several processes open at once. By default, every write is durable when it resolves.
  *
  * @example
  * const db = new HoldfastLevel("./db", { valueEncoding: "json" });
@@ -58,10 +65,10 @@ export class HoldfastLevel<K = string, V = string> extends AbstractLevel<Buffer 
 
   /** @param location - A folder, which is created; the path or URL of a volume; or an open volume or dataset, which the caller must close. */
   constructor(location: string | Volume | Dataset, options?: HoldfastLevelOptions<K, V>) {
-    const { dataset, sizeBytes, volume, splitsLargeBatches, ...common } = options ?? {};
-    checkArguments(location, { dataset, sizeBytes });
+    const { dataset, durability, sizeBytes, volume, splitsLargeBatches, ...common } = options ?? {};
+    checkArguments(location, { dataset, durability, sizeBytes });
     super({ ...FEATURES, encodings: { utf8: true, buffer: true, view: true } }, common);
-    this.#options = { dataset, sizeBytes, volume };
+    this.#options = { dataset, durability, sizeBytes, volume };
     this.#isAtomic = splitsLargeBatches !== true;
     this.location = location;
   }
@@ -75,7 +82,11 @@ export class HoldfastLevel<K = string, V = string> extends AbstractLevel<Buffer 
   /** Copies all entries of another Level database, such as a LevelDB folder opened by classic-level. It runs no hooks and emits no events. */
   async import(source: ImportSource, options: ImportOptions = {}): Promise<ImportProgress> {
     await this.open();
-    return await importEntries(source, (changes) => this.#calls.write({ changes, isAtomic: false }), options);
+    return await importEntries(
+      source,
+      (changes) => this.#calls.write({ changes, isAtomic: false, isSync: false }),
+      options,
+    );
   }
 
   /** @internal */
@@ -118,32 +129,32 @@ export class HoldfastLevel<K = string, V = string> extends AbstractLevel<Buffer 
   }
 
   /** @internal */
-  _put(key: Bytes, value: Bytes): Promise<unknown> {
-    return this._batch([{ type: "put", key, value }]);
+  _put(key: Bytes, value: Bytes, options: SyncOptions): Promise<unknown> {
+    return this._batch([{ type: "put", key, value }], options);
   }
 
   /** @internal */
-  _del(key: Bytes): Promise<unknown> {
-    return this._batch([{ type: "del", key }]);
+  _del(key: Bytes, options: SyncOptions): Promise<unknown> {
+    return this._batch([{ type: "del", key }], options);
   }
 
   /** @internal */
-  _batch(operations: readonly Operation[]): Promise<unknown> {
+  _batch(operations: readonly Operation[], options: SyncOptions): Promise<unknown> {
     const changes: Change[] = [];
     for (const operation of operations) {
       const key = storedKey(operation.key);
       if (operation.type === "put") changes.push({ key, value: Buffer.from(operation.value) });
       else if (canExist(key)) changes.push({ key });
     }
-    return this.#calls.write({ changes, isAtomic: this.#isAtomic });
+    return this.#calls.write({ changes, isAtomic: this.#isAtomic, isSync: Boolean(options.sync) });
   }
 
   /** @internal */
-  _clear(options: RangeOptions & Pick<CursorOptions, "limit"> & ReadOptions): Promise<void> {
+  _clear(options: RangeOptions & Pick<CursorOptions, "limit"> & ReadOptions & SyncOptions): Promise<void> {
     checkClearOptions(options);
     return clearRange(
       this.#calls,
-      { range: Range.of(options), limit: options.limit },
+      { range: Range.of(options), limit: options.limit, isSync: Boolean(options.sync) },
       this.#snapshotOf(options),
     );
   }
@@ -183,6 +194,24 @@ export class HoldfastLevel<K = string, V = string> extends AbstractLevel<Buffer 
   }
 }
 
+// The writes of abstract-level, with the option `sync`.
+export interface HoldfastLevel<K = string, V = string> {
+  put(key: K, value: V): Promise<void>;
+  put<Key = K, Value = V>(
+    key: Key,
+    value: Value,
+    options: AbstractPutOptions<Key, Value> & SyncOptions,
+  ): Promise<void>;
+  del(key: K): Promise<void>;
+  del<Key = K>(key: Key, options: AbstractDelOptions<Key> & SyncOptions): Promise<void>;
+  batch(operations: AbstractBatchOperation<this, K, V>[]): Promise<void>;
+  batch<Key = K, Value = V>(
+    operations: AbstractBatchOperation<this, Key, Value>[],
+    options: AbstractBatchOptions<Key, Value> & SyncOptions,
+  ): Promise<void>;
+  batch(): AbstractChainedBatch<this, K, V>;
+}
+
 async function connect(
   location: string | Volume | Dataset,
   options: HoldfastLevelOptions,
@@ -193,10 +222,7 @@ async function connect(
   return borrowed(location);
 }
 
-function checkArguments(
-  location: unknown,
-  { dataset, sizeBytes }: Pick<HoldfastLevelOptions, "dataset" | "sizeBytes">,
-): void {
+function checkArguments(location: unknown, { dataset, durability, sizeBytes }: HoldfastLevelOptions): void {
   if (
     !(
       location instanceof Volume ||
@@ -207,6 +233,8 @@ function checkArguments(
     throw new TypeError("location must be a path, a URL, a volume from openVolume or one of its datasets");
   if (location instanceof Dataset && dataset !== undefined)
     throw new TypeError("options.dataset needs a volume or a path, but location is a dataset");
+  if (![undefined, "strict", "relaxed"].includes(durability))
+    throw new RangeError('options.durability must be "strict" or "relaxed"');
   if (sizeBytes !== undefined && typeof sizeBytes !== "bigint" && !Number.isSafeInteger(sizeBytes))
     throw new TypeError("options.sizeBytes must be a whole number of bytes");
 }

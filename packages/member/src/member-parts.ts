@@ -286,6 +286,7 @@ export class MemberParts {
       link,
       directory: this.directory,
       cachedBytes: () => this.store?.stats().cachedBytes ?? 0,
+      mayRelax: () => this.store?.mayRelax() ?? false,
     });
     this.runs = new MemberRuns({
       ...common,

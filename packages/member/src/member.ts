@@ -119,7 +119,10 @@ export class Member {
   /** Receives streams of changes from other volumes. */
   readonly receiving: Receiving;
   /** Provides the data for a status page. */
-  readonly monitoring: Pick<Monitoring, "meter" | "servers" | "activity" | "backedUp" | "inventory">;
+  readonly monitoring: Pick<
+    Monitoring,
+    "meter" | "servers" | "activity" | "backedUp" | "inventory" | "noteRelaxed"
+  >;
   /** The steps of a repair. */
   readonly damage: Pick<
     DamageLink,

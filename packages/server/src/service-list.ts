@@ -13,6 +13,7 @@ import { ReceiptService } from "./membership/receipt-service.ts";
 import { StandbyService } from "./membership/standby-service.ts";
 import { ActivityService } from "./monitoring/activity-service.ts";
 import { BackupService } from "./monitoring/backup-service.ts";
+import { DurabilityService } from "./monitoring/durability-service.ts";
 import { InventoryService } from "./monitoring/inventory-service.ts";
 import { NamedLockService } from "./named-locks/named-lock-service.ts";
 import { ObjectReaderService } from "./objects/reader-service.ts";
@@ -38,6 +39,7 @@ const SERVICES: readonly (new (context: ServiceContext) => Service)[] = [
   AccountService,
   ActivityService,
   BackupService,
+  DurabilityService,
   InventoryService,
   CatalogService,
   DatasetService,

@@ -20,6 +20,7 @@ import {
   type SuperBlock,
   type VolumeGeometry,
   type VolumeSizes,
+  type RelaxedNotice,
 } from "@holdfast/volume/internal";
 import type { Committer } from "./commits/committer.ts";
 import type { Operations } from "./commits/operations.ts";
@@ -129,6 +130,8 @@ export interface Service extends Partial<ServiceHooks> {
   tidied?(): Promise<unknown> | undefined;
   /** True while an optional hand-over to another server would do harm, and should be postponed. */
   putsOffHandOver?(): boolean;
+  /** Undefined unless this member has chosen relaxed durability. */
+  relaxedOf?(rid: bigint): RelaxedNotice | undefined;
   /** The reign is over. */
   close?(error: unknown): void;
 }
@@ -216,6 +219,10 @@ export class Services implements Service, ServiceHooks {
 
   putsOffHandOver(): boolean {
     return this.#services.some((service) => service.putsOffHandOver?.() === true);
+  }
+
+  relaxedOf(rid: bigint): RelaxedNotice | undefined {
+    return this.#services.flatMap((service) => service.relaxedOf?.(rid) ?? [])[0];
   }
 
   tidied(): Promise<unknown> | undefined {

@@ -59,6 +59,7 @@ export const Command = {
   reportActivity: 135,
   lastActivity: 136,
   inventory: 137,
+  relaxed: 138,
   backedUp: 233,
   grow: 142,
   measureDevice: 143,
@@ -457,7 +458,18 @@ export interface MemberStatus {
   readonly deputy?: bigint | undefined;
   /** True if the member is not connected, but its process is alive on the server's host: the process is paused or slow. */
   readonly livesHere?: boolean | undefined;
+  /** Present if the member has chosen relaxed durability for some of its writes. */
+  readonly relaxed?: RelaxedNotice | undefined;
 }
+
+/** A member's notice that it has chosen relaxed durability. */
+export interface RelaxedNotice {
+  /** False if its writes stay durable all the same. */
+  readonly isHonoured: boolean;
+}
+
+/** Codec of that notice. */
+export const RelaxedNotice: MessageCodec<RelaxedNotice> = message("RelaxedNotice", { isHonoured: bool });
 
 /** Codec of a member's status. */
 export const MemberStatus: MessageCodec<MemberStatus> = message("MemberStatus", {
@@ -471,6 +483,7 @@ export const MemberStatus: MessageCodec<MemberStatus> = message("MemberStatus", 
   name: string(NAME_BYTES_MAX),
   deputy: optional(uint64),
   livesHere: optional(bool),
+  relaxed: optional(RelaxedNotice),
 });
 
 /** A silent member with long timeouts. Other members wait for its lease to end. */

@@ -9,6 +9,7 @@ import type { QueueOptions } from "./queue/options.ts";
 import { openQueue, type Queue } from "./queue/queue.ts";
 import { saveBackup, type SavedBackup, type SaveOptions } from "./backup.ts";
 import type { DatabaseLock, Lead } from "./database-lock.ts";
+import { flush } from "./flush.ts";
 import { HandleEvents } from "./handle-events.ts";
 import { Items } from "./items.ts";
 import { DatabaseLocks, type LeadOptions, type TakeLockOptions } from "./locks.ts";
@@ -45,12 +46,12 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
   async dataset<Value>(name: string, options?: ItemsOptions<Value>): Promise<Items<Value>> {
     checkText("name", name);
     const own = strictOptionsOf<ItemsOptions<Value>>(options, ITEMS_OPTIONS);
-    return new Items(name, await openItems(this.#scope, name, own));
+    return new Items(name, await openItems(this.#scope, name, { durability: this.durability, ...own }));
   }
 
   /** Opens a job queue, and creates it if it does not exist. */
   queue<Data = unknown>(name: string, options?: QueueOptions): Promise<Queue<Data>> {
-    return openQueue(this.#scope, name, options);
+    return openQueue(this.#scope, name, options, this.durability);
   }
 
   /** The names of all datasets, in order. */
@@ -100,6 +101,16 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
    */
   backup(path: string | URL, options?: SaveOptions): Promise<SavedBackup> {
     return saveBackup(this.#scope, path, options);
+  }
+
+  /**
+   * Makes relaxed writes durable: all that any process has acknowledged, and the earlier ones of this thread that were not awaited.
+   * A transaction counts only once it has resolved.
+   */
+  async flush(options?: SignalOptions): Promise<void> {
+    const signal = onlySignal(options);
+    const { line, lasting } = this.#scope.shared;
+    await this.#scope.call(() => line.afterWrites(() => flush(lasting, signal), signal));
   }
 
   /** Health, size, processes, last backup, recent errors and queues, as `holdfast status` shows them. */
@@ -177,7 +188,7 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
 
   /**
    * Waits for running calls, jobs and leader functions, and ends this handle's locks, watches and ephemeral items.
-   * A process may also exit without calling it.
+   * It makes earlier relaxed writes durable. A process may also exit without calling it.
    */
   async close(options?: SignalOptions): Promise<void> {
     const signal = onlySignal(options);

@@ -1,13 +1,19 @@
 /*
  * Lets an idle process exit. Only calls in progress keep it alive. When it has no other work, it closes its volumes cleanly.
+ * `process.exit()` and an uncaught error leave no time for that, so they only flush the relaxed writes.
  */
+import { isError } from "@holdfast/environment/internal";
 import { clearInterval, setImmediate, setInterval, type Timer } from "@holdfast/environment/real-time";
 import type { LastingVolume } from "../volume/lasting/lasting-volume.ts";
+import type { VolumeFile } from "./volume-file.ts";
 
 const TIMER_MS_MAX = 0x7fff_ffff;
 
 /** All watches share one listener: Node.js warns of more than ten. */
 const all: Set<ExitWatch> = new Set();
+
+/** The files that may have relaxed writes of this thread. */
+const relaxedFiles: Map<ExitWatch, VolumeFile> = new Map();
 
 /** Ties one volume to the life of the process. */
 export class ExitWatch {
@@ -41,10 +47,30 @@ export class ExitWatch {
       .finally(release);
   }
 
+  /** Flushes this file when the process exits. Idempotent. */
+  flushAtExit(file: VolumeFile): void {
+    if (relaxedFiles.size === 0) process.on("exit", flushAll);
+    relaxedFiles.set(this, file);
+  }
+
   close(): void {
     clearInterval(this.#keeper);
     all.delete(this);
     if (all.size === 0) process.off("beforeExit", leaveAll);
+    if (relaxedFiles.delete(this) && relaxedFiles.size === 0) process.off("exit", flushAll);
+  }
+}
+
+function flushAll(): void {
+  for (const file of relaxedFiles.values()) {
+    try {
+      file.flushSync();
+    } catch (error) {
+      if (!isError(error)) throw error;
+      // The other files and listeners still get their turn. `emitWarning` would wait for a tick that never comes.
+      process.emit("warning", error);
+      process.exitCode ||= 1;
+    }
   }
 }
 

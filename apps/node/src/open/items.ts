@@ -19,6 +19,7 @@ import {
   type Bytes,
   type Codec,
   codecOf,
+  type Durability,
   type EncodedEntry,
   type EncodedReads,
   encodeWith,
@@ -79,7 +80,7 @@ const WATCH_OPTIONS: OptionChecks<KeyWatchOptions> = {
 };
 
 /**
- * An ordered map from text keys, of 1 to 1,024 bytes, to values. A write resolves when it is durable.
+ * An ordered map from text keys, of 1 to 1,024 bytes, to values. A write resolves when it is durable, unless the handle is relaxed.
  * Calls on the same key take effect in the order in which they were made.
  */
 export class Items<T = unknown> {
@@ -97,6 +98,11 @@ export class Items<T = unknown> {
     this.#codec = codecOf(parts.encoding);
     this.#view = readingView(new ItemReads(parts), this.#codec);
     this.#writes = new Writes(parts);
+  }
+
+  /** The option `durability` of this handle. `db.status()` shows whether "relaxed" is honoured. */
+  get durability(): Durability {
+    return this.#parts.durability;
   }
 
   /** Returns the value of a key, or undefined if the key does not exist. */

@@ -12,10 +12,12 @@ import {
 } from "@holdfast/environment/internal";
 import {
   type Dataset,
+  type Durability,
   type Entry,
   identityOf,
   pagesOf,
   type DatasetScanOptions as ScanOptions,
+  withDurability,
 } from "@holdfast/item-store/internal";
 import type { Lasting } from "../volume/lasting/lasting.ts";
 import type { OpenVolumeOptions } from "../volume/open-volume.ts";
@@ -51,8 +53,8 @@ export interface LastingDataset {
   read<R>(work: (dataset: Dataset) => Promise<R>): Promise<R>;
   /** A scan that continues at the same point in time under the next membership. Its values are views of caches: do not write to them. */
   pages(options: ScanOptions): AsyncGenerator<readonly Entry[], void, void>;
-  /** Runs work that makes one write of about `sizeBytes`, after the earlier writes of this handle. The volume of a folder grows for it. */
-  write<R>(work: (dataset: Dataset) => Promise<R>, sizeBytes: number): Promise<R>;
+  /** Runs work that makes one write of about `sizeBytes`, after the earlier writes of this handle. The volume of a folder grows for it. It is strict by default. */
+  write<R>(work: (dataset: Dataset) => Promise<R>, sizeBytes: number, durability?: Durability): Promise<R>;
   /** It does not wait for calls under way. If it fails, the handle stays open. */
   close(): Promise<void>;
 }
@@ -111,6 +113,13 @@ interface Share {
   readonly shared: SharedVolume;
   readonly listener: (error: Error) => void;
   readonly dataset: Lasting<Dataset>;
+  /** The same dataset, from the first relaxed write on. */
+  relaxed?: Lasting<Dataset>;
+}
+
+function relaxedOf({ shared, dataset }: Share): Lasting<Dataset> {
+  shared.noteRelaxed();
+  return dataset.derive((strict) => Promise.resolve(withDurability(strict, "relaxed")));
 }
 
 class Handle implements LastingDataset {
@@ -145,8 +154,10 @@ class Handle implements LastingDataset {
     return pagesOf(lastingWays(undefined, this.#share.dataset, options));
   }
 
-  write<R>(work: (dataset: Dataset) => Promise<R>, sizeBytes: number): Promise<R> {
-    const { shared, dataset } = this.#share;
+  write<R>(work: (dataset: Dataset) => Promise<R>, sizeBytes: number, durability?: Durability): Promise<R> {
+    const share = this.#share;
+    const { shared } = share;
+    const dataset = durability === "relaxed" ? (share.relaxed ??= relaxedOf(share)) : share.dataset;
     const changing = { kind: "write", growth: shared.growth, sizeBytes, signal: undefined } as const;
     // The keys of the work are unknown, so each write follows the one before.
     return this.#writing.run(() => change(dataset, work, changing));

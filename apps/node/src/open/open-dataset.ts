@@ -1,6 +1,12 @@
 /* Opens a dataset of a database, and makes it if it is missing. Under each later membership its handle keeps to that very dataset. */
 import { cancellable } from "@holdfast/environment/internal";
-import { type Dataset, datasetBeside, type DatasetIdentity, identityOf } from "@holdfast/item-store/internal";
+import {
+  type Dataset,
+  datasetBeside,
+  type DatasetIdentity,
+  identityOf,
+  withDurability,
+} from "@holdfast/item-store/internal";
 import { unlessCode } from "../volume/unless-code.ts";
 import { isLedgerName } from "./limits/ledger-name.ts";
 import { limitRequestOf, openLimit } from "./limits/open-limit.ts";
@@ -42,7 +48,7 @@ export async function openItems<T>(
 async function openParts(
   scope: Scope,
   name: string,
-  { create = true, signal }: Omit<ItemsOptions, "encoding">,
+  { create = true, durability = "strict", signal }: Omit<ItemsOptions, "encoding">,
 ): Promise<DatasetParts> {
   const { shared } = scope;
   const find = async (volume: Volume): Promise<DatasetIdentity> =>
@@ -50,9 +56,12 @@ async function openParts(
   const identity = await scope.call(() =>
     cancellable(shared.change(shared.lasting, find, signal), signal, "opening the dataset"),
   );
-  const dataset = shared.lasting.derive(async (volume) => datasetBeside(await volume.dataset(), identity));
+  const dataset = shared.lasting.derive(async (volume) =>
+    withDurability(datasetBeside(await volume.dataset(), identity), durability),
+  );
   await dataset.current(signal).finally(dataset.hold());
-  return { scope, dataset, identity, line: new CallLine(shared.line, identity.id) };
+  if (durability === "relaxed" && !scope.isReadOnly) shared.noteRelaxed();
+  return { scope, dataset, identity, durability, line: new CallLine(shared.line, identity.id) };
 }
 
 async function openOrCreate(volume: Volume, name: string): Promise<Dataset> {

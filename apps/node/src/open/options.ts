@@ -17,7 +17,7 @@ import {
   strictOptionsOf,
   wrongType,
 } from "@holdfast/environment/internal";
-import { type Codec, type Encoding, parseJson } from "@holdfast/item-store/internal";
+import { type Codec, type Durability, type Encoding, parseJson } from "@holdfast/item-store/internal";
 import type { OpenVolumeOptions } from "../volume/open-volume.ts";
 import { FIRST_SIZE_BYTES } from "../volume/growing/growth-room.ts";
 import { type IncludedBounds, includedBounds } from "../text/key-bounds.ts";
@@ -30,8 +30,17 @@ export type ValueEncoding<T> = "json" | "structured" | "text" | "bytes" | Codec<
 /** The action for a write that does not fit the limit of its dataset. */
 export type WhenFull = "refuse" | "drop-oldest";
 
+/** When the writes of a handle resolve. */
+export interface DurabilityOptions {
+  /**
+   * "strict": a write resolves when it is on the disk. "relaxed": it resolves when the kernel has it, so it survives the end of all
+   * processes, but a loss of power may take about the last second. The default is that of the database's handle, and "strict" for `open`.
+   */
+  readonly durability?: Durability | undefined;
+}
+
 /** How to open a dataset. */
-export interface ItemsOptions<T = unknown> extends SignalOptions {
+export interface ItemsOptions<T = unknown> extends DurabilityOptions, SignalOptions {
   /** "json" by default. "structured" also keeps `Date`, `Map`, `Set`, `bigint` and bytes. */
   readonly encoding?: ValueEncoding<T> | undefined;
   /** If false, a missing database or dataset is not created. Default true. */
@@ -127,12 +136,16 @@ export const checkLimit: Check = (name, value) => {
   if (value !== Infinity) integerIn(LIMIT_BYTES_MIN, Number.MAX_SAFE_INTEGER)(name, value);
 };
 
+/** The checks of {@link DurabilityOptions}. */
+export const DURABILITY_OPTIONS: OptionChecks<DurabilityOptions> = { durability: oneOf("strict", "relaxed") };
+
 /** The checks of {@link ItemsOptions}. */
 export const ITEMS_OPTIONS: OptionChecks<ItemsOptions> = {
   encoding: (_name, value) => void encodingOf(value as ValueEncoding<unknown>),
   create: checkBoolean,
   limitBytes: checkLimit,
   whenFull: oneOf("refuse", "drop-oldest"),
+  ...DURABILITY_OPTIONS,
   signal: checkSignal,
 };
 

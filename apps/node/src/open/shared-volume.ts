@@ -9,9 +9,10 @@ import type { Lasting, Work } from "../volume/lasting/lasting.ts";
 import { LastingVolume } from "../volume/lasting/lasting-volume.ts";
 import { openByPlan } from "../volume/open-volume.ts";
 import type { OpeningPlan } from "../volume/opening/plan.ts";
-import type { Volume } from "../volume/volume.ts";
+import { Volume } from "../volume/volume.ts";
 import { ServerThread } from "../volume/threads/server/server-thread.ts";
 import { ExitWatch } from "./exit.ts";
+import { flushIfMember } from "./flush.ts";
 import { Growth } from "./growth.ts";
 import type { FoundVolume } from "./location.ts";
 import type { MemberOptions } from "./options.ts";
@@ -58,6 +59,7 @@ export class SharedVolume {
   #need: Need = "reading";
   #handlesCount = 0;
   #hasJoined = false;
+  #hasRelaxed = false;
 
   private constructor(found: FoundVolume, member: MemberOptions) {
     this.found = found;
@@ -112,6 +114,7 @@ export class SharedVolume {
         if (volume.isReadOnly) return;
         if (this.#hasJoined) queueMicrotask(() => this.events.emit("rejoined"));
         this.#hasJoined = true;
+        if (this.#hasRelaxed) Volume.noteRelaxed(volume);
         // The moment of a scan passes from member to member, but not to a volume at rest.
         this.needMembership();
       },
@@ -179,6 +182,14 @@ export class SharedVolume {
     if (this.#need === "reading") this.#raise("membership");
   }
 
+  /** Notes that a handle has chosen relaxed durability. */
+  noteRelaxed(): void {
+    this.#hasRelaxed = true;
+    this.#exit.flushAtExit(this.#file);
+    const volume = this.lasting.now?.value;
+    if (volume?.isReadOnly === false) Volume.noteRelaxed(volume);
+  }
+
   /** The size that the volume has, or may grow to. */
   async capacityBytes(): Promise<number> {
     if (this.#growth !== undefined) return this.#growth.maxSizeBytes;
@@ -201,8 +212,19 @@ export class SharedVolume {
     return withRoom(volume, work, { growth: this.#growth, sizeBytes, signal: undefined });
   }
 
-  /** Counts one handle less. The last one ends the membership. */
+  /** Makes acknowledged writes durable, and counts one handle less. The last one ends the membership. */
   async release(options?: CloseOptions): Promise<void> {
+    const { now } = this.lasting;
+    try {
+      // The commit of a farewell or of an eviction flushes the file too.
+      if (this.#handlesCount > 1 && now !== undefined)
+        await flushIfMember(now, options?.signal).finally(this.lasting.hold());
+    } finally {
+      await this.#countDown(options);
+    }
+  }
+
+  async #countDown(options: CloseOptions | undefined): Promise<void> {
     this.#handlesCount -= 1;
     if (this.#handlesCount > 0) return;
     inUse.delete(this);

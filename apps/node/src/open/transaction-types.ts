@@ -3,6 +3,7 @@ import type { SignalOptions } from "@holdfast/environment";
 import type {
   Dataset,
   DatasetIdentity,
+  Durability,
   EncodedEntry,
   Encoding,
   ItemLifetime,
@@ -47,6 +48,8 @@ export interface DatasetParts {
   readonly dataset: Lasting<Dataset>;
   readonly identity: DatasetIdentity;
   readonly line: CallLine;
+  /** That of `dataset`. */
+  readonly durability: Durability;
 }
 
 /** The parts of a dataset's handle. */

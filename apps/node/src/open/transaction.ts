@@ -9,6 +9,7 @@ import {
   type LifetimeOptions,
   TRANSACTION_ATTEMPTS_MAX,
   type VolumeTransaction,
+  withDurability,
 } from "@holdfast/item-store/internal";
 import type { Tenure } from "../volume/lasting/lasting.ts";
 import type { Incarnation } from "../volume/lasting/incarnation.ts";
@@ -152,7 +153,10 @@ class Run {
     const { dataset, identity, encoding, limit, line, scope } = parts;
     const { now } = dataset;
     parts.onDecodedUse?.();
-    const present = now?.membership === tenure.membership ? now.value : datasetBeside(tenure.value, identity);
+    const present =
+      now?.membership === tenure.membership
+        ? now.value
+        : withDurability(datasetBeside(tenure.value, identity), parts.durability);
     const calls = this.#callsOf(inner.in(new EncodedDataset(present, encoding)), scope);
     const counted =
       limit === undefined ? calls : (this.tally ??= new Tally(this.within)).noting(calls, limit);

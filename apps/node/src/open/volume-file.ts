@@ -1,5 +1,5 @@
 /* A volume's file may be deleted or replaced while it is open. A handle must not silently continue with other data, even with a copy. */
-import { type BigIntStats, statSync } from "node:fs";
+import { type BigIntStats, closeSync, fdatasyncSync, openSync, statSync } from "node:fs";
 import { isAbsolute } from "node:path";
 import { hasCode } from "@holdfast/environment/internal";
 import { LocationError } from "./errors.ts";
@@ -39,6 +39,17 @@ export class VolumeFile {
   /** Notes that a member has found it deleted or replaced. */
   lost(): void {
     this.#wasAway = true;
+  }
+
+  /** Writes its pages in the kernel's cache to the disk, and blocks meanwhile. */
+  flushSync(): void {
+    if (this.#found === undefined || !this.isInPlace()) return;
+    const descriptor = openSync(this.#url, "r+");
+    try {
+      fdatasyncSync(descriptor);
+    } finally {
+      closeSync(descriptor);
+    }
   }
 
   /** @throws {@link LocationError} unless it is in place. */

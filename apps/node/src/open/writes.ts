@@ -381,7 +381,11 @@ function commitBatch(steps: readonly BlindStep[], signal: AbortSignal | undefine
       steps.flatMap(({ parts, changes }) => allOwned(parts.scope, membership, changes)),
       signal,
     );
-  return commitWrite({ parts: first.parts, sizeBytes: sizeOf(steps) }, together, signal);
+  return commitWrite(
+    { parts: (steps.find(isStrict) ?? first).parts, sizeBytes: sizeOf(steps) },
+    together,
+    signal,
+  );
 }
 
 async function commitTransaction(
@@ -413,7 +417,7 @@ async function commitIncrements(
   const [first] = steps;
   if (first === undefined) return [];
   const outcomes = await commitWrite(
-    first,
+    steps.length === 1 ? first : (steps.find(isStrict) ?? first),
     (dataset, membership) => {
       const increments = steps.map(({ parts, by, life }) => ({
         by,
@@ -424,6 +428,11 @@ async function commitIncrements(
     signal,
   );
   return outcomes.map((outcome) => (typeof outcome === "number" ? outcome : Promise.reject(outcome)));
+}
+
+/** W22: a shared commit goes through a strict handle if any of its writes came through one. */
+function isStrict({ parts }: Pick<Step, "parts">): boolean {
+  return parts.durability === "strict";
 }
 
 function commitWrite<R>(

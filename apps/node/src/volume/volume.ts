@@ -130,6 +130,11 @@ export class Volume implements AsyncDisposable {
     return this.#member.statfs(options);
   }
 
+  /** Has the status show that this member has relaxed handles. @internal */
+  static noteRelaxed(volume: Volume): void {
+    volume.#joined().monitoring.noteRelaxed();
+  }
+
   /** About how many blocks hold items that are deleted, and come free with the next merges. @internal */
   static deletedBlocksOf(volume: Volume): Promise<number> {
     return volume.#joined().deletedBlocks();

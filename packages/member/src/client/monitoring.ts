@@ -1,7 +1,14 @@
 /* A member's part in monitoring: it reports its own calls, remembers the servers that it has met, and asks for the figures of all. */
 import type { Clock } from "@holdfast/environment";
 import { CallMeter, type Tally, tallyBetween } from "@holdfast/item-store/internal";
-import { ActivityReport, ClusterActivity, Command, EMPTY_BODY, Inventory } from "@holdfast/volume/internal";
+import {
+  ActivityReport,
+  ClusterActivity,
+  Command,
+  EMPTY_BODY,
+  Inventory,
+  RelaxedNotice,
+} from "@holdfast/volume/internal";
 import type { ServerDirectory } from "./server-directory.ts";
 import type { ServerLink } from "./server-link.ts";
 
@@ -19,6 +26,7 @@ export interface MonitoringParts {
   readonly link: ServerLink;
   readonly directory: ServerDirectory;
   readonly cachedBytes: () => number;
+  readonly mayRelax: () => boolean;
 }
 
 /** Enough to show that servers keep changing. */
@@ -31,6 +39,7 @@ export class Monitoring {
   #servers: readonly MetServer[] = [];
   /** Undefined until a server asks. */
   #reported: Tally | undefined;
+  #hasRelaxed = false;
 
   constructor(parts: MonitoringParts) {
     this.#parts = parts;
@@ -60,9 +69,16 @@ export class Monitoring {
     await this.#parts.link.request(Command.backedUp, EMPTY_BODY, signal);
   }
 
+  /** Has the status show that this member has chosen relaxed durability. Idempotent. */
+  noteRelaxed(): void {
+    if (!this.#hasRelaxed) this.#tellRelaxed();
+    this.#hasRelaxed = true;
+  }
+
   /** Notes the server of a term. */
   meet(server: Omit<MetServer, "metMs">): void {
     if (this.#servers[0]?.term === server.term) return;
+    if (this.#hasRelaxed) this.#tellRelaxed();
     this.#servers = [{ ...server, metMs: this.#parts.clock.wallMs() }, ...this.#servers].slice(
       0,
       SERVERS_MAX,
@@ -82,5 +98,12 @@ export class Monitoring {
   reportLast(): void {
     if (this.#reported !== undefined && this.#parts.link.failure === undefined)
       this.#parts.link.call(Command.lastActivity, this.report(), () => {});
+  }
+
+  /** No write depends on the answer. */
+  #tellRelaxed(): void {
+    const { link, mayRelax } = this.#parts;
+    if (link.failure === undefined)
+      link.call(Command.relaxed, RelaxedNotice.encode({ isHonoured: mayRelax() }), () => {});
   }
 }

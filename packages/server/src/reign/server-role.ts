@@ -457,6 +457,10 @@ export class ServerRole {
     const errors = this.#options.recentErrors?.() ?? [];
     return StatusReply.encode({
       ...status,
+      members: status.members.map((member) => ({
+        ...member,
+        relaxed: this.#parts.services.relaxedOf(member.rid),
+      })),
       longWait,
       hungMembers: hung.length === 0 ? undefined : hung,
       slowDeviceMs: this.#options.devicePace?.slowMs,

@@ -155,7 +155,10 @@ function healthIn({ warnings, space, members, lastBackupMs, recentErrors = [] }:
     problems: warnings,
     sizeBytes: space.totalBytes,
     usedBytes: space.totalBytes - space.freeBytes,
-    processes: members.map(({ state }) => ({ isConnected: state === "connected" || state === "slow" })),
+    processes: members.map(({ state, ...member }) => ({
+      ...member,
+      isConnected: state === "connected" || state === "slow",
+    })),
     lastBackupMs,
     recentErrors,
   };

@@ -11,6 +11,7 @@ import { givenLabel } from "../../volume/files/volume-in-folder.ts";
 import { makeVolumeBy } from "../../volume/make-volume.ts";
 import { fullnessWarnings } from "../../volume/monitoring/fullness.ts";
 import { hungWarnings } from "../../volume/monitoring/warnings.ts";
+import { durabilityOf, durabilityText } from "../../volume/monitoring/durability.ts";
 import { healthOf } from "../../volume/monitoring/health.ts";
 import { readQueues } from "../../volume/monitoring/queues.ts";
 import { sourceOfAccess } from "../reach/queue-source.ts";
@@ -158,7 +159,8 @@ function termsText({
 }
 
 function stateOf(member: MemberStatus): string {
-  return `${membershipOf(member)}${member.livesHere === true ? "; its process is paused or slow" : ""}`;
+  const durability = member.relaxed === undefined ? "" : `, ${durabilityText(durabilityOf(member))}`;
+  return `${durability}${membershipOf(member)}${member.livesHere === true ? "; its process is paused or slow" : ""}`;
 }
 
 function membershipOf({ isEvicted, isAway, isConnected }: MemberStatus): string {

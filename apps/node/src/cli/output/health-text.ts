@@ -1,4 +1,5 @@
 /* The first lines of a status. Scripts find the later lines by their first words, so these lines begin with different words. */
+import { durabilityText, type ProcessDurability } from "../../volume/monitoring/durability.ts";
 import type { DatabaseStatus, ProcessStatus } from "../../volume/monitoring/health.ts";
 import { formatDuration } from "../../text/duration.ts";
 import { formatSize } from "../../text/size.ts";
@@ -10,7 +11,7 @@ export interface Health extends Pick<
   DatabaseStatus,
   "problems" | "sizeBytes" | "usedBytes" | "recentErrors" | "queues"
 > {
-  readonly processes: readonly Pick<ProcessStatus, "isConnected">[];
+  readonly processes: readonly Pick<ProcessStatus, "isConnected" | keyof ProcessDurability>[];
   readonly lastBackupMs?: number | undefined;
 }
 
@@ -24,6 +25,7 @@ export function healthLines(health: Health, nowMs: number): readonly string[] {
     ...problems.map((problem) => `  ${problem}`),
     `size      ${formatSize(usedBytes)} used of ${formatSize(sizeBytes)}`,
     `processes ${processes.length || "none"}${missingCount === 0 ? "" : `, ${missingCount} not connected`}`,
+    ...durabilityLines(processes),
     ...queuesLines(health.queues ?? []),
     `backup    ${lastBackupMs === undefined ? "none recorded" : `${ago(lastBackupMs)}, at ${timeText(lastBackupMs)}`}`,
     `errors    ${recentErrors.reduce((sum, { count }) => sum + count, 0) || "none"} recently`,
@@ -32,4 +34,14 @@ export function healthLines(health: Health, nowMs: number): readonly string[] {
         `  ${ago(timeMs)}: ${message} (${event}${count === 1 ? "" : `, ${count} times`})`,
     ),
   ];
+}
+
+/** None while all processes have the default. */
+function durabilityLines(processes: readonly ProcessDurability[]): readonly string[] {
+  const texts = processes.filter(({ durability }) => durability === "relaxed").map(durabilityText);
+  return Array.from(
+    new Set(texts),
+    (text) =>
+      `writes    ${text} in ${texts.filter((other) => other === text).length} of ${processes.length} processes`,
+  );
 }

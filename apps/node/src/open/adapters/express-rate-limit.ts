@@ -57,10 +57,19 @@ export class HoldfastStore {
   constructor(options: HoldfastStoreOptions);
   constructor(source: Source, options?: OtherOptions<HoldfastStoreOptions>);
   constructor(first: Source | HoldfastStoreOptions, second?: OtherOptions<HoldfastStoreOptions>) {
-    const { source, dataset = "express-rate-limit", prefix } = argumentsOf([first, second], OPTIONS);
+    const {
+      source,
+      dataset = "express-rate-limit",
+      prefix,
+      durability,
+    } = argumentsOf([first, second], OPTIONS);
     this.prefix = prefix ?? "";
     this.#place = prefix === undefined ? { source, dataset } : undefined;
-    this.#items = new OwnItems({ source, dataset, open: (db) => db.dataset<number>(dataset) });
+    this.#items = new OwnItems({
+      source,
+      dataset,
+      open: (db) => db.dataset<number>(dataset, { durability }),
+    });
   }
 
   /** The limiter calls it. */

@@ -79,11 +79,20 @@ export class HoldfastStore extends Store {
   constructor(source: Source, options?: OtherOptions<HoldfastStoreOptions>);
   constructor(first: Source | HoldfastStoreOptions, second?: OtherOptions<HoldfastStoreOptions>) {
     super();
-    const { source, dataset = "express-session", ...options } = argumentsOf([first, second], OPTIONS);
+    const {
+      source,
+      dataset = "express-session",
+      durability,
+      ...options
+    } = argumentsOf([first, second], OPTIONS);
     this.#keys = new KeySpace(options.prefix ?? "sess");
     this.#ttlMs = options.ttlMs ?? DEFAULT_TTL_MS;
     this.#touchAfterMs = options.touchAfterMs;
-    this.#items = new OwnItems({ source, dataset, open: (db) => db.dataset(dataset, { encoding: "text" }) });
+    this.#items = new OwnItems({
+      source,
+      dataset,
+      open: (db) => db.dataset(dataset, { encoding: "text", durability }),
+    });
   }
 
   /** The session, or null. */

@@ -43,13 +43,18 @@ export class HoldfastStore {
   constructor(first: Source | HoldfastStoreOptions, second?: OtherOptions<HoldfastStoreOptions>) {
     const {
       source,
+      durability,
       dataset = "fastify-session",
       prefix = "sess",
       ttlMs = DEFAULT_TTL_MS,
     } = argumentsOf([first, second], OPTIONS);
     this.#keys = new KeySpace(prefix);
     this.#ttlMs = ttlMs;
-    this.#items = new OwnItems({ source, dataset, open: (db) => db.dataset(dataset, { encoding: "text" }) });
+    this.#items = new OwnItems({
+      source,
+      dataset,
+      open: (db) => db.dataset(dataset, { encoding: "text", durability }),
+    });
   }
 
   /** The session, or null. */

@@ -83,8 +83,12 @@ export class KeyvHoldfast extends EventEmitter {
   constructor(source: Source, options?: OtherOptions<KeyvHoldfastOptions>);
   constructor(first: Source | KeyvHoldfastOptions, second?: OtherOptions<KeyvHoldfastOptions>) {
     super();
-    const { source, dataset = "keyv", limitBytes } = argumentsOf([first, second], OPTIONS);
-    this.#items = new OwnItems({ source, dataset, open: (db) => openCache(db, dataset, limitBytes) });
+    const { source, dataset = "keyv", limitBytes, durability } = argumentsOf([first, second], OPTIONS);
+    this.#items = new OwnItems({
+      source,
+      dataset,
+      open: (db) => openCache(db, dataset, { limitBytes, durability }),
+    });
   }
 
   /**
@@ -276,8 +280,11 @@ export function createKeyv(
   first: Source | CreateKeyvOptions,
   second?: OtherOptions<CreateKeyvOptions>,
 ): Keyv {
-  const { source, dataset, limitBytes, namespace, ttl } = argumentsOf([first, second], CREATE_OPTIONS);
-  const store = new (IS_KEYV_5 ? OrderedStore : KeyvHoldfast)(source, { dataset, limitBytes });
+  const { source, dataset, limitBytes, durability, namespace, ttl } = argumentsOf(
+    [first, second],
+    CREATE_OPTIONS,
+  );
+  const store = new (IS_KEYV_5 ? OrderedStore : KeyvHoldfast)(source, { dataset, limitBytes, durability });
   const keyv = new Keyv({
     store,
     ...(namespace === undefined ? {} : { namespace }),
@@ -297,17 +304,21 @@ export function createKeyv(
 }
 
 /** The default limit is for a new dataset only. It must not drop items that a program has put there, or replace a limit that it has chosen. */
-async function openCache(db: Database, name: string, limitBytes: number | undefined): Promise<Items<Stored>> {
-  if (limitBytes !== undefined) return await db.dataset(name, { limitBytes, whenFull: "drop-oldest" });
+async function openCache(
+  db: Database,
+  name: string,
+  { limitBytes, durability }: KeyvHoldfastOptions,
+): Promise<Items<Stored>> {
+  if (limitBytes !== undefined)
+    return await db.dataset(name, { limitBytes, whenFull: "drop-oldest", durability });
   const isEmpty = (await (await db.dataset(name)).count({ limit: 1 })) === 0;
   // Another process may have set the limit and written since the first opening.
-  const items = await db.dataset<Stored>(name);
+  const items = await db.dataset<Stored>(name, { durability });
   if (!isEmpty || (await items.usage()) !== undefined) return items;
-  return await openCache(
-    db,
-    name,
-    Math.min(LIMIT_BYTES, Math.floor((await db.capacityBytes()) * VOLUME_SHARE)),
-  );
+  return await openCache(db, name, {
+    limitBytes: Math.min(LIMIT_BYTES, Math.floor((await db.capacityBytes()) * VOLUME_SHARE)),
+    durability,
+  });
 }
 
 /** Deletes an entry. True if there was one. */

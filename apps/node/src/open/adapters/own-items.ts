@@ -6,6 +6,7 @@
  * No failure is final: the calls that waited for a failed opening get its error, and the next call tries again.
  */
 import { ClosedError } from "@holdfast/volume";
+import { unlessCode } from "../../volume/unless-code.ts";
 import type { Database } from "../database.ts";
 import type { Items } from "../items.ts";
 import { open } from "../open.ts";
@@ -56,7 +57,7 @@ export class OwnItems<T> {
     }
   }
 
-  /** Waits for the calls under way, and closes the database if this has opened it. Idempotent. */
+  /** Waits for the calls under way, makes their writes durable, and closes the database if this has opened it. Idempotent. */
   close(): Promise<void> {
     return (this.#closing ??= this.#close());
   }
@@ -64,7 +65,11 @@ export class OwnItems<T> {
   async #close(): Promise<void> {
     // The callers of these promises handle the errors.
     await Promise.allSettled([this.#opening, ...this.#calls]);
-    if (isLocation(this.#home.source)) await (await this.#opening)?.db.close();
+    const opened = await this.#opening;
+    if (isLocation(this.#home.source)) await opened?.db.close();
+    // A database that was closed first flushes by itself.
+    else if (opened?.items.durability === "relaxed")
+      await unlessCode(opened.db.flush(), "ERR_HOLDFAST_CLOSED");
   }
 
   #earlier(): readonly Promise<unknown>[] {

@@ -22,7 +22,7 @@ export function createAdapter(
   first: Source | HoldfastAdapterOptions,
   second?: OtherOptions<HoldfastAdapterOptions>,
 ): AdapterFactory {
-  const { source, dataset = "socket.io" } = argumentsOf([first, second], SOURCE_OPTIONS);
+  const { source, dataset = "socket.io", durability } = argumentsOf([first, second], SOURCE_OPTIONS);
   // Several servers may be given the same factory.
   const channels: WeakMap<object, Channel> = new WeakMap();
   // Socket.IO calls it with `new`, which an arrow function refuses.
@@ -30,7 +30,7 @@ export function createAdapter(
     // The parameter has no type, so that the declarations do not need the package `socket.io`.
     const namespace = given as Namespace;
     let channel = channels.get(namespace.server);
-    if (channel === undefined || channel.isClosing) channel = new Channel(source, dataset);
+    if (channel === undefined || channel.isClosing) channel = new Channel(source, dataset, durability);
     channels.set(namespace.server, channel);
     return new HoldfastAdapter(namespace, channel);
   };

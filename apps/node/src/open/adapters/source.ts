@@ -3,6 +3,7 @@ import { resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { checkText, type OptionChecks, strictOptionsOf, wrongType } from "@holdfast/environment/internal";
 import type { Database } from "../database.ts";
+import { DURABILITY_OPTIONS, type DurabilityOptions } from "../options.ts";
 
 /** A handle returned by `open`, or a promise of one. */
 export type SourceHandle = Database | PromiseLike<Database>;
@@ -11,7 +12,7 @@ export type SourceHandle = Database | PromiseLike<Database>;
 export type Source = string | URL | SourceHandle;
 
 /** The options that all adapters have. */
-export interface SourceOptions {
+export interface SourceOptions extends DurabilityOptions {
   /** The location of the database. The adapter opens the database, and closes it when the adapter is closed. */
   readonly location?: string | URL | undefined;
   /** An open database, as an alternative to `location`. The adapter does not close it. */
@@ -32,6 +33,7 @@ export const SOURCE_OPTIONS: OptionChecks<SourceOptions> = {
     if (!isHandle(value)) throw wrongType(name, "a handle returned by open", value);
   },
   dataset: checkText,
+  ...DURABILITY_OPTIONS,
 };
 
 /** The checked arguments of a constructor, which takes a source and options, or options alone. */

@@ -72,12 +72,18 @@ export function holdfastDriver(
   first: Source | HoldfastDriverOptions,
   second?: OtherOptions<HoldfastDriverOptions>,
 ): HoldfastDriver {
-  const { source, dataset = "unstorage", base = "", ttl = 0 } = argumentsOf([first, second], OPTIONS);
+  const {
+    source,
+    dataset = "unstorage",
+    base = "",
+    ttl = 0,
+    durability,
+  } = argumentsOf([first, second], OPTIONS);
   const keys = new KeySpace(base);
   const own = new OwnItems({
     source,
     dataset,
-    open: (db) => db.dataset<Stored>(dataset, { encoding: "structured" }),
+    open: (db) => db.dataset<Stored>(dataset, { encoding: "structured", durability }),
   });
   const watches = new Set<AdapterWatch<Stored>>();
   const read = async (key: string): Promise<unknown> =>

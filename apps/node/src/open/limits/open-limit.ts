@@ -40,7 +40,7 @@ export async function openLimit(
   const inner = new Scope(parts.scope.shared);
   let rows: DatasetParts;
   try {
-    rows = await openParts(inner, ledgerNameOf(name), { create, signal });
+    rows = await openParts(inner, ledgerNameOf(name), { create, durability: parts.durability, signal });
   } catch (error) {
     if (!create && hasCode(error, "ERR_HOLDFAST_DATASET_UNKNOWN")) return undefined;
     throw error;

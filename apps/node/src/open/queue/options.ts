@@ -14,7 +14,7 @@ import {
   textUpTo,
 } from "@holdfast/environment/internal";
 import { ID_LENGTH_MAX, JOB_STATES, type JobState } from "@holdfast/job-queue/internal";
-import { checkedLater } from "../options.ts";
+import { checkedLater, DURABILITY_OPTIONS, type DurabilityOptions } from "../options.ts";
 import type { Transaction } from "../transaction-types.ts";
 import { checkReplaces, type ReplacingOptions } from "../replacing.ts";
 
@@ -33,7 +33,7 @@ export interface JobRules {
 }
 
 /** How to open a queue. Its `JobRules` are the defaults for the jobs that this handle adds. */
-export interface QueueOptions extends JobRules, SignalOptions {}
+export interface QueueOptions extends JobRules, DurabilityOptions, SignalOptions {}
 
 /** How to add a job within a transaction. */
 export interface JobOptions extends JobRules {
@@ -151,7 +151,11 @@ const RULES: OptionChecks<JobRules> = {
 };
 
 /** The checks of {@link QueueOptions}. */
-export const QUEUE_OPTIONS: OptionChecks<QueueOptions> = { ...RULES, signal: checkSignal };
+export const QUEUE_OPTIONS: OptionChecks<QueueOptions> = {
+  ...RULES,
+  ...DURABILITY_OPTIONS,
+  signal: checkSignal,
+};
 
 /** The checks of {@link JobOptions}. */
 export const JOB_OPTIONS: OptionChecks<JobOptions> = {

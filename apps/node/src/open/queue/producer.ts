@@ -52,7 +52,7 @@ export class Producer {
     this.#parts = parts;
   }
 
-  /** Resolves when the job is durable; with false if its id is taken. */
+  /** Resolves when the job is stored; with false if its id is taken. */
   add(job: NewJob, signal: AbortSignal | undefined): Promise<boolean> {
     const keys = [job.isDelayed === true ? LATER_KEY : TAIL_KEY, dataKey(job.id)];
     return this.#enter(this.#adding, keys, { add: job }, signal);

@@ -6,7 +6,7 @@ import {
   type SignalOptions,
   strictOptionsOf,
 } from "@holdfast/environment/internal";
-import { type TextReads, textReadsOf } from "@holdfast/item-store/internal";
+import { type Durability, type TextReads, textReadsOf } from "@holdfast/item-store/internal";
 import {
   type Ask,
   countsOf,
@@ -117,7 +117,7 @@ export class Queue<Data = unknown> {
     this.#producer = new Producer(parts);
   }
 
-  /** Adds a job, and resolves when it is durable. @throws TypeError for data that JSON cannot hold. */
+  /** Adds a job, and resolves when it is durable, unless the handle is relaxed. @throws TypeError for data that JSON cannot hold. */
   add(data: Data, options?: AddJobOptions): Promise<AddedJob> {
     // In a transaction an error is thrown into the body, which may not wait for the result.
     if (options?.transaction !== undefined) return this.#add(data, options);
@@ -294,11 +294,20 @@ export async function openQueue<Data>(
   scope: Scope,
   name: string,
   options: QueueOptions | undefined,
+  inherited: Durability,
 ): Promise<Queue<Data>> {
   checkQueueName("name", name);
   scope.checkWritable();
-  const { signal, ...defaults } = strictOptionsOf<QueueOptions>(options, QUEUE_OPTIONS);
-  const parts = await openItems<string>(scope, `${QUEUES_DATASET}/${name}`, { encoding: "text", signal });
+  const {
+    signal,
+    durability = inherited,
+    ...defaults
+  } = strictOptionsOf<QueueOptions>(options, QUEUE_OPTIONS);
+  const parts = await openItems<string>(scope, `${QUEUES_DATASET}/${name}`, {
+    encoding: "text",
+    durability,
+    signal,
+  });
   // Its records are not values of the program.
   return new Queue(name, { ...parts, onDecodedUse: undefined }, defaults);
 }

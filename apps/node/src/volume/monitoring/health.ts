@@ -2,6 +2,7 @@
 import { BLOCK_BYTES, withoutSecrets } from "@holdfast/environment";
 import type { RecentError, StatusReply } from "@holdfast/volume";
 import { locationOf } from "../files/volume-in-folder.ts";
+import { durabilityOf, type ProcessDurability } from "./durability.ts";
 import type { QueuesStatus, QueueStatus } from "./queues.ts";
 import { problemsOf } from "./warnings.ts";
 
@@ -28,7 +29,7 @@ export interface DatabaseStatus {
 }
 
 /** A process that has a database open. */
-export interface ProcessStatus {
+export interface ProcessStatus extends ProcessDurability {
   /** Host and process id, unless it has chosen a name. */
   readonly name: string;
   /** True for the one process that coordinates the others. */
@@ -49,7 +50,12 @@ export function healthOf(status: StatusReply, url: string, jobs?: QueuesStatus):
     problems,
     sizeBytes: Number(totalBlocks) * BLOCK_BYTES,
     usedBytes: Number(totalBlocks - freeBlocks) * BLOCK_BYTES,
-    processes: members.map(({ rid, name, isConnected }) => ({ name, isServer: rid === server, isConnected })),
+    processes: members.map((member) => ({
+      name: member.name,
+      isServer: member.rid === server,
+      isConnected: member.isConnected,
+      ...durabilityOf(member),
+    })),
     ...(lastBackupMs === undefined ? {} : { lastBackupMs }),
     recentErrors,
     ...(jobs !== undefined && jobs.queues.length > 0 && { queues: jobs.queues }),

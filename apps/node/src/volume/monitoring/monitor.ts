@@ -14,6 +14,7 @@ import type { ListedLock, LockList } from "@holdfast/lock-protocol";
 import type { Member } from "@holdfast/member";
 import type { ClusterActivity, MemberStatus, StatusReply } from "@holdfast/volume";
 import { backgroundClock } from "@holdfast/platform-node/internal";
+import { durabilityOf } from "./durability.ts";
 import { countHoldings } from "./holdings.ts";
 import type {
   Claimant,
@@ -156,6 +157,7 @@ export class Monitor {
           name,
           role: rid === server ? "server" : isVoter ? "voter" : "no voter",
           state: absenceOf(member) ?? (isCurrent ? "connected" : "slow"),
+          ...durabilityOf(member),
           readsCount,
           writesCount,
           cachedBytes,

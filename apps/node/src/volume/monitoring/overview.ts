@@ -2,6 +2,7 @@
 import type { CallKind, Tally } from "@holdfast/item-store";
 import type { Inventory, RecentError } from "@holdfast/volume";
 import type { CacheStatus } from "@holdfast/object-store";
+import type { ProcessDurability } from "./durability.ts";
 import type { QueueStatus } from "./queues.ts";
 
 /** The data of the status page, the metrics and `holdfast status --watch`. */
@@ -65,7 +66,7 @@ export interface Election {
 export const MEMBER_STATES = ["connected", "slow", "disconnected", "away", "evicted"] as const;
 
 /** One member. */
-export interface MemberOverview {
+export interface MemberOverview extends ProcessDurability {
   readonly rid: string;
   readonly name: string;
   readonly role: "server" | "voter" | "no voter";

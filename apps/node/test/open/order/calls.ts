@@ -61,6 +61,7 @@ export function anyCall(lengths: readonly number[]): fc.Arbitrary<Call> {
     { weight: 3, arbitrary: sessionCall() },
     { weight: 2, arbitrary: limiterCall() },
     { weight: 1, arbitrary: queueCall() },
+    { weight: 1, arbitrary: fc.constant(flush()) },
   );
 }
 
@@ -238,6 +239,11 @@ function transaction(
     },
     toString: () => `${part}.transaction(get ${read}, count, put ${written} ${text})`,
   };
+}
+
+function flush(): Call {
+  const make: Call["make"] = ({ db }, { signal }) => db.flush({ signal });
+  return { ...onStore("main", ["flush()", false], make, () => undefined), isCancellable: true };
 }
 
 let snapshotsCount = 0;

@@ -1,8 +1,8 @@
-/* A folder with two handles of everything, and another member, which serves, competes for ranges and evicts. */
+/* A folder with a strict and a relaxed handle of everything, and another member, which serves, competes for ranges and evicts. */
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { Database, Items, Queue, Volume } from "../../../src/index.ts";
+import type { Database, Durability, Items, Queue, Volume } from "../../../src/index.ts";
 import type * as subject from "./subject.ts";
 
 export type Subject = typeof subject;
@@ -37,9 +37,9 @@ export async function newWorld(holdfast: Subject, maxSizeBytes: number = Infinit
   const folder = join(parent, "data");
   await (await holdfast.open(folder)).close();
   const other = await holdfast.openVolume(join(folder, "volume.hf"), { longValues: true });
-  const openHandles = async (): Promise<Handles> => {
+  const openHandles = async (durability: Durability): Promise<Handles> => {
     const volume = { listen: false, name: "program" } as const;
-    const db = await holdfast.open(folder, { encoding: "text", volume, maxSizeBytes });
+    const db = await holdfast.open(folder, { encoding: "text", volume, maxSizeBytes, durability });
     const named = await db.dataset("named", { encoding: "text" });
     const limited = await db.dataset("limited", { encoding: "text", limitBytes: 64 * MIB });
     const source = db as Database;
@@ -53,7 +53,7 @@ export async function newWorld(holdfast: Subject, maxSizeBytes: number = Infinit
     await Promise.all([stores.cache.has("k"), stores.sessions.length(), limiter.get("k")]);
     return { db, items: { main: db, named, limited }, ...stores, queue: await db.queue("jobs") };
   };
-  const handles = [await openHandles(), await openHandles()] as const;
+  const handles = [await openHandles("strict"), await openHandles("relaxed")] as const;
   return {
     folder,
     handles,

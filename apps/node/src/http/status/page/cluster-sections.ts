@@ -2,6 +2,7 @@
 import { formatSize } from "../../../text/size.ts";
 import { timeText } from "../../../text/text-table.ts";
 import { formatDuration } from "../../../text/duration.ts";
+import { durabilityText } from "../../../volume/monitoring/durability.ts";
 import { counted, formatLatency, formatRate } from "../../../volume/monitoring/figures.ts";
 import type { Claimant, MemberRates, Overview } from "../../../volume/monitoring/overview.ts";
 import { type Markup, markup } from "./markup.ts";
@@ -62,9 +63,18 @@ export function membersSection({ members }: Overview): Markup {
     members.reduce((sum, { rates }) => sum + (rates?.[field] ?? 0), 0);
   const [reads, writes] = [sumOf("readsPerSecond"), sumOf("writesPerSecond")];
   const tiles = members.slice(0, MEMBERS_SHOWN_MAX).map(
-    ({ rid, name, role, state, rates, cachedBytes }) => markup`<li class="${role === "server" && "serving"}">
+    ({
+      rid,
+      name,
+      role,
+      state,
+      rates,
+      cachedBytes,
+      ...member
+    }) => markup`<li class="${role === "server" && "serving"}">
       <div class="pair"><h3><bdi>${name}</bdi></h3> <span class="badge ${state === "connected" ? "good" : "warning"}">${state}</span></div>
       <p><small><b>${role}</b> · <code>${rid}</code></small></p>
+      ${member.durability === "relaxed" && markup`<p><small>durability: ${durabilityText(member)}</small></p>`}
       <p class="pair"><small>reads a second</small> <b>${formatRate(rates?.readsPerSecond)}</b></p>
       ${bar(["blue", (rates?.readsPerSecond ?? 0) / reads])}
       <p class="pair"><small>writes a second</small> <b>${formatRate(rates?.writesPerSecond)}</b></p>

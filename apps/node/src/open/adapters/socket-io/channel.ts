@@ -7,7 +7,7 @@
 import { randomUUID } from "node:crypto";
 import { type Deferred, deferred, hasCode, isError } from "@holdfast/environment/internal";
 import { nextTurn } from "@holdfast/environment/real-time";
-import type { WatchEvent } from "@holdfast/item-store";
+import type { Durability, WatchEvent } from "@holdfast/item-store";
 import { backgroundClock } from "@holdfast/platform-node/internal";
 import { ClosedError } from "@holdfast/volume";
 import { type ClusterMessage, MessageType } from "socket.io-adapter";
@@ -63,11 +63,11 @@ export class Channel {
   #hasLeft = false;
   #hasFailed = false;
 
-  constructor(source: Source, dataset: string) {
+  constructor(source: Source, dataset: string, durability: Durability | undefined) {
     this.#items = new OwnItems({
       source,
       dataset,
-      open: (db) => db.dataset(dataset, { encoding: "structured" }),
+      open: (db) => db.dataset(dataset, { encoding: "structured", durability }),
     });
     const watching = { prefix: "", onBegun: () => this.#join() };
     this.#watch = new AdapterWatch(this.#items, watching, (event) => this.#receive(event));
