@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { HoldfastLevel, type HoldfastLevelOptions } from "../src/index.ts";
-import { closing, MIB, newVolume, puts } from "./rig.ts";
+import { closing, MIB, newFolder, newVolume, puts } from "./rig.ts";
 
 const K = { gte: "k", lt: "l" };
 
@@ -159,4 +159,19 @@ test("a wrong argument is refused by its name", async () => {
   expect(() => new HoldfastLevel(dataset, { dataset: "other" })).toThrow("options.dataset");
   expect(() => new HoldfastLevel(dataset, { sizeBytes: "1G" as never })).toThrow("options.sizeBytes");
   await expect(db.import("./old" as never)).rejects.toThrow("source must be");
+});
+
+test("a relaxed database keeps the order of writes with and without sync, and refuses another durability", async () => {
+  const folder = await newFolder();
+  const db = closing(new HoldfastLevel(folder, { durability: "relaxed", sizeBytes: 16 * 2 ** 20 }));
+
+  await Promise.all([
+    db.put("a", "1", { sync: true }),
+    db.put("a", "2"),
+    db.put("b", "1"),
+    db.del("b", { sync: true }),
+  ]);
+
+  expect(await db.iterator().all()).toEqual([["a", "2"]]);
+  expect(() => new HoldfastLevel(folder, { durability: "none" } as object)).toThrow(/durability/);
 });

@@ -1,13 +1,14 @@
 /*
  * Makes relaxed writes durable on demand. All processes write through one page cache, so one flush of the file covers them all.
  */
-import { cancellable, hasCode } from "@holdfast/environment/internal";
+import { cancellable, checkLive, hasCode } from "@holdfast/environment/internal";
 import { flushWrites } from "@holdfast/item-store/internal";
 import type { Lasting, Tenure } from "../volume/lasting/lasting.ts";
 import type { Volume } from "../volume/volume.ts";
 
 /** Flushes, under the next membership if the present one ends. */
 export async function flush(volume: Lasting<Volume>, signal: AbortSignal | undefined): Promise<void> {
+  checkLive(signal, "the flush");
   const release = volume.hold();
   try {
     for (let isFlushed = false; !isFlushed;)

@@ -121,7 +121,15 @@ test(
 
     const alone = `await heard("server.thread-ended"); await db.put("first", 2);`;
     expect(await run(`${alone} return JSON.stringify((await db.status()).processes)`)).toBe(
-      JSON.stringify([{ name: "host", isServer: true, isConnected: true }]),
+      JSON.stringify([
+        {
+          name: "host",
+          isServer: true,
+          isConnected: true,
+          durability: "strict",
+          effectiveDurability: "strict",
+        },
+      ]),
     );
   },
 );

@@ -28,7 +28,9 @@ test("the status of a new database is healthy, and is plain JSON", async () => {
     problems: [],
     sizeBytes: expect.any(Number),
     usedBytes: expect.any(Number),
-    processes: [{ name: "web", isServer: true, isConnected: true }],
+    processes: [
+      { name: "web", isServer: true, isConnected: true, durability: "strict", effectiveDurability: "strict" },
+    ],
     recentErrors: [],
   });
   expect(JSON.parse(JSON.stringify(status))).toStrictEqual(status);
