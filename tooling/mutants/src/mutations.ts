@@ -7,6 +7,7 @@ import { ITEM_MUTATIONS } from "./item-mutations.ts";
 import { LEVEL_MUTATIONS } from "./level-mutations.ts";
 import { DAMAGE_MUTATIONS } from "./damage-mutations.ts";
 import { DATASET_MUTATIONS } from "./dataset-mutations.ts";
+import { DURABILITY_MUTATIONS } from "./durability-mutations.ts";
 import { FENCE_MUTATIONS } from "./fence-mutations.ts";
 import { FOLLOWING_MUTATIONS } from "./following-mutations.ts";
 import { COURTESY_MUTATIONS } from "./courtesy-mutations.ts";
@@ -252,6 +253,7 @@ export const MUTATIONS: readonly Mutation[] = [
   ...ITEM_MUTATIONS,
   ...LEVEL_MUTATIONS,
   ...SEGMENT_MUTATIONS,
+  ...DURABILITY_MUTATIONS,
   ...UPKEEP_MUTATIONS,
   {
     rule: "journal-check",

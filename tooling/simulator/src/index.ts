@@ -57,4 +57,5 @@ export * from "./scenario/kept-plans.ts";
 export * from "./scenario/shrink-run.ts";
 export * from "./scenario/violation.ts";
 export * from "./scenario/write-kinds.ts";
+export { LossJudge } from "./relaxed/loss-judge.ts";
 export { WatchJudge } from "./watches/watch-judge.ts";

@@ -1,6 +1,7 @@
 /*
  * Faults that lie in wait for one write: see write-traps.ts.
  */
+import { BLOCK_BYTES } from "@holdfast/environment";
 import type { Fault } from "../plan/draw-faults.ts";
 import type { Host } from "../scenario/fleet.ts";
 import { kindOf, WRITE_KINDS, type WriteKind } from "../scenario/write-kinds.ts";
@@ -83,6 +84,16 @@ export class Ambush {
     this.#wait(isPaused ? "submitted" : "landing", { kind: "journal", skippedCount: 0 }, (host) => {
       if (host !== victim) return undefined;
       return isPaused ? this.#pause(host, lastsMs / 8) : this.#killSoon(host, false);
+    });
+  }
+
+  /** The write-back of the next write of a kind fails. Its writer repeats it with success, fails again, or is killed before its sync. */
+  spoil(kind: WriteKind): void {
+    this.#wait("landing", { kind, skippedCount: 0 }, (host, { offset }) => {
+      this.#field.hasDeviceFailed = true;
+      this.#field.disk.cache?.spoil(Math.floor(offset / BLOCK_BYTES), this.#random.between(1, 2));
+      if (this.#random.chance(0.25)) this.#kill(host, false);
+      return UNHARMED;
     });
   }
 

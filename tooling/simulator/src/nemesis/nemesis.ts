@@ -5,6 +5,7 @@ import type { DuelJudge } from "../liveness/duel-judge.ts";
 import type { Fault } from "../plan/draw-faults.ts";
 import type { FaultKind } from "../plan/fault-kinds.ts";
 import { AIMED_HANDLERS } from "./aimed-faults.ts";
+import { CACHE_HANDLERS } from "./cache-faults.ts";
 import { DAMAGE_HANDLERS, HALTING_HANDLERS } from "./damage-faults.ts";
 import { DEVICE_HANDLERS } from "./device-faults.ts";
 import { type FaultHandler, Field, type FieldOptions } from "./field.ts";
@@ -22,6 +23,7 @@ const HANDLERS: Readonly<Record<FaultKind, FaultHandler>> = {
   ...SLOWNESS_HANDLERS,
   ...DAMAGE_HANDLERS,
   ...HALTING_HANDLERS,
+  ...CACHE_HANDLERS,
   "roll-back-device": (field, { fault }) => {
     const image = field.disk.medium.image();
     field.later(fault.lastsMs, () => {

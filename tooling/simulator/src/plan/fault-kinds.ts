@@ -147,6 +147,23 @@ const SPECIAL_FAULTS = [
   "roll-back-device",
 ] as const;
 
+/** Faults of a host with a page cache. Only runs with one draw them; see cache-plan.ts. */
+export const CACHE_FAULTS = [
+  /** All members are killed at once, and the cache stays. */
+  "crash-all",
+  /** Syncs hang while reads and plain writes go on, and then the power is lost. */
+  "power-loss-in-sync",
+  /** The write-back of the next journal entry fails. */
+  "entry-not-written-back",
+  /** The same for a record, a tree node or the footer of a segment. */
+  "commit-not-written-back",
+  /** The server is killed, and the write-back of a mark of the next election fails. */
+  "mark-not-written-back",
+] as const;
+
+/** Kinds of faults of a host with a page cache. */
+export type CacheFault = (typeof CACHE_FAULTS)[number];
+
 /** Kinds of faults of processes and their clocks. */
 export type ProcessFault = (typeof PROCESS_FAULTS)[number];
 
@@ -181,6 +198,7 @@ export type FaultKind =
   | SlownessFault
   | DamageKind
   | HaltingFault
+  | CacheFault
   | (typeof SPECIAL_FAULTS)[number];
 
 /** All kinds of fault. */
@@ -193,6 +211,7 @@ export const FAULT_KINDS: readonly FaultKind[] = [
   ...SLOWNESS_FAULTS,
   ...DAMAGE_FAULTS,
   ...HALTING_FAULTS,
+  ...CACHE_FAULTS,
   ...SPECIAL_FAULTS,
 ];
 

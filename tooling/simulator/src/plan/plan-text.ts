@@ -4,7 +4,7 @@
  */
 import { type Fault } from "./draw-faults.ts";
 import { faultKindOf } from "./fault-kinds.ts";
-import type { RunConfig } from "./run-config.ts";
+import { CACHE_MODES, type RunConfig } from "./run-config.ts";
 import { planRun, type RunPlan } from "./run-plan.ts";
 
 /** A text that is no plan. */
@@ -37,7 +37,10 @@ export function parsePlan(text: string): RunPlan {
   if (typeof seed !== "string" || !/^\d{1,20}$/.test(seed))
     throw new PlanFormatError("seed must be a decimal string");
   if (!Array.isArray(faults)) throw new PlanFormatError("faults must be a list");
-  checkShape(config, SAMPLE, "config");
+  const { cache, ...required } = recordOf(config, "config");
+  if (cache !== undefined && !CACHE_MODES.some((mode) => mode === cache))
+    throw new PlanFormatError(`config.cache must be ${CACHE_MODES.join(" or ")}`);
+  checkShape(required, SAMPLE, "config");
   // The shape was compared with one that is drawn, name by name and type by type.
   return { seed: BigInt(seed), config: config as RunConfig, faults: faults.map(faultOf) };
 }

@@ -19,6 +19,12 @@ export type DamageScope =
   /** Also what stands once: errors and loss of service are allowed, wrong data is not. */
   | "anything";
 
+/** The writes of a run with a page cache: all strict, or relaxed ones too. */
+export const CACHE_MODES = ["strict", "relaxed"] as const;
+
+/** One of {@link CACHE_MODES}. */
+export type CacheMode = (typeof CACHE_MODES)[number];
+
 /** The volume and its members' memory. */
 export interface VolumeConfig {
   readonly sizeMiB: number;
@@ -96,6 +102,8 @@ export interface RunConfig {
   readonly voterCount: number;
   /** True: all members run on one machine. They share its processor, and can ask its kernel about each other. */
   readonly isOneHost: boolean;
+  /** If it is set, they use the volume through that kernel's page cache. No seed draws it. */
+  readonly cache?: CacheMode;
   /** True: the load kills and pauses nobody, and members keep named locks with the default lease for the whole run. */
   readonly isCalm: boolean;
   /** Clients that increment one counter and write neighbouring keys; 0: there are none. */
@@ -134,6 +142,8 @@ export interface ConfigWishes {
   readonly hasMixedTimes?: boolean | undefined;
   /** Above 0: the run has so many clients without the disk, and little else. */
   readonly remoteCount?: number | undefined;
+  /** The run is on one host with a page cache, and has no damage. */
+  readonly cache?: CacheMode | undefined;
 }
 
 /** A rare size or feature is on in so many seeds. */
@@ -171,7 +181,7 @@ export function drawConfig(random: RandomStream, wishes: ConfigWishes): RunConfi
   // A fence agent would kill an evicted member before it could read anything stale.
   const volume =
     wishes.hasMixedTimes === true ? { ...drawn, isFenced: false, sizeMiB: USUAL_MIB, termsMax: 256 } : drawn;
-  const damage = drawDamage(random.fork("damage"));
+  const damage = wishes.cache === undefined ? drawDamage(random.fork("damage")) : "none";
   return {
     hostCount,
     voterCount,
@@ -205,7 +215,13 @@ export function drawConfig(random: RandomStream, wishes: ConfigWishes): RunConfi
 export function hasItems(config: RunConfig): boolean {
   const { load, contenderCount, transactions } = config;
   const writerCount = load.clientCount + load.visitorCount + contenderCount + transactions.clientCount;
-  return writerCount > 0 || config.isWatched || config.hasQueue || hasSnapshots(config);
+  return (
+    writerCount > 0 ||
+    config.isWatched ||
+    config.hasQueue ||
+    config.cache === "relaxed" ||
+    hasSnapshots(config)
+  );
 }
 
 /** False if no client takes snapshots. */

@@ -5,6 +5,7 @@
  * decides what happens. So a plan can be kept in a file, cut down, and run again.
  */
 import { RandomStream } from "../world/random-stream.ts";
+import { aroundCache } from "./cache-plan.ts";
 import { drawFaults, type Fault } from "./draw-faults.ts";
 import { type FaultKind, isLong, isSlowness } from "./fault-kinds.ts";
 import { aroundLongFaults } from "./long-faults-plan.ts";
@@ -67,6 +68,12 @@ const CLIENTS_BESIDE_TRANSACTIONS = 2;
 /** The run of a seed. */
 export function planRun(seed: bigint, wishes: PlanWishes): RunPlan {
   const random = new RandomStream(seed, "plan");
+  const plan = drawPlan(seed, random, wishes);
+  const { cache, faults } = wishes;
+  return cache === undefined ? plan : { seed, ...aroundCache(plan, random.fork("cache"), { cache, faults }) };
+}
+
+function drawPlan(seed: bigint, random: RandomStream, wishes: PlanWishes): RunPlan {
   const drawn = drawConfig(random.fork("config"), wishes);
   const { faults = [], chaosMs } = wishes;
   if (faults.some(isSlowness))

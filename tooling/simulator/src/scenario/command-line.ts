@@ -7,6 +7,7 @@ import { FAULT_KINDS, type FaultKind, faultKindOf } from "../plan/fault-kinds.ts
 import { OBJECT_LOADS, type ObjectLoadKind } from "../plan/objects-config.ts";
 import { SNAPSHOT_LOADS, type SnapshotLoadKind } from "../plan/snapshots-config.ts";
 import { TRANSACTION_LOADS, type TransactionLoadKind } from "../plan/transactions-config.ts";
+import { CACHE_MODES, type CacheMode } from "../plan/run-config.ts";
 import type { RunPlan } from "../plan/run-plan.ts";
 
 /** What the command was asked to do. */
@@ -32,6 +33,7 @@ export interface SimulateArguments {
   readonly objects: ObjectLoadKind | undefined;
   readonly snapshots: SnapshotLoadKind | undefined;
   readonly transactions: TransactionLoadKind | undefined;
+  readonly cache: CacheMode | undefined;
   readonly isForWatchers: boolean;
   readonly isForQueue: boolean;
   readonly hasMixedTimes: boolean;
@@ -78,6 +80,7 @@ export const USAGE: string = `simulate [options]
   --objects LOAD    none, or mainly objects: store, cache, both (drawn by the seed; none with --break)
   --snapshots LOAD  none, cuts, copies, both, or mainly: both and little else (drawn by the seed; none with --break)
   --transactions LOAD  none, or little else: mainly, cached, served, split, scans (drawn by the seed; none with --break)
+  --cache MODE      one host with a page cache: strict, or relaxed for writes of both kinds (no cache)
   --watchers        watchers in every run, and little else
   --queue           a queue of jobs in every run, and little else
   --clients N       N clients without the disk in every run, one more that may only read, and little else (0)
@@ -128,6 +131,7 @@ export function parseSimulateArguments(args: readonly string[]): SimulateArgumen
     isHelpWanted: values.help === true,
     historyPath: values.history,
     isJson: values.json === true,
+    cache: knownLoad("cache", CACHE_MODES, values.cache),
     isForWatchers: values.watchers === true,
     isForQueue: values.queue === true,
     hasMixedTimes: values["mixed-times"] === true,
@@ -168,6 +172,7 @@ interface OptionValues {
   readonly objects?: string | undefined;
   readonly snapshots?: string | undefined;
   readonly transactions?: string | undefined;
+  readonly cache?: string | undefined;
   readonly clients?: string | undefined;
   readonly chaos?: string | undefined;
   readonly events?: string | undefined;
@@ -202,6 +207,7 @@ function readOptions(args: readonly string[]): OptionValues {
         objects: { type: "string" },
         snapshots: { type: "string" },
         transactions: { type: "string" },
+        cache: { type: "string" },
         clients: { type: "string" },
         chaos: { type: "string" },
         events: { type: "string" },

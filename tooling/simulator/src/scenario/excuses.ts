@@ -27,6 +27,7 @@ export function isExcused({ type }: Violation, atlas: FaultAtlas): boolean {
     case "not-linearizable":
     case "not-serializable":
     case "not-atomic":
+    case "not-durable":
     case "landing":
     case "inspection":
       return atlas.isRolledBack;

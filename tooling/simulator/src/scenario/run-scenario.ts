@@ -21,6 +21,7 @@ import { ObjectLoad } from "../objects/object-load.ts";
 import { isLong } from "../plan/fault-kinds.ts";
 import { hasSnapshots } from "../plan/run-config.ts";
 import { planRun, type PlanWishes, type RunPlan } from "../plan/run-plan.ts";
+import { RelaxedLoad } from "../relaxed/relaxed-load.ts";
 import { RemoteLoad } from "../remote/remote-load.ts";
 import { SnapshotLoad } from "../snapshots/snapshot-load.ts";
 import { TransactionLoad } from "../transactions/transaction-load.ts";
@@ -45,6 +46,7 @@ export interface ScriptStage extends FieldOptions {
   readonly objects: ObjectLoad;
   readonly snapshots: SnapshotLoad;
   readonly transactions: TransactionLoad;
+  readonly relaxed: RelaxedLoad;
 }
 
 /** What a plan is run with. */
@@ -126,6 +128,7 @@ class Scenario {
   readonly #snapshots: SnapshotLoad;
   readonly #transactions: TransactionLoad;
   readonly #remote: RemoteLoad;
+  readonly #relaxed: RelaxedLoad;
   readonly #stage: ScriptStage;
   readonly #counters = new Counters();
   readonly #violations: Violation[] = [];
@@ -150,6 +153,7 @@ class Scenario {
       tearing: device.isTornAtBytes ? "bytes" : "sectors",
       isLocal: device.isLocal,
       isBlocking: device.isBlocking,
+      isCached: config.cache !== undefined,
     });
     const counters = this.#counters;
     const onViolation = (violation: Violation): void => this.#found(violation);
@@ -231,8 +235,10 @@ class Scenario {
       remoteCount,
       onViolation,
     });
+    this.#relaxed = new RelaxedLoad({ world, fleet, counters, onViolation }, plan, disk.cache);
+    disk.cache?.onLoss((loss) => counters.add(`cache lost ${loss}`));
     const loads = { objects: this.#objects, snapshots: this.#snapshots, transactions: this.#transactions };
-    this.#stage = { ...base, fleet, cluster, ...loads };
+    this.#stage = { ...base, fleet, cluster, ...loads, relaxed: this.#relaxed };
     this.#world = world;
     this.#disk = disk;
     this.#atlas = atlas;
@@ -289,6 +295,7 @@ class Scenario {
     this.#snapshots.start();
     this.#transactions.start();
     this.#remote.start();
+    this.#relaxed.start();
     await this.#runUntil(this.#plan.config.chaosMs, () => this.#isWrong());
   }
 
@@ -303,6 +310,7 @@ class Scenario {
     this.#snapshots.stop();
     this.#transactions.stop();
     this.#remote.stop();
+    this.#relaxed.stop();
     this.#operator.forget();
     const loads = [
       this.#workload,
@@ -311,6 +319,7 @@ class Scenario {
       this.#transactions,
       this.#sessions,
       this.#remote,
+      this.#relaxed,
     ];
     const isEnded = await this.#recover(
       () => loads.every(({ runningCount }) => runningCount === 0) && this.#fleet.up().length === hosts.length,
@@ -322,7 +331,7 @@ class Scenario {
         `(${this.#fleet.openCalls()}), ${this.#sessions.runningCount} callers wait, ` +
         `${this.#objects.runningCount} clients of objects, ${this.#snapshots.runningCount} of snapshots ` +
         `and ${this.#transactions.runningCount} of transactions wait, ` +
-        `${this.#remote.runningCount} clients without the disk wait, ` +
+        `${this.#remote.runningCount} clients without the disk and ${this.#relaxed.runningCount} with relaxed writes wait, ` +
         `${upCount} of ${hosts.length} members are up${this.#operator.report}`;
       this.#found({ type: "no-progress", message });
       return false;
@@ -420,6 +429,7 @@ class Scenario {
       for (const [index, host] of hosts.entries()) await this.#workload.readAll(host, 10_000 + index);
       await this.#objects.readAll(hosts);
       await this.#transactions.readAll(hosts);
+      await this.#relaxed.readAll(hosts);
       await this.#snapshots.dismantle(hosts);
       await this.#remote.finish(hosts);
     });

@@ -62,7 +62,7 @@ function runOnce(seed: bigint, options: SeedOptions): Promise<ScenarioResult> {
     options.arguments;
   const run = { cluster: options.makeCluster(), onLog: options.onLog, eventsMax, traceLinesMax };
   if (plan !== undefined) return runPlan(plan, run);
-  const { isForWatchers, isForQueue, hasMixedTimes, remoteCount, transactions } = options.arguments;
+  const { isForWatchers, isForQueue, hasMixedTimes, remoteCount, transactions, cache } = options.arguments;
   return runScenario({
     ...run,
     seed,
@@ -76,6 +76,7 @@ function runOnce(seed: bigint, options: SeedOptions): Promise<ScenarioResult> {
     objects,
     snapshots,
     transactions,
+    cache,
     chaosMs,
   });
 }

@@ -6,6 +6,8 @@ export type ViolationType =
   | "not-linearizable"
   /** No one order of all transactions, scans and ends of items explains what they found. */
   | "not-serializable"
+  /** A run with relaxed writes lost more than their promise allows. */
+  | "not-durable"
   /** The search for an order was given up: nobody knows. */
   | "history-undecided"
   /** A write landed where its writer was not entitled to write. */

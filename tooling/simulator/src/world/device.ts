@@ -34,7 +34,7 @@ export class SimulatedDevice implements BlockDevice {
   }
 
   read(offsetBytes: bigint, into: Uint8Array): Promise<void> {
-    const refusal = this.#refusal(offsetBytes, into.length);
+    const refusal = this.refusal(offsetBytes, into.length);
     if (refusal !== undefined) return Promise.reject(refusal);
     const done = deferred<void>();
     const offset = Number(offsetBytes);
@@ -53,7 +53,7 @@ export class SimulatedDevice implements BlockDevice {
   }
 
   write(offsetBytes: bigint, bytes: Uint8Array, options: WriteOptions): Promise<void> {
-    const refusal = this.#refusal(offsetBytes, bytes.length);
+    const refusal = this.refusal(offsetBytes, bytes.length);
     if (refusal !== undefined) return Promise.reject(refusal);
     const done = deferred<void>();
     const offset = Number(offsetBytes);
@@ -97,7 +97,7 @@ export class SimulatedDevice implements BlockDevice {
   }
 
   flush(): Promise<void> {
-    const refusal = this.#refusal(0n, 0);
+    const refusal = this.refusal(0n, 0);
     if (refusal !== undefined) return Promise.reject(refusal);
     const done = deferred<void>();
     const { medium, world } = this.#disk;
@@ -131,7 +131,7 @@ export class SimulatedDevice implements BlockDevice {
     });
   }
 
-  #refusal(offsetBytes: bigint, lengthBytes: number): DeviceError | undefined {
+  protected refusal(offsetBytes: bigint, lengthBytes: number): DeviceError | undefined {
     const facts = { device: this.url, offsetBytes, lengthBytes };
     if (this.#isClosed) return new DeviceError("ERR_HOLDFAST_DEVICE_CLOSED", `${this.url} is closed`, facts);
     const isAligned = offsetBytes % BigInt(SECTOR_BYTES) === 0n && lengthBytes % SECTOR_BYTES === 0;
@@ -147,7 +147,7 @@ export class SimulatedDevice implements BlockDevice {
 }
 
 /** The error of a request that the world made fail. */
-function injectedError(
+export function injectedError(
   operation: "READ" | "WRITE" | "FLUSH",
   at: { readonly url: string; readonly offset: number; readonly lengthBytes: number },
 ): DeviceError {

@@ -7,7 +7,9 @@
  */
 import { BLOCK_BYTES } from "@holdfast/environment";
 import { equalBytes } from "@holdfast/wire-format/internal";
+import { CachedDevice } from "./cached-device.ts";
 import { SimulatedDevice } from "./device.ts";
+import { KernelCache } from "./kernel-cache.ts";
 import { JudgedLandings, type LandingJudge } from "./landings.ts";
 import { Medium, SECTOR_BYTES, type Tearing } from "./medium.ts";
 import type { SimulatedProcess } from "./process.ts";
@@ -30,6 +32,8 @@ export interface DiskOptions {
   readonly isLocal?: boolean;
   /** True: requests may be over when their calls return. Default false. */
   readonly isBlocking?: boolean;
+  /** True: all processes use it through the page cache of one kernel. Default false. */
+  readonly isCached?: boolean;
 }
 
 /** Probabilities, 0 … 1, that a request fails with an I/O error. */
@@ -63,6 +67,7 @@ export class SimulatedDisk {
   readonly medium: Medium = new Medium();
   readonly sizeBytes: bigint;
   readonly isLocal: boolean;
+  readonly cache: KernelCache | undefined;
   readonly landings: JudgedLandings = new JudgedLandings();
   readonly #random: RandomStream;
   readonly #latencyMinMs: number;
@@ -93,6 +98,7 @@ export class SimulatedDisk {
     this.#latencyMaxMs = options.latencyMaxMs ?? 0.4;
     this.#isCacheVolatile = options.isCacheVolatile ?? true;
     this.#tearing = options.tearing ?? "sectors";
+    this.cache = options.isCached === true ? new KernelCache(this) : undefined;
   }
 
   /** The disk as one process sees it. */
@@ -101,6 +107,7 @@ export class SimulatedDisk {
       this.#inFlight.set(process, new Set());
       process.onState((state) => this.#unleash(process, state));
     }
+    if (this.cache !== undefined) return new CachedDevice(this, process, url, this.cache);
     return new SimulatedDevice(this, process, url);
   }
 
@@ -176,6 +183,7 @@ export class SimulatedDisk {
 
   /** Ends stalls, slowness, holds, traps, filters and errors; what was held back keeps its time. */
   heal(): void {
+    this.cache?.heal();
     this.#stallUntilMs = 0;
     this.#pathStalls.clear();
     this.#hostStalls.clear();
@@ -203,6 +211,7 @@ export class SimulatedDisk {
     }
     const pages = this.medium.losePower(this.#random, this.#tearing);
     this.world.note("", `the disk loses power: ${pages} pages not flushed, ${lostCount} writes under way`);
+    this.cache?.lostPower();
   }
 
   /** Writes that were submitted and have not landed. */

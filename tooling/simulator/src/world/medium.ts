@@ -15,6 +15,7 @@ import type { RandomStream } from "./random-stream.ts";
 export const SECTOR_BYTES = 512;
 
 interface Page {
+  readonly block: number;
   visible: Uint8Array;
   durable: Uint8Array;
   /** What readers are shown instead of `visible`, if the page is damaged. */
@@ -23,7 +24,7 @@ interface Page {
   former: Uint8Array | undefined;
   /** Rises with each write to the page. */
   version: number;
-  /** The version that `durable` shows at least. */
+  /** The newest version that was written back, or failed to be. */
   durableVersion: number;
 }
 
@@ -50,6 +51,8 @@ export class Medium {
   /** Pages by their number, {@link GROUP_PAGES} to a group: most of a device was never written, and is passed over in groups. */
   readonly #groups = new Map<number, (Page | undefined)[]>();
   readonly #dirty = new Set<Page>();
+  /** Pages whose write-back has failed. They are readable, and no flush takes them. */
+  readonly #abandoned = new Set<Page>();
   #generation = 0;
 
   /** Pages whose newest bytes would not surely survive a loss of power. */
@@ -85,7 +88,7 @@ export class Medium {
   /** True if a block was written, and would survive a loss of power as it is. */
   isDurable(block: number): boolean {
     const page = this.#find(block);
-    return page !== undefined && !this.#dirty.has(page);
+    return page !== undefined && !this.#dirty.has(page) && !this.#abandoned.has(page);
   }
 
   /** Takes a write and goes on showing what stood there before. */
@@ -139,20 +142,30 @@ export class Medium {
     return { pages, generation: this.#generation };
   }
 
-  /** Completes a flush; one that a loss of power overtook does nothing. */
-  completeFlush(mark: FlushMark): void {
+  /** Completes a flush; one that a loss of power overtook does nothing. `fails` is asked for each page that it writes. */
+  completeFlush(mark: FlushMark, fails?: (block: number) => boolean): void {
     if (mark.generation !== this.#generation) return;
     for (const { page, bytes, version } of mark.pages) {
       if (page.durableVersion >= version) continue;
-      page.durable = bytes;
+      if (fails?.(page.block) !== true) page.durable = bytes;
+      else if (page.version === version) this.#abandoned.add(page);
       page.durableVersion = version;
       if (page.version === version) this.#dirty.delete(page);
     }
   }
 
+  /** Drops a page whose write-back has failed, so that its old bytes return. False if it is no such page. */
+  evict(block: number): boolean {
+    const page = this.#find(block);
+    if (page === undefined || !this.#abandoned.delete(page)) return false;
+    page.visible = page.durable;
+    return true;
+  }
+
   /** Loses power: of what was not flushed, each sector survives or not. Returns how many pages were at stake. */
   losePower(random: RandomStream, tearing: Tearing = "sectors"): number {
     const count = this.#dirty.size;
+    for (const { block } of this.#abandoned) this.evict(block);
     for (const page of this.#dirty) {
       const fate = random.between(0, 2);
       if (fate === 0) page.visible = page.durable;
@@ -221,6 +234,7 @@ export class Medium {
     const known = group[number % GROUP_PAGES];
     if (known !== undefined) return known;
     const page: Page = {
+      block: number,
       visible: ZEROS,
       durable: ZEROS,
       damaged: undefined,
@@ -241,6 +255,7 @@ export class Medium {
     else page.damaged?.set(bytes, at);
     if (page.version > 0) page.former = page.visible;
     page.visible = next;
+    this.#abandoned.delete(page);
     page.version += 1;
     if (isDurable) {
       // The cache may write back whenever it likes: the other dirty sectors of the page go along.

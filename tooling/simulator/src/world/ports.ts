@@ -49,7 +49,7 @@ export function portsOf(
   return {
     clock: new SimulatedClock(process),
     random: process.random.fork("port"),
-    transport: new SimulatedTransport(world.network, process),
+    transport: new SimulatedTransport(world.network, process, world.disk.cache !== undefined),
     device: world.disk.open(process),
     cryptography: SIMULATED_CRYPTOGRAPHY,
     processes: new SimulatedProcesses(process, world.disk),

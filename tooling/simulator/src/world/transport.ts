@@ -10,8 +10,11 @@ import type { SimulatedProcess } from "./process.ts";
 export class SimulatedTransport implements Transport {
   readonly #network: SimulatedNetwork;
   readonly #process: SimulatedProcess;
+  readonly #isHostOnly: boolean;
 
-  constructor(network: SimulatedNetwork, process: SimulatedProcess) {
+  /** @param isHostOnly - True: its listeners say that no other machine reaches them. */
+  constructor(network: SimulatedNetwork, process: SimulatedProcess, isHostOnly: boolean = false) {
+    this.#isHostOnly = isHostOnly;
     this.#network = network;
     this.#process = process;
   }
@@ -88,6 +91,7 @@ export class SimulatedTransport implements Transport {
         const bound = network.bind(address, endpoint);
         done.resolve({
           address: bound,
+          isHostOnly: this.#isHostOnly,
           close: () => {
             network.release(bound, endpoint);
             return Promise.resolve();
