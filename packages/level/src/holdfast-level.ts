@@ -56,6 +56,7 @@ const FEATURES = {
  * const db = new HoldfastLevel("./db", { valueEncoding: "json" });
  * await db.put("ada", { born: 1815 });
  */
+// oxlint-disable-next-line no-unsafe-declaration-merging -- the interface only widens inherited methods
 export class HoldfastLevel<K = string, V = string> extends AbstractLevel<Buffer | Uint8Array | string, K, V> {
   /** The location that was passed to the constructor. */
   readonly location: string | Volume | Dataset;
