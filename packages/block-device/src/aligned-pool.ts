@@ -42,6 +42,8 @@ const ResizableBuffer = ArrayBuffer as new (
 export class AlignedPool {
   /** All of it; slots are ranges of this. */
   readonly memory: Buffer;
+  /** Bytes of the greatest slot: longer requests are made in pieces. */
+  readonly slotBytesMax: number;
   readonly #classes: readonly FreeSlots[];
 
   /** @param classes - Sizes in rising order. */
@@ -49,6 +51,7 @@ export class AlignedPool {
     const total = classes.reduce((sum, { sizeBytes, count }) => sum + sizeBytes * count, 0);
     const pages = Math.ceil(total / PAGE_BYTES);
     this.memory = Buffer.from(alignedMemory(pages), 0, pages * PAGE_BYTES);
+    this.slotBytesMax = classes.at(-1)?.sizeBytes ?? 0;
     let start = 0;
     this.#classes = classes.map(({ sizeBytes, count }) => {
       const free = Array.from({ length: count }, (_, index) => ({
@@ -58,11 +61,6 @@ export class AlignedPool {
       start += sizeBytes * count;
       return new FreeSlots(sizeBytes, free);
     });
-  }
-
-  /** Bytes of the greatest slot: longer requests are made in pieces. */
-  get slotBytesMax(): number {
-    return this.#classes.at(-1)?.sizeBytes ?? 0;
   }
 
   /** Lends a slot of at least `sizeBytes`, at once if one is free. Who asks first is served first. */

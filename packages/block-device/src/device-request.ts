@@ -35,8 +35,15 @@ const WRITE_OPTIONS: OptionChecks<WriteOptions> = {
 };
 
 /** Refuses what does not say how a write must be completed. */
-export function checkWriteOptions(options: unknown): void {
-  checkOptions<WriteOptions>("options", options, WRITE_OPTIONS);
+export function checkWriteOptions(options: WriteOptions): void {
+  // The full check costs as much as a write to the page cache, so it only finds the words for a mistake.
+  let isPlain = typeof options?.isDurable === "boolean";
+  for (const name in options) {
+    const value: unknown = Reflect.get(options, name);
+    isPlain &&=
+      name === "isDurable" || (name in WRITE_OPTIONS && (value === undefined || typeof value === "function"));
+  }
+  if (!isPlain) checkOptions<WriteOptions>("options", options, WRITE_OPTIONS);
 }
 
 const HIDDEN_REASON =

@@ -162,7 +162,10 @@ export class FileDevice implements OpenedBlockDevice {
     return new FilePageCache({
       descriptor,
       isClosed: () => this.#closing !== undefined,
-      read: (offsetBytes, into) => this.#read(offsetBytes, into, descriptor()),
+      read: async (offsetBytes, into) => {
+        if (endsBeyond(this, offsetBytes, into.length)) await this.remeasure();
+        await this.#read(offsetBytes, into, descriptor());
+      },
     });
   }
 
@@ -171,32 +174,34 @@ export class FileDevice implements OpenedBlockDevice {
   }
 
   read(offsetBytes: bigint, into: Uint8Array): Promise<void> {
-    return this.#read(offsetBytes, into, this.#descriptor);
+    try {
+      checkBytes("into", into);
+      // Another process may have enlarged the device.
+      if (endsBeyond(this, offsetBytes, into.length))
+        return this.remeasure().then(() => this.#read(offsetBytes, into, this.#descriptor));
+      return this.#read(offsetBytes, into, this.#descriptor);
+    } catch (error) {
+      return Promise.reject(error);
+    }
   }
 
   #read(offsetBytes: bigint, into: Uint8Array, descriptor: number): Promise<void> {
-    return settling(() => {
-      checkBytes("into", into);
-      return after(this.#reach(offsetBytes, into.length), () => {
-        checkRequest(this, this.#closing !== undefined, "read", offsetBytes, into.length);
-        const kind = into.length <= ROUND_BYTES_MAX ? "round" : "other";
-        if (this.#tryNow({ verb: "read", offsetBytes, bytes: into, descriptor }, kind)) return DONE;
-        return this.#track(this.#inPieces(offsetBytes, into, "read", descriptor));
-      });
-    });
+    checkRequest(this, this.#closing !== undefined, "read", offsetBytes, into.length);
+    const kind = into.length <= ROUND_BYTES_MAX ? "round" : "other";
+    if (this.#tryNow({ verb: "read", offsetBytes, bytes: into, descriptor }, kind)) return DONE;
+    return this.#track(this.#inPieces(offsetBytes, into, "read", descriptor));
   }
 
   write(offsetBytes: bigint, bytes: Uint8Array, options: WriteOptions): Promise<void> {
-    return settling(() => {
+    try {
       checkBytes("bytes", bytes);
       checkWriteOptions(options);
-      return after(this.#reach(offsetBytes, bytes.length), () => this.#write(offsetBytes, bytes, options));
-    });
-  }
-
-  /** Another process may have enlarged the device. */
-  #reach(offsetBytes: bigint, lengthBytes: number): Promise<void> {
-    return endsBeyond(this, offsetBytes, lengthBytes) ? this.remeasure() : DONE;
+      if (endsBeyond(this, offsetBytes, bytes.length))
+        return this.remeasure().then(() => this.#write(offsetBytes, bytes, options));
+      return this.#write(offsetBytes, bytes, options);
+    } catch (error) {
+      return Promise.reject(error);
+    }
   }
 
   #write(offsetBytes: bigint, bytes: Uint8Array, options: WriteOptions): Promise<void> {
@@ -217,7 +222,8 @@ export class FileDevice implements OpenedBlockDevice {
       isOfJournal ? "round" : "other",
       isDurable ? this.#syncs : undefined,
     );
-    if (hasBlocked && isDurable && isOfJournal && this.#tellsVisible && !this.isBlocking) visible();
+    if (hasBlocked && this.isDirect && isDurable && isOfJournal && this.#tellsVisible && !this.isBlocking)
+      visible();
     const written = hasBlocked ? DONE : this.#track(this.#writeInPool(request, options));
     return journal === undefined ? written : after(written, () => journal.wrote(journal.nowMs() - beganMs));
   }

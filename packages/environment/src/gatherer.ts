@@ -142,9 +142,9 @@ export class Gatherer<Step> {
 }
 
 function withoutAborted<Step>(round: readonly Gathered<Step>[]): readonly Gathered<Step>[] {
-  return round.filter((gathered) => {
-    if (gathered.signal?.aborted !== true) return true;
-    gathered.reject(gathered.signal.reason);
-    return false;
-  });
+  const wanted: Gathered<Step>[] = [];
+  for (const gathered of round)
+    if (gathered.signal?.aborted === true) gathered.reject(gathered.signal.reason);
+    else wanted.push(gathered);
+  return wanted;
 }

@@ -162,6 +162,8 @@ export interface ByteStream {
    * not change the parts until either has happened; `written` is then called once. If a stream lacks this method, use `write`.
    */
   writeParts?(parts: readonly Uint8Array[], written: () => void): boolean;
+  /** Like {@link write}, and cheaper for a message that no other follows in this turn. */
+  writeNow?(bytes: Uint8Array): boolean;
   /** Sends the queued bytes now. Every stream sends them by the end of the turn anyway. */
   flush?(): void;
   /** Bytes queued and not yet given to the network. */

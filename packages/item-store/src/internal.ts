@@ -118,3 +118,6 @@ export type * from "./values/item-calls.ts";
 export * from "./datasets/call-procedure.ts";
 export type { ProcedureItems, ProcedureResult, TextItem, TextReads } from "./ports/procedure.ts";
 export type { Waker } from "./procedures/wakes.ts";
+export * from "./ports/lane-frames.ts";
+export * from "./datasets/lane-writes.ts";
+export type { Counted } from "./transactions/counter-steps.ts";

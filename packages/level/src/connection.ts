@@ -73,9 +73,7 @@ export async function lasting(location: string, options: HoldfastLevelOptions): 
     read: (work) => handle.read(work),
     pages: (scan) => handle.pages(scan),
     write: (changes, isSync) =>
-      handle
-        .write((dataset) => dataset.batch(changes), sizeOf(changes), isSync ? "strict" : options.durability)
-        .catch(throwOfWrite),
+      handle.batch(changes, sizeOf(changes), isSync ? "strict" : options.durability).catch(throwOfWrite),
     close: () => handle.close(),
   };
 }

@@ -53,6 +53,7 @@ import { DatasetSweeper } from "./client/dataset-sweeper.ts";
 import { ErrorMemory } from "./client/error-memory.ts";
 import { isForgotten } from "./client/farewell-check.ts";
 import { ItemOwners } from "./client/item-owners.ts";
+import { LaneLink } from "./client/lane-link.ts";
 import { LongWaitNotices } from "./client/long-wait-notices.ts";
 import { withLossWatch } from "./client/loss-watch.ts";
 import { ManifestFollower } from "./client/manifest-follower.ts";
@@ -180,6 +181,7 @@ export class MemberParts {
   readonly spared: SparedBlocks;
   readonly locks: LockClientDriver;
   readonly operations: OperationLink;
+  readonly lane: LaneLink;
   readonly #writes: WriteWatch;
   /** The last term in which this process has met lifetimes in the manifest that it served. */
   #reapingTerm: bigint | undefined;
@@ -308,6 +310,13 @@ export class MemberParts {
       refreshManifest: () => this.manifest.refresh(),
     });
     this.operations = new OperationLink({ rid, link, locks: this.locks, log });
+    this.lane = new LaneLink({
+      link,
+      clock,
+      log,
+      operations: this.operations,
+      dial: () => this.search.dialNear(this.ending.signal),
+    });
     this.operations.onDatasetDestroyed = () => this.sweeper.destroyed();
     this.operations.onLifetimes = (term) => this.#reapIn(term);
     this.reign = this.voting.start(layout, {
@@ -439,6 +448,7 @@ export class MemberParts {
         sparedReport: () => this.spared.report(),
         onServer: (term) => {
           this.store?.leaveServer();
+          this.lane.reset();
           search.settle();
           this.namedLocks.meet(term);
           this.damage.meet();
@@ -489,6 +499,7 @@ export class MemberParts {
     this.locks.loseAll(error);
     this.namedLocks.fail(error);
     this.store?.fail(error);
+    this.lane.close();
     this.usedObjects?.fail(error);
     this.worker.cancel();
     this.departure.lost(error);

@@ -41,6 +41,15 @@ export function readDialled(target: ReadTarget): OnReadOpts {
 interface Connection {
   /** There if the connection can read into memory that it is given. */
   readonly useUserBuffer?: unknown;
+  readonly fd?: number;
+}
+
+/** Bun and Deno imitate the connections of Node.js, but keep queues and descriptors of their own. */
+const IS_NODE = !("bun" in process.versions || "deno" in process.versions);
+
+/** The descriptor of a socket; negative once it is closed, and on Windows. */
+export function descriptorOf(socket: Socket): number {
+  return IS_NODE ? ((socket as { _handle?: Connection | null })._handle?.fd ?? -1) : -1;
 }
 
 /**

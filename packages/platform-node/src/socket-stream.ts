@@ -7,11 +7,13 @@
  * it, because often none follow: a thousand heartbeats at a time must not take a thousand slabs. Answers to bytes that
  * are being taken need not wait there: they leave before another stream has its turn.
  */
+import { writeSync } from "node:fs";
 import type { Socket } from "node:net";
 import { type ByteStream, type ByteStreamHandlers, invariant } from "@holdfast/environment";
+import { isError } from "@holdfast/environment/internal";
 import { clearTimeout, nextTick, setTimeout, type Timer } from "@holdfast/environment/real-time";
 import type { Polling } from "./polling.ts";
-import type { ReadTarget } from "./reading.ts";
+import { descriptorOf, type ReadTarget } from "./reading.ts";
 import { SLAB_BYTES, giveSlab, takeSlab } from "./slabs.ts";
 import { LINGER_MS, QUEUE_HIGH_BYTES, QUEUE_LOW_BYTES } from "./stream-limits.ts";
 
@@ -40,6 +42,7 @@ export class SocketStream implements ByteStream {
   /** Bytes are being taken: what they bring about leaves at their end. */
   #isTaking = false;
   #isFull = false;
+  #mayHaveQueue = false;
   #isEnding = false;
   #hasEnded = false;
   #error: Error | undefined;
@@ -95,14 +98,30 @@ export class SocketStream implements ByteStream {
 
   write(bytes: Uint8Array): boolean {
     if (this.#isEnding || this.#hasEnded) return false;
+    this.#mayHaveQueue = true;
     if (bytes.length > SLAB_BYTES) this.#send(bytes);
     else this.#gather(bytes);
     this.#isFull = this.queuedBytes > QUEUE_HIGH_BYTES;
     return !this.#isFull;
   }
 
+  /** One system call, past the streams of Node.js. Those take what the socket has no room for, and report its errors. */
+  writeNow(bytes: Uint8Array): boolean {
+    this.#mayHaveQueue &&= this.queuedBytes > 0;
+    const isFree = !this.#isEnding && !this.isAuthenticated && !this.#mayHaveQueue;
+    const descriptor = isFree ? descriptorOf(this.#socket) : -1;
+    let sentBytes = 0;
+    try {
+      if (descriptor >= 0) sentBytes = writeSync(descriptor, bytes, 0, bytes.length);
+    } catch (error) {
+      if (!isError(error) || !("syscall" in error)) throw error;
+    }
+    return sentBytes === bytes.length || this.write(bytes.subarray(sentBytes));
+  }
+
   writeParts(parts: readonly Uint8Array[], written: () => void): boolean {
     if (this.#isEnding || this.#hasEnded) return true;
+    this.#mayHaveQueue = true;
     this.#flush();
     const socket = this.#socket;
     const told = (): void => {

@@ -3,6 +3,8 @@
  */
 import {
   type BlockDevice,
+  type ByteStream,
+  type ByteStreamHandlers,
   type Clock,
   invariant,
   type Logger,
@@ -124,6 +126,8 @@ export interface Service extends Partial<ServiceHooks> {
   memberGone?(rid: bigint): void;
   /** A member's locks may now be granted to other members. This hook may be called several times for one member. */
   memberRemoved?(rid: bigint, how: Removal): void;
+  /** May take a new connection that is no session, by its first bytes. */
+  divert?(stream: ByteStream, first: Uint8Array): ByteStreamHandlers | undefined;
   /** A change of the number of votes is committed. */
   votesChanged?(): void;
   /** Resolves when the upkeep that a leaving server waits for has ended; undefined if there is no such upkeep. */
@@ -187,6 +191,12 @@ export class Services implements Service, ServiceHooks {
 
   memberRemoved(rid: bigint, how: Removal): void {
     for (const service of this.#services) service.memberRemoved?.(rid, how);
+  }
+
+  divert(stream: ByteStream, first: Uint8Array): ByteStreamHandlers | undefined {
+    let handlers: ByteStreamHandlers | undefined;
+    for (const service of this.#services) handlers ??= service.divert?.(stream, first);
+    return handlers;
   }
 
   votesChanged(): void {

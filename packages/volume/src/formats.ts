@@ -19,6 +19,7 @@ import {
   OperateReply,
   OperateRequest,
   CatalogEntry,
+  LANE_FORMAT,
   WakeReply,
   WakeRequest,
 } from "@holdfast/item-store/internal";
@@ -120,6 +121,7 @@ export const MESSAGE_FORMATS: readonly Format[] = [
   OperateReply,
   WakeRequest,
   WakeReply,
+  LANE_FORMAT,
   FollowRequest,
   FollowReply,
   LookRequest,

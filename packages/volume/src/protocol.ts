@@ -78,6 +78,8 @@ export const Command = {
   look: 241,
   unfollow: 242,
   awaitWake: 243,
+  openLane: 248,
+  laneRequest: 249,
 } as const;
 
 /** Why a request was refused; travels in the frame's error field. Numbers below are those of locks. */

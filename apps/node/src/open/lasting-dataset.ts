@@ -11,13 +11,15 @@ import {
   strictOptionsOf,
 } from "@holdfast/environment/internal";
 import {
+  type Change,
   type Dataset,
+  type DatasetScanOptions as ScanOptions,
   type Durability,
   type Entry,
   identityOf,
   pagesOf,
-  type DatasetScanOptions as ScanOptions,
   withDurability,
+  writeByLane,
 } from "@holdfast/item-store/internal";
 import type { Lasting } from "../volume/lasting/lasting.ts";
 import type { OpenVolumeOptions } from "../volume/open-volume.ts";
@@ -55,6 +57,8 @@ export interface LastingDataset {
   pages(options: ScanOptions): AsyncGenerator<readonly Entry[], void, void>;
   /** Runs work that makes one write of about `sizeBytes`, after the earlier writes of this handle. The volume of a folder grows for it. It is strict by default. */
   write<R>(work: (dataset: Dataset) => Promise<R>, sizeBytes: number, durability?: Durability): Promise<R>;
+  /** Like {@link write} with `dataset.batch(changes)`, on a shorter way. The changes have no fields but `key` and `value`, and must stay unchanged. */
+  batch(changes: readonly Change[], sizeBytes: number, durability?: Durability): Promise<void>;
   /** It does not wait for calls under way. If it fails, the handle stays open. */
   close(): Promise<void>;
 }
@@ -161,6 +165,14 @@ class Handle implements LastingDataset {
     const changing = { kind: "write", growth: shared.growth, sizeBytes, signal: undefined } as const;
     // The keys of the work are unknown, so each write follows the one before.
     return this.#writing.run(() => change(dataset, work, changing));
+  }
+
+  batch(changes: readonly Change[], sizeBytes: number, durability?: Durability): Promise<void> {
+    return this.write(
+      (dataset) => writeByLane(dataset, changes, () => dataset.batch(changes)),
+      sizeBytes,
+      durability,
+    );
   }
 
   close(): Promise<void> {

@@ -27,9 +27,10 @@ import {
   checkStep,
   type Codec,
   CommitQueueFullError,
+  type Counted,
   type Dataset,
-  deleteRange,
   deletedRangeOf,
+  deleteRange,
   type Expected,
   incrementTogether,
   type ItemLifetime,
@@ -37,6 +38,7 @@ import {
   obstacleOf,
   pagesOf,
   type PutOptions,
+  writeByLane,
   writesSettled,
 } from "@holdfast/item-store/internal";
 import { ReadOnlyError } from "@holdfast/member";
@@ -84,6 +86,8 @@ interface CountingStep extends Pick<Step, "parts" | "sizeBytes" | "isDeletion"> 
   readonly key: string;
   readonly by: number;
   readonly life: PutOptions;
+  /** True if its result has the lifetime too. */
+  readonly isTimed: boolean;
 }
 
 /** The approximate size of an item without its value; and the same with its rows in a ledger. */
@@ -192,12 +196,12 @@ export class Writes<T> {
         isCounting: true,
         signal,
       });
-    checkStep("by", by);
-    const step = { parts: this.#parts, sizeBytes: ITEM_BYTES, isDeletion: false, key, by, life };
-    return this.#enter([key], this.#shared.increments, step, signal);
+    return this.#count({ key, by, life, isTimed: false }, signal);
   }
 
   incrementTimed(key: string, by: number | undefined, { signal, ...life }: PutOptions): Promise<TimedCount> {
+    if (this.#forced === undefined)
+      return this.#count({ key, by: by === undefined ? 1 : by, life, isTimed: true }, signal);
     const count = async (items: Transaction<T>): Promise<TimedCount> => {
       const value = await items.increment(key, by, lifeOf(life));
       // A counter that is created with an end in the past has ended already.
@@ -257,6 +261,15 @@ export class Writes<T> {
     if (this.#counted === undefined) return settled(this.#parts);
     const step = this.#stepOf(0, true, () => undefined);
     return Promise.allSettled([this.#parts.line.write([], this.#counted, { step, sizeBytes: 0 })]);
+  }
+
+  #count<R>(
+    { key, by, life, isTimed }: Pick<CountingStep, "key" | "by" | "life" | "isTimed">,
+    signal: AbortSignal | undefined,
+  ): Promise<R> {
+    checkStep("by", by);
+    const step = { parts: this.#parts, sizeBytes: ITEM_BYTES, isDeletion: false, key, by, life, isTimed };
+    return this.#enter([key], this.#shared.increments, step, signal);
   }
 
   #blind(
@@ -375,15 +388,19 @@ function companyOf(keys: readonly string[], { isDeletion }: Step): number | unde
 function commitBatch(steps: readonly BlindStep[], signal: AbortSignal | undefined): Promise<void> {
   const [first] = steps;
   if (first === undefined) return Promise.resolve();
-  if (steps.length === 1) return commitWrite(first, first.alone, signal);
-  const together: BlindStep["alone"] = (dataset, membership) =>
-    dataset.batch(
-      steps.flatMap(({ parts, changes }) => allOwned(parts.scope, membership, changes)),
-      signal,
-    );
+  const write: BlindStep["alone"] = (dataset, membership) => {
+    const all: Change[] = [];
+    for (const { parts, changes } of steps)
+      for (const each of changes) all.push(owned(parts.scope, membership, each));
+    const otherwise = (): Promise<void> =>
+      steps.length === 1 ? first.alone(dataset, membership) : dataset.batch(all, signal);
+    // The store can withdraw a write only on the general way.
+    return signal === undefined ? writeByLane(dataset, all, otherwise) : otherwise();
+  };
+  if (steps.length === 1) return commitWrite(first, write, signal);
   return commitWrite(
     { parts: (steps.find(isStrict) ?? first).parts, sizeBytes: sizeOf(steps) },
-    together,
+    write,
     signal,
   );
 }
@@ -416,7 +433,7 @@ async function commitIncrements(
 ): Promise<readonly unknown[]> {
   const [first] = steps;
   if (first === undefined) return [];
-  const outcomes = await commitWrite(
+  const { outcomes, lifetime } = await commitWrite(
     steps.length === 1 ? first : (steps.find(isStrict) ?? first),
     (dataset, membership) => {
       const increments = steps.map(({ parts, by, life }) => ({
@@ -427,7 +444,20 @@ async function commitIncrements(
     },
     signal,
   );
-  return outcomes.map((outcome) => (typeof outcome === "number" ? outcome : Promise.reject(outcome)));
+  return outcomes.map((outcome, index) => {
+    if (typeof outcome !== "number") return Promise.reject(outcome);
+    return steps[index]?.isTimed === true
+      ? timedCountOf(outcome, lifetime, first.parts.scope.shared.wallMs())
+      : outcome;
+  });
+}
+
+/** A counter that is created with an end in the past has no time left. */
+function timedCountOf(value: number, lifetime: Counted["lifetime"], nowMs: number): TimedCount {
+  const { endMs = Infinity, owner } = lifetime ?? {};
+  const ephemeral = owner !== undefined;
+  if (endMs === Infinity) return { value, ephemeral };
+  return { value, expiresMs: Math.max(0, Math.ceil(endMs - nowMs)), expiresAtMs: endMs, ephemeral };
 }
 
 /** W22: a shared commit goes through a strict handle if any of its writes came through one. */

@@ -26,7 +26,7 @@ export function noticeOf(url: string, facts: object): string | undefined {
   if (event === "member.left-journal")
     return `all acknowledged writes are durable, but some stay in a journal, and others may have to wait for them until there is room: ${messageOf(err)}`;
   if (event === "journal.cut-off")
-    return `the last write of a dead member of ${withoutSecrets(url)} is incomplete, and is left out. If a crash cut it off, it was never acknowledged; if the device damaged it, older values are back. It had ${String(detail)}`;
+    return `the last write of a dead member of ${withoutSecrets(url)} is incomplete, and is left out. If a crash cut it off, it was never acknowledged, or was relaxed; if the device damaged it, older values are back. It had ${String(detail)}`;
   if (event !== "volume.upgraded") return undefined;
   return `${url} was upgraded from format ${String(from)} to ${String(to)}: earlier releases cannot open it any more`;
 }

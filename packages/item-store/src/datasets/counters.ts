@@ -4,22 +4,15 @@
  * A store has one write per counter under way, and the increments that arrive meanwhile share the next one. In a served range the server
  * adds them up (D26). Elsewhere that write is a transaction.
  */
-import {
-  type Check,
-  Gatherer,
-  integerIn,
-  invariant,
-  unlessAborted,
-  utf8,
-} from "@holdfast/environment/internal";
+import { type Check, Gatherer, integerIn, invariant, unlessAborted } from "@holdfast/environment/internal";
 import type { Key } from "@holdfast/wire-format";
-import { type Binding, findBinding } from "./binding.ts";
+import { type Binding, BINDINGS } from "./binding.ts";
 import type { Dataset, DatasetStore } from "./dataset.ts";
-import { writeOptionsOf } from "../lifetimes/lifetime-arguments.ts";
+import { hasValidEnd, writeOptionsOf } from "../lifetimes/lifetime-arguments.ts";
 import { storedValueOf } from "../lifetimes/stored-value.ts";
 import type { LifetimeOptions } from "../types/lifetimes.ts";
 import { keyName } from "../keys/key-names.ts";
-import { type Step, type Outcomes, apply, cancelled } from "../transactions/counter-steps.ts";
+import { type Step, type Counted, digitsOf, apply, cancelled } from "../transactions/counter-steps.ts";
 
 /** The increments of one shipped write. */
 const SHIPPED_STEPS_MAX = 1024;
@@ -38,7 +31,11 @@ export function increment(binding: Binding, key: Key, step: Step): Promise<numbe
   const gatherer =
     busy.get(name) ??
     new Gatherer<Step>(
-      { commit: (steps) => commit(binding, key, steps), maySplit: () => false, bytesMax: Infinity },
+      {
+        commit: async (steps) => (await commit(binding, key, { steps })).outcomes,
+        maySplit: () => false,
+        bytesMax: Infinity,
+      },
       () => busy.delete(name),
     );
   busy.set(name, gatherer);
@@ -50,38 +47,46 @@ export function increment(binding: Binding, key: Key, step: Step): Promise<numbe
   return unlessAborted(sum, step.signal, () => cancelled(step, binding.store.obstacle?.()));
 }
 
-/** Makes the first of these increments in one write, for a caller that gathers them itself. Resolves with their numbers or refusals. */
-export async function incrementTogether(
+/**
+ * Makes the first of these increments in one write, for a caller that gathers them itself and keeps the order of its calls. So they may
+ * take the lane.
+ */
+export function incrementTogether(
   dataset: Dataset,
   key: string,
   increments: readonly { readonly by: number; readonly options: LifetimeOptions }[],
   signal: AbortSignal | undefined,
-): Promise<Outcomes> {
-  const binding = findBinding(dataset);
+): Promise<Counted> {
+  const binding = BINDINGS.get(dataset);
   invariant(binding !== undefined, "each dataset has a binding");
-  const steps = increments.map(({ by, options }) => ({
-    by,
-    lifetime: binding.lifetimes.begin(writeOptionsOf(options)),
-    signal: undefined,
-  }));
-  return await commit(binding, binding.keys.key(key), steps, signal);
+  const steps: Step[] = [];
+  for (const { by, options } of increments) {
+    const lifetime = binding.lifetimes.begin(hasValidEnd(options) ? options : writeOptionsOf(options));
+    steps.push({ by, lifetime, signal: undefined });
+  }
+  return commit(binding, binding.keys.key(key), { steps, signal, mayTakeLane: signal === undefined });
+}
+
+interface Counting {
+  readonly steps: readonly Step[];
+  readonly signal?: AbortSignal | undefined;
+  readonly mayTakeLane?: boolean;
 }
 
 /** Resolves with the outcomes of the first steps. The others are left for the next write. */
-function commit(binding: Binding, key: Key, steps: readonly Step[], signal?: AbortSignal): Promise<Outcomes> {
+function commit(binding: Binding, key: Key, counting: Counting): Promise<Counted> {
   const { store, life, durability } = binding;
-  const transact = (): Promise<Outcomes> =>
+  const { steps, signal } = counting;
+  const transact = (): Promise<Counted> =>
     store.transaction(async (transaction) => {
-      const { outcomes, value } = apply(key, await transaction.getLiving(key), steps);
-      if (value !== undefined) transaction.put(key, value, durability);
-      return outcomes;
+      const counted = apply(key, await transaction.getLiving(key), steps);
+      if (counted.value !== undefined) transaction.put(key, counted.value, durability);
+      return counted;
     }, signal);
-  const run = (): Promise<Outcomes> => {
-    const isShipped = store.isServed?.(key) === true && !steps.some((step) => step.signal?.aborted);
-    return isShipped
-      ? ship(binding, key, steps, signal).then((outcomes) => outcomes ?? transact())
+  const run = (): Promise<Counted> =>
+    store.isServed?.(key) === true
+      ? ship(binding, key, counting).then((counted) => counted ?? transact())
       : transact();
-  };
   return life?.during(run, signal) ?? run();
 }
 
@@ -89,14 +94,23 @@ function commit(binding: Binding, key: Key, steps: readonly Step[], signal?: Abo
 async function ship(
   { store, durability }: Binding,
   key: Key,
-  all: readonly Step[],
-  signal: AbortSignal | undefined,
-): Promise<Outcomes | undefined> {
-  const steps = all.slice(0, SHIPPED_STEPS_MAX).map((step) => ({ ...step, signal: undefined }));
-  const bys = utf8.encode(steps.map(({ by }) => by).join());
-  const before = await store.shipIncrement?.(
-    { key, value: storedValueOf(bys, steps[0]?.lifetime), isRelaxed: durability === "relaxed" || undefined },
-    signal,
-  );
-  return before && apply(key, before.value, steps).outcomes;
+  { steps: all, signal, mayTakeLane }: Counting,
+): Promise<Counted | undefined> {
+  const steps: Step[] = [];
+  const bys: number[] = [];
+  for (const { by, lifetime, signal: own } of all.slice(0, SHIPPED_STEPS_MAX)) {
+    if (own?.aborted === true) return undefined;
+    steps.push({ by, lifetime, signal: undefined });
+    bys.push(by);
+  }
+  const value = storedValueOf(digitsOf(bys.join()), steps[0]?.lifetime);
+  const write = { key, value, isRelaxed: durability === "relaxed" || undefined };
+  const offered =
+    mayTakeLane === true && store.hasLane === true
+      ? store.tryLane?.({ writes: [write], isIncrement: true })
+      : undefined;
+  const verdict = offered && (await offered);
+  if (verdict !== undefined) return apply(key, verdict.length > 0 ? verdict : undefined, steps);
+  const before = await store.shipIncrement?.(write, signal);
+  return before && apply(key, before.value, steps);
 }

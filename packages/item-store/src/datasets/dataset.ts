@@ -80,6 +80,8 @@ export type DatasetStore = Pick<ItemStore, "get" | "view" | "tryGet" | "scan" | 
       | "viewSoon"
       | "findText"
       | "tryAtOneMoment"
+      | "hasLane"
+      | "tryLane"
       | "isServed"
       | "shipIncrement"
       | "shipCall"

@@ -138,7 +138,6 @@ export interface ParsedHalf {
   readonly stranded?: readonly FoundEntry[];
 }
 
-const RESERVED = new Uint8Array(16);
 const HEADER_BYTES = JournalEntryHeader.sizeBytes;
 
 /** Bytes that an item takes in an entry. Without `key`, under a short one. */
@@ -201,12 +200,19 @@ export class EntryBuilder {
     const sizeBytes = entrySizeBlocks(this.#end - HEADER_BYTES) * BLOCK_BYTES;
     const block = this.#bytes.subarray(0, sizeBytes);
     block.fill(0, this.#end);
-    const length = this.#end - HEADER_BYTES;
-    const header = { magic: JOURNAL_MAGIC, ...place, length, itemCount: this.#itemCount };
-    JournalEntryHeader.write(this.#view, 0, { checksum: 0, ...header, reserved: RESERVED });
-    u32.write(this.#view, CUT_OFFSET, place.cut ?? 0);
-    u32.write(this.#view, PREVIOUS_CUT_OFFSET, place.previousCut ?? 0);
-    u32.write(this.#view, UNFLUSHED_OFFSET, place.unflushedCount ?? 0);
+    // Field by field: the codec would cost each commit a dozen functions. It reads what is written here.
+    const view = this.#view;
+    view.setUint32(4, JOURNAL_MAGIC, true);
+    view.setBigUint64(8, place.fsid, true);
+    view.setBigUint64(16, place.rid, true);
+    view.setBigUint64(24, place.epoch, true);
+    view.setUint32(32, place.index, true);
+    view.setUint32(36, this.#end - HEADER_BYTES, true);
+    view.setUint32(40, this.#itemCount, true);
+    view.setUint32(44, place.previous, true);
+    view.setUint32(CUT_OFFSET, place.cut ?? 0, true);
+    view.setUint32(PREVIOUS_CUT_OFFSET, place.previousCut ?? 0, true);
+    view.setUint32(UNFLUSHED_OFFSET, place.unflushedCount ?? 0, true);
     const checksum = crc32c(block, 4, this.#end);
     this.#view.setUint32(0, checksum, true);
     return { block, checksum };

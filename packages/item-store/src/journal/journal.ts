@@ -20,16 +20,10 @@ import {
   DeviceError,
   DONE,
   invariant,
-  settling,
 } from "@holdfast/environment/internal";
 import { JournalLostError, JournalWriteError } from "../errors/store-errors.ts";
 import type { Durability } from "../types/operation.ts";
-import {
-  EntryBuilder,
-  JOURNAL_ENTRY_BYTES_MAX,
-  JournalEntryHeader,
-  entrySizeBlocks,
-} from "./journal-format.ts";
+import { EntryBuilder, JOURNAL_ENTRY_BYTES_MAX, entrySizeBlocks } from "./journal-format.ts";
 import { JournalHalf, JournalRegion } from "../types/journal-region.ts";
 
 /** Blocks in the smallest useful half: the longest transaction fits whatever else happens. */
@@ -90,6 +84,7 @@ export class Journal {
   #before: WrittenEntry | undefined;
   /** Reused by {@link checkBefore}: allocating a buffer would cost more than the read. */
   readonly #readBack: Uint8Array = new Uint8Array(BLOCK_BYTES);
+  readonly #readBackView: DataView = new DataView(this.#readBack.buffer);
 
   /**
    * A journal that nothing was written to under this rid.
@@ -279,10 +274,14 @@ export class Journal {
     const { epoch, address, checksum } = this.#before;
     const block = this.#readBack;
     const compare = (): void => {
-      const found = JournalEntryHeader.decode(block.subarray(0, JournalEntryHeader.sizeBytes)).checksum;
+      const found = this.#readBackView.getUint32(0, true);
       if (found !== checksum) throw new JournalLostError(epoch, address);
     };
-    return settling(() => after(this.#device.read(blockOffset(address), block), compare, unlessOfDevice));
+    try {
+      return after(this.#device.read(blockOffset(address), block), compare, unlessOfDevice);
+    } catch (error) {
+      return Promise.reject(error);
+    }
   }
 
   /** Turns to the other half, under the next epoch; the epoch that stood there must be recorded. */

@@ -74,6 +74,13 @@ export function isPermanent({ expiresMs, expiresAtMs, ephemeral = false }: Lifet
   return expiresMs === undefined && expiresAtMs === undefined && ephemeral === false;
 }
 
+/** A quick test that the checks above would accept the times, for callers that have checked the other fields. */
+export function hasValidEnd({ expiresMs, expiresAtMs }: LifetimeOptions): boolean {
+  if (expiresMs !== undefined && expiresAtMs !== undefined) return false;
+  const ms: unknown = expiresMs === undefined ? expiresAtMs : expiresMs;
+  return ms === undefined || (typeof ms === "number" && ms >= 1 && ms <= TIME_MS_MAX);
+}
+
 function refuseTwoEnds(name: string, { expiresMs, expiresAtMs }: LifetimeOptions): void {
   if (expiresMs !== undefined && expiresAtMs !== undefined)
     throw new TypeError(`${name} takes expiresMs or expiresAtMs, not both`);

@@ -1,4 +1,6 @@
 /* How a server has the store of its member execute the operations of other members. */
+import type { Key } from "@holdfast/wire-format/internal";
+import type { LaneRequest } from "./lane-frames.ts";
 import type { Shipment, ShipmentResult } from "./served-messages.ts";
 import type { Slot } from "./slots.ts";
 import type { LogSpan, PlacedRow } from "../types/watch.ts";
@@ -13,6 +15,8 @@ export interface OperationCaller {
   readonly signal: AbortSignal;
   /** Resolves if the server had no successor at the time of the call. */
   readonly confirmReign: () => Promise<void>;
+  /** Counts a write of the lane. False if its range is no longer served, so that the member should ask for the lock. */
+  readonly isWelcome?: (key: Key) => boolean;
   /** Called with the error that caused an operation to be declined. */
   readonly onError: (error: unknown) => void;
 }
@@ -51,6 +55,8 @@ export interface OperationExecutor {
   readonly feed?: FeedPort;
   /** The members that wait for writes. */
   readonly sleepers?: SleepersPort;
+  /** Executes requests of the lane, and resolves with their encoded verdicts. It throws like {@link execute}. */
+  readonly lane?: { execute(request: LaneRequest, caller: OperationCaller): Promise<Uint8Array> };
   /**
    * @param slot - Where a write is recorded. A caller in this process needs none.
    * @throws the error that ended the store during a write. The outcome of that write is unknown.

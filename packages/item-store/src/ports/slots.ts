@@ -1,6 +1,7 @@
 /*
  * Slots: the items that record which shipped writes were executed (D6). The value of a slot is the sequence number of its last operation,
- * followed by the former value of a counter that it has incremented, or the reply of its procedure. Only the slot's own process reads that value.
+ * followed by the former value of a counter that it has incremented, the reply of its procedure, or the verdicts of the lane.
+ * Only the slot's own process reads that value.
  *
  *   OFFSET  SIZE  MEANING
  *        0     1  zone, 3
@@ -44,12 +45,18 @@ export function itemsInSlot(
   { sequence, writes, isIncrement, call }: OperateRequest,
   value: Uint8Array | undefined,
 ): readonly Operation[] | undefined {
-  if (value === undefined || value.length < word.length) return undefined;
-  word.set(value.subarray(0, word.length));
-  if (wordView.getBigUint64(0, true) !== sequence) return undefined;
-  const before = value.length > word.length ? value.subarray(word.length) : undefined;
+  const result = resultInSlot(sequence, value);
+  if (result === undefined) return undefined;
+  const before = result.length > 0 ? result : undefined;
   if (call !== undefined) return [{ key: call.key, value: before ?? new Uint8Array() }];
   return isIncrement === true ? writes.map(({ key }) => ({ key, value: before })) : [];
+}
+
+/** What follows the sequence number in a slot's value; undefined unless the slot has that number. */
+export function resultInSlot(sequence: bigint, value: Uint8Array | undefined): Uint8Array | undefined {
+  if (value === undefined || value.length < word.length) return undefined;
+  word.set(value.subarray(0, word.length));
+  return wordView.getBigUint64(0, true) === sequence ? value.subarray(word.length) : undefined;
 }
 
 /** The member to which a slot belongs. */

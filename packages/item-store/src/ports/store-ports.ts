@@ -12,6 +12,7 @@ import type { FollowPorts } from "./follow-ports.ts";
 import type { JournalHalf } from "../types/journal-region.ts";
 import type { LifetimePorts } from "../types/lifetimes.ts";
 import type { CallMeter } from "../metering/call-meter.ts";
+import type { LaneRequest } from "./lane-frames.ts";
 import type { PastPorts } from "./past-ports.ts";
 import type { Procedure } from "./procedure.ts";
 import type { Receipt } from "./receipt.ts";
@@ -64,6 +65,17 @@ export interface StoreServer {
   offer(executor: OperationExecutor): void;
   /** Called when a slot has shown the outcome of a write that the server of `term` did not answer. */
   onResolved?(facts: { readonly term: bigint; readonly wasExecuted: boolean }): void;
+}
+
+/** The way of the lane's requests to the server. */
+export interface StoreLane {
+  /** False while this member is the server. */
+  readonly isOpen: boolean;
+  /**
+   * Has the server of the request's term execute it once, and resolves with the encoded verdicts. No bytes mean that a later server has
+   * answered instead. One request is under way at a time.
+   */
+  send(request: LaneRequest): Promise<Uint8Array>;
 }
 
 /** A run of blocks. */
@@ -139,6 +151,8 @@ export interface StorePorts extends RetiredOptions {
   readonly locks: StoreLocks;
   /** Access to the server for served ranges. Without this port, every call acquires its own locks. */
   readonly server?: StoreServer;
+  /** Without this port, no call takes the lane. Requires `server`. */
+  readonly lane?: StoreLane;
   /** The procedure that this store runs for requests of other members while it serves them. */
   readonly procedure?: Procedure;
   /** True while writes that are marked as relaxed need not wait for the device. That needs a device that `isCached`. */

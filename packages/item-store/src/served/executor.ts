@@ -10,6 +10,7 @@ import type { LockMode } from "@holdfast/lock-protocol";
 import { hasLifetime, readLifetime } from "@holdfast/segment/internal";
 import type { Key, KeyRange } from "@holdfast/wire-format";
 import type { Publisher } from "../following/publisher.ts";
+import { LaneRounds } from "../lane/lane-rounds.ts";
 import type { Operation, RangeRead } from "../types/operation.ts";
 import { AliveTally } from "../lifetimes/seen-alive.ts";
 import type { SeenAlive } from "../types/lifetimes.ts";
@@ -70,6 +71,7 @@ export class Executor implements OperationExecutor {
   readonly logRows: LogRows;
   readonly feed: Publisher;
   readonly sleepers: Sleepers;
+  readonly lane: LaneRounds;
   readonly #procedures: ProcedureExecutor;
   readonly #sources: ExecutorSources;
   readonly #pace: RoundPace;
@@ -87,6 +89,13 @@ export class Executor implements OperationExecutor {
     this.#rounds = new Rounds(sources, this.#pace);
     this.#kept = new KeptKeys(sources.ports.clock, () => sources.ports.server?.slowdown ?? 1);
     this.sleepers = new Sleepers(sources.ranges);
+    this.lane = new LaneRounds({
+      ...sources,
+      slots: sources.ranges.of(SLOT_RANGE.start),
+      isLive: this.#isLive.bind(this),
+      isKept: this.#isKept.bind(this),
+      committed: this.#rounds.known,
+    });
     this.#procedures = new ProcedureExecutor(sources, {
       turns: this.#kept.queues,
       sleepers: this.sleepers,
@@ -177,6 +186,18 @@ export class Executor implements OperationExecutor {
   /** D9: a lock from a later server must not serve an operation of an earlier one, whose caller may have found its slot unchanged. */
   #isLive({ term, signal }: OperationCaller): boolean {
     return this.#isOpen && !signal.aborted && this.#sources.ports.term() === term;
+  }
+
+  /** True if a write of the lane would pass a turn (D19), or undo what an admitted operation has read. */
+  #isKept(key: Key): boolean {
+    const { queues } = this.#kept;
+    if (this.#tentative.size === 0 && queues.isEmpty) return false;
+    const name = keyName(key);
+    return (
+      queues.has(name) ||
+      this.#tentative.has(name) ||
+      this.#kept.guardOf(name.slice(0, LOCK_PREFIX_BYTES), undefined) !== undefined
+    );
   }
 
   /**

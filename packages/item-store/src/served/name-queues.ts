@@ -19,6 +19,10 @@ export interface Place<T> {
 export class NameQueues<T> {
   readonly #last: Map<string, Place<T>> = new Map();
 
+  get isEmpty(): boolean {
+    return this.#last.size === 0;
+  }
+
   /** True if the queue of this name has an entry. */
   has(name: string): boolean {
     return this.#last.has(name);

@@ -61,7 +61,7 @@ export interface LockedWrite extends Watcher {
 export type RoundSources = TransactionSources;
 
 /** With its rows, a write takes less than so many times its own bytes. */
-const LOGGED_GROWTH = 3;
+export const LOGGED_GROWTH = 3;
 
 const NO_LOCKS: HeldLocks = new Map();
 
@@ -156,7 +156,7 @@ export class Rounds {
     for (const { reads, ranges, alive } of readers) {
       if (ranges.length > 0 || (alive?.owners.length ?? 0) > 0) return undefined;
       for (const { name, key } of reads) {
-        const value = values.has(name) ? values.get(name) : this.#known(key);
+        const value = values.has(name) ? values.get(name) : this.known(key);
         if (value === UNKNOWN) return undefined;
         values.set(name, value);
       }
@@ -164,7 +164,8 @@ export class Rounds {
     return { values, check: deadlines.checkTimes(readers) };
   }
 
-  #known(key: Key): Lookup {
+  /** The committed value of a key whose lock is held, if it is in memory. */
+  readonly known = (key: Key): Lookup => {
     const { reads, ranges } = this.#sources;
     try {
       return reads.tryGet(key, ranges.of(key));
@@ -173,7 +174,7 @@ export class Rounds {
       if (error instanceof HoldfastError) return UNKNOWN;
       throw error;
     }
-  }
+  };
 
   /** Local commits go on meanwhile, so the readers watch what they have read. */
   async #fetchAndCommit(round: readonly LockedWrite[], readers: readonly LockedWrite[]): Promise<Verdict> {
@@ -300,7 +301,7 @@ function verdictOf(write: LockedWrite, { values, check }: Before, accepted: read
 }
 
 /** True for the errors that come before anything is written. */
-function isRefusal(error: unknown): boolean {
+export function isRefusal(error: unknown): boolean {
   return (
     isShortOfSpace(error) ||
     [CommitQueueFullError, StoreClosedError, ValueTooLongError].some((kind) => error instanceof kind)

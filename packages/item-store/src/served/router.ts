@@ -195,20 +195,31 @@ export class Router {
 
   /** True if all these ranges are served, and this member has none of their locks. */
   areShipped(wanted: ReadonlyMap<CachedRange, LockMode>): boolean {
-    for (const [{ range }, mode] of wanted) {
-      if (!this.#advice.has(range.id)) return false;
-      const hold = this.#ports.locks.tryAcquire(range, mode);
-      hold?.release();
-      if (hold !== undefined) return false;
-    }
+    for (const [range, mode] of wanted) if (!this.isShipped(range, mode)) return false;
     return true;
+  }
+
+  /** The same for one range. */
+  isShipped({ range }: CachedRange, mode: LockMode): boolean {
+    if (!this.#advice.has(range.id)) return false;
+    const hold = this.#ports.locks.tryAcquire(range, mode);
+    hold?.release();
+    return hold === undefined;
+  }
+
+  /** False while this member knows of no served range. */
+  get hasAdvice(): boolean {
+    return this.#advice.size > 0;
+  }
+
+  /** The server has executed a call of the lane on this range, so the next server should serve it too. */
+  confirm({ range }: CachedRange): void {
+    if (this.#advice.has(range.id)) this.#advise(range.id);
   }
 
   /** True if the server executes this member's writes to the range. */
   shipsWrites(range: CachedRange): boolean {
-    return (
-      this.#ports.server?.isServedHere(range.range) === true || this.areShipped(new Map([[range, "write"]]))
-    );
+    return this.#ports.server?.isServedHere(range.range) === true || this.isShipped(range, "write");
   }
 
   /** D26. Resolves with the item before the increment; undefined if nothing was written. */

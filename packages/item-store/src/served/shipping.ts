@@ -10,7 +10,8 @@
 import { checkLive } from "@holdfast/environment/internal";
 import type { Key } from "@holdfast/wire-format";
 import { OutcomeUnknownError } from "../errors/store-errors.ts";
-import type { StoreServer } from "../ports/store-ports.ts";
+import { decodeVerdicts, type LaneCall, type LaneRequest, type LaneVerdict } from "../ports/lane-frames.ts";
+import type { StoreLane, StoreServer } from "../ports/store-ports.ts";
 import type { Receipt } from "../ports/receipt.ts";
 import type { TransactionSources } from "../transactions/transaction.ts";
 import {
@@ -20,7 +21,7 @@ import {
   type OperateRequest,
   type Shipment,
 } from "../ports/served-messages.ts";
-import { itemsInSlot, slotKey } from "../ports/slots.ts";
+import { itemsInSlot, resultInSlot, slotKey } from "../ports/slots.ts";
 import { Window } from "./window.ts";
 
 /** What shipping works with. */
@@ -103,6 +104,27 @@ export class Shipping {
     }
   }
 
+  /** The same for calls of the lane. Without verdicts, nothing was written. */
+  async shipCalls(lane: StoreLane, calls: readonly LaneCall[]): Promise<readonly LaneVerdict[]> {
+    this.#sources.check();
+    const slot = this.#slots.tryTake();
+    if (slot === undefined) return [];
+    this.#sequence += 1n;
+    const answered = this.#send(lane, {
+      term: this.#sources.ports.term(),
+      slot,
+      sequence: this.#sequence,
+      calls,
+    });
+    this.#writes.set(slot, answered);
+    try {
+      return await answered;
+    } finally {
+      this.#writes.delete(slot);
+      this.#slots.put(slot);
+    }
+  }
+
   /** Resolves when all writes that have left have an outcome. Their callers get the errors. */
   async settled(): Promise<void> {
     await Promise.allSettled(this.#writes.values());
@@ -142,6 +164,23 @@ export class Shipping {
       if (items !== undefined) return { outcome: OperateOutcome.done, items, served: [], parts: [] };
       this.#sources.checkFailure();
       throw new OutcomeUnknownError(request.term, { cause });
+    }
+  }
+
+  async #send(lane: StoreLane, request: LaneRequest): Promise<readonly LaneVerdict[]> {
+    const { term, slot, sequence, calls } = request;
+    const { rid, server } = this.#sources.ports;
+    try {
+      const answer = await lane.send(request);
+      if (answer.length > 0) return decodeVerdicts(answer, calls.length);
+      const stored = resultInSlot(sequence, await this.#readSlot(slotKey(rid, slot)));
+      server?.onResolved?.({ term, wasExecuted: stored !== undefined });
+      return stored === undefined ? [] : decodeVerdicts(stored, calls.length);
+    } catch (cause) {
+      const kept = this.#receipt && resultInSlot(sequence, (await this.#receipt).slots.get(slot));
+      if (kept !== undefined) return decodeVerdicts(kept, calls.length);
+      this.#sources.checkFailure();
+      throw new OutcomeUnknownError(term, { cause });
     }
   }
 

@@ -21,6 +21,7 @@ import {
 } from "@holdfast/environment/internal";
 import { LOCK_MODE_NUMBERS, type LockMode } from "@holdfast/lock-protocol/internal";
 import { checkKey, copyRange, type Key, type KeyRange } from "@holdfast/wire-format/internal";
+import type { LaneCall, LaneVerdict } from "../ports/lane-frames.ts";
 import { checkStoreOptions, guardedTransaction, ownOperations, ownScanOptions } from "./arguments.ts";
 import { datasetOfGate } from "../keys/dataset-locks.ts";
 import { DatasetGates } from "../datasets/gates.ts";
@@ -310,6 +311,22 @@ export class ItemStore {
     const written = this.#parts.order.write(call, commit);
     // The meter handles a rejection, so the caller gets a promise of its own: an error that it ignores is still reported.
     return beganMs === undefined ? written : this.#parts.meter.time("write", beganMs, written).then();
+  }
+
+  /** False if no call would take the lane now; for {@link Dataset}. */
+  get hasLane(): boolean {
+    return !this.#isOver && this.#parts.lane?.isOfUse === true;
+  }
+
+  /** Offers a call to the lane, while {@link hasLane}; for {@link Dataset}. Undefined, at once or later, if nothing was written. */
+  tryLane(call: LaneCall): Promise<LaneVerdict> | undefined {
+    const { lane, meter, valueBytesMax } = this.#parts;
+    for (const { value } of call.writes)
+      if (value !== undefined && value.length > valueBytesMax) return undefined;
+    const beganMs = meter.begin();
+    const verdict = lane?.tryCall(call);
+    if (verdict === undefined || beganMs === undefined) return verdict;
+    return meter.timeAttempt(call.isIncrement ? "transaction" : "write", beganMs, verdict);
   }
 
   /** True if the server executes the writes of this key; for {@link Dataset}. */

@@ -6,6 +6,7 @@ import { CacheBudget } from "../caching/cache-budget.ts";
 import { FEED_BYTES } from "../following/feed.ts";
 import { Follower } from "../following/follower.ts";
 import { Publisher } from "../following/publisher.ts";
+import { LaneCaller } from "../lane/lane-caller.ts";
 import { COMMIT_QUEUE_BYTES_MAX, GroupCommit } from "../writing/group-commit.ts";
 import { ITEM_VALUE_BYTES_MAX } from "../types/operation.ts";
 import { Journal } from "../journal/journal.ts";
@@ -78,6 +79,7 @@ export class StoreParts {
   readonly shipping: Shipping;
   readonly router: Router;
   readonly order: WriteOrder;
+  readonly lane: LaneCaller | undefined;
   readonly executor: Executor;
   readonly publisher: Publisher;
   readonly follower: Follower;
@@ -221,6 +223,15 @@ export class StoreParts {
       ranges: this.ranges,
     });
     this.order = new WriteOrder(this.router, options.queueBytesMax ?? COMMIT_QUEUE_BYTES_MAX, store.obstacle);
+    this.lane =
+      ports.lane &&
+      new LaneCaller({
+        lane: ports.lane,
+        ports,
+        ranges: this.ranges,
+        router: this.router,
+        shipping: this.shipping,
+      });
     this.sources = this.#makeSources(ports, store.check);
     const unleased: ScanSources = {
       ...this.sources,

@@ -1,5 +1,5 @@
 /* The arithmetic of counters, which a member and its server both do. */
-import { CancelledError, HoldfastError, utf8 } from "@holdfast/environment/internal";
+import { CancelledError, HoldfastError } from "@holdfast/environment/internal";
 import { hasLifetime, type Lifetime, readLifetime } from "@holdfast/segment/internal";
 import type { Key } from "@holdfast/wire-format";
 import { storedValueOf, userValueOf } from "../lifetimes/stored-value.ts";
@@ -30,7 +30,14 @@ export interface Step {
   readonly signal: AbortSignal | undefined;
 }
 
-export type Outcomes = readonly (number | Error)[];
+/** What the first of some steps make of a counter. */
+export interface Counted {
+  /** Their numbers or refusals. */
+  readonly outcomes: readonly (number | Error)[];
+  /** The value to store, if they change the counter. */
+  readonly value: Uint8Array | undefined;
+  readonly lifetime: Lifetime | undefined;
+}
 
 /** Above the longest safe integer with a sign and a line end. */
 const TEXT_BYTES_MAX = 32;
@@ -72,12 +79,8 @@ export function incremented(
   ).value;
 }
 
-/** The outcomes of the first steps, and the value to store if they change the counter. */
-export function apply(
-  key: Key,
-  stored: Uint8Array | undefined,
-  steps: readonly Step[],
-): { readonly outcomes: Outcomes; readonly value: Uint8Array | undefined } {
+/** Applies the first steps to the stored value of a living item. */
+export function apply(key: Key, stored: Uint8Array | undefined, steps: readonly Step[]): Counted {
   const before = countOf(key, stored);
   let [count, lifetime] = [before, hasLifetime(stored) ? readLifetime(stored) : undefined];
   const outcomes: (number | Error)[] = [];
@@ -91,8 +94,15 @@ export function apply(
     // That lifetime may be over already, and later steps would end with it. The next write judges it.
     if (isNew && lifetime !== undefined) break;
   }
-  const value = count === before ? undefined : storedValueOf(utf8.encode(String(count)), lifetime);
-  return { outcomes, value };
+  const value = count === before ? undefined : storedValueOf(digitsOf(String(count)), lifetime);
+  return { outcomes, value, lifetime };
+}
+
+/** The bytes of numbers as text. For so few, a loop is quicker than the encoder. */
+export function digitsOf(text: string): Uint8Array {
+  const bytes = new Uint8Array(text.length);
+  for (let index = 0; index < text.length; index += 1) bytes[index] = text.charCodeAt(index);
+  return bytes;
 }
 
 /** NaN if the value is no number. A line end is allowed, as `echo` leaves one. */

@@ -77,6 +77,16 @@ export class LogWriter {
     return held;
   }
 
+  /** Adds the cached lock of the log that writes to `range` need, if there is one and `held` lacks it. False if that would need a wait. */
+  tryLockFor(range: CachedRange, held: Map<CachedRange, StoreLockHold>): boolean {
+    if ((this.#ports.watch?.watched().size ?? 0) === 0) return true;
+    const [log] = this.#logsOf(new Map([[range, "write"]])).keys();
+    if (log === undefined || held.has(log)) return true;
+    const hold = this.#ports.locks.tryAcquire(log.range, "write");
+    if (hold !== undefined) held.set(log, this.#announcing(log, hold));
+    return hold !== undefined;
+  }
+
   /** Adds the locks of the logs to those of a call's items. After an error nothing is held. */
   async lock(wanted: Wanted, held: HeldLocks, signal: AbortSignal | undefined): Promise<HeldLocks> {
     try {
@@ -112,6 +122,8 @@ export class LogWriter {
         if (range.start[0] === LOG_ZONE) tokens.set(datasetOf(range.start), writeSeq);
     if (tokens.size === 0) return transaction;
     const changes = changesByDataset(transaction.operations);
+    // A round of the lane may hold the log of a call that it has declined.
+    for (const dataset of tokens.keys()) if (!changes.has(dataset)) tokens.delete(dataset);
     const whole = this.#extend(transaction, tokens, (dataset) => rowsOf(changes.get(dataset) ?? []));
     const isDeleting =
       transaction.usesReserve === true ||

@@ -173,7 +173,8 @@ export class GroupCommit {
     if (this.#closed !== undefined) throw this.#closed;
     const { queueBytesMax } = this.#options;
     const { operations, itemsBytes } = submission;
-    const longestValueBytes = operations.reduce((most, { value }) => Math.max(most, value?.length ?? 0), 0);
+    let longestValueBytes = 0;
+    for (const { value } of operations) longestValueBytes = Math.max(longestValueBytes, value?.length ?? 0);
     if (this.#queuedBytes > 0 && this.#queuedBytes + submission.itemsBytes > queueBytesMax)
       throw new CommitQueueFullError(this.#queuedBytes, queueBytesMax);
     this.#position += 1;
@@ -223,6 +224,11 @@ export class GroupCommit {
     if (this.#waiting?.submission === submission) this.#waiting.wait.abandon();
     this.#finish(this.#queue.splice(index, 1));
     return true;
+  }
+
+  /** The writes that are submitted, and not yet in the memtable. */
+  unapplied(): readonly Operation[] {
+    return [...this.#group, ...this.#queue].flatMap(({ submission }) => submission.operations);
   }
 
   /** True if every transaction up to `position` is applied, withdrawn or failed. */

@@ -140,9 +140,9 @@ export function submit(
       return;
     }
     // A store that has ended fails it at once.
-    if (isDone) return;
+    if (isDone || signal === undefined) return;
     unwatch = onAbort(signal, () => {
-      const cancelled = new CancelledError("the commit", { cause: signal?.reason });
+      const cancelled = new CancelledError("the commit", { cause: signal.reason });
       if (commits.withdraw(submission)) submission.done(cancelled);
       else reject(cancelled);
     });

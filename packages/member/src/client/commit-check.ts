@@ -28,6 +28,8 @@ export interface CommitCheckOptions {
   readonly newestSeen: NewestSeen;
   /** Reads the term's slots and newest record, now. */
   readonly readTermStatus: (term: bigint) => TermStatus | Promise<TermStatus>;
+  /** The last status that has passed without a question to the server. The check notes it here. */
+  passed?: TermStatus;
 }
 
 /**
@@ -41,7 +43,11 @@ export function checkCommitted(options: CommitCheckOptions): Promise<void> {
   const { term } = link;
   const status = options.readTermStatus(term);
   if (status instanceof Promise) return status.then((found) => judge(options, term, found));
-  return settling(() => judge(options, term, status));
+  // The reader returns the same object only for the same bytes of the same term.
+  if (status === options.passed) return DONE;
+  const judged = settling(() => judge(options, term, status));
+  if (judged === DONE) options.passed = status;
+  return judged;
 }
 
 function judge(

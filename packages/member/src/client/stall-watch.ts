@@ -35,8 +35,7 @@ class Progress {
 
   follow(request: Promise<void>): void {
     this.pendingCount += 1;
-    if (request === DONE) this.#end();
-    else request.then(this.#end, this.#end);
+    request.then(this.#end, this.#end);
   }
 
   readonly #end = (): void => {
@@ -93,12 +92,14 @@ export class StallWatch {
   }
 
   #followWrite(request: Promise<void>): Promise<void> {
-    this.#writes.follow(request);
+    if (request === DONE) this.#writes.ticksCount = 0;
+    else this.#writes.follow(request);
     return this.#follow(request);
   }
 
   #follow(request: Promise<void>): Promise<void> {
-    this.#requests.follow(request);
+    if (request === DONE) this.#requests.ticksCount = 0;
+    else this.#requests.follow(request);
     const isWatched = request !== DONE && (!this.#options.rests || this.#writes.pendingCount > 0);
     if (isWatched && this.#cancelTimer === undefined) this.#arm();
     return request;

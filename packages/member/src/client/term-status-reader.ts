@@ -62,8 +62,12 @@ export class TermStatusReader {
     this.#last = undefined;
     const knowsRecords = settledSeq !== undefined && settledSeq === last.status.record?.seq;
     const reads = knowsRecords ? last.markReads : last.reads;
-    const requests = reads.map(({ offsetBytes, next }) => this.#ports.device.read(offsetBytes, next));
-    if (requests.every((request) => request === DONE)) return this.#compare(last, reads);
+    const requests: Promise<void>[] = [];
+    for (const { offsetBytes, next } of reads) {
+      const request = this.#ports.device.read(offsetBytes, next);
+      if (request !== DONE) requests.push(request);
+    }
+    if (requests.length === 0) return this.#compare(last, reads);
     // An error counts as a change: the full reading knows how to handle it.
     return Promise.allSettled(requests).then((results) =>
       results.every(({ status }) => status === "fulfilled")
@@ -73,8 +77,8 @@ export class TermStatusReader {
   }
 
   #compare(last: Reading, reads: readonly CachedRead[]): TermStatus | Promise<TermStatus> {
-    if (!reads.every(({ words, nextWords }) => isSame(words, nextWords)))
-      return this.#readUncached(last.term);
+    for (const { words, nextWords } of reads)
+      if (!isSame(words, nextWords)) return this.#readUncached(last.term);
     this.#last = last;
     return last.status;
   }

@@ -1,5 +1,5 @@
 /* Finds the server in the newest record of the volume, and judges whether it uses this device and whether its process lives. */
-import { DeviceError, type Transport } from "@holdfast/environment/internal";
+import { type ByteStream, DeviceError, type Transport } from "@holdfast/environment/internal";
 import { type CommitRecord, readNewestRecord, type Suspect } from "@holdfast/quorum/internal";
 import { ProcessWatch } from "@holdfast/server/internal";
 import {
@@ -112,6 +112,13 @@ export class ServerSearch {
           : remote.dial(address, signal),
       listen: (address, accept) => remote.listen(address, accept),
     };
+  }
+
+  /** Connects to the socket of the last server found; undefined if that server has none on this host. */
+  async dialNear(signal: AbortSignal): Promise<ByteStream | undefined> {
+    const { transport, sockets } = this.#parts.options;
+    const address = this.serverAt && (await sockets?.addressOf(this.serverAt.rid));
+    return address === undefined ? undefined : await transport.dial(address, signal);
   }
 
   /** Reads the server's address from the newest record, and notes how many votes replace that server. */

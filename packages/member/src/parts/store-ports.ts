@@ -7,6 +7,7 @@ import {
   type JournalRegion,
   LONG_VALUE_BYTES_MAX,
   type Receipt,
+  type StoreLane,
 } from "@holdfast/item-store/internal";
 import { executeQueueRequest } from "@holdfast/job-queue/internal";
 import { SegmentRef } from "@holdfast/segment";
@@ -21,7 +22,7 @@ import {
   segmentsOfMember,
   sparseHalfBlocksFor,
 } from "@holdfast/volume/internal";
-import { checkCommitted } from "../client/commit-check.ts";
+import { checkCommitted, type CommitCheckOptions } from "../client/commit-check.ts";
 import type { DamageLink } from "../client/damage-link.ts";
 import { followLink } from "../client/follow-link.ts";
 import type { ItemOwners } from "../client/item-owners.ts";
@@ -49,6 +50,7 @@ const LONG_VALUES_QUEUED_MAX = 64;
 export interface StoreNeeds extends PartsContext {
   readonly ending: Aborter;
   readonly locks: LockClientDriver;
+  readonly lane: StoreLane;
   readonly operations: OperationLink;
   readonly directory: ServerDirectory;
   readonly manifest: ManifestFollower;
@@ -67,7 +69,7 @@ export class MemberStorePorts {
   /** True if this member was evicted, and its last writes may wait for the next one. */
   awaitsReceipt = false;
   #lastSegmentId = 0n;
-  readonly #newestSeen: NewestSeen = new NewestSeen();
+  #checking: CommitCheckOptions | undefined;
   #journal: MemberJournal | undefined;
   readonly #parts: StoreNeeds;
 
@@ -94,6 +96,7 @@ export class MemberStorePorts {
         random,
         locks: parts.locks,
         server: operations,
+        lane: parts.lane,
         procedure: executeQueueRequest,
         directory: parts.directory,
         past: new SnapshotClient(link, manifest, (restore) => parts.runs.restore(restore)),
@@ -115,7 +118,7 @@ export class MemberStorePorts {
         refreshManifest: () => manifest.refresh(),
         reportDamage: (segment) => parts.damage.report(segment),
         spareBlocks: (extents) => parts.spared.replace(extents),
-        checkCommitted: () => this.#checkCommitted(),
+        checkCommitted: this.#checkCommitted.bind(this),
         claimReceipt: receipts && ((failure, slots) => this.#claimReceipt(receipts, failure, slots)),
         moveJournal: (half, lengthBlocks) => journal.move(half, lengthBlocks),
         moveJournalTo: (half, run) => journal.moveTo(half, run),
@@ -185,11 +188,13 @@ export class MemberStorePorts {
 
   #checkCommitted(): Promise<void> {
     const { link, termStatus, reign, ownDevice } = this.#parts;
-    const committed = checkCommitted({
-      link,
-      newestSeen: this.#newestSeen,
-      readTermStatus: (term) => termStatus.read(term, reign?.settledSeq(term)),
-    });
+    const committed = checkCommitted(
+      (this.#checking ??= {
+        link,
+        newestSeen: new NewestSeen(),
+        readTermStatus: (term) => termStatus.read(term, reign?.settledSeq(term)),
+      }),
+    );
     // Writes to a file that was removed or replaced must not be acknowledged.
     return both(committed, ownDevice.checkName?.() ?? DONE);
   }

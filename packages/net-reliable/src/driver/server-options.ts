@@ -1,4 +1,4 @@
-import type { Cancel, RetiredOptions } from "@holdfast/environment";
+import type { ByteStream, ByteStreamHandlers, Cancel, RetiredOptions } from "@holdfast/environment";
 import type { Beacon } from "../beacon.ts";
 import type { CutReason } from "../errors.ts";
 import type { IdentityOptions } from "../greeting.ts";
@@ -55,6 +55,11 @@ export interface ServerSessionsOptions extends RetiredOptions {
   readonly handleStream?: StreamHandler;
   /** `DEFAULT_STREAM_LIMITS` where not given. */
   readonly streamLimits?: Partial<StreamLimits>;
+  /**
+   * Lets another protocol share the address. It sees the first piece of each connection, which is not authenticated. If it returns handlers,
+   * they get all that follows, and the caller must close the stream. The peer has been sent a challenge by then.
+   */
+  readonly divert?: (stream: ByteStream, first: Uint8Array) => ByteStreamHandlers | undefined;
   /** The member is connected and was not before. */
   onPeerUp?(rid: bigint): void;
   /** The member is not connected any more; its session is kept unless it was forgotten or evicted. */

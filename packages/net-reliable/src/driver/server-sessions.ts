@@ -57,6 +57,7 @@ const OPTIONS: OptionChecks<ServerSessionsOptions> = {
   handle: checkFunction,
   handleStream: checkFunction,
   streamLimits: objectWith(),
+  divert: checkFunction,
   onPeerUp: checkFunction,
   onPeerDown: checkFunction,
   onPeerExpired: checkFunction,
@@ -338,10 +339,12 @@ class ServerDriver implements ServerSessions {
   #received(wire: Wire, bytes: Uint8Array): void {
     const { connection, stream } = wire;
     if (this.#isClosed) return;
+    if (!wire.hasSpoken) wire.inside = this.#options.divert?.(stream, bytes);
+    wire.hasSpoken = true;
+    if (wire.inside !== undefined) return this.#lost(wire);
     const now = this.#ports.clock.now();
     // The output for these bytes is flushed at the end of this call, without a microtask.
     this.#isFlushDue = true;
-    wire.hasSpoken = true;
     if (connection.liveness.isAsleep) this.#wake();
     if (connection.liveness.isOverdue) this.#machine.heardAgain(connection);
     try {

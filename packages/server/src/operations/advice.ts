@@ -155,6 +155,15 @@ export class Advice {
     };
   }
 
+  /** The same for one write of the lane. True if the server should execute it. */
+  welcomes(rid: bigint, key: Key): boolean {
+    const now = this.#context.clock.now();
+    const use = { range: this.#ranges.of(key).range, keys: { start: key, end: key }, isWrite: true };
+    this.#policy.used(rid, use, now);
+    const serving = this.#policy.find(use.range, now);
+    return this.#considerLogs([use], now) || (serving !== undefined && serving.parts === undefined);
+  }
+
   /** A follower has read these keys. */
   followed(rid: bigint, read: readonly KeyRange[]): void {
     const now = this.#context.clock.now();

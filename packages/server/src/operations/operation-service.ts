@@ -4,6 +4,8 @@
  */
 import {
   type Aborter,
+  type ByteStream,
+  type ByteStreamHandlers,
   type Cancel,
   deferred,
   HoldfastError,
@@ -12,8 +14,10 @@ import {
   settling,
 } from "@holdfast/environment/internal";
 import {
+  decodeRequest,
   FollowReply,
   FollowRequest,
+  type LaneRequest,
   LookReply,
   LookRequest,
   mayWrite,
@@ -32,6 +36,7 @@ import type { LockRange } from "@holdfast/lock-protocol";
 import { Command, EMPTY_BODY, type ServedRangeStatus } from "@holdfast/volume/internal";
 import type { DirectHandler, Handler, Service, ServiceContext } from "../service.ts";
 import { Advice } from "./advice.ts";
+import { Lanes } from "./lanes.ts";
 import type { NearServer, OperationHost } from "./operation-host.ts";
 
 /** A wait ends after this time, so that a member whose callers have all gone has no request left. Each end wakes a still volume. */
@@ -47,6 +52,8 @@ export class OperationService implements Service, NearServer {
           this.#operate(rid, OperateRequest.decode(body)).then((reply) => OperateReply.encode(reply)),
         ),
     ],
+    [Command.openLane, async (rid) => this.#lanes.ticketFor(rid)],
+    [Command.laneRequest, (rid, body) => this.#lanes.take(rid, decodeRequest(body))],
     [
       Command.follow,
       async (rid, body) => FollowReply.encode(await this.#follow(rid, FollowRequest.decode(body))),
@@ -80,6 +87,7 @@ export class OperationService implements Service, NearServer {
   readonly #context: ServiceContext;
   readonly #host: OperationHost | undefined;
   readonly #advice: Advice;
+  readonly #lanes: Lanes;
   readonly #callers: Map<bigint, OperationCaller & { readonly aborter: Aborter }> = new Map();
   readonly #members: Set<bigint> = new Set();
   /** The owners of the slots that the present sweep leaves alone. */
@@ -96,6 +104,18 @@ export class OperationService implements Service, NearServer {
     this.#context = context;
     this.#host = context.operationHost;
     this.#advice = new Advice(context);
+    const { leadership, roster, random, log } = context;
+    this.#lanes = new Lanes({
+      term: leadership.term,
+      random,
+      log,
+      isPresent: roster.isPresent.bind(roster),
+      execute: this.#executeCalls.bind(this),
+    });
+  }
+
+  divert(stream: ByteStream, first: Uint8Array): ByteStreamHandlers | undefined {
+    return this.#lanes.accept(stream, first);
   }
 
   opened(members: readonly bigint[]): void {
@@ -121,6 +141,7 @@ export class OperationService implements Service, NearServer {
   }
 
   memberRemoved(rid: bigint): void {
+    this.#lanes.forget(rid);
     if (this.#members.delete(rid) && this.#sweeping !== undefined) this.#sweepSoon();
   }
 
@@ -130,6 +151,7 @@ export class OperationService implements Service, NearServer {
 
   close(): void {
     this.#isClosed = true;
+    this.#lanes.close();
     this.#host?.detach(this);
     this.#executor?.feed?.end();
     this.#executor?.sleepers?.end();
@@ -207,6 +229,17 @@ export class OperationService implements Service, NearServer {
     return this.execute(rid, request, request);
   }
 
+  /** The lane waits for no executor: the general way of the declined calls does. */
+  #executeCalls(rid: bigint, request: LaneRequest): Promise<Uint8Array> {
+    const lane = this.#isClosed ? undefined : this.#executor?.lane;
+    if (lane === undefined) return Promise.resolve(new Uint8Array(request.calls.length));
+    if (this.#sweeping === undefined) this.#sweepSoon();
+    const executed = lane.execute(request, this.#callerOf(rid));
+    // D10.
+    executed.catch(this.#context.onFatal);
+    return executed;
+  }
+
   #run(
     caller: OperationCaller,
     shipment: Shipment,
@@ -236,6 +269,7 @@ export class OperationService implements Service, NearServer {
       signal: aborter.signal,
       aborter,
       onError,
+      isWelcome: this.#advice.welcomes.bind(this.#advice, rid),
       confirmReign: () => leadership.check(),
     };
     this.#callers.set(rid, caller);

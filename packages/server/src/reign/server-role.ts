@@ -220,6 +220,7 @@ export class ServerRole {
           const kept = role === undefined ? copyBytes(body) : body;
           whenBuilt((built) => built.#parts.router.receive(rid, command, kept, respond));
         },
+        divert: (stream, first) => role && role.#parts.services.divert(stream, first),
         onPeerUp: (rid) => whenBuilt((built) => built.#parts.membership.connected(rid)),
         onPeerDown: (rid) => {
           options.onPeerDown?.();

@@ -22,7 +22,7 @@ const ORDERS: readonly Rows[] = [
     root: "packages/item-store/src/",
     rows: [
       ["store", "datasets", "values", "past", "restoring"],
-      ["transactions", "served", "procedures", "scans", "watch"],
+      ["transactions", "served", "lane", "procedures", "scans", "watch"],
       ["following"],
       ["reading"],
       ["lifetimes"],

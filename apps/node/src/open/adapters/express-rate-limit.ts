@@ -138,9 +138,16 @@ export class HoldfastStore {
       if (totalHits !== (before?.totalHits ?? 0)) item.put(key, totalHits, { expiresAtMs: endMs });
       return { totalHits, resetTime: new Date(endMs) };
     };
-    return await this.#items.use((items) =>
-      items.update(key, (item) => count(item, items.wallMs()), { isCounting: true }),
-    );
+    return await this.#items.use(async (items) => {
+      const hit =
+        step === 1
+          ? await items.increment(key, 1, { expiresMs: Math.ceil(windowMs), withLifetime: true })
+          : undefined;
+      // A counter without an end is not of this store, and gets a window like a new one.
+      if (hit?.expiresAtMs !== undefined)
+        return { totalHits: hit.value, resetTime: new Date(hit.expiresAtMs) };
+      return await items.update(key, (item) => count(item, items.wallMs()), { isCounting: true });
+    });
   }
 }
 

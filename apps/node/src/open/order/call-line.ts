@@ -175,7 +175,7 @@ export class CallLine {
       let { onAnswered } = write;
       const end = (): void => {
         onAnswered?.();
-        unwatch();
+        unwatch?.();
         places.leave(place);
       };
       const gathered: Gathered<Step> = {
@@ -200,13 +200,15 @@ export class CallLine {
         return lane;
       };
       const place = places.enter({ extent, kind: lanes, origin, begin });
-      const unwatch = onAbort(signal, () => {
-        reject(cancelled("the write", write));
-        onAnswered?.();
-        onAnswered = undefined;
-        // A commit that has begun may still take effect, so it keeps its place.
-        if (lane?.withdraw(gathered) !== false) places.leave(place);
-      });
+      const unwatch =
+        signal &&
+        onAbort(signal, () => {
+          reject(cancelled("the write", write));
+          onAnswered?.();
+          onAnswered = undefined;
+          // A commit that has begun may still take effect, so it keeps its place.
+          if (lane?.withdraw(gathered) !== false) places.leave(place);
+        });
     });
   }
 

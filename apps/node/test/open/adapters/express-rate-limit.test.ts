@@ -163,7 +163,7 @@ describe("holdfast/express-rate-limit", () => {
     expect(() => store.init({ windowMs: 0 })).toThrow(RangeError);
   });
 
-  test("hits that arrive together share one transaction", async () => {
+  test("hits that arrive together share one write, after the one that begins their window", async () => {
     const db = await openHere(":memory:");
     const items = await db.dataset("express-rate-limit");
     const store = ready(new HoldfastStore(db));
@@ -178,6 +178,6 @@ describe("holdfast/express-rate-limit", () => {
       if (key === "end") break;
       writesCount += 1;
     }
-    expect(writesCount).toBe(1);
+    expect(writesCount).toBe(2);
   });
 });

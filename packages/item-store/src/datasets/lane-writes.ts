@@ -1,0 +1,55 @@
+/* The way of a dataset's puts and deletions into the lane, for layers that keep the order of calls themselves (D42). */
+import { HoldfastError, isRangeError, isTypeError } from "@holdfast/environment/internal";
+import { hasValidEnd, isPermanent } from "../lifetimes/lifetime-arguments.ts";
+import { FRAME_BYTES_MAX, FRAME_CALLS_MAX } from "../ports/lane-frames.ts";
+import type { Change } from "../types/items.ts";
+import type { Operation } from "../types/operation.ts";
+import { type Binding, BINDINGS } from "./binding.ts";
+import { bytesOf } from "./changes.ts";
+import type { Dataset } from "./dataset.ts";
+
+/**
+ * Applies changes atomically through the lane, and calls `otherwise` if that has written nothing. No earlier write of these keys may be
+ * under way. The caller has checked the fields of the changes, and leaves their bytes unchanged.
+ */
+export function writeByLane(
+  dataset: Dataset,
+  changes: readonly Change[],
+  otherwise: () => Promise<void>,
+): Promise<void> {
+  const binding = BINDINGS.get(dataset);
+  const writes = binding?.store.hasLane === true ? writesOf(binding, changes) : undefined;
+  if (binding === undefined || writes === undefined) return otherwise();
+  const { store, life } = binding;
+  const call = { writes, isIncrement: false };
+  const offered =
+    life === undefined
+      ? store.tryLane?.(call)
+      : life.tryDuring(() => store.tryLane?.(call) ?? Promise.resolve(undefined));
+  return offered?.then((verdict) => (verdict === undefined ? otherwise() : undefined)) ?? otherwise();
+}
+
+/** Undefined for changes that are too large or wrong. */
+function writesOf(
+  { keys, lifetimes, durability }: Binding,
+  changes: readonly Change[],
+): readonly Operation[] | undefined {
+  if (changes.length > FRAME_CALLS_MAX) return undefined;
+  const writes: Operation[] = [];
+  let sizeBytes = 0;
+  try {
+    for (const change of changes) {
+      const { key, value } = change;
+      sizeBytes += value?.length ?? 0;
+      if (sizeBytes > FRAME_BYTES_MAX || !hasValidEnd(change)) return undefined;
+      if (value === undefined && !isPermanent(change)) return undefined;
+      const stored = value === undefined ? undefined : lifetimes.wrap(bytesOf("value", value), change);
+      writes.push({ key: keys.key(key), value: stored, isRelaxed: durability === "relaxed" });
+    }
+    return writes;
+  } catch (error) {
+    // The general way meets the error again, and names the arguments of the user's call.
+    if (error instanceof HoldfastError || isTypeError(error) || isRangeError(error)) return undefined;
+    throw error;
+  }
+}
