@@ -96,6 +96,11 @@ export const DURABILITY_MUTATIONS: readonly Mutation[] = [
     ],
   },
   {
+    rule: "evicted-entry-is-no-damage",
+    omission: "an entry that is gone after a failed write-back is reported as an overwritten volume (W25)",
+    edits: [{ file: JOURNAL, text: "this.hasUnflushed ? this.flush() : DONE", replacement: "DONE" }],
+  },
+  {
     rule: "cut-awaits-flush",
     omission: "a member confirms a cut with unflushed entries (W26)",
     edits: [

@@ -59,6 +59,7 @@ class Stage extends Field {
 export type Play =
   | "a failed claim"
   | "a mixed group"
+  | "a write behind an evicted entry"
   | "a strict write behind a failed entry"
   | "a chain of transactions"
   | "rot in a flushed entry"
@@ -79,6 +80,13 @@ const PLAYS: Readonly<Record<Play, (stage: Stage) => Promise<unknown>>> = {
     stage.spoil("journal");
     await stage.put(KEY);
     await stage.put(KEY, "strict", 0);
+  },
+  "a write behind an evicted entry": async (stage) => {
+    const [block] = await Promise.all([stage.next("journal"), stage.put(KEY, "relaxed", 0)]);
+    stage.disk.cache?.spoil(block, 1);
+    await stage.disk.cache?.sync(stage.world.startProcess("neighbour"));
+    stage.disk.medium.evict(block);
+    invariant(!(await stage.put(KEY)), "the member notices that its entry is gone");
   },
   "a chain of transactions": (stage) => stage.chain(0),
   "rot in a flushed entry": async (stage) => {

@@ -22,6 +22,7 @@ const RULES = [
   ["journal-flushes-soon", "an idle second", LOSS, NOTHING],
   ["late-flush-ends-relaxing", "a second of stalled syncs", LOSS, NOTHING],
   ["failed-flush-ends-member", "a strict write behind a failed entry", LOSS, NOTHING],
+  ["evicted-entry-is-no-damage", "a write behind an evicted entry", /JOURNAL_LOST/, NOTHING],
   ["cut-awaits-flush", "a snapshot behind a failed entry", LOSS, NOTHING],
 ] as const;
 

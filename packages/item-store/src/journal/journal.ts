@@ -266,16 +266,20 @@ export class Journal {
    * Verifies that the second newest entry is still on the device. If an older copy of the volume was written over it, a replay would end
    * there and miss all later entries.
    *
-   * @throws {@link JournalLostError} `ERR_HOLDFAST_JOURNAL_LOST`.
+   * @throws {@link JournalLostError} `ERR_HOLDFAST_JOURNAL_LOST`, or as {@link flush}.
    */
   checkBefore(): Promise<void> {
     // A recorded epoch is in segments, and its half may have been reused or returned.
     if (this.#before === undefined || this.#before.epoch <= this.#recordedEpoch) return DONE;
     const { epoch, address, checksum } = this.#before;
     const block = this.#readBack;
-    const compare = (): void => {
+    const compare = (): Promise<void> => {
       const found = this.#readBackView.getUint32(0, true);
-      if (found !== checksum) throw new JournalLostError(epoch, address);
+      if (found === checksum) return DONE;
+      // The cache also drops an entry whose write-back has failed. That is no damage, and a flush reports it.
+      return after(this.hasUnflushed ? this.flush() : DONE, () => {
+        throw new JournalLostError(epoch, address);
+      });
     };
     try {
       return after(this.#device.read(blockOffset(address), block), compare, unlessOfDevice);
