@@ -160,6 +160,7 @@ export interface Sizes {
   readonly open: OpenSizes;
   readonly mixes: MixesSizes;
   readonly light: LightSizes;
+  readonly relaxed: LightSizes;
   readonly replication: ReplicationSizes;
 }
 
@@ -212,6 +213,7 @@ export const FULL_SIZES: Sizes = {
     durationMs: 4000,
   },
   light: { rounds: 3, keysCount: 20_000, fromsMs: [3000, 120_000], durationMs: 8000, hasSqlite: true },
+  relaxed: { rounds: 3, keysCount: 20_000, fromsMs: [3000, 20_000], durationMs: 8000, hasSqlite: true },
 };
 
 /** Enough to see a row move by half. */
@@ -261,4 +263,5 @@ export const QUICK_SIZES: Sizes = {
     durationMs: 1000,
   },
   light: { rounds: 1, keysCount: 20_000, fromsMs: [3000], durationMs: 8000, hasSqlite: true },
+  relaxed: { rounds: 1, keysCount: 20_000, fromsMs: [3000], durationMs: 8000, hasSqlite: true },
 };

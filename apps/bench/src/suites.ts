@@ -6,7 +6,7 @@ import { measureHosts } from "./hosts/hosts-suite.ts";
 import { measureItems } from "./items/items-suite.ts";
 import { measureLarge } from "./large/large-suite.ts";
 import { measureLevel } from "./level/level-suite.ts";
-import { measureLight } from "./light/light-suite.ts";
+import { measureLight, measureRelaxed } from "./light/light-suite.ts";
 import { measureReads } from "./items/reads-suite.ts";
 import { measureLocks } from "./locks/locks-suite.ts";
 import { measureMessaging } from "./messaging/messaging-suite.ts";
@@ -45,6 +45,7 @@ export type SuiteName =
   | "open"
   | "mixes"
   | "light"
+  | "relaxed"
   | "cache"
   | "replication";
 
@@ -69,6 +70,7 @@ export const SUITES: Readonly<Record<SuiteName, (sizes: Sizes) => Promise<readon
   open: ({ open }) => measureOpen(open),
   mixes: ({ mixes }) => measureMixes(mixes),
   light: ({ light }) => measureLight(light),
+  relaxed: ({ relaxed }) => measureRelaxed(relaxed),
   cache: ({ cache }) => measureCache(cache),
   segments: ({ segments, runs }) => measureSegments(segments, runs),
   replication: ({ replication }) => measureReplication(replication),
@@ -96,6 +98,7 @@ export const SUITE_NAMES: readonly SuiteName[] = [
   "open",
   "mixes",
   "light",
+  "relaxed",
   "cache",
   "replication",
 ];

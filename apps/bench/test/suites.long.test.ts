@@ -20,6 +20,15 @@ beforeAll(() => bundlePrograms(inject("packages")));
 
 const MIB = 1024n * 1024n;
 
+const TINY_SERVICE = {
+  rounds: 1,
+  keysCount: 30,
+  fromsMs: [0],
+  durationMs: 500,
+  hasSqlite: false,
+  command: inject("command"),
+};
+
 /** Enough to go through every line, too little to say anything. */
 const TINY: Sizes = {
   runs: 1,
@@ -75,14 +84,8 @@ const TINY: Sizes = {
     processesCount: 2,
     command: inject("command"),
   },
-  light: {
-    rounds: 1,
-    keysCount: 30,
-    fromsMs: [0],
-    durationMs: 500,
-    hasSqlite: false,
-    command: inject("command"),
-  },
+  light: TINY_SERVICE,
+  relaxed: TINY_SERVICE,
   // ZFS takes its time here, and its rows come about in the same way.
   replication: { fileSystems: ["btrfs"], datasets: 2, rounds: 1, largeBytes: 4 << 20 },
 };
@@ -110,6 +113,7 @@ const PEERS: Readonly<Record<SuiteName, readonly string[]>> = {
   open: ["lmdb"],
   mixes: ["lmdb"],
   light: hasRedis() ? ["Redis, fsync always"] : [],
+  relaxed: hasRedis() ? ["Redis, fsync everysec"] : [],
   contention: ["separate prefixes", ...(hasRedis() ? ["Redis WATCH, fsync always"] : [])],
   queue: hasRedis() ? ["BullMQ, fsync always"] : [],
   backlog: ["a short queue"],

@@ -1,5 +1,6 @@
 /*
  * Light: four new processes with a few hundred calls a second, beside better-sqlite3 and Redis. Most services never have more.
+ * Relaxed: the same load, and single puts at full speed, where no store waits for the disk.
  */
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -24,6 +25,9 @@ export interface LightSizes {
   readonly command?: string | undefined;
 }
 
+/** The sizes, and what the processes do. */
+type Trial = LightSizes & Pick<Setting, "isRelaxed" | "calls">;
+
 /** What all processes of a store have done in one period. */
 interface Period {
   readonly looks: readonly Look[];
@@ -38,17 +42,19 @@ type ServerUse = Pick<Look, "processorUs" | "residentBytes">;
 interface Figure {
   readonly name: string;
   readonly unit: string;
-  readonly of: (period: Period, timers: Period) => number;
+  readonly isLowerBetter?: false;
+  /** `timersShare` is the processor share of processes without a store. */
+  readonly of: (period: Period, timersShare: number) => number;
 }
 
 const PROCESSES_COUNT = 4;
 const MIB = 1 << 20;
 
-const FIGURES: readonly Figure[] = [
+const LIGHT_FIGURES: readonly Figure[] = [
   {
     name: "processor time",
     unit: "% of a core",
-    of: (period, timers) => period.processorShare - timers.processorShare,
+    of: (period, timersShare) => period.processorShare - timersShare,
   },
   waitOf("median get", "gets", 0.5),
   waitOf("p99 of a get", "gets", 0.99),
@@ -57,33 +63,61 @@ const FIGURES: readonly Figure[] = [
   { name: "memory", unit: "MiB", of: ({ residentBytes }) => residentBytes / MIB },
 ];
 
-/** Measures the rows. */
+const SINGLE_PUTS_FIGURES: readonly Figure[] = [
+  { name: "single puts", unit: "calls/s", isLowerBetter: false, of: putsPerSecond },
+  waitOf("p99 of a single put", "puts", 0.99),
+];
+
+/** Measures the rows of the suite `light`. */
 export function measureLight(sizes: LightSizes): Promise<readonly Row[]> {
+  return measureTrial({ ...sizes, isRelaxed: false, calls: "light" });
+}
+
+/** Measures the rows of the suite `relaxed`. */
+export async function measureRelaxed(sizes: LightSizes): Promise<readonly Row[]> {
+  return [
+    ...(await measureTrial({ ...sizes, isRelaxed: true, calls: "light" })),
+    ...(await measureTrial({ ...sizes, isRelaxed: true, calls: "single puts" })),
+  ];
+}
+
+function measureTrial(sizes: Trial): Promise<readonly Row[]> {
+  const isLight = sizes.calls === "light";
+  const [sqlite, redis] = sizes.isRelaxed
+    ? ["better-sqlite3, NORMAL", "Redis, fsync everysec"]
+    : ["better-sqlite3", "Redis, fsync always"];
   return withDirectory(async (directory) => {
     const command = sizes.command ?? (await installPackage(directory));
     const sides = new Map<string, () => Promise<readonly Period[]>>();
     sides.set("ours", () => inFolder("holdfast", moduleBeside(command), sizes));
-    if (sizes.hasSqlite) sides.set("better-sqlite3", () => inFolder("better-sqlite3", builtSqlite(), sizes));
-    if (hasRedis()) sides.set("Redis, fsync always", () => onRedis(sizes));
+    if (sizes.hasSqlite) sides.set(sqlite, () => inFolder("better-sqlite3", builtSqlite(), sizes));
+    if (hasRedis()) sides.set(redis, () => onRedis(sizes));
     else process.stderr.write("redis-server is not installed: Redis is left out\n");
     const runs: { side: string; periods: readonly Period[]; timers: readonly Period[] }[] = [];
     for (let round = 0; round < sizes.rounds; round += 1) {
-      const timers = await inFolder("timers", "", sizes);
+      const timers = isLight ? await inFolder("timers", "", sizes) : [];
       for (const [side, measure] of sides) runs.push({ side, periods: await measure(), timers });
     }
     return sizes.fromsMs.flatMap((fromMs, index) =>
-      FIGURES.map(({ name, unit, of }) => {
+      (isLight ? LIGHT_FIGURES : SINGLE_PUTS_FIGURES).map(({ name, unit, isLowerBetter = true, of }) => {
         const figures: Record<string, number[]> = {};
         for (const { side, periods, timers } of runs) {
-          const [period, alone] = [periods[index], timers[index]];
-          if (period !== undefined && alone !== undefined) (figures[side] ??= []).push(of(period, alone));
+          const [period, timersShare = 0] = [periods[index], timers[index]?.processorShare];
+          if (period !== undefined) (figures[side] ??= []).push(of(period, timersShare));
         }
         const { ours = [], ...peers } = figures;
         const row = `seconds ${fromMs / 1000} to ${(fromMs + sizes.durationMs) / 1000}: ${name}`;
-        return rowOf({ row, unit, isLowerBetter: true }, ours, peers);
+        return rowOf({ row, unit, isLowerBetter }, ours, peers);
       }),
     );
   });
+}
+
+function putsPerSecond({ looks }: Period): number {
+  const rates = looks.flatMap(({ puts, elapsedMs }) =>
+    puts.counts.map((count) => (1000 * count) / elapsedMs),
+  );
+  return rates.reduce((sum, rate) => sum + rate, 0);
 }
 
 function waitOf(name: string, calls: "gets" | "puts", share: number): Figure {
@@ -95,9 +129,9 @@ function waitOf(name: string, calls: "gets" | "puts", share: number): Figure {
   return { name, unit: "ms", of };
 }
 
-function inFolder(store: Setting["store"], module: string, sizes: LightSizes): Promise<readonly Period[]> {
+function inFolder(store: Setting["store"], module: string, sizes: Trial): Promise<readonly Period[]> {
   return withDirectory((directory) =>
-    run({ store, module, location: join(directory, "data"), keysCount: sizes.keysCount }, sizes, noServer),
+    run({ store, module, location: join(directory, "data") }, sizes, noServer),
   );
 }
 
@@ -105,8 +139,8 @@ function noServer(): Promise<ServerUse> {
   return Promise.resolve({ processorUs: 0, residentBytes: 0 });
 }
 
-function onRedis(sizes: LightSizes): Promise<readonly Period[]> {
-  return withRedis("fsync-always", async (url = "", location = "") => {
+function onRedis(sizes: Trial): Promise<readonly Period[]> {
+  return withRedis(sizes.isRelaxed ? "fsync-everysec" : "fsync-always", async (url = "", location = "") => {
     const redis = await connectRedis(url);
     const serverUse = async (): Promise<ServerUse> => {
       const info = await redis.info();
@@ -114,17 +148,18 @@ function onRedis(sizes: LightSizes): Promise<readonly Period[]> {
       const seconds = field("used_cpu_user") + field("used_cpu_sys");
       return { processorUs: 1e6 * seconds, residentBytes: field("used_memory_rss") };
     };
-    const setting = { store: "redis", module: "", location, keysCount: sizes.keysCount } as const;
+    const setting = { store: "redis", module: "", location } as const;
     return await run(setting, sizes, serverUse).finally(() => redis.close());
   });
 }
 
 /** Another process loads the store, so that the measured ones are new. */
 async function run(
-  setting: Setting,
-  { fromsMs, durationMs }: LightSizes,
+  where: Pick<Setting, "store" | "module" | "location">,
+  { fromsMs, durationMs, keysCount, isRelaxed, calls }: Trial,
   serverUse: () => Promise<ServerUse>,
 ): Promise<readonly Period[]> {
+  const setting = { ...where, keysCount, isRelaxed, calls };
   const loader = await startService(setting);
   await ask([loader], "load").finally(() => loader.stop("disconnect"));
   const children: Program[] = [];

@@ -12,6 +12,10 @@ export interface Setting {
   /** A folder, or the socket of Redis. */
   readonly location: string;
   readonly keysCount: number;
+  /** Writes do not wait for the disk. */
+  readonly isRelaxed: boolean;
+  /** "single puts" are made one after the other, without a pause. */
+  readonly calls: "light" | "single puts";
 }
 
 /**

@@ -1,6 +1,7 @@
 /*
  * One process of a service with few requests. It opens a store and obeys orders. A wrong result ends it.
  */
+import { setImmediate as nextTurn, setTimeout as sleep } from "node:timers/promises";
 import { say } from "../parent.ts";
 import { Histogram } from "../mixes/histogram.ts";
 import { keysOf } from "../mixes/items.ts";
@@ -10,6 +11,9 @@ import { openStore, sessionOf } from "./stores.ts";
 
 const CALLS_PER_SECOND = 200;
 const PUT_SHARE = 0.1;
+
+/** A synchronous store would never let an order in. */
+const PUTS_PER_TURN = 16;
 
 /** Puts that a load has under way. */
 const LOAD_WIDTH = 1000;
@@ -29,8 +33,10 @@ process.once("disconnect", () => {
 say("open");
 
 async function obey(order: Order): Promise<Look | void> {
-  if (order === "look") return look();
-  return order === "load" ? await load() : callFrom(performance.now());
+  if (order === "look") return await look();
+  if (order === "load") return await load();
+  if (setting.calls === "light") callFrom(performance.now());
+  else void putWithoutPause();
 }
 
 async function load(): Promise<void> {
@@ -45,20 +51,26 @@ async function load(): Promise<void> {
 function callFrom(dueMs: number): void {
   let nextMs = dueMs;
   for (; nextMs <= performance.now(); nextMs -= (1000 / CALLS_PER_SECOND) * Math.log(1 - Math.random()))
-    void call();
+    void call(Math.random() < PUT_SHARE);
   timer = setTimeout(callFrom, Math.ceil(nextMs - performance.now()), nextMs);
 }
 
-async function call(): Promise<void> {
+async function putWithoutPause(): Promise<void> {
+  for (let count = 0; process.connected; count += 1)
+    await (count % (PUTS_PER_TURN + 1) === 0 ? nextTurn() : call(true));
+}
+
+async function call(isPut: boolean): Promise<void> {
   const key = keyOf(Math.floor(Math.random() * setting.keysCount));
-  const isPut = Math.random() < PUT_SHARE;
   const beganMs = performance.now();
   if (isPut) await store.put(key, sessionOf(key));
   else if ((await store.get(key))?.key !== key) throw new Error(`${key} lacks its value`);
   (isPut ? since.puts : since.gets).add(performance.now() - beganMs);
 }
 
-function look(): Look {
+async function look(): Promise<Look> {
+  // A period without a put has no rate.
+  while (setting.calls === "single puts" && since.puts.count === 0) await sleep(1);
   const before = since;
   since = newPeriod();
   return {

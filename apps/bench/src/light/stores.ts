@@ -1,9 +1,9 @@
 /*
- * The stores behind one interface for JSON values. Each write is durable when it returns.
+ * The stores behind one interface for JSON values. Each write is durable when it returns, unless the setting is relaxed.
  */
 import { pathToFileURL } from "node:url";
 import type * as Holdfast from "holdfast";
-import { openStore as openByteStore } from "../mixes/stores.ts";
+import { openSqlite as openSqliteBytes, type SqliteModule } from "../mixes/stores.ts";
 import type { Setting } from "./orders.ts";
 
 /** A value of about 200 bytes, as a session has it. */
@@ -36,15 +36,15 @@ export function openStore(setting: Setting): Promise<JsonStore> {
   return openers[setting.store](setting);
 }
 
-async function openHoldfast({ module, location }: Setting): Promise<JsonStore> {
+async function openHoldfast({ module, location, isRelaxed }: Setting): Promise<JsonStore> {
   // The suite has chosen the module for the store.
   const { open } = (await import(pathToFileURL(module).href)) as typeof Holdfast;
-  return await open<Session>(location);
+  return await open<Session>(location, isRelaxed ? { durability: "relaxed" } : {});
 }
 
-async function openSqlite({ module, location, keysCount }: Setting): Promise<JsonStore> {
-  const keys = { shape: "session", count: keysCount } as const;
-  const store = await openByteStore({ store: "better-sqlite3", module, folder: location, keys });
+async function openSqlite({ module, location, isRelaxed }: Setting): Promise<JsonStore> {
+  const sqlite = (await import(pathToFileURL(module).href)) as SqliteModule;
+  const store = openSqliteBytes(sqlite, location, isRelaxed ? "NORMAL" : "FULL");
   const decoder = new TextDecoder();
   return {
     async get(key) {

@@ -1,5 +1,5 @@
 /*
- * The three stores behind one interface, each used as its manual advises. Each write is durable when it returns.
+ * The three stores behind one interface, each used as its manual advises. Each write is durable when it returns, unless SQLite is opened with `NORMAL`.
  */
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
@@ -42,7 +42,9 @@ interface Sqlite {
   close(): void;
 }
 
-type SqliteClass = new (file: string, options: { readonly timeout: number }) => Sqlite;
+export interface SqliteModule {
+  readonly default: new (file: string, options: { readonly timeout: number }) => Sqlite;
+}
 
 /** SQLite's writers do not queue, so one of them may wait for a whole run. */
 const SQLITE_PATIENCE_MS = 600_000;
@@ -55,7 +57,7 @@ export async function openStore({ store, module, folder }: Setting): Promise<Sto
     case "holdfast":
       return await openHoldfast(loaded as typeof Holdfast, folder);
     case "better-sqlite3":
-      return openSqlite((loaded as { readonly default: SqliteClass }).default, folder);
+      return openSqlite(loaded as SqliteModule, folder, "FULL");
     case "lmdb":
       return openLmdb(loaded as typeof Lmdb, folder);
   }
@@ -83,10 +85,14 @@ async function openHoldfast({ open }: typeof Holdfast, folder: string): Promise<
   };
 }
 
-function openSqlite(Database: SqliteClass, folder: string): Store {
+export function openSqlite(
+  { default: Database }: SqliteModule,
+  folder: string,
+  synchronous: "FULL" | "NORMAL",
+): Store {
   mkdirSync(folder, { recursive: true });
   const db = new Database(join(folder, "db"), { timeout: SQLITE_PATIENCE_MS });
-  db.exec("PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL");
+  db.exec(`PRAGMA journal_mode = WAL; PRAGMA synchronous = ${synchronous}`);
   db.exec("CREATE TABLE IF NOT EXISTS items (key TEXT PRIMARY KEY, value BLOB) WITHOUT ROWID");
   const get = db.prepare("SELECT value FROM items WHERE key = ?").pluck();
   const put = db.prepare("INSERT INTO items VALUES (?, ?) ON CONFLICT DO UPDATE SET value = excluded.value");

@@ -8,14 +8,15 @@ import { createClient, type RedisClientType } from "@redis/client";
 import { withDirectory } from "../scratch.ts";
 import { withServer } from "./with-server.ts";
 
-/** When the server answers a write: after an fsync of its log, or without keeping it on disk. */
-export type RedisDurability = "fsync-always" | "memory";
+/** When the server answers a write: after an fsync of its log, up to a second before that, or without keeping it on disk. */
+export type RedisDurability = "fsync-always" | "fsync-everysec" | "memory";
 
 /** One connection; `close()` ends it. */
 export type RedisConnection = RedisClientType;
 
 const SETTINGS: Readonly<Record<RedisDurability, readonly string[]>> = {
   "fsync-always": ["--appendonly", "yes", "--appendfsync", "always"],
+  "fsync-everysec": ["--appendonly", "yes", "--appendfsync", "everysec"],
   memory: ["--appendonly", "no"],
 };
 
