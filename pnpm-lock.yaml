@@ -1940,6 +1940,9 @@ importers:
       '@holdfast/file-systems':
         specifier: workspace:*
         version: link:../file-systems
+      '@holdfast/item-store':
+        specifier: workspace:*
+        version: link:../../packages/item-store
       '@holdfast/level':
         specifier: workspace:*
         version: link:../../packages/level

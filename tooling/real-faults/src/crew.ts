@@ -4,6 +4,7 @@
 import { existsSync, linkSync, mkdirSync } from "node:fs";
 import { basename, dirname, isAbsolute, join } from "node:path";
 import { fileURLToPath } from "node:url";
+import type { Durability } from "@holdfast/item-store/internal";
 import { type Child, start } from "@holdfast/processes";
 import { Ledger } from "./ledger.ts";
 import { type Answer, COUNT_KEY, type MemberNews, type Order } from "./member-protocol.ts";
@@ -23,6 +24,8 @@ export interface Place {
   readonly listen: string;
   /** Words in front of its command. */
   readonly prefix: readonly string[];
+  /** Of its writes, if the volume is that of a folder. */
+  readonly durability?: Durability | undefined;
 }
 
 /** The program of a member. */
@@ -66,9 +69,10 @@ export class CrewMember {
       ...place.prefix,
       process.execPath,
       PROGRAM,
-      nameOfOwn(place.url, name),
+      place.durability === undefined ? nameOfOwn(place.url, name) : place.url,
       place.listen,
       name,
+      place.durability ?? "",
     ];
     this.#child = start(words, { name, stdio: ["pipe", "inherit", "inherit", "ipc"] });
     this.#child.process.on("message", (news: MemberNews) => this.#hear(news));

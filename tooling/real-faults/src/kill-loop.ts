@@ -8,6 +8,9 @@ import { Crew, type CrewMember, type Place, placeOnLoopback, sharedNow } from ".
 import { COUNT_KEY } from "./member-protocol.ts";
 import { until } from "./until.ts";
 
+/** This label makes a volume that of a folder. Unlike `open`, `makeVolume` gives it its full size at once. */
+export const FOLDER_LABEL = "holdfast:folder";
+
 /** Members that are there between two kills. */
 const MEMBERS = 3;
 
@@ -30,6 +33,8 @@ export interface KillLoopOptions {
   readonly seed: number;
   /** The server stands still for so long, now and then; 0, the default: never. */
   readonly stallMs?: number;
+  /** Of all writes. The volume must then be that of a folder, which members use through the page cache. */
+  readonly durability?: Place["durability"];
   /** Told after each round. */
   readonly onRound?: (result: KillLoopResult) => void;
   /** Ends the loop after the round under way. */
@@ -55,13 +60,16 @@ export interface KillLoopResult {
 
 /** Kills members of the volume at `url`, starts others in their place, and judges what they were told. */
 export async function killLoop(url: string, options: KillLoopOptions): Promise<KillLoopResult> {
-  const { rounds, killsPerRound, seed, stallMs = 0, onRound, signal } = options;
+  const { rounds, killsPerRound, seed, stallMs = 0, durability, onRound, signal } = options;
   const random = new SeededRandom(seed);
-  const crew = await Crew.start(Array.from({ length: MEMBERS }, () => placeOnLoopback(url)));
+  const crew = await Crew.start(
+    Array.from({ length: MEMBERS }, () => ({ ...placeOnLoopback(url), durability })),
+  );
   let result: KillLoopResult = NOTHING_YET;
   try {
     for (let round = 0; round < rounds; round += 1) {
-      if (signal?.aborted === true) break;
+      // A slow start must not make a run pass without a kill.
+      if (round > 0 && signal?.aborted === true) break;
       await crew.load();
       if (stallMs > 0 && round % STALL_ROUNDS === 0) {
         const resumedMs = await stallServer(crew, stallMs);

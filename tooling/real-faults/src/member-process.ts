@@ -7,6 +7,7 @@
  */
 import { readSync } from "node:fs";
 import { setImmediate as turn, setTimeout as sleep } from "node:timers/promises";
+import { mayRelax, withDurability } from "@holdfast/item-store/internal";
 import { type Dataset, HoldfastError, type Logger, openVolume } from "holdfast";
 import { type Answer, COUNT_KEY, type MemberNews, type Order, OWN_KEYS } from "./member-protocol.ts";
 
@@ -21,7 +22,7 @@ const STANDARD_INPUT = 0;
 
 const SILENT: Logger = { debug: () => {}, info: () => {}, warn: () => {}, error: () => {} };
 
-const [url = "", listen = "", name = ""] = process.argv.slice(2);
+const [url = "", listen = "", name = "", durability = ""] = process.argv.slice(2);
 let isLost = false;
 let isLoaded = false;
 let loops: Promise<unknown> = Promise.resolve();
@@ -44,7 +45,8 @@ const volume = await openVolume(url, {
     void tell({ type: "lost", code: codesOf(error) });
   },
 });
-const main = await volume.dataset();
+const main = withDurability(await volume.dataset(), durability === "relaxed" ? "relaxed" : "strict");
+if (durability !== "" && !mayRelax(main)) throw new Error(`${url} is not used through the page cache`);
 
 process.on("message", (message) => {
   // The parent sends nothing but orders.

@@ -22,6 +22,8 @@ export interface FaultyDiskOptions {
   readonly writeDelayMs?: number;
   /** Clients must flush, since no write is durable by itself, and a flush can be told to fail. */
   readonly hasFlushFaults?: boolean;
+  /** The server writes a line to this file for each request. */
+  readonly logPath?: string;
 }
 
 /** True if nbdkit is installed. */
@@ -50,7 +52,7 @@ export class FaultyDisk {
   /** Serves `path`. */
   static async start(path: string, options: FaultyDiskOptions = {}): Promise<FaultyDisk> {
     const directory = await mkdtemp(join(tmpdir(), "holdfast-disk-"));
-    const { hasVolatileCache = false, writeDelayMs = 0, hasFlushFaults = false } = options;
+    const { hasVolatileCache = false, writeDelayMs = 0, hasFlushFaults = false, logPath } = options;
     const words = [
       "nbdkit",
       "--foreground",
@@ -59,6 +61,7 @@ export class FaultyDisk {
       join(directory, "nbd.sock"),
       "--threads",
       "16",
+      ...(logPath === undefined ? [] : ["--filter=log"]),
       "--filter=pause",
       "--filter=error",
       // Its default is not to offer FUA.
@@ -68,6 +71,7 @@ export class FaultyDisk {
       "file",
       path,
       `pause-control=${join(directory, "pause.sock")}`,
+      ...(logPath === undefined ? [] : [`logfile=${logPath}`]),
       "error=EIO",
       "error-pread-rate=100%",
       "error-pwrite-rate=100%",

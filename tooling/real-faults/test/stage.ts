@@ -17,12 +17,17 @@ import {
 
 const VOLUME_BYTES = 256n * 1024n * 1024n;
 
-/** A fresh volume on a file of its own. */
-export async function freshVolume(votes = 1): Promise<string> {
+/** An empty directory. */
+export async function freshDirectory(): Promise<string> {
   const directory = await mkdtemp(join(tmpdir(), "holdfast-faults-"));
   onTestFinished(() => rm(directory, { recursive: true, force: true }));
-  const path = join(directory, "volume.hf");
-  await makeVolume(path, { sizeBytes: VOLUME_BYTES, votes });
+  return directory;
+}
+
+/** A fresh volume on a file of its own. */
+export async function freshVolume(votes = 1, label = ""): Promise<string> {
+  const path = join(await freshDirectory(), "volume.hf");
+  await makeVolume(path, { sizeBytes: VOLUME_BYTES, votes, label });
   return path;
 }
 

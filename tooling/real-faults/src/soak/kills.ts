@@ -2,14 +2,14 @@
  * `npm run soak -- kills`: kills the server of three member processes under load, again and again, and counts what was lost.
  * With `--any` it kills any of them at any moment, sooner than anybody recovers, for `--minutes`; and each judgement asks whether
  * some order of all reads and writes explains what the members were told. With `--stall-seconds` the server also stands still for so
- * long, in every eighth judgement.
+ * long, in every eighth judgement. With `--folder` the volume is that of a folder, and all writes have the given durability.
  */
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
-import { killLoop, type KillLoopResult } from "../index.ts";
+import { FOLDER_LABEL, killLoop, type KillLoopResult } from "../index.ts";
 import { connectToMember, makeVolume } from "holdfast";
 import { findServer, type MemberProcess, startMember } from "@holdfast/demo/member-process";
 import { Writer } from "./writer.ts";
@@ -44,6 +44,7 @@ const { values } = parseArgs({
     runs: { type: "string", default: "10" },
     json: { type: "boolean", default: false },
     any: { type: "boolean", default: false },
+    folder: { type: "string" },
     minutes: { type: "string", default: "60" },
     seed: { type: "string", default: "1" },
     "stall-seconds": { type: "string", default: "0" },
@@ -61,6 +62,9 @@ const stallSeconds = Number(values["stall-seconds"]);
 if (!(stallSeconds >= 0 && stallSeconds <= STALL_SECONDS_MAX))
   throw new RangeError(`--stall-seconds must be 0 to ${STALL_SECONDS_MAX}`);
 if (stallSeconds > 0 && !values.any) throw new RangeError("--stall-seconds needs --any");
+const durability = (["strict", "relaxed"] as const).find((name) => name === values.folder);
+if (durability !== values.folder) throw new RangeError("--folder must be strict or relaxed");
+if (durability !== undefined && !values.any) throw new RangeError("--folder needs --any");
 
 const directory = await mkdtemp(join(tmpdir(), "holdfast-kills-"));
 try {
@@ -79,8 +83,12 @@ async function killServers(url: string): Promise<boolean> {
 
 /** True if nothing was lost, and nothing was read that was not to be. */
 async function killAny(url: string): Promise<boolean> {
-  await makeVolume(url, { sizeBytes: VOLUME_BYTES, label: "kills" });
+  await makeVolume(url, {
+    sizeBytes: VOLUME_BYTES,
+    label: durability === undefined ? "kills" : FOLDER_LABEL,
+  });
   const result = await killLoop(url, {
+    durability,
     rounds: Number.POSITIVE_INFINITY,
     killsPerRound: KILLS_PER_ROUND,
     seed,
