@@ -201,7 +201,6 @@ export const BREAKABLE_RULES: readonly BreakableRule[] = [
   { name: "destroy-spares-others", aim: ["--snapshots", "copies", "--faults", "wall-jump"] },
   { name: "gap-is-no-damage", aim: ["--cache", "relaxed", "--faults", "power-loss"] },
   { name: "replay-ends-at-gap", aim: ["--cache", "relaxed", "--faults", "power-loss"] },
-  { name: "journal-flushes-soon", aim: ["--cache", "relaxed", "--faults", "power-loss"] },
   { name: "client-writes-once", aim: ["--clients", "3", "--faults", "one-way"] },
   { name: "member-checks-rights", aim: ["--clients", "1"] },
   { name: "clone-keeps-space", aim: ["--snapshots", "copies", "--faults", "wall-jump"] },
