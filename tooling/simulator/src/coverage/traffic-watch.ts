@@ -1,6 +1,7 @@
 /*
  * Sees what sessions and locks go through, by the frames that members and servers give to their streams.
  */
+import { decodeRequest, LANE_SECRET_BYTES } from "@holdfast/item-store/internal";
 import { Command } from "@holdfast/volume/internal";
 import {
   type Frame,
@@ -16,6 +17,8 @@ import type { SimulatedStream } from "../world/stream.ts";
 interface Route {
   streamCount: number;
   lastSeq: number;
+  /** The last request on the socket of a lane. */
+  laneSequence?: bigint;
   /** Revocations that the other side may not have heard of. */
   revocations: { readonly seq: number; readonly lock: string }[];
 }
@@ -40,6 +43,8 @@ export class TrafficWatch {
   readonly #counters: Counters;
   readonly #routes: Map<string, Route> = new Map();
   readonly #wires: WeakMap<SimulatedStream, Wire> = new WeakMap();
+  /** The members' ends of the sockets of lanes. */
+  readonly #lanes: WeakSet<SimulatedStream> = new WeakSet();
   /** Processes that are members. */
   readonly #members: Set<string> = new Set();
   readonly #served: Terms = new Map();
@@ -67,6 +72,9 @@ export class TrafficWatch {
   /** One end of a stream was given bytes. */
   readonly sent = (stream: SimulatedStream, bytes: Uint8Array): void => {
     if (!this.#members.has(stream.processName)) return;
+    if (this.#lanes.has(stream)) return this.#lookAtLane(stream, bytes);
+    if (stream.isDialed && !this.#wires.has(stream) && bytes.length === LANE_SECRET_BYTES)
+      return void this.#lanes.add(stream);
     const wire = this.#wireOf(stream);
     try {
       wire.parser.push(bytes, (frame) => {
@@ -79,6 +87,12 @@ export class TrafficWatch {
       if (!(error instanceof FrameError)) throw error;
     }
   };
+
+  #lookAtLane({ processName, peerProcessName }: SimulatedStream, frame: Uint8Array): void {
+    const { sequence, calls } = decodeRequest(frame);
+    this.#route(processName, peerProcessName).laneSequence = sequence;
+    this.#counters.add("lane call by socket", calls.length);
+  }
 
   /** True for the end of a server whose peer knows one of a later term. */
   #isOutdated({ isDialed, processName, peerProcessName }: SimulatedStream): boolean {
@@ -116,6 +130,13 @@ export class TrafficWatch {
     wire.isFresh = false;
     route.lastSeq = Math.max(seq, route.lastSeq);
     if (flags === FRAME_FLAG_RESPONSE) return;
+    if (isMember && command === Command.laneRequest) {
+      const { sequence, calls } = decodeRequest(body);
+      this.#counters.add(
+        sequence === route.laneSequence ? "lane call repeated" : "lane call by session",
+        calls.length,
+      );
+    }
     if (isMember) this.#lookAtRequest(back, command, body);
     else if (command === Command.invalidate && route.revocations.length < REVOCATIONS_MAX)
       route.revocations.push({ seq, lock: lockOf(body) });

@@ -104,6 +104,8 @@ export interface RunConfig {
   readonly isOneHost: boolean;
   /** If it is set, they use the volume through that kernel's page cache. No seed draws it. */
   readonly cache?: CacheMode;
+  /** If it is true, plain writes take the lane, and most members have sockets. No seed draws it. */
+  readonly hasLane?: boolean;
   /** True: the load kills and pauses nobody, and members keep named locks with the default lease for the whole run. */
   readonly isCalm: boolean;
   /** Clients that increment one counter and write neighbouring keys; 0: there are none. */

@@ -39,6 +39,8 @@ export interface PlanWishes extends ConfigWishes {
   readonly isForWatchers?: boolean | undefined;
   /** True: the run has a queue of jobs, and little else. */
   readonly isForQueue?: boolean | undefined;
+  /** True: plain writes take the lane. */
+  readonly hasLane?: boolean | undefined;
 }
 
 /** Of so many seeds one has long faults. Such a run costs as much as a few others. */
@@ -59,6 +61,9 @@ const BEHIND_LONG_PAUSE_MS = 1500;
 
 const QUEUE_SHARE = 0.25;
 
+/** Of the runs with the lane, so many are given to the load of transactions, which has the increments and lifetimes. */
+const COUNTING_SHARE = 0.3;
+
 /** The share of the runs without contending clients that have the load of transactions. */
 const TRANSACTIONS_SHARE = 0.4;
 
@@ -68,9 +73,16 @@ const CLIENTS_BESIDE_TRANSACTIONS = 2;
 /** The run of a seed. */
 export function planRun(seed: bigint, wishes: PlanWishes): RunPlan {
   const random = new RandomStream(seed, "plan");
-  const plan = drawPlan(seed, random, wishes);
+  const plan = (wishes.hasLane === true ? drawLanePlan : drawPlan)(seed, random, wishes);
   const { cache, faults } = wishes;
   return cache === undefined ? plan : { seed, ...aroundCache(plan, random.fork("cache"), { cache, faults }) };
+}
+
+function drawLanePlan(seed: bigint, random: RandomStream, wishes: PlanWishes): RunPlan {
+  const isOpen = (wishes.objects ?? wishes.snapshots ?? wishes.transactions) === undefined;
+  const isCounting = isOpen && random.fork("lane").chance(COUNTING_SHARE);
+  const plan = drawPlan(seed, random, isCounting ? { ...wishes, transactions: "served" } : wishes);
+  return { ...plan, config: { ...plan.config, hasLane: true } };
 }
 
 function drawPlan(seed: bigint, random: RandomStream, wishes: PlanWishes): RunPlan {

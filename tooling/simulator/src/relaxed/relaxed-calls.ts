@@ -12,6 +12,7 @@ import {
 import type { ObjectStage } from "../objects/store-access.ts";
 import type { DatasetMember } from "../scenario/cluster.ts";
 import type { Host } from "../scenario/fleet.ts";
+import { batch } from "../scenario/lane-calls.ts";
 import { openOrCreate } from "../snapshots/side-dataset.ts";
 import { type Found, LossJudge } from "./loss-judge.ts";
 
@@ -51,12 +52,17 @@ export class RelaxedCalls {
   }
 
   write(host: Host, { keys, durability, valueBytes }: WriteWish): Promise<boolean> {
-    return this.#call(host, `${durability} write`, async (dataset) => {
+    return this.#call(host, `${durability} write`, async (dataset, { hasLane }) => {
       const write = this.judge.begin(keys, durability);
       const [handle, value] = [withDurability(dataset, durability), write.name.padEnd(valueBytes)];
       const [only] = keys;
-      if (only !== undefined && keys.length === 1) await handle.put(only, value);
-      else await handle.batch(keys.map((key) => ({ key, value })));
+      if (only !== undefined && keys.length === 1 && !hasLane) await handle.put(only, value);
+      else
+        await batch(
+          handle,
+          keys.map((key) => ({ key, value })),
+          hasLane,
+        );
       this.judge.acknowledged(write);
     });
   }
@@ -135,13 +141,17 @@ export class RelaxedCalls {
     });
   }
 
-  async #call(host: Host, point: string, action: (dataset: Dataset) => Promise<void>): Promise<boolean> {
+  async #call(
+    host: Host,
+    point: string,
+    action: (dataset: Dataset, at: DatasetMember) => Promise<void>,
+  ): Promise<boolean> {
     const { type } = await this.#stage.fleet.call(host, async ({ datasets: at }) => {
       invariant(at !== undefined, "only a cluster with datasets gets relaxed writes");
       const dataset = this.#handles.get(at) ?? (await openOrCreate(at.member, DATASET));
       this.#handles.set(at, dataset);
       invariant(mayRelax(dataset), "a member on a cached device honours the option");
-      await action(dataset);
+      await action(dataset, at);
     });
     if (type === "value") this.#stage.counters.add(point);
     return type === "value";

@@ -46,6 +46,7 @@ import type { LandingWrite } from "../world/landings.ts";
 import type { SimulatedPorts } from "../world/ports.ts";
 import type { SimulatedProcess } from "../world/process.ts";
 import { SimulatedKernels } from "../world/shared-files.ts";
+import { SocketFolder } from "../world/socket-folder.ts";
 import { QueueLoad } from "../queues/queue-load.ts";
 import { WatchLoad } from "../watches/watch-load.ts";
 import { ageVolume, GONE } from "./aged-volume.ts";
@@ -60,6 +61,7 @@ import type {
   OpenOptions,
 } from "./cluster.ts";
 import { DatasetLoad } from "./dataset-load.ts";
+import { batch, countLaneCalls } from "./lane-calls.ts";
 import { timingOf } from "./member-timing.ts";
 import { RecordWatch } from "./record-watch.ts";
 
@@ -68,6 +70,9 @@ const COMMITS_PER_AUDIT = 100;
 
 /** A copy of 40 KiB takes several segments and commits. */
 const RECEIVE_LIMITS = { segmentBlocks: 8, segmentsPerStage: 1 };
+
+/** In a run with the lane, so many processes see the sockets. The requests of the others go by the session. */
+const NEAR_SHARE = 0.85;
 
 /** What judges a volume, once there is one. */
 interface Judges {
@@ -83,6 +88,7 @@ interface Judges {
 
 /** A cluster of members as `@holdfast/member` makes them. */
 export class MemberCluster implements Cluster {
+  readonly #sockets: SocketFolder = new SocketFolder();
   #world: ClusterWorld | undefined;
   #judges: Judges | undefined;
   #datasets: DatasetLoad | undefined;
@@ -264,8 +270,11 @@ export class MemberCluster implements Cluster {
     const { fenceAgent, ...ports } = options.ports;
     const volume = this.#world?.config.volume;
     this.#judges?.members.watch(process);
+    const hasLane = this.#world?.config.hasLane === true;
+    const isNear = hasLane && process.random.fork("sockets").chance(NEAR_SHARE);
     const member = await openMember({
       ...ports,
+      ...(isNear ? { sockets: this.#sockets.socketsOf(ports.transport) } : {}),
       ...(volume?.isFenced === true ? { fenceAgent } : {}),
       log: this.#overheard(ports.log, process),
       ...(listenAddress === undefined ? {} : { listenAddress }),
@@ -283,6 +292,7 @@ export class MemberCluster implements Cluster {
       onLost,
     });
     process.rid = member.rid;
+    if (this.#world !== undefined) countLaneCalls(member.store, this.#world.counters);
     this.#datasets?.join(member, ports.clock);
     this.#lockLoad?.start({ process, clock: ports.clock, locks: member.namedLocks });
     for (const load of [this.#watchLoad, this.#queueLoad])
@@ -292,7 +302,7 @@ export class MemberCluster implements Cluster {
     const objects = { stores: member, process, clock: ports.clock };
     if (this.#world !== undefined && needsSideDataset(this.#world.config))
       this.#sideId ??= await makeSideDataset(member);
-    const datasets = { member, clock: ports.clock, sideId: this.#sideId };
+    const datasets = { member, clock: ports.clock, sideId: this.#sideId, hasLane };
     return new SimulatedMember({ datasets, objects }, await member.dataset(), (value) =>
       this.#acknowledged(member.rid, value),
     );
@@ -438,17 +448,21 @@ class SimulatedMember implements ClusterMember {
   }
 
   async put(key: string, value: string): Promise<void> {
+    if (this.datasets.hasLane) return await this.transact([{ key, value }]);
     await this.#dataset.put(key, value);
     this.#onAcknowledged(value);
   }
 
   async del(key: string): Promise<void> {
+    if (this.datasets.hasLane) return await this.transact([{ key, value: undefined }]);
     await this.#dataset.delete(key);
   }
 
   async transact(writes: readonly KeyWrite[]): Promise<void> {
-    await this.#dataset.batch(
+    await batch(
+      this.#dataset,
       writes.map(({ key, value }) => (value === undefined ? { key } : { key, value })),
+      this.datasets.hasLane,
     );
     for (const { value } of writes) if (value !== undefined) this.#onAcknowledged(value);
   }

@@ -47,6 +47,8 @@ export interface DatasetMember {
   readonly clock: Clock;
   /** The number of the dataset of contending clients and pacers, in runs where it needs a name. */
   readonly sideId: bigint | undefined;
+  /** True if its plain writes take the lane. */
+  readonly hasLane: boolean;
 }
 
 /** A member that has opened the volume. */

@@ -34,6 +34,7 @@ export interface SimulateArguments {
   readonly snapshots: SnapshotLoadKind | undefined;
   readonly transactions: TransactionLoadKind | undefined;
   readonly cache: CacheMode | undefined;
+  readonly hasLane: boolean;
   readonly isForWatchers: boolean;
   readonly isForQueue: boolean;
   readonly hasMixedTimes: boolean;
@@ -81,6 +82,7 @@ export const USAGE: string = `simulate [options]
   --snapshots LOAD  none, cuts, copies, both, or mainly: both and little else (drawn by the seed; none with --break)
   --transactions LOAD  none, or little else: mainly, cached, served, split, scans (drawn by the seed; none with --break)
   --cache MODE      one host with a page cache: strict, or relaxed for writes of both kinds (no cache)
+  --lane            plain writes and increments take the lane, as those of open do
   --watchers        watchers in every run, and little else
   --queue           a queue of jobs in every run, and little else
   --clients N       N clients without the disk in every run, one more that may only read, and little else (0)
@@ -132,6 +134,7 @@ export function parseSimulateArguments(args: readonly string[]): SimulateArgumen
     historyPath: values.history,
     isJson: values.json === true,
     cache: knownLoad("cache", CACHE_MODES, values.cache),
+    hasLane: values.lane === true,
     isForWatchers: values.watchers === true,
     isForQueue: values.queue === true,
     hasMixedTimes: values["mixed-times"] === true,
@@ -173,6 +176,7 @@ interface OptionValues {
   readonly snapshots?: string | undefined;
   readonly transactions?: string | undefined;
   readonly cache?: string | undefined;
+  readonly lane?: boolean | undefined;
   readonly clients?: string | undefined;
   readonly chaos?: string | undefined;
   readonly events?: string | undefined;
@@ -208,6 +212,7 @@ function readOptions(args: readonly string[]): OptionValues {
         snapshots: { type: "string" },
         transactions: { type: "string" },
         cache: { type: "string" },
+        lane: { type: "boolean" },
         clients: { type: "string" },
         chaos: { type: "string" },
         events: { type: "string" },

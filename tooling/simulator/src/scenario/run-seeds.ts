@@ -77,6 +77,7 @@ function runOnce(seed: bigint, options: SeedOptions): Promise<ScenarioResult> {
     snapshots,
     transactions,
     cache,
+    hasLane: options.arguments.hasLane,
     chaosMs,
   });
 }

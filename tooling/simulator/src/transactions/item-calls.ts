@@ -8,6 +8,7 @@ import { hasCode, type ObjectStage } from "../objects/store-access.ts";
 import { isDoubtful } from "../scenario/client-calls.ts";
 import type { DatasetMember } from "../scenario/cluster.ts";
 import type { Host } from "../scenario/fleet.ts";
+import { batch, incrementByLane } from "../scenario/lane-calls.ts";
 import { padValue } from "../scenario/values.ts";
 import { DatasetAccess } from "../snapshots/dataset-access.ts";
 import { openOrCreate } from "../snapshots/side-dataset.ts";
@@ -96,7 +97,7 @@ export class ItemCalls {
         key: splitKey(key).name,
         ...(lease && { value: padValue(value, paddingBytes), ...lifetimeOptionsOf(lease) }),
       }));
-      await partFor(datasets, writes[0]?.key ?? "").batch(changes);
+      await batch(partFor(datasets, writes[0]?.key ?? ""), changes, host.member?.datasets?.hasLane);
       this.#answer(call);
     });
     return named.map(({ value }) => value);
@@ -120,7 +121,10 @@ export class ItemCalls {
     await this.#call(host, "counter increment", async ({ datasets }, call) => {
       const step = { type: "increment", key, by, life: lifeOf(lease) } as const;
       call.steps = [{ ...step, sum: undefined }];
-      const sum = await partFor(datasets, key).increment(splitKey(key).name, by, lifetimeOptionsOf(lease));
+      const [part, { name }, options] = [partFor(datasets, key), splitKey(key), lifetimeOptionsOf(lease)];
+      const sum = await (host.member?.datasets?.hasLane === true
+        ? incrementByLane(part, name, by, options)
+        : part.increment(name, by, options));
       call.steps = [{ ...step, sum }];
       this.#answer(call);
     });

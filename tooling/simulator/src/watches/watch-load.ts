@@ -6,6 +6,7 @@ import { type Clock, HoldfastError, sleep, utf8 } from "@holdfast/environment";
 import { type Dataset, WatchExpiredError, type WatchEvent } from "@holdfast/item-store";
 import type { Member } from "@holdfast/member";
 import type { ClusterWorld } from "../scenario/cluster.ts";
+import { batch } from "../scenario/lane-calls.ts";
 import type { SimulatedProcess } from "../world/process.ts";
 import type { RandomStream } from "../world/random-stream.ts";
 import { type Progress, WatchJudge } from "./watch-judge.ts";
@@ -112,7 +113,7 @@ export class WatchLoad {
     const value = this.#random.chance(LONG_SHARE) ? key.padEnd(LONG_BYTES) : key;
     await this.#judge.during([`put ${key} ${value.length}`, `delete ${gone}`], () =>
       this.#random.chance(0.5)
-        ? items.batch([{ key, value }, { key: gone }])
+        ? batch(items, [{ key, value }, { key: gone }], this.#world.config.hasLane)
         : items.transaction(async (transaction) => {
             await transaction.get(key);
             transaction.put(key, value);
