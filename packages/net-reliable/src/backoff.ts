@@ -1,6 +1,9 @@
 import { doubledPause } from "@holdfast/environment/internal";
 import type { SessionTiming } from "./timing.ts";
 
+/** So many attempts follow each other closely while a server is expected. */
+const HURRIED_ATTEMPTS = 32;
+
 /**
  * The delay before the next dial. It doubles by default, and resets only after a server has accepted a greeting, so that refused
  * connections do not spin. Random jitter keeps members from dialling at the same time.
@@ -8,6 +11,7 @@ import type { SessionTiming } from "./timing.ts";
 export class Backoff {
   readonly #timing: SessionTiming;
   #nextMs: number;
+  #hurriedCount = 0;
 
   constructor(timing: SessionTiming) {
     this.#timing = timing;
@@ -16,13 +20,20 @@ export class Backoff {
 
   /** A server accepted our greeting. */
   accepted(): void {
+    this.#hurriedCount = 0;
     this.#nextMs = this.#timing.reconnectMinMs;
+  }
+
+  /** A server is about to begin. A doubling pause would oversleep that by as long as it takes. */
+  hurry(): void {
+    this.#hurriedCount = HURRIED_ATTEMPTS;
   }
 
   /** Milliseconds to wait before the next attempt; `random` is uniform in 0 … 2^32−1. */
   next(random: number): number {
-    const ms = this.#nextMs;
-    this.#nextMs = doubledPause(ms, this.#timing.reconnectMaxMs);
+    const ms = this.#hurriedCount > 0 ? this.#timing.reconnectMinMs / 2 : this.#nextMs;
+    if (this.#hurriedCount > 0) this.#hurriedCount -= 1;
+    else this.#nextMs = doubledPause(ms, this.#timing.reconnectMaxMs);
     return ms / 2 + (ms / 2) * (random / 2 ** 32);
   }
 }

@@ -67,3 +67,12 @@ test("N19: refused connections wait longer and longer, an accepted greeting make
   backoff.accepted();
   expect(backoff.next(0)).toBe(10);
 });
+
+test("a client that expects a server does not oversleep it, and backs off if none comes", () => {
+  const backoff = new Backoff(DEFAULT_SESSION_TIMING);
+
+  backoff.hurry();
+
+  const pauses = Array.from({ length: 35 }, () => backoff.next(0));
+  expect(pauses).toEqual([...Array<number>(32).fill(5), 10, 20, 40]);
+});

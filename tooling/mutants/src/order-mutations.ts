@@ -101,6 +101,17 @@ export const ORDER_MUTATIONS: readonly Mutation[] = [
     ],
   },
   {
+    rule: "lane-declined-keeps-place",
+    omission: "a write that the lane declines gives up its place before the general way has ended",
+    edits: [
+      {
+        file: "packages/item-store/src/datasets/lane-writes.ts",
+        text: "? otherwise() :",
+        replacement: "? void otherwise() :",
+      },
+    ],
+  },
+  {
     rule: "order-cancelled-leaves",
     omission: "a write that is cancelled while it waits keeps its place",
     edits: [

@@ -299,6 +299,11 @@ export class ServerLink {
     this.#session.seek();
   }
 
+  /** Searches for the next server without long pauses. It grants nothing until the last member has found it. */
+  expectServer(): void {
+    this.#session.expectServer?.();
+  }
+
   /** Resolves when a server of a later term than `term` has counted this member in. */
   termAfter(term: bigint): Promise<void> {
     if (this.#failure !== undefined) return Promise.reject(this.#failure);

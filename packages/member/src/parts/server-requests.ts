@@ -97,6 +97,7 @@ export class ServerRequests {
   #serverLeaves(body: Uint8Array, respond: Respond): void {
     const { term, isVacant, successor } = ServerLeaves.decode(body);
     respond(0, EMPTY_BODY);
+    if (successor !== undefined) this.#parts.link.expectServer();
     if (isVacant) this.#parts.reign?.vacated(term, successor);
   }
 

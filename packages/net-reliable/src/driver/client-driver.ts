@@ -183,6 +183,10 @@ export class ClientDriver implements ClientSession {
     if (this.#machine.term !== 0n) await this.request(COMMAND_FAREWELL, body, signal);
   }
 
+  expectServer(): void {
+    this.#backoff.hurry();
+  }
+
   seek(): void {
     this.#pace.settled();
     if (this.#isLooking && !this.#isClosed) this.start();

@@ -157,6 +157,8 @@ export interface ClientSession {
   farewell(body: Uint8Array, signal?: AbortSignal): Promise<void>;
   /** Tells the session that a server exists. A session that is not dialling searches for it at once. */
   seek(): void;
+  /** Keeps the next pauses between searches short, because the server has named a successor. */
+  expectServer?(): void;
   /** Ends the session: every unanswered call is aborted, every stream ends. Idempotent. */
   close(): void;
   /** Counters for tests and metrics. */

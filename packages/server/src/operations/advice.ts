@@ -212,7 +212,9 @@ export class Advice {
     // Y15. A lone writer that has got the range back may keep it.
     const isCostly =
       this.#context.roster.slowdown > 1 && (handOver !== NO_HAND_OVER || !this.#policy.knows(range));
-    if (handOver.isContended || isCostly) this.#policy.serve(range, "contended", now);
+    // D2. With a thread for the server, a shipped write costs far less than a hand-over, so a second writer is evidence enough.
+    const isShared = this.#context.onCompany !== undefined && handOver !== NO_HAND_OVER && rid > 0n;
+    if (handOver.isContended || isCostly || isShared) this.#policy.serve(range, "contended", now);
     return handOver;
   }
 
