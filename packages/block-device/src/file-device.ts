@@ -8,7 +8,7 @@
  * Requests longer than a slot of the pool go in pieces, all at once. The promise settles after the last of them, so that no memory is touched
  * afterwards.
  *
- * Requests go to another thread (thread-pool.ts), unless blocking-calls.ts lets a short one block.
+ * Requests go to another thread (thread-pool.ts), unless blocking-calls.ts or read-guard.ts lets a short one block.
  */
 import { fdatasyncSync } from "node:fs";
 import {
@@ -50,6 +50,9 @@ import { threadPool } from "./thread-pool.ts";
 
 /** The longest request of a round that may block: a longer one is worth a thread, unless turns are slow. */
 const ROUND_BYTES_MAX = 65_536;
+
+/** A cached device copies reads up to this length from its page cache. Those of the check after each write are among them. */
+const SHORT_READ_BYTES_MAX = 8192;
 
 type Verb = "read" | "write";
 
@@ -189,6 +192,8 @@ export class FileDevice implements OpenedBlockDevice {
     checkRequest(this, this.#closing !== undefined, "read", offsetBytes, into.length);
     const kind = into.length <= ROUND_BYTES_MAX ? "round" : "other";
     if (this.#tryNow({ verb: "read", offsetBytes, bytes: into, descriptor }, kind)) return DONE;
+    const isShort = into.length <= SHORT_READ_BYTES_MAX;
+    if (this.isCached && isShort && this.pageCache?.tryRead(offsetBytes, into) === true) return DONE;
     return this.#track(this.#inPieces(offsetBytes, into, "read", descriptor));
   }
 

@@ -122,9 +122,9 @@ export interface BlockDevice {
 export interface PageCache {
   /** As {@link BlockDevice.read}. */
   read(offsetBytes: bigint, into: Uint8Array): Promise<void>;
-  /** Fills `into` synchronously if the range is known to be in memory. After false, the content of `into` is undefined; use {@link read}. */
+  /** Fills `into` synchronously if that is likely to be quick. After false, the content of `into` is undefined; use {@link read}. */
   tryRead(offsetBytes: bigint, into: Uint8Array): boolean;
-  /** Notes that a range may have been written since it was read, so that {@link tryRead} would have to wait for the device. */
+  /** A hint that a range may have been written since it was read. A cache that keeps no record of ranges ignores it. */
   forget(offsetBytes: bigint, lengthBytes: number): void;
 }
 

@@ -73,7 +73,7 @@ test("what a get has cached by its text is found by its bytes too, after a merge
   await items.put("other", "fetches the manifest");
   await store.flush();
 
-  expect(fromText(store.tryGet(key("a3"))?.value)).toBe("a3");
+  expect(fromText(store.tryGet(key("a2"))?.value)).toBe("a2");
 });
 
 test("a key with an unpaired surrogate is refused, and leaves the lock free", async () => {

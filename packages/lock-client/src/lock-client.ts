@@ -78,6 +78,17 @@ export class LockClient {
     return lock;
   }
 
+  /** A {@link take} for reading and its {@link release} in one, for a user that ends before the next event. */
+  touch(id: string): LockState | undefined {
+    const lock = this.#locks.find(id);
+    if (lock === undefined || !covers(lock.usable, "read") || this.#phase !== "open") return undefined;
+    if (lock.newer !== undefined) {
+      this.#locks.idle.remove(lock);
+      this.#locks.idle.add(lock);
+    }
+    return lock;
+  }
+
   /** Ends one use of a lock; exactly once per `take` or `admit`. */
   release(lock: LockState, mode: LockMode): readonly LockClientEffect[] {
     if (mode === "write") lock.writers -= 1;

@@ -284,6 +284,18 @@ describe("idle locks", () => {
     expect(client.handle({ type: "shrink" })).toEqual([]);
   });
 
+  test("a lock that was touched is given back last", () => {
+    const client = newClient(2);
+    for (const start of [20, 30, 40]) hold(client, rangeOf(start, start), "read");
+
+    client.touch(rangeOf(20, 20).id);
+
+    expect(client.handle({ type: "shrink" })).toEqual([
+      { type: "flush", range: rangeOf(30, 30), to: "null" },
+    ]);
+    expect(client.touch(rangeOf(30, 30).id)).toBeUndefined();
+  });
+
   test("a lock is given back after its flush, by a NULL request, and is reported until then", () => {
     const client = holding("write", 0);
     client.handle({ type: "shrink" });

@@ -116,16 +116,16 @@ export class SegmentReader {
   /**
    * The item with this key; undefined when the segment has none.
    *
-   * @param keepsGroup - If true, the cache also keeps the other blocks that a read brings along, as far as it has room.
+   * @param _keepsGroup - Has no effect: a get reads one block.
    * @throws {@link StaleSegmentError} `ERR_HOLDFAST_SEGMENT_STALE` when the extent no longer holds this segment.
    */
-  async get(key: Key, keepsGroup = false): Promise<SegmentItem | undefined> {
+  async get(key: Key, _keepsGroup?: boolean): Promise<SegmentItem | undefined> {
     checkKey("key", key);
     const item = this.tryRead(PROBE.set(key));
     if (item === "absent") return undefined;
     if (item !== "unread") return ownItem(item);
     const wanted = copyBytes(key);
-    const block = await this.#blocks.load(this.#index.blockOf(PROBE), keepsGroup);
+    const block = await this.#blocks.load(this.#index.blockOf(PROBE));
     return locateIn(block, PROBE.set(wanted), FOUND) ? ownItem(itemAt(FOUND)) : undefined;
   }
 

@@ -15,17 +15,6 @@ import type { SegmentIndex } from "./segment-index.ts";
 /** Longer blocks are not worth reading without waiting. */
 const SCRATCH_BYTES_MAX = 65_536;
 
-/** Blocks in a group that one read brings into the page cache. The way to a thread and back costs more than copying them all. */
-const GROUP_BLOCKS = 16;
-const GROUP_BYTES_MAX = 131_072;
-
-/** Whole groups are read once a segment has had so many short reads, and one for each two groups: its other blocks will be wanted too. */
-const SHORT_READS_MIN = 4;
-
-/** Buffers for groups that are kept for the next read. Allocating one for each read would cause full garbage collections. */
-const SPARE_BUFFERS_MAX = 8;
-const SPARE_BUFFERS: Uint8Array[] = [];
-
 /** Data blocks `from` … `to` as they were read, not verified yet. */
 export interface BlockRun {
   readonly from: number;
@@ -60,9 +49,6 @@ export class StoredBlocks {
   readonly #offsetBytes: bigint;
   readonly #cached: Map<number, CachedBlock> = new Map();
   readonly #loading: Map<number, Promise<DataBlock>> = new Map();
-  /** The groups that were read. Each is read once: data that exceeds the memory must not cost 16 times the bytes for ever. */
-  #groups: Set<number> | undefined;
-  #shortReadsCount = 0;
   #isClosed = false;
 
   constructor(device: BlockDevice, ref: SegmentRef, index: SegmentIndex, cache: BlockCache) {
@@ -105,21 +91,20 @@ export class StoredBlocks {
     return this.#verified(number, space);
   }
 
-  /** Reads one block into the block cache; one read for all who ask at once. @param keepsGroup - The blocks that this read brings along are kept too. */
-  load(number: number, keepsGroup = false): Promise<DataBlock> {
+  /** Reads one block into the block cache; one read for all who ask at once. */
+  load(number: number): Promise<DataBlock> {
     const loading = this.#loading.get(number);
     if (loading !== undefined) return loading;
-    const loaded = this.#load(number, keepsGroup).finally(() => this.#loading.delete(number));
+    const loaded = this.#load(number).finally(() => this.#loading.delete(number));
     this.#loading.set(number, loaded);
     return loaded;
   }
 
-  /** Reads at least blocks `from` … `to` by one request, through the page cache if there is one. */
-  readRun(from: number, to: number): Promise<BlockRun> {
-    const wider = this.#widened(from, to);
-    if (wider === undefined) return this.#readRun(from, to);
-    // A bad sector beside the blocks must not fail their read.
-    return this.#readRun(wider.from, wider.to).catch(() => this.#readRun(from, to));
+  /** Reads blocks `from` … `to` by one request, through the page cache if there is one. */
+  async readRun(from: number, to: number): Promise<BlockRun> {
+    const bytes = new Uint8Array(this.sizeOf(from, to));
+    await (this.#device.pageCache ?? this.#device).read(this.#offsetOf(from), bytes);
+    return { from, to, bytes };
   }
 
   /** One block of a run; undefined if it is not what was written. */
@@ -179,49 +164,12 @@ export class StoredBlocks {
     this.#cached.clear();
   }
 
-  async #load(number: number, keepsGroup: boolean): Promise<DataBlock> {
-    const near = this.#device.pageCache && (await this.#loadNear(number, keepsGroup));
+  async #load(number: number): Promise<DataBlock> {
+    const near = this.#device.pageCache && this.blockIn(await this.readRun(number, number), number);
     const block = near ?? (await this.readFromDevice(number, number))[0];
     invariant(block !== undefined, "a read gives the block that was asked for");
     this.keep(number, block);
     return block;
-  }
-
-  /** A block through the page cache, in memory of its own. */
-  async #loadNear(number: number, keepsGroup: boolean): Promise<DataBlock | undefined> {
-    const wider = this.#widened(number, number);
-    if (wider !== undefined) {
-      const buffer = SPARE_BUFFERS.pop() ?? new Uint8Array(GROUP_BYTES_MAX);
-      // A bad sector beside the block must not fail its read. The buffer of a failed read may still be written to.
-      const run = await this.#readRun(wider.from, wider.to, buffer).catch(() => undefined);
-      if (run !== undefined) {
-        if (keepsGroup) this.keepWhileRoom(run);
-        const block = this.#cached.get(number)?.block ?? this.blockIn(run, number)?.copy();
-        if (SPARE_BUFFERS.length < SPARE_BUFFERS_MAX) SPARE_BUFFERS.push(buffer);
-        return block;
-      }
-    }
-    return this.blockIn(await this.#readRun(number, number), number);
-  }
-
-  async #readRun(from: number, to: number, buffer?: Uint8Array): Promise<BlockRun> {
-    const sizeBytes = this.sizeOf(from, to);
-    const bytes = buffer?.subarray(0, sizeBytes) ?? new Uint8Array(sizeBytes);
-    await (this.#device.pageCache ?? this.#device).read(this.#offsetOf(from), bytes);
-    return { from, to, bytes };
-  }
-
-  /** The blocks to read in place of `from` … `to`, if their group is due. */
-  #widened(from: number, to: number): Pick<BlockRun, "from" | "to"> | undefined {
-    const { count } = this.#index;
-    if (this.#device.pageCache === undefined || to - from >= GROUP_BLOCKS) return undefined;
-    this.#shortReadsCount += 1;
-    if (this.#shortReadsCount <= Math.max(SHORT_READS_MIN, count / GROUP_BLOCKS / 2)) return undefined;
-    const first = from - (from % GROUP_BLOCKS);
-    const last = Math.max(to, Math.min(count, first + GROUP_BLOCKS) - 1);
-    if (this.#groups?.has(first) === true || this.sizeOf(first, last) > GROUP_BYTES_MAX) return undefined;
-    (this.#groups ??= new Set()).add(first);
-    return { from: first, to: last };
   }
 
   #offsetOf(number: number): bigint {

@@ -69,64 +69,54 @@ async function coldSegment(refuses: (lengthBytes: number) => boolean, cache?: Bl
   return { reader, items, reads, device };
 }
 
-async function getAll(reader: SegmentReader, items: readonly Item[], keepsGroup = false) {
+async function getAll(reader: SegmentReader, items: readonly Item[]) {
   const found: Item[] = [];
-  for (const { key } of items) found.push({ ...((await reader.get(key, keepsGroup)) as Item), key });
+  for (const { key } of items) found.push({ ...((await reader.get(key)) as Item), key });
   return linesOf(found);
 }
 
-test("a few gets read a block each, and many gets read groups of blocks", async () => {
+test("gets read one block at a time, and each block once", async () => {
   const { reader, items, reads } = await coldSegment(() => false);
   const spread = items.map((_, index) => items[(index * 1009) % items.length] as Item);
 
   expect(await getAll(reader, spread)).toEqual(linesOf(spread));
 
-  expect(reads.slice(0, 4)).toEqual([4096, 4096, 4096, 4096]);
-  expect(reads.length).toBeLessThan(reader.blockCount / 8);
+  expect(reads).toEqual(Array.from({ length: reader.blockCount }, () => 4096));
 });
 
-test("a bad sector in its group does not fail the get of a sound block", async () => {
+test("a bad sector beside it does not fail the get of a sound block", async () => {
   const { reader, items } = await coldSegment((lengthBytes) => lengthBytes > 4096);
 
   expect(await getAll(reader, items)).toEqual(linesOf(items));
 });
 
-/** Gets a key of each group of blocks, so that all groups but the first few are read whole. */
-async function touchGroups(reader: SegmentReader, items: readonly Item[], keepsGroup: boolean) {
-  const touched = items.filter((_, index) => index % 250 === 0);
-  expect(await getAll(reader, touched, keepsGroup)).toEqual(linesOf(touched));
-}
+test.each([true, false])("a get caches only its own block, also with the argument %s", async (keepsGroup) => {
+  const { reader } = await coldSegment(() => false);
 
-test.each([true, false])(
-  "the blocks of a group need no second read if it is kept: %s",
-  async (keepsGroup) => {
-    const { reader, items } = await coldSegment(() => false);
+  for (let number = 0; number < 4000; number += 250) await reader.get(keyOf(number), keepsGroup);
 
-    await touchGroups(reader, items, keepsGroup);
+  const blocks = Array.from({ length: reader.blockCount }, (_, number) => reader.cachedBlock(number));
+  expect(blocks.filter((block) => block !== undefined)).toHaveLength(16);
+});
 
-    const cached = items.slice(2001, 3001).filter(({ key }) => reader.tryGet(new KeyProbe(key)) !== "unread");
-    expect(cached.length === 1000).toBe(keepsGroup);
-  },
-);
-
-test("a kept group pushes no block out of a full cache", async () => {
+test("a get pushes one block out of a full cache", async () => {
   const { reader, items } = await coldSegment(() => false, new BlockCache(40 * 4096));
-
-  await touchGroups(reader, items.slice(0, 2250), true);
+  await getAll(reader, items.slice(0, 2250));
   const before = Array.from({ length: reader.blockCount }, (_, number) => reader.cachedBlock(number));
-  await reader.get(keyOf(3000), true);
+
+  await reader.get(keyOf(3000));
 
   const lost = before.filter((block, number) => block !== undefined && !reader.cachedBlock(number));
   expect(lost).toHaveLength(1);
 });
 
-test("a damaged block in a kept group fails its own gets only", async () => {
+test("a damaged block fails its own gets only", async () => {
   const { reader, items, device } = await coldSegment(() => false);
-  await touchGroups(reader, items.slice(0, 2000), true);
   const [number = 0] = reader.blocksIn({ start: keyOf(3100), end: keyOf(3100) }, 0);
+  const others = items.filter(({ key }) => !reader.blocksIn({ start: key, end: key }, 0).includes(number));
+
   device.damage(BigInt(number));
 
-  await touchGroups(reader, items.slice(2000), true);
-
-  await expect(reader.get(keyOf(3100), true)).rejects.toThrow(StaleSegmentError);
+  expect(await getAll(reader, others)).toEqual(linesOf(others));
+  await expect(reader.get(keyOf(3100))).rejects.toThrow(StaleSegmentError);
 });

@@ -18,8 +18,8 @@ const INDEX_SHARE = 7 / 8;
 
 const SMALL_VOLUME_BLOCKS_MAX = (64 * MIB) / BLOCK_BYTES;
 
-/** True if it pays to cache what nobody has asked for yet. With more data, such copies cost more than the reads of the page cache that they save. */
-export function isWorthCachingWhole({ blocks = 0 }: { readonly blocks?: number | undefined }): boolean {
+/** True if the cache can hold a good part of the items. */
+export function isSmallVolume({ blocks = 0 }: { readonly blocks?: number | undefined }): boolean {
   return blocks <= SMALL_VOLUME_BLOCKS_MAX;
 }
 

@@ -74,7 +74,6 @@ export class Following {
       cache,
       segments,
       deadlines: NO_DEADLINES,
-      coversWhole: () => true,
       isMerged: (ref, error) => this.#isMerged(ref, error),
     });
     this.#catchUp();

@@ -36,6 +36,8 @@ export interface StoreLocks {
   obstacle?(): string | undefined;
   /** Returns the lock if this member already has it. The call sends no message and does not wait. */
   tryAcquire(range: KeyRange, mode: LockMode): StoreLockHold | undefined;
+  /** True if {@link tryAcquire} would give READ. A synchronous read needs no hold, because no lock is given away before it ends. */
+  mayRead?(range: KeyRange): boolean;
   /** Acquires the lock, with a request to the server if necessary. When the call resolves, the manifest is at least as new as the grant. */
   acquire(range: KeyRange, mode: LockMode, signal?: AbortSignal): Promise<StoreLockHold>;
   /** Acquires READ on a span, or returns the first bytes of the conflicting lock ranges. Without this method, scans lock each range separately. */

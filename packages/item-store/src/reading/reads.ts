@@ -19,7 +19,6 @@ import type { CommitDeadlines } from "../lifetimes/deadlines.ts";
 import type { CachedRange } from "../keys/lock-ranges.ts";
 import { textIn } from "../keys/text-key.ts";
 import type { Memtables } from "../flushing/memtables.ts";
-import { Neighbours, type NeighbourSources } from "./neighbours.ts";
 import type { IsMerged } from "./open-segments.ts";
 import type { StorePorts } from "../ports/store-ports.ts";
 import { type Lookup, type ReadCache, UNKNOWN } from "../caching/read-cache.ts";
@@ -29,7 +28,7 @@ import type { MemoryRows, SegmentLookup } from "./segment-lookup.ts";
 const STALE_READS_MAX = 32;
 
 /** What reads work with. */
-export interface ReadSources extends Pick<NeighbourSources, "coversWhole"> {
+export interface ReadSources {
   readonly ports: StorePorts;
   readonly memtables: Pick<Memtables, "find" | "tables">;
   readonly cache: ReadCache;
@@ -45,13 +44,11 @@ export class Reads {
   readonly #cache: ReadCache;
   readonly #segments: SegmentLookup;
   readonly #deadlines: ReadSources["deadlines"];
-  readonly #neighbours: Neighbours;
   readonly #isMerged: IsMerged | undefined;
   readonly #memory: MemoryRows = (range) =>
     this.#memtables.tables.map((table) => table.snapshot()(range, false));
 
-  constructor({ ports, memtables, cache, segments, deadlines, coversWhole, isMerged }: ReadSources) {
-    this.#neighbours = new Neighbours({ ports, memtables, cache, readers: segments.readers, coversWhole });
+  constructor({ ports, memtables, cache, segments, deadlines, isMerged }: ReadSources) {
     this.#isMerged = isMerged;
     this.#deadlines = deadlines;
     this.#ports = ports;
@@ -60,7 +57,7 @@ export class Reads {
     this.#segments = segments;
   }
 
-  /** Looks `key` up in memory, including cached blocks of segments. */
+  /** Looks `key` up in memory, including the blocks of segments that the page cache gives at once. */
   tryGet(key: Key, range: CachedRange): Lookup {
     return this.#deadlines.overdueAt(key) === undefined ? this.#inMemory(key, range) : UNKNOWN;
   }
@@ -97,17 +94,11 @@ export class Reads {
     const byText = text === undefined ? UNKNOWN : cache.findText(text, range);
     if (byText !== UNKNOWN) return byText;
     const known = this.#remembered(key, range);
-    const value = known === UNKNOWN ? this.#inBlocks(key, range) : known;
+    const value =
+      known === UNKNOWN ? this.#segments.tryGet(key, this.#ports.manifest().view.sourcesFor(key)) : known;
     if (value !== UNKNOWN && !cache.addText(text, value, range) && known === UNKNOWN)
       cache.add(key, value, range, cache.stamp);
     return value;
-  }
-
-  #inBlocks(key: Key, range: CachedRange): Lookup {
-    const sources = this.#ports.manifest().view.sourcesFor(key);
-    return this.#segments.tryGet(key, sources, (reader, number, rows) =>
-      this.#neighbours.take(range, reader, number, rows),
-    );
   }
 
   #remembered(key: Key, range: CachedRange): Lookup {

@@ -16,7 +16,6 @@ import type { Key, KeyRange } from "@holdfast/wire-format";
 import type { DamagedSegments, Witness } from "../damage/damaged-segments.ts";
 import { type IsMerged, OpenSegments, type OpenSegmentsOptions } from "./open-segments.ts";
 import type { StoreManifestView } from "../ports/store-ports.ts";
-import { isWorthCachingWhole } from "../caching/cache-budget.ts";
 import { type Lookup, UNKNOWN } from "../caching/read-cache.ts";
 
 /** Cursors over the rows in memory that are newer than all segments. */
@@ -31,6 +30,9 @@ export interface SegmentWalk {
   readonly reached?: (ref: SegmentRef) => void;
 }
 
+/** The caller caches the item, which outlasts merges. A copy of its block would cost about as much as another read. */
+const WITHOUT_BLOCK: TakeRows = () => true;
+
 /** Reads from segments; one for a store. */
 export class SegmentLookup {
   readonly #readers: OpenSegments;
@@ -41,10 +43,10 @@ export class SegmentLookup {
   }
 
   /** Looks `key` up in `sources`, newest first, in the memory of this host; {@link UNKNOWN} if that takes a wait. */
-  tryGet(key: Key, sources: readonly SegmentRef[], take?: TakeRows): Lookup {
+  tryGet(key: Key, sources: readonly SegmentRef[]): Lookup {
     this.#probe.set(key);
     for (const ref of sources) {
-      const item = this.#readers.find(ref)?.tryRead(this.#probe, take) ?? "unread";
+      const item = this.#readers.find(ref)?.tryRead(this.#probe, WITHOUT_BLOCK) ?? "unread";
       if (item === "unread") return UNKNOWN;
       if (item !== "absent") return item.value;
     }
@@ -69,7 +71,7 @@ export class SegmentLookup {
         reader = this.#readers.find(ref) ?? (await this.#readers.open(ref, isMerged));
         const known = reader.tryGet(this.#probe.set(key));
         if (known === "absent") continue;
-        const item = known === "unread" ? await reader.get(key, isWorthCachingWhole(view)) : known;
+        const item = known === "unread" ? await reader.get(key) : known;
         if (item !== undefined) return item.value;
       } catch (error) {
         if (await isMerged?.(ref, error)) throw error;

@@ -48,7 +48,7 @@ import { runTransaction } from "../transactions/run-transaction.ts";
 import type { LivingTransaction, TransactionSources } from "../transactions/transaction.ts";
 import { LogReader } from "../watch/log-reader.ts";
 import type { ItemStoreOptions } from "./store-options.ts";
-import { isWorthCachingWhole } from "../caching/cache-budget.ts";
+import { isSmallVolume } from "../caching/cache-budget.ts";
 import { StoreParts } from "./store-parts.ts";
 
 /** Warm reads between two turns of other events: a loop of them must let an invalidation in. */
@@ -193,7 +193,7 @@ export class ItemStore {
     if (!(firstCode < ASCII_END) || isTurnDue || this.#isOver) return UNKNOWN;
     const range = ranges.at(keys.all.start, firstCode);
     // In a large volume most texts would not be cached, and each of their gets would pay for the attempt.
-    if (range.texts === undefined && !isWorthCachingWhole(this.#ports.manifest().view)) return UNKNOWN;
+    if (range.texts === undefined && !isSmallVolume(this.#ports.manifest().view)) return UNKNOWN;
     let value = follower.findText(keys, text, range);
     if (value === UNKNOWN) {
       value = cache.findText(text, range);
@@ -267,10 +267,11 @@ export class ItemStore {
 
   /** Looks a key up in memory, if its lock is cached and the lease is valid. */
   #known(key: Key, range: CachedRange = this.#parts.ranges.of(key)): Lookup {
-    const hold = this.#parts.router.tryRead(key, range);
-    if (hold === undefined) return UNKNOWN;
+    const mayRead = this.#ports.locks.mayRead?.(range.range) === true;
+    const hold = mayRead ? undefined : this.#parts.router.tryRead(key, range);
+    if (!mayRead && hold === undefined) return UNKNOWN;
     const value = this.#parts.reads.tryGet(key, range);
-    hold.release();
+    hold?.release();
     return this.#ports.lease.isValid ? value : UNKNOWN;
   }
 

@@ -192,11 +192,6 @@ export class StoreParts {
       cache,
       segments: this.segments,
       deadlines,
-      coversWhole: ({ range }) => {
-        const hold = ports.locks.tryAcquire(range, "read");
-        hold?.release();
-        return hold !== undefined;
-      },
     });
     this.shipping = new Shipping({
       ports,

@@ -101,6 +101,13 @@ class RunningLockClient implements LockClientDriver {
     return new Hold(this, lock, mode);
   }
 
+  mayRead(range: KeyRange): boolean {
+    const lock = this.#machine.touch(lockIdOf(range));
+    if (lock === undefined || (lock.range !== range && !equalBytes(lock.range.end, range.end))) return false;
+    this.#cachedTotal += 1;
+    return true;
+  }
+
   acquire(range: KeyRange, mode: LockMode, signal?: AbortSignal): Promise<LockHold> {
     return this.#acquire({ range, mode, manner: "insisting" }, signal);
   }

@@ -70,6 +70,8 @@ export interface LockClientDriver {
    * {@link acquire} it never yields, so a long loop of calls must yield to the event loop itself.
    */
   tryAcquire(range: KeyRange, mode: LockMode): LockHold | undefined;
+  /** True if {@link tryAcquire} would give READ. A synchronous read needs no hold, because no lock is given away before it ends. */
+  mayRead?(range: KeyRange): boolean;
   /**
    * Waits for a lock. A caller acquires several locks in key order, and must not wait for a lock that it holds itself.
    *

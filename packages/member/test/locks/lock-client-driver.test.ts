@@ -10,6 +10,18 @@ const A = 0xan;
 const B = 0xbn;
 const range = rangeOf(1);
 
+test("a member may read without a hold from its grant until another member writes", async () => {
+  const wiring = new Wiring();
+  const [a, b] = [wiring.join(A), wiring.join(B)];
+  expect(a.mayRead?.(range)).toBe(false);
+
+  (await a.acquire(range, "read")).release();
+  expect([a.mayRead?.(range), a.mayRead?.({ start: range.start, end: LAST_KEY })]).toEqual([true, false]);
+
+  (await b.acquire(range, "write")).release();
+  expect(a.mayRead?.(range)).toBe(false);
+});
+
 test("a lock that was held once is acquired again without a message", async () => {
   const wiring = new Wiring();
   const a = wiring.join(A);

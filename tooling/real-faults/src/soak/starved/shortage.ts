@@ -1,7 +1,8 @@
 /* The two ways in which processor time gets short: busy loops, and the quota of a control group. */
-import { existsSync, mkdirSync, readFileSync, rmdirSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, rmdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { start } from "@holdfast/processes";
+import { GROUPS, ownGroupOfVersion1 } from "../../control-groups.ts";
 
 /** A control group with a quota. */
 export interface Quota {
@@ -10,7 +11,6 @@ export interface Quota {
   remove(): void;
 }
 
-const GROUPS = "/sys/fs/cgroup";
 const PERIOD_MICROSECONDS = 100_000;
 
 /** Starts busy loops, and returns what ends them. They also end with this process. */
@@ -28,7 +28,7 @@ export function startLoops(count: number): () => Promise<unknown> {
  */
 export function makeQuota(name: string, share: number): Quota {
   const isVersion1 = existsSync(join(GROUPS, "cpu/cpu.cfs_quota_us"));
-  const folder = join(isVersion1 ? ownGroupOfVersion1() : GROUPS, name);
+  const folder = join(isVersion1 ? ownGroupOfVersion1("cpu") : GROUPS, name);
   const write = (file: string, text: string): void => writeFileSync(join(folder, file), text, { flag: "r+" });
   const quota = Math.round(share * PERIOD_MICROSECONDS);
   mkdirSync(folder);
@@ -42,11 +42,4 @@ export function makeQuota(name: string, share: number): Quota {
     throw error;
   }
   return { add: (pid) => write("cgroup.procs", String(pid)), remove: () => rmdirSync(folder) };
-}
-
-/** A container may see its own group as the root. */
-function ownGroupOfVersion1(): string {
-  const [, path = ""] =
-    /^\d+:(?:\w+,)*cpu(?:,\w+)*:(.*)$/m.exec(readFileSync("/proc/self/cgroup", "utf8")) ?? [];
-  return existsSync(join(GROUPS, "cpu", path)) ? join(GROUPS, "cpu", path) : join(GROUPS, "cpu");
 }

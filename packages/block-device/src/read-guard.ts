@@ -1,0 +1,62 @@
+/*
+ * Decides whether a read of the page cache is made on the calling thread.
+ *
+ * Node.js has neither mincore(2) nor RWF_NOWAIT, so only the time that a read took shows whether it has waited for the disk. After slow
+ * reads, all go to other threads for a while. Quick ones get a part of each turn of the event loop.
+ */
+import { nextTurn } from "@holdfast/environment/real-time";
+
+/** Copying a page takes less. A longer read adds its excess to the delay, and a shorter one lowers the delay. */
+const QUICK_MS = 0.05;
+
+/** One read adds at most so much, because the thread may only have been preempted. */
+const READ_DELAY_MS_MAX = 5;
+
+/** So much delay shows that the data is not in memory. */
+const DELAY_MS_MAX = 25;
+
+const PAUSE_MS = 2000;
+
+/** The reads of one turn may take so long. */
+const TURN_MS = 4;
+
+/** A read uses at least so much of its turn, because its caller works on the bytes too. */
+const READ_MS_MIN = 1 / 64;
+
+/** The guard of one file. */
+export class ReadGuard {
+  #delayMs = 0;
+  #pausedUntilMs = Number.NEGATIVE_INFINITY;
+  #spentMs = 0;
+  #renewal: Promise<void> | undefined;
+
+  /** Resolves when the time of a turn is granted anew. Undefined while most of it is left. */
+  get renewal(): Promise<void> | undefined {
+    return this.#renewal;
+  }
+
+  /** True if a read may block now. */
+  allows(nowMs: number): boolean {
+    return this.#spentMs < TURN_MS && nowMs >= this.#pausedUntilMs;
+  }
+
+  /** A read has blocked between these times. */
+  note(beganMs: number, endedMs: number): void {
+    const tookMs = endedMs - beganMs;
+    this.#delayMs = Math.max(0, this.#delayMs + Math.min(tookMs - QUICK_MS, READ_DELAY_MS_MAX));
+    if (this.#delayMs >= DELAY_MS_MAX) {
+      this.#pausedUntilMs = endedMs + PAUSE_MS;
+      // If the disk is still needed after the pause, one long read shows it.
+      this.#delayMs = DELAY_MS_MAX - READ_DELAY_MS_MAX;
+    }
+    this.#spentMs += Math.max(tookMs, READ_MS_MIN);
+    // Waiting for every turn would cost an occasional read more than its copy.
+    if (this.#spentMs >= TURN_MS / 2) this.#renewal ??= this.#renew();
+  }
+
+  async #renew(): Promise<void> {
+    await nextTurn();
+    this.#spentMs = 0;
+    this.#renewal = undefined;
+  }
+}
