@@ -15,6 +15,7 @@ import {
   type Logger,
 } from "@holdfast/environment/internal";
 import {
+  decodeVerdicts,
   encodeRequest,
   FrameReader,
   LANE_SECRET_BYTES,
@@ -191,8 +192,10 @@ export class LaneLink implements StoreLane {
   readonly #answered = (frame: Uint8Array): void => {
     const pending = this.#pending;
     const verdicts = pending && verdictsFor(pending.request.sequence, frame);
-    if (verdicts === undefined) return;
+    if (pending === undefined || verdicts === undefined) return;
+    // Malformed verdicts throw here, while the session can still repeat the request.
+    decodeVerdicts(verdicts, pending.request.calls.length);
     this.#pending = undefined;
-    pending?.resolve(verdicts);
+    pending.resolve(verdicts);
   };
 }
