@@ -4,6 +4,7 @@
 import { BACKUP_MUTATIONS } from "./backup-mutations.ts";
 import { CACHE_MUTATIONS } from "./cache-mutations.ts";
 import { ITEM_MUTATIONS } from "./item-mutations.ts";
+import { LANE_MUTATIONS } from "./lane-mutations.ts";
 import { LEVEL_MUTATIONS } from "./level-mutations.ts";
 import { DAMAGE_MUTATIONS } from "./damage-mutations.ts";
 import { DATASET_MUTATIONS } from "./dataset-mutations.ts";
@@ -254,6 +255,7 @@ export const MUTATIONS: readonly Mutation[] = [
   ...LEVEL_MUTATIONS,
   ...SEGMENT_MUTATIONS,
   ...DURABILITY_MUTATIONS,
+  ...LANE_MUTATIONS,
   ...UPKEEP_MUTATIONS,
   {
     rule: "journal-check",

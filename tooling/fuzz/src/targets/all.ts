@@ -6,6 +6,7 @@ import { clientTargets } from "./client-calls.ts";
 import { datasetTargets } from "./datasets.ts";
 import { family } from "./family.ts";
 import { journalTargets } from "./journals.ts";
+import { laneTargets } from "./lane.ts";
 import { nbdTargets } from "./nbd.ts";
 import { extentTargets } from "./object-extents.ts";
 import { objectTargets } from "./objects.ts";
@@ -21,6 +22,7 @@ export async function makeTargets(): Promise<readonly FuzzTarget[]> {
     ...(await blockTargets()),
     ...structTargets(),
     ...sessionTargets(),
+    ...laneTargets(),
     family("relayed named locks", [RelayedRequest, RelayedReply]),
     ...(await streamTargets()),
     ...nbdTargets(),
