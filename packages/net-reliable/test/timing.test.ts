@@ -69,7 +69,7 @@ test("N19: refused connections wait longer and longer, an accepted greeting make
 });
 
 test("a client that expects a server does not oversleep it, and backs off if none comes", () => {
-  const backoff = new Backoff(DEFAULT_SESSION_TIMING);
+  const backoff = new Backoff(timing);
 
   backoff.hurry();
 
