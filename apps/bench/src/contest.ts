@@ -31,6 +31,18 @@ export interface Row {
     readonly ours: readonly number[];
     readonly peers: Readonly<Record<string, readonly number[]>>;
   };
+  /** The course of the runs from which the row comes, for each side. */
+  readonly timelines?: readonly Timeline[];
+}
+
+/** The rates of one side, second by second. */
+export interface Timeline {
+  readonly title: string;
+  /** For each run, the rate of each whole second from the first call. */
+  readonly runs: readonly (readonly number[])[];
+  /** The mean rate of the first `meanSeconds`; the median of the runs. */
+  readonly mean: number;
+  readonly meanSeconds: number;
 }
 
 /** Runs one measurement and gives its figure. */

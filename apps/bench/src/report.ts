@@ -1,7 +1,7 @@
 /*
  * Rows for people and for programs.
  */
-import type { Row } from "./contest.ts";
+import type { Row, Timeline } from "./contest.ts";
 
 /** Where and when the figures arose; without it they say nothing. */
 export interface Machine {
@@ -21,7 +21,7 @@ export interface SuiteReport {
 
 const COLUMNS = ["row", "unit", "ours", "beside", "theirs", "ratio", "goal", "runs", "spread"] as const;
 
-/** An aligned table, one line for each peer; `ratio` tells how many times better than that peer we are. */
+/** An aligned table, one line for each peer; `ratio` tells how many times better than that peer we are. Timelines follow it. */
 export function tableOf(rows: readonly Row[]): string {
   const lines = [COLUMNS as readonly string[], ...rows.flatMap(linesOf)];
   const widths = COLUMNS.map((_, column) => Math.max(...lines.map((cells) => (cells[column] ?? "").length)));
@@ -32,6 +32,7 @@ export function tableOf(rows: readonly Row[]): string {
         .join("  ")
         .trimEnd(),
     )
+    .concat(rows.flatMap(({ timelines = [] }) => timelines.flatMap(timelineLinesOf)))
     .join("\n");
 }
 
@@ -62,6 +63,14 @@ function linesOf({
     times(goals[name]),
     ...(index === 0 ? noise : ["", ""]),
   ]);
+}
+
+/** Each run has its own line, because a median would hide a stall that comes at different times. */
+function timelineLinesOf({ title, runs, mean, meanSeconds }: Timeline): readonly string[] {
+  return [
+    `each second: ${title}; mean over ${meanSeconds} s: ${figure(mean)}`,
+    ...runs.map((rates) => rates.map((rate) => ` ${String(rate).padStart(7)}`).join("")),
+  ];
 }
 
 function times(ratio: number | undefined): string {

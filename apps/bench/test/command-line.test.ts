@@ -84,3 +84,11 @@ test("the JSON has every row with the machine and the date it was measured on", 
 
   expect(report).toEqual({ ...MACHINE, isQuick: true, suites: [{ suite: "locks", rows: ROWS }] });
 });
+
+test("the rates of each second follow the table, with their mean", () => {
+  const timelines = [{ title: "95/5 (lmdb)", runs: [[500, 2500]], mean: 1500, meanSeconds: 2 }];
+
+  const lines = tableOf(ROWS.map((row) => ({ ...row, timelines }))).split("\n");
+
+  expect(lines.slice(-2)).toEqual(["each second: 95/5 (lmdb); mean over 2 s: 1.50 k", "     500    2500"]);
+});

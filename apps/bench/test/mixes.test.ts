@@ -2,6 +2,7 @@ import { expect, test } from "vitest";
 import { CheckedCalls } from "../src/mixes/calls.ts";
 import { Histogram, p99Of } from "../src/mixes/histogram.ts";
 import { contentOf, keysOf, valueOf } from "../src/mixes/items.ts";
+import { ratesOf, SecondsCounter, timelineOf } from "../src/mixes/seconds.ts";
 import type { Item, Store } from "../src/mixes/stores.ts";
 import { Witness, WRITERS_LIMIT } from "../src/mixes/witness.ts";
 
@@ -76,4 +77,20 @@ test("the p99 is that of the calls of all processes, within 4 %", () => {
 
   expect(p99).toBeGreaterThanOrEqual(10);
   expect(p99).toBeLessThan(10.4);
+});
+
+test("a second without calls has the rate 0, and an incomplete last second has none", () => {
+  const [first, other] = [new SecondsCounter(500), new SecondsCounter(500)];
+  for (const nowMs of [500, 1499, 2500, 3600]) first.add(nowMs);
+  other.add(700);
+
+  expect(ratesOf([first.counts, other.counts], 3500)).toEqual([3, 0, 1]);
+});
+
+test("the mean covers the first 20 seconds, or the whole of a shorter run", () => {
+  const rising = Array.from({ length: 30 }, (_, second) => second);
+
+  expect(timelineOf("long", [rising])).toMatchObject({ runs: [rising], mean: 9.5, meanSeconds: 20 });
+  expect(timelineOf("short", [[2, 4]])).toMatchObject({ mean: 3, meanSeconds: 2 });
+  expect(timelineOf("no whole second", [[]])).toBeUndefined();
 });

@@ -11,6 +11,8 @@ export interface Outcomes {
   readonly all: readonly Outcome[];
   /** Without the process that blocks. */
   readonly counted: readonly Outcome[];
+  /** The calls of the counted processes in each whole second since their first call. */
+  readonly rates: readonly number[];
 }
 
 /** One kind of figure. */

@@ -10,7 +10,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { builtSqlite, installPackage, moduleBeside } from "@holdfast/real-faults";
 import { type Program, startProgram } from "../programs.ts";
-import { type Row, rowOf } from "../contest.ts";
+import { type Row, rowOf, type Timeline } from "../contest.ts";
 import { withDirectory } from "../scratch.ts";
 import { type Figure, FIGURES, type Outcomes, RATE } from "./figures.ts";
 import { type KeySet, type Mix, MIXES } from "./mixes.ts";
@@ -23,6 +23,7 @@ import {
   STORE_NAMES,
   type StoreName,
 } from "./orders.ts";
+import { ratesOf, timelineOf } from "./seconds.ts";
 
 /** Work of the suite. */
 export interface MixesSizes {
@@ -74,7 +75,13 @@ export function measureMixes(sizes: MixesSizes): Promise<readonly Row[]> {
       chosenAges(sizes).flatMap((age) =>
         measured
           .filter(([mix]) => figure.isOf?.(mix) ?? true)
-          .flatMap(([mix, runs]) => rowsOf({ figure, age, mix }, runs)),
+          .flatMap(([mix, runs]) => {
+            const rows = rowsOf({ figure, age, mix }, runs);
+            const [first, ...others] = rows;
+            // The last age has the seconds of the earlier one too.
+            if (first === undefined || figure !== RATE || age !== chosenAges(sizes).at(-1)) return rows;
+            return [{ ...first, timelines: timelinesOf(mix, age, runs) }, ...others];
+          }),
       ),
     );
   });
@@ -109,7 +116,8 @@ function loader(directory: string, sizes: MixesSizes): (store: StoreName, keys: 
     await ask(child, { type: "load" }).finally(() => child.stop("disconnect"));
     // Closing ends a load, and leaves merges to the next opening. They are no part of a mix.
     const auditor = await startWorker(setting, []);
-    await Promise.all([ask(auditor, { type: "audit" }), sleep(sizes.warmUpMs)]).finally(() =>
+    const mergesMs = store === "holdfast" ? sizes.warmUpMs : 0;
+    await Promise.all([ask(auditor, { type: "audit" }), sleep(mergesMs)]).finally(() =>
       auditor.stop("disconnect"),
     );
     folders.add(setting.folder);
@@ -144,13 +152,21 @@ function runMix(mix: Mix, loaded: Setting, sizes: MixesSizes): Promise<OutcomesB
       let all: readonly Outcome[] = [];
       for (const age of chosenAges(sizes)) {
         const countFromMs = Math.max(beganMs + times[age].fromMs, Date.now());
-        const run = { type: "run", work: mix, countFromMs, durationMs: times[age].durationMs } as const;
+        const run = {
+          type: "run",
+          work: mix,
+          originMs: beganMs,
+          countFromMs,
+          durationMs: times[age].durationMs,
+        } as const;
         all = await Promise.all(
           children.map((child, index) =>
             ask<Outcome>(child, { ...run, writer: index + 1, isBlocker: mix.hasBlocker && index === 0 }),
           ),
         );
-        outcomes.set(age, { all, counted: mix.hasBlocker ? all.slice(1) : all });
+        const counted = mix.hasBlocker ? all.slice(1) : all;
+        const counts = counted.map(({ callsBySecond }) => callsBySecond);
+        outcomes.set(age, { all, counted, rates: ratesOf(counts, countFromMs + run.durationMs - beganMs) });
       }
       if (mix.write === "transaction") await checkUpdates(children, all);
       return outcomes;
@@ -182,6 +198,13 @@ async function startWorker(setting: Setting, flags: readonly string[]): Promise<
 
 async function ask<T>(child: Program, order: Order): Promise<T> {
   return JSON.parse(await child.ask(JSON.stringify(order))) as T;
+}
+
+function timelinesOf(mix: Mix, age: Age, runs: Runs): readonly Timeline[] {
+  return [...runs].flatMap(([store, rounds]) => {
+    const rates = rounds.map((round) => round.get(age)?.rates ?? []);
+    return timelineOf(`${mix.title} (${store})`, rates) ?? [];
+  });
 }
 
 /** One row beside the peers, with the goal at the better one. Without Holdfast, each peer has a row that names it. */

@@ -27,6 +27,8 @@ export interface Run {
   /** Different for each process, from 1. */
   readonly writer: number;
   readonly isBlocker: boolean;
+  /** When the first run of these processes began, by `Date.now`. */
+  readonly originMs: number;
   /** The calls begin at once, and count from this time of `Date.now`. */
   readonly countFromMs: number;
   readonly durationMs: number;
@@ -51,6 +53,8 @@ export interface Outcome {
   readonly residentBytes: number;
   readonly reads: Durations;
   readonly writes: Durations;
+  /** Its calls in each second from `originMs`, the warm-up and earlier runs included. */
+  readonly callsBySecond: readonly number[];
   /** Items that its transactions wrote, the warm-up and earlier runs included. */
   readonly updatesCount: number;
 }

@@ -7,6 +7,7 @@ import { processorUs } from "../processor-time.ts";
 import { CheckedCalls } from "./calls.ts";
 import { Histogram } from "./histogram.ts";
 import type { Order, Outcome, Run, Setting } from "./orders.ts";
+import { SecondsCounter } from "./seconds.ts";
 import { openStore } from "./stores.ts";
 
 /** A server lets its event loop turn between requests. */
@@ -19,6 +20,7 @@ const setting = JSON.parse(process.argv[2] ?? "") as Setting;
 const store = await openStore(setting);
 /** They last from run to run, because a later run sees the values of an earlier one. */
 let runCalls: CheckedCalls | undefined;
+let runSeconds: SecondsCounter | undefined;
 process.on("message", (line) => {
   void obey(JSON.parse(String(line)) as Order).then((answer) => say(JSON.stringify(answer)));
 });
@@ -31,10 +33,11 @@ async function obey(order: Order): Promise<unknown> {
   return (await calls[order.type]()) ?? "done";
 }
 
-async function run({ work, writer, isBlocker, countFromMs, durationMs }: Run): Promise<Outcome> {
+async function run({ work, writer, isBlocker, originMs, countFromMs, durationMs }: Run): Promise<Outcome> {
   const calls = runCalls ?? new CheckedCalls(store, setting.keys, writer);
   if (runCalls === undefined && work.read === "scan") calls.prepareScans();
   runCalls = calls;
+  const seconds = (runSeconds ??= new SecondsCounter(performance.now() + originMs - Date.now()));
   const [read, write] = [calls[work.read].bind(calls), calls[work.write].bind(calls)];
   const [reads, writes] = [new Histogram(), new Histogram()];
   const fromMs = performance.now() + countFromMs - Date.now();
@@ -48,6 +51,7 @@ async function run({ work, writer, isBlocker, countFromMs, durationMs }: Run): P
       const [beganMs, isWrite] = [nowMs, Math.random() < work.writeShare];
       await (isWrite ? write() : read());
       nowMs = performance.now();
+      seconds.add(nowMs);
       if (nowMs >= fromMs) {
         startUs ??= processorUs();
         (isWrite ? writes : reads).add(nowMs - beganMs);
@@ -68,6 +72,7 @@ async function run({ work, writer, isBlocker, countFromMs, durationMs }: Run): P
     residentBytes: process.memoryUsage.rss(),
     reads: reads.durations(),
     writes: writes.durations(),
+    callsBySecond: seconds.counts,
     updatesCount: calls.updatesCount,
   };
 }
