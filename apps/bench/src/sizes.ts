@@ -2,6 +2,7 @@
  * How much each suite does.
  */
 import type { CacheSizes } from "./cache/cache-suite.ts";
+import type { FunctionsSizes } from "./functions/functions-suite.ts";
 import type { HostsSizes } from "./hosts/hosts-suite.ts";
 import type { LargeSizes } from "./large/large-suite.ts";
 import type { LevelSizes } from "./level/level-suite.ts";
@@ -159,6 +160,7 @@ export interface Sizes {
   readonly start: StartSizes;
   readonly open: OpenSizes;
   readonly mixes: MixesSizes;
+  readonly functions: FunctionsSizes;
   readonly light: LightSizes;
   readonly relaxed: LightSizes;
   readonly replication: ReplicationSizes;
@@ -212,6 +214,7 @@ export const FULL_SIZES: Sizes = {
     warmUpMs: 16_000,
     durationMs: 4000,
   },
+  functions: { shortTurns: 100, longTurns: 500, keysCount: 100_000, settleMs: 5000 },
   light: { rounds: 3, keysCount: 20_000, fromsMs: [3000, 120_000], durationMs: 8000, hasSqlite: true },
   relaxed: { rounds: 3, keysCount: 20_000, fromsMs: [3000, 20_000], durationMs: 8000, hasSqlite: true },
 };
@@ -262,6 +265,7 @@ export const QUICK_SIZES: Sizes = {
     warmUpMs: 2000,
     durationMs: 1000,
   },
+  functions: { ...FULL_SIZES.functions, writes: ["put"] },
   light: { rounds: 1, keysCount: 20_000, fromsMs: [3000], durationMs: 8000, hasSqlite: true },
   relaxed: { rounds: 1, keysCount: 20_000, fromsMs: [3000], durationMs: 8000, hasSqlite: true },
 };

@@ -2,6 +2,7 @@ import { measureCache } from "./cache/cache-suite.ts";
 import { measureContention } from "./contention/contention-suite.ts";
 import type { Row } from "./contest.ts";
 import { measureFailover } from "./failover/failover-suite.ts";
+import { measureFunctions } from "./functions/functions-suite.ts";
 import { measureHosts } from "./hosts/hosts-suite.ts";
 import { measureItems } from "./items/items-suite.ts";
 import { measureLarge } from "./large/large-suite.ts";
@@ -44,6 +45,7 @@ export type SuiteName =
   | "start"
   | "open"
   | "mixes"
+  | "functions"
   | "light"
   | "relaxed"
   | "cache"
@@ -69,6 +71,7 @@ export const SUITES: Readonly<Record<SuiteName, (sizes: Sizes) => Promise<readon
   start: ({ start }) => measureStart(start),
   open: ({ open }) => measureOpen(open),
   mixes: ({ mixes }) => measureMixes(mixes),
+  functions: ({ functions }) => measureFunctions(functions),
   light: ({ light }) => measureLight(light),
   relaxed: ({ relaxed }) => measureRelaxed(relaxed),
   cache: ({ cache }) => measureCache(cache),
@@ -97,6 +100,7 @@ export const SUITE_NAMES: readonly SuiteName[] = [
   "start",
   "open",
   "mixes",
+  "functions",
   "light",
   "relaxed",
   "cache",

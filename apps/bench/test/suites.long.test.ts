@@ -84,6 +84,7 @@ const TINY: Sizes = {
     processesCount: 2,
     command: inject("command"),
   },
+  functions: { shortTurns: 1, longTurns: 5, keysCount: 100, settleMs: 0, writes: ["put", "job"] },
   light: TINY_SERVICE,
   relaxed: TINY_SERVICE,
   // ZFS takes its time here, and its rows come about in the same way.
@@ -112,6 +113,7 @@ const PEERS: Readonly<Record<SuiteName, readonly string[]>> = {
   start: ["node -e 0"],
   open: ["lmdb"],
   mixes: ["lmdb"],
+  functions: [],
   light: hasRedis() ? ["Redis, fsync always"] : [],
   relaxed: hasRedis() ? ["Redis, fsync everysec"] : [],
   contention: ["separate prefixes", ...(hasRedis() ? ["Redis WATCH, fsync always"] : [])],
@@ -150,7 +152,9 @@ const LEAST: Readonly<Record<string, number>> = {
 
 function expectShape(row: Row): void {
   expect(row.row).not.toBe("");
-  expect(row.unit).toMatch(/^(µs|ms|\w+\/s|KiB|MiB|ns\/KiB|% of a core|requests|processes|commits\/job)$/);
+  expect(row.unit).toMatch(
+    /^(µs|ms|\w+\/s|KiB|MiB|ns\/KiB|% of a core|requests|processes|functions|commits\/job)$/,
+  );
   expect(row.runs).toBe(1);
   expect(row.spread).toBe(1);
   const least = LEAST[row.unit] ?? 0;
