@@ -2,7 +2,7 @@
  * An item ends, by its time or with its owner. Around that moment one call relies on the item, and others look whether it has ended.
  */
 import type { Host } from "../scenario/fleet.ts";
-import { msUntil, oneOf, type Play, wallMsIn } from "./play.ts";
+import { msUntil, oneOf, type Play, someLease, together, wallMsIn } from "./play.ts";
 import { readRange } from "./range-plays.ts";
 import type { Lease, RecordedTransaction } from "./recorded-transaction.ts";
 import { counterOn, keysOn, spanOf } from "./rooms.ts";
@@ -22,6 +22,9 @@ interface Race extends Play {
 const LEAD_MS = 12;
 
 const PROBES = 3;
+
+const COUNTING_CALLERS = 2;
+const COUNTS_PER_CALLER = 8;
 
 /** Races a renewal, or a write that an item guards, against the item's end. */
 export async function raceEnd(play: Play): Promise<void> {
@@ -63,6 +66,28 @@ export async function raceCounter(play: Play): Promise<void> {
     [() => add({}), () => add({}), get, get].map((call) =>
       world.sleep(msUntil(play, endMs + random.range(-spreadMs, spreadMs))).then(call),
     ),
+  );
+}
+
+/** Each increment with an unknown outcome doubles the judge's search, so a run has only a few. */
+export function mayCount({ counters }: Play): boolean {
+  return counters.count("counter increment unknown") === 0;
+}
+
+/** Several members increment one counter, and now and then delete it, so that it begins with another lifetime. */
+export async function countTogether(play: Play): Promise<void> {
+  const { calls, random, room } = play;
+  const key = counterOn(oneOf(play, room.shelves));
+  const count = async (): Promise<void> => {
+    for (let index = 0; index < COUNTS_PER_CALLER && mayCount(play); index += 1) {
+      const host = play.host();
+      if (random.chance(0.1)) await calls.write(host, [{ key }]);
+      else await calls.increment(host, key, random.between(1, 1000), someLease(play, host));
+    }
+  };
+  await together(
+    play,
+    Array.from({ length: COUNTING_CALLERS }, () => count),
   );
 }
 

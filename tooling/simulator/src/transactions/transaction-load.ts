@@ -10,7 +10,7 @@ import type { Host } from "../scenario/fleet.ts";
 import type { Violation } from "../scenario/violation.ts";
 import type { RandomStream } from "../world/random-stream.ts";
 import { ItemCalls } from "./item-calls.ts";
-import { raceCounter, raceEnd } from "./lifetime-plays.ts";
+import { countTogether, mayCount, raceCounter, raceEnd } from "./lifetime-plays.ts";
 import type { Play } from "./play.ts";
 import { audit, book, exchange, keepApart } from "./range-plays.ts";
 import { type Room, roomOf, spanOf } from "./rooms.ts";
@@ -94,6 +94,8 @@ export class TransactionLoad {
 
   #perform(play: Play): Promise<void> {
     if (this.#awaitsSplit(play)) return keepApart(play);
+    if (this.#options.config.hasLane === true && mayCount(play) && play.random.chance(0.4))
+      return countTogether(play);
     const dice = play.random.unit();
     if (dice < 0.3) return book(play);
     if (dice < 0.42) return audit(play);
