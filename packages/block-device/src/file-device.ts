@@ -19,7 +19,6 @@ import {
   invariant,
   messageOf,
   type PageCache,
-  settling,
   type WriteOptions,
 } from "@holdfast/environment/internal";
 import { isPageAligned } from "@holdfast/wire-format/internal";
@@ -298,11 +297,13 @@ export class FileDevice implements OpenedBlockDevice {
   }
 
   checkName(): Promise<void> {
-    return settling(() => {
+    try {
       checkRequest(this, this.#closing !== undefined, "check", 0n, 0);
       const checked = this.#name?.check() ?? DONE;
       return checked === DONE ? DONE : this.#track(checked);
-    });
+    } catch (error) {
+      return Promise.reject(error);
+    }
   }
 
   async remeasure(): Promise<void> {

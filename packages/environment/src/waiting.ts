@@ -48,8 +48,11 @@ export function sleep(clock: Clock, ms: number, signal?: AbortSignal): Promise<v
 export class Mutex {
   /** {@link DONE} while no task runs or waits. */
   #tail: Promise<void> = DONE;
+  /** Present during the call of a task of {@link runNow}. Most end within it, so they get a hold only when one is needed. */
+  #calling: { end?: () => void } | undefined;
 
   run<T>(task: () => Promise<T>): Promise<T> {
+    if (this.#calling !== undefined) this.#calling.end ??= this.#hold();
     const result = this.#tail.then(task);
     const end = this.#hold();
     result.then(end, end);
@@ -58,11 +61,13 @@ export class Mutex {
 
   /** Like {@link run}, but a task that need not wait begins before the call returns. */
   runNow(task: () => Promise<void>): Promise<void> {
-    if (this.#tail !== DONE) return this.run(task);
-    const end = this.#hold();
+    if (this.#tail !== DONE || this.#calling !== undefined) return this.run(task);
+    const calling: { end?: () => void } = {};
+    this.#calling = calling;
     const result = settling(task);
-    if (result === DONE) end();
-    else result.then(end, end);
+    this.#calling = undefined;
+    if (result === DONE) calling.end?.();
+    else result.then((calling.end ??= this.#hold()), calling.end);
     return result;
   }
 

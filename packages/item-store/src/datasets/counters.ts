@@ -84,7 +84,7 @@ function commit(binding: Binding, key: Key, counting: Counting): Promise<Counted
       return counted;
     }, signal);
   const run = (): Promise<Counted> =>
-    store.isServed?.(key) === true
+    (counting.mayTakeLane === true && store.hasLane === true) || store.isServed?.(key) === true
       ? ship(binding, key, counting).then((counted) => counted ?? transact())
       : transact();
   return life?.during(run, signal) ?? run();
@@ -111,6 +111,6 @@ async function ship(
       : undefined;
   const verdict = offered && (await offered);
   if (verdict !== undefined) return apply(key, verdict.length > 0 ? verdict : undefined, steps);
-  const before = await store.shipIncrement?.(write, signal);
+  const before = store.isServed?.(key) === true ? await store.shipIncrement?.(write, signal) : undefined;
   return before && apply(key, before.value, steps);
 }

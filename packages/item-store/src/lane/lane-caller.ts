@@ -5,7 +5,7 @@
  * an earlier one with a common key lacks its outcome (D42).
  */
 import { DONE } from "@holdfast/environment/internal";
-import type { LockRanges } from "../keys/lock-ranges.ts";
+import type { CachedRange, LockRanges } from "../keys/lock-ranges.ts";
 import {
   callBytes,
   FRAME_BYTES_MAX,
@@ -27,6 +27,9 @@ export interface LaneSources {
   readonly shipping: Shipping;
 }
 
+/** After so many requests the router is asked again, and told that its advice still holds. */
+const REQUESTS_PER_REVIEW = 64;
+
 interface Waiting extends LaneCall {
   readonly resolve: (verdict: LaneVerdict) => void;
   readonly reject: (error: unknown) => void;
@@ -39,6 +42,9 @@ export class LaneCaller {
   #sent: readonly Waiting[] = [];
   #sizeBytes = REQUEST_HEAD_BYTES;
   #isBusy = false;
+  /** The ranges in which the server has lately executed calls, and declined none. */
+  readonly #proven: Set<CachedRange> = new Set();
+  #requestsCount = 0;
 
   constructor(sources: LaneSources) {
     this.#sources = sources;
@@ -46,7 +52,7 @@ export class LaneCaller {
 
   /** False while no range is served, or this member is the server. */
   get isOfUse(): boolean {
-    return this.#sources.router.hasAdvice && this.#sources.lane.isOpen;
+    return (this.#proven.size > 0 || this.#sources.router.hasAdvice) && this.#sources.lane.isOpen;
   }
 
   /** Takes a call, whose bytes must stay unchanged. Undefined if it does not fit, or this member may write one of its ranges itself. */
@@ -56,7 +62,10 @@ export class LaneCaller {
     const sizeBytes = this.#sizeBytes + callBytes(call);
     if (writes.length === 0 || sizeBytes > FRAME_BYTES_MAX || this.#waiting.length === FRAME_CALLS_MAX)
       return undefined;
-    for (const { key } of writes) if (!router.isShipped(ranges.of(key), "write")) return undefined;
+    for (const { key } of writes) {
+      const range = ranges.of(key);
+      if (!this.#proven.has(range) && !router.isShipped(range, "write")) return undefined;
+    }
     this.#sizeBytes = sizeBytes;
     if (!this.#isBusy) void DONE.then(this.#send);
     this.#isBusy = true;
@@ -76,9 +85,16 @@ export class LaneCaller {
 
   readonly #answered = (verdicts: readonly LaneVerdict[]): void => {
     const { router, ranges } = this.#sources;
+    this.#requestsCount += 1;
+    if (this.#requestsCount % REQUESTS_PER_REVIEW === 0) this.#proven.clear();
     let index = 0;
     for (const { resolve, writes } of this.#sent) {
-      if (verdicts[index] !== undefined && writes[0] !== undefined) router.confirm(ranges.of(writes[0].key));
+      const range = verdicts[index] && writes[0] && ranges.of(writes[0].key);
+      if (range === undefined) this.#proven.clear();
+      else if (!this.#proven.has(range)) {
+        this.#proven.add(range);
+        router.confirm(range);
+      }
       resolve(verdicts[index]);
       index += 1;
     }

@@ -47,7 +47,7 @@ export class LaneRounds {
     const { ports, commits } = this.#sources;
     this.#playing = [];
     // An increment of a key that is being written would be declined, and the journal is busy anyway.
-    const settled = commits.settled(commits.position);
+    const settled = commits.isIdle ? DONE : commits.settled(commits.position);
     const isLone = this.#loneCount > ROUNDS_PER_WAIT && this.#loneCount % ROUNDS_PER_WAIT !== 0;
     void (settled === DONE && isLone ? DONE : after(settled, () => ports.clock.yield())).then(this.#play);
   }
@@ -59,7 +59,7 @@ export class LaneRounds {
     this.#loneCount = this.#waiting.length > 1 ? 0 : this.#loneCount + 1;
     try {
       for (const arrival of this.#waiting) {
-        if (round.isFull) break;
+        if (playing.length > 0 && round.isFull) break;
         playing.push(arrival);
         arrival.verdicts = round.add(arrival.request, arrival.caller);
       }

@@ -32,8 +32,8 @@ export class Window {
 
   /** Returns a number. */
   put(slot: number): void {
-    this.#free.push(slot);
-    this.#admit();
+    // Nobody waits while unreserved numbers are free.
+    if (this.#free.push(slot) <= RESERVED_COUNT + 1) this.#admit();
   }
 
   #admit(): void {

@@ -226,6 +226,11 @@ export class GroupCommit {
     return true;
   }
 
+  /** True if every transaction is applied, withdrawn or failed. */
+  get isIdle(): boolean {
+    return this.#group.length + this.#queue.length === 0;
+  }
+
   /** The writes that are submitted, and not yet in the memtable. */
   unapplied(): readonly Operation[] {
     return [...this.#group, ...this.#queue].flatMap(({ submission }) => submission.operations);

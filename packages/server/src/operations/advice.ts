@@ -26,10 +26,13 @@ import {
 import { compareBytes, equalBytes, type Key, type KeyRange } from "@holdfast/wire-format/internal";
 import type { ServiceContext } from "../service.ts";
 import { type HandOver, HandOvers, NO_HAND_OVER } from "./hand-overs.ts";
-import { RangePolicy, type RangeUse } from "./range-policy.ts";
+import { RangePolicy, type RangeUse, type Serving } from "./range-policy.ts";
 
 /** Writes to a watched dataset that follow each other within this time get their ranges served. Rarer ones leave readers their caches. */
 const LOGGED_PAUSE_MS = 300;
+
+/** While a member keeps writing to a served range by the lane, the policy sees one of its writes in this time. */
+const SAMPLE_MS = 10;
 
 /** The advice of one reign. */
 export class Advice {
@@ -40,6 +43,8 @@ export class Advice {
   readonly #waiting: Map<string, Set<bigint>> = new Map();
   /** When each watched dataset was last written. */
   readonly #loggedMs: Map<bigint, number> = new Map();
+  /** The last write of each lane that the policy has seen. */
+  readonly #samples: Map<bigint, { readonly serving: Serving; readonly atMs: number }> = new Map();
   readonly #ranges: LockRanges = new LockRanges(() => 0);
 
   constructor(context: ServiceContext) {
@@ -50,6 +55,7 @@ export class Advice {
       leadership.term,
       (range, change) => {
         this.#handOvers.forget(range);
+        this.#samples.clear();
         // Each would cost one more hand-over before the server gets the lock.
         if (change.state === "served")
           for (const rid of this.#waiting.get(range.id) ?? []) locks.dismiss(rid, range);
@@ -158,10 +164,24 @@ export class Advice {
   /** The same for one write of the lane. True if the server should execute it. */
   welcomes(rid: bigint, key: Key): boolean {
     const now = this.#context.clock.now();
-    const use = { range: this.#ranges.of(key).range, keys: { start: key, end: key }, isWrite: true };
+    const { range } = this.#ranges.of(key);
+    const sample = this.#samples.get(rid);
+    if (sample?.serving.range === range && now - sample.atMs < SAMPLE_MS) {
+      sample.serving.operationCount += 1;
+      return true;
+    }
+    const use = { range, keys: { start: key, end: key }, isWrite: true };
     this.#policy.used(rid, use, now);
-    const serving = this.#policy.find(use.range, now);
-    return this.#considerLogs([use], now) || (serving !== undefined && serving.parts === undefined);
+    const isLogged = this.#considerLogs([use], now);
+    const serving = this.#policy.find(range, now);
+    if (serving === undefined || serving.parts !== undefined) return isLogged;
+    this.#samples.set(rid, { serving, atMs: now });
+    return true;
+  }
+
+  /** A member is removed. */
+  forget(rid: bigint): void {
+    this.#samples.delete(rid);
   }
 
   /** A follower has read these keys. */

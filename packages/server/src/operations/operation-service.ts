@@ -142,6 +142,7 @@ export class OperationService implements Service, NearServer {
 
   memberRemoved(rid: bigint): void {
     this.#lanes.forget(rid);
+    this.#advice.forget(rid);
     if (this.#members.delete(rid) && this.#sweeping !== undefined) this.#sweepSoon();
   }
 
