@@ -60,6 +60,9 @@ test("on macOS a durable write ends with fdatasync, and the device does not clai
     for (const name of ["write", "fdatasync"]) {
       const original = fs[name];
       fs[name] = (...given) => original(...given.slice(0, -1), (...result) => (calls.push(name), given.at(-1)(...result)));
+      // After a slow turn of the event loop, a request blocks.
+      const blocking = fs[name + "Sync"];
+      fs[name + "Sync"] = (...given) => (calls.push(name), blocking(...given));
     }
     process.getBuiltinModule("node:module").syncBuiltinESMExports();`;
   const text = `
