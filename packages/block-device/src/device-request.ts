@@ -38,7 +38,7 @@ const WRITE_OPTIONS: OptionChecks<WriteOptions> = {
 export function checkWriteOptions(options: WriteOptions): void {
   // The full check costs as much as a write to the page cache, so it only finds the words for a mistake.
   let isPlain = typeof options?.isDurable === "boolean";
-  for (const name in options) {
+  for (const name in isPlain ? options : {}) {
     const value: unknown = Reflect.get(options, name);
     isPlain &&=
       name === "isDurable" || (name in WRITE_OPTIONS && (value === undefined || typeof value === "function"));

@@ -41,6 +41,7 @@ const NOT_CALLED = {
   isHoldfastError: "it takes anything",
   Volume: "openVolume makes it",
   "Volume.deletedBlocksOf": "only the growth of a folder calls it",
+  "Volume.noteRelaxed": "only a relaxed handle of open calls it",
   Dataset: "Volume.dataset makes it",
   WriteLanes: "an adapter makes it with its own functions",
   "WriteLanes.next": "only a CallLine calls it",

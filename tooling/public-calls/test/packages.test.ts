@@ -434,6 +434,8 @@ describe("item-store", async () => {
     isShortOfSpace parseJournalHalf replayJournal salvageJournal verifyJournal visitItems writeSegments CacheBudget CachePool PastItems unknownBase
     begun checkIdCount checkSnapshotDatasets ownOptions ownStrictOptions propertiesOf wantedBase wantedSnapshot
     checkAwaited codecOf countRange datasetBeside deleteRange encodeWith identityOf obstacleOf readingView storeOf writesSettled
+    flushedCountAt flushWrites hasValidEnd mayRelax withDurability
+    FrameReader callBytes decodeRequest decodeVerdicts encodeAnswer encodeRequest encodeVerdicts verdictsFor writeByLane
     areSnapshotsAllowed isTemporarySnapshot temporarySnapshotName
     Expectation expectationOf hasHiddenFields isPlain isThenable jsonOf kindOf parseJson placeOf warnOfLoss
     checkStep incrementTogether callProcedure mayWrite procedureItemsOf textReadsOf

@@ -13,6 +13,7 @@ import {
   planRun,
   RandomStream,
 } from "../src/index.ts";
+import { CACHE_FAULTS } from "../src/plan/fault-kinds.ts";
 
 const WISHES = { membersMin: 2, membersMax: 5 };
 
@@ -86,7 +87,10 @@ describe("the plan of a run", () => {
       for (const { kind } of planRun(seed, WISHES).faults) drawn.add(kind);
 
     expect([...drawn].sort()).toEqual(
-      FAULT_KINDS.filter((kind) => kind !== "roll-back-device" && !isSlowness(kind)).sort(),
+      FAULT_KINDS.filter(
+        (kind) =>
+          kind !== "roll-back-device" && !isSlowness(kind) && !CACHE_FAULTS.some((own) => own === kind),
+      ).sort(),
     );
   });
 
