@@ -16,7 +16,7 @@ test.each([
 ])("the least of up to three counts may exceed the record by a fifth: $counts", async (expected) => {
   const left = [...expected.counts];
 
-  const growth = await checkGrowth(500, () => Promise.resolve(left.shift() ?? expect.unreachable()));
+  const growth = await checkGrowth(500, () => Promise.resolve(left.shift() ?? Number.NaN));
 
   expect(growth).toEqual({ ...expected, limit: 600 });
 });

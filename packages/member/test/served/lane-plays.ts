@@ -65,7 +65,10 @@ export async function evictedAfterEntry(): Seen {
 
 export async function brokenSocket(): Seen {
   const rig = await laneRig();
-  rig.filters.in = () => void rig.wire.stream.destroy();
+  rig.filters.in = () => {
+    rig.wire.stream.destroy();
+    return undefined;
+  };
   return await countOnce(rig);
 }
 

@@ -27,7 +27,6 @@ export function laneTargets(): readonly FuzzTarget[] {
   const request = encodeRequest({ sequence: SEQUENCE, term: 3n, slot: 1, calls }).slice();
   const verdicts = [undefined, new Uint8Array(), value];
   const answer = encodeAnswer(SEQUENCE, encodeVerdicts(verdicts)).slice();
-  const recodeRequest = (frame: Uint8Array): Uint8Array => encodeRequest(decodeRequest(frame));
   return [
     {
       name: "lane requests by session",
@@ -75,4 +74,8 @@ function socketTarget(
 
 function checkSame(recoded: Uint8Array, sent: Uint8Array): void {
   if (!equalBytes(recoded, sent)) throw new FindingError("a frame of the lane is read as another one");
+}
+
+function recodeRequest(frame: Uint8Array): Uint8Array {
+  return encodeRequest(decodeRequest(frame));
 }
