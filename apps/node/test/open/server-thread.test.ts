@@ -15,6 +15,9 @@ const TIMING = {
   memberTimeoutMs: 1000,
 };
 
+/** The head start of a named successor is counted in heartbeats, and a new thread on a busy machine needs a long one. */
+const GUEST_TIMING = { ...TIMING, quorum: { ...TIMING.quorum, heartbeatMs: 500 } };
+
 /** Opens the folder, says "open", and runs each line of its input. `heard(event)` resolves when its log has had that event. */
 const HOST = `
   const events = new Map();
@@ -62,9 +65,7 @@ async function hostAlone(): Promise<Scene> {
 function join(folder: string, events: string[] = []): Promise<Database> {
   const note = (facts: object): void => void events.push(String(Reflect.get(facts, "event")));
   const log: Logger = { debug: () => {}, info: note, warn: note, error: note };
-  // The head start of a named successor is counted in heartbeats, and a new thread on a busy machine needs a long one.
-  const timing = { ...TIMING, quorum: { ...TIMING.quorum, heartbeatMs: 500 } };
-  return openHere(folder, { volume: { name: "guest", log, timing, usesServerThread: false } });
+  return openHere(folder, { volume: { name: "guest", log, timing: GUEST_TIMING, usesServerThread: false } });
 }
 
 async function processesOf(db: Database): Promise<readonly string[]> {
@@ -100,7 +101,7 @@ test("a folder that has no room for the thread's member grows", { tags: "long" }
     const options = { listen: false, timing: ${JSON.stringify(TIMING)} };
     try { for (;;) members.push(await openVolume("${path}", options)); } catch (error) { await members.pop().close(); return error.code; }`;
   expect(await run(fill.replaceAll("\n", ""))).toBe("ERR_HOLDFAST_NO_SPACE");
-  const guest = await openVolume(path, { timing: TIMING });
+  const guest = await openVolume(path, { timing: GUEST_TIMING });
   onTestFinished(() => guest.close());
   const { sizeBytes } = guest;
 

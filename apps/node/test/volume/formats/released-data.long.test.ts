@@ -41,7 +41,7 @@ const workplace = useWorkplace();
 const RELEASES = [
   { release: "0.2.0-dev", upgradedFrom: "2", bookmarkPrefix: "holdfast:nightly:" },
   { release: "0.3.0-dev", upgradedFrom: "3", bookmarkPrefix: "holdfast:nightly.to-6c2d9543:" },
-  { release: "0.3.0-dev+6fe6724d", upgradedFrom: undefined, bookmarkPrefix: "holdfast:nightly.to-cd249a4b:" },
+  { release: "0.3.0-dev+6fe6724d", upgradedFrom: "4", bookmarkPrefix: "holdfast:nightly.to-cd249a4b:" },
 ];
 
 describe.each(RELEASES)("what release $release wrote", async ({ release, upgradedFrom, bookmarkPrefix }) => {
