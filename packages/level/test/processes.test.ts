@@ -36,6 +36,8 @@ test(
     const volume = closing(await openVolume(join(folder, "volume.hf")));
     const main = await volume.dataset();
 
+    // The common range is served. This gives the process a lock of its own.
+    await first.ask("del x");
     first.child.kill("SIGSTOP");
     // A dataset is closed for writes only when its silent users are evicted.
     await main.setProperties({ isReadOnly: true });
@@ -60,10 +62,10 @@ test(
       "d",
       "not awaited",
     ]);
-    expect((await readdir(folder)).filter((name) => !name.endsWith(".sock"))).toEqual([
-      ".gitignore",
-      "volume.hf",
-    ]);
+    // The file of a feed has a name for a second.
+    await expect
+      .poll(async () => (await readdir(folder)).filter((name) => !name.endsWith(".sock")))
+      .toEqual([".gitignore", "volume.hf"]);
   },
 );
 

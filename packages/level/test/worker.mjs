@@ -7,6 +7,7 @@ await db.open();
 for await (const line of createInterface({ input: process.stdin })) {
   const [order, key, value] = line.split(" ");
   if (order === "put") await db.put(key, value);
+  if (order === "del") await db.del(key);
   if (order === "batches")
     for (let round = 0; round < Number(key); round += 1)
       await db.batch(value.split(",").map((name) => ({ type: "put", key: name, value: String(round) })));

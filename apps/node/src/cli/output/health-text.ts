@@ -11,7 +11,7 @@ export interface Health extends Pick<
   DatabaseStatus,
   "problems" | "sizeBytes" | "usedBytes" | "recentErrors" | "queues"
 > {
-  readonly processes: readonly Pick<ProcessStatus, "isConnected" | keyof ProcessDurability>[];
+  readonly processes: readonly (Pick<ProcessStatus, "isConnected"> & Partial<ProcessDurability>)[];
   readonly lastBackupMs?: number | undefined;
 }
 
@@ -37,7 +37,7 @@ export function healthLines(health: Health, nowMs: number): readonly string[] {
 }
 
 /** None while all processes have the default. */
-function durabilityLines(processes: readonly ProcessDurability[]): readonly string[] {
+function durabilityLines(processes: readonly Partial<ProcessDurability>[]): readonly string[] {
   const texts = processes.filter(({ durability }) => durability === "relaxed").map(durabilityText);
   return Array.from(
     new Set(texts),

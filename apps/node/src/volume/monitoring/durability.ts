@@ -19,6 +19,9 @@ export function durabilityOf({ relaxed }: MemberStatus): ProcessDurability {
 }
 
 /** In words. */
-export function durabilityText({ durability, effectiveDurability }: ProcessDurability): string {
+export function durabilityText({
+  durability = "strict",
+  effectiveDurability = durability,
+}: Partial<ProcessDurability>): string {
   return durability === effectiveDurability ? durability : "strict (relaxed is not honoured)";
 }

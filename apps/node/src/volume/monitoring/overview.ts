@@ -66,7 +66,7 @@ export interface Election {
 export const MEMBER_STATES = ["connected", "slow", "disconnected", "away", "evicted"] as const;
 
 /** One member. */
-export interface MemberOverview extends ProcessDurability {
+export interface MemberOverview extends Partial<ProcessDurability> {
   readonly rid: string;
   readonly name: string;
   readonly role: "server" | "voter" | "no voter";
