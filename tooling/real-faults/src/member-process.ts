@@ -7,7 +7,7 @@
  */
 import { readSync } from "node:fs";
 import { setImmediate as turn, setTimeout as sleep } from "node:timers/promises";
-import { mayRelax, withDurability } from "@holdfast/item-store/internal";
+import { incrementTogether, mayRelax, withDurability, writeByLane } from "@holdfast/item-store/internal";
 import { type Dataset, HoldfastError, type Logger, openVolume } from "holdfast";
 import { type Answer, COUNT_KEY, type MemberNews, type Order, OWN_KEYS } from "./member-protocol.ts";
 
@@ -23,6 +23,8 @@ const STANDARD_INPUT = 0;
 const SILENT: Logger = { debug: () => {}, info: () => {}, warn: () => {}, error: () => {} };
 
 const [url = "", listen = "", name = "", durability = ""] = process.argv.slice(2);
+/** On a folder, plain writes take the lane, as those of `open` do. */
+const isOfFolder = durability !== "";
 let isLost = false;
 let isLoaded = false;
 let loops: Promise<unknown> = Promise.resolve();
@@ -46,7 +48,7 @@ const volume = await openVolume(url, {
   },
 });
 const main = withDurability(await volume.dataset(), durability === "relaxed" ? "relaxed" : "strict");
-if (durability !== "" && !mayRelax(main)) throw new Error(`${url} is not used through the page cache`);
+if (isOfFolder && !mayRelax(main)) throw new Error(`${url} is not used through the page cache`);
 
 process.on("message", (message) => {
   // The parent sends nothing but orders.
@@ -72,7 +74,11 @@ async function obey(order: Order): Promise<Answer> {
       if (isLoaded) return {};
       isLoaded = true;
       await main.get(heldKeyOf(name));
-      loops = Promise.all([repeat(writeOwn(main)), repeat(count(main)), repeat(look(main))]);
+      loops = Promise.all([
+        repeat(writeOwn(main)),
+        repeat(isOfFolder ? countBothWays(main) : count(main)),
+        repeat(look(main)),
+      ]);
       return {};
     case "rest":
       isLoaded = false;
@@ -119,13 +125,26 @@ async function repeat(next: () => Promise<unknown>): Promise<void> {
   }
 }
 
+/** Counts by increments, and each fourth time by a transaction. */
+function countBothWays(dataset: Dataset): () => Promise<unknown> {
+  const transact = count(dataset);
+  const increment = async (): Promise<number> => {
+    const { outcomes } = await incrementTogether(dataset, COUNT_KEY, [{ by: 1, options: {} }], undefined);
+    if (typeof outcomes[0] !== "number") throw new Error("the increment was refused", { cause: outcomes[0] });
+    return outcomes[0];
+  };
+  let turnsCount = 0;
+  return () => ((turnsCount += 1) % 4 === 0 ? transact() : write(COUNT_KEY, increment));
+}
+
 function writeOwn(dataset: Dataset): () => Promise<unknown> {
   return () => {
     writes += 1;
     const key = `${name}/${writes % OWN_KEYS}`;
     const value = Math.ceil(writes / OWN_KEYS);
     return write(key, async () => {
-      await dataset.put(key, String(value));
+      const put = (): Promise<void> => dataset.put(key, String(value));
+      await (isOfFolder ? writeByLane(dataset, [{ key, value: String(value) }], put) : put());
       return value;
     });
   };
