@@ -5,8 +5,8 @@ import { FULL_SIZES } from "../sizes.ts";
 import { countWrite } from "./functions-suite.ts";
 import { checkGrowth } from "./growth.ts";
 
-/** The row "put" of `npm run bench -- functions` on a quiet machine. */
-const RECORDED_PUT_FUNCTIONS = 540;
+/** The count of a put on two quiet cores of a Xeon at 2 GHz. A quicker machine counts fewer timers. */
+const RECORDED_PUT_FUNCTIONS = 588;
 
 const { counts, limit, isAllowed } = await checkGrowth(RECORDED_PUT_FUNCTIONS, () =>
   countWrite("put", FULL_SIZES.functions),
