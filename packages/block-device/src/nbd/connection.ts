@@ -158,10 +158,9 @@ export class NbdConnection {
     const found: Piece[] = [];
     for (const { piece, covers } of this.#inFlight.targets()) {
       if (piece !== undefined) found.push(piece);
-      found.push(...covers);
+      for (const covered of covers) found.push(covered);
     }
-    found.push(...this.#unflushed);
-    return found;
+    return found.concat(this.#unflushed);
   }
 
   /**

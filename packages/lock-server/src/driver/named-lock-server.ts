@@ -440,10 +440,8 @@ export class NamedLockServer {
   #list(prefix: string, respond: Respond): void {
     this.#afterCheck(() => {
       const now = this.#options.clock.now();
-      const endMs = Math.max(
-        this.#grace?.untilMs ?? now,
-        ...[...this.#awaited].map(({ untilMs }) => untilMs),
-      );
+      let endMs = this.#grace?.untilMs ?? now;
+      for (const { untilMs } of this.#awaited) endMs = Math.max(endMs, untilMs);
       const recoveryMs = this.#table.isOpen ? 0 : Math.max(1, wireDuration(endMs - now));
       respond(
         0,

@@ -10,6 +10,7 @@ import {
   type Deferred,
   deferred,
   invariant,
+  Line,
   onAbort,
 } from "@holdfast/environment/internal";
 import { LockClient, type LockClientEffect, type LockState } from "@holdfast/lock-client";
@@ -74,7 +75,7 @@ class RunningLockClient implements LockClientDriver {
   readonly #insisting: Map<string, number> = new Map();
   readonly #waits: Map<number, Wait> = new Map();
   readonly #invalidations: Map<number, { readonly start: Uint8Array; readonly respond: Respond }> = new Map();
-  readonly #effects: LockClientEffect[] = [];
+  readonly #effects: Line<LockClientEffect> = new Line();
   #isRunning = false;
   #lostError: Error | undefined = undefined;
   #lastId = 0;
@@ -228,7 +229,7 @@ class RunningLockClient implements LockClientDriver {
   }
 
   #run(effects: readonly LockClientEffect[]): void {
-    this.#effects.push(...effects);
+    for (const effect of effects) this.#effects.push(effect);
     if (this.#isRunning) return;
     this.#isRunning = true;
     try {

@@ -318,3 +318,20 @@ test("a request that finds no room in the session fails as one to try again", as
     category: "retry",
   });
 });
+
+test(
+  "150,000 calls that wait for one lock do not overflow the stack when it is granted",
+  { tags: "long" },
+  async () => {
+    const wiring = new Wiring();
+    const [a, b] = [wiring.join(A), wiring.join(B)];
+    const hold = await a.acquire(range, "write");
+    const waiting = Array.from({ length: 150_000 }, () => b.acquire(range, "read"));
+    await quiet();
+
+    hold.release();
+
+    await Promise.all(waiting);
+    expect(b.stats()).toMatchObject({ userCount: 150_000, waiterCount: 0 });
+  },
+);

@@ -40,6 +40,7 @@ export class Timers<T> {
         yield thing;
       }
     }
-    this.#earliest = Math.min(...this.#slots.keys());
+    this.#earliest = Infinity;
+    for (const slot of this.#slots.keys()) this.#earliest = Math.min(this.#earliest, slot);
   }
 }

@@ -136,7 +136,8 @@ export class WorkingManifest {
 
   /** The tree with all changes so far is on the device, under this root. */
   written(root: BlockRef): void {
-    this.#missed?.push(...oldestFirst(this.#pending));
+    if (this.#missed !== undefined)
+      for (const change of oldestFirst(this.#pending)) this.#missed.push(change);
     this.#base = this.current;
     this.#pending = undefined;
     this.#root = root;

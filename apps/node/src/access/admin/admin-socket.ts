@@ -88,7 +88,7 @@ export async function socketAddresses(volume: LocalVolume): Promise<readonly str
   for (const directory of directories) {
     const names = await namesIn(directory);
     const ours = names.filter((name) => name.startsWith(prefixOf(volume.device)) && name.endsWith(".sock"));
-    found.push(...ours.map((name) => addressOf(join(directory, name))));
+    for (const name of ours) found.push(addressOf(join(directory, name)));
   }
   return found;
 }

@@ -134,10 +134,10 @@ function recordMaker(layout: TableLayout, options: SourceOptions): (row: Row, li
   const columns = names.flatMap((name, index) =>
     name === "" ? [] : [{ name, index, label: `${JSON.stringify(name)}:` }],
   );
-  const wanted = [...new Set(wantedColumns(options))].map((name) => ({ name, index: columnOf(names, name) }));
+  const named = [...new Set(wantedColumns(options))].map((name) => ({ name, index: columnOf(names, name) }));
   // The import warns of columns beside "key" and "value".
-  if (options.rule.type === "exported")
-    wanted.push(...columns.filter((column) => wanted.every(({ index }) => index !== column.index)));
+  const others = options.rule.type === "exported" ? columns : [];
+  const wanted = named.concat(others.filter((column) => named.every(({ index }) => index !== column.index)));
   return (row, line) => {
     const where = `line ${line}`;
     const problem = row.problem ?? problemOf(row, layout);

@@ -82,7 +82,7 @@ class Repair {
       if (problem !== undefined) this.remaining.push({ ...finding, remedy: problem });
       else {
         this.segmentsCount += 1;
-        this.items.push(...loss.losses);
+        for (const lost of loss.losses) this.items.push(lost);
       }
     }
     if (this.#isDry) return;

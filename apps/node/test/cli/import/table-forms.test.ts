@@ -213,3 +213,12 @@ test("a row that is too long is not taken for the header", async () => {
     skipped: [3],
   });
 });
+
+test("a table of 130,000 columns does not overflow the stack", { tags: "long" }, async () => {
+  const others = Array.from({ length: 130_000 }, (_, index) => `c${index}`);
+  const options = { columns: ["key", "value", ...others], separator: "," };
+
+  const { items, error } = await read(`a,1${",".repeat(others.length)}\n`, EXPORTED, options);
+
+  expect({ items, error }).toEqual({ items: ["a=1"] });
+});

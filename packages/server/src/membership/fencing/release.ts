@@ -86,7 +86,7 @@ function piecesBeside(
   let at = extent.start;
   for (const run of doubtful.filter((other) => extentsOverlap(other, extent))) {
     const start = run.start > at ? run.start : at;
-    if (start > at) pieces.push(...piecesOf(extentBetween(at, start), reached));
+    if (start > at) for (const piece of piecesOf(extentBetween(at, start), reached)) pieces.push(piece);
     at = extentEnd(run) < end ? extentEnd(run) : end;
     pieces.push({ extent: extentBetween(start, at), kind: "doubtful" });
   }
