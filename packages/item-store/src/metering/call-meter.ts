@@ -9,7 +9,7 @@ export interface EndedCall {
   readonly failure: { readonly error: unknown } | undefined;
 }
 
-type Attempt = ArrayLike<unknown> | undefined | Promise<ArrayLike<unknown> | undefined>;
+type Attempt<T> = readonly T[] | undefined | Promise<readonly T[] | undefined>;
 
 /** Counts and times calls. */
 export class CallMeter {
@@ -56,13 +56,11 @@ export class CallMeter {
   }
 
   /** Like {@link time}, for an attempt that may complete synchronously. An attempt that yields undefined is not counted. */
-  timeAttempt<A extends Attempt>(kind: CallKind, beganMs: number, given: A): A {
-    const attempt: Attempt = given;
-    const ended = (result: ArrayLike<unknown> | undefined): void =>
-      result && this.#end(kind, beganMs, undefined);
+  timeAttempt<T>(kind: CallKind, beganMs: number, attempt: Attempt<T>): Attempt<T> {
+    const ended = (result: readonly T[] | undefined): void => result && this.#end(kind, beganMs, undefined);
     if (attempt === undefined || "length" in attempt) ended(attempt);
     else attempt.then(ended, (error: unknown) => this.#end(kind, beganMs, { error }));
-    return given;
+    return attempt;
   }
 
   /** A copy of the counts so far. */

@@ -43,10 +43,10 @@ export class SegmentLookup {
   }
 
   /** Looks `key` up in `sources`, newest first, in the memory of this host; {@link UNKNOWN} if that takes a wait. */
-  tryGet(key: Key, sources: readonly SegmentRef[]): Lookup {
+  tryGet(key: Key, sources: readonly SegmentRef[], take: TakeRows = WITHOUT_BLOCK): Lookup {
     this.#probe.set(key);
     for (const ref of sources) {
-      const item = this.#readers.find(ref)?.tryRead(this.#probe, WITHOUT_BLOCK) ?? "unread";
+      const item = this.#readers.find(ref)?.tryRead(this.#probe, take) ?? "unread";
       if (item === "unread") return UNKNOWN;
       if (item !== "absent") return item.value;
     }

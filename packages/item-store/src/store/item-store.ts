@@ -327,7 +327,9 @@ export class ItemStore {
     const beganMs = meter.begin();
     const verdict = lane?.tryCall(call);
     if (verdict === undefined || beganMs === undefined) return verdict;
-    return meter.timeAttempt(call.isIncrement ? "transaction" : "write", beganMs, verdict);
+    const executed = verdict.then((found) => found && [found]);
+    void meter.timeAttempt(call.isIncrement ? "transaction" : "write", beganMs, executed);
+    return verdict;
   }
 
   /** True if the server executes the writes of this key; for {@link Dataset}. */
