@@ -33,15 +33,13 @@ test(
     const [first, second] = [start(folder), start(folder)];
     await Promise.all([first.ask("put k1 a"), second.ask("put k2 b")]);
     expect(await first.ask("snapshot")).toBe("a,b");
-    const volume = closing(await openVolume(join(folder, "volume.hf")));
+    const volume = closing(await openVolume(join(folder, "volume.hf"), { timing: { courtesyMs: 0 } }));
     const main = await volume.dataset();
 
-    // The common range is served. This gives the process a lock of its own.
-    await first.ask("del x");
+    expect(await main.snapshots()).toHaveLength(1);
     first.child.kill("SIGSTOP");
-    // A dataset is closed for writes only when its silent users are evicted.
-    await main.setProperties({ isReadOnly: true });
-    await main.setProperties({ isReadOnly: false });
+    // Without courtesy the process is evicted even if it holds no lock, and its snapshot goes with it.
+    await expect.poll(() => main.snapshots()).toEqual([]);
     const answer = first.ask("put k3 c");
     first.child.kill("SIGCONT");
     expect(await answer).toBe("a,b,c");

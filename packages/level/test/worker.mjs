@@ -2,7 +2,7 @@
 import { createInterface } from "node:readline";
 import { HoldfastLevel } from "@holdfast/level";
 
-const db = new HoldfastLevel(process.argv[2], { sizeBytes: 32 << 20 });
+const db = new HoldfastLevel(process.argv[2], { sizeBytes: 32 << 20, volume: { timing: { courtesyMs: 0 } } });
 await db.open();
 for await (const line of createInterface({ input: process.stdin })) {
   const [order, key, value] = line.split(" ");

@@ -17,7 +17,8 @@ const FEATURES = `const features = {
   check: async () => (await holdfast.checkVolume(folder + "/volume.hf", { signal })).isSound,
   async origin() {
     const origin = holdfast.directoryOrigin(folder);
-    return (await origin.describe("volume.hf", signal ?? new AbortController().signal)).size > 0;
+    // An origin refuses a file that is being written, such as the volume.
+    return (await origin.describe(".gitignore", signal ?? new AbortController().signal)).size > 0;
   },
 };
 async function useAll() {
