@@ -5,16 +5,19 @@
 //
 // Needs `spin` and a C compiler (Debian: apt-get install spin gcc). Without them it says so and succeeds, so that the checks
 // that need only Node.js are not held up. Exits 1 when the model fails, a mutant survives, or a search was not complete.
-import { spawnSync } from "node:child_process";
+import { execFile, spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { availableParallelism, tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { promisify } from "node:util";
 
 const MODEL = fileURLToPath(new URL("../../docs/protocols/election.pml", import.meta.url));
 const TURNS = fileURLToPath(new URL("../../docs/protocols/turns.pml", import.meta.url));
 const SEARCH_DEPTH_MAX = 1_000_000;
 const MEMORY_MIB_MAX = 2048;
+// At a time. Each may take that much memory.
+const SEARCHES_MAX = 2;
 
 // Each takes seconds. The larger searches that were run once are listed in docs/protocols/election.md and at the top of turns.pml.
 const HOLDS = [
@@ -115,26 +118,32 @@ if (isMissing("spin") || isMissing("gcc")) {
   process.exit(0);
 }
 
-const folder = mkdtempSync(join(tmpdir(), "holdfast-model-"));
+const waiting = RUNS.values();
 let failedCount = 0;
-try {
-  for (const run of RUNS) report(run, search(run));
-} finally {
-  rmSync(folder, { recursive: true, force: true });
-}
+await Promise.all(Array.from({ length: Math.min(SEARCHES_MAX, availableParallelism()) }, searchInTurn));
 console.log(`${RUNS.length - failedCount} passed, ${failedCount} failed`);
 process.exit(failedCount === 0 ? 0 : 1);
 
+async function searchInTurn() {
+  const folder = mkdtempSync(join(tmpdir(), "holdfast-model-"));
+  try {
+    for (const run of waiting) report(run, await search(run, folder));
+  } finally {
+    rmSync(folder, { recursive: true, force: true });
+  }
+}
+
 /** Searches every interleaving of one configuration, as far as the first error. */
-function search({ model, defines, wanted }) {
+async function search({ model, defines, wanted }, cwd) {
+  const execute = async (command, args) => (await promisify(execFile)(command, args, { cwd })).stdout;
   const startedAt = Date.now();
   const flags = defines.map((define) => `-D${define}`);
-  execute("spin", [...flags, "-a", model]);
+  await execute("spin", [...flags, "-a", model]);
   const limits = ["-DSAFETY", "-DCOLLAPSE", `-DMEMLIM=${MEMORY_MIB_MAX}`];
-  // A mutant is caught early: there it is the compiler that takes the time.
-  execute("gcc", [wanted === "caught" ? "-O0" : "-O2", ...limits, "-o", "pan", "pan.c"]);
+  // The compiler takes much of the time, and most of it for a mutant, which is caught early.
+  await execute("gcc", [wanted === "caught" ? "-O0" : "-O1", ...limits, "-o", "pan", "pan.c"]);
   // In turns.pml a process that is dead, or finds no term, stops where it is: -E allows that.
-  const output = execute("./pan", [`-m${SEARCH_DEPTH_MAX}`, ...(model === TURNS ? ["-E"] : [])]);
+  const output = await execute("./pan", [`-m${SEARCH_DEPTH_MAX}`, ...(model === TURNS ? ["-E"] : [])]);
   const errors = /errors: (\d+)/.exec(output)?.[1];
   const isComplete = !/max search depth too small|search not completed/i.test(output);
   if (errors === undefined) throw new Error(`the search said nothing of errors:\n${output}`);
@@ -148,13 +157,6 @@ function report({ name, wanted }, { end, states, seconds }) {
   if (!isRight) failedCount += 1;
   const verdict = isRight ? "ok  " : "FAIL";
   console.log(`${verdict} ${name}: ${end} (${states.toLocaleString("en")} states, ${seconds.toFixed(1)} s)`);
-}
-
-function execute(command, args) {
-  const { status, stdout, stderr, error } = spawnSync(command, args, { cwd: folder, encoding: "utf8" });
-  if (error !== undefined) throw error;
-  if (status !== 0) throw new Error(`${command} ${args.join(" ")} failed:\n${stdout}${stderr}`);
-  return stdout;
 }
 
 function isMissing(command) {

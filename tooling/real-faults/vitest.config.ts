@@ -1,5 +1,8 @@
 import { defineConfig } from "vitest/config";
 
+// Node.js parses these certificates whenever it starts, and these tests start many processes. They make their own certificates.
+delete process.env["NODE_EXTRA_CA_CERTS"];
+
 export default defineConfig({
   test: {
     // Real processes on a machine that may have other things to do.

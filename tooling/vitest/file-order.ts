@@ -21,13 +21,20 @@ const DETACHING = /\/(?:public-calls\/test\/|environment\/test\/arguments\.|node
 export class FileOrder extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     return (
-      (await super.sort(files))
+      (await super.sort(files.filter(mayHaveChosenTests)))
         .map((file) => ({ file, stage: stageOf(file) }))
         // A worker lives only while the next file is of its project, so projects stay together.
         .toSorted((a, b) => a.file.project.name.localeCompare(b.file.project.name) || a.stage - b.stage)
         .map(({ file }) => file)
     );
   }
+}
+
+/** A run of the long tests would load the other files only to skip all their tests. A test file names its tags itself. */
+function mayHaveChosenTests({ moduleId, project }: TestSpecification): boolean {
+  const [filter] = project.vitest.config.tagsFilter ?? [];
+  if (filter !== "long" || moduleId.endsWith(".long.test.ts")) return true;
+  return /\btags\b/.test(readFileSync(moduleId, "utf8"));
 }
 
 function stageOf({ moduleId }: TestSpecification): number {
