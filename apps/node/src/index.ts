@@ -193,10 +193,14 @@ export type {
 export type { TimedCount } from "./open/writes.ts";
 export type { PastItems } from "./open/past.ts";
 export type { AddedJob } from "./open/queue/new-job.ts";
-export type { Job, JobHandler } from "./open/queue/attempts.ts";
+export type { WorkerEvents } from "./open/queue/announcer.ts";
+export type { JobEvents } from "./open/queue/event-streams.ts";
+export type { DelayOptions } from "./open/queue/handler-errors.ts";
+export type { ActiveJob, ActiveJobHandler, Job, JobHandler } from "./open/queue/job.ts";
 export type {
   AddJobOptions,
   FailedJobsOptions,
+  JobEventsOptions,
   JobOptions,
   JobRules,
   ListJobsOptions,
@@ -204,8 +208,18 @@ export type {
   ScheduleOptions,
   WorkOptions,
 } from "./open/queue/options.ts";
-export type { JobCounts, JobInfo, JobPage, JobState } from "@holdfast/job-queue";
-export type { FailedJob, Queue, QueueTransaction, ScheduleInfo } from "./open/queue/queue.ts";
+export type {
+  JobCounts,
+  JobEvent,
+  JobInfo,
+  JobPage,
+  JobState,
+  KeepRule,
+  QueueLimits,
+  RateLimit,
+  ScheduleInfo,
+} from "@holdfast/job-queue";
+export type { FailedJob, Queue, QueueTransaction } from "./open/queue/queue.ts";
 export type { QueueWorker } from "./open/queue/worker.ts";
 export type { DatabaseEvents } from "./open/shared-volume.ts";
 export type { Joinable, Transaction } from "./open/transaction-types.ts";

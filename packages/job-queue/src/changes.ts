@@ -1,17 +1,25 @@
 /* How jobs enter a queue, and how programs change them. The same code runs at the server and within the transaction of a user. */
 import type { ProcedureItems, TextReads } from "@holdfast/item-store/internal";
+import { Events } from "./events.ts";
 import { Lines } from "./lines.ts";
 import { type JobState, type Located, locate, stateByHead, stateByKey } from "./locate.ts";
 import {
+  type Claim,
+  claimKey,
+  completedKey,
   dataKey,
+  type Ending,
   failedKey,
+  goneKey,
   INDEX_KEY,
+  parsed,
   pointerKey,
   recordText,
   type Rules,
   successorKeys,
   type Ticket,
 } from "./records.ts";
+import { isOverAge, Retention } from "./retention.ts";
 import { isWholeIndex, States } from "./states.ts";
 
 /** A job that is about to be added. */
@@ -31,8 +39,22 @@ export interface NewJob {
   readonly schedule?: string | undefined;
 }
 
+/** New data for the job with the id `update`. */
+export interface DataUpdate {
+  readonly update: string;
+  /** The data, as JSON. */
+  readonly text: string;
+  /** The attempt that asks for it. Only that may change an active job, and it may change no other. */
+  readonly holder?: { readonly worker: string; readonly attempt: number } | undefined;
+}
+
 /** One change of a queue's jobs. */
-export type Change = { readonly add: NewJob } | { readonly remove: string } | { readonly retry: string };
+export type Change =
+  | { readonly add: NewJob }
+  | { readonly remove: string }
+  | { readonly retry: string }
+  | { readonly promote: string }
+  | DataUpdate;
 
 /** A job that is to follow another one with its id. */
 export interface Successor {
@@ -40,16 +62,29 @@ export interface Successor {
   readonly isDelayed: boolean;
 }
 
+/** The id of the job that a change concerns. */
+export function idOf(change: Change): string {
+  if ("add" in change) return change.add.id;
+  if ("update" in change) return change.update;
+  if ("promote" in change) return change.promote;
+  return "remove" in change ? change.remove : change.retry;
+}
+
 /** The id of a change, unless it is new and random. */
 export function chosenIdOf(change: Change): readonly string[] {
-  if ("add" in change) return change.add.isNamed === true ? [change.add.id] : [];
-  return ["remove" in change ? change.remove : change.retry];
+  return "add" in change && change.add.isNamed !== true ? [] : [idOf(change)];
+}
+
+/** The data that a change stores. A change without any needs no room. */
+export function textOf(change: Change): string | undefined {
+  if ("add" in change) return change.add.text;
+  return "update" in change ? change.text : undefined;
 }
 
 /** True if a change may have to find a job that has no pointer. Failed jobs need none, so a full volume lets them go. */
 export async function lacksIndex(items: TextReads, changes: readonly Change[]): Promise<boolean> {
   const seeking = changes.filter((each) =>
-    "add" in each ? each.add.replaces === true || each.add.runsAgain === true : "remove" in each,
+    "add" in each ? each.add.replaces === true || each.add.runsAgain === true : !("retry" in each),
   );
   if (seeking.length === 0 || isWholeIndex((await items.getMany([INDEX_KEY]))[0])) return false;
   const failures = await items.getMany(seeking.flatMap(chosenIdOf).map(failedKey));
@@ -61,6 +96,8 @@ export class Changes {
   readonly #items: ProcedureItems;
   readonly #states: States;
   readonly #lines: Lines;
+  readonly #retention: Retention;
+  readonly #events: Events;
   /** New jobs join their lines last, because all producers conflict on the tail. */
   #unplaced: Successor[] = [];
 
@@ -68,17 +105,22 @@ export class Changes {
     this.#items = items;
     this.#states = states;
     this.#lines = new Lines(items, states);
+    this.#retention = new Retention(items, states);
+    this.#events = new Events(items);
   }
 
   /** The caller has asked {@link lacksIndex}. */
   make(change: Change): Promise<boolean> {
     if ("add" in change) return this.#add(change.add);
+    if ("update" in change) return this.#update(change);
+    if ("promote" in change) return this.#promote(change.promote);
     return "remove" in change ? this.#remove(change.remove) : this.#retry(change.retry);
   }
 
   /** Writes what is left. It may be called again after further changes. */
   async finish(): Promise<void> {
     await this.#place();
+    await this.#events.save();
     this.#states.save();
   }
 
@@ -86,12 +128,13 @@ export class Changes {
     const { id, rules, dueAtMs, text, schedule, replaces = false, runsAgain = false } = job;
     const ticket = { id, dueAtMs, ...rules, ...FRESH, dataLength: text.length, schedule };
     const entry = { ticket, isDelayed: job.isDelayed === true };
-    if (job.isNamed === true && (await this.#isTaken(id))) {
+    if (job.isNamed === true && (await this.#isTaken(id)) && !(await this.#freeIfOverAge(id))) {
       if (!replaces && !runsAgain) return false;
       const [former, state] = await this.#find(id);
       const mustFollow = state === "active" || (!replaces && former?.ticket.hasSuccessor === true);
       if (former !== undefined && mustFollow) return runsAgain && this.#follow(former, entry, text);
-      if (former !== undefined && !replaces && state !== "failed") return this.#update(former, text);
+      if (former !== undefined && !replaces && former.ending === undefined)
+        return this.#renew(former, rules, text);
       if (former !== undefined) await this.#takeOut(former, state);
     }
     this.#items.put(dataKey(id), text);
@@ -102,16 +145,20 @@ export class Changes {
   async #remove(id: string): Promise<boolean> {
     const [job, state] = (await this.#isTaken(id)) ? await this.#find(id) : [];
     if (job === undefined || state === "active") return false;
-    await this.#takeOut(job, state);
-    this.#items.delete(dataKey(id));
-    this.#items.delete(pointerKey(id));
+    if (job.ending === undefined) {
+      await this.#takeOut(job, state);
+      this.#items.delete(dataKey(id));
+      this.#items.delete(pointerKey(id));
+    } else await this.#retention.discard(job.ending);
+    // The outcome of an earlier job with this id must not pass for that of this one.
+    if ((await this.#items.getMany([goneKey(id)]))[0] !== undefined) this.#items.delete(goneKey(id));
+    this.#events.tell({ type: "removed", id, atMs: this.#items.nowMs });
     return true;
   }
 
   async #retry(id: string): Promise<boolean> {
-    await this.#place();
-    const job = await locate(this.#items, id);
-    if (job?.failure === undefined) return false;
+    const [job, state] = await this.#find(id);
+    if (job === undefined || state !== "failed") return false;
     await this.#takeOut(job, "failed");
     this.#unplaced.push({
       ticket: { ...job.ticket, ...FRESH, dueAtMs: this.#items.nowMs },
@@ -120,15 +167,45 @@ export class Changes {
     return true;
   }
 
+  async #promote(id: string): Promise<boolean> {
+    const [job, state] = await this.#find(id);
+    if (job === undefined || state !== "delayed") return false;
+    await this.#leaveLine(job.key, state);
+    this.#unplaced.push({ ticket: { ...job.ticket, dueAtMs: this.#items.nowMs }, isDelayed: false });
+    return true;
+  }
+
+  async #update({ update: id, text, holder }: DataUpdate): Promise<boolean> {
+    const [job, state] = await this.#find(id);
+    if (job === undefined || state === "completed") return false;
+    if (holder === undefined ? state === "active" : !(await this.#isHeld(job, holder))) return false;
+    this.#rewrite(job, text);
+    return true;
+  }
+
+  async #isHeld({ key, ticket }: Located, holder: NonNullable<DataUpdate["holder"]>): Promise<boolean> {
+    const claim = parsed<Claim>((await this.#items.getMany([claimKey(holder.worker)]))[0]);
+    return claim?.keys.includes(key) === true && ticket.startsCount + 1 === holder.attempt;
+  }
+
+  /** A kept job must not hold its id for longer because the queue has no worker. */
+  async #freeIfOverAge(id: string): Promise<boolean> {
+    const [failed, completed] = await this.#items.getMany([failedKey(id), completedKey(id)]);
+    const ending = parsed<Ending>(failed ?? completed);
+    if (ending === undefined || !isOverAge(ending, this.#items.nowMs)) return false;
+    await this.#retention.discard(ending);
+    return !(await this.#isTaken(id));
+  }
+
   async #isTaken(id: string): Promise<boolean> {
     return (await this.#items.getMany([dataKey(id)]))[0] !== undefined;
   }
 
-  /** Nothing if the id is only kept after its job. */
+  /** Nothing if the id is only kept after its job, or that job is too old. */
   async #find(id: string): Promise<readonly [Located?, JobState?]> {
     await this.#place();
     const job = await locate(this.#items, id);
-    if (job === undefined) return [];
+    if (job === undefined || isOverAge(job.ending, this.#items.nowMs)) return [];
     return [job, stateByKey(job) ?? stateByHead(job, (await this.#states.read("head")).head)];
   }
 
@@ -141,25 +218,37 @@ export class Changes {
     return true;
   }
 
-  /** The job has yet to start, so it is the further run. It keeps its place, and nothing is added. */
-  #update({ key, ticket }: Located, text: string): false {
-    this.#items.put(dataKey(ticket.id), text);
-    this.#items.put(key, recordText(key, { ...ticket, dataLength: text.length }));
+  /** The job has yet to start, so it is the further run, with attempts of its own. It keeps its place, and nothing is added. */
+  #renew({ key, ticket }: Located, rules: Rules, text: string): false {
+    const { attempts, keepCompleted = ticket.keepCompleted, keepFailed = ticket.keepFailed } = rules;
+    this.#rewrite({ key, ticket: { ...ticket, ...FRESH, attempts, keepCompleted, keepFailed } }, text);
     return false;
   }
 
+  #rewrite({ key, ticket: former, ending }: Located, text: string): void {
+    const ticket = { ...former, dataLength: text.length };
+    this.#items.put(dataKey(ticket.id), text);
+    this.#items.put(
+      key,
+      recordText(key, ending !== undefined && "failedAtMs" in ending ? { ...ending, ticket } : ticket),
+    );
+  }
+
   /** Deletes the ticket of a job that is not active, with its successor. */
-  async #takeOut({ key, ticket }: Located, state: JobState | undefined): Promise<void> {
-    this.#items.delete(key);
+  async #takeOut({ key, ticket, ending }: Located, state: JobState | undefined): Promise<void> {
     if (ticket.hasSuccessor === true) for (const other of successorKeys(ticket.id)) this.#items.delete(other);
+    await (ending === undefined ? this.#leaveLine(key, state) : this.#retention.takeOut(ending));
+  }
+
+  async #leaveLine(key: string, state: JobState | undefined): Promise<void> {
+    this.#items.delete(key);
     if (state === "delayed") {
       (await this.#states.read("later")).later.count -= 1;
       return this.#states.changed("later");
     }
     const { head } = await this.#states.read("head");
     const returned = head.returned.filter((job) => job.key !== key);
-    if (state === "failed") head.failedCount -= 1;
-    else if (returned.length === head.returned.length) head.goneCount += 1;
+    if (returned.length === head.returned.length) head.goneCount += 1;
     head.returned = returned;
     this.#states.changed("head");
   }
@@ -172,4 +261,10 @@ export class Changes {
   }
 }
 
-const FRESH = { startsCount: 0, crashesCount: 0, isSolo: false } as const;
+const FRESH = {
+  startsCount: 0,
+  crashesCount: 0,
+  isSolo: false,
+  reason: undefined,
+  progress: undefined,
+} as const;

@@ -7,25 +7,35 @@
 import { doublingPause } from "@holdfast/environment/internal";
 import type { ProcedureItems } from "@holdfast/item-store/internal";
 import type { Successor } from "./changes.ts";
+import type { Events } from "./events.ts";
+import type { Throttle } from "./limits.ts";
 import type { Lines } from "./lines.ts";
 import {
   bytesIn,
+  completedKey,
+  type Completion,
   dataKey,
   failedKey,
   type Failure,
+  goneKey,
+  laterKey,
   type Placed,
   pointerKey,
   type Reason,
   recordText,
   required,
+  resultKey,
   spareBytesOf,
   successorKeys,
+  type Ticket,
 } from "./records.ts";
-import type { States } from "./states.ts";
+import { releaseId, type Retention } from "./retention.ts";
+import type { Head, States } from "./states.ts";
 
-/** How an attempt has ended. */
+/** How an attempt has ended. A result is JSON. */
 export type Outcome =
-  | { readonly type: "done" }
+  | { readonly type: "done"; readonly result?: string | undefined }
+  | { readonly type: "delayed"; readonly delayMs: number; readonly holdsQueue?: boolean | undefined }
   | { readonly type: "threw"; readonly reason: Reason; readonly isFinal?: boolean | undefined }
   | { readonly type: "crashed"; readonly reason: Reason }
   | { readonly type: "given-back"; readonly hasBegun: boolean };
@@ -36,14 +46,20 @@ export const BACKOFF_MS_MAX: number = 3_600_000;
 /** After this many crashes a job is isolated, even with attempts to spare: each crash costs the jobs beside it an attempt too. */
 const SHARED_CRASHES_MAX = 2;
 
-const INTERRUPTED: Reason = { error: "its worker was closed during its only attempt" };
+/** Why a job fails that was given back, and must not start twice. */
+export const INTERRUPTED: Reason = { error: "its worker was closed during its only attempt" };
 
 /** What endings work with. */
 export interface EndingParts {
   readonly items: ProcedureItems;
   readonly states: States;
+  readonly head: Head;
   readonly lines: Lines;
-  /** True if the database is full: failures then keep only as much of their reason as takes no more room. */
+  readonly retention: Retention;
+  readonly throttle: Throttle;
+  /** Undefined if the queue is not followed. */
+  readonly events: Events | undefined;
+  /** True if the database is full: no job then takes more room than before. */
   readonly isFull: boolean;
 }
 
@@ -59,8 +75,7 @@ export class Endings {
 
   /** Ends the attempt of a claimed job. */
   async end({ key, ticket }: Placed, outcome: Outcome): Promise<void> {
-    const { states } = this.#parts;
-    const { head } = await states.read("head");
+    const { items, states, head, events } = this.#parts;
     head.activeCount -= 1;
     states.changed("head");
     const startsCount = ticket.startsCount + 1;
@@ -68,28 +83,76 @@ export class Endings {
     const isLast = startsCount >= ticket.attempts;
     switch (outcome.type) {
       case "done":
-        head.doneCount += 1;
-        return ticket.hasSuccessor === true ? await this.#succeed(started) : this.#finish(started);
+        return await this.#complete(started, outcome.result);
+      case "delayed":
+        return await this.#delay({ key, ticket }, outcome);
       case "threw":
         return await (isLast || outcome.isFinal === true
           ? this.#fail(started, outcome.reason)
-          : this.#retry(started));
+          : this.#retry(started, outcome.reason));
       case "crashed":
-        return await (isLast ? this.#fail(started, outcome.reason) : this.#blame(started));
+        return await (isLast ? this.#fail(started, outcome.reason) : this.#blame(started, outcome.reason));
       case "given-back":
         // The attempt does not count, unless the job must never be repeated.
-        return await (outcome.hasBegun && ticket.attempts === 1
-          ? this.#fail(started, INTERRUPTED)
-          : this.#return({ key, ticket }));
+        if (outcome.hasBegun && ticket.attempts === 1) return await this.#fail(started, INTERRUPTED);
+        events?.tell({ type: "returned", id: ticket.id, atMs: items.nowMs });
+        return await this.#return({ key, ticket });
     }
   }
 
-  #finish({ key, ticket: { id, keepIdMs } }: Placed): void {
-    const { items } = this.#parts;
-    items.delete(key);
+  /** Stores the progress of a claimed job, unless the database has no room for it. */
+  report({ key, ticket: former }: Placed, progress: string): void {
+    const { items, events, isFull } = this.#parts;
+    const ticket = { ...former, progress };
+    if (spareBytesOf(key, ticket) < Math.min(0, spareBytesOf(key, former))) {
+      if (isFull) return;
+      this.hasGrown = true;
+    }
+    items.put(key, recordText(key, ticket));
+    events?.tell({ type: "progress", id: ticket.id, atMs: items.nowMs, progress });
+  }
+
+  async #complete(job: Placed, given: string | undefined): Promise<void> {
+    const { items, head, retention, events, isFull } = this.#parts;
+    const { id, keepIdMs, keepCompleted, hasSuccessor } = job.ticket;
+    const isKept = keepCompleted !== undefined && !isFull;
+    const result = isKept ? given : undefined;
+    head.doneCount += 1;
+    this.hasGrown ||= isKept;
+    events?.tell({ type: "completed", id, atMs: items.nowMs, isKept, result, runsAgain: hasSuccessor });
+    if (hasSuccessor === true) return await this.#succeed(job);
+    items.delete(job.key);
     items.delete(pointerKey(id));
-    if (keepIdMs === 0) items.delete(dataKey(id));
-    else items.put(dataKey(id), "null", keepIdMs);
+    // It counts on a full database too, so that older jobs leave.
+    const number = keepCompleted === undefined ? 0 : await retention.count("completed");
+    if (!isKept) {
+      // The outcome of an earlier job with this id must not pass for that of this one.
+      if (head.kept !== undefined) items.delete(goneKey(id));
+      return releaseId(items, id, keepIdMs);
+    }
+    const ticket = { ...job.ticket, reason: undefined };
+    const completion: Completion = {
+      ticket,
+      finishedAtMs: items.nowMs,
+      number,
+      resultLength: result?.length,
+    };
+    items.put(completedKey(id), JSON.stringify(completion));
+    if (result !== undefined) items.put(resultKey(id), result);
+    await retention.keep(completion);
+  }
+
+  /** The attempt does not count. */
+  #delay(
+    { key, ticket }: Placed,
+    { delayMs, holdsQueue }: Extract<Outcome, { type: "delayed" }>,
+  ): Promise<void> {
+    const { items, lines, throttle, events } = this.#parts;
+    const dueAtMs = Math.ceil(items.nowMs + delayMs);
+    if (holdsQueue === true) throttle.hold(delayMs);
+    events?.tell({ type: "delayed", id: ticket.id, atMs: items.nowMs, dueAtMs });
+    items.delete(key);
+    return lines.postpone({ ...ticket, dueAtMs, isSolo: false });
   }
 
   /** The successor takes the place of a job that has ended. */
@@ -103,53 +166,84 @@ export class Endings {
     await (isDelayed ? lines.postpone(ticket) : lines.append({ ...ticket, dueAtMs: items.nowMs }));
   }
 
-  #retry({ key, ticket }: Placed): Promise<void> {
+  #retry({ key, ticket }: Placed, reason: Reason): Promise<void> {
     const { items, lines } = this.#parts;
     const { backoffMs, startsCount, crashesCount } = ticket;
     // Zero times a power that has overflowed is NaN.
     const pauseMs =
       backoffMs && doublingPause(startsCount - crashesCount, backoffMs, Math.max(backoffMs, BACKOFF_MS_MAX));
     items.delete(key);
-    return lines.postpone({ ...ticket, dueAtMs: Math.ceil(items.nowMs + pauseMs) });
+    const due = { ...ticket, dueAtMs: Math.ceil(items.nowMs + pauseMs) };
+    return lines.postpone(this.#retried({ key: laterKey(due), ticket: due }, reason));
   }
 
-  #blame({ key, ticket }: Placed): Promise<void> {
+  #blame({ key, ticket }: Placed, reason: Reason): Promise<void> {
     const crashesCount = ticket.crashesCount + 1;
     const isSolo = crashesCount >= SHARED_CRASHES_MAX || ticket.startsCount + 1 >= ticket.attempts;
-    return this.#return({ key, ticket: { ...ticket, crashesCount, isSolo } });
+    return this.#return({
+      key,
+      ticket: this.#retried({ key, ticket: { ...ticket, crashesCount, isSolo } }, reason),
+    });
+  }
+
+  /** The ticket for the attempt after one that has failed. */
+  #retried(job: Placed, whole: Reason): Ticket {
+    const { items, events } = this.#parts;
+    const [record, stored] = this.#fitted(job, whole, (ticket, reason) => ({ ...ticket, reason }));
+    events?.tell({ type: "retried", id: record.id, atMs: items.nowMs, ...stored });
+    return record;
   }
 
   async #return({ key, ticket }: Placed): Promise<void> {
-    const { items, states } = this.#parts;
-    const { head } = await states.read("head", "ticks");
+    const { items, states, head } = this.#parts;
     items.put(key, recordText(key, ticket));
     head.returned.push({ key, isSolo: ticket.isSolo });
-    // This wakes the other workers.
-    states.changed("ticks");
+    await states.wakeWorkers();
   }
 
-  async #fail(job: Placed, reason: Reason): Promise<void> {
-    const { items, states, isFull } = this.#parts;
-    const { key, ticket } = job;
-    if (ticket.hasSuccessor === true) return await this.#succeed(job);
-    const newKey = failedKey(ticket.id);
-    const whole: Failure = { ticket, failedAtMs: items.nowMs, ...reason };
-    const isLarger = spareBytesOf(newKey, whole) < 0;
+  async #fail(job: Placed, whole: Reason): Promise<void> {
+    const { items, head, retention, events } = this.#parts;
+    const { id, keepFailed, hasSuccessor } = job.ticket;
+    const [key, failedAtMs] = [failedKey(id), items.nowMs];
+    const number =
+      keepFailed === undefined || hasSuccessor === true ? undefined : await retention.count("failed");
+    const [failure, stored] = this.#fitted(
+      { key, ticket: { ...job.ticket, reason: undefined } },
+      whole,
+      (ticket, reason): Failure => ({ ticket, failedAtMs, number, ...reason }),
+    );
+    events?.tell({ type: "failed", id, atMs: failedAtMs, ...stored, runsAgain: hasSuccessor });
+    if (hasSuccessor === true) return await this.#succeed(job);
+    items.delete(job.key);
+    items.put(key, recordText(key, failure));
+    head.failedCount += 1;
+    if (number !== undefined) await retention.keep(failure);
+  }
+
+  /** A record with a reason. On a full database it has only the start of the message, and gives up its progress for that. */
+  #fitted<Stored extends Ticket | Failure>(
+    { key, ticket }: Placed,
+    whole: Reason,
+    recordOf: (ticket: Ticket, reason: Reason) => Stored,
+  ): readonly [Stored, Reason] {
+    const { isFull } = this.#parts;
+    const record = recordOf(ticket, whole);
+    const isLarger = spareBytesOf(key, record) < 0;
     this.hasGrown ||= isLarger && !isFull;
-    items.delete(key);
-    items.put(newKey, recordText(newKey, isLarger && isFull ? shortened(newKey, whole) : whole));
-    (await states.read("head")).head.failedCount += 1;
+    if (!isLarger || !isFull) return [record, whole];
+    const bare = { ...ticket, progress: undefined };
+    const reason = { error: startOf(whole.error, spareBytesOf(key, recordOf(bare, { error: "" }))) };
+    return [recordOf(bare, reason), reason];
   }
 }
 
-/** The failure without its stack, and with the start of its message. */
-function shortened(key: string, { ticket, failedAtMs, error }: Failure): Failure {
-  let spareBytes = spareBytesOf(key, { ticket, failedAtMs, error: "" });
-  let start = "";
-  for (const character of error) {
+/** As much of a text as takes this many bytes in JSON. */
+function startOf(text: string, roomBytes: number): string {
+  let [start, spareBytes] = ["", roomBytes];
+  for (const character of text) {
     spareBytes -= bytesIn(JSON.stringify(character).slice(1, -1));
     if (spareBytes < 0) break;
     start += character;
   }
-  return { ticket, failedAtMs, error: start };
+  return start;
 }

@@ -1,7 +1,10 @@
 export { type Ask, type AskOptions, askQueue, changeJobs, type QueueAnswer } from "./ask-queue.ts";
 export type { Change, NewJob } from "./changes.ts";
-export type { JobInfo, JobPage } from "./listing.ts";
+export type { JobEvent } from "./events.ts";
+export type { QueueLimits } from "./limits.ts";
+export type { JobInfo, JobPage, ScheduleInfo } from "./listing.ts";
 export type { JobState } from "./locate.ts";
+export type { KeepRule } from "./records.ts";
 export { executeQueueRequest, type QueueRequests, type QueueVerb } from "./requests.ts";
-export type { JobCounts } from "./states.ts";
+export type { JobCounts, RateLimit } from "./states.ts";
 export type { QueueSummary } from "./summary.ts";

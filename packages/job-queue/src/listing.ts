@@ -5,10 +5,11 @@ import { type JobState, type Located, locate, stateByHead, stateByKey } from "./
 import {
   type Claim,
   claimKey,
+  COMPLETED_PREFIX,
   dataKey,
+  type Ending,
   endOf,
   FAILED_PREFIX,
-  type Failure,
   HEAD_KEY,
   LATER_KEY,
   laterPrefix,
@@ -16,15 +17,18 @@ import {
   parsed,
   readyKey,
   readyPrefix,
+  reasonOf,
+  resultKey,
   type Schedule,
   SCHEDULE_PREFIX,
   TAIL_KEY,
   type Ticket,
 } from "./records.ts";
+import { isOverAge } from "./retention.ts";
 import { headOf, laterOf, tailOf } from "./states.ts";
 
-/** A job that is not done. */
-export interface JobInfo<Data = unknown> {
+/** A job in a queue. */
+export interface JobInfo<Data = unknown, Result = unknown> {
   readonly id: string;
   readonly state: JobState;
   readonly data: Data;
@@ -35,19 +39,39 @@ export interface JobInfo<Data = unknown> {
   readonly dueAtMs: number;
   /** The name of the schedule that added the job. */
   readonly schedule?: string;
-  /** For a failed job: the message of its last error, or how its process ended. */
+  /** The last value that a handler has passed to `updateProgress`. */
+  readonly progress?: unknown;
+  /** The message of its last error, or how its process ended. A completed job has none. */
   readonly error?: string;
   /** The stack of that error. */
   readonly stack?: string;
+  /** The messages of the errors behind that error: its `cause`, and the members of an `AggregateError`. */
+  readonly causes?: readonly string[];
   /** For a failed job: the time of the failure, in milliseconds since 1970. */
   readonly failedAtMs?: number;
+  /** For a completed job: the return value of its handler. */
+  readonly result?: Result;
+  /** For a completed job: the time of its end, in milliseconds since 1970. */
+  readonly finishedAtMs?: number;
 }
 
 /** One page of the jobs in one state. */
-export interface JobPage<Data = unknown> {
-  readonly jobs: readonly JobInfo<Data>[];
+export interface JobPage<Data = unknown, Result = unknown> {
+  readonly jobs: readonly JobInfo<Data, Result>[];
   /** Pass this cursor to `list` to get the next page. Absent on the last page. */
   readonly cursor?: string;
+}
+
+/** A schedule of a queue. It has either `cron` and `timeZone`, or `everyMs`. */
+export interface ScheduleInfo<Data = unknown> {
+  readonly name: string;
+  readonly cron?: string;
+  readonly timeZone?: string;
+  readonly everyMs?: number;
+  readonly skipIfUnfinished?: true;
+  readonly data: Data;
+  /** The time of the next tick for which no job was added yet, in milliseconds since 1970. */
+  readonly nextAtMs: number;
 }
 
 /** Which jobs to list. */
@@ -55,6 +79,10 @@ export interface PageRequest {
   readonly state: JobState;
   readonly cursor?: string | undefined;
   readonly limit: number;
+  /** Leaves out the jobs that are kept only until this time or less. */
+  readonly nowMs?: number | undefined;
+  /** Data and results of more characters are left undefined. They are not read, unless the job is of format 3. */
+  readonly lengthMax?: number | undefined;
 }
 
 /** Some jobs in the order of their keys. A list goes through its sections by falling rank. */
@@ -67,41 +95,61 @@ interface Section {
 /** Above every priority. */
 const RETURNED_RANK = 1000;
 
+/** Among jobs that are too old, a list reads up to this many more at once than it needs. */
+const AHEAD_MAX = 1000;
+
 /** A job that keeps moving is looked for so often. */
 const LOOKS_MAX = 8;
 
 /** The job with this id. The queue has a whole index, or the job has failed. */
-export async function findJob<Data>(items: TextReads, id: string): Promise<JobInfo<Data> | undefined> {
+export async function findJob<Data, Result = unknown>(
+  items: TextReads,
+  id: string,
+  nowMs: number = -Infinity,
+): Promise<JobInfo<Data, Result> | undefined> {
   for (let count = 0; count < LOOKS_MAX; count += 1) {
     const [before] = await items.getMany([dataKey(id)]);
     if (before === undefined) return undefined;
     const job = await locate(items, id);
+    if (isOverAge(job?.ending, nowMs)) return undefined;
     const state = job && (stateByKey(job) ?? stateByHead(job, headOf((await items.getMany([HEAD_KEY]))[0])));
-    const [text] = await items.getMany([dataKey(id)]);
-    if (job !== undefined && state !== undefined && text === before) return infoOf(job, state, text);
+    const keys = job === undefined ? [dataKey(id)] : valueKeysOf(job, Infinity);
+    const texts = await items.getMany(keys);
+    const [text] = texts;
+    if (job !== undefined && state !== undefined && text === before && !texts.includes(undefined))
+      return infoOf(job, state, texts);
     // The id of a job that is done is kept with this value.
     if (job === undefined && text === "null" && count > 0) return undefined;
   }
   return undefined;
 }
 
-/** Waiting jobs come in the order in which they would start, delayed ones by priority and time, and failed ones by id. */
-export async function listJobs<Data>(
+/** Waiting jobs come in the order in which they would start, delayed ones by priority and time, and the others by id. */
+export async function listJobs<Data, Result = unknown>(
   items: TextReads,
-  { state, cursor, limit }: PageRequest,
-): Promise<JobPage<Data>> {
+  { state, cursor, limit, nowMs = -Infinity, lengthMax = Infinity }: PageRequest,
+): Promise<JobPage<Data, Result>> {
   const [rank, from] = cursor === undefined ? [Infinity, ""] : placeOf(cursor, state);
   const found: { readonly job: Located; readonly rank: number }[] = [];
+  let passedCount = 0;
   for (const section of await sectionsOf(items, state)) {
-    if (section.rank > rank || found.length > limit) continue;
-    const jobs = await section.read(section.rank === rank ? from : "", limit + 1 - found.length);
-    found.push(...jobs.map((job) => ({ job, rank: section.rank })));
+    let start = section.rank === rank ? from : "";
+    while (section.rank <= rank && found.length <= limit) {
+      const jobs = await section.read(start, limit + 1 - found.length + Math.min(passedCount, AHEAD_MAX));
+      const living = jobs.filter(({ ending }) => !isOverAge(ending, nowMs));
+      for (const job of living) found.push({ job, rank: section.rank });
+      if (living.length === jobs.length) break;
+      passedCount += jobs.length - living.length;
+      start = `${jobs.at(-1)?.key}\0`;
+    }
   }
   const page = found.slice(0, limit);
-  const texts = await items.getMany(page.map(({ job }) => dataKey(job.ticket.id)));
-  const jobs = page.flatMap(({ job }, index) => {
-    const text = texts[index];
-    return text === undefined ? [] : infoOf<Data>(job, state, text);
+  const keys = page.flatMap(({ job }) => valueKeysOf(job, lengthMax));
+  const texts = new Map((await items.getMany(keys)).map((text, index) => [keys[index], text]));
+  const jobs = page.flatMap(({ job }) => {
+    if (valueKeysOf(job, lengthMax).some((key) => texts.get(key) === undefined)) return [];
+    const [data, result] = [texts.get(dataKey(job.ticket.id)), texts.get(resultKey(job.ticket.id))];
+    return infoOf<Data, Result>(job, state, [(data?.length ?? 0) > lengthMax ? undefined : data, result]);
   });
   const next = found[limit];
   return next === undefined ? { jobs } : { jobs, cursor: cursorOf(state, next.rank, next.job.key) };
@@ -112,10 +160,30 @@ export function cursorOf(state: JobState, rank: number, key: string): string {
   return `${state}:${rank}:${encodeURIComponent(key)}`;
 }
 
-/** All schedules, by name. */
-export async function listSchedules(items: TextReads): Promise<readonly Schedule[]> {
-  const range = { from: SCHEDULE_PREFIX, to: endOf(SCHEDULE_PREFIX), limit: Infinity };
+/** The first schedules, by name. */
+export async function listSchedules(
+  items: TextReads,
+  limit: number = Infinity,
+): Promise<readonly Schedule[]> {
+  const range = { from: SCHEDULE_PREFIX, to: endOf(SCHEDULE_PREFIX), limit };
   return (await items.scan(range)).map(({ value }) => parsed<Schedule>(value));
+}
+
+/** A schedule as programs see it. */
+export function scheduleInfoOf<Data>({
+  name,
+  timing,
+  text,
+  nextAtMs,
+  skipIfUnfinished,
+}: Schedule): ScheduleInfo<Data> {
+  return {
+    name,
+    ...timing,
+    ...(skipIfUnfinished && { skipIfUnfinished }),
+    data: parsed<Data>(text),
+    nextAtMs,
+  };
 }
 
 /** The tickets that wait or are delayed, each line from its first one on. */
@@ -138,6 +206,7 @@ export function waitingSections(
 
 async function sectionsOf(items: TextReads, state: JobState): Promise<readonly Section[]> {
   if (state === "failed") return [scanned(items, 0, FAILED_PREFIX, FAILED_PREFIX)];
+  if (state === "completed") return [scanned(items, 0, COMPLETED_PREFIX, COMPLETED_PREFIX)];
   const states = await items.getMany([HEAD_KEY, TAIL_KEY, LATER_KEY]);
   if (state !== "active") return waitingSections(items, states)[state];
   const claims = await items.getMany(headOf(states[0]).workers.map(claimKey));
@@ -155,7 +224,7 @@ function scanned(items: TextReads, rank: number, prefix: string, first: string):
   return {
     rank,
     async read(from, limit) {
-      const isPassed = !from.startsWith(prefix) || numberIn(from) < numberIn(first);
+      const isPassed = !from.startsWith(prefix) || (first !== prefix && numberIn(from) < numberIn(first));
       const rows = await items.scan({ from: isPassed ? first : from, to: endOf(prefix), limit });
       return rows.map(({ key, value }) => locatedOf(key, value));
     },
@@ -183,23 +252,45 @@ function listed(items: TextReads, rank: number, all: readonly string[]): Section
 }
 
 function locatedOf(key: string, text: string): Located {
-  const record = parsed<Ticket | Failure>(text);
-  return "ticket" in record ? { key, ticket: record.ticket, failure: record } : { key, ticket: record };
+  const record = parsed<Ticket | Ending>(text);
+  return "ticket" in record ? { key, ticket: record.ticket, ending: record } : { key, ticket: record };
 }
 
-function infoOf<Data>({ ticket, failure }: Located, state: JobState, text: string): JobInfo<Data> {
-  const { id, priority = 0, startsCount, dueAtMs, schedule } = ticket;
-  const { ticket: _ticket, ...reason } = failure ?? {};
+/** The keys of a job's data and result, as far as they exist and are short enough. */
+function valueKeysOf(
+  { ticket: { id, dataLength = 1 }, ending }: Located,
+  lengthMax: number,
+): readonly string[] {
+  const resultLength = ending !== undefined && "finishedAtMs" in ending ? ending.resultLength : undefined;
+  return [
+    ...(dataLength <= lengthMax ? [dataKey(id)] : []),
+    ...(resultLength !== undefined && resultLength <= lengthMax ? [resultKey(id)] : []),
+  ];
+}
+
+function infoOf<Data, Result>(
+  { ticket, ending }: Located,
+  state: JobState,
+  [data, result]: readonly (string | undefined)[],
+): JobInfo<Data, Result> {
+  const { id, priority = 0, startsCount, dueAtMs, schedule, progress, reason } = ticket;
   const attempts = startsCount + Number(state === "active");
   return {
     id,
     state,
-    data: parsed<Data>(text),
+    // It is missing only for a caller that has given a `lengthMax`.
+    data: parsed<Data>(data) as Data,
     priority,
     attempts,
     dueAtMs,
     ...(schedule !== undefined && { schedule }),
+    ...(progress !== undefined && { progress: parsed<unknown>(progress) }),
     ...reason,
+    ...(ending !== undefined &&
+      ("failedAtMs" in ending
+        ? { failedAtMs: ending.failedAtMs, ...reasonOf(ending) }
+        : { finishedAtMs: ending.finishedAtMs })),
+    ...(result !== undefined && { result: parsed<Result>(result) }),
   };
 }
 

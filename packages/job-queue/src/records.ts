@@ -7,6 +7,14 @@
  */
 import { utf8 } from "@holdfast/environment";
 
+/** How long a job is kept after its end. It leaves as soon as one of the two limits is reached. */
+export interface KeepRule {
+  /** The job leaves this many milliseconds after its end. */
+  readonly ageMs?: number | undefined;
+  /** The job leaves when this many later jobs with such a rule have ended in the same state. */
+  readonly count?: number | undefined;
+}
+
 /** How a job is run, retried and remembered. */
 export interface Rules {
   readonly attempts: number;
@@ -15,6 +23,10 @@ export interface Rules {
   /** Absent: 0. */
   readonly priority?: number | undefined;
   readonly timeoutMs?: number | undefined;
+  /** Absent: a completed job is deleted. */
+  readonly keepCompleted?: KeepRule | undefined;
+  /** Absent: a failed job stays. */
+  readonly keepFailed?: KeepRule | undefined;
 }
 
 /** A job without its data. */
@@ -33,6 +45,10 @@ export interface Ticket extends Rules {
   readonly schedule?: string | undefined;
   /** True if another job with this id follows its end. */
   readonly hasSuccessor?: true | undefined;
+  /** Why its last attempt has failed. */
+  readonly reason?: Reason | undefined;
+  /** The last report of a handler, as JSON. */
+  readonly progress?: string | undefined;
 }
 
 /** A ticket and where it is. */
@@ -45,13 +61,33 @@ export interface Placed {
 export interface Reason {
   readonly error: string;
   readonly stack?: string;
+  /** The messages of the errors behind it. */
+  readonly causes?: readonly string[];
 }
 
 /** A job that is not tried again. */
 export interface Failure extends Reason {
   readonly ticket: Ticket;
   readonly failedAtMs: number;
+  /** Its place among the failed jobs with a {@link KeepRule}. */
+  readonly number?: number | undefined;
 }
+
+/** A completed job that is kept. */
+export interface Completion {
+  readonly ticket: Ticket;
+  readonly finishedAtMs: number;
+  /** Its place among the completed jobs with a {@link KeepRule}. */
+  readonly number: number;
+  /** Characters of its result; absent if it has none. */
+  readonly resultLength?: number | undefined;
+}
+
+/** The record of a job that has ended. */
+export type Ending = Failure | Completion;
+
+/** What makes kept jobs leave: the time, or the number of jobs that have ended in one state. */
+export type Gauge = "time" | "completed" | "failed";
 
 /** Where a job has last begun to wait: its priority, and its number among the ready jobs or its due time. */
 export type Pointer = readonly [priority: number, kind: "ready" | "later", place: number];
@@ -79,6 +115,8 @@ export interface Claimant {
 export interface Claim extends Claimant {
   /** The number of the step that has written it. */
   readonly step?: number | undefined;
+  /** True if the outcomes of that step came too late. */
+  readonly isDisowned?: true | undefined;
   /** The keys of the tickets. */
   readonly keys: readonly string[];
 }
@@ -95,6 +133,11 @@ export interface Schedule {
   readonly rules: Rules;
   /** The data of its jobs, as JSON. */
   readonly text: string;
+  readonly skipIfUnfinished?: true | undefined;
+  /** The clock by which the next tick was worked out. Absent before format 5. */
+  readonly sinceMs?: number | undefined;
+  /** The last tick that has got a job. */
+  readonly lastAtMs?: number | undefined;
 }
 
 /** The beginning of the keys of the states. */
@@ -115,6 +158,12 @@ export const TICKS_KEY: string = `${STATE_PREFIX}ticks`;
 /** Absent in format 3, whose jobs have no pointers. */
 export const INDEX_KEY: string = `${STATE_PREFIX}index`;
 
+/** The events of the last commit that had any. */
+export const EVENTS_KEY: string = "q/events";
+
+/** The beginning of the keys of completed jobs. */
+export const COMPLETED_PREFIX: string = "q/completed/";
+
 /** The beginning of the keys of failed jobs. */
 export const FAILED_PREFIX: string = "q/failed/";
 
@@ -133,6 +182,12 @@ const NUMBER_DIGITS = 15;
 /** The size of a job's record with its key, without twice its id. It leaves about 100 bytes for the message of a failure. */
 const RECORD_BYTES = 300;
 
+/** The further size of a record for each {@link KeepRule}. */
+const KEEP_RULE_BYTES = 72;
+
+/** The size of a mark with its key, without the id. */
+const MARK_BYTES = 40;
+
 /** The size of the longest pointer. */
 const POINTER_LENGTH = 30;
 
@@ -148,10 +203,25 @@ export function spareBytesOf(
   record: Ticket | Failure,
   text: string = JSON.stringify(record),
 ): number {
-  const { id, dataLength } = "ticket" in record ? record.ticket : record;
+  const { id, dataLength, keepCompleted, keepFailed } = "ticket" in record ? record.ticket : record;
   // Format 3 has neither that field nor the room for it.
   const recordBytes = dataLength === undefined ? RECORD_BYTES - 20 : RECORD_BYTES;
-  return recordBytes + 2 * bytesIn(JSON.stringify(id)) - bytesIn(key + text);
+  const idBytes = bytesIn(JSON.stringify(id));
+  const rulesBytes =
+    KEEP_RULE_BYTES * (Number(keepCompleted !== undefined) + Number(keepFailed !== undefined));
+  // A ticket holds the room for the marks of its failure.
+  const marksBytes = keepFailed === undefined || "ticket" in record ? 0 : 2 * (MARK_BYTES + idBytes);
+  return recordBytes + 2 * idBytes + rulesBytes + marksBytes - bytesIn(key + text);
+}
+
+/** Why a job has failed. */
+export function reasonOf({
+  ticket: _ticket,
+  failedAtMs: _atMs,
+  number: _number,
+  ...reason
+}: Failure): Reason {
+  return reason;
 }
 
 /** The value of a pointer's item. */
@@ -219,6 +289,26 @@ export function failedKey(id: string): string {
   return FAILED_PREFIX + id;
 }
 
+/** The key of a completed job. */
+export function completedKey(id: string): string {
+  return COMPLETED_PREFIX + id;
+}
+
+/** The key of a completed job's result. */
+export function resultKey(id: string): string {
+  return `q/value/${id}`;
+}
+
+/** The key of the outcome of a job that has left soon after its end. */
+export function goneKey(id: string): string {
+  return `q/gone/${id}`;
+}
+
+/** The beginning of the keys that order kept jobs by when they leave. */
+export function markPrefix(gauge: Gauge): string {
+  return `q/kept-${gauge}/`;
+}
+
 /** The key of a worker's claim. */
 export function claimKey(worker: string): string {
   return `q/claim/${worker}`;
@@ -234,7 +324,7 @@ export function tickKey({ name, nextAtMs }: Pick<Schedule, "name" | "nextAtMs">)
   return `${TICK_PREFIX}${sortable(nextAtMs)}/${name}`;
 }
 
-/** The number or the time in the key of a ready job, a delayed job or a tick. */
+/** The number or the time in the key of a ready job, a delayed job, a mark or a tick. */
 export function numberIn(key: string): number {
   const start = key.indexOf("/", "q/".length) + 1;
   return Number(key.slice(start, start + NUMBER_DIGITS));

@@ -1,7 +1,9 @@
 /* The procedure of queues: a table of requests, which travel as JSON. */
 import type { ProcedureItems, ProcedureResult } from "@holdfast/item-store/internal";
-import { type Change, Changes, chosenIdOf, lacksIndex } from "./changes.ts";
+import { type Change, Changes, chosenIdOf, lacksIndex, textOf } from "./changes.ts";
+import { follow, type Sightings } from "./follow.ts";
 import { indexJobs } from "./index-jobs.ts";
+import { type LimitChange, setLimits } from "./limits.ts";
 import { dataKey, LATER_KEY, type Schedule, TAIL_KEY, TICKS_KEY } from "./records.ts";
 import {
   type DueSchedules,
@@ -12,7 +14,7 @@ import {
   tick,
 } from "./schedules.ts";
 import { States } from "./states.ts";
-import { type Reclaim, reclaim, renew, type Step, step, type StepRequest } from "./step.ts";
+import { type Reclaim, reclaim, renew, type Step, step, type StepRequest, type TakenJob } from "./step.ts";
 
 /** The input and the reply of each request. */
 export interface QueueRequests {
@@ -20,8 +22,10 @@ export interface QueueRequests {
   readonly change: readonly [readonly Change[], string];
   readonly step: readonly [StepRequest, Step];
   readonly renew: readonly [Omit<Reclaim, "error">, null];
-  readonly reclaim: readonly [Reclaim, null];
+  readonly reclaim: readonly [Reclaim, readonly TakenJob[]];
   readonly pause: readonly [boolean, null];
+  readonly limit: readonly [LimitChange, null];
+  readonly follow: readonly [readonly string[], Sightings];
   readonly schedule: readonly [Schedule, null];
   readonly unschedule: readonly [string, boolean];
   readonly due: readonly [null, DueSchedules];
@@ -48,6 +52,8 @@ const HANDLERS: Handlers = {
   renew,
   reclaim,
   pause,
+  limit: setLimits,
+  follow,
   schedule: setSchedule,
   unschedule: removeSchedule,
   due: dueSchedules,
@@ -60,6 +66,7 @@ export const REPEATABLE_VERBS: ReadonlySet<QueueVerb> = new Set([
   "step",
   "renew",
   "reclaim",
+  "follow",
   "due",
   "tick",
   "index",
@@ -92,17 +99,17 @@ async function change(items: ProcedureItems, changes: readonly Change[]): Promis
   for (const each of changes) reply += Number(await run.make(each));
   await run.finish();
   // A ticket is no larger than a failure.
-  if (changes.every((each) => !("add" in each))) items.useReserve();
+  if (changes.every((each) => textOf(each) === undefined)) items.useReserve();
   return reply;
 }
 
 async function pause(items: ProcedureItems, isPaused: boolean): Promise<null> {
   const states = new States(items);
-  const { head } = await states.read("head", "ticks");
+  const { head } = await states.read("head");
   if (isPaused === (head.isPaused === true)) return null;
   head.isPaused = isPaused || undefined;
-  // The second wakes all workers.
-  states.changed("head", "ticks");
+  states.changed("head");
+  await states.wakeWorkers();
   states.save();
   items.useReserve();
   return null;

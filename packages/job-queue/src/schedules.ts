@@ -3,24 +3,30 @@
  *
  * The jobs of these ticks and the time of the next one are one commit, which counts only if the schedule is still as the worker saw it. So
  * each tick gives one job, however many workers try.
+ *
+ * A schedule knows the clock by which its next tick was worked out. When the clock falls far behind the latest of those, a review goes
+ * through all schedules once, and hands the affected ones to a worker as if they were due.
  */
 import type { ProcedureItems } from "@holdfast/item-store/internal";
 import { Changes } from "./changes.ts";
+import { indexJobs } from "./index-jobs.ts";
+import { locate } from "./locate.ts";
 import {
   endOf,
   numberIn,
   parsed,
   required,
   type Schedule,
+  SCHEDULE_PREFIX,
   scheduleKey,
   sortable,
   TICK_PREFIX,
   tickKey,
 } from "./records.ts";
-import { States } from "./states.ts";
+import { States, type Ticks } from "./states.ts";
 
 /** A schedule, as far as its ticks depend on it. */
-export type DueSchedule = Pick<Schedule, "name" | "timing" | "nextAtMs">;
+export type DueSchedule = Pick<Schedule, "name" | "timing" | "nextAtMs" | "sinceMs">;
 
 /** The schedules whose next tick has come. */
 export interface DueSchedules {
@@ -38,22 +44,37 @@ export interface Tick {
   readonly timesMs: readonly number[];
   /** Absent if it never ticks again. */
   readonly nextAtMs?: number | undefined;
+  /** The clock by which that was worked out. Absent: the present one. */
+  readonly sinceMs?: number | undefined;
 }
 
 /** The schedules in one answer. */
 const DUE_MAX = 64;
 
-/** Makes a schedule, or changes it. With the same timing it keeps its next tick. */
+/** A clock that goes back by no more than this repeats no tick. One that goes back further was wrong. */
+export const SETBACK_MS_MAX: number = 60_000;
+
+/** Makes a schedule, or changes it. With the same timing it keeps its next tick. With another, a tick that is due gets its job now. */
 export async function setSchedule(items: ProcedureItems, given: Schedule): Promise<null> {
+  const { nowMs } = items;
   const [text] = await items.getMany([scheduleKey(given.name)]);
   const former = parsed<Schedule>(text);
-  const schedule =
-    former !== undefined && hasSameTiming(former, given) ? { ...given, nextAtMs: former.nextAtMs } : given;
+  const goesOn =
+    former !== undefined && hasSameTiming(former, given) && !isAhead(former.sinceMs ?? nowMs, nowMs);
+  const { nextAtMs, sinceMs } = goesOn ? former : { ...given, sinceMs: given.sinceMs ?? nowMs };
+  const schedule = { ...given, nextAtMs, sinceMs, lastAtMs: former?.lastAtMs };
   if (JSON.stringify(schedule) === text) return null;
+  const isOwed = former !== undefined && former.nextAtMs <= nowMs && former.nextAtMs < nextAtMs;
   const states = new States(items);
-  await move(items, states, { from: former, to: schedule });
+  const to = isOwed ? await addJobs(items, states, { schedule, timesMs: [former.nextAtMs] }) : schedule;
+  await move(items, states, { from: former, to });
   states.save();
   return null;
+}
+
+/** No worker need ask for the schedules before this time. */
+export function firstTickMs(ticks: Ticks, nowMs: number): number {
+  return needsReview(ticks, nowMs) ? nowMs : (ticks.fromMs ?? Infinity);
 }
 
 /** False if there is no such schedule. Its jobs stay. */
@@ -73,6 +94,7 @@ export async function dueSchedules(items: ProcedureItems): Promise<DueSchedules>
   const states = new States(items);
   const { head, ticks } = await states.read("head", "ticks");
   if (head.isPaused === true || ticks.fromMs === undefined) return { due: [], nowMs };
+  if (needsReview(ticks, nowMs)) return { due: await review(items, states), nowMs, tickInMs: 0 };
   const range = { from: TICK_PREFIX + sortable(ticks.fromMs), to: endOf(TICK_PREFIX), limit: DUE_MAX };
   const first = (await items.scan(range)).map(({ key, value }) => ({
     atMs: numberIn(key),
@@ -86,31 +108,82 @@ export async function dueSchedules(items: ProcedureItems): Promise<DueSchedules>
     states.save();
     items.useReserve();
   }
-  const due = keys.map((key, index) => {
-    const { name, timing, nextAtMs } = required<Schedule>(key, texts[index]);
-    return { name, timing, nextAtMs };
-  });
+  const due = keys.map((key, index) => dueOf(required<Schedule>(key, texts[index])));
   return { due, nowMs, tickInMs: ticks.fromMs === undefined ? undefined : ticks.fromMs - nowMs };
 }
 
 /** Adds the jobs of a schedule's ticks, unless another worker has done so. */
-export async function tick(items: ProcedureItems, { seen, timesMs, nextAtMs }: Tick): Promise<null> {
+export async function tick(items: ProcedureItems, { seen, timesMs, nextAtMs, sinceMs }: Tick): Promise<null> {
   const schedule = await scheduleNamed(items, seen.name);
   if (schedule?.nextAtMs !== seen.nextAtMs || !hasSameTiming(schedule, seen)) return null;
+  // After a review, a schedule may come to the same tick again.
+  if (seen.sinceMs !== undefined && seen.sinceMs !== schedule.sinceMs) return null;
+  // The last job is found by its pointer. The worker asks again until there is one.
+  if (schedule.skipIfUnfinished === true && !(await indexJobs(items))) return null;
   const states = new States(items);
-  const changes = new Changes(items, states);
-  const { name, rules, text } = schedule;
-  for (const dueAtMs of timesMs) {
-    // oxlint-disable-next-line no-restricted-globals -- it formats a given time, and reads no clock
-    const id = `${name}@${new Date(dueAtMs).toISOString()}`;
-    await changes.make({ add: { id, rules, dueAtMs, text, schedule: name, isNamed: true } });
-  }
+  const ticked = await addJobs(items, states, { schedule, timesMs });
   await move(items, states, {
     from: schedule,
-    to: nextAtMs === undefined ? undefined : { ...schedule, nextAtMs },
+    to: nextAtMs === undefined ? undefined : { ...ticked, nextAtMs, sinceMs: sinceMs ?? items.nowMs },
   });
-  await changes.finish();
+  states.save();
+  if (timesMs.length === 0) items.useReserve();
   return null;
+}
+
+/** Gives the schedule with its last job. */
+async function addJobs(
+  items: ProcedureItems,
+  states: States,
+  { schedule, timesMs }: { readonly schedule: Schedule; readonly timesMs: readonly number[] },
+): Promise<Schedule> {
+  const { name, rules, text, skipIfUnfinished = false, lastAtMs } = schedule;
+  const last =
+    skipIfUnfinished && lastAtMs !== undefined ? await locate(items, jobIdOf(name, lastAtMs)) : undefined;
+  if (last !== undefined && last.ending === undefined) return schedule;
+  // A clock that was set back comes to the last tick again.
+  const addedMs = timesMs.filter((atMs) => atMs !== lastAtMs).slice(0, skipIfUnfinished ? 1 : undefined);
+  const changes = new Changes(items, states);
+  for (const dueAtMs of addedMs)
+    await changes.make({
+      add: { id: jobIdOf(name, dueAtMs), rules, dueAtMs, text, schedule: name, isNamed: true },
+    });
+  await changes.finish();
+  return { ...schedule, lastAtMs: addedMs.at(-1) ?? lastAtMs };
+}
+
+function jobIdOf(name: string, tickMs: number): string {
+  // oxlint-disable-next-line no-restricted-globals -- it formats a given time, and reads no clock
+  return `${name}@${new Date(tickMs).toISOString()}`;
+}
+
+/** An unknown clock may have been. */
+function isAhead(sinceMs: number | undefined, nowMs: number): boolean {
+  return sinceMs === undefined || sinceMs > nowMs + SETBACK_MS_MAX;
+}
+
+function needsReview({ fromMs, sinceMs, reviewFrom }: Ticks, nowMs: number): boolean {
+  return fromMs !== undefined && (reviewFrom !== undefined || isAhead(sinceMs, nowMs));
+}
+
+/** One page of a review. It passes a schedule only after a worker has corrected it. */
+async function review(items: ProcedureItems, states: States): Promise<readonly DueSchedule[]> {
+  const { nowMs } = items;
+  const { ticks } = await states.read("ticks");
+  if (isAhead(ticks.sinceMs, nowMs)) Object.assign(ticks, { sinceMs: nowMs, reviewFrom: undefined });
+  const range = { from: ticks.reviewFrom ?? SCHEDULE_PREFIX, to: endOf(SCHEDULE_PREFIX), limit: DUE_MAX };
+  const page = (await items.scan(range)).map(({ value }) => dueOf(parsed<Schedule>(value)));
+  const ahead = page.filter(({ sinceMs }) => isAhead(sinceMs, nowMs));
+  const next = ahead[0] ?? page[DUE_MAX - 1];
+  ticks.reviewFrom = next && scheduleKey(next.name);
+  states.changed("ticks");
+  states.save();
+  items.useReserve();
+  return ahead;
+}
+
+function dueOf({ name, timing, nextAtMs, sinceMs }: Schedule): DueSchedule {
+  return { name, timing, nextAtMs, sinceMs };
 }
 
 async function scheduleNamed(items: ProcedureItems, name: string): Promise<Schedule | undefined> {
@@ -128,6 +201,8 @@ async function move(
   if (to === undefined) return;
   items.put(scheduleKey(to.name), JSON.stringify(to));
   items.put(tickKey(to), JSON.stringify(to.name));
+  if (ticks.fromMs === undefined) ticks.sinceMs = to.sinceMs;
+  else if (ticks.sinceMs !== undefined) ticks.sinceMs = Math.max(ticks.sinceMs, to.sinceMs ?? 0);
   ticks.fromMs = Math.min(ticks.fromMs ?? Infinity, to.nextAtMs);
 }
 

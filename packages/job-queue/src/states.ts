@@ -1,6 +1,6 @@
 /* The small records that sum a queue up. Format 3 has them for the priority 0 only, and they are converted when they are read. */
 import type { ProcedureItems } from "@holdfast/item-store/internal";
-import { HEAD_KEY, INDEX_KEY, LATER_KEY, parsed, TAIL_KEY, TICKS_KEY } from "./records.ts";
+import { type Gauge, HEAD_KEY, INDEX_KEY, LATER_KEY, parsed, TAIL_KEY, TICKS_KEY } from "./records.ts";
 
 /** A number for each priority that has one. */
 export type ByPriority = Record<string, number>;
@@ -19,6 +19,42 @@ export interface Head {
   /** Jobs that were taken from their worker. They go first. */
   returned: { readonly key: string; readonly isSolo: boolean }[];
   isPaused?: true | undefined;
+  /** True if steps write their events. */
+  isFollowed?: true | undefined;
+  kept?: Kept | undefined;
+  limits?: Limits | undefined;
+}
+
+/** The state of the jobs that are kept by a rule. */
+export interface Kept {
+  /** The completed jobs that are kept now. */
+  completedCount: number;
+  /** The jobs with a rule that have ever ended in each state. */
+  readonly numbers: Record<"completed" | "failed", number>;
+  /** No mark of that gauge has a lower key. */
+  readonly from: { [Name in Gauge]?: string | undefined };
+}
+
+/** At most `max` jobs start within any `durationMs` milliseconds. */
+export interface RateLimit {
+  readonly max: number;
+  readonly durationMs: number;
+}
+
+/** A rate limit, and the jobs that count against it. */
+export interface Rate extends RateLimit {
+  /** Oldest first. */
+  starts: readonly (readonly [atMs: number, count: number])[];
+  /** For each worker, the jobs that it has taken and not yet reported as begun. */
+  readonly unbegun: Record<string, number>;
+}
+
+/** The limits on taking jobs. */
+export interface Limits {
+  readonly concurrency?: number | undefined;
+  readonly rate?: Rate | undefined;
+  /** The wait that a handler has asked for. */
+  hold?: { readonly sinceMs: number; readonly untilMs: number } | undefined;
 }
 
 /** The state of the delayed jobs. */
@@ -35,6 +71,10 @@ export interface Ticks {
   version: number;
   /** No schedule ticks before this time. Absent if there is none. */
   fromMs?: number | undefined;
+  /** No schedule has a later `sinceMs`, except those that a review has yet to reach. Absent before format 5. */
+  sinceMs?: number | undefined;
+  /** The schedules from this key on may have their next tick from a clock that was ahead. */
+  reviewFrom?: string | undefined;
 }
 
 /** Present once jobs get pointers. */
@@ -52,6 +92,8 @@ export interface JobCounts {
   readonly failed: number;
   /** The number of jobs that were completed since the queue was created. */
   readonly done: number;
+  /** The completed jobs that are kept now. Absent until a job with `keepCompleted` has completed. */
+  readonly completed?: number;
 }
 
 /** The states by their keys. */
@@ -106,16 +148,22 @@ export function isWholeIndex(text: string | undefined): boolean {
   return text !== undefined && parsed<Index>(text).from === undefined;
 }
 
+/** The ready and the returned jobs. */
+export function waitingCountOf({ goneCount, returned }: Head, tail: ByPriority): number {
+  return Object.values(tail).reduce((sum, count) => sum + count, 0) - goneCount + returned.length;
+}
+
 /** The counts in the values of head, tail and later. */
 export function countsOf([headText, tail, later]: readonly (string | undefined)[]): JobCounts {
   const head = headOf(headText);
-  const addedCount = Object.values(tailOf(tail)).reduce((sum, count) => sum + count, 0);
   return {
-    waiting: addedCount - head.goneCount + head.returned.length,
+    waiting: waitingCountOf(head, tailOf(tail)),
     delayed: laterOf(later).count,
     active: head.activeCount,
     failed: head.failedCount,
     done: head.doneCount,
+    ...(head.kept !== undefined &&
+      head.kept.numbers.completed > 0 && { completed: head.kept.completedCount }),
   };
 }
 
@@ -141,6 +189,12 @@ export class States {
 
   changed(...names: readonly (keyof AllStates)[]): void {
     for (const name of names) this.#changed.add(name);
+  }
+
+  /** Makes all workers take a step, also those without room. */
+  async wakeWorkers(): Promise<void> {
+    await this.read("ticks");
+    this.changed("ticks");
   }
 
   /** True if a job that begins to wait gets a pointer. A queue that never had a job has them from the start. */

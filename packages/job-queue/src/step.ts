@@ -6,6 +6,8 @@
  */
 import type { ProcedureItems } from "@holdfast/item-store/internal";
 import { Endings, type Outcome } from "./endings.ts";
+import { Events } from "./events.ts";
+import { Throttle } from "./limits.ts";
 import { Lines } from "./lines.ts";
 import {
   type Claim,
@@ -18,12 +20,20 @@ import {
   required,
   type Ticket,
 } from "./records.ts";
-import { type Head, States } from "./states.ts";
+import { Retention } from "./retention.ts";
+import { firstTickMs } from "./schedules.ts";
+import { type Head, States, waitingCountOf } from "./states.ts";
 
 /** A job whose attempt is over. */
 export interface Ended {
   readonly key: string;
   readonly outcome: Outcome;
+}
+
+/** The latest progress of a job, as JSON. */
+export interface Progress {
+  readonly key: string;
+  readonly text: string;
 }
 
 /** The input of a step. */
@@ -35,6 +45,10 @@ export interface StepRequest {
   readonly ended: readonly Ended[];
   /** The keys of its other jobs. */
   readonly running: readonly string[];
+  /** How many of those have not begun. Absent: 0. */
+  readonly unbegunCount?: number | undefined;
+  /** Of running and of ended jobs. */
+  readonly progress?: readonly Progress[] | undefined;
   readonly wantedCount: number;
   /** If a job waits to be isolated: take only that one; take none, to make room for it; or take the others. */
   readonly solo: "take" | "wait" | "pass";
@@ -47,6 +61,10 @@ export interface TakenJob extends Pick<Ticket, "id" | "timeoutMs" | "schedule"> 
   readonly key: string;
   /** The number of this attempt, starting at 1. */
   readonly attempt: number;
+  /** True if the job has no further attempt. */
+  readonly isLast?: true | undefined;
+  /** True if the handler's result is stored. */
+  readonly keepsResult?: true | undefined;
   /** Its data as JSON. Absent if the worker must read it. */
   readonly text?: string | undefined;
 }
@@ -57,14 +75,20 @@ export interface Step {
   readonly lost: readonly string[];
   readonly taken: readonly TakenJob[];
   readonly isRenewed: boolean;
+  /** True if the claim lacked the ended jobs: they were taken from the worker, or an earlier execution has ended them and left no claim. */
+  readonly isDisowned?: true | undefined;
+  /** True if the rate limit needs a step as soon as the worker's jobs have begun. */
+  readonly isStartAwaited?: true | undefined;
   /** True if a job waits to be isolated. */
   readonly hasSolo: boolean;
   /** The other workers that have a claim. */
   readonly others: readonly string[];
-  /** Until a delayed job may be due. */
+  /** Until a delayed job may be due, or a limit lets a job start. */
   readonly dueInMs?: number | undefined;
   /** Until a schedule may tick. */
   readonly tickInMs?: number | undefined;
+  /** Until a kept job may have to leave. */
+  readonly trimInMs?: number | undefined;
 }
 
 /** Returns the jobs of a worker that has ended or is silent, unless it has written its claim again. */
@@ -78,23 +102,34 @@ export interface Reclaim {
 /** The data that an answer carries. With quotes and in UTF-8 it takes up to three times as many bytes. */
 const CARRIED_LENGTH_MAX = 48_000;
 
+const STATES = ["head", "tail", "later", "ticks"] as const;
+
 /** Makes a step. */
 export async function step(items: ProcedureItems, request: StepRequest): Promise<Step> {
-  const { worker, number, claimant, isRenewalDue } = request;
+  const { worker, number, claimant, isRenewalDue, unbegunCount = 0 } = request;
   const work = await ClaimWork.begin(items, request);
-  const { head, later, ticks } = await work.states.read("head", "tail", "later", "ticks");
+  const { throttle } = work;
+  const { head, tail, later, ticks } = await work.states.read(...STATES);
   const held = new Set(work.claim?.keys);
   const isRepeated = work.claim?.step === number;
+  const progress = isRepeated ? [] : (request.progress?.filter(({ key }) => held.has(key)) ?? []);
+  if (progress.length > 0) await work.report(progress);
   const ended = isRepeated ? [] : request.ended.filter(({ key }) => held.delete(key));
+  const isDisowned = isRepeated ? work.claim?.isDisowned : ended.length < request.ended.length || undefined;
   await work.end(ended);
   const lost = request.running.filter((key) => !held.has(key));
   const kept = request.running.filter((key) => held.delete(key));
   const unstarted = await work.tickets([...held]);
+  throttle.begun(worker, Math.min(unbegunCount, kept.length) + unstarted.length);
   const taken = [...unstarted, ...(await work.take(request, request.wantedCount - unstarted.length))];
-  const isRenewed = (isRenewalDue && kept.length > 0) || ended.length > 0 || taken.length > 0;
+  const isRenewed = (isRenewalDue && kept.length > 0) || progress.length + ended.length + taken.length > 0;
   const keys = [...kept, ...taken.map(({ key }) => key)];
-  if (isRenewed) work.setClaim(head, { ...claimant, step: number, keys });
-  work.save();
+  if (isRenewed) work.setClaim({ ...claimant, step: number, isDisowned, keys });
+  const trimInMs = head.kept && (await work.retention.trim(head.kept));
+  await work.save();
+  const hasRoom = throttle.roomCount > 0;
+  const dueAtMs = later.count === 0 ? Infinity : Math.min(...Object.values(later.from).map(numberIn));
+  const isHeldBack = !hasRoom && waitingCountOf(head, tail) > 0;
   const isOpen = head.isPaused !== true;
   const until = (atMs: number): number | undefined =>
     isOpen && atMs !== Infinity ? atMs - items.nowMs : undefined;
@@ -102,10 +137,13 @@ export async function step(items: ProcedureItems, request: StepRequest): Promise
     lost,
     taken: await withData(items, taken),
     isRenewed,
-    hasSolo: isOpen && head.returned.some(({ isSolo }) => isSolo),
+    isDisowned,
+    isStartAwaited: throttle.unbegunCountOf(worker) > 0 || undefined,
+    hasSolo: isOpen && hasRoom && head.returned.some(({ isSolo }) => isSolo),
     others: head.workers.filter((other) => other !== worker),
-    dueInMs: until(later.count === 0 ? Infinity : Math.min(...Object.values(later.from).map(numberIn))),
-    tickInMs: until(ticks.fromMs ?? Infinity),
+    dueInMs: until(Math.max(isHeldBack ? -Infinity : dueAtMs, throttle.opensAtMs)),
+    tickInMs: until(firstTickMs(ticks, items.nowMs)),
+    trimInMs,
   };
 }
 
@@ -117,43 +155,73 @@ export async function renew(items: ProcedureItems, { worker, beat }: Omit<Reclai
   return null;
 }
 
-/** Executes a {@link Reclaim}. */
-export async function reclaim(items: ProcedureItems, request: Reclaim): Promise<null> {
+/** Executes a {@link Reclaim}. It tells of the attempts that it has ended. */
+export async function reclaim(items: ProcedureItems, request: Reclaim): Promise<readonly TakenJob[]> {
   const work = await ClaimWork.begin(items, request);
   const { claim } = work;
-  if (claim?.beat !== request.beat) return null;
+  if (claim?.beat !== request.beat) return [];
+  const jobs = await withData(items, await work.tickets(claim.keys));
   const outcome = { type: "crashed", reason: { error: request.error } } as const;
   await work.end(claim.keys.map((key) => ({ key, outcome })));
-  work.setClaim((await work.states.read("head")).head, { ...claim, keys: [] });
-  work.save();
-  return null;
+  work.throttle.begun(request.worker, 0);
+  work.setClaim({ ...claim, keys: [] });
+  // Their steps delete the kept jobs that these failures displace.
+  await work.states.wakeWorkers();
+  await work.save();
+  return jobs;
 }
 
 /** One run on the claim of a worker. */
 class ClaimWork {
   readonly states: States;
   readonly claim: Claim | undefined;
+  readonly throttle: Throttle;
+  readonly retention: Retention;
   readonly #items: ProcedureItems;
   readonly #worker: string;
+  readonly #head: Head;
   readonly #lines: Lines;
+  readonly #events: Events | undefined;
   readonly #endings: Endings;
 
   private constructor(
     items: ProcedureItems,
     { worker, isFull = false }: Pick<Reclaim, "worker" | "isFull">,
-    claim: Claim | undefined,
+    { claim, states, head }: Pick<ClaimWork, "claim" | "states"> & { readonly head: Head },
   ) {
     this.#items = items;
     this.#worker = worker;
+    this.#head = head;
     this.claim = claim;
-    this.states = new States(items);
-    this.#lines = new Lines(items, this.states);
-    this.#endings = new Endings({ items, states: this.states, lines: this.#lines, isFull });
+    this.states = states;
+    this.throttle = new Throttle(head, states, items.nowMs);
+    this.retention = new Retention(items, states);
+    this.#lines = new Lines(items, states);
+    this.#events = head.isFollowed && new Events(items);
+    const { throttle, retention } = this;
+    this.#endings = new Endings({
+      items,
+      states,
+      head,
+      lines: this.#lines,
+      retention,
+      throttle,
+      events: this.#events,
+      isFull,
+    });
   }
 
   static async begin(items: ProcedureItems, request: Pick<Reclaim, "worker" | "isFull">): Promise<ClaimWork> {
     const [claim] = await items.getMany([claimKey(request.worker)]);
-    return new ClaimWork(items, request, parsed<Claim>(claim));
+    const states = new States(items);
+    const { head } = await states.read(...STATES);
+    return new ClaimWork(items, request, { claim: parsed<Claim>(claim), states, head });
+  }
+
+  async report(progress: readonly Progress[]): Promise<void> {
+    const texts = await this.#items.getMany(progress.map(({ key }) => key));
+    for (const [index, { key, text }] of progress.entries())
+      this.#endings.report({ key, ticket: required<Ticket>(key, texts[index]) }, text);
   }
 
   async tickets(keys: readonly string[]): Promise<readonly Placed[]> {
@@ -168,8 +236,9 @@ class ClaimWork {
   }
 
   /** Returned jobs go first. */
-  async take({ solo }: StepRequest, count: number): Promise<readonly Placed[]> {
-    const { head } = await this.states.read("head");
+  async take({ solo }: StepRequest, wantedCount: number): Promise<readonly Placed[]> {
+    const head = this.#head;
+    const count = Math.min(wantedCount, this.throttle.roomCount);
     const isSolo = solo !== "pass" && head.returned.some((job) => job.isSolo);
     if (count <= 0 || head.isPaused === true || (isSolo && solo === "wait")) return [];
     const keys = head.returned
@@ -180,12 +249,21 @@ class ClaimWork {
     const others = solo === "take" ? [] : await this.#lines.take(count - keys.length);
     const taken = [...(await this.tickets(keys)), ...others];
     head.activeCount += taken.length;
+    this.throttle.took(this.#worker, taken.length);
+    for (const { ticket } of taken)
+      this.#events?.tell({
+        type: "active",
+        id: ticket.id,
+        atMs: this.#items.nowMs,
+        attempt: ticket.startsCount + 1,
+      });
     if (taken.length > 0) this.states.changed("head");
     return taken;
   }
 
   /** Writes the claim, or deletes it if it has no job. */
-  setClaim(head: Head, claim: Claim): void {
+  setClaim(claim: Claim): void {
+    const head = this.#head;
     const [worker, hadJobs, hasJobs] = [this.#worker, this.claim !== undefined, claim.keys.length > 0];
     if (hasJobs) this.#items.put(claimKey(worker), JSON.stringify(claim));
     else this.#items.delete(claimKey(worker));
@@ -194,9 +272,11 @@ class ClaimWork {
     this.states.changed("head");
   }
 
-  save(): void {
+  async save(): Promise<void> {
+    if (this.throttle.hasOpened) await this.states.wakeWorkers();
+    if (this.#events !== undefined) await this.#events.save();
     this.states.save();
-    // Claims and the head grow only with the jobs that run at once.
+    // Claims, events and the head grow only with the jobs that run at once.
     if (!this.#endings.hasGrown) this.#items.useReserve();
   }
 }
@@ -211,10 +291,12 @@ async function withData(items: ProcedureItems, jobs: readonly Placed[]): Promise
   const texts =
     carried.length === 0 ? [] : await items.getMany(carried.map(({ ticket }) => dataKey(ticket.id)));
   const byKey = new Map(carried.map(({ key }, index) => [key, texts[index]]));
-  return jobs.map(({ key, ticket: { id, startsCount, timeoutMs, schedule } }) => ({
+  return jobs.map(({ key, ticket: { id, startsCount, attempts, keepCompleted, timeoutMs, schedule } }) => ({
     key,
     id,
     attempt: startsCount + 1,
+    isLast: startsCount + 1 >= attempts || undefined,
+    keepsResult: keepCompleted && true,
     timeoutMs,
     schedule,
     text: byKey.get(key),

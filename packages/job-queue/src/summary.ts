@@ -1,5 +1,6 @@
 /* Sums a queue up for those who operate it. */
 import type { TextReads } from "@holdfast/item-store/internal";
+import { limitsOf, type QueueLimits } from "./limits.ts";
 import { waitingSections } from "./listing.ts";
 import { endOf, HEAD_KEY, LATER_KEY, STATE_PREFIX, TAIL_KEY } from "./records.ts";
 import { countsOf, headOf, type JobCounts } from "./states.ts";
@@ -9,6 +10,8 @@ export interface QueueSummary extends JobCounts {
   readonly isPaused: boolean;
   /** How long the oldest due job has been waiting, in milliseconds; 0 if no job is due. */
   readonly oldestWaitingMs: number;
+  /** Absent if the queue has none. */
+  readonly limits?: QueueLimits;
 }
 
 /** The returned jobs that are looked at. They have no order by time. */
@@ -25,5 +28,12 @@ export async function summaryOf(items: TextReads, nowMs: number): Promise<QueueS
   for (const [index, section] of [...waiting, ...(counts.delayed === 0 ? [] : delayed)].entries())
     for (const { ticket } of await section.read("", index === 0 ? RETURNED_LOOKS_MAX : 1))
       oldestMs = Math.min(oldestMs, ticket.dueAtMs);
-  return { ...counts, isPaused: headOf(states[0]).isPaused === true, oldestWaitingMs: nowMs - oldestMs };
+  const head = headOf(states[0]);
+  const limits = limitsOf(head, nowMs);
+  return {
+    ...counts,
+    isPaused: head.isPaused === true,
+    oldestWaitingMs: nowMs - oldestMs,
+    ...(Object.keys(limits).length > 0 && { limits }),
+  };
 }

@@ -1,25 +1,6 @@
 import { expect, test } from "vitest";
-import {
-  changeJobs,
-  findJob,
-  INDEX_KEY,
-  listJobs,
-  type NewJob,
-  type Outcome,
-  summaryOf,
-  type TakenJob,
-} from "../src/internal.ts";
-import { MemoryQueue } from "./memory-queue.ts";
-
-const RULES = { attempts: 3, backoffMs: 0, keepIdMs: 0 };
-
-function jobOf(id: string, more: Partial<NewJob> = {}): NewJob {
-  return { id, rules: RULES, dueAtMs: 1000, text: JSON.stringify(id), isNamed: true, ...more };
-}
-
-function endedAs(outcome: Outcome, jobs: readonly TakenJob[]): { key: string; outcome: Outcome }[] {
-  return jobs.map(({ key }) => ({ key, outcome }));
-}
+import { changeJobs, findJob, INDEX_KEY, listJobs, summaryOf, type TakenJob } from "../src/internal.ts";
+import { endedAs, jobOf, MemoryQueue, RULES } from "./memory-queue.ts";
 
 test.each([1, 2, 3, 4, 5])(
   "jobs start in the order of a sorted list, whatever is removed or replaced (seed %i)",

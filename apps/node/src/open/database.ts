@@ -50,7 +50,10 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
   }
 
   /** Opens a job queue, and creates it if it does not exist. */
-  queue<Data = unknown>(name: string, options?: QueueOptions): Promise<Queue<Data>> {
+  queue<Data = unknown, Result = unknown>(
+    name: string,
+    options?: QueueOptions,
+  ): Promise<Queue<Data, Result>> {
     return openQueue(this.#scope, name, options, this.durability);
   }
 
@@ -118,7 +121,11 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
     const signal = onlySignal(options);
     const { lasting, found } = this.#scope.shared;
     const look = async (volume: Volume): Promise<DatabaseStatus> =>
-      healthOf(await volume.status({ signal }), found.url, await readQueues(sourceOfMember(volume, signal)));
+      healthOf(
+        await volume.status({ signal }),
+        found.url,
+        await readQueues(sourceOfMember(volume, signal), this.wallMs()),
+      );
     const health = await this.#scope.call(() => lasting.repeat(look, signal));
     return found.free === undefined ? health : { ...health, location: MEMORY };
   }

@@ -4,39 +4,28 @@
  * Each handler begins in a callback of its own, and only while the claim is certain to hold. Handlers that compute may take long together,
  * so after a part of the lease the others wait for the next turn of the event loop, in which the claim can be renewed.
  */
-import { inspect } from "node:util";
-import type { Cancel } from "@holdfast/environment";
+import { type Cancel, Mutex } from "@holdfast/environment";
 import { setImmediate } from "@holdfast/environment/real-time";
 import {
+  changeJobs,
   dataKey,
   type Ended,
   type Outcome,
-  type Reason,
-  required,
+  type Progress,
+  type StepRequest,
   type TakenJob,
 } from "@holdfast/job-queue/internal";
 import { nodeClock } from "@holdfast/platform-node";
-import type { Items } from "../items.ts";
-
-/** One attempt at a job. */
-export interface Job<Data = unknown> {
-  readonly id: string;
-  readonly data: Data;
-  /** The number of this attempt, starting at 1. */
-  readonly attempt: number;
-  /** The name of the schedule that has added the job. */
-  readonly schedule?: string;
-  /** Aborts when the attempt has timed out, or this worker has lost the job. The handler's outcome is then ignored. */
-  readonly signal: AbortSignal;
-}
-
-/** Processes a job. If it throws or rejects, the attempt has failed. */
-export type JobHandler<Data = unknown> = (job: Job<Data>) => unknown;
+import type { Finished } from "./announcer.ts";
+import { type ActiveJob, type ActiveJobHandler, jobOf } from "./job.ts";
+import { lengthOf, outcomeOf, resultTextOf } from "./outcomes.ts";
+import type { WorkedQueue } from "./worked-queue.ts";
 
 /** What attempts work with. */
 export interface AttemptsParts<Data> {
-  readonly items: Items<string>;
-  readonly handler: JobHandler<Data>;
+  readonly queue: WorkedQueue;
+  readonly worker: string;
+  readonly handler: ActiveJobHandler<Data>;
   /** For the jobs that have none. */
   readonly timeoutMs: number | undefined;
   /** How long handlers may begin within one turn of the event loop. */
@@ -45,31 +34,43 @@ export interface AttemptsParts<Data> {
   isClaimCertain(): boolean;
   /** A handler has ended, or one cannot begin before the next step. */
   onChange(): void;
+  /** A handler is about to begin. */
+  onBegin(): void;
+  /** {@link Attempts.progressAtMs} has become finite. */
+  onProgress(): void;
 }
 
-interface Attempt {
+interface Attempt<Data> {
   readonly job: TakenJob;
   text: string | undefined;
   state: "claimed" | "begun" | "ended";
   /** Made when it is needed: that costs more than the rest of a short job. */
   aborter: AbortController | undefined;
   cancelTimeout: Cancel | undefined;
+  /** What its handler has got. */
+  given: ActiveJob<Data> | undefined;
+  /** Keeps its updates of the data in order, and its outcome behind them. */
+  updating: Mutex | undefined;
 }
 
-/** The most characters that are kept of a message, and of a stack. */
-const REASON_LENGTH_MAX = 2000;
+/** The characters of outcomes and progress in one step, so that the server takes it. A longer result goes alone. */
+const REPORT_LENGTH_MAX = 64_000;
 
-/** The characters of outcomes in one step, so that the server takes it. */
-const ENDED_LENGTH_MAX = 64_000;
+/** The least time between two writes of the progress of running jobs. */
+const PROGRESS_EVERY_MS = 100;
 
 /** Runs handlers, and gathers their outcomes. */
 export class Attempts<Data> {
   readonly #parts: AttemptsParts<Data>;
   /** The claimed jobs without an outcome, by their keys. */
-  readonly #running: Map<string, Attempt> = new Map();
+  readonly #running: Map<string, Attempt<Data>> = new Map();
   /** Those among them that wait for a renewal of the claim. */
-  #postponed: Attempt[] = [];
-  #ended: Ended[] = [];
+  #postponed: Attempt<Data>[] = [];
+  #ended: Finished<Data>[] = [];
+  /** The progress that no step has had, by the keys of the jobs. The oldest is first. */
+  readonly #progress: Map<string, string> = new Map();
+  #progressedAtMs = -Infinity;
+  #unbegunCount = 0;
   #placesCount = 0;
   #begunCount = 0;
 
@@ -94,44 +95,70 @@ export class Attempts<Data> {
     return this.#running.size + this.#ended.length > 0;
   }
 
+  /** When a step should write progress. */
+  get progressAtMs(): number {
+    return this.#progress.size === 0 ? Infinity : this.#progressedAtMs + PROGRESS_EVERY_MS;
+  }
+
   isRunning(key: string): boolean {
     return this.#running.has(key);
   }
 
-  /** The outcomes for the next step, and the keys of all other jobs. */
-  report(): { readonly ended: readonly Ended[]; readonly running: readonly string[] } {
+  /** What the next step tells. Progress is told once, so that step must be sent until it has an answer. */
+  report(): Pick<StepRequest, "ended" | "running" | "progress" | "unbegunCount"> {
+    const [ended, progress]: [Ended[], Progress[]] = [[], []];
     let length = 0;
-    const ended = this.#ended.filter(({ key, outcome }) => {
-      const { error = "", stack = "" } = "reason" in outcome ? outcome.reason : {};
-      length += key.length + error.length + stack.length;
-      return length <= ENDED_LENGTH_MAX;
-    });
+    const tellProgress = (key: string): void => {
+      const text = this.#progress.get(key);
+      if (text === undefined) return;
+      this.#progress.delete(key);
+      progress.push({ key, text });
+      length += key.length + text.length;
+    };
+    for (const { taken, outcome } of this.#ended) {
+      length += taken.key.length + lengthOf(outcome);
+      if (length > REPORT_LENGTH_MAX && ended.length > 0) break;
+      ended.push({ key: taken.key, outcome });
+      tellProgress(taken.key);
+    }
+    if (this.#progress.size > 0 && length <= REPORT_LENGTH_MAX && nodeClock.now() >= this.progressAtMs) {
+      this.#progressedAtMs = nodeClock.now();
+      for (const key of this.#progress.keys()) if (length <= REPORT_LENGTH_MAX) tellProgress(key);
+    }
     return {
       ended,
-      running: [...this.#running.keys(), ...this.#ended.slice(ended.length).map(({ key }) => key)],
+      running: [...this.#running.keys(), ...this.#ended.slice(ended.length).map(({ taken }) => taken.key)],
+      progress: progress.length === 0 ? undefined : progress,
+      unbegunCount: this.#unbegunCount || undefined,
     };
   }
 
-  /** Forgets the outcomes that a step has committed, and the jobs that its claim did not have. */
-  confirm(endedCount: number, lost: readonly string[]): void {
-    this.#ended = this.#ended.slice(endedCount).filter(({ key }) => !lost.includes(key));
+  /** Hands over the outcomes that a step has had, and forgets the jobs that its claim did not have. */
+  confirm(endedCount: number, lost: readonly string[]): readonly Finished<Data>[] {
+    const finished = this.#ended.slice(0, endedCount);
+    this.#ended = this.#ended.slice(endedCount).filter(({ taken }) => !lost.includes(taken.key));
+    for (const key of lost) this.#progress.delete(key);
     for (const key of lost) this.#drop(key, "the job was taken from this worker because its lease expired");
     const postponed = this.#postponed;
     this.#postponed = [];
     for (const attempt of postponed) this.#beginSoon(attempt);
+    return finished;
   }
 
   start(jobs: readonly TakenJob[]): void {
     for (const job of jobs) {
-      const attempt: Attempt = {
+      const attempt: Attempt<Data> = {
         job,
         text: job.text,
         state: "claimed",
         aborter: undefined,
         cancelTimeout: undefined,
+        given: undefined,
+        updating: undefined,
       };
       this.#running.set(job.key, attempt);
       this.#placesCount += 1;
+      this.#unbegunCount += 1;
       if (job.text === undefined) void this.#readData(attempt);
       else this.#beginSoon(attempt);
     }
@@ -139,10 +166,17 @@ export class Attempts<Data> {
 
   /** Gives all running jobs back, without waiting for their handlers. */
   giveBack(): void {
-    for (const [key, { state }] of this.#running) {
-      this.#ended.push({ key, outcome: { type: "given-back", hasBegun: state === "begun" } });
+    for (const [key, attempt] of this.#running) {
+      this.#ended.push(finishedOf(attempt, { type: "given-back", hasBegun: attempt.state === "begun" }));
       this.#drop(key, "the worker has closed without waiting for the job");
     }
+  }
+
+  /** Forgets all jobs, because their queue is gone. */
+  abandon(): void {
+    for (const key of this.#running.keys()) this.#drop(key, "the queue of the job was destroyed");
+    this.#ended = [];
+    this.#progress.clear();
   }
 
   #drop(key: string, message: string): void {
@@ -154,16 +188,19 @@ export class Attempts<Data> {
   }
 
   /** Data that cannot be read fails its own job only. */
-  async #readData(attempt: Attempt): Promise<void> {
+  async #readData(attempt: Attempt<Data>): Promise<void> {
     try {
-      attempt.text = await this.#parts.items.get(dataKey(attempt.job.id));
+      const key = dataKey(attempt.job.id);
+      [attempt.text] = await this.#parts.queue.read([key]);
+      if (attempt.text === undefined)
+        throw new RangeError(`the dataset of the queue lacks the item "${key}"`);
       this.#beginSoon(attempt);
     } catch (error) {
-      this.#end(attempt, outcomeOf(error));
+      this.#end(attempt, outcomeOf(error), error);
     }
   }
 
-  #beginSoon(attempt: Attempt): void {
+  #beginSoon(attempt: Attempt<Data>): void {
     const [sinceMs, begunCount] = [nodeClock.now(), this.#begunCount];
     setImmediate(() => {
       if (attempt.state !== "claimed") return;
@@ -174,80 +211,86 @@ export class Attempts<Data> {
     });
   }
 
-  async #run(attempt: Attempt): Promise<void> {
+  async #run(attempt: Attempt<Data>): Promise<void> {
     const { handler } = this.#parts;
     const { timeoutMs = this.#parts.timeoutMs } = attempt.job;
     attempt.state = "begun";
     this.#begunCount += 1;
+    this.#unbegunCount -= 1;
+    this.#parts.onBegin();
     if (timeoutMs !== undefined)
       attempt.cancelTimeout = nodeClock.at(nodeClock.now() + timeoutMs, () =>
         this.#timeOut(attempt, timeoutMs),
       );
+    let outcome: Outcome;
+    let value: unknown;
     try {
-      await handler(jobOf(attempt));
-      this.#end(attempt, { type: "done" });
+      attempt.given = jobOf(attempt.job, attempt.text, {
+        signal: () => (attempt.aborter ??= new AbortController()).signal,
+        report: (progress) => this.#noteProgress(attempt, progress),
+        store: (data) => (attempt.updating ??= new Mutex()).run(() => this.#store(attempt, data)),
+      });
+      value = await handler(attempt.given);
+      outcome = { type: "done", result: attempt.job.keepsResult && resultTextOf(value) };
     } catch (error) {
-      this.#end(attempt, outcomeOf(error));
+      [outcome, value] = [outcomeOf(error), error];
     }
+    attempt.cancelTimeout?.();
+    if (attempt.updating !== undefined) await attempt.updating.run(() => Promise.resolve());
+    this.#end(attempt, outcome, value);
   }
 
-  #timeOut(attempt: Attempt, timeoutMs: number): void {
-    const error = `the attempt has timed out after ${timeoutMs} ms`;
-    this.#end(attempt, { type: "threw", reason: { error } });
-    abort(attempt, new DOMException(error, "TimeoutError"));
+  #noteProgress(attempt: Attempt<Data>, progress: string): void {
+    if (!this.#holds(attempt)) return;
+    const isFirst = this.#progress.size === 0;
+    this.#progress.set(attempt.job.key, progress);
+    if (isFirst) this.#parts.onProgress();
   }
 
-  #end(attempt: Attempt, outcome: Outcome): void {
+  async #store(attempt: Attempt<Data>, text: string): Promise<boolean> {
+    if (!this.#holds(attempt)) return false;
+    const { queue, worker } = this.#parts;
+    const update = { update: attempt.job.id, text, holder: { worker, attempt: attempt.job.attempt } };
+    return (await changeJobs(queue.askWith(text.length), [update]))[0] === true;
+  }
+
+  #holds(attempt: Attempt<Data>): boolean {
+    return this.#running.get(attempt.job.key) === attempt;
+  }
+
+  #timeOut(attempt: Attempt<Data>, timeoutMs: number): void {
+    const error = new DOMException(`the attempt has timed out after ${timeoutMs} ms`, "TimeoutError");
+    this.#end(attempt, { type: "threw", reason: { error: error.message } }, error);
+    abort(attempt, error);
+  }
+
+  #end(attempt: Attempt<Data>, outcome: Outcome, value: unknown): void {
     if (attempt.state === "ended") return;
     const { key } = attempt.job;
     this.#free(attempt);
-    if (this.#running.get(key) === attempt) {
+    if (this.#holds(attempt)) {
       this.#running.delete(key);
-      this.#ended.push({ key, outcome });
+      this.#ended.push(finishedOf(attempt, outcome, value));
     }
     this.#parts.onChange();
   }
 
-  #free(attempt: Attempt): void {
+  #free(attempt: Attempt<Data>): void {
+    if (attempt.state === "claimed") this.#unbegunCount -= 1;
     attempt.state = "ended";
     attempt.cancelTimeout?.();
     this.#placesCount -= 1;
   }
 }
 
-function jobOf<Data>(attempt: Attempt): Job<Data> {
-  const { id, attempt: number, schedule } = attempt.job;
-  return {
-    id,
-    data: required<Data>(dataKey(id), attempt.text),
-    attempt: number,
-    ...(schedule !== undefined && { schedule }),
-    get signal() {
-      return (attempt.aborter ??= new AbortController()).signal;
-    },
-  };
+function finishedOf<Data>(
+  { job: taken, given }: Attempt<Data>,
+  outcome: Outcome,
+  value?: unknown,
+): Finished<Data> {
+  return { taken, job: given ?? jobOf(taken), outcome, value };
 }
 
-function abort(attempt: Attempt, reason: DOMException): void {
+function abort<Data>(attempt: Attempt<Data>, reason: DOMException): void {
   (attempt.aborter ??= new AbortController()).abort(reason);
-}
-
-/** A handler may throw anything, also an error of another realm or of another copy of this package. */
-function outcomeOf(thrown: unknown): Outcome {
-  const { message, stack, name, code, cause }: Readonly<Record<string, unknown>> = Object(thrown);
-  const text = [thrown, message, name].find((each) => typeof each === "string" && each !== "");
-  const error = (typeof text === "string" ? text : inspect(thrown)).slice(0, REASON_LENGTH_MAX);
-  const reason: Reason = typeof stack === "string" ? { error, stack: stackWith(stack, cause) } : { error };
-  return {
-    type: "threw",
-    reason,
-    isFinal: code === "ERR_HOLDFAST_UNRECOVERABLE" || name === "UnrecoverableError",
-  };
-}
-
-/** The message of a failed `fetch` says nothing without its cause. Each gets half of the room. */
-function stackWith(stack: string, cause: unknown): string {
-  const whole =
-    cause === undefined ? stack : `${stack.slice(0, REASON_LENGTH_MAX / 2)}\ncause: ${inspect(cause)}`;
-  return whole.slice(0, REASON_LENGTH_MAX);
 }

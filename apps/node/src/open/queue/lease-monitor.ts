@@ -5,13 +5,15 @@
  * a pause of the whole machine or of the database ends no lease, and clocks need not agree.
  */
 import { onAbort, sleep } from "@holdfast/environment/internal";
-import { type Ask, type Claim, claimKey, parsed } from "@holdfast/job-queue/internal";
+import { type Claim, claimKey, dataKey, parsed } from "@holdfast/job-queue/internal";
 import { nodeClock } from "@holdfast/platform-node";
-import type { Items } from "../items.ts";
 import { Alarm } from "./alarm.ts";
+import type { Announcer } from "./announcer.ts";
+import { jobOf } from "./job.ts";
 import { RENEWALS_PER_LEASE } from "./lease.ts";
 import type { Presence } from "./presence.ts";
 import type { Fullness } from "./requests.ts";
+import type { WorkedQueue } from "./worked-queue.ts";
 
 /** The interval of looks at the processes of other workers, while they have jobs. */
 const LOOK_EVERY_MS = 200;
@@ -24,8 +26,8 @@ const COUNTED_MS_MAX = 1000;
 
 /** What a monitor works with. */
 export interface MonitorParts {
-  readonly items: Items<string>;
-  readonly ask: Ask;
+  readonly queue: WorkedQueue;
+  readonly announcer: Announcer;
   readonly fullness: Fullness;
   readonly presence: Presence;
   readonly signal: AbortSignal;
@@ -79,11 +81,25 @@ export class LeaseMonitor {
       const { claim } = other;
       const error = claim && (await this.#verdict(claim, other.silentMs));
       if (claim === undefined || error === undefined) continue;
-      const { ask, fullness, signal } = this.#parts;
-      await fullness.despite((isFull) =>
-        ask("reclaim", { worker, beat: claim.beat, error, isFull }, { signal }),
-      );
+      await this.#reclaim({ worker, beat: claim.beat, error });
       other.readAtMs = -Infinity;
+    }
+  }
+
+  /** The other worker cannot tell of these attempts, so this one does. */
+  async #reclaim(request: {
+    readonly worker: string;
+    readonly beat: number;
+    readonly error: string;
+  }): Promise<void> {
+    const { queue, fullness, announcer, signal } = this.#parts;
+    const { reply } = await fullness.despite((isFull) =>
+      queue.ask("reclaim", { ...request, isFull }, { signal }),
+    );
+    const outcome = { type: "crashed", reason: { error: request.error } } as const;
+    for (const taken of reply) {
+      const text = taken.text ?? (await queue.read([dataKey(taken.id)], signal))[0];
+      announcer.finished({ taken, job: jobOf(taken, text), outcome });
     }
   }
 
@@ -95,15 +111,15 @@ export class LeaseMonitor {
   }
 
   async #read(): Promise<void> {
-    const { items, signal } = this.#parts;
+    const { queue, signal } = this.#parts;
     const nowMs = nodeClock.now();
     const due = [...this.#others].filter(
       ([, { claim, readAtMs }]) => nowMs - readAtMs >= (claim?.leaseMs ?? 0) / READS_PER_LEASE,
     );
     if (due.length === 0) return;
-    const texts = await items.getMany(
+    const texts = await queue.read(
       due.map(([worker]) => claimKey(worker)),
-      { signal },
+      signal,
     );
     for (const [index, [worker, other]] of due.entries()) {
       const claim = parsed<Claim>(texts[index]);

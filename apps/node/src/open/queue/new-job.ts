@@ -1,6 +1,7 @@
 /* Makes a job of the arguments of `add`. */
 import { randomUUID } from "node:crypto";
-import type { NewJob, Rules } from "@holdfast/job-queue/internal";
+import { isTypeError, type OptionChecks, strictOptionsOf } from "@holdfast/environment/internal";
+import type { KeepRule, NewJob, Rules } from "@holdfast/job-queue/internal";
 import { jsonTextOf } from "../json-text.ts";
 import type { JobOptions, JobRules } from "./options.ts";
 
@@ -14,6 +15,23 @@ export interface AddedJob {
 const DEFAULT_ATTEMPTS = 3;
 
 const DEFAULT_BACKOFF_MS = 1000;
+
+/** For a call that is written as in BullMQ. */
+export const NO_NAME: string = "add takes (data, options), not (name, data, options): a job has no name";
+
+/** Checks the options of `add`. After a text, wrong ones may have been meant as the data. */
+export function addOptionsOf<T extends JobOptions>(
+  data: unknown,
+  options: T | undefined,
+  checks: OptionChecks<T>,
+): T {
+  try {
+    return strictOptionsOf<T>(options, checks);
+  } catch (cause) {
+    if (typeof data !== "string" || !isTypeError(cause)) throw cause;
+    throw new TypeError(`${cause.message} (${NO_NAME})`, { cause });
+  }
+}
 
 /** @throws TypeError for data that JSON cannot hold. */
 export function newJob(
@@ -45,7 +63,14 @@ export function rulesOf(own: JobRules, defaults: JobRules): Rules {
     keepIdMs: own.keepIdMs ?? defaults.keepIdMs ?? 0,
     priority: (own.priority ?? defaults.priority) || undefined,
     timeoutMs: own.timeoutMs ?? defaults.timeoutMs,
+    keepCompleted: copyOf(own.keepCompleted ?? defaults.keepCompleted),
+    keepFailed: copyOf(own.keepFailed ?? defaults.keepFailed),
   };
+}
+
+/** The program may change its object after the check. */
+function copyOf(rule: KeepRule | undefined): KeepRule | undefined {
+  return rule && { ageMs: rule.ageMs, count: rule.count };
 }
 
 /** The time, and 80 random bits. Node.js draws the bytes of many UUIDs at once. */

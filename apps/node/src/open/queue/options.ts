@@ -11,9 +11,18 @@ import {
   type OptionChecks,
   outOfRange,
   type SignalOptions,
+  strictOptionsOf,
   textUpTo,
+  wrongType,
 } from "@holdfast/environment/internal";
-import { ID_LENGTH_MAX, JOB_STATES, type JobState } from "@holdfast/job-queue/internal";
+import {
+  ID_LENGTH_MAX,
+  JOB_STATES,
+  type JobState,
+  type KeepRule,
+  type RateLimit,
+  SCHEDULE_NAME_LENGTH_MAX,
+} from "@holdfast/job-queue/internal";
 import { checkedLater, DURABILITY_OPTIONS, type DurabilityOptions } from "../options.ts";
 import type { Transaction } from "../transaction-types.ts";
 import { checkReplaces, type ReplacingOptions } from "../replacing.ts";
@@ -26,6 +35,10 @@ export interface JobRules {
   readonly backoffMs?: number | undefined;
   /** The id stays taken for this many milliseconds after the job is done. Default 0. */
   readonly keepIdMs?: number | undefined;
+  /** Keeps the completed job with its result, which `waitUntilFinished` needs. By default a completed job is deleted. */
+  readonly keepCompleted?: KeepRule | undefined;
+  /** Limits how long the job is kept if it fails. By default it stays until it is retried or removed. */
+  readonly keepFailed?: KeepRule | undefined;
   /** A whole number from -100 to 100. Jobs with a higher priority start first. Default 0. */
   readonly priority?: number | undefined;
   /** An attempt that takes longer than this many milliseconds fails, and its signal aborts. By default the worker's option applies. */
@@ -39,13 +52,13 @@ export interface QueueOptions extends JobRules, DurabilityOptions, SignalOptions
 export interface JobOptions extends JobRules {
   /** The job starts no earlier than this many milliseconds after the call. */
   readonly delayMs?: number | undefined;
-  /** Text of 1 to 256 characters. Nothing is added while a job with this id waits, runs or is kept as failed. */
+  /** Text of 1 to 256 characters. Nothing is added while a job with this id waits, runs or is kept. */
   readonly id?: string | undefined;
   /** If true, this job replaces an existing job with the same id, unless that job is running. */
   readonly replace?: boolean | undefined;
   /**
    * If true, the job runs once more even if its id is taken. If the existing job is running, the new job is added when that job ends.
-   * If the existing job is waiting, it gets the new data. If it has failed or is done, the new job is added.
+   * If the existing job is waiting, it gets the new data and all its attempts. If it has failed or is done, the new job is added.
    */
   readonly runAgain?: boolean | undefined;
 }
@@ -68,6 +81,12 @@ export interface WorkOptions extends ReplacingOptions, SignalOptions {
   readonly onError?: ((error: Error) => void) | undefined;
   /** Closes the worker cleanly. */
   readonly signal?: AbortSignal | undefined;
+}
+
+/** Which events to follow. */
+export interface JobEventsOptions extends SignalOptions {
+  /** Only this job, from its present progress or outcome until its end. */
+  readonly id?: string | undefined;
 }
 
 /** Which failed jobs to list. */
@@ -94,6 +113,8 @@ export interface ScheduleOptions<Data = unknown> extends JobRules, SignalOptions
   readonly everyMs?: number | undefined;
   /** The zone of `cron`, such as "Europe/Berlin". Default "UTC". */
   readonly timeZone?: string | undefined;
+  /** If true, a tick adds no job while the last job of this schedule waits, is delayed or runs. */
+  readonly skipIfUnfinished?: boolean | undefined;
   /** The data of each job. Default `null`. */
   readonly data?: Data | undefined;
 }
@@ -117,13 +138,27 @@ const CONCURRENCY_MAX = 1000;
 /** A shorter lease would end during a change of the server. */
 const LEASE_MS_MIN = 1000;
 
+/** Sums with such a count keep the width that their keys have. */
+const COUNT_MAX = 1e12;
+
 const NAME = /^[a-z\d][\w.-]{0,199}$/i;
 
-/** Accepts the name of a queue, which is a part of its dataset's name, or that of a schedule, which is a part of ids. */
+/** Accepts the name of a queue, which is a part of its dataset's name. */
 export const checkQueueName: Check = (name, value) => {
   checkText(name, value);
   if (!NAME.test(value))
     throw outOfRange(name, 'an ASCII letter or digit, followed by up to 199 of these or of "._-"', value);
+};
+
+/** Accepts the name of a schedule, which is a part of ids. */
+export const checkScheduleName: Check = (name, value) => {
+  checkText(name, value);
+  if (value === "" || value.length > SCHEDULE_NAME_LENGTH_MAX || /\p{Cc}/u.test(value))
+    throw outOfRange(
+      name,
+      `text of 1 to ${SCHEDULE_NAME_LENGTH_MAX} characters, without control characters`,
+      value,
+    );
 };
 
 /** Accepts the id of a job. */
@@ -137,8 +172,35 @@ export const checkJobId: Check = (name, value) => {
 export function checkJobState(name: string, value: unknown): asserts value is JobState {
   checkText(name, value);
   if (!JOB_STATES.some((state) => state === value))
-    throw outOfRange(name, '"waiting", "delayed", "active" or "failed"', value);
+    throw outOfRange(name, '"waiting", "delayed", "active", "failed" or "completed"', value);
 }
+
+/** Accepts the time for which a job waits. */
+export const checkDelay: Check = numberIn(0, DURATION_MS_MAX);
+
+/** Accepts the number of jobs in a limit of a queue. */
+export const checkJobsLimit: Check = integerIn(1, COUNT_MAX);
+
+/** A checked copy. @throws TypeError or RangeError */
+export function rateLimitOf(given: RateLimit): RateLimit {
+  const checks = { max: checkedLater, durationMs: checkedLater };
+  const { max, durationMs } = strictOptionsOf<RateLimit>(given, checks, "limit");
+  checkJobsLimit("limit.max", max);
+  integerIn(1, DURATION_MS_MAX)("limit.durationMs", durationMs);
+  return { max, durationMs };
+}
+
+const KEEP_RULE: OptionChecks<KeepRule> = {
+  ageMs: integerIn(0, DURATION_MS_MAX),
+  count: integerIn(0, COUNT_MAX),
+};
+
+const checkKeepRule: Check = (name, value) => {
+  const { ageMs, count } =
+    typeof value === "object" && value !== null ? strictOptionsOf<KeepRule>(value, KEEP_RULE, name) : {};
+  if (ageMs === undefined && count === undefined)
+    throw wrongType(name, "an object with ageMs, count or both", value);
+};
 
 const checkTimeout: Check = numberIn(1, DURATION_MS_MAX);
 
@@ -146,6 +208,8 @@ const RULES: OptionChecks<JobRules> = {
   attempts: integerIn(1, Number.MAX_SAFE_INTEGER),
   backoffMs: numberIn(0, DURATION_MS_MAX),
   keepIdMs: integerIn(0, DURATION_MS_MAX),
+  keepCompleted: checkKeepRule,
+  keepFailed: checkKeepRule,
   priority: integerIn(-PRIORITY_MAX, PRIORITY_MAX),
   timeoutMs: checkTimeout,
 };
@@ -159,7 +223,7 @@ export const QUEUE_OPTIONS: OptionChecks<QueueOptions> = {
 
 /** The checks of {@link JobOptions}. */
 export const JOB_OPTIONS: OptionChecks<JobOptions> = {
-  delayMs: numberIn(0, DURATION_MS_MAX),
+  delayMs: checkDelay,
   id: checkJobId,
   replace: checkBoolean,
   runAgain: checkBoolean,
@@ -183,6 +247,9 @@ export const WORK_OPTIONS: OptionChecks<WorkOptions> = {
   signal: checkSignal,
 };
 
+/** The checks of {@link JobEventsOptions}. */
+export const EVENTS_OPTIONS: OptionChecks<JobEventsOptions> = { id: checkJobId, signal: checkSignal };
+
 /** The checks of {@link FailedJobsOptions}. */
 export const FAILED_OPTIONS: OptionChecks<FailedJobsOptions> = {
   after: checkJobId,
@@ -202,6 +269,7 @@ export const SCHEDULE_OPTIONS: OptionChecks<ScheduleOptions> = {
   cron: textUpTo(CRON_LENGTH_MAX),
   everyMs: integerIn(EVERY_MS_MIN, DURATION_MS_MAX),
   timeZone: checkText,
+  skipIfUnfinished: checkBoolean,
   data: checkedLater,
   ...RULES,
   signal: checkSignal,

@@ -1,5 +1,5 @@
 /*
- * Adds, removes and retries jobs outside of transactions. The changes that gather during one request share the next, so they keep their order.
+ * Adds and changes jobs outside of transactions. The changes that gather during one request share the next, so they keep their order.
  *
  * A write that waits for space holds up the queue until it is refused. If a program kept adding to a full database, the workers would get
  * one step between two refusals, although only they make room. So after a refusal the producer backs off while they have jobs.
@@ -12,17 +12,17 @@ import {
   dataKey,
   HEAD_KEY,
   headOf,
+  idOf,
   LATER_KEY,
   type NewJob,
   TAIL_KEY,
+  textOf,
 } from "@holdfast/job-queue/internal";
 import { nodeClock } from "@holdfast/platform-node";
 import { SHORTAGES } from "../errors.ts";
-import { Items } from "../items.ts";
-import { CallLine, WriteLanes } from "../order/call-line.ts";
-import { Scope } from "../scope.ts";
+import { WriteLanes } from "../order/call-line.ts";
 import type { ItemsParts } from "../transaction-types.ts";
-import { askOf } from "./requests.ts";
+import { askOf, itemsWithinCall } from "./requests.ts";
 
 /** As JSON, a batch should stay below the 256 KiB that the server takes from another process. A larger job goes alone. */
 const BATCH_BYTES_MAX = 128 * KIB;
@@ -59,9 +59,13 @@ export class Producer {
   }
 
   /** Resolves with false if there is no such job. */
-  change(verb: "remove" | "retry", id: string, signal: AbortSignal | undefined): Promise<boolean> {
-    const keys = [HEAD_KEY, dataKey(id), ...(verb === "retry" ? [TAIL_KEY] : [])];
-    return this.#enter(this.#others, keys, verb === "remove" ? { remove: id } : { retry: id }, signal);
+  change(change: Change, signal: AbortSignal | undefined): Promise<boolean> {
+    const keys = [
+      HEAD_KEY,
+      dataKey(idOf(change)),
+      ...("retry" in change || "promote" in change ? [TAIL_KEY] : []),
+    ];
+    return this.#enter(textOf(change) === undefined ? this.#others : this.#adding, keys, change, signal);
   }
 
   #enter(
@@ -101,13 +105,7 @@ export class Producer {
   }
 
   async #stayAway(): Promise<void> {
-    const parts = this.#parts;
-    // These reads are part of a call that has its place, and that a closing handle waits for.
-    const items = new Items(parts.identity.name, {
-      ...parts,
-      scope: new Scope(parts.scope.shared),
-      line: new CallLine(),
-    });
+    const items = itemsWithinCall(this.#parts);
     while (nodeClock.now() < this.#awayUntilMs && headOf(await items.get(HEAD_KEY)).activeCount > 0)
       await sleep(nodeClock, LOOK_EVERY_MS);
     this.#awayUntilMs = -Infinity;
@@ -124,6 +122,5 @@ function lanesOf(commit: Gathering<Change>["commit"]): WriteLanes<Change> {
 }
 
 function sizeOf(change: Change): number {
-  if ("add" in change) return TICKET_BYTES + bytesIn(change.add.id) + Buffer.byteLength(change.add.text);
-  return TICKET_BYTES + bytesIn("remove" in change ? change.remove : change.retry);
+  return TICKET_BYTES + bytesIn(idOf(change)) + Buffer.byteLength(textOf(change) ?? "");
 }

@@ -1,4 +1,9 @@
-/* The handle of a job queue. A queue is a dataset below "queues"; the package job-queue has its records and their changes. */
+/*
+ * The handle of a job queue. A queue is a dataset below "queues"; the package job-queue has its records and their changes.
+ *
+ * Each call takes one place in the line of its thread for all its reads and writes. A call on one job stands at the key of its data, each
+ * change of jobs also at a state, and a call on the whole queue at all keys.
+ */
 import {
   cancellable,
   checkFunction,
@@ -24,9 +29,17 @@ import {
   type JobPage,
   type JobState,
   LATER_KEY,
+  type LimitChange,
+  limitsOf,
   listJobs,
   listSchedules,
+  type PageRequest,
+  type QueueLimits,
   QUEUES_DATASET,
+  type RateLimit,
+  SCHEDULE_PREFIX,
+  type ScheduleInfo,
+  scheduleInfoOf,
   scheduleKey,
   TAIL_KEY,
   type NewJob,
@@ -35,32 +48,41 @@ import { Items } from "../items.ts";
 import { jsonTextOf } from "../json-text.ts";
 import { openItems } from "../open-dataset.ts";
 import { onlySignal } from "../options.ts";
+import type { CallKeys } from "../order/call-line.ts";
 import type { Scope } from "../scope.ts";
 import { type ItemsParts, JOIN, type Joinable, type Joining } from "../transaction-types.ts";
-import type { JobHandler } from "./attempts.ts";
-import { type AddedJob, newJob, rulesOf } from "./new-job.ts";
+import { eventsOfJob, eventsOfQueue, type JobEvents } from "./event-streams.ts";
+import { Feed } from "./feed.ts";
+import { Follower } from "./follower.ts";
+import type { ActiveJobHandler } from "./job.ts";
+import { type AddedJob, addOptionsOf, newJob, NO_NAME, rulesOf } from "./new-job.ts";
 import {
   ADD_OPTIONS,
   type AddJobOptions,
   checkJobId,
+  checkJobsLimit,
   checkJobState,
   checkQueueName,
+  checkScheduleName,
+  EVENTS_OPTIONS,
   FAILED_OPTIONS,
   type FailedJobsOptions,
   JOB_OPTIONS,
+  type JobEventsOptions,
   type JobOptions,
   type JobRules,
   LIST_OPTIONS,
   type ListJobsOptions,
   QUEUE_OPTIONS,
   type QueueOptions,
+  rateLimitOf,
   SCHEDULE_OPTIONS,
   type ScheduleOptions,
   WORK_OPTIONS,
   type WorkOptions,
 } from "./options.ts";
 import { Producer } from "./producer.ts";
-import { askOf } from "./requests.ts";
+import { askOf, itemsWithinCall } from "./requests.ts";
 import { timingOf } from "./timing.ts";
 import { changeWithin } from "./within-transaction.ts";
 import { type QueueWorker, Worker } from "./worker.ts";
@@ -69,7 +91,7 @@ import { type QueueWorker, Worker } from "./worker.ts";
 export interface QueueTransaction<Data = unknown> {
   /** Adds a job if the transaction commits. The transaction's function need not await the result. */
   add(data: Data, options?: JobOptions): Promise<AddedJob>;
-  /** Deletes a job that waits, is delayed or has failed, if the transaction commits; false if there is no such job, or it is running. */
+  /** Deletes a job that waits, is delayed or has ended, if the transaction commits; false if there is no such job, or it is running. */
   remove(id: string): Promise<boolean>;
 }
 
@@ -83,30 +105,27 @@ export interface FailedJob<Data = unknown> {
   readonly error: string;
   /** The stack of that error. */
   readonly stack?: string;
+  /** The messages of the errors behind that error. */
+  readonly causes?: readonly string[];
   /** Milliseconds since 1970. */
   readonly failedAtMs: number;
 }
 
-/** A schedule of a queue. It has either `cron` and `timeZone`, or `everyMs`. */
-export interface ScheduleInfo<Data = unknown> {
-  readonly name: string;
-  readonly cron?: string;
-  readonly timeZone?: string;
-  readonly everyMs?: number;
-  readonly data: Data;
-  /** The time of the next tick for which no job was added yet, in milliseconds since 1970. */
-  readonly nextAtMs: number;
-}
-
 const DEFAULT_PAGE_JOBS = 100;
 
+const STATE_KEYS = [HEAD_KEY, TAIL_KEY, LATER_KEY];
+
+const ALL_KEYS: CallKeys = {};
+
 /** A durable queue of jobs. Each job runs in one of the workers of any process. */
-export class Queue<Data = unknown> {
+export class Queue<Data = unknown, Result = unknown> {
   readonly name: string;
   readonly #parts: ItemsParts<string>;
   readonly #items: Items<string>;
   readonly #defaults: JobRules;
   readonly #producer: Producer;
+  readonly #feed: Feed;
+  #itemsWithinCall: Items<string> | undefined;
 
   /** @internal */
   constructor(name: string, parts: ItemsParts<string>, defaults: JobRules) {
@@ -115,87 +134,146 @@ export class Queue<Data = unknown> {
     this.#items = new Items(parts.identity.name, parts);
     this.#defaults = defaults;
     this.#producer = new Producer(parts);
+    this.#feed = new Feed(parts);
   }
 
   /** Adds a job, and resolves when it is durable, unless the handle is relaxed. @throws TypeError for data that JSON cannot hold. */
   add(data: Data, options?: AddJobOptions): Promise<AddedJob> {
+    if (arguments.length > 2) return Promise.reject(new TypeError(NO_NAME));
     // In a transaction an error is thrown into the body, which may not wait for the result.
     if (options?.transaction !== undefined) return this.#add(data, options);
     return new Promise((resolve) => resolve(this.#add(data, options)));
   }
 
   /** Starts a worker in this process. The worker runs until it or the database is closed. */
-  work(handler: JobHandler<Data>, options?: WorkOptions): QueueWorker {
+  work(handler: ActiveJobHandler<Data, Result>, options?: WorkOptions): QueueWorker<Data, Result> {
     checkFunction("handler", handler);
     const own = strictOptionsOf<WorkOptions>(options, WORK_OPTIONS);
     this.#parts.scope.check();
     return new Worker(this.#parts, handler, own);
   }
 
+  /**
+   * Resolves with the result of a job, also if it has ended already. The job needs the option `keepCompleted`.
+   * @throws `JobFailedError` if its last attempt fails, and `JobUnavailableError` if it is unknown, is removed or is not kept.
+   */
+  async waitUntilFinished(id: string, options?: SignalOptions): Promise<Result> {
+    checkJobId("id", id);
+    return await this.#follow(id, onlySignal(options)).result<Result>();
+  }
+
+  /** Tells what happens to the jobs of this queue in all processes, from this call on. */
+  events(options?: JobEventsOptions): JobEvents<Result> {
+    const { id, signal } = strictOptionsOf<JobEventsOptions>(options, EVENTS_OPTIONS);
+    return id === undefined ? eventsOfQueue(this.#parts, signal) : eventsOfJob(this.#follow(id, signal));
+  }
+
   /** Counts the jobs. Its cost does not depend on their number. */
   async counts(options?: SignalOptions): Promise<JobCounts> {
     const signal = onlySignal(options);
-    const keys = [HEAD_KEY, TAIL_KEY, LATER_KEY];
-    return countsOf(await this.#items.transaction((transaction) => transaction.getMany(keys), { signal }));
+    const read = (): Promise<readonly (string | undefined)[]> =>
+      this.#inner.transaction((transaction) => transaction.getMany(STATE_KEYS), { signal });
+    return countsOf(await this.#read(ALL_KEYS, read, signal));
   }
 
-  /** The job with this id; undefined if there is none, or it is done. */
-  async get(id: string, options?: SignalOptions): Promise<JobInfo<Data> | undefined> {
+  /** The job with this id; undefined if there is none, or it has ended and is not kept. */
+  async get(id: string, options?: SignalOptions): Promise<JobInfo<Data, Result> | undefined> {
     checkJobId("id", id);
     const signal = onlySignal(options);
-    const items = this.#reads(signal);
-    const [data, failure, index] = await items.getMany([dataKey(id), failedKey(id), INDEX_KEY]);
-    if (data === undefined) return undefined;
-    if (failure === undefined && !isWholeIndex(index)) await this.#write([INDEX_KEY], indexQueue, signal);
-    return await findJob(items, id);
+    const find = async (items: TextReads): Promise<JobInfo<Data, Result> | undefined> => {
+      const [data, failure, index] = await items.getMany([dataKey(id), failedKey(id), INDEX_KEY]);
+      if (data === undefined) return undefined;
+      if (failure === undefined && !isWholeIndex(index)) await indexQueue(askOf(this.#parts), signal);
+      return await findJob(items, id, this.#items.wallMs());
+    };
+    return await this.#read([dataKey(id)], find, signal);
   }
 
-  /** A page of the jobs in one state. Waiting jobs are listed in the order in which they would start, and failed jobs by id. */
-  async list(state: JobState, options?: ListJobsOptions): Promise<JobPage<Data>> {
+  /** A page of the jobs in one state. Waiting jobs are listed in the order in which they would start, and failed and completed jobs by id. */
+  async list(state: JobState, options?: ListJobsOptions): Promise<JobPage<Data, Result>> {
     checkJobState("state", state);
     const {
       cursor,
       limit = DEFAULT_PAGE_JOBS,
       signal,
     } = strictOptionsOf<ListJobsOptions>(options, LIST_OPTIONS);
-    return await listJobs(this.#reads(signal), { state, cursor, limit });
+    return await this.#list({ state, cursor, limit }, signal);
   }
 
   /** The failed jobs, in the order of their ids. */
   async failed(options?: FailedJobsOptions): Promise<FailedJob<Data>[]> {
     const { after, limit = Infinity, signal } = strictOptionsOf<FailedJobsOptions>(options, FAILED_OPTIONS);
     const cursor = after === undefined ? undefined : cursorOf("failed", 0, `${failedKey(after)}\0`);
-    const { jobs } = await listJobs<Data>(this.#reads(signal), { state: "failed", cursor, limit });
-    return jobs.map(({ id, data, attempts, failedAtMs = 0, error = "", stack }) => ({
+    const { jobs } = await this.#list({ state: "failed", cursor, limit }, signal);
+    return jobs.map(({ id, data, attempts, failedAtMs = 0, error = "", stack, causes }) => ({
       id,
       data,
       attempts,
       failedAtMs,
       error,
       ...(stack !== undefined && { stack }),
+      ...(causes !== undefined && { causes }),
     }));
   }
 
   /** Queues a failed job again and resets its attempts. Returns false if there is no failed job with this id. */
   async retry(id: string, options?: SignalOptions): Promise<boolean> {
     checkJobId("id", id);
-    return await this.#producer.change("retry", id, onlySignal(options));
+    return await this.#producer.change({ retry: id }, onlySignal(options));
   }
 
-  /** Deletes a job that waits, is delayed or has failed; false if there is no such job, or it is running. */
+  /** Deletes a job that waits, is delayed or has ended; false if there is no such job, or it is running. */
   async remove(id: string, options?: SignalOptions): Promise<boolean> {
     checkJobId("id", id);
-    return await this.#producer.change("remove", id, onlySignal(options));
+    return await this.#producer.change({ remove: id }, onlySignal(options));
+  }
+
+  /** Gives new data to a job that waits, is delayed or has failed, and changes nothing else. Returns false for any other job. */
+  async updateData(id: string, data: Data, options?: SignalOptions): Promise<boolean> {
+    checkJobId("id", id);
+    return await this.#producer.change({ update: id, text: jsonTextOf(data, "data") }, onlySignal(options));
+  }
+
+  /** Makes a delayed job due now. Returns false if there is no delayed job with this id. */
+  async promote(id: string, options?: SignalOptions): Promise<boolean> {
+    checkJobId("id", id);
+    return await this.#producer.change({ promote: id }, onlySignal(options));
+  }
+
+  /** Limits the number of active jobs across all processes, even after a restart. */
+  async setGlobalConcurrency(concurrency: number, options?: SignalOptions): Promise<void> {
+    checkJobsLimit("concurrency", concurrency);
+    await this.#limit({ concurrency }, options);
+  }
+
+  /** Removes the limit on the number of active jobs. */
+  async removeGlobalConcurrency(options?: SignalOptions): Promise<void> {
+    await this.#limit({ concurrency: null }, options);
+  }
+
+  /** Lets at most `max` attempts start within any `durationMs` milliseconds across all processes, even after a restart. */
+  async setGlobalRateLimit(limit: RateLimit, options?: SignalOptions): Promise<void> {
+    await this.#limit({ rateLimit: rateLimitOf(limit) }, options);
+  }
+
+  /** Removes the rate limit, and ends the queue's wait after a `RateLimitError`. */
+  async removeGlobalRateLimit(options?: SignalOptions): Promise<void> {
+    await this.#limit({ rateLimit: null }, options);
+  }
+
+  /** The limits that are in force. */
+  async limits(options?: SignalOptions): Promise<QueueLimits> {
+    return limitsOf(headOf(await this.#items.get(HEAD_KEY, options)), this.#items.wallMs());
   }
 
   /** Stops the workers of all processes from taking jobs, even after a restart. Running jobs continue, and jobs can still be added. */
   async pause(options?: SignalOptions): Promise<void> {
-    await this.#write([HEAD_KEY], (ask) => ask("pause", true), onlySignal(options));
+    await this.#write(ALL_KEYS, (ask) => ask("pause", true), onlySignal(options));
   }
 
   /** Resumes a paused queue. */
   async resume(options?: SignalOptions): Promise<void> {
-    await this.#write([HEAD_KEY], (ask) => ask("pause", false), onlySignal(options));
+    await this.#write(ALL_KEYS, (ask) => ask("pause", false), onlySignal(options));
   }
 
   /** True between `pause` and `resume`. */
@@ -205,12 +283,15 @@ export class Queue<Data = unknown> {
 
   /** Adds one job at each tick, while any process has a worker. Every process may make the same call; a call with other options changes the schedule. */
   async schedule(name: string, options: ScheduleOptions<Data>): Promise<void> {
-    checkQueueName("name", name);
+    checkScheduleName("name", name);
     const own = strictOptionsOf<ScheduleOptions>(options, SCHEDULE_OPTIONS);
     const rules = rulesOf(own, this.#defaults);
+    const sinceMs = this.#items.wallMs();
     const schedule = {
       name,
-      ...timingOf(own, this.#items.wallMs()),
+      ...timingOf(own, sinceMs),
+      sinceMs,
+      skipIfUnfinished: own.skipIfUnfinished || undefined,
       rules,
       text: jsonTextOf(own.data ?? null, "data"),
     };
@@ -219,28 +300,24 @@ export class Queue<Data = unknown> {
 
   /** Removes a schedule, and keeps the jobs that it has added. Returns false if there is no schedule with this name. */
   async unschedule(name: string, options?: SignalOptions): Promise<boolean> {
-    checkQueueName("name", name);
+    checkScheduleName("name", name);
     return (await this.#write([scheduleKey(name)], (ask) => ask("unschedule", name), onlySignal(options)))
       .reply;
   }
 
   /** The schedules, in the order of their names. */
   async schedules(options?: SignalOptions): Promise<ScheduleInfo<Data>[]> {
-    const schedules = await listSchedules(this.#reads(onlySignal(options)));
-    return schedules.map(({ name, timing, text, nextAtMs }) => ({
-      name,
-      ...timing,
-      data: JSON.parse(text),
-      nextAtMs,
-    }));
+    const schedules = await this.#read({ prefix: SCHEDULE_PREFIX }, listSchedules, onlySignal(options));
+    return schedules.map(scheduleInfoOf<Data>);
   }
 
   /** @internal */
   [JOIN](joining: Joining): QueueTransaction<Data> {
     const within = { transaction: this.#items[JOIN](joining), later: joining.later, queue: this.#parts };
     return {
-      add: (data, options) => {
-        const job = this.#newJob(data, strictOptionsOf<JobOptions>(options, JOB_OPTIONS));
+      add: (data, options, ...more: readonly unknown[]) => {
+        if (more.length > 0) throw new TypeError(NO_NAME);
+        const job = this.#newJob(data, addOptionsOf(data, options, JOB_OPTIONS));
         const added = changeWithin(within, { add: job }).then((isNew) => ({ id: job.id, isNew }));
         // The body need not wait for it: the transaction fails with the same error.
         void Promise.allSettled([added]);
@@ -254,7 +331,7 @@ export class Queue<Data = unknown> {
   }
 
   #add(data: Data, options: AddJobOptions | undefined): Promise<AddedJob> {
-    const { transaction, signal, ...own } = strictOptionsOf<AddJobOptions>(options, ADD_OPTIONS);
+    const { transaction, signal, ...own } = addOptionsOf(data, options, ADD_OPTIONS);
     checkLive(signal, "adding the job");
     if (transaction !== undefined) return transaction.in(this).add(data, own);
     const job = this.#newJob(data, own);
@@ -265,20 +342,46 @@ export class Queue<Data = unknown> {
     return newJob(data, options, { defaults: this.#defaults, nowMs: this.#items.wallMs() });
   }
 
-  #reads(signal: AbortSignal | undefined): TextReads {
-    const items = this.#items;
-    return textReadsOf({
-      getMany: (keys) => items.getMany(keys, { signal }),
-      scan: (range) => items.scan({ ...range, signal }),
+  get #inner(): Items<string> {
+    return (this.#itemsWithinCall ??= itemsWithinCall(this.#parts));
+  }
+
+  #follow(id: string, signal: AbortSignal | undefined): Follower {
+    return new Follower({
+      feed: this.#feed,
+      job: { queue: this.name, id },
+      signal,
+      wallMs: () => this.#items.wallMs(),
     });
   }
 
-  /** A request that was cancelled keeps its place until it has ended. */
-  #write<R>(
-    keys: readonly string[],
-    send: (ask: Ask) => Promise<R>,
+  #limit(change: LimitChange, options: SignalOptions | undefined): Promise<unknown> {
+    return this.#write(ALL_KEYS, (ask) => ask("limit", change), onlySignal(options));
+  }
+
+  #list(request: PageRequest, signal: AbortSignal | undefined): Promise<JobPage<Data, Result>> {
+    return this.#read(
+      ALL_KEYS,
+      (items) => listJobs(items, { ...request, nowMs: this.#items.wallMs() }),
+      signal,
+    );
+  }
+
+  #read<R>(
+    keys: CallKeys,
+    read: (items: TextReads) => Promise<R>,
     signal: AbortSignal | undefined,
   ): Promise<R> {
+    const { scope, line } = this.#parts;
+    const items = textReadsOf({
+      getMany: (some) => this.#inner.getMany(some, { signal }),
+      scan: (range) => this.#inner.scan({ ...range, signal }),
+    });
+    return scope.call(() => line.read(keys, () => read(items), { signal }));
+  }
+
+  /** A request that was cancelled keeps its place until it has ended. */
+  #write<R>(keys: CallKeys, send: (ask: Ask) => Promise<R>, signal: AbortSignal | undefined): Promise<R> {
     const { scope, line } = this.#parts;
     checkLive(signal, "the call on the queue");
     const written = scope.call(() => line.alone(keys, () => send(askOf(this.#parts)), { signal }));
@@ -287,15 +390,15 @@ export class Queue<Data = unknown> {
 }
 
 // With isolatedDeclarations, only an interface can declare a member that is named by a symbol.
-export interface Queue<Data = unknown> extends Joinable<QueueTransaction<Data>> {}
+export interface Queue<Data = unknown, Result = unknown> extends Joinable<QueueTransaction<Data>> {}
 
 /** Opens a queue, and makes it if it is missing. */
-export async function openQueue<Data>(
+export async function openQueue<Data, Result>(
   scope: Scope,
   name: string,
   options: QueueOptions | undefined,
   inherited: Durability,
-): Promise<Queue<Data>> {
+): Promise<Queue<Data, Result>> {
   checkQueueName("name", name);
   scope.checkWritable();
   const {
@@ -309,5 +412,5 @@ export async function openQueue<Data>(
     signal,
   });
   // Its records are not values of the program.
-  return new Queue(name, { ...parts, onDecodedUse: undefined }, defaults);
+  return new Queue(name, { ...parts, onDecodedUse: undefined }, rulesOf(defaults, {}));
 }

@@ -38,7 +38,10 @@ export class Ticker {
       const { due, nowMs, ...rest } = (await this.#ask("due", null, { signal })).reply;
       // A schedule that fails must not hold up the others.
       const outcomes = await Promise.allSettled(
-        due.map(async (schedule) => await this.#ask("tick", ticksOf(schedule, nowMs), { signal })),
+        due.map(
+          async (schedule) =>
+            await this.#ask("tick", { ...ticksOf(schedule, nowMs), sinceMs: nowMs }, { signal }),
+        ),
       );
       for (const outcome of outcomes) if (outcome.status === "rejected") throw outcome.reason;
       ({ tickInMs } = rest);

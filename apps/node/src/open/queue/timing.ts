@@ -1,6 +1,6 @@
 /* The times at which a schedule ticks. */
 import { outOfRange } from "@holdfast/environment/internal";
-import type { DueSchedule, Tick, Timing } from "@holdfast/job-queue/internal";
+import { type DueSchedule, SETBACK_MS_MAX, type Tick, type Timing } from "@holdfast/job-queue/internal";
 import { Cron } from "croner";
 import type { ScheduleOptions } from "./options.ts";
 
@@ -29,6 +29,9 @@ export function timingOf(
 /** The ticks of a schedule that get a job now. */
 export function ticksOf(seen: DueSchedule, nowMs: number): Tick {
   const after = nextTickOf(seen.timing);
+  // Only a clock that was ahead can have passed over ticks that are still to come.
+  if (seen.nextAtMs > nowMs && seen.nextAtMs > (after(nowMs + SETBACK_MS_MAX) ?? Infinity))
+    return { seen, timesMs: [], nextAtMs: after(nowMs) };
   if (nowMs - seen.nextAtMs > LATE_MS_MAX) return { seen, timesMs: [seen.nextAtMs], nextAtMs: after(nowMs) };
   const timesMs: number[] = [];
   let nextAtMs: number | undefined = seen.nextAtMs;

@@ -12,33 +12,45 @@ import {
   type SignalOptions,
   sleep,
 } from "@holdfast/environment/internal";
-import { queueMicrotask } from "@holdfast/environment/real-time";
 import type { Waker } from "@holdfast/item-store/internal";
-import type { Ask, StepRequest } from "@holdfast/job-queue/internal";
+import { HEAD_KEY, SCHEDULE_PREFIX, type Step, type StepRequest } from "@holdfast/job-queue/internal";
 import { nodeClock } from "@holdfast/platform-node";
-import { Items } from "../items.ts";
 import { onlySignal } from "../options.ts";
-import { CallLine } from "../order/call-line.ts";
 import { replacePredecessor } from "../replacing.ts";
 import type { ItemsParts } from "../transaction-types.ts";
 import { Alarm, DUE_WAIT_MS_MAX } from "./alarm.ts";
-import { Attempts, type JobHandler } from "./attempts.ts";
+import { Announcer, type Finished, type WorkerEvents } from "./announcer.ts";
+import { Attempts } from "./attempts.ts";
 import { Isolation } from "./isolation.ts";
+import type { ActiveJobHandler } from "./job.ts";
+import { JobUnavailableError } from "./job-errors.ts";
 import { JobLease } from "./lease.ts";
 import { LeaseMonitor } from "./lease-monitor.ts";
 import type { WorkOptions } from "./options.ts";
+import { lengthOf } from "./outcomes.ts";
 import { Presence, randomName } from "./presence.ts";
-import { askOf, Fullness } from "./requests.ts";
+import { Fullness } from "./requests.ts";
 import { Ticker } from "./ticker.ts";
+import { WorkedQueue } from "./worked-queue.ts";
+
+type WorkerListener<Event extends keyof WorkerEvents, Data, Result> = (
+  ...values: WorkerEvents<Data, Result>[Event]
+) => void;
 
 /** Runs the jobs of a queue, and keeps its process alive until it is closed. */
-export interface QueueWorker extends AsyncDisposable {
+export interface QueueWorker<Data = unknown, Result = unknown> extends AsyncDisposable {
   /**
    * Stops taking jobs, and resolves when the running jobs have ended and their outcomes are durable. If `signal` aborts, the running jobs
    * return to the queue instead: their signals abort, and their attempts do not count. However, a started job with `attempts: 1` fails.
    * A handler must not wait for this call.
    */
   close(options?: SignalOptions): Promise<void>;
+  /** Adds a listener for "completed", "retried", "failed" or "error". Without one for "failed", a failed job causes a process warning. */
+  on<Event extends keyof WorkerEvents>(event: Event, listener: WorkerListener<Event, Data, Result>): this;
+  /** Adds a listener that is called at most once. */
+  once<Event extends keyof WorkerEvents>(event: Event, listener: WorkerListener<Event, Data, Result>): this;
+  /** Stops listening. */
+  off<Event extends keyof WorkerEvents>(event: Event, listener: WorkerListener<Event, Data, Result>): this;
 }
 
 /** A step without what changes when it is sent again. */
@@ -59,12 +71,20 @@ const PAUSE_MS_MAX = 10_000;
 /** After a step that the server has not executed, nobody wakes the worker. It looks again after this time. */
 const UNWATCHED_MS = 250;
 
+/** An idle worker deletes the jobs that have become too old in one step for this long. Calls do not see them meanwhile. */
+const TRIM_EVERY_MS = 1000;
+
+/** The interval of looks for a queue that was destroyed. */
+const REOPEN_EVERY_MS = 500;
+
+const DESTROYED = "ERR_HOLDFAST_DATASET_DESTROYED";
+
 /** Starts to work when it is made. */
-export class Worker<Data> implements QueueWorker {
+export class Worker<Data, Result> implements QueueWorker<Data, Result> {
   readonly #name: string = randomName();
   readonly #concurrency: number;
-  readonly #onError: (error: Error) => void;
-  readonly #ask: Ask;
+  readonly #announcer: Announcer;
+  readonly #queue: WorkedQueue;
   readonly #fullness: Fullness = new Fullness();
   readonly #alarm: Alarm = new Alarm();
   readonly #lease: JobLease;
@@ -84,40 +104,52 @@ export class Worker<Data> implements QueueWorker {
   /** From this time on, what the last step has told may be outdated. */
   #staleAtMs = -Infinity;
   #dueAtMs = Infinity;
+  #isStartAwaited = false;
+  /** True from the start until the earlier calls that may hold jobs back have ended, such as a `pause`. */
+  #isEarly = true;
   #hasSolo = false;
   #soloKey: string | undefined;
 
-  constructor(parts: ItemsParts<string>, handler: JobHandler<Data>, options: WorkOptions) {
-    const { scope, identity } = parts;
+  constructor(parts: ItemsParts<string>, handler: ActiveJobHandler<Data>, options: WorkOptions) {
+    const { scope, identity, line } = parts;
     const { concurrency = 1, leaseMs = DEFAULT_LEASE_MS, timeoutMs } = options;
     const { signal } = this.#ending;
-    // A worker waits for no call of the program: on a full database, these wait for the room that it makes.
-    const items = new Items(identity.name, { ...parts, line: new CallLine() });
+    const queue = new WorkedQueue(parts);
+    this.#queue = queue;
     this.#concurrency = concurrency;
-    this.#onError = options.onError ?? ((error) => process.emitWarning(error));
-    this.#ask = askOf(parts);
+    this.#announcer = new Announcer(queue.name, options.onError);
     this.#lease = new JobLease(leaseMs);
     this.#attempts = new Attempts({
-      items,
+      queue,
+      worker: this.#name,
       handler,
       timeoutMs,
       turnMs: TURN_SHARE * leaseMs,
       isClaimCertain: () => this.#lease.isCertain,
       onChange: () => this.#changed(),
+      onBegin: () => this.#isStartAwaited && this.#outdate(),
+      onProgress: this.#alarm.ring,
     });
     this.#presence = Presence.join(scope.shared);
     this.#leaseMonitor = new LeaseMonitor({
-      items,
-      ask: this.#ask,
+      queue,
+      announcer: this.#announcer,
       fullness: this.#fullness,
       presence: this.#presence,
       signal,
     });
-    this.#ticker = new Ticker(this.#ask, signal);
+    this.#ticker = new Ticker(queue.ask, signal);
     const unwatchClock = parts.scope.shared.found.clock?.onJump(() => this.#outdate());
     if (unwatchClock !== undefined) onAbort(signal, unwatchClock);
     this.#isolation = new Isolation({ wake: this.#alarm.ring, isQuiet: () => this.#isQuiet });
     this.#waker = { wake: () => this.#outdate(), signal };
+    const earlier = [[HEAD_KEY], { prefix: SCHEDULE_PREFIX }].map((keys) =>
+      line.read(keys, () => Promise.resolve()),
+    );
+    void Promise.all(earlier).finally(() => {
+      this.#isEarly = false;
+      this.#outdate();
+    });
     const stop = (): void => this.#stop("closing");
     const cancels: readonly Cancel[] = [
       scope.shared.lasting.hold(),
@@ -138,6 +170,21 @@ export class Worker<Data> implements QueueWorker {
     await this.#ended.finally(onAbort(signal, () => this.#stop("giving-back")));
   }
 
+  on<Event extends keyof WorkerEvents>(event: Event, listener: WorkerListener<Event, Data, Result>): this {
+    this.#announcer.listen("on", event, listener);
+    return this;
+  }
+
+  once<Event extends keyof WorkerEvents>(event: Event, listener: WorkerListener<Event, Data, Result>): this {
+    this.#announcer.listen("once", event, listener);
+    return this;
+  }
+
+  off<Event extends keyof WorkerEvents>(event: Event, listener: WorkerListener<Event, Data, Result>): this {
+    this.#announcer.listen("off", event, listener);
+    return this;
+  }
+
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
   }
@@ -147,7 +194,7 @@ export class Worker<Data> implements QueueWorker {
   }
 
   get #freeCount(): number {
-    return this.#state === "working" ? this.#concurrency - this.#attempts.placesCount : 0;
+    return this.#state === "working" && !this.#isEarly ? this.#concurrency - this.#attempts.placesCount : 0;
   }
 
   #stop(state: "closing" | "giving-back"): void {
@@ -166,7 +213,7 @@ export class Worker<Data> implements QueueWorker {
     if (!this.#lease.isSilent || !this.#attempts.hasJobs) return;
     const renewal = { worker: this.#name, beat: this.#lease.send().beat };
     // The next step meets the same error, and reports it.
-    void Promise.allSettled([this.#ask("renew", renewal, { signal: this.#ending.signal })]);
+    void Promise.allSettled([this.#queue.ask("renew", renewal, { signal: this.#ending.signal })]);
   }
 
   /** `closed` aborts if the handle closes without waiting for this worker. */
@@ -189,11 +236,12 @@ export class Worker<Data> implements QueueWorker {
       this.#attempts.giveBack();
       this.#isolation.leave();
       await helpers;
+      this.#announcer.close();
       await this.#presence.leave(mayHaveClaim);
     }
   }
 
-  /** Repeats `work` until the worker ends. An error is final if the queue is gone, or if it alone keeps the worker from closing. */
+  /** Repeats `work` until the worker ends. An error is final if it alone keeps the worker from closing. */
   async #repeat(work: () => Promise<void>): Promise<void> {
     const { signal } = this.#ending;
     for (let failuresCount = 0; !signal.aborted;) {
@@ -202,11 +250,15 @@ export class Worker<Data> implements QueueWorker {
         failuresCount = 0;
       } catch (error) {
         if (signal.aborted) return;
-        // The database throws only Errors. An exception of the listener is an uncaught exception of the program.
-        queueMicrotask(() => this.#onError(error as Error));
         this.#outdate();
-        const isWaitedFor = this.#state !== "working" && this.#attempts.runningCount === 0;
-        if (isWaitedFor || hasCode(error, "ERR_HOLDFAST_DATASET_DESTROYED")) throw error;
+        if (hasCode(error, DESTROYED)) {
+          // The next step deals with it.
+          await Promise.allSettled([sleep(nodeClock, REOPEN_EVERY_MS, signal)]);
+          continue;
+        }
+        // The database throws only Errors.
+        this.#announcer.error(error as Error);
+        if (this.#state !== "working" && this.#attempts.runningCount === 0) throw error;
         failuresCount += 1;
         const pauseMs = doublingPause(failuresCount, PAUSE_FIRST_MS, PAUSE_MS_MAX);
         await Promise.allSettled([sleep(nodeClock, pauseMs, signal)]);
@@ -222,11 +274,29 @@ export class Worker<Data> implements QueueWorker {
     if (this.#state === "working" && !this.#presence.isOpen) await this.#presence.open(signal);
     if (this.#state === "giving-back") this.#attempts.giveBack();
     this.#reviewIsolation();
-    const wish = this.#unanswered ?? this.#wish();
-    if (wish !== undefined) await this.#step(wish, signal);
+    if (this.#queue.isDestroyed && this.#state === "working") {
+      this.#staleAtMs = nodeClock.now() + REOPEN_EVERY_MS;
+      await this.#queue.reopen(signal);
+    }
+    const wish = this.#queue.isDestroyed ? undefined : (this.#unanswered ?? this.#wish());
+    try {
+      if (wish !== undefined) await this.#step(wish, signal);
+    } catch (error) {
+      if (!hasCode(error, DESTROYED)) throw error;
+      this.#abandon(error as Error);
+    }
     this.#reviewIsolation();
     const isIdle = this.#state === "giving-back" || (this.#state === "closing" && this.#isQuiet);
     if (isIdle && !this.#attempts.hasJobs) this.#ending.abort();
+  }
+
+  /** Forgets a queue that was destroyed. */
+  #abandon(error: Error): void {
+    this.#announcer.error(error);
+    this.#queue.isDestroyed = true;
+    this.#attempts.abandon();
+    [this.#unanswered, this.#hasSolo, this.#dueAtMs] = [undefined, false, Infinity];
+    this.#outdate();
   }
 
   #reviewIsolation(): void {
@@ -239,11 +309,12 @@ export class Worker<Data> implements QueueWorker {
   #deadlineMs(): number {
     const nowMs = nodeClock.now();
     const renewAtMs = this.#attempts.hasJobs ? nowMs + this.#lease.dueInMs : Infinity;
-    if (this.#state !== "working") return renewAtMs;
+    const writeAtMs = Math.min(renewAtMs, Math.max(nowMs, this.#attempts.progressAtMs));
+    if (this.#state !== "working") return writeAtMs;
     const mayTake = this.#freeCount > 0 && this.#isolation.allowance === "any";
     const soloAtMs = this.#hasSolo ? this.#isolation.restUntilMs : Infinity;
     return Math.min(
-      renewAtMs,
+      writeAtMs,
       Math.max(nowMs, this.#staleAtMs),
       mayTake ? Math.min(this.#dueAtMs, soloAtMs) : Infinity,
     );
@@ -256,7 +327,8 @@ export class Worker<Data> implements QueueWorker {
     const wantedCount = Math.min(this.#freeCount, { any: TAKEN_MAX, solo: 1, none: 0 }[allowance]);
     const isRenewalDue = this.#attempts.hasJobs && this.#lease.dueInMs <= 0;
     const isStale = this.#state === "working" && nowMs >= this.#staleAtMs;
-    if (wantedCount === 0 && this.#attempts.endedCount === 0 && !isRenewalDue && !isStale) return undefined;
+    const hasNews = this.#attempts.endedCount > 0 || nowMs >= this.#attempts.progressAtMs;
+    if (wantedCount === 0 && !hasNews && !isRenewalDue && !isStale) return undefined;
     const solo = allowance === "solo" ? "take" : nowMs < restUntilMs ? "pass" : "wait";
     this.#stepsCount += 1;
     return {
@@ -276,25 +348,57 @@ export class Worker<Data> implements QueueWorker {
     this.#unanswered = wish;
     this.#isTaking = wish.wantedCount > 0;
     this.#staleAtMs = Infinity;
+    const ask = this.#queue.askWith(wish.ended.reduce((sum, { outcome }) => sum + lengthOf(outcome), 0));
+    let wasFull = false;
     const { reply, wasShipped, slowdown } = await this.#fullness
-      .despite((isFull) => this.#ask("step", { ...wish, claimant, isFull }, { waker: this.#waker, signal }))
+      .despite((isFull) => {
+        wasFull = isFull;
+        return ask("step", { ...wish, claimant, isFull }, { waker: this.#waker, signal });
+      })
       .finally(() => (this.#isTaking = false));
-    const { taken, dueInMs = Infinity } = reply;
-    const nowMs = nodeClock.now();
+    const { taken } = reply;
+    // While nobody can have taken the jobs, only an earlier execution of this step can have ended them.
+    const haveCounted = reply.isDisowned !== true || this.#lease.isCertain;
     this.#unanswered = undefined;
     if (reply.isRenewed) this.#lease.renewed({ ...own, sentAtMs });
-    this.#attempts.confirm(wish.ended.length, reply.lost);
+    const finished = this.#attempts.confirm(wish.ended.length, reply.lost);
+    if (haveCounted) for (const each of finished) this.#announcer.finished(each);
+    if (wasFull) this.#reportUnkept(finished);
     this.#attempts.start(taken);
     this.#leaseMonitor.see(reply.others, slowdown);
-    this.#ticker.see(reply.tickInMs);
-    this.#hasSolo = reply.hasSolo;
-    this.#dueAtMs = dueInMs === Infinity ? Infinity : nowMs + Math.min(dueInMs, DUE_WAIT_MS_MAX);
-    if (!wasShipped) this.#staleAtMs = Math.min(this.#staleAtMs, nowMs + UNWATCHED_MS);
+    this.#plan(reply);
+    if (!wasShipped) this.#staleAtMs = Math.min(this.#staleAtMs, nodeClock.now() + UNWATCHED_MS);
     if (wish.solo === "take" && taken[0] !== undefined) {
       this.#soloKey = taken[0].key;
       this.#isolation.begun();
     }
     const hasLeftOver = taken.length === TAKEN_MAX || reply.lost.length + this.#attempts.endedCount > 0;
-    if (isRepeated || hasLeftOver) this.#alarm.ring();
+    if (isRepeated) this.#outdate();
+    else if (hasLeftOver) this.#alarm.ring();
+  }
+
+  /** Notes when the next steps are needed. */
+  #plan({ dueInMs, tickInMs, trimInMs, hasSolo, isStartAwaited }: Step): void {
+    const nowMs = nodeClock.now();
+    const after = (inMs: number | undefined): number =>
+      inMs === undefined ? Infinity : nowMs + Math.min(inMs, DUE_WAIT_MS_MAX);
+    if (!this.#isEarly) this.#ticker.see(tickInMs);
+    this.#hasSolo = hasSolo;
+    this.#isStartAwaited = isStartAwaited === true;
+    this.#dueAtMs = after(dueInMs);
+    this.#staleAtMs = Math.min(this.#staleAtMs, after(trimInMs && Math.max(trimInMs, TRIM_EVERY_MS)));
+  }
+
+  /** One error stands for all results that one refusal costs. */
+  #reportUnkept(finished: readonly Finished<Data>[]): void {
+    const cause = this.#fullness.refusal;
+    const first = finished.find(
+      ({ taken, outcome }) => outcome.type === "done" && taken.keepsResult === true,
+    );
+    if (cause === undefined || first === undefined) return;
+    this.#fullness.refusal = undefined;
+    this.#announcer.error(
+      new JobUnavailableError({ queue: this.#queue.name, id: first.taken.id }, "not-kept", { cause }),
+    );
   }
 }

@@ -171,17 +171,25 @@ describe("failing", () => {
     expect(jobs).toMatchObject([{ id: "a", attempt: 1 }]);
   });
 
-  test("a worker whose queue is destroyed says so and ends", async () => {
+  test("a worker whose queue is destroyed says so once, and goes on with the next queue of that name", async () => {
     const { db, mail } = await queueIn();
-    const reported = deferred<Error>();
-    const worker = mail.work(() => {}, { onError: (error) => reported.resolve(error) });
-    await mail.add(1);
-    await drained(mail);
+    const [errors, begun] = [[] as Error[], deferred<void>()];
+    const handler = ({ data, signal }: Job): unknown => {
+      begun.resolve();
+      return data === "old" && new Promise<void>((resolve) => signal.addEventListener("abort", resolve));
+    };
+    const worker = mail.work(handler, { onError: (error) => errors.push(error) });
+    await mail.add("old");
+    await begun.promise;
 
     await db.destroyDataset("queues/mail");
+    await until(() => errors.length > 0);
+    const next = await db.queue("mail");
+    await next.add("new");
 
-    expect(await reported.promise).toMatchObject({ code: "ERR_HOLDFAST_DATASET_DESTROYED" });
-    await Promise.allSettled([worker.close()]);
+    expect(await drained(next)).toEqual({ ...NO_JOBS, done: 1 });
+    await worker.close();
+    expect(errors).toMatchObject([{ code: "ERR_HOLDFAST_DATASET_DESTROYED" }]);
   });
 });
 

@@ -65,6 +65,29 @@ test("the job of a killed worker returns without its lease, and before those tha
   expect(jobs.map(({ id, attempt }) => `${id} ${attempt}`)).toEqual(["second 1", "first 2", "third 1"]);
 });
 
+test("waiters and another worker learn what becomes of the jobs of a server that is killed", async () => {
+  const folder = await newFolder();
+  const server = program(
+    folder,
+    `await mail.setGlobalConcurrency(2);
+    await Promise.all([1, 2].map((attempts) => mail.add(attempts, { id: "job-" + attempts, attempts, keepCompleted: { count: 0 } })));
+    mail.work((job) => new Promise(() => console.log(job.id)), { concurrency: 2 });`,
+  );
+  await server.line();
+  const { mail } = await queueIn(folder);
+  const outcomes = Promise.allSettled(["job-1", "job-2"].map((id) => mail.waitUntilFinished(id)));
+  const failed = new Promise((resolve) => mail.work(() => "second try").on("failed", resolve));
+  await mail.get("job-2");
+
+  server.child.kill("SIGKILL");
+
+  expect(await outcomes).toMatchObject([
+    { reason: { message: expect.stringContaining("has ended") } },
+    { value: "second try" },
+  ]);
+  expect(await failed).toMatchObject({ id: "job-1", data: 1 });
+});
+
 test.runIf(spawnSync("unshare", [...CONTAINER, "true"]).status === 0)(
   "the job of a killed container returns without its lease",
   { tags: "long" },

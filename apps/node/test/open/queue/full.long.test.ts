@@ -42,6 +42,24 @@ describe("a database that is full", () => {
     expect((await mail.add("x".repeat(40_000))).isNew).toBe(true);
   });
 
+  test("jobs whose results find no room complete once, and their waiters and their worker are told", async () => {
+    const mail = await (await smallDatabase()).queue("mail", { keepCompleted: { count: 1000 } });
+    const jobs = await Promise.all(Array.from({ length: 200 }, () => mail.add(0)));
+    const outcomes = jobs.map(({ id }) =>
+      mail.waitUntilFinished(id).then(
+        () => "result",
+        ({ code }) => code,
+      ),
+    );
+    const errors: Error[] = [];
+
+    mail.work(() => randomBytes(50_000).toString("hex"), { onError: (error) => errors.push(error) });
+
+    expect(new Set(await Promise.all(outcomes))).toEqual(new Set(["result", "ERR_HOLDFAST_JOB_UNAVAILABLE"]));
+    expect(await mail.counts()).toMatchObject({ ...NO_JOBS, done: 200 });
+    expect(errors[0]).toMatchObject({ facts: { reason: "not-kept" }, cause: { code: NO_SPACE } });
+  });
+
   test("a program that keeps adding jobs does not hold the worker to one job between two refusals", async () => {
     const mail = await (await smallDatabase()).queue("mail");
     const addLarge = (): Promise<unknown> => mail.add(randomBytes(200_000).toString("hex"));

@@ -1,0 +1,86 @@
+/* A job as its handler and the listeners of its worker see it. */
+import { parsed, type TakenJob } from "@holdfast/job-queue/internal";
+import { nodeClock } from "@holdfast/platform-node";
+import { jsonTextOf } from "../json-text.ts";
+import { progressTextOf } from "./outcomes.ts";
+
+/** One attempt at a job. */
+export interface Job<Data = unknown> {
+  readonly id: string;
+  readonly data: Data;
+  /** The number of this attempt, starting at 1. */
+  readonly attempt: number;
+  /** The name of the schedule that has added the job. */
+  readonly schedule?: string;
+  /** Aborts when the attempt has timed out, or this worker has lost the job. The handler's outcome is then ignored. */
+  readonly signal: AbortSignal;
+}
+
+/** A job as a worker passes it to its handler. */
+export interface ActiveJob<Data = unknown> extends Job<Data> {
+  /**
+   * Reports progress, as JSON of up to 8 KiB. Reports within 100 ms are merged into the last of them. The promise waits only for a turn
+   * of the event loop, and never rejects. @throws TypeError or RangeError for a value that cannot be stored.
+   */
+  updateProgress(this: void, progress: unknown): Promise<void>;
+  /** Stores new data for this attempt and the later ones. It rejects if the attempt has ended, or the worker has lost the job. */
+  updateData(this: void, data: Data): Promise<void>;
+}
+
+/** Processes a job. If it throws or rejects, the attempt has failed. */
+export type JobHandler<Data = unknown, Result = unknown> = (job: Job<Data>) => Result | PromiseLike<Result>;
+
+/** A handler that may report progress, and change the data of its job. */
+export type ActiveJobHandler<Data = unknown, Result = unknown> = (
+  job: ActiveJob<Data>,
+) => Result | PromiseLike<Result>;
+
+/** What a job does to its attempt. Values are JSON. */
+export interface AttemptCalls {
+  signal(): AbortSignal;
+  report(progress: string): void;
+  /** False if the attempt no longer has the job. */
+  store(data: string): Promise<boolean>;
+}
+
+/** For an attempt that is over. */
+const OVER: AttemptCalls = {
+  signal: () => AbortSignal.abort(),
+  report: () => {},
+  store: () => Promise.resolve(false),
+};
+
+/** @param text - Its data. Only a listener may get a job whose data could not be read. */
+export function jobOf<Data>(
+  { id, attempt, schedule }: TakenJob,
+  text: string = "null",
+  calls: AttemptCalls = OVER,
+): ActiveJob<Data> {
+  const job = {
+    id,
+    data: parsed<Data>(text),
+    attempt,
+    ...(schedule !== undefined && { schedule }),
+    get signal() {
+      return calls.signal();
+    },
+    updateProgress: (progress: unknown) => {
+      calls.report(progressTextOf(progress));
+      // A handler that only computes would otherwise keep the report from leaving.
+      return nodeClock.yield();
+    },
+    updateData: async (data: Data) => {
+      const next = jsonTextOf(data, "data");
+      if (!(await calls.store(next)))
+        throw new DOMException(
+          "the data was not stored, because this attempt no longer has the job",
+          "AbortError",
+        );
+      job.data = parsed<Data>(next);
+    },
+  };
+  // Programs send jobs to other threads, which takes no functions.
+  return Object.defineProperties(job, HIDDEN);
+}
+
+const HIDDEN = { updateProgress: { enumerable: false }, updateData: { enumerable: false } };

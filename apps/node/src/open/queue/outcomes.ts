@@ -1,0 +1,110 @@
+/* Turns what a handler returns, reports or throws into what a queue stores. */
+import { inspect } from "node:util";
+import { KIB, messageOf, MIB } from "@holdfast/environment/internal";
+import type { Outcome, Reason } from "@holdfast/job-queue/internal";
+import { jsonTextOf } from "../json-text.ts";
+import { DelayedError, RateLimitError, UnrecoverableError } from "./handler-errors.ts";
+
+/** A result travels with a step, and to every process that follows the queue. */
+const RESULT_BYTES_MAX = MIB;
+
+/** Progress is a part of the job's ticket. */
+const PROGRESS_BYTES_MAX = 8 * KIB;
+
+/** The most characters that are kept of a message, of a stack, and of all causes. */
+const REASON_LENGTH_MAX = 2000;
+
+const CAUSES_MAX = 8;
+
+/** @throws {@link UnrecoverableError} if it cannot be stored: the job has had its effect, so it must not run again. */
+export function resultTextOf(result: unknown): string | undefined {
+  try {
+    return result === undefined ? undefined : boundedTextOf(result, "result", RESULT_BYTES_MAX);
+  } catch (cause) {
+    throw new UnrecoverableError(
+      `the handler has returned, but its result cannot be stored: ${messageOf(cause)}`,
+      { cause },
+    );
+  }
+}
+
+/** @throws TypeError or RangeError if it cannot be stored. */
+export function progressTextOf(progress: unknown): string {
+  return boundedTextOf(progress, "progress", PROGRESS_BYTES_MAX);
+}
+
+/** A handler may throw anything, also an error of another realm or of another copy of this package. */
+export function outcomeOf(thrown: unknown): Outcome {
+  const holdsQueue = thrown instanceof RateLimitError;
+  if (holdsQueue || thrown instanceof DelayedError)
+    return { type: "delayed", delayMs: thrown.facts.delayMs, holdsQueue };
+  const { stack, name, code, cause } = fieldsOf(thrown);
+  const causes = causesOf(thrown);
+  return {
+    type: "threw",
+    reason: {
+      error: summaryOf(thrown).slice(0, REASON_LENGTH_MAX),
+      ...(typeof stack === "string" && { stack: stackWith(stack, cause) }),
+      ...(causes.length > 0 && { causes }),
+    },
+    isFinal: code === "ERR_HOLDFAST_UNRECOVERABLE" || name === "UnrecoverableError",
+  };
+}
+
+/** The characters that an outcome adds to a request, roughly. */
+export function lengthOf(outcome: Outcome): number {
+  if (outcome.type === "done") return outcome.result?.length ?? 0;
+  if (!("reason" in outcome)) return 0;
+  const { error, stack = "", causes = [] } = outcome.reason;
+  return error.length + stack.length + causes.join().length;
+}
+
+/** An error that stands for a stored one. */
+export function errorOf({ error, stack = `Error: ${error}`, causes }: Reason): Error {
+  return Object.assign(new Error(error), { stack }, causes && { causes });
+}
+
+function boundedTextOf(value: unknown, name: string, bytesMax: number): string {
+  const text = jsonTextOf(value, name);
+  const sizeBytes = Buffer.byteLength(text);
+  if (sizeBytes > bytesMax)
+    throw new RangeError(`${name} must have at most ${bytesMax} bytes as JSON, not ${sizeBytes}`);
+  return text;
+}
+
+/** A refused connection to a name with two addresses is an `AggregateError` without a message. */
+function summaryOf(thrown: unknown): string {
+  const members = fieldsOf(thrown)["message"] === "" ? membersOf(thrown) : [];
+  return members.length === 0 ? textOf(thrown) : members.map(textOf).join("; ");
+}
+
+/** The nearest first. Causes may form a cycle. */
+function causesOf(thrown: unknown): readonly string[] {
+  const found = new Set([thrown]);
+  for (const error of found)
+    for (const next of [fieldsOf(error)["cause"], ...membersOf(error)])
+      if (next !== undefined && found.size <= CAUSES_MAX) found.add(next);
+  return [...found].slice(1).map((cause) => textOf(cause).slice(0, REASON_LENGTH_MAX / CAUSES_MAX));
+}
+
+function membersOf(thrown: unknown): readonly unknown[] {
+  const { errors } = fieldsOf(thrown);
+  return Array.isArray(errors) ? errors.slice(0, CAUSES_MAX) : [];
+}
+
+function textOf(thrown: unknown): string {
+  const { message, name } = fieldsOf(thrown);
+  const text = [thrown, message, name].find((each) => typeof each === "string" && each !== "");
+  return typeof text === "string" ? text : inspect(thrown);
+}
+
+function fieldsOf(thrown: unknown): Readonly<Record<string, unknown>> {
+  return Object(thrown);
+}
+
+/** The message of a failed `fetch` says nothing without its cause. Each gets half of the room. */
+function stackWith(stack: string, cause: unknown): string {
+  const whole =
+    cause === undefined ? stack : `${stack.slice(0, REASON_LENGTH_MAX / 2)}\ncause: ${inspect(cause)}`;
+  return whole.slice(0, REASON_LENGTH_MAX);
+}

@@ -1,0 +1,81 @@
+/*
+ * What has happened to jobs, for those who follow a queue (Q5 in docs/protocols/queues.md).
+ *
+ * Each commit overwrites one item with its events and the next serial number. So the log of a watch is their only history, and a queue
+ * that nobody has ever followed has no such item.
+ */
+import type { ProcedureItems, TextReads } from "@holdfast/item-store/internal";
+import { type Ending, EVENTS_KEY, type Reason, reasonOf, resultKey } from "./records.ts";
+
+/** Something that has happened to a job. `atMs` is its time, in milliseconds since 1970. */
+export type JobEvent<Result = unknown> = { readonly id: string; readonly atMs: number } & (
+  | { readonly type: "active"; readonly attempt: number }
+  | { readonly type: "progress"; readonly progress: unknown }
+  | {
+      readonly type: "completed";
+      readonly result?: Result | undefined;
+      /** False if the result was not stored, and so is absent. */
+      readonly isKept: boolean;
+      /** True if a job that was added with `runAgain` follows under the same id. */
+      readonly runsAgain?: true | undefined;
+    }
+  | ({ readonly type: "retried" } & Reason)
+  | ({ readonly type: "failed"; readonly runsAgain?: true | undefined } & Reason)
+  | { readonly type: "delayed"; readonly dueAtMs: number }
+  | { readonly type: "returned" }
+  | { readonly type: "removed" }
+  | { readonly type: "missed" }
+);
+
+/** An event whose result or progress is still JSON text. The server never parses the values of programs. */
+export type StoredEvent = JobEvent<string>;
+
+/** The events of one commit. */
+export type EventBatch = readonly [serial: number, events: readonly StoredEvent[]];
+
+/** The events of one run. */
+export class Events {
+  readonly #items: ProcedureItems;
+  readonly #told: StoredEvent[] = [];
+  #savedCount = 0;
+  #formerSerial: number | undefined;
+
+  constructor(items: ProcedureItems) {
+    this.#items = items;
+  }
+
+  tell(event: StoredEvent): void {
+    this.#told.push(event);
+  }
+
+  /** Writes them if the queue is followed. It may be called again after further events. */
+  async save(): Promise<void> {
+    if (this.#told.length === this.#savedCount) return;
+    this.#savedCount = this.#told.length;
+    this.#formerSerial ??= await lastSerialOf(this.#items);
+    if (this.#formerSerial === undefined) return;
+    this.#items.put(EVENTS_KEY, JSON.stringify([this.#formerSerial + 1, this.#told] satisfies EventBatch));
+  }
+}
+
+/** Undefined if the queue was never followed. */
+export async function lastSerialOf(items: TextReads): Promise<number | undefined> {
+  const [text] = await items.getMany([EVENTS_KEY]);
+  return text === undefined ? undefined : Number(text.slice(1, text.indexOf(",")));
+}
+
+/** The event with which a kept job has ended. */
+export async function outcomeEventOf(items: TextReads, ending: Ending): Promise<StoredEvent> {
+  const { id } = ending.ticket;
+  if ("failedAtMs" in ending) return { type: "failed", id, atMs: ending.failedAtMs, ...reasonOf(ending) };
+  const [result] = ending.resultLength === undefined ? [] : await items.getMany([resultKey(id)]);
+  return { type: "completed", id, atMs: ending.finishedAtMs, isKept: true, result };
+}
+
+/** An event as programs get it. Each gets its own copy of the values. */
+export function decodedEvent<Result>(event: StoredEvent): JobEvent<Result> {
+  if (event.type === "progress") return { ...event, progress: JSON.parse(String(event.progress)) };
+  if (event.type !== "completed") return { ...event };
+  const { result, ...rest } = event;
+  return result === undefined ? rest : { ...rest, result: JSON.parse(result) };
+}
