@@ -2,9 +2,9 @@ import { once } from "node:events";
 import { existsSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
-import { createStatusHandler, type Lock, makeVolume, openVolume, type Volume } from "holdfast";
+import { createStatusHandler, type Lock, makeVolume, open, openVolume, type Volume } from "holdfast";
 import type { Page } from "playwright-core";
-import { beforeAll, describe, expect, test } from "vitest";
+import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { CHROMIUM, findingsOf, launchBrowser } from "../src/browser.ts";
 
 const MARKUP = `"><img src=x onerror=alert(1)></title>&amp;`;
@@ -94,4 +94,34 @@ describe.skipIf(!existsSync(CHROMIUM))("the status page (needs Chromium)", () =>
     outage = undefined;
     await expect.poll(state, PATIENT).toContain("is served");
   });
+
+  test(
+    "leads to the jobs of a queue, follows them, keeps their values as text, and has no findings",
+    { tags: "long" },
+    async () => {
+      const db = await open(":memory:");
+      onTestFinished(() => db.close());
+      const mail = await db.queue("mail", { attempts: 1, keepCompleted: { count: 9 } });
+      await mail.schedule(MARKUP, { cron: "@yearly", data: MARKUP });
+      for (const id of [MARKUP, "w".repeat(256)]) await mail.add(MARKUP, { id });
+      const server = createServer(createStatusHandler(db, { basePath: "/status", showJobData: true }));
+      await once(server.listen(0, "127.0.0.1"), "listening");
+      onTestFinished(() => void server.close());
+      await page.goto(`http://127.0.0.1:${(server.address() as AddressInfo).port}/status`);
+      await page.getByRole("link", { name: "mail" }).click({ timeout: 0 });
+      await page.locator("#waiting").waitFor({ timeout: 0 });
+
+      const worker = mail.work(async (job) => {
+        await job.updateProgress(MARKUP);
+        if (job.id === MARKUP) throw new Error(MARKUP, { cause: new Error(`${MARKUP}!`) });
+        return MARKUP;
+      });
+      worker.on("failed", () => {});
+
+      await expect.poll(textOf("#completed"), PATIENT).toContain(`Result${JSON.stringify(MARKUP)}`);
+      await expect.poll(textOf("#failed"), PATIENT).toContain(`Error${MARKUP}`);
+      expect([await textOf("#failed h3")(), await textOf("img")()]).toEqual([MARKUP, undefined]);
+      expect(await findingsOf(page)).toEqual([]);
+    },
+  );
 });

@@ -49,3 +49,16 @@ export const pauseQueue: Call<{ dataset: DatasetName; isPaused: boolean }, objec
     return {};
   },
 };
+
+/** Removes a schedule. Its name is part of the ids of its jobs, and so no longer than an id. */
+export const unscheduleQueue: Call<{ dataset: DatasetName; name: string }, { isRemoved: boolean }> = {
+  command: 248,
+  kind: "write",
+  request: message("UnscheduleQueue", { dataset: DatasetName, name: string(ID_BYTES_MAX) }),
+  reply: message("QueueUnscheduled", { isRemoved: bool }),
+  needs: ({ dataset }) => [toWrite("dataset", dataset.name)],
+  async run({ dataset, name }, { client, signal }) {
+    const ask = askQueue(await client.inOrder(client.openings.dataset(dataset)));
+    return { isRemoved: (await ask("unschedule", name, { signal })).reply };
+  },
+};

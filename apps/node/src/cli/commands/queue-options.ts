@@ -1,4 +1,5 @@
 /* The options of `holdfast queue`. The implementations are loaded on demand. */
+import type { JobState } from "@holdfast/job-queue";
 import { type Command, Option } from "commander";
 import { parseCount } from "../../text/size.ts";
 import { common, type CommonOptions, reachOf } from "../options/common-options.ts";
@@ -7,7 +8,7 @@ const QUEUE_TEXT = "the name of a queue";
 
 const CHANGES = [
   ["retry", "let failed jobs wait again, with all their attempts"],
-  ["remove", "delete jobs that wait, are delayed or have failed"],
+  ["remove", "delete jobs that are not running"],
 ] as const;
 
 const PAUSES = [
@@ -19,11 +20,17 @@ const load = (): Promise<typeof import("./queue.ts")> => import("./queue.ts");
 
 /** Adds the commands on queues to the program. */
 export function addQueueCommands(program: Command): void {
-  const queue = program.command("queue").description("list, show, retry and remove jobs; pause queues");
+  const queue = program.command("queue").description("list and change jobs and schedules; pause queues");
   common(queue.command("list").description("list the queues, or the jobs of one"))
     .argument("[queue]", QUEUE_TEXT)
     .addOption(
-      new Option("--state <state>", "only these jobs").choices(["waiting", "delayed", "active", "failed"]),
+      new Option("--state <state>", "only these jobs").choices([
+        "waiting",
+        "delayed",
+        "active",
+        "completed",
+        "failed",
+      ]),
     )
     .option("--limit <count>", "the most jobs of each state", "100")
     .option("--cursor <cursor>", "go on after an earlier list of that state")
@@ -32,7 +39,7 @@ export function addQueueCommands(program: Command): void {
       const { state, cursor } = flags;
       return (await load()).runQueueList({ url, name, reach: reachOf(flags) }, { state, cursor, limit });
     });
-  common(queue.command("show").description("show a job with its data and its error"))
+  common(queue.command("show").description("show a job with its data, progress, result and error"))
     .argument("<queue>", QUEUE_TEXT)
     .argument("<id>", "the id of a job")
     .action(async (url: string, name: string, id: string, flags: CommonOptions) =>
@@ -49,6 +56,17 @@ export function addQueueCommands(program: Command): void {
           { verb, ids, isAllFailed: flags.failed === true },
         ),
       );
+  common(queue.command("schedules").description("list the schedules of a queue"))
+    .argument("<queue>", QUEUE_TEXT)
+    .action(async (url: string, name: string, flags: CommonOptions) =>
+      (await load()).runQueueSchedules({ url, name, reach: reachOf(flags) }),
+    );
+  common(queue.command("unschedule").description("remove a schedule, and keep its jobs"))
+    .argument("<queue>", QUEUE_TEXT)
+    .argument("<schedule>", "the name of a schedule")
+    .action(async (url: string, name: string, schedule: string, flags: CommonOptions) =>
+      (await load()).runQueueUnschedule({ url, name, reach: reachOf(flags) }, schedule),
+    );
   for (const [verb, description] of PAUSES)
     common(queue.command(verb).description(description))
       .argument("<queue>", QUEUE_TEXT)
@@ -58,7 +76,7 @@ export function addQueueCommands(program: Command): void {
 }
 
 interface ListFlags {
-  readonly state?: "waiting" | "delayed" | "active" | "failed";
+  readonly state?: JobState;
   readonly limit: string;
   readonly cursor?: string;
 }

@@ -1,4 +1,5 @@
 /* `holdfast queue`. */
+import { wallClockMs } from "@holdfast/environment/real-time";
 import type { TextReads } from "@holdfast/item-store/internal";
 import {
   findJob,
@@ -12,15 +13,18 @@ import {
   listSchedules,
   QUEUES_DATASET,
   ID_LENGTH_MAX,
-  type Schedule,
+  scheduleInfoOf,
+  summaryOf,
 } from "@holdfast/job-queue/internal";
-import { changeQueue, pauseQueue, QUEUE_IDS_MAX } from "@holdfast/remote/internal";
+import { changeQueue, pauseQueue, QUEUE_IDS_MAX, unscheduleQueue } from "@holdfast/remote/internal";
 import type { CommandAccess } from "../../access/command-access.ts";
 import { NotFoundError, UsageError } from "../../text/errors.ts";
-import { tableLines, tableOr, timeText } from "../../text/text-table.ts";
+import { tableOr } from "../../text/text-table.ts";
 import { rawByteIn } from "../../text/typed-words.ts";
 import { counted } from "../../volume/monitoring/figures.ts";
+import { limitTexts } from "../../volume/monitoring/queue-words.ts";
 import { readQueues } from "../../volume/monitoring/queues.ts";
+import { jobLines, jobTable, scheduleTable } from "../output/job-text.ts";
 import { print, printWarning } from "../output/output.ts";
 import { QUEUE_HEAD, queueRow } from "../output/queue-text.ts";
 import { sourceOfAccess } from "../reach/queue-source.ts";
@@ -47,9 +51,6 @@ export interface JobChoice {
   readonly isAllFailed: boolean;
 }
 
-/** The characters of data or of an error in a row of a list. */
-const SHOWN_LENGTH_MAX = 60;
-
 /** Lists all queues, or the jobs of one. */
 export function runQueueList(
   { url, name, reach }: QueueTarget<string | undefined>,
@@ -68,17 +69,21 @@ export function runQueueList(
     const items = await readsOf(access, name);
     const pages: (JobPage & { readonly state: JobState })[] = [];
     for (const each of state === undefined ? JOB_STATES : [state])
-      pages.push({ state: each, ...(await listJobs(items, { state: each, cursor, limit })) });
+      pages.push({
+        state: each,
+        ...(await listJobs(items, { state: each, cursor, limit, nowMs: wallClockMs() })),
+      });
     const jobs = pages.flatMap((page) => page.jobs);
     const unfinished = pages.filter((page) => page.cursor !== undefined);
     const cursors = Object.fromEntries(unfinished.map((page) => [page.state, page.cursor]));
-    const schedules = state === undefined && !reach.isJson ? await listSchedules(items) : [];
+    const isOverview = state === undefined && !reach.isJson;
+    const schedules = isOverview ? await listSchedules(items) : [];
+    const limits = isOverview ? limitTexts(await summaryOf(items, wallClockMs())) : [];
     await print(reach.isJson, { queue: name, jobs, cursors }, [
-      ...tableOr("no jobs", ["ID", "STATE", "PRIORITY", "STARTS", "TIME", "ERROR OR DATA"], jobs.map(jobRow)),
+      ...jobTable(jobs),
       ...unfinished.map((page) => `more jobs: --state ${page.state} --cursor ${page.cursor}`),
-      ...(schedules.length === 0
-        ? []
-        : ["", ...tableLines([["SCHEDULE", "WHEN", "NEXT"], ...schedules.map(scheduleRow)])]),
+      ...(schedules.length === 0 ? [] : ["", ...scheduleTable(schedules)]),
+      ...(limits.length === 0 ? [] : ["", `limits: ${limits.join(", ")}`]),
     ]);
   });
 }
@@ -88,21 +93,12 @@ export function runQueueShow({ url, name, reach }: QueueTarget, id: string): Pro
   checkIds([id]);
   return withReadAccess(url, reach, async (access) => {
     const items = await readsOf(access, name);
-    const job = (await findJob(items, id)) ?? (await findUnindexed(items, id));
+    const job = (await findJob(items, id, wallClockMs())) ?? (await findUnindexed(items, id));
     if (job === undefined)
-      throw new NotFoundError(`the queue "${name}" has no job ${JSON.stringify(id)}, or it is done`);
-    const { state, priority, attempts, dueAtMs, schedule, failedAtMs, error, stack, data } = job;
-    await print(reach.isJson, { queue: name, ...job }, [
-      `id        ${id}`,
-      `state     ${state}`,
-      `priority  ${priority}`,
-      `starts    ${attempts}`,
-      `due       ${timeText(dueAtMs)}`,
-      ...(schedule === undefined ? [] : [`schedule  ${schedule}`]),
-      ...(failedAtMs === undefined ? [] : [`failed    ${timeText(failedAtMs)}`, `error     ${error}`]),
-      ...(stack?.split("\n").map((line) => `  ${line}`) ?? []),
-      `data      ${JSON.stringify(data)}`,
-    ]);
+      throw new NotFoundError(
+        `the queue "${name}" has no job ${JSON.stringify(id)}, or it is done and not kept`,
+      );
+    await print(reach.isJson, { queue: name, ...job }, jobLines(job));
   });
 }
 
@@ -126,7 +122,7 @@ export function runQueueChange(
       `${past} ${counted(changed.length, "job")}`,
     ]);
     if (isAllFailed || missing.length === 0) return;
-    const kind = verb === "retry" ? "failed" : "waiting, delayed or failed";
+    const kind = verb === "retry" ? "failed" : "waiting, delayed, completed or failed";
     throw new NotFoundError(
       `the queue "${name}" has no ${kind} job ${missing.map((id) => JSON.stringify(id)).join(", ")}`,
     );
@@ -140,6 +136,34 @@ export function runQueuePause({ url, name, reach }: QueueTarget, isPaused: boole
     await access.call(pauseQueue, { dataset: { name: datasetOf(name) }, isPaused });
     await print(reach.isJson, { queue: name, isPaused }, [
       `${isPaused ? "paused" : "resumed"} queue "${name}"`,
+    ]);
+  });
+}
+
+/** Lists the schedules of a queue. */
+export function runQueueSchedules({ url, name, reach }: QueueTarget): Promise<void> {
+  return withReadAccess(url, reach, async (access) => {
+    const schedules = await listSchedules(await readsOf(access, name));
+    await print(
+      reach.isJson,
+      { queue: name, schedules: schedules.map(scheduleInfoOf) },
+      scheduleTable(schedules),
+    );
+  });
+}
+
+/** Removes a schedule, and keeps the jobs that it has added. */
+export function runQueueUnschedule({ url, name, reach }: QueueTarget, schedule: string): Promise<void> {
+  return withAccess(url, reach, async (access) => {
+    await readsOf(access, name);
+    const request = { dataset: { name: datasetOf(name) }, name: schedule };
+    // The name of a schedule is part of the ids of its jobs.
+    if (!isPossibleId(schedule) || !(await access.call(unscheduleQueue, request)).isRemoved)
+      throw new NotFoundError(
+        `the queue "${name}" has no schedule ${JSON.stringify(schedule)}: "holdfast queue schedules" names them`,
+      );
+    await print(reach.isJson, { queue: name, unscheduled: schedule }, [
+      `removed schedule ${JSON.stringify(schedule)}`,
     ]);
   });
 }
@@ -170,7 +194,7 @@ async function findUnindexed(items: TextReads, id: string): Promise<JobInfo | un
 async function* pagesOf(items: TextReads, state: JobState): AsyncGenerator<readonly JobInfo[]> {
   let cursor: string | undefined;
   do {
-    const page = await listJobs(items, { state, cursor, limit: QUEUE_IDS_MAX });
+    const page = await listJobs(items, { state, cursor, limit: QUEUE_IDS_MAX, nowMs: wallClockMs() });
     ({ cursor } = page);
     yield page.jobs;
   } while (cursor !== undefined);
@@ -184,32 +208,11 @@ function* portionsOf(ids: readonly string[]): Generator<readonly string[]> {
   for (let from = 0; from < ids.length; from += QUEUE_IDS_MAX) yield ids.slice(from, from + QUEUE_IDS_MAX);
 }
 
+function isPossibleId(text: string): boolean {
+  return text !== "" && text.length <= ID_LENGTH_MAX && rawByteIn(text) === undefined;
+}
+
 function checkIds(ids: readonly string[]): void {
-  if (ids.some((id) => id === "" || id.length > ID_LENGTH_MAX || rawByteIn(id) !== undefined))
+  if (!ids.every(isPossibleId))
     throw new UsageError(`the id of a job must be text of 1 to ${ID_LENGTH_MAX} characters`);
-}
-
-function scheduleRow({ name, timing, nextAtMs }: Schedule): readonly string[] {
-  const when = "cron" in timing ? `${timing.cron} (${timing.timeZone})` : `every ${timing.everyMs} ms`;
-  return [name, when, timeText(nextAtMs)];
-}
-
-function jobRow({
-  id,
-  state,
-  priority,
-  attempts,
-  dueAtMs,
-  failedAtMs,
-  error,
-  data,
-}: JobInfo): readonly string[] {
-  const text = error ?? JSON.stringify(data);
-  const shown =
-    text.length > SHOWN_LENGTH_MAX
-      ? `${Array.from(text.slice(0, SHOWN_LENGTH_MAX + 1))
-          .slice(0, -2)
-          .join("")}…`
-      : text;
-  return [id, state, String(priority), String(attempts), timeText(failedAtMs ?? dueAtMs), shown];
 }

@@ -23,7 +23,11 @@ export async function listenForStatus(command: HttpCommand, log: Logger): Promis
   // After the end of a membership this process opens the volume again, or ends.
   const volume = (): Volume | undefined =>
     shown?.membership.volume.hasEnded === false ? shown.membership.volume : undefined;
-  const site = new StatusSite(volume, { allowedHosts: [...command.allowedHosts, address.host], log });
+  const site = new StatusSite(volume, {
+    allowedHosts: [...command.allowedHosts, address.host],
+    showJobData: command.showJobData,
+    log,
+  });
   const listener = await listenHttp(
     address,
     (request, response) => void site.respond(request, response),

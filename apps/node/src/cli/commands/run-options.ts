@@ -23,6 +23,7 @@ interface RunFlags {
   readonly pageCache: boolean;
   readonly http?: string;
   readonly allowHost?: readonly string[];
+  readonly showJobData?: boolean;
   readonly name?: string;
   readonly fence?: string;
   readonly fenceAgent?: string;
@@ -57,6 +58,7 @@ export function addRunCommand(program: Command, exit: (code: number) => void): v
       'with --http: answer for this host name too, or for "*"; may be repeated',
       (name, names: readonly string[] | undefined) => [...(names ?? []), name],
     )
+    .option("--show-job-data", "with --http: show the data, results and stack traces of jobs")
     .option("--name <name>", "name in the status; default host/process")
     .addOption(fenceOption())
     .option(
@@ -86,12 +88,13 @@ export function addRunCommand(program: Command, exit: (code: number) => void): v
 
 /** @throws {@link UsageError} for a value that its option does not take. */
 export function commandOf(url: string, flags: RunFlags): RunCommand {
-  const { http, allowHost = [] } = flags;
+  const { http, allowHost = [], showJobData = false } = flags;
   if (http === undefined && allowHost.length > 0) throw new UsageError("--allow-host needs --http");
+  if (http === undefined && showJobData) throw new UsageError("--show-job-data needs --http");
   return {
     url,
     listen: flags.vote && flags.listen,
-    http: http === undefined ? undefined : { address: http, allowedHosts: allowHost },
+    http: http === undefined ? undefined : { address: http, allowedHosts: allowHost, showJobData },
     name: flags.name,
     isCopy: flags.copy ?? false,
     clients: clientsOf(flags),

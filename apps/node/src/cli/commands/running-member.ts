@@ -54,4 +54,5 @@ export interface RunService {
 export interface HttpCommand {
   readonly address: string;
   readonly allowedHosts: readonly string[];
+  readonly showJobData: boolean;
 }

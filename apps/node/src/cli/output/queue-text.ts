@@ -17,7 +17,8 @@ export const QUEUE_HEAD: readonly string[] = [
 export function queueRow(queue: QueueStatus): readonly string[] {
   const { name, isPaused, waiting, oldestWaitingMs, delayed, active, failed, done } = queue;
   const oldest = oldestWaitingMs === 0 ? "-" : formatDuration(oldestWaitingMs);
-  return [isPaused ? `${name} (paused)` : name, waiting, oldest, delayed, active, failed, done].map(String);
+  const note = isPaused ? " (paused)" : queue.overdueSinceMs === undefined ? "" : " (overdue)";
+  return [name + note, waiting, oldest, delayed, active, failed, done].map(String);
 }
 
 /** The line of a status that sums all queues up; none without a queue. */

@@ -1,6 +1,7 @@
 /* The items of queues, as commands read them. */
 import { utf8 } from "@holdfast/environment";
 import type { TextItem, TextReads } from "@holdfast/item-store/internal";
+import { describeDatasets } from "@holdfast/remote/internal";
 import type { CommandAccess } from "../../access/command-access.ts";
 import type { QueueSource } from "../../volume/monitoring/queues.ts";
 
@@ -22,5 +23,8 @@ export function sourceOfAccess(access: CommandAccess): QueueSource {
       return items;
     },
   });
-  return { datasets: () => access.datasets(), readsOf: (dataset) => Promise.resolve(readsOf(dataset)) };
+  return {
+    datasets: async () => (await access.call(describeDatasets, { name: undefined, recursive: true })).infos,
+    readsOf: (dataset) => Promise.resolve(readsOf(dataset)),
+  };
 }

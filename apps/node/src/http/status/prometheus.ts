@@ -155,7 +155,7 @@ function ofQueues({ holdings }: Overview): readonly Metric[] {
       "queue_jobs",
       "Jobs of a queue by state.",
       queues.flatMap((queue) =>
-        JOB_STATES.map((state): Sample => [{ queue: queue.name, state }, queue[state]]),
+        JOB_STATES.map((state): Sample => [{ queue: queue.name, state }, queue[state] ?? 0]),
       ),
     ],
     ["queue_done_jobs_total", "Jobs that were done.", each(({ done }) => done)],

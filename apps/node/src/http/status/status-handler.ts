@@ -1,6 +1,7 @@
 /* The status page, metrics and probes for programs. */
 import type { RequestListener } from "node:http";
 import {
+  checkBoolean,
   checkText,
   objectWith,
   type OptionChecks,
@@ -22,6 +23,7 @@ const OPTIONS: OptionChecks<StatusHandlerOptions> = {
     if (!/^(?:\/[\w.~-]+)*\/?$/.test(value)) throw outOfRange(name, 'a path such as "/holdfast"', value);
   },
   allowedHosts: listOf(checkHostName),
+  showJobData: checkBoolean,
   log: objectWith("debug", "info", "warn", "error"),
 };
 

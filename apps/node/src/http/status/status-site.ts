@@ -14,14 +14,20 @@ import { type RequestTarget, targetOf } from "../request-target.ts";
 import type { Volume } from "../../volume/volume.ts";
 import { grafanaDashboard } from "./grafana.ts";
 import type { Overview } from "../../volume/monitoring/overview.ts";
-import { CONTENT_SECURITY_POLICY, outagePage, statusPage } from "./page/page.ts";
+import { readsOfDataset } from "../../volume/monitoring/queues.ts";
+import { CONTENT_SECURITY_POLICY, outagePage } from "./page/frame.ts";
+import { statusPage } from "./page/page.ts";
+import { queuePage } from "./page/queue-page.ts";
 import { prometheusText } from "./prometheus.ts";
+import { queueQueryOf, type QueueView, viewQueue } from "./queue-view.ts";
 import { reused } from "../../volume/monitoring/reused.ts";
 
 /** The part of a volume that a status handler uses. */
 export interface ShownVolume extends Pick<Volume, "fsid" | "hasEnded"> {
   overview(options?: SignalOptions): ReturnType<Volume["overview"]>;
   statfs(options?: SignalOptions): ReturnType<Volume["statfs"]>;
+  /** Only the page of a queue needs it. */
+  dataset?(name: string, options?: SignalOptions): ReturnType<Volume["dataset"]>;
 }
 
 /** How to serve the status. */
@@ -30,6 +36,8 @@ export interface StatusHandlerOptions {
   readonly basePath?: string | undefined;
   /** Host names to answer for beside IP addresses and "localhost"; "*" allows all. The probes answer for every name. */
   readonly allowedHosts?: readonly string[] | undefined;
+  /** True shows the data, results and stack traces of jobs to everyone who can open the page. Default false. */
+  readonly showJobData?: boolean | undefined;
   /** Gets failures as warnings. */
   readonly log?: Logger | undefined;
 }
@@ -65,6 +73,7 @@ export class StatusSite {
   readonly #volume: () => ShownVolume | undefined;
   readonly #basePath: string;
   readonly #allowedHosts: readonly string[];
+  readonly #showJobData: boolean;
   readonly #log: Logger;
   readonly #probe = reused(
     () => this.#ask(READY_WAIT_MS, (volume, signal) => volume.statfs({ signal })),
@@ -79,11 +88,12 @@ export class StatusSite {
 
   constructor(
     volume: () => ShownVolume | undefined,
-    { basePath = "", allowedHosts = [], log = SILENT_LOGGER }: StatusHandlerOptions,
+    { basePath = "", allowedHosts = [], showJobData = false, log = SILENT_LOGGER }: StatusHandlerOptions,
   ) {
     this.#volume = volume;
     this.#basePath = basePath.replace(/\/$/, "");
     this.#allowedHosts = allowedHosts;
+    this.#showJobData = showJobData;
     this.#log = log;
   }
 
@@ -128,12 +138,25 @@ export class StatusSite {
       return [200, TEXT, "ok\n"];
     }
     checkHost(target.authority, this.#allowedHosts);
-    if (path === "") return pageOf(await this.#wait(this.#look));
+    if (path === "" && target.query.has("queue"))
+      return pageOf(await this.#wait(() => this.#lookAtQueue(target.query)), queuePage);
+    if (path === "") return pageOf(await this.#wait(this.#look), statusPage);
     if (path === "status.json") return jsonOf(await this.#wait(this.#look));
     if (path === "metrics") return metricsOf(await this.#wait(this.#look), this.#fsid);
     if (path === "grafana.json")
       return [200, JSON_TYPE, `${JSON.stringify(grafanaDashboard(), undefined, 2)}\n`];
     throw new HttpRefusal(404, "there are /, /metrics, /healthz, /readyz, /status.json and /grafana.json");
+  }
+
+  #lookAtQueue(given: URLSearchParams): Promise<QueueView | HttpRefusal> {
+    const query = { ...queueQueryOf(given), showJobData: this.#showJobData };
+    return this.#ask(OVERVIEW_WAIT_MS, (volume, signal) =>
+      viewQueue(async (name) => {
+        if (volume.dataset === undefined)
+          throw new HttpRefusal(501, "This handler has no access to datasets.");
+        return readsOfDataset(await volume.dataset(name, { signal }), signal);
+      }, query),
+    );
   }
 
   async #wait<T>(ask: () => Promise<T>): Promise<T> {
@@ -193,10 +216,10 @@ function pathsBelow(basePath: string, { mount, path }: RequestTarget): readonly 
     .map((index) => whole.slice(index + basePath.length + 1));
 }
 
-function pageOf(look: Overview | HttpRefusal): Answer {
+function pageOf<T>(look: T | HttpRefusal, draw: (look: T) => string): Answer {
   return look instanceof HttpRefusal
     ? [look.status, HTML, outagePage(look.message)]
-    : [200, HTML, statusPage(look)];
+    : [200, HTML, draw(look)];
 }
 
 function jsonOf(look: Overview | HttpRefusal): Answer {

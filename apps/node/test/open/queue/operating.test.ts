@@ -5,7 +5,7 @@ import { prometheusText } from "../../../src/http/status/prometheus.ts";
 import { statusPage } from "../../../src/http/status/page/page.ts";
 import { type Database, openVolume, type Queue } from "../../../src/index.ts";
 import { errorOf, useWorkplace } from "../../holdfast-process.ts";
-import { newFolder } from "../stage.ts";
+import { newFolder, openHere, Program } from "../stage.ts";
 import { drained, NO_JOBS, queueIn, until } from "./stage.ts";
 
 const place = useWorkplace();
@@ -16,6 +16,7 @@ async function troubled(): Promise<{ folder: string; db: Database; mail: Queue }
   const { db, mail } = await queueIn(folder, { attempts: 1 });
   for (const id of ["a", "b\u001b[2J"]) await mail.add({ to: "ada" }, { id });
   const worker = mail.work(() => Promise.reject(new Error("no such\nmailbox")));
+  worker.on("failed", () => {});
   await drained(mail);
   await worker.close();
   await Promise.all([mail.add(1, { id: "waits" }), mail.add(2, { id: "later", delayMs: 3_600_000 })]);
@@ -73,6 +74,7 @@ test.each([
   [["show", "mail", "none"], 3, 'has no job "none"'],
   [["retry", "mail", "waits"], 3, 'has no failed job "waits"'],
   [["pause", "post"], 3, 'there is no queue "post"'],
+  [["unschedule", "mail", "none"], 3, 'has no schedule "none"'],
   [["remove", "mail"], 2, "--failed"],
   [["list", "mail", "--state", "failed", "--cursor", "x"], 2, "cursor must"],
 ])("queue %j ends with %i", async ([verb = "", ...words], code, message) => {
@@ -98,7 +100,86 @@ test("status, page and metrics have the failed jobs and the age of the oldest wa
   expect(statusPage(overview)).toMatch(/mail[^]*2 failed jobs[^]*1 waiting, the oldest for \d/);
   const metrics = prometheusText(undefined, overview);
   expect(metrics).toContain('holdfast_queue_jobs{queue="mail",state="failed"} 2');
+  expect(metrics).toContain('holdfast_queue_jobs{queue="mail",state="completed"} 0');
   expect(metrics).toMatch(/holdfast_queue_oldest_waiting_seconds\{queue="mail"\} \d*\.?\d*[1-9]/);
+});
+
+test("the command shows results, progress, limits, and the causes of an error before the last attempt", async () => {
+  const folder = await newFolder();
+  const { mail } = await queueIn(folder, { keepCompleted: { count: 9 }, backoffMs: 3_600_000 });
+  const queue = (verb: string, ...words: string[]): Promise<string> =>
+    place.succeed(["queue", verb, folder, "mail", ...words]);
+  await mail.setGlobalConcurrency(2);
+  for (const id of ["good", "bad"]) await mail.add(1, { id });
+  mail.work(async (job) => {
+    await job.updateProgress({ sent: 3 });
+    if (job.id === "bad") throw new Error("fetch failed", { cause: new Error("refused\u001b[2J") });
+    return false;
+  });
+  await expect.poll(() => mail.counts()).toMatchObject({ completed: 1, delayed: 1 });
+
+  expect(await queue("list")).toMatch(
+    /RESULT OR PROGRESS\nbad +delayed .* fetch failed +\{"sent":3\}\ngood +completed .* false\n\nlimits: at most 2 jobs at once\n$/,
+  );
+  expect(await queue("show", "good")).toMatch(/\ncompleted \d.*\nprogress +\{"sent":3\}\nresult +false\n/);
+  expect(await queue("show", "bad")).toMatch(/\nerror +fetch failed\n[^]*\ncause +.*refused\\u\{1b\}\[2J\n/);
+  expect(JSON.parse(await queue("list", "--state", "completed", "--json")).jobs).toEqual([
+    await mail.get("good"),
+  ]);
+  expect(await queue("remove", "good")).toBe("removed 1 job\n");
+});
+
+test("the command reports a forgotten schedule, lists it and removes it", async () => {
+  const folder = await newFolder();
+  const yesterday = new Program(
+    folder,
+    `const mail = await (await open(folder)).queue("mail");
+    await mail.schedule("user:42", { everyMs: 60_000, data: 7 });`,
+    { before: "const { now } = Date; Date.now = () => now() - 86_400_000;" },
+  );
+  expect(await yesterday.exit()).toBe(0);
+  const queue = (verb: string, ...words: string[]): Promise<string> =>
+    place.succeed(["queue", verb, folder, "mail", ...words]);
+
+  expect(await place.succeed(["status", folder])).toMatch(
+    /not healthy\n +A schedule of the queue mail has been overdue/,
+  );
+  expect(await queue("schedules")).toMatch(/\nuser:42 +every 60000 ms +\d/);
+  expect(JSON.parse(await queue("schedules", "--json")).schedules).toEqual([
+    { name: "user:42", everyMs: 60_000, data: 7, nextAtMs: expect.any(Number) },
+  ]);
+  await place.succeed(["dataset", "set", folder, "queues/mail", "--read-only"]);
+  expect(await place.succeed(["status", folder])).not.toContain("overdue");
+  await place.succeed(["dataset", "set", folder, "queues/mail", "--no-read-only"]);
+
+  expect(await queue("unschedule", "user:42")).toBe('removed schedule "user:42"\n');
+  expect(await queue("schedules")).toBe("no schedules\n");
+  expect(await place.succeed(["status", folder])).not.toContain("overdue");
+});
+
+test("the status is not healthy while a schedule is a minute overdue, until a pause or a worker", async () => {
+  let nowMs = Date.UTC(2020, 0);
+  const db = await openHere(":memory:", { clock: () => nowMs });
+  const mail = await db.queue("mail");
+  const problems = async (): Promise<readonly string[]> =>
+    (await db.status()).problems.filter((text) => text.includes("overdue"));
+  await mail.schedule("hourly", { everyMs: 3_600_000 });
+
+  nowMs += 3_660_000;
+  expect(await problems()).toEqual([]);
+  nowMs += 1;
+  expect(await problems()).toEqual([
+    expect.stringContaining("mail has been overdue since 2020-01-01T01:00:00Z"),
+  ]);
+  expect(await db.status()).toMatchObject({
+    isHealthy: false,
+    queues: [{ overdueSinceMs: Date.UTC(2020, 0, 1, 1) }],
+  });
+  await mail.pause();
+  expect(await problems()).toEqual([]);
+  await mail.resume();
+  mail.work(() => {});
+  await expect.poll(problems).toEqual([]);
 });
 
 test("a queue whose records were overwritten is a problem in the status, and hides no other", async () => {

@@ -23,7 +23,7 @@ export async function keepCurrent(patch: (shown: ChildNode, fresh: ChildNode) =>
     },
 
     show(fresh: Document | undefined): void {
-      if (fresh?.querySelector("#members") instanceof Element) return page.update(fresh);
+      if (fresh?.querySelector("#heading time") instanceof Element) return page.update(fresh);
       const reason = fresh?.querySelector("#state")?.textContent ?? "This member does not answer.";
       const time = document.querySelector("time")?.textContent;
       page.say("bad", time === undefined ? reason : `${reason} The figures below are of ${time}.`);
@@ -49,7 +49,7 @@ export async function keepCurrent(patch: (shown: ChildNode, fresh: ChildNode) =>
   button?.removeAttribute("hidden");
   button?.addEventListener("click", () => {
     page.isPaused = !page.isPaused;
-    button.textContent = page.isPaused ? "Resume" : "Pause";
+    button.textContent = page.isPaused ? "Resume updates" : "Pause updates";
     page.say("paused", page.isPaused ? "Paused: the figures below are not updated." : "Updating.");
   });
   for (;;) {

@@ -59,6 +59,7 @@ section, .summary > div { padding: .9rem 1rem; border: 1px solid var(--line); bo
 .summary b { display: block; }
 .calls { display: grid; grid-template-columns: repeat(auto-fill, minmax(min(19rem, 100%), 1fr)); gap: 1.5rem 1.75rem; }
 @media (min-width: 56rem) {
+  .jobs li { grid-template-columns: 1fr 2fr; }
   .half { flex-basis: 40%; }
   .third { flex-basis: 30%; }
   .summary { grid-template-columns: repeat(5, 1fr); }
@@ -80,6 +81,11 @@ section, .summary > div { padding: .9rem 1rem; border: 1px solid var(--line); bo
 .members li { display: grid; align-content: start; gap: .15rem; padding: .7rem .8rem; border: 1px solid var(--line); border-radius: .5rem; }
 .members .serving { border-color: var(--blue); box-shadow: 0 0 0 1px var(--blue); }
 .serving small b { color: var(--blue); }
+.jobs li, .more { margin-top: .6rem; padding-top: .6rem; border-top: 1px solid var(--line); }
+.jobs li { display: grid; gap: .2rem 1.5rem; }
+.jobs dl { display: grid; grid-template-columns: 4.25rem 1fr; gap: .15rem .5rem; align-content: start; align-items: baseline; }
+.jobs code { white-space: pre-wrap; }
+.jobs summary { margin: 0; }
 
 .blue { --ink: var(--blue); } .green { --ink: var(--green); } .orange { --ink: var(--orange); }
 .violet { --ink: var(--violet); } .cyan { --ink: var(--cyan); } .pink { --ink: var(--pink); }

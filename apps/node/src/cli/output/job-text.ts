@@ -1,0 +1,65 @@
+/* Jobs and schedules as lines of text. */
+import type { JobInfo, Schedule } from "@holdfast/job-queue/internal";
+import { tableOr, timeText } from "../../text/text-table.ts";
+import { shortened, timingText } from "../../volume/monitoring/queue-words.ts";
+
+/** The characters of a value or of an error in a row of a table. */
+const SHOWN_LENGTH_MAX = 60;
+
+const JOB_HEAD = ["ID", "STATE", "PRIORITY", "STARTS", "TIME", "ERROR OR DATA"];
+
+/** A table of jobs. Its last column appears only if a job has a result or progress. */
+export function jobTable(jobs: readonly JobInfo[]): readonly string[] {
+  const rows = jobs.map(jobRow);
+  const hasOutput = rows.some((row) => row.at(-1) !== "");
+  return tableOr("no jobs", [...JOB_HEAD, hasOutput ? "RESULT OR PROGRESS" : ""], rows);
+}
+
+/** All that is known of one job. */
+export function jobLines(job: JobInfo): readonly string[] {
+  const { failedAtMs, finishedAtMs, causes = [] } = job;
+  return [
+    field("id", job.id),
+    field("state", job.state),
+    field("priority", job.priority),
+    field("starts", job.attempts),
+    field("due", timeText(job.dueAtMs)),
+    field("schedule", job.schedule),
+    field("completed", finishedAtMs && timeText(finishedAtMs)),
+    field("failed", failedAtMs && timeText(failedAtMs)),
+    field("error", job.error),
+    job.stack?.split("\n").map((line) => `  ${line}`) ?? [],
+    causes.flatMap((cause) => field("cause", cause)),
+    field("progress", JSON.stringify(job.progress)),
+    field("result", JSON.stringify(job.result)),
+    field("data", JSON.stringify(job.data)),
+  ].flat();
+}
+
+/** A table of schedules. */
+export function scheduleTable(schedules: readonly Schedule[]): readonly string[] {
+  const rows = schedules.map((schedule) => [
+    schedule.name,
+    timingText(schedule),
+    timeText(schedule.nextAtMs),
+  ]);
+  return tableOr("no schedules", ["SCHEDULE", "WHEN", "NEXT"], rows);
+}
+
+function field(name: string, value: string | number | undefined): readonly string[] {
+  return value === undefined ? [] : [`${name.padEnd(9)} ${value}`];
+}
+
+function jobRow(job: JobInfo): readonly string[] {
+  const { id, state, priority, attempts, error, data } = job;
+  const output = state === "completed" ? job.result : job.progress;
+  return [
+    id,
+    state,
+    String(priority),
+    String(attempts),
+    timeText(job.finishedAtMs ?? job.failedAtMs ?? job.dueAtMs),
+    shortened(error ?? JSON.stringify(data), SHOWN_LENGTH_MAX),
+    output === undefined ? "" : shortened(JSON.stringify(output), SHOWN_LENGTH_MAX),
+  ];
+}
