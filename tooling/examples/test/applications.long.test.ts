@@ -79,6 +79,27 @@ describe.concurrent("the examples", () => {
     expect(second.output.text.match(/started \w+/g)).toEqual(["started short", "started long"]);
   });
 
+  test("a request gets the progress of its job while another process runs it, and then its result or failure", async () => {
+    const url = join(folder, "progress");
+    const [, port] = await start("job-progress/server.mjs", [url, "0"]).output.until(/port (\d+)\n/);
+    const ask = (below: number) => fetch(`http://127.0.0.1:${port}/?below=${below}`, { method: "POST" });
+    const [good, bad, endless] = [await ask(100_000), await ask(-1), await ask(1e9)];
+
+    const worker = start("job-progress/worker.mjs", [url]);
+
+    expect(await good.text()).toMatch(/^{"id":".+"}\n({"percent":\d+}\n)*{"result":{"count":9592}}\n$/);
+    expect(await bad.text()).toMatch(/\n{"error":".*below must be an integer.*"}\n$/);
+    let streamed = "";
+    for await (const chunk of endless.body ?? []) {
+      streamed += Buffer.from(chunk).toString();
+      if (streamed.includes("percent")) break;
+    }
+    await worker.stop("SIGKILL");
+    expect(streamed).toMatch(/^{"id":".+"}\n{"percent"/);
+    // The server has outlived a client that left.
+    expect((await fetch(`http://127.0.0.1:${port}/`)).status).toBe(405);
+  });
+
   test("the Express app keeps a login and sends a mail, and its page shows it as it is", async () => {
     const path = join(SOURCE, "express-app/app.mjs");
     const settings = [`DATA=${join(folder, "express")}`, "PORT=0", "SECRET=for a test"];
