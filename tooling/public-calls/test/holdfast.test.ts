@@ -389,6 +389,55 @@ testRefusals({
   "DatasetTransaction.put": { call: write, arguments: [key, value] },
 });
 
+const jobId = argument("id", "id", "text");
+const rate = { max: 1, durationMs: 1000 };
+const keepRules = ["keepCompleted", "keepFailed"].map((rule) => argument(rule, { count: 1 }, "undefined"));
+
+testRefusals({
+  "Queue.waitUntilFinished": { call: queue.waitUntilFinished.bind(queue), arguments: [jobId, options] },
+  "Queue.promote": { call: queue.promote.bind(queue), arguments: [jobId, options] },
+  "Queue.updateData": {
+    call: (id: string, given: object) => queue.updateData(id, 1, given),
+    arguments: [jobId, options],
+  },
+  "Queue.events": { call: queue.events.bind(queue), arguments: [options] },
+  "Queue.limits": { call: queue.limits.bind(queue), arguments: [options] },
+  "Queue.setGlobalConcurrency": {
+    call: queue.setGlobalConcurrency.bind(queue),
+    arguments: [argument("concurrency", 1, "count"), options],
+  },
+  "Queue.setGlobalRateLimit": {
+    call: queue.setGlobalRateLimit.bind(queue),
+    arguments: [argument("limit", rate, "object"), options],
+  },
+  "Queue.removeGlobalConcurrency": { call: queue.removeGlobalConcurrency.bind(queue), arguments: [options] },
+  "Queue.removeGlobalRateLimit": { call: queue.removeGlobalRateLimit.bind(queue), arguments: [options] },
+  ...optionsOf("Queue.setGlobalRateLimit", (given) => queue.setGlobalRateLimit({ ...rate, ...given }), [
+    argument("max", 1, "count"),
+    argument("durationMs", 1, "count", "fraction"),
+  ]),
+  ...optionsOf("Queue.events", (given) => queue.events(given), [
+    argument("id", "id", "text", "undefined"),
+    signal,
+  ]),
+  ...optionsOf("Database.queue", (given) => db.queue("queue", given), keepRules),
+  ...optionsOf("Queue.add", (given) => queue.add(1, given), keepRules),
+  ...optionsOf("keepCompleted", (given) => queue.add(1, { keepCompleted: given }), [
+    argument("count", 1, "count"),
+    argument("ageMs", 1, "count", "fraction"),
+  ]),
+  ...optionsOf("Queue.schedule", (given) => queue.schedule("name", { everyMs: 1000, ...given }), [
+    argument("skipIfUnfinished", true, "boolean", "undefined"),
+    ...keepRules,
+  ]),
+  ...optionsOf("DelayedError", (given) => new holdfast.DelayedError({ delayMs: 1, ...given }), [
+    argument("delayMs", 1, "count", "fraction"),
+  ]),
+  ...optionsOf("RateLimitError", (given) => new holdfast.RateLimitError({ delayMs: 1, ...given }), [
+    argument("delayMs", 1, "count", "fraction"),
+  ]),
+});
+
 const source = argument("source", "bytes", "text", "bytes");
 const offset = (option: string) => argument(option, 0, "count", "bigint", "undefined");
 const text = (option: string) => argument(option, "text", "text", "undefined");

@@ -2,30 +2,9 @@
 import type { SessionData } from "express-session";
 import * as fc from "fast-check";
 import type { Items } from "../../../src/index.ts";
+import type { Call, Model } from "./call.ts";
+import { clearQueue, QUEUE_READS, singleQueueCall } from "./queue-calls.ts";
 import { DATASETS, type Handles } from "./world.ts";
-
-/** The items of one dataset or store. A long value stands as its short form. */
-export type Model = Map<string, string>;
-
-export interface Call {
-  /** The part of the database that it uses. */
-  readonly part: string;
-  readonly isWrite: boolean;
-  /** True if the rule promises no order to later calls, so that the program awaits it. */
-  readonly isAwaited?: boolean;
-  /** True if it takes a signal. */
-  readonly isCancellable?: boolean;
-  make(handles: Handles, context: Context): Promise<unknown>;
-  /** Gives the result, or the code of the error. */
-  apply(model: Model): unknown;
-  toString(): string;
-}
-
-export interface Context {
-  readonly signal: AbortSignal | undefined;
-  /** Differs from program to program. */
-  readonly tag: string;
-}
 
 /** All lie under one lock. The last two sort differently as UTF-8 and as UTF-16. */
 const KEYS = ["ka", "kb", "kc", "k\uFF5E", "k\u{1F600}"];
@@ -60,7 +39,7 @@ export function anyCall(lengths: readonly number[]): fc.Arbitrary<Call> {
     { weight: 3, arbitrary: cacheCall() },
     { weight: 3, arbitrary: sessionCall() },
     { weight: 2, arbitrary: limiterCall() },
-    { weight: 1, arbitrary: queueCall() },
+    { weight: 1, arbitrary: singleQueueCall() },
     { weight: 1, arbitrary: fc.constant(flush()) },
   );
 }
@@ -69,12 +48,14 @@ export function anyCall(lengths: readonly number[]): fc.Arbitrary<Call> {
 export const LAST_CALLS: readonly Call[] = [
   ...DATASETS.map((name) => scan(name, ALL)),
   ...KEYS.flatMap((name) => [cacheGet(name), sessionGet(name), limiterGet(name)]),
+  ...QUEUE_READS,
 ];
 
-/** Empties all parts. A queue's jobs have the tag of their program instead. */
-export async function clear({ items, cache, sessions, limiter }: Handles): Promise<void> {
+/** Empties all parts. */
+export async function clear(handles: Handles): Promise<void> {
+  const { items, cache, sessions, limiter } = handles;
   const deletions = DATASETS.map((name) => items[name].deleteRange({ prefix: "k" }));
-  await Promise.all([...deletions, cache.clear(), sessions.clear(), limiter.resetAll()]);
+  await Promise.all([...deletions, cache.clear(), sessions.clear(), limiter.resetAll(), clearQueue(handles)]);
 }
 
 type Name = (typeof DATASETS)[number];
@@ -387,17 +368,6 @@ function limiterCall(): fc.Arbitrary<Call> {
         ({ limiter }) => limiter.resetKey(name),
         (model) => void model.delete(name),
       ),
-    ),
-  );
-}
-
-function queueCall(): fc.Arbitrary<Call> {
-  return key.map((name) =>
-    onStore(
-      "queue",
-      [`add(${name})`, true],
-      async ({ queue }, { tag }) => (await queue.add(0, { id: tag + name })).isNew,
-      (model) => !model.has(name) && model.set(name, "").has(name),
     ),
   );
 }

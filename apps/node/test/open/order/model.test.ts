@@ -3,6 +3,7 @@ import { expect, test } from "vitest";
 import { useWorkplace } from "../../holdfast-process.ts";
 import { tryChangingFolders } from "./changing/programs.ts";
 import { tryPrograms } from "./model.ts";
+import { anyQueueCall } from "./queue-calls.ts";
 import * as subject from "./subject.ts";
 
 const SEED = Number(process.env["SEED"] ?? 1);
@@ -33,6 +34,12 @@ test.for([
     await expect(tryPrograms(subject, trial)).resolves.toBeUndefined();
   },
 );
+
+test(`all calls on a queue take effect in their order (seed ${SEED})`, options, async () => {
+  const trial = { seed: SEED, programsCount: Math.ceil(PROGRAMS * 0.25), weights: { calm: 1 }, shrinks };
+
+  await expect(tryPrograms(subject, { ...trial, calls: anyQueueCall() })).resolves.toBeUndefined();
+});
 
 test(
   `handles of all kinds give the right results while others change their folder (seed ${SEED})`,

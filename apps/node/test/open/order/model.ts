@@ -7,7 +7,8 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { inspect, isDeepStrictEqual } from "node:util";
 import * as fc from "fast-check";
-import { anyCall, type Call, clear, LAST_CALLS, type Model } from "./calls.ts";
+import type { Call, Model } from "./call.ts";
+import { anyCall, clear, LAST_CALLS } from "./calls.ts";
 import { MIB, newWorld, type Subject, type World } from "./world.ts";
 
 /** "calm" programs share a folder. The others get a new one, which grows, or is full at 32 MiB. */
@@ -52,16 +53,18 @@ export interface Trial {
   /** How often each climate comes. */
   readonly weights: Readonly<Partial<Record<Climate, number>>>;
   readonly shrinks?: boolean;
+  /** In place of the calls on all parts. */
+  readonly calls?: fc.Arbitrary<Call>;
 }
 
 /** Rejects with the shortest program that it has found to fail. */
 export async function tryPrograms(
   holdfast: Subject,
-  { seed, programsCount, weights, shrinks = true }: Trial,
+  { seed, programsCount, weights, shrinks = true, calls }: Trial,
 ): Promise<void> {
   const programs = Object.entries(weights).map(([climate, weight]) => ({
     weight,
-    arbitrary: anyProgram(climate as Climate),
+    arbitrary: anyProgram(climate as Climate, calls),
   }));
   let calm: World | undefined;
   let count = 0;
@@ -84,9 +87,9 @@ export async function tryPrograms(
   }
 }
 
-function anyProgram(climate: Climate): fc.Arbitrary<Program> {
+function anyProgram(climate: Climate, calls = anyCall(LENGTHS[climate])): fc.Arbitrary<Program> {
   const call = fc.record({
-    call: anyCall(LENGTHS[climate]),
+    call: calls,
     handle: fc.constantFrom(0 as const, 1 as const),
     abort: fc.oneof(
       { weight: 15, arbitrary: fc.constant("never" as const) },

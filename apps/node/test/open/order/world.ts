@@ -14,6 +14,7 @@ export const DATASETS = ["main", "named", "limited"] as const;
 
 /** One way to each part of the database. */
 export interface Handles {
+  readonly holdfast: Subject;
   readonly db: Database<string>;
   readonly items: Readonly<Record<(typeof DATASETS)[number], Items<string>>>;
   readonly cache: InstanceType<Subject["KeyvHoldfast"]>;
@@ -51,7 +52,7 @@ export async function newWorld(holdfast: Subject, maxSizeBytes: number = Infinit
       limiter,
     };
     await Promise.all([stores.cache.has("k"), stores.sessions.length(), limiter.get("k")]);
-    return { db, items: { main: db, named, limited }, ...stores, queue: await db.queue("jobs") };
+    return { holdfast, db, items: { main: db, named, limited }, ...stores, queue: await db.queue("jobs") };
   };
   const handles = [await openHandles("strict"), await openHandles("relaxed")] as const;
   return {
