@@ -8,7 +8,7 @@ import { promisify } from "node:util";
 import { brotliDecompress } from "node:zlib";
 import { SILENT_LOGGER } from "@holdfast/environment";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { checkVolume, type Database } from "../../src/index.ts";
+import { checkVolume, type Database, type ActiveJob } from "../../src/index.ts";
 import { HoldfastStore as LimitStore } from "../../src/open/adapters/express-rate-limit.ts";
 import { HoldfastStore as SessionStore } from "../../src/open/adapters/express-session.ts";
 import { HoldfastStore as FastifyStore } from "../../src/open/adapters/fastify-session.ts";
@@ -95,6 +95,70 @@ describe.each(["0.3.0-dev", "0.3.0-dev+6fe6724d"])("in a folder of release %s", 
         "near",
       ]);
       expect(await mail.counts()).toEqual({ waiting: 3, delayed: 1, active: 1, failed: 1, done: 1 });
+    }));
+
+  test("its jobs in each state can be changed, followed and limited, beside jobs that are kept", () =>
+    withFolder(async (db) => {
+      const keep = { keepCompleted: { count: 1 }, keepFailed: { count: 0 } };
+      const mail = await db.queue<{ to: string }, string>("mail", keep);
+      // Its jobs have the rules with which they were added.
+      await expect(mail.waitUntilFinished("first")).rejects.toMatchObject({ facts: { reason: "not-kept" } });
+      await expect(mail.waitUntilFinished("failed")).rejects.toMatchObject({
+        facts: { error: "no such mailbox" },
+      });
+      await expect(mail.waitUntilFinished("done")).rejects.toMatchObject({
+        code: "ERR_HOLDFAST_JOB_UNAVAILABLE",
+      });
+      const ids = ["done", "active", "failed", "first", "retried", "far"];
+      const updated = await Promise.all(ids.map((id) => mail.updateData(id, { to: `new ${id}` })));
+      const promoted = await Promise.all(ids.map((id) => mail.promote(id)));
+      expect(updated).toEqual([false, false, true, true, true, true]);
+      expect(promoted).toEqual([false, false, false, false, true, true]);
+
+      await mail.setGlobalConcurrency(1);
+      await mail.setGlobalRateLimit({ max: 2, durationMs: 10 });
+      await mail.add({ to: "again" }, { id: "due", runAgain: true });
+      await mail.add({ to: "nobody" }, { attempts: 1 });
+      await mail.add({ to: "last" }, { id: "last" });
+      const events = mail.events({ id: "active" });
+      await events.ready;
+      const started: string[] = [];
+      const handle = async (job: ActiveJob<{ to: string }>): Promise<string> => {
+        started.push(`${job.data.to} ${job.attempt}`);
+        await job.updateProgress(50);
+        if (job.data.to === "nobody") throw new Error("no address");
+        return `sent ${job.data.to}`;
+      };
+      const failures: string[] = [];
+      mail.work(handle, { concurrency: 4 }).on("failed", (_job, { message }) => failures.push(message));
+
+      expect(await mail.waitUntilFinished("due")).toBe("sent again");
+      expect(await mail.waitUntilFinished("last")).toBe("sent last");
+      // The job of the killed worker has the only place, so it is the first.
+      expect(started.join(", ")).toBe(
+        "active 2, new first 1, second 1, again 1, new retried 2, new far 1, nobody 1, last 1",
+      );
+      expect((await all(events)).map(({ type }) => type)).toEqual([
+        "retried",
+        "active",
+        "progress",
+        "completed",
+      ]);
+      expect(failures).toEqual(["no address"]);
+      expect(await mail.failed()).toMatchObject([
+        { id: "failed", data: { to: "new failed" }, error: "no such mailbox" },
+      ]);
+      expect((await mail.list("completed")).jobs).toMatchObject([
+        { id: "last", result: "sent last", progress: 50 },
+      ]);
+      expect(await mail.counts()).toEqual({
+        waiting: 0,
+        delayed: 0,
+        active: 0,
+        failed: 1,
+        done: 8,
+        completed: 1,
+      });
     }));
 
   test("a full dataset refuses or drops its oldest items, as its stored limit says", () =>
@@ -207,6 +271,20 @@ describe.each(["0.3.0-dev+6fe6724d"])("among the further records of release %s",
       });
 
       expect(started).toEqual(["urgent", "usual", "nightly"]);
+    }));
+
+  test("a schedule keeps its due tick when it is changed, and a promoted job keeps its priority", () =>
+    withRecords(async (db) => {
+      const reports = await db.queue<string, number>("reports", { keepCompleted: { count: 1 } });
+
+      await reports.schedule("nightly", { cron: "0 0 29 2 *", data: "rare", skipIfUnfinished: true });
+      await reports.promote("far");
+      await reports.resume();
+      const started: string[] = [];
+      reports.work(({ data }) => started.push(data));
+
+      expect(await reports.waitUntilFinished("nightly@2020-01-01T01:30:00.000Z")).toBe(4);
+      expect(started).toEqual(["far", "urgent", "usual", "rare"]);
     }));
 
   test("unstorage has its items, and Fastify its session", () =>
