@@ -96,9 +96,9 @@ export interface QueueSizes {
   readonly concurrency: number;
 }
 
-/** Work of the backlog suite. */
+/** Work of the suites backlog and kept. */
 export interface BacklogSizes extends Pick<QueueSizes, "durationMs" | "concurrency"> {
-  /** The waiting jobs of the long queue, and its delayed ones. */
+  /** The waiting jobs of the long queue, and its delayed ones; or the kept ones. */
   readonly jobsCount: number;
   readonly queuesCount: number;
 }

@@ -15,6 +15,7 @@ import { measureMixes } from "./mixes/mixes-suite.ts";
 import { measureObjects } from "./objects/objects-suite.ts";
 import { measureOpen } from "./open/open-suite.ts";
 import { measureBacklog } from "./queue/backlog-suite.ts";
+import { measureKept } from "./queue/kept-suite.ts";
 import { measureQueue } from "./queue/queue-suite.ts";
 import { measureReplication } from "./replication/replication-suite.ts";
 import { measureSessions } from "./sessions/sessions-suite.ts";
@@ -32,6 +33,7 @@ export type SuiteName =
   | "contention"
   | "queue"
   | "backlog"
+  | "kept"
   | "items"
   | "reads"
   | "level"
@@ -59,6 +61,7 @@ export const SUITES: Readonly<Record<SuiteName, (sizes: Sizes) => Promise<readon
   contention: ({ contention, runs }) => measureContention(contention, runs),
   queue: ({ queue, runs }) => measureQueue(queue, runs),
   backlog: ({ backlog, runs }) => measureBacklog(backlog, runs),
+  kept: ({ backlog, runs }) => measureKept(backlog, runs),
   items: ({ items, runs }) => measureItems(items, runs),
   reads: ({ reads, runs }) => measureReads(reads, runs),
   level: ({ level, runs }) => measureLevel(level, runs),
@@ -87,6 +90,7 @@ export const SUITE_NAMES: readonly SuiteName[] = [
   "contention",
   "queue",
   "backlog",
+  "kept",
   "items",
   "reads",
   "level",

@@ -119,6 +119,7 @@ const PEERS: Readonly<Record<SuiteName, readonly string[]>> = {
   contention: ["separate prefixes", ...(hasRedis() ? ["Redis WATCH, fsync always"] : [])],
   queue: hasRedis() ? ["BullMQ, fsync always"] : [],
   backlog: ["a short queue"],
+  kept: ["10 kept"],
   cache: hasNginx() ? ["nginx"] : [],
   failover: hasEtcd() ? ["etcd, leader killed"] : [],
   replication:

@@ -7,8 +7,8 @@ import { type Program, startProgram } from "../programs.ts";
 import { measureRow, type Row, rowOf } from "../contest.ts";
 import { withDirectory } from "../scratch.ts";
 import type { BacklogSizes } from "../sizes.ts";
-import { type Backlog, fillOurs, portions, rate } from "./backlog.ts";
-import { DATA, MEMORY_QUESTION } from "./orders.ts";
+import { type Backlog, fillOurs, memoryOf, portions, rate } from "./backlog.ts";
+import { DATA } from "./orders.ts";
 
 const SHORT = "a short queue";
 
@@ -67,8 +67,4 @@ function withCase<T>(
       await child.stop("disconnect");
     }
   });
-}
-
-async function memoryOf(child: Program): Promise<number> {
-  return Number(await child.ask(MEMORY_QUESTION)) / 2 ** 20;
 }

@@ -1,7 +1,7 @@
 /* A filled queue, and the rate at which processes work on it. A figure counts only if as many jobs wait afterwards as before. */
 import type { Database } from "holdfast";
 import type { Program } from "../programs.ts";
-import { DATA, type Order, type Outcome } from "./orders.ts";
+import { DATA, MEMORY_QUESTION, type Order, type Outcome } from "./orders.ts";
 
 /** Jobs that are added at once while a queue is filled. */
 const FILL_COUNT = 1000;
@@ -15,7 +15,7 @@ export interface Backlog {
 }
 
 /** Who works, and how. */
-export interface Crew extends Pick<Order, "concurrency" | "durationMs"> {
+export interface Crew extends Required<Pick<Order, "concurrency" | "durationMs">> {
   readonly children: readonly Program[];
 }
 
@@ -45,6 +45,11 @@ async function work(backlog: Backlog, { children, ...how }: Crew): Promise<Outco
     firstMs: Math.min(...outcomes.map(({ firstMs }) => firstMs)),
     lastMs: Math.max(...outcomes.map(({ lastMs }) => lastMs)),
   };
+}
+
+/** The resident MiB of a process. */
+export async function memoryOf(child: Program): Promise<number> {
+  return Number(await child.ask(MEMORY_QUESTION)) / 2 ** 20;
 }
 
 /** Jobs a second. */

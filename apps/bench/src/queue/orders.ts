@@ -2,12 +2,16 @@
  * What the queue suite asks of its processes.
  */
 
-/** Work on one queue for a while. Each job adds its successor, so the number of waiting jobs stays level. */
+/** Work on one queue. */
 export interface Order {
   readonly store: "holdfast" | "bullmq";
   readonly queue: string;
   readonly concurrency: number;
-  readonly durationMs: number;
+  /**
+   * For so long each job adds its successor, so the number of waiting jobs stays level. If it is absent, each job returns its data, until
+   * {@link CLOSE_ORDER}.
+   */
+  readonly durationMs?: number;
 }
 
 /** What a process has done, until its worker was closed. */
@@ -20,6 +24,12 @@ export interface Outcome {
 
 /** The data of each job: about 100 bytes. */
 export const DATA: { readonly text: string } = { text: "v".repeat(90) };
+
+/** The completed jobs that a usual queue keeps. */
+export const KEPT_COUNT = 1000;
+
+/** In place of an order: closes the worker that has no duration. */
+export const CLOSE_ORDER = "close";
 
 /** In place of an order: asks for the resident bytes of the process. */
 export const MEMORY_QUESTION = "memory";

@@ -1,15 +1,17 @@
 /*
- * Jobs a second beside BullMQ. A job is added, taken and ended, and its handler does nothing but add the next one.
+ * Jobs a second beside BullMQ. A job is added, taken and ended, and its handler does nothing but add the next one. In the last rows the
+ * handler returns a result instead, which is kept, and which another process awaits.
  */
 import { Queue } from "bullmq";
 import { type Database, open } from "holdfast";
 import { type Program, startProgram } from "../programs.ts";
-import { type Measure, measureRow, type Row } from "../contest.ts";
+import { measureRow, type Row } from "../contest.ts";
 import { withRedis } from "../peers/redis.ts";
 import { withDirectory } from "../scratch.ts";
 import type { QueueSizes } from "../sizes.ts";
-import { type Backlog, fillOurs, portions, rate } from "./backlog.ts";
-import { DATA } from "./orders.ts";
+import { ourCaller, resultRate, theirCaller } from "./awaited.ts";
+import { type Backlog, type Crew, fillOurs, portions, rate } from "./backlog.ts";
+import { DATA, KEPT_COUNT } from "./orders.ts";
 
 const BULLMQ = "BullMQ, fsync always";
 
@@ -17,6 +19,13 @@ interface Arena {
   readonly db: Database;
   readonly children: readonly Program[];
   readonly redisSocket: string | undefined;
+}
+
+interface Sides<Side> {
+  readonly title: string;
+  readonly ours: Side;
+  readonly theirs: Side | undefined;
+  readonly measure: (side: Side, crew: Crew) => Promise<number>;
 }
 
 /** Measures the queue rows. */
@@ -33,7 +42,7 @@ export function measureQueue(sizes: QueueSizes, runs: number): Promise<readonly 
           const rows: Row[] = [];
           for (const waitingCount of sizes.waitingCounts)
             rows.push(...(await rowsOf({ db, children, redisSocket }, { ...sizes, waitingCount, runs })));
-          return rows;
+          return [...rows, ...(await awaitedRows({ db, children, redisSocket }, { ...sizes, runs }))];
         } finally {
           await db.close();
         }
@@ -46,38 +55,58 @@ export function measureQueue(sizes: QueueSizes, runs: number): Promise<readonly 
 
 async function rowsOf(
   { db, children, redisSocket }: Arena,
-  { waitingCount, durationMs, runs, ...sizes }: QueueSizes & { waitingCount: number; runs: number },
+  { waitingCount, ...sizes }: QueueSizes & { waitingCount: number; runs: number },
 ): Promise<readonly Row[]> {
   const name = `waiting-${waitingCount}`;
   const ours = await fillOurs(db, name, waitingCount);
   const peer = redisSocket === undefined ? undefined : new Queue(name, { connection: { path: redisSocket } });
   try {
     const theirs = peer && (await fillTheirs(peer, waitingCount));
-    const rows: Row[] = [];
-    for (const [processes, concurrency] of [
-      [1, 1],
-      [1, sizes.concurrency],
-      [sizes.processes, sizes.concurrency],
-    ] as const) {
-      const crew = { children: children.slice(0, processes), concurrency, durationMs };
-      const row = `${waitingCount} waiting, ${processes} × concurrency ${concurrency}`;
-      const peers: Record<string, Measure> =
-        theirs === undefined ? {} : { [BULLMQ]: () => rate(theirs, crew) };
-      rows.push(
-        await measureRow({
-          row,
-          unit: "jobs/s",
-          isLowerBetter: false,
-          runs,
-          ours: () => rate(ours, crew),
-          peers,
-        }),
-      );
-    }
-    return rows;
+    return await crewRows({ title: `${waitingCount} waiting`, ours, theirs, measure: rate }, children, sizes);
   } finally {
     await peer?.close();
   }
+}
+
+async function awaitedRows(
+  { db, children, redisSocket }: Arena,
+  sizes: QueueSizes & { runs: number },
+): Promise<readonly Row[]> {
+  const ours = await ourCaller(db, "awaited", KEPT_COUNT);
+  await using theirs =
+    redisSocket === undefined ? undefined : await theirCaller(redisSocket, "awaited", KEPT_COUNT);
+  return await crewRows(
+    { title: "results kept and awaited", ours, theirs, measure: resultRate },
+    children,
+    sizes,
+  );
+}
+
+/** One row for each size of the crew. */
+async function crewRows<Side>(
+  { title, ours, theirs, measure }: Sides<Side>,
+  children: readonly Program[],
+  { durationMs, runs, ...sizes }: QueueSizes & { runs: number },
+): Promise<readonly Row[]> {
+  const rows: Row[] = [];
+  for (const [processes, concurrency] of [
+    [1, 1],
+    [1, sizes.concurrency],
+    [sizes.processes, sizes.concurrency],
+  ] as const) {
+    const crew = { children: children.slice(0, processes), concurrency, durationMs };
+    rows.push(
+      await measureRow({
+        row: `${title}, ${processes} × concurrency ${concurrency}`,
+        unit: "jobs/s",
+        isLowerBetter: false,
+        runs,
+        ours: () => measure(ours, crew),
+        peers: theirs === undefined ? {} : { [BULLMQ]: () => measure(theirs, crew) },
+      }),
+    );
+  }
+  return rows;
 }
 
 async function fillTheirs(queue: Queue, waitingCount: number): Promise<Backlog> {
