@@ -36,7 +36,7 @@ export function eventsOfQueue<Result>(
     return (await askOf(parts, 0)("follow", [], { signal })).reply.serial;
   };
   const begun = cancellable(
-    scope.call(() => line.read({}, begin, { signal })),
+    scope.call(() => line.alone({}, begin, { signal })),
     signal,
     WHAT,
   );

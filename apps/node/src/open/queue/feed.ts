@@ -77,12 +77,17 @@ export class Feed {
     };
   }
 
-  /** It has its place among the calls on that job. */
+  /** It has its place among the calls on that job, and before a worker that starts later. */
   sight(id: string, signal: AbortSignal | undefined): Promise<Sight> {
     const { scope, line } = this.#parts;
     // The results are those of the commit.
     return scope.call(
-      () => line.write([dataKey(id)], this.#sighting, { step: id, sizeBytes: 1, signal }) as Promise<Sight>,
+      () =>
+        line.write([dataKey(id), EVENTS_KEY], this.#sighting, {
+          step: id,
+          sizeBytes: 1,
+          signal,
+        }) as Promise<Sight>,
     );
   }
 

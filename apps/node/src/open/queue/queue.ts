@@ -390,6 +390,7 @@ export class Queue<Data = unknown, Result = unknown> {
 }
 
 // With isolatedDeclarations, only an interface can declare a member that is named by a symbol.
+// oxlint-disable-next-line no-unused-vars -- it must have the type parameters of the class
 export interface Queue<Data = unknown, Result = unknown> extends Joinable<QueueTransaction<Data>> {}
 
 /** Opens a queue, and makes it if it is missing. */

@@ -13,7 +13,13 @@ import {
   sleep,
 } from "@holdfast/environment/internal";
 import type { Waker } from "@holdfast/item-store/internal";
-import { HEAD_KEY, SCHEDULE_PREFIX, type Step, type StepRequest } from "@holdfast/job-queue/internal";
+import {
+  EVENTS_KEY,
+  HEAD_KEY,
+  SCHEDULE_PREFIX,
+  type Step,
+  type StepRequest,
+} from "@holdfast/job-queue/internal";
 import { nodeClock } from "@holdfast/platform-node";
 import { onlySignal } from "../options.ts";
 import { replacePredecessor } from "../replacing.ts";
@@ -105,7 +111,7 @@ export class Worker<Data, Result> implements QueueWorker<Data, Result> {
   #staleAtMs = -Infinity;
   #dueAtMs = Infinity;
   #isStartAwaited = false;
-  /** True from the start until the earlier calls that may hold jobs back have ended, such as a `pause`. */
+  /** True from the start until the earlier calls that hold jobs back or follow them have ended. */
   #isEarly = true;
   #hasSolo = false;
   #soloKey: string | undefined;
@@ -143,7 +149,7 @@ export class Worker<Data, Result> implements QueueWorker<Data, Result> {
     if (unwatchClock !== undefined) onAbort(signal, unwatchClock);
     this.#isolation = new Isolation({ wake: this.#alarm.ring, isQuiet: () => this.#isQuiet });
     this.#waker = { wake: () => this.#outdate(), signal };
-    const earlier = [[HEAD_KEY], { prefix: SCHEDULE_PREFIX }].map((keys) =>
+    const earlier = [[HEAD_KEY, EVENTS_KEY], { prefix: SCHEDULE_PREFIX }].map((keys) =>
       line.read(keys, () => Promise.resolve()),
     );
     void Promise.all(earlier).finally(() => {

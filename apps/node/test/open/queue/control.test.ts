@@ -132,7 +132,7 @@ describe("changing", () => {
     expect([await drained(mail), seen]).toEqual([{ ...NO_JOBS, done: 2 }, ["first", "third"]]);
   });
 
-  test("a change that arrives while its job waits for a retry is not lost", async () => {
+  test("a change that arrives while its job waits for a retry is not lost, and has all attempts", async () => {
     const { mail } = await queueIn(":memory:", { backoffMs: HOUR_MS });
     await mail.add("old", { id: "a" });
     mail.work(() => Promise.reject(new Error("no")));
@@ -141,7 +141,13 @@ describe("changing", () => {
 
     await mail.add("new", { id: "a", runAgain: true });
 
-    expect(await mail.get("a")).toEqual({ ...before, data: "new" });
+    expect(await mail.get("a")).toEqual({
+      ...before,
+      data: "new",
+      attempts: 0,
+      error: undefined,
+      stack: undefined,
+    });
   });
 
   test("a transaction cancels a job together with its other writes, or not at all", async () => {

@@ -44,7 +44,7 @@ describe("a database that is full", () => {
 
   test("jobs whose results find no room complete once, and their waiters and their worker are told", async () => {
     const mail = await (await smallDatabase()).queue("mail", { keepCompleted: { count: 1000 } });
-    const jobs = await Promise.all(Array.from({ length: 200 }, () => mail.add(0)));
+    const jobs = await Promise.all(Array.from({ length: 40 }, (_, index) => mail.add(index)));
     const outcomes = jobs.map(({ id }) =>
       mail.waitUntilFinished(id).then(
         () => "result",
@@ -53,10 +53,12 @@ describe("a database that is full", () => {
     );
     const errors: Error[] = [];
 
-    mail.work(() => randomBytes(50_000).toString("hex"), { onError: (error) => errors.push(error) });
+    mail.work(({ data }) => randomBytes(data ? 250_000 : 1).toString("hex"), {
+      onError: (error) => errors.push(error),
+    });
 
     expect(new Set(await Promise.all(outcomes))).toEqual(new Set(["result", "ERR_HOLDFAST_JOB_UNAVAILABLE"]));
-    expect(await mail.counts()).toMatchObject({ ...NO_JOBS, done: 200 });
+    expect(await mail.counts()).toMatchObject({ ...NO_JOBS, done: 40 });
     expect(errors[0]).toMatchObject({ facts: { reason: "not-kept" }, cause: { code: NO_SPACE } });
   });
 

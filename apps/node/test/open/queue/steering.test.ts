@@ -71,16 +71,6 @@ describe("failures", () => {
       causes: ["AggregateError", ...addresses],
     });
   });
-
-  test("runAgain gives a job that waits for its last retry all its attempts", async () => {
-    const { mail } = await queueIn(":memory:", { attempts: 2, backoffMs: HOUR_MS });
-    await mail.add("old", { id: "a" });
-    await new Promise((resolve) => mail.work(() => Promise.reject(new Error("no"))).once("retried", resolve));
-
-    await mail.add("new", { id: "a", runAgain: true });
-
-    expect(await mail.get("a")).toMatchObject({ state: "delayed", data: "new", attempts: 0 });
-  });
 });
 
 describe("limits", () => {

@@ -206,16 +206,30 @@ describe("events", () => {
     expect(new Set(seen.values())).toEqual(new Set([" active retried active completed"]));
   });
 
-  test("a loop that falls far behind one job is told so, and still gets its outcome", async () => {
-    const { mail } = await queueIn(":memory:", { ...KEPT, attempts: 600 });
-    const { id } = await mail.add(0);
-    const events = mail.events({ id });
-    await events.ready;
+  test(
+    "a loop that falls far behind one job is told so, and still gets its outcome",
+    { tags: "long" },
+    async () => {
+      const { mail } = await queueIn(":memory:", { ...KEPT, attempts: 600 });
+      const { id } = await mail.add(0);
+      const events = mail.events({ id });
+      await events.ready;
 
-    mail.work(({ attempt }) => attempt > 501 || Promise.reject(new Error("no")));
-    await mail.waitUntilFinished(id);
+      mail.work(({ attempt }) => attempt > 501 || Promise.reject(new Error("no")));
+      await mail.waitUntilFinished(id);
 
-    expect(await allOf(events)).toMatchObject([{ type: "missed" }, { type: "completed", result: true }]);
+      expect(await allOf(events)).toMatchObject([{ type: "missed" }, { type: "completed", result: true }]);
+    },
+  );
+
+  test.each([{}, { id: "a" }])("a worker that starts later does not overtake them (%j)", async (options) => {
+    const { mail } = await queueIn();
+    await mail.add(0, { id: "a" });
+
+    await using events = mail.events(options);
+    mail.work(() => {});
+
+    expect((await events.next()).value).toMatchObject({ type: "active", attempt: 1 });
   });
 
   test.each([{}, { id: "a" }])("close ends a loop that waits (%j)", async (options) => {
