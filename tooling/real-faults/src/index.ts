@@ -7,6 +7,7 @@ export { type FetcherKillsOptions, type FetcherKillsVerdict, killFetchers } from
 export type { Gaps, Kills } from "./filling/kill-times.ts";
 export { installPackage, moduleBeside } from "./install-package.ts";
 export { JobJudge, type JobNote, type JobVerdict } from "./jobs/job-judge.ts";
+export { OutcomeJudge, type OutcomeNote } from "./jobs/outcome-judge.ts";
 export { shakeQueues } from "./jobs/shake-queues.ts";
 export { FOLDER_LABEL, killLoop, type KillLoopOptions, type KillLoopResult } from "./kill-loop.ts";
 export { Ledger } from "./ledger.ts";

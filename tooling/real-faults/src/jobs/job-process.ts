@@ -2,7 +2,10 @@
 import { appendFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Job, open, UnrecoverableError } from "holdfast";
+import { AwaitedLoad } from "./awaited-load.ts";
+import { AWAITED_QUEUES } from "./awaited-queues.ts";
 import { type JobNote, TICK_MS } from "./job-judge.ts";
+import type { OutcomeNote } from "./outcome-judge.ts";
 
 type Kind = "plain" | "throws" | "hangs" | "fatal" | "once";
 
@@ -10,7 +13,7 @@ const KINDS: readonly Kind[] = ["plain", "plain", "plain", "throws", "hangs", "f
 
 const LEASE_MS = 2000;
 
-const [folder = "", notes = ""] = process.argv.slice(2);
+const [folder = "", notes = "", outcomeNotes = ""] = process.argv.slice(2);
 const { pid } = process;
 const db = await open(folder);
 const [jobs, versions] = [
@@ -21,7 +24,12 @@ const stopping = new AbortController();
 process.on("message", () => stopping.abort());
 process.on("disconnect", () => process.exit());
 
-jobs.work(handle, { concurrency: 4, leaseMs: LEASE_MS, onError: fail });
+const loads = await Promise.all(
+  AWAITED_QUEUES.map((name) => AwaitedLoad.open({ db, name, note: noteOutcome })),
+);
+for (const load of loads) load.work({ concurrency: 3, leaseMs: LEASE_MS, onError: fail }).catch(fail);
+// Without a listener, each failure that is meant would be a warning.
+jobs.work(handle, { concurrency: 4, leaseMs: LEASE_MS, onError: fail }).on("failed", () => {});
 versions.work(
   async ({ id, data }) => {
     note({ type: "saw", id, version: data });
@@ -33,8 +41,12 @@ await jobs.schedule("tick", { everyMs: TICK_MS, attempts: 100 });
 // A process that was killed may have left the queue paused.
 await jobs.resume();
 process.send?.("working");
-for (let count = 1; !stopping.signal.aborted; count += 1) await useQueues(count);
+await Promise.all([repeat(useQueues), ...[...loads, ...loads].map((load) => repeat(() => load.call()))]);
 process.send?.("stopped");
+
+async function repeat(use: (count: number) => Promise<void>): Promise<void> {
+  for (let count = 1; !stopping.signal.aborted; count += 1) await use(count);
+}
 
 async function useQueues(count: number): Promise<void> {
   const [id, kind] = [`${pid}-${count}`, KINDS[count % KINDS.length] ?? "plain"];
@@ -86,6 +98,10 @@ async function handle({ id, data, attempt }: Job<Kind | null>): Promise<void> {
 
 function note(line: JobNote): void {
   appendFileSync(notes, `${JSON.stringify(line)}\n`);
+}
+
+function noteOutcome(line: OutcomeNote): void {
+  appendFileSync(outcomeNotes, `${JSON.stringify(line)}\n`);
 }
 
 function fail(error: Error): never {

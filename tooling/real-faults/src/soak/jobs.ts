@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { shakeQueues } from "../index.ts";
+import { CONCURRENCY, RATE_LIMIT } from "../jobs/awaited-queues.ts";
 
 const MINUTES_MAX = 1440;
 
@@ -18,6 +19,9 @@ try {
   const lines = [
     `${counts.disturbancesCount} kills and stops; ${counts.jobsCount} jobs, ${counts.startsCount} starts, ${counts.removedCount} removed`,
     `${counts.ticksCount} ticks, ${counts.changesCount} changes that must run again`,
+    `${counts.answersCount} waiters got the outcomes of ${counts.outcomesCount} jobs`,
+    `at most ${counts.activeMax} jobs at once (limit ${CONCURRENCY}), and ${counts.windowStartsMax} starts in a window (limit ${RATE_LIMIT.max})`,
+    `first and second half: a queue with kept jobs takes up to ${mibOf(counts.storedBytes)}, the volume ${mibOf(counts.volumeBytes)}`,
     ...(faults.length === 0 ? ["no fault"] : faults.map((fault) => `wrong: ${fault}`)),
   ];
   process.stdout.write(`${lines.join("\n")}\n`);
@@ -25,4 +29,8 @@ try {
 } finally {
   if (process.exitCode === 0) await rm(directory, { recursive: true });
   else process.stderr.write(`the database and the notes stay in ${directory}\n`);
+}
+
+function mibOf(sizesBytes: readonly number[]): string {
+  return `${sizesBytes.map((sizeBytes) => (sizeBytes / 2 ** 20).toFixed(2)).join(" and ")} MiB`;
 }
