@@ -1,46 +1,31 @@
 /*
- * Each member adds, removes and works on the jobs of one queue. An idle worker waits only to be woken, so a wake that is lost leaves a
- * job behind. Some jobs are added in a transaction, or are too long to be shipped, so that other members take the lock from the server.
+ * Each member adds, changes and works on the jobs of one queue. In half of the runs the queue is plain. In the others it has limits and a
+ * schedule, keeps most of its jobs, and members wait for their outcomes.
  */
-import { type Clock, deferred, HoldfastError, sleep } from "@holdfast/environment";
-import { type Dataset, procedureItemsOf } from "@holdfast/item-store/internal";
-import {
-  askQueue,
-  type Change,
-  changeJobs,
-  Changes,
-  type Claim,
-  claimKey,
-  parsed,
-  type Step,
-  type StepRequest,
-  type TakenJob,
-} from "@holdfast/job-queue/internal";
+import { type Clock, HoldfastError, sleep } from "@holdfast/environment";
+import { type Dataset, textReadsOf } from "@holdfast/item-store/internal";
+import { askQueue, COMPLETED_PREFIX, endOf, FAILED_PREFIX, resultKey } from "@holdfast/job-queue/internal";
 import type { Member } from "@holdfast/member";
 import type { ClusterWorld } from "../scenario/cluster.ts";
 import type { SimulatedProcess } from "../world/process.ts";
-import type { RandomStream } from "../world/random-stream.ts";
+import { type Court, LimitJudge, LIMITS } from "./limit-judge.ts";
+import { QueueFollower } from "./queue-follower.ts";
 import { QueueJudge } from "./queue-judge.ts";
+import { addAwaitedJob, addPlainJob, addSchedule, KEEP, tick } from "./queue-producer.ts";
+import { PAUSE_MS, type QueueRun } from "./queue-run.ts";
+import { QueueWorker } from "./queue-worker.ts";
 
 const DATASET = "jobs";
 const THINK_MS_MAX = 150;
-const WORK_MS_MAX = 40;
-const DELAY_MS_MAX = 300;
 
-/** The pause after an error, and between two looks at a worker that is gone. */
-const PAUSE_MS = 300;
+/** Under limits, more jobs than this would only prolong the run. */
+const BACKLOG_MAX = 6;
 
-const LONG_LENGTH = 270_000;
-const LONG_SHARE = 0.02;
-const TRANSACTION_SHARE = 0.2;
-const DELAYED_SHARE = 0.2;
-const REMOVED_SHARE = 0.3;
-const THROWN_SHARE = 0.2;
+const COUNT_EVERY_MS = 1000;
 
-const CLAIMANT = {
-  process: { hostName: "", bootId: "", namespace: "0", pid: 0, startTime: "0" },
-  leaseMs: 0,
-};
+const PLAIN_RUN_SHARE = 0.5;
+const AWAITED_SHARE = 0.8;
+const TICK_SHARE = 0.2;
 
 interface Seat {
   readonly member: Member;
@@ -51,17 +36,32 @@ interface Seat {
 /** The queue of one run. */
 export class QueueLoad {
   readonly #world: ClusterWorld;
-  readonly #random: RandomStream;
-  readonly #judge: QueueJudge;
+  readonly #shared: Omit<QueueRun, "items" | "clock">;
   /** The workers that have had no error. */
   readonly #workers: Map<string, SimulatedProcess> = new Map();
+  readonly #followers: Map<Seat, QueueFollower> = new Map();
+  /** The keys of kept jobs and results at the last count. */
+  #keptKeys: readonly string[] = [];
+  #countAtMs = 0;
   #untilMs: number | undefined;
   #namesCount = 0;
 
   constructor(world: ClusterWorld) {
+    const { counters, random } = world;
+    const court: Court = {
+      complain: (message) => world.complain(message),
+      nowMs: () => world.watched.world.nowMs,
+      hasTrueClocks: () => counters.count("fault wall-jump") + counters.count("fault wall-strobe") === 0,
+      isAlive: (worker) => this.#workers.get(worker)?.isDead === false,
+    };
     this.#world = world;
-    this.#random = world.random.fork("queue");
-    this.#judge = new QueueJudge((message) => world.complain(message));
+    this.#shared = {
+      court,
+      random: random.fork("queue"),
+      judge: new QueueJudge(court.complain),
+      limits: random.fork("plain queue").chance(PLAIN_RUN_SHARE) ? undefined : new LimitJudge(court),
+      count: (event) => counters.add(event),
+    };
   }
 
   /** Lets a member take part until its process ends. */
@@ -75,38 +75,57 @@ export class QueueLoad {
   }
 
   leftovers(): readonly string[] {
-    const { left } = this.#judge;
-    const { counters } = this.#world;
     // Jobs are delayed by the wall clock, which may have been set back by years.
-    if (counters.count("fault wall-jump") + counters.count("fault wall-strobe") > 0) return [];
-    return left.length === 0 ? [] : [`no worker ends the jobs ${left.slice(0, 5).join(", ")}`];
+    if (!this.#shared.court.hasTrueClocks()) return [];
+    const lists = {
+      "no worker ends the jobs": this.#shared.judge.left,
+      "a waiter gets no outcome of": [...this.#followers].flatMap(([{ process }, { awaited }]) =>
+        process.isDead ? [] : awaited,
+      ),
+      "the idle queue keeps": this.#keptKeys,
+    };
+    return Object.entries(lists).flatMap(([words, names]) =>
+      names.length === 0 ? [] : `${words} ${names.slice(0, 5).join(", ")}`,
+    );
+  }
+
+  get #isOver(): boolean {
+    return this.#shared.court.nowMs() >= (this.#untilMs ?? 0);
   }
 
   async #run(seat: Seat): Promise<void> {
-    const { member, clock } = seat;
-    const open = async (): Promise<Dataset> =>
-      (await member.datasets()).includes(DATASET)
-        ? await member.dataset(DATASET)
-        : await member.createDataset(DATASET);
-    let found: Dataset | undefined;
-    while ((found = await this.#despiteFaults(open())) === undefined) await sleep(clock, PAUSE_MS);
-    const items = found;
+    const { clock } = seat;
+    let found: QueueRun | undefined;
+    while ((found = await this.#despiteFaults(this.#open(seat))) === undefined) await sleep(clock, PAUSE_MS);
+    const run = found;
     const produce = async (): Promise<void> => {
-      while (this.#world.watched.world.nowMs < (this.#untilMs ?? 0)) {
-        await this.#despiteFaults(this.#produce(items, clock));
-        await sleep(clock, this.#random.range(0, THINK_MS_MAX));
+      while (!this.#isOver) {
+        await this.#despiteFaults(this.#produce(run, this.#followers.get(seat)));
+        await sleep(clock, run.random.range(0, THINK_MS_MAX));
       }
     };
-    const work = async (): Promise<void> => {
+    const repeat = async (task: () => Promise<void>): Promise<never> => {
       for (;;) {
-        const worker = `worker-${(this.#namesCount += 1)}`;
-        this.#workers.set(worker, seat.process);
-        await this.#despiteFaults(this.#work(items, clock, worker));
-        this.#workers.delete(worker);
+        await this.#despiteFaults(task());
         await sleep(clock, PAUSE_MS);
       }
     };
-    await Promise.all([produce(), work()]);
+    const further =
+      run.limits === undefined
+        ? []
+        : [repeat(() => this.#follow(run, seat)), repeat(() => this.#countKept(run))];
+    await Promise.all([produce(), repeat(() => this.#work(run, seat)), ...further]);
+  }
+
+  async #open({ member, clock }: Seat): Promise<QueueRun> {
+    const items: Dataset = (await member.datasets()).includes(DATASET)
+      ? await member.dataset(DATASET)
+      : await member.createDataset(DATASET);
+    const run = { ...this.#shared, items, clock };
+    if (run.limits === undefined) return run;
+    await askQueue(items)("limit", LIMITS);
+    await addSchedule(run);
+    return run;
   }
 
   /** The main load judges which operating errors a member may have. */
@@ -120,82 +139,37 @@ export class QueueLoad {
     }
   }
 
-  async #produce(items: Dataset, clock: Clock): Promise<void> {
-    const random = this.#random;
+  async #produce(run: QueueRun, follower: QueueFollower | undefined): Promise<void> {
     const id = `job-${(this.#namesCount += 1)}`;
-    const isDelayed = random.chance(DELAYED_SHARE);
-    const add = {
-      id,
-      // The id stays taken, so that a second execution shows.
-      rules: { attempts: 1000, backoffMs: 1, keepIdMs: 1e12, priority: random.pick([0, 0, 1, -1]) },
-      dueAtMs: Math.ceil(clock.wallMs() + (isDelayed ? random.range(0, DELAY_MS_MAX) : 0)),
-      text: JSON.stringify(random.chance(LONG_SHARE) ? id.padEnd(LONG_LENGTH) : id),
-      isDelayed,
-      isNamed: true,
-    };
-    const ship = async (change: Change): Promise<boolean> =>
-      (await changeJobs(askQueue(items), [change]))[0] === true;
-    const transact = (): Promise<boolean> =>
-      items.as("text").transaction(async (transaction) => {
-        const changes = new Changes(
-          procedureItemsOf(transaction, { nowMs: clock.wallMs(), useReserve: () => {} }),
-        );
-        const isNew = await changes.make({ add });
-        await changes.finish();
-        return isNew;
-      });
-    await this.#judge.adding(id, () => (random.chance(TRANSACTION_SHARE) ? transact() : ship({ add })));
-    if (random.chance(REMOVED_SHARE)) await this.#judge.removing(id, () => ship({ remove: id }));
+    if (follower === undefined) return await addPlainJob(run, id);
+    if (run.judge.left.length >= BACKLOG_MAX) return;
+    if (run.random.chance(TICK_SHARE)) return await tick(run);
+    await (run.random.chance(AWAITED_SHARE) ? addAwaitedJob(run, id, follower) : addPlainJob(run, id));
   }
 
-  async #work(items: Dataset, clock: Clock, worker: string): Promise<never> {
-    let woken = deferred<void>();
-    const waker = { wake: () => woken.resolve(), signal: undefined };
-    let held: readonly TakenJob[] = [];
-    let solo: StepRequest["solo"] = "pass";
-    for (let number = 1; ; number += 1) {
-      woken = deferred();
-      const done = held.filter(() => !this.#random.chance(THROWN_SHARE));
-      const ended = held.map((job) => ({
-        key: job.key,
-        outcome: done.includes(job)
-          ? ({ type: "done" } as const)
-          : ({ type: "threw", reason: { error: "" } } as const),
-      }));
-      const claimant = { ...CLAIMANT, beat: number };
-      const request: StepRequest = {
-        worker,
-        number,
-        claimant,
-        ended,
-        running: [],
-        wantedCount: 3,
-        solo,
-        isRenewalDue: false,
-      };
-      const { reply, wasShipped } = await this.#judge.ending(
-        done.map(({ id }) => id),
-        () => askQueue(items)("step", request, { waker }),
-      );
-      held = reply.taken;
-      for (const { id, attempt } of held) this.#judge.taken(id, attempt);
-      this.#world.counters.add(held.length > 0 ? "queue jobs taken" : "queue worker idle");
-      await this.#reclaim(items, reply);
-      const isSure = wasShipped && solo === "pass" && !reply.hasSolo && reply.others.length === 0;
-      solo = reply.hasSolo ? "take" : "pass";
-      const waitMs = held.length > 0 ? this.#random.range(0, WORK_MS_MAX) : (reply.dueInMs ?? Infinity);
-      const limitMs = isSure ? waitMs : Math.min(waitMs, PAUSE_MS);
-      const cancel =
-        limitMs === Infinity ? undefined : clock.at(clock.now() + limitMs, () => woken.resolve());
-      await woken.promise.finally(cancel);
-    }
+  #work(run: QueueRun, { process }: Seat): Promise<void> {
+    const name = `worker-${(this.#namesCount += 1)}`;
+    this.#workers.set(name, process);
+    return new QueueWorker(run, name).work().finally(() => this.#workers.delete(name));
   }
 
-  async #reclaim(items: Dataset, { others }: Step): Promise<void> {
-    for (const worker of others) {
-      if (this.#workers.get(worker)?.isDead === false) continue;
-      const claim = parsed<Claim>(await items.as("text").get(claimKey(worker)));
-      if (claim !== undefined) await askQueue(items)("reclaim", { worker, beat: claim.beat, error: "gone" });
+  #follow(run: QueueRun, seat: Seat): Promise<void> {
+    const follower = new QueueFollower(run);
+    this.#followers.set(seat, follower);
+    return follower.watch();
+  }
+
+  /** One member counts for all. The commit that keeps a job deletes the one that it displaces. */
+  async #countKept({ items, court }: QueueRun): Promise<void> {
+    if (this.#isOver ? this.#keptKeys.length === 0 : court.nowMs() < this.#countAtMs) return;
+    this.#countAtMs = court.nowMs() + COUNT_EVERY_MS;
+    const keys: string[] = [];
+    for (const from of [COMPLETED_PREFIX, FAILED_PREFIX, resultKey("")]) {
+      const rows = await textReadsOf(items.as("text")).scan({ from, to: endOf(from), limit: KEEP.count + 1 });
+      if (rows.length > KEEP.count)
+        court.complain(`the queue keeps more than ${KEEP.count} items in ${from}`);
+      keys.push(...rows.map(({ key }) => key));
     }
+    this.#keptKeys = keys;
   }
 }

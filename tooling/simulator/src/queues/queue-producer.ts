@@ -1,0 +1,94 @@
+/* Adds and changes jobs. Some are added in a transaction, or are too long to be shipped, so that other members take the lock from the server. */
+import { sleep } from "@holdfast/environment";
+import { procedureItemsOf } from "@holdfast/item-store/internal";
+import { askQueue, type Change, changeJobs, Changes, type NewJob } from "@holdfast/job-queue/internal";
+import type { QueueFollower } from "./queue-follower.ts";
+import type { QueueRun } from "./queue-run.ts";
+
+/** The rule of all kept jobs. */
+export const KEEP: { readonly count: number; readonly ageMs: number } = { count: 2, ageMs: 500 };
+
+/** The id stays taken, so that a second execution shows. */
+const RULES = { attempts: 1000, backoffMs: 1, keepIdMs: 1e12 };
+
+const DELAY_MS_MAX = 300;
+
+/** Longer than any run. */
+const PARKED_MS = 86_400_000;
+
+/** A late waiter often finds that its job has left. */
+const LATE_MS_MAX = 1000;
+
+const LONG_LENGTH = 270_000;
+const LONG_SHARE = 0.02;
+const TRANSACTION_SHARE = 0.2;
+const DELAYED_SHARE = 0.2;
+const REMOVED_SHARE = 0.3;
+const PROMOTED_SHARE = 0.25;
+const LATE_SHARE = 0.25;
+
+/** Adds a job that is not kept, and perhaps removes it. */
+export async function addPlainJob(run: QueueRun, id: string): Promise<void> {
+  await run.judge.adding(id, () => add(run, drawJob(run, id)));
+  if (run.random.chance(REMOVED_SHARE)) await run.judge.removing(id, () => ship(run, { remove: id }));
+}
+
+/** Adds a job that is kept, and lets the follower wait for it. */
+export async function addAwaitedJob(run: QueueRun, id: string, follower: QueueFollower): Promise<void> {
+  const { random, judge, clock, court } = run;
+  const [drawn, sinceMs] = [drawJob(run, id), court.nowMs()];
+  const job = { ...drawn, rules: { ...drawn.rules, keepCompleted: KEEP, keepFailed: KEEP } };
+  await judge.adding(id, () => (random.chance(PROMOTED_SHARE) ? addAndPromote(run, job) : add(run, job)));
+  if (random.chance(LATE_SHARE)) await sleep(clock, random.range(0, LATE_MS_MAX));
+  await follower.wait(id, sinceMs);
+}
+
+/** Makes a schedule that is always due, and that skips its ticks while its last job has not ended. */
+export async function addSchedule({ items, clock }: QueueRun): Promise<void> {
+  const schedule = { name: "tick", timing: { everyMs: 1 }, rules: RULES, text: "null" };
+  await askQueue(items)("schedule", { ...schedule, nextAtMs: clock.wallMs(), skipIfUnfinished: true });
+}
+
+/** Lets that schedule tick once. */
+export async function tick({ items }: QueueRun): Promise<void> {
+  const ask = askQueue(items);
+  for (const seen of (await ask("due", null)).reply.due)
+    await ask("tick", { seen, timesMs: [seen.nextAtMs], nextAtMs: seen.nextAtMs + 1 });
+}
+
+function drawJob({ random, clock }: QueueRun, id: string): NewJob {
+  const isDelayed = random.chance(DELAYED_SHARE);
+  return {
+    id,
+    rules: { ...RULES, priority: random.pick([0, 0, 1, -1]) },
+    dueAtMs: Math.ceil(clock.wallMs() + (isDelayed ? random.range(0, DELAY_MS_MAX) : 0)),
+    text: JSON.stringify(random.chance(LONG_SHARE) ? id.padEnd(LONG_LENGTH) : id),
+    isDelayed,
+    isNamed: true,
+  };
+}
+
+async function addAndPromote(run: QueueRun, job: NewJob): Promise<boolean> {
+  const [{ id }, text] = [job, '"updated"'];
+  const isNew = await add(run, { ...job, isDelayed: true, dueAtMs: job.dueAtMs + PARKED_MS });
+  if (await ship(run, { update: id, text })) run.judge.updated(id, text);
+  await ship(run, { promote: id });
+  return isNew;
+}
+
+function add(run: QueueRun, job: NewJob): Promise<boolean> {
+  const { items, clock, random } = run;
+  if (!random.chance(TRANSACTION_SHARE)) return ship(run, { add: job });
+  return items.as("text").transaction(async (transaction) => {
+    const changes = new Changes(
+      procedureItemsOf(transaction, { nowMs: clock.wallMs(), useReserve: () => {} }),
+    );
+    const isNew = await changes.make({ add: job });
+    await changes.finish();
+    return isNew;
+  });
+}
+
+async function ship({ items }: QueueRun, change: Change): Promise<boolean> {
+  return (await changeJobs(askQueue(items), [change]))[0] === true;
+}
