@@ -5,7 +5,7 @@ type JobName = { readonly queue: string; readonly id: string };
 
 const REASONS = {
   unknown:
-    "is unknown: it was never added, or was removed, or has ended and is not kept (see the option keepCompleted)",
+    "is unknown: it was never added, its transaction has not committed, it was removed, or it has ended and is not kept (see the option keepCompleted)",
   removed: "was removed",
   "not-kept": "has no stored result: it lacks the option keepCompleted, or the database was full at its end",
 } as const;
