@@ -15,6 +15,8 @@ import {
   idOf,
   LATER_KEY,
   type NewJob,
+  type Schedule,
+  scheduleKey,
   TAIL_KEY,
   textOf,
 } from "@holdfast/job-queue/internal";
@@ -46,6 +48,7 @@ export class Producer {
   readonly #adding: WriteLanes<Change> = lanesOf((changes, signal) => this.#commitAdded(changes, signal));
   /** A full database takes these, so they must not share a request with new jobs. */
   readonly #others: WriteLanes<Change> = lanesOf((changes) => this.#commit(changes));
+  readonly #scheduling: WriteLanes<Schedule> = lanesOf((schedules) => this.#commitSchedules(schedules));
   #awayUntilMs = -Infinity;
 
   constructor(parts: ItemsParts<string>) {
@@ -66,6 +69,24 @@ export class Producer {
       ...("retry" in change || "promote" in change ? [TAIL_KEY] : []),
     ];
     return this.#enter(textOf(change) === undefined ? this.#others : this.#adding, keys, change, signal);
+  }
+
+  /** It stands at the tail too, because a change of the timing adds the job of a tick that is due. */
+  schedule(step: Schedule, signal: AbortSignal | undefined): Promise<unknown> {
+    const { scope, line } = this.#parts;
+    const write = { step, sizeBytes: TICKET_BYTES + step.text.length, signal };
+    return scope.call(() => line.write([TAIL_KEY, scheduleKey(step.name)], this.#scheduling, write));
+  }
+
+  /** Sends schedules side by side, up to the first name that repeats. Each has its own outcome. */
+  async #commitSchedules(schedules: readonly Schedule[]): Promise<readonly unknown[]> {
+    const answers = new Map<string, Promise<unknown>>();
+    for (const schedule of schedules) {
+      if (answers.has(schedule.name)) break;
+      answers.set(schedule.name, askOf(this.#parts)("schedule", schedule));
+    }
+    await Promise.allSettled(answers.values());
+    return [...answers.values()];
   }
 
   #enter(
@@ -117,7 +138,7 @@ function gather(): Promise<void> {
   return nodeClock.yield();
 }
 
-function lanesOf(commit: Gathering<Change>["commit"]): WriteLanes<Change> {
+function lanesOf<Step>(commit: Gathering<Step>["commit"]): WriteLanes<Step> {
   return new WriteLanes({ commit, gather, maySplit: () => false, bytesMax: BATCH_BYTES_MAX }, "one");
 }
 

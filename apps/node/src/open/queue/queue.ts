@@ -295,7 +295,7 @@ export class Queue<Data = unknown, Result = unknown> {
       rules,
       text: jsonTextOf(own.data ?? null, "data"),
     };
-    await this.#write([scheduleKey(name)], (ask) => ask("schedule", schedule), own.signal);
+    await this.#producer.schedule(schedule, own.signal);
   }
 
   /** Removes a schedule, and keeps the jobs that it has added. Returns false if there is no schedule with this name. */

@@ -63,6 +63,19 @@ test("the same timing keeps the next tick, and another one moves it", async () =
   ]);
 });
 
+test("counts does not overtake a change of a schedule that adds the job of a due tick", async () => {
+  const { mail } = await queueIn();
+  await mail.schedule("a", { everyMs: 100 });
+  const [first] = await mail.schedules();
+  await expect.poll(() => Date.now()).toBeGreaterThan(Number(first?.nextAtMs));
+
+  const changes = ["@yearly", "@monthly"].map((cron) => mail.schedule("a", { cron }));
+  const [counts, schedules] = await Promise.all([mail.counts(), mail.schedules(), ...changes]);
+
+  expect(counts.waiting).toBe(1);
+  expect(schedules).toMatchObject([{ cron: "@monthly" }]);
+});
+
 test.each([
   [{}, "either cron or everyMs"],
   [{ cron: "* * * * *", everyMs: 1000 }, "either cron or everyMs"],
