@@ -93,9 +93,10 @@ async function typePage(name: string): Promise<string | undefined> {
   for (const reason of leftOut) console.log(`left out: a block of ${name}: ${reason}`);
   if (typedCount === 0) return undefined;
   mkdirSync(join(machine.project, name));
+  // A page has no network, and Node.js would parse those certificates at each start.
   machine.write(
     `${name}.sh`,
-    `PATH=$PWD/node_modules/.bin:$PATH; cd ${name}; export XDG_RUNTIME_DIR=$PWD XDG_STATE_HOME=$PWD\n${text}\n`,
+    `unset NODE_EXTRA_CA_CERTS; PATH=$PWD/node_modules/.bin:$PATH; cd ${name}; export XDG_RUNTIME_DIR=$PWD XDG_STATE_HOME=$PWD\n${text}\n`,
   );
   await machine.run("timeout", "--signal=KILL", PAGE_SECONDS, "unshare", ...NAMESPACES, "bash", `${name}.sh`);
   return `${typedCount} typed`;
