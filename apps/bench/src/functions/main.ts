@@ -6,7 +6,7 @@ import { countWrite } from "./functions-suite.ts";
 import { checkGrowth } from "./growth.ts";
 
 /** The count of a put on two quiet cores of a Xeon at 2 GHz. A quicker machine counts fewer timers. */
-const RECORDED_PUT_FUNCTIONS = 588;
+const RECORDED_PUT_FUNCTIONS = 560;
 
 const { counts, limit, isAllowed } = await checkGrowth(RECORDED_PUT_FUNCTIONS, () =>
   countWrite("put", FULL_SIZES.functions),
