@@ -1,0 +1,18 @@
+import { readFileSync } from "node:fs";
+import { expect, test } from "vitest";
+import { pagesWithFigures, withFigures } from "../src/figures/pages.ts";
+
+test("the pages and the chart show the stored results, as npm run figures writes them", () => {
+  for (const [file, text] of pagesWithFigures()) expect(readFileSync(file, "utf8")).toBe(text);
+});
+
+test("a table that was edited by hand is replaced by the chosen rows, and the text around it stays", () => {
+  const page = withFigures("above\n<!-- figures: light median put -->\n| edited |\n<!-- end -->\nbelow");
+
+  expect(page).toMatch(/^above\n.*`npm run bench -- light.*median put \| [\d.]+ ms \| SQLite .*\nbelow$/s);
+  expect(page).not.toMatch(/edited|median get/);
+});
+
+test("a table whose rows the bench no longer has is refused, not left empty", () => {
+  expect(() => withFigures("<!-- figures: light ^gone -->\n<!-- end -->")).toThrow("has no row");
+});
