@@ -6,7 +6,6 @@
 import { type Cancel, hasCode } from "@holdfast/environment/internal";
 import type { Watcher, WatchEvent } from "@holdfast/item-store";
 import {
-  dataKey,
   type EventBatch,
   EVENTS_KEY,
   parsed,
@@ -18,6 +17,7 @@ import { ClosedError } from "@holdfast/volume";
 import { Items } from "../items.ts";
 import { WriteLanes } from "../order/call-line.ts";
 import type { ItemsParts } from "../transaction-types.ts";
+import { keysOfJob } from "./job-keys.ts";
 import { askOf } from "./requests.ts";
 
 /** Takes the events of one job. */
@@ -83,7 +83,7 @@ export class Feed {
     // The results are those of the commit.
     return scope.call(
       () =>
-        line.write([dataKey(id), EVENTS_KEY], this.#sighting, {
+        line.write([...keysOfJob(id), EVENTS_KEY], this.#sighting, {
           step: id,
           sizeBytes: 1,
           signal,

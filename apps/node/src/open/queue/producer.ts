@@ -9,7 +9,6 @@ import {
   bytesIn,
   type Change,
   changeJobs,
-  dataKey,
   HEAD_KEY,
   headOf,
   idOf,
@@ -24,6 +23,7 @@ import { nodeClock } from "@holdfast/platform-node";
 import { SHORTAGES } from "../errors.ts";
 import { WriteLanes } from "../order/call-line.ts";
 import type { ItemsParts } from "../transaction-types.ts";
+import { keysOfJob } from "./job-keys.ts";
 import { askOf, itemsWithinCall } from "./requests.ts";
 
 /** As JSON, a batch should stay below the 256 KiB that the server takes from another process. A larger job goes alone. */
@@ -57,7 +57,7 @@ export class Producer {
 
   /** Resolves when the job is stored; with false if its id is taken. */
   add(job: NewJob, signal: AbortSignal | undefined): Promise<boolean> {
-    const keys = [job.isDelayed === true ? LATER_KEY : TAIL_KEY, dataKey(job.id)];
+    const keys = [job.isDelayed === true ? LATER_KEY : TAIL_KEY, ...keysOfJob(job.id)];
     return this.#enter(this.#adding, keys, { add: job }, signal);
   }
 
@@ -65,7 +65,7 @@ export class Producer {
   change(change: Change, signal: AbortSignal | undefined): Promise<boolean> {
     const keys = [
       HEAD_KEY,
-      dataKey(idOf(change)),
+      ...keysOfJob(idOf(change)),
       ...("retry" in change || "promote" in change ? [TAIL_KEY] : []),
     ];
     return this.#enter(textOf(change) === undefined ? this.#others : this.#adding, keys, change, signal);

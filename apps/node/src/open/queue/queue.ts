@@ -82,6 +82,7 @@ import {
   type WorkOptions,
 } from "./options.ts";
 import { Producer } from "./producer.ts";
+import { keysOfJob } from "./job-keys.ts";
 import { askOf, itemsWithinCall } from "./requests.ts";
 import { timingOf } from "./timing.ts";
 import { changeWithin } from "./within-transaction.ts";
@@ -186,7 +187,7 @@ export class Queue<Data = unknown, Result = unknown> {
       if (failure === undefined && !isWholeIndex(index)) await indexQueue(askOf(this.#parts), signal);
       return await findJob(items, id, this.#items.wallMs());
     };
-    return await this.#read([dataKey(id)], find, signal);
+    return await this.#read(keysOfJob(id), find, signal);
   }
 
   /** A page of the jobs in one state. Waiting jobs are listed in the order in which they would start, and failed and completed jobs by id. */

@@ -76,6 +76,18 @@ test("counts does not overtake a change of a schedule that adds the job of a due
   expect(schedules).toMatchObject([{ cron: "@monthly" }]);
 });
 
+test("calls on a tick's job do not overtake the change of the schedule that adds it", async () => {
+  const { mail } = await queueIn();
+  await mail.schedule("a@b", { everyMs: 100 });
+  const dueAtMs = Number((await mail.schedules())[0]?.nextAtMs);
+  const id = `a@b@${new Date(dueAtMs).toISOString()}`;
+  await expect.poll(() => Date.now()).toBeGreaterThan(dueAtMs);
+
+  const calls = [mail.schedule("a@b", { cron: "@yearly" }), mail.get(id), mail.remove(id)];
+
+  expect(await Promise.all(calls)).toMatchObject([undefined, { state: "waiting" }, true]);
+});
+
 test.each([
   [{}, "either cron or everyMs"],
   [{ cron: "* * * * *", everyMs: 1000 }, "either cron or everyMs"],
