@@ -1,6 +1,5 @@
 export { type CacheLimits, OPEN_SEGMENTS_MAX } from "./caching/cache-budget.ts";
 export { CACHE_BYTES_MIN } from "./caching/cache-pool.ts";
-export type { LostItems } from "./errors/lost-items.ts";
 export type {
   AnyChange,
   AnyDataset,
@@ -8,7 +7,6 @@ export type {
   DatasetChange,
   ViewChange,
 } from "./datasets/any-dataset.ts";
-export type { VolumeChange } from "./datasets/changes.ts";
 export { DatasetReadOnlyError, type DatasetStateCode, DatasetStateError } from "./errors/dataset-errors.ts";
 export type {
   CreateDatasetOptions,
@@ -29,11 +27,11 @@ export type {
   ScanOptions as DatasetScanOptions,
   DatasetTransaction,
   Entry,
+  ItemRangeOptions,
+  LostItems,
 } from "./types/items.ts";
 export type { DatasetDirectory, DatasetEditor, OpenedDataset } from "./ports/directory.ts";
 export { DatasetDestroyedError } from "./errors/dataset-errors.ts";
-export type { PartOptions } from "./datasets/part-options.ts";
-export type { TransactionPart } from "./datasets/transaction-part.ts";
 export type { VolumeTransaction } from "./datasets/volume-transaction.ts";
 export {
   CommitQueueFullError,
@@ -151,7 +149,6 @@ export {
   type EncodedTransaction,
 } from "./values/encoded-dataset.ts";
 export type { EncodedSnapshot } from "./values/encoded-snapshot.ts";
-export type { ItemRangeOptions } from "./values/ranges.ts";
 export { WatchExpiredError, type WatchExpiry } from "./errors/watch-errors.ts";
 export type { PlacedRow } from "./types/watch.ts";
 export type { LogSpan } from "./types/watch.ts";
@@ -159,4 +156,6 @@ export type { LogAnswer, LogProblem, WatchPorts } from "./ports/watch-ports.ts";
 export type { LogPosition } from "./types/watch.ts";
 export type { Watcher, WatchEvent, WatchOptions } from "./types/watch.ts";
 export { type SegmentTarget, TABLE_SEGMENTS_MAX, writeSegments } from "./flushing/write-segments.ts";
+export type { PartOptions, TransactionPart } from "./types/transaction-part.ts";
+export type { VolumeChange } from "./datasets/catalog.ts";
 export * from "./deprecated.ts";

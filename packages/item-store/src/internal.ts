@@ -23,10 +23,10 @@ export { checkStep, incrementTogether } from "./datasets/counters.ts";
 export { CounterError } from "./transactions/counter-steps.ts";
 export * from "./values/encoded-dataset.ts";
 export * from "./values/encoded-snapshot.ts";
-export * from "./values/ranges.ts";
+export * from "./handles/ranges.ts";
 export { MEMTABLE_BYTES_MAX } from "./flushing/memtables.ts";
 export { SCAN_PAGE_BYTES_MAX, SCAN_PAGE_ITEMS_MAX } from "./reading/page.ts";
-export type { ScanItem } from "./types/items.ts";
+export type { ItemRangeOptions, LostItems, ScanItem } from "./types/items.ts";
 export * from "./past/arguments.ts";
 export * from "./errors/past-errors.ts";
 export type { Past } from "./past/past.ts";
@@ -45,7 +45,7 @@ export * from "./ports/served-messages.ts";
 export { keysOfSpan, placeOfLock } from "./ports/span-names.ts";
 export { FollowReply, FollowRequest, LookReply, LookRequest } from "./ports/follow-messages.ts";
 export type { FollowPorts } from "./ports/follow-ports.ts";
-export { partHas } from "./served/parts.ts";
+export { partHas } from "./routing/parts.ts";
 export { partLockName, partOfLock } from "./ports/part-names.ts";
 export { SLOT_RANGE, SLOTS_PER_MEMBER } from "./ports/slots.ts";
 export { CacheBudget, type CacheLimits, OPEN_SEGMENTS_MAX } from "./caching/cache-budget.ts";
@@ -70,19 +70,18 @@ export { datasetOfItemLock, gateLockOf, itemLockOf } from "./keys/dataset-locks.
 export type * from "./ports/directory.ts";
 export * from "./datasets/item-catalog.ts";
 export type * from "./datasets/any-dataset.ts";
-export type { VolumeChange } from "./datasets/changes.ts";
 export * from "./datasets/identity.ts";
-export { deleteRemains } from "./datasets/remains.ts";
+export { deleteRemains } from "./store/remains.ts";
 export { itemsOf, ownEntryOf, pagesOf, type ScanWays } from "./scans/scan-steps.ts";
 export { isWaiting } from "./scans/short-scan.ts";
 export { ResumableScan } from "./datasets/resumable-scan.ts";
 export { spareMoment } from "./datasets/spare-moment.ts";
-export { type PartOptions, partSignalOf, readWith } from "./datasets/part-options.ts";
-export { openCursor, type TransactionPart } from "./datasets/transaction-part.ts";
+export { partSignalOf, readWith } from "./datasets/part-options.ts";
+export { openCursor } from "./datasets/transaction-part.ts";
 export type { VolumeTransaction } from "./datasets/volume-transaction.ts";
 export { refuseForeignBounds, refuseMisnamedValue } from "./datasets/misnamed-fields.ts";
-export { scanOptionsOf } from "./datasets/scan-options.ts";
-export { begun, type ByteTypes, Dataset, type DatasetStore, viewSoon } from "./datasets/dataset.ts";
+export { scanOptionsOf } from "./handles/scan-options.ts";
+export { begun, Dataset, viewSoon } from "./datasets/dataset.ts";
 export type {
   Bytes,
   Change,
@@ -102,11 +101,11 @@ export {
   TEMPORARY_SNAPSHOTS_MAX,
   temporarySnapshotName,
 } from "./keys/snapshot-limits.ts";
-export { CLONE_OPTIONS, ROLLBACK_OPTIONS } from "./restoring/restore.ts";
+export { CLONE_OPTIONS, ROLLBACK_OPTIONS } from "./past/restore.ts";
 export type * from "./types/restoring.ts";
 export { CallMeter, type EndedCall } from "./metering/call-meter.ts";
 export * from "./metering/tally.ts";
-export { type LostItems, lostItemsText } from "./errors/lost-items.ts";
+export { lostItemsText } from "./errors/lost-items.ts";
 export { lostItemsOf } from "./damage/user-keys.ts";
 export { shownKey } from "./errors/shown-key.ts";
 export { Expectation, type Expected } from "./values/expectation.ts";
@@ -117,7 +116,9 @@ export { type JournalGap, type SalvagedJournal, salvageJournal } from "./damage/
 export type * from "./values/item-calls.ts";
 export * from "./datasets/call-procedure.ts";
 export type { ProcedureItems, ProcedureResult, TextItem, TextReads } from "./ports/procedure.ts";
-export type { Waker } from "./procedures/wakes.ts";
+export type { Waker } from "./routing/wakes.ts";
 export * from "./ports/lane-frames.ts";
 export * from "./datasets/lane-writes.ts";
 export type { Counted } from "./transactions/counter-steps.ts";
+export type { PartOptions, TransactionPart } from "./types/transaction-part.ts";
+export type { DatasetStore } from "./datasets/dataset-store.ts";

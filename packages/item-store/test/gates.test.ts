@@ -2,7 +2,7 @@ import { deferred } from "@holdfast/environment";
 import { ManualClock } from "@holdfast/memory-ports";
 import { expect, test } from "vitest";
 import { gateLockOf } from "../src/keys/dataset-locks.ts";
-import { DatasetGates } from "../src/datasets/gates.ts";
+import { DatasetGates } from "../src/handles/gates.ts";
 
 test("X1: a destruction waits for a write whose caller gave up, and later writes look for the dataset again", async () => {
   const journal = deferred<void>();

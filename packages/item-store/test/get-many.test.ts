@@ -1,6 +1,6 @@
 import { type Deferred, deferred } from "@holdfast/environment";
 import { expect, test } from "vitest";
-import { getMany } from "../src/datasets/get-many.ts";
+import { getMany } from "../src/handles/get-many.ts";
 import { DatasetKeys } from "../src/internal.ts";
 
 test("getMany has 32 reads under way, and starts none after one has failed", async () => {

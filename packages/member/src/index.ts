@@ -130,19 +130,19 @@ export {
   type BackupOptions,
   type SkippedDamage,
 } from "./backup/backup-types.ts";
-export type { MergeRunner } from "./client/compaction-worker.ts";
-export { DeviceRolledBackError } from "./client/newest-seen.ts";
-export type { SpaceOptions } from "./client/space-reader.ts";
-export type { FirstFences } from "./member-options.ts";
-export { EndedMembers } from "./draining/ended-members.ts";
+export type { MergeRunner } from "./manifest/compaction-worker.ts";
+export { DeviceRolledBackError } from "./guards/newest-seen.ts";
+export type { SpaceOptions } from "./space/space-reader.ts";
+export type { FirstFences } from "./wiring/member-options.ts";
+export { EndedMembers } from "./leaving/ended-members.ts";
 export { VolumeEndpointError } from "./endpoint/endpoint-error.ts";
 export type { EndpointOptions, VolumeEndpoint } from "./endpoint/endpoint-options.ts";
 export { WrongDigestError } from "./filling/failures.ts";
-export { CloseTimeoutError } from "./leaving.ts";
+export { CloseTimeoutError } from "./leaving/leaving.ts";
 export type { NamedLocks } from "./locks/named-locks.ts";
-export { type CloseOptions, Member, type MemberReport, openMember } from "./member.ts";
-export type { Grower, OpenMemberOptions, Standing } from "./member-options.ts";
-export type { FenceOptions, TuneChange } from "./operator-arguments.ts";
+export { type CloseOptions, Member, type MemberReport, openMember } from "./wiring/member.ts";
+export type { Grower, OpenMemberOptions, Standing } from "./wiring/member-options.ts";
+export type { FenceOptions, TuneChange } from "./wiring/operator-arguments.ts";
 export { Receipts } from "./receipts/receipts.ts";
 export { ReceiveError, type ReceiveErrorCode } from "./receiving/errors.ts";
 export type { Receiving } from "./receiving/receiving.ts";

@@ -1,35 +1,40 @@
 /* For the packages of this repository: all names that this package declares. Any release may change the undocumented ones. */
-export type { MergeRunner } from "./client/compaction-worker.ts";
-export { type SpaceOptions, spaceOptionsOf } from "./client/space-reader.ts";
+export type { MergeRunner } from "./manifest/compaction-worker.ts";
+export { type SpaceOptions, spaceOptionsOf } from "./space/space-reader.ts";
 export * from "./backup/backup-types.ts";
 export { readBackup } from "./backup/backup-reader.ts";
-export { VolumeCopy } from "./backup/volume-copy.ts";
-export { restoreBackup } from "./backup/restore-backup.ts";
+export { VolumeCopy } from "./restoring/volume-copy.ts";
+export { restoreBackup } from "./restoring/restore-backup.ts";
 export { VolumeEndpointError } from "./endpoint/endpoint-error.ts";
 export * from "./endpoint/endpoint-options.ts";
 export type { NamedLocks } from "./locks/named-locks.ts";
-export * from "./confirm-ends.ts";
-export * from "./unconfirmed-ends.ts";
-export { DeviceRolledBackError } from "./client/newest-seen.ts";
+export * from "./fencing/confirm-ends.ts";
+export * from "./fencing/unconfirmed-ends.ts";
+export { DeviceRolledBackError } from "./guards/newest-seen.ts";
 export { WrongDigestError } from "./filling/failures.ts";
-export { CloseTimeoutError } from "./leaving.ts";
-export * from "./member.ts";
-export * from "./member-options.ts";
+export { CloseTimeoutError } from "./leaving/leaving.ts";
+export * from "./wiring/member.ts";
+export * from "./wiring/member-options.ts";
 export type { OriginOpeners } from "./filling/filling.ts";
-export { type FenceOptions, fenceOptionsOf, type TuneChange, tuneRequestOf } from "./operator-arguments.ts";
+export {
+  type FenceOptions,
+  fenceOptionsOf,
+  type TuneChange,
+  tuneRequestOf,
+} from "./wiring/operator-arguments.ts";
 export type { MemberCalls } from "./resting/member-calls.ts";
 export * from "./resting/read-only-member.ts";
 export * from "./resting/volume-at-rest.ts";
-export { loadBackup, loadEndpoint, loadObjects, loadStoreParts } from "./loaders.ts";
+export { loadBackup, loadEndpoint, loadObjects, loadStoreParts } from "./retired/loaders.ts";
 export { checkedStore } from "./objects/checked-store.ts";
 export { readByName, streamByName } from "./objects/whole-reads.ts";
 export { ReceiveError, type ReceiveErrorCode } from "./receiving/errors.ts";
 export type { Receiving } from "./receiving/receiving.ts";
 export type * from "./receiving/types.ts";
-export { EndedMembers } from "./draining/ended-members.ts";
+export { EndedMembers } from "./leaving/ended-members.ts";
 export { Receipts } from "./receipts/receipts.ts";
 export { UploadTrail } from "./receipts/upload-trail.ts";
 export type { DamageCalls } from "./resting/damage-at-rest.ts";
 export { damageOfEvicted, type JournalLoss, journalLosses } from "./resting/damaged-journals.ts";
 export { PRESENT } from "./resting/past-at-rest.ts";
-export type { Awaited } from "./awaited-server.ts";
+export type { Awaited } from "./status/awaited-server.ts";

@@ -1,6 +1,6 @@
 import type { Mutation } from "./mutation.ts";
 
-const FOLDER = "packages/item-store/src/datasets";
+const READS = "packages/item-store/src/handles/item-reads.ts";
 
 /** The rules of destroyed datasets (docs/protocols/datasets.md). */
 export const DATASET_MUTATIONS: readonly Mutation[] = [
@@ -18,7 +18,7 @@ export const DATASET_MUTATIONS: readonly Mutation[] = [
   {
     rule: "read-confirms-dataset",
     omission: "a read does not check that its dataset still exists",
-    edits: [{ file: `${FOLDER}/dataset.ts`, text: "life?.isCertain !== false", replacement: "true" }],
+    edits: [{ file: READS, text: "life?.isCertain !== false", replacement: "true" }],
   },
   {
     rule: "destroy-leaves-mark",

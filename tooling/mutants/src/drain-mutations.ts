@@ -7,7 +7,7 @@ export const DRAIN_MUTATIONS: readonly Mutation[] = [
     omission: "a process gives blocks back while a write to them is in flight",
     edits: [
       {
-        file: "packages/member/src/draining/write-gate.ts",
+        file: "packages/member/src/leaving/write-gate.ts",
         text: "await Promise.allSettled(this.#inFlight);",
         replacement: "",
       },
@@ -18,7 +18,7 @@ export const DRAIN_MUTATIONS: readonly Mutation[] = [
     omission: "a process gives back the blocks of its failed writes",
     edits: [
       {
-        file: "packages/member/src/client/write-watch.ts",
+        file: "packages/member/src/space/write-watch.ts",
         text: "all.addAll(this.doubtful);",
         replacement: "",
       },

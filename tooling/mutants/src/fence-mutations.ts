@@ -7,7 +7,7 @@ export const FENCE_MUTATIONS: readonly Mutation[] = [
     omission: "a member writes again after a cut without reading whether it was evicted",
     edits: [
       {
-        file: "packages/member/src/client/write-guard.ts",
+        file: "packages/member/src/guards/write-guard.ts",
         text: "await readStanding(options)",
         replacement: '"entitled"',
       },
@@ -18,7 +18,7 @@ export const FENCE_MUTATIONS: readonly Mutation[] = [
     omission: "a member takes any device that does not show its server's beacon for a copy",
     edits: [
       {
-        file: "packages/member/src/parts/server-search.ts",
+        file: "packages/member/src/wiring/server-search.ts",
         text: "if (!this.#mayBeCopy) return this.#unshared.refused(record);",
         replacement: "",
       },
@@ -29,7 +29,7 @@ export const FENCE_MUTATIONS: readonly Mutation[] = [
     omission: "a member campaigns while it finds out whether it shares its server's device",
     edits: [
       {
-        file: "packages/member/src/client/unshared-device.ts",
+        file: "packages/member/src/guards/unshared-device.ts",
         text: "postponeCampaign(term);",
         replacement: "",
       },
@@ -40,7 +40,7 @@ export const FENCE_MUTATIONS: readonly Mutation[] = [
     omission: "a member looks for its first beacon through a cache that is still empty",
     edits: [
       {
-        file: "packages/member/src/parts/server-search.ts",
+        file: "packages/member/src/wiring/server-search.ts",
         text: "await this.#fillCaches();",
         replacement: "",
       },

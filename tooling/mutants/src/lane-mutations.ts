@@ -1,11 +1,11 @@
 /* The safety rules of the lane (docs/protocols/lane.md), and the change that breaks each. */
 import type { Mutation } from "./mutation.ts";
 
-const ROUND = "packages/item-store/src/lane/lane-round.ts";
+const ROUND = "packages/item-store/src/served/lane-round.ts";
 const FRAMES = "packages/item-store/src/ports/lane-frames.ts";
-const SHIPPING = "packages/item-store/src/served/shipping.ts";
+const SHIPPING = "packages/item-store/src/routing/shipping.ts";
 const LANES = "packages/server/src/operations/lanes.ts";
-const LINK = "packages/member/src/client/lane-link.ts";
+const LINK = "packages/member/src/items/lane-link.ts";
 
 /** The mutations of the lane. */
 export const LANE_MUTATIONS: readonly Mutation[] = [

@@ -45,7 +45,7 @@ export const LIFETIME_MUTATIONS: readonly Mutation[] = [
     omission: "a new server does not learn which owners have closed",
     edits: [
       {
-        file: "packages/member/src/client/server-link.ts",
+        file: "packages/member/src/link/server-link.ts",
         text: "scopes !== undefined",
         replacement: "false",
       },
@@ -55,7 +55,7 @@ export const LIFETIME_MUTATIONS: readonly Mutation[] = [
     rule: "no-courtesy-for-owners",
     omission: "the ephemeral items of a dead member stay during its courtesy",
     edits: [
-      { file: "packages/member/src/client/item-owners.ts", text: "!this.#isAnnounced", replacement: "false" },
+      { file: "packages/member/src/items/item-owners.ts", text: "!this.#isAnnounced", replacement: "false" },
     ],
   },
 ];

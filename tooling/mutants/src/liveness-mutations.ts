@@ -51,7 +51,7 @@ export const LIVENESS_MUTATIONS: readonly Mutation[] = [
     omission: "an operator has to become a member before it confirms ends",
     edits: [
       {
-        file: "packages/member/src/confirm-ends.ts",
+        file: "packages/member/src/fencing/confirm-ends.ts",
         text: "open({ ...votes, fencesFirst })",
         replacement: "open(votes)",
       },

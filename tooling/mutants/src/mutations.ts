@@ -387,7 +387,7 @@ export const MUTATIONS: readonly Mutation[] = [
     omission: "a member acknowledges although a later term was announced than the one that counts it in",
     edits: [
       {
-        file: "packages/member/src/client/commit-check.ts",
+        file: "packages/member/src/guards/commit-check.ts",
         text: "if (isSuperseded)",
         replacement: "if (false)",
       },
@@ -398,7 +398,7 @@ export const MUTATIONS: readonly Mutation[] = [
     omission: "a member trusts its cached locks for ever",
     edits: [
       {
-        file: "packages/member/src/client/lease.ts",
+        file: "packages/member/src/link/lease.ts",
         text: "return now < this.#untilMs;",
         replacement: "return this.#untilMs > Number.NEGATIVE_INFINITY;",
       },
@@ -409,7 +409,7 @@ export const MUTATIONS: readonly Mutation[] = [
     omission: "the server's own member trusts its locks as long as others do",
     edits: [
       {
-        file: "packages/member/src/client/server-link.ts",
+        file: "packages/member/src/link/server-link.ts",
         text: "options.timing.ownLeaseMs",
         replacement: "options.timing.leaseMs",
       },
@@ -420,7 +420,7 @@ export const MUTATIONS: readonly Mutation[] = [
     omission: "a member joins a server without proof that both use the same device",
     edits: [
       {
-        file: "packages/member/src/client/server-link.ts",
+        file: "packages/member/src/link/server-link.ts",
         text: "findBeacon: options.findBeacon,",
         replacement: "",
       },

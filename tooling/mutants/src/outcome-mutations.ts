@@ -62,7 +62,7 @@ export const OUTCOME_MUTATIONS: readonly Mutation[] = [
     omission: "a shipped write that the server has executed is made again",
     edits: [
       {
-        file: "packages/item-store/src/served/shipping.ts",
+        file: "packages/item-store/src/routing/shipping.ts",
         text: "slots.get(request.slot)",
         replacement: "undefined",
       },

@@ -3,7 +3,7 @@ import type { Mutation } from "./mutation.ts";
 
 const QUEUE = "packages/job-queue/src";
 const STORE = "packages/item-store/src";
-const EXECUTOR = `${STORE}/procedures/procedure-executor.ts`;
+const EXECUTOR = `${STORE}/served/procedure-executor.ts`;
 
 /** The mutations of queues. */
 export const QUEUE_MUTATIONS: readonly Mutation[] = [
@@ -30,7 +30,7 @@ export const QUEUE_MUTATIONS: readonly Mutation[] = [
     omission: "the server wakes no member, whatever is written",
     edits: [
       {
-        file: `${STORE}/procedures/sleepers.ts`,
+        file: `${STORE}/served/sleepers.ts`,
         text: "sleeper.woken.add(datasetOf(key));",
         replacement: "",
       },

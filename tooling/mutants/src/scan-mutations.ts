@@ -107,7 +107,7 @@ export const SCAN_MUTATIONS: readonly Mutation[] = [
     omission: "a new server does not learn which blocks a running scan reads",
     edits: [
       {
-        file: "packages/member/src/client/server-link.ts",
+        file: "packages/member/src/link/server-link.ts",
         text: "spared !== undefined",
         replacement: "false",
       },

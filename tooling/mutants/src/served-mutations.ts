@@ -92,24 +92,42 @@ export const SERVED_MUTATIONS: readonly Mutation[] = [
   {
     rule: "part-bounds",
     omission: "a member uses its part for keys outside it",
-    edits: [{ file: `${SERVED}/parts.ts`, text: "!partHas(own.part, key)", replacement: "false" }],
+    edits: [
+      {
+        file: "packages/item-store/src/routing/parts.ts",
+        text: "!partHas(own.part, key)",
+        replacement: "false",
+      },
+    ],
   },
   {
     rule: "part-is-flushed",
     omission: "a part is given up without recording and dropping its items",
-    edits: [{ file: `${SERVED}/parts.ts`, text: "return whole;", replacement: "return lock;" }],
+    edits: [
+      {
+        file: "packages/item-store/src/routing/parts.ts",
+        text: "return whole;",
+        replacement: "return lock;",
+      },
+    ],
   },
   {
     rule: "shared-commits-apart",
     omission: "transactions share an operation although one writes what another has read",
-    edits: [{ file: `${SERVED}/shared-commits.ts`, text: "!this.#mayJoin(share)", replacement: "false" }],
+    edits: [
+      {
+        file: "packages/item-store/src/routing/shared-commits.ts",
+        text: "!this.#mayJoin(share)",
+        replacement: "false",
+      },
+    ],
   },
   {
     rule: "writes-keep-order",
     omission: "a write does not wait for earlier writes of its member to the same range",
     edits: [
       {
-        file: `${SERVED}/write-order.ts`,
+        file: "packages/item-store/src/routing/write-order.ts",
         text: "this.#queues.enter(names, new Set([write]))",
         replacement: "this.#queues.enter([], new Set([write]))",
       },

@@ -7,7 +7,7 @@ export const SNAPSHOT_MUTATIONS: readonly Mutation[] = [
     omission: "U1: a write does not look for a new cut",
     edits: [
       {
-        file: "packages/member/src/client/commit-check.ts",
+        file: "packages/member/src/guards/commit-check.ts",
         text: "cutOfState(record.payload) > link.cut",
         replacement: "false",
       },
@@ -73,7 +73,7 @@ export const SNAPSHOT_MUTATIONS: readonly Mutation[] = [
     omission: "U8: a member uses a lock under a cut that is older than the grant",
     edits: [
       {
-        file: "packages/member/src/client/manifest-follower.ts",
+        file: "packages/member/src/manifest/manifest-follower.ts",
         text: "this.#link.learnCut(cut);",
         replacement: "",
       },

@@ -29,7 +29,7 @@ export const TIME_MUTATIONS: readonly Mutation[] = [
     rule: "lease-of-the-principal",
     omission: "a member that names a deputy keeps its long lease",
     edits: [
-      { file: "packages/member/src/client/lease.ts", text: " || this.#mayHaveDeputy;", replacement: ";" },
+      { file: "packages/member/src/link/lease.ts", text: " || this.#mayHaveDeputy;", replacement: ";" },
     ],
   },
   {

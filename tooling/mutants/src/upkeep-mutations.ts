@@ -26,7 +26,7 @@ export const UPKEEP_MUTATIONS: readonly Mutation[] = [
     omission: "a member forgets its failed writes to blocks that the volume has gained",
     edits: [
       {
-        file: "packages/member/src/member-parts.ts",
+        file: "packages/member/src/wiring/member-parts.ts",
         text: "grownFromBytes: blockOffset(layout.blockCount),",
         replacement: "",
       },

@@ -43,13 +43,16 @@ test("an import from a neighbour or an entry is found, and so is a file outside 
   ]);
 });
 
-test.each([APP, "packages/member/src/", "packages/remote/src/"])("a circle in %s is found", (root) => {
-  for (const form of FORMS) {
-    const tree = {
-      "a.ts": 'import "./x/b.ts";',
-      "x/b.ts": 'import "./c.ts";',
-      "x/c.ts": form.replace("PATH", "../a.ts"),
-    };
-    expect(found(tidy.circles, root, tree)).toEqual(["x/c.ts:1: closes a circle: a.ts → x/b.ts → x/c.ts"]);
-  }
-});
+test.each([APP, "packages/item-store/src/", "packages/member/src/", "packages/remote/src/"])(
+  "a circle in %s is found",
+  (root) => {
+    for (const form of FORMS) {
+      const tree = {
+        "a.ts": 'import "./x/b.ts";',
+        "x/b.ts": 'import "./c.ts";',
+        "x/c.ts": form.replace("PATH", "../a.ts"),
+      };
+      expect(found(tidy.circles, root, tree)).toEqual(["x/c.ts:1: closes a circle: a.ts → x/b.ts → x/c.ts"]);
+    }
+  },
+);

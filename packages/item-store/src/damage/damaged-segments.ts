@@ -19,8 +19,9 @@ import {
   StaleSegmentError,
 } from "@holdfast/segment/internal";
 import { compareBytes, type Key, type KeyRange } from "@holdfast/wire-format/internal";
-import { type LostItems, withLostRows } from "../errors/lost-items.ts";
+import { withLostRows } from "../errors/lost-items.ts";
 import { lostItemsOf } from "./user-keys.ts";
+import type { LostItems } from "../types/items.ts";
 
 /** Rows that may have the keys of lost ones. */
 export interface Witness {

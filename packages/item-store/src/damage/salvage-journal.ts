@@ -27,7 +27,7 @@ import {
   type ReplayedJournal,
 } from "../journal/replay.ts";
 import { hasUserKey } from "../keys/user-key.ts";
-import { type BrokenEntry, type EpochPlace, readBrokenEntry } from "./broken-entry.ts";
+import { type BrokenEntry, type EpochPlace, readBrokenEntry } from "../journal/broken-entry.ts";
 
 /** Lost entries that follow each other. */
 export interface JournalGap {

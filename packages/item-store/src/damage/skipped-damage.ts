@@ -3,7 +3,8 @@ import { type Gap, type ItemPosition, keyAt, type Salvage } from "@holdfast/segm
 import type { Key } from "@holdfast/wire-format";
 import { ManifestDamagedError } from "../errors/store-errors.ts";
 import type { Skips } from "./damaged-segments.ts";
-import { type LostItems, lostRowsOf } from "../errors/lost-items.ts";
+import { lostRowsOf } from "../errors/lost-items.ts";
+import type { LostItems } from "../types/items.ts";
 
 /** For one walk. */
 export class SkippedDamage implements Skips {

@@ -1,7 +1,7 @@
 /* Turns the keys of a loss into those of users. */
 import type { Key, KeyRange } from "@holdfast/wire-format";
 import { hasUserKey, userKeyBytes } from "../keys/user-key.ts";
-import type { LostItems } from "../errors/lost-items.ts";
+import type { LostItems } from "../types/items.ts";
 
 /** Zone and dataset. */
 const DATASET_END = 9;

@@ -3,11 +3,11 @@
  * dataset of another volume is refused when the call runs.
  */
 import type { EncodedChange, EncodedDataset } from "../values/encoded-dataset.ts";
-import type { Dataset } from "./dataset.ts";
 import type { Change } from "../types/items.ts";
+import type { ByteCalls } from "../values/item-calls.ts";
 
 /** A dataset of a member or of a client. */
-export type AnyDataset = Pick<Dataset, "name" | "get" | "put" | "pages">;
+export type AnyDataset = Pick<ByteCalls, "name" | "get" | "put" | "pages">;
 
 /** One change of a dataset in `volume.batch`. */
 export interface DatasetChange extends Change {

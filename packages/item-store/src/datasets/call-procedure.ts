@@ -3,13 +3,13 @@
  * procedure as a transaction of its own (D5).
  */
 import { checkLive, invariant, utf8 } from "@holdfast/environment/internal";
-import { findBinding } from "./binding.ts";
+import { findBinding } from "../handles/binding.ts";
 import type { Dataset } from "./dataset.ts";
 import { transactAcross } from "./volume-transaction.ts";
 import { ConflictError } from "../errors/store-errors.ts";
 import { SHIPPED_BYTES_MAX } from "../ports/served-messages.ts";
 import type { Procedure, ProcedureItems, TextItem, TextRange, TextReads } from "../ports/procedure.ts";
-import type { Waker } from "../procedures/wakes.ts";
+import type { Waker } from "../routing/wakes.ts";
 
 /** One call. */
 export interface ProcedureOptions {
@@ -49,7 +49,7 @@ export interface TextTransaction extends TextSource {
 export async function callProcedure(dataset: Dataset, options: ProcedureOptions): Promise<ProcedureAnswer> {
   const binding = findBinding(dataset);
   invariant(binding !== undefined, "each dataset has a binding");
-  const { store, life, keys, id, lifetimes } = binding;
+  const { store, live, life, keys, id, lifetimes } = binding;
   const { procedure, waker, signal } = options;
   checkLive(signal, "the call");
   const call = {
@@ -59,12 +59,12 @@ export async function callProcedure(dataset: Dataset, options: ProcedureOptions)
   };
   const ship = (): Promise<Uint8Array | undefined> => {
     // Inside the gate, so that a destruction wakes it.
-    if (waker !== undefined) store.wakes?.add(id, waker);
+    if (waker !== undefined) live?.wakes.add(id, waker);
     const isShippable = call.request.length <= SHIPPED_BYTES_MAX;
-    return (isShippable ? store.shipCall?.(call, signal) : undefined) ?? Promise.resolve(undefined);
+    return (isShippable ? live?.shipCall(call, signal) : undefined) ?? Promise.resolve(undefined);
   };
   const shipped = await (life?.during(ship, signal) ?? ship());
-  const slowdown = store.slowdown?.() ?? 1;
+  const slowdown = live?.slowdown() ?? 1;
   if (shipped !== undefined) return { reply: utf8.decode(shipped), wasShipped: true, slowdown };
   for (;;) {
     try {

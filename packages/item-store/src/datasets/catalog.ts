@@ -14,7 +14,7 @@ import {
   strictOptionsOf,
 } from "@holdfast/environment/internal";
 import { batchAcross } from "./changes.ts";
-import { Dataset, type DatasetStore } from "./dataset.ts";
+import { Dataset } from "./dataset.ts";
 import { DatasetError } from "../errors/dataset-errors.ts";
 import { createOptionsOf } from "./dataset-arguments.ts";
 import type {
@@ -27,9 +27,16 @@ import type {
 import { checkDatasetName, isDatasetName, MAIN_DATASET, MAIN_DATASET_NAME } from "../keys/dataset-names.ts";
 import type { DatasetDirectory } from "../ports/directory.ts";
 import { ItemCatalog } from "./item-catalog.ts";
-import { existenceOf } from "./existence.ts";
+import { existenceOf } from "../handles/existence.ts";
 import { transactAcross, type VolumeTransaction } from "./volume-transaction.ts";
 import type { AnyChange } from "./any-dataset.ts";
+import type { Change } from "../types/items.ts";
+import type { DatasetStore } from "./dataset-store.ts";
+
+/** One change in a batch over several datasets. */
+export interface VolumeChange extends Change {
+  readonly dataset: Dataset;
+}
 
 /** The datasets of one store. */
 export class Catalog {

@@ -2,21 +2,16 @@
  * Turns the changes of a batch into operations of the store.
  */
 import { checkBytes, checkLive, objectWith, ownBytes, wrongType } from "@holdfast/environment/internal";
-import { ownOperations } from "../store/arguments.ts";
 import type { Operation } from "../types/operation.ts";
 import { checkLifetime, isPermanent, refuseMisnamedLifetime } from "../lifetimes/lifetime-arguments.ts";
 import { changeInBytes } from "../values/encoded-dataset.ts";
 import type { AnyChange } from "./any-dataset.ts";
-import { type Binding, bindingIn, findBinding } from "./binding.ts";
-import type { Dataset, DatasetStore } from "./dataset.ts";
+import { type Binding, bindingIn, findBinding } from "../handles/binding.ts";
 import type { Bytes, Change } from "../types/items.ts";
-import { duringAll, type DatasetExistence } from "./existence.ts";
+import { duringAll, type DatasetExistence } from "../handles/existence.ts";
 import { refuseMisnamedValue } from "./misnamed-fields.ts";
-
-/** One change in a batch over several datasets. */
-export interface VolumeChange extends Change {
-  readonly dataset: Dataset;
-}
+import { ownOperations } from "../handles/own-operations.ts";
+import type { DatasetStore } from "./dataset-store.ts";
 
 /** Applies all changes atomically. */
 export async function batchAcross(

@@ -6,19 +6,20 @@
  */
 import { type Check, Gatherer, integerIn, invariant, unlessAborted } from "@holdfast/environment/internal";
 import type { Key } from "@holdfast/wire-format";
-import { type Binding, BINDINGS } from "./binding.ts";
-import type { Dataset, DatasetStore } from "./dataset.ts";
+import { type Binding, BINDINGS } from "../handles/binding.ts";
 import { hasValidEnd, writeOptionsOf } from "../lifetimes/lifetime-arguments.ts";
 import { storedValueOf } from "../lifetimes/stored-value.ts";
 import type { LifetimeOptions } from "../types/lifetimes.ts";
 import { keyName } from "../keys/key-names.ts";
 import { type Step, type Counted, digitsOf, apply, cancelled } from "../transactions/counter-steps.ts";
+import type { LiveStore } from "../handles/stores.ts";
+import type { AnyDataset } from "./any-dataset.ts";
 
 /** The increments of one shipped write. */
 const SHIPPED_STEPS_MAX = 1024;
 
 /** The counters with a write under way. */
-const BUSY = new WeakMap<DatasetStore, Map<string, Gatherer<Step>>>();
+const BUSY = new WeakMap<Binding["store"], Map<string, Gatherer<Step>>>();
 
 /** Checks what an increment adds. */
 export const checkStep: Check = integerIn(Number.MIN_SAFE_INTEGER, Number.MAX_SAFE_INTEGER);
@@ -44,7 +45,7 @@ export function increment(binding: Binding, key: Key, step: Step): Promise<numbe
       typeof outcome === "number" ? resolve(outcome) : reject(outcome);
     gatherer.add({ step, sizeBytes: 0, signal: step.signal, resolve: settle, reject });
   });
-  return unlessAborted(sum, step.signal, () => cancelled(step, binding.store.obstacle?.()));
+  return unlessAborted(sum, step.signal, () => cancelled(step, binding.live?.obstacle()));
 }
 
 /**
@@ -52,7 +53,7 @@ export function increment(binding: Binding, key: Key, step: Step): Promise<numbe
  * take the lane.
  */
 export function incrementTogether(
-  dataset: Dataset,
+  dataset: AnyDataset,
   key: string,
   increments: readonly { readonly by: number; readonly options: LifetimeOptions }[],
   signal: AbortSignal | undefined,
@@ -75,7 +76,7 @@ interface Counting {
 
 /** Resolves with the outcomes of the first steps. The others are left for the next write. */
 function commit(binding: Binding, key: Key, counting: Counting): Promise<Counted> {
-  const { store, life, durability } = binding;
+  const { store, live, life, durability } = binding;
   const { steps, signal } = counting;
   const transact = (): Promise<Counted> =>
     store.transaction(async (transaction) => {
@@ -84,15 +85,15 @@ function commit(binding: Binding, key: Key, counting: Counting): Promise<Counted
       return counted;
     }, signal);
   const run = (): Promise<Counted> =>
-    (counting.mayTakeLane === true && store.hasLane === true) || store.isServed?.(key) === true
-      ? ship(binding, key, counting).then((counted) => counted ?? transact())
+    live !== undefined && ((counting.mayTakeLane === true && live.hasLane) || live.isServed(key))
+      ? ship({ live, durability }, key, counting).then((counted) => counted ?? transact())
       : transact();
   return life?.during(run, signal) ?? run();
 }
 
 /** Undefined if the server has written nothing. */
 async function ship(
-  { store, durability }: Binding,
+  { live, durability }: { readonly live: LiveStore; readonly durability: Binding["durability"] },
   key: Key,
   { steps: all, signal, mayTakeLane }: Counting,
 ): Promise<Counted | undefined> {
@@ -106,11 +107,9 @@ async function ship(
   const value = storedValueOf(digitsOf(bys.join()), steps[0]?.lifetime);
   const write = { key, value, isRelaxed: durability === "relaxed" || undefined };
   const offered =
-    mayTakeLane === true && store.hasLane === true
-      ? store.tryLane?.({ writes: [write], isIncrement: true })
-      : undefined;
+    mayTakeLane === true && live.hasLane ? live.tryLane({ writes: [write], isIncrement: true }) : undefined;
   const verdict = offered && (await offered);
   if (verdict !== undefined) return apply(key, verdict.length > 0 ? verdict : undefined, steps);
-  const before = store.isServed?.(key) === true ? await store.shipIncrement?.(write, signal) : undefined;
+  const before = live.isServed(key) ? await live.shipIncrement(write, signal) : undefined;
   return before && apply(key, before.value, steps);
 }

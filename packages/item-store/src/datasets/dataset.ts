@@ -6,16 +6,12 @@
  * Arrays are copied on the way in, before a call returns, and on the way out. The store does that; here only text becomes
  * bytes.
  */
-import type { ItemCalls } from "../values/item-calls.ts";
+import type { ByteTypes, ItemCalls } from "../values/item-calls.ts";
 import { DatasetKeys } from "../keys/user-key.ts";
-import { UNKNOWN } from "../caching/read-cache.ts";
-import type { ItemStore } from "../store/item-store.ts";
-import type { ItemsAtRest } from "../store/items-at-rest.ts";
 import type { Durability, Operation } from "../types/operation.ts";
-import { ScanExpiredError } from "../errors/store-errors.ts";
 import { putOptionsOf, writeOptionsOf } from "../lifetimes/lifetime-arguments.ts";
 import { Lifetimes } from "../lifetimes/lifetimes.ts";
-import { storedEntryOf, userValueOf } from "../lifetimes/stored-value.ts";
+import { userValueOf } from "../lifetimes/stored-value.ts";
 import type { ItemLifetime, PutOptions, WriteOptions } from "../types/lifetimes.ts";
 import { isSameValue } from "../reading/one-moment.ts";
 import type { DatasetPast } from "../past/past.ts";
@@ -32,11 +28,10 @@ import type {
 } from "../types/past.ts";
 import type { CloneOptions, RollbackOptions } from "../types/restoring.ts";
 import type { Codec, Encoding } from "../values/codecs.ts";
-import { itemsOf, ownEntryOf, pagesOf } from "../scans/scan-steps.ts";
-import { unchangingPages } from "./unchanging-scan.ts";
+import { itemsOf, ownEntryOf } from "../scans/scan-steps.ts";
 import { checkStep, increment } from "./counters.ts";
 import { EncodedDataset } from "../values/encoded-dataset.ts";
-import { countRange, deleteRange, type ItemRangeOptions } from "../values/ranges.ts";
+import { countRange, deleteRange } from "../handles/ranges.ts";
 import {
   type Cancellation,
   checkFunction,
@@ -51,8 +46,7 @@ import {
   wrongType,
 } from "@holdfast/environment/internal";
 import { hasLifetime, readLifetime } from "@holdfast/segment/internal";
-import type { Key } from "@holdfast/wire-format";
-import { type Binding, BINDINGS, tryScan } from "./binding.ts";
+import { type Binding, BINDINGS } from "../handles/binding.ts";
 import { bytesOf, operationOf, writeDuring } from "./changes.ts";
 import { checkIdCount, IDS_OPTIONS, propertiesOf } from "./dataset-arguments.ts";
 import type {
@@ -62,48 +56,16 @@ import type {
   DatasetProperties,
 } from "../types/datasets.ts";
 import type { DatasetDirectory, OpenedDataset } from "../ports/directory.ts";
-import { getMany } from "./get-many.ts";
-import { type DatasetExistence, existenceOf } from "./existence.ts";
+import { type DatasetExistence, existenceOf } from "../handles/existence.ts";
 import { DatasetDestroyedError } from "../errors/dataset-errors.ts";
-import { type ScanPlan, scanPlanOf } from "./scan-options.ts";
-import type { TransactionPart } from "./transaction-part.ts";
 import { transactAcross } from "./volume-transaction.ts";
 import type { Watcher, WatchOptions } from "../types/watch.ts";
 import { watchDataset } from "./watch-dataset.ts";
-import type { Bytes, Change, Entry, ScanOptions } from "../types/items.ts";
-
-/** What a dataset needs of a store. One that is only read has no gates, and no `scanLiving`: its rows never change. */
-export type DatasetStore = Pick<ItemStore, "get" | "view" | "tryGet" | "scan" | "transact" | "transaction"> &
-  Partial<
-    Pick<
-      ItemStore,
-      | "viewSoon"
-      | "findText"
-      | "tryAtOneMoment"
-      | "hasLane"
-      | "tryLane"
-      | "isServed"
-      | "shipIncrement"
-      | "shipCall"
-      | "slowdown"
-      | "wakes"
-      | "scanLiving"
-      | "tryScanLiving"
-      | "spare"
-      | "gates"
-      | "idPools"
-      | "lifetimes"
-      | "past"
-      | "directory"
-      | "logReader"
-      | "obstacle"
-      | "settled"
-      | "copyOf"
-      | "flushWrites"
-      | "mayRelax"
-    >
-  > &
-  Partial<Pick<ItemsAtRest, "fixedManifest">>;
+import type { Bytes, Change, Entry, ItemRangeOptions, ScanOptions } from "../types/items.ts";
+import type { TransactionPart } from "../types/transaction-part.ts";
+import type { DatasetStore } from "./dataset-store.ts";
+import { copyOf, ItemReads } from "../handles/item-reads.ts";
+import { isLive } from "../handles/stores.ts";
 
 /** Like {@link Dataset.view}, without a promise if the value is in memory. It may throw where that rejects. */
 export function viewSoon<T>(
@@ -117,17 +79,6 @@ export function viewSoon<T>(
 
 /** Only code within the class can reach a dataset's store. */
 let viewIn: typeof viewSoon;
-
-/** The types of the calls on items in bytes. */
-export interface ByteTypes {
-  readonly key: Bytes;
-  readonly given: Bytes;
-  readonly found: Uint8Array;
-  readonly change: Change;
-  readonly entry: Entry;
-  readonly watcher: Watcher;
-  readonly transaction: TransactionPart;
-}
 
 /**
  * A named, ordered map from keys to values.
@@ -145,10 +96,10 @@ export class Dataset implements ItemCalls<ByteTypes> {
   readonly #keys: DatasetKeys;
   readonly #store: DatasetStore;
   readonly #log: Logger;
-  #hasWarned = false;
+  readonly #reads: ItemReads;
 
   static {
-    viewIn = (dataset, key, read, signal) => dataset.#viewSoon(key, read, signal);
+    viewIn = (dataset, key, read, signal) => dataset.#reads.viewSoon(key, read, signal);
   }
 
   constructor(
@@ -166,14 +117,16 @@ export class Dataset implements ItemCalls<ByteTypes> {
     this.#log = log;
     this.#binding = {
       store,
+      live: isLive(store) ? store : undefined,
       id,
       keys: this.#keys,
       life,
       durability,
       log,
       lifetimes: store.lifetimes ?? Lifetimes.NONE,
-      pages: (plan) => this.#pages(plan),
+      pages: (plan) => this.#reads.pages(plan),
     };
+    this.#reads = new ItemReads(name, this.#binding);
     BINDINGS.set(this, this.#binding);
   }
 
@@ -213,7 +166,7 @@ export class Dataset implements ItemCalls<ByteTypes> {
     checkIdCount(count);
     const { pooled = false, signal } = optionsOf(options, IDS_OPTIONS);
     const { directory, opened } = this.#callWith(signal);
-    const [editor, { idPools }] = [directory.editor(), this.#store];
+    const [editor, idPools] = [directory.editor(), this.#binding.live?.idPools];
     if (!pooled || idPools === undefined) return await editor.allocateIds(opened, count, signal);
     await this.#binding.life?.confirm(signal);
     return await idPools.take(this.#id, { count, signal, draw: editor.allocateIds.bind(editor, opened) });
@@ -233,12 +186,8 @@ export class Dataset implements ItemCalls<ByteTypes> {
    *
    * Each key is read separately, as by {@link get}, at some time during the call. For a consistent read, use `getMany` in a {@link transaction}.
    */
-  async getMany(keys: readonly Bytes[], options?: Cancellation): Promise<(Uint8Array | undefined)[]> {
-    const signal = signalOf(options);
-    checkLive(signal, "the read");
-    const values = await getMany(this.#keys, keys, (own, key) => this.#viewSoon(key, copyOf, signal, own));
-    await this.#binding.life?.confirm(signal);
-    return values;
+  getMany(keys: readonly Bytes[], options?: Cancellation): Promise<(Uint8Array | undefined)[]> {
+    return this.#reads.getMany(keys, options);
   }
 
   /**
@@ -253,7 +202,7 @@ export class Dataset implements ItemCalls<ByteTypes> {
     // An async function would cost a warm read a fifth of its time.
     try {
       checkFunction("read", read);
-      return Promise.resolve(this.#viewSoon(key, read, signalOf(options)));
+      return Promise.resolve(this.#reads.viewSoon(key, read, signalOf(options)));
     } catch (error) {
       return Promise.reject(error);
     }
@@ -261,11 +210,11 @@ export class Dataset implements ItemCalls<ByteTypes> {
 
   /** Like {@link get}, but synchronous. Returns `{ value }` if the cache can answer immediately, and undefined otherwise. */
   tryGet(key: Bytes): { readonly value: Uint8Array | undefined } | undefined {
-    const known = this.#tryRow(key);
+    const known = this.#reads.tryRow(key);
     if (!hasLifetime(known?.value)) return known;
     const { endMs, owner } = readLifetime(known.value);
-    // Z12: the second look finds a renewal that is under way.
-    if (endMs <= this.#binding.lifetimes.nowMs) return this.#tryRow(key) && { value: undefined };
+    // Z12: the second read finds a renewal that is under way.
+    if (endMs <= this.#binding.lifetimes.nowMs) return this.#reads.tryRow(key) && { value: undefined };
     return owner === undefined ? { value: copyBytes(userValueOf(known.value)) } : undefined;
   }
 
@@ -275,10 +224,10 @@ export class Dataset implements ItemCalls<ByteTypes> {
    */
   tryGetMany(keys: readonly Bytes[]): (Uint8Array | undefined)[] | undefined {
     if (!Array.isArray(keys)) throw wrongType("keys", "an array", keys);
-    const answer = this.#store.tryAtOneMoment?.(() => {
+    const answer = this.#binding.live?.tryAtOneMoment(() => {
       const values: (Uint8Array | undefined)[] = [];
       for (const key of keys) {
-        const known = this.#tryRow(key);
+        const known = this.#reads.tryRow(key);
         if (known === undefined || hasLifetime(known.value)) return undefined;
         values.push(known.value);
       }
@@ -293,7 +242,7 @@ export class Dataset implements ItemCalls<ByteTypes> {
   async lifetime(key: Bytes, options?: Cancellation): Promise<ItemLifetime | undefined> {
     const signal = signalOf(options);
     const own = this.#keys.key(key);
-    const stored = await this.#living(own, await this.#store.get(own, signal), signal);
+    const stored = await this.#reads.living(own, await this.#store.get(own, signal), signal);
     return stored && this.#binding.lifetimes.remaining(stored);
   }
 
@@ -394,7 +343,7 @@ export class Dataset implements ItemCalls<ByteTypes> {
    * caller, but those of one page share a few large buffers: do not transfer `value.buffer`, and copy any value that you keep for long.
    */
   pages(options?: ScanOptions | AbortSignal): AsyncGenerator<readonly Entry[], void, void> {
-    return this.#scan(options, "copied");
+    return this.#reads.scan(options, "copied");
   }
 
   /**
@@ -403,7 +352,7 @@ export class Dataset implements ItemCalls<ByteTypes> {
    * @throws {@link ScanExpiredError} `ERR_HOLDFAST_SCAN_EXPIRED` when the volume needs the space of items replaced since the scan began.
    */
   scan(options?: ScanOptions | AbortSignal): AsyncGenerator<Entry, void, void> {
-    return itemsOf(this.#scan(options, "lent"), ownEntryOf);
+    return itemsOf(this.#reads.scan(options, "lent"), ownEntryOf);
   }
 
   /**
@@ -510,44 +459,6 @@ export class Dataset implements ItemCalls<ByteTypes> {
     return past.of({ id: this.#id, name: this.name }, this.#log);
   }
 
-  #scan(
-    options: ScanOptions | AbortSignal | undefined,
-    values: ScanPlan["values"],
-  ): AsyncGenerator<readonly Entry[], void, void> {
-    const plan = keepOutcome(() => scanPlanOf(this.#binding, options, values));
-    return pagesOf({ tryAll: () => tryScan(this.#binding, plan()), pages: () => this.#pages(plan) });
-  }
-
-  async *#pages(plan: () => ScanPlan): AsyncGenerator<readonly Entry[], void, void> {
-    const { range, limit, expectedItems, isReverse, signal, moment, onMoment, onPage, values } = plan();
-    const { life, store } = this.#binding;
-    const scan = range && {
-      range,
-      limit,
-      expectedItems,
-      isReverse,
-      signal,
-      moment,
-      onMoment,
-      values,
-      onKeyless: (bytes: number) => this.#warn(bytes),
-    };
-    const pages = scan && (store.scanLiving?.(scan) ?? unchangingPages(this.#binding, scan));
-    try {
-      for await (const page of pages ?? []) {
-        if (life?.isCertain === false) await life.confirm(signal);
-        onPage?.(page);
-        yield page.map(storedEntryOf);
-      }
-    } catch (error) {
-      // The destruction of a dataset frees its segments too, and explains more.
-      if (error instanceof ScanExpiredError) await life?.confirm(signal);
-      throw error;
-    }
-    // A scan must not seem complete because the rest of its items was removed.
-    if (life?.isCertain === false) await life.confirm(signal);
-  }
-
   #callWith(
     options: Cancellation | undefined,
   ): DatasetCallOptions & { directory: DatasetDirectory; opened: OpenedDataset } {
@@ -556,16 +467,6 @@ export class Dataset implements ItemCalls<ByteTypes> {
     const { directory } = this.#store;
     if (directory === undefined) throw new TypeError("this call needs a dataset of a volume");
     return { directory, opened: { id: this.#id, name: this.name }, signal };
-  }
-
-  /** Release 0.1.0 accepted a number as a key and wrote an item that no user key names. It would make a whole scan fail. */
-  #warn(valueBytes: number): void {
-    if (this.#hasWarned) return;
-    this.#hasWarned = true;
-    this.#log.warn(
-      { event: "item.without-key", dataset: this.name, valueBytes },
-      "an item has no key that anybody could name: scans leave it out",
-    );
   }
 
   #write(given: readonly Operation[], signal: AbortSignal | undefined): Promise<void> {
@@ -578,78 +479,9 @@ export class Dataset implements ItemCalls<ByteTypes> {
       writeDuring([life], { store, operations }, signal)
     );
   }
-
-  /** Encodes the key only if no plain value is cached by its text. @param own - The key, if it is encoded already. */
-  #viewSoon<T>(
-    key: Bytes,
-    read: (value: Uint8Array | undefined) => T,
-    signal: AbortSignal | undefined,
-    own?: Key,
-  ): T | Promise<T> {
-    const store = this.#store;
-    const stored =
-      typeof key === "string" && store.findText !== undefined && signal?.aborted !== true
-        ? store.findText(this.#keys, key, true)
-        : UNKNOWN;
-    if (stored === UNKNOWN) return this.#view(own ?? this.#keys.key(key), read, signal);
-    if (this.#isPlain(stored)) return read(stored && userValueOf(stored));
-    return this.#living(this.#keys.key(key), copyOf(stored), signal).then((row) =>
-      read(row && userValueOf(row)),
-    );
-  }
-
-  /** A copy of a row that is in memory, if the dataset is known to exist. */
-  #tryRow(key: Bytes): ReturnType<DatasetStore["tryGet"]> {
-    const { life, store } = this.#binding;
-    const stored =
-      typeof key === "string" && store.findText !== undefined
-        ? store.findText(this.#keys, key, false)
-        : UNKNOWN;
-    const known = stored === UNKNOWN ? store.tryGet(this.#keys.key(key)) : { value: copyOf(stored) };
-    return life?.isCertain === false ? undefined : known;
-  }
-
-  /** True if a row that was just fetched needs no further look, neither at its lifetime nor at the dataset's. */
-  #isPlain(stored: Uint8Array | undefined): boolean {
-    const { life, lifetimes } = this.#binding;
-    return life?.isCertain !== false && lifetimes.isPlain(stored);
-  }
-
-  /** Lends a value to `read` if the dataset still exists after the value was fetched. */
-  #view<T>(
-    key: Key,
-    read: (value: Uint8Array | undefined) => T,
-    signal: AbortSignal | undefined,
-  ): T | Promise<T> {
-    const store = this.#store;
-    const checked = (stored: Uint8Array | undefined): T | Promise<T> =>
-      this.#isPlain(stored)
-        ? read(stored && userValueOf(stored))
-        : this.#living(key, copyOf(stored), signal).then((row) => read(row && userValueOf(row)));
-    // A promise that resolves with a promise takes on its result.
-    return (
-      store.viewSoon === undefined ? store.view(key, checked, signal) : store.viewSoon(key, checked, signal)
-    ) as T | Promise<T>;
-  }
-
-  /** Judges a row that was just fetched. The result counts only if the dataset still exists. */
-  async #living(
-    key: Key,
-    stored: Uint8Array | undefined,
-    signal: AbortSignal | undefined,
-  ): Promise<Uint8Array | undefined> {
-    const { life, lifetimes, store } = this.#binding;
-    const row = await lifetimes.living(stored, { readAgain: () => store.get(key, signal), signal });
-    await life?.confirm(signal);
-    return row;
-  }
 }
 
 /** Reports a wrong argument at the first step. */
 export async function* begun<T>(steps: () => AsyncGenerator<T, void, void>): AsyncGenerator<T, void, void> {
   yield* steps();
-}
-
-function copyOf(value: Uint8Array | undefined): Uint8Array | undefined {
-  return value && copyBytes(value);
 }

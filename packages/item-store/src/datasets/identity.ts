@@ -1,10 +1,10 @@
 /* What a layer that outlasts a member needs to know of a handle. */
 import { invariant } from "@holdfast/environment";
 import type { Durability } from "../types/operation.ts";
-import { type Binding, findBinding } from "./binding.ts";
+import { type Binding, findBinding } from "../handles/binding.ts";
 import { Dataset } from "./dataset.ts";
 import { MAIN_DATASET } from "../keys/dataset-names.ts";
-import { existenceOf } from "./existence.ts";
+import { existenceOf } from "../handles/existence.ts";
 
 /** A dataset of a volume. Its number is never given to another one. */
 export interface DatasetIdentity {
@@ -18,12 +18,12 @@ export function identityOf(dataset: Dataset): DatasetIdentity {
   return { id: bindingOf(dataset).id, name: dataset.name };
 }
 
-/** The same for all handles of one member. */
+/** The store of a handle. All handles of one member have the same store. */
 export function storeOf(dataset: Dataset): object {
   return bindingOf(dataset).store;
 }
 
-/** A handle of the member that `other` belongs to. It asks nobody: its first call finds out whether the dataset still exists. */
+/** A handle of the member that `other` belongs to. No request is sent: its first call finds out whether the dataset still exists. */
 export function datasetBeside(other: Dataset, { id, name }: DatasetIdentity): Dataset {
   const { store, log } = bindingOf(other);
   return new Dataset(store, name, id, log, id === MAIN_DATASET ? undefined : existenceOf(store, name, id));
@@ -37,22 +37,22 @@ export function withDurability(dataset: Dataset, durability: Durability): Datase
 
 /** False if relaxed writes of this member are durable too. */
 export function mayRelax(dataset: Dataset): boolean {
-  return bindingOf(dataset).store.mayRelax?.() ?? false;
+  return bindingOf(dataset).live?.mayRelax() ?? false;
 }
 
 /** Resolves when the writes that any member has acknowledged are durable. */
 export async function flushWrites(dataset: Dataset): Promise<void> {
-  await bindingOf(dataset).store.flushWrites?.();
+  await bindingOf(dataset).live?.flushWrites();
 }
 
 /** Resolves when the writes that the member has under way have taken effect or never will, also those whose callers gave up. */
 export async function writesSettled(dataset: Dataset): Promise<void> {
-  await bindingOf(dataset).store.settled?.();
+  await bindingOf(dataset).live?.settled();
 }
 
-/** What is known to keep locks from being granted. */
+/** Describes any known reason why locks are not being granted. */
 export function obstacleOf(dataset: Dataset): string | undefined {
-  return bindingOf(dataset).store.obstacle?.();
+  return bindingOf(dataset).live?.obstacle();
 }
 
 function bindingOf(dataset: Dataset): Binding {

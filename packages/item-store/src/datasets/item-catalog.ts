@@ -5,11 +5,12 @@
  */
 import { utf8 } from "@holdfast/environment";
 import { type StructCodec, struct, u64 } from "@holdfast/wire-format";
-import { Dataset, type DatasetStore } from "./dataset.ts";
+import { Dataset } from "./dataset.ts";
 import { DatasetError } from "../errors/dataset-errors.ts";
 import type { CreateDatasetOptions, DatasetInfo, DatasetInfosOptions } from "../types/datasets.ts";
 import { MAIN_DATASET, MAIN_DATASET_NAME } from "../keys/dataset-names.ts";
 import type { DatasetDirectory } from "../ports/directory.ts";
+import type { DatasetStore } from "./dataset-store.ts";
 
 /** Number of the catalog. */
 export const CATALOG = 0n;

@@ -4,7 +4,7 @@ import { hasValidEnd, isPermanent } from "../lifetimes/lifetime-arguments.ts";
 import { FRAME_BYTES_MAX, FRAME_CALLS_MAX } from "../ports/lane-frames.ts";
 import type { Change } from "../types/items.ts";
 import type { Operation } from "../types/operation.ts";
-import { type Binding, BINDINGS } from "./binding.ts";
+import { type Binding, BINDINGS } from "../handles/binding.ts";
 import { bytesOf } from "./changes.ts";
 import type { Dataset } from "./dataset.ts";
 
@@ -18,14 +18,15 @@ export function writeByLane(
   otherwise: () => Promise<void>,
 ): Promise<void> {
   const binding = BINDINGS.get(dataset);
-  const writes = binding?.store.hasLane === true ? writesOf(binding, changes) : undefined;
-  if (binding === undefined || writes === undefined) return otherwise();
-  const { store, life } = binding;
+  if (binding?.live?.hasLane !== true) return otherwise();
+  const writes = writesOf(binding, changes);
+  if (writes === undefined) return otherwise();
+  const { live, life } = binding;
   const call = { writes, isIncrement: false };
   const offered =
     life === undefined
-      ? store.tryLane?.(call)
-      : life.tryDuring(() => store.tryLane?.(call) ?? Promise.resolve(undefined));
+      ? live.tryLane(call)
+      : life.tryDuring(() => live.tryLane(call) ?? Promise.resolve(undefined));
   return offered?.then((verdict) => (verdict === undefined ? otherwise() : undefined)) ?? otherwise();
 }
 

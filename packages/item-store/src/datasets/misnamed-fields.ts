@@ -5,7 +5,7 @@
  */
 import { checkUnknownFields } from "@holdfast/environment/internal";
 import type { Change } from "../types/items.ts";
-import { SCAN_OPTIONS } from "./scan-options.ts";
+import { SCAN_OPTIONS } from "../handles/scan-options.ts";
 import { isDeletionType } from "../lifetimes/lifetime-arguments.ts";
 
 /** @throws TypeError when the options name a bound as another store would. */

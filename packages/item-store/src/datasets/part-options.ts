@@ -1,12 +1,10 @@
 /*
  * The options of a transaction's calls on single keys.
  */
-import { cancellable, type Cancellation, checkLive, signalOf } from "@holdfast/environment/internal";
+import { cancellable, checkLive, signalOf } from "@holdfast/environment/internal";
+import type { PartOptions } from "../types/transaction-part.ts";
 
-/** `{ signal }`. A number is accepted and ignored, because `keys.map(transaction.get)` passes an index as the second argument. */
-export type PartOptions = Cancellation | number;
-
-/** The signal of such a call. */
+/** The signal in the options of a call. */
 export function partSignalOf(given: PartOptions | undefined): AbortSignal | undefined {
   return typeof given === "number" ? undefined : signalOf(given);
 }

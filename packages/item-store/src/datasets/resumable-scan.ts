@@ -5,10 +5,10 @@ import { invariant } from "@holdfast/environment";
 import { rest } from "../keys/key-ranges.ts";
 import type { Moment } from "../scans/moment.ts";
 import type { ScanAttempt } from "../scans/short-scan.ts";
-import { findBinding, tryScan } from "./binding.ts";
+import { findBinding, tryScan } from "../handles/binding.ts";
 import type { Dataset } from "./dataset.ts";
 import type { Entry, ScanOptions } from "../types/items.ts";
-import { type ScanPlan, scanPlanOf } from "./scan-options.ts";
+import { type ScanPlan, scanPlanOf } from "../handles/scan-options.ts";
 
 /** One scan. */
 export class ResumableScan {

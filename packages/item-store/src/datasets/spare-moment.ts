@@ -1,8 +1,9 @@
 /* Lets a scan that began on a volume at rest outlast the writers that have come since. */
 import { type Cancel, invariant } from "@holdfast/environment";
 import { datasetRange } from "../keys/user-key.ts";
-import { findBinding } from "./binding.ts";
+import { findBinding } from "../handles/binding.ts";
 import type { Dataset } from "./dataset.ts";
+import { isLive } from "../handles/stores.ts";
 
 /**
  * Has the server spare the segments that `resting` reads, until the result is called. Those whose space was used again before stay lost.
@@ -14,9 +15,9 @@ export async function spareMoment({
   resting,
   member,
 }: Readonly<Record<"resting" | "member", Dataset>>): Promise<Cancel> {
-  const [reader, store] = [findBinding(resting), findBinding(member)?.store];
-  const manifest = reader?.store.fixedManifest;
+  const [reader, live] = [findBinding(resting), findBinding(member)?.live];
+  const manifest = reader !== undefined && !isLive(reader.store) ? reader.store.fixedManifest : undefined;
   invariant(reader !== undefined && manifest !== undefined, "only a volume at rest has a fixed manifest");
-  invariant(store?.spare !== undefined, "only a member has segments spared");
-  return await store.spare(manifest, datasetRange(reader.id));
+  invariant(live !== undefined, "only a member has segments spared");
+  return await live.spare(manifest, datasetRange(reader.id));
 }

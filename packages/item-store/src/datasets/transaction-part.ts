@@ -8,41 +8,20 @@ import { TransactionTooLargeError } from "../errors/store-errors.ts";
 import { itemSizeBytes, JOURNAL_ENTRY_BYTES_MAX } from "../journal/journal-format.ts";
 import { putOptionsOf, writeOptionsOf } from "../lifetimes/lifetime-arguments.ts";
 import { storedEntryOf, storedValueOf, userValueOf } from "../lifetimes/stored-value.ts";
-import type { ItemLifetime, PutOptions, WriteOptions } from "../types/lifetimes.ts";
-import type { Bytes, DatasetTransaction, Entry, ScanItem, ScanOptions } from "../types/items.ts";
+import type { PutOptions, WriteOptions } from "../types/lifetimes.ts";
+import type { Entry, ItemRangeOptions, ScanItem, ScanOptions } from "../types/items.ts";
 import type { TransactionCursor } from "../transactions/range-cursor.ts";
 import type { LivingTransaction } from "../transactions/transaction.ts";
 import { checkStep } from "./counters.ts";
 import { countOf, sumOf } from "../transactions/counter-steps.ts";
-import { deletedRangeOf, type ItemRangeOptions, itemRangeOf } from "../values/ranges.ts";
-import type { Binding } from "./binding.ts";
+import { deletedRangeOf, itemRangeOf } from "../handles/ranges.ts";
+import type { Binding } from "../handles/binding.ts";
 import type { CallOrder } from "./call-order.ts";
 import { bytesOf } from "./changes.ts";
-import { getMany } from "./get-many.ts";
-import { type PartOptions, partSignalOf, readWith } from "./part-options.ts";
-import { scanPlanOf, type ScanPlan } from "./scan-options.ts";
-
-/** The operations of a transaction on one dataset. Calls take effect in the order in which they are made, and each sees the earlier writes. */
-export interface TransactionPart extends DatasetTransaction {
-  get(key: Bytes, options?: PartOptions): Promise<Uint8Array | undefined>;
-  /** Reads `keys` concurrently, and returns their values in the same order. Await the result before writing any of these keys. */
-  getMany(keys: readonly Bytes[], options?: PartOptions): Promise<(Uint8Array | undefined)[]>;
-  put(key: Bytes, value: Bytes, options?: PutOptions): void;
-  delete(key: Bytes, options?: PartOptions): void;
-  /**
-   * Iterates over items in key order, including this transaction's writes before the first `next`. The transaction depends on the range up to the
-   * last item consumed, or on the whole range if the loop reaches the end. It commits only if no other item has appeared in that range.
-   */
-  scan(options?: ScanOptions | AbortSignal): AsyncGenerator<Entry, void, void>;
-  /** Counts the items that a scan with these options would return. */
-  count(options?: ItemRangeOptions | AbortSignal): Promise<number>;
-  /** Deletes the items that a scan would find, and resolves with their number. */
-  deleteRange(options: ItemRangeOptions): Promise<number>;
-  /** Like `Dataset.increment`. */
-  increment(key: Bytes, by?: number, options?: WriteOptions | AbortSignal): Promise<number>;
-  /** Returns the remaining lifetime of an item, or undefined if the key does not exist. */
-  lifetime(key: Bytes, options?: PartOptions): Promise<ItemLifetime | undefined>;
-}
+import { getMany } from "../handles/get-many.ts";
+import { partSignalOf, readWith } from "./part-options.ts";
+import { scanPlanOf, type ScanPlan } from "../handles/scan-options.ts";
+import type { TransactionPart } from "../types/transaction-part.ts";
 
 /** What the parts of one run share. */
 export interface Run {

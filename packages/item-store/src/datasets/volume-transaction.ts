@@ -7,19 +7,18 @@ import { checkFunction, type Deferred, deferred } from "@holdfast/environment/in
 import type { LivingTransaction } from "../transactions/transaction.ts";
 import { EncodedDataset, type EncodedTransaction, partOfView } from "../values/encoded-dataset.ts";
 import type { AnyDataset } from "./any-dataset.ts";
-import { bindingIn } from "./binding.ts";
+import { bindingIn } from "../handles/binding.ts";
 import { CallOrder } from "./call-order.ts";
-import type { Dataset, DatasetStore } from "./dataset.ts";
-import { duringAll, type DatasetExistence } from "./existence.ts";
-import { partOf, type Run, type TransactionPart } from "./transaction-part.ts";
+import { duringAll, type DatasetExistence } from "../handles/existence.ts";
+import { partOf, type Run } from "./transaction-part.ts";
+import type { TransactionPart } from "../types/transaction-part.ts";
+import type { DatasetStore } from "./dataset-store.ts";
 
 /** A transaction over any datasets of one volume. */
 export interface VolumeTransaction {
   /** The reads and writes of this transaction in a view that `dataset.as` returned. */
   in<T>(view: EncodedDataset<T>): EncodedTransaction<T>;
   /** The reads and writes of this transaction in `dataset`. */
-  in(dataset: Dataset): TransactionPart;
-  /** The reads and writes of this transaction in a dataset that is typed as either a member's or a client's. */
   in(dataset: AnyDataset): TransactionPart;
   /**
    * Lets this attempt commit on a full volume, as deletions can. Intended for layers that keep records of their deletions. In total, such
@@ -84,7 +83,7 @@ export async function transactAcross<T>(
   }
 }
 
-/** @param lives - Gathers those of the datasets that the run uses. */
+/** @param lives - Receives the existence of each dataset that the run uses. */
 function volumeTransactionOf(store: DatasetStore, run: Run, lives: Set<DatasetExistence>): VolumeTransaction {
   const partIn = (dataset: unknown): TransactionPart => {
     const binding = bindingIn(store, "dataset", dataset);

@@ -2,19 +2,7 @@
 import { isError } from "@holdfast/environment";
 import { StaleSegmentError, type Salvage } from "@holdfast/segment";
 import { shownKey } from "./shown-key.ts";
-
-/** The items of one dataset that were stored in a damaged part of the volume. */
-export interface LostItems {
-  /** The lost keys that are known, in key order. */
-  readonly keys: readonly Uint8Array[];
-  /** An upper bound on the number of further lost items or deletions, whose keys are unknown. */
-  readonly unknownCount: number;
-  /** True if there were too many keys to list. Any key in the range may then be missing. */
-  readonly isWholeRange?: boolean;
-  /** The damage affects only keys between `from` and `to`, inclusive. If a bound is absent, the range extends to that end of the dataset. */
-  readonly from?: Uint8Array | undefined;
-  readonly to?: Uint8Array | undefined;
-}
+import type { LostItems } from "../types/items.ts";
 
 /** Keys that a sentence names, and characters of each. */
 const NAMED_KEYS_MAX = 4;

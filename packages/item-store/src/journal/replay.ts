@@ -10,7 +10,7 @@
 import { BLOCK_BYTES, type BlockDevice, MIB, blockOffset } from "@holdfast/environment/internal";
 import { STORED_VALUE_BYTES_MAX } from "@holdfast/segment/internal";
 import type { Key } from "@holdfast/wire-format";
-import { readBrokenEntry } from "../damage/broken-entry.ts";
+import { readBrokenEntry } from "./broken-entry.ts";
 import { JournalDamagedError } from "../errors/store-errors.ts";
 import { ItemTable } from "../memtable/item-table.ts";
 import { halfOfEpoch, JOURNAL_HALF_BLOCKS_MAX } from "./journal.ts";

@@ -2,9 +2,8 @@
  * The calls about snapshots, bookmarks and holds behind `Dataset`. Arguments are checked here; the server decides the rest.
  */
 import { invariant, type Logger } from "@holdfast/environment/internal";
-import { findBinding } from "../datasets/binding.ts";
-import type { Dataset } from "../datasets/dataset.ts";
-import { clone, rollback } from "../restoring/restore.ts";
+import { findBinding } from "../handles/binding.ts";
+import { clone, rollback } from "./restore.ts";
 import type { CloneOptions, RollbackOptions } from "../types/restoring.ts";
 import { ScanPace } from "../scans/scan-pace.ts";
 import {
@@ -50,7 +49,7 @@ export class Past {
     return new DatasetPast(this.#sources, dataset, log);
   }
 
-  /** Takes snapshots of several datasets at one moment. */
+  /** Takes snapshots of several datasets at one moment. @param open - Resolves with the handle of a dataset. */
   async take(
     {
       datasets,
@@ -61,7 +60,7 @@ export class Past {
       readonly name: string;
       readonly options: SnapshotOptions | AbortSignal | undefined;
     },
-    open: (dataset: string, signal: AbortSignal | undefined) => Promise<Dataset>,
+    open: (dataset: string, signal: AbortSignal | undefined) => Promise<object>,
   ): Promise<readonly SnapshotInfo[]> {
     checkSnapshotDatasets(datasets);
     checkSnapshotName("name", name);

@@ -1,19 +1,22 @@
 /*
- * The handle for reading a snapshot. It reads through a `Dataset`, so keys, options and results are exactly those of live reads.
+ * The handle for reading a snapshot. It shares `ItemReads` with `Dataset`, so keys, options and results are exactly those of live reads.
  */
-import type { Cancellation, Logger } from "@holdfast/environment";
+import { type Cancellation, type Logger, signalOf } from "@holdfast/environment/internal";
 import type { Key } from "@holdfast/wire-format";
-import { Dataset, type DatasetStore } from "../datasets/dataset.ts";
-import type { Bytes, Entry, ScanOptions } from "../types/items.ts";
+import type { Bytes, Entry, ItemRangeOptions, ScanOptions } from "../types/items.ts";
 import type { Codec, Encoding } from "../values/codecs.ts";
 import { type EncodedSnapshot, snapshotView } from "../values/encoded-snapshot.ts";
-import type { ItemRangeOptions } from "../values/ranges.ts";
 import { ownOptions, PAST_OPTIONS } from "./arguments.ts";
 import { SnapshotError } from "../errors/past-errors.ts";
-import { itemsOf, pastPages } from "./past-pages.ts";
+import { itemsOf as rowsOf, pastPages } from "./past-pages.ts";
 import type { WantedBase } from "../ports/past-ports.ts";
 import { type PastSources, Reading } from "./reading.ts";
 import type { PastOptions, SnapshotInfo } from "../types/past.ts";
+import type { RestingStore } from "../handles/stores.ts";
+import { copyOf, ItemReads } from "../handles/item-reads.ts";
+import { countRange } from "../handles/ranges.ts";
+import { DatasetKeys } from "../keys/user-key.ts";
+import { itemsOf, ownEntryOf } from "../scans/scan-steps.ts";
 
 /**
  * A read-only view of a dataset at one point in time. Reads take no locks, and the handle need not be closed.
@@ -25,13 +28,21 @@ export class Snapshot {
   readonly name: string;
   readonly #wanted: WantedBase;
   readonly #reading: Reading;
-  readonly #items: Dataset;
+  readonly #reads: ItemReads;
 
   constructor(sources: PastSources, wanted: WantedBase, log: Logger) {
     this.name = wanted.name;
     this.#wanted = wanted;
     this.#reading = new Reading(sources, { to: wanted });
-    this.#items = new Dataset(storeOf(this.#reading), wanted.dataset.name, wanted.dataset.id, log);
+    const { id, name } = wanted.dataset;
+    this.#reads = new ItemReads(name, {
+      store: storeOf(this.#reading),
+      id,
+      keys: new DatasetKeys(id),
+      lifetimes: sources.lifetimes,
+      life: undefined,
+      log,
+    });
   }
 
   /** Returns the snapshot's identity and its current holds. */
@@ -46,28 +57,28 @@ export class Snapshot {
   }
 
   /** Returns the value of a key in the snapshot, or undefined if the key did not exist. */
-  get(key: Bytes, options?: Cancellation): Promise<Uint8Array | undefined> {
-    return this.#items.get(key, options);
+  async get(key: Bytes, options?: Cancellation): Promise<Uint8Array | undefined> {
+    return await this.#reads.viewSoon(key, copyOf, signalOf(options));
   }
 
   /** Returns the values of `keys` in the same order. */
   getMany(keys: readonly Bytes[], options?: Cancellation): Promise<(Uint8Array | undefined)[]> {
-    return this.#items.getMany(keys, options);
+    return this.#reads.getMany(keys, options);
   }
 
   /** Like {@link Dataset.scan}. */
   scan(options?: ScanOptions | AbortSignal): AsyncGenerator<Entry, void, void> {
-    return this.#items.scan(options);
+    return itemsOf(this.#reads.scan(options, "lent"), ownEntryOf);
   }
 
   /** Like {@link Dataset.pages}. */
   pages(options?: ScanOptions | AbortSignal): AsyncGenerator<readonly Entry[], void, void> {
-    return this.#items.pages(options);
+    return this.#reads.scan(options, "copied");
   }
 
   /** Like {@link Dataset.count}. */
   count(options?: ItemRangeOptions | AbortSignal): Promise<number> {
-    return this.#items.count(options);
+    return countRange(this, options);
   }
 
   /** Returns a view of the same items with string keys, and with values in the given encoding. */
@@ -78,19 +89,18 @@ export class Snapshot {
   }
 }
 
-function storeOf(reading: Reading): DatasetStore {
-  const { items, lifetimes, pace } = reading.sources;
+function storeOf(reading: Reading): RestingStore {
+  const { items, pace } = reading.sources;
   const get = async (key: Key, signal?: AbortSignal): Promise<Uint8Array | undefined> => {
     const value = await reading.attempt(({ view, to }) => items.get(view, key, to), signal);
     if (pace.isDueAfter({ sizeBytes: value?.length ?? 0, items: [] })) await reading.pause(signal);
     return value;
   };
   return {
-    lifetimes,
     get,
     view: async (key, read, signal) => read(await get(key, signal)),
     tryGet: () => undefined,
-    scan: (range, options) => itemsOf(pastPages(reading, range, options)),
+    scan: (range, options) => rowsOf(pastPages(reading, range, options)),
     transact: refuseWrite,
     transaction: refuseWrite,
   };

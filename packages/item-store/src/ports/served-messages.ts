@@ -259,3 +259,6 @@ export function shippedBytes(list: readonly Operation[]): number {
   for (const { key, value } of list) sizeBytes += ITEM_OVERHEAD_BYTES + key.length + (value?.length ?? 0);
   return sizeBytes;
 }
+
+/** The longest turn. A slower body gets none. */
+export const KEPT_MS_MAX = 1000;

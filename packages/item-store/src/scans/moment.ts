@@ -23,7 +23,7 @@ import type { HeldLocks, StoreManifestView, StorePorts } from "../ports/store-po
 import type { ReadCache } from "../caching/read-cache.ts";
 import type { ScanPace } from "./scan-pace.ts";
 import type { SegmentLookup, SegmentWalk } from "../reading/segment-lookup.ts";
-import type { Locking } from "./spans.ts";
+import type { Locking } from "../routing/spans.ts";
 import type { SparedSegments } from "./spared-segments.ts";
 
 /** What moments are made of and read with. */

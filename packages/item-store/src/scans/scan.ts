@@ -13,13 +13,13 @@ import { leadingKeys, runOf } from "../keys/lock-ranges.ts";
 import { SCAN_PAGE_ITEMS_MAX } from "../reading/page.ts";
 import type { ScanItem } from "../types/items.ts";
 import { OperateOutcome } from "../ports/served-messages.ts";
-import type { Call, Route } from "../served/router.ts";
+import type { Call, Route } from "../routing/router.ts";
 import { releaseAll } from "../writing/submit.ts";
 import type { HeldLocks } from "../ports/store-ports.ts";
 import { rest } from "../keys/key-ranges.ts";
 import { Moment, type MomentSources } from "./moment.ts";
 import { MomentTaker } from "./moment-taker.ts";
-import type { Spans } from "./spans.ts";
+import type { Spans } from "../routing/spans.ts";
 import { Walk, type WalkOptions } from "./walk.ts";
 
 /** @deprecated A scan asks for all the locks that it lacks at once. */

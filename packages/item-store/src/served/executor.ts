@@ -10,14 +10,14 @@ import type { LockMode } from "@holdfast/lock-protocol";
 import { hasLifetime, readLifetime } from "@holdfast/segment/internal";
 import type { Key, KeyRange } from "@holdfast/wire-format";
 import type { Publisher } from "../following/publisher.ts";
-import { LaneRounds } from "../lane/lane-rounds.ts";
+import { LaneRounds } from "./lane-rounds.ts";
 import type { Operation, RangeRead } from "../types/operation.ts";
 import { AliveTally } from "../lifetimes/seen-alive.ts";
 import type { SeenAlive } from "../types/lifetimes.ts";
 import { type CachedRange, LOCK_PREFIX_BYTES } from "../keys/lock-ranges.ts";
 import { isSameValue, readAtOneMoment } from "../reading/one-moment.ts";
-import { ProcedureExecutor } from "../procedures/procedure-executor.ts";
-import { Sleepers } from "../procedures/sleepers.ts";
+import { ProcedureExecutor } from "./procedure-executor.ts";
+import { Sleepers } from "./sleepers.ts";
 import { type Lookup, UNKNOWN } from "../caching/read-cache.ts";
 import { MomentTaker } from "../scans/moment-taker.ts";
 import { firstPage } from "../scans/scan.ts";
@@ -38,10 +38,10 @@ import {
   type ShippedScan,
 } from "../ports/served-messages.ts";
 import { RoundPace } from "./round-pace.ts";
-import type { Place } from "./name-queues.ts";
+import type { Place } from "../keys/name-queues.ts";
 import { type LockedWrite, type NamedItem, Rounds, type Verdict } from "./rounds.ts";
 import { ownerOfSlot, type Slot, SLOT_RANGE, slotItem, SLOTS_PER_MEMBER } from "../ports/slots.ts";
-import { LogRows } from "../watch/log-rows.ts";
+import { LogRows } from "./log-rows.ts";
 import type { OperationExecutor, OperationCaller } from "../ports/executor-port.ts";
 import type { ExecutorSources } from "./executor-sources.ts";
 

@@ -7,13 +7,11 @@
 import { type Cancel, type Clock, doublingPause } from "@holdfast/environment/internal";
 import { type Key, type KeyRange, rangeHas } from "@holdfast/wire-format/internal";
 import { ALL_KEYS, hullOf } from "../keys/key-ranges.ts";
-import { NameQueues, type Place } from "./name-queues.ts";
+import { NameQueues, type Place } from "../keys/name-queues.ts";
+import { KEPT_MS_MAX } from "../ports/served-messages.ts";
 
 /** Length of a turn after the first failure: enough for a round trip on a busy machine. It doubles with each further one. */
 const KEPT_MS_MIN = 50;
-
-/** The longest turn. A slower body gets none. */
-export const KEPT_MS_MAX = 1000;
 
 /** Hulls that are remembered. Without its hull, a queue guards its whole lock range. */
 const GUARDED_MAX = 1024;

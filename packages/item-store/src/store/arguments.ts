@@ -9,17 +9,12 @@ import {
   integerIn,
   objectWith,
   type OptionChecks,
-  wrongType,
 } from "@holdfast/environment/internal";
 import { LONG_VALUE_BYTES_MAX } from "@holdfast/segment/internal";
 import { checkKey, copyRange, type Key } from "@holdfast/wire-format/internal";
-import { TransactionTooLargeError } from "../errors/store-errors.ts";
 import { CACHE_BYTES_MIN } from "../caching/cache-pool.ts";
-import { ITEM_VALUE_BYTES_MAX, type Operation } from "../types/operation.ts";
 import type { ItemStoreOptions } from "./store-options.ts";
 import { JOURNAL_HALF_BLOCKS_MAX, JOURNAL_HALF_BLOCKS_MIN } from "../journal/journal.ts";
-import { itemSizeBytes, JOURNAL_ENTRY_BYTES_MAX } from "../journal/journal-format.ts";
-import { HEAP_ARRAY_BYTES_MAX } from "../reading/page.ts";
 import type { ScanOptions } from "../scans/scan.ts";
 import type { LivingTransaction } from "../transactions/transaction.ts";
 import { checkStoredLength } from "../keys/value-limit.ts";
@@ -30,8 +25,6 @@ const SCAN_OPTIONS: OptionChecks<ScanOptions> = {
   pageItemsMax: integerIn(1, Infinity),
   signal: checkSignal,
 };
-
-const checkObject = objectWith();
 
 const bytesMax = integerIn(0, Infinity);
 
@@ -73,43 +66,6 @@ export function ownValue(name: string, value: unknown, bytesLimit: number): Uint
   return copyBytes(value);
 }
 
-/**
- * Checked copies of operations. The copies of one call share a buffer.
- *
- * @throws {@link TransactionTooLargeError} `ERR_HOLDFAST_TRANSACTION_TOO_LARGE`, before anything is copied.
- */
-export function ownOperations(
-  operations: unknown,
-  itemsBytesMax: number = JOURNAL_ENTRY_BYTES_MAX,
-  valueBytesMax: number = ITEM_VALUE_BYTES_MAX,
-): readonly Operation[] {
-  if (!Array.isArray(operations)) throw wrongType("operations", "an array", operations);
-  const own: OwnOperation[] = [];
-  let itemsBytes = 0;
-  for (let index = 0; index < operations.length; index += 1) {
-    const operation = operationAt(operations, index);
-    if (operation.value !== undefined) checkStoredLength(operation.value, valueBytesMax);
-    itemsBytes += itemSizeBytes(operation.value, operation.key);
-    own.push(operation);
-  }
-  if (itemsBytes > itemsBytesMax) throw new TransactionTooLargeError(itemsBytes, itemsBytesMax);
-  let buffer: ArrayBuffer | undefined;
-  let usedBytes = 0;
-  const copy = (bytes: Uint8Array): Uint8Array => {
-    if (bytes.length <= HEAP_ARRAY_BYTES_MAX) return copyBytes(bytes);
-    buffer ??= new ArrayBuffer(itemsBytes);
-    const view = new Uint8Array(buffer, usedBytes, bytes.length);
-    view.set(bytes);
-    usedBytes += bytes.length;
-    return view;
-  };
-  for (const operation of own) {
-    operation.key = copy(operation.key);
-    operation.value &&= copy(operation.value);
-  }
-  return own;
-}
-
 /** A checked copy of a scan's options. */
 export function ownScanOptions(options: unknown): ScanOptions {
   checkOptions<ScanOptions>("options", options, SCAN_OPTIONS);
@@ -129,32 +85,4 @@ export function guardedTransaction(inner: LivingTransaction, valueBytesMax: numb
       inner.put(ownKey("key", key), ownValue("value", value, valueBytesMax), durability),
     del: (key, durability) => inner.del(ownKey("key", key), durability),
   };
-}
-
-interface OwnOperation extends Operation {
-  key: Key;
-  value: Uint8Array | undefined;
-}
-
-function operationAt(operations: readonly unknown[], index: number): OwnOperation {
-  try {
-    return checkedOperation(operations[index], "", "", "");
-  } catch {
-    // Making the names costs more than the checks, so only a wrong operation is checked with them.
-    const name = `operations[${index}]`;
-    return checkedOperation(operations[index], name, `${name}.key`, `${name}.value`);
-  }
-}
-
-function checkedOperation(
-  operation: unknown,
-  name: string,
-  keyName: string,
-  valueName: string,
-): OwnOperation {
-  checkObject(name, operation);
-  const { key, value, isRelaxed } = operation as Partial<Operation>;
-  checkKey(keyName, key);
-  if (value !== undefined) checkBytes(valueName, value);
-  return { key, value, isRelaxed: isRelaxed === true || undefined };
 }

@@ -6,13 +6,13 @@
  */
 import { hasLifetime, readLifetime } from "@holdfast/segment/internal";
 import type { Key } from "@holdfast/wire-format";
-import type { DatasetStore } from "../datasets/dataset.ts";
-import { READS_AT_ONCE_MAX } from "../datasets/get-many.ts";
-import type { DatasetExistence } from "../datasets/existence.ts";
-import { BATCH_KEY_BYTES } from "../datasets/remains.ts";
+import { READS_AT_ONCE_MAX } from "../handles/get-many.ts";
+import type { DatasetExistence } from "../handles/existence.ts";
 import { SHIPPED_BYTES_MAX } from "../ports/served-messages.ts";
 import type { Transaction } from "../transactions/transaction.ts";
 import { type Ends, hasEnded } from "../lifetimes/lifetimes.ts";
+import { BATCH_KEY_BYTES } from "../types/operation.ts";
+import type { LiveStore } from "../handles/stores.ts";
 
 /** Bytes of values that one transaction reads, so that it can go to the server. */
 const BATCH_VALUE_BYTES = SHIPPED_BYTES_MAX / 4;
@@ -22,7 +22,7 @@ const BATCHES_AT_ONCE = 8;
 
 /** Where items are deleted. */
 export interface Deleting {
-  readonly store: Pick<DatasetStore, "view" | "transaction">;
+  readonly store: Pick<LiveStore, "view" | "transaction">;
   readonly life: DatasetExistence | undefined;
   readonly ends: Ends;
   readonly signal: AbortSignal;

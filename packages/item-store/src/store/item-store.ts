@@ -6,7 +6,7 @@
  * cache, segments. The lock client calls `invalidate` before it gives a lock away: what is dirty under it is recorded
  * first. Nothing is acknowledged that the replay of this member's journal would not find.
  *
- * A call whose range is served goes to the server instead (served/router.ts), or reads what the server publishes (following/).
+ * A call whose range is served goes to the server instead (routing/router.ts), or reads what the server publishes (following/).
  */
 import {
   type Cancel,
@@ -22,10 +22,10 @@ import {
 import { LOCK_MODE_NUMBERS, type LockMode } from "@holdfast/lock-protocol/internal";
 import { checkKey, copyRange, type Key, type KeyRange } from "@holdfast/wire-format/internal";
 import type { LaneCall, LaneVerdict } from "../ports/lane-frames.ts";
-import { checkStoreOptions, guardedTransaction, ownOperations, ownScanOptions } from "./arguments.ts";
+import { checkStoreOptions, guardedTransaction, ownScanOptions } from "./arguments.ts";
 import { datasetOfGate } from "../keys/dataset-locks.ts";
-import { DatasetGates } from "../datasets/gates.ts";
-import { IdPools } from "../datasets/id-pools.ts";
+import { DatasetGates } from "../handles/gates.ts";
+import { IdPools } from "../handles/id-pools.ts";
 import { OutcomeUnknownError, StoreClosedError } from "../errors/store-errors.ts";
 import type { Operation } from "../types/operation.ts";
 import { Lifetimes } from "../lifetimes/lifetimes.ts";
@@ -37,7 +37,7 @@ import type { ScanItem } from "../types/items.ts";
 import { Past } from "../past/past.ts";
 import { PastItems } from "../past/past-items.ts";
 import type { HeldLocks, StoreManifestView, StorePorts } from "../ports/store-ports.ts";
-import { Wakes } from "../procedures/wakes.ts";
+import { Wakes } from "../routing/wakes.ts";
 import { type Lookup, UNKNOWN } from "../caching/read-cache.ts";
 import type { Receipt } from "../ports/receipt.ts";
 import { type Scan, type ScanOptions, scanPages, stepwisePages } from "../scans/scan.ts";
@@ -50,6 +50,8 @@ import { LogReader } from "../watch/log-reader.ts";
 import type { ItemStoreOptions } from "./store-options.ts";
 import { isSmallVolume } from "../caching/cache-budget.ts";
 import { StoreParts } from "./store-parts.ts";
+import { ownOperations } from "../handles/own-operations.ts";
+import type { LiveStore } from "../handles/stores.ts";
 
 /** Warm reads between two turns of other events: a loop of them must let an invalidation in. */
 const WARM_READS_PER_TURN = 1000;
@@ -71,7 +73,9 @@ export interface ItemStoreStats {
  *
  * Arguments are copied before a call returns, and results are copies, so callers may change their arrays.
  */
-export class ItemStore {
+export class ItemStore implements LiveStore {
+  /** Tells a {@link Dataset} that this is the store of a member. */
+  readonly isLive = true;
   /** Prevents writes from overlapping with the destruction of their dataset. Used by {@link Catalog}. */
   readonly gates: DatasetGates;
   /** Ids that were reserved in advance. Used by {@link Dataset}. */

@@ -7,10 +7,9 @@
 import { type Aborter, type Cancel, checkLive, makeAborter, onAbort } from "@holdfast/environment/internal";
 import { StaleSegmentError } from "@holdfast/segment";
 import { compareBytes, equalBytes, type Key } from "@holdfast/wire-format/internal";
-import type { DatasetStore } from "../datasets/dataset.ts";
 import { DatasetDestroyedError, DatasetReadOnlyError, writeBanOf } from "../errors/dataset-errors.ts";
 import { MAIN_DATASET } from "../keys/dataset-names.ts";
-import { existenceOf } from "../datasets/existence.ts";
+import { existenceOf } from "../handles/existence.ts";
 import type { ItemTable } from "../memtable/item-table.ts";
 import type { OpenSegments } from "../reading/open-segments.ts";
 import type { StorePorts } from "../ports/store-ports.ts";
@@ -20,6 +19,7 @@ import { SegmentAgenda, TableAgenda } from "./agendas.ts";
 import { deleteEnded } from "./delete-ended.ts";
 import type { Ends, Lifetimes } from "../lifetimes/lifetimes.ts";
 import type { LifetimePorts } from "../types/lifetimes.ts";
+import type { LiveStore } from "../handles/stores.ts";
 
 /** The pause between two rounds. The ends within it share locks and commits. */
 const ROUND_MS = 250;
@@ -38,7 +38,7 @@ const ROUND_KEYS = 8192;
 
 /** What a reaper works with. */
 export interface ReaperSources {
-  readonly store: DatasetStore;
+  readonly store: LiveStore;
   readonly ports: Pick<StorePorts, "clock" | "random" | "manifest" | "refreshManifest">;
   readonly member: LifetimePorts;
   readonly lifetimes: Lifetimes;

@@ -25,7 +25,7 @@ import type { CachedRange } from "../keys/lock-ranges.ts";
 import { isSameValue, type PastRead, readAtOneMoment } from "../reading/one-moment.ts";
 import { MomentTaker } from "../scans/moment-taker.ts";
 import { OperateOutcome, type ShipmentResult } from "../ports/served-messages.ts";
-import type { Call } from "../served/router.ts";
+import type { Call } from "../routing/router.ts";
 import { checkedSizeBytes, releaseAll, submit, want } from "../writing/submit.ts";
 import type { HeldLocks } from "../ports/store-ports.ts";
 import { keyName, rangeName } from "../keys/key-names.ts";

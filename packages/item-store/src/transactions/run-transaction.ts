@@ -11,13 +11,13 @@
  */
 import { CancelledError, doublingPause, sleep, unlessAborted } from "@holdfast/environment/internal";
 import { ConflictError } from "../errors/store-errors.ts";
-import { KEPT_MS_MAX } from "../served/kept-keys.ts";
 import { Body } from "./body.ts";
 import { TransactionCommit, type Found, NOTHING_FOUND } from "./commit.ts";
 import { type LastingMoment, takeLastingMoment } from "./lasting-moment.ts";
 import { LockRangeSet } from "./lock-range-set.ts";
 import { LookAhead } from "./look-ahead.ts";
 import type { LivingTransaction, TransactionSources } from "./transaction.ts";
+import { KEPT_MS_MAX } from "../ports/served-messages.ts";
 
 /** Attempts before a transaction gives up. */
 export const TRANSACTION_ATTEMPTS_MAX = 32;

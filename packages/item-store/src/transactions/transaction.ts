@@ -5,7 +5,7 @@ import type { GroupCommit } from "../writing/group-commit.ts";
 import type { ScanItem } from "../types/items.ts";
 import type { Reads } from "../reading/reads.ts";
 import type { Scan, ScanSources } from "../scans/scan.ts";
-import type { Router } from "../served/router.ts";
+import type { Router } from "../routing/router.ts";
 import type { KeyTurns } from "./key-turns.ts";
 import type { LogWriter } from "../watch/log-writer.ts";
 import type { Watches } from "./conflicts.ts";

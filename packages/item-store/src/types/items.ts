@@ -49,3 +49,22 @@ export interface ScanItem {
   readonly key: Key;
   readonly value: Uint8Array;
 }
+
+/** The items that a call counts or deletes. */
+export interface ItemRangeOptions extends ScanOptions {
+  /** Called after each page, with the number of items so far. */
+  readonly onProgress?: ((count: number) => void) | undefined;
+}
+
+/** The items of one dataset that were stored in a damaged part of the volume. */
+export interface LostItems {
+  /** The lost keys that are known, in key order. */
+  readonly keys: readonly Uint8Array[];
+  /** An upper bound on the number of further lost items or deletions, whose keys are unknown. */
+  readonly unknownCount: number;
+  /** True if there were too many keys to list. Any key in the range may then be missing. */
+  readonly isWholeRange?: boolean;
+  /** The damage affects only keys between `from` and `to`, inclusive. If a bound is absent, the range extends to that end of the dataset. */
+  readonly from?: Uint8Array | undefined;
+  readonly to?: Uint8Array | undefined;
+}

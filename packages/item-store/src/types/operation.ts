@@ -23,3 +23,6 @@ export interface RangeRead extends KeyRange {
 
 /** Bytes in the longest value of an item. */
 export const ITEM_VALUE_BYTES_MAX = 1_048_576;
+
+/** Bytes of keys in one batch of deletions: it fits the shortest journal, which cannot grow on a full volume. */
+export const BATCH_KEY_BYTES = 16_384;

@@ -1,8 +1,7 @@
 /*
  * Snapshots, bookmarks and changes as users see them.
  */
-import type { LostItems } from "../errors/lost-items.ts";
-import type { Bytes } from "./items.ts";
+import type { Bytes, LostItems } from "./items.ts";
 import type { EntryLifetime } from "./lifetimes.ts";
 
 /** A bookmark: a point in a dataset's history from which changes can be listed. It keeps no values. */

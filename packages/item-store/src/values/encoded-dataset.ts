@@ -11,11 +11,7 @@ import {
   utf8,
   wrongType,
 } from "@holdfast/environment/internal";
-import type { AnyChange, DatasetChange } from "../datasets/any-dataset.ts";
-import type { ByteTypes, Dataset } from "../datasets/dataset.ts";
-import type { Bytes, Change, Entry, ScanOptions } from "../types/items.ts";
-import type { PartOptions } from "../datasets/part-options.ts";
-import type { TransactionPart } from "../datasets/transaction-part.ts";
+import type { Bytes, Change, Entry, ItemRangeOptions, ScanOptions } from "../types/items.ts";
 import type {
   EntryLifetime,
   ItemLifetime,
@@ -30,13 +26,13 @@ import { type Codec, codecOf, DecodingError, type Encoding } from "./codecs.ts";
 import { Expectation, type Expected, UnwritableExpectation } from "./expectation.ts";
 import { putOptionsOf } from "../lifetimes/lifetime-arguments.ts";
 import { checkAwaited } from "./slips.ts";
-import type { ItemCalls } from "./item-calls.ts";
-import type { ItemRangeOptions } from "./ranges.ts";
+import type { ByteCalls, ByteTypes, ItemCalls } from "./item-calls.ts";
 import { shownKey } from "../errors/shown-key.ts";
+import type { PartOptions, TransactionPart } from "../types/transaction-part.ts";
 
 /** The calls that a view wraps. The view only reads the values from `pages`, so they need not be copies. */
-export type ByteItems = Pick<Dataset, Exclude<keyof ItemCalls<ByteTypes>, "transaction" | "watch">> &
-  Partial<Pick<Dataset, "transaction" | "watch" | "view" | "pages">>;
+export type ByteItems = Pick<ByteCalls, Exclude<keyof ItemCalls<ByteTypes>, "transaction" | "watch">> &
+  Partial<Pick<ByteCalls, "transaction" | "watch" | "view" | "pages">>;
 
 /** One item of a view. */
 export interface EncodedEntry<T> extends EntryLifetime {
@@ -90,12 +86,15 @@ export function partOfView<T>(
   return within(view, partOf);
 }
 
+/** A change that names its dataset or view. */
+type AddressedChange = (Change | EncodedChange<unknown>) & { readonly dataset: unknown };
+
 /** The change in bytes, and the items that it is for, if it names a view. Any other change is returned as it is. */
-export function changeInBytes(change: AnyChange): Change & { readonly dataset: unknown } {
+export function changeInBytes(change: AddressedChange): Change & { readonly dataset: unknown } {
   // Only a view's change has a value that is no bytes.
   return change.dataset instanceof EncodedDataset
     ? inBytes(change.dataset, change)
-    : (change as DatasetChange);
+    : (change as Change & AddressedChange);
 }
 
 interface EncodedTypes<T> {
@@ -110,7 +109,10 @@ interface EncodedTypes<T> {
 
 /** Only code within the class can reach a view's items and codec. */
 let within: typeof partOfView;
-let inBytes: (view: EncodedDataset<unknown>, change: AnyChange) => Change & { readonly dataset: unknown };
+let inBytes: (
+  view: EncodedDataset<unknown>,
+  change: AddressedChange,
+) => Change & { readonly dataset: unknown };
 
 /** A view of a {@link Dataset} with values in one encoding. Reading a value in another encoding rejects with `ERR_HOLDFAST_DECODING`. */
 export class EncodedDataset<T> implements ItemCalls<EncodedTypes<T>> {

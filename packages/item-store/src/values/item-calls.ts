@@ -1,9 +1,9 @@
 /* The calls on items, declared once. A dataset, a view and a client's dataset implement them, so the compiler finds a missing one. */
 import type { Cancellation } from "@holdfast/environment";
-import type { ScanOptions } from "../types/items.ts";
+import type { Bytes, Change, Entry, ItemRangeOptions, ScanOptions } from "../types/items.ts";
 import type { ItemLifetime, PutOptions, WriteOptions } from "../types/lifetimes.ts";
-import type { WatchOptions } from "../types/watch.ts";
-import type { ItemRangeOptions } from "./ranges.ts";
+import type { Watcher, WatchOptions } from "../types/watch.ts";
+import type { TransactionPart } from "../types/transaction-part.ts";
 
 /** The types in which the implementations differ. */
 export interface ItemTypes {
@@ -37,4 +37,23 @@ export interface ItemCalls<T extends ItemTypes> {
   increment(key: T["key"], by?: number, options?: WriteOptions | AbortSignal): Promise<number>;
   deleteRange(options: ItemRangeOptions): Promise<number>;
   transaction<R>(run: (transaction: T["transaction"]) => Promise<R>, options?: Cancellation): Promise<R>;
+}
+
+/** The types of the calls on items in bytes. */
+export interface ByteTypes {
+  readonly key: Bytes;
+  readonly given: Bytes;
+  readonly found: Uint8Array;
+  readonly change: Change;
+  readonly entry: Entry;
+  readonly watcher: Watcher;
+  readonly transaction: TransactionPart;
+}
+
+/** The calls on items in bytes, with the two reads that save copies and promises. */
+export interface ByteCalls extends ItemCalls<ByteTypes> {
+  /** The name under which the dataset was opened. */
+  readonly name: string;
+  view<T>(key: Bytes, read: (value: Uint8Array | undefined) => T, options?: Cancellation): Promise<T>;
+  pages(options?: ScanOptions | AbortSignal): AsyncGenerator<readonly Entry[], void, void>;
 }

@@ -1,11 +1,11 @@
 import type { Cancellation, Logger } from "@holdfast/environment";
 import type { ObjectStoreInfo } from "@holdfast/object-store";
 import type { StatusReply, VolumeStatfs } from "@holdfast/volume";
-import type { Monitoring } from "../client/monitoring.ts";
-import type { ServerDirectory } from "../client/server-directory.ts";
+import type { Monitoring } from "../status/monitoring.ts";
+import type { ServerDirectory } from "../items/server-directory.ts";
 import type { EndpointMember } from "../endpoint/endpoint-member.ts";
 import type { VolumeEndpoint } from "../endpoint/endpoint-options.ts";
-import type { MemberObjects } from "../objects/member-objects.ts";
+import type { MemberObjects } from "../stores/member-objects.ts";
 
 /** What a backup uses of its member. */
 export interface BackupMember extends EndpointMember {

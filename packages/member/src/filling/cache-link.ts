@@ -2,7 +2,7 @@
 import type { Logger } from "@holdfast/environment";
 import type { StoreState } from "@holdfast/object-store";
 import { OperationRefusedError } from "@holdfast/volume";
-import type { ServerLink } from "../client/server-link.ts";
+import type { ServerLink } from "../link/server-link.ts";
 import { refusalError } from "../objects/object-client.ts";
 
 /** With this many notices unanswered, hints are left out, so that locks and leases still fit into the session. */

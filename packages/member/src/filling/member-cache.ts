@@ -8,7 +8,7 @@ import {
   type WaitOptions,
 } from "@holdfast/object-store/internal";
 import { cacheNoteOf, type WaitReply } from "@holdfast/on-demand/internal";
-import type { ServerLink } from "../client/server-link.ts";
+import type { ServerLink } from "../link/server-link.ts";
 import { type ObjectClient, refusalError } from "../objects/object-client.ts";
 import type { PlainStore } from "../objects/plain-store.ts";
 import { CacheLink } from "./cache-link.ts";

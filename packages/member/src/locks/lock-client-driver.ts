@@ -30,7 +30,7 @@ import {
 } from "@holdfast/lock-protocol/internal";
 import { CALL_OVERLOADED, RequestError } from "@holdfast/net-reliable";
 import { equalBytes, type KeyRange } from "@holdfast/wire-format/internal";
-import type { LockClientDriver, LockClientOptions, LockClientStats, LockHold } from "./locking.ts";
+import type { LockClientDriver, LockClientOptions, LockClientStats, LockHold } from "../link/locking.ts";
 import { Refusal, type Respond, SESSION_ERRORS_MIN, decodeIfValid } from "@holdfast/volume/internal";
 import { Tenures } from "./tenures.ts";
 import { TurnBudget } from "./turn-budget.ts";

@@ -2,7 +2,7 @@
 import { NamedLockClient, type NamedLockClientOptions } from "@holdfast/lock-client";
 import { NAMED_LOCK_COMMANDS } from "@holdfast/lock-protocol/internal";
 import { EvictedError, Refusal } from "@holdfast/volume/internal";
-import type { ServerLink } from "../client/server-link.ts";
+import type { ServerLink } from "../link/server-link.ts";
 
 /** The calls of named locks that a member offers. */
 export type NamedLocks = Pick<NamedLockClient, "lock" | "tryLock" | "leader" | "locks">;

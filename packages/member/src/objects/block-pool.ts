@@ -7,9 +7,9 @@ import { type Extent, ExtentSet } from "@holdfast/alloc-extent";
 import { BLOCK_BYTES, type Clock, type Logger, Mutex } from "@holdfast/environment";
 import { IdleTimer, PIECE_BYTES } from "@holdfast/object-store/internal";
 import { NoSpaceError } from "@holdfast/volume";
-import type { DoubtfulBlocks } from "../client/doubtful-blocks.ts";
-import { giveBack } from "../client/give-back.ts";
-import type { ServerLink } from "../client/server-link.ts";
+import type { DoubtfulBlocks } from "../space/doubtful-blocks.ts";
+import { giveBack } from "../space/give-back.ts";
+import type { ServerLink } from "../link/server-link.ts";
 import type { ObjectClient } from "./object-client.ts";
 
 const IDLE_MS = 500;

@@ -45,7 +45,7 @@ import {
   ReceiptReply,
   ReceiptRequest,
 } from "@holdfast/volume/internal";
-import type { ServerLink } from "../client/server-link.ts";
+import type { ServerLink } from "../link/server-link.ts";
 
 /** Operations in flight, and as many other requests. More wait here, so that locks and leases still fit into the session. */
 const IN_FLIGHT_MAX = 64;

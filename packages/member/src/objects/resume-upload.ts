@@ -5,7 +5,7 @@
  */
 import { OutcomeUnknownError } from "@holdfast/item-store";
 import { ObjectError, ObjectHead, type ObjectPlace } from "@holdfast/object-store";
-import type { ServerLink } from "../client/server-link.ts";
+import type { ServerLink } from "../link/server-link.ts";
 import type { Unanswered, UploadTrail } from "../receipts/upload-trail.ts";
 import type { ObjectClient } from "./object-client.ts";
 

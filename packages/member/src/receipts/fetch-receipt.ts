@@ -3,7 +3,7 @@
  */
 import type { ItemStore, JournalEnd, Receipt } from "@holdfast/item-store";
 import { Command, ReceiptReply, ReceiptRequest } from "@holdfast/volume/internal";
-import type { ServerLink } from "../client/server-link.ts";
+import type { ServerLink } from "../link/server-link.ts";
 import type { Claim, Question } from "./receipts.ts";
 
 const NO_RECEIPT = "the volume keeps no receipt of the member";

@@ -10,9 +10,9 @@ import {
   NoSpaceError,
   TakeExtentRequest,
 } from "@holdfast/volume/internal";
-import type { DoubtfulBlocks } from "../client/doubtful-blocks.ts";
-import { giveBack } from "../client/give-back.ts";
-import type { ServerLink } from "../client/server-link.ts";
+import type { DoubtfulBlocks } from "../space/doubtful-blocks.ts";
+import { giveBack } from "../space/give-back.ts";
+import type { ServerLink } from "../link/server-link.ts";
 
 /** After this many grants in a row that cannot hold the next item, the volume counts as full. */
 const SHORT_GRANTS_MAX = 16;

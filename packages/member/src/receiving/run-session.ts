@@ -23,9 +23,9 @@ import {
   StageRequest,
   type VolumeSizes,
 } from "@holdfast/volume/internal";
-import type { DoubtfulBlocks } from "../client/doubtful-blocks.ts";
-import type { ServerDirectory } from "../client/server-directory.ts";
-import type { ServerLink } from "../client/server-link.ts";
+import type { DoubtfulBlocks } from "../space/doubtful-blocks.ts";
+import type { ServerDirectory } from "../items/server-directory.ts";
+import type { ServerLink } from "../link/server-link.ts";
 import type { Receipts } from "../receipts/receipts.ts";
 import { explained, ReceiveError, type ReceiveNames } from "./errors.ts";
 import { RunBlocks } from "./run-blocks.ts";

@@ -1,7 +1,7 @@
 /* What a repair of segments would give up, as a server would list it, for a volume that cannot be joined. */
 import { assessSegment } from "@holdfast/compaction/internal";
 import { describeLoss, KnownBases } from "@holdfast/server/internal";
-import { type DamageLink, isInAnySegment, segmentsWith } from "../client/damage-link.ts";
+import { type DamageLink, isInAnySegment, segmentsWith } from "../manifest/damage-link.ts";
 import { refuseWrite } from "./store-at-rest.ts";
 import type { RestingPorts, VolumeAtRest } from "./volume-at-rest.ts";
 

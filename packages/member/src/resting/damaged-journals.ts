@@ -32,7 +32,7 @@ import {
   type VolumeCommit,
 } from "@holdfast/volume/internal";
 import { compareBytes, equalBytes } from "@holdfast/wire-format/internal";
-import { callServer, type ServerCallOptions } from "../draining/call-server.ts";
+import { callServer, type ServerCallOptions } from "../leaving/call-server.ts";
 import { type RestingPorts, VolumeAtRest } from "./volume-at-rest.ts";
 
 /** What the damage of one journal has cost. */

@@ -1,4 +1,4 @@
-import type { Member } from "../member.ts";
+import type { Member } from "../wiring/member.ts";
 
 /** The calls of a member that a reader answers, or refuses with a rejected promise. */
 export type MemberCalls = Pick<

@@ -10,11 +10,11 @@ import {
 import { LIST_LOCKS_OPTIONS } from "@holdfast/lock-client/internal";
 import { answerPartials } from "@holdfast/server/internal";
 import { ClosedError, type SuperBlock } from "@holdfast/volume";
-import { writeRestingBackup } from "../backup/resting-backup.ts";
+import { writeRestingBackup } from "./resting-backup.ts";
 import type { EndpointMember } from "../endpoint/endpoint-member.ts";
 import type { EndpointParts } from "../endpoint/endpoint-parts.ts";
 import { volumeEndpoint } from "../endpoint/volume-endpoint.ts";
-import type { Member } from "../member.ts";
+import type { Member } from "../wiring/member.ts";
 import { listPartials } from "../receiving/receiving.ts";
 import { damageAtRest, type DamageCalls } from "./damage-at-rest.ts";
 import { ObjectsAtRest } from "./objects-at-rest.ts";

@@ -67,15 +67,15 @@ import {
   VolumeTrees,
   withLivingOwners,
 } from "@holdfast/server/internal";
-import { foreignVolume } from "../client/same-volume.ts";
-import { type SpaceOptions, spaceOptionsOf } from "../client/space-reader.ts";
+import { foreignVolume } from "../guards/same-volume.ts";
+import { type SpaceOptions, spaceOptionsOf } from "../space/space-reader.ts";
 import { directoryAtRest } from "./directory-at-rest.ts";
 import { replayInMemory, type StoredItems } from "./memory-replay.ts";
 import { pastAtRest, withPresent } from "./past-at-rest.ts";
 import { StoreAtRest } from "./store-at-rest.ts";
 
 export { ReadOnlyError } from "./store-at-rest.ts";
-import { type GrowthRoom, withGrowth } from "../with-growth.ts";
+import { type GrowthRoom, withGrowth } from "../space/with-growth.ts";
 
 /** A member opened the volume while this process was reading it without joining. Repeat the read through a server. */
 export class NoRestError extends HoldfastError<"ERR_HOLDFAST_NO_REST", Record<string, never>> {

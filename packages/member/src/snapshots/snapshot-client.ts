@@ -27,8 +27,8 @@ import {
   SnapshotReply,
   TakeSnapshotRequest,
 } from "@holdfast/volume/internal";
-import type { ManifestFollower } from "../client/manifest-follower.ts";
-import type { ServerLink } from "../client/server-link.ts";
+import type { ManifestFollower } from "../manifest/manifest-follower.ts";
+import type { ServerLink } from "../link/server-link.ts";
 import { baseInfo, snapshotInfo } from "./base-info.ts";
 
 /** What a request was about, for its error. */

@@ -4,7 +4,7 @@
 import { type Cancel, type Clock, SILENT_LOGGER } from "@holdfast/environment";
 import { createLockServer, type LockServerDriver, type LockServerOptions } from "@holdfast/server/internal";
 import { createLockClient } from "../../src/locks/lock-client-driver.ts";
-import type { LockClientDriver, LockClientOptions } from "../../src/locks/locking.ts";
+import type { LockClientDriver, LockClientOptions } from "../../src/link/locking.ts";
 
 /** Command numbers of the wiring. */
 export const LOCK = 1;

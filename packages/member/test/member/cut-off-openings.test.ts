@@ -3,7 +3,7 @@
  */
 import type { ByteStream, Transport } from "@holdfast/environment";
 import { expect, test } from "vitest";
-import { OPENINGS_MAX } from "../../src/member.ts";
+import { OPENINGS_MAX } from "../../src/wiring/member.ts";
 import { MemberWorld } from "../world/member-world.ts";
 
 /** Longer than `session.forgetMs`. */

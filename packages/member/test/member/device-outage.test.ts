@@ -1,7 +1,7 @@
 import { BLOCK_BYTES, blockOffset } from "@holdfast/environment";
 import { ManualClock, MemoryDevice } from "@holdfast/memory-ports";
 import { expect, test } from "vitest";
-import { DeviceOutage } from "../../src/device-outage.ts";
+import { DeviceOutage } from "../../src/voter/device-outage.ts";
 
 const LIMITS = { slowMs: 100, memoryMs: 1000 };
 const BAD = 3n;

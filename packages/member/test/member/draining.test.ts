@@ -1,7 +1,7 @@
 import { importMutants } from "@holdfast/mutants";
 import { expect, test } from "vitest";
 import { EndedMembers } from "../../src/index.ts";
-import { ENDED_MEMBERS_MAX } from "../../src/draining/ended-members.ts";
+import { ENDED_MEMBERS_MAX } from "../../src/leaving/ended-members.ts";
 import { MemberWorld, textOf } from "../world/member-world.ts";
 import type * as Rig from "./draining-rig.ts";
 import {

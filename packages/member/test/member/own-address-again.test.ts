@@ -4,7 +4,7 @@
 import { TransportError } from "@holdfast/environment";
 import { ManualClock } from "@holdfast/memory-ports";
 import { expect, test } from "vitest";
-import { PAUSE_MS_MAX, VoterPause } from "../../src/voter-pause.ts";
+import { PAUSE_MS_MAX, VoterPause } from "../../src/voter/voter-pause.ts";
 import { MemberWorld, type TestMember, textOf } from "../world/member-world.ts";
 
 /** From here on this process does not reach that address, until what is returned is called; others do. */

@@ -1,7 +1,7 @@
 import { KIB, MIB, sleep, utf8 } from "@holdfast/environment/internal";
 import { SPACE_PART_BYTES, SpacePart, SpaceRequest } from "@holdfast/volume/internal";
 import { expect, test } from "vitest";
-import { SpaceReader } from "../../src/client/space-reader.ts";
+import { SpaceReader } from "../../src/space/space-reader.ts";
 import { type Dataset, type Member, VolumeSpace } from "../../src/index.ts";
 import { MemberWorld } from "../world/member-world.ts";
 

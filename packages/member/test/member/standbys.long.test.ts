@@ -4,7 +4,7 @@
 import { deviceWith, MIB, type Processes } from "@holdfast/environment/internal";
 import { expect, test } from "vitest";
 import { DEFAULT_MEMBER_TIMING } from "@holdfast/volume/internal";
-import { unconfirmedEnds } from "../../src/unconfirmed-ends.ts";
+import { unconfirmedEnds } from "../../src/fencing/unconfirmed-ends.ts";
 import { EventLoop } from "../world/event-loop.ts";
 import { linesOf, partition } from "../world/hosts.ts";
 import { MemberWorld, type TestMember, textOf } from "../world/member-world.ts";

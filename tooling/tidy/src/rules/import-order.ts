@@ -8,40 +8,57 @@ const APP = "apps/node/src/";
 interface Rows {
   readonly root: string;
   readonly rows: readonly (readonly string[])[];
-  /** True if the folders of one row may import each other. */
-  readonly areRowsOpen: boolean;
 }
 
 const ORDERS: readonly Rows[] = [
   {
     root: APP,
     rows: [["cli"], ["replication"], ["open", "http"], ["access"], ["volume"], ["text"]],
-    areRowsOpen: false,
   },
   {
     root: "packages/item-store/src/",
     rows: [
-      ["store", "datasets", "values", "past", "restoring"],
-      ["transactions", "served", "lane", "procedures", "scans", "watch"],
-      ["following"],
+      ["store"],
+      ["datasets"],
+      ["past"],
+      ["handles"],
+      ["served", "values"],
+      ["transactions"],
+      ["scans"],
+      ["routing"],
+      ["following", "watch"],
       ["reading"],
       ["lifetimes"],
       ["writing"],
-      ["flushing"],
-      ["journal", "damage"],
-      ["caching"],
-      ["memtable"],
-      ["ports", "metering"],
-      ["keys", "types", "errors"],
+      ["flushing", "damage"],
+      ["journal", "caching"],
+      ["memtable", "ports"],
+      ["keys", "metering"],
+      ["errors"],
+      ["types"],
     ],
-    areRowsOpen: true,
+  },
+  {
+    root: "packages/member/src/",
+    rows: [
+      ["retired"],
+      ["resting", "restoring", "fencing"],
+      ["wiring"],
+      ["backup", "voter"],
+      ["endpoint", "stores", "status"],
+      ["receiving", "filling"],
+      ["items", "snapshots", "objects"],
+      ["manifest", "leaving", "receipts"],
+      ["locks", "space", "guards"],
+      ["link"],
+    ],
   },
 ];
 
 /** The only files beside those folders. They stand above all rows. */
 const ENTRIES: ReadonlySet<string> = new Set(["main.ts", "index.ts", "internal.ts", "deprecated.ts"]);
 
-const WITHOUT_CIRCLES: readonly string[] = [APP, "packages/member/src/", "packages/remote/src/"];
+const WITHOUT_CIRCLES: readonly string[] = [...ORDERS.map(({ root }) => root), "packages/remote/src/"];
 
 const RELATIVE_IMPORT = /\b(?:from|import)[\s(]+"(\.\.?\/[^"]+)"/g;
 
@@ -56,7 +73,7 @@ export function importRows(files: readonly SourceFile[]): readonly Finding[] {
   return ORDERS.flatMap((order) => sourcesIn(files, [order.root]).flatMap((file) => outOfRow(file, order)));
 }
 
-function outOfRow(file: SourceFile, { root, rows, areRowsOpen }: Rows): readonly Finding[] {
+function outOfRow(file: SourceFile, { root, rows }: Rows): readonly Finding[] {
   const folderOf = (path: string): string => posix.relative(root, path).replace(/\/.*/, "");
   const rowOf = (folder: string): number => rows.findIndex((row) => row.includes(folder));
   const folder = folderOf(file.path);
@@ -65,7 +82,7 @@ function outOfRow(file: SourceFile, { root, rows, areRowsOpen }: Rows): readonly
     return [{ path: file.path, line: 0, message: `is in none of the folders ${rows.flat().join(", ")}` }];
   return importsOf(file).flatMap(({ path, line, target }) => {
     const other = folderOf(target);
-    if (other === folder || rowOf(other) >= rowOf(folder) + (areRowsOpen ? 0 : 1)) return [];
+    if (other === folder || rowOf(other) > rowOf(folder)) return [];
     return [{ path, line, message: `imports ${other}, which is not below ${folder}` }];
   });
 }

@@ -1,0 +1,161 @@
+/*
+ * The reads of a dataset or a snapshot: users' keys and values, over the rows of a store.
+ *
+ * A row counts only if its lifetime has not ended, and if its dataset still exists after the row was fetched.
+ */
+import type { DatasetKeys } from "../keys/user-key.ts";
+import { UNKNOWN } from "../caching/read-cache.ts";
+import { ScanExpiredError } from "../errors/store-errors.ts";
+import { storedEntryOf, userValueOf } from "../lifetimes/stored-value.ts";
+import { pagesOf } from "../scans/scan-steps.ts";
+import { unchangingPages } from "./unchanging-scan.ts";
+import {
+  type Cancellation,
+  checkLive,
+  copyBytes,
+  keepOutcome,
+  signalOf,
+} from "@holdfast/environment/internal";
+import type { Key } from "@holdfast/wire-format";
+import { type Binding, tryScan } from "./binding.ts";
+import { getMany } from "./get-many.ts";
+import { type ScanPlan, scanPlanOf } from "./scan-options.ts";
+import type { Bytes, Entry, ScanOptions } from "../types/items.ts";
+
+/** The reads of one handle. `Dataset` documents the calls. */
+export class ItemReads {
+  readonly #name: string;
+  readonly #binding: Binding;
+  readonly #keys: DatasetKeys;
+  #hasWarned = false;
+
+  constructor(name: string, binding: Binding) {
+    this.#name = name;
+    this.#binding = binding;
+    this.#keys = binding.keys;
+  }
+
+  async getMany(keys: readonly Bytes[], options?: Cancellation): Promise<(Uint8Array | undefined)[]> {
+    const signal = signalOf(options);
+    checkLive(signal, "the read");
+    const values = await getMany(this.#keys, keys, (own, key) => this.viewSoon(key, copyOf, signal, own));
+    await this.#binding.life?.confirm(signal);
+    return values;
+  }
+
+  /** Encodes the key only if no plain value is cached by its text. @param own - The key, if it is encoded already. */
+  viewSoon<T>(
+    key: Bytes,
+    read: (value: Uint8Array | undefined) => T,
+    signal: AbortSignal | undefined,
+    own?: Key,
+  ): T | Promise<T> {
+    const { live } = this.#binding;
+    const stored =
+      typeof key === "string" && live !== undefined && signal?.aborted !== true
+        ? live.findText(this.#keys, key, true)
+        : UNKNOWN;
+    if (stored === UNKNOWN) return this.#view(own ?? this.#keys.key(key), read, signal);
+    if (this.#isPlain(stored)) return read(stored && userValueOf(stored));
+    return this.living(this.#keys.key(key), copyOf(stored), signal).then((row) =>
+      read(row && userValueOf(row)),
+    );
+  }
+
+  /** A copy of a row that is in memory, if the dataset is known to exist. */
+  tryRow(key: Bytes): ReturnType<Binding["store"]["tryGet"]> {
+    const { life, live, store } = this.#binding;
+    const stored =
+      typeof key === "string" && live !== undefined ? live.findText(this.#keys, key, false) : UNKNOWN;
+    const known = stored === UNKNOWN ? store.tryGet(this.#keys.key(key)) : { value: copyOf(stored) };
+    return life?.isCertain === false ? undefined : known;
+  }
+
+  /** Judges a row that was just fetched. The result counts only if the dataset still exists. */
+  async living(
+    key: Key,
+    stored: Uint8Array | undefined,
+    signal: AbortSignal | undefined,
+  ): Promise<Uint8Array | undefined> {
+    const { life, lifetimes, store } = this.#binding;
+    const row = await lifetimes.living(stored, { readAgain: () => store.get(key, signal), signal });
+    await life?.confirm(signal);
+    return row;
+  }
+
+  scan(
+    options: ScanOptions | AbortSignal | undefined,
+    values: ScanPlan["values"],
+  ): AsyncGenerator<readonly Entry[], void, void> {
+    const plan = keepOutcome(() => scanPlanOf(this.#binding, options, values));
+    return pagesOf({ tryAll: () => tryScan(this.#binding, plan()), pages: () => this.pages(plan) });
+  }
+
+  async *pages(plan: () => ScanPlan): AsyncGenerator<readonly Entry[], void, void> {
+    const { range, limit, expectedItems, isReverse, signal, moment, onMoment, onPage, values } = plan();
+    const { life, live } = this.#binding;
+    const scan = range && {
+      range,
+      limit,
+      expectedItems,
+      isReverse,
+      signal,
+      moment,
+      onMoment,
+      values,
+      onKeyless: (bytes: number) => this.#warn(bytes),
+    };
+    const pages = scan && (live?.scanLiving(scan) ?? unchangingPages(this.#binding, scan));
+    try {
+      for await (const page of pages ?? []) {
+        if (life?.isCertain === false) await life.confirm(signal);
+        onPage?.(page);
+        yield page.map(storedEntryOf);
+      }
+    } catch (error) {
+      // The destruction of a dataset frees its segments too, and explains more.
+      if (error instanceof ScanExpiredError) await life?.confirm(signal);
+      throw error;
+    }
+    // A scan must not seem complete because the rest of its items was removed.
+    if (life?.isCertain === false) await life.confirm(signal);
+  }
+
+  /** True if a row that was just fetched needs no check of its lifetime, and its dataset is known to exist. */
+  #isPlain(stored: Uint8Array | undefined): boolean {
+    const { life, lifetimes } = this.#binding;
+    return life?.isCertain !== false && lifetimes.isPlain(stored);
+  }
+
+  /** Lends a value to `read` if the dataset still exists after the value was fetched. */
+  #view<T>(
+    key: Key,
+    read: (value: Uint8Array | undefined) => T,
+    signal: AbortSignal | undefined,
+  ): T | Promise<T> {
+    const { store, live } = this.#binding;
+    const checked = (stored: Uint8Array | undefined): T | Promise<T> =>
+      this.#isPlain(stored)
+        ? read(stored && userValueOf(stored))
+        : this.living(key, copyOf(stored), signal).then((row) => read(row && userValueOf(row)));
+    // A promise that resolves with a promise takes on its result.
+    return (live === undefined ? store.view(key, checked, signal) : live.viewSoon(key, checked, signal)) as
+      | T
+      | Promise<T>;
+  }
+
+  /** Release 0.1.0 accepted a number as a key and wrote an item that no user key names. It would make a whole scan fail. */
+  #warn(valueBytes: number): void {
+    if (this.#hasWarned) return;
+    this.#hasWarned = true;
+    this.#binding.log?.warn(
+      { event: "item.without-key", dataset: this.#name, valueBytes },
+      "an item has no key that anybody could name: scans leave it out",
+    );
+  }
+}
+
+/** A copy of a lent value. */
+export function copyOf(value: Uint8Array | undefined): Uint8Array | undefined {
+  return value && copyBytes(value);
+}

@@ -1,0 +1,104 @@
+/*
+ * Counts and deletes the items of a range, a page at a time.
+ */
+import {
+  checkFunction,
+  HoldfastError,
+  type OptionChecks,
+  optionsOf,
+  strictOptionsOf,
+} from "@holdfast/environment/internal";
+import { KEY_BYTES } from "@holdfast/wire-format/internal";
+import type { Change, Entry, ItemRangeOptions } from "../types/items.ts";
+import { SCAN_OPTIONS } from "./scan-options.ts";
+import { ScanExpiredError } from "../errors/store-errors.ts";
+import { BATCH_KEY_BYTES } from "../types/operation.ts";
+import type { ByteCalls } from "../values/item-calls.ts";
+
+const RANGE_OPTIONS: OptionChecks<ItemRangeOptions> = { ...SCAN_OPTIONS, onProgress: checkFunction };
+
+/** The checked options of `count`. */
+export function itemRangeOf(given: ItemRangeOptions | AbortSignal | undefined): ItemRangeOptions {
+  return optionsOf(given, RANGE_OPTIONS);
+}
+
+/** The checked options of `deleteRange`. A variable that is undefined by mistake must not empty a dataset. */
+export function deletedRangeOf(given: ItemRangeOptions): ItemRangeOptions {
+  const options = strictOptionsOf(given, RANGE_OPTIONS);
+  if ((options.from ?? options.to ?? options.prefix) === undefined)
+    throw new TypeError('options needs from, to or prefix; { prefix: "" } deletes all items');
+  return options;
+}
+
+/** @deprecated Use {@link itemRangeOf}. */
+export function checkItemRange(options: ItemRangeOptions): void {
+  itemRangeOf(options);
+}
+
+/** @deprecated Use {@link deletedRangeOf}. */
+export function checkDeletedRange(options: ItemRangeOptions): void {
+  deletedRangeOf(options);
+}
+
+/** See `Dataset.count`. */
+export async function countRange(
+  items: Pick<ByteCalls, "pages">,
+  options: ItemRangeOptions | AbortSignal | undefined,
+): Promise<number> {
+  const { onProgress, ...scan } = itemRangeOf(options);
+  let count = 0;
+  for await (const page of items.pages(scan)) {
+    count += page.length;
+    onProgress?.(count);
+  }
+  return count;
+}
+
+/** See `Dataset.deleteRange`. */
+export async function deleteRange(
+  items: Pick<ByteCalls, "pages" | "batch">,
+  options: ItemRangeOptions,
+): Promise<number> {
+  const { onProgress, ...scan } = deletedRangeOf(options);
+  let count = 0;
+  for (;;) {
+    try {
+      for await (const page of items.pages({ ...scan, limit: (scan.limit ?? Infinity) - count })) {
+        const outcomes = await Promise.allSettled(
+          Array.from(deletionsOf(page), async (changes) => {
+            await items.batch(changes, scan.signal);
+            count += changes.length;
+          }),
+        );
+        for (const outcome of outcomes) if (outcome.status === "rejected") throw outcome.reason;
+        onProgress?.(count);
+      }
+      return count;
+    } catch (error) {
+      // On a full volume the deletions themselves use the space of the scan's moment. The next scan finds what is left.
+      if (!(error instanceof ScanExpiredError)) throw afterDeletions(error, count);
+    }
+  }
+}
+
+/** A refusal alone would say that nothing has happened. The error keeps its class and code; the original may be shared with other calls. */
+function afterDeletions(error: unknown, deletedCount: number): unknown {
+  if (deletedCount === 0 || !(error instanceof HoldfastError)) return error;
+  const message = `${error.message}; at least ${deletedCount} items of the range were deleted before that`;
+  const told = new Error(message, "cause" in error ? { cause: error.cause } : {});
+  Object.setPrototypeOf(told, Reflect.getPrototypeOf(error));
+  return Object.assign(told, error, { facts: { ...error.facts, deletedCount } });
+}
+
+function* deletionsOf(page: readonly Entry[]): Generator<readonly Change[]> {
+  let changes: Change[] = [];
+  let keyBytes = 0;
+  for (const { key } of page) {
+    changes.push({ key });
+    keyBytes += KEY_BYTES + key.length;
+    if (keyBytes < BATCH_KEY_BYTES) continue;
+    yield changes;
+    [changes, keyBytes] = [[], 0];
+  }
+  if (changes.length > 0) yield changes;
+}

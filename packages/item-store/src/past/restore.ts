@@ -1,0 +1,121 @@
+/*
+ * Computes the runs of rollbacks and clones (docs/protocols/snapshots.md).
+ *
+ * A rollback is a write: each key that was written since the snapshot gets its old value, or a deletion. Its cost follows what has changed.
+ * A clone is a copy, because each key contains the number of its dataset.
+ */
+import { checkBoolean, checkFunction, invariant, type OptionChecks } from "@holdfast/environment/internal";
+import { checkDatasetName } from "../keys/dataset-names.ts";
+import { isSameValue } from "../reading/one-moment.ts";
+import { IDENTITY_OPTIONS, ownOptions, ownStrictOptions, wantedSnapshot } from "./arguments.ts";
+import { itemsOf, pastPages } from "./past-pages.ts";
+import type { PastDataset } from "../ports/past-ports.ts";
+import { type PastSources, Reading } from "./reading.ts";
+import { datasetRange, USER_KEY_OFFSET, userKeyLength } from "../keys/user-key.ts";
+import type { CloneOptions, RollbackOptions, RunItem } from "../types/restoring.ts";
+
+/** Old values that are read at once. Each may have 1 MiB. */
+const READS_AT_ONCE = 32;
+
+export const CLONE_OPTIONS: OptionChecks<CloneOptions> = { ...IDENTITY_OPTIONS, onProgress: checkFunction };
+export const ROLLBACK_OPTIONS: OptionChecks<RollbackOptions> = { ...CLONE_OPTIONS, demote: checkBoolean };
+
+/** The snapshot that a call names. */
+export interface RestoreSource {
+  readonly sources: PastSources;
+  readonly dataset: PastDataset;
+  readonly snapshot: string;
+}
+
+/** What a walk reads, and for which dataset. */
+interface Walk {
+  readonly reading: Reading;
+  readonly source: bigint;
+  readonly target: bigint;
+  readonly signal: AbortSignal | undefined;
+}
+
+/** See `Dataset.rollback`. */
+export async function rollback(
+  source: RestoreSource,
+  options?: RollbackOptions | AbortSignal,
+): Promise<void> {
+  await restore(source, undefined, ownStrictOptions(options, ROLLBACK_OPTIONS, "the rollback"));
+}
+
+/** See `Dataset.clone`. Resolves with the number of the new dataset. */
+export async function clone(
+  source: RestoreSource,
+  newName: string,
+  options?: CloneOptions | AbortSignal,
+): Promise<bigint> {
+  checkDatasetName("newName", newName);
+  return await restore(source, newName, ownOptions(options, CLONE_OPTIONS, "the clone"));
+}
+
+async function restore(
+  { sources, dataset, snapshot }: RestoreSource,
+  cloneName: string | undefined,
+  options: RollbackOptions,
+): Promise<bigint> {
+  const { signal, onProgress, demote: isDemotion = false } = options;
+  const wanted = wantedSnapshot(dataset, { argument: "snapshot", text: snapshot, guid: options.guid });
+  const first = new Reading(sources, { to: wanted });
+  const guid = await first.attempt(() => Promise.resolve(first.guid), signal);
+  invariant(guid !== undefined, "a snapshot that was opened has a GUID");
+  return await sources.ports.restore({
+    source: dataset,
+    snapshot,
+    guid,
+    cloneName,
+    isDemotion,
+    signal,
+    async fill(sink) {
+      // A new reading, because the view of the first one may lack the last writes.
+      const reading = new Reading(sources, { to: { ...wanted, guid } });
+      const walk = { reading, source: dataset.id, target: sink.dataset, signal };
+      const progress = { itemCount: 0, sizeBytes: 0 };
+      for await (const items of cloneName === undefined ? undoing(walk) : copies(walk)) {
+        await sink.write(items);
+        progress.itemCount += items.length;
+        for (const { key, value } of items) progress.sizeBytes += userKeyLength(key) + (value?.length ?? 0);
+        onProgress?.({ ...progress });
+      }
+    },
+  });
+}
+
+async function* copies({ reading, source, target, signal }: Walk): AsyncGenerator<readonly RunItem[]> {
+  const prefix = datasetRange(target).start.subarray(0, USER_KEY_OFFSET);
+  for await (const items of itemsOf(pastPages(reading, datasetRange(source), { signal }))) {
+    for (const { key } of items) key.set(prefix);
+    yield items;
+  }
+}
+
+async function* undoing({ reading, source, signal }: Walk): AsyncGenerator<readonly RunItem[]> {
+  const { items } = reading.sources;
+  for await (const { page, deleted } of pastPages(sinceSnapshot(reading), datasetRange(source), { signal }))
+    for (let from = 0; from < page.items.length; from += READS_AT_ONCE) {
+      const changed = page.items.slice(from, from + READS_AT_ONCE);
+      const old = await reading.attempt(
+        ({ view, to }) => Promise.all(changed.map(({ key }) => items.get(view, key, to))),
+        signal,
+      );
+      yield changed.flatMap(({ key, value }, index) =>
+        isSameValue(old[index], deleted.has(from + index) ? undefined : value)
+          ? []
+          : { key, value: old[index] },
+      );
+    }
+}
+
+/** The reading of all that was written after a snapshot. */
+function sinceSnapshot(reading: Reading): Pick<Reading, "sources" | "attempt" | "pause"> {
+  return {
+    sources: reading.sources,
+    pause: (signal) => reading.pause(signal),
+    attempt: (read, signal) =>
+      reading.attempt((checked) => read({ ...checked, from: checked.to, to: Infinity }), signal),
+  };
+}

@@ -1,0 +1,205 @@
+/*
+ * Sends operations to the server, so that each write takes effect exactly once.
+ *
+ * Only the server of the term that a write names executes it, and stores its sequence number in the caller's slot in the same transaction
+ * (D6). If a later server answers instead, the caller reads the slot. The lock for that read waits for the former server's journal, and
+ * without that lock the former server can execute nothing more (D9). A slot is reused only when its outcome is known (D7).
+ *
+ * If the member is evicted meanwhile, its receipt has the slot (W14).
+ */
+import { checkLive } from "@holdfast/environment/internal";
+import type { Key } from "@holdfast/wire-format";
+import { OutcomeUnknownError } from "../errors/store-errors.ts";
+import { decodeVerdicts, type LaneCall, type LaneRequest, type LaneVerdict } from "../ports/lane-frames.ts";
+import type { StoreLane, StorePorts, StoreServer } from "../ports/store-ports.ts";
+import type { Receipt } from "../ports/receipt.ts";
+import {
+  mayWrite,
+  OperateOutcome,
+  type OperateReply,
+  type OperateRequest,
+  type Shipment,
+} from "../ports/served-messages.ts";
+import { itemsInSlot, resultInSlot, slotKey } from "../ports/slots.ts";
+import { Window } from "./window.ts";
+import type { LockRanges } from "../keys/lock-ranges.ts";
+import type { Reads } from "../reading/reads.ts";
+import type { GroupCommit } from "../writing/group-commit.ts";
+
+/** What shipping works with. */
+export interface ShippingSources {
+  readonly ports: StorePorts;
+  readonly ranges: LockRanges;
+  readonly reads: Reads;
+  readonly commits: GroupCommit;
+  /** Throws if the store has failed or is closing. */
+  check(): void;
+  /** Throws if the store has failed. */
+  checkFailure(): void;
+}
+
+/** An operation that is about to leave. */
+export interface Departure {
+  readonly shipment: Shipment;
+  readonly signal: AbortSignal | undefined;
+  /** Supplies a larger shipment at the last moment. Its answer is awaited even if `signal` aborts. */
+  readonly gather?: () => Shipment;
+}
+
+/** The operations that one member has sent. */
+export class Shipping {
+  readonly #sources: ShippingSources;
+  readonly #slots: Window = new Window();
+  /** Plain reads have their own window, because they never wait for a turn. */
+  readonly #reads: Window = new Window();
+  /** The unanswered writes, by slot. */
+  readonly #writes: Map<number, Promise<unknown>> = new Map();
+  #receipt: Promise<Receipt> | undefined;
+  #sequence = 0n;
+
+  constructor(sources: ShippingSources) {
+    this.#sources = sources;
+  }
+
+  /**
+   * Resolves with the server's answer. `otherTerm` means here that nothing was written. `signal` counts only until the operation leaves.
+   *
+   * @throws {@link OutcomeUnknownError}; what ended the store.
+   */
+  async ship(
+    server: StoreServer,
+    { shipment, signal, gather }: Departure,
+    inherited: readonly Key[],
+  ): Promise<OperateReply> {
+    const isWrite = mayWrite(shipment);
+    const window = isWrite || shipment.failureCount !== undefined ? this.#slots : this.#reads;
+    const slot = window.tryTake() ?? (await window.take(shipment.isUrgent === true ? "urgent" : "ordinary"));
+    try {
+      // The callers whose writes have just been answered come again within this turn.
+      if (gather !== undefined) await this.#sources.ports.clock.yield();
+      this.#sources.check();
+      checkLive(signal, "the operation");
+      this.#sequence += 1n;
+      const { reads, ranges, alive, writes, usesReserve, isIncrement, scan, call, failureCount, turn } =
+        gather?.() ?? shipment;
+      const term = this.#sources.ports.term();
+      const request = {
+        reads,
+        ranges,
+        alive,
+        writes,
+        usesReserve,
+        isIncrement,
+        scan,
+        call,
+        failureCount,
+        turn,
+        inherited,
+        term,
+        slot,
+        sequence: this.#sequence,
+      };
+      if (!isWrite) return await server.operate(request);
+      const answered = this.#write(server, request);
+      this.#writes.set(slot, answered);
+      return await answered;
+    } finally {
+      if (isWrite) this.#writes.delete(slot);
+      window.put(slot);
+    }
+  }
+
+  /** The same for calls of the lane. Without verdicts, nothing was written. */
+  async shipCalls(lane: StoreLane, calls: readonly LaneCall[]): Promise<readonly LaneVerdict[]> {
+    this.#sources.check();
+    const slot = this.#slots.tryTake();
+    if (slot === undefined) return [];
+    this.#sequence += 1n;
+    const answered = this.#send(lane, {
+      term: this.#sources.ports.term(),
+      slot,
+      sequence: this.#sequence,
+      calls,
+    });
+    this.#writes.set(slot, answered);
+    try {
+      return await answered;
+    } finally {
+      this.#writes.delete(slot);
+      this.#slots.put(slot);
+    }
+  }
+
+  /** Resolves when all writes that have left have an outcome. Their callers get the errors. */
+  async settled(): Promise<void> {
+    await Promise.allSettled(this.#writes.values());
+  }
+
+  /** The slots of the writes that have left and have no outcome. */
+  get openSlots(): readonly number[] {
+    return [...this.#writes.keys()];
+  }
+
+  /** The store has ended, and this receipt has the {@link openSlots}. */
+  relyOn(receipt: Promise<Receipt> | undefined): void {
+    this.#receipt = receipt;
+  }
+
+  /** The values of slots of a member that is removed. */
+  async readSlots(rid: bigint, slots: readonly number[]): Promise<Receipt["slots"]> {
+    const values = new Map<number, Uint8Array | undefined>();
+    for (const slot of slots) values.set(slot, await this.#readSlot(slotKey(rid, slot)));
+    return values;
+  }
+
+  async #write(server: StoreServer, request: OperateRequest): Promise<OperateReply> {
+    try {
+      const reply = await server.operate(request);
+      if (reply.outcome !== OperateOutcome.otherTerm) return reply;
+      const items = itemsInSlot(
+        request,
+        await this.#readSlot(slotKey(this.#sources.ports.rid, request.slot)),
+      );
+      const wasExecuted = items !== undefined;
+      server.onResolved?.({ term: request.term, wasExecuted });
+      return wasExecuted ? { ...reply, outcome: OperateOutcome.done, items } : reply;
+    } catch (cause) {
+      // A write to the server in this process has no slot. It has failed only if the receipt lacks its journal entry.
+      const items = this.#receipt && itemsInSlot(request, (await this.#receipt).slots.get(request.slot));
+      if (items !== undefined) return { outcome: OperateOutcome.done, items, served: [], parts: [] };
+      this.#sources.checkFailure();
+      throw new OutcomeUnknownError(request.term, { cause });
+    }
+  }
+
+  async #send(lane: StoreLane, request: LaneRequest): Promise<readonly LaneVerdict[]> {
+    const { term, slot, sequence, calls } = request;
+    const { rid, server } = this.#sources.ports;
+    try {
+      const answer = await lane.send(request);
+      if (answer.length > 0) return decodeVerdicts(answer, calls.length);
+      const stored = resultInSlot(sequence, await this.#readSlot(slotKey(rid, slot)));
+      server?.onResolved?.({ term, wasExecuted: stored !== undefined });
+      return stored === undefined ? [] : decodeVerdicts(stored, calls.length);
+    } catch (cause) {
+      const kept = this.#receipt && resultInSlot(sequence, (await this.#receipt).slots.get(slot));
+      if (kept !== undefined) return decodeVerdicts(kept, calls.length);
+      this.#sources.checkFailure();
+      throw new OutcomeUnknownError(term, { cause });
+    }
+  }
+
+  async #readSlot(key: Key): Promise<Uint8Array | undefined> {
+    const { ports, ranges, reads, commits } = this.#sources;
+    // The former server may have been this member. Its own lock would not wait for its journal.
+    await commits.settled(commits.position);
+    const range = ranges.of(key);
+    // No lease is needed: the slot is final once its lock was granted, and stays as long as the member or its receipt.
+    const hold = await ports.locks.acquire(range.range, "read");
+    try {
+      return await reads.get(key, range);
+    } finally {
+      hold.release();
+    }
+  }
+}

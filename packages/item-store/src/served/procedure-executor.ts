@@ -1,0 +1,194 @@
+/*
+ * Executes the requests for the procedure at the server (D27).
+ *
+ * The requests of a dataset run one after the other, each on the values that the admitted writes leave. So they do not conflict, and many
+ * share a round. The round validates each run like a transaction, and a run that has met another writer is repeated.
+ */
+import { utf8 } from "@holdfast/environment/internal";
+import type { Key, KeyRange } from "@holdfast/wire-format";
+import type { Operation } from "../types/operation.ts";
+import { rest } from "../keys/key-ranges.ts";
+import { firstPage, type Scan } from "../scans/scan.ts";
+import type { ExecutorSources } from "./executor-sources.ts";
+import type { OperationCaller } from "../ports/executor-port.ts";
+import {
+  DECLINED,
+  OperateOutcome,
+  type ProcedureCall,
+  type ShipmentResult,
+  SHIPPED_BYTES_MAX,
+} from "../ports/served-messages.ts";
+import { NameQueues, type Place } from "../keys/name-queues.ts";
+import type { NamedItem, Verdict } from "./rounds.ts";
+import { type Slot, slotItem } from "../ports/slots.ts";
+import { DatasetKeys, datasetOf } from "../keys/user-key.ts";
+import { keyName } from "../keys/key-names.ts";
+import type { Procedure } from "../ports/procedure.ts";
+import { ProcedureRun, type RunSources } from "./procedure-run.ts";
+import type { Sleepers } from "./sleepers.ts";
+
+/** Runs of one request before its caller must take the locks itself. */
+const RUNS_MAX = 16;
+
+/** The writes of a run, and the reads that they depend on. */
+export interface RunWrites {
+  readonly caller: OperationCaller;
+  readonly reads: readonly NamedItem[];
+  readonly writes: readonly NamedItem[];
+  readonly usesReserve: boolean;
+}
+
+/** What the executor of shipped operations lends to procedures. */
+export interface Admission extends Pick<RunSources, "expected" | "admitted"> {
+  /** The queues in which transactions keep their turns. */
+  readonly turns: NameQueues<bigint>;
+  readonly sleepers: Sleepers;
+  isLive(caller: OperationCaller): boolean;
+  admit(run: RunWrites): Promise<Verdict>;
+  /** Tells whether the reads hold at one moment, after the admitted writes to their keys. */
+  confirm(reads: readonly NamedItem[], caller: OperationCaller): Promise<Verdict>;
+}
+
+/** One request. */
+interface Request {
+  readonly call: ProcedureCall;
+  readonly caller: OperationCaller;
+  readonly slot: Slot | undefined;
+  /** Its place among the turns at the keys that it writes, if it has had to wait for one. */
+  place: Place<bigint> | undefined;
+}
+
+/** A run that has been admitted, or has ended. */
+interface Attempt {
+  readonly verdict: Verdict | Promise<Verdict>;
+  readonly reply?: Uint8Array;
+  readonly reads?: readonly NamedItem[];
+}
+
+/** The requests of one store. */
+export class ProcedureExecutor {
+  readonly #sources: ExecutorSources;
+  readonly #admission: Admission;
+  readonly #datasets: NameQueues<undefined> = new NameQueues();
+
+  constructor(sources: ExecutorSources, admission: Admission) {
+    this.#sources = sources;
+    this.#admission = admission;
+  }
+
+  async execute(
+    call: ProcedureCall,
+    caller: OperationCaller,
+    slot: Slot | undefined,
+  ): Promise<ShipmentResult> {
+    const { procedure } = this.#sources.ports;
+    if (procedure === undefined) return DECLINED;
+    const request: Request = { call, caller, slot, place: undefined };
+    for (let runsCount = 0; runsCount < RUNS_MAX; runsCount += 1) {
+      const { verdict, reply, reads } = await this.#inTurn(procedure, request);
+      const outcome = await verdict;
+      if (outcome === "done")
+        return { outcome: OperateOutcome.done, items: [{ key: call.key, value: reply }] };
+      if (outcome === "declined") break;
+      // An admitted write that it has read may still wait for its locks.
+      if (reads !== undefined) await this.#admission.confirm(reads, caller);
+    }
+    await request.place?.ready?.promise;
+    if (request.place !== undefined) this.#admission.turns.leave(request.place);
+    return DECLINED;
+  }
+
+  /** Other requests of the dataset go on while this one waits for the turn of a transaction. */
+  async #inTurn(procedure: Procedure, request: Request): Promise<Attempt> {
+    const kept = request.place;
+    if (kept !== undefined) await kept.ready?.promise;
+    const own = this.#datasets.enter([this.#sources.ranges.of(request.call.key).range.id], undefined);
+    try {
+      if (own.ready !== undefined) await own.ready.promise;
+      return this.#admission.isLive(request.caller)
+        ? await this.#run(procedure, request)
+        : { verdict: "declined" };
+    } finally {
+      this.#datasets.leave(own);
+      if (kept !== undefined) {
+        this.#admission.turns.leave(kept);
+        request.place = undefined;
+      }
+    }
+  }
+
+  async #run(procedure: Procedure, request: Request): Promise<Attempt> {
+    const { call, caller, slot } = request;
+    const admission = this.#admission;
+    const keys = new DatasetKeys(datasetOf(call.key));
+    const run = new ProcedureRun(this.#runSources(caller), keys);
+    let result: Awaited<ReturnType<Procedure>>;
+    try {
+      result = await procedure(run, utf8.decode(call.request));
+    } catch (error) {
+      // The run may have seen no single moment. Otherwise the caller does the work itself, and gets the error of its own attempt.
+      if ((await admission.confirm([...run.reads.values()], caller)) === "conflict")
+        return { verdict: "conflict" };
+      caller.onError(error);
+      return { verdict: "declined" };
+    }
+    const reads = [...run.reads.values()];
+    const writes: NamedItem[] = [];
+    for (const { name, key, value } of run.writes.values())
+      writes.push({ name, key, value, isRelaxed: call.isRelaxed });
+    const reply = utf8.encode(result.reply);
+    if (reply.length > SHIPPED_BYTES_MAX || !admission.isLive(caller)) return { verdict: "declined" };
+    // D28: before the validation, which finds the earlier writes.
+    for (const key of result.wakeKeys ?? []) admission.sleepers.add(caller.rid, keys.key(key));
+    if (writes.length === 0) return { verdict: await admission.confirm(reads, caller), reply };
+    if (request.place === undefined && writes.some(({ name }) => admission.turns.has(name))) {
+      request.place = admission.turns.enter(
+        writes.map(({ name }) => name),
+        caller.rid,
+      );
+      return { verdict: "conflict" };
+    }
+    if (slot !== undefined && result.isRepeatable !== true) {
+      const proof = slotItem(caller.rid, slot, reply);
+      writes.push({ ...proof, name: keyName(proof.key) });
+    }
+    return {
+      verdict: admission.admit({ caller, reads, writes, usesReserve: run.usesReserve }),
+      reply,
+      reads,
+    };
+  }
+
+  #runSources({ signal }: OperationCaller): RunSources {
+    const { lifetimes, ports, ranges, reads, unleased } = this.#sources;
+    const committed = async (key: Key): Promise<Uint8Array | undefined> => {
+      const range = ranges.of(key);
+      const hold =
+        ports.locks.tryAcquire(range.range, "read") ??
+        (await ports.locks.acquire(range.range, "read", signal));
+      try {
+        return await reads.get(key, range);
+      } finally {
+        hold.release();
+      }
+    };
+    const committedIn = async (range: KeyRange, limit: number): Promise<readonly Operation[]> => {
+      const rows: Operation[] = [];
+      for (let left: KeyRange | undefined = range; left !== undefined && rows.length < limit;) {
+        const scan: Scan = {
+          range: left,
+          limit: limit - rows.length,
+          isReverse: false,
+          isLiving: false,
+          signal,
+        };
+        const { items, walk } = await firstPage(unleased, scan, "single");
+        rows.push(...items);
+        left = walk && rest(left, items.at(-1)?.key, false);
+      }
+      return rows;
+    };
+    const { expected, admitted } = this.#admission;
+    return { lifetimes, expected, admitted, committed, committedIn };
+  }
+}

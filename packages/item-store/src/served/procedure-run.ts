@@ -1,0 +1,101 @@
+/* One run of a procedure at the server. It reads what the admitted writes leave, and gathers what a round must validate and commit. */
+import { copyBytes, utf8 } from "@holdfast/environment/internal";
+import { hasLifetime, readLifetime } from "@holdfast/segment/internal";
+import { compareBytes, type Key, type KeyRange, rangeHas } from "@holdfast/wire-format/internal";
+import type { Operation } from "../types/operation.ts";
+import type { Lifetimes } from "../lifetimes/lifetimes.ts";
+import { userValueOf } from "../lifetimes/stored-value.ts";
+import { type Lookup, UNKNOWN } from "../caching/read-cache.ts";
+import type { NamedItem } from "./rounds.ts";
+import { type DatasetKeys, userKeyBytes } from "../keys/user-key.ts";
+import { keyName } from "../keys/key-names.ts";
+import type { ProcedureItems, TextItem, TextRange } from "../ports/procedure.ts";
+
+/** What a run reads from. */
+export interface RunSources {
+  readonly lifetimes: Lifetimes;
+  /** The value that the admitted writes leave, if it is in memory. */
+  expected(item: NamedItem): Lookup;
+  /** The admitted writes that are not committed. */
+  admitted(): Iterable<Operation>;
+  /** The committed value of a key. */
+  committed(key: Key): Promise<Uint8Array | undefined>;
+  /** The first committed rows of a range. */
+  committedIn(range: KeyRange, limit: number): Promise<readonly Operation[]>;
+}
+
+/** The items of one run. */
+export class ProcedureRun implements ProcedureItems {
+  readonly nowMs: number;
+  readonly reads: Map<string, NamedItem> = new Map();
+  readonly writes: Map<string, NamedItem> = new Map();
+  usesReserve = false;
+  readonly #sources: RunSources;
+  readonly #keys: DatasetKeys;
+
+  constructor(sources: RunSources, keys: DatasetKeys) {
+    this.#sources = sources;
+    this.#keys = keys;
+    this.nowMs = sources.lifetimes.nowMs;
+  }
+
+  async getMany(keys: readonly string[]): Promise<readonly (string | undefined)[]> {
+    const loading: Promise<void>[] = [];
+    for (const text of keys) {
+      if (this.writes.has(text) || this.reads.has(text)) continue;
+      const item = this.#itemOf(text, undefined);
+      const value = this.#sources.expected(item);
+      if (value !== UNKNOWN)
+        this.reads.set(text, { name: item.name, key: item.key, value: value && copyBytes(value) });
+      else loading.push(this.#load(text, item));
+    }
+    if (loading.length > 0) await Promise.all(loading);
+    return keys.map((text) => this.#textOf((this.writes.get(text) ?? this.reads.get(text))?.value));
+  }
+
+  async scan({ from, to, limit }: TextRange): Promise<readonly TextItem[]> {
+    const range = { start: this.#keys.key(from), end: this.#keys.key(to) };
+    // Taken first: a write that is committed during the wait leaves the admitted ones.
+    const newer = [...this.#sources.admitted(), ...this.writes.values()].filter(({ key }) =>
+      rangeHas(range, key),
+    );
+    const committed = await this.#sources.committedIn(range, limit + newer.length);
+    const rows = new Map([...committed, ...newer].map((row) => [keyName(row.key), row]));
+    const items: TextItem[] = [];
+    for (const row of [...rows.values()].sort((a, b) => compareBytes(a.key, b.key))) {
+      const value = items.length < limit ? this.#textOf(row.value) : undefined;
+      if (value !== undefined) items.push({ key: utf8.decode(userKeyBytes(row.key)), value });
+    }
+    return items;
+  }
+
+  put(key: string, value: string, expiresMs?: number): void {
+    this.writes.set(key, this.#itemOf(key, this.#sources.lifetimes.wrap(utf8.encode(value), { expiresMs })));
+  }
+
+  delete(key: string): void {
+    this.writes.set(key, this.#itemOf(key, undefined));
+  }
+
+  useReserve(): void {
+    this.usesReserve = true;
+  }
+
+  async #load(text: string, item: NamedItem): Promise<void> {
+    const value = await this.#sources.committed(item.key);
+    if (!this.reads.has(text)) this.reads.set(text, { ...item, value: value && copyBytes(value) });
+  }
+
+  #itemOf(text: string, value: Uint8Array | undefined): NamedItem {
+    const known = this.reads.get(text);
+    const key = known?.key ?? this.#keys.key(text);
+    return { name: known?.name ?? keyName(key), key, value };
+  }
+
+  /** An item is judged at the start of the run. The items of a procedure have no owners. */
+  #textOf(stored: Uint8Array | undefined): string | undefined {
+    if (stored === undefined || (hasLifetime(stored) && readLifetime(stored).endMs <= this.nowMs))
+      return undefined;
+    return utf8.decode(userValueOf(stored));
+  }
+}

@@ -1,0 +1,129 @@
+/*
+ * Tells the server while this member's device makes no progress (docs/protocols/patience.md).
+ *
+ * Time is counted in ticks, so a pause of the process is no stall. The timer runs only while requests are under way.
+ */
+import { type BlockDevice, type Cancel, type Clock, deviceWith, DONE } from "@holdfast/environment/internal";
+import { Command, StallNotice } from "@holdfast/volume/internal";
+import { withinTime } from "../link/within-time.ts";
+import type { ServerLink } from "../link/server-link.ts";
+
+/** The interval of the ticks, and of the notices during a stall, in milliseconds. */
+const STALL_TICK_MS = 250;
+
+/** After so many ticks without progress the server is told. */
+const NOTICE_TICKS = 2;
+
+/** A probe that takes longer, in milliseconds, has met a stall. */
+const PROBE_MS = 200;
+
+/** What a {@link StallWatch} needs. */
+export interface StallWatchOptions {
+  readonly clock: Clock;
+  readonly link: () => Pick<ServerLink, "call" | "isCountedIn">;
+  /** True for a member that rests. Its few reads then start no timer; its device is that of all members. */
+  readonly rests: boolean;
+  /** See {@link StallNotice.limitMs}. */
+  readonly limitMs: () => number;
+}
+
+/** The requests of one kind. */
+class Progress {
+  pendingCount = 0;
+  /** Ticks since a request ended, or the first one began. */
+  ticksCount = 0;
+
+  follow(request: Promise<void>): void {
+    this.pendingCount += 1;
+    request.then(this.#end, this.#end);
+  }
+
+  readonly #end = (): void => {
+    this.pendingCount -= 1;
+    this.ticksCount = 0;
+  };
+
+  tick(): void {
+    if (this.pendingCount > 0) this.ticksCount += 1;
+  }
+}
+
+/** Watches all requests of a member, those of its voter and its server included. */
+export class StallWatch {
+  /** The device, watched. */
+  readonly device: BlockDevice;
+  readonly #options: StallWatchOptions;
+  readonly #requests: Progress = new Progress();
+  /** Writes may hang while a cache answers the reads. One slow read among other requests is only a bad sector. */
+  readonly #writes: Progress = new Progress();
+  #stallsCount = 0;
+  #isTelling = false;
+  #isProbing = false;
+  #cancelTimer: Cancel | undefined;
+
+  constructor(device: BlockDevice, options: StallWatchOptions) {
+    this.#options = options;
+    const watched = deviceWith(device, {
+      read: (offsetBytes, into) => this.#follow(device.read(offsetBytes, into)),
+      write: (offsetBytes, bytes, options) => this.#followWrite(device.write(offsetBytes, bytes, options)),
+      flush: () => this.#followWrite(device.flush()),
+    });
+    // Reads from the page cache need not be seen.
+    this.device = Object.assign(watched, { pageCache: device.pageCache });
+  }
+
+  /** True if the device makes progress, and completes the reads of `probe` at once. */
+  async isAnswered(probe: () => Promise<unknown>): Promise<boolean> {
+    if (this.#isProbing || this.#ticksCount >= NOTICE_TICKS) return false;
+    this.#isProbing = true;
+    const probed = probe().finally(() => (this.#isProbing = false));
+    // A probe that fails shows no working device either. The calls that need these blocks report the error.
+    return await withinTime(this.#options.clock, PROBE_MS, probed).catch(() => false);
+  }
+
+  /** Ends the notices. */
+  close(): void {
+    this.#cancelTimer?.();
+    this.#cancelTimer = () => {};
+  }
+
+  get #ticksCount(): number {
+    return Math.max(this.#requests.ticksCount, this.#writes.ticksCount);
+  }
+
+  #followWrite(request: Promise<void>): Promise<void> {
+    if (request === DONE) this.#writes.ticksCount = 0;
+    else this.#writes.follow(request);
+    return this.#follow(request);
+  }
+
+  #follow(request: Promise<void>): Promise<void> {
+    if (request === DONE) this.#requests.ticksCount = 0;
+    else this.#requests.follow(request);
+    const isWatched = request !== DONE && (!this.#options.rests || this.#writes.pendingCount > 0);
+    if (isWatched && this.#cancelTimer === undefined) this.#arm();
+    return request;
+  }
+
+  #arm(): void {
+    const { clock } = this.#options;
+    this.#cancelTimer = clock.at(clock.now() + STALL_TICK_MS, () => this.#tick());
+  }
+
+  #tick(): void {
+    this.#requests.tick();
+    this.#writes.tick();
+    this.#cancelTimer = undefined;
+    if (this.#requests.pendingCount > 0) this.#arm();
+    if (this.#ticksCount === NOTICE_TICKS) this.#stallsCount += 1;
+    const link = this.#options.link();
+    if (this.#ticksCount < NOTICE_TICKS || this.#isTelling || !link.isCountedIn) return;
+    this.#isTelling = true;
+    const notice = StallNotice.encode({
+      stall: this.#stallsCount,
+      limitMs: Math.ceil(this.#options.limitMs()),
+    });
+    // A refusal changes nothing: the next tick tells again, and a renewal learns of an eviction.
+    link.call(Command.deviceStalls, notice, () => (this.#isTelling = false));
+  }
+}

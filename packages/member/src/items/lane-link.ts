@@ -1,0 +1,201 @@
+/*
+ * Carries the requests of the lane to the server (docs/protocols/lane.md).
+ *
+ * The socket is only a short cut. A request goes by the session while there is no socket, and again by the session if the socket ends or its
+ * answer is late (D44). So the session alone finds out that a server is silent, replaced, or has evicted this member.
+ */
+import {
+  type ByteStream,
+  type Cancel,
+  type Clock,
+  concatBytes,
+  copyBytes,
+  HoldfastError,
+  isRangeError,
+  type Logger,
+} from "@holdfast/environment/internal";
+import {
+  decodeVerdicts,
+  encodeRequest,
+  FrameReader,
+  LANE_SECRET_BYTES,
+  type LaneRequest,
+  type StoreLane,
+  verdictsFor,
+} from "@holdfast/item-store/internal";
+import { CHALLENGE_FRAME_BYTES } from "@holdfast/net-reliable/internal";
+import { Command } from "@holdfast/volume/internal";
+import { equalBytes } from "@holdfast/wire-format/internal";
+import type { ServerLink } from "../link/server-link.ts";
+
+/** A member that makes only a few writes spares the socket. After each attempt to connect, the count doubles until one succeeds. */
+const REQUESTS_BEFORE_SOCKET = 4;
+
+/** An answer is late when it has been awaited at two looks that are this far apart. */
+const LOOK_MS = 50;
+
+/** An unused socket is closed after this time, because a process may have hundreds of volumes open. */
+const IDLE_MS = 10_000;
+
+/** What the link works with. */
+export interface LaneLinkOptions {
+  readonly link: Pick<ServerLink, "request" | "term">;
+  readonly clock: Clock;
+  readonly log: Logger;
+  readonly operations: { readonly server: unknown };
+  /** Connects to the server's socket on this host; undefined if it has none here. */
+  readonly dial: () => Promise<ByteStream | undefined>;
+}
+
+interface Pending {
+  readonly request: LaneRequest;
+  readonly resolve: (verdicts: Uint8Array | Promise<Uint8Array>) => void;
+  wasSeen: boolean;
+}
+
+/** The member's end of the lane. */
+export class LaneLink implements StoreLane {
+  readonly #options: LaneLinkOptions;
+  #stream: ByteStream | undefined;
+  /** The term of the server that has proven itself at that stream. */
+  #term: bigint | undefined;
+  /** The request that waits for an answer from that stream. */
+  #pending: Pending | undefined;
+  #requestsCount = 0;
+  #connectAtCount = REQUESTS_BEFORE_SOCKET;
+  #cancelTimer: Cancel | undefined;
+  #isLooking = false;
+  #isClosed = false;
+
+  constructor(options: LaneLinkOptions) {
+    this.#options = options;
+  }
+
+  get isOpen(): boolean {
+    return this.#options.operations.server === undefined;
+  }
+
+  send(request: LaneRequest): Promise<Uint8Array> {
+    const stream = this.#term === request.term ? this.#stream : undefined;
+    if (stream === undefined) {
+      this.#requestsCount += 1;
+      if (this.#requestsCount === this.#connectAtCount) void this.#connect();
+      return this.#bySession(request);
+    }
+    const frame = encodeRequest(request);
+    if (stream.writeNow === undefined) stream.write(frame);
+    else stream.writeNow(frame);
+    if (!this.#isLooking) this.#arm(LOOK_MS, this.#look);
+    return new Promise((resolve) => (this.#pending = { request, resolve, wasSeen: false }));
+  }
+
+  /** Gives up the socket, because the session has met a server anew. */
+  reset(): void {
+    this.#disconnect();
+    this.#connectAtCount = this.#requestsCount + REQUESTS_BEFORE_SOCKET;
+  }
+
+  /** The membership has ended. */
+  close(): void {
+    this.#isClosed = true;
+    this.#disconnect();
+  }
+
+  #bySession(request: LaneRequest): Promise<Uint8Array> {
+    return this.#options.link.request(Command.laneRequest, copyBytes(encodeRequest(request)));
+  }
+
+  #repeat(): void {
+    const pending = this.#pending;
+    this.#pending = undefined;
+    pending?.resolve(this.#bySession(pending.request));
+  }
+
+  readonly #look = (): void => {
+    if (this.#pending?.wasSeen === true) this.#repeat();
+    if (this.#pending === undefined) return this.#arm(IDLE_MS, this.#disconnect);
+    this.#pending.wasSeen = true;
+    this.#arm(LOOK_MS, this.#look);
+  };
+
+  #arm(ms: number, action: () => void): void {
+    const { clock } = this.#options;
+    this.#cancelTimer?.();
+    this.#isLooking = action === this.#look;
+    this.#cancelTimer = clock.at(clock.now() + ms, action);
+  }
+
+  readonly #disconnect = (): void => {
+    this.#cancelTimer?.();
+    this.#stream?.destroy();
+    this.#stream = undefined;
+    this.#term = undefined;
+    this.#repeat();
+  };
+
+  async #connect(): Promise<void> {
+    const { link, dial, log } = this.#options;
+    const { term } = link;
+    this.#connectAtCount *= 2;
+    try {
+      const secrets = await link.request(Command.openLane, new Uint8Array(0));
+      const stream = await dial();
+      if (this.#isClosed || link.term !== term) stream?.destroy();
+      else if (stream !== undefined) this.#greet(stream, { secrets, term });
+    } catch (err) {
+      if (!(err instanceof HoldfastError)) throw err;
+      log.debug({ event: "lane.unreachable", err }, "the requests of the lane go by the session");
+    }
+  }
+
+  /** D47. The listener opens each connection with the challenge for a session, which is skipped. */
+  #greet(
+    stream: ByteStream,
+    { secrets, term }: { readonly secrets: Uint8Array; readonly term: bigint },
+  ): void {
+    this.#disconnect();
+    this.#stream = stream;
+    this.#arm(IDLE_MS, this.#disconnect);
+    const reader = new FrameReader(this.#answered);
+    let proof: Uint8Array = new Uint8Array(0);
+    const prove = (bytes: Uint8Array): void => {
+      proof = concatBytes([proof, bytes]);
+      if (proof.length < CHALLENGE_FRAME_BYTES + LANE_SECRET_BYTES) return;
+      if (!equalBytes(proof.subarray(CHALLENGE_FRAME_BYTES), secrets.subarray(LANE_SECRET_BYTES)))
+        throw new RangeError("the peer of the lane is not the server");
+      this.#term = term;
+      this.#requestsCount = 0;
+      this.#connectAtCount = REQUESTS_BEFORE_SOCKET;
+    };
+    const data = (bytes: Uint8Array): void => {
+      if (this.#stream !== stream) return;
+      try {
+        if (this.#term === undefined) prove(bytes);
+        else reader.push(bytes);
+      } catch (err) {
+        this.#disconnect();
+        if (!isRangeError(err)) throw err;
+        this.#options.log.warn(
+          { event: "lane.malformed", err },
+          "a lane is closed: its peer violated the protocol",
+        );
+      }
+    };
+    stream.start({
+      data,
+      closed: () => (this.#stream === stream ? this.#disconnect() : undefined),
+      drained: () => {},
+    });
+    stream.write(secrets.subarray(0, LANE_SECRET_BYTES));
+  }
+
+  readonly #answered = (frame: Uint8Array): void => {
+    const pending = this.#pending;
+    const verdicts = pending && verdictsFor(pending.request.sequence, frame);
+    if (pending === undefined || verdicts === undefined) return;
+    // Malformed verdicts throw here, while the session can still repeat the request.
+    decodeVerdicts(verdicts, pending.request.calls.length);
+    this.#pending = undefined;
+    pending.resolve(verdicts);
+  };
+}

@@ -1,0 +1,88 @@
+/*
+ * Connects a member's store to the server for served ranges, in both directions: it ships the store's operations, and offers the store to a
+ * server in this process.
+ */
+import { type Deferred, deferred, type Logger } from "@holdfast/environment";
+import {
+  OperateReply,
+  OperateRequest,
+  type OperationExecutor,
+  type StoreServer,
+  WakeReply,
+  WakeRequest,
+} from "@holdfast/item-store/internal";
+import type { LockMode, LockRange } from "@holdfast/lock-protocol";
+import type { NearServer, OperationHost } from "@holdfast/server";
+import { Command } from "@holdfast/volume/internal";
+import type { LockClientDriver, LockHold } from "../link/locking.ts";
+import type { ServerLink } from "../link/server-link.ts";
+
+/** The parts of a member that the link uses. */
+export interface OperationLinkOptions {
+  readonly rid: bigint;
+  readonly link: Pick<ServerLink, "request" | "termAfter" | "slowdown">;
+  readonly locks: Pick<LockClientDriver, "acquireUnlessServed">;
+  readonly log: Logger;
+}
+
+/** The link of one member. */
+export class OperationLink implements StoreServer, OperationHost {
+  readonly rid: bigint;
+  server: NearServer | undefined;
+  onDatasetDestroyed: () => void = () => {};
+  onLifetimes: (term: bigint) => void = () => {};
+  readonly #options: OperationLinkOptions;
+  readonly #executor: Deferred<OperationExecutor> = deferred();
+
+  constructor(options: OperationLinkOptions) {
+    this.rid = options.rid;
+    this.#options = options;
+  }
+
+  get slowdown(): number {
+    return this.#options.link.slowdown;
+  }
+
+  acquireUnlessServed(range: LockRange, mode: LockMode, signal?: AbortSignal): Promise<LockHold | undefined> {
+    return this.#options.locks.acquireUnlessServed(range, mode, signal);
+  }
+
+  operate(request: OperateRequest): Promise<OperateReply> {
+    if (this.server !== undefined) return this.server.execute(this.rid, request);
+    return this.#options.link
+      .request(Command.operate, OperateRequest.encode(request))
+      .then((body) => OperateReply.decode(body));
+  }
+
+  async awaitWake(request: WakeRequest): Promise<WakeReply> {
+    return WakeReply.decode(await this.#options.link.request(Command.awaitWake, WakeRequest.encode(request)));
+  }
+
+  isServedHere(range: LockRange): boolean {
+    return this.server?.isServed(range) === true;
+  }
+
+  offer(executor: OperationExecutor): void {
+    this.#executor.resolve(executor);
+  }
+
+  onResolved(facts: { readonly term: bigint; readonly wasExecuted: boolean }): void {
+    this.#options.log.debug(
+      { event: "operation.resolved", ...facts },
+      "a former server left a write unanswered",
+    );
+  }
+
+  async executor(term: bigint): Promise<OperationExecutor> {
+    await this.#options.link.termAfter(term - 1n);
+    return await this.#executor.promise;
+  }
+
+  attach(server: NearServer): void {
+    this.server = server;
+  }
+
+  detach(server: NearServer): void {
+    if (this.server === server) this.server = undefined;
+  }
+}

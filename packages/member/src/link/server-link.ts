@@ -1,0 +1,543 @@
+/*
+ * A member's link to the current server. The link joins once, reports the member's locks to each new server before any other request,
+ * and numbers operations. It tracks the term and the eviction generation up to which the membership is confirmed.
+ */
+import {
+  copyBytes,
+  type Cancel,
+  type Clock,
+  type Deferred,
+  DeviceError,
+  deferred,
+  DONE,
+  isError,
+} from "@holdfast/environment/internal";
+import { RECLAIM_LOCKS_MAX, ReclaimRequest } from "@holdfast/lock-protocol/internal";
+import {
+  CALL_ABORTED,
+  CALL_OVERLOADED,
+  COMMAND_FAREWELL,
+  type ClientSession,
+  REFUSAL,
+  RequestError,
+  type RequestHandler,
+  type ServerContact,
+  type SessionPorts,
+  type SleepPolicy,
+  startClientSession,
+} from "@holdfast/net-reliable/internal";
+import { Patience, REPORT_TURNS } from "@holdfast/quorum/internal";
+import {
+  ClosedError,
+  EvictedError,
+  OperationRefusedError,
+  SessionRefusedError,
+  Command,
+  EMPTY_BODY,
+  FarewellRequest,
+  ItemOwnerCommand,
+  JoinReply,
+  JoinRequest,
+  Membership,
+  MemberTimes,
+  memberTimesOf,
+  type Operation,
+  Refusal,
+  sessionIdentityOf,
+  type MemberTiming,
+  type SuperBlock,
+  NoSpaceError,
+  SPARE_BLOCKS_COMMAND,
+  WatchCommand,
+} from "@holdfast/volume/internal";
+import type { LockClientDriver } from "./locking.ts";
+import { Lease } from "./lease.ts";
+
+/** The settings and callbacks of a {@link ServerLink}. */
+export interface ServerLinkOptions {
+  readonly superBlock: SuperBlock;
+  readonly rid: bigint;
+  readonly join: JoinRequest;
+  readonly timing: MemberTiming;
+  /** Reads the server's address from the newest record. `term` is the newest term in which this member was counted in. */
+  readonly findServer: (term: bigint) => Promise<string | undefined>;
+  /** True if the volume no longer records this member; `term` as above. May throw {@link DeviceError}. */
+  readonly isForgotten: (term: bigint) => Promise<boolean>;
+  /** The secret of a beacon on this member's device; see `ClientSessionOptions.findBeacon`. */
+  readonly findBeacon: (id: bigint) => Promise<Uint8Array | undefined>;
+  /** The member's estimate of how slow things are. */
+  readonly patience?: Patience;
+  /** See `ClientSessionOptions.isServerExcused`. */
+  readonly isServerExcused?: (overdueMs: number, isGreeting: boolean) => boolean;
+  /** Called when the server at this address serves the volume on another device. */
+  readonly onOtherDevice: (address: string) => void;
+  /** True if the last server found shows activity on this member's device. May throw {@link DeviceError}. */
+  readonly isServerHere: () => Promise<boolean>;
+  /** Called when a server reports how many votes a campaign needs. */
+  readonly onVotes: (votes: number) => void;
+  /** Called when a server refuses a request for a lack of blocks. */
+  readonly onShortage?: (() => void) | undefined;
+  /** Called when the session meets the server of this term, before any waiting request goes there. */
+  readonly onServer?: (term: bigint) => void;
+  /** Called right after `onServer`. Requests through `ask` go to that server only, ahead of the join. */
+  readonly onContact?: (ask: (command: number, body: Uint8Array) => Promise<Uint8Array>) => void;
+  /** Called when the server of this term has counted this member in. */
+  readonly onCountedIn?: (term: bigint) => void;
+  /** What a new server must know of the owners of ephemeral items before it counts this member in. */
+  readonly scopeReport?: () => Uint8Array | undefined;
+  /** The blocks that it must spare for running scans. */
+  readonly sparedReport?: () => Uint8Array | undefined;
+  /** See `LeaseOptions.rests`. */
+  readonly rests?: boolean;
+  /** Lets the connection sleep while this member waits for nothing but the news of its watches and queues. */
+  readonly sleep?: SleepPolicy | undefined;
+  /** The volume, for the commands that errors suggest. */
+  readonly url?: string;
+  /** Runs before each attempt to join. Its error ends the opening. */
+  readonly beforeJoin?:
+    | ((ask: (command: number, body: Uint8Array) => Promise<Uint8Array>) => Promise<void>)
+    | undefined;
+  /** Runs before each renewal of the lease. It reports its own failures. */
+  readonly beforeRenewal?: (() => Promise<void>) | undefined;
+  /** Handles requests from the server. */
+  readonly handle: RequestHandler;
+  /** A frame came from the server of this term. */
+  readonly onHeard: (term: bigint) => void;
+  /** Called when the connection to a server is gone. */
+  readonly onDisconnected?: () => void;
+  /** The release that the volume records for the last server found; undefined until one is found. */
+  readonly serverRelease: () => string | undefined;
+  /** Called at most once, when the membership ends, for example by eviction or refusal. */
+  readonly onLost: (error: Error) => void;
+}
+
+/** How often a member without a server reads the volume after its farewell. */
+const REMOVAL_POLL_MS = 500;
+
+/** Up to this slowdown, leases keep their length: a longer one makes others wait longer for a stopped process. */
+const UNSTRETCHED_SLOWDOWN = 3;
+
+/** The link between a member and its successive servers. */
+export class ServerLink {
+  /** How long cached locks may be trusted. */
+  readonly lease: Lease;
+  /** The extra time between heartbeats that the present server has ordered (Y14), in milliseconds. */
+  idleMs = 0;
+  readonly #options: ServerLinkOptions;
+  readonly #clock: Clock;
+  readonly #locks: () => LockClientDriver;
+  readonly #session: ClientSession;
+  readonly #joined: Deferred<JoinReply> = deferred();
+  #hasJoined = false;
+  #isLeaving = false;
+  #isVerifyingRefusal = false;
+  #term = 0n;
+  #evictGeneration = 0n;
+  #cut = 0;
+  /** Requests that the server answers only after a write, which wakes the connection. */
+  #newsRequestsCount = 0;
+  #failure: Error | undefined;
+  #waiters: { readonly after: bigint; readonly done: Deferred<void> }[] = [];
+  #lastOperation = 0n;
+  readonly #unseen: Set<bigint> = new Set();
+
+  constructor(options: ServerLinkOptions, locks: () => LockClientDriver, ports: Required<SessionPorts>) {
+    this.#options = options;
+    this.#locks = locks;
+    this.#joined.promise.catch(() => {});
+    this.#clock = ports.clock;
+    const { heartbeatMs } = options.timing.quorum;
+    const { patience = new Patience({ clock: ports.clock, heartbeatMs }), sleep } = options;
+    this.lease = new Lease({
+      clock: ports.clock,
+      stretcher: patience.stretcher(),
+      leaseMs: options.timing.leaseMs,
+      ownLeaseMs: options.timing.ownLeaseMs,
+      rests: options.rests ?? false,
+      ask: (answered) => {
+        const renew = (): void => this.#renew(EMPTY_BODY, answered);
+        const ready = options.beforeRenewal?.() ?? DONE;
+        if (ready === DONE) renew();
+        else void Promise.allSettled([ready]).then(() => this.#failure ?? renew());
+      },
+      askStretch: (stretchMs, answered) => {
+        const times = memberTimesOf(options.timing, stretchMs);
+        // A member whose own long turns make its renewals slow needs several of them to report to a new server.
+        const reportMs = stretchMs === 0 ? 0 : Math.ceil(REPORT_TURNS * patience.lateMs);
+        const recoveryMs = Math.max(times.recoveryMs, options.timing.recoveryMs + reportMs);
+        this.#renew(MemberTimes.encode({ ...times, recoveryMs, deputy: this.lease.deputy }), answered);
+      },
+      stretchMsMin: () =>
+        Math.ceil(Math.max(0, this.slowdown - UNSTRETCHED_SLOWDOWN) * options.timing.leaseMs),
+      deputy: options.join.times?.deputy,
+    });
+    this.#session = startClientSession(
+      {
+        identity: sessionIdentityOf(options.superBlock),
+        rid: options.rid,
+        isVoter: options.join.isVoter,
+        timing: options.timing.session,
+        findServer: () => options.findServer(this.#term),
+        findBeacon: options.findBeacon,
+        isServerExcused: (overdueMs, isGreeting) => options.isServerExcused?.(overdueMs, isGreeting) === true,
+        idleMs: () => this.idleMs,
+        sleep: sleep && {
+          maySleep: () => sleep.maySleep() && this.#session.stats().pendingCount === this.#newsRequestsCount,
+          asleep: (wake) => sleep.asleep(wake),
+        },
+        onOtherDevice: options.onOtherDevice,
+        handle: options.handle,
+        onServer: (contact) => this.#register(contact),
+        onHeard: options.onHeard,
+        onRefused: (code) => this.#refused(code),
+        onDoubtfulRefusal: (code) => void this.#verifyRefusal(code),
+        onDisconnected: () => options.onDisconnected?.(),
+      },
+      ports,
+    );
+  }
+
+  /** The volume, for the commands that errors suggest. */
+  get url(): string | undefined {
+    return this.#options.url;
+  }
+
+  /** Resolves once this process is a member. */
+  get joined(): Promise<JoinReply> {
+    return this.#joined.promise;
+  }
+
+  /** The factor by which the server has slowed the upkeep; usually 1. */
+  get slowdown(): number {
+    return 1 + this.idleMs / this.#options.timing.session.heartbeatMs;
+  }
+
+  /** True once this process has been a member. */
+  get hasJoined(): boolean {
+    return this.#hasJoined;
+  }
+
+  /** The newest term in which a server counted this member in; 0 before the first. */
+  get term(): bigint {
+    return this.#term;
+  }
+
+  /** True while a server is connected. */
+  get isConnected(): boolean {
+    return this.#session.isConnected;
+  }
+
+  /** True while a server is connected that has counted this member in. */
+  get isCountedIn(): boolean {
+    return this.#session.isConnected && this.#session.term === this.#term;
+  }
+
+  /** The number of evictions that are known not to concern this member. */
+  get evictGeneration(): bigint {
+    return this.#evictGeneration;
+  }
+
+  /** The newest cut that a server has named. */
+  get cut(): number {
+    return this.#cut;
+  }
+
+  /** Takes a cut from a server's message, never from the device: a record in flight may vanish (U5). */
+  learnCut(cut: number): void {
+    this.#cut = Math.max(this.#cut, cut);
+  }
+
+  /** The error that ended the membership. */
+  get failure(): Error | undefined {
+    return this.#failure;
+  }
+
+  /** Calls the server; see the session. */
+  readonly call: ClientSession["call"] = (command, body, done) => this.#session.call(command, body, done);
+
+  /**
+   * Sends a request that changes nothing.
+   *
+   * @throws {@link OperationRefusedError}, or the error that ended the membership.
+   */
+  async request(command: number, body: Uint8Array, signal?: AbortSignal): Promise<Uint8Array> {
+    if (this.#failure !== undefined) throw this.#failure;
+    const isForNews = command === WatchCommand.read || command === Command.awaitWake;
+    if (isForNews) this.#newsRequestsCount += 1;
+    try {
+      return await this.#session.request(command, body, signal);
+    } catch (error) {
+      throw this.#translate(command, error);
+    } finally {
+      if (isForNews) this.#newsRequestsCount -= 1;
+    }
+  }
+
+  /** Sends a request that takes effect exactly once, across any number of servers. */
+  async operation(
+    command: number,
+    encode: (operation: Operation) => Uint8Array,
+    signal?: AbortSignal,
+  ): Promise<Uint8Array> {
+    this.#lastOperation += 1n;
+    const operation = this.#lastOperation;
+    this.#unseen.add(operation);
+    try {
+      return await this.request(command, encode({ operation, seen: this.#seen(operation) }), signal);
+    } finally {
+      this.#unseen.delete(operation);
+    }
+  }
+
+  /** The member whose link this is. */
+  get rid(): bigint {
+    return this.#options.rid;
+  }
+
+  /** Searches for the server at once, because one is known to exist now. */
+  seek(): void {
+    this.#session.seek();
+  }
+
+  /** Searches for the next server without long pauses. It grants nothing until the last member has found it. */
+  expectServer(): void {
+    this.#session.expectServer?.();
+  }
+
+  /** Resolves when a server of a later term than `term` has counted this member in. */
+  termAfter(term: bigint): Promise<void> {
+    if (this.#failure !== undefined) return Promise.reject(this.#failure);
+    if (this.#term > term) return Promise.resolve();
+    // An idle connection would show the silence of the superseded server only seconds later. Any request ends the idleness.
+    if (this.lease.isStandingBy && this.#waiters.length === 0) this.#renew(EMPTY_BODY, () => {});
+    const done = deferred<void>();
+    this.#waiters.push({ after: term, done });
+    return done.promise;
+  }
+
+  /** Confirms the membership with the server, and learns the current eviction generation and cut. */
+  async confirm(): Promise<void> {
+    const { cut, evictGeneration } = Membership.decode(await this.request(Command.confirm, EMPTY_BODY));
+    this.learnCut(cut);
+    this.#evictGeneration = evictGeneration;
+  }
+
+  /** Why the server no longer knows this member. */
+  goneError(): Error {
+    return this.#isLeaving ? new ClosedError() : new EvictedError(this.#options.rid);
+  }
+
+  /**
+   * Leaves in order. Resolves when a server's answer or the volume shows that this member is removed. The member reports no locks to a
+   * new server from now on: a server that still knows the member removes it regardless of its locks.
+   *
+   * @throws the error that ended the membership earlier.
+   */
+  async farewell(state: Pick<FarewellRequest, "mayBeWritten" | "isServing">): Promise<void> {
+    if (this.#failure !== undefined) throw this.#failure;
+    this.#isLeaving = true;
+    this.lease.end(new ClosedError());
+    const body = FarewellRequest.encode({
+      ...state,
+      saidTerm: this.#term,
+      patienceMs: this.#options.timing.farewellMs,
+    });
+    const answered = this.#asked(COMMAND_FAREWELL, this.#session.farewell(body));
+    const isGone = deferred<void>();
+    const cancel = this.#pollForRemoval(isGone);
+    try {
+      await Promise.race([answered, isGone.promise]);
+    } finally {
+      cancel();
+      // If the volume showed the removal first, the answer never comes.
+      answered.catch(() => {});
+    }
+  }
+
+  /** Disconnects. All pending calls fail with `error`. */
+  close(error: Error): void {
+    this.fail(error);
+  }
+
+  /** Polls the volume for this member's removal until the returned function is called. */
+  #pollForRemoval(isGone: Deferred<void>): Cancel {
+    let isOver = false;
+    let cancelTimer: Cancel | undefined;
+    const pollLater = (): void => {
+      cancelTimer = this.#clock.at(this.#clock.now() + REMOVAL_POLL_MS, () => {
+        poll().catch((error: unknown) => isGone.reject(error));
+      });
+    };
+    const poll = async (): Promise<void> => {
+      const isSeen = !this.#session.isConnected && (await this.#isForgotten());
+      if (isOver) return;
+      if (isSeen) isGone.resolve();
+      else pollLater();
+    };
+    pollLater();
+    return () => {
+      isOver = true;
+      cancelTimer?.();
+    };
+  }
+
+  async #isForgotten(): Promise<boolean> {
+    try {
+      return await this.#options.isForgotten(this.#term);
+    } catch (error) {
+      // An unreadable device proves nothing. The caller of `close` limits the wait.
+      if (error instanceof DeviceError) return false;
+      throw error;
+    }
+  }
+
+  async #register({ term, isNew, call }: ServerContact): Promise<void> {
+    if (isNew) this.idleMs = 0;
+    if (this.#isLeaving) return;
+    const ask = (command: number, body: Uint8Array): Promise<Uint8Array> =>
+      this.#asked(command, promised(call, command, body));
+    this.#locks().onNewServer(term);
+    this.#options.onServer?.(term);
+    this.#options.onContact?.(ask);
+    const askedMs = this.#hasJoined ? await this.#report(ask) : await this.#join(ask);
+    this.#term = term;
+    this.lease.countedIn(term, askedMs);
+    const woken = this.#waiters.filter(({ after }) => after < term);
+    this.#waiters = this.#waiters.filter(({ after }) => after >= term);
+    for (const { done } of woken) done.resolve();
+    this.#options.onCountedIn?.(term);
+  }
+
+  /** Joins the volume. Resolves with the time of the request. */
+  async #join(ask: (command: number, body: Uint8Array) => Promise<Uint8Array>): Promise<number> {
+    const askedMs = this.lease.time();
+    try {
+      if (this.#options.beforeJoin !== undefined) await this.#options.beforeJoin(ask);
+      const reply = JoinReply.decode(await ask(Command.join, JoinRequest.encode(this.#options.join)));
+      this.#evictGeneration = reply.evictGeneration;
+      this.#options.onVotes(reply.votes);
+      this.#hasJoined = true;
+      this.#joined.resolve(reply);
+    } catch (error) {
+      // A server's refusal to let a process join is final. A broken connection is not a refusal.
+      if (isError(error) && !isUnanswered(error)) this.fail(error);
+      throw error;
+    }
+    return askedMs;
+  }
+
+  /** Reports this member's locks. Resolves with the time of the last request. */
+  async #report(ask: (command: number, body: Uint8Array) => Promise<Uint8Array>): Promise<number> {
+    const spared = this.#options.sparedReport?.();
+    if (spared !== undefined) await ask(SPARE_BLOCKS_COMMAND, spared);
+    const scopes = this.#options.scopeReport?.();
+    if (scopes !== undefined) await ask(ItemOwnerCommand.report, scopes);
+    const reports = this.#locks().report();
+    for (let from = 0; ; from += RECLAIM_LOCKS_MAX) {
+      const locks = reports.slice(from, from + RECLAIM_LOCKS_MAX);
+      const isLast = from + RECLAIM_LOCKS_MAX >= reports.length;
+      const askedMs = this.lease.time();
+      const reply = await ask(Command.reclaim, ReclaimRequest.encode({ locks, isLast }));
+      const { evictGeneration, votes } = Membership.decode(reply);
+      this.#evictGeneration = evictGeneration;
+      this.#options.onVotes(votes);
+      if (isLast) return askedMs;
+    }
+  }
+
+  /** An unanswered renewal is repeated at the next server, and still counts from its first request. */
+  #renew(body: Uint8Array, answered: (isGranted: boolean) => void): void {
+    this.#session.call(Command.renew, body, (error) => {
+      answered(error === 0);
+      // A leaving member does not report to a new server, so that server does not know it.
+      if (error === Refusal.evicted && !this.#isLeaving) this.fail(new EvictedError(this.#options.rid));
+    });
+  }
+
+  async #asked<T>(command: number, reply: Promise<T>): Promise<T> {
+    try {
+      return await reply;
+    } catch (error) {
+      throw this.#translate(command, error);
+    }
+  }
+
+  #translate(command: number, error: unknown): unknown {
+    if (this.#failure !== undefined) return this.#failure;
+    if (!(error instanceof RequestError)) return error;
+    const refusal = error.facts.error;
+    if (refusal === Refusal.noSpace || refusal === Refusal.quarantined) this.#options.onShortage?.();
+    if (refusal === Refusal.noSpace) return new NoSpaceError(0, "this operation");
+    if (refusal === Refusal.quarantined)
+      return new NoSpaceError(0, "this operation", "ERR_HOLDFAST_SPACE_QUARANTINED", this.#options.url);
+    // After a farewell, servers treat the member as gone. Only the answer to the farewell tells how the membership ended.
+    const isOver = refusal === Refusal.evicted || refusal === CALL_ABORTED;
+    if (isOver && this.#isLeaving && command !== COMMAND_FAREWELL) return new ClosedError();
+    if (refusal !== Refusal.evicted) return new OperationRefusedError(command, refusal, { cause: error });
+    this.fail(new EvictedError(this.#options.rid, { cause: error }));
+    return this.#failure;
+  }
+
+  /** Accepts a refusal only from a server of this device. On a copy it may come from the original's server, of another release. */
+  async #verifyRefusal(code: number): Promise<void> {
+    if (this.#isVerifyingRefusal) return;
+    this.#isVerifyingRefusal = true;
+    try {
+      if (await this.#options.isServerHere()) this.#refused(code);
+    } catch (error) {
+      // An unreadable device proves nothing. The session goes on searching and is refused again.
+      if (!(error instanceof DeviceError)) this.fail(isError(error) ? error : new Error(String(error)));
+    } finally {
+      this.#isVerifyingRefusal = false;
+    }
+  }
+
+  #refused(code: number): void {
+    const isGone = code === Refusal.evicted || code === REFUSAL.EVICTED || code === REFUSAL.FORGOTTEN;
+    this.fail(isGone ? new EvictedError(this.#options.rid) : this.#refusal(code));
+  }
+
+  #refusal(code: number): SessionRefusedError {
+    return new SessionRefusedError(
+      code,
+      code === REFUSAL.WRONG_FORMAT ? this.#options.serverRelease() : undefined,
+    );
+  }
+
+  /** Ends the membership: nothing is acknowledged, and no cached lock used, from now on. Idempotent. */
+  fail(error: Error): void {
+    if (this.#failure !== undefined) return;
+    this.#failure = error;
+    this.lease.end(error);
+    this.#joined.reject(error);
+    for (const { done } of this.#waiters.splice(0)) done.reject(error);
+    // Lock waiters get the real error first. The session would fail their requests only as closed.
+    try {
+      this.#options.onLost(error);
+    } finally {
+      this.#session.close();
+    }
+  }
+
+  /** The highest number up to which this member has the results of all operations. */
+  #seen(before: bigint): bigint {
+    let oldest = before;
+    for (const operation of this.#unseen) if (operation < oldest) oldest = operation;
+    return oldest - 1n;
+  }
+}
+
+/** True if no server answered: the connection broke, or too many calls are pending here. */
+function isUnanswered(error: Error): boolean {
+  if (!(error instanceof OperationRefusedError)) return false;
+  return error.facts.refusal === CALL_ABORTED || error.facts.refusal === CALL_OVERLOADED;
+}
+
+function promised(call: ClientSession["call"], command: number, body: Uint8Array): Promise<Uint8Array> {
+  const done = deferred<Uint8Array>();
+  call(command, body, (error, reply) => {
+    if (error === 0) done.resolve(copyBytes(reply));
+    else done.reject(new RequestError(command, error, copyBytes(reply)));
+  });
+  return done.promise;
+}

@@ -1,0 +1,93 @@
+/* A member's part in the server's account of space. */
+import {
+  cancellable,
+  checkBoolean,
+  checkLive,
+  checkSignal,
+  Mutex,
+  type OptionChecks,
+  optionsOf,
+} from "@holdfast/environment/internal";
+import type { DatasetCallOptions, ItemStore } from "@holdfast/item-store";
+import {
+  Command,
+  EMPTY_BODY,
+  Refusal,
+  type Respond,
+  SpacePart,
+  SpaceRequest,
+  VolumeSpace,
+} from "@holdfast/volume/internal";
+import type { ServerLink } from "../link/server-link.ts";
+
+const WHAT = "measuring the space";
+
+/** Options of `space`. */
+export interface SpaceOptions extends DatasetCallOptions {
+  /** Counts every row instead of sampling large datasets. This takes longer than scanning those datasets. Default: false. */
+  readonly exact?: boolean | undefined;
+  /** Another spelling of `exact`. */
+  readonly isExact?: boolean | undefined;
+}
+
+const SPACE_OPTIONS: OptionChecks<SpaceOptions> = {
+  exact: checkBoolean,
+  isExact: checkBoolean,
+  signal: checkSignal,
+};
+
+/** The checked options of `space`. @throws {@link CancelledError} when the signal has aborted. */
+export function spaceOptionsOf(given: SpaceOptions | AbortSignal | undefined): SpaceOptions {
+  const options = optionsOf(given, SPACE_OPTIONS);
+  checkLive(options.signal, WHAT);
+  return options;
+}
+
+/** Records the journal for an account. If that fails, the account marks the figures, and the store tells its writers why. */
+export function answerWriteOut(store: ItemStore | undefined, respond: Respond): void {
+  Promise.resolve(store?.flush()).then(
+    () => respond(0, EMPTY_BODY),
+    () => respond(Refusal.busy, EMPTY_BODY),
+  );
+}
+
+/** The server keeps one account for each member, so fetches take turns. */
+export class SpaceReader {
+  readonly #link: Pick<ServerLink, "request">;
+  readonly #turn: Mutex = new Mutex();
+
+  constructor(link: Pick<ServerLink, "request">) {
+    this.#link = link;
+  }
+
+  async read(options?: SpaceOptions | AbortSignal): Promise<VolumeSpace> {
+    const { signal, isExact = false } = spaceOptionsOf(options);
+    const fetched = this.#turn.run(async () => {
+      checkLive(signal, WHAT);
+      try {
+        for (;;) {
+          const bytes = await this.#gather({ isExact, signal });
+          if (bytes !== undefined) return VolumeSpace.decode(bytes);
+        }
+      } finally {
+        if (signal?.aborted === true) await this.#link.request(Command.dropSpace, EMPTY_BODY);
+      }
+    });
+    return await cancellable(fetched, signal, WHAT);
+  }
+
+  /** Undefined if the server changed between two parts. */
+  async #gather({ isExact = false, signal }: SpaceOptions): Promise<Uint8Array | undefined> {
+    let whole: Uint8Array | undefined;
+    for (let offset = 0; whole === undefined || offset < whole.length;) {
+      const { lengthBytes, bytes } = SpacePart.decode(
+        await this.#link.request(Command.space, SpaceRequest.encode({ offset, isExact }), signal),
+      );
+      if (bytes.length === 0) return undefined;
+      whole ??= new Uint8Array(lengthBytes);
+      whole.set(bytes, offset);
+      offset += bytes.length;
+    }
+    return whole;
+  }
+}

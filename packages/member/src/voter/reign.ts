@@ -1,0 +1,390 @@
+/*
+ * Runs a voter: it campaigns, serves each term that it wins, and campaigns again.
+ *
+ * The error that ends a reign decides what the voter does next:
+ *
+ * - The server was deposed, or the device stalled: the voter goes on. It cannot finish an election while a stall lasts.
+ * - The server has handed over: the voter goes on, behind the named successor.
+ * - The device refused a record: the voter pauses. The failed write may still land, but in a finished term, where it is ignored.
+ * - The process cannot reach its own address: the voter pauses until it can (voter-pause.ts).
+ * - Any other error, especially damage: the voter stops for good.
+ */
+import { type Cancel, deferred, DeviceError } from "@holdfast/environment";
+import {
+  DeposedError,
+  DeviceStalledError,
+  type Leadership,
+  type QuorumRegion,
+  RecordWriteError,
+  type Voter,
+  type VoterOptions,
+  startVoter,
+} from "@holdfast/quorum";
+import { DeviceOutage } from "./device-outage.ts";
+import { WriteGate } from "../leaving/write-gate.ts";
+import { OwnAddressError } from "@holdfast/volume";
+import { ServerRole, type ServerRoleOptions, ServerStoppedError } from "@holdfast/server/internal";
+import { VoterPause } from "./voter-pause.ts";
+import { withinTime } from "../link/within-time.ts";
+
+/** The first pause of a process that cannot reach its own address, in milliseconds. */
+const OWN_ADDRESS_PAUSE_MS = 10_000;
+
+/** The first pause after a device refused a record, in milliseconds: storage that was full has often been extended by then. */
+const DEVICE_PAUSE_MS = 1000;
+
+/** The head start of other voters after this process has stepped down. A hand-over takes no longer. */
+const HEAD_START_HEARTBEATS = 2;
+
+/** The settings and callbacks of a {@link Reign}. */
+export interface ReignOptions extends Pick<
+  VoterOptions,
+  "network" | "holdMs" | "mayRest" | "knock" | "hasDeputy" | "isServerHeldUp"
+> {
+  readonly server: Omit<ServerRoleOptions, "onEnded" | "formerQuiet" | "isBehindOutage" | "devicePace">;
+  readonly region: QuorumRegion;
+  /** Voters that must agree before one campaigns; asked each time. */
+  readonly votes: () => number;
+  /** Called when this process serves and the newest record names it. */
+  readonly onServing: () => void;
+  /** Called when a reign has ended by itself or by a hand-over. */
+  readonly onEnded: () => void;
+  /** Called when a term is won, before its first record is written. */
+  readonly onWon: (term: bigint) => void;
+  /** Called when this process stops voting, for good or for a pause. */
+  readonly onHalted: (error: unknown, isForGood: boolean) => void;
+}
+
+/** Runs a voter and the servers it becomes. */
+export class Reign {
+  readonly #options: ReignOptions;
+  readonly #addressPause: VoterPause;
+  readonly #devicePause: VoterPause;
+  readonly #outage: DeviceOutage;
+  /** The reigns whose grants are not given back, by term. Each promise resolves when its reign has ended and writes no more. */
+  readonly #unreleased: Map<bigint, Promise<void>> = new Map();
+  #voter: Voter;
+  #voterStopped: Promise<void> = Promise.resolve();
+  #role: ServerRole | undefined;
+  #starting: Promise<void> = Promise.resolve();
+  #handingOver: Promise<void> | undefined;
+  #isStopping = false;
+  #isStandingBy = false;
+  #wonTerm = 0n;
+  #cancelHeadStart: Cancel = () => {};
+  /** Resolves when all writes of former reigns have ended. */
+  #quiet: Promise<void> = Promise.resolve();
+
+  private constructor(options: ReignOptions) {
+    this.#options = options;
+    const { clock, checkAddress, timing, device } = options.server;
+    const { ownLeaseMs, recoveryMs } = timing;
+    this.#outage = new DeviceOutage(device, clock, { slowMs: ownLeaseMs, memoryMs: recoveryMs });
+    this.#voter = this.#vote();
+    const common = { clock, probeMs: timing.session.greetingTimeoutMs, onOver: () => void this.#voteAgain() };
+    this.#addressPause = new VoterPause({
+      ...common,
+      pauseMs: OWN_ADDRESS_PAUSE_MS,
+      probe: checkAddress,
+    });
+    this.#devicePause = new VoterPause({
+      ...common,
+      pauseMs: DEVICE_PAUSE_MS,
+      // Only a write can test the device. The claim of the next term is such a write, and uses up no term if it fails.
+      probe: () => Promise.resolve(),
+    });
+  }
+
+  /** Starts to vote. */
+  static start(options: ReignOptions): Reign {
+    return new Reign(options);
+  }
+
+  /** True while this process serves. */
+  get isServing(): boolean {
+    return this.#role !== undefined;
+  }
+
+  /** True while no other process needs this voter's hints. */
+  get isQuiet(): boolean {
+    return this.#isStandingBy || this.#voter.isResting === true;
+  }
+
+  /** True while this process is to answer the probes of other voters. */
+  get isProbing(): boolean {
+    return this.#voter.isProbing;
+  }
+
+  /** See {@link Leadership.settledSeq}; undefined unless this process serves that term. */
+  settledSeq(term: bigint): bigint | undefined {
+    return this.#role?.term === term ? this.#role.settledSeq : undefined;
+  }
+
+  /** See {@link Voter.stallMs}. */
+  get stallMs(): number {
+    return this.#voter.stallMs;
+  }
+
+  /**
+   * Resolves when all writes of finished reigns have ended. A farewell is accurate only after that.
+   *
+   * @returns True if this process still serves.
+   */
+  async quiet(): Promise<boolean> {
+    if (this.#handingOver !== undefined) await this.#handingOver;
+    let awaited: Promise<void> | undefined;
+    // Another reign may have begun and ended meanwhile.
+    while (awaited !== this.#quiet) {
+      awaited = this.#quiet;
+      await awaited;
+    }
+    return this.isServing;
+  }
+
+  /** True if a reign has left grants that are not given back, or would leave them if it ended now. */
+  get hasUnreleasedGrants(): boolean {
+    return this.#unreleased.size > 0;
+  }
+
+  /** Calls `release` when the reigns below `term` write no more, unless none of them has left grants. It returns whether it succeeded. */
+  async releaseBelow(term: bigint, release: () => Promise<boolean>): Promise<void> {
+    const former = [...this.#unreleased].filter(([own]) => own < term);
+    if (former.length === 0) return;
+    await Promise.all(former.map(([, drained]) => drained));
+    if (await release()) for (const [own] of former) this.#unreleased.delete(own);
+  }
+
+  /** See {@link Voter.wake}. */
+  wake(): void {
+    this.#options.server.stillness?.stir();
+    this.#voter.wake?.();
+  }
+
+  /** See {@link Voter.standBy}. It also holds for the voter that follows a pause. */
+  standBy(isStandingBy: boolean): void {
+    this.#isStandingBy = isStandingBy;
+    this.#voter.standBy?.(isStandingBy);
+  }
+
+  /** A frame came from the server of this term. */
+  heard(term: bigint): void {
+    this.#voter.heard(term);
+  }
+
+  /** The server of this term has reported that its reign is over and that no other one is elected. It may have named a `successor`. */
+  vacated(term: bigint, successor?: bigint): void {
+    if (term !== this.#wonTerm || successor !== undefined) return this.#voter.over(term, successor);
+    if (this.#isStopping) return;
+    // This process hears its own server first, in memory. Without a delay it would win back each role that it gives up.
+    const { clock, timing } = this.#options.server;
+    const dueMs = clock.now() + HEAD_START_HEARTBEATS * timing.quorum.heartbeatMs;
+    this.#cancelHeadStart();
+    this.#cancelHeadStart = clock.at(dueMs, () => this.#voter.over(term));
+  }
+
+  /** This process has just started, and the newest record says that the server of this term has resigned. */
+  vacant(term: bigint, server: bigint): void {
+    this.#voter.vacant(term, server);
+  }
+
+  /** See {@link ServerRole.tidied}; undefined if this process does not serve. */
+  tidied(): Promise<unknown> | undefined {
+    return this.#role?.tidied();
+  }
+
+  /** See {@link ServerRole.finishUpkeep}; resolves at once if this process does not serve. */
+  async finishUpkeep(waitMs: number): Promise<void> {
+    await this.#role?.finishUpkeep(waitMs);
+  }
+
+  /**
+   * Stops voting and hands over the server role in order. The role ends even if the resignation cannot be recorded. The next server
+   * then recovers as after a crash.
+   *
+   * @returns False if the resignation was not recorded.
+   */
+  async resign(): Promise<boolean> {
+    await this.#retire();
+    if (this.#handingOver !== undefined) await this.#within(this.#handingOver);
+    const role = this.#role;
+    if (role === undefined) return true;
+    const wasServing = !role.isEnded;
+    let isRecorded = false;
+    try {
+      isRecorded = await this.#within(role.resign());
+    } catch (error) {
+      const { log, rid } = this.#options.server;
+      log.warn({ event: "server.resign-failed", rid, err: error }, "this server left without a last record");
+    }
+    await this.#end(role);
+    if (isRecorded && wasServing) this.#unreleased.delete(role.term);
+    return isRecorded;
+  }
+
+  /** Gives the server role to that voter, and goes on voting. False if nothing was done: see {@link ServerRole.canHandOver}. */
+  async handOver(successor: bigint): Promise<boolean> {
+    const role = this.#role;
+    if (this.#isStopping || role?.canHandOver(successor) !== true) return false;
+    this.#handingOver = role.handOver(successor).finally(() => (this.#handingOver = undefined));
+    await this.#handingOver;
+    return true;
+  }
+
+  /** Stops voting and serving at once. */
+  async stop(): Promise<void> {
+    await this.#retire();
+    if (this.#role !== undefined) await this.#end(this.#role);
+  }
+
+  #vote(): Voter {
+    const { server, region, votes, network, holdMs, mayRest, knock, hasDeputy, onWon, onHalted } =
+      this.#options;
+    const { clock, random, log, rid, listenAddress, timing } = server;
+    const { device } = this.#outage;
+    return startVoter(
+      {
+        region,
+        rid,
+        address: () => listenAddress,
+        votes,
+        network,
+        holdMs,
+        mayRest,
+        upkeep: server.stillness,
+        knock,
+        hasDeputy,
+        patience: server.patience,
+        isServerHeldUp: this.#options.isServerHeldUp,
+        onStalling: () => this.#role?.stalling() ?? 0,
+        standbys: () => this.#role?.standbys ?? [],
+        timing: timing.quorum,
+        onElected: (leadership) => {
+          this.#wonTerm = leadership.term;
+          onWon(leadership.term);
+          this.#starting = this.#serve(leadership);
+        },
+        onError: (error) => {
+          log.error({ event: "election.failed", err: error }, "an election failed");
+          onHalted(error, true);
+        },
+      },
+      { device, clock, random, log },
+    );
+  }
+
+  async #voteAgain(): Promise<void> {
+    // The last write of the previous voter may still be in flight.
+    await this.#voterStopped;
+    if (this.#isStopping) return;
+    const { log, rid, listenAddress } = this.#options.server;
+    log.info({ event: "voter.resumed", rid, address: listenAddress }, "this process votes again");
+    this.#voter = this.#vote();
+    if (this.#isStandingBy) this.standBy(true);
+  }
+
+  async #end(role: ServerRole): Promise<void> {
+    await role.stop();
+    if (this.#role === role) this.#role = undefined;
+  }
+
+  async #retire(): Promise<void> {
+    this.#isStopping = true;
+    this.#cancelHeadStart();
+    this.#addressPause.close();
+    this.#devicePause.close();
+    await this.#within(this.#voter.stop());
+    await this.#within(this.#starting);
+  }
+
+  /** Limits a wait, so that a stalled device cannot prevent leaving. Work that is still in flight then no longer counts. */
+  async #within(work: Promise<unknown>): Promise<boolean> {
+    const { clock, log, rid } = this.#options.server;
+    if (await withinTime(clock, this.#voter.stallMs, work)) return true;
+    log.warn(
+      { event: "voter.stop-timed-out", rid },
+      "the device does not answer: this voter leaves all the same",
+    );
+    return false;
+  }
+
+  async #serve(leadership: Leadership): Promise<void> {
+    const { log, rid } = this.#options.server;
+    let role: ServerRole | undefined;
+    let isOver = false;
+    const gate = new WriteGate(this.#options.server.device);
+    const drained = deferred<void>();
+    this.#unreleased.set(leadership.term, drained.promise);
+    const end = (error: unknown): void => {
+      if (isOver) return;
+      isOver = true;
+      if (this.#role === role) this.#role = undefined;
+      this.#trackWrites(role);
+      this.#ended(error, role);
+      // Not before the start has returned: its last steps may still write.
+      void this.#starting.then(async () => {
+        await this.quiet();
+        await gate.close();
+        drained.resolve();
+      });
+    };
+    this.#voter.serving(true);
+    try {
+      const formerQuiet = (): Promise<void> => this.#quiet;
+      const isBehindOutage = this.#outage.isRecent;
+      const options = {
+        ...this.#options.server,
+        device: gate.device,
+        onEnded: end,
+        formerQuiet,
+        isBehindOutage,
+        devicePace: this.#voter,
+        onPeerDown: () => this.wake(),
+      };
+      role = await ServerRole.start(options, leadership);
+      if (role.isEnded) return this.#trackWrites(role);
+      this.#role = role;
+      log.info({ event: "server.elected", rid, term: leadership.term }, "this member was elected");
+      this.#options.onServing();
+      if (this.#isStopping) await this.#end(role);
+    } catch (error) {
+      end(error);
+    }
+  }
+
+  #pauseAfter(error: unknown): VoterPause | undefined {
+    if (error instanceof OwnAddressError) return this.#addressPause;
+    return error instanceof RecordWriteError || error instanceof DeviceError ? this.#devicePause : undefined;
+  }
+
+  #trackWrites(role: ServerRole | undefined): void {
+    if (role === undefined) return;
+    const quiet = Promise.all([this.#quiet, role.quiet()]);
+    this.#quiet = quiet.then(() => {});
+  }
+
+  #ended(error: unknown, role: ServerRole | undefined): void {
+    const { log, rid } = this.#options.server;
+    this.#voter.serving(false);
+    this.#options.onEnded();
+    if (role?.successor !== undefined && error instanceof ServerStoppedError) {
+      const { term, successor } = role;
+      log.info({ event: "server.handed-over", rid, term, successor }, "this server has named its successor");
+      return this.#voter.over(term, successor);
+    }
+    const facts = { event: "server.ended", rid, err: error };
+    if (error instanceof DeposedError) return log.warn(facts, "this server was superseded");
+    if (error instanceof DeviceStalledError)
+      return log.error(facts, "this server stopped until its device answers again");
+    const pause = this.#pauseAfter(error);
+    if (pause === undefined) log.error(facts, "this server stopped, and does not run again");
+    else log.error({ ...facts, pauseMs: pause.begin() }, "this server stopped, and runs again after a pause");
+    this.#options.onHalted(error, pause === undefined);
+    if (!this.#isStopping) {
+      this.#voterStopped = this.#voter
+        .stop()
+        .catch((cause: unknown) =>
+          log.error({ event: "voter.failed", err: cause }, "the voter did not stop"),
+        );
+    }
+  }
+}

@@ -1,0 +1,31 @@
+/* What the parts of a member see of each other. */
+import type { BlockDevice } from "@holdfast/environment/internal";
+import type { ItemStore } from "@holdfast/item-store/internal";
+import type { Patience, QuorumRegion, Stillness } from "@holdfast/quorum/internal";
+import type { SharedListener } from "@holdfast/server/internal";
+import type { MemberTiming, SuperBlock, VolumeGeometry } from "@holdfast/volume/internal";
+import type { ServerLink } from "../link/server-link.ts";
+import type { OpenMemberOptions } from "./member-options.ts";
+import type { Reign } from "../voter/reign.ts";
+
+/** `link`, `reign` and `store` are created after some of their users, which must not read them in a constructor. */
+export interface PartsContext {
+  /** The caller's options, with the member's own device, clock and log. */
+  readonly options: OpenMemberOptions;
+  /** The caller's device, without the watch over writes. */
+  readonly ownDevice: BlockDevice;
+  readonly rid: bigint;
+  readonly timing: MemberTiming;
+  readonly superBlock: SuperBlock;
+  readonly geometry: VolumeGeometry;
+  readonly region: QuorumRegion;
+  readonly patience: Patience;
+  readonly stillness: Stillness | undefined;
+  /** Where this member listens; undefined when it does not vote. */
+  readonly listener: SharedListener | undefined;
+  readonly link: ServerLink;
+  /** Undefined when this member does not vote. */
+  readonly reign: Reign | undefined;
+  /** Undefined until the member has joined. */
+  readonly store: ItemStore | undefined;
+}

@@ -1,0 +1,125 @@
+/* What a member is opened with. */
+import type {
+  BlockDevice,
+  FenceAgent,
+  MemberSockets,
+  Processes,
+  RetiredOptions,
+  SharedFiles,
+} from "@holdfast/environment";
+import type { ItemStoreOptions, JournalDamagedError } from "@holdfast/item-store";
+import type { SessionPorts } from "@holdfast/net-reliable";
+import type { ObjectLimits } from "@holdfast/object-store";
+import type { CompactorLimits } from "@holdfast/server";
+import type { JournalRequest, MemberTiming, ProcessRecord } from "@holdfast/volume";
+import type { Awaited } from "../status/awaited-server.ts";
+import type { MergeRunner } from "../manifest/compaction-worker.ts";
+import type { EndedMembers } from "../leaving/ended-members.ts";
+import type { FillingOptions } from "../filling/filling.ts";
+import type { Receipts } from "../receipts/receipts.ts";
+import type { ReceiveLimits } from "../receiving/types.ts";
+import type { GrowthRoom } from "../space/with-growth.ts";
+import type { WatchWrites } from "@holdfast/quorum/internal";
+
+/** The part of a program that grows its volume. */
+export interface Grower {
+  /** Called when a request for blocks by this member or by its server was refused, including requests for background work. */
+  readonly onShortage: () => void;
+  /** True if the volume may grow large enough to have the full number of spares. */
+  readonly mayGainSpares: () => boolean;
+}
+
+/** "member": not the server. "alone": serves only its own thread and its principal. "needed": also serves members on other event loops. */
+export type Standing = "member" | "alone" | "needed";
+
+/** The ports and settings of a member. */
+export interface OpenMemberOptions extends Required<SessionPorts>, RetiredOptions, FillingOptions {
+  /** The device that holds the volume. The member does not close it. */
+  readonly device: BlockDevice;
+  /** Detects that a process on this host has exited, and therefore can no longer write. */
+  readonly processes?: Processes;
+  /** Shared by all openings in a process, so that a later member can return the blocks of an earlier member that could not reach a server. */
+  readonly endedMembers?: EndedMembers;
+  /**
+   * Shared by successive openings of one volume. After an eviction, writes that may have taken effect wait until the next opening has determined
+   * their outcome, or until `receipts.giveUp` is called. `ERR_HOLDFAST_EVICTED` then means that nothing was written.
+   */
+  readonly receipts?: Receipts | undefined;
+  /** Cuts dead members off from the volume while this member is the server. */
+  readonly fenceAgent?: FenceAgent;
+  /** The machine id of this host, which is passed to fence agents; at most 32 bytes. */
+  readonly machineId?: string;
+  /** Runs each replay of a journal, which holds that journal in memory. A process with many volumes lets them take turns. */
+  readonly replayInTurn?: (<T>(replay: () => Promise<T>) => Promise<T>) | undefined;
+  /** Does merges outside the event loop. */
+  readonly merges?: MergeRunner;
+  /** Sockets next to the volume. Members try these sockets first, and fall back to their listening addresses. */
+  readonly sockets?: MemberSockets;
+  /** Shared files for the server's feed. Without them, a follower sends a request for each read of the feed; see docs/protocols/served-ranges.md. */
+  readonly sharedFiles?: SharedFiles | undefined;
+  /**
+   * If true, the member writes hints and renews its lease only while needed; see docs/protocols/election.md. With `sockets`, it rests only while both
+   * its own socket and the server's are visible. Without `sockets`, the caller must ensure that no other process opens the device.
+   */
+  readonly rests?: boolean;
+  /** With it, a member that rests has neither timers nor heartbeats while no process uses the volume. */
+  readonly watchWrites?: WatchWrites | undefined;
+  /** The address on which this member listens, so that it can become the server. A member without an address never votes. */
+  readonly listenAddress?: string;
+  /** For a deputy: the random, odd rid that its principal has appointed. If it is set, the opening is not retried after an eviction. */
+  readonly rid?: bigint | undefined;
+  /** Appoints this deputy as `Member.appoint` does, with effect from the time of joining. */
+  readonly deputy?: bigint | undefined;
+  /** Called when this member starts or stops serving during its membership, and when the set of members that it serves may have changed. */
+  readonly onStanding?: ((standing: Standing) => void) | undefined;
+  /** While this member serves, reports whether any named lock has a lease. Lease renewals must not be delayed by a blocking device request. */
+  readonly onLeases?: ((hasLeases: boolean) => void) | undefined;
+  /** Refuses a volume with another fsid. */
+  readonly expectedFsid?: bigint;
+  /** A name for display, such as host and process; at most 128 bytes of UTF-8. */
+  readonly name?: string;
+  readonly timing?: MemberTiming;
+  /** How long other members wait for this member's named locks after it stops responding; 5,000 ms by default. */
+  readonly lockLeaseMs?: number | undefined;
+  /** Overrides the volume's number of votes for this member's campaigns; for tools that replace the only voter. */
+  readonly votes?: number;
+  /**
+   * Returns true if `device` is certainly a copy, and not the device of `server`. This matters when the server is alive but its writes do not appear
+   * on `device`: the member then uses a copy as a separate volume, and otherwise leaves. By default it is a copy if both devices are local.
+   */
+  readonly isCopyOf?: (server: ProcessRecord) => boolean;
+  /** Grows the volume to this many blocks before joining, because a full volume may have no room for another member. */
+  readonly growsToBlocks?: bigint | undefined;
+  /** Set this if this process grows the volume when the volume runs out of blocks or spares. */
+  readonly grower?: Grower | undefined;
+  /** Set this if the volume grows automatically, in this process or in another. The status then includes the room for growth. */
+  readonly growthRoom?: GrowthRoom | undefined;
+  /** Called with a function that reports what the opening is currently waiting for. */
+  readonly onAwaiting?: ((awaited: () => Awaited) => void) | undefined;
+  /** Fences members before joining, because a full volume may have no room for another member; see `confirmEnds`. */
+  readonly fencesFirst?: FirstFences | undefined;
+  /** Accepts the loss of these damaged journals before joining. Otherwise a server stops when it replays one of them. */
+  readonly givesUpJournals?: readonly JournalRequest[] | undefined;
+  /** If set, the opening performs the growth and the fencing, and then fails with this error instead of joining. */
+  readonly knownDamage?: JournalDamagedError | undefined;
+  /** If true, this member can write values of up to 16 MiB, or an eighth of the volume. Every member can read such values. */
+  readonly longValues?: boolean | undefined;
+  readonly storeLimits?: Omit<ItemStoreOptions, "journal">;
+  readonly objectLimits?: Partial<ObjectLimits>;
+  readonly receiveLimits?: Partial<ReceiveLimits>;
+  readonly compactorLimits?: CompactorLimits;
+  /** Cancels the wait for a server. */
+  readonly signal?: AbortSignal;
+  /** Limits the wait for a server, in milliseconds; no limit by default. */
+  readonly openTimeoutMs?: number;
+  /** Called once if the membership ends without a call to close it, for example by eviction. */
+  readonly onLost?: (error: Error) => void;
+}
+
+/** Requests that a process sends before it joins. */
+export interface FirstFences {
+  /** The rids of the fenced processes, whose blocks may be used before a server has answered. */
+  readonly fenced: ReadonlySet<bigint>;
+  /** Sends the requests. Called for each server that the process contacts before it becomes a member. */
+  readonly ask: (request: (command: number, body: Uint8Array) => Promise<Uint8Array>) => Promise<void>;
+}

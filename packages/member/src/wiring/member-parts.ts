@@ -1,0 +1,528 @@
+/*
+ * Creates the parts of one member and connects them.
+ *
+ * There are two cycles. The locks call the server through the link, and the link reports the locks. A revoked lock makes the store
+ * write back, and the store takes locks. In each cycle, the part that is created first reaches the other through a callback.
+ */
+import { MemberPool } from "@holdfast/alloc-extent";
+import {
+  type Aborter,
+  type BlockDevice,
+  blockOffset,
+  type Clock,
+  hexId,
+  invariant,
+  type Logger,
+  makeAborter,
+  utf8,
+  DONE,
+} from "@holdfast/environment/internal";
+import type { ItemStore } from "@holdfast/item-store/internal";
+import type { NamedLockClient } from "@holdfast/lock-client";
+import {
+  findBeacon,
+  Patience,
+  type QuorumRegion,
+  RECORD_ADDRESS_BYTES_MAX,
+  Stillness,
+} from "@holdfast/quorum/internal";
+import { SharedListener } from "@holdfast/server/internal";
+import {
+  ClosedError,
+  Command,
+  EvictedError,
+  FENCE_TAG_BYTES_MAX,
+  FlushFailedError,
+  type JoinReply,
+  layoutFor,
+  MACHINE_ID_BYTES_MAX,
+  memberTimesOf,
+  type MemberTiming,
+  NAME_BYTES_MAX,
+  ownProcess,
+  quorumRegionOf,
+  readSuper,
+  type SuperBlock,
+  VOLUME_FORMAT_HASH,
+  VolumeGeometry,
+} from "@holdfast/volume/internal";
+import type { OwnVote } from "../status/awaited-server.ts";
+import { CompactionWorker } from "../manifest/compaction-worker.ts";
+import { DamageLink } from "../manifest/damage-link.ts";
+import { DatasetSweeper } from "../items/dataset-sweeper.ts";
+import { ErrorMemory } from "../status/error-memory.ts";
+import { isForgotten } from "../leaving/farewell-check.ts";
+import { ItemOwners } from "../items/item-owners.ts";
+import { LaneLink } from "../items/lane-link.ts";
+import { LongWaitNotices } from "../status/long-wait-notices.ts";
+import { withLossWatch } from "../guards/loss-watch.ts";
+import { ManifestFollower } from "../manifest/manifest-follower.ts";
+import { MemberGrowth } from "../space/member-growth.ts";
+import { MemberSpace } from "../space/member-space.ts";
+import { Monitoring } from "../status/monitoring.ts";
+import { OperationLink } from "../items/operation-link.ts";
+import { ServerDirectory } from "../items/server-directory.ts";
+import { ServerLink } from "../link/server-link.ts";
+import { SparedBlocks } from "../manifest/spared-blocks.ts";
+import { StallWatch } from "../guards/stall-watch.ts";
+import { TermStatusReader } from "../guards/term-status-reader.ts";
+import { withWriteGuard } from "../guards/write-guard.ts";
+import { WriteWatch } from "../space/write-watch.ts";
+import { WriteGate } from "../leaving/write-gate.ts";
+import { createLockClient } from "../locks/lock-client-driver.ts";
+import { LockRelay } from "../locks/lock-relay.ts";
+import type { LockClientDriver } from "../link/locking.ts";
+import { createNamedLocks } from "../locks/named-locks.ts";
+import { TENURE_MS } from "../locks/tenures.ts";
+import type { OpenMemberOptions } from "./member-options.ts";
+import { type Listening, openWitness } from "./member-socket.ts";
+import { MemberObjects } from "../stores/member-objects.ts";
+import { Departure } from "./departure.ts";
+import { rescue, rescueOf } from "./rescue.ts";
+import { ServerRequests } from "./server-requests.ts";
+import { ServerSearch } from "./server-search.ts";
+import { MemberStorePorts } from "./store-ports.ts";
+import { Voting } from "./voting.ts";
+import { fetchReceipt } from "../receipts/fetch-receipt.ts";
+import { MemberRuns } from "../receiving/member-runs.ts";
+import type { Reign } from "../voter/reign.ts";
+import { Standby } from "../voter/standby.ts";
+import type { SleepPolicy } from "@holdfast/net-reliable";
+
+/** Idle locks kept before the oldest is given back, one per acquire. A thousand datasets with hexadecimal keys need 18,000. */
+const IDLE_LOCKS_MAX = 32_768;
+
+/**
+ * Reads the super block, listens if the member votes, and creates the parts. They search for a server at once.
+ *
+ * @throws as {@link Member.open}, after releasing everything.
+ */
+export async function openParts(options: OpenMemberOptions, timing: MemberTiming): Promise<MemberParts> {
+  const { device, transport, log, random, sockets, expectedFsid, listenAddress, name = "" } = options;
+  checkLength("a name", name, NAME_BYTES_MAX);
+  checkLength("a machine id", options.machineId ?? "", MACHINE_ID_BYTES_MAX);
+  checkLength("a fence tag", options.fenceAgent?.tag ?? "", FENCE_TAG_BYTES_MAX);
+  const { superBlock, damagedCopies } = await readSuper(device, VOLUME_FORMAT_HASH, expectedFsid);
+  for (const block of damagedCopies)
+    log.warn({ event: "super.damaged", block }, "one super block is damaged, the other one serves");
+  const listener =
+    listenAddress === undefined ? undefined : await SharedListener.open(transport, listenAddress);
+  let listening: Listening | undefined = listener;
+  try {
+    checkLength("an address", listener?.address ?? "", RECORD_ADDRESS_BYTES_MAX);
+    const rid = options.rid ?? random.u64() | 1n;
+    if (sockets !== undefined) await listener?.openSocket(sockets, rid);
+    if (sockets !== undefined) listening ??= await openWitness(sockets, rid);
+    return new MemberParts(options, { rid, timing, superBlock, listener, listening });
+  } catch (error) {
+    await listening?.close();
+    throw error;
+  }
+}
+
+function checkLength(what: string, text: string, bytesMax: number): void {
+  const { length } = utf8.encode(text);
+  if (length > bytesMax) throw new RangeError(`${what} must have at most ${bytesMax} bytes, not ${length}`);
+}
+
+/** The values that {@link openParts} prepares. */
+interface Prepared {
+  readonly rid: bigint;
+  readonly timing: MemberTiming;
+  readonly superBlock: SuperBlock;
+  /** Where this member listens; undefined when it does not vote. */
+  readonly listener: SharedListener | undefined;
+  /** The listener, or the socket of a member without one. */
+  readonly listening: Listening | undefined;
+}
+
+/** The parts of one member. */
+export class MemberParts {
+  readonly search: ServerSearch;
+  readonly voting: Voting;
+  readonly departure: Departure;
+  readonly storePorts: MemberStorePorts = new MemberStorePorts(this);
+  readonly #requests: ServerRequests = new ServerRequests(this);
+  readonly rid: bigint;
+  readonly superBlock: SuperBlock;
+  readonly geometry: VolumeGeometry;
+  readonly growth: MemberGrowth;
+  readonly link: ServerLink;
+  readonly space: MemberSpace;
+  readonly namedLocks: NamedLockClient;
+  readonly itemOwners: ItemOwners;
+  readonly lockRelay: LockRelay;
+  /** Aborts when the member begins to leave, or is lost. */
+  readonly ending: Aborter = makeAborter();
+  readonly worker: CompactionWorker;
+  readonly directory: ServerDirectory;
+  readonly monitoring: Monitoring;
+  readonly damage: DamageLink;
+  readonly runs: MemberRuns;
+  readonly sweeper: DatasetSweeper;
+  readonly reign: Reign | undefined;
+  readonly timing: MemberTiming;
+  readonly clock: Clock;
+  readonly log: Logger;
+  readonly options: OpenMemberOptions;
+  /** The caller's device, without the {@link WriteWatch}. */
+  readonly ownDevice: BlockDevice;
+  readonly listener: SharedListener | undefined;
+  readonly region: QuorumRegion;
+  readonly termStatus: TermStatusReader;
+  readonly #errors: ErrorMemory;
+  readonly longWaits: LongWaitNotices;
+  readonly patience: Patience;
+  /** Undefined if this member never sleeps. */
+  readonly stillness: Stillness | undefined;
+  readonly stalls: StallWatch;
+  readonly standby: Standby;
+  readonly manifest: ManifestFollower;
+  readonly spared: SparedBlocks;
+  readonly locks: LockClientDriver;
+  readonly operations: OperationLink;
+  readonly lane: LaneLink;
+  readonly #writes: WriteWatch;
+  /** The last term in which this process has met lifetimes in the manifest that it served. */
+  #reapingTerm: bigint | undefined;
+  store: ItemStore | undefined;
+  usedObjects: MemberObjects | undefined;
+  #areObjectsClosed = false;
+
+  constructor(given: OpenMemberOptions, { rid, timing, superBlock, listener, listening }: Prepared) {
+    const { fsid, termsMax } = superBlock;
+    const layout = layoutFor(blockOffset(superBlock.blockCount), termsMax);
+    this.region = quorumRegionOf(superBlock, layout);
+    const { hintsBlock, hintsCount } = this.region;
+    const { heartbeatMs } = timing.quorum;
+    this.patience = new Patience({ clock: given.clock, heartbeatMs, processes: given.processes });
+    this.stillness = given.watchWrites && new Stillness(this.patience.clock, given.watchWrites);
+    this.stalls = new StallWatch(given.device, {
+      clock: this.patience.clock,
+      link: () => this.link,
+      rests: given.rests ?? false,
+      limitMs: () => this.reign?.stallMs ?? timing.quorum.deviceStallMs + this.patience.slackMs,
+    });
+    const watched = withLossWatch(this.stalls.device, (error) => this.link.fail(error));
+    const guarded = withWriteGuard(watched, () => ({
+      ...given,
+      superBlock,
+      rid,
+      region: this.region,
+      link: this.link,
+      wonTerm: this.voting.wonTerm,
+    }));
+    this.#writes = new WriteWatch(guarded, {
+      isHint: (offset) =>
+        offset >= blockOffset(hintsBlock) && offset < blockOffset(hintsBlock + BigInt(hintsCount)),
+      startBytes: blockOffset(layout.dataBlock),
+      endBytes: blockOffset(layout.dataBlock + layout.dataCount),
+      grownFromBytes: blockOffset(layout.blockCount),
+    });
+    const gate = new WriteGate(this.#writes.device);
+    this.#errors = new ErrorMemory(given.log, given.clock);
+    const options = { ...given, device: gate.device, clock: this.patience.clock, log: this.#errors.log };
+    const { device, clock, log } = options;
+    this.options = options;
+    this.ownDevice = watched;
+    this.timing = timing;
+    this.clock = clock;
+    this.log = log;
+    this.listener = listener;
+    this.superBlock = superBlock;
+    this.geometry = new VolumeGeometry(layout);
+    this.termStatus = new TermStatusReader(this.region, { device, clock });
+    this.standby = new Standby({
+      clock,
+      lapseMs: timing.quorum.electionTimeoutMs,
+      onChange: (isStandingBy) => {
+        this.link.lease.isStandingBy = isStandingBy;
+        this.reign?.standBy(isStandingBy);
+      },
+    });
+    this.rid = rid;
+    this.longWaits = new LongWaitNotices(options, device.url);
+    this.search = new ServerSearch(this);
+    this.voting = new Voting(this, this.search);
+    this.departure = new Departure(this, {
+      gate,
+      writes: this.#writes,
+      listening,
+      returnBlocks: () => this.storePorts.returnBlocks(),
+      onEnd: () => {
+        this.search.close();
+        this.voting.close();
+      },
+    });
+    const link = this.#makeLink();
+    this.link = link;
+    const { name = hexId(rid), lockLeaseMs: leaseMs } = options;
+    this.namedLocks = createNamedLocks(link, rid, {
+      clock,
+      log,
+      name,
+      leaseMs,
+      stretcher: leaseMs === undefined ? this.patience.stretcher() : undefined,
+    });
+    this.itemOwners = new ItemOwners(rid, link, log);
+    this.lockRelay = new LockRelay(link.call, superBlock.key, options.cryptography);
+    this.manifest = new ManifestFollower(options, fsid, link);
+    this.damage = new DamageLink(link, this.manifest);
+    this.spared = new SparedBlocks(link, this.manifest);
+    const pool = new MemberPool(this.geometry.sizes.pool);
+    const onGrown = (): void => {
+      pool.setMarks(this.geometry.sizes.pool);
+      this.store?.raiseLimits(this.storePorts.storeLimits());
+    };
+    this.growth = new MemberGrowth({ device, geometry: this.geometry, log, onGrown });
+    this.space = new MemberSpace(pool, link, log, this.#writes.doubtful);
+    const common = { device, fsid, rid, clock, log, link };
+    this.worker = new CompactionWorker({ ...common, merges: given.merges, damage: this.damage });
+    this.locks = this.#makeLocks();
+    this.directory = new ServerDirectory(link, () => {
+      invariant(this.store !== undefined, "datasets are used through a store");
+      return this.store;
+    });
+    this.monitoring = new Monitoring({
+      clock,
+      link,
+      directory: this.directory,
+      cachedBytes: () => this.store?.stats().cachedBytes ?? 0,
+      mayRelax: () => this.store?.mayRelax() ?? false,
+    });
+    this.runs = new MemberRuns({
+      ...common,
+      directory: this.directory,
+      doubtful: this.#writes.doubtful,
+      sizes: this.geometry.sizes,
+      valueBytesMax: () => this.storePorts.receivedValueBytesMax(),
+      limits: options.receiveLimits,
+      receipts: options.receipts,
+      nextSegmentId: () => this.storePorts.nextSegmentId(),
+    });
+    this.sweeper = new DatasetSweeper({
+      directory: this.directory,
+      link,
+      clock,
+      log,
+      closeMs: timing.closeMs,
+      ownTerm: () => (this.reign?.isServing === true ? this.voting.wonTerm : undefined),
+      refreshManifest: () => this.manifest.refresh(),
+    });
+    this.operations = new OperationLink({ rid, link, locks: this.locks, log });
+    this.lane = new LaneLink({
+      link,
+      clock,
+      log,
+      operations: this.operations,
+      dial: () => this.search.dialNear(this.ending.signal),
+    });
+    this.operations.onDatasetDestroyed = () => this.sweeper.destroyed();
+    this.operations.onLifetimes = (term) => this.#reapIn(term);
+    this.reign = this.voting.start(layout, {
+      operationHost: this.operations,
+      recentErrors: () => this.#errors.recent,
+      onServing: () => this.sweeper.look(),
+    });
+  }
+
+  /** Creates the store after the member has joined. */
+  makeStore(reply: JoinReply): ItemStore {
+    const { receipts } = this.options;
+    this.growth.follow(reply.addedBlocks ?? 0n);
+    const { link, rid } = this;
+    const store = this.storePorts.makeStore(reply);
+    this.store = store;
+    receipts?.joined(rid, (claim) => fetchReceipt({ link, store }, claim));
+    this.sweeper.start(store);
+    if (this.reapsSegments) store.reaper?.wake();
+    return store;
+  }
+
+  /** The object stores, created at their first use. */
+  async objects(): Promise<MemberObjects> {
+    if (this.#areObjectsClosed) throw new ClosedError();
+    this.usedObjects ??= new MemberObjects({
+      ...this.options,
+      link: this.link,
+      doubtful: this.#writes.doubtful,
+      refillBlocks: () => this.geometry.sizes.pool.refillBlocks,
+      onDamage: (object) => this.damage.reportObject(object),
+    });
+    return this.usedObjects;
+  }
+
+  /** Sends the last report, and says farewell. */
+  farewell(): Promise<void> {
+    this.monitoring.reportLast();
+    return this.departure.farewell();
+  }
+
+  /** Ends the use of objects, if there was any. */
+  async closeObjects(): Promise<void> {
+    this.#areObjectsClosed = true;
+    await this.usedObjects?.close();
+  }
+
+  /** Whether this process votes, and how many votes a campaign needs, as far as it knows. */
+  get ownVote(): OwnVote {
+    return { isVoter: this.reign !== undefined, votes: this.search.neededVotes };
+  }
+
+  /** True while this member serves, or its deputy does. */
+  get isServing(): boolean {
+    const { isConnected, lease } = this.link;
+    const isByDeputy =
+      isConnected && lease.deputy !== undefined && lease.deputy === this.search.serverAt?.rid;
+    return isByDeputy || this.reign?.isServing === true;
+  }
+
+  /** True while this member deletes the ended items of all segments (Z4). */
+  get reapsSegments(): boolean {
+    return this.#reapingTerm === this.link.term;
+  }
+
+  /** True while a write of this member may still land. */
+  get mayStillWrite(): boolean {
+    return this.#writes.mayStillLand;
+  }
+
+  /** With receipts, the membership ends before the call gets the error: only then are the writes under way claimed. */
+  #goneError(): Error {
+    const error = this.link.goneError();
+    if (this.options.receipts !== undefined && error instanceof EvictedError)
+      void Promise.resolve().then(() => this.link.fail(error));
+    return error;
+  }
+
+  /** Waits until the link has left the former server, which does not know the newest owners. */
+  #reapIn(term: bigint): void {
+    if (term <= (this.#reapingTerm ?? 0n)) return;
+    this.#reapingTerm = term;
+    this.link.termAfter(term - 1n).then(
+      () => this.store?.reaper?.wake(),
+      // The membership has ended, which is reported elsewhere.
+      () => {},
+    );
+  }
+
+  #makeLink(): ServerLink {
+    const { options, superBlock, rid, timing, listener, region, search } = this;
+    const { name = "", machineId, fenceAgent, clock, device } = options;
+    return new ServerLink(
+      {
+        superBlock,
+        rid,
+        join: {
+          isVoter: listener !== undefined,
+          address: listener?.address ?? "",
+          name,
+          process: ownProcess(options.processes, device),
+          times: { ...memberTimesOf(timing), deputy: options.deputy },
+          wantsShortJournal: !device.isLocal,
+          machineId: machineId === "" ? undefined : machineId,
+          fenceTag: fenceAgent?.tag,
+          wantsReceipt: options.receipts === undefined ? undefined : true,
+        },
+        timing,
+        rests: options.rests ?? false,
+        sleep: this.stillness && this.#sleepPolicy(this.stillness),
+        url: device.url,
+        beforeJoin: rescueOf(options) && ((ask) => rescue(options, this.growth, ask)),
+        // Cached reads never touch the file, so nothing else would tell them that it was deleted or replaced.
+        beforeRenewal: device.isLocal ? () => this.ownDevice.checkName?.() ?? DONE : undefined,
+        findServer: (term) => search.findServer(term),
+        isForgotten: (term) => isForgotten({ device, clock, region, rid }, term),
+        findBeacon: (id) => findBeacon(region, device, id),
+        patience: this.patience,
+        isServerExcused: (overdueMs, isGreeting) => search.isServerExcused(overdueMs, isGreeting),
+        onOtherDevice: (address) => search.foundOtherDevice(address),
+        isServerHere: () => search.isServerHere(),
+        onShortage: options.grower?.onShortage,
+        onVotes: (votes) => {
+          search.votes = votes;
+        },
+        handle: (_server, command, body, respond) => this.#requests.handle(command, body, respond),
+        serverRelease: () => search.serverRelease,
+        scopeReport: () => this.itemOwners.report(),
+        sparedReport: () => this.spared.report(),
+        onServer: (term) => {
+          this.store?.leaveServer();
+          this.lane.reset();
+          search.settle();
+          this.namedLocks.meet(term);
+          this.damage.meet();
+          this.monitoring.meet({ term, rid: search.serverAt?.rid ?? 0n });
+        },
+        onContact: (ask) => this.departure.metServer(ask),
+        onCountedIn: (term) => this.departure.countedIn(term),
+        onHeard: (term) => {
+          this.patience.heard(search.serverAt?.rid ?? 0n);
+          this.reign?.heard(term);
+        },
+        onDisconnected: () => this.standby.disconnected(),
+        onLost: (error) => this.#lost(error),
+      },
+      () => this.locks,
+      { ...options, transport: search.transportToServers() },
+    );
+  }
+
+  #sleepPolicy(stillness: Stillness): SleepPolicy {
+    return {
+      maySleep: () => stillness.isStill && this.reign?.isQuiet === true,
+      asleep: (wake) => {
+        const cancel = stillness.onceStirred(wake);
+        this.standby.sleep(true);
+        return () => {
+          cancel();
+          // The silence counts from now.
+          this.reign?.heard(this.link.term);
+          this.standby.sleep(false);
+        };
+      },
+    };
+  }
+
+  #lost(error: Error): void {
+    if (this.link.hasJoined && !(error instanceof ClosedError))
+      this.log.error(
+        { event: "member.lost", rid: this.rid, err: error },
+        "this process is no longer a member of the volume",
+      );
+    this.ending.abort(error);
+    this.search.settle();
+    this.standby.close();
+    this.stalls.close();
+    this.stillness?.close();
+    this.sweeper.stop();
+    this.locks.loseAll(error);
+    this.namedLocks.fail(error);
+    this.store?.fail(error);
+    this.lane.close();
+    this.usedObjects?.fail(error);
+    this.worker.cancel();
+    this.departure.lost(error);
+  }
+
+  #makeLocks(): LockClientDriver {
+    const { link, rid, manifest, clock, log } = this;
+    return createLockClient({
+      call: link.call,
+      commandLock: Command.lock,
+      commandLockUnlessServed: Command.lockUnlessServed,
+      checkWritable: (range) => this.directory.checkWritable(range),
+      goneError: () => this.#goneError(),
+      obstacle: () => this.longWaits.text,
+      tenureMs: TENURE_MS,
+      idleLimit: IDLE_LOCKS_MAX,
+      // Before there is a store there is no lock, and nothing to write back.
+      flush: (range, to) => this.store?.invalidate(range, to) ?? Promise.resolve(),
+      onGrant: (_range, _mode, version) =>
+        manifest.current.version < version ? manifest.reach(version) : undefined,
+      onError: (error) => link.close(new FlushFailedError(rid, { cause: error })),
+      clock,
+      log,
+    });
+  }
+}

@@ -1,0 +1,498 @@
+/*
+ * A whole member, including its server role, built on ports.
+ */
+import {
+  bigintIn,
+  blockOffset,
+  type Cancellation,
+  CancelledError,
+  checkRetiredOptions,
+  invariant,
+  makeAborter,
+  onAbort,
+  signalOf,
+  U64_MAX,
+  unlessAborted,
+} from "@holdfast/environment/internal";
+import {
+  type AnyChange,
+  type BatchChanges,
+  Catalog,
+  type CreateDatasetOptions,
+  type Dataset,
+  type DatasetInfo,
+  type DatasetInfosOptions,
+  type DestroyDatasetOptions,
+  isShortOfSpace,
+  type ItemOwner,
+  type ItemStore,
+  type RenameDatasetOptions,
+  type SnapshotInfo,
+  type SnapshotOptions,
+  type VolumeChange,
+  type VolumeTransaction,
+} from "@holdfast/item-store/internal";
+import { checkLockLease } from "@holdfast/lock-client/internal";
+import type { ObjectStore, ObjectStoreInfo, ObjectStoreOptions } from "@holdfast/object-store";
+import {
+  checkTiming,
+  ClosedError,
+  Command,
+  DatasetCommand,
+  DatasetOutcome,
+  DEFAULT_MEMBER_TIMING,
+  EMPTY_BODY,
+  EvictedError,
+  fenceRefused,
+  FenceReply,
+  FenceRequest,
+  OpenTimeoutError,
+  OperationRefusedError,
+  Refusal,
+  StatusReply,
+  TooFewVotersError,
+  TuneOperation,
+  type VolumeSpace,
+  VolumeStatfs,
+} from "@holdfast/volume/internal";
+import { AwaitedServer } from "../status/awaited-server.ts";
+import type { BackupParts } from "../backup/backup-parts.ts";
+import type { BackupOptions } from "../backup/backup-types.ts";
+import { writeBackup } from "../backup/write-backup.ts";
+import type { DamageLink } from "../manifest/damage-link.ts";
+import type { ItemOwners } from "../items/item-owners.ts";
+import type { Monitoring } from "../status/monitoring.ts";
+import { type SpaceOptions, SpaceReader } from "../space/space-reader.ts";
+import { EndedMembers } from "../leaving/ended-members.ts";
+import type { EndpointOptions, VolumeEndpoint } from "../endpoint/endpoint-options.ts";
+import type { EndpointParts } from "../endpoint/endpoint-parts.ts";
+import { volumeEndpoint } from "../endpoint/volume-endpoint.ts";
+import { CloseTimeoutError, leaveInOrder, type LeavingStep } from "../leaving/leaving.ts";
+import type { LockRelay } from "../locks/lock-relay.ts";
+import type { NamedLocks } from "../locks/named-locks.ts";
+import type { OpenMemberOptions } from "./member-options.ts";
+import { type MemberParts, openParts } from "./member-parts.ts";
+import { type FenceOptions, fenceOptionsOf, type TuneChange, tuneRequestOf } from "./operator-arguments.ts";
+import type { Receiving } from "../receiving/receiving.ts";
+import { withDatasetNames } from "../status/served-names.ts";
+import { withGrowth } from "../space/with-growth.ts";
+import { withinTime } from "../link/within-time.ts";
+
+/**
+ * The most attempts to open. An opening starts again if it was disconnected until the server forgot or evicted it. Each attempt may
+ * leave a journal in quarantine, and repeated failures point to a lasting cause.
+ */
+export const OPENINGS_MAX = 4;
+
+/** Options of closing a member. */
+export interface CloseOptions {
+  /** Cancels the wait. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+const checkRid = bigintIn(0n, U64_MAX);
+
+/** The state of this member, for display. */
+export interface MemberReport {
+  readonly rid: bigint;
+  readonly fsid: bigint;
+  readonly label: string;
+  readonly term: bigint;
+  readonly isConnected: boolean;
+  /** True while this process is the server, including when the server runs in a separate thread. */
+  readonly isServing: boolean;
+}
+
+/** A member of a volume. */
+export class Member {
+  readonly rid: bigint;
+  readonly fsid: bigint;
+  readonly label: string;
+  readonly store: ItemStore;
+  readonly namedLocks: NamedLocks;
+  /** Relays the named locks of clients without the disk. */
+  readonly lockRelay: LockRelay;
+  /** Tracks the owners of ephemeral items for clients without the disk. */
+  readonly sessionOwners: Pick<ItemOwners, "identify" | "haveEnded">;
+  /** Aborts when this member begins to leave or loses its membership, before its calls start to fail. */
+  readonly ending: AbortSignal;
+  /** Receives streams of changes from other volumes. */
+  readonly receiving: Receiving;
+  /** Provides the data for a status page. */
+  readonly monitoring: Pick<
+    Monitoring,
+    "meter" | "servers" | "activity" | "backedUp" | "inventory" | "noteRelaxed"
+  >;
+  /** The steps of a repair. */
+  readonly damage: Pick<
+    DamageLink,
+    "reportAt" | "segmentsAt" | "isInSegment" | "examine" | "repair" | "giveUpJournal"
+  >;
+  readonly #parts: MemberParts;
+  readonly #catalog: Catalog;
+  readonly #space: SpaceReader;
+  #closing: Promise<void> | undefined;
+
+  private constructor(parts: MemberParts, store: ItemStore) {
+    this.#parts = parts;
+    this.#space = new SpaceReader({
+      request: (command, body, signal) =>
+        parts.directory.withTree(() => parts.link.request(command, body, signal), signal),
+    });
+    this.rid = parts.rid;
+    this.fsid = parts.superBlock.fsid;
+    this.label = parts.superBlock.label;
+    this.store = store;
+    this.namedLocks = parts.namedLocks;
+    this.lockRelay = parts.lockRelay;
+    this.sessionOwners = parts.itemOwners;
+    this.ending = parts.ending.signal;
+    this.monitoring = parts.monitoring;
+    this.damage = parts.damage;
+    this.receiving = parts.runs.receiving;
+    this.#catalog = new Catalog(store, parts.log);
+  }
+
+  /**
+   * Opens a volume, and resolves once this process is a member. By default the call waits for a server indefinitely. If the server evicts the process
+   * during the opening, the process starts again under a new rid. That is safe because it has written nothing yet.
+   *
+   * @throws {@link EvictedError} when that happened {@link OPENINGS_MAX} times.
+   * @throws {@link VolumeError} when the device does not hold the expected volume.
+   * @throws {@link TransportError} when this process cannot listen.
+   * @throws {@link DeviceNotSharedError} when a live server's writes do not appear on the device, and the device is not known to be a copy.
+   * @throws {@link NoSpaceError} when there is no room for its journal.
+   * @throws {@link CancelledError} when `signal` aborts; {@link OpenTimeoutError} after `openTimeoutMs`. Both name the cause of the wait.
+   * @throws RangeError when the timing is inconsistent, or a name or an address is too long.
+   */
+  static async open(options: OpenMemberOptions): Promise<Member> {
+    checkRetiredOptions(options);
+    const timing = options.timing ?? DEFAULT_MEMBER_TIMING;
+    checkTiming(timing);
+    if (options.lockLeaseMs !== undefined) checkLockLease("lockLeaseMs", options.lockLeaseMs);
+    const { clock, signal, openTimeoutMs = Infinity, endedMembers = new EndedMembers() } = options;
+    const untilMs = clock.now() + openTimeoutMs;
+    for (let opening = 1; ; opening += 1) {
+      const awaited = new AwaitedServer(options.log);
+      const parts = await openParts({ ...options, endedMembers, log: awaited }, timing);
+      const describe = (): string => awaited.describe(parts.ownVote);
+      options.onAwaiting?.(() => ({ text: describe(), isBlocked: awaited.isBlocked(parts.ownVote) }));
+      const limit = makeAborter();
+      const cancelLimit =
+        openTimeoutMs === Infinity
+          ? undefined
+          : clock.at(untilMs, () => limit.abort(new OpenTimeoutError(Math.round(openTimeoutMs), describe())));
+      const unwatch = onAbort(signal, () => {
+        const what = `opening the volume, which waited for ${describe()},`;
+        limit.abort(new CancelledError(what, { cause: signal?.reason }));
+      });
+      try {
+        const reply = await unlessAborted(parts.link.joined, limit.signal, () => limit.signal.reason);
+        return new Member(parts, parts.makeStore(reply));
+      } catch (error) {
+        await parts.departure.abandon();
+        if (!(error instanceof EvictedError) || opening === OPENINGS_MAX || options.rid !== undefined)
+          throw error;
+        const facts = { event: "member.opens-again", rid: parts.rid, opening, err: error };
+        options.log.warn(facts, "the server has given up this process before it was a member");
+      } finally {
+        unwatch();
+        cancelLimit?.();
+      }
+    }
+  }
+
+  /**
+   * True while a write of this member may still reach the device. If it is false after the device is closed, the member can never
+   * write again.
+   */
+  get mayStillWrite(): boolean {
+    return this.#parts.mayStillWrite;
+  }
+
+  /** Opens an existing dataset; "main" always exists. @throws {@link DatasetError} */
+  dataset(name = "main", options?: Cancellation): Promise<Dataset> {
+    return this.#catalog.open(name, options);
+  }
+
+  /** Creates a dataset. @throws {@link DatasetError} when it exists. */
+  createDataset(name: string, options?: CreateDatasetOptions | AbortSignal): Promise<Dataset> {
+    return this.#catalog.create(name, options);
+  }
+
+  /** Lists the datasets with their properties, each directly before its descendants. @throws {@link DatasetError} when `under` is unknown. */
+  datasetInfos(options?: DatasetInfosOptions | AbortSignal): Promise<readonly DatasetInfo[]> {
+    return this.#catalog.infos(options);
+  }
+
+  /** Returns the size and the free space of the volume. This is cheaper for the server than {@link status}. */
+  async statfs(options?: Cancellation): Promise<VolumeStatfs> {
+    return VolumeStatfs.decode(
+      await this.#parts.link.request(DatasetCommand.statfs, EMPTY_BODY, signalOf(options)),
+    );
+  }
+
+  /** Creates an owner for `{ ephemeral: owner }`. Its items are removed when it closes or this member ends. It costs nothing until its first write. */
+  itemOwner(): ItemOwner {
+    return this.#parts.itemOwners.create();
+  }
+
+  /** Gives a dataset another name; its handles keep working. @throws {@link DatasetError} when `name` is unknown or `newName` is taken. */
+  renameDataset(name: string, newName: string, options?: RenameDatasetOptions | AbortSignal): Promise<void> {
+    return this.#catalog.rename(name, newName, options);
+  }
+
+  /** Permanently deletes a dataset and all its items. Its space is freed in the background. @throws {@link DatasetError} when it is unknown. */
+  destroyDataset(name: string, options?: DestroyDatasetOptions | AbortSignal): Promise<void> {
+    return this.#catalog.destroy(name, options);
+  }
+
+  /** Like {@link Dataset.transaction}, over several datasets: `transaction.in(dataset)` reads and writes in one of them. */
+  transaction<T>(run: (transaction: VolumeTransaction) => Promise<T>, options?: Cancellation): Promise<T> {
+    return this.#catalog.transaction(run, options);
+  }
+
+  /** Applies changes to several datasets atomically. */
+  batch(changes: readonly VolumeChange[], options?: Cancellation): Promise<void>;
+  /** Applies changes atomically to views, or to datasets that are typed as either a member's or a client's. */
+  batch<Values extends readonly unknown[]>(
+    changes: BatchChanges<Values>,
+    options?: Cancellation,
+  ): Promise<void>;
+  batch(changes: readonly AnyChange[], options?: Cancellation): Promise<void> {
+    return this.#catalog.batch(changes, options);
+  }
+
+  /** Names of all datasets. */
+  datasets(options?: Cancellation): Promise<readonly string[]> {
+    return this.#catalog.list(options);
+  }
+
+  /** Atomically takes snapshots of several datasets at the same point in time; see {@link Dataset.snapshot}. */
+  snapshot(
+    datasets: readonly string[],
+    name: string,
+    options?: SnapshotOptions | AbortSignal,
+  ): Promise<readonly SnapshotInfo[]> {
+    const { past } = this.store;
+    invariant(past !== undefined, "the store of a member has snapshots");
+    return past.take({ datasets, name, options }, (dataset, signal) => this.dataset(dataset, signal));
+  }
+
+  /** Opens a store of objects of any size, and creates it unless `create` is false. @throws {@link ObjectError} */
+  async objects(name: string, options?: ObjectStoreOptions | AbortSignal): Promise<ObjectStore> {
+    return await (await this.#parts.objects()).open(name, options);
+  }
+
+  /** All object stores, in the order of their names. */
+  async objectStores(options?: Cancellation): Promise<readonly ObjectStoreInfo[]> {
+    return await (await this.#parts.objects()).list(options);
+  }
+
+  /** Permanently deletes a store and its objects. Returns false if the store does not exist. Its space is freed in the background. */
+  async dropObjectStore(name: string, options?: Cancellation): Promise<boolean> {
+    return await (await this.#parts.objects()).drop(name, options);
+  }
+
+  /** The size of the volume in bytes, as last known to this member. */
+  get sizeBytes(): number {
+    return Number(blockOffset(this.#parts.geometry.layout.blockCount));
+  }
+
+  /** Returns the volume, or a dataset and its descendants, as an endpoint for `replicate` of `@holdfast/replication`. */
+  async endpoint(options?: EndpointOptions | AbortSignal): Promise<VolumeEndpoint> {
+    const { clock } = this.#parts;
+    const stores: EndpointParts["stores"] = async (signal) =>
+      (await this.#parts.objects()).plainStores({ signal });
+    const putStore: EndpointParts["putStore"] = async (name, settings, signal) =>
+      (await this.#parts.objects()).putStore(name, settings, { signal });
+    const parts = { member: this, clock, sizeBytes: this.sizeBytes, stores, putStore };
+    return volumeEndpoint(parts, options);
+  }
+
+  /** Streams a point-in-time backup of the whole volume, which `restoreVolume` can read. Writers are not blocked. @throws {@link BackupError} */
+  async *backup(options?: BackupOptions | AbortSignal): AsyncGenerator<Uint8Array, void, void> {
+    yield* writeBackup(await this.backupParts(), options);
+  }
+
+  /** Returns the internals that the code for writing and restoring backups needs. */
+  async backupParts(): Promise<BackupParts<Member>> {
+    const { directory, log } = this.#parts;
+    return { member: this, objects: await this.#parts.objects(), directory, log };
+  }
+
+  /** Estimates how many blocks hold deleted items and will be freed by the next merges. */
+  async deletedBlocks(): Promise<number> {
+    const reply = await this.#parts.link.request(DatasetCommand.deletedBlocks, EMPTY_BODY, undefined);
+    return Number(DatasetOutcome.decode(reply).value);
+  }
+
+  /** Returns the local state, without a request to the server. */
+  report(): MemberReport {
+    const { link, isServing } = this.#parts;
+    return {
+      rid: this.rid,
+      fsid: this.fsid,
+      label: this.label,
+      term: link.term,
+      isConnected: link.isConnected,
+      isServing,
+    };
+  }
+
+  /**
+   * Appoints another member of this process as this member's deputy, or none if undefined. The status then shows both as one member, and this member
+   * gets a server's short lease; see docs/protocols/leaving.md. Resolves with true when a server has recorded the appointment.
+   */
+  async appoint(deputy: bigint | undefined): Promise<boolean> {
+    if (deputy !== undefined) checkRid("deputy", deputy);
+    return await this.#parts.link.lease.appoint(deputy);
+  }
+
+  /**
+   * Resigns as the server in favour of the voter `successor`, and stays a member. An ordinary election follows if that voter does not take over.
+   * Returns false and does nothing if this member is not the server, the voter is absent, or changing the server now would be a risk.
+   */
+  async handOver(successor: bigint): Promise<boolean> {
+    checkRid("successor", successor);
+    return !this.ending.aborted && (await this.#parts.reign?.handOver(successor)) === true;
+  }
+
+  /** Reports the space used by each dataset, snapshot and object store. The parts add up to the size of the volume. */
+  space(options?: SpaceOptions | AbortSignal): Promise<VolumeSpace> {
+    return this.#space.read(options);
+  }
+
+  /** Asks the server for the volume's status; waits until there is a server. @throws {@link CancelledError} when `signal` aborts. */
+  async status(options?: Cancellation): Promise<StatusReply> {
+    const signal = signalOf(options);
+    const status = StatusReply.decode(await this.#parts.link.request(Command.status, EMPTY_BODY, signal));
+    const named = await withDatasetNames(status, this.#parts.directory, this.#parts.clock);
+    return await withGrowth(named, this.#parts.options.growthRoom);
+  }
+
+  /**
+   * Changes how many voters must agree before one campaigns. Members learn the number when they next search for a server.
+   *
+   * @param change.votes - 1 … 64. A majority of the voters keeps a minority from electing a server.
+   * @param change.force - Applies the change even if fewer voters are members.
+   * @throws {@link TooFewVotersError} `ERR_HOLDFAST_TOO_FEW_VOTERS`; {@link CancelledError} when `signal` aborts.
+   * @throws RangeError when `votes` is out of range.
+   */
+  async tune(change: TuneChange, options?: Cancellation): Promise<void> {
+    const { votes, isForced } = tuneRequestOf(change);
+    const signal = signalOf(options);
+    try {
+      await this.#parts.link.operation(
+        Command.tune,
+        (operation) => TuneOperation.encode({ ...operation, votes, isForced }),
+        signal,
+      );
+    } catch (error) {
+      const isRefused =
+        error instanceof OperationRefusedError && error.facts.refusal === Refusal.tooFewVoters;
+      throw isRefused ? new TooFewVotersError(votes, { cause: error }) : error;
+    }
+  }
+
+  /**
+   * Grows the volume to `blockCount` blocks. The device must already be that large. Does nothing if the volume already has that many blocks.
+   *
+   * @throws {@link GrowRefusedError} when a member sees a shorter device; {@link OperationRefusedError} for a gain below 16 MiB.
+   */
+  async grow(blockCount: bigint, options?: Cancellation): Promise<void> {
+    bigintIn(0n, U64_MAX)("blockCount", blockCount);
+    const signal = signalOf(options);
+    const { growth, link } = this.#parts;
+    await growth.request(blockCount, (command, body) => link.request(command, body, signal));
+  }
+
+  /**
+   * Declares that a member can never write again. The server evicts it if necessary, and frees its blocks.
+   *
+   * @throws {@link FenceRefusedError} when the member is connected (unless `force`), serves, or is unknown.
+   */
+  async fence(rid: bigint, options: FenceOptions): Promise<FenceReply> {
+    checkRid("rid", rid);
+    const { isForced, hasEnded, operator, signal } = fenceOptionsOf(options);
+    const body = FenceRequest.encode({ rid, isForced, hasEnded, operator });
+    try {
+      return FenceReply.decode(await this.#parts.link.request(Command.fence, body, signal));
+    } catch (error) {
+      if (!(error instanceof OperationRefusedError)) throw error;
+      throw fenceRefused(rid, error) ?? error;
+    }
+  }
+
+  /**
+   * Flushes writes, releases locks and blocks, leaves the volume and hands over the server role. Idempotent: only the first call's options apply.
+   *
+   * The call waits for a server. If too few voters would remain, a voter also waits for others to join or to leave. Both waits are bounded and
+   * logged. Acknowledged writes survive every outcome. On a full volume they may stay in the journal, with a warning.
+   *
+   * @throws {@link CloseTimeoutError} `ERR_HOLDFAST_CLOSE_TIMEOUT` after `timing.closeMs`; {@link CancelledError} when `signal`
+   *   aborts. The member then leaves without notifying the server, as in a crash.
+   * @throws the error that ended the membership earlier.
+   */
+  close(options?: CloseOptions | AbortSignal): Promise<void> {
+    try {
+      const signal = signalOf(options);
+      return (this.#closing ??= this.#close(signal));
+    } catch (error) {
+      return Promise.reject(error);
+    }
+  }
+
+  /** Leaves without notifying the server, as in a crash. All pending calls fail. */
+  async abandon(): Promise<void> {
+    await this.#parts.departure.abandon();
+  }
+
+  async #close(signal: AbortSignal | undefined): Promise<void> {
+    const { link, space, sweeper, worker, reign, departure, clock, log, timing } = this.#parts;
+    this.#parts.ending.abort(new ClosedError());
+    // Holders are told now. The farewell frees their locks, after the writes that are under way.
+    this.#parts.namedLocks.fail(new ClosedError());
+    // A volume that only short commands open must get rid of its logs too.
+    const tidied = reign?.tidied();
+    const steps: readonly LeavingStep[] = [
+      ...(tidied === undefined
+        ? []
+        : [{ name: "logs of watches", run: () => withinTime(clock, timing.closeMs / 10, tidied) }]),
+      ...sweeper.leave(),
+      ...(this.#parts.reapsSegments
+        ? [{ name: "ended items", run: async () => await this.store.reaper?.finish() }]
+        : []),
+      { name: "write-back", run: () => this.store.close() },
+      { name: "objects", run: () => this.#parts.closeObjects() },
+      { name: "receives", run: () => this.#parts.runs.close() },
+      { name: "old versions", run: async () => await reign?.finishUpkeep(timing.closeMs / 5) },
+      { name: "compactions", run: () => worker.stop(timing.closeMs / 2) },
+      { name: "blocks", run: () => space.settled() },
+      { name: "farewell", run: () => this.#parts.farewell() },
+    ];
+    const facts = (): object => ({ rid: this.rid, term: link.term, isConnected: link.isConnected });
+    try {
+      // A step could wait for a write whose outcome only the next member finds.
+      if (this.#parts.storePorts.awaitsReceipt) throw link.failure;
+      await leaveInOrder(steps, { clock, log, waitMs: timing.closeMs, signal, facts });
+    } catch (error) {
+      // The caller's time is used up.
+      if (error instanceof CloseTimeoutError) departure.giveUpRelease();
+      if (!isShortOfSpace(error)) throw error;
+      // A refusal for lack of space means that nothing happened. But this member ends, and its writes are durable.
+      log.warn(
+        { event: "member.left-journal", rid: this.rid, err: error },
+        "the volume has no room to write this member's journal out: its writes stay there, and are replayed when there is room",
+      );
+    } finally {
+      await departure.leave();
+      await departure.release(signal);
+    }
+  }
+}
+
+/** Opens a volume; see {@link Member.open}. */
+export function openMember(options: OpenMemberOptions): Promise<Member> {
+  return Member.open(options);
+}

@@ -1,0 +1,33 @@
+/* An opening by an operator who mends the volume: it grows, fences or gives up journals before it joins. */
+import type { Rescue } from "@holdfast/server/internal";
+import { DamageCommand, JournalRequest } from "@holdfast/volume/internal";
+import type { MemberGrowth } from "../space/member-growth.ts";
+import type { OpenMemberOptions } from "./member-options.ts";
+
+/** The rescue that a small volume which may grow always has. */
+export const SMALL_RESCUE: Rescue = { fenced: new Set(), isOnlyWhileSmall: true };
+
+/** What the server needs to know of a rescue; undefined for an ordinary opening. */
+export function rescueOf({
+  growsToBlocks,
+  fencesFirst,
+  givesUpJournals,
+}: OpenMemberOptions): Rescue | undefined {
+  if (growsToBlocks === undefined && fencesFirst === undefined && givesUpJournals === undefined)
+    return undefined;
+  return { fenced: fencesFirst?.fenced ?? new Set(), growsToBlocks };
+}
+
+/** The requests of an operator who mends the volume. */
+export async function rescue(
+  options: OpenMemberOptions,
+  growth: MemberGrowth,
+  ask: (command: number, body: Uint8Array) => Promise<Uint8Array>,
+): Promise<void> {
+  const { growsToBlocks, fencesFirst, givesUpJournals = [], knownDamage } = options;
+  for (const request of givesUpJournals)
+    await ask(DamageCommand.giveUpJournal, JournalRequest.encode(request));
+  if (growsToBlocks === undefined) await fencesFirst?.ask(ask);
+  else await growth.request(growsToBlocks, ask);
+  if (knownDamage !== undefined) throw knownDamage;
+}

@@ -1,0 +1,236 @@
+/* Finds the server in the newest record of the volume, and judges whether it uses this device and whether its process lives. */
+import { type ByteStream, DeviceError, type Transport } from "@holdfast/environment/internal";
+import { type CommitRecord, readNewestRecord, type Suspect } from "@holdfast/quorum/internal";
+import { ProcessWatch } from "@holdfast/server/internal";
+import {
+  FORMAT_VERSION,
+  grownLayout,
+  livingVoters,
+  type MemberProcess,
+  newerFormatError,
+  ownProcess,
+  readNewestHints,
+  sizesFor,
+  SPARES_MAX,
+  truncationOf,
+  VolumeState,
+} from "@holdfast/volume/internal";
+import { nearTransport } from "../link/near-transport.ts";
+import { RecordedServer } from "../guards/recorded-server.ts";
+import { foreignVolume } from "../guards/same-volume.ts";
+import { UnsharedDevice } from "../guards/unshared-device.ts";
+import { spareHoldMs } from "../voter/spare-hold.ts";
+import type { PartsContext } from "./context.ts";
+
+/** The device is watched for the time in which a live server writes this many hints. */
+const HINTS_WATCHED = 3;
+
+/** The exchanges of a greeting: the challenge, the beacon, the look for it, and the welcome. */
+const GREETING_EXCHANGES = 4;
+
+/** The warning for a copy that is opened while its original is in use. */
+const COPY_MESSAGE = "this is a copy of a volume that is in use; it goes on as a volume of its own";
+
+/** The search of one member. */
+export class ServerSearch {
+  readonly #parts: PartsContext;
+  readonly #recordedServer: RecordedServer = new RecordedServer();
+  /** The newest server, by its term. */
+  readonly #servers: Map<bigint, MemberProcess> = new Map();
+  /** The last server found. */
+  serverAt: (Suspect & { readonly address: string; readonly term: bigint }) | undefined;
+  /** Votes that a campaign needs, as far as this member knows. */
+  votes: number;
+  /** The pause before a campaign that the newest record calls for. */
+  spareHoldMs = 0;
+  serverRelease: string | undefined;
+  /** True if the device is a copy, should the last server found not share it. */
+  #mayBeCopy = false;
+  #hasWarnedOfCopy = false;
+  #areCachesFilled = false;
+  readonly #serverWatch: ProcessWatch;
+  readonly #unshared: UnsharedDevice;
+
+  constructor(parts: PartsContext) {
+    const { device, clock, processes } = parts.options;
+    const { heartbeatMs } = parts.timing.quorum;
+    this.#parts = parts;
+    this.votes = parts.superBlock.votes;
+    this.#serverWatch = new ProcessWatch({
+      clock,
+      processes,
+      own: ownProcess(processes, device),
+      memberOf: (term) => Promise.resolve(this.#servers.get(term)),
+      isAwaited: (term) => this.#servers.has(term) && !parts.link.isConnected,
+      onGone: (term) => parts.reign?.vacated(term),
+    });
+    this.#unshared = new UnsharedDevice({
+      device,
+      clock,
+      region: parts.region,
+      heartbeatMs,
+      slackMs: () => parts.patience.slackMs,
+      postponeCampaign: (term) => parts.reign?.heard(term),
+      leave: (error) => parts.link.close(error),
+    });
+  }
+
+  /** The votes that a campaign of this member needs. */
+  get neededVotes(): number {
+    return this.#parts.options.votes ?? this.votes;
+  }
+
+  /** True if the server's silence may be that of a process that waits for a processor. */
+  isServerExcused(overdueMs: number, isGreeting: boolean): boolean {
+    if (this.serverAt === undefined) return false;
+    const exchanges = isGreeting ? GREETING_EXCHANGES : 1;
+    return this.#parts.patience.extensionMs(this.serverAt, overdueMs, exchanges) > 0;
+  }
+
+  /** Forgets the doubts about the device. Call it when a server has accepted this member, or the membership has ended. */
+  settle(): void {
+    this.#unshared.reset();
+  }
+
+  close(): void {
+    this.#serverWatch.close();
+  }
+
+  /** Reaches this process's own server in memory, and any other server by its socket or its address. */
+  transportToServers(): Transport {
+    const { options, listener, rid } = this.#parts;
+    const { clock, transport, sockets, rests = false } = options;
+    const ridAt = (address: string): bigint | undefined =>
+      this.serverAt?.address === address ? this.serverAt.rid : undefined;
+    const remote = sockets === undefined ? transport : nearTransport(transport, sockets, ridAt);
+    if (listener === undefined) return remote;
+    return {
+      // The rid decides: servers in two containers may have the same address.
+      dial: (address, signal) =>
+        ridAt(address) === rid
+          ? listener.connectInMemory(clock, signal, { needsNoHeartbeat: rests })
+          : remote.dial(address, signal),
+      listen: (address, accept) => remote.listen(address, accept),
+    };
+  }
+
+  /** Connects to the socket of the last server found; undefined if that server has none on this host. */
+  async dialNear(signal: AbortSignal): Promise<ByteStream | undefined> {
+    const { transport, sockets } = this.#parts.options;
+    const address = this.serverAt && (await sockets?.addressOf(this.serverAt.rid));
+    return address === undefined ? undefined : await transport.dial(address, signal);
+  }
+
+  /** Reads the server's address from the newest record, and notes how many votes replace that server. */
+  async findServer(term: bigint): Promise<string | undefined> {
+    // The first search may begin before `link` and `reign` exist.
+    const { options, ownDevice, region, superBlock, geometry, rid } = this.#parts;
+    const { device, clock, openTimeoutMs = Infinity, grower } = options;
+    // The server may be missing because the file was truncated or replaced.
+    await ownDevice.checkName?.();
+    const record = await readNewestRecord(region, { device, clock }, term);
+    if (record === undefined) {
+      const error = await foreignVolume(device, superBlock);
+      if (error !== undefined) this.#parts.link.close(error);
+      return undefined;
+    }
+    const state = VolumeState.decode(record.payload);
+    const unusable =
+      state.formatVersion > FORMAT_VERSION
+        ? newerFormatError(state, device.url)
+        : await truncationOf(device, grownLayout(geometry.layout, state.addedBlocks));
+    if (unusable !== undefined) {
+      this.#parts.link.close(unusable);
+      return undefined;
+    }
+    const { votes, server, release } = state;
+    this.votes = votes;
+    this.serverRelease = release;
+    const limitMs = this.#parts.link.hasJoined ? Infinity : openTimeoutMs;
+    // The few spares of a small volume need not be saved if a growth brings more.
+    const { sparesCount } = sizesFor(grownLayout(geometry.layout, state.addedBlocks).dataCount);
+    const isSaving = sparesCount === SPARES_MAX || grower?.mayGainSpares() !== true;
+    this.spareHoldMs = isSaving ? spareHoldMs(state, limitMs) : 0;
+    if (record.address === "") {
+      this.#foundVacant(record);
+      return undefined;
+    }
+    const mayBeCopy = options.isCopyOf?.(server) ?? (device.isLocal && server.isDeviceLocal);
+    if (!mayBeCopy && record.writer !== rid) await this.#fillCaches();
+    this.#mayBeCopy = mayBeCopy;
+    this.#recordedServer.found(record);
+    if (this.#recordedServer.isElsewhere) return undefined;
+    this.#watchServer(record.term, { rid: record.writer, process: server });
+    this.serverAt = { address: record.address, rid: record.writer, term: record.term, process: server };
+    return record.address;
+  }
+
+  /** This device does not show the recorded server's beacon. A copy has no server, so a voter need not wait for a timeout. */
+  foundOtherDevice(address: string): void {
+    const { record } = this.#recordedServer;
+    if (address !== record.address) return;
+    if (!this.#mayBeCopy) return this.#unshared.refused(record);
+    if (!this.#recordedServer.refused(address)) return;
+    this.#warnOfCopy(address);
+    this.#parts.reign?.vacated(record.term);
+  }
+
+  /** Recognizes a server of this device by its changing hints. The beacons of another release may be unreadable. */
+  async isServerHere(): Promise<boolean> {
+    const { options, timing, patience, region } = this.#parts;
+    const { device, clock } = options;
+    const { writer, address } = this.#recordedServer.record;
+    const watchMs = HINTS_WATCHED * timing.quorum.heartbeatMs + patience.slackMs;
+    if (!this.#mayBeCopy) this.#unshared.refused(this.#recordedServer.record);
+    const voters = await livingVoters(region, { device, clock }, watchMs);
+    const isHere = voters.some(({ rid }) => rid === writer);
+    if (!isHere && this.#mayBeCopy) this.#warnOfCopy(address);
+    return isHere;
+  }
+
+  /** While heartbeats are rare, the session judges the server's silence. */
+  isServerHeldUp(term: bigint): boolean {
+    const server = this.serverAt;
+    if (server === undefined || server.term < term) return false;
+    const { link, patience } = this.#parts;
+    return (link.idleMs > 0 && link.isConnected) || patience.isHeldUp(server);
+  }
+
+  /** B10: a cache that has not met the hints yet would show the first beacon, and hide later writes. */
+  async #fillCaches(): Promise<void> {
+    if (this.#areCachesFilled) return;
+    this.#areCachesFilled = true;
+    try {
+      await readNewestHints(this.#parts.region, this.#parts.options.device);
+    } catch (error) {
+      // One bad sector among the hints must not keep a member out.
+      if (!(error instanceof DeviceError)) throw error;
+    }
+  }
+
+  /** Campaigns at once, but only if one vote is enough. With more votes, it takes time to tell live voters from departed ones. */
+  #foundVacant({ term, writer }: CommitRecord): void {
+    if (this.#parts.link.term === 0n && this.neededVotes <= 1) this.#parts.reign?.vacant(term, writer);
+  }
+
+  #warnOfCopy(address: string): void {
+    if (this.#hasWarnedOfCopy) return;
+    this.#hasWarnedOfCopy = true;
+    const { log, device } = this.#parts.options;
+    log.warn({ event: "volume.is-copy", device: device.url, address }, COPY_MESSAGE);
+  }
+
+  /** Watches the process of a missing server. If it has ended on this host, the election need not wait for a timeout. */
+  #watchServer(term: bigint, server: MemberProcess): void {
+    if (this.#parts.reign === undefined) return;
+    const { log } = this.#parts.options;
+    this.#servers.clear();
+    this.#servers.set(term, server);
+    this.#serverWatch.watch(term).catch((error: unknown) => {
+      log.warn(
+        { event: "server.watch-failed", term, err: error },
+        "the server's process cannot be looked at",
+      );
+    });
+  }
+}

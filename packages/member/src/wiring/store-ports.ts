@@ -1,0 +1,215 @@
+/* Connects the item store to the other parts of its member. */
+import { type Aborter, both, DONE } from "@holdfast/environment/internal";
+import {
+  ITEM_VALUE_BYTES_MAX,
+  ItemStore,
+  JournalLostError,
+  type JournalRegion,
+  LONG_VALUE_BYTES_MAX,
+  type Receipt,
+  type StoreLane,
+} from "@holdfast/item-store/internal";
+import { executeQueueRequest } from "@holdfast/job-queue/internal";
+import { SegmentRef } from "@holdfast/segment";
+import {
+  ClosedError,
+  Command,
+  EvictedError,
+  FlushFailedError,
+  type JoinReply,
+  longLimitsFor,
+  RecordSegmentsRequest,
+  segmentsOfMember,
+  sparseHalfBlocksFor,
+} from "@holdfast/volume/internal";
+import { checkCommitted, type CommitCheckOptions } from "../guards/commit-check.ts";
+import type { DamageLink } from "../manifest/damage-link.ts";
+import { followLink } from "../items/follow-link.ts";
+import type { ItemOwners } from "../items/item-owners.ts";
+import type { ManifestFollower } from "../manifest/manifest-follower.ts";
+import { MemberJournal } from "../space/member-journal.ts";
+import type { MemberSpace } from "../space/member-space.ts";
+import type { Monitoring } from "../status/monitoring.ts";
+import { NewestSeen } from "../guards/newest-seen.ts";
+import type { OperationLink } from "../items/operation-link.ts";
+import type { ServerDirectory } from "../items/server-directory.ts";
+import type { SparedBlocks } from "../manifest/spared-blocks.ts";
+import type { TermStatusReader } from "../guards/term-status-reader.ts";
+import { watchLink } from "../items/watch-link.ts";
+import type { LockClientDriver } from "../link/locking.ts";
+import type { OpenMemberOptions } from "./member-options.ts";
+import type { Receipts } from "../receipts/receipts.ts";
+import type { MemberRuns } from "../receiving/member-runs.ts";
+import { SnapshotClient } from "../snapshots/snapshot-client.ts";
+import type { PartsContext } from "./context.ts";
+
+/** So many of the longest values may wait for the journal. The usual queue would refuse the fifth. */
+const LONG_VALUES_QUEUED_MAX = 64;
+
+/** The parts that a store uses. */
+export interface StoreNeeds extends PartsContext {
+  readonly ending: Aborter;
+  readonly locks: LockClientDriver;
+  readonly lane: StoreLane;
+  readonly operations: OperationLink;
+  readonly directory: ServerDirectory;
+  readonly manifest: ManifestFollower;
+  readonly space: MemberSpace;
+  readonly spared: SparedBlocks;
+  readonly runs: MemberRuns;
+  readonly itemOwners: ItemOwners;
+  readonly monitoring: Monitoring;
+  readonly damage: DamageLink;
+  readonly termStatus: TermStatusReader;
+  readonly reapsSegments: boolean;
+}
+
+/** The ports and limits of one member's store. */
+export class MemberStorePorts {
+  /** True if this member was evicted, and its last writes may wait for the next one. */
+  awaitsReceipt = false;
+  #lastSegmentId = 0n;
+  #checking: CommitCheckOptions | undefined;
+  #journal: MemberJournal | undefined;
+  readonly #parts: StoreNeeds;
+
+  constructor(parts: StoreNeeds) {
+    this.#parts = parts;
+  }
+
+  /** Creates the store of a member that has joined. */
+  makeStore(reply: JoinReply): ItemStore {
+    const parts = this.#parts;
+    const { link, rid, space, manifest, operations } = parts;
+    const { device, clock, random, log, receipts, sharedFiles } = parts.options;
+    const restingBlocks = device.isLocal ? 0 : parts.geometry.sizes.restingHalfBlocks;
+    if (!device.isLocal) space.askSparingly();
+    const journal = new MemberJournal(journalOf(reply), { space, link, log, restingBlocks });
+    this.#journal = journal;
+    this.#lastSegmentId = segmentsOfMember(reply.number);
+    return new ItemStore(
+      {
+        device,
+        fsid: parts.superBlock.fsid,
+        rid,
+        clock,
+        random,
+        locks: parts.locks,
+        server: operations,
+        lane: parts.lane,
+        procedure: executeQueueRequest,
+        directory: parts.directory,
+        past: new SnapshotClient(link, manifest, (restore) => parts.runs.restore(restore)),
+        lifetimes: { owners: parts.itemOwners, log, reapsSegments: () => parts.reapsSegments },
+        watch: watchLink(link, manifest, { clock, rid }),
+        following: followLink(link, {
+          files: sharedFiles,
+          log,
+          isServing: () => operations.server !== undefined,
+        }),
+        // The flushes of other hosts would not reach the cache of this one.
+        mayRelax: () => device.isCached === true && device.isLocal && parts.listener?.isHostOnly !== false,
+        meter: parts.monitoring.meter,
+        lease: link.lease,
+        space,
+        term: () => link.term,
+        cut: () => link.cut,
+        manifest: () => manifest.current,
+        refreshManifest: () => manifest.refresh(),
+        reportDamage: (segment) => parts.damage.report(segment),
+        spareBlocks: (extents) => parts.spared.replace(extents),
+        checkCommitted: this.#checkCommitted.bind(this),
+        claimReceipt: receipts && ((failure, slots) => this.#claimReceipt(receipts, failure, slots)),
+        moveJournal: (half, lengthBlocks) => journal.move(half, lengthBlocks),
+        moveJournalTo: (half, run) => journal.moveTo(half, run),
+        resizeJournal: (half, lengthBlocks) => journal.resize(half, lengthBlocks),
+        sparseHalfBlocks: () => this.#sparseHalfBlocks(),
+        recordSegments: (segments, journalEpoch) => this.#recordSegments(segments, journalEpoch),
+        nextSegmentId: () => this.nextSegmentId(),
+      },
+      {
+        ...this.storeLimits(),
+        journal: journal.region,
+        // A member that cannot write must leave: it would check healthy and keep its locks. A lost journal keeps its own error, because
+        // `FlushFailedError` promises a replay.
+        onFailed: (cause) =>
+          link.close(cause instanceof JournalLostError ? cause : new FlushFailedError(rid, { cause })),
+      },
+    );
+  }
+
+  /** Returns the blocks of the journal and the pool that the store does not need. */
+  async returnBlocks(): Promise<void> {
+    await this.#journal?.shrink();
+    await this.#parts.space.drain();
+  }
+
+  storeLimits(): NonNullable<OpenMemberOptions["storeLimits"]> {
+    const { longValues = false, storeLimits } = this.#parts.options;
+    const { layout, sizes } = this.#parts.geometry;
+    const { transactionBlocks, valueBytesMax } = longValues ? longLimitsFor(layout.dataCount) : sizes;
+    return {
+      journalHalfBlocksMax: sizes.journalHalfBlocks,
+      transactionBlocksMax: transactionBlocks,
+      valueBytesMax,
+      ...(longValues && { queueBytesMax: LONG_VALUES_QUEUED_MAX * LONG_VALUE_BYTES_MAX }),
+      ...storeLimits,
+    };
+  }
+
+  /** The sender has chosen the lengths. So every member takes long values from it, unless the volume is too small for its own ones. */
+  receivedValueBytesMax(): number {
+    const { valueBytesMax = ITEM_VALUE_BYTES_MAX } = this.storeLimits();
+    return valueBytesMax === ITEM_VALUE_BYTES_MAX ? LONG_VALUE_BYTES_MAX : valueBytesMax;
+  }
+
+  nextSegmentId(): bigint {
+    this.#lastSegmentId += 1n;
+    return this.#lastSegmentId;
+  }
+
+  /**
+   * Only an eviction makes writes wait. A device that has failed may fail the next member too, and none follows one that closes. The claim
+   * then only has the receipt dropped.
+   */
+  #claimReceipt(receipts: Receipts, failure: unknown, slots: readonly number[]): Promise<Receipt> {
+    if (failure instanceof ClosedError) return Promise.reject(failure);
+    this.awaitsReceipt = failure instanceof EvictedError && this.#parts.ending.signal.reason === failure;
+    const receipt = receipts.claim(this.#parts.rid, this.awaitsReceipt ? slots : []);
+    return this.awaitsReceipt ? receipt : Promise.reject(failure);
+  }
+
+  /** The server's member writes for all others. A volume of a fixed size keeps these blocks for data. */
+  #sparseHalfBlocks(): number {
+    const { options, reign, geometry } = this.#parts;
+    const isAllowed = options.grower !== undefined && reign?.isServing === true;
+    return isAllowed ? sparseHalfBlocksFor(geometry.layout.dataCount) : 0;
+  }
+
+  #checkCommitted(): Promise<void> {
+    const { link, termStatus, reign, ownDevice } = this.#parts;
+    const committed = checkCommitted(
+      (this.#checking ??= {
+        link,
+        newestSeen: new NewestSeen(),
+        readTermStatus: (term) => termStatus.read(term, reign?.settledSeq(term)),
+      }),
+    );
+    // Writes to a file that was removed or replaced must not be acknowledged.
+    return both(committed, ownDevice.checkName?.() ?? DONE);
+  }
+
+  async #recordSegments(segments: readonly SegmentRef[], journalEpoch: bigint): Promise<void> {
+    const encoded = segments.map((segment) => SegmentRef.encode(segment));
+    await this.#parts.link.operation(Command.recordSegments, (operation) =>
+      RecordSegmentsRequest.encode({ ...operation, segments: encoded, journalEpoch }),
+    );
+    await this.#parts.manifest.refresh();
+  }
+}
+
+function journalOf(reply: JoinReply): JournalRegion {
+  const [first, second] = reply.journal;
+  if (first === undefined || second === undefined) throw new RangeError("a journal has two halves");
+  return { first, second };
+}

@@ -1,0 +1,158 @@
+/* A member as a voter: it starts its reign, and leaves if it can never be elected and no other server appears. */
+import { type Cancel, isError } from "@holdfast/environment/internal";
+import { CorruptionError, type Peer } from "@holdfast/quorum/internal";
+import { DEFAULT_COMPACTOR_LIMITS } from "@holdfast/server/internal";
+import { ownProcess, type VolumeLayout } from "@holdfast/volume/internal";
+import type { ErrorMemory } from "../status/error-memory.ts";
+import { nearTransport } from "../link/near-transport.ts";
+import type { OperationLink } from "../items/operation-link.ts";
+import { Reign } from "../voter/reign.ts";
+import { knockAt, probeAnswerOf, probeVoter } from "../voter/voter-probe.ts";
+import type { PartsContext } from "./context.ts";
+import { rescueOf, SMALL_RESCUE } from "./rescue.ts";
+import type { ServerSearch } from "./server-search.ts";
+
+/** What the server role needs of the other parts. */
+export interface ServingParts {
+  readonly operationHost: OperationLink;
+  readonly recentErrors: () => ErrorMemory["recent"];
+  /** Called when this member begins to serve. */
+  readonly onServing: () => void;
+}
+
+/** The vote of one member. */
+export class Voting {
+  /** The last term that this member has won. */
+  wonTerm = 0n;
+  #cancelCheck: Cancel = () => {};
+  readonly #parts: PartsContext;
+  readonly #search: ServerSearch;
+
+  constructor(parts: PartsContext, search: ServerSearch) {
+    this.#parts = parts;
+    this.#search = search;
+  }
+
+  close(): void {
+    this.#cancelCheck();
+  }
+
+  /** Starts to vote; undefined if this member does not. */
+  start(layout: VolumeLayout, { operationHost, recentErrors, onServing }: ServingParts): Reign | undefined {
+    const { options, listener, link, superBlock, rid, timing, region, patience, stillness } = this.#parts;
+    if (listener === undefined) return undefined;
+    const { device, clock, random, cryptography, log, processes, fenceAgent, sockets } = options;
+    const { compactorLimits = DEFAULT_COMPACTOR_LIMITS, name = "", grower, onStanding } = options;
+    const { transport, address: listenAddress } = listener;
+    const own = ownProcess(processes, device);
+    const rescue = rescueOf(options);
+    // Containers of one host have names of their own, but one boot.
+    const host = own.bootId === "" ? own.hostName : own.bootId;
+    listener.answerWith(() => (this.#parts.reign?.isProbing === true ? probeAnswerOf(rid) : undefined));
+    listener.watchArrivals(() => this.#parts.reign?.wake());
+    const knock = async (other: bigint): Promise<boolean> =>
+      knockAt(options.transport, await sockets?.addressOf(other));
+    return Reign.start({
+      mayRest: options.rests === true ? () => this.#mayRest() : undefined,
+      knock: (server) => knock(server.rid),
+      isServerHeldUp: (term) => this.#search.isServerHeldUp(term),
+      hasDeputy: () => link.lease.deputy !== undefined,
+      network: { host, isHostOnly: listener.isHostOnly, probe: (peer, signal) => this.#probe(peer, signal) },
+      // An operator who mends the volume is not kept waiting.
+      holdMs: () => (rescue === undefined ? this.#search.spareHoldMs : 0),
+      server: {
+        onlyHost: listener.isHostOnly ? host : undefined,
+        device,
+        clock,
+        random,
+        transport,
+        cryptography,
+        log,
+        superBlock,
+        layout,
+        rid,
+        listenAddress,
+        checkAddress: (signal) => listener.checkAddress(signal),
+        timing,
+        compactorLimits,
+        operationHost,
+        inTurn: options.replayInTurn,
+        onShortage: grower?.onShortage,
+        onCompany: onStanding && ((hasCompany) => onStanding(hasCompany ? "needed" : "alone")),
+        onLeases: options.onLeases,
+        patience,
+        stillness,
+        knock,
+        recentErrors,
+        name,
+        process: own,
+        processes,
+        fenceAgent,
+        sockets,
+        rescue: rescue ?? (grower?.mayGainSpares() === true ? SMALL_RESCUE : undefined),
+      },
+      region,
+      votes: () => this.#search.neededVotes,
+      onServing: () => {
+        link.seek();
+        onServing();
+      },
+      onEnded: () => onStanding?.("member"),
+      onWon: (term) => {
+        this.wonTerm = term;
+        link.lease.won(term);
+      },
+      onHalted: (error, isForGood) => this.#halted(error, isForGood),
+    });
+  }
+
+  /** A member that a new server still waits for must go on writing hints (Y9). */
+  async #mayRest(): Promise<boolean> {
+    const { sockets } = this.#parts.options;
+    const server = this.#search.serverAt?.rid;
+    if (server === undefined || !this.#parts.link.isCountedIn) return false;
+    if (sockets === undefined) return true;
+    const addresses = await Promise.all(
+      [...new Set([this.#parts.rid, server])].map((rid) => sockets.addressOf(rid)),
+    );
+    return !addresses.includes(undefined);
+  }
+
+  /** Dials a voter as this member would if that voter served. */
+  #probe(peer: Peer, signal: AbortSignal): Promise<boolean> {
+    const { transport, sockets } = this.#parts.options;
+    const way = sockets === undefined ? transport : nearTransport(transport, sockets, () => peer.rid);
+    return probeVoter(way, peer, signal);
+  }
+
+  /** This process cannot be elected. If no other server appears, the opening fails with the reason, or the member leaves. */
+  #halted(error: unknown, isForGood: boolean): void {
+    const { link } = this.#parts;
+    if (!isError(error)) return;
+    // The volume is gone, so no server will ever appear.
+    if (error instanceof CorruptionError && error.code === "ERR_HOLDFAST_TERMS_FOREIGN") link.close(error);
+    if (isForGood) this.#leaveIfAlone(error, false);
+    else
+      this.#afterRecovery(() => {
+        if (link.term === 0n && !link.isConnected) link.close(error);
+      });
+  }
+
+  /** @param wasAlone - The previous check found no server either. A member that has joined waits twice, to leave time for an election. */
+  #leaveIfAlone(error: Error, wasAlone: boolean): void {
+    const { link } = this.#parts;
+    this.#afterRecovery(() => {
+      const isAlone = !link.isConnected;
+      if (isAlone && (wasAlone || link.term === 0n)) link.close(error);
+      else this.#leaveIfAlone(error, isAlone);
+    });
+  }
+
+  #afterRecovery(check: () => void): void {
+    const { options, timing, link } = this.#parts;
+    const { clock } = options;
+    this.#cancelCheck = clock.at(clock.now() + timing.recoveryMs, () => {
+      if (link.failure === undefined) check();
+    });
+  }
+}
