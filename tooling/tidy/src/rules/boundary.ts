@@ -1,6 +1,6 @@
 /*
  * The public boundary. A package's main entry has the documented names and, through `deprecated.ts`, the other released ones.
- * `/internal` has all names, for this repository alone.
+ * `/shared` has the other names that the standalone packages need. `/internal` has all names, for this repository alone.
  */
 import { type Finding, lineAt, type SourceFile, withoutComments } from "../tree.ts";
 
@@ -12,7 +12,7 @@ const INTERNAL_IMPORT = /(?:\bfrom\s+|\bimport\()"(@holdfast\/[a-z-]+)\/internal
 export function namedExports(files: readonly SourceFile[]): readonly Finding[] {
   return files
     .filter(({ path }) =>
-      /^(?:index|deprecated|open\/error-classes)\.ts$/.test(path.replace(PUBLISHED_SOURCE, "")),
+      /^(?:index|shared|deprecated|open\/error-classes)\.ts$/.test(path.replace(PUBLISHED_SOURCE, "")),
     )
     .flatMap(({ path, text }) =>
       [
@@ -50,9 +50,9 @@ export function internalPins(files: readonly SourceFile[]): readonly Finding[] {
 export function documentedImports(files: readonly SourceFile[]): readonly Finding[] {
   const deprecated = new Map(
     files.flatMap(({ path, text }) => {
-      const folder = /^(?:packages|apps)\/([^/]+)\/src\/deprecated\.ts$/.exec(path)?.[1];
+      const folder = /^(?:packages|apps)\/([^/]+)\/src\/deprecated\.(?:ts|txt)$/.exec(path)?.[1];
       if (folder === undefined) return [];
-      const names = statementsOf(withoutComments(text)).flatMap(({ given }) => given);
+      const names = text.replaceAll(/^(?:#|from ).*/gm, "").match(/\w+(?=,|$| \})/gm);
       return [[path.startsWith("apps/") ? "holdfast" : `@holdfast/${folder}`, new Set(names)] as const];
     }),
   );
@@ -62,7 +62,8 @@ export function documentedImports(files: readonly SourceFile[]): readonly Findin
       statementsOf(text).flatMap(({ taken, from, index }) =>
         taken
           .filter(
-            (name) => /^@holdfast\/.*\/internal$/.test(from) || deprecated.get(from)?.has(name) === true,
+            (name) =>
+              /^@holdfast\/.*\/(?:internal|shared)$/.test(from) || deprecated.get(from)?.has(name) === true,
           )
           .map((name) => ({ path, line: lineAt(text, index), message: `${name} of ${from} is not public` })),
       ),
