@@ -585,10 +585,10 @@ importers:
         specifier: workspace:^
         version: link:../btree
       '@holdfast/environment':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../environment
       '@holdfast/wire-format':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../wire-format
     devDependencies:
       '@holdfast/memory-ports':
@@ -617,13 +617,13 @@ importers:
   packages/block-device:
     dependencies:
       '@holdfast/environment':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../environment
       '@holdfast/host':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../host
       '@holdfast/wire-format':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../wire-format
     devDependencies:
       '@holdfast/conformance':
@@ -652,10 +652,10 @@ importers:
   packages/btree:
     dependencies:
       '@holdfast/environment':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../environment
       '@holdfast/wire-format':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../wire-format
     devDependencies:
       '@holdfast/memory-ports':
@@ -731,16 +731,16 @@ importers:
   packages/compaction:
     dependencies:
       '@holdfast/btree':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../btree
       '@holdfast/environment':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../environment
       '@holdfast/segment':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../segment
       '@holdfast/wire-format':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../wire-format
     devDependencies:
       '@holdfast/memory-ports':
@@ -766,7 +766,7 @@ importers:
   packages/dataset-endpoints:
     dependencies:
       '@holdfast/environment':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../environment
     devDependencies:
       '@holdfast/conformance':
@@ -828,7 +828,7 @@ importers:
   packages/host:
     dependencies:
       '@holdfast/environment':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../environment
     devDependencies:
       '@holdfast/tsconfig':
@@ -950,10 +950,10 @@ importers:
   packages/lock-client:
     dependencies:
       '@holdfast/environment':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../environment
       '@holdfast/lock-protocol':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../lock-protocol
       '@holdfast/wire-format':
         specifier: workspace:^
@@ -982,10 +982,10 @@ importers:
   packages/lock-protocol:
     dependencies:
       '@holdfast/environment':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../environment
       '@holdfast/wire-format':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../wire-format
     devDependencies:
       '@holdfast/tsconfig':
@@ -1005,13 +1005,13 @@ importers:
   packages/lock-server:
     dependencies:
       '@holdfast/environment':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../environment
       '@holdfast/lock-protocol':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../lock-protocol
       '@holdfast/wire-format':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../wire-format
     devDependencies:
       '@holdfast/tsconfig':
@@ -1111,10 +1111,10 @@ importers:
   packages/net-reliable:
     dependencies:
       '@holdfast/environment':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../environment
       '@holdfast/wire-format':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../wire-format
     devDependencies:
       '@holdfast/memory-ports':
@@ -1230,10 +1230,10 @@ importers:
   packages/platform-node:
     dependencies:
       '@holdfast/environment':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../environment
       '@holdfast/host':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../host
     devDependencies:
       '@holdfast/conformance':
@@ -1259,10 +1259,10 @@ importers:
   packages/quorum:
     dependencies:
       '@holdfast/environment':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../environment
       '@holdfast/wire-format':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../wire-format
     devDependencies:
       '@holdfast/memory-ports':
@@ -1341,7 +1341,7 @@ importers:
   packages/replication:
     dependencies:
       '@holdfast/environment':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../environment
     devDependencies:
       '@holdfast/conformance':
@@ -1370,10 +1370,10 @@ importers:
   packages/segment:
     dependencies:
       '@holdfast/environment':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../environment
       '@holdfast/wire-format':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../wire-format
     devDependencies:
       '@holdfast/memory-ports':
@@ -1520,7 +1520,7 @@ importers:
   packages/wire-format:
     dependencies:
       '@holdfast/environment':
-        specifier: workspace:*
+        specifier: workspace:^
         version: link:../environment
       '@msgpack/msgpack':
         specifier: 'catalog:'

@@ -1,5 +1,7 @@
-import { type BlockExtent, objectWith, wrongType } from "@holdfast/environment/internal";
-import { type StructCodec, struct, u53, u64 } from "@holdfast/wire-format/internal";
+import type { BlockExtent } from "@holdfast/environment";
+import { objectWith, wrongType } from "@holdfast/environment/shared";
+import { type StructCodec, struct, u64 } from "@holdfast/wire-format";
+import { u53 } from "@holdfast/wire-format/shared";
 import { ExtentError } from "./errors.ts";
 import { BLOCK_NUMBER_END } from "./limits.ts";
 

@@ -6,7 +6,8 @@
  *   by start   01, start u64                               length u64, little-endian
  *   by length  02, length u64, start u64                   empty
  */
-import { type Format, type StructCodec, struct, u53 } from "@holdfast/wire-format/internal";
+import { type Format, type StructCodec, struct } from "@holdfast/wire-format";
+import { u53 } from "@holdfast/wire-format/shared";
 import type { TreeEntry } from "@holdfast/btree";
 import { FreeSpaceCorruptError } from "./errors.ts";
 import { type Extent, checkExtent } from "./extent.ts";

@@ -26,8 +26,10 @@
  * One operation at a time; each is atomic, on an error nothing has changed.
  */
 import { BTree, type TreeSnapshot } from "@holdfast/btree";
-import { invariant, integerIn } from "@holdfast/environment/internal";
-import { type StructCodec, struct, u53, u64 } from "@holdfast/wire-format/internal";
+import { invariant } from "@holdfast/environment";
+import { integerIn } from "@holdfast/environment/shared";
+import { type StructCodec, struct, u64 } from "@holdfast/wire-format";
+import { u53 } from "@holdfast/wire-format/shared";
 import { ExtentError, FreeSpaceCorruptError } from "./errors.ts";
 import { type Extent, checkExtent, extentBetween, extentCovers, extentEnd, wholeChunks } from "./extent.ts";
 import { ExtentSet } from "./extent-set.ts";

@@ -8,7 +8,8 @@
  * A member gives back only extents on which no I/O of its own is outstanding and which no committed state of its own
  * still needs: put an extent here after that commit, not before.
  */
-import { invariant, checkFields, integerIn, type OptionChecks } from "@holdfast/environment/internal";
+import { invariant, type OptionChecks } from "@holdfast/environment";
+import { checkFields, integerIn } from "@holdfast/environment/shared";
 import type { Extent } from "./extent.ts";
 import { ExtentSet } from "./extent-set.ts";
 import { MEMBER_GRANT_BLOCKS_MAX } from "./limits.ts";

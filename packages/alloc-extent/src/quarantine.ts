@@ -9,7 +9,8 @@
  *   VALUE {@link QuarantineValue}
  */
 import type { ScanRange, TreeEntry } from "@holdfast/btree";
-import { type StructCodec, struct, u53, u64 } from "@holdfast/wire-format/internal";
+import { type StructCodec, struct, u64 } from "@holdfast/wire-format";
+import { u53 } from "@holdfast/wire-format/shared";
 import { FreeSpaceCorruptError } from "./errors.ts";
 import { type Extent, checkExtent } from "./extent.ts";
 import { QUARANTINE_ALARM_PERCENT } from "./limits.ts";

@@ -1,21 +1,20 @@
 /*
  * Makes the file that holds a volume.
  */
+import { CancelledError, type OptionChecks, optionsOf } from "@holdfast/environment";
 import {
-  CancelledError,
   checkBoolean,
   checkLive,
   checkSignal,
   checkText,
   codeOf,
   messageOf,
-  type OptionChecks,
-  optionsOf,
   sizeUpTo,
   U64_MAX,
   VOLUME_MODE,
-} from "@holdfast/environment/internal";
-import { currentHost, open, syncFile } from "@holdfast/host/internal";
+} from "@holdfast/environment/shared";
+import { currentHost } from "@holdfast/host";
+import { open, syncFile } from "@holdfast/host/shared";
 import { constants } from "node:fs";
 import type { FileHandle } from "node:fs/promises";
 import { dirname } from "node:path";

@@ -3,22 +3,24 @@
  */
 import { constants } from "node:os";
 import {
+  DeviceError,
+  type DeviceErrorCode,
+  isError,
+  type OptionChecks,
+  type WriteOptions,
+} from "@holdfast/environment";
+import {
   checkBoolean,
   checkFunction,
   checkOptions,
   codeOf,
-  DeviceError,
-  type DeviceErrorCode,
   fencedError,
   isDeviceFenced,
-  isError,
   isOutOfSpace,
   mayHavePassword,
   messageOf,
-  type OptionChecks,
-  type WriteOptions,
   wrongType,
-} from "@holdfast/environment/internal";
+} from "@holdfast/environment/shared";
 
 /** A device as its requests see it. */
 export interface RequestTarget {

@@ -11,17 +11,9 @@
  * Requests go to another thread (thread-pool.ts), unless blocking-calls.ts or read-guard.ts lets a short one block.
  */
 import { fdatasyncSync } from "node:fs";
-import {
-  after,
-  checkBytes,
-  DeviceError,
-  DONE,
-  invariant,
-  messageOf,
-  type PageCache,
-  type WriteOptions,
-} from "@holdfast/environment/internal";
-import { isPageAligned } from "@holdfast/wire-format/internal";
+import { DeviceError, invariant, type PageCache, type WriteOptions } from "@holdfast/environment";
+import { after, checkBytes, DONE, messageOf } from "@holdfast/environment/shared";
+import { isPageAligned } from "@holdfast/wire-format/shared";
 import type { AlignedPool, Slot } from "./aligned-pool.ts";
 import type { BlockingCalls } from "./blocking-calls.ts";
 import {

@@ -3,8 +3,9 @@
  *
  * The places and magic numbers are those that blkid(8) documents and looks for; each is the format's own, published one.
  */
-import { type BlockDevice, BLOCK_BYTES, objectWith } from "@holdfast/environment/internal";
-import { BLOCK_MAGIC } from "@holdfast/wire-format/internal";
+import { type BlockDevice, BLOCK_BYTES } from "@holdfast/environment";
+import { objectWith } from "@holdfast/environment/shared";
+import { BLOCK_MAGIC } from "@holdfast/wire-format/shared";
 
 /** The kind and the position of a recognized signature. */
 export interface ForeignSignature {

@@ -13,9 +13,10 @@
  */
 import { type BigIntStats, readlinkSync, statSync } from "node:fs";
 import { dirname, resolve } from "node:path";
-import { codeOf, DeviceError, DONE, type Logger } from "@holdfast/environment/internal";
+import { DeviceError, type Logger } from "@holdfast/environment";
+import { codeOf, DONE } from "@holdfast/environment/shared";
 import { monotonicMs } from "@holdfast/environment/real-time";
-import { isSameFile } from "@holdfast/host/internal";
+import { isSameFile } from "@holdfast/host/shared";
 import { isStale, measureError } from "./device-request.ts";
 import { closeDescriptor, openDescriptor, realPath, statDescriptor, statPath } from "./file-calls.ts";
 

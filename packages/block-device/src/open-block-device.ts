@@ -5,19 +5,21 @@ import { constants } from "node:fs";
 import { access as checkAccess } from "node:fs/promises";
 import { resolve } from "node:path";
 import {
-  checkBoolean,
-  checkSignal,
-  checkText,
-  codeOf,
   DeviceError,
-  messageOf,
-  objectWith,
   type OptionChecks,
   optionsOf,
   SILENT_LOGGER,
   suggestedCommand,
   withoutSecrets,
-} from "@holdfast/environment/internal";
+} from "@holdfast/environment";
+import {
+  checkBoolean,
+  checkSignal,
+  checkText,
+  codeOf,
+  messageOf,
+  objectWith,
+} from "@holdfast/environment/shared";
 import { currentHost } from "@holdfast/host";
 import { AlignedPool } from "./aligned-pool.ts";
 import { BlockingCalls } from "./blocking-calls.ts";

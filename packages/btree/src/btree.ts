@@ -13,6 +13,7 @@
  * Cost: a read visits one node per level; a change copies one node per level, in memory. n entries of b bytes make
  * trees of log(n) to the base of about 4000/b levels.
  */
+import { invariant, type OptionChecks, optionsOf } from "@holdfast/environment";
 import {
   bigintIn,
   checkBoolean,
@@ -20,15 +21,13 @@ import {
   checkOptions,
   copyBytes,
   integerIn,
-  invariant,
   keepOutcome,
   objectWith,
-  type OptionChecks,
-  optionsOf,
   U64_MAX,
   wrongType,
-} from "@holdfast/environment/internal";
-import { BLOCK_PAYLOAD_BYTES, BlockRef, NO_BLOCK, equalBytes } from "@holdfast/wire-format/internal";
+} from "@holdfast/environment/shared";
+import { BlockRef, NO_BLOCK } from "@holdfast/wire-format";
+import { BLOCK_PAYLOAD_BYTES, equalBytes } from "@holdfast/wire-format/shared";
 import { type ScanRange, TreeCursor, type TreeEntry } from "./cursor.ts";
 import { type Change, type TreeState, applyChange } from "./edit.ts";
 import { flushState } from "./flush.ts";

@@ -10,7 +10,8 @@
  * deletes included, because a new separator can be longer than the old one.
  */
 import { invariant } from "@holdfast/environment";
-import { BlockRef, equalBytes } from "@holdfast/wire-format/internal";
+import { BlockRef } from "@holdfast/wire-format";
+import { equalBytes } from "@holdfast/wire-format/shared";
 import { TREE_LEVEL_MAX } from "./limits.ts";
 import {
   type Branch,

@@ -7,15 +7,8 @@
  * Whether the node may stand where it was found is {@link checkPlace}.
  */
 import { invariant } from "@holdfast/environment";
-import {
-  BlockRef,
-  type Format,
-  type StructCodec,
-  compareBytes,
-  struct,
-  u16,
-  u8,
-} from "@holdfast/wire-format/internal";
+import { BlockRef, type Format, type StructCodec, struct, u16 } from "@holdfast/wire-format";
+import { compareBytes, u8 } from "@holdfast/wire-format/shared";
 import { TreeCorruptError } from "./errors.ts";
 import { TREE_KEY_BYTES_MAX, TREE_LEVEL_MAX, TREE_VALUE_BYTES_MAX } from "./limits.ts";
 import { type Child, ENTRY_HEADER_BYTES, NODE_HEADER_BYTES, type TreeNode } from "./node.ts";

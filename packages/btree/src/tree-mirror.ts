@@ -4,8 +4,10 @@
  * Two versions of a copy-on-write tree share every subtree that did not change, and a reference names its subtree by hash. So the mirror
  * reads only the nodes that it does not hold. It never reads the old version, whose blocks may be in use again.
  */
-import { bigintIn, copyBytes, invariant, objectWith, U64_MAX } from "@holdfast/environment/internal";
-import { type BlockRef, compareBytes, equalBytes } from "@holdfast/wire-format/internal";
+import { invariant } from "@holdfast/environment";
+import { bigintIn, copyBytes, objectWith, U64_MAX } from "@holdfast/environment/shared";
+import type { BlockRef } from "@holdfast/wire-format";
+import { compareBytes, equalBytes } from "@holdfast/wire-format/shared";
 import type { TreeEntry } from "./cursor.ts";
 import type { Leaf, TreeNode } from "./node.ts";
 import { type Place, checkPlace, decodeNode } from "./node-codec.ts";

@@ -5,7 +5,8 @@
  * manifest of now before anything is changed.
  */
 import type { SegmentExtent, SegmentRef } from "@holdfast/segment";
-import { type KeyRange, compareBytes } from "@holdfast/wire-format/internal";
+import type { KeyRange } from "@holdfast/wire-format";
+import { compareBytes } from "@holdfast/wire-format/shared";
 import { CompactionRefusedError } from "./errors.ts";
 import { type CompactionJob, type CompactionResult, replacedBy, unusedExtents, writtenBy } from "./job.ts";
 import { hullOf } from "./manifest-view.ts";

@@ -7,11 +7,10 @@ import {
   type PositionedCursor,
   SegmentReader,
   type SegmentRef,
-  comparePositions,
   concatenateCursors,
   mergeCursors,
-  sinceAt,
-} from "@holdfast/segment/internal";
+} from "@holdfast/segment";
+import { comparePositions, sinceAt } from "@holdfast/segment/shared";
 import type { KeyRange } from "@holdfast/wire-format";
 import type { CompactionJob } from "./job.ts";
 import { compareAge, compareFirst, hullOf, rangeOf } from "./manifest-view.ts";

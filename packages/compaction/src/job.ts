@@ -7,16 +7,10 @@ import {
   type Kind,
   type MessageCodec,
   type StructCodec,
-  array,
-  binary,
-  bool,
-  compareBytes,
-  keyKind,
   message,
-  optional,
   uint,
-  uint64,
-} from "@holdfast/wire-format/internal";
+} from "@holdfast/wire-format";
+import { array, binary, bool, compareBytes, keyKind, optional, uint64 } from "@holdfast/wire-format/shared";
 import { type CompactionPlan, JOB_INPUTS_MAX } from "./plan.ts";
 import { JobPast, PILES_MAX, PILE_REF_BYTES, SPARE_IDS } from "./versions/job-past.ts";
 

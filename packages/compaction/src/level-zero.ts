@@ -3,7 +3,8 @@
  * disjoint and therefore searched like a deeper level. I4: reads and limits count sources, however long a run is.
  */
 import type { SegmentRef } from "@holdfast/segment";
-import { type Key, type KeyRange, compareBytes } from "@holdfast/wire-format/internal";
+import type { Key, KeyRange } from "@holdfast/wire-format";
+import { compareBytes } from "@holdfast/wire-format/shared";
 import type { Level } from "./level.ts";
 
 /** Positions on a level; `to` is not included. */

@@ -5,7 +5,8 @@
  * the version that they began with. Each node holds the sums of its subtree, so planning and accounting never walk over a level.
  */
 import type { SegmentRef } from "@holdfast/segment";
-import { type Key, compareBytes } from "@holdfast/wire-format/internal";
+import type { Key } from "@holdfast/wire-format";
+import { compareBytes } from "@holdfast/wire-format/shared";
 
 /** A subtree weighs at most so many times its sibling. With {@link INNER_RATIO}, one rotation restores that after any single change. */
 const WEIGHT_RATIO = 3;

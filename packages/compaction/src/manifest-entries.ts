@@ -10,10 +10,12 @@
  *
  * A segment that was set aside has its id and its order in place of the first key. So the many small outputs of one merge share leaves.
  */
-import { TREE_VALUE_BYTES_MAX } from "@holdfast/btree/internal";
-import { concatBytes, isRangeError } from "@holdfast/environment/internal";
+import { TREE_VALUE_BYTES_MAX } from "@holdfast/btree/shared";
+import { isRangeError } from "@holdfast/environment";
+import { concatBytes } from "@holdfast/environment/shared";
 import { SegmentRef } from "@holdfast/segment";
-import { KEY_BYTES, type Key, equalBytes } from "@holdfast/wire-format/internal";
+import type { Key } from "@holdfast/wire-format";
+import { KEY_BYTES, equalBytes } from "@holdfast/wire-format/shared";
 import { ManifestError } from "./errors.ts";
 import { ASIDE_LEVEL } from "./versions/aside.ts";
 

@@ -7,7 +7,8 @@
  *   2. Of one key, a version on a smaller level is newer; on level 0, the one in the segment of greater order.
  */
 import { type SegmentRef } from "@holdfast/segment";
-import { type Key, type KeyRange, compareBytes } from "@holdfast/wire-format/internal";
+import type { Key, KeyRange } from "@holdfast/wire-format";
+import { compareBytes } from "@holdfast/wire-format/shared";
 import { ManifestError } from "./errors.ts";
 import { Level } from "./level.ts";
 import { LevelZero, type Positions } from "./level-zero.ts";

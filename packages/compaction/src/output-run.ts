@@ -2,17 +2,10 @@
  * Writes the live outputs of a job, and decides which deletions go.
  */
 import { BLOCK_BYTES } from "@holdfast/environment";
-import {
-  type ItemPosition,
-  type SegmentRef,
-  SegmentWriter,
-  comparePositions,
-  cutAt,
-  leastSegmentBlocks,
-  noPosition,
-  sinceAt,
-} from "@holdfast/segment/internal";
-import { KEY_BYTES, type Key } from "@holdfast/wire-format/internal";
+import { type ItemPosition, type SegmentRef, SegmentWriter, leastSegmentBlocks } from "@holdfast/segment";
+import { comparePositions, cutAt, noPosition, sinceAt } from "@holdfast/segment/shared";
+import type { Key } from "@holdfast/wire-format";
+import { KEY_BYTES } from "@holdfast/wire-format/shared";
 import { CompactionSpaceError } from "./errors.ts";
 import type { CompactionJob, CompactionOutput } from "./job.ts";
 import { rangeOf } from "./manifest-view.ts";

@@ -20,15 +20,8 @@
  * returned of such a job could overlap the rest of the run.
  */
 import { SEGMENT_BLOCKS, SEGMENT_BLOCKS_MIN, type SegmentRef } from "@holdfast/segment";
-import {
-  FIRST_KEY,
-  type Key,
-  type KeyRange,
-  compareBytes,
-  nextKey,
-  previousKey,
-  rangesOverlap,
-} from "@holdfast/wire-format/internal";
+import type { Key, KeyRange } from "@holdfast/wire-format";
+import { FIRST_KEY, compareBytes, nextKey, previousKey, rangesOverlap } from "@holdfast/wire-format/shared";
 import type { Level } from "./level.ts";
 import { LEVELS_MAX, type ManifestView, blocksOf, hullOf, rangeOf } from "./manifest-view.ts";
 import { RUN_END_BLOCKS, runEndBlocksOf, segmentBlocksOf } from "./output-room.ts";

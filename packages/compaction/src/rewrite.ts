@@ -9,8 +9,9 @@
  * How much a segment hides of an older one is estimated: as if its keys were spread evenly over what it covers. What was
  * rewritten under a segment is not rewritten for its sake again.
  */
-import { CHUNK_BLOCKS, type SegmentRef } from "@holdfast/segment/internal";
-import { FIRST_KEY, rangesOverlap } from "@holdfast/wire-format/internal";
+import type { SegmentRef } from "@holdfast/segment";
+import { CHUNK_BLOCKS } from "@holdfast/segment/shared";
+import { FIRST_KEY, rangesOverlap } from "@holdfast/wire-format/shared";
 import type { CompactionJob, CompactionResult } from "./job.ts";
 import { type ManifestView, blocksOf, hullOf, rangeOf } from "./manifest-view.ts";
 import { longItemBlocksOf, segmentBlocksOf } from "./output-room.ts";

@@ -5,8 +5,9 @@
  * the blocks granted with the job, so a worker may stop at any instruction.
  */
 import type { BlockDevice, Clock } from "@holdfast/environment";
-import { type ItemCursor, KeyProbe, SegmentReader, noPosition, sinceAt } from "@holdfast/segment/internal";
-import { compareBytes } from "@holdfast/wire-format/internal";
+import { type ItemCursor, KeyProbe, SegmentReader } from "@holdfast/segment";
+import { noPosition, sinceAt } from "@holdfast/segment/shared";
+import { compareBytes } from "@holdfast/wire-format/shared";
 import { checkJob } from "./check-job.ts";
 import { CompactionSpaceError } from "./errors.ts";
 import { NewerKeys, mergeInputs, newerKeys } from "./inputs.ts";

@@ -1,6 +1,25 @@
-export { isError, isRangeError, isTypeError } from "./any-realm.ts";
-export { type Check, isBytes, type OptionChecks } from "./arguments.ts";
-export type { BlockExtent } from "./block-extent.ts";
+export { type Check, isBytes, type OptionChecks } from "./arguments/arguments.ts";
+export {
+  type Cancellation,
+  optionsOf,
+  signalOf,
+  type SignalOptions,
+  strictOptionsOf,
+} from "./arguments/options.ts";
+export type { RetiredOptions } from "./arguments/retired-options.ts";
+export { deferred, type Deferred, Mutex, sleep } from "./concurrency/waiting.ts";
+export {
+  CancelledError,
+  DeviceError,
+  type DeviceErrorCode,
+  type ErrorCategory,
+  type Facts,
+  HoldfastError,
+  TransportError,
+  type TransportErrorCode,
+} from "./errors/holdfast-error.ts";
+export { invariant, InvariantError } from "./errors/invariant.ts";
+export type { BlockExtent } from "./ports/block-extent.ts";
 export type {
   DatasetEndpoint,
   DatasetOmission,
@@ -24,7 +43,7 @@ export type {
   VolumeCopyCalls,
   VolumeFacts,
   WantedObject,
-} from "./dataset-endpoint.ts";
+} from "./ports/dataset-endpoint.ts";
 export type {
   Fence,
   FenceAgent,
@@ -34,20 +53,8 @@ export type {
   Processes,
   ProcessActivity,
   ProcessIdentity,
-} from "./fencing.ts";
-export {
-  CancelledError,
-  DeviceError,
-  type DeviceErrorCode,
-  type ErrorCategory,
-  type Facts,
-  HoldfastError,
-  TransportError,
-  type TransportErrorCode,
-} from "./holdfast-error.ts";
-export { invariant, InvariantError } from "./invariant.ts";
-export { type Cancellation, optionsOf, signalOf, type SignalOptions, strictOptionsOf } from "./options.ts";
-export type { OriginHeaders } from "./origin-headers.ts";
+} from "./ports/fencing.ts";
+export type { OriginHeaders } from "./ports/origin-headers.ts";
 export {
   type Origin,
   type OriginEntry,
@@ -56,7 +63,7 @@ export {
   type OriginFacts,
   type OriginListOptions,
   type OriginObject,
-} from "./origin.ts";
+} from "./ports/origin.ts";
 export {
   type BlockDevice,
   type ByteStream,
@@ -77,12 +84,11 @@ export {
   SILENT_LOGGER,
   type Transport,
   type WriteOptions,
-} from "./ports.ts";
-export type { RetiredOptions } from "./retired-options.ts";
-export { withoutSecrets } from "./secrets.ts";
-export { suggestedCommand } from "./shell-words.ts";
+} from "./ports/ports.ts";
+export { withoutSecrets } from "./privacy/secrets.ts";
+export { isError, isRangeError, isTypeError } from "./runtime/any-realm.ts";
+export { utf8, type Utf8 } from "./runtime/web-globals.ts";
+export { suggestedCommand } from "./text/shell-words.ts";
+export { visible } from "./text/visible-text.ts";
 export { BLOCK_BYTES, blockOffset } from "./units.ts";
-export { visible } from "./visible-text.ts";
-export { deferred, type Deferred, Mutex, sleep } from "./waiting.ts";
-export { utf8, type Utf8 } from "./web-globals.ts";
 export * from "./deprecated.ts";

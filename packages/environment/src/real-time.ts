@@ -4,9 +4,9 @@
  * A member has heartbeats and leases that other processes judge, and sockets and disks that do not wait for a test to advance its clock.
  * So each function is taken once, when this module loads. If it is a fake already, a substitute is built from what no runner replaces.
  */
-import { type Scheduler, type Timer, type Timers, timersOn } from "./scheduler-timers.ts";
+import { type Scheduler, type Timer, type Timers, timersOn } from "./runtime/scheduler-timers.ts";
 
-export type { Timer } from "./scheduler-timers.ts";
+export type { Timer } from "./runtime/scheduler-timers.ts";
 
 interface Builtins {
   readonly "node:perf_hooks": { readonly performance: { now(): number } };

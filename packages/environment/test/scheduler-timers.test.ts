@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { deferred } from "../src/index.ts";
-import { type Timers, timersOn } from "../src/scheduler-timers.ts";
+import { type Timers, timersOn } from "../src/runtime/scheduler-timers.ts";
 
 interface Wait {
   readonly ms: number;

@@ -3,12 +3,8 @@ import { createHash } from "node:crypto";
 import { constants } from "node:fs";
 import { open } from "node:fs/promises";
 import { hostname } from "node:os";
-import {
-  BOOTLESS_NAMESPACE,
-  hasCode,
-  type ProcessIdentity,
-  UNKNOWN_PROCESS,
-} from "@holdfast/environment/internal";
+import type { ProcessIdentity } from "@holdfast/environment";
+import { BOOTLESS_NAMESPACE, hasCode, UNKNOWN_PROCESS } from "@holdfast/environment/shared";
 import { syncFile } from "./flush.ts";
 import type { Host, Mount } from "./host.ts";
 

@@ -15,20 +15,10 @@
  * A cancelled wait leaves its request in flight; the grant then lies idle in the cache. Nothing here reads a clock, so
  * events carry no time; nothing allocates when a cached lock is taken or released.
  */
-import {
-  checkFields,
-  checkNoBrokenRules,
-  integerIn,
-  invariant,
-  type OptionChecks,
-} from "@holdfast/environment/internal";
-import {
-  covers,
-  LOCK_REFUSALS,
-  type LockMode,
-  type LockRange,
-  type LockReport,
-} from "@holdfast/lock-protocol/internal";
+import { invariant, type OptionChecks } from "@holdfast/environment";
+import { checkFields, checkNoBrokenRules, integerIn } from "@holdfast/environment/shared";
+import { covers, type LockMode, type LockRange, type LockReport } from "@holdfast/lock-protocol";
+import { LOCK_REFUSALS } from "@holdfast/lock-protocol/shared";
 import type {
   LockClientConfig,
   LockClientCounts,

@@ -7,18 +7,16 @@
  */
 import { isBytes } from "@holdfast/environment";
 import {
-  array,
-  bool,
   bytes,
   type Key,
-  KEY_BYTES,
   type Kind,
   message,
   type MessageCodec,
   struct,
   type StructCodec,
   u64,
-} from "@holdfast/wire-format/internal";
+} from "@holdfast/wire-format";
+import { array, bool, KEY_BYTES } from "@holdfast/wire-format/shared";
 import { lockMode, type LockMode } from "./lock-mode.ts";
 
 /** Requests a lock in a mode. The mode NULL releases the lock. */

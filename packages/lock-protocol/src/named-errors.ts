@@ -1,5 +1,6 @@
 /* The errors of named locks. */
-import { firstCause, HoldfastError } from "@holdfast/environment/internal";
+import { HoldfastError } from "@holdfast/environment";
+import { firstCause } from "@holdfast/environment/shared";
 import type { WaitStep } from "./named-messages.ts";
 
 /** A cycle of waiting in words. */

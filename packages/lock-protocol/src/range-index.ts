@@ -3,7 +3,8 @@
  *
  * A sorted list in chunks: O(log n) to look, O(CHUNK_RANGES_MAX) to change.
  */
-import { invariant, partitionPoint } from "@holdfast/environment/internal";
+import { invariant } from "@holdfast/environment";
+import { partitionPoint } from "@holdfast/environment/shared";
 import type { LockRange } from "./lock-range.ts";
 
 // Half of this many entries move per change on average: a fraction of a microsecond, and 1 M ranges make 2 k chunks.

@@ -18,23 +18,17 @@
  * Effects happen in the order returned, and those for one member reach it in that order: it may see a grant and right
  * behind it the invalidation of that grant. Nothing here reads a clock, a socket or a disk.
  */
-import {
-  bigintIn,
-  checkFields,
-  checkFunction,
-  integerIn,
-  type OptionChecks,
-  U64_MAX,
-} from "@holdfast/environment/internal";
+import type { OptionChecks } from "@holdfast/environment";
+import { bigintIn, checkFields, checkFunction, integerIn, U64_MAX } from "@holdfast/environment/shared";
 import {
   conflictTarget,
   covers,
-  LOCK_REFUSALS,
   type LockMode,
   type LockRange,
   RangeIndex,
   writeSeqOf,
-} from "@holdfast/lock-protocol/internal";
+} from "@holdfast/lock-protocol";
+import { LOCK_REFUSALS } from "@holdfast/lock-protocol/shared";
 import { type Claim, type Holder, LockEntry } from "./lock-entry.ts";
 import { LockFamilies, type LockPart, type SplitLock } from "./lock-families.ts";
 import { type LockPlace, LockSpans } from "./lock-spans.ts";

@@ -8,7 +8,8 @@
  * The secret itself is never sent. The layer above decides where beacons are written and read.
  */
 import { type Cryptography, utf8 } from "@holdfast/environment";
-import { LONE_FRAME_BYTES, type StructCodec, bytes, struct, u64 } from "@holdfast/wire-format/internal";
+import { type StructCodec, bytes, struct, u64 } from "@holdfast/wire-format";
+import { LONE_FRAME_BYTES } from "@holdfast/wire-format/shared";
 import { COMMAND_BEACON, COMMAND_SIGHTING } from "./codes.ts";
 import type { Nonces } from "./greeting.ts";
 import { NO_PROOF, PROOF_BYTES, frameOutside, isProven, prove } from "./greeting-frames.ts";

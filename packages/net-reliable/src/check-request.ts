@@ -1,5 +1,6 @@
-import { invariant, checkBytes, wrongType } from "@holdfast/environment/internal";
-import { FRAME_BODY_BYTES_MAX } from "@holdfast/wire-format/internal";
+import { invariant } from "@holdfast/environment";
+import { checkBytes, wrongType } from "@holdfast/environment/shared";
+import { FRAME_BODY_BYTES_MAX } from "@holdfast/wire-format/shared";
 import { COMMAND_COME, COMMAND_FAREWELL, RESERVED_MIN } from "./codes.ts";
 import { unexpectedCommand } from "./errors.ts";
 

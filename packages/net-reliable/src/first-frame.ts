@@ -1,11 +1,5 @@
-import {
-  BATCH_HEADER_BYTES,
-  type Frame,
-  type FrameSpace,
-  batchLength,
-  decodeFrame,
-  frameSpace,
-} from "@holdfast/wire-format/internal";
+import type { Frame, FrameSpace } from "@holdfast/wire-format";
+import { BATCH_HEADER_BYTES, batchLength, decodeFrame, frameSpace } from "@holdfast/wire-format/shared";
 import { SessionError } from "./errors.ts";
 
 /** The command and length of an expected frame. */

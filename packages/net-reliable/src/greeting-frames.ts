@@ -2,8 +2,9 @@
  * Code that the greetings of sessions and streams share. Their frames have no sequence number. The last field of an authenticated frame is
  * its proof: HMAC-SHA-256 with the volume's key over a salt (the side's label and the nonces) and the rest of the message.
  */
-import { concatBytes, type Cryptography } from "@holdfast/environment/internal";
-import { encodeFrame } from "@holdfast/wire-format/internal";
+import type { Cryptography } from "@holdfast/environment";
+import { concatBytes } from "@holdfast/environment/shared";
+import { encodeFrame } from "@holdfast/wire-format/shared";
 
 /** Bytes of a proof. */
 export const PROOF_BYTES = 32;

@@ -9,25 +9,10 @@
  * differ, so one side's proof cannot be replayed as the other's. Every process that can read the volume knows the key. A refusal has a
  * proof too, because another program may be listening at a reused address.
  */
-import {
-  bigintIn,
-  checkBytes,
-  copyBytes,
-  isRangeError,
-  U64_MAX,
-  type Cryptography,
-  utf8,
-} from "@holdfast/environment/internal";
-import {
-  LONE_FRAME_BYTES,
-  type StructCodec,
-  bytes,
-  flag,
-  struct,
-  u16,
-  u53,
-  u64,
-} from "@holdfast/wire-format/internal";
+import { isRangeError, type Cryptography, utf8 } from "@holdfast/environment";
+import { bigintIn, checkBytes, copyBytes, U64_MAX } from "@holdfast/environment/shared";
+import { type StructCodec, bytes, struct, u16, u64 } from "@holdfast/wire-format";
+import { LONE_FRAME_BYTES, flag, u53 } from "@holdfast/wire-format/shared";
 import { COMMAND_CHALLENGE, COMMAND_GREETING, COMMAND_WELCOME } from "./codes.ts";
 import { SessionError } from "./errors.ts";
 import { NO_PROOF, PROOF_BYTES, frameOutside, isProven, prove } from "./greeting-frames.ts";

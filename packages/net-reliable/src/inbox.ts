@@ -1,4 +1,4 @@
-import { copyBytes } from "@holdfast/environment/internal";
+import { copyBytes } from "@holdfast/environment/shared";
 import type { Frame } from "@holdfast/wire-format";
 import { WAITING_FRAME_BYTES } from "./limits.ts";
 

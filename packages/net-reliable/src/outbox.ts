@@ -9,17 +9,16 @@
  * would add work to every request.
  */
 import { invariant } from "@holdfast/environment";
+import type { FrameHeader, FrameSpace } from "@holdfast/wire-format";
 import {
   BATCH_HEADER_BYTES,
   FRAME_HEADER_BYTES,
-  type FrameHeader,
-  type FrameSpace,
   frameBytesAt,
   frameIdAt,
   frameSpace,
   writeBatchHeader,
   writeFrame,
-} from "@holdfast/wire-format/internal";
+} from "@holdfast/wire-format/shared";
 import { outOfRange } from "./errors.ts";
 
 /** Where the body of an unanswered request is kept: in a chunk, or in bytes of its own. */

@@ -10,13 +10,8 @@
  * A session moves from an older connection to a newer one in one step (N2, N6). No answer is lost in the move, because answers belong to
  * the session and not to a connection (N1).
  */
-import {
-  type Cancel,
-  checkRetiredOptions,
-  type Cryptography,
-  invariant,
-  type RetiredOptions,
-} from "@holdfast/environment/internal";
+import { type Cancel, type Cryptography, invariant, type RetiredOptions } from "@holdfast/environment";
+import { checkRetiredOptions } from "@holdfast/environment/shared";
 import type { Frame } from "@holdfast/wire-format";
 import { type Beacon, isSighted } from "./beacon.ts";
 import { COMMAND_COME, REFUSAL } from "./codes.ts";

@@ -16,8 +16,10 @@
  * This machine reads no clock and does no I/O. Frames go in by `receive`; bytes come out by `drain`. It calls back
  * instead of returning effects, because it is the hot path: an effect per frame would cost more than the frame.
  */
-import { copyBytes, type Cancel, invariant } from "@holdfast/environment/internal";
-import { FRAME_FLAG_RESPONSE, FRAME_HEADER_BYTES, type Frame } from "@holdfast/wire-format/internal";
+import { type Cancel, invariant } from "@holdfast/environment";
+import { copyBytes } from "@holdfast/environment/shared";
+import type { Frame } from "@holdfast/wire-format";
+import { FRAME_FLAG_RESPONSE, FRAME_HEADER_BYTES } from "@holdfast/wire-format/shared";
 import { checkAnswer, checkAsked, checkRequest } from "./check-request.ts";
 import { CALL_ABORTED, CALL_ANSWER_DROPPED, CALL_MALFORMED, COMMAND_HEARTBEAT } from "./codes.ts";
 import { isPeersFault, outOfRange, overLimit, unexpectedCommand } from "./errors.ts";

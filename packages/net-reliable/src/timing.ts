@@ -1,4 +1,5 @@
-import { checkFields, numberIn, type OptionChecks } from "@holdfast/environment/internal";
+import type { OptionChecks } from "@holdfast/environment";
+import { checkFields, numberIn } from "@holdfast/environment/shared";
 
 /** Times of a session, in milliseconds. */
 export interface SessionTiming {

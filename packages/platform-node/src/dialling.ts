@@ -2,7 +2,8 @@
  * Waits for a socket that dials, whatever speaks on it afterwards.
  */
 import type { Socket } from "node:net";
-import { type Cancel, messageOf, onAbort, sleep } from "@holdfast/environment/internal";
+import { type Cancel, sleep } from "@holdfast/environment";
+import { messageOf, onAbort } from "@holdfast/environment/shared";
 import { clearTimeout, monotonicMs, setTimeout } from "@holdfast/environment/real-time";
 import { currentHost } from "@holdfast/host";
 import { nodeClock } from "./clock.ts";

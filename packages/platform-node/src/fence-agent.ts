@@ -8,17 +8,13 @@
 import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
 import { Socket } from "node:net";
 import {
-  checkText,
   deferred,
   type Fence,
   type FenceAgent,
   type FenceAnswer,
   type FenceTarget,
-  hasCode,
-  hexId,
-  messageOf,
-  numberIn,
-} from "@holdfast/environment/internal";
+} from "@holdfast/environment";
+import { checkText, hasCode, hexId, messageOf, numberIn } from "@holdfast/environment/shared";
 import { clearTimeout, setImmediate, setTimeout } from "@holdfast/environment/real-time";
 import { AgentOutput } from "./agent-output.ts";
 

@@ -5,7 +5,8 @@
  * number, in all and per remote address, and in time; and the log is bounded, for whoever can fail can fail often.
  */
 import type { Socket } from "node:net";
-import { codeOf, type Logger } from "@holdfast/environment/internal";
+import type { Logger } from "@holdfast/environment";
+import { codeOf } from "@holdfast/environment/shared";
 import { monotonicMs } from "@holdfast/environment/real-time";
 
 /** A handshake that takes longer is cut off. */

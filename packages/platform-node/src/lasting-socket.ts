@@ -10,7 +10,8 @@
  */
 import { chmodSync } from "node:fs";
 import { lstat, rename, unlink } from "node:fs/promises";
-import { type ByteStream, codeOf, type Logger, type MemberSocket } from "@holdfast/environment/internal";
+import type { ByteStream, Logger, MemberSocket } from "@holdfast/environment";
+import { codeOf } from "@holdfast/environment/shared";
 import { clearTimeout, setTimeout, type Timer } from "@holdfast/environment/real-time";
 import type { NodeListener, NodeTransport } from "./transport.ts";
 

@@ -1,7 +1,8 @@
 /* What members have beside a volume: sockets, signs (member-sign.ts), and the request to turn the signs into sockets. */
 import { type BigIntStats, lstatSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { codeOf, sleep } from "@holdfast/environment/internal";
+import { sleep } from "@holdfast/environment";
+import { codeOf } from "@holdfast/environment/shared";
 import { wallClockMs } from "@holdfast/environment/real-time";
 import { currentHost } from "@holdfast/host";
 import { nodeClock } from "./clock.ts";

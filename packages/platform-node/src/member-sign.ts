@@ -17,8 +17,9 @@ import {
   rmSync,
   writeSync,
 } from "node:fs";
-import { codeOf } from "@holdfast/environment/internal";
-import { currentHost, isSameFile } from "@holdfast/host/internal";
+import { codeOf } from "@holdfast/environment/shared";
+import { currentHost } from "@holdfast/host";
+import { isSameFile } from "@holdfast/host/shared";
 
 /** What a sign without a lock says. */
 export interface SignText {

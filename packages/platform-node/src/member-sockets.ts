@@ -20,21 +20,19 @@ import { createHash } from "node:crypto";
 import { type BigIntStats, lstatSync, realpathSync } from "node:fs";
 import { lstat, opendir, readdir, realpath } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
-import {
-  type ByteStream,
-  hasCode,
-  hexId,
-  isBootless,
-  isTraceable,
-  type Logger,
-  type MemberSocket,
-  type MemberSockets,
-  type Processes,
-  type ProcessIdentity,
-  type SharedFiles,
-} from "@holdfast/environment/internal";
+import type {
+  ByteStream,
+  Logger,
+  MemberSocket,
+  MemberSockets,
+  Processes,
+  ProcessIdentity,
+  SharedFiles,
+} from "@holdfast/environment";
+import { hasCode, hexId, isBootless, isTraceable } from "@holdfast/environment/shared";
 import { wallClockMs } from "@holdfast/environment/real-time";
-import { currentHost, isThere, namespaceOf } from "@holdfast/host/internal";
+import { currentHost } from "@holdfast/host";
+import { isThere, namespaceOf } from "@holdfast/host/shared";
 import { isRemoved, LastingSocket, type LastingSocketOptions } from "./lasting-socket.ts";
 import { isAnswered, isListening } from "./listening.ts";
 import { ENTRY_SUFFIX, entryAt, knock, LocalEntries } from "./member-entries.ts";

@@ -1,6 +1,7 @@
 /* The processes of this host, as the port of a member. */
 import type { Processes } from "@holdfast/environment";
-import { currentHost, isShown } from "@holdfast/host/internal";
+import { currentHost } from "@holdfast/host";
+import { isShown } from "@holdfast/host/shared";
 import { activityOf } from "./process-activity.ts";
 import { hasGuard } from "./process-guards.ts";
 

@@ -6,12 +6,9 @@ import {
   type ByteStream,
   type ByteStreamHandlers,
   invariant,
-  checkBytes,
-  checkFields,
-  checkText,
-  objectWith,
   type OptionChecks,
-} from "@holdfast/environment/internal";
+} from "@holdfast/environment";
+import { checkBytes, checkFields, checkText, objectWith } from "@holdfast/environment/shared";
 import { clearTimeout, nextTick, setTimeout, type Timer } from "@holdfast/environment/real-time";
 import { Gathering } from "./gathering.ts";
 import { LINGER_MS, QUEUE_HIGH_BYTES, QUEUE_LOW_BYTES } from "./stream-limits.ts";

@@ -7,15 +7,8 @@
  * Messages: a `Uint8Array` is bytes; a number says how many bytes were taken; `"end"` says that no bytes follow.
  */
 import type { MessagePort } from "node:worker_threads";
-import {
-  type ByteStream,
-  type ByteStreamHandlers,
-  invariant,
-  checkBytes,
-  checkText,
-  isBytes,
-  objectWith,
-} from "@holdfast/environment/internal";
+import { type ByteStream, type ByteStreamHandlers, invariant, isBytes } from "@holdfast/environment";
+import { checkBytes, checkText, objectWith } from "@holdfast/environment/shared";
 import { clearTimeout, nextTick, setTimeout, type Timer } from "@holdfast/environment/real-time";
 import { Gathering } from "./gathering.ts";
 import { LINGER_MS, QUEUE_HIGH_BYTES, QUEUE_LOW_BYTES } from "./stream-limits.ts";

@@ -4,8 +4,9 @@
  * The files are read on the calling thread. They come from the kernel's memory, and the answer is needed when threads are scarce.
  */
 import { readdirSync, readFileSync, readlinkSync } from "node:fs";
-import { codeOf, type ProcessActivity, type ProcessIdentity } from "@holdfast/environment/internal";
-import { parseProcessStat, statFields, threadOf } from "@holdfast/host/internal";
+import type { ProcessActivity, ProcessIdentity } from "@holdfast/environment";
+import { codeOf } from "@holdfast/environment/shared";
+import { parseProcessStat, statFields, threadOf } from "@holdfast/host/shared";
 
 /** /proc counts processor time in hundredths of a second. */
 const TICK_MS = 10;

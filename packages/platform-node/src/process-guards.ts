@@ -4,9 +4,10 @@
  */
 import { readdirSync, readFileSync } from "node:fs";
 import { readFile } from "node:fs/promises";
-import { codeOf, type ProcessIdentity } from "@holdfast/environment/internal";
+import type { ProcessIdentity } from "@holdfast/environment";
+import { codeOf } from "@holdfast/environment/shared";
 import { nextTurn } from "@holdfast/environment/real-time";
-import { statFields } from "@holdfast/host/internal";
+import { statFields } from "@holdfast/host/shared";
 
 /** A guard's word is this, the number of its process, a dot, and the start time of that process. */
 export const GUARD_WORD_PREFIX = "holdfast-guard-of-";

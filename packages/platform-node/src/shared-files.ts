@@ -7,13 +7,8 @@
 import { createHash, randomBytes } from "node:crypto";
 import { closeSync, constants, ftruncateSync, openSync, readSync, unlinkSync, writeSync } from "node:fs";
 import { join } from "node:path";
-import {
-  codeOf,
-  type Logger,
-  type SharedFile,
-  type SharedFileReader,
-  type SharedFiles,
-} from "@holdfast/environment/internal";
+import type { Logger, SharedFile, SharedFileReader, SharedFiles } from "@holdfast/environment";
+import { codeOf } from "@holdfast/environment/shared";
 import { currentHost } from "@holdfast/host";
 
 const { O_CREAT, O_EXCL, O_NOFOLLOW, O_NONBLOCK, O_RDONLY, O_WRONLY } = constants;

@@ -9,8 +9,7 @@
  */
 import { writeSync } from "node:fs";
 import type { Socket } from "node:net";
-import { type ByteStream, type ByteStreamHandlers, invariant } from "@holdfast/environment";
-import { isError } from "@holdfast/environment/internal";
+import { type ByteStream, type ByteStreamHandlers, invariant, isError } from "@holdfast/environment";
 import { clearTimeout, nextTick, setTimeout, type Timer } from "@holdfast/environment/real-time";
 import type { Polling } from "./polling.ts";
 import { descriptorOf, type ReadTarget } from "./reading.ts";

@@ -4,17 +4,8 @@
  * Whoever makes a stream offers one end at an address, and `connect` gives the other end to whoever dials it. So
  * protocols that dial and listen run over connections that somebody else set up.
  */
-import {
-  type ByteStream,
-  CancelledError,
-  checkFunction,
-  checkSignal,
-  checkText,
-  type Listener,
-  messageOf,
-  objectWith,
-  type Transport,
-} from "@holdfast/environment/internal";
+import { type ByteStream, CancelledError, type Listener, type Transport } from "@holdfast/environment";
+import { checkFunction, checkSignal, checkText, messageOf, objectWith } from "@holdfast/environment/shared";
 import { cancelledDial, transportError } from "./failures.ts";
 
 const ADDRESS = /^stream:[\w.:/-]{1,200}$/;

@@ -14,22 +14,24 @@ import {
 } from "node:tls";
 import {
   type ByteStream,
+  type Listener,
+  type Logger,
+  type OptionChecks,
+  SILENT_LOGGER,
+  type Transport,
+} from "@holdfast/environment";
+import {
   checkBoolean,
   checkBytes,
   checkFunction,
   checkOptions,
   checkSignal,
   checkText,
-  type Listener,
-  type Logger,
   messageOf,
   numberIn,
   objectWith,
-  type OptionChecks,
-  SILENT_LOGGER,
   textUpTo,
-  type Transport,
-} from "@holdfast/environment/internal";
+} from "@holdfast/environment/shared";
 import {
   type HostAddress,
   type StreamAddress,

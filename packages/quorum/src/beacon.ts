@@ -4,7 +4,8 @@
  * Beacons are stored among the hints, where any voter may overwrite them a moment later. They look like hints of a generation that never
  * occurs, so voters ignore them. Each beacon is written to two blocks. If both are lost, the greeting is repeated.
  */
-import { BlockType, openBlock, sealBlock, toHex } from "@holdfast/wire-format/internal";
+import { BlockType, openBlock, sealBlock } from "@holdfast/wire-format";
+import { toHex } from "@holdfast/wire-format/shared";
 import { HintBody } from "./hint.ts";
 import type { QuorumRegion } from "./region.ts";
 import { unlessDamaged } from "./unless-damaged.ts";

@@ -14,7 +14,8 @@
  * leaves commits such a record. A deposed server writes one too, with the content of its last record. A server that stopped before copy 1
  * of its first record never touches that copy, and signs out in copy 0.
  */
-import { checkRetiredOptions, invariant, type RetiredOptions } from "@holdfast/environment/internal";
+import { invariant, type RetiredOptions } from "@holdfast/environment";
+import { checkRetiredOptions } from "@holdfast/environment/shared";
 import { type BlocksRead, countIds, type IoEffect, type IoEvent, type NextId } from "./block-reading.ts";
 import { Check, type CheckEffect } from "./check.ts";
 import { RecordWriteError } from "./errors.ts";

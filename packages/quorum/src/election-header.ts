@@ -11,16 +11,8 @@
  * advanced copy counts, so the header is correct after a crash at any point.
  */
 import { BLOCK_BYTES } from "@holdfast/environment";
-import {
-  BlockType,
-  flag,
-  openBlock,
-  type StructCodec,
-  sealBlock,
-  struct,
-  u16,
-  u32,
-} from "@holdfast/wire-format/internal";
+import { BlockType, openBlock, type StructCodec, sealBlock, struct, u16 } from "@holdfast/wire-format";
+import { flag, u32 } from "@holdfast/wire-format/shared";
 import type { FormattedBlock } from "./format.ts";
 import type { QuorumRegion } from "./region.ts";
 import { unlessDamaged } from "./unless-damaged.ts";

@@ -18,7 +18,8 @@
  *
  * The order of the effects is the proof. Do not change it without running docs/protocols/election.pml again.
  */
-import { checkRetiredOptions, invariant, type RetiredOptions } from "@holdfast/environment/internal";
+import { invariant, type RetiredOptions } from "@holdfast/environment";
+import { checkRetiredOptions } from "@holdfast/environment/shared";
 import {
   type BlocksRead,
   countIds,

@@ -4,19 +4,8 @@
  * At every heartbeat, each voter writes a random block of the hints. So no block has an owner, and nothing needs configuration. An
  * overwritten, lost or torn hint only costs time.
  */
-import {
-  BlockType,
-  flag,
-  list,
-  openBlock,
-  type StructCodec,
-  sealBlock,
-  struct,
-  text,
-  u16,
-  u53,
-  u64,
-} from "@holdfast/wire-format/internal";
+import { BlockType, openBlock, type StructCodec, sealBlock, struct, u16, u64 } from "@holdfast/wire-format";
+import { flag, list, text, u53 } from "@holdfast/wire-format/shared";
 import type { Latency } from "./latency.ts";
 import { RECORD_ADDRESS_BYTES_MAX } from "./record.ts";
 import type { QuorumRegion } from "./region.ts";

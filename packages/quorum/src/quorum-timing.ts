@@ -1,4 +1,5 @@
-import { checkFields, type OptionChecks, wrongType } from "@holdfast/environment/internal";
+import type { OptionChecks } from "@holdfast/environment";
+import { checkFields, wrongType } from "@holdfast/environment/shared";
 
 /** Times of elections, in milliseconds. */
 export interface QuorumTiming {

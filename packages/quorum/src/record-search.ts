@@ -15,7 +15,8 @@
  * torn writes can make them look damaged. So damage is ignored if the newest record of the lower banks shows that this bank was never
  * opened to candidates. A commit that opened it would be that record, or an older record that it adopted.
  */
-import { checkRetiredOptions, type RetiredOptions } from "@holdfast/environment/internal";
+import type { RetiredOptions } from "@holdfast/environment";
+import { checkRetiredOptions } from "@holdfast/environment/shared";
 import { type BlocksRead, type NextId, type ReadBlocks, SlotReading } from "./block-reading.ts";
 import type { CommitRecord } from "./record.ts";
 import { BANKS_MAX, firstTerm, type QuorumRegion, recordBlock, termAtOrBelow, useOf } from "./region.ts";

@@ -6,19 +6,21 @@
  */
 import { utf8 } from "@holdfast/environment";
 import {
-  BLOCK_PAYLOAD_BYTES,
   BlockType,
-  blob,
   bytes,
-  compareBytes,
-  HASH128_BYTES,
-  hash128,
   type OpenedBlock,
   type StructCodec,
   sealBlock,
   struct,
+} from "@holdfast/wire-format";
+import {
+  BLOCK_PAYLOAD_BYTES,
+  blob,
+  compareBytes,
+  HASH128_BYTES,
+  hash128,
   text,
-} from "@holdfast/wire-format/internal";
+} from "@holdfast/wire-format/shared";
 import { TermLimits } from "./term-limits.ts";
 
 /** The record of one commit. */

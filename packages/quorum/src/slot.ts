@@ -7,15 +7,8 @@
  * A record in the other copy's block proves only that it was written: see `record-search.ts`. Blocks from another lap also count as
  * unreadable, but can be recognized. Their records have another term, and their pristine blocks and marks have another generation.
  */
-import {
-  BlockType,
-  flag,
-  openBlock,
-  type StructCodec,
-  sealBlock,
-  struct,
-  u64,
-} from "@holdfast/wire-format/internal";
+import { BlockType, openBlock, type StructCodec, sealBlock, struct, u64 } from "@holdfast/wire-format";
+import { flag } from "@holdfast/wire-format/shared";
 import { type CommitRecord, readRecord } from "./record.ts";
 import { placeOf, type QuorumRegion, recordBlock } from "./region.ts";
 import { unlessDamaged } from "./unless-damaged.ts";

@@ -5,7 +5,8 @@
  * records "open". Candidates stop at the last open term. Checks read up to the last ready term, so no announcement can escape them
  * (docs/protocols/election.md, rules T1 to T7).
  */
-import { list, type StructCodec, struct, u32, u64 } from "@holdfast/wire-format/internal";
+import { type StructCodec, struct, u64 } from "@holdfast/wire-format";
+import { list, u32 } from "@holdfast/wire-format/shared";
 import type { CommitRecord } from "./record.ts";
 import {
   BANKS_MAX,

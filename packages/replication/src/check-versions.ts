@@ -4,7 +4,8 @@
  * The other side may be a program of another version, or a broken one. A list that contradicts itself must not become a plan: each
  * check throws a ReplicationError with code ERR_HOLDFAST_REPLICATION_PEER, and nothing else, whatever it is given.
  */
-import { type DatasetVersion, type PartialReceive, described } from "@holdfast/environment/internal";
+import type { DatasetVersion, PartialReceive } from "@holdfast/environment";
+import { described } from "@holdfast/environment/shared";
 import { ReplicationError } from "./replication-error.ts";
 
 /**

@@ -1,4 +1,4 @@
-import { described } from "@holdfast/environment/internal";
+import { described } from "@holdfast/environment/shared";
 import { findRule, parseRules } from "./dataset-pattern.ts";
 
 /**

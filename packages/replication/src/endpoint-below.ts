@@ -1,19 +1,19 @@
 /*
  * A part of a side as a side of its own: for whoever is given more than a replication is about.
  */
-import {
-  type DatasetOmission,
-  type DatasetReceiver,
-  type DatasetSender,
-  type DatasetState,
-  type DatasetVersion,
-  type EndpointTraits,
-  objectWith,
-  type StreamBypass,
-  type TransferStep,
-  type TransferStream,
-  type VolumeCalls,
-} from "@holdfast/environment/internal";
+import type {
+  DatasetOmission,
+  DatasetReceiver,
+  DatasetSender,
+  DatasetState,
+  DatasetVersion,
+  EndpointTraits,
+  StreamBypass,
+  TransferStep,
+  TransferStream,
+  VolumeCalls,
+} from "@holdfast/environment";
+import { objectWith } from "@holdfast/environment/shared";
 import { checkPath } from "./remote/endpoint-messages.ts";
 
 type Endpoint = DatasetSender & DatasetReceiver;

@@ -8,17 +8,8 @@
  *      need more than that, the plan names the conflict and its versions, and people decide.
  *   4. Doing a plan, or a part of it, and planning again leads to "in-sync".
  */
-import {
-  type DatasetVersion,
-  type OptionChecks,
-  type PartialReceive,
-  type TransferStep,
-  checkBoolean,
-  checkFields,
-  checkFunction,
-  checkOptions,
-  oneOf,
-} from "@holdfast/environment/internal";
+import type { DatasetVersion, OptionChecks, PartialReceive, TransferStep } from "@holdfast/environment";
+import { checkBoolean, checkFields, checkFunction, checkOptions, oneOf } from "@holdfast/environment/shared";
 import { checkPartial, sortVersions } from "./check-versions.ts";
 import { chainSteps } from "./transfer-steps.ts";
 

@@ -4,7 +4,8 @@
  * A loop that wants speed calls `nextSync` and awaits `next` only when that says undefined, and reads the item where
  * it stands through `position`; `key`, `seq` and `value` make an object each time they are read.
  */
-import { KEY_BYTES, KEY_BYTES_MAX, type Key } from "@holdfast/wire-format/internal";
+import type { Key } from "@holdfast/wire-format";
+import { KEY_BYTES, KEY_BYTES_MAX } from "@holdfast/wire-format/shared";
 import { ROW_SEQ } from "./format.ts";
 import { compareKeysAt, compareTailsAt, copyWords } from "./key-probe.ts";
 

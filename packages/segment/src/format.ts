@@ -9,19 +9,10 @@
  * sequence and the 128-bit hash of the footer; the footer keeps the hash of the tail; the index in the tail keeps
  * the checksum of every data block; and each data block names its segment and its own number.
  */
-import { type BlockExtent, BLOCK_BYTES, MIB } from "@holdfast/environment/internal";
-import {
-  BlockRef,
-  type Format,
-  HASH128_BYTES,
-  KEY_BYTES,
-  type StructCodec,
-  bytes,
-  struct,
-  u8,
-  u32,
-  u64,
-} from "@holdfast/wire-format/internal";
+import { type BlockExtent, BLOCK_BYTES } from "@holdfast/environment";
+import { MIB } from "@holdfast/environment/shared";
+import { BlockRef, type Format, type StructCodec, bytes, struct, u64 } from "@holdfast/wire-format";
+import { HASH128_BYTES, KEY_BYTES, u8, u32 } from "@holdfast/wire-format/shared";
 import { LIFETIME_BYTES } from "./lifetime-header.ts";
 import { EXTENSION_BYTES_MAX, type ExtendedFields, extended } from "./summary-extension.ts";
 

@@ -2,7 +2,8 @@
  * Keys as eight big-endian words, so that a comparison is mostly one comparison of two numbers. The tails of long keys are looked at only
  * when their heads are equal.
  */
-import { KEY_BYTES, KEY_BYTES_MAX, type Key, checkKey } from "@holdfast/wire-format/internal";
+import type { Key } from "@holdfast/wire-format";
+import { KEY_BYTES, KEY_BYTES_MAX, checkKey } from "@holdfast/wire-format/shared";
 
 /** Where a key stands in memory: its first 32 bytes, and the rest of a long one. */
 interface KeyPlace {

@@ -5,8 +5,10 @@
  * readers. A segment never changes, so a cached block is right for ever; whether the segment still counts is the
  * manifest's matter.
  */
-import { type BlockDevice, bigintIn, copyBytes, objectWith, U64_MAX } from "@holdfast/environment/internal";
-import { type Key, type KeyRange, checkKey, checkRange } from "@holdfast/wire-format/internal";
+import type { BlockDevice } from "@holdfast/environment";
+import { bigintIn, copyBytes, objectWith, U64_MAX } from "@holdfast/environment/shared";
+import type { Key, KeyRange } from "@holdfast/wire-format";
+import { checkKey, checkRange } from "@holdfast/wire-format/shared";
 import { BlockCache } from "./block-cache.ts";
 import { ChangedBlocks } from "./changed-blocks.ts";
 import { type ItemPosition, type PositionedCursor, noPosition, seqAt, valueAt } from "./cursor.ts";

@@ -5,14 +5,8 @@
  * stored tail is equal to it. The tail has the checksum of each data block, so either match verifies every row.
  */
 import { BLOCK_BYTES, type BlockDevice } from "@holdfast/environment";
-import {
-  compareBytes,
-  equalBytes,
-  hash128,
-  isKey,
-  KEY_BYTES,
-  type Key,
-} from "@holdfast/wire-format/internal";
+import type { Key } from "@holdfast/wire-format";
+import { compareBytes, equalBytes, hash128, isKey, KEY_BYTES } from "@holdfast/wire-format/shared";
 import { copyKeyAt, type ItemPosition, noPosition } from "./cursor.ts";
 import { type DataBlock, openDataBlock } from "./data-block.ts";
 import { deviceOf } from "./extent-image.ts";

@@ -4,7 +4,8 @@
  * Keys in damaged blocks are only candidates. A key counts as known when the digest of the footer confirms it; no value ever does.
  */
 import { BLOCK_BYTES, type BlockDevice } from "@holdfast/environment";
-import { compareBytes, type Key, type KeyRange, nextKey, previousKey } from "@holdfast/wire-format/internal";
+import type { Key, KeyRange } from "@holdfast/wire-format";
+import { compareBytes, nextKey, previousKey } from "@holdfast/wire-format/shared";
 import { BLOCK_ROWS_MAX } from "./block-ends.ts";
 import { copyKeyAt, type ItemPosition, noPosition } from "./cursor.ts";
 import { DataBlock } from "./data-block.ts";

@@ -2,18 +2,16 @@
  * Footer, index and filter of one segment, read and verified when it is opened and kept in memory.
  */
 import { BLOCK_BYTES, type BlockDevice, blockOffset } from "@holdfast/environment";
+import { BlockError, BlockType, type FrameSpace } from "@holdfast/wire-format";
 import {
-  BlockError,
-  BlockType,
   KEY_BYTES,
-  type FrameSpace,
   compareBytes,
   crc32cOfView,
   framesChecksum,
   equalBytes,
   hash128,
   openReferencedBlock,
-} from "@holdfast/wire-format/internal";
+} from "@holdfast/wire-format/shared";
 import { CutListsReader, type CutWindow, hasCutLists } from "./cut-lists.ts";
 import { StaleSegmentError } from "./errors.ts";
 import { filterMayHold } from "./filter.ts";

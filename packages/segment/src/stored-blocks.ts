@@ -5,7 +5,8 @@
  * date: what fails there is read again from the device, and only the device's answer can make a segment stale.
  */
 import { BLOCK_BYTES, type BlockDevice, blockOffset, invariant } from "@holdfast/environment";
-import { type FrameSpace, frameSpace } from "@holdfast/wire-format/internal";
+import type { FrameSpace } from "@holdfast/wire-format";
+import { frameSpace } from "@holdfast/wire-format/shared";
 import type { BlockCache, CachedBlock } from "./block-cache.ts";
 import { type DataBlock, openDataBlock } from "./data-block.ts";
 import { StaleSegmentError } from "./errors.ts";

@@ -2,18 +2,8 @@
  * What format 2 adds to the summary of a segment, in its reference and in its footer: a struct, then the tails of the first and the last key.
  */
 import { isBytes } from "@holdfast/environment";
-import {
-  KEY_BYTES,
-  KEY_BYTES_MAX,
-  type Key,
-  type StructCodec,
-  checkKey,
-  flag,
-  struct,
-  u16,
-  u32,
-  u64,
-} from "@holdfast/wire-format/internal";
+import { type Key, type StructCodec, struct, u16, u64 } from "@holdfast/wire-format";
+import { KEY_BYTES, KEY_BYTES_MAX, checkKey, flag, u32 } from "@holdfast/wire-format/shared";
 
 /** The cuts of a segment's items. A cut is the number by which snapshots divide writes into earlier and later ones. */
 export interface SegmentCuts {

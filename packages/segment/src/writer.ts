@@ -5,27 +5,17 @@
  * are still being added; `finish` writes the rest, flushes once and only then writes the footer, durably. So a
  * segment whose footer is readable is complete.
  */
+import { BLOCK_BYTES, type BlockDevice, blockOffset, invariant } from "@holdfast/environment";
+import { MIB, bigintIn, checkBytes, U64_MAX } from "@holdfast/environment/shared";
+import { BlockType, type Key, sealBlock } from "@holdfast/wire-format";
 import {
-  BLOCK_BYTES,
-  type BlockDevice,
-  MIB,
-  blockOffset,
-  invariant,
-  bigintIn,
-  checkBytes,
-  U64_MAX,
-} from "@holdfast/environment/internal";
-import {
-  BlockType,
   KEY_BYTES,
-  type Key,
   frameSpace,
   framesChecksum,
   hash128,
   refTo,
-  sealBlock,
   checkKey,
-} from "@holdfast/wire-format/internal";
+} from "@holdfast/wire-format/shared";
 import { BLOCK_ROWS_MAX, endsBefore } from "./block-ends.ts";
 import { HeldKey, type ItemPosition, comparePositions, copyKeyAt, noPosition } from "./cursor.ts";
 import { CutListsBuilder } from "./cut-lists.ts";

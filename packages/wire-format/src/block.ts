@@ -6,7 +6,8 @@
  * expected; the reserved bytes and everything behind the payload are zero. A lost write cannot be seen from the
  * block alone: parents keep {address, seq, hash} of their children for that ({@link BlockRef}).
  */
-import { BLOCK_BYTES, checkBytes, objectWith } from "@holdfast/environment/internal";
+import { BLOCK_BYTES } from "@holdfast/environment";
+import { checkBytes, objectWith } from "@holdfast/environment/shared";
 import { crc32cOfView, crc32cOfZeroRuns, ZERO_RUN_BYTES } from "./crc32c.ts";
 import { BlockError } from "./errors.ts";
 import { bytes, u16, u32, u64 } from "./fields.ts";

@@ -1,15 +1,15 @@
 /*
  * Kinds of fields in a fixed binary struct. Little-endian; every field has one size, so a struct has one size.
  */
+import { utf8 } from "@holdfast/environment";
 import {
   checkBytes,
   checkText,
   copyBytes,
   described,
   U64_MAX,
-  utf8,
   wrongType,
-} from "@holdfast/environment/internal";
+} from "@holdfast/environment/shared";
 
 /** A type of field, and the encoding of its value in bytes. */
 export interface Field<T> {

@@ -22,7 +22,7 @@ import {
   objectWith,
   outOfRange,
   U64_MAX,
-} from "@holdfast/environment/internal";
+} from "@holdfast/environment/shared";
 
 /** Bytes in a short key, and in the head of a long one. */
 export const KEY_BYTES = 32;

@@ -4,7 +4,8 @@
  * The declaration gives the codec, the size, the documentation table and the struct's part of the format hash.
  * The interface is written beside it; the compiler wants one field per property, so the two cannot drift.
  */
-import { checkBytes, isRangeError, isTypeError } from "@holdfast/environment/internal";
+import { isRangeError, isTypeError } from "@holdfast/environment";
+import { checkBytes } from "@holdfast/environment/shared";
 import type { Field } from "./fields.ts";
 
 /** The codec of one struct; it is itself a field, so structs nest. */

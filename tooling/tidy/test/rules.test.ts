@@ -215,7 +215,10 @@ describe("listeners of signals", () => {
   });
 
   test("tests, and the place that is there for them, may have some", () => {
-    const files = { "packages/x/test/a.test.ts": text, "packages/environment/src/on-abort.ts": text };
+    const files = {
+      "packages/x/test/a.test.ts": text,
+      "packages/environment/src/concurrency/on-abort.ts": text,
+    };
 
     expect(found(tidy.abortListeners, files)).toEqual([]);
   });

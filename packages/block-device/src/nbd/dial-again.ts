@@ -4,7 +4,8 @@
  * One that ends still takes connections, and answers none. So nobody waits for one answer alone: while the first attempt
  * goes on, for as long as a slow server may take, others ask whoever answers by now. Two at most are under way.
  */
-import { type Cancel, onAbort } from "@holdfast/environment/internal";
+import type { Cancel } from "@holdfast/environment";
+import { onAbort } from "@holdfast/environment/shared";
 import { clearInterval, setInterval } from "@holdfast/environment/real-time";
 import { NbdProtocolError } from "./nbd-error.ts";
 

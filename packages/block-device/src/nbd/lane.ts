@@ -5,7 +5,8 @@
  * (decision 16). Where a connection does not answer in time it is retired: what may be repeated goes elsewhere, the rest
  * waits for its answer. Where it ends, the rest fails.
  */
-import { doublingPause, isError, type Logger } from "@holdfast/environment/internal";
+import { isError, type Logger } from "@holdfast/environment";
+import { doublingPause } from "@holdfast/environment/shared";
 import { clearTimeout, setTimeout, type Timer } from "@holdfast/environment/real-time";
 import type { NbdConnection, ConnectionEnd } from "./connection.ts";
 import { NbdProtocolError } from "./nbd-error.ts";

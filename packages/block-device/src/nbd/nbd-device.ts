@@ -6,14 +6,8 @@
  * Requests that are longer than a server takes go in pieces. Each piece is sent over any connection with room, waits
  * in line while there is none, and fails at its deadline. After a new connection, a write first waits for its guard.
  */
-import {
-  type DeviceError,
-  fencedError,
-  isError,
-  type Logger,
-  type WriteOptions,
-  checkBytes,
-} from "@holdfast/environment/internal";
+import { type DeviceError, isError, type Logger, type WriteOptions } from "@holdfast/environment";
+import { fencedError, checkBytes } from "@holdfast/environment/shared";
 import { clearTimeout, monotonicMs, setTimeout, type Timer } from "@holdfast/environment/real-time";
 import {
   checkRequest,

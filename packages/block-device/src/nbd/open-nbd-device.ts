@@ -1,20 +1,18 @@
 /*
  * Opens an NBD URL: checks that the export is fit to be shared, and that it stays so whenever it is connected again.
  */
+import { type Logger, type OptionChecks, SILENT_LOGGER } from "@holdfast/environment";
 import {
   checkBoolean,
   checkOptions,
   checkSignal,
   checkText,
   codeOf,
-  type Logger,
   messageOf,
   numberIn,
   objectWith,
-  type OptionChecks,
   signalWithin,
-  SILENT_LOGGER,
-} from "@holdfast/environment/internal";
+} from "@holdfast/environment/shared";
 import { identityOfExport } from "../device-identity.ts";
 import { openError } from "../device-request.ts";
 import type { NbdConnection } from "./connection.ts";

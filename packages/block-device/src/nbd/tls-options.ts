@@ -7,16 +7,8 @@ import { isIP } from "node:net";
 import { join } from "node:path";
 import { buffer } from "node:stream/consumers";
 import type { ConnectionOptions, PeerCertificate } from "node:tls";
-import {
-  codeOf,
-  HIDDEN,
-  type Logger,
-  messageOf,
-  MIB,
-  SILENT_LOGGER,
-  warnOfOpenKey,
-  withoutKey,
-} from "@holdfast/environment/internal";
+import { type Logger, SILENT_LOGGER } from "@holdfast/environment";
+import { codeOf, HIDDEN, messageOf, MIB, warnOfOpenKey, withoutKey } from "@holdfast/environment/shared";
 import { openError } from "../device-request.ts";
 import type { NbdTlsAddress } from "./nbd-url.ts";
 

@@ -10,15 +10,14 @@ import {
   type Gap,
   type ItemCuts,
   type ItemPosition,
-  isBadRead,
-  keyAt,
   Salvage,
   SegmentReader,
   type SegmentRef,
-  seqAt,
   StaleSegmentError,
-} from "@holdfast/segment/internal";
-import { compareBytes, type Key, type KeyRange } from "@holdfast/wire-format/internal";
+} from "@holdfast/segment";
+import { isBadRead, keyAt, seqAt } from "@holdfast/segment/shared";
+import type { Key, KeyRange } from "@holdfast/wire-format";
+import { compareBytes } from "@holdfast/wire-format/shared";
 import { type ManifestView, rangeOf } from "../manifest-view.ts";
 import { ASIDE_LEVEL, datasetOf, groupCutOf } from "../versions/aside.ts";
 import type { VolumeBases } from "../versions/bases.ts";

@@ -1,6 +1,7 @@
 /* Does a job that writes a damaged segment anew: its sound rows, and a deletion for each key that is lost. */
-import { cutsOf, type ItemCursor, keyAt, seqAt, seqOfCuts, valueAt } from "@holdfast/segment/internal";
-import { compareBytes } from "@holdfast/wire-format/internal";
+import { cutsOf, type ItemCursor, seqOfCuts } from "@holdfast/segment";
+import { keyAt, seqAt, valueAt } from "@holdfast/segment/shared";
+import { compareBytes } from "@holdfast/wire-format/shared";
 import { checkJob } from "../check-job.ts";
 import { CompactionJobError } from "../errors.ts";
 import type { CompactionJob, CompactionResult } from "../job.ts";

@@ -7,10 +7,12 @@
  *
  * Numbers in keys are big-endian. I3: the first entry alone makes all segments of a run part of level 0.
  */
-import { TREE_VALUE_BYTES_MAX, type TreeEntry } from "@holdfast/btree/internal";
+import type { TreeEntry } from "@holdfast/btree";
+import { TREE_VALUE_BYTES_MAX } from "@holdfast/btree/shared";
 import { isRangeError } from "@holdfast/environment";
 import { SegmentRef } from "@holdfast/segment";
-import { type StructCodec, equalBytes, struct, u32, u64 } from "@holdfast/wire-format/internal";
+import { type StructCodec, struct, u64 } from "@holdfast/wire-format";
+import { equalBytes, u32 } from "@holdfast/wire-format/shared";
 import { ManifestError } from "../errors.ts";
 
 /** First byte of the key of an acceptance. */

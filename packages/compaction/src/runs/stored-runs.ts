@@ -3,7 +3,7 @@
  */
 import type { BTree } from "@holdfast/btree";
 import type { SegmentRef } from "@holdfast/segment";
-import { equalBytes } from "@holdfast/wire-format/internal";
+import { equalBytes } from "@holdfast/wire-format/shared";
 import {
   ACCEPTANCES,
   type AcceptedRun,

@@ -1,9 +1,10 @@
 /*
  * The snapshots and bookmarks that a merge must respect, as cuts (docs/protocols/snapshots.md).
  */
-import { partitionPoint } from "@holdfast/environment/internal";
+import { partitionPoint } from "@holdfast/environment/shared";
 import type { ItemCuts } from "@holdfast/segment";
-import { type MessageCodec, array, message, uint, uint64 } from "@holdfast/wire-format/internal";
+import { type MessageCodec, message, uint } from "@holdfast/wire-format";
+import { array, uint64 } from "@holdfast/wire-format/shared";
 
 /** Cuts that one job names at most: they take up to 320 KiB of its message. */
 export const JOB_CUTS_MAX = 65_536;

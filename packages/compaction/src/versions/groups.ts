@@ -5,7 +5,8 @@
  * for each lane. Lanes exist only in memory.
  */
 import type { SegmentRef } from "@holdfast/segment";
-import { type KeyRange, compareBytes } from "@holdfast/wire-format/internal";
+import type { KeyRange } from "@holdfast/wire-format";
+import { compareBytes } from "@holdfast/wire-format/shared";
 import { ManifestError } from "../errors.ts";
 import { Level } from "../level.ts";
 import { datasetOf, groupCutOf, leastCutOf, sharesChunk } from "./aside.ts";

@@ -4,7 +4,8 @@
  * A pile gets its blocks when its size is known. So a job needs no extent and no open segment for each snapshot.
  */
 import { BLOCK_BYTES } from "@holdfast/environment";
-import { type ItemPosition, RowBuffer, type SegmentRef } from "@holdfast/segment/internal";
+import type { ItemPosition, SegmentRef } from "@holdfast/segment";
+import { RowBuffer } from "@holdfast/segment/shared";
 import { SHARING_BLOCKS, inGroup } from "./aside.ts";
 import { PILED_BYTES_MAX, PILE_END_BLOCKS, PILE_REF_BYTES } from "./job-past.ts";
 import type { SideWriter } from "./side-writer.ts";

@@ -6,13 +6,13 @@
  */
 import { BLOCK_BYTES } from "@holdfast/environment";
 import {
-  CHUNK_BLOCKS,
   type ItemPosition,
   SEGMENT_BLOCKS_MIN,
   type SegmentExtent,
   type SegmentRef,
   SegmentWriter,
-} from "@holdfast/segment/internal";
+} from "@holdfast/segment";
+import { CHUNK_BLOCKS } from "@holdfast/segment/shared";
 import { CompactionSpaceError } from "../errors.ts";
 import type { CompactionJob, CompactionOutput } from "../job.ts";
 import { leastBlocksAt } from "../output-run.ts";

@@ -4,8 +4,9 @@
  * All of it follows from the manifest and the bases. No record says that work is due, so a new server goes on where the last one ended.
  * What this class remembers only spares it from looking twice.
  */
-import { CHUNK_BLOCKS, type SegmentRef } from "@holdfast/segment/internal";
-import { FIRST_KEY, rangesOverlap } from "@holdfast/wire-format/internal";
+import type { SegmentRef } from "@holdfast/segment";
+import { CHUNK_BLOCKS } from "@holdfast/segment/shared";
+import { FIRST_KEY, rangesOverlap } from "@holdfast/wire-format/shared";
 import { type ManifestChange, type ManifestView, blocksOf, compareFirst, rangeOf } from "../manifest-view.ts";
 import { runEndBlocksOf, segmentBlocksOf } from "../output-room.ts";
 import { type BusySegments, type CompactionPlan, type JobSpan, extentsFor } from "../plan.ts";

@@ -4,16 +4,11 @@
  * A row stands for all versions of its key from `since` to `cut`. Those of them that a snapshot sees are in groups already. Rows are
  * changed where they stand: a merge reads into memory of its own.
  */
-import { copyBytes } from "@holdfast/environment/internal";
-import {
-  type ItemPosition,
-  type MergedCursor,
-  type SegmentRef,
-  cutAt,
-  setCutsAt,
-  sinceAt,
-} from "@holdfast/segment/internal";
-import { type Key, compareBytes } from "@holdfast/wire-format/internal";
+import { copyBytes } from "@holdfast/environment/shared";
+import type { ItemPosition, MergedCursor, SegmentRef } from "@holdfast/segment";
+import { cutAt, setCutsAt, sinceAt } from "@holdfast/segment/shared";
+import type { Key } from "@holdfast/wire-format";
+import { compareBytes } from "@holdfast/wire-format/shared";
 import { CompactionSpaceError } from "../errors.ts";
 import { NewerKeys, inTurn, mergeInputs } from "../inputs.ts";
 import type { CompactionJob, Written } from "../job.ts";

@@ -7,24 +7,26 @@
 import { posix } from "node:path";
 
 import {
-  checkBoolean,
-  checkFunction,
-  checkLive,
-  checkText,
   type DatasetOmission,
   type DatasetReceiver,
   type DatasetSender,
   type DatasetState,
   type DatasetVersion,
   type EndpointTraits,
-  objectWith,
   type OptionChecks,
   optionsOf,
-  outOfRange,
   type StreamBypass,
   type TransferStep,
   type TransferStream,
-} from "@holdfast/environment/internal";
+} from "@holdfast/environment";
+import {
+  checkBoolean,
+  checkFunction,
+  checkLive,
+  checkText,
+  objectWith,
+  outOfRange,
+} from "@holdfast/environment/shared";
 
 import { readCommand } from "../commands/run-command.ts";
 import type { StartCommand } from "../commands/start-command.ts";

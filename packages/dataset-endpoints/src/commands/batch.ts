@@ -2,7 +2,8 @@
  * Gathers what is asked for at the same time into one command, as databases gather commits: starting a command costs more than what it
  * does for one more name. While a command runs, requests wait for the next one; the first one after a pause starts at once.
  */
-import { CancelledError, type Deferred, deferred, isError, onAbort } from "@holdfast/environment/internal";
+import { CancelledError, type Deferred, deferred, isError } from "@holdfast/environment";
+import { onAbort } from "@holdfast/environment/shared";
 import { setImmediate } from "@holdfast/environment/real-time";
 
 /** Does the work of all items by one command, or a few. Gives an outcome for each, in their order; an `Error` fails its item alone. */

@@ -1,5 +1,5 @@
 /* A starter that goes through ssh also gives the output of the login shell. That text would spoil every listing and stream. */
-import { visible } from "@holdfast/environment/internal";
+import { visible } from "@holdfast/environment";
 
 import { EndpointError } from "../endpoint-error.ts";
 

@@ -11,7 +11,8 @@ import { existsSync, readFileSync } from "node:fs";
 import { Socket } from "node:net";
 import { text } from "node:stream/consumers";
 
-import { onAbort, type StreamBypass } from "@holdfast/environment/internal";
+import type { StreamBypass } from "@holdfast/environment";
+import { onAbort } from "@holdfast/environment/shared";
 
 import {
   clearInterval,

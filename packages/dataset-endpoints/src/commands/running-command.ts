@@ -4,7 +4,8 @@
  * The end is the exit of the process together with the end of its stdout. Stderr is not waited for: an ssh that stays behind to share
  * its connection keeps it open for hours.
  */
-import { CancelledError, messageOf, onAbort, quoteForShell } from "@holdfast/environment/internal";
+import { CancelledError } from "@holdfast/environment";
+import { messageOf, onAbort, quoteForShell } from "@holdfast/environment/shared";
 
 import { clearTimeout, setTimeout, type Timer } from "@holdfast/environment/real-time";
 import { EndpointError } from "../endpoint-error.ts";

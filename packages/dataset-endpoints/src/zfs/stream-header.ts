@@ -13,7 +13,8 @@
  *       48     8  GUID of the version that it is built on, 0 for none
  *       56   256  name
  */
-import { CancelledError, unlessAborted } from "@holdfast/environment/internal";
+import { CancelledError } from "@holdfast/environment";
+import { unlessAborted } from "@holdfast/environment/shared";
 
 /** What the first record says. */
 export interface StreamHeader {

@@ -11,20 +11,18 @@
  *      each stream.
  */
 import {
-  checkSignal,
-  checkText,
   type DatasetReceiver,
   type DatasetSender,
   type DatasetState,
   type DatasetVersion,
   type EndpointTraits,
-  objectWith,
   optionsOf,
   type StreamBypass,
   suggestedCommand,
   type TransferStep,
   type TransferStream,
-} from "@holdfast/environment/internal";
+} from "@holdfast/environment";
+import { checkSignal, checkText, objectWith } from "@holdfast/environment/shared";
 
 import { commandLines, feedCommand, readCommand } from "../commands/run-command.ts";
 import { CommandFailedError } from "../commands/running-command.ts";

@@ -1,15 +1,8 @@
 /*
  * How a side of ZFS is set up.
  */
-import {
-  type Check,
-  checkFunction,
-  checkText,
-  oneOf,
-  type OptionChecks,
-  outOfRange,
-  wrongType,
-} from "@holdfast/environment/internal";
+import type { Check, OptionChecks } from "@holdfast/environment";
+import { checkFunction, checkText, oneOf, outOfRange, wrongType } from "@holdfast/environment/shared";
 
 import type { StartCommand } from "../commands/start-command.ts";
 

@@ -12,7 +12,8 @@
  * The files come from the kernel's memory. They are read on the calling thread, because the thread pool may be full.
  */
 import { readdirSync, readFileSync } from "node:fs";
-import { hasCode, type ProcessIdentity } from "@holdfast/environment/internal";
+import type { ProcessIdentity } from "@holdfast/environment";
+import { hasCode } from "@holdfast/environment/shared";
 import { isThere } from "../posix.ts";
 import {
   namespaceOf,

@@ -7,7 +7,8 @@
  */
 import { readFileSync, readlinkSync, statSync } from "node:fs";
 import { isMainThread } from "node:worker_threads";
-import { hasCode, type ProcessIdentity, UNKNOWN_PROCESS } from "@holdfast/environment/internal";
+import type { ProcessIdentity } from "@holdfast/environment";
+import { hasCode, UNKNOWN_PROCESS } from "@holdfast/environment/shared";
 import { bootlessIdentity, ownHostName } from "../posix.ts";
 
 /** What `/proc/PID/stat` says. */

@@ -6,6 +6,7 @@
  * when the client has been idle for a while, so a client that takes no locks sends nothing.
  */
 import type { Cancel } from "@holdfast/environment";
+import { WaitCycle } from "@holdfast/lock-protocol";
 import {
   DEFAULT_LOCK_LEASE_MS,
   LeaseLength,
@@ -13,8 +14,7 @@ import {
   NAMED_LOCK_LIMITS,
   NamesReport,
   type ReportedName,
-  WaitCycle,
-} from "@holdfast/lock-protocol/internal";
+} from "@holdfast/lock-protocol/shared";
 import type { NamedLockClientOptions } from "./named-lock-options.ts";
 import { Round } from "./round.ts";
 

@@ -4,25 +4,19 @@
  * Each call is a claim of its own at the server, and nothing is cached. So callers of one process exclude each other like any others, all
  * wait in one queue, and a hand-over takes two messages.
  */
-import {
-  bigintIn,
-  type Cancel,
-  CancelledError,
-  checkLive,
-  copyBytes,
-  type Deferred,
-  deferred,
-  onAbort,
-  optionsOf,
-  U64_MAX,
-} from "@holdfast/environment/internal";
+import { type Cancel, CancelledError, type Deferred, deferred, optionsOf } from "@holdfast/environment";
+import { bigintIn, checkLive, copyBytes, onAbort, U64_MAX } from "@holdfast/environment/shared";
 import {
   DeadlockError,
-  describeCycle,
   LockError,
-  lockErrorOf,
   LockList,
   LockTimeoutError,
+  WaitCycle,
+  type WaitStep,
+} from "@holdfast/lock-protocol";
+import {
+  describeCycle,
+  lockErrorOf,
   NameClaim,
   NAMED_LOCK_COMMANDS,
   NAMED_LOCK_LIMITS,
@@ -30,10 +24,8 @@ import {
   NameGrant,
   NamesQuery,
   type ReportedName,
-  WaitCycle,
-  type WaitStep,
   wireDuration,
-} from "@holdfast/lock-protocol/internal";
+} from "@holdfast/lock-protocol/shared";
 import { HeldLock, type Lock, type LockKeeper } from "./held-lock.ts";
 import { LockLease } from "./lock-lease.ts";
 import {

@@ -1,28 +1,20 @@
 /* The arguments of named locks, and their checks. */
+import { type Cancel, type Clock, type Logger, type OptionChecks, utf8 } from "@holdfast/environment";
 import {
   bigintIn,
-  type Cancel,
   checkFunction,
   checkOptions,
   checkSignal,
   checkText,
-  type Clock,
   integerIn,
-  type Logger,
   numberIn,
   objectWith,
   oneOf,
-  type OptionChecks,
   textUpTo,
-  utf8,
   wrongType,
-} from "@holdfast/environment/internal";
-import {
-  LOCK_LEASE_MAX_MS,
-  LOCK_LEASE_MIN_MS,
-  NAMED_LOCK_LIMITS,
-  type NamedLockMode,
-} from "@holdfast/lock-protocol/internal";
+} from "@holdfast/environment/shared";
+import type { NamedLockMode } from "@holdfast/lock-protocol";
+import { LOCK_LEASE_MAX_MS, LOCK_LEASE_MIN_MS, NAMED_LOCK_LIMITS } from "@holdfast/lock-protocol/shared";
 import { HeldLock, type Lock } from "./held-lock.ts";
 
 /** Takes the answer to a request. Error 0 is success. */

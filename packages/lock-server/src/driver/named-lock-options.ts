@@ -1,16 +1,15 @@
 /* The settings and ports of a server of named locks. */
+import type { Clock, Logger, OptionChecks } from "@holdfast/environment";
 import {
   bigintIn,
   checkFunction,
   checkOptions,
-  type Clock,
   integerIn,
-  type Logger,
   objectWith,
-  type OptionChecks,
   U64_MAX,
-} from "@holdfast/environment/internal";
-import { LOCK_LEASE_MAX_MS, type TokenRange } from "@holdfast/lock-protocol/internal";
+} from "@holdfast/environment/shared";
+import type { TokenRange } from "@holdfast/lock-protocol";
+import { LOCK_LEASE_MAX_MS } from "@holdfast/lock-protocol/shared";
 
 /** A client that may hold locks. */
 export interface RecordedLease {

@@ -4,13 +4,14 @@
  * A grant needs neither a write nor a check. A client uses a grant only during its lease (K3), a lease is recorded and checked (K4), and a
  * new server waits for every recorded lease (K5). So the grants of a superseded server are reported, or over, before its successor grants.
  */
-import { type Cancel, copyBytes } from "@holdfast/environment/internal";
+import type { Cancel } from "@holdfast/environment";
+import { copyBytes } from "@holdfast/environment/shared";
+import { LockList, RelayedReply, RelayedRequest, WaitCycle, writeSeqOf } from "@holdfast/lock-protocol";
 import {
   type BodyCodec,
   DEFAULT_LOCK_LEASE_MS,
   LOCK_REFUSALS,
   LeaseLength,
-  LockList,
   NameClaim,
   NAMED_LOCK_COMMANDS,
   NAMED_LOCK_REFUSALS,
@@ -19,13 +20,9 @@ import {
   NamesRelease,
   NamesReport,
   RELAYED_CLAIMS_MAX,
-  RelayedReply,
-  RelayedRequest,
-  WaitCycle,
   wireDuration,
   WRITE_SEQ_COUNTER_BITS,
-  writeSeqOf,
-} from "@holdfast/lock-protocol/internal";
+} from "@holdfast/lock-protocol/shared";
 import { MessageError } from "@holdfast/wire-format";
 import type { Claim } from "../named/claim.ts";
 import { listNames } from "../named/list-names.ts";

@@ -2,7 +2,8 @@
  * Finds certain deadlocks (K8). A claim names the grants that its caller keeps while it waits, so independent tasks of one process are not
  * mistaken for one. No claim can name a grant before it is made, so only a new waiter can close a cycle.
  */
-import { NAMED_LOCK_LIMITS, type WaitStep } from "@holdfast/lock-protocol/internal";
+import type { WaitStep } from "@holdfast/lock-protocol";
+import { NAMED_LOCK_LIMITS } from "@holdfast/lock-protocol/shared";
 import type { Claim, NameEntry } from "./claim.ts";
 
 /** The waiter through which the search reached a lock, and the lock that this waiter keeps. */

@@ -1,12 +1,7 @@
 /* Lists as many holders and waiters as one answer can carry. */
 import { utf8 } from "@holdfast/environment";
-import {
-  type ListedLock,
-  type LockList,
-  type LockParty,
-  NAMED_LOCK_LIMITS,
-  wireDuration,
-} from "@holdfast/lock-protocol/internal";
+import type { ListedLock, LockList, LockParty } from "@holdfast/lock-protocol";
+import { NAMED_LOCK_LIMITS, wireDuration } from "@holdfast/lock-protocol/shared";
 import type { Claim, NameEntry } from "./claim.ts";
 
 /** The part of a frame that is left beside the longest cycles. */

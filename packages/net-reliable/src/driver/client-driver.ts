@@ -4,7 +4,8 @@
  * Frames are written at most once per turn of the event loop. Calls of one turn collect in the machine, and a microtask writes them
  * together. Answers to the requests in a received chunk are written when that chunk has been processed.
  */
-import { type ByteStream, type Cancel, makeAborter } from "@holdfast/environment/internal";
+import type { ByteStream, Cancel } from "@holdfast/environment";
+import { makeAborter } from "@holdfast/environment/shared";
 import { Backoff } from "../backoff.ts";
 import { ClientMachine } from "../client-machine.ts";
 import {

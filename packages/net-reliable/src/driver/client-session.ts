@@ -1,3 +1,4 @@
+import type { OptionChecks } from "@holdfast/environment";
 import {
   bigintIn,
   checkBoolean,
@@ -5,9 +6,8 @@ import {
   checkOptions,
   checkText,
   objectWith,
-  type OptionChecks,
   U64_MAX,
-} from "@holdfast/environment/internal";
+} from "@holdfast/environment/shared";
 import { ClientDriver } from "./client-driver.ts";
 import type { ClientSession, ClientSessionOptions } from "./client-options.ts";
 import { checkPorts, type SessionPorts } from "./session-ports.ts";

@@ -4,20 +4,16 @@
  *
  * One timer serves all connections. All output for a member from one turn of the event loop is sent in one write.
  */
+import type { ByteStream, ByteStreamHandlers, Cancel, Listener, OptionChecks } from "@holdfast/environment";
 import {
   bigintIn,
-  type ByteStream,
-  type ByteStreamHandlers,
-  type Cancel,
   checkFunction,
   checkNoBrokenRules,
   checkOptions,
   checkText,
-  type Listener,
   objectWith,
-  type OptionChecks,
   U64_MAX,
-} from "@holdfast/environment/internal";
+} from "@holdfast/environment/shared";
 import type { Beacon } from "../beacon.ts";
 import {
   CALL_ABORTED,

@@ -1,6 +1,4 @@
 import {
-  checkFields,
-  objectWith,
   type OptionChecks,
   type Cancel,
   type Clock,
@@ -9,7 +7,8 @@ import {
   type Random,
   SILENT_LOGGER,
   type Transport,
-} from "@holdfast/environment/internal";
+} from "@holdfast/environment";
+import { checkFields, objectWith } from "@holdfast/environment/shared";
 import { CALL_UNKNOWN } from "../codes.ts";
 import type { Done } from "../pending-requests.ts";
 import type { RequestHandler } from "./client-options.ts";

@@ -5,7 +5,6 @@
  * error.
  */
 import {
-  copyBytes,
   type ByteStream,
   type ByteStreamHandlers,
   type Cancel,
@@ -13,7 +12,8 @@ import {
   type Deferred,
   deferred,
   HoldfastError,
-} from "@holdfast/environment/internal";
+} from "@holdfast/environment";
+import { copyBytes } from "@holdfast/environment/shared";
 import { Liveness } from "../liveness.ts";
 import type { SessionTiming } from "../timing.ts";
 import { Exchange } from "../streams/exchange.ts";

@@ -8,9 +8,8 @@ import {
   type Logger,
   SILENT_LOGGER,
   type ByteStream,
-  makeAborter,
-  onAbort,
-} from "@holdfast/environment/internal";
+} from "@holdfast/environment";
+import { makeAborter, onAbort } from "@holdfast/environment/shared";
 import { StreamError, cut } from "../streams/stream-errors.ts";
 import {
   DEFAULT_STREAM_LIMITS,

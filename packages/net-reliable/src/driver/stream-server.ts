@@ -8,8 +8,8 @@ import {
   CancelledError,
   type Deferred,
   deferred,
-  onAbort,
-} from "@holdfast/environment/internal";
+} from "@holdfast/environment";
+import { onAbort } from "@holdfast/environment/shared";
 import { REFUSAL } from "../codes.ts";
 import type { StreamOrigin } from "../server-connection.ts";
 import { cut, streamLimitReached } from "../streams/stream-errors.ts";

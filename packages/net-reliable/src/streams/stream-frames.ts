@@ -4,18 +4,8 @@
  * A data frame has no payload checksum, because the trailer has one over all data. All other frames have their own.
  */
 import { isRangeError, utf8 } from "@holdfast/environment";
-import {
-  FRAME_BODY_BYTES_MAX,
-  type StructCodec,
-  bytes,
-  crc32c,
-  flag,
-  struct,
-  u16,
-  u32,
-  u53,
-  u8,
-} from "@holdfast/wire-format/internal";
+import { type StructCodec, bytes, struct, u16 } from "@holdfast/wire-format";
+import { FRAME_BODY_BYTES_MAX, crc32c, flag, u32, u53, u8 } from "@holdfast/wire-format/shared";
 import { broken } from "./stream-errors.ts";
 import { STREAM_DATA_BYTES_MAX } from "./stream-limits.ts";
 

@@ -1,4 +1,5 @@
-import { type StructCodec, bytes, struct, u16, u53, u64 } from "@holdfast/wire-format/internal";
+import { type StructCodec, bytes, struct, u16, u64 } from "@holdfast/wire-format";
+import { u53 } from "@holdfast/wire-format/shared";
 import { NONCE_BYTES } from "../greeting.ts";
 import { PROOF_BYTES } from "../greeting-frames.ts";
 

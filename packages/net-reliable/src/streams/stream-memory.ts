@@ -5,7 +5,8 @@
  * growing would detach the buffers that are being read into. The system allocates only the pages that are used. The most recently returned
  * slot is reused first, so a few slots stay in the processor's cache while readers keep up.
  */
-import { type WebAssemblyHost, webAssemblyHost } from "@holdfast/wire-format/internal";
+import type { WebAssemblyHost } from "@holdfast/wire-format";
+import { webAssemblyHost } from "@holdfast/wire-format/shared";
 import { SummedMemory, summedMemoryOf } from "./summed-memory.ts";
 
 /**

@@ -1,4 +1,4 @@
-import { STRIPE_BYTES, initialLanes } from "@holdfast/wire-format/internal";
+import { STRIPE_BYTES, initialLanes } from "@holdfast/wire-format/shared";
 import { type StreamMemory, streamMemory } from "./stream-memory.ts";
 
 /**

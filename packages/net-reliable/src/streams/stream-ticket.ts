@@ -1,4 +1,5 @@
-import { type StructCodec, bytes, struct, u53 } from "@holdfast/wire-format/internal";
+import { type StructCodec, bytes, struct } from "@holdfast/wire-format";
+import { u53 } from "@holdfast/wire-format/shared";
 
 /** Bytes of a ticket's secret. */
 export const TICKET_SECRET_BYTES = 32;

@@ -11,7 +11,8 @@
  * reaches about 50 GB/s on bytes in the module's memory. On the same processor, zlib's CRC-32 reaches 6 GB/s and the JavaScript version of
  * this loop 2 GB/s.
  */
-import { type LanesMixing, STRIPE_BYTES, vector } from "@holdfast/wire-format/internal";
+import type { LanesMixing } from "@holdfast/wire-format";
+import { STRIPE_BYTES, vector } from "@holdfast/wire-format/shared";
 
 /** The halves of XXH32's P1, which is 2^32 divided by the golden ratio: both odd, with their bits spread evenly. */
 const LOW_FACTOR = 0x79b1;

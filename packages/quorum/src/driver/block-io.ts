@@ -5,7 +5,6 @@
  * bad sector does not hide its neighbours.
  */
 import {
-  doublingPause,
   BLOCK_BYTES,
   type BlockDevice,
   type Clock,
@@ -15,7 +14,8 @@ import {
   blockOffset,
   invariant,
   sleep,
-} from "@holdfast/environment/internal";
+} from "@holdfast/environment";
+import { doublingPause } from "@holdfast/environment/shared";
 import type { BlockRange, BlocksRead, IoEffect, IoEvent, ReadBlocks, WriteBlock } from "../block-reading.ts";
 import type { Check, CheckOutcome } from "../check.ts";
 import { ReadMemory } from "./read-memory.ts";

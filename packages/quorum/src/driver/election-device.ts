@@ -1,15 +1,8 @@
 /*
  * Formats, opens and renews a device that holds only an election.
  */
-import {
-  BLOCK_BYTES,
-  type BlockDevice,
-  type Random,
-  blockOffset,
-  checkBytes,
-  copyBytes,
-  objectWith,
-} from "@holdfast/environment/internal";
+import { BLOCK_BYTES, type BlockDevice, type Random, blockOffset } from "@holdfast/environment";
+import { checkBytes, copyBytes, objectWith } from "@holdfast/environment/shared";
 import {
   ELECTION_HEADER_BLOCKS,
   type ElectionHeader,

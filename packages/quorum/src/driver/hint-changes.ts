@@ -1,5 +1,7 @@
-import { BLOCK_BYTES, type BlockDevice, blockOffset, copyBytes } from "@holdfast/environment/internal";
-import { BlockHeader, equalBytes } from "@holdfast/wire-format/internal";
+import { BLOCK_BYTES, type BlockDevice, blockOffset } from "@holdfast/environment";
+import { copyBytes } from "@holdfast/environment/shared";
+import { BlockHeader } from "@holdfast/wire-format";
+import { equalBytes } from "@holdfast/wire-format/shared";
 import { type Hint, readHint } from "../hint.ts";
 import type { QuorumRegion } from "../region.ts";
 import { ReadMemory } from "./read-memory.ts";

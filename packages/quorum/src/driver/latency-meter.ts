@@ -3,7 +3,8 @@
  *
  * A pause of the process looks like one slow request, so the value reported to others is a median.
  */
-import { type BlockDevice, deviceWith } from "@holdfast/environment/internal";
+import type { BlockDevice } from "@holdfast/environment";
+import { deviceWith } from "@holdfast/environment/shared";
 import { type Latency, LATENCY_MS_MAX, slowestMs } from "../latency.ts";
 import type { QuorumTiming } from "../quorum-timing.ts";
 import type { QuorumPorts } from "./block-io.ts";

@@ -5,7 +5,6 @@
  * resource that gets requests from several leaders refuses tokens below the greatest that it has seen.
  */
 import {
-  copyBytes,
   type BlockDevice,
   type Cancel,
   CancelledError,
@@ -17,14 +16,17 @@ import {
   type Random,
   SILENT_LOGGER,
   deferred,
+  type OptionChecks,
+} from "@holdfast/environment";
+import {
+  copyBytes,
   onAbort,
   checkBytes,
   checkOptions,
   checkSignal,
   checkText,
   objectWith,
-  type OptionChecks,
-} from "@holdfast/environment/internal";
+} from "@holdfast/environment/shared";
 import { DeposedError, DeviceStalledError, ResignedError } from "../errors.ts";
 import { checkQuorumTiming, DEFAULT_QUORUM_TIMING, type QuorumTiming } from "../quorum-timing.ts";
 import { checkRecordFits } from "../record.ts";

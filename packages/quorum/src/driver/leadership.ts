@@ -4,7 +4,8 @@
  * The first error is final: every later call fails with it, and nothing more is written. A device timeout is such an error, even if the
  * device completes the request later.
  */
-import { checkRetiredOptions, invariant, type RetiredOptions } from "@holdfast/environment/internal";
+import { invariant, type RetiredOptions } from "@holdfast/environment";
+import { checkRetiredOptions } from "@holdfast/environment/shared";
 import { countIds } from "../block-reading.ts";
 import { Check } from "../check.ts";
 import { Commit, type CommitOutcome } from "../commit.ts";

@@ -1,7 +1,8 @@
 /*
  * Prepares the slots for future terms while a server is serving, so that terms never run out.
  */
-import { type BlockExtent, blockOffset, concatBytes, invariant } from "@holdfast/environment/internal";
+import { type BlockExtent, blockOffset, invariant } from "@holdfast/environment";
+import { concatBytes } from "@holdfast/environment/shared";
 import { countIds } from "../block-reading.ts";
 import type { Leadership } from "../leadership.ts";
 import {

@@ -7,11 +7,11 @@ import {
   BLOCK_BYTES,
   blockOffset,
   type Cancel,
-  checkRetiredOptions,
   type Clock,
   DeviceError,
   type RetiredOptions,
-} from "@holdfast/environment/internal";
+} from "@holdfast/environment";
+import { checkRetiredOptions } from "@holdfast/environment/shared";
 import { countIds } from "../block-reading.ts";
 import { Campaign, type CampaignEffect, type CampaignEvent } from "../campaign.ts";
 import type { QuorumTiming } from "../quorum-timing.ts";

@@ -2,7 +2,6 @@
  * A side of another host, through a session with who serves it there: the same two interfaces as a side of this host.
  */
 import {
-  checkLive,
   type DatasetOmission,
   type DatasetReceiver,
   type DatasetSender,
@@ -10,10 +9,10 @@ import {
   type DatasetVersion,
   type EndpointTraits,
   HoldfastError,
-  objectWith,
   type TransferStep,
   type VolumeCalls,
-} from "@holdfast/environment/internal";
+} from "@holdfast/environment";
+import { checkLive, objectWith } from "@holdfast/environment/shared";
 import {
   checkOmission,
   checkState,

@@ -7,17 +7,14 @@ import {
   type DatasetSettings,
   type DatasetState,
   type DatasetVersion,
-  described,
   type ErrorCategory,
   type Facts,
-  fromPlain,
   HoldfastError,
-  type PlainError,
-  toPlain,
   type TransferStep,
   utf8,
   type WantedObject,
-} from "@holdfast/environment/internal";
+} from "@holdfast/environment";
+import { described, fromPlain, type PlainError, toPlain } from "@holdfast/environment/shared";
 import { checkPartial, checkVersions } from "../check-versions.ts";
 import { ReplicationError } from "../replication-error.ts";
 

@@ -4,18 +4,16 @@
  *
  * One dataset takes one stream at a time. A newer one ends the older, whose client may be gone without this end having noticed.
  */
+import type { DatasetReceiver, DatasetSender, DatasetVersion } from "@holdfast/environment";
 import {
   type Aborter,
   checkFields,
   copyBytes,
-  type DatasetReceiver,
-  type DatasetSender,
-  type DatasetVersion,
   makeAborter,
   objectWith,
   onAbort,
   oneOf,
-} from "@holdfast/environment/internal";
+} from "@holdfast/environment/shared";
 import { checkVersions } from "../check-versions.ts";
 import { ReplicationError } from "../replication-error.ts";
 import {

@@ -1,14 +1,8 @@
 /*
  * Decides which snapshots of a dataset may go. One goes only if every rule lets it go, and nothing else needs it.
  */
-import {
-  type DatasetVersion,
-  type OptionChecks,
-  checkFields,
-  checkFunction,
-  objectWith,
-  wrongType,
-} from "@holdfast/environment/internal";
+import type { DatasetVersion, OptionChecks } from "@holdfast/environment";
+import { checkFields, checkFunction, objectWith, wrongType } from "@holdfast/environment/shared";
 import { sortVersions } from "../check-versions.ts";
 import { checkTextList } from "../text-list.ts";
 import type { KeepRule } from "./keep-rules.ts";

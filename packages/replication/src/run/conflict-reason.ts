@@ -2,7 +2,8 @@
  * Says why a dataset was left as it is, and what people can do about it. Commands are ready to be typed: nothing here carries them
  * out.
  */
-import { type DatasetVersion, pathOperand, suggestedCommand } from "@holdfast/environment/internal";
+import { type DatasetVersion, suggestedCommand } from "@holdfast/environment";
+import { pathOperand } from "@holdfast/environment/shared";
 import type { DatasetPlan } from "../plan-dataset.ts";
 import type { SettledOptions } from "./options.ts";
 import type { DatasetPair, Survey } from "./survey.ts";

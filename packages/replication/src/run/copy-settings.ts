@@ -1,5 +1,6 @@
 /* Gives replicas the read-only flags and the properties of their sources, and copies placeholders. These have no history: the present ones go. */
-import { type DatasetSettings, messageOf } from "@holdfast/environment/internal";
+import type { DatasetSettings } from "@holdfast/environment";
+import { messageOf } from "@holdfast/environment/shared";
 import { ask, type CopyContext } from "./copy-context.ts";
 import type { DatasetOutcome } from "./outcome.ts";
 import { isPassing } from "./retries.ts";

@@ -7,11 +7,10 @@ import {
   type DatasetState,
   type DatasetVersion,
   isError,
-  makeAborter,
-  messageOf,
   sleep,
   type TransferStep,
-} from "@holdfast/environment/internal";
+} from "@holdfast/environment";
+import { makeAborter, messageOf } from "@holdfast/environment/shared";
 import { type DatasetPlan, planDataset } from "../plan-dataset.ts";
 import { conflictReason } from "./conflict-reason.ts";
 import type { DatasetOutcome, OutcomeState } from "./outcome.ts";

@@ -2,24 +2,26 @@
  * What a run may be told, and what it does when it is not told.
  */
 import {
-  checkBoolean,
-  checkFunction,
-  checkSignal,
-  checkText,
   type Clock,
   type DatasetReceiver,
   type DatasetSender,
   type DatasetVersion,
+  optionsOf,
+} from "@holdfast/environment";
+import {
+  checkBoolean,
+  checkFunction,
+  checkSignal,
+  checkText,
   integerIn,
   makeAborter,
   numberIn,
   objectWith,
   oneOf,
-  optionsOf,
   outOfRange,
   textUpTo,
   wrongType,
-} from "@holdfast/environment/internal";
+} from "@holdfast/environment/shared";
 
 /** The snapshots of a first transfer: the newest, or all. "none" refuses a first transfer. */
 export type InitialPolicy = "newest" | "all" | "none";

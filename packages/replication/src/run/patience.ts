@@ -2,15 +2,8 @@
  * Ends what does not move. A large stream may take days, so no limit is on its whole time: only on the time since something last
  * moved. The limit holds for each phase of a run, so that none of them can hang for ever.
  */
-import {
-  type Cancel,
-  CancelledError,
-  type Clock,
-  makeAborter,
-  onAbort,
-  sleep,
-  unlessAborted,
-} from "@holdfast/environment/internal";
+import { type Cancel, CancelledError, type Clock, sleep } from "@holdfast/environment";
+import { makeAborter, onAbort, unlessAborted } from "@holdfast/environment/shared";
 import { ReplicationError } from "../replication-error.ts";
 
 /** How long to wait, and for whom. */

@@ -2,7 +2,8 @@
  * Who transfers next: a few at a time, and of those who wait the one with the lowest rank. With the age of its snapshot as rank, one
  * large dataset does not keep the others waiting until all its snapshots are sent.
  */
-import { CancelledError, type Deferred, deferred, onAbort } from "@holdfast/environment/internal";
+import { CancelledError, type Deferred, deferred } from "@holdfast/environment";
+import { onAbort } from "@holdfast/environment/shared";
 
 interface Waiter {
   readonly rank: number;

@@ -1,7 +1,8 @@
 /*
  * What the sides have to say beside their datasets: data that no stream can bring, and warnings.
  */
-import { type DatasetOmission, messageOf } from "@holdfast/environment/internal";
+import type { DatasetOmission } from "@holdfast/environment";
+import { messageOf } from "@holdfast/environment/shared";
 import type { SettledOptions } from "./options.ts";
 import { type DatasetOutcome, isGood } from "./outcome.ts";
 import { withPatience } from "./patience.ts";

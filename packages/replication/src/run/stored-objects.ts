@@ -2,15 +2,15 @@
  * Sends the objects of a volume's stores that the target lacks after the datasets, and finds those that the source has deleted. An object
  * counts as deleted only if a whole listing of the source has not shown its name.
  */
-import {
-  type DatasetVersion,
-  type LackingObjects,
-  messageOf,
-  type ObjectsPage,
-  type ObjectVersion,
-  type ReceivedPage,
-  type WantedObject,
-} from "@holdfast/environment/internal";
+import type {
+  DatasetVersion,
+  LackingObjects,
+  ObjectsPage,
+  ObjectVersion,
+  ReceivedPage,
+  WantedObject,
+} from "@holdfast/environment";
+import { messageOf } from "@holdfast/environment/shared";
 import { takenRemedy } from "./bring-objects.ts";
 import { ask, type CopyContext, persist } from "./copy-context.ts";
 import type { VolumeOutcome } from "./outcome.ts";

@@ -1,6 +1,6 @@
 import { type Finding, lineAt, type SourceFile } from "../tree.ts";
 
-const HOME = "packages/environment/src/on-abort.ts";
+const HOME = "packages/environment/src/concurrency/on-abort.ts";
 
 /** Signals are listened to in one place: ten listeners on one signal make Node.js warn, and one signal may go with hundreds of calls. */
 export function abortListeners(files: readonly SourceFile[]): readonly Finding[] {

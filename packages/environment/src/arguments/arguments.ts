@@ -7,10 +7,10 @@
  *
  * The checks avoid `instanceof`, so they accept values from another realm (a `vm` context, a test runner).
  */
-import { CancelledError } from "./holdfast-error.ts";
+import { CancelledError } from "../errors/holdfast-error.ts";
 import { isMisspelling } from "./option-names.ts";
-import { withoutSecrets } from "./secrets.ts";
-import { utf8 } from "./web-globals.ts";
+import { withoutSecrets } from "../privacy/secrets.ts";
+import { utf8 } from "../runtime/web-globals.ts";
 
 /** Throws if `value` is not valid for the argument called `name`. */
 export type Check = (name: string, value: unknown) => void;

@@ -1,6 +1,6 @@
 /* Who may open the files that hold data and keys. The umask of a process can only take rights away from these modes. */
-import type { Logger } from "./ports.ts";
-import { pathOperand, suggestedCommand } from "./shell-words.ts";
+import type { Logger } from "../ports/ports.ts";
+import { pathOperand, suggestedCommand } from "../text/shell-words.ts";
 
 /** A new volume. Reading it is enough to join it, because it holds the key of its members. */
 export const VOLUME_MODE = 0o660;

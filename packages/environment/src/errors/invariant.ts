@@ -1,4 +1,4 @@
-import { isError } from "./any-realm.ts";
+import { isError } from "../runtime/any-realm.ts";
 
 /** A broken invariant: a bug in this program. It is never handled, and ends the process. */
 export class InvariantError extends Error {

@@ -5,7 +5,7 @@
  * that is reachable only through `any` is therefore garbage-collected and never fires (nodejs/node#57736). Here the combined signal keeps
  * its sources alive for as long as it is referenced or has a listener.
  */
-import { makeAborter } from "./web-globals.ts";
+import { makeAborter } from "../runtime/web-globals.ts";
 
 /** Longest time, in milliseconds, that a timer of the platform runs. */
 const TIMER_MS_MAX = 0x7fff_ffff;

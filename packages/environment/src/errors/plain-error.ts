@@ -1,5 +1,5 @@
 /* Errors on their way to another thread, process or host. They keep their classes, code, category, message and facts, but not their cause. */
-import { isTypeError, messageOf } from "./any-realm.ts";
+import { isTypeError, messageOf } from "../runtime/any-realm.ts";
 import { adoptClasses, classesOf, type ErrorCategory, type Facts, HoldfastError } from "./holdfast-error.ts";
 
 /** A fact as text, because JSON has no bigint. */

@@ -1,6 +1,6 @@
-import { CancelledError } from "./holdfast-error.ts";
+import { CancelledError } from "../errors/holdfast-error.ts";
 import { onAbort, unlessAborted } from "./on-abort.ts";
-import { makeAborter } from "./web-globals.ts";
+import { makeAborter } from "../runtime/web-globals.ts";
 
 /** Waits for `work` unless the caller cancels. `what` names the work in the {@link CancelledError}. */
 export function cancellable<T>(work: Promise<T>, signal: AbortSignal | undefined, what: string): Promise<T> {

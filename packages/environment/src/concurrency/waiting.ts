@@ -1,8 +1,8 @@
 /* Waiting: deferred promises, sleeping on a `Clock`, and a mutex. */
 import { DONE, settling } from "./at-once.ts";
-import { CancelledError } from "./holdfast-error.ts";
+import { CancelledError } from "../errors/holdfast-error.ts";
 import { onAbort } from "./on-abort.ts";
-import type { Clock } from "./ports.ts";
+import type { Clock } from "../ports/ports.ts";
 
 /** A promise with its `resolve` and `reject` functions. */
 export interface Deferred<T> {

@@ -1,5 +1,5 @@
 import { visible } from "./visible-text.ts";
-import { utf8 } from "./web-globals.ts";
+import { utf8 } from "../runtime/web-globals.ts";
 
 /** Writes words as every POSIX shell reads them, for programs that hand their words to a shell. */
 export function quoteForShell(words: readonly string[]): string {

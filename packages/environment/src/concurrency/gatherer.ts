@@ -5,7 +5,7 @@
  * that it would have had alone.
  */
 import { onAbort } from "./on-abort.ts";
-import { makeAborter } from "./web-globals.ts";
+import { makeAborter } from "../runtime/web-globals.ts";
 
 /** How steps are committed. */
 export interface Gathering<Step> {

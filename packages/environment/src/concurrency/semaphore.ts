@@ -1,6 +1,6 @@
-import { CancelledError } from "./holdfast-error.ts";
+import { CancelledError } from "../errors/holdfast-error.ts";
 import { type Deferred, deferred } from "./waiting.ts";
-import { checkLive } from "./arguments.ts";
+import { checkLive } from "../arguments/arguments.ts";
 import { unlessAborted } from "./on-abort.ts";
 
 interface Waiter {

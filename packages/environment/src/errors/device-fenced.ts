@@ -1,5 +1,5 @@
 /* The error of a host that the storage has cut off. Unlike an outage, it does not pass by waiting. */
-import { isError } from "./any-realm.ts";
+import { isError } from "../runtime/any-realm.ts";
 import { DeviceError } from "./holdfast-error.ts";
 
 /**

@@ -9,7 +9,7 @@
  */
 import { checkOptions, checkSignal, described, type OptionChecks, wrongType } from "./arguments.ts";
 import { isDecisive, isMisspelling, synonymOf } from "./option-names.ts";
-import { warnProgrammer } from "./web-globals.ts";
+import { warnProgrammer } from "../runtime/web-globals.ts";
 
 /** The options of a call whose only option is `signal`. */
 export interface SignalOptions {

@@ -6,7 +6,7 @@
  *
  * An origin makes one attempt for each call. Pauses and further attempts are the caller's job.
  */
-import { type ErrorCategory, HoldfastError } from "./holdfast-error.ts";
+import { type ErrorCategory, HoldfastError } from "../errors/holdfast-error.ts";
 import type { OriginHeaders } from "./origin-headers.ts";
 
 /** The longest `version` and `contentType` of an {@link OriginObject}, in bytes of UTF-8. Both are stored with each object. */

@@ -1,5 +1,5 @@
 /* Wraps a device and overrides some of its methods. */
-import { DONE } from "./at-once.ts";
+import { DONE } from "../concurrency/at-once.ts";
 import type { BlockDevice } from "./ports.ts";
 
 /** The methods that can be overridden. */

@@ -4,7 +4,7 @@
  * Callers often share one signal among hundreds of calls, but platforms warn of a leak at more than ten listeners. Each signal therefore
  * gets one listener for all waiting calls, which is removed when the last of them ends.
  */
-import type { Cancel } from "./ports.ts";
+import type { Cancel } from "../ports/ports.ts";
 
 const watched: WeakMap<AbortSignal, Watched> = new WeakMap();
 

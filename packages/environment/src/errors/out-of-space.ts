@@ -1,4 +1,4 @@
-import { isError } from "./any-realm.ts";
+import { isError } from "../runtime/any-realm.ts";
 import { HoldfastError } from "./holdfast-error.ts";
 
 /** The codes with which systems and NBD servers report that a write found no space. */

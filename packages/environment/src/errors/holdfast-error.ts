@@ -7,8 +7,8 @@
  * A program may load two copies of a package, and an error may come from another process. So `instanceof` also goes by the names of
  * classes. Each class declares its name, which a minifier then keeps. A class that declares none, such as a user's, matches only itself.
  */
-import { isError } from "./any-realm.ts";
-import { withoutPasswords, withoutSecrets } from "./secrets.ts";
+import { isError } from "../runtime/any-realm.ts";
+import { withoutPasswords, withoutSecrets } from "../privacy/secrets.ts";
 
 /** The property that holds the names of an error's classes. All copies of this package use the same symbol. */
 const CLASSES: unique symbol = Symbol.for("holdfast.classes");
