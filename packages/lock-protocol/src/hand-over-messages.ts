@@ -24,7 +24,6 @@ const ID_BYTES = 4;
 const scratch = new Uint8Array(TOKEN_BYTES);
 const view = new DataView(scratch.buffer);
 
-/** Codec of {@link NameGrant}. */
 export const NameGrant: BodyCodec<NameGrant> = {
   signature: "NameGrant{token:u128}",
   encode({ token }) {
@@ -39,7 +38,6 @@ export const NameGrant: BodyCodec<NameGrant> = {
   },
 };
 
-/** Codec of {@link NamesRelease}. */
 export const NamesRelease: BodyCodec<NamesRelease> = {
   signature: "NamesRelease{ids:u32...}",
   encode({ ids }) {

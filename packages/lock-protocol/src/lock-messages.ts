@@ -128,7 +128,6 @@ const lockReport: Kind<LockReport> = {
   },
 };
 
-/** Codec of {@link ReclaimRequest}. */
 export const ReclaimRequest: MessageCodec<ReclaimRequest> = message("ReclaimRequest", {
   locks: array(lockReport, RECLAIM_LOCKS_MAX),
   isLast: bool,

@@ -111,7 +111,6 @@ export interface NamesReport {
   readonly isLast: boolean;
 }
 
-/** Codec of {@link NamesReport}. */
 export const NamesReport: MessageCodec<NamesReport> = message("NamesReport", {
   term: uint64,
   member,
@@ -135,7 +134,6 @@ export interface NameClaim {
   readonly holding: readonly bigint[];
 }
 
-/** Codec of {@link NameClaim}. */
 export const NameClaim: MessageCodec<NameClaim> = message("NameClaim", {
   id: uint,
   name,
@@ -157,7 +155,6 @@ export interface WaitCycle {
   readonly steps: readonly WaitStep[];
 }
 
-/** Codec of {@link WaitCycle}. */
 export const WaitCycle: MessageCodec<WaitCycle> = message("WaitCycle", {
   steps: array(
     message<WaitStep>("WaitStep", { rid: uint64, member, holds: name, waitsFor: name }),
@@ -170,7 +167,6 @@ export interface NamesQuery {
   readonly prefix: string;
 }
 
-/** Codec of {@link NamesQuery}. */
 export const NamesQuery: MessageCodec<NamesQuery> = message("NamesQuery", { prefix: name });
 
 /** Another length for a running lease. */
@@ -178,7 +174,6 @@ export interface LeaseLength {
   readonly leaseMs: number;
 }
 
-/** Codec of {@link LeaseLength}. */
 export const LeaseLength: MessageCodec<LeaseLength> = message("LeaseLength", { leaseMs: uint });
 
 /** A holder of a lock, or a waiter. */
@@ -218,7 +213,6 @@ const parties = array(
   NAMED_LOCK_LIMITS.listed,
 );
 
-/** Codec of {@link LockList}. */
 export const LockList: MessageCodec<LockList> = message("LockList", {
   locks: array(
     message<ListedLock>("ListedLock", { name, holders: parties, waiters: parties }),

@@ -24,7 +24,6 @@ export interface RoutedRequest {
   readonly body: Uint8Array;
 }
 
-/** Codec of {@link RoutedRequest}. */
 export const RoutedRequest: MessageCodec<RoutedRequest> = message("RoutedRequest", {
   route: uint,
   command: uint,
@@ -38,7 +37,6 @@ export interface RelayedRequest {
   readonly request: RoutedRequest;
 }
 
-/** Codec of {@link RelayedRequest}. */
 export const RelayedRequest: MessageCodec<RelayedRequest> = message("RelayedRequest", {
   rid: uint64,
   request: RoutedRequest,
@@ -52,7 +50,6 @@ export interface RelayedReply {
   readonly body: Uint8Array;
 }
 
-/** Codec of {@link RelayedReply}. */
 export const RelayedReply: MessageCodec<RelayedReply> = message("RelayedReply", {
   term: uint64,
   error: uint,

@@ -10,7 +10,6 @@ export interface CacheNote {
   readonly expectsFiller: boolean;
 }
 
-/** Codec of {@link CacheNote}. */
 export const CacheNote: MessageCodec<CacheNote> = message<CacheNote>("CacheNote", {
   maxAgeMs: optional(uint53),
   expectsFiller: bool,

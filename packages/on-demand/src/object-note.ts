@@ -34,7 +34,7 @@ const Format3Note = message<ObjectNote>("ObjectNote", {
 /** How MessagePack begins an array of four values. */
 const FORMAT_2_TAG = 0x94;
 
-/** Codec of {@link ObjectNote}. An upgrade does not visit objects, so it also decodes the notes of volume format 2. */
+/** An upgrade does not visit objects, so this codec also decodes the notes of volume format 2. */
 export const ObjectNote: MessageCodec<ObjectNote> = {
   ...Format3Note,
   decode: (bytes) => (bytes[0] === FORMAT_2_TAG ? Format2Note : Format3Note).decode(bytes),

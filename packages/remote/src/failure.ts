@@ -21,7 +21,6 @@ const FactList = array(message<PlainFact>("Fact", { name: Text, type: Text, text
 
 const answered: WeakSet<Error> = new WeakSet();
 
-/** Codec of {@link Failure}. */
 export const Failure: MessageCodec<Failure> = message("Failure", {
   code: optional(Text),
   isOfType: bool,

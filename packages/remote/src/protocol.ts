@@ -35,7 +35,6 @@ export interface Handle {
   readonly handle: number;
 }
 
-/** Codec of {@link Handle}. */
 export const Handle: MessageCodec<Handle> = message("Handle", { handle: uint53 });
 
 /** Splits a body into parts that fit into frames. */

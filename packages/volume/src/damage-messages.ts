@@ -38,7 +38,6 @@ export interface DamageRequest {
   readonly rowCount?: number | undefined;
 }
 
-/** Codec of a request. */
 export const DamageRequest: MessageCodec<DamageRequest> = message("DamageRequest", {
   segment: uint64,
   offset: optional(uint),
@@ -53,7 +52,6 @@ export interface DamagedObjectReport {
   readonly object: number;
 }
 
-/** Codec of such a report. */
 export const DamagedObjectReport: MessageCodec<DamagedObjectReport> = message("DamagedObjectReport", {
   store: string(STORE_NAME_BYTES_MAX),
   name: string(OBJECT_NAME_BYTES_MAX),
@@ -86,7 +84,6 @@ const LISTED_MAX = 1 << 20;
 const key = binary(USER_KEY_BYTES_MAX);
 const name = string(DATASET_NAME_LENGTH_MAX);
 
-/** Codec of a loss. */
 export const SegmentLoss: MessageCodec<SegmentLoss> = message("SegmentLoss", {
   rowCount: uint,
   itemCount: uint,
@@ -110,7 +107,6 @@ export interface RepairReply {
   readonly problem?: string | undefined;
 }
 
-/** Codec of that answer. */
 export const RepairReply: MessageCodec<RepairReply> = message("RepairReply", {
   problem: optional(string(512)),
 });
@@ -122,7 +118,6 @@ export interface JournalRequest {
   readonly mark: number;
 }
 
-/** Codec of that request. */
 export const JournalRequest: MessageCodec<JournalRequest> = message("JournalRequest", {
   rid: uint64,
   mark: uint53,
@@ -136,7 +131,6 @@ export interface JournalReply {
   readonly isConnected: boolean;
 }
 
-/** Codec of that answer. */
 export const JournalReply: MessageCodec<JournalReply> = message("JournalReply", {
   isRecorded: bool,
   isConnected: bool,
@@ -157,7 +151,6 @@ export interface DamageStatus {
   readonly messages: readonly string[];
 }
 
-/** Codec of that part of a status. */
 export const DamageStatus: MessageCodec<DamageStatus> = message("DamageStatus", {
   segmentsCount: uint,
   objectsCount: uint,

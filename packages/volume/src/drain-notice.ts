@@ -17,7 +17,6 @@ export interface DrainNotice {
   readonly doubtful: readonly BlockExtent[];
 }
 
-/** Codec of a {@link DrainNotice}. */
 export const DrainNotice: MessageCodec<DrainNotice> = message("DrainNotice", {
   rid: uint64,
   doubtful: array(ExtentMessage, DRAIN_DOUBTS_MAX),

@@ -9,7 +9,6 @@ export interface Growth {
   readonly addedBlocks: bigint;
 }
 
-/** Codec of {@link Growth}. */
 export const Growth: MessageCodec<Growth> = message("Growth", { addedBlocks: uint64 });
 
 /** The answer to `grow`, with the size that the volume has now. */
@@ -18,7 +17,6 @@ export interface GrowReply extends Growth {
   readonly shortMember?: string | undefined;
 }
 
-/** Codec of {@link GrowReply}. */
 export const GrowReply: MessageCodec<GrowReply> = message<GrowReply>("GrowReply", {
   addedBlocks: uint64,
   shortMember: optional(string(NAME_BYTES_MAX)),

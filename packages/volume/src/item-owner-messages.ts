@@ -34,7 +34,6 @@ export interface ScopeReport {
   readonly open: readonly number[];
 }
 
-/** Codec of a report. */
 export const ScopeReport: MessageCodec<ScopeReport> = message("ScopeReport", {
   version: uint53,
   lastScope: uint,
@@ -52,7 +51,6 @@ export interface FindEndedRequest {
   readonly owners: readonly MemberScope[];
 }
 
-/** Codec of that question. */
 export const FindEndedRequest: MessageCodec<FindEndedRequest> = message("FindEndedRequest", {
   owners: array(message<MemberScope>("MemberScope", { rid: uint64, scope: uint }), OWNERS_PER_MESSAGE),
 });
@@ -62,7 +60,6 @@ export interface FindEndedReply {
   readonly haveEnded: readonly boolean[];
 }
 
-/** Codec of that answer. */
 export const FindEndedReply: MessageCodec<FindEndedReply> = message("FindEndedReply", {
   haveEnded: array(bool, OWNERS_PER_MESSAGE),
 });
@@ -82,7 +79,6 @@ export interface OwnerCensus {
   readonly members: readonly CountedMember[];
 }
 
-/** Codec of a census. */
 export const OwnerCensus: MessageCodec<OwnerCensus> = message("OwnerCensus", {
   members: array(
     message<CountedMember>("CountedMember", { rid: uint64, scopes: optional(ScopeReport) }),

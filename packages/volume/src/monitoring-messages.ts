@@ -38,7 +38,6 @@ export interface ActivityReport {
   readonly cachedBytes: number;
 }
 
-/** Codec of a report. */
 export const ActivityReport: MessageCodec<ActivityReport> = message("ActivityReport", {
   tally,
   cachedBytes: uint53,
@@ -67,7 +66,6 @@ export interface ClusterActivity {
   readonly members: readonly MemberActivity[];
 }
 
-/** Codec of the sum. */
 export const ClusterActivity: MessageCodec<ClusterActivity> = message("ClusterActivity", {
   term: uint64,
   servedMs: uint53,
@@ -120,7 +118,6 @@ export interface Inventory {
 
 const name = string(DATASET_NAME_LENGTH_MAX);
 
-/** Codec of an inventory. */
 export const Inventory: MessageCodec<Inventory> = message("Inventory", {
   datasets: array(message<DatasetSize>("DatasetSize", { name, usedBytes: uint53 }), INVENTORY_ROWS_MAX),
   datasetsCount: uint,

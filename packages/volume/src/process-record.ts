@@ -47,7 +47,6 @@ export const ProcessRecord: StructCodec<ProcessRecord> = struct("ProcessRecord",
   isDeviceLocal: flag,
 });
 
-/** Codec of a process in messages. */
 export const ProcessMessage: MessageCodec<ProcessRecord> = message("Process", {
   hostName: string(HOST_NAME_BYTES_MAX),
   bootId: string(BOOT_ID_BYTES_MAX),

@@ -121,7 +121,6 @@ export const SEGMENTS_PER_MESSAGE = 64;
 /** A run of blocks in a message. */
 export interface ExtentMessage extends BlockExtent {}
 
-/** Codec of an extent. */
 export const ExtentMessage: MessageCodec<ExtentMessage> = message("Extent", {
   start: uint64,
   lengthBlocks: uint,
@@ -149,7 +148,6 @@ export interface JoinRequest {
   readonly fenceTag?: string | undefined;
 }
 
-/** Codec of a join. */
 export const JoinRequest: MessageCodec<JoinRequest> = message("JoinRequest", {
   isVoter: bool,
   address: string(255),
@@ -176,7 +174,6 @@ export interface JoinReply {
   readonly votes: number;
 }
 
-/** Codec of the answer to a join. */
 export const JoinReply: MessageCodec<JoinReply> = message<JoinReply>("JoinReply", {
   number: uint,
   journal: array(ExtentMessage, 2),
@@ -195,7 +192,6 @@ export interface Membership {
   readonly votes: number;
 }
 
-/** Codec of a confirmation. */
 export const Membership: MessageCodec<Membership> = message("Membership", {
   cut: uint,
   evictGeneration: uint64,
@@ -214,7 +210,6 @@ export interface FarewellRequest {
   readonly patienceMs: number;
 }
 
-/** Codec of a farewell. */
 export const FarewellRequest: MessageCodec<FarewellRequest> = message("FarewellRequest", {
   mayBeWritten: bool,
   isServing: bool,
@@ -231,7 +226,6 @@ export interface ServerLeaves {
   readonly successor?: bigint | undefined;
 }
 
-/** Codec of {@link ServerLeaves}. */
 export const ServerLeaves: MessageCodec<ServerLeaves> = message("ServerLeaves", {
   term: uint64,
   isVacant: bool,
@@ -246,7 +240,6 @@ export interface TuneRequest {
   readonly isForced: boolean;
 }
 
-/** Codec of {@link TuneRequest}. */
 export const TuneRequest: MessageCodec<TuneRequest> = message("TuneRequest", { votes: uint, isForced: bool });
 
 /** Identifies an operation of a member. */
@@ -260,7 +253,6 @@ export interface Operation {
 /** Changes how the volume is run. */
 export interface TuneOperation extends Operation, TuneRequest {}
 
-/** Codec of such a change. */
 export const TuneOperation: MessageCodec<TuneOperation> = message("TuneOperation", {
   operation: uint64,
   seen: uint64,
@@ -282,7 +274,6 @@ export interface TakeExtentRequest extends Operation {
   readonly runBlocks?: number | undefined;
 }
 
-/** Codec of a request for blocks. */
 export const TakeExtentRequest: MessageCodec<TakeExtentRequest> = message("TakeExtentRequest", {
   operation: uint64,
   seen: uint64,
@@ -300,7 +291,6 @@ export interface GiveExtentsRequest extends Operation {
   readonly mayBeWritten: boolean;
 }
 
-/** Codec of blocks given back. */
 export const GiveExtentsRequest: MessageCodec<GiveExtentsRequest> = message("GiveExtentsRequest", {
   operation: uint64,
   seen: uint64,
@@ -316,7 +306,6 @@ export interface MoveJournalRequest extends Operation {
   readonly to: ExtentMessage;
 }
 
-/** Codec of such a move. */
 export const MoveJournalRequest: MessageCodec<MoveJournalRequest> = message("MoveJournalRequest", {
   operation: uint64,
   seen: uint64,
@@ -332,7 +321,6 @@ export interface RecordSegmentsRequest extends Operation {
   readonly journalEpoch: bigint;
 }
 
-/** Codec of that record. */
 export const RecordSegmentsRequest: MessageCodec<RecordSegmentsRequest> = message("RecordSegmentsRequest", {
   operation: uint64,
   seen: uint64,
@@ -351,7 +339,6 @@ export interface ManifestReply {
   readonly watched?: readonly bigint[] | undefined;
 }
 
-/** Codec of {@link ManifestReply}. */
 export const ManifestReply: MessageCodec<ManifestReply> = message("ManifestReply", {
   cut: uint,
   version: uint64,
@@ -366,7 +353,6 @@ export interface CompactedRequest extends Operation {
   readonly result: Uint8Array;
 }
 
-/** Codec of a compaction's end. */
 export const CompactedRequest: MessageCodec<CompactedRequest> = message("CompactedRequest", {
   operation: uint64,
   seen: uint64,
@@ -385,7 +371,6 @@ export interface FenceRequest {
   readonly hasEnded?: boolean | undefined;
 }
 
-/** Codec of {@link FenceRequest}. */
 export const FenceRequest: MessageCodec<FenceRequest> = message("FenceRequest", {
   rid: uint64,
   isForced: bool,
@@ -401,7 +386,6 @@ export interface FenceReply {
   readonly wasMember: boolean;
 }
 
-/** Codec of that answer. */
 export const FenceReply: MessageCodec<FenceReply> = message("FenceReply", { blocks: uint, wasMember: bool });
 
 /** One owner of blocks in quarantine, as the server sees it. */
@@ -426,7 +410,6 @@ export interface QuarantineStatus {
   readonly livesHere?: boolean | undefined;
 }
 
-/** Codec of an owner's status. */
 export const QuarantineStatus: MessageCodec<QuarantineStatus> = message("QuarantineStatus", {
   rid: uint64,
   blocks: uint,
@@ -470,10 +453,8 @@ export interface RelaxedNotice {
   readonly isHonoured: boolean;
 }
 
-/** Codec of that notice. */
 export const RelaxedNotice: MessageCodec<RelaxedNotice> = message("RelaxedNotice", { isHonoured: bool });
 
-/** Codec of a member's status. */
 export const MemberStatus: MessageCodec<MemberStatus> = message("MemberStatus", {
   rid: uint64,
   number: uint,
@@ -501,7 +482,6 @@ export interface LongWait {
   readonly livesHere?: boolean | undefined;
 }
 
-/** Codec of {@link LongWait}. */
 export const LongWait: MessageCodec<LongWait> = message("LongWait", {
   rid: uint64,
   name: string(NAME_BYTES_MAX),
@@ -576,7 +556,6 @@ export interface StatusReply {
   readonly members: readonly MemberStatus[];
 }
 
-/** Codec of the status. */
 export const StatusReply: MessageCodec<StatusReply> = message("StatusReply", {
   term: uint64,
   server: uint64,

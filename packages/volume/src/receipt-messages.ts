@@ -14,7 +14,6 @@ export interface ReceiptRequest {
   readonly operation?: bigint | undefined;
 }
 
-/** Codec of both requests. */
 export const ReceiptRequest: MessageCodec<ReceiptRequest> = message<ReceiptRequest>("ReceiptRequest", {
   rid: uint64,
   operation: optional(uint64),
@@ -28,7 +27,6 @@ export interface ReceiptReply {
   readonly result?: Uint8Array | undefined;
 }
 
-/** Codec of that answer. */
 export const ReceiptReply: MessageCodec<ReceiptReply> = message("ReceiptReply", {
   replayed: optional(message<JournalEnd>("JournalEnd", { epoch: uint64, entryCount: uint })),
   result: optional(binary(RESULT_BYTES_MAX)),

@@ -17,7 +17,6 @@ export const RECENT_ERRORS_MAX = 8;
 /** Longest event and message, in UTF-16 code units; each takes at most three bytes. */
 export const RECENT_ERROR_TEXT_MAX = 200;
 
-/** Codec of a recent error. */
 export const RecentError: MessageCodec<RecentError> = message("RecentError", {
   timeMs: uint53,
   event: string(3 * RECENT_ERROR_TEXT_MAX),

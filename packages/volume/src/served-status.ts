@@ -20,7 +20,6 @@ export interface ServedRangeStatus {
   readonly operations: bigint;
 }
 
-/** Codec of a served range. */
 export const ServedRangeStatus: MessageCodec<ServedRangeStatus> = message("ServedRangeStatus", {
   dataset: uint64,
   datasetName: string(255),

@@ -61,7 +61,6 @@ export interface TakeSnapshotRequest extends Operation {
   readonly isEphemeral?: boolean | undefined;
 }
 
-/** Codec of that request. */
 export const TakeSnapshotRequest: MessageCodec<TakeSnapshotRequest> = message("TakeSnapshotRequest", {
   ...OPERATION,
   datasets: array(uint64, SNAPSHOT_DATASETS_MAX),
@@ -79,7 +78,6 @@ export interface SnapshotMoment {
 
 const MOMENT = { cut: uint, creation: uint53, createdMs: uint53 };
 
-/** Codec of a moment. */
 export const SnapshotMoment: MessageCodec<SnapshotMoment> = message("SnapshotMoment", MOMENT);
 
 /** Lists the snapshots and bookmarks of a dataset. */
@@ -87,7 +85,6 @@ export interface ListBasesRequest {
   readonly dataset: bigint;
 }
 
-/** Codec of that request. */
 export const ListBasesRequest: MessageCodec<ListBasesRequest> = message("ListBasesRequest", {
   dataset: uint64,
 });
@@ -101,7 +98,6 @@ export interface BaseAddress {
   readonly guid: string | undefined;
 }
 
-/** Codec of an address. */
 export const BaseAddress: MessageCodec<BaseAddress> = message("BaseAddress", {
   dataset: uint64,
   isBookmark: bool,
@@ -116,7 +112,6 @@ export interface DestroyBaseRequest extends Operation {
   readonly isRecursive: boolean;
 }
 
-/** Codec of that request. */
 export const DestroyBaseRequest: MessageCodec<DestroyBaseRequest> = message("DestroyBaseRequest", {
   ...OPERATION,
   base: BaseAddress,
@@ -130,7 +125,6 @@ export interface LabelBaseRequest extends Operation {
   readonly label: string;
 }
 
-/** Codec of those requests. */
 export const LabelBaseRequest: MessageCodec<LabelBaseRequest> = message("LabelBaseRequest", {
   ...OPERATION,
   base: BaseAddress,
@@ -146,7 +140,6 @@ export interface BaseEntry extends SnapshotMoment {
   readonly isEphemeral?: boolean | undefined;
 }
 
-/** Codec of an entry. */
 export const BaseEntry: MessageCodec<BaseEntry> = message("BaseEntry", {
   ...MOMENT,
   isBookmark: bool,
@@ -182,7 +175,6 @@ export interface SnapshotReply {
   readonly manifestVersion: bigint;
 }
 
-/** Codec of that answer. */
 export const SnapshotReply: MessageCodec<SnapshotReply> = message("SnapshotReply", {
   problem: optional(
     message<SnapshotProblem>("SnapshotProblem", {
@@ -206,7 +198,6 @@ export interface CutRequest {
   readonly cut: number;
 }
 
-/** Codec of those requests. */
 export const CutRequest: MessageCodec<CutRequest> = message("CutRequest", { cut: uint });
 
 /** Asks for blocks for deletions (U11). The answer is an extent, or empty if deletions in these datasets need reserve none. */
@@ -217,7 +208,6 @@ export interface TakeForDeletionsRequest extends Operation {
   readonly leastBlocks: number;
 }
 
-/** Codec of that request. */
 export const TakeForDeletionsRequest: MessageCodec<TakeForDeletionsRequest> = message(
   "TakeForDeletionsRequest",
   {

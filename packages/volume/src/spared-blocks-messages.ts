@@ -24,7 +24,6 @@ export interface SpareBlocksRequest {
   readonly extents: readonly ExtentMessage[];
 }
 
-/** Codec of that request. */
 export const SpareBlocksRequest: MessageCodec<SpareBlocksRequest> = message("SpareBlocksRequest", {
   version: uint53,
   extents: array(ExtentMessage, SPARED_EXTENTS_MAX),
@@ -35,7 +34,6 @@ export interface SpareBlocksReply {
   readonly manifestVersion: bigint;
 }
 
-/** Codec of that answer. */
 export const SpareBlocksReply: MessageCodec<SpareBlocksReply> = message("SpareBlocksReply", {
   manifestVersion: uint64,
 });

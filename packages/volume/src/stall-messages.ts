@@ -16,7 +16,6 @@ export interface StallNotice {
   readonly limitMs: number;
 }
 
-/** Codec of {@link StallNotice}. */
 export const StallNotice: MessageCodec<StallNotice> = message("StallNotice", {
   stall: uint53,
   limitMs: uint53,
@@ -30,7 +29,6 @@ export interface RollCallReply {
   readonly isDeviceWorking: boolean;
 }
 
-/** Codec of {@link RollCallReply}. */
 export const RollCallReply: MessageCodec<RollCallReply> = message("RollCallReply", {
   wonTerm: uint64,
   isDeviceWorking: bool,
@@ -42,7 +40,6 @@ export interface PaceOrder {
   readonly idleMs: number;
 }
 
-/** Codec of {@link PaceOrder}. */
 export const PaceOrder: MessageCodec<PaceOrder> = message("PaceOrder", { idleMs: uint53 });
 
 /** The formats above. */

@@ -80,7 +80,6 @@ const name = string(DATASET_NAME_LENGTH_MAX);
 /** More rows than a volume has. */
 const ROWS_MAX = 1 << 24;
 
-/** Codec of {@link VolumeSpace}. */
 export const VolumeSpace: MessageCodec<VolumeSpace> = message("VolumeSpace", {
   totalBytes: uint53,
   reservedBytes: uint53,
@@ -127,7 +126,6 @@ export interface SpaceRequest {
   readonly isExact: boolean;
 }
 
-/** Codec of the request. */
 export const SpaceRequest: MessageCodec<SpaceRequest> = message("SpaceRequest", {
   offset: uint,
   isExact: bool,
@@ -140,7 +138,6 @@ export interface SpacePart {
   readonly bytes: Uint8Array;
 }
 
-/** Codec of a part. */
 export const SpacePart: MessageCodec<SpacePart> = message("SpacePart", {
   lengthBytes: uint,
   bytes: binary(SPACE_PART_BYTES),

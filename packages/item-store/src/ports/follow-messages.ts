@@ -78,14 +78,12 @@ export interface LookReply {
   readonly piece: FeedPiece | undefined;
 }
 
-/** Codec of {@link FollowRequest}. */
 export const FollowRequest: MessageCodec<FollowRequest> = message("FollowRequest", {
   feed: optional(uint64),
   wanted: array(keyKind, ASKED_RANGES_MAX),
   read: array(message<KeyRange>("ReadKeys", { start: keyKind, end: keyKind }), ASKED_RANGES_MAX),
 });
 
-/** Codec of {@link FollowReply}. */
 export const FollowReply: MessageCodec<FollowReply> = message("FollowReply", {
   start: optional(
     message<FeedStart>("FeedStart", {
@@ -99,14 +97,12 @@ export const FollowReply: MessageCodec<FollowReply> = message("FollowReply", {
   ),
 });
 
-/** Codec of {@link LookRequest}. */
 export const LookRequest: MessageCodec<LookRequest> = message("LookRequest", {
   feed: uint64,
   position: uint53,
   wantsFile: bool,
 });
 
-/** Codec of {@link LookReply}. */
 export const LookReply: MessageCodec<LookReply> = message("LookReply", {
   piece: optional(
     message<FeedPiece>("FeedPiece", {

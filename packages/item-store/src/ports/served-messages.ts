@@ -161,7 +161,6 @@ const owner: Kind<bigint> = {
   },
 };
 
-/** Codec of an operation. */
 export const OperateRequest: MessageCodec<OperateRequest> = message("OperateRequest", {
   term: uint64,
   slot: uint,
@@ -200,7 +199,6 @@ export const OperateRequest: MessageCodec<OperateRequest> = message("OperateRequ
   ),
 });
 
-/** Codec of {@link OperateReply}. */
 export const OperateReply: MessageCodec<OperateReply> = message("OperateReply", {
   outcome: uint,
   items,
@@ -224,7 +222,6 @@ export interface WakeRequest {
   readonly term: bigint;
 }
 
-/** Codec of that request. */
 export const WakeRequest: MessageCodec<WakeRequest> = message("WakeRequest", { term: uint64 });
 
 /** The datasets in which keys that the member has waited for may have changed. */
@@ -233,7 +230,6 @@ export interface WakeReply {
   readonly datasets: readonly bigint[];
 }
 
-/** Codec of that answer. */
 export const WakeReply: MessageCodec<WakeReply> = message("WakeReply", {
   term: uint64,
   datasets: array(uint64, WOKEN_DATASETS_MAX),

@@ -48,7 +48,6 @@ export interface LogRow {
   readonly isContinued: boolean;
 }
 
-/** Codec of a row. */
 export const LogRow: MessageCodec<LogRow> = message("LogRow", {
   changes: array(
     message<LoggedChange>("LoggedChange", {

@@ -35,7 +35,6 @@ export interface SavedStore {
   readonly settings: StoreSettings;
 }
 
-/** Codec of {@link SavedStore}. */
 export const SavedStore: MessageCodec<SavedStore> = message<SavedStore>("SavedStore", {
   name: string(STORE_NAME_BYTES_MAX),
   settings: StoreSettings,
@@ -51,7 +50,6 @@ export interface SavedDataset {
   readonly isReceiving: boolean;
 }
 
-/** Codec of {@link SavedDataset}. */
 export const SavedDataset: MessageCodec<SavedDataset> = message<SavedDataset>("SavedDataset", {
   name: string(DATASET_NAME_LENGTH_MAX),
   guid: string(32),

@@ -41,7 +41,6 @@ export const ObjectsBegin: MessageCodec<{ readonly sender: string }> = message<{
   { sender: string(16) },
 );
 
-/** Codec of {@link SentObject}. */
 export const ObjectDescription: MessageCodec<SentObject> = message<SentObject>("SentObject", {
   store: string(STORE_NAME_BYTES_MAX),
   name: string(OBJECT_NAME_BYTES_MAX),

@@ -12,7 +12,6 @@ export interface KeepRequest {
   readonly bound: number;
 }
 
-/** Codec of {@link KeepRequest}. */
 export const KeepRequest: MessageCodec<KeepRequest> = message<KeepRequest>("KeepRequest", {
   keep: uint53,
   bound: uint53,
@@ -33,7 +32,6 @@ export interface KeepPage {
   readonly entries: readonly KeptObject[];
 }
 
-/** Codec of {@link KeepPage}. */
 export const KeepPage: MessageCodec<KeepPage> = message<KeepPage>("KeepPage", {
   isWhole: bool,
   count: uint53,

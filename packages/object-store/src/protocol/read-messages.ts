@@ -20,7 +20,6 @@ export interface OpenObjectRequest {
   readonly pin: number;
 }
 
-/** Codec of {@link OpenObjectRequest}. */
 export const OpenObjectRequest: MessageCodec<OpenObjectRequest> = message<OpenObjectRequest>(
   "OpenObjectRequest",
   {
@@ -36,7 +35,6 @@ export interface ObjectPin {
   readonly object: number;
 }
 
-/** Codec of {@link ObjectPin}. */
 export const ObjectPin: MessageCodec<ObjectPin> = message<ObjectPin>("ObjectPin", {
   pin: uint53,
   object: uint53,
@@ -50,7 +48,6 @@ export interface LocateRequest {
   readonly end: number;
 }
 
-/** Codec of {@link LocateRequest}. */
 export const LocateRequest: MessageCodec<LocateRequest> = message<LocateRequest>("LocateRequest", {
   object: uint53,
   start: uint53,
@@ -64,7 +61,6 @@ export interface LocatedExtents {
   readonly end: number;
 }
 
-/** Codec of {@link LocatedExtents}. */
 export const LocatedExtents: MessageCodec<LocatedExtents> = message<LocatedExtents>("LocatedExtents", {
   extents: array(ObjectExtent, LOCATED_EXTENTS_MAX),
   end: uint53,
@@ -77,7 +73,6 @@ export interface OpenObjectReply {
   readonly located: LocatedExtents;
 }
 
-/** Codec of {@link OpenObjectReply}. */
 export const OpenObjectReply: MessageCodec<OpenObjectReply> = message<OpenObjectReply>("OpenObjectReply", {
   head: optional(ObjectHead),
   located: LocatedExtents,
@@ -88,7 +83,6 @@ export interface UnpinRequest {
   readonly pins: readonly number[];
 }
 
-/** Codec of {@link UnpinRequest}. */
 export const UnpinRequest: MessageCodec<UnpinRequest> = message<UnpinRequest>("UnpinRequest", {
   pins: array(uint53, OBJECT_PINS_MAX),
 });
@@ -98,7 +92,6 @@ export interface PinReport {
   readonly pins: readonly ObjectPin[];
 }
 
-/** Codec of {@link PinReport}. */
 export const PinReport: MessageCodec<PinReport> = message<PinReport>("PinReport", {
   pins: array(ObjectPin, OBJECT_PINS_MAX),
 });
@@ -115,7 +108,6 @@ export interface ListObjectsRequest {
   readonly isFolded: boolean;
 }
 
-/** Codec of {@link ListObjectsRequest}. */
 export const ListObjectsRequest: MessageCodec<ListObjectsRequest> = message<ListObjectsRequest>(
   "ListObjectsRequest",
   {
@@ -134,7 +126,6 @@ export interface ListedObject {
   readonly head?: ObjectHead | undefined;
 }
 
-/** Codec of {@link ListedObject}. */
 export const ListedObject: MessageCodec<ListedObject> = message<ListedObject>("ListedObject", {
   name: utf8Text(OBJECT_NAME_BYTES_MAX),
   head: optional(ObjectHead),
@@ -146,7 +137,6 @@ export interface ListObjectsReply {
   readonly hasMore: boolean;
 }
 
-/** Codec of {@link ListObjectsReply}. */
 export const ListObjectsReply: MessageCodec<ListObjectsReply> = message<ListObjectsReply>(
   "ListObjectsReply",
   {

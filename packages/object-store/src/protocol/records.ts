@@ -32,7 +32,6 @@ export interface ObjectExtent {
   readonly seal: Uint8Array;
 }
 
-/** Codec of {@link ObjectExtent}. */
 export const ObjectExtent: MessageCodec<ObjectExtent> = message<ObjectExtent>("ObjectExtent", {
   offset: uint53,
   bytes: uint,
@@ -76,7 +75,6 @@ export interface ObjectAttributes {
   readonly received?: ReceivedMark | undefined;
 }
 
-/** Codec of {@link ObjectAttributes}. */
 export const ObjectAttributes: MessageCodec<ObjectAttributes> = message<ObjectAttributes>(
   "ObjectAttributes",
   {
@@ -108,7 +106,6 @@ export interface ObjectHead {
   readonly usedMs: number;
 }
 
-/** Codec of {@link ObjectHead}. */
 export const ObjectHead: MessageCodec<ObjectHead> = message<ObjectHead>("ObjectHead", {
   id: uint53,
   store: uint53,
@@ -130,7 +127,6 @@ export interface StoreSettings {
   readonly note?: Uint8Array | undefined;
 }
 
-/** Codec of {@link StoreSettings}. */
 export const StoreSettings: MessageCodec<StoreSettings> = message<StoreSettings>("StoreSettings", {
   origin: optional(utf8Text(ORIGIN_ADDRESS_BYTES_MAX)),
   limitBytes: optional(uint53),
@@ -145,7 +141,6 @@ export interface StoreCounts {
   readonly blocks: number;
 }
 
-/** Codec of {@link StoreCounts}. */
 export const StoreCounts: MessageCodec<StoreCounts> = message<StoreCounts>("StoreCounts", {
   objectCount: uint53,
   sizeBytes: uint53,

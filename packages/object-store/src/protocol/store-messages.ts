@@ -14,7 +14,6 @@ export interface StoreState {
   readonly counts: StoreCounts;
 }
 
-/** Codec of {@link StoreState}. */
 export const StoreState: MessageCodec<StoreState> = message<StoreState>("StoreState", {
   id: uint53,
   name: utf8Text(STORE_NAME_BYTES_MAX),
@@ -27,7 +26,6 @@ export interface StoresRequest {
   readonly name?: string | undefined;
 }
 
-/** Codec of {@link StoresRequest}. */
 export const StoresRequest: MessageCodec<StoresRequest> = message<StoresRequest>("StoresRequest", {
   name: optional(utf8Text(STORE_NAME_BYTES_MAX)),
 });
@@ -39,7 +37,6 @@ export interface StoresReply {
   readonly roomBytes: number;
 }
 
-/** Codec of {@link StoresReply}. */
 export const StoresReply: MessageCodec<StoresReply> = message<StoresReply>("StoresReply", {
   stores: array(StoreState, OBJECT_STORES_MAX),
   roomBytes: uint53,
@@ -55,7 +52,6 @@ export interface PutStoreRequest extends Numbered {
   readonly mayChange: boolean;
 }
 
-/** Codec of {@link PutStoreRequest}. */
 export const PutStoreRequest: MessageCodec<PutStoreRequest> = message<PutStoreRequest>("PutStoreRequest", {
   ...NUMBERED,
   name: utf8Text(STORE_NAME_BYTES_MAX),
@@ -71,7 +67,6 @@ export interface StoreOutcome {
   readonly isCreated: boolean;
 }
 
-/** Codec of {@link StoreOutcome}. */
 export const StoreOutcome: MessageCodec<StoreOutcome> = message<StoreOutcome>("StoreOutcome", {
   store: uint53,
   isCreated: bool,
@@ -82,7 +77,6 @@ export interface DropStoreRequest extends Numbered {
   readonly name: string;
 }
 
-/** Codec of {@link DropStoreRequest}. */
 export const DropStoreRequest: MessageCodec<DropStoreRequest> = message<DropStoreRequest>(
   "DropStoreRequest",
   {

@@ -21,7 +21,6 @@ export interface TakeObjectBlocksRequest extends Numbered {
   readonly leastBlocks: number;
 }
 
-/** Codec of {@link TakeObjectBlocksRequest}. */
 export const TakeObjectBlocksRequest: MessageCodec<TakeObjectBlocksRequest> =
   message<TakeObjectBlocksRequest>("TakeObjectBlocksRequest", {
     ...NUMBERED,
@@ -38,7 +37,6 @@ export interface RecordExtentsRequest extends Numbered {
   readonly extents: readonly ObjectExtent[];
 }
 
-/** Codec of {@link RecordExtentsRequest}. */
 export const RecordExtentsRequest: MessageCodec<RecordExtentsRequest> = message<RecordExtentsRequest>(
   "RecordExtentsRequest",
   {
@@ -56,7 +54,6 @@ export interface RecordExtentsReply {
   readonly taken: readonly boolean[];
 }
 
-/** Codec of {@link RecordExtentsReply}. */
 export const RecordExtentsReply: MessageCodec<RecordExtentsReply> = message<RecordExtentsReply>(
   "RecordExtentsReply",
   {
@@ -87,7 +84,6 @@ export interface PublishObjectRequest extends Numbered {
   readonly formerName?: string | undefined;
 }
 
-/** Codec of {@link PublishObjectRequest}. */
 export const PublishObjectRequest: MessageCodec<PublishObjectRequest> = message<PublishObjectRequest>(
   "PublishObjectRequest",
   {
@@ -110,7 +106,6 @@ export interface AbandonDraftRequest extends Numbered {
   readonly draft: number;
 }
 
-/** Codec of {@link AbandonDraftRequest}. */
 export const AbandonDraftRequest: MessageCodec<AbandonDraftRequest> = message<AbandonDraftRequest>(
   "AbandonDraftRequest",
   {
@@ -127,7 +122,6 @@ export interface AdoptDraftRequest extends Numbered {
   readonly owner: bigint;
 }
 
-/** Codec of {@link AdoptDraftRequest}. */
 export const AdoptDraftRequest: MessageCodec<AdoptDraftRequest> = message<AdoptDraftRequest>(
   "AdoptDraftRequest",
   { ...NUMBERED, store: uint53, draft: uint53, owner: uint64 },
@@ -141,7 +135,6 @@ export interface DeleteObjectRequest extends Numbered {
   readonly ifVersion?: string | undefined;
 }
 
-/** Codec of {@link DeleteObjectRequest}. */
 export const DeleteObjectRequest: MessageCodec<DeleteObjectRequest> = message<DeleteObjectRequest>(
   "DeleteObjectRequest",
   {
@@ -157,7 +150,6 @@ export interface RemovalReply {
   readonly wasThere: boolean;
 }
 
-/** Codec of {@link RemovalReply}. */
 export const RemovalReply: MessageCodec<RemovalReply> = message<RemovalReply>("RemovalReply", {
   wasThere: bool,
 });

@@ -21,7 +21,6 @@ export interface ObjectTotals {
   readonly lastChunk: bigint;
 }
 
-/** Codec of {@link ObjectTotals}. */
 export const ObjectTotals: MessageCodec<ObjectTotals> = message<ObjectTotals>("ObjectTotals", {
   lastId: uint53,
   blocks: uint53,
@@ -34,7 +33,6 @@ export interface StoreEntry {
   readonly settings: StoreSettings;
 }
 
-/** Codec of {@link StoreEntry}. */
 export const StoreEntry: MessageCodec<StoreEntry> = message<StoreEntry>("StoreEntry", {
   id: uint53,
   settings: StoreSettings,
@@ -48,7 +46,6 @@ export interface NameEntry {
   readonly table: number;
 }
 
-/** Codec of {@link NameEntry}. */
 export const NameEntry: MessageCodec<NameEntry> = message<NameEntry>("NameEntry", {
   object: uint53,
   table: uint53,
@@ -61,7 +58,6 @@ export interface RangeEntry {
   readonly draft: number;
 }
 
-/** Codec of {@link RangeEntry}. */
 export const RangeEntry: MessageCodec<RangeEntry> = message<RangeEntry>("RangeEntry", {
   extent: optional(ObjectExtent),
   draft: uint53,
@@ -72,7 +68,6 @@ export interface ChunkEntry {
   readonly ownedBlocks: number;
 }
 
-/** Codec of {@link ChunkEntry}. */
 export const ChunkEntry: MessageCodec<ChunkEntry> = message<ChunkEntry>("ChunkEntry", { ownedBlocks: uint });
 
 /** The value for a name that the origin of a cache did not find. */
@@ -83,7 +78,6 @@ export interface MissingEntry {
   readonly headers?: string | undefined;
 }
 
-/** Codec of {@link MissingEntry}. */
 export const MissingEntry: MessageCodec<MissingEntry> = message<MissingEntry>("MissingEntry", {
   notedMs: uint53,
   headers: optional(string(OBJECT_LABEL_BYTES_MAX)),

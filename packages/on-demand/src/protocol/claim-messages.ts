@@ -27,7 +27,6 @@ export interface OfferRequest {
   readonly stallMs: number;
 }
 
-/** Codec of {@link OfferRequest}. */
 export const OfferRequest: MessageCodec<OfferRequest> = message<OfferRequest>("OfferRequest", {
   store: uint53,
   serial: uint53,
@@ -47,7 +46,6 @@ export interface ClaimedRange {
   readonly isResumed: boolean;
 }
 
-/** Codec of {@link ClaimedRange}. */
 export const ClaimedRange: MessageCodec<ClaimedRange> = message<ClaimedRange>("ClaimedRange", {
   object: uint53,
   version: string(OBJECT_LABEL_BYTES_MAX),
@@ -67,7 +65,6 @@ export interface Claim {
   readonly failuresCount: number;
 }
 
-/** Codec of {@link Claim}. */
 export const Claim: MessageCodec<Claim> = message<Claim>("Claim", {
   claim: uint53,
   name: objectName,
@@ -82,7 +79,6 @@ export interface OfferReply {
   readonly claims: readonly Claim[];
 }
 
-/** Codec of {@link OfferReply}. */
 export const OfferReply: MessageCodec<OfferReply> = message<OfferReply>("OfferReply", {
   term: uint64,
   claims: array(Claim, MEMBER_CLAIMS_MAX),
@@ -95,7 +91,6 @@ export interface ClaimId {
   readonly claim: number;
 }
 
-/** Codec of {@link ClaimId}. */
 export const ClaimId: MessageCodec<ClaimId> = message<ClaimId>("ClaimId", {
   store: uint53,
   term: uint64,
@@ -108,7 +103,6 @@ export interface RenewalReply {
   readonly isHeld: boolean;
 }
 
-/** Codec of {@link RenewalReply}. */
 export const RenewalReply: MessageCodec<RenewalReply> = message<RenewalReply>("RenewalReply", {
   isHeld: bool,
 });
@@ -122,7 +116,6 @@ export interface Description {
   readonly headers?: string | undefined;
 }
 
-/** Codec of {@link Description}. */
 export const Description: MessageCodec<Description> = message<Description>("Description", {
   attributes: ObjectAttributes,
   hasRanges: bool,
@@ -139,7 +132,6 @@ export interface ClaimReport {
   readonly page?: OriginPage | undefined;
 }
 
-/** Codec of {@link ClaimReport}. */
 export const ClaimReport: MessageCodec<ClaimReport> = message<ClaimReport>("ClaimReport", {
   id: ClaimId,
   failure: optional(FetchFailure),

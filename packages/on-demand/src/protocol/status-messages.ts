@@ -11,7 +11,6 @@ export interface ActivityRequest {
   readonly store: number;
 }
 
-/** Codec of {@link ActivityRequest}. */
 export const ActivityRequest: MessageCodec<ActivityRequest> = message<ActivityRequest>("ActivityRequest", {
   store: uint53,
 });
@@ -29,7 +28,6 @@ export type CacheActivity = Omit<
   "origin" | "limitBytes" | "maxAgeMs" | "usedBytes" | "objectsCount"
 >;
 
-/** Codec of {@link CacheActivity}. */
 export const CacheActivity: MessageCodec<CacheActivity> = message<CacheActivity>("CacheActivity", {
   fillersCount: uint53,
   fetchingCount: uint53,

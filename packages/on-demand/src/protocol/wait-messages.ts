@@ -36,7 +36,6 @@ export interface RangeWish {
   readonly pieceBytesMax: number;
 }
 
-/** Codec of {@link RangeWish}. */
 export const RangeWish: MessageCodec<RangeWish> = message<RangeWish>("RangeWish", {
   object: uint53,
   start: uint53,
@@ -68,7 +67,6 @@ export interface WaitRequest {
   readonly refusesStale?: boolean | undefined;
 }
 
-/** Codec of {@link WaitRequest}. */
 export const WaitRequest: MessageCodec<WaitRequest> = message<WaitRequest>("WaitRequest", {
   store: uint53,
   ticket: uint53,
@@ -91,7 +89,6 @@ export interface FetchFailure {
   readonly headers?: string | undefined;
 }
 
-/** Codec of {@link FetchFailure}. */
 export const FetchFailure: MessageCodec<FetchFailure> = message<FetchFailure>("FetchFailure", {
   kind: failureKind,
   message: failureText,
@@ -105,7 +102,6 @@ export interface WaitCause {
   readonly message: string;
 }
 
-/** Codec of {@link WaitCause}. */
 export const WaitCause: MessageCodec<WaitCause> = message<WaitCause>("WaitCause", {
   reason: waitReason,
   message: troubleText,
@@ -121,7 +117,6 @@ export interface PageEntry {
   readonly leftOut?: string | undefined;
 }
 
-/** Codec of {@link PageEntry}. */
 export const PageEntry: MessageCodec<PageEntry> = message<PageEntry>("PageEntry", {
   name: objectName,
   size: optional(uint53),
@@ -135,7 +130,6 @@ export interface OriginPage {
   readonly hasMore: boolean;
 }
 
-/** Codec of {@link OriginPage}. */
 export const OriginPage: MessageCodec<OriginPage> = message<OriginPage>("OriginPage", {
   entries: array(PageEntry, PAGE_ENTRIES_MAX),
   hasMore: bool,
@@ -153,7 +147,6 @@ export interface WaitReply {
   readonly outage?: WaitCause | undefined;
 }
 
-/** Codec of {@link WaitReply}. */
 export const WaitReply: MessageCodec<WaitReply> = message<WaitReply>("WaitReply", {
   failure: optional(FetchFailure),
   cause: optional(WaitCause),
@@ -167,7 +160,6 @@ export interface WithdrawRequest {
   readonly ticket: number;
 }
 
-/** Codec of {@link WithdrawRequest}. */
 export const WithdrawRequest: MessageCodec<WithdrawRequest> = message<WithdrawRequest>("WithdrawRequest", {
   store: uint53,
   ticket: uint53,
@@ -178,7 +170,6 @@ export interface ObjectNotice {
   readonly object: number;
 }
 
-/** Codec of {@link ObjectNotice}. */
 export const ObjectNotice: MessageCodec<ObjectNotice> = message<ObjectNotice>("ObjectNotice", {
   object: uint53,
 });
@@ -192,7 +183,6 @@ export interface DamageNotice {
   readonly start: bigint;
 }
 
-/** Codec of {@link DamageNotice}. */
 export const DamageNotice: MessageCodec<DamageNotice> = message<DamageNotice>("DamageNotice", {
   store: uint53,
   object: uint53,

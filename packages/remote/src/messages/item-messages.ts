@@ -42,7 +42,6 @@ const LIFETIME = {
 };
 const LIFETIME_FIELDS = ["expiresMs", "expiresAtMs", "ephemeral"] as const;
 
-/** Codec of a lifetime. */
 export const SentLifetime: MessageCodec<SentLifetime> = leanMessage<SentLifetime>(
   "SentLifetime",
   LIFETIME,
@@ -57,7 +56,6 @@ export interface SentChange extends SentLifetime {
   readonly keepLifetime?: boolean | undefined;
 }
 
-/** Codec of a change. */
 export const SentChange: MessageCodec<SentChange> = leanMessage<SentChange>(
   "SentChange",
   {
@@ -80,7 +78,6 @@ export interface PageRange {
   readonly isReverse: boolean;
 }
 
-/** Codec of the items of a scan. */
 export const PageRange: MessageCodec<PageRange> = message("PageRange", {
   from: optional(ItemKey),
   to: optional(ItemKey),
@@ -96,7 +93,6 @@ export interface SentEntry extends Omit<SentLifetime, "expiresMs"> {
   readonly value: Uint8Array;
 }
 
-/** Codec of an item. */
 export const SentEntry: MessageCodec<SentEntry> = leanMessage<SentEntry>(
   "SentEntry",
   {
@@ -116,7 +112,6 @@ export interface ScanPage {
   readonly isLast: boolean;
 }
 
-/** Codec of a page. */
 export const ScanPage: MessageCodec<ScanPage> = message("ScanPage", {
   entries: array(SentEntry, MESSAGE_ITEMS_MAX),
   count: uint,
@@ -130,7 +125,6 @@ export interface DatasetName {
   readonly id?: bigint | undefined;
 }
 
-/** Codec of {@link DatasetName}. */
 export const DatasetName: MessageCodec<DatasetName> = message("DatasetName", {
   name: Word,
   id: optional(uint64),
@@ -142,7 +136,6 @@ export interface Source {
   readonly snapshot: { readonly name: string; readonly guid: string | undefined } | undefined;
 }
 
-/** Codec of {@link Source}. */
 export const Source: MessageCodec<Source> = message("Source", {
   dataset: DatasetName,
   snapshot: optional(
@@ -155,7 +148,6 @@ export interface Values {
   readonly values: readonly (Uint8Array | undefined)[];
 }
 
-/** Codec of {@link Values}. */
 export const Values: MessageCodec<Values> = message("Values", { values: array(ItemValue, PAGE_ITEMS_MAX) });
 
 /** The changes in one dataset. */

@@ -24,7 +24,7 @@ export function leanMessage<V extends object>(
   };
 }
 
-/** Codec of a request or a reply without content. */
+/** A request or a reply without content. */
 export const Nothing: MessageCodec<object> = message("Nothing", {});
 
 /** A word of the user. Any length that a command line has travels, so that the member says what is wrong with it. */

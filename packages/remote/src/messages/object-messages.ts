@@ -12,7 +12,6 @@ const Headers: Kind<OriginHeaders> = {
   unpack: (data) => headersOfLines(Word.unpack(data)) ?? {},
 };
 
-/** Codec of an object's description. */
 export const Info: MessageCodec<ObjectInfo> = leanMessage<ObjectInfo>(
   "ObjectInfo",
   {
@@ -30,7 +29,6 @@ export const Info: MessageCodec<ObjectInfo> = leanMessage<ObjectInfo>(
   ["contentType", "headers", "sha256", "reuse"],
 );
 
-/** Codec of a store's description. */
 export const StoreInfo: MessageCodec<ObjectStoreInfo> = leanMessage<ObjectStoreInfo>(
   "ObjectStoreInfo",
   {
@@ -46,7 +44,6 @@ export const StoreInfo: MessageCodec<ObjectStoreInfo> = leanMessage<ObjectStoreI
   ["limitBytes", "origin"],
 );
 
-/** Codec of a cache's status. */
 export const CacheReport: MessageCodec<CacheStatus> = message("CacheStatus", {
   origin: optional(Word),
   limitBytes: optional(anyNumber),

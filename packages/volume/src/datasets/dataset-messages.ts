@@ -89,7 +89,6 @@ export interface FindDatasetRequest {
   readonly id: bigint;
 }
 
-/** Codec of that question. */
 export const FindDatasetRequest: MessageCodec<FindDatasetRequest> = message("FindDatasetRequest", {
   name: optional(name),
   id: uint64,
@@ -101,7 +100,6 @@ export interface ListDatasetsRequest {
   readonly after: bigint;
 }
 
-/** Codec of that question. */
 export const ListDatasetsRequest: MessageCodec<ListDatasetsRequest> = message("ListDatasetsRequest", {
   under: optional(name),
   after: uint64,
@@ -122,7 +120,6 @@ export interface DatasetPage {
   readonly namesVersion: number;
 }
 
-/** Codec of a page. */
 export const DatasetPage: MessageCodec<DatasetPage> = message("DatasetPage", {
   datasets: array(
     message<ListedDataset>("ListedDataset", { name, record: DatasetRecord, user }),
@@ -138,7 +135,6 @@ export interface CreateDatasetRequest extends Operation, PropertyChanges {
   readonly parents: boolean;
 }
 
-/** Codec of a creation. */
 export const CreateDatasetRequest: MessageCodec<CreateDatasetRequest> = message("CreateDatasetRequest", {
   ...OPERATION,
   name,
@@ -153,7 +149,6 @@ export interface RenameDatasetRequest extends Operation {
   readonly parents: boolean;
 }
 
-/** Codec of a rename. */
 export const RenameDatasetRequest: MessageCodec<RenameDatasetRequest> = message("RenameDatasetRequest", {
   ...OPERATION,
   name,
@@ -172,7 +167,6 @@ export interface DestroyDatasetRequest extends RecallingOperation, OpenedDataset
   readonly recursive: boolean;
 }
 
-/** Codec of a destruction. */
 export const DestroyDatasetRequest: MessageCodec<DestroyDatasetRequest> = message("DestroyDatasetRequest", {
   ...ON_DATASET,
   isRehearsal: bool,
@@ -182,7 +176,6 @@ export const DestroyDatasetRequest: MessageCodec<DestroyDatasetRequest> = messag
 /** Changes properties. */
 export interface SetPropertiesRequest extends RecallingOperation, OpenedDataset, PropertyChanges {}
 
-/** Codec of that change. */
 export const SetPropertiesRequest: MessageCodec<SetPropertiesRequest> = message("SetPropertiesRequest", {
   ...ON_DATASET,
   isRehearsal: bool,
@@ -195,7 +188,6 @@ export interface PromoteRequest extends Operation, OpenedDataset {
   readonly keepsIds?: boolean | undefined;
 }
 
-/** Codec of a promotion. */
 export const PromoteRequest: MessageCodec<PromoteRequest> = message<PromoteRequest>("PromoteRequest", {
   ...ON_DATASET,
   keepsIds: optional(bool),
@@ -206,7 +198,6 @@ export interface AllocateIdsRequest extends Operation, OpenedDataset {
   readonly count: number;
 }
 
-/** Codec of that request. */
 export const AllocateIdsRequest: MessageCodec<AllocateIdsRequest> = message("AllocateIdsRequest", {
   ...ON_DATASET,
   count: uint53,
@@ -222,7 +213,6 @@ export interface DatasetOutcome {
   readonly name: string;
 }
 
-/** Codec of that answer. */
 export const DatasetOutcome: MessageCodec<DatasetOutcome> = message("DatasetOutcome", {
   value: uint64,
   problem: optional(oneOf(DATASET_PROBLEMS)),
@@ -236,7 +226,6 @@ export interface CarryOverRequest {
   readonly nextDataset: bigint | undefined;
 }
 
-/** Codec of such a part. */
 export const CarryOverRequest: MessageCodec<CarryOverRequest> = message("CarryOverRequest", {
   datasets: array(
     message<OpenedDataset>("CarriedDataset", { id: uint64, name: string(DATASET_PART_LENGTH_MAX) }),
@@ -256,7 +245,6 @@ export interface VolumeStatfs {
   readonly availableBlocks: bigint;
 }
 
-/** Codec of these figures. */
 export const VolumeStatfs: MessageCodec<VolumeStatfs> = message("VolumeStatfs", {
   blockBytes: uint,
   totalBlocks: uint64,

@@ -28,7 +28,6 @@ export interface DatasetLedger {
   readonly namesVersion: number;
 }
 
-/** Codec of the counters. */
 export const DatasetLedger: MessageCodec<DatasetLedger> = message("DatasetLedger", {
   nextDataset: uint64,
   nextCreation: uint53,
@@ -55,7 +54,6 @@ export interface DatasetRecord {
   readonly nextId: bigint;
 }
 
-/** Codec of a dataset. */
 export const DatasetRecord: MessageCodec<DatasetRecord> = message("DatasetRecord", {
   id: uint64,
   parent: uint64,
@@ -94,7 +92,6 @@ export interface BaseRecord {
   readonly state: "cutting" | "taken" | "whole";
 }
 
-/** Codec of a snapshot or a bookmark. */
 export const BaseRecord: MessageCodec<BaseRecord> = message("BaseRecord", {
   dataset: uint64,
   kind: oneOf(["snapshot", "bookmark"]),

@@ -8,7 +8,6 @@ export interface ConfirmReignRequest {
   readonly term: bigint;
 }
 
-/** Codec of that question. */
 export const ConfirmReignRequest: MessageCodec<ConfirmReignRequest> = message("ConfirmReignRequest", {
   term: uint64,
 });
@@ -19,7 +18,6 @@ export interface DropSegmentsRequest {
   readonly dataset: bigint;
 }
 
-/** Codec of that request. */
 export const DropSegmentsRequest: MessageCodec<DropSegmentsRequest> = message("DropSegmentsRequest", {
   term: uint64,
   dataset: uint64,
@@ -31,7 +29,6 @@ export interface DropSegmentsReply {
   readonly busyCount: number;
 }
 
-/** Codec of that answer. */
 export const DropSegmentsReply: MessageCodec<DropSegmentsReply> = message("DropSegmentsReply", {
   busyCount: uint,
 });
@@ -44,7 +41,6 @@ export interface DestroyedReply {
   readonly datasets: readonly bigint[];
 }
 
-/** Codec of that list. */
 export const DestroyedReply: MessageCodec<DestroyedReply> = message("DestroyedReply", {
   datasets: array(uint64, DESTROYED_PER_MESSAGE),
 });
@@ -55,7 +51,6 @@ export interface RemainsReply {
   readonly firstBytes: readonly number[];
 }
 
-/** Codec of that answer. */
 export const RemainsReply: MessageCodec<RemainsReply> = message("RemainsReply", {
   firstBytes: array(uint, 256),
 });

@@ -38,13 +38,11 @@ export interface LogRequest {
   readonly after: LogPosition | undefined;
 }
 
-/** Codec of both requests. */
 export const LogRequest: MessageCodec<LogRequest> = message("LogRequest", {
   dataset: uint64,
   after: optional(position),
 });
 
-/** Codec of their answer. */
 export const LogReply: MessageCodec<LogAnswer> = message("LogReply", {
   problem: optional(oneOf(["trimmed", "ended", "destroyed", "too-many"])),
   head: position,
@@ -74,7 +72,6 @@ export interface LogRecord {
   readonly stretches: readonly Stretch[];
 }
 
-/** Codec of the record. */
 export const LogRecord: MessageCodec<LogRecord> = message("LogRecord", {
   log: uint64,
   floor: place,

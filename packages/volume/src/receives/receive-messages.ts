@@ -66,7 +66,6 @@ export interface ReceiveSession {
   readonly session: number;
 }
 
-/** Codec of a session. */
 export const ReceiveSession: MessageCodec<ReceiveSession> = message("ReceiveSession", SESSION);
 
 /** Begins or resumes a stream from another volume. */
@@ -79,7 +78,6 @@ export interface BeginStreamRequest extends Operation {
   readonly createdMs: number;
 }
 
-/** Codec of that request. */
 export const BeginStreamRequest: MessageCodec<BeginStreamRequest> = message("BeginStreamRequest", {
   ...OPERATION,
   name: string(DATASET_NAME_LENGTH_MAX),
@@ -101,7 +99,6 @@ export interface BeginRestoreRequest extends Operation {
   readonly isDemotion: boolean;
 }
 
-/** Codec of that request. */
 export const BeginRestoreRequest: MessageCodec<BeginRestoreRequest> = message("BeginRestoreRequest", {
   ...OPERATION,
   source: uint64,
@@ -120,7 +117,6 @@ export interface ReceiveState extends ReceiveSession {
   readonly stagedBlocks: number;
 }
 
-/** Codec of that state. */
 export const ReceiveState: MessageCodec<ReceiveState> = message("ReceiveState", {
   ...SESSION,
   fromGuid: optional(guid),
@@ -134,7 +130,6 @@ export interface StageRequest extends Operation, ReceiveSession {
   readonly segments: readonly Uint8Array[];
 }
 
-/** Codec of that request. */
 export const StageRequest: MessageCodec<StageRequest> = message("StageRequest", {
   ...OPERATION,
   ...SESSION,
@@ -149,7 +144,6 @@ export interface AcceptRequest extends Operation, ReceiveSession {
   readonly tokenEpoch?: bigint | undefined;
 }
 
-/** Codec of that request. */
 export const AcceptRequest: MessageCodec<AcceptRequest> = message("AcceptRequest", {
   ...OPERATION,
   ...SESSION,
@@ -163,7 +157,6 @@ export interface DiscardRequest extends Operation {
   readonly name: string;
 }
 
-/** Codec of that request. */
 export const DiscardRequest: MessageCodec<DiscardRequest> = message("DiscardRequest", {
   ...OPERATION,
   session: optional(ReceiveSession),
@@ -175,7 +168,6 @@ export interface PartialsRequest {
   readonly from: bigint;
 }
 
-/** Codec of that request. */
 export const PartialsRequest: MessageCodec<PartialsRequest> = message("PartialsRequest", { from: uint64 });
 
 /** Unfinished streams, by dataset. More may follow a full answer. */
@@ -183,7 +175,6 @@ export interface PartialsReply {
   readonly partials: readonly ReceiveState[];
 }
 
-/** Codec of that answer. */
 export const PartialsReply: MessageCodec<PartialsReply> = message("PartialsReply", {
   partials: array(ReceiveState, PARTIALS_PER_MESSAGE),
 });
@@ -193,7 +184,6 @@ export interface TokenEpochReply {
   readonly tokenEpoch: bigint;
 }
 
-/** Codec of that answer. */
 export const TokenEpochReply: MessageCodec<TokenEpochReply> = message("TokenEpochReply", {
   tokenEpoch: uint64,
 });

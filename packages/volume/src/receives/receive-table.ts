@@ -43,7 +43,6 @@ export interface ReceiveRecord {
   readonly restore: RestoreRecord | undefined;
 }
 
-/** Codec of a receive. */
 export const ReceiveRecord: MessageCodec<ReceiveRecord> = message("ReceiveRecord", {
   dataset: uint64,
   run: uint64,

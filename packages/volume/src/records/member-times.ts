@@ -14,7 +14,7 @@ export interface MemberTimes
   readonly deputy?: bigint | undefined;
 }
 
-/** Codec of the times, in a join, in a renewal and in the members tree. */
+/** The times have this form in a join, in a renewal and in the members tree. */
 export const MemberTimes: MessageCodec<MemberTimes> = message("MemberTimes", {
   memberTimeoutMs: uint53,
   recoveryMs: uint53,
