@@ -5,7 +5,7 @@
  * extents that a member or one commit deals with is a short move of memory; the millions of a whole volume belong
  * into FreeSpace. Copies share their entries until one of them changes, so a snapshot is O(1).
  */
-import { partitionPoint } from "@holdfast/environment/shared";
+import { partitionPoint } from "@holdfast/environment/stable";
 import { ExtentError } from "./errors.ts";
 import { type Extent, checkExtent, extentBetween, extentEnd } from "./extent.ts";
 

@@ -1,7 +1,7 @@
 import type { BlockExtent } from "@holdfast/environment";
-import { objectWith, wrongType } from "@holdfast/environment/shared";
+import { objectWith, wrongType } from "@holdfast/environment/stable";
 import { type StructCodec, struct, u64 } from "@holdfast/wire-format";
-import { u53 } from "@holdfast/wire-format/shared";
+import { u53 } from "@holdfast/wire-format/stable";
 import { ExtentError } from "./errors.ts";
 import { BLOCK_NUMBER_END } from "./limits.ts";
 

@@ -7,7 +7,7 @@
  *   by length  02, length u64, start u64                   empty
  */
 import { type Format, type StructCodec, struct } from "@holdfast/wire-format";
-import { u53 } from "@holdfast/wire-format/shared";
+import { u53 } from "@holdfast/wire-format/stable";
 import type { TreeEntry } from "@holdfast/btree";
 import { FreeSpaceCorruptError } from "./errors.ts";
 import { type Extent, checkExtent } from "./extent.ts";

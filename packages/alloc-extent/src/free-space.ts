@@ -27,9 +27,9 @@
  */
 import { BTree, type TreeSnapshot } from "@holdfast/btree";
 import { invariant } from "@holdfast/environment";
-import { integerIn } from "@holdfast/environment/shared";
+import { integerIn } from "@holdfast/environment/stable";
 import { type StructCodec, struct, u64 } from "@holdfast/wire-format";
-import { u53 } from "@holdfast/wire-format/shared";
+import { u53 } from "@holdfast/wire-format/stable";
 import { ExtentError, FreeSpaceCorruptError } from "./errors.ts";
 import { type Extent, checkExtent, extentBetween, extentCovers, extentEnd, wholeChunks } from "./extent.ts";
 import { ExtentSet } from "./extent-set.ts";

@@ -9,7 +9,7 @@
  * still needs: put an extent here after that commit, not before.
  */
 import { invariant, type OptionChecks } from "@holdfast/environment";
-import { checkFields, integerIn } from "@holdfast/environment/shared";
+import { checkFields, integerIn } from "@holdfast/environment/stable";
 import type { Extent } from "./extent.ts";
 import { ExtentSet } from "./extent-set.ts";
 import { MEMBER_GRANT_BLOCKS_MAX } from "./limits.ts";

@@ -9,7 +9,7 @@
  *
  * This is where the trees of the metadata get their blocks, the free-space tree included (see free-space.ts).
  */
-import { type BrokenRules, checkNoBrokenRules } from "@holdfast/environment/shared";
+import { type BrokenRules, checkNoBrokenRules } from "@holdfast/environment/stable";
 import { ExtentError, GrantExhaustedError } from "./errors.ts";
 import { type Extent, checkExtent, extentBetween, extentEnd, extentsOverlap } from "./extent.ts";
 import { ExtentSet } from "./extent-set.ts";

@@ -10,7 +10,7 @@
  */
 import type { ScanRange, TreeEntry } from "@holdfast/btree";
 import { type StructCodec, struct, u64 } from "@holdfast/wire-format";
-import { u53 } from "@holdfast/wire-format/shared";
+import { u53 } from "@holdfast/wire-format/stable";
 import { FreeSpaceCorruptError } from "./errors.ts";
 import { type Extent, checkExtent } from "./extent.ts";
 import { QUARANTINE_ALARM_PERCENT } from "./limits.ts";

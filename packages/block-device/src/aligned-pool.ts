@@ -7,7 +7,7 @@
  * large requests does not starve the small ones; who finds none waits in line.
  */
 import { type Deferred, deferred, invariant, isRangeError } from "@holdfast/environment";
-import { webAssemblyHost } from "@holdfast/wire-format/shared";
+import { webAssemblyHost } from "@holdfast/wire-format/stable";
 
 /** One piece of a pool's memory, in use by one request. */
 export interface Slot {

@@ -12,9 +12,9 @@ import {
   sizeUpTo,
   U64_MAX,
   VOLUME_MODE,
-} from "@holdfast/environment/shared";
+} from "@holdfast/environment/stable";
 import { currentHost } from "@holdfast/host";
-import { open, syncFile } from "@holdfast/host/shared";
+import { open, syncFile } from "@holdfast/host/stable";
 import { constants } from "node:fs";
 import type { FileHandle } from "node:fs/promises";
 import { dirname } from "node:path";

@@ -6,7 +6,7 @@
  * only tell who certainly shares a device. It holds until the host restarts and is never stored.
  */
 import type { BigIntStats } from "node:fs";
-import { hasCode } from "@holdfast/environment/shared";
+import { hasCode } from "@holdfast/environment/stable";
 import { closeDescriptor, openDescriptor, readTextFile, statDescriptor, statPath } from "./file-calls.ts";
 import type { NbdAddress } from "./nbd/nbd-url.ts";
 import { majorMinor } from "./system-facts.ts";

@@ -1,5 +1,5 @@
 import { fileURLToPath } from "node:url";
-import { messageOf } from "@holdfast/environment/shared";
+import { messageOf } from "@holdfast/environment/stable";
 import { openError } from "./device-request.ts";
 import { isNbdUrl } from "./nbd/nbd-url.ts";
 

@@ -20,7 +20,7 @@ import {
   mayHavePassword,
   messageOf,
   wrongType,
-} from "@holdfast/environment/shared";
+} from "@holdfast/environment/stable";
 
 /** A device as its requests see it. */
 export interface RequestTarget {

@@ -3,7 +3,7 @@
  */
 import fs, { type BigIntStats, type StatsFs } from "node:fs";
 import { promisify } from "node:util";
-import { despiteHolds } from "@holdfast/host/shared";
+import { despiteHolds } from "@holdfast/host/stable";
 import { threadPool } from "./thread-pool.ts";
 
 const BIG = { bigint: true } as const;

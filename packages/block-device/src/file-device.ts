@@ -12,8 +12,8 @@
  */
 import { fdatasyncSync } from "node:fs";
 import { DeviceError, invariant, type PageCache, type WriteOptions } from "@holdfast/environment";
-import { after, checkBytes, DONE, messageOf } from "@holdfast/environment/shared";
-import { isPageAligned } from "@holdfast/wire-format/shared";
+import { after, checkBytes, DONE, messageOf } from "@holdfast/environment/stable";
+import { isPageAligned } from "@holdfast/wire-format/stable";
 import type { AlignedPool, Slot } from "./aligned-pool.ts";
 import type { BlockingCalls } from "./blocking-calls.ts";
 import {

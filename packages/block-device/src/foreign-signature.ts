@@ -4,8 +4,8 @@
  * The places and magic numbers are those that blkid(8) documents and looks for; each is the format's own, published one.
  */
 import { type BlockDevice, BLOCK_BYTES } from "@holdfast/environment";
-import { objectWith } from "@holdfast/environment/shared";
-import { BLOCK_MAGIC } from "@holdfast/wire-format/shared";
+import { objectWith } from "@holdfast/environment/stable";
+import { BLOCK_MAGIC } from "@holdfast/wire-format/stable";
 
 /** The kind and the position of a recognized signature. */
 export interface ForeignSignature {

@@ -5,7 +5,7 @@
  * here would starve it nowhere else, and must not be written against this device.
  */
 import { randomUUID } from "node:crypto";
-import { checkBytes, checkText } from "@holdfast/environment/shared";
+import { checkBytes, checkText } from "@holdfast/environment/stable";
 import { nextTurn } from "@holdfast/environment/real-time";
 import { checkRequest, checkWriteOptions, openError } from "./device-request.ts";
 import type { OpenedBlockDevice } from "./opened-block-device.ts";

@@ -14,9 +14,9 @@
 import { type BigIntStats, readlinkSync, statSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { DeviceError, type Logger } from "@holdfast/environment";
-import { codeOf, DONE } from "@holdfast/environment/shared";
+import { codeOf, DONE } from "@holdfast/environment/stable";
 import { monotonicMs } from "@holdfast/environment/real-time";
-import { isSameFile } from "@holdfast/host/shared";
+import { isSameFile } from "@holdfast/host/stable";
 import { isStale, measureError } from "./device-request.ts";
 import { closeDescriptor, openDescriptor, realPath, statDescriptor, statPath } from "./file-calls.ts";
 

@@ -19,7 +19,7 @@ import {
   codeOf,
   messageOf,
   objectWith,
-} from "@holdfast/environment/shared";
+} from "@holdfast/environment/stable";
 import { currentHost } from "@holdfast/host";
 import { AlignedPool } from "./aligned-pool.ts";
 import { BlockingCalls } from "./blocking-calls.ts";

@@ -1,6 +1,6 @@
 /* The permission model of Node.js turns `fdatasync` off, whatever rights a program is given. */
 import { fdatasyncSync } from "node:fs";
-import { hasCode } from "@holdfast/environment/shared";
+import { hasCode } from "@holdfast/environment/stable";
 import { openError } from "./device-request.ts";
 
 /** The call fails with EBADF where it is allowed. */

@@ -3,7 +3,7 @@
  */
 import { totalmem } from "node:os";
 import { dirname } from "node:path";
-import { codeOf, hasCode } from "@holdfast/environment/shared";
+import { codeOf, hasCode } from "@holdfast/environment/stable";
 import { readFolder, readTextFile, realPath, statFileSystem, statPath } from "./file-calls.ts";
 import { fileSystemKind } from "./file-systems.ts";
 

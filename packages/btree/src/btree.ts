@@ -25,9 +25,9 @@ import {
   objectWith,
   U64_MAX,
   wrongType,
-} from "@holdfast/environment/shared";
+} from "@holdfast/environment/stable";
 import { BlockRef, NO_BLOCK } from "@holdfast/wire-format";
-import { BLOCK_PAYLOAD_BYTES, equalBytes } from "@holdfast/wire-format/shared";
+import { BLOCK_PAYLOAD_BYTES, equalBytes } from "@holdfast/wire-format/stable";
 import { type ScanRange, TreeCursor, type TreeEntry } from "./cursor.ts";
 import { type Change, type TreeState, applyChange } from "./edit.ts";
 import { flushState } from "./flush.ts";

@@ -1,7 +1,7 @@
 /*
  * A walk over the entries of one root, in either direction.
  */
-import { compareBytes } from "@holdfast/wire-format/shared";
+import { compareBytes } from "@holdfast/wire-format/stable";
 import { type Branch, type Child, type Leaf, floorIndex, lowerBound } from "./node.ts";
 import type { Place } from "./node-codec.ts";
 import { type NodeSource, ROOT_PLACE, placeOf } from "./node-source.ts";

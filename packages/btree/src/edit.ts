@@ -11,7 +11,7 @@
  */
 import { invariant } from "@holdfast/environment";
 import { BlockRef } from "@holdfast/wire-format";
-import { equalBytes } from "@holdfast/wire-format/shared";
+import { equalBytes } from "@holdfast/wire-format/stable";
 import { TREE_LEVEL_MAX } from "./limits.ts";
 import {
   type Branch,

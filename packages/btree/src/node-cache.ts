@@ -1,5 +1,5 @@
 import type { BlockRef } from "@holdfast/wire-format";
-import { equalBytes } from "@holdfast/wire-format/shared";
+import { equalBytes } from "@holdfast/wire-format/stable";
 import type { TreeNode } from "./node.ts";
 
 /** Nodes that a tree of its own keeps in memory when it is given no cache: 1 MiB of blocks. */

@@ -8,7 +8,7 @@
  */
 import { invariant } from "@holdfast/environment";
 import { BlockRef, type Format, type StructCodec, struct, u16 } from "@holdfast/wire-format";
-import { compareBytes, u8 } from "@holdfast/wire-format/shared";
+import { compareBytes, u8 } from "@holdfast/wire-format/stable";
 import { TreeCorruptError } from "./errors.ts";
 import { TREE_KEY_BYTES_MAX, TREE_LEVEL_MAX, TREE_VALUE_BYTES_MAX } from "./limits.ts";
 import { type Child, ENTRY_HEADER_BYTES, NODE_HEADER_BYTES, type TreeNode } from "./node.ts";

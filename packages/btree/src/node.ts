@@ -13,9 +13,9 @@
  * the middle into parts of at least (C - C/3)/2 = C/3 and at most C/2 + C/3: both fit, and neither is underfull,
  * which means below C/4. Parts of a branch hold at least 3C/8, so at least two children.
  */
-import { partitionPoint } from "@holdfast/environment/shared";
+import { partitionPoint } from "@holdfast/environment/stable";
 import { BlockRef } from "@holdfast/wire-format";
-import { compareBytes } from "@holdfast/wire-format/shared";
+import { compareBytes } from "@holdfast/wire-format/stable";
 
 /** Bytes in front of a node's entries. */
 export const NODE_HEADER_BYTES = 4;

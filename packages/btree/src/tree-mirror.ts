@@ -5,9 +5,9 @@
  * reads only the nodes that it does not hold. It never reads the old version, whose blocks may be in use again.
  */
 import { invariant } from "@holdfast/environment";
-import { bigintIn, copyBytes, objectWith, U64_MAX } from "@holdfast/environment/shared";
+import { bigintIn, copyBytes, objectWith, U64_MAX } from "@holdfast/environment/stable";
 import type { BlockRef } from "@holdfast/wire-format";
-import { compareBytes, equalBytes } from "@holdfast/wire-format/shared";
+import { compareBytes, equalBytes } from "@holdfast/wire-format/stable";
 import type { TreeEntry } from "./cursor.ts";
 import type { Leaf, TreeNode } from "./node.ts";
 import { type Place, checkPlace, decodeNode } from "./node-codec.ts";

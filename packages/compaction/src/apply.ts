@@ -6,7 +6,7 @@
  */
 import type { SegmentExtent, SegmentRef } from "@holdfast/segment";
 import type { KeyRange } from "@holdfast/wire-format";
-import { compareBytes } from "@holdfast/wire-format/shared";
+import { compareBytes } from "@holdfast/wire-format/stable";
 import { CompactionRefusedError } from "./errors.ts";
 import { type CompactionJob, type CompactionResult, replacedBy, unusedExtents, writtenBy } from "./job.ts";
 import { hullOf } from "./manifest-view.ts";

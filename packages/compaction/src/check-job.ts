@@ -2,7 +2,7 @@
  * A job comes from another process; its worker believes nothing that it can check.
  */
 import { SEGMENT_BLOCKS_MIN, type SegmentRef } from "@holdfast/segment";
-import { compareBytes, isKey, rangesOverlap } from "@holdfast/wire-format/shared";
+import { compareBytes, isKey, rangesOverlap } from "@holdfast/wire-format/stable";
 import { CompactionJobError } from "./errors.ts";
 import type { CompactionJob } from "./job.ts";
 import { LEVELS_MAX, compareAge, hullOf, rangeOf } from "./manifest-view.ts";

@@ -10,7 +10,7 @@ import {
   concatenateCursors,
   mergeCursors,
 } from "@holdfast/segment";
-import { comparePositions, sinceAt } from "@holdfast/segment/shared";
+import { comparePositions, sinceAt } from "@holdfast/segment/stable";
 import type { KeyRange } from "@holdfast/wire-format";
 import type { CompactionJob } from "./job.ts";
 import { compareAge, compareFirst, hullOf, rangeOf } from "./manifest-view.ts";

@@ -10,7 +10,7 @@ import {
   message,
   uint,
 } from "@holdfast/wire-format";
-import { array, binary, bool, compareBytes, keyKind, optional, uint64 } from "@holdfast/wire-format/shared";
+import { array, binary, bool, compareBytes, keyKind, optional, uint64 } from "@holdfast/wire-format/stable";
 import { type CompactionPlan, JOB_INPUTS_MAX } from "./plan.ts";
 import { JobPast, PILES_MAX, PILE_REF_BYTES, SPARE_IDS } from "./versions/job-past.ts";
 

@@ -4,7 +4,7 @@
  */
 import type { SegmentRef } from "@holdfast/segment";
 import type { Key, KeyRange } from "@holdfast/wire-format";
-import { compareBytes } from "@holdfast/wire-format/shared";
+import { compareBytes } from "@holdfast/wire-format/stable";
 import type { Level } from "./level.ts";
 
 /** Positions on a level; `to` is not included. */

@@ -6,7 +6,7 @@
  */
 import type { SegmentRef } from "@holdfast/segment";
 import type { Key } from "@holdfast/wire-format";
-import { compareBytes } from "@holdfast/wire-format/shared";
+import { compareBytes } from "@holdfast/wire-format/stable";
 
 /** A subtree weighs at most so many times its sibling. With {@link INNER_RATIO}, one rotation restores that after any single change. */
 const WEIGHT_RATIO = 3;

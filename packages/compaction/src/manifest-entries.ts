@@ -10,12 +10,12 @@
  *
  * A segment that was set aside has its id and its order in place of the first key. So the many small outputs of one merge share leaves.
  */
-import { TREE_VALUE_BYTES_MAX } from "@holdfast/btree/shared";
+import { TREE_VALUE_BYTES_MAX } from "@holdfast/btree/stable";
 import { isRangeError } from "@holdfast/environment";
-import { concatBytes } from "@holdfast/environment/shared";
+import { concatBytes } from "@holdfast/environment/stable";
 import { SegmentRef } from "@holdfast/segment";
 import type { Key } from "@holdfast/wire-format";
-import { KEY_BYTES, equalBytes } from "@holdfast/wire-format/shared";
+import { KEY_BYTES, equalBytes } from "@holdfast/wire-format/stable";
 import { ManifestError } from "./errors.ts";
 import { ASIDE_LEVEL } from "./versions/aside.ts";
 

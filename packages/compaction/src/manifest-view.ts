@@ -8,7 +8,7 @@
  */
 import { type SegmentRef } from "@holdfast/segment";
 import type { Key, KeyRange } from "@holdfast/wire-format";
-import { compareBytes } from "@holdfast/wire-format/shared";
+import { compareBytes } from "@holdfast/wire-format/stable";
 import { ManifestError } from "./errors.ts";
 import { Level } from "./level.ts";
 import { LevelZero, type Positions } from "./level-zero.ts";

@@ -7,7 +7,7 @@
 import { BTree } from "@holdfast/btree";
 import type { SegmentRef } from "@holdfast/segment";
 import type { KeyRange } from "@holdfast/wire-format";
-import { LAST_KEY, equalBytes, rangesOverlap } from "@holdfast/wire-format/shared";
+import { LAST_KEY, equalBytes, rangesOverlap } from "@holdfast/wire-format/stable";
 import { entriesOf, placeBound, placeOf, segmentsOf } from "./manifest-entries.ts";
 import { ManifestView, compareFirst, rangeOf } from "./manifest-view.ts";
 import { ACCEPTANCES } from "./runs/run-entries.ts";

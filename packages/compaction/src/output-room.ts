@@ -2,7 +2,7 @@
  * How long the extents of a job must be. An item is never divided, so the longest item of the inputs decides.
  */
 import { leastSegmentBlocks, SEGMENT_BLOCKS, type SegmentRef, VALUE_BYTES_MAX } from "@holdfast/segment";
-import { CHUNK_BLOCKS } from "@holdfast/segment/shared";
+import { CHUNK_BLOCKS } from "@holdfast/segment/stable";
 
 /** Blocks at the end of an extent that may stay unused, since the next value can be 64 KiB long; with tail and footer. */
 export const RUN_END_BLOCKS = 24;

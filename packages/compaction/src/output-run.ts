@@ -3,9 +3,9 @@
  */
 import { BLOCK_BYTES } from "@holdfast/environment";
 import { type ItemPosition, type SegmentRef, SegmentWriter, leastSegmentBlocks } from "@holdfast/segment";
-import { comparePositions, cutAt, noPosition, sinceAt } from "@holdfast/segment/shared";
+import { comparePositions, cutAt, noPosition, sinceAt } from "@holdfast/segment/stable";
 import type { Key } from "@holdfast/wire-format";
-import { KEY_BYTES } from "@holdfast/wire-format/shared";
+import { KEY_BYTES } from "@holdfast/wire-format/stable";
 import { CompactionSpaceError } from "./errors.ts";
 import type { CompactionJob, CompactionOutput } from "./job.ts";
 import { rangeOf } from "./manifest-view.ts";

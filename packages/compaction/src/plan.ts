@@ -21,7 +21,7 @@
  */
 import { SEGMENT_BLOCKS, SEGMENT_BLOCKS_MIN, type SegmentRef } from "@holdfast/segment";
 import type { Key, KeyRange } from "@holdfast/wire-format";
-import { FIRST_KEY, compareBytes, nextKey, previousKey, rangesOverlap } from "@holdfast/wire-format/shared";
+import { FIRST_KEY, compareBytes, nextKey, previousKey, rangesOverlap } from "@holdfast/wire-format/stable";
 import type { Level } from "./level.ts";
 import { LEVELS_MAX, type ManifestView, blocksOf, hullOf, rangeOf } from "./manifest-view.ts";
 import { RUN_END_BLOCKS, runEndBlocksOf, segmentBlocksOf } from "./output-room.ts";

@@ -10,8 +10,8 @@
  * rewritten under a segment is not rewritten for its sake again.
  */
 import type { SegmentRef } from "@holdfast/segment";
-import { CHUNK_BLOCKS } from "@holdfast/segment/shared";
-import { FIRST_KEY, rangesOverlap } from "@holdfast/wire-format/shared";
+import { CHUNK_BLOCKS } from "@holdfast/segment/stable";
+import { FIRST_KEY, rangesOverlap } from "@holdfast/wire-format/stable";
 import type { CompactionJob, CompactionResult } from "./job.ts";
 import { type ManifestView, blocksOf, hullOf, rangeOf } from "./manifest-view.ts";
 import { longItemBlocksOf, segmentBlocksOf } from "./output-room.ts";

@@ -6,8 +6,8 @@
  */
 import type { BlockDevice, Clock } from "@holdfast/environment";
 import { type ItemCursor, KeyProbe, SegmentReader } from "@holdfast/segment";
-import { noPosition, sinceAt } from "@holdfast/segment/shared";
-import { compareBytes } from "@holdfast/wire-format/shared";
+import { noPosition, sinceAt } from "@holdfast/segment/stable";
+import { compareBytes } from "@holdfast/wire-format/stable";
 import { checkJob } from "./check-job.ts";
 import { CompactionSpaceError } from "./errors.ts";
 import { NewerKeys, mergeInputs, newerKeys } from "./inputs.ts";

@@ -8,7 +8,7 @@ import { execFile, execFileSync } from "node:child_process";
 import { constants } from "node:fs";
 import { promisify } from "node:util";
 import type { ProcessIdentity } from "@holdfast/environment";
-import { UNKNOWN_PROCESS } from "@holdfast/environment/shared";
+import { UNKNOWN_PROCESS } from "@holdfast/environment/stable";
 import { monotonicMs } from "@holdfast/environment/real-time";
 import type { Host, Mount } from "./host.ts";
 import { bootlessIdentity, isThere, mountAt, ownHostName, posix } from "./posix.ts";

@@ -5,7 +5,7 @@
  * open, link, rename, replace or delete the file. On other systems each call is made once.
  */
 import fs from "node:fs";
-import { codeOf } from "@holdfast/environment/shared";
+import { codeOf } from "@holdfast/environment/stable";
 import { monotonicMs, setTimeout } from "@holdfast/environment/real-time";
 import { currentHost } from "./current-host.ts";
 import type { HoldCodes } from "./host.ts";

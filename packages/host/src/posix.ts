@@ -4,7 +4,7 @@ import { constants } from "node:fs";
 import { open } from "node:fs/promises";
 import { hostname } from "node:os";
 import type { ProcessIdentity } from "@holdfast/environment";
-import { BOOTLESS_NAMESPACE, hasCode, UNKNOWN_PROCESS } from "@holdfast/environment/shared";
+import { BOOTLESS_NAMESPACE, hasCode, UNKNOWN_PROCESS } from "@holdfast/environment/stable";
 import { syncFile } from "./flush.ts";
 import type { Host, Mount } from "./host.ts";
 

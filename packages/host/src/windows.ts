@@ -9,7 +9,7 @@
  */
 import { constants } from "node:fs";
 import { win32 } from "node:path";
-import { hasCode } from "@holdfast/environment/shared";
+import { hasCode } from "@holdfast/environment/stable";
 import type { Host, Mount } from "./host.ts";
 import { bootlessIdentity, posix, syncOpened } from "./posix.ts";
 

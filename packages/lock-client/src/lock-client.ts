@@ -16,9 +16,9 @@
  * events carry no time; nothing allocates when a cached lock is taken or released.
  */
 import { invariant, type OptionChecks } from "@holdfast/environment";
-import { checkFields, checkNoBrokenRules, integerIn } from "@holdfast/environment/shared";
+import { checkFields, checkNoBrokenRules, integerIn } from "@holdfast/environment/stable";
 import { covers, type LockMode, type LockRange, type LockReport } from "@holdfast/lock-protocol";
-import { LOCK_REFUSALS } from "@holdfast/lock-protocol/shared";
+import { LOCK_REFUSALS } from "@holdfast/lock-protocol/stable";
 import type {
   LockClientConfig,
   LockClientCounts,

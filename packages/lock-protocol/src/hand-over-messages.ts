@@ -2,7 +2,7 @@
  * The two messages of a hand-over of a named lock. A waiter's delay includes their codecs, so they are plain little-endian numbers instead
  * of MessagePack. Both avoid a `DataView` of a new array, which would move that array out of the heap.
  */
-import { copyBytes } from "@holdfast/environment/shared";
+import { copyBytes } from "@holdfast/environment/stable";
 import { type MessageCodec, MessageError } from "@holdfast/wire-format";
 
 /** The codec of a whole body. */

@@ -16,7 +16,7 @@ import {
   type StructCodec,
   u64,
 } from "@holdfast/wire-format";
-import { array, bool, KEY_BYTES } from "@holdfast/wire-format/shared";
+import { array, bool, KEY_BYTES } from "@holdfast/wire-format/stable";
 import { lockMode, type LockMode } from "./lock-mode.ts";
 
 /** Requests a lock in a mode. The mode NULL releases the lock. */

@@ -4,9 +4,9 @@
  * Tables are keyed by a string made of the start key's bytes, one character each, because strings are hashed once
  * and compare like the bytes. A caller that uses a lock often prepares its range once and pays for the string once.
  */
-import { objectWith } from "@holdfast/environment/shared";
+import { objectWith } from "@holdfast/environment/stable";
 import type { Key, KeyRange } from "@holdfast/wire-format";
-import { checkShortKey, copyRange } from "@holdfast/wire-format/shared";
+import { checkShortKey, copyRange } from "@holdfast/wire-format/stable";
 
 /** A prepared range: the keys, and the strings that tables use. Immutable. */
 export class LockRange implements KeyRange {

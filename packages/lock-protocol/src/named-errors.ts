@@ -1,6 +1,6 @@
 /* The errors of named locks. */
 import { HoldfastError } from "@holdfast/environment";
-import { firstCause } from "@holdfast/environment/shared";
+import { firstCause } from "@holdfast/environment/stable";
 import type { WaitStep } from "./named-messages.ts";
 
 /** A cycle of waiting in words. */

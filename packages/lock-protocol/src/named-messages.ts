@@ -4,7 +4,7 @@
  * A claim is one call for a lock, from its request to its release. The client numbers its claims.
  */
 import { type Format, type Kind, type MessageCodec, message, uint } from "@holdfast/wire-format";
-import { array, bool, optional, string, uint64 } from "@holdfast/wire-format/shared";
+import { array, bool, optional, string, uint64 } from "@holdfast/wire-format/stable";
 import { NameGrant, NamesRelease } from "./hand-over-messages.ts";
 import { RelayedReply, RelayedRequest } from "./relay-messages.ts";
 import { termOfWriteSeq, WRITE_SEQ_COUNTER_BITS } from "./write-seq.ts";

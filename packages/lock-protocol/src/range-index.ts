@@ -4,7 +4,7 @@
  * A sorted list in chunks: O(log n) to look, O(CHUNK_RANGES_MAX) to change.
  */
 import { invariant } from "@holdfast/environment";
-import { partitionPoint } from "@holdfast/environment/shared";
+import { partitionPoint } from "@holdfast/environment/stable";
 import type { LockRange } from "./lock-range.ts";
 
 // Half of this many entries move per change on average: a fraction of a microsecond, and 1 M ranges make 2 k chunks.

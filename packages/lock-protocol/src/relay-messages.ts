@@ -2,7 +2,7 @@
  * Named locks of a client that has no session with the server: a member relays its requests (K9, K10 in docs/protocols/named-locks.md).
  */
 import { type MessageCodec, message, uint } from "@holdfast/wire-format";
-import { binary, uint64 } from "@holdfast/wire-format/shared";
+import { binary, uint64 } from "@holdfast/wire-format/stable";
 
 /** The number of a {@link RelayedRequest} on a session. */
 export const RELAY_NAMES_COMMAND = 153;

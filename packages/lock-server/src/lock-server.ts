@@ -19,7 +19,7 @@
  * behind it the invalidation of that grant. Nothing here reads a clock, a socket or a disk.
  */
 import type { OptionChecks } from "@holdfast/environment";
-import { bigintIn, checkFields, checkFunction, integerIn, U64_MAX } from "@holdfast/environment/shared";
+import { bigintIn, checkFields, checkFunction, integerIn, U64_MAX } from "@holdfast/environment/stable";
 import {
   conflictTarget,
   covers,
@@ -28,7 +28,7 @@ import {
   RangeIndex,
   writeSeqOf,
 } from "@holdfast/lock-protocol";
-import { LOCK_REFUSALS } from "@holdfast/lock-protocol/shared";
+import { LOCK_REFUSALS } from "@holdfast/lock-protocol/stable";
 import { type Claim, type Holder, LockEntry } from "./lock-entry.ts";
 import { LockFamilies, type LockPart, type SplitLock } from "./lock-families.ts";
 import { type LockPlace, LockSpans } from "./lock-spans.ts";

@@ -1,4 +1,4 @@
-import { doubledPause } from "@holdfast/environment/shared";
+import { doubledPause } from "@holdfast/environment/stable";
 import type { SessionTiming } from "./timing.ts";
 
 /** So many attempts follow each other closely while a server is expected. */

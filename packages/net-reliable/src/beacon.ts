@@ -9,7 +9,7 @@
  */
 import { type Cryptography, utf8 } from "@holdfast/environment";
 import { type StructCodec, bytes, struct, u64 } from "@holdfast/wire-format";
-import { LONE_FRAME_BYTES } from "@holdfast/wire-format/shared";
+import { LONE_FRAME_BYTES } from "@holdfast/wire-format/stable";
 import { COMMAND_BEACON, COMMAND_SIGHTING } from "./codes.ts";
 import type { Nonces } from "./greeting.ts";
 import { NO_PROOF, PROOF_BYTES, frameOutside, isProven, prove } from "./greeting-frames.ts";

@@ -1,6 +1,6 @@
 import { invariant } from "@holdfast/environment";
-import { checkBytes, wrongType } from "@holdfast/environment/shared";
-import { FRAME_BODY_BYTES_MAX } from "@holdfast/wire-format/shared";
+import { checkBytes, wrongType } from "@holdfast/environment/stable";
+import { FRAME_BODY_BYTES_MAX } from "@holdfast/wire-format/stable";
 import { COMMAND_COME, COMMAND_FAREWELL, RESERVED_MIN } from "./codes.ts";
 import { unexpectedCommand } from "./errors.ts";
 

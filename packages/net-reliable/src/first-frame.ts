@@ -1,5 +1,5 @@
 import type { Frame, FrameSpace } from "@holdfast/wire-format";
-import { BATCH_HEADER_BYTES, batchLength, decodeFrame, frameSpace } from "@holdfast/wire-format/shared";
+import { BATCH_HEADER_BYTES, batchLength, decodeFrame, frameSpace } from "@holdfast/wire-format/stable";
 import { SessionError } from "./errors.ts";
 
 /** The command and length of an expected frame. */

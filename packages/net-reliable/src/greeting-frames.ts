@@ -3,8 +3,8 @@
  * its proof: HMAC-SHA-256 with the volume's key over a salt (the side's label and the nonces) and the rest of the message.
  */
 import type { Cryptography } from "@holdfast/environment";
-import { concatBytes } from "@holdfast/environment/shared";
-import { encodeFrame } from "@holdfast/wire-format/shared";
+import { concatBytes } from "@holdfast/environment/stable";
+import { encodeFrame } from "@holdfast/wire-format/stable";
 
 /** Bytes of a proof. */
 export const PROOF_BYTES = 32;

@@ -10,9 +10,9 @@
  * proof too, because another program may be listening at a reused address.
  */
 import { isRangeError, type Cryptography, utf8 } from "@holdfast/environment";
-import { bigintIn, checkBytes, copyBytes, U64_MAX } from "@holdfast/environment/shared";
+import { bigintIn, checkBytes, copyBytes, U64_MAX } from "@holdfast/environment/stable";
 import { type StructCodec, bytes, struct, u16, u64 } from "@holdfast/wire-format";
-import { LONE_FRAME_BYTES, flag, u53 } from "@holdfast/wire-format/shared";
+import { LONE_FRAME_BYTES, flag, u53 } from "@holdfast/wire-format/stable";
 import { COMMAND_CHALLENGE, COMMAND_GREETING, COMMAND_WELCOME } from "./codes.ts";
 import { SessionError } from "./errors.ts";
 import { NO_PROOF, PROOF_BYTES, frameOutside, isProven, prove } from "./greeting-frames.ts";

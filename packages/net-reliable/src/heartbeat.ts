@@ -1,4 +1,4 @@
-import { encodeFrame } from "@holdfast/wire-format/shared";
+import { encodeFrame } from "@holdfast/wire-format/stable";
 import { COMMAND_HEARTBEAT } from "./codes.ts";
 
 const EMPTY = new Uint8Array(0);

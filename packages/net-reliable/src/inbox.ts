@@ -1,4 +1,4 @@
-import { copyBytes } from "@holdfast/environment/shared";
+import { copyBytes } from "@holdfast/environment/stable";
 import type { Frame } from "@holdfast/wire-format";
 import { WAITING_FRAME_BYTES } from "./limits.ts";
 

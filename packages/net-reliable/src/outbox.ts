@@ -18,7 +18,7 @@ import {
   frameSpace,
   writeBatchHeader,
   writeFrame,
-} from "@holdfast/wire-format/shared";
+} from "@holdfast/wire-format/stable";
 import { outOfRange } from "./errors.ts";
 
 /** Where the body of an unanswered request is kept: in a chunk, or in bytes of its own. */

@@ -11,7 +11,7 @@
  * the session and not to a connection (N1).
  */
 import { type Cancel, type Cryptography, invariant, type RetiredOptions } from "@holdfast/environment";
-import { checkRetiredOptions } from "@holdfast/environment/shared";
+import { checkRetiredOptions } from "@holdfast/environment/stable";
 import type { Frame } from "@holdfast/wire-format";
 import { type Beacon, isSighted } from "./beacon.ts";
 import { COMMAND_COME, REFUSAL } from "./codes.ts";

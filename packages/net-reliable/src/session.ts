@@ -17,9 +17,9 @@
  * instead of returning effects, because it is the hot path: an effect per frame would cost more than the frame.
  */
 import { type Cancel, invariant } from "@holdfast/environment";
-import { copyBytes } from "@holdfast/environment/shared";
+import { copyBytes } from "@holdfast/environment/stable";
 import type { Frame } from "@holdfast/wire-format";
-import { FRAME_FLAG_RESPONSE, FRAME_HEADER_BYTES } from "@holdfast/wire-format/shared";
+import { FRAME_FLAG_RESPONSE, FRAME_HEADER_BYTES } from "@holdfast/wire-format/stable";
 import { checkAnswer, checkAsked, checkRequest } from "./check-request.ts";
 import { CALL_ABORTED, CALL_ANSWER_DROPPED, CALL_MALFORMED, COMMAND_HEARTBEAT } from "./codes.ts";
 import { isPeersFault, outOfRange, overLimit, unexpectedCommand } from "./errors.ts";

@@ -1,5 +1,5 @@
 import type { OptionChecks } from "@holdfast/environment";
-import { checkFields, numberIn } from "@holdfast/environment/shared";
+import { checkFields, numberIn } from "@holdfast/environment/stable";
 
 /** Times of a session, in milliseconds. */
 export interface SessionTiming {

@@ -3,7 +3,7 @@
  */
 import type { Socket } from "node:net";
 import { type Cancel, sleep } from "@holdfast/environment";
-import { messageOf, onAbort } from "@holdfast/environment/shared";
+import { messageOf, onAbort } from "@holdfast/environment/stable";
 import { clearTimeout, monotonicMs, setTimeout } from "@holdfast/environment/real-time";
 import { currentHost } from "@holdfast/host";
 import { nodeClock } from "./clock.ts";

@@ -14,7 +14,7 @@ import {
   type FenceAnswer,
   type FenceTarget,
 } from "@holdfast/environment";
-import { checkText, hasCode, hexId, messageOf, numberIn } from "@holdfast/environment/shared";
+import { checkText, hasCode, hexId, messageOf, numberIn } from "@holdfast/environment/stable";
 import { clearTimeout, setImmediate, setTimeout } from "@holdfast/environment/real-time";
 import { AgentOutput } from "./agent-output.ts";
 

@@ -6,7 +6,7 @@
  */
 import type { Socket } from "node:net";
 import type { Logger } from "@holdfast/environment";
-import { codeOf } from "@holdfast/environment/shared";
+import { codeOf } from "@holdfast/environment/stable";
 import { monotonicMs } from "@holdfast/environment/real-time";
 
 /** A handshake that takes longer is cut off. */

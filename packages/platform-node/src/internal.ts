@@ -6,7 +6,7 @@ export { executableFenceAgent, killGroup } from "./fence-agent.ts";
 export { isListening } from "./listening.ts";
 export { readMachineId } from "./machine-id.ts";
 export { nodeProcesses } from "./node-processes.ts";
-export { parseProcessStat, type ProcessStat } from "@holdfast/host/shared";
+export { parseProcessStat, type ProcessStat } from "@holdfast/host/stable";
 export { NodeMemberSockets, wakeMembers } from "./member-sockets.ts";
 export type { VolumeFile } from "./member-sockets.ts";
 export { openFilesOf } from "./open-files.ts";

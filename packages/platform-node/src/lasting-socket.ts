@@ -11,7 +11,7 @@
 import { chmodSync } from "node:fs";
 import { lstat, rename, unlink } from "node:fs/promises";
 import type { ByteStream, Logger, MemberSocket } from "@holdfast/environment";
-import { codeOf } from "@holdfast/environment/shared";
+import { codeOf } from "@holdfast/environment/stable";
 import { clearTimeout, setTimeout, type Timer } from "@holdfast/environment/real-time";
 import type { NodeListener, NodeTransport } from "./transport.ts";
 

@@ -3,7 +3,7 @@
  */
 import { lstat, unlink } from "node:fs/promises";
 import { connect, type ListenOptions, type Server } from "node:net";
-import { codeOf, messageOf } from "@holdfast/environment/shared";
+import { codeOf, messageOf } from "@holdfast/environment/stable";
 import { setImmediate } from "@holdfast/environment/real-time";
 import { currentHost } from "@holdfast/host";
 import type { StreamAddress } from "./address.ts";

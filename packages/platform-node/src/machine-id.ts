@@ -1,5 +1,5 @@
 import { readFile } from "node:fs/promises";
-import { checkText, codeOf } from "@holdfast/environment/shared";
+import { checkText, codeOf } from "@holdfast/environment/stable";
 
 /** The id of machine-id(5): 32 hexadecimal digits. Empty where there is none, as in many containers. */
 export async function readMachineId(path: string = "/etc/machine-id"): Promise<string> {

@@ -2,7 +2,7 @@
 import { type BigIntStats, lstatSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { sleep } from "@holdfast/environment";
-import { codeOf } from "@holdfast/environment/shared";
+import { codeOf } from "@holdfast/environment/stable";
 import { wallClockMs } from "@holdfast/environment/real-time";
 import { currentHost } from "@holdfast/host";
 import { nodeClock } from "./clock.ts";

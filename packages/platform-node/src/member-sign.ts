@@ -17,9 +17,9 @@ import {
   rmSync,
   writeSync,
 } from "node:fs";
-import { codeOf } from "@holdfast/environment/shared";
+import { codeOf } from "@holdfast/environment/stable";
 import { currentHost } from "@holdfast/host";
-import { isSameFile } from "@holdfast/host/shared";
+import { isSameFile } from "@holdfast/host/stable";
 
 /** What a sign without a lock says. */
 export interface SignText {

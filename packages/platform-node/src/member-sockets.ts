@@ -29,10 +29,10 @@ import type {
   ProcessIdentity,
   SharedFiles,
 } from "@holdfast/environment";
-import { hasCode, hexId, isBootless, isTraceable } from "@holdfast/environment/shared";
+import { hasCode, hexId, isBootless, isTraceable } from "@holdfast/environment/stable";
 import { wallClockMs } from "@holdfast/environment/real-time";
 import { currentHost } from "@holdfast/host";
-import { isThere, namespaceOf } from "@holdfast/host/shared";
+import { isThere, namespaceOf } from "@holdfast/host/stable";
 import { isRemoved, LastingSocket, type LastingSocketOptions } from "./lasting-socket.ts";
 import { isAnswered, isListening } from "./listening.ts";
 import { ENTRY_SUFFIX, entryAt, knock, LocalEntries } from "./member-entries.ts";

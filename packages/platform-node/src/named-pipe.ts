@@ -6,7 +6,7 @@
  * two, and the first of them is not the last that is free.
  */
 import { closeSync, openSync } from "node:fs";
-import { codeOf } from "@holdfast/environment/shared";
+import { codeOf } from "@holdfast/environment/stable";
 
 /** Connects and hangs up, which wakes the listener. Returns the code of a failure: EBUSY if the pipe is full. */
 export function knockAtPipe(path: string): string | undefined {

@@ -1,7 +1,7 @@
 /* The processes of this host, as the port of a member. */
 import type { Processes } from "@holdfast/environment";
 import { currentHost } from "@holdfast/host";
-import { isShown } from "@holdfast/host/shared";
+import { isShown } from "@holdfast/host/stable";
 import { activityOf } from "./process-activity.ts";
 import { hasGuard } from "./process-guards.ts";
 

@@ -4,7 +4,7 @@
 import { readFile, readdir, readlink } from "node:fs/promises";
 import { dirname, isAbsolute, join } from "node:path";
 import type { ProcessIdentity } from "@holdfast/environment";
-import { namespaceOf, parseProcessStat, threadOf } from "@holdfast/host/shared";
+import { namespaceOf, parseProcessStat, threadOf } from "@holdfast/host/stable";
 import { nodeProcesses } from "./node-processes.ts";
 
 /** A process with more open files is not looked through. */

@@ -8,7 +8,7 @@ import {
   invariant,
   type OptionChecks,
 } from "@holdfast/environment";
-import { checkBytes, checkFields, checkText, objectWith } from "@holdfast/environment/shared";
+import { checkBytes, checkFields, checkText, objectWith } from "@holdfast/environment/stable";
 import { clearTimeout, nextTick, setTimeout, type Timer } from "@holdfast/environment/real-time";
 import { Gathering } from "./gathering.ts";
 import { LINGER_MS, QUEUE_HIGH_BYTES, QUEUE_LOW_BYTES } from "./stream-limits.ts";

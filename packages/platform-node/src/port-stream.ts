@@ -8,7 +8,7 @@
  */
 import type { MessagePort } from "node:worker_threads";
 import { type ByteStream, type ByteStreamHandlers, invariant, isBytes } from "@holdfast/environment";
-import { checkBytes, checkText, objectWith } from "@holdfast/environment/shared";
+import { checkBytes, checkText, objectWith } from "@holdfast/environment/stable";
 import { clearTimeout, nextTick, setTimeout, type Timer } from "@holdfast/environment/real-time";
 import { Gathering } from "./gathering.ts";
 import { LINGER_MS, QUEUE_HIGH_BYTES, QUEUE_LOW_BYTES } from "./stream-limits.ts";

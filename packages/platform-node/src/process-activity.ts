@@ -5,8 +5,8 @@
  */
 import { readdirSync, readFileSync, readlinkSync } from "node:fs";
 import type { ProcessActivity, ProcessIdentity } from "@holdfast/environment";
-import { codeOf } from "@holdfast/environment/shared";
-import { parseProcessStat, statFields, threadOf } from "@holdfast/host/shared";
+import { codeOf } from "@holdfast/environment/stable";
+import { parseProcessStat, statFields, threadOf } from "@holdfast/host/stable";
 
 /** /proc counts processor time in hundredths of a second. */
 const TICK_MS = 10;

@@ -5,9 +5,9 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import type { ProcessIdentity } from "@holdfast/environment";
-import { codeOf } from "@holdfast/environment/shared";
+import { codeOf } from "@holdfast/environment/stable";
 import { nextTurn } from "@holdfast/environment/real-time";
-import { statFields } from "@holdfast/host/shared";
+import { statFields } from "@holdfast/host/stable";
 
 /** A guard's word is this, the number of its process, a dot, and the start time of that process. */
 export const GUARD_WORD_PREFIX = "holdfast-guard-of-";

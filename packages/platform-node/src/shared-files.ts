@@ -8,7 +8,7 @@ import { createHash, randomBytes } from "node:crypto";
 import { closeSync, constants, ftruncateSync, openSync, readSync, unlinkSync, writeSync } from "node:fs";
 import { join } from "node:path";
 import type { Logger, SharedFile, SharedFileReader, SharedFiles } from "@holdfast/environment";
-import { codeOf } from "@holdfast/environment/shared";
+import { codeOf } from "@holdfast/environment/stable";
 import { currentHost } from "@holdfast/host";
 
 const { O_CREAT, O_EXCL, O_NOFOLLOW, O_NONBLOCK, O_RDONLY, O_WRONLY } = constants;

@@ -12,7 +12,7 @@ import { basename } from "node:path";
 import type { Cancel, MemberSocket } from "@holdfast/environment";
 import { wallClockMs } from "@holdfast/environment/real-time";
 import { currentHost } from "@holdfast/host";
-import { unlink } from "@holdfast/host/shared";
+import { unlink } from "@holdfast/host/stable";
 import { isRemoved, LastingSocket, type LastingSocketOptions, LOOK_EVERY_MS } from "./lasting-socket.ts";
 import { openSign } from "./member-sign.ts";
 import { repeatTogether } from "./shared-timers.ts";

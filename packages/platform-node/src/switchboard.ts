@@ -5,7 +5,7 @@
  * protocols that dial and listen run over connections that somebody else set up.
  */
 import { type ByteStream, CancelledError, type Listener, type Transport } from "@holdfast/environment";
-import { checkFunction, checkSignal, checkText, messageOf, objectWith } from "@holdfast/environment/shared";
+import { checkFunction, checkSignal, checkText, messageOf, objectWith } from "@holdfast/environment/stable";
 import { cancelledDial, transportError } from "./failures.ts";
 
 const ADDRESS = /^stream:[\w.:/-]{1,200}$/;

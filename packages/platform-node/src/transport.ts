@@ -31,7 +31,7 @@ import {
   numberIn,
   objectWith,
   textUpTo,
-} from "@holdfast/environment/shared";
+} from "@holdfast/environment/stable";
 import {
   type HostAddress,
   type StreamAddress,

@@ -5,7 +5,7 @@
  * occurs, so voters ignore them. Each beacon is written to two blocks. If both are lost, the greeting is repeated.
  */
 import { BlockType, openBlock, sealBlock } from "@holdfast/wire-format";
-import { toHex } from "@holdfast/wire-format/shared";
+import { toHex } from "@holdfast/wire-format/stable";
 import { HintBody } from "./hint.ts";
 import type { QuorumRegion } from "./region.ts";
 import { unlessDamaged } from "./unless-damaged.ts";

@@ -21,7 +21,7 @@
  * runs first and the others a heartbeat later, so most such elections have one candidate. The votes are still required. A server that hands
  * over names the voter that runs first. The others follow in their usual order, so an election takes place even if that voter does not run.
  */
-import { doubledPause } from "@holdfast/environment/shared";
+import { doubledPause } from "@holdfast/environment/stable";
 import { Crowd } from "./crowd.ts";
 import { type Hint, standbysOf, type VoterPlace } from "./hint.ts";
 import { type Latency, NO_LATENCY, slackMsOf, slowestMs } from "./latency.ts";

@@ -7,7 +7,7 @@
  * The check crosses the seam to the next bank once that bank is ready, which is before any candidate may enter it (T4).
  */
 import type { RetiredOptions } from "@holdfast/environment";
-import { checkRetiredOptions } from "@holdfast/environment/shared";
+import { checkRetiredOptions } from "@holdfast/environment/stable";
 import { type BlocksRead, type NextId, type ReadBlocks, SlotReading } from "./block-reading.ts";
 import { lastTerm, type QuorumRegion, splitterBlock, useOf } from "./region.ts";
 import { termAfter, type TermLimits, withExtents } from "./term-limits.ts";

@@ -15,7 +15,7 @@
  * of its first record never touches that copy, and signs out in copy 0.
  */
 import { invariant, type RetiredOptions } from "@holdfast/environment";
-import { checkRetiredOptions } from "@holdfast/environment/shared";
+import { checkRetiredOptions } from "@holdfast/environment/stable";
 import { type BlocksRead, countIds, type IoEffect, type IoEvent, type NextId } from "./block-reading.ts";
 import { Check, type CheckEffect } from "./check.ts";
 import { RecordWriteError } from "./errors.ts";

@@ -12,7 +12,7 @@
  */
 import { BLOCK_BYTES } from "@holdfast/environment";
 import { BlockType, openBlock, type StructCodec, sealBlock, struct, u16 } from "@holdfast/wire-format";
-import { flag, u32 } from "@holdfast/wire-format/shared";
+import { flag, u32 } from "@holdfast/wire-format/stable";
 import type { FormattedBlock } from "./format.ts";
 import type { QuorumRegion } from "./region.ts";
 import { unlessDamaged } from "./unless-damaged.ts";

@@ -19,7 +19,7 @@
  * The order of the effects is the proof. Do not change it without running docs/protocols/election.pml again.
  */
 import { invariant, type RetiredOptions } from "@holdfast/environment";
-import { checkRetiredOptions } from "@holdfast/environment/shared";
+import { checkRetiredOptions } from "@holdfast/environment/stable";
 import {
   type BlocksRead,
   countIds,

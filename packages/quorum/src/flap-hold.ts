@@ -1,4 +1,4 @@
-import { doublingPause } from "@holdfast/environment/shared";
+import { doublingPause } from "@holdfast/environment/stable";
 
 /** Changes of the server that are allowed without a pause. After that, the enforced pause grows. */
 const FLAP_FREE_COUNT = 16;

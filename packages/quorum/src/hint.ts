@@ -5,7 +5,7 @@
  * overwritten, lost or torn hint only costs time.
  */
 import { BlockType, openBlock, type StructCodec, sealBlock, struct, u16, u64 } from "@holdfast/wire-format";
-import { flag, list, text, u53 } from "@holdfast/wire-format/shared";
+import { flag, list, text, u53 } from "@holdfast/wire-format/stable";
 import type { Latency } from "./latency.ts";
 import { RECORD_ADDRESS_BYTES_MAX } from "./record.ts";
 import type { QuorumRegion } from "./region.ts";

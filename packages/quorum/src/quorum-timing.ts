@@ -1,5 +1,5 @@
 import type { OptionChecks } from "@holdfast/environment";
-import { checkFields, wrongType } from "@holdfast/environment/shared";
+import { checkFields, wrongType } from "@holdfast/environment/stable";
 
 /** Times of elections, in milliseconds. */
 export interface QuorumTiming {

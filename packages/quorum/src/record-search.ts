@@ -16,7 +16,7 @@
  * opened to candidates. A commit that opened it would be that record, or an older record that it adopted.
  */
 import type { RetiredOptions } from "@holdfast/environment";
-import { checkRetiredOptions } from "@holdfast/environment/shared";
+import { checkRetiredOptions } from "@holdfast/environment/stable";
 import { type BlocksRead, type NextId, type ReadBlocks, SlotReading } from "./block-reading.ts";
 import type { CommitRecord } from "./record.ts";
 import { BANKS_MAX, firstTerm, type QuorumRegion, recordBlock, termAtOrBelow, useOf } from "./region.ts";

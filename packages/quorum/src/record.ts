@@ -20,7 +20,7 @@ import {
   HASH128_BYTES,
   hash128,
   text,
-} from "@holdfast/wire-format/shared";
+} from "@holdfast/wire-format/stable";
 import { TermLimits } from "./term-limits.ts";
 
 /** The record of one commit. */

@@ -8,7 +8,7 @@
  * unreadable, but can be recognized. Their records have another term, and their pristine blocks and marks have another generation.
  */
 import { BlockType, openBlock, type StructCodec, sealBlock, struct, u64 } from "@holdfast/wire-format";
-import { flag } from "@holdfast/wire-format/shared";
+import { flag } from "@holdfast/wire-format/stable";
 import { type CommitRecord, readRecord } from "./record.ts";
 import { placeOf, type QuorumRegion, recordBlock } from "./region.ts";
 import { unlessDamaged } from "./unless-damaged.ts";

@@ -6,7 +6,7 @@
  * (docs/protocols/election.md, rules T1 to T7).
  */
 import { type StructCodec, struct, u64 } from "@holdfast/wire-format";
-import { list, u32 } from "@holdfast/wire-format/shared";
+import { list, u32 } from "@holdfast/wire-format/stable";
 import type { CommitRecord } from "./record.ts";
 import {
   BANKS_MAX,

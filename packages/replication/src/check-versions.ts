@@ -5,7 +5,7 @@
  * check throws a ReplicationError with code ERR_HOLDFAST_REPLICATION_PEER, and nothing else, whatever it is given.
  */
 import type { DatasetVersion, PartialReceive } from "@holdfast/environment";
-import { described } from "@holdfast/environment/shared";
+import { described } from "@holdfast/environment/stable";
 import { ReplicationError } from "./replication-error.ts";
 
 /**

@@ -1,4 +1,4 @@
-import { described } from "@holdfast/environment/shared";
+import { described } from "@holdfast/environment/stable";
 import { findRule, parseRules } from "./dataset-pattern.ts";
 
 /**

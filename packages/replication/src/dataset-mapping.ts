@@ -4,7 +4,7 @@
  * `<` alone fits every dataset. Its path is empty, and yet the first name is cut off: that is the pool, and the target has its own.
  * So datasets of two pools may meet in one place. That and other accidents only show in the list of datasets: checkDatasetMapping.
  */
-import { checkFunction, described } from "@holdfast/environment/shared";
+import { checkFunction, described } from "@holdfast/environment/stable";
 import { findPathProblem, findRule, isBelow, parseRules } from "./dataset-pattern.ts";
 import { ReplicationError } from "./replication-error.ts";
 import { checkTextList } from "./text-list.ts";

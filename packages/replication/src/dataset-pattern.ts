@@ -4,7 +4,7 @@
  * Where several patterns fit, the most specific one counts: a path before any `<`, and a longer path before a shorter one. A path
  * that can't be one of a dataset fits no pattern: what is asked may come from another machine.
  */
-import { objectWith, wrongType } from "@holdfast/environment/shared";
+import { objectWith, wrongType } from "@holdfast/environment/stable";
 import type { ReplicationError } from "./replication-error.ts";
 import { ruleError } from "./rule-error.ts";
 

@@ -13,7 +13,7 @@ import type {
   TransferStream,
   VolumeCalls,
 } from "@holdfast/environment";
-import { objectWith } from "@holdfast/environment/shared";
+import { objectWith } from "@holdfast/environment/stable";
 import { checkPath } from "./remote/endpoint-messages.ts";
 
 type Endpoint = DatasetSender & DatasetReceiver;

@@ -9,7 +9,7 @@
  *   4. Doing a plan, or a part of it, and planning again leads to "in-sync".
  */
 import type { DatasetVersion, OptionChecks, PartialReceive, TransferStep } from "@holdfast/environment";
-import { checkBoolean, checkFields, checkFunction, checkOptions, oneOf } from "@holdfast/environment/shared";
+import { checkBoolean, checkFields, checkFunction, checkOptions, oneOf } from "@holdfast/environment/stable";
 import { checkPartial, sortVersions } from "./check-versions.ts";
 import { chainSteps } from "./transfer-steps.ts";
 

@@ -1,4 +1,4 @@
-import { wrongType } from "@holdfast/environment/shared";
+import { wrongType } from "@holdfast/environment/stable";
 
 /** Refuses what is no list of texts. A single text would be taken for a list of letters, and an object for something unknown. */
 export function checkTextList(name: string, value: unknown): asserts value is readonly string[] {

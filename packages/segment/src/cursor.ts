@@ -5,7 +5,7 @@
  * it stands through `position`; `key`, `seq` and `value` make an object each time they are read.
  */
 import type { Key } from "@holdfast/wire-format";
-import { KEY_BYTES, KEY_BYTES_MAX } from "@holdfast/wire-format/shared";
+import { KEY_BYTES, KEY_BYTES_MAX } from "@holdfast/wire-format/stable";
 import { ROW_SEQ } from "./format.ts";
 import { compareKeysAt, compareTailsAt, copyWords } from "./key-probe.ts";
 

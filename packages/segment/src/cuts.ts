@@ -1,7 +1,7 @@
 /*
  * The eight bytes behind the key of a row hold a seq, or two cuts. The segment's reference says which.
  */
-import { integerIn } from "@holdfast/environment/shared";
+import { integerIn } from "@holdfast/environment/stable";
 import type { ItemPosition } from "./cursor.ts";
 import { ROW_SEQ, type SegmentSummary } from "./format.ts";
 

@@ -4,7 +4,7 @@
  * The rows share a prefix (their first and last key do), so a search compares one 32-bit word, the one behind that
  * prefix, and looks further only when those are equal. A key that is searched for has its tail right behind its head.
  */
-import { KEY_BYTES } from "@holdfast/wire-format/shared";
+import { KEY_BYTES } from "@holdfast/wire-format/stable";
 import type { ItemPosition } from "./cursor.ts";
 import {
   DATA_HEADER_BYTES,

@@ -8,7 +8,7 @@
  *       40     4  items in it
  *       44     4  CRC-32C of all its bytes
  */
-import { KEY_BYTES } from "@holdfast/wire-format/shared";
+import { KEY_BYTES } from "@holdfast/wire-format/stable";
 import type { SegmentFooter } from "./format.ts";
 import { IndexBuilder, sharedBytesOf } from "./index-builder.ts";
 

@@ -10,9 +10,9 @@
  * the checksum of every data block; and each data block names its segment and its own number.
  */
 import { type BlockExtent, BLOCK_BYTES } from "@holdfast/environment";
-import { MIB } from "@holdfast/environment/shared";
+import { MIB } from "@holdfast/environment/stable";
 import { BlockRef, type Format, type StructCodec, bytes, struct, u64 } from "@holdfast/wire-format";
-import { HASH128_BYTES, KEY_BYTES, u8, u32 } from "@holdfast/wire-format/shared";
+import { HASH128_BYTES, KEY_BYTES, u8, u32 } from "@holdfast/wire-format/stable";
 import { LIFETIME_BYTES } from "./lifetime-header.ts";
 import { EXTENSION_BYTES_MAX, type ExtendedFields, extended } from "./summary-extension.ts";
 

@@ -5,7 +5,7 @@
  * blocks, the numbers and sums of the lost keys remain. Some candidates are the lost keys of a bucket if both figures match. A wrong choice
  * matches once in 2^32 tries, as a wrong block does its checksum. The filter alone proves nothing: one absent key in a hundred passes it.
  */
-import { KEY_BYTES } from "@holdfast/wire-format/shared";
+import { KEY_BYTES } from "@holdfast/wire-format/stable";
 import type { KeyProbe } from "./key-probe.ts";
 
 const BUCKET_COUNT = 128;

@@ -3,7 +3,7 @@
  * when their heads are equal.
  */
 import type { Key } from "@holdfast/wire-format";
-import { KEY_BYTES, KEY_BYTES_MAX, checkKey } from "@holdfast/wire-format/shared";
+import { KEY_BYTES, KEY_BYTES_MAX, checkKey } from "@holdfast/wire-format/stable";
 
 /** Where a key stands in memory: its first 32 bytes, and the rest of a long one. */
 interface KeyPlace {

@@ -6,9 +6,9 @@
  * manifest's matter.
  */
 import type { BlockDevice } from "@holdfast/environment";
-import { bigintIn, copyBytes, objectWith, U64_MAX } from "@holdfast/environment/shared";
+import { bigintIn, copyBytes, objectWith, U64_MAX } from "@holdfast/environment/stable";
 import type { Key, KeyRange } from "@holdfast/wire-format";
-import { checkKey, checkRange } from "@holdfast/wire-format/shared";
+import { checkKey, checkRange } from "@holdfast/wire-format/stable";
 import { BlockCache } from "./block-cache.ts";
 import { ChangedBlocks } from "./changed-blocks.ts";
 import { type ItemPosition, type PositionedCursor, noPosition, seqAt, valueAt } from "./cursor.ts";

@@ -5,7 +5,7 @@
  */
 import { BLOCK_BYTES, type BlockDevice } from "@holdfast/environment";
 import type { Key, KeyRange } from "@holdfast/wire-format";
-import { compareBytes, nextKey, previousKey } from "@holdfast/wire-format/shared";
+import { compareBytes, nextKey, previousKey } from "@holdfast/wire-format/stable";
 import { BLOCK_ROWS_MAX } from "./block-ends.ts";
 import { copyKeyAt, type ItemPosition, noPosition } from "./cursor.ts";
 import { DataBlock } from "./data-block.ts";

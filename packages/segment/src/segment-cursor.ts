@@ -3,7 +3,7 @@
  *
  * The range is turned into rows once per data block, so a step inside a block compares nothing.
  */
-import { copyBytes } from "@holdfast/environment/shared";
+import { copyBytes } from "@holdfast/environment/stable";
 import type { Key, KeyRange } from "@holdfast/wire-format";
 import { type ItemPosition, type PositionedCursor, keyAt, noPosition, seqAt, valueAt } from "./cursor.ts";
 import type { DataBlock } from "./data-block.ts";

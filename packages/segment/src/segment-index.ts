@@ -11,7 +11,7 @@ import {
   equalBytes,
   hash128,
   openReferencedBlock,
-} from "@holdfast/wire-format/shared";
+} from "@holdfast/wire-format/stable";
 import { CutListsReader, type CutWindow, hasCutLists } from "./cut-lists.ts";
 import { StaleSegmentError } from "./errors.ts";
 import { filterMayHold } from "./filter.ts";

@@ -6,7 +6,7 @@
  */
 import { BLOCK_BYTES, type BlockDevice, blockOffset, invariant } from "@holdfast/environment";
 import type { FrameSpace } from "@holdfast/wire-format";
-import { frameSpace } from "@holdfast/wire-format/shared";
+import { frameSpace } from "@holdfast/wire-format/stable";
 import type { BlockCache, CachedBlock } from "./block-cache.ts";
 import { type DataBlock, openDataBlock } from "./data-block.ts";
 import { StaleSegmentError } from "./errors.ts";

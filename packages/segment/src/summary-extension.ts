@@ -3,7 +3,7 @@
  */
 import { isBytes } from "@holdfast/environment";
 import { type Key, type StructCodec, struct, u16, u64 } from "@holdfast/wire-format";
-import { KEY_BYTES, KEY_BYTES_MAX, checkKey, flag, u32 } from "@holdfast/wire-format/shared";
+import { KEY_BYTES, KEY_BYTES_MAX, checkKey, flag, u32 } from "@holdfast/wire-format/stable";
 
 /** The cuts of a segment's items. A cut is the number by which snapshots divide writes into earlier and later ones. */
 export interface SegmentCuts {

@@ -1,7 +1,7 @@
 /*
  * Copies of short values, packed into shared buffers: a buffer for each would cost as much as finding the value.
  */
-import { copyBytes } from "@holdfast/environment/shared";
+import { copyBytes } from "@holdfast/environment/stable";
 import { type ItemPosition, valueAt } from "./cursor.ts";
 import { copyWords } from "./key-probe.ts";
 

@@ -6,7 +6,7 @@
  * segment whose footer is readable is complete.
  */
 import { BLOCK_BYTES, type BlockDevice, blockOffset, invariant } from "@holdfast/environment";
-import { MIB, bigintIn, checkBytes, U64_MAX } from "@holdfast/environment/shared";
+import { MIB, bigintIn, checkBytes, U64_MAX } from "@holdfast/environment/stable";
 import { BlockType, type Key, sealBlock } from "@holdfast/wire-format";
 import {
   KEY_BYTES,
@@ -15,7 +15,7 @@ import {
   hash128,
   refTo,
   checkKey,
-} from "@holdfast/wire-format/shared";
+} from "@holdfast/wire-format/stable";
 import { BLOCK_ROWS_MAX, endsBefore } from "./block-ends.ts";
 import { HeldKey, type ItemPosition, comparePositions, copyKeyAt, noPosition } from "./cursor.ts";
 import { CutListsBuilder } from "./cut-lists.ts";

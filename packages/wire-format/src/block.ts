@@ -7,7 +7,7 @@
  * block alone: parents keep {address, seq, hash} of their children for that ({@link BlockRef}).
  */
 import { BLOCK_BYTES } from "@holdfast/environment";
-import { checkBytes, objectWith } from "@holdfast/environment/shared";
+import { checkBytes, objectWith } from "@holdfast/environment/stable";
 import { crc32cOfView, crc32cOfZeroRuns, ZERO_RUN_BYTES } from "./crc32c.ts";
 import { BlockError } from "./errors.ts";
 import { bytes, u16, u32, u64 } from "./fields.ts";

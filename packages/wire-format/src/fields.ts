@@ -9,7 +9,7 @@ import {
   described,
   U64_MAX,
   wrongType,
-} from "@holdfast/environment/shared";
+} from "@holdfast/environment/stable";
 
 /** A type of field, and the encoding of its value in bytes. */
 export interface Field<T> {

@@ -22,7 +22,7 @@ import {
   objectWith,
   outOfRange,
   U64_MAX,
-} from "@holdfast/environment/shared";
+} from "@holdfast/environment/stable";
 
 /** Bytes in a short key, and in the head of a long one. */
 export const KEY_BYTES = 32;

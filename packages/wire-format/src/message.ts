@@ -6,7 +6,7 @@
  * @msgpack/msgpack carries them because it is the field's best kept codec (decision 3); the limit of
  * nesting, and that nothing is allocated beyond what arrived, are ours: the library has neither (measured).
  */
-import { messageOf } from "@holdfast/environment/shared";
+import { messageOf } from "@holdfast/environment/stable";
 import { Decoder, Encoder, ExtensionCodec } from "@msgpack/msgpack";
 import { MessageError } from "./errors.ts";
 

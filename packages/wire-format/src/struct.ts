@@ -5,7 +5,7 @@
  * The interface is written beside it; the compiler wants one field per property, so the two cannot drift.
  */
 import { isRangeError, isTypeError } from "@holdfast/environment";
-import { checkBytes } from "@holdfast/environment/shared";
+import { checkBytes } from "@holdfast/environment/stable";
 import type { Field } from "./fields.ts";
 
 /** The codec of one struct; it is itself a field, so structs nest. */

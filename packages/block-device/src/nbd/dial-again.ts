@@ -5,7 +5,7 @@
  * goes on, for as long as a slow server may take, others ask whoever answers by now. Two at most are under way.
  */
 import type { Cancel } from "@holdfast/environment";
-import { onAbort } from "@holdfast/environment/shared";
+import { onAbort } from "@holdfast/environment/stable";
 import { clearInterval, setInterval } from "@holdfast/environment/real-time";
 import { NbdProtocolError } from "./nbd-error.ts";
 

@@ -5,7 +5,7 @@ import { connect as connectSocket, type Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import { connect as connectTls, type ConnectionOptions } from "node:tls";
 import { type Cancel, type Deferred, deferred } from "@holdfast/environment";
-import { onAbort } from "@holdfast/environment/shared";
+import { onAbort } from "@holdfast/environment/stable";
 import { clearTimeout, setTimeout } from "@holdfast/environment/real-time";
 import { NbdConnection } from "./connection.ts";
 import { NbdProtocolError } from "./nbd-error.ts";

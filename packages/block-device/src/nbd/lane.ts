@@ -6,7 +6,7 @@
  * waits for its answer. Where it ends, the rest fails.
  */
 import { isError, type Logger } from "@holdfast/environment";
-import { doublingPause } from "@holdfast/environment/shared";
+import { doublingPause } from "@holdfast/environment/stable";
 import { clearTimeout, setTimeout, type Timer } from "@holdfast/environment/real-time";
 import type { NbdConnection, ConnectionEnd } from "./connection.ts";
 import { NbdProtocolError } from "./nbd-error.ts";

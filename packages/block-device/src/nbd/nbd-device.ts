@@ -7,7 +7,7 @@
  * in line while there is none, and fails at its deadline. After a new connection, a write first waits for its guard.
  */
 import { type DeviceError, isError, type Logger, type WriteOptions } from "@holdfast/environment";
-import { fencedError, checkBytes } from "@holdfast/environment/shared";
+import { fencedError, checkBytes } from "@holdfast/environment/stable";
 import { clearTimeout, monotonicMs, setTimeout, type Timer } from "@holdfast/environment/real-time";
 import {
   checkRequest,

@@ -1,7 +1,7 @@
 /*
  * NBD URLs, after the URI format of the NBD project (doc/uri.md), with the parameters that libnbd added for TLS.
  */
-import { checkText } from "@holdfast/environment/shared";
+import { checkText } from "@holdfast/environment/stable";
 import { openError } from "../device-request.ts";
 import { DEFAULT_PORT, STRING_BYTES_MAX } from "./protocol.ts";
 

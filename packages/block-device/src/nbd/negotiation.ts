@@ -5,7 +5,7 @@
  * takes at most {@link REPLIES_MAX} replies. Bytes that a server sends where it must wait are an error; between the
  * consent to TLS and its handshake they could be an intruder's.
  */
-import { concatBytes } from "@holdfast/environment/shared";
+import { concatBytes } from "@holdfast/environment/stable";
 import { NbdProtocolError, readableText } from "./nbd-error.ts";
 import {
   COMMAND,

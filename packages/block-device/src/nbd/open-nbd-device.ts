@@ -12,7 +12,7 @@ import {
   numberIn,
   objectWith,
   signalWithin,
-} from "@holdfast/environment/shared";
+} from "@holdfast/environment/stable";
 import { identityOfExport } from "../device-identity.ts";
 import { openError } from "../device-request.ts";
 import type { NbdConnection } from "./connection.ts";

@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { buffer } from "node:stream/consumers";
 import type { ConnectionOptions, PeerCertificate } from "node:tls";
 import { type Logger, SILENT_LOGGER } from "@holdfast/environment";
-import { codeOf, HIDDEN, messageOf, MIB, warnOfOpenKey, withoutKey } from "@holdfast/environment/shared";
+import { codeOf, HIDDEN, messageOf, MIB, warnOfOpenKey, withoutKey } from "@holdfast/environment/stable";
 import { openError } from "../device-request.ts";
 import type { NbdTlsAddress } from "./nbd-url.ts";
 

@@ -15,9 +15,9 @@ import {
   type SegmentRef,
   StaleSegmentError,
 } from "@holdfast/segment";
-import { isBadRead, keyAt, seqAt } from "@holdfast/segment/shared";
+import { isBadRead, keyAt, seqAt } from "@holdfast/segment/stable";
 import type { Key, KeyRange } from "@holdfast/wire-format";
-import { compareBytes } from "@holdfast/wire-format/shared";
+import { compareBytes } from "@holdfast/wire-format/stable";
 import { type ManifestView, rangeOf } from "../manifest-view.ts";
 import { ASIDE_LEVEL, datasetOf, groupCutOf } from "../versions/aside.ts";
 import type { VolumeBases } from "../versions/bases.ts";

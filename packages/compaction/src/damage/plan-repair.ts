@@ -1,6 +1,6 @@
 /* The plan of a repair. Its segment keeps its level and its age, so the deletions hide exactly what the lost rows hid. */
 import { BLOCK_BYTES } from "@holdfast/environment";
-import { FIRST_KEY } from "@holdfast/wire-format/shared";
+import { FIRST_KEY } from "@holdfast/wire-format/stable";
 import { runEndBlocksOf, segmentBlocksOf } from "../output-room.ts";
 import { type CompactionPlan, extentsFor } from "../plan.ts";
 import type { Assessment } from "./assess.ts";

@@ -1,7 +1,7 @@
 /* Does a job that writes a damaged segment anew: its sound rows, and a deletion for each key that is lost. */
 import { cutsOf, type ItemCursor, seqOfCuts } from "@holdfast/segment";
-import { keyAt, seqAt, valueAt } from "@holdfast/segment/shared";
-import { compareBytes } from "@holdfast/wire-format/shared";
+import { keyAt, seqAt, valueAt } from "@holdfast/segment/stable";
+import { compareBytes } from "@holdfast/wire-format/stable";
 import { checkJob } from "../check-job.ts";
 import { CompactionJobError } from "../errors.ts";
 import type { CompactionJob, CompactionResult } from "../job.ts";

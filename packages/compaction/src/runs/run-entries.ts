@@ -8,11 +8,11 @@
  * Numbers in keys are big-endian. I3: the first entry alone makes all segments of a run part of level 0.
  */
 import type { TreeEntry } from "@holdfast/btree";
-import { TREE_VALUE_BYTES_MAX } from "@holdfast/btree/shared";
+import { TREE_VALUE_BYTES_MAX } from "@holdfast/btree/stable";
 import { isRangeError } from "@holdfast/environment";
 import { SegmentRef } from "@holdfast/segment";
 import { type StructCodec, struct, u64 } from "@holdfast/wire-format";
-import { equalBytes, u32 } from "@holdfast/wire-format/shared";
+import { equalBytes, u32 } from "@holdfast/wire-format/stable";
 import { ManifestError } from "../errors.ts";
 
 /** First byte of the key of an acceptance. */

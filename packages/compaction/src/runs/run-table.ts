@@ -5,7 +5,7 @@
  * on level 0, and only the acceptance is here.
  */
 import type { SegmentRef } from "@holdfast/segment";
-import { compareBytes } from "@holdfast/wire-format/shared";
+import { compareBytes } from "@holdfast/wire-format/stable";
 import { ManifestError } from "../errors.ts";
 import { Level } from "../level.ts";
 import { type AcceptedRun, type RunRecord, acceptedSegment } from "./run-entries.ts";

@@ -5,7 +5,7 @@
  * merge. Segments that meet others on level 1 are left to the planner.
  */
 import type { SegmentRef } from "@holdfast/segment";
-import { rangesOverlap } from "@holdfast/wire-format/shared";
+import { rangesOverlap } from "@holdfast/wire-format/stable";
 import { LEVELS_MAX, type ManifestView, rangeOf } from "../manifest-view.ts";
 import { type BusySegments, type JobSpan, RUN_LOOK_MAX, levelLimit } from "../plan.ts";
 

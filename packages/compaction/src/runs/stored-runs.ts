@@ -3,7 +3,7 @@
  */
 import type { BTree } from "@holdfast/btree";
 import type { SegmentRef } from "@holdfast/segment";
-import { equalBytes } from "@holdfast/wire-format/shared";
+import { equalBytes } from "@holdfast/wire-format/stable";
 import {
   ACCEPTANCES,
   type AcceptedRun,

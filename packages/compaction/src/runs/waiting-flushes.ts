@@ -2,8 +2,8 @@
  * I4: a flush that overlaps an older run cannot go down before it, and a long run takes many jobs. Small flushes are joined on level 0
  * meanwhile, so that they do not fill it.
  */
-import { CHUNK_BLOCKS } from "@holdfast/segment/shared";
-import { FIRST_KEY } from "@holdfast/wire-format/shared";
+import { CHUNK_BLOCKS } from "@holdfast/segment/stable";
+import { FIRST_KEY } from "@holdfast/wire-format/stable";
 import { type ManifestView, blocksOf } from "../manifest-view.ts";
 import { type BusySegments, type CompactionPlan, DEFAULT_COMPACTION_LIMITS, extentsFor } from "../plan.ts";
 

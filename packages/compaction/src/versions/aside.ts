@@ -3,9 +3,9 @@
  *
  * Such a segment has keys of one dataset and the level `ASIDE_LEVEL`. It needs no age, so its `order` holds the cut of its group.
  */
-import { U64_MAX } from "@holdfast/environment/shared";
+import { U64_MAX } from "@holdfast/environment/stable";
 import type { SegmentRef } from "@holdfast/segment";
-import { CHUNK_BLOCKS } from "@holdfast/segment/shared";
+import { CHUNK_BLOCKS } from "@holdfast/segment/stable";
 import type { Key, KeyRange } from "@holdfast/wire-format";
 
 /** The `level` of segments that only snapshots read. */

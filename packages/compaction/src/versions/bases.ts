@@ -1,10 +1,10 @@
 /*
  * The snapshots and bookmarks that a merge must respect, as cuts (docs/protocols/snapshots.md).
  */
-import { partitionPoint } from "@holdfast/environment/shared";
+import { partitionPoint } from "@holdfast/environment/stable";
 import type { ItemCuts } from "@holdfast/segment";
 import { type MessageCodec, message, uint } from "@holdfast/wire-format";
-import { array, uint64 } from "@holdfast/wire-format/shared";
+import { array, uint64 } from "@holdfast/wire-format/stable";
 
 /** Cuts that one job names at most: they take up to 320 KiB of its message. */
 export const JOB_CUTS_MAX = 65_536;

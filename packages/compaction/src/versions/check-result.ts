@@ -2,7 +2,7 @@
  * Checks the segments that a result has beside its outputs, before they enter the manifest.
  */
 import type { SegmentExtent, SegmentRef } from "@holdfast/segment";
-import { compareBytes } from "@holdfast/wire-format/shared";
+import { compareBytes } from "@holdfast/wire-format/stable";
 import { type CompactionJob, type CompactionResult, type EarlyStop, endOf, writtenBy } from "../job.ts";
 import { hullOf } from "../manifest-view.ts";
 import { ASIDE_LEVEL, datasetOf, groupCutOf } from "./aside.ts";

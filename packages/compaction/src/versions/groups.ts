@@ -6,7 +6,7 @@
  */
 import type { SegmentRef } from "@holdfast/segment";
 import type { KeyRange } from "@holdfast/wire-format";
-import { compareBytes } from "@holdfast/wire-format/shared";
+import { compareBytes } from "@holdfast/wire-format/stable";
 import { ManifestError } from "../errors.ts";
 import { Level } from "../level.ts";
 import { datasetOf, groupCutOf, leastCutOf, sharesChunk } from "./aside.ts";

@@ -2,11 +2,11 @@
  * What a job is told about snapshots, and the room that it gets for the versions that it sets aside.
  */
 import { BLOCK_BYTES } from "@holdfast/environment";
-import { MIB } from "@holdfast/environment/shared";
+import { MIB } from "@holdfast/environment/stable";
 import { SEGMENT_REF_BYTES_MAX } from "@holdfast/segment";
-import { CHUNK_BLOCKS } from "@holdfast/segment/shared";
+import { CHUNK_BLOCKS } from "@holdfast/segment/stable";
 import { type MessageCodec, message, uint } from "@holdfast/wire-format";
-import { array, optional, uint64 } from "@holdfast/wire-format/shared";
+import { array, optional, uint64 } from "@holdfast/wire-format/stable";
 import { blocksOf, hullOf } from "../manifest-view.ts";
 import { runEndBlocksOf, segmentBlocksOf } from "../output-room.ts";
 import { type CompactionPlan, extentsFor } from "../plan.ts";

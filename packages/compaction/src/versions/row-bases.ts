@@ -2,7 +2,7 @@
  * Finds the bases of the dataset that a row belongs to. Rows come in key order, so most cost three comparisons.
  */
 import type { ItemPosition } from "@holdfast/segment";
-import { keyAt } from "@holdfast/segment/shared";
+import { keyAt } from "@holdfast/segment/stable";
 import { DATASET_OFFSET, datasetOf } from "./aside.ts";
 import type { VolumeBases } from "./bases.ts";
 import type { JobPast } from "./job-past.ts";

@@ -12,7 +12,7 @@ import {
   type SegmentRef,
   SegmentWriter,
 } from "@holdfast/segment";
-import { CHUNK_BLOCKS } from "@holdfast/segment/shared";
+import { CHUNK_BLOCKS } from "@holdfast/segment/stable";
 import { CompactionSpaceError } from "../errors.ts";
 import type { CompactionJob, CompactionOutput } from "../job.ts";
 import { leastBlocksAt } from "../output-run.ts";

@@ -5,8 +5,8 @@
  * What this class remembers only spares it from looking twice.
  */
 import type { SegmentRef } from "@holdfast/segment";
-import { CHUNK_BLOCKS } from "@holdfast/segment/shared";
-import { FIRST_KEY, rangesOverlap } from "@holdfast/wire-format/shared";
+import { CHUNK_BLOCKS } from "@holdfast/segment/stable";
+import { FIRST_KEY, rangesOverlap } from "@holdfast/wire-format/stable";
 import { type ManifestChange, type ManifestView, blocksOf, compareFirst, rangeOf } from "../manifest-view.ts";
 import { runEndBlocksOf, segmentBlocksOf } from "../output-room.ts";
 import { type BusySegments, type CompactionPlan, type JobSpan, extentsFor } from "../plan.ts";

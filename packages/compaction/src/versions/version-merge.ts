@@ -4,11 +4,11 @@
  * A row stands for all versions of its key from `since` to `cut`. Those of them that a snapshot sees are in groups already. Rows are
  * changed where they stand: a merge reads into memory of its own.
  */
-import { copyBytes } from "@holdfast/environment/shared";
+import { copyBytes } from "@holdfast/environment/stable";
 import type { ItemPosition, MergedCursor, SegmentRef } from "@holdfast/segment";
-import { cutAt, setCutsAt, sinceAt } from "@holdfast/segment/shared";
+import { cutAt, setCutsAt, sinceAt } from "@holdfast/segment/stable";
 import type { Key } from "@holdfast/wire-format";
-import { compareBytes } from "@holdfast/wire-format/shared";
+import { compareBytes } from "@holdfast/wire-format/stable";
 import { CompactionSpaceError } from "../errors.ts";
 import { NewerKeys, inTurn, mergeInputs } from "../inputs.ts";
 import type { CompactionJob, Written } from "../job.ts";

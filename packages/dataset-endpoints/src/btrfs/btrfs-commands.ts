@@ -3,7 +3,7 @@
  */
 import { access, constants, rename } from "node:fs/promises";
 
-import { hasCode } from "@holdfast/environment/shared";
+import { hasCode } from "@holdfast/environment/stable";
 
 import { runCommand } from "../commands/run-command.ts";
 import { CommandFailedError, type CommandOptions, type CommandResult } from "../commands/running-command.ts";

@@ -26,7 +26,7 @@ import {
   checkText,
   objectWith,
   outOfRange,
-} from "@holdfast/environment/shared";
+} from "@holdfast/environment/stable";
 
 import { readCommand } from "../commands/run-command.ts";
 import type { StartCommand } from "../commands/start-command.ts";

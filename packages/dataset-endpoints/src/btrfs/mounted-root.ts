@@ -4,7 +4,7 @@
 import { realpath } from "node:fs/promises";
 import { posix } from "node:path";
 
-import { hasCode } from "@holdfast/environment/shared";
+import { hasCode } from "@holdfast/environment/stable";
 
 import { foreignOutput } from "../commands/foreign-output.ts";
 import { runCommand } from "../commands/run-command.ts";

@@ -3,7 +3,7 @@
  * does for one more name. While a command runs, requests wait for the next one; the first one after a pause starts at once.
  */
 import { CancelledError, type Deferred, deferred, isError } from "@holdfast/environment";
-import { onAbort } from "@holdfast/environment/shared";
+import { onAbort } from "@holdfast/environment/stable";
 import { setImmediate } from "@holdfast/environment/real-time";
 
 /** Does the work of all items by one command, or a few. Gives an outcome for each, in their order; an `Error` fails its item alone. */

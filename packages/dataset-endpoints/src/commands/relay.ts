@@ -12,7 +12,7 @@ import { Socket } from "node:net";
 import { text } from "node:stream/consumers";
 
 import type { StreamBypass } from "@holdfast/environment";
-import { onAbort } from "@holdfast/environment/shared";
+import { onAbort } from "@holdfast/environment/stable";
 
 import {
   clearInterval,

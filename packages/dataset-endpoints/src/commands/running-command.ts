@@ -5,7 +5,7 @@
  * its connection keeps it open for hours.
  */
 import { CancelledError } from "@holdfast/environment";
-import { messageOf, onAbort, quoteForShell } from "@holdfast/environment/shared";
+import { messageOf, onAbort, quoteForShell } from "@holdfast/environment/stable";
 
 import { clearTimeout, setTimeout, type Timer } from "@holdfast/environment/real-time";
 import { EndpointError } from "../endpoint-error.ts";

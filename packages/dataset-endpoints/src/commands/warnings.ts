@@ -2,7 +2,7 @@
  * What commands said although they succeeded, until somebody asks. The exit code alone does not tell: `zfs receive` ends with 0 when it was
  * not permitted to make its dataset read-only.
  */
-import { checkLive } from "@holdfast/environment/shared";
+import { checkLive } from "@holdfast/environment/stable";
 
 /** Warnings that are kept; further ones are counted. One mistake in the rights makes a warning for each dataset. */
 const WARNINGS_MAX = 100;

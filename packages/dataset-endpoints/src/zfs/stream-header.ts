@@ -14,7 +14,7 @@
  *       56   256  name
  */
 import { CancelledError } from "@holdfast/environment";
-import { unlessAborted } from "@holdfast/environment/shared";
+import { unlessAborted } from "@holdfast/environment/stable";
 
 /** What the first record says. */
 export interface StreamHeader {

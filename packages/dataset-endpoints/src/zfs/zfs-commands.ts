@@ -1,7 +1,7 @@
 /*
  * The commands of ZFS that endpoints need, with as few processes as possible: a `zfs` call takes 40 to 200 ms, whatever it does.
  */
-import { signalWithin } from "@holdfast/environment/shared";
+import { signalWithin } from "@holdfast/environment/stable";
 
 import { Batch } from "../commands/batch.ts";
 import { commandLines, runCommand } from "../commands/run-command.ts";

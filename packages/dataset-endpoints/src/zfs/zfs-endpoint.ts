@@ -22,7 +22,7 @@ import {
   type TransferStep,
   type TransferStream,
 } from "@holdfast/environment";
-import { checkSignal, checkText, objectWith } from "@holdfast/environment/shared";
+import { checkSignal, checkText, objectWith } from "@holdfast/environment/stable";
 
 import { commandLines, feedCommand, readCommand } from "../commands/run-command.ts";
 import { CommandFailedError } from "../commands/running-command.ts";

@@ -2,7 +2,7 @@
  * How a side of ZFS is set up.
  */
 import type { Check, OptionChecks } from "@holdfast/environment";
-import { checkFunction, checkText, oneOf, outOfRange, wrongType } from "@holdfast/environment/shared";
+import { checkFunction, checkText, oneOf, outOfRange, wrongType } from "@holdfast/environment/stable";
 
 import type { StartCommand } from "../commands/start-command.ts";
 

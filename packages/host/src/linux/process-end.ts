@@ -13,7 +13,7 @@
  */
 import { readdirSync, readFileSync } from "node:fs";
 import type { ProcessIdentity } from "@holdfast/environment";
-import { hasCode } from "@holdfast/environment/shared";
+import { hasCode } from "@holdfast/environment/stable";
 import { isThere } from "../posix.ts";
 import {
   namespaceOf,

@@ -8,7 +8,7 @@
 import { readFileSync, readlinkSync, statSync } from "node:fs";
 import { isMainThread } from "node:worker_threads";
 import type { ProcessIdentity } from "@holdfast/environment";
-import { hasCode, UNKNOWN_PROCESS } from "@holdfast/environment/shared";
+import { hasCode, UNKNOWN_PROCESS } from "@holdfast/environment/stable";
 import { bootlessIdentity, ownHostName } from "../posix.ts";
 
 /** What `/proc/PID/stat` says. */

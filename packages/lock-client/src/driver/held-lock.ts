@@ -1,6 +1,6 @@
 /* A granted lock, as its holder sees it. */
 /// <reference lib="esnext.disposable" preserve="true" />
-import { type Aborter, makeAborter } from "@holdfast/environment/shared";
+import { type Aborter, makeAborter } from "@holdfast/environment/stable";
 import { LockLostError, LockReleasedError, type NamedLockMode } from "@holdfast/lock-protocol";
 
 /** A named lock that was granted. */

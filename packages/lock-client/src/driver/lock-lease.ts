@@ -14,7 +14,7 @@ import {
   NAMED_LOCK_LIMITS,
   NamesReport,
   type ReportedName,
-} from "@holdfast/lock-protocol/shared";
+} from "@holdfast/lock-protocol/stable";
 import type { NamedLockClientOptions } from "./named-lock-options.ts";
 import { Round } from "./round.ts";
 

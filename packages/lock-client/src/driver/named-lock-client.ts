@@ -5,7 +5,7 @@
  * wait in one queue, and a hand-over takes two messages.
  */
 import { type Cancel, CancelledError, type Deferred, deferred, optionsOf } from "@holdfast/environment";
-import { bigintIn, checkLive, copyBytes, onAbort, U64_MAX } from "@holdfast/environment/shared";
+import { bigintIn, checkLive, copyBytes, onAbort, U64_MAX } from "@holdfast/environment/stable";
 import {
   DeadlockError,
   LockError,
@@ -25,7 +25,7 @@ import {
   NamesQuery,
   type ReportedName,
   wireDuration,
-} from "@holdfast/lock-protocol/shared";
+} from "@holdfast/lock-protocol/stable";
 import { HeldLock, type Lock, type LockKeeper } from "./held-lock.ts";
 import { LockLease } from "./lock-lease.ts";
 import {

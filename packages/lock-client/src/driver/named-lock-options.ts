@@ -12,9 +12,9 @@ import {
   oneOf,
   textUpTo,
   wrongType,
-} from "@holdfast/environment/shared";
+} from "@holdfast/environment/stable";
 import type { NamedLockMode } from "@holdfast/lock-protocol";
-import { LOCK_LEASE_MAX_MS, LOCK_LEASE_MIN_MS, NAMED_LOCK_LIMITS } from "@holdfast/lock-protocol/shared";
+import { LOCK_LEASE_MAX_MS, LOCK_LEASE_MIN_MS, NAMED_LOCK_LIMITS } from "@holdfast/lock-protocol/stable";
 import { HeldLock, type Lock } from "./held-lock.ts";
 
 /** Takes the answer to a request. Error 0 is success. */

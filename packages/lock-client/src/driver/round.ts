@@ -7,7 +7,7 @@ import {
   NAMED_LOCK_LIMITS,
   NAMED_LOCK_REFUSALS,
   NamesRelease,
-} from "@holdfast/lock-protocol/shared";
+} from "@holdfast/lock-protocol/stable";
 import type { Done, NamedLockClientOptions } from "./named-lock-options.ts";
 
 /** Numbers from here on are errors of the session: the server has not seen the request. */

@@ -7,9 +7,9 @@ import {
   integerIn,
   objectWith,
   U64_MAX,
-} from "@holdfast/environment/shared";
+} from "@holdfast/environment/stable";
 import type { TokenRange } from "@holdfast/lock-protocol";
-import { LOCK_LEASE_MAX_MS } from "@holdfast/lock-protocol/shared";
+import { LOCK_LEASE_MAX_MS } from "@holdfast/lock-protocol/stable";
 
 /** A client that may hold locks. */
 export interface RecordedLease {

@@ -5,7 +5,7 @@
  * new server waits for every recorded lease (K5). So the grants of a superseded server are reported, or over, before its successor grants.
  */
 import type { Cancel } from "@holdfast/environment";
-import { copyBytes } from "@holdfast/environment/shared";
+import { copyBytes } from "@holdfast/environment/stable";
 import { LockList, RelayedReply, RelayedRequest, WaitCycle, writeSeqOf } from "@holdfast/lock-protocol";
 import {
   type BodyCodec,
@@ -22,7 +22,7 @@ import {
   RELAYED_CLAIMS_MAX,
   wireDuration,
   WRITE_SEQ_COUNTER_BITS,
-} from "@holdfast/lock-protocol/shared";
+} from "@holdfast/lock-protocol/stable";
 import { MessageError } from "@holdfast/wire-format";
 import type { Claim } from "../named/claim.ts";
 import { listNames } from "../named/list-names.ts";

@@ -1,5 +1,5 @@
 /* The state of the table of named locks. */
-import type { NameClaim } from "@holdfast/lock-protocol/shared";
+import type { NameClaim } from "@holdfast/lock-protocol/stable";
 
 /** A client, as the table knows it. */
 export interface Claimant {

@@ -3,7 +3,7 @@
  * mistaken for one. No claim can name a grant before it is made, so only a new waiter can close a cycle.
  */
 import type { WaitStep } from "@holdfast/lock-protocol";
-import { NAMED_LOCK_LIMITS } from "@holdfast/lock-protocol/shared";
+import { NAMED_LOCK_LIMITS } from "@holdfast/lock-protocol/stable";
 import type { Claim, NameEntry } from "./claim.ts";
 
 /** The waiter through which the search reached a lock, and the lock that this waiter keeps. */

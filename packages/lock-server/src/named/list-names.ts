@@ -1,7 +1,7 @@
 /* Lists as many holders and waiters as one answer can carry. */
 import { utf8 } from "@holdfast/environment";
 import type { ListedLock, LockList, LockParty } from "@holdfast/lock-protocol";
-import { NAMED_LOCK_LIMITS, wireDuration } from "@holdfast/lock-protocol/shared";
+import { NAMED_LOCK_LIMITS, wireDuration } from "@holdfast/lock-protocol/stable";
 import type { Claim, NameEntry } from "./claim.ts";
 
 /** The part of a frame that is left beside the longest cycles. */

@@ -2,7 +2,7 @@
  * Finds processes that wait for each other. Their tasks may be independent, so such a cycle is told and never broken.
  */
 import type { WaitCycle } from "@holdfast/lock-protocol";
-import { NAMED_LOCK_LIMITS } from "@holdfast/lock-protocol/shared";
+import { NAMED_LOCK_LIMITS } from "@holdfast/lock-protocol/stable";
 import type { Claimant, NameEntry } from "./claim.ts";
 
 /** For each waiting client, the other clients that it waits for, each with the name of one lock. */

@@ -5,7 +5,7 @@
  * too. Abandoned connections stay in the accept queue ahead of the live ones. So a client that meets a busy server searches less often,
  * waits longer for its greeting, and retries later.
  */
-import { doublingPause } from "@holdfast/environment/shared";
+import { doublingPause } from "@holdfast/environment/stable";
 
 /** Consecutive attempts without a search. The next attempt searches, even if a server answers at the old address. */
 const REDIALS_MAX = 4;

@@ -5,7 +5,7 @@
  * together. Answers to the requests in a received chunk are written when that chunk has been processed.
  */
 import type { ByteStream, Cancel } from "@holdfast/environment";
-import { makeAborter } from "@holdfast/environment/shared";
+import { makeAborter } from "@holdfast/environment/stable";
 import { Backoff } from "../backoff.ts";
 import { ClientMachine } from "../client-machine.ts";
 import {

@@ -7,7 +7,7 @@ import {
   checkText,
   objectWith,
   U64_MAX,
-} from "@holdfast/environment/shared";
+} from "@holdfast/environment/stable";
 import { ClientDriver } from "./client-driver.ts";
 import type { ClientSession, ClientSessionOptions } from "./client-options.ts";
 import { checkPorts, type SessionPorts } from "./session-ports.ts";

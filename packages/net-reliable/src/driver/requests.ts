@@ -1,5 +1,5 @@
 import { type Cancel, CancelledError, deferred } from "@holdfast/environment";
-import { checkLive, copyBytes, onAbort } from "@holdfast/environment/shared";
+import { checkLive, copyBytes, onAbort } from "@holdfast/environment/stable";
 import { checkRequest } from "../check-request.ts";
 import { CALL_OVERLOADED } from "../codes.ts";
 import { RequestError } from "../errors.ts";

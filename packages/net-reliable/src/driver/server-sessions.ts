@@ -13,7 +13,7 @@ import {
   checkText,
   objectWith,
   U64_MAX,
-} from "@holdfast/environment/shared";
+} from "@holdfast/environment/stable";
 import type { Beacon } from "../beacon.ts";
 import {
   CALL_ABORTED,

@@ -8,7 +8,7 @@ import {
   SILENT_LOGGER,
   type Transport,
 } from "@holdfast/environment";
-import { checkFields, objectWith } from "@holdfast/environment/shared";
+import { checkFields, objectWith } from "@holdfast/environment/stable";
 import { CALL_UNKNOWN } from "../codes.ts";
 import type { Done } from "../pending-requests.ts";
 import type { RequestHandler } from "./client-options.ts";

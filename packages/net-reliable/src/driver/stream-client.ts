@@ -2,7 +2,7 @@
  * The byte streams of a member's session. Each exchange has its own connection to the session's server, whichever side sends the request.
  */
 import { type ByteStream, CancelledError, type Deferred, deferred } from "@holdfast/environment";
-import { type Aborter, makeAborter, onAbort } from "@holdfast/environment/shared";
+import { type Aborter, makeAborter, onAbort } from "@holdfast/environment/stable";
 import { CALL_ABORTED, CALL_OVERLOADED } from "../codes.ts";
 import { NONCE_BYTES } from "../greeting.ts";
 import type { Respond } from "../session-events.ts";

@@ -13,7 +13,7 @@ import {
   deferred,
   HoldfastError,
 } from "@holdfast/environment";
-import { copyBytes } from "@holdfast/environment/shared";
+import { copyBytes } from "@holdfast/environment/stable";
 import { Liveness } from "../liveness.ts";
 import type { SessionTiming } from "../timing.ts";
 import { Exchange } from "../streams/exchange.ts";

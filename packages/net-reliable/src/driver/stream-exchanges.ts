@@ -9,7 +9,7 @@ import {
   SILENT_LOGGER,
   type ByteStream,
 } from "@holdfast/environment";
-import { makeAborter, onAbort } from "@holdfast/environment/shared";
+import { makeAborter, onAbort } from "@holdfast/environment/stable";
 import { StreamError, cut } from "../streams/stream-errors.ts";
 import {
   DEFAULT_STREAM_LIMITS,

@@ -9,7 +9,7 @@ import {
   type Deferred,
   deferred,
 } from "@holdfast/environment";
-import { onAbort } from "@holdfast/environment/shared";
+import { onAbort } from "@holdfast/environment/stable";
 import { REFUSAL } from "../codes.ts";
 import type { StreamOrigin } from "../server-connection.ts";
 import { cut, streamLimitReached } from "../streams/stream-errors.ts";

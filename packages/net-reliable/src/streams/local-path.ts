@@ -5,7 +5,7 @@
  * segments, which costs more than sending them (decision 18). A segment counts until the reader has read it. So frames are charged to the
  * window in whole segments, and a new connection's window grows gradually.
  */
-import { STRIPE_BYTES } from "@holdfast/wire-format/shared";
+import { STRIPE_BYTES } from "@holdfast/wire-format/stable";
 import { STREAM_HEADER_BYTES } from "./stream-frames.ts";
 import { slowStartFrameBytes } from "./slow-start.ts";
 

@@ -5,7 +5,7 @@
  */
 import { isRangeError, utf8 } from "@holdfast/environment";
 import { type StructCodec, bytes, struct, u16 } from "@holdfast/wire-format";
-import { FRAME_BODY_BYTES_MAX, crc32c, flag, u32, u53, u8 } from "@holdfast/wire-format/shared";
+import { FRAME_BODY_BYTES_MAX, crc32c, flag, u32, u53, u8 } from "@holdfast/wire-format/stable";
 import { broken } from "./stream-errors.ts";
 import { STREAM_DATA_BYTES_MAX } from "./stream-limits.ts";
 

@@ -1,5 +1,5 @@
 import { type StructCodec, bytes, struct, u16, u64 } from "@holdfast/wire-format";
-import { u53 } from "@holdfast/wire-format/shared";
+import { u53 } from "@holdfast/wire-format/stable";
 import { NONCE_BYTES } from "../greeting.ts";
 import { PROOF_BYTES } from "../greeting-frames.ts";
 

@@ -6,7 +6,7 @@
  * sent through a session, so only the invited member can use the ticket.
  */
 import { type Cryptography, utf8 } from "@holdfast/environment";
-import { LONE_FRAME_BYTES } from "@holdfast/wire-format/shared";
+import { LONE_FRAME_BYTES } from "@holdfast/wire-format/stable";
 import { COMMAND_STREAM_GREETING, COMMAND_STREAM_WELCOME, REFUSAL } from "../codes.ts";
 import { NO_PROOF, frameOutside, isProven, prove } from "../greeting-frames.ts";
 import { type Nonces, type SessionIdentity, decodeGreetingPart } from "../greeting.ts";

@@ -6,7 +6,7 @@
  * slot is reused first, so a few slots stay in the processor's cache while readers keep up.
  */
 import type { WebAssemblyHost } from "@holdfast/wire-format";
-import { webAssemblyHost } from "@holdfast/wire-format/shared";
+import { webAssemblyHost } from "@holdfast/wire-format/stable";
 import { SummedMemory, summedMemoryOf } from "./summed-memory.ts";
 
 /**

@@ -1,4 +1,4 @@
-import { crc32c } from "@holdfast/wire-format/shared";
+import { crc32c } from "@holdfast/wire-format/stable";
 import { broken } from "./stream-errors.ts";
 import { STREAM_FRAME, STREAM_HEADER_BYTES, type StreamHeader, readHeader } from "./stream-frames.ts";
 

@@ -1,4 +1,4 @@
-import { STRIPE_BYTES, initialLanes } from "@holdfast/wire-format/shared";
+import { STRIPE_BYTES, initialLanes } from "@holdfast/wire-format/stable";
 import { type StreamMemory, streamMemory } from "./stream-memory.ts";
 
 /**

@@ -1,5 +1,5 @@
 import { type StructCodec, bytes, struct } from "@holdfast/wire-format";
-import { u53 } from "@holdfast/wire-format/shared";
+import { u53 } from "@holdfast/wire-format/stable";
 
 /** Bytes of a ticket's secret. */
 export const TICKET_SECRET_BYTES = 32;

@@ -12,7 +12,7 @@
  * this loop 2 GB/s.
  */
 import type { LanesMixing } from "@holdfast/wire-format";
-import { STRIPE_BYTES, vector } from "@holdfast/wire-format/shared";
+import { STRIPE_BYTES, vector } from "@holdfast/wire-format/stable";
 
 /** The halves of XXH32's P1, which is 2^32 divided by the golden ratio: both odd, with their bits spread evenly. */
 const LOW_FACTOR = 0x79b1;

@@ -4,9 +4,9 @@
  * A vector instruction can access only the memory of its WebAssembly module. Other bytes must be copied there first, which takes nearly as
  * long as the checksum.
  */
-import { described } from "@holdfast/environment/shared";
+import { described } from "@holdfast/environment/stable";
 import { type Lanes, type WebAssemblyHost, makeLanes } from "@holdfast/wire-format";
-import { STRIPE_BYTES, frameSpace, webAssemblyHost } from "@holdfast/wire-format/shared";
+import { STRIPE_BYTES, frameSpace, webAssemblyHost } from "@holdfast/wire-format/stable";
 import { stripeMixing } from "./stripes.ts";
 
 /** The memory before this offset is reserved for the lanes. */

@@ -15,7 +15,7 @@ import {
   invariant,
   sleep,
 } from "@holdfast/environment";
-import { doublingPause } from "@holdfast/environment/shared";
+import { doublingPause } from "@holdfast/environment/stable";
 import type { BlockRange, BlocksRead, IoEffect, IoEvent, ReadBlocks, WriteBlock } from "../block-reading.ts";
 import type { Check, CheckOutcome } from "../check.ts";
 import { ReadMemory } from "./read-memory.ts";

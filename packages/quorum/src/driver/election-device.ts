@@ -2,7 +2,7 @@
  * Formats, opens and renews a device that holds only an election.
  */
 import { BLOCK_BYTES, type BlockDevice, type Random, blockOffset } from "@holdfast/environment";
-import { checkBytes, copyBytes, objectWith } from "@holdfast/environment/shared";
+import { checkBytes, copyBytes, objectWith } from "@holdfast/environment/stable";
 import {
   ELECTION_HEADER_BLOCKS,
   type ElectionHeader,

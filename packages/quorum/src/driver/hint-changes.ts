@@ -1,7 +1,7 @@
 import { BLOCK_BYTES, type BlockDevice, blockOffset } from "@holdfast/environment";
-import { copyBytes } from "@holdfast/environment/shared";
+import { copyBytes } from "@holdfast/environment/stable";
 import { BlockHeader } from "@holdfast/wire-format";
-import { equalBytes } from "@holdfast/wire-format/shared";
+import { equalBytes } from "@holdfast/wire-format/stable";
 import { type Hint, readHint } from "../hint.ts";
 import type { QuorumRegion } from "../region.ts";
 import { ReadMemory } from "./read-memory.ts";

@@ -4,7 +4,7 @@
  * A pause of the process looks like one slow request, so the value reported to others is a median.
  */
 import type { BlockDevice } from "@holdfast/environment";
-import { deviceWith } from "@holdfast/environment/shared";
+import { deviceWith } from "@holdfast/environment/stable";
 import { type Latency, LATENCY_MS_MAX, slowestMs } from "../latency.ts";
 import type { QuorumTiming } from "../quorum-timing.ts";
 import type { QuorumPorts } from "./block-io.ts";

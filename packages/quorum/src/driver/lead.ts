@@ -26,7 +26,7 @@ import {
   checkSignal,
   checkText,
   objectWith,
-} from "@holdfast/environment/shared";
+} from "@holdfast/environment/stable";
 import { DeposedError, DeviceStalledError, ResignedError } from "../errors.ts";
 import { checkQuorumTiming, DEFAULT_QUORUM_TIMING, type QuorumTiming } from "../quorum-timing.ts";
 import { checkRecordFits } from "../record.ts";

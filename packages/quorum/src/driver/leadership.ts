@@ -5,7 +5,7 @@
  * device completes the request later.
  */
 import { invariant, type RetiredOptions } from "@holdfast/environment";
-import { checkRetiredOptions } from "@holdfast/environment/shared";
+import { checkRetiredOptions } from "@holdfast/environment/stable";
 import { countIds } from "../block-reading.ts";
 import { Check } from "../check.ts";
 import { Commit, type CommitOutcome } from "../commit.ts";

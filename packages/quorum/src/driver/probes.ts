@@ -2,7 +2,7 @@
  * Finds out which other voters this one reaches. Its hints carry the result, so that a candidate knows who would follow it.
  */
 import type { Cancel, Clock } from "@holdfast/environment";
-import { doublingPause, makeAborter } from "@holdfast/environment/shared";
+import { doublingPause, makeAborter } from "@holdfast/environment/stable";
 import { type Hint, REACHED_VOTERS_MAX } from "../hint.ts";
 import type { QuorumTiming } from "../quorum-timing.ts";
 

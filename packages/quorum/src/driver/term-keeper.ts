@@ -2,7 +2,7 @@
  * Prepares the slots for future terms while a server is serving, so that terms never run out.
  */
 import { type BlockExtent, blockOffset, invariant } from "@holdfast/environment";
-import { concatBytes } from "@holdfast/environment/shared";
+import { concatBytes } from "@holdfast/environment/stable";
 import { countIds } from "../block-reading.ts";
 import type { Leadership } from "../leadership.ts";
 import {

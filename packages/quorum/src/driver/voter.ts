@@ -11,7 +11,7 @@ import {
   DeviceError,
   type RetiredOptions,
 } from "@holdfast/environment";
-import { checkRetiredOptions } from "@holdfast/environment/shared";
+import { checkRetiredOptions } from "@holdfast/environment/stable";
 import { countIds } from "../block-reading.ts";
 import { Campaign, type CampaignEffect, type CampaignEvent } from "../campaign.ts";
 import type { QuorumTiming } from "../quorum-timing.ts";

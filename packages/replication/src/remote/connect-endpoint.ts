@@ -12,7 +12,7 @@ import {
   type TransferStep,
   type VolumeCalls,
 } from "@holdfast/environment";
-import { checkLive, objectWith } from "@holdfast/environment/shared";
+import { checkLive, objectWith } from "@holdfast/environment/stable";
 import {
   checkOmission,
   checkState,

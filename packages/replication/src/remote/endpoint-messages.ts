@@ -14,7 +14,7 @@ import {
   utf8,
   type WantedObject,
 } from "@holdfast/environment";
-import { described, fromPlain, type PlainError, toPlain } from "@holdfast/environment/shared";
+import { described, fromPlain, type PlainError, toPlain } from "@holdfast/environment/stable";
 import { checkPartial, checkVersions } from "../check-versions.ts";
 import { ReplicationError } from "../replication-error.ts";
 

@@ -1,7 +1,7 @@
 /*
  * Lines of text in a byte stream whose pieces begin and end anywhere.
  */
-import { concatBytes, copyBytes } from "@holdfast/environment/shared";
+import { concatBytes, copyBytes } from "@holdfast/environment/stable";
 import { ReplicationError } from "../replication-error.ts";
 import { CALL_BYTES_MAX } from "./endpoint-messages.ts";
 

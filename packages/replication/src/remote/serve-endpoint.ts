@@ -13,7 +13,7 @@ import {
   objectWith,
   onAbort,
   oneOf,
-} from "@holdfast/environment/shared";
+} from "@holdfast/environment/stable";
 import { checkVersions } from "../check-versions.ts";
 import { ReplicationError } from "../replication-error.ts";
 import {

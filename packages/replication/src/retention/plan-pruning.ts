@@ -2,7 +2,7 @@
  * Decides which snapshots of a dataset may go. One goes only if every rule lets it go, and nothing else needs it.
  */
 import type { DatasetVersion, OptionChecks } from "@holdfast/environment";
-import { checkFields, checkFunction, objectWith, wrongType } from "@holdfast/environment/shared";
+import { checkFields, checkFunction, objectWith, wrongType } from "@holdfast/environment/stable";
 import { sortVersions } from "../check-versions.ts";
 import { checkTextList } from "../text-list.ts";
 import type { KeepRule } from "./keep-rules.ts";

@@ -3,7 +3,7 @@
  * out.
  */
 import { type DatasetVersion, suggestedCommand } from "@holdfast/environment";
-import { pathOperand } from "@holdfast/environment/shared";
+import { pathOperand } from "@holdfast/environment/stable";
 import type { DatasetPlan } from "../plan-dataset.ts";
 import type { SettledOptions } from "./options.ts";
 import type { DatasetPair, Survey } from "./survey.ts";

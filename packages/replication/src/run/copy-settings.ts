@@ -1,6 +1,6 @@
 /* Gives replicas the read-only flags and the properties of their sources, and copies placeholders. These have no history: the present ones go. */
 import type { DatasetSettings } from "@holdfast/environment";
-import { messageOf } from "@holdfast/environment/shared";
+import { messageOf } from "@holdfast/environment/stable";
 import { ask, type CopyContext } from "./copy-context.ts";
 import type { DatasetOutcome } from "./outcome.ts";
 import { isPassing } from "./retries.ts";

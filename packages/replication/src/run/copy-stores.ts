@@ -1,6 +1,6 @@
 /* Gives the target the source's stores and caches with their settings, empty ones included. */
 import { type StoreDescription, suggestedCommand } from "@holdfast/environment";
-import { messageOf } from "@holdfast/environment/shared";
+import { messageOf } from "@holdfast/environment/stable";
 import { ask, type CopyContext } from "./copy-context.ts";
 import { isPassing } from "./retries.ts";
 import { namesText, type Omission } from "./volume-findings.ts";

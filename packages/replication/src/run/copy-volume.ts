@@ -2,7 +2,7 @@
  * After the datasets of a run between volumes: copies what no snapshot holds, and names each difference that remains. It changes only what
  * belongs to a dataset that has arrived, so a run into the wrong volume leaves that one as it is.
  */
-import { messageOf } from "@holdfast/environment/shared";
+import { messageOf } from "@holdfast/environment/stable";
 import type { CopyContext } from "./copy-context.ts";
 import { copySettings } from "./copy-settings.ts";
 import { copyStores } from "./copy-stores.ts";

@@ -10,7 +10,7 @@ import {
   sleep,
   type TransferStep,
 } from "@holdfast/environment";
-import { makeAborter, messageOf } from "@holdfast/environment/shared";
+import { makeAborter, messageOf } from "@holdfast/environment/stable";
 import { type DatasetPlan, planDataset } from "../plan-dataset.ts";
 import { conflictReason } from "./conflict-reason.ts";
 import type { DatasetOutcome, OutcomeState } from "./outcome.ts";

@@ -21,7 +21,7 @@ import {
   outOfRange,
   textUpTo,
   wrongType,
-} from "@holdfast/environment/shared";
+} from "@holdfast/environment/stable";
 
 /** The snapshots of a first transfer: the newest, or all. "none" refuses a first transfer. */
 export type InitialPolicy = "newest" | "all" | "none";

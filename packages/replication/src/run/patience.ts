@@ -3,7 +3,7 @@
  * moved. The limit holds for each phase of a run, so that none of them can hang for ever.
  */
 import { type Cancel, CancelledError, type Clock, sleep } from "@holdfast/environment";
-import { makeAborter, onAbort, unlessAborted } from "@holdfast/environment/shared";
+import { makeAborter, onAbort, unlessAborted } from "@holdfast/environment/stable";
 import { ReplicationError } from "../replication-error.ts";
 
 /** How long to wait, and for whom. */

@@ -3,7 +3,7 @@
  * large dataset does not keep the others waiting until all its snapshots are sent.
  */
 import { CancelledError, type Deferred, deferred } from "@holdfast/environment";
-import { onAbort } from "@holdfast/environment/shared";
+import { onAbort } from "@holdfast/environment/stable";
 
 interface Waiter {
   readonly rank: number;

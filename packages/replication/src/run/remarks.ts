@@ -2,7 +2,7 @@
  * What the sides have to say beside their datasets: data that no stream can bring, and warnings.
  */
 import type { DatasetOmission } from "@holdfast/environment";
-import { messageOf } from "@holdfast/environment/shared";
+import { messageOf } from "@holdfast/environment/stable";
 import type { SettledOptions } from "./options.ts";
 import { type DatasetOutcome, isGood } from "./outcome.ts";
 import { withPatience } from "./patience.ts";

@@ -1,6 +1,6 @@
 /* Which failures are tried again, and when. */
 import { CancelledError, HoldfastError } from "@holdfast/environment";
-import { doublingPause } from "@holdfast/environment/shared";
+import { doublingPause } from "@holdfast/environment/stable";
 
 /** Wait before the second try, in milliseconds; each further one waits twice as long. */
 const RETRY_MIN_MS = 1000;

@@ -10,7 +10,7 @@ import type {
   ReceivedPage,
   WantedObject,
 } from "@holdfast/environment";
-import { messageOf } from "@holdfast/environment/shared";
+import { messageOf } from "@holdfast/environment/stable";
 import { takenRemedy } from "./bring-objects.ts";
 import { ask, type CopyContext, persist } from "./copy-context.ts";
 import type { VolumeOutcome } from "./outcome.ts";

@@ -1,6 +1,6 @@
 /*
  * The public boundary. A package's main entry has the documented names and, through `deprecated.ts`, the other released ones.
- * `/shared` has the other names that the standalone packages need. `/internal` has all names, for this repository alone.
+ * `/stable` has the other names that the standalone packages need. `/internal` has all names, for this repository alone.
  */
 import { type Finding, lineAt, type SourceFile, withoutComments } from "../tree.ts";
 
@@ -12,7 +12,7 @@ const INTERNAL_IMPORT = /(?:\bfrom\s+|\bimport\()"(@holdfast\/[a-z-]+)\/internal
 export function namedExports(files: readonly SourceFile[]): readonly Finding[] {
   return files
     .filter(({ path }) =>
-      /^(?:index|shared|deprecated|open\/error-classes)\.ts$/.test(path.replace(PUBLISHED_SOURCE, "")),
+      /^(?:index|stable|deprecated|open\/error-classes)\.ts$/.test(path.replace(PUBLISHED_SOURCE, "")),
     )
     .flatMap(({ path, text }) =>
       [
@@ -63,7 +63,7 @@ export function documentedImports(files: readonly SourceFile[]): readonly Findin
         taken
           .filter(
             (name) =>
-              /^@holdfast\/.*\/(?:internal|shared)$/.test(from) || deprecated.get(from)?.has(name) === true,
+              /^@holdfast\/.*\/(?:internal|stable)$/.test(from) || deprecated.get(from)?.has(name) === true,
           )
           .map((name) => ({ path, line: lineAt(text, index), message: `${name} of ${from} is not public` })),
       ),
