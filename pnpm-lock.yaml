@@ -9,6 +9,12 @@ catalogs:
     '@aws-sdk/client-s3':
       specifier: 3.1194.0
       version: 3.1194.0
+    '@changesets/assemble-release-plan':
+      specifier: 6.0.10
+      version: 6.0.10
+    '@changesets/config':
+      specifier: 3.1.4
+      version: 3.1.4
     '@exodus/bytes':
       specifier: 1.16.0
       version: 1.16.0
@@ -955,6 +961,9 @@ importers:
       '@holdfast/lock-protocol':
         specifier: workspace:^
         version: link:../lock-protocol
+      '@holdfast/net-reliable':
+        specifier: workspace:^
+        version: link:../net-reliable
       '@holdfast/wire-format':
         specifier: workspace:^
         version: link:../wire-format
@@ -1010,6 +1019,9 @@ importers:
       '@holdfast/lock-protocol':
         specifier: workspace:^
         version: link:../lock-protocol
+      '@holdfast/net-reliable':
+        specifier: workspace:^
+        version: link:../net-reliable
       '@holdfast/wire-format':
         specifier: workspace:^
         version: link:../wire-format
@@ -2097,6 +2109,12 @@ importers:
         specifier: 'catalog:'
         version: typescript@6.0.3
     devDependencies:
+      '@changesets/assemble-release-plan':
+        specifier: 'catalog:'
+        version: 6.0.10
+      '@changesets/config':
+        specifier: 'catalog:'
+        version: 3.1.4
       '@holdfast/dev':
         specifier: workspace:*
         version: link:../dev

@@ -24,6 +24,9 @@ overrides:
   "@keyv/test-suite>sqlite3": "-"
 catalog:
   "@aws-sdk/client-s3": 3.1194.0
+  # The versions that @changesets/cli uses.
+  "@changesets/assemble-release-plan": 6.0.10
+  "@changesets/config": 3.1.4
   "@exodus/bytes": 1.16.0
   # Later versions need Node.js 22.
   "@fastify/cookie": 11.0.2

@@ -4,15 +4,18 @@
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import ts from "typescript-api";
-import { COMPILER_OPTIONS, exportsOf, publishedEntries, resolved } from "./published.ts";
+import { COMPILER_OPTIONS, exportsOf, type Published, publishedEntries, resolved } from "./published.ts";
 import { TypeFit } from "./type-fit.ts";
 
 /** Interfaces that only Holdfast implements, although callers hand them back. They may gain members, as classes may. */
 const HANDLES = new Set(["ItemOwner"]);
 
 /** The documented names in the file `record` whose types in the build at `root` would break a program, each with what has changed. */
-export function brokenTypes(record: string, root: string): readonly string[] {
-  const packages = publishedEntries(root);
+export function brokenTypes(
+  record: string,
+  root: string,
+  packages: readonly Published[] = publishedEntries(root),
+): readonly string[] {
   const program = ts.createProgram([record, ...packages.map(({ types }) => types)], {
     ...COMPILER_OPTIONS,
     skipLibCheck: false,

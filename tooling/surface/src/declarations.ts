@@ -10,6 +10,7 @@ import {
   exportsOf,
   isForeign,
   isPrivate,
+  type Published,
   publishedEntries,
   resolved,
 } from "./published.ts";
@@ -20,8 +21,7 @@ const { factory } = ts;
 const NOT_OUR_DEPENDENCY = "// @boundaries-ignore A dependency of the recorded package.\n";
 
 /** Reads the packages of a build. */
-export function recordTypes(root: string): string {
-  const packages = publishedEntries(root);
+export function recordTypes(root: string, packages: readonly Published[] = publishedEntries(root)): string {
   const manual = new Manual(root, packages);
   const program = ts.createProgram(
     packages.map(({ types }) => types),

@@ -18,6 +18,8 @@ const CODE = /```[^]*?```|`[^`\n]+`/g;
 export class Manual {
   readonly #byPackage: ReadonlyMap<string, ReadonlySet<string>>;
   readonly #constructed: ReadonlySet<string>;
+  /** True for the entries `/stable`, whose names and constructors no page shows. */
+  readonly #isForPackages: boolean;
 
   constructor(root: string, packages: readonly Published[]) {
     const readmes = packages.map(({ name, folder }) => ({ name, code: codeOf(join(folder, "README.md")) }));
@@ -27,20 +29,24 @@ export class Manual {
       .filter((file) => file.endsWith(".md"))
       .map((file) => codeOf(file));
     const all = [...readmes.map(({ code }) => code), ...pages].join("\n");
+    this.#isForPackages = packages.every(({ name }) => name.endsWith("/stable"));
     this.#byPackage = new Map(readmes.map(({ name, code }) => [name, new Set(code.match(/\w+/g))]));
     this.#constructed = new Set(all.match(/(?<=\b(?:new|extends) )\w+/g));
   }
 
-  /** True if the README of the package shows this export. */
+  /** True if the README of the package shows this export, or if its whole entry is a promise. */
   shows({ name }: Published, exported: string): boolean {
     return (
-      PRODUCTS.has(name) || name.startsWith("holdfast/") || this.#byPackage.get(name)?.has(exported) === true
+      PRODUCTS.has(name) ||
+      name.startsWith("holdfast/") ||
+      this.#isForPackages ||
+      this.#byPackage.get(name)?.has(exported) === true
     );
   }
 
   /** True if users make instances of this class themselves. */
   constructs(className: string): boolean {
-    return this.#constructed.has(className);
+    return this.#isForPackages || this.#constructed.has(className);
   }
 }
 

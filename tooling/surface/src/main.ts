@@ -2,30 +2,46 @@
  * Records a built release as `released/VERSION.txt` and `released/VERSION.d.ts`. A further release of one version is VERSION+COMMIT.
  *
  *     npm run surface -- FOLDER COMMIT
+ *
+ * With `--stable` instead, it adds the new names of this build's entries `/stable` to their record.
  */
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
+import { fileURLToPath } from "node:url";
+import { brokenTypes } from "./compare-types.ts";
 import { recordTypes } from "./declarations.ts";
+import { STABLE_RECORD, stableEntries } from "./published.ts";
 import { recordSurface } from "./record.ts";
 
-const [folder, commit] = process.argv.slice(2);
-if (folder === undefined || commit === undefined)
-  throw new TypeError("usage: npm run surface -- FOLDER COMMIT");
-const root = resolve(folder);
-const manifest = readFileSync(join(root, "apps", "node", "package.json"), "utf8");
-const { version } = JSON.parse(manifest) as { readonly version: string };
-const name = existsSync(recordOf(`${version}.txt`)) ? `${version}+${commit}` : version;
+const [first, second] = process.argv.slice(2);
+if (first === "--stable") recordStable(fileURLToPath(new URL("../../../", import.meta.url)));
+else if (first !== undefined && second !== undefined) await recordRelease(resolve(first), second);
+else throw new TypeError("usage: npm run surface -- FOLDER COMMIT, or npm run surface -- --stable");
 
-keep("txt", `# ${title("what programs and scripts may rely on")}`, (await recordSurface(root)).join("\n"));
-keep("d.ts", `// ${title("the types of documented names")}`, recordTypes(root));
-
-function title(subject: string): string {
-  return `Holdfast ${version}, commit ${commit}: ${subject}. Made by \`npm run surface\`.`;
+async function recordRelease(root: string, commit: string): Promise<void> {
+  const manifest = readFileSync(join(root, "apps", "node", "package.json"), "utf8");
+  const { version } = JSON.parse(manifest) as { readonly version: string };
+  const name = existsSync(recordOf(`${version}.txt`)) ? `${version}+${commit}` : version;
+  const title = (subject: string): string =>
+    `Holdfast ${version}, commit ${commit}: ${subject}. Made by \`npm run surface\`.`;
+  keep(`${name}.txt`, [
+    `# ${title("what programs and scripts may rely on")}`,
+    ...(await recordSurface(root)),
+  ]);
+  keep(`${name}.d.ts`, [`// ${title("the types of documented names")}`, recordTypes(root)]);
 }
 
-function keep(extension: string, header: string, text: string): void {
-  // The record of a release is never replaced.
-  writeFileSync(recordOf(`${name}.${extension}`), `${header}\n${text}\n`, { flag: "wx" });
+function recordStable(root: string): void {
+  const entries = stableEntries(root);
+  const broken = brokenTypes(STABLE_RECORD, root, entries);
+  if (broken.length > 0) throw new Error(`the entries /stable may only grow:\n${broken.join("\n")}`);
+  const header = "// The types of the entries /stable. Made by `npm run surface -- --stable`.";
+  writeFileSync(STABLE_RECORD, `${header}\n${recordTypes(root, entries)}\n`);
+}
+
+/** The record of a release is never replaced. */
+function keep(file: string, lines: readonly string[]): void {
+  writeFileSync(recordOf(file), `${lines.join("\n")}\n`, { flag: "wx" });
 }
 
 function recordOf(file: string): URL {

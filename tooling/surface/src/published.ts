@@ -1,8 +1,9 @@
 /*
  * The packages that people install, and their built type declarations as the compiler reads them.
  */
-import { readdirSync, readFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { fileURLToPath } from "node:url";
 import ts from "typescript-api";
 
 /** A package of a build. */
@@ -22,6 +23,11 @@ export const COMPILER_OPTIONS: ts.CompilerOptions = {
   skipLibCheck: true,
   types: [],
 };
+
+/** Path of the record of the entries `/stable`. It only grows. */
+export const STABLE_RECORD: string = fileURLToPath(
+  new URL("../released/stable/entries.d.ts", import.meta.url),
+);
 
 /** The published packages of a build, by name. */
 export function publishedPackages(root: string): readonly Published[] {
@@ -45,6 +51,17 @@ export function publishedEntries(root: string): readonly Published[] {
     );
     return [...subpaths, main];
   });
+}
+
+/** The entries `/stable`, which other packages import within a range of versions. */
+export function stableEntries(root: string): readonly Published[] {
+  return publishedPackages(root)
+    .filter(({ folder }) => existsSync(join(folder, "src", "stable.ts")))
+    .map(({ name, folder }) => ({
+      name: `${name}/stable`,
+      folder,
+      types: join(folder, "dist", "stable.d.ts"),
+    }));
 }
 
 /** What the module at `path` exports. */

@@ -5,6 +5,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { beforeAll, describe, expect, inject, test } from "vitest";
 import { brokenPromises, brokenTypes, recordSurface } from "../src/index.ts";
+import { STABLE_RECORD, stableEntries } from "../src/published.ts";
 
 declare module "vitest" {
   interface ProvidedContext {
@@ -43,6 +44,10 @@ test.each(releases)("programs and scripts written for %s find everything that th
 
 test.each(declarations)("programs written for %s find the types that they use", (file) => {
   expect(brokenTypes(fileURLToPath(new URL(file, RELEASED)), ROOT).filter(isReachable)).toEqual([]);
+});
+
+test("packages that depend on a range find the types of the entries /stable", () => {
+  expect(brokenTypes(STABLE_RECORD, ROOT, stableEntries(ROOT))).toEqual([]);
 });
 
 describe("a comparison", () => {
