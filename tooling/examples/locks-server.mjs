@@ -1,8 +1,5 @@
-import { NamedLockServer } from "@holdfast/lock-server";
-import { startServerSessions } from "@holdfast/net-reliable";
+import { serveLocks } from "@holdfast/lock-server";
 import { nodePorts } from "@holdfast/platform-node";
 
 const identity = { key: Buffer.from(process.env.SESSION_KEY ?? "") };
-const term = BigInt(Date.now());
-const { handle } = new NamedLockServer({ term, clock: nodePorts.clock, leaseMaxMs: 2000 });
-await startServerSessions({ identity, term, listenAddress: process.argv[2], handle }, nodePorts);
+await serveLocks({ identity, listenAddress: process.argv[2], leaseMaxMs: 2000 }, nodePorts);

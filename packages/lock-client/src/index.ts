@@ -1,3 +1,4 @@
+export { type ConnectedLocks, connectLocks, type ConnectLocksOptions } from "./driver/connect-locks.ts";
 export type { Lock } from "./driver/held-lock.ts";
 export { NamedLockClient } from "./driver/named-lock-client.ts";
 export type {

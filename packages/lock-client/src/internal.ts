@@ -13,3 +13,4 @@ export type {
 } from "./driver/named-lock-options.ts";
 export { checkLockLease, checkLockName, LIST_LOCKS_OPTIONS } from "./driver/named-lock-options.ts";
 export { type Relay, RelayedLocks } from "./driver/relayed-locks.ts";
+export { type ConnectedLocks, connectLocks, type ConnectLocksOptions } from "./driver/connect-locks.ts";

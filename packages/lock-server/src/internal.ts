@@ -5,3 +5,4 @@ export * from "./lock-server.ts";
 export type { LockPlace } from "./lock-spans.ts";
 export type { LeaseStore, NamedLockServerOptions, RecordedLease } from "./driver/named-lock-options.ts";
 export { NamedLockServer } from "./driver/named-lock-server.ts";
+export { type ServedLocks, serveLocks, type ServeLocksOptions } from "./driver/serve-locks.ts";

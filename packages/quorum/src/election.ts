@@ -29,6 +29,7 @@ import {
   SlotReading,
 } from "./block-reading.ts";
 import { CorruptionError, SplitterReadError, SplitterWriteError, TermsExhaustedError } from "./errors.ts";
+import type { QuorumRemedies } from "./remedies.ts";
 import type { CommitRecord } from "./record.ts";
 import { type RecordFinding, RecordSearch } from "./record-search.ts";
 import { firstTerm, type QuorumRegion, splitterBlock, useOf } from "./region.ts";
@@ -55,6 +56,8 @@ export interface ElectionConfig extends RetiredOptions {
   readonly yieldAbove: bigint | undefined;
   /** True if reads may return marks that are not stable (E11). */
   readonly isCached?: boolean | undefined;
+  /** Replaces the advice of errors and warnings. */
+  readonly remedies?: QuorumRemedies | undefined;
 }
 
 /** The events of an election. */
@@ -266,7 +269,10 @@ export class Election {
       return [this.#writeMark(splitterBlock(this.#use, unmarked), true)];
     }
     if (isExhausted)
-      return this.#end({ type: "failed", error: new TermsExhaustedError(this.#config.region.termsMax) });
+      return this.#end({
+        type: "failed",
+        error: new TermsExhaustedError(this.#config.region.termsMax, undefined, this.#config.remedies?.renew),
+      });
     if (free === undefined) return this.#walk(last, last);
     this.#term = free;
     const { yieldAbove } = this.#config;

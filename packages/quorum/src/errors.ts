@@ -1,4 +1,5 @@
 import { HoldfastError } from "@holdfast/environment";
+import { DEFAULT_REMEDIES } from "./remedies.ts";
 
 /** Codes of {@link CorruptionError}. */
 export type CorruptionErrorCode =
@@ -31,12 +32,10 @@ export class TermsExhaustedError extends HoldfastError<
   /**
    * @param termsMax - The number of terms between two renewals.
    * @param refusal - Why the terms could not be renewed at once.
+   * @param renew - How to renew them.
    */
-  constructor(termsMax: number, refusal?: Error) {
-    const remedy =
-      refusal === undefined
-        ? '; close or fence every member, then run "holdfast renew"'
-        : `, and ${refusal.message}`;
+  constructor(termsMax: number, refusal?: Error, renew: string = DEFAULT_REMEDIES.renew) {
+    const remedy = refusal === undefined ? `; ${renew}` : `, and ${refusal.message}`;
     super(
       "ERR_HOLDFAST_TERMS_EXHAUSTED",
       "usage",

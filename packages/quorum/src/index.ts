@@ -52,4 +52,5 @@ export type { Sides } from "./sightings.ts";
 export { TermLimits } from "./term-limits.ts";
 export type { ExtentWish } from "./term-move.ts";
 export { type TermLevel, termUsage, type TermUsage } from "./term-usage.ts";
+export type { QuorumRemedies } from "./remedies.ts";
 export * from "./deprecated.ts";

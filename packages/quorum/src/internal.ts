@@ -46,3 +46,4 @@ export * from "./term-record.ts";
 export * from "./term-search.ts";
 export * from "./term-walk.ts";
 export { unlessDamaged } from "./unless-damaged.ts";
+export type { QuorumRemedies } from "./remedies.ts";

@@ -309,7 +309,7 @@ test("when every term is used the election refuses and names the command that re
   const outcome = elect(disk, 60n);
 
   expect(outcome.type === "failed" && outcome.error).toBeInstanceOf(TermsExhaustedError);
-  expect(outcome).toMatchObject({ error: { message: expect.stringContaining("holdfast renew") as string } });
+  expect(outcome).toMatchObject({ error: { message: expect.stringContaining("renewElection()") as string } });
 });
 
 describe("adoption", () => {

@@ -78,6 +78,11 @@ export class LockLease {
     return this.#state === "wanted" ? this.#round : undefined;
   }
 
+  /** False until the first call of {@link meet}. No request leaves before it. */
+  get hasMetServer(): boolean {
+    return this.#term > 0n;
+  }
+
   /** Asks for a lease unless one runs. */
   want(): void {
     this.#idleRenewals = 0;

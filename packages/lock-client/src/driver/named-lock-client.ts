@@ -326,6 +326,8 @@ export class NamedLockClient {
   }
 
   #obstacleOf({ name, mayWait }: NameClaim): string {
+    if (!this.#lease.hasMetServer)
+      return "no request was sent, because the session has not connected, or its onServer does not call meet(term)";
     if (this.#lease.round?.isReported !== true) return "no server has answered";
     if (this.#suspected.some(({ waitsFor }) => waitsFor === name))
       return `this may be a deadlock: ${describeCycle(this.#suspected)}`;

@@ -18,6 +18,7 @@ import {
   RecordWriteError,
   type Voter,
   type VoterOptions,
+  type QuorumRemedies,
   startVoter,
 } from "@holdfast/quorum";
 import { DeviceOutage } from "./device-outage.ts";
@@ -26,6 +27,12 @@ import { OwnAddressError } from "@holdfast/volume";
 import { ServerRole, type ServerRoleOptions, ServerStoppedError } from "@holdfast/server/internal";
 import { VoterPause } from "./voter-pause.ts";
 import { withinTime } from "../link/within-time.ts";
+
+const REMEDIES: QuorumRemedies = {
+  renew: 'close or fence every member, then run "holdfast renew"',
+  listen:
+    'give every voter an address that the other hosts reach, with --listen auto or the option listen: "auto"',
+};
 
 /** The first pause of a process that cannot reach its own address, in milliseconds. */
 const OWN_ADDRESS_PAUSE_MS = 10_000;
@@ -258,6 +265,7 @@ export class Reign {
         onStalling: () => this.#role?.stalling() ?? 0,
         standbys: () => this.#role?.standbys ?? [],
         timing: timing.quorum,
+        remedies: REMEDIES,
         onElected: (leadership) => {
           this.#wonTerm = leadership.term;
           onWon(leadership.term);

@@ -113,7 +113,10 @@ describe("renewal of the terms", () => {
 
   test("terms that are used up end elections with a clear error, and a renewal brings them back, ever rising", async () => {
     const dead = await exhaust();
-    await expect(world.open()).rejects.toMatchObject({ code: "ERR_HOLDFAST_TERMS_EXHAUSTED" });
+    await expect(world.open()).rejects.toMatchObject({
+      code: "ERR_HOLDFAST_TERMS_EXHAUSTED",
+      message: expect.stringContaining("holdfast renew"),
+    });
 
     const report = await renew(world, dead);
 

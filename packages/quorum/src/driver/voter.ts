@@ -17,6 +17,7 @@ import { Campaign, type CampaignEffect, type CampaignEvent } from "../campaign.t
 import type { QuorumTiming } from "../quorum-timing.ts";
 import { Election, type ElectionOutcome } from "../election.ts";
 import { CorruptionError, SplitterReadError, SplitterWriteError, TermsExhaustedError } from "../errors.ts";
+import type { QuorumRemedies } from "../remedies.ts";
 import {
   type Hint,
   type HintNote,
@@ -79,6 +80,8 @@ export interface VoterOptions extends RetiredOptions {
   readonly isServerHeldUp?: ((term: bigint) => boolean) | undefined;
   /** Called repeatedly while a commit or a check is late. Returns a longer limit for it, in milliseconds. Default: none. */
   readonly onStalling?: (() => number) | undefined;
+  /** Replaces the advice of errors and warnings. */
+  readonly remedies?: QuorumRemedies | undefined;
   /** This member has won a term and is the server until it calls {@link Voter.serving} with false. */
   readonly onElected: (leadership: Leadership) => void;
   /**
@@ -463,6 +466,7 @@ class VoterDriver implements Voter {
       fromTerm,
       yieldAbove,
       isCached: this.#ports.device.isCached,
+      remedies: this.#options.remedies,
     });
     const first = election.handle({ type: "start" });
     const beforeWrite = (): void => {

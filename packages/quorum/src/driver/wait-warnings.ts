@@ -3,6 +3,7 @@
  */
 import type { CampaignEffect, CampaignWait } from "../campaign.ts";
 import type { Hint, VoterPlace } from "../hint.ts";
+import { DEFAULT_REMEDIES, type QuorumRemedies } from "../remedies.ts";
 import type { QuorumPorts } from "./block-io.ts";
 import { RepeatedWarning } from "./repeated-warning.ts";
 
@@ -14,19 +15,19 @@ interface Waiter {
   readonly rid: bigint;
   readonly address: () => string;
   readonly network?: VoterPlace | undefined;
+  readonly remedies?: QuorumRemedies | undefined;
 }
-
-const LISTEN_REMEDY =
-  'give every voter an address that the other hosts reach, with --listen auto or the option listen: "auto"';
 
 /** The warnings of one voter. Each reason is logged at once, then once a minute. */
 export class WaitWarnings {
   readonly #voter: Waiter;
+  readonly #remedies: QuorumRemedies;
   readonly #ports: QuorumPorts;
   readonly #byEvent: Map<string, RepeatedWarning> = new Map();
 
   constructor(voter: Waiter, ports: QuorumPorts) {
     this.#voter = voter;
+    this.#remedies = voter.remedies ?? DEFAULT_REMEDIES;
     this.#ports = ports;
   }
 
@@ -55,7 +56,7 @@ export class WaitWarnings {
       case "host-only":
         return this.#tell(
           { event: "election.host-only", address: this.#voter.address(), other: wait.other.rid },
-          `this process listens on its own host only and a member runs on another host, so it does not run for server: ${LISTEN_REMEDY}`,
+          `this process listens on its own host only and a member runs on another host, so it does not run for server: ${this.#remedies.listen}`,
         );
       case "held":
         return this.#tell(
@@ -73,8 +74,8 @@ export class WaitWarnings {
   #remedyFor({ note }: Hint): string {
     if (note?.isHostOnly !== true) return "check the network and the firewalls between the hosts";
     return note.host !== "" && note.host === this.#voter.network?.host
-      ? `it runs on this host, which may be overloaded; if it runs in another container, ${LISTEN_REMEDY}`
-      : `it listens on its own host only, so ${LISTEN_REMEDY}`;
+      ? `it runs on this host, which may be overloaded; if it runs in another container, ${this.#remedies.listen}`
+      : `it listens on its own host only, so ${this.#remedies.listen}`;
   }
 
   #tell(facts: { readonly event: string } & Record<string, unknown>, message: string): void {

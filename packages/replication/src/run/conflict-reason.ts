@@ -26,7 +26,7 @@ export function conflictReason(
     case "in-sync":
       return undefined;
     case "nothing-to-send":
-      return `${source} has no snapshot that is chosen: make one, or let --snapshot make them`;
+      return `${source} has no snapshot that is chosen: ${options.snapshotRemedy}`;
     case "refused":
       return `${target} does not exist, and first transfers are turned off (initial: none)`;
     case "occupied":

@@ -57,6 +57,8 @@ export interface ReplicationOptions {
   readonly skipsTakenObjects?: boolean;
   /** Between volumes: of these stores, only the objects that items name are sent. */
   readonly skippedStores?: readonly string[];
+  /** The advice for a dataset without a chosen snapshot. Default: "make one". */
+  readonly snapshotRemedy?: string;
   /** Plans only, and changes nothing on either side. */
   readonly dryRun?: boolean;
   /** Another spelling of `dryRun`. */
@@ -90,6 +92,7 @@ const checks = {
   bytesPerSecond: numberIn(1, Infinity),
   skipsTakenObjects: checkBoolean,
   skippedStores: storeNames,
+  snapshotRemedy: checkText,
   dryRun: checkBoolean,
   isDryRun: checkBoolean,
   signal: checkSignal,
@@ -116,6 +119,7 @@ export function settleOptions(given: ReplicationOptions): SettledOptions {
     bytesPerSecond: options.bytesPerSecond ?? Infinity,
     skipsTakenObjects: options.skipsTakenObjects ?? false,
     skippedStores: options.skippedStores ?? [],
+    snapshotRemedy: options.snapshotRemedy ?? "make one",
     isDryRun: options.isDryRun ?? false,
     signal: options.signal ?? makeAborter().signal,
   };

@@ -247,6 +247,7 @@ class JobRun {
       intermediate: this.#job.isNewestOnly ? "none" : "all",
       skipsTakenObjects: this.#job.skipsTakenObjects,
       skippedStores: this.#job.skippedStores,
+      snapshotRemedy: "make one, or let --snapshot make them",
       isDryRun,
       signal,
       ...given("concurrency", this.#job.concurrency),

@@ -1,0 +1,62 @@
+/* A client of named locks with a session of its own. */
+import { SILENT_LOGGER } from "@holdfast/environment";
+import { objectWith } from "@holdfast/environment/stable";
+import { LockError } from "@holdfast/lock-protocol";
+import {
+  type ClientSession,
+  type ClientSessionOptions,
+  REFUSAL,
+  type SessionPorts,
+  startClientSession,
+} from "@holdfast/net-reliable";
+import { NamedLockClient } from "./named-lock-client.ts";
+import type { NamedLockClientOptions } from "./named-lock-options.ts";
+
+/** Options of {@link connectLocks}. It needs `address` or `findServer`. */
+export type ConnectLocksOptions = Pick<
+  ClientSessionOptions,
+  "identity" | "address" | "findServer" | "timing"
+> &
+  Pick<NamedLockClientOptions, "name" | "leaseMs">;
+
+/** The named locks of one client. */
+export interface ConnectedLocks extends Pick<NamedLockClient, "lock" | "tryLock" | "leader" | "locks"> {
+  /** The session that carries the requests. */
+  readonly session: ClientSession;
+  /** Releases all locks, and then closes the session. */
+  close(): Promise<void>;
+}
+
+/** Connects to a server of named locks, and to each of its successors. It returns at once: calls wait for the connection. */
+export function connectLocks(options: ConnectLocksOptions, ports: SessionPorts): ConnectedLocks {
+  objectWith()("options", options);
+  objectWith()("ports", ports);
+  const client: NamedLockClient = new NamedLockClient({
+    ...options,
+    clock: ports.clock,
+    log: ports.log ?? SILENT_LOGGER,
+    call: (command, body, done) => session.call(command, body, done),
+  });
+  const session = startClientSession(
+    {
+      ...options,
+      onServer: async ({ term }) => client.meet(term),
+      onRefused: (code) => client.fail(refusedError(code)),
+    },
+    ports,
+  );
+  return {
+    session,
+    lock: (name, given) => client.lock(name, given),
+    tryLock: (name, given) => client.tryLock(name, given),
+    leader: (name, given) => client.leader(name, given),
+    locks: (given) => client.locks(given),
+    close: () => client.close().finally(() => session.close()),
+  };
+}
+
+function refusedError(code: number): LockError {
+  const reason = Object.entries(REFUSAL).find(([, value]) => value === code)?.[0] ?? code;
+  const message = `the server has refused this client's session for good (${reason})`;
+  return new LockError("ERR_HOLDFAST_LOCK_REFUSED", "protocol", message, code);
+}
