@@ -372,9 +372,6 @@ importers:
 
   apps/node:
     dependencies:
-      '@exodus/bytes':
-        specifier: 'catalog:'
-        version: 1.16.0
       '@holdfast/alloc-extent':
         specifier: workspace:*
         version: link:../../packages/alloc-extent
@@ -450,24 +447,12 @@ importers:
       '@holdfast/wire-format':
         specifier: workspace:*
         version: link:../../packages/wire-format
-      '@msgpack/msgpack':
-        specifier: 'catalog:'
-        version: 3.1.3
       cli-progress:
         specifier: 'catalog:'
         version: 3.12.0
       commander:
         specifier: 'catalog:'
         version: 14.0.3
-      croner:
-        specifier: 'catalog:'
-        version: 11.2.0
-      csv-parse:
-        specifier: 'catalog:'
-        version: 7.0.3
-      mrmime:
-        specifier: 'catalog:'
-        version: 2.0.1
       pino:
         specifier: 'catalog:'
         version: 10.4.0
@@ -475,96 +460,75 @@ importers:
         specifier: 'catalog:'
         version: 2.9.1
     devDependencies:
-      '@fastify/cookie':
-        specifier: 'catalog:'
-        version: 11.0.2
-      '@fastify/session':
-        specifier: 'catalog:'
-        version: 11.2.2
-      '@holdfast/conformance':
+      '@holdfast/database':
         specifier: workspace:*
-        version: link:../../tooling/conformance
+        version: link:../../packages/database
       '@holdfast/dev':
         specifier: workspace:*
         version: link:../../tooling/dev
+      '@holdfast/fences':
+        specifier: workspace:*
+        version: link:../../packages/fences
       '@holdfast/file-systems':
         specifier: workspace:*
         version: link:../../tooling/file-systems
+      '@holdfast/http':
+        specifier: workspace:*
+        version: link:../../packages/http
       '@holdfast/memory-ports':
         specifier: workspace:*
         version: link:../../tooling/memory-ports
-      '@holdfast/mutants':
-        specifier: workspace:*
-        version: link:../../tooling/mutants
       '@holdfast/processes':
         specifier: workspace:*
         version: link:../../tooling/processes
+      '@holdfast/records':
+        specifier: workspace:*
+        version: link:../../packages/records
+      '@holdfast/replication-jobs':
+        specifier: workspace:*
+        version: link:../../packages/replication-jobs
       '@holdfast/test-origin':
         specifier: workspace:*
         version: link:../../tooling/test-origin
+      '@holdfast/text':
+        specifier: workspace:*
+        version: link:../../packages/text
       '@holdfast/tsconfig':
         specifier: workspace:*
         version: link:../../tooling/tsconfig
-      '@keyv/test-suite':
-        specifier: 'catalog:'
-        version: 2.1.2(@opentelemetry/api@1.9.1)(@types/node@20.19.43)(keyv@5.6.0)(vite@8.3.8(@types/node@20.19.43)(jiti@2.7.0)(yaml@2.9.1))
+      '@holdfast/volume-node':
+        specifier: workspace:*
+        version: link:../../packages/volume-node
+      '@holdfast/workplace':
+        specifier: workspace:*
+        version: link:../../tooling/workplace
       '@opentelemetry/api':
         specifier: 'catalog:'
         version: 1.9.1
-      '@opentelemetry/sdk-metrics':
-        specifier: 'catalog:'
-        version: 2.12.2(@opentelemetry/api@1.9.1)
-      '@opentelemetry/sdk-trace-node':
-        specifier: 'catalog:'
-        version: 2.12.2(@opentelemetry/api@1.9.1)
       '@types/cli-progress':
         specifier: 'catalog:'
         version: 3.11.6
-      '@types/express':
-        specifier: 'catalog:'
-        version: 5.0.6
       '@types/express-session':
         specifier: 'catalog:'
         version: 1.19.0
       '@types/node':
         specifier: 'catalog:'
         version: 20.19.43
-      cache-manager:
-        specifier: 'catalog:'
-        version: 7.2.9
-      express:
-        specifier: 'catalog:'
-        version: 5.3.0
       express-rate-limit:
         specifier: 'catalog:'
         version: 8.7.6(express@5.3.0)
       express-session:
         specifier: 'catalog:'
         version: 1.19.0
-      fast-check:
-        specifier: 'catalog:'
-        version: 4.10.2
-      fastify:
-        specifier: 'catalog:'
-        version: 5.12.10
       keyv:
         specifier: 'catalog:'
         version: 5.6.0
-      socket.io:
-        specifier: 'catalog:'
-        version: 4.8.4
       socket.io-adapter:
         specifier: 'catalog:'
         version: 2.5.9
-      socket.io-client:
-        specifier: 'catalog:'
-        version: 4.8.4
       typescript:
         specifier: 'catalog:'
         version: 7.0.2
-      unstorage:
-        specifier: 'catalog:'
-        version: 1.17.6
       vitest:
         specifier: 'catalog:'
         version: 4.1.12(@opentelemetry/api@1.9.1)(@types/node@20.19.43)(@vitest/coverage-v8@4.1.12)(vite@8.3.8(@types/node@20.19.43)(jiti@2.7.0)(yaml@2.9.1))
@@ -769,6 +733,166 @@ importers:
         version: 4.1.12(@opentelemetry/api@1.9.1)(@types/node@20.19.43)(@vitest/coverage-v8@4.1.12)(vite@8.3.8(@types/node@20.19.43)(jiti@2.7.0)(yaml@2.9.1))
     publishDirectory: node_modules/.staged
 
+  packages/database:
+    dependencies:
+      '@holdfast/alloc-extent':
+        specifier: workspace:*
+        version: link:../alloc-extent
+      '@holdfast/block-device':
+        specifier: workspace:*
+        version: link:../block-device
+      '@holdfast/btree':
+        specifier: workspace:*
+        version: link:../btree
+      '@holdfast/compaction':
+        specifier: workspace:*
+        version: link:../compaction
+      '@holdfast/environment':
+        specifier: workspace:*
+        version: link:../environment
+      '@holdfast/fences':
+        specifier: workspace:*
+        version: link:../fences
+      '@holdfast/host':
+        specifier: workspace:*
+        version: link:../host
+      '@holdfast/item-store':
+        specifier: workspace:*
+        version: link:../item-store
+      '@holdfast/job-queue':
+        specifier: workspace:*
+        version: link:../job-queue
+      '@holdfast/lock-client':
+        specifier: workspace:*
+        version: link:../lock-client
+      '@holdfast/lock-protocol':
+        specifier: workspace:*
+        version: link:../lock-protocol
+      '@holdfast/member':
+        specifier: workspace:*
+        version: link:../member
+      '@holdfast/net-reliable':
+        specifier: workspace:*
+        version: link:../net-reliable
+      '@holdfast/object-store':
+        specifier: workspace:*
+        version: link:../object-store
+      '@holdfast/platform-node':
+        specifier: workspace:*
+        version: link:../platform-node
+      '@holdfast/quorum':
+        specifier: workspace:*
+        version: link:../quorum
+      '@holdfast/remote':
+        specifier: workspace:*
+        version: link:../remote
+      '@holdfast/segment':
+        specifier: workspace:*
+        version: link:../segment
+      '@holdfast/server':
+        specifier: workspace:*
+        version: link:../server
+      '@holdfast/text':
+        specifier: workspace:*
+        version: link:../text
+      '@holdfast/volume':
+        specifier: workspace:*
+        version: link:../volume
+      '@holdfast/volume-node':
+        specifier: workspace:*
+        version: link:../volume-node
+      '@holdfast/wire-format':
+        specifier: workspace:*
+        version: link:../wire-format
+      '@msgpack/msgpack':
+        specifier: 'catalog:'
+        version: 3.1.3
+      croner:
+        specifier: 'catalog:'
+        version: 11.2.0
+    devDependencies:
+      '@fastify/cookie':
+        specifier: 'catalog:'
+        version: 11.0.2
+      '@fastify/session':
+        specifier: 'catalog:'
+        version: 11.2.2
+      '@holdfast/dev':
+        specifier: workspace:*
+        version: link:../../tooling/dev
+      '@holdfast/http':
+        specifier: workspace:*
+        version: link:../http
+      '@holdfast/memory-ports':
+        specifier: workspace:*
+        version: link:../../tooling/memory-ports
+      '@holdfast/mutants':
+        specifier: workspace:*
+        version: link:../../tooling/mutants
+      '@holdfast/processes':
+        specifier: workspace:*
+        version: link:../../tooling/processes
+      '@holdfast/replication':
+        specifier: workspace:*
+        version: link:../replication
+      '@holdfast/tsconfig':
+        specifier: workspace:*
+        version: link:../../tooling/tsconfig
+      '@holdfast/workplace':
+        specifier: workspace:*
+        version: link:../../tooling/workplace
+      '@keyv/test-suite':
+        specifier: 'catalog:'
+        version: 2.1.2(@opentelemetry/api@1.9.1)(@types/node@20.19.43)(keyv@5.6.0)(vite@8.3.8(@types/node@20.19.43)(jiti@2.7.0)(yaml@2.9.1))
+      '@types/express':
+        specifier: 'catalog:'
+        version: 5.0.6
+      '@types/express-session':
+        specifier: 'catalog:'
+        version: 1.19.0
+      '@types/node':
+        specifier: 'catalog:'
+        version: 20.19.43
+      cache-manager:
+        specifier: 'catalog:'
+        version: 7.2.9
+      express:
+        specifier: 'catalog:'
+        version: 5.3.0
+      express-rate-limit:
+        specifier: 'catalog:'
+        version: 8.7.6(express@5.3.0)
+      express-session:
+        specifier: 'catalog:'
+        version: 1.19.0
+      fast-check:
+        specifier: 'catalog:'
+        version: 4.10.2
+      fastify:
+        specifier: 'catalog:'
+        version: 5.12.10
+      keyv:
+        specifier: 'catalog:'
+        version: 5.6.0
+      socket.io:
+        specifier: 'catalog:'
+        version: 4.8.4
+      socket.io-adapter:
+        specifier: 'catalog:'
+        version: 2.5.9
+      socket.io-client:
+        specifier: 'catalog:'
+        version: 4.8.4
+      typescript:
+        specifier: 'catalog:'
+        version: 7.0.2
+      unstorage:
+        specifier: 'catalog:'
+        version: 1.17.6
+      vitest:
+        specifier: 'catalog:'
+        version: 4.1.12(@opentelemetry/api@1.9.1)(@types/node@20.19.43)(@vitest/coverage-v8@4.1.12)(vite@8.3.8(@types/node@20.19.43)(jiti@2.7.0)(yaml@2.9.1))
+
   packages/dataset-endpoints:
     dependencies:
       '@holdfast/environment':
@@ -811,6 +935,40 @@ importers:
         version: 4.1.12(@opentelemetry/api@1.9.1)(@types/node@20.19.43)(@vitest/coverage-v8@4.1.12)(vite@8.3.8(@types/node@20.19.43)(jiti@2.7.0)(yaml@2.9.1))
     publishDirectory: node_modules/.staged
 
+  packages/fences:
+    dependencies:
+      '@holdfast/block-device':
+        specifier: workspace:*
+        version: link:../block-device
+      '@holdfast/environment':
+        specifier: workspace:*
+        version: link:../environment
+      '@holdfast/host':
+        specifier: workspace:*
+        version: link:../host
+      '@holdfast/platform-node':
+        specifier: workspace:*
+        version: link:../platform-node
+      '@holdfast/volume':
+        specifier: workspace:*
+        version: link:../volume
+    devDependencies:
+      '@holdfast/tsconfig':
+        specifier: workspace:*
+        version: link:../../tooling/tsconfig
+      '@holdfast/workplace':
+        specifier: workspace:*
+        version: link:../../tooling/workplace
+      '@types/node':
+        specifier: 'catalog:'
+        version: 20.19.43
+      typescript:
+        specifier: 'catalog:'
+        version: 7.0.2
+      vitest:
+        specifier: 'catalog:'
+        version: 4.1.12(@opentelemetry/api@1.9.1)(@types/node@20.19.43)(@vitest/coverage-v8@4.1.12)(vite@8.3.8(@types/node@20.19.43)(jiti@2.7.0)(yaml@2.9.1))
+
   packages/fuse:
     dependencies:
       '@holdfast/environment':
@@ -850,6 +1008,55 @@ importers:
         specifier: 'catalog:'
         version: 4.1.12(@opentelemetry/api@1.9.1)(@types/node@20.19.43)(@vitest/coverage-v8@4.1.12)(vite@8.3.8(@types/node@20.19.43)(jiti@2.7.0)(yaml@2.9.1))
     publishDirectory: node_modules/.staged
+
+  packages/http:
+    dependencies:
+      '@holdfast/environment':
+        specifier: workspace:*
+        version: link:../environment
+      '@holdfast/item-store':
+        specifier: workspace:*
+        version: link:../item-store
+      '@holdfast/job-queue':
+        specifier: workspace:*
+        version: link:../job-queue
+      '@holdfast/object-store':
+        specifier: workspace:*
+        version: link:../object-store
+      '@holdfast/origins':
+        specifier: workspace:*
+        version: link:../origins
+      '@holdfast/text':
+        specifier: workspace:*
+        version: link:../text
+      '@holdfast/volume-node':
+        specifier: workspace:*
+        version: link:../volume-node
+      mrmime:
+        specifier: 'catalog:'
+        version: 2.0.1
+    devDependencies:
+      '@holdfast/test-origin':
+        specifier: workspace:*
+        version: link:../../tooling/test-origin
+      '@holdfast/tsconfig':
+        specifier: workspace:*
+        version: link:../../tooling/tsconfig
+      '@types/express':
+        specifier: 'catalog:'
+        version: 5.0.6
+      '@types/node':
+        specifier: 'catalog:'
+        version: 20.19.43
+      express:
+        specifier: 'catalog:'
+        version: 5.3.0
+      typescript:
+        specifier: 'catalog:'
+        version: 7.0.2
+      vitest:
+        specifier: 'catalog:'
+        version: 4.1.12(@opentelemetry/api@1.9.1)(@types/node@20.19.43)(@vitest/coverage-v8@4.1.12)(vite@8.3.8(@types/node@20.19.43)(jiti@2.7.0)(yaml@2.9.1))
 
   packages/item-store:
     dependencies:
@@ -920,13 +1127,31 @@ importers:
       abstract-level:
         specifier: 'catalog:'
         version: 3.1.1
+      holdfast:
+        specifier: workspace:>=0.3.0-dev <1
+        version: link:../../apps/node
     devDependencies:
+      '@holdfast/database':
+        specifier: workspace:*
+        version: link:../database
+      '@holdfast/environment':
+        specifier: workspace:*
+        version: link:../environment
+      '@holdfast/item-store':
+        specifier: workspace:*
+        version: link:../item-store
       '@holdfast/mutants':
         specifier: workspace:*
         version: link:../../tooling/mutants
       '@holdfast/tsconfig':
         specifier: workspace:*
         version: link:../../tooling/tsconfig
+      '@holdfast/volume':
+        specifier: workspace:*
+        version: link:../volume
+      '@holdfast/volume-node':
+        specifier: workspace:*
+        version: link:../volume-node
       '@types/node':
         specifier: 'catalog:'
         version: 20.19.43
@@ -936,9 +1161,6 @@ importers:
       classic-level:
         specifier: 'catalog:'
         version: 3.0.0
-      holdfast:
-        specifier: workspace:*
-        version: link:../../apps/node
       search-index:
         specifier: 'catalog:'
         version: 6.0.1
@@ -1300,6 +1522,46 @@ importers:
         version: 4.1.12(@opentelemetry/api@1.9.1)(@types/node@20.19.43)(@vitest/coverage-v8@4.1.12)(vite@8.3.8(@types/node@20.19.43)(jiti@2.7.0)(yaml@2.9.1))
     publishDirectory: node_modules/.staged
 
+  packages/records:
+    dependencies:
+      '@exodus/bytes':
+        specifier: 'catalog:'
+        version: 1.16.0
+      '@holdfast/environment':
+        specifier: workspace:*
+        version: link:../environment
+      '@holdfast/item-store':
+        specifier: workspace:*
+        version: link:../item-store
+      '@holdfast/remote':
+        specifier: workspace:*
+        version: link:../remote
+      '@holdfast/text':
+        specifier: workspace:*
+        version: link:../text
+      '@holdfast/wire-format':
+        specifier: workspace:*
+        version: link:../wire-format
+      csv-parse:
+        specifier: 'catalog:'
+        version: 7.0.3
+    devDependencies:
+      '@holdfast/memory-ports':
+        specifier: workspace:*
+        version: link:../../tooling/memory-ports
+      '@holdfast/tsconfig':
+        specifier: workspace:*
+        version: link:../../tooling/tsconfig
+      '@types/node':
+        specifier: 'catalog:'
+        version: 20.19.43
+      typescript:
+        specifier: 'catalog:'
+        version: 7.0.2
+      vitest:
+        specifier: 'catalog:'
+        version: 4.1.12(@opentelemetry/api@1.9.1)(@types/node@20.19.43)(@vitest/coverage-v8@4.1.12)(vite@8.3.8(@types/node@20.19.43)(jiti@2.7.0)(yaml@2.9.1))
+
   packages/remote:
     dependencies:
       '@holdfast/environment':
@@ -1378,6 +1640,79 @@ importers:
         specifier: 'catalog:'
         version: 4.1.12(@opentelemetry/api@1.9.1)(@types/node@20.19.43)(@vitest/coverage-v8@4.1.12)(vite@8.3.8(@types/node@20.19.43)(jiti@2.7.0)(yaml@2.9.1))
     publishDirectory: node_modules/.staged
+
+  packages/replication-jobs:
+    dependencies:
+      '@holdfast/block-device':
+        specifier: workspace:*
+        version: link:../block-device
+      '@holdfast/database':
+        specifier: workspace:*
+        version: link:../database
+      '@holdfast/dataset-endpoints':
+        specifier: workspace:*
+        version: link:../dataset-endpoints
+      '@holdfast/environment':
+        specifier: workspace:*
+        version: link:../environment
+      '@holdfast/host':
+        specifier: workspace:*
+        version: link:../host
+      '@holdfast/item-store':
+        specifier: workspace:*
+        version: link:../item-store
+      '@holdfast/member':
+        specifier: workspace:*
+        version: link:../member
+      '@holdfast/net-reliable':
+        specifier: workspace:*
+        version: link:../net-reliable
+      '@holdfast/object-store':
+        specifier: workspace:*
+        version: link:../object-store
+      '@holdfast/platform-node':
+        specifier: workspace:*
+        version: link:../platform-node
+      '@holdfast/records':
+        specifier: workspace:*
+        version: link:../records
+      '@holdfast/replication':
+        specifier: workspace:*
+        version: link:../replication
+      '@holdfast/text':
+        specifier: workspace:*
+        version: link:../text
+      '@holdfast/volume':
+        specifier: workspace:*
+        version: link:../volume
+      '@holdfast/volume-node':
+        specifier: workspace:*
+        version: link:../volume-node
+      '@holdfast/wire-format':
+        specifier: workspace:*
+        version: link:../wire-format
+      yaml:
+        specifier: 'catalog:'
+        version: 2.9.1
+    devDependencies:
+      '@holdfast/conformance':
+        specifier: workspace:*
+        version: link:../../tooling/conformance
+      '@holdfast/memory-ports':
+        specifier: workspace:*
+        version: link:../../tooling/memory-ports
+      '@holdfast/tsconfig':
+        specifier: workspace:*
+        version: link:../../tooling/tsconfig
+      '@types/node':
+        specifier: 'catalog:'
+        version: 20.19.43
+      typescript:
+        specifier: 'catalog:'
+        version: 7.0.2
+      vitest:
+        specifier: 'catalog:'
+        version: 4.1.12(@opentelemetry/api@1.9.1)(@types/node@20.19.43)(@vitest/coverage-v8@4.1.12)(vite@8.3.8(@types/node@20.19.43)(jiti@2.7.0)(yaml@2.9.1))
 
   packages/segment:
     dependencies:
@@ -1473,6 +1808,28 @@ importers:
         version: 4.1.12(@opentelemetry/api@1.9.1)(@types/node@20.19.43)(@vitest/coverage-v8@4.1.12)(vite@8.3.8(@types/node@20.19.43)(jiti@2.7.0)(yaml@2.9.1))
     publishDirectory: node_modules/.staged
 
+  packages/text:
+    dependencies:
+      '@holdfast/environment':
+        specifier: workspace:*
+        version: link:../environment
+      '@holdfast/host':
+        specifier: workspace:*
+        version: link:../host
+    devDependencies:
+      '@holdfast/tsconfig':
+        specifier: workspace:*
+        version: link:../../tooling/tsconfig
+      '@types/node':
+        specifier: 'catalog:'
+        version: 20.19.43
+      typescript:
+        specifier: 'catalog:'
+        version: 7.0.2
+      vitest:
+        specifier: 'catalog:'
+        version: 4.1.12(@opentelemetry/api@1.9.1)(@types/node@20.19.43)(@vitest/coverage-v8@4.1.12)(vite@8.3.8(@types/node@20.19.43)(jiti@2.7.0)(yaml@2.9.1))
+
   packages/volume:
     dependencies:
       '@holdfast/alloc-extent':
@@ -1528,6 +1885,112 @@ importers:
         specifier: 'catalog:'
         version: 4.1.12(@opentelemetry/api@1.9.1)(@types/node@20.19.43)(@vitest/coverage-v8@4.1.12)(vite@8.3.8(@types/node@20.19.43)(jiti@2.7.0)(yaml@2.9.1))
     publishDirectory: node_modules/.staged
+
+  packages/volume-node:
+    dependencies:
+      '@holdfast/block-device':
+        specifier: workspace:*
+        version: link:../block-device
+      '@holdfast/check':
+        specifier: workspace:*
+        version: link:../check
+      '@holdfast/compaction':
+        specifier: workspace:*
+        version: link:../compaction
+      '@holdfast/environment':
+        specifier: workspace:*
+        version: link:../environment
+      '@holdfast/fences':
+        specifier: workspace:*
+        version: link:../fences
+      '@holdfast/host':
+        specifier: workspace:*
+        version: link:../host
+      '@holdfast/item-store':
+        specifier: workspace:*
+        version: link:../item-store
+      '@holdfast/job-queue':
+        specifier: workspace:*
+        version: link:../job-queue
+      '@holdfast/lock-client':
+        specifier: workspace:*
+        version: link:../lock-client
+      '@holdfast/lock-protocol':
+        specifier: workspace:*
+        version: link:../lock-protocol
+      '@holdfast/member':
+        specifier: workspace:*
+        version: link:../member
+      '@holdfast/net-reliable':
+        specifier: workspace:*
+        version: link:../net-reliable
+      '@holdfast/object-store':
+        specifier: workspace:*
+        version: link:../object-store
+      '@holdfast/origins':
+        specifier: workspace:*
+        version: link:../origins
+      '@holdfast/platform-node':
+        specifier: workspace:*
+        version: link:../platform-node
+      '@holdfast/quorum':
+        specifier: workspace:*
+        version: link:../quorum
+      '@holdfast/remote':
+        specifier: workspace:*
+        version: link:../remote
+      '@holdfast/server':
+        specifier: workspace:*
+        version: link:../server
+      '@holdfast/text':
+        specifier: workspace:*
+        version: link:../text
+      '@holdfast/volume':
+        specifier: workspace:*
+        version: link:../volume
+      '@holdfast/wire-format':
+        specifier: workspace:*
+        version: link:../wire-format
+    devDependencies:
+      '@holdfast/conformance':
+        specifier: workspace:*
+        version: link:../../tooling/conformance
+      '@holdfast/memory-ports':
+        specifier: workspace:*
+        version: link:../../tooling/memory-ports
+      '@holdfast/processes':
+        specifier: workspace:*
+        version: link:../../tooling/processes
+      '@holdfast/segment':
+        specifier: workspace:*
+        version: link:../segment
+      '@holdfast/test-origin':
+        specifier: workspace:*
+        version: link:../../tooling/test-origin
+      '@holdfast/tsconfig':
+        specifier: workspace:*
+        version: link:../../tooling/tsconfig
+      '@holdfast/workplace':
+        specifier: workspace:*
+        version: link:../../tooling/workplace
+      '@opentelemetry/api':
+        specifier: 'catalog:'
+        version: 1.9.1
+      '@opentelemetry/sdk-metrics':
+        specifier: 'catalog:'
+        version: 2.12.2(@opentelemetry/api@1.9.1)
+      '@opentelemetry/sdk-trace-node':
+        specifier: 'catalog:'
+        version: 2.12.2(@opentelemetry/api@1.9.1)
+      '@types/node':
+        specifier: 'catalog:'
+        version: 20.19.43
+      typescript:
+        specifier: 'catalog:'
+        version: 7.0.2
+      vitest:
+        specifier: 'catalog:'
+        version: 4.1.12(@opentelemetry/api@1.9.1)(@types/node@20.19.43)(@vitest/coverage-v8@4.1.12)(vite@8.3.8(@types/node@20.19.43)(jiti@2.7.0)(yaml@2.9.1))
 
   packages/wire-format:
     dependencies:
@@ -2174,6 +2637,31 @@ importers:
       vitest:
         specifier: 'catalog:'
         version: 4.1.12(@opentelemetry/api@1.9.1)(@types/node@20.19.43)(@vitest/coverage-v8@4.1.12)(vite@8.3.8(@types/node@20.19.43)(jiti@2.7.0)(yaml@2.9.1))
+
+  tooling/workplace:
+    dependencies:
+      '@holdfast/block-device':
+        specifier: workspace:*
+        version: link:../../packages/block-device
+      '@holdfast/dev':
+        specifier: workspace:*
+        version: link:../dev
+      '@holdfast/processes':
+        specifier: workspace:*
+        version: link:../processes
+      vitest:
+        specifier: 'catalog:'
+        version: 4.1.12(@opentelemetry/api@1.9.1)(@types/node@20.19.43)(@vitest/coverage-v8@4.1.12)(vite@8.3.8(@types/node@20.19.43)(jiti@2.7.0)(yaml@2.9.1))
+    devDependencies:
+      '@holdfast/tsconfig':
+        specifier: workspace:*
+        version: link:../tsconfig
+      '@types/node':
+        specifier: 'catalog:'
+        version: 20.19.43
+      typescript:
+        specifier: 'catalog:'
+        version: 7.0.2
 
 packages:
 

@@ -63,11 +63,11 @@ jobs:
           node node_modules/vitest/vitest.mjs run --root . --config tooling/vitest/workspace.config.ts --project real
           packages/host/test/host.test.ts
           packages/host/test/patient-files.test.ts
-          apps/node/test/open/calls.test.ts
-          apps/node/test/open/everyday-calls.test.ts
-          apps/node/test/open/many-calls.test.ts
-          apps/node/test/open/moved-time.test.ts
-          apps/node/test/open/short-scans.test.ts
-          apps/node/test/open/order/model.test.ts
-          apps/node/test/open/order/once.test.ts
-          apps/node/test/open/order/wrong-handle.test.ts
+          packages/database/test/calls.test.ts
+          packages/database/test/everyday-calls.test.ts
+          packages/database/test/many-calls.test.ts
+          packages/database/test/moved-time.test.ts
+          packages/database/test/short-scans.test.ts
+          packages/database/test/order/model.test.ts
+          packages/database/test/order/once.test.ts
+          packages/database/test/order/wrong-handle.test.ts

@@ -15,7 +15,7 @@ const FORKING = /\/packages\/dataset-endpoints\/test\//;
 const LEAVES_MUCH = /\bimportMutants?<|"--break"|"abstract-level\/test\//;
 
 /** These detach a buffer. V8 then drops all optimised code that uses typed arrays, and makes slower code from there on. */
-const DETACHING = /\/(?:public-calls\/test\/|environment\/test\/arguments\.|node\/test\/volume\/bytes\.)/;
+const DETACHING = /\/(?:public-calls\/test\/|environment\/test\/arguments\.|volume-node\/test\/bytes\.)/;
 
 /** Runs the files of each project in stages, and in Vitest's order within a stage. */
 export class FileOrder extends BaseSequencer {

@@ -14,13 +14,14 @@ import { PATIENCE } from "./patience.ts";
 /** These stand among the tests of real processes, but only compute, on volumes in memory. */
 const IN_MEMORY = ["packages/level/test/{abstract-suite,model,write-order}.test.ts"];
 
-const ON_NODE = "block-device|dataset-endpoints|fuse|host|level|origins|platform-node";
+const ON_NODE =
+  "block-device|database|dataset-endpoints|fences|fuse|host|http|level|origins|platform-node|records|replication-jobs|text|volume-node";
 
 /** These start processes. They have workers of their own, because a fork takes longer the more memory its parent has. */
 const REAL = [
   "apps/*/test/**/*.test.ts",
   `packages/@(${ON_NODE})/test/**/*.test.ts`,
-  "tooling/{examples,file-systems,processes,surface}/test/**/*.test.ts",
+  "tooling/{examples,file-systems,processes,surface,workplace}/test/**/*.test.ts",
   "tooling/fuzz/test/fuzz.test.ts",
 ];
 
@@ -82,7 +83,7 @@ export default defineConfig({
         name: "real",
         include: REAL,
         exclude: IN_MEMORY,
-        globalSetup: "apps/node/test/install-package.ts",
+        globalSetup: "tooling/workplace/src/install-package.ts",
         execArgv: FLAGS,
         ...WHILE_WAITING,
       }),

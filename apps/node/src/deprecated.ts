@@ -8,4 +8,4 @@ export {
 export {
   /** @deprecated Not part of the public interface. */
   DEFAULT_LISTEN_ADDRESS,
-} from "./volume/listen-address.ts";
+} from "@holdfast/volume-node/locations";

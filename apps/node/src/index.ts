@@ -7,6 +7,70 @@ export type {
   DamagedObject,
   Finding,
 } from "@holdfast/check";
+export {
+  type ActiveJob,
+  type ActiveJobHandler,
+  type AddedJob,
+  type AddJobOptions,
+  type CallKeys,
+  CallLine,
+  type CountOptions,
+  type Database,
+  type DatabaseEvents,
+  type DatabaseListener,
+  type DatabaseLock,
+  type DatasetUsage,
+  type DelayOptions,
+  type DurabilityOptions,
+  type ErrorCode,
+  type FailedJob,
+  type FailedJobsOptions,
+  isHoldfastError,
+  type ItemChange,
+  type ItemLifetimeOptions,
+  type Items,
+  type ItemsOptions,
+  type Job,
+  type JobEvents,
+  type JobEventsOptions,
+  type JobHandler,
+  type JobOptions,
+  type JobRules,
+  type Joinable,
+  type KeyRangeOptions,
+  type KeyWatchOptions,
+  type LastingDataset,
+  type LastingDatasetOptions,
+  type Lead,
+  type LeadOptions,
+  type ListJobsOptions,
+  type MemberOptions,
+  type Objects,
+  type ObjectsOptions,
+  open,
+  openLastingDataset,
+  type OpenOptions,
+  type PageOptions,
+  type PastItems,
+  type Queue,
+  type QueueOptions,
+  type QueueTransaction,
+  type QueueWorker,
+  type ReadTurn,
+  type SavedBackup,
+  type SaveOptions,
+  type ScheduleOptions,
+  type SetOptions,
+  type TakeLockOptions,
+  type TimedCount,
+  type TimedCountOptions,
+  type Transaction,
+  type ValueEncoding,
+  type WhenFull,
+  type WorkerEvents,
+  type WorkOptions,
+  WriteLanes,
+} from "@holdfast/database";
 export type {
   Cancellation,
   Logger,
@@ -17,6 +81,13 @@ export type {
   OriginObject,
   SignalOptions,
 } from "@holdfast/environment";
+export {
+  createObjectHandler,
+  createStatusHandler,
+  type ObjectHandlerOptions,
+  type ShownDatabase,
+  type StatusHandlerOptions,
+} from "@holdfast/http";
 export {
   type AllocateIdsOptions,
   type AnyChange,
@@ -123,7 +194,37 @@ export {
   s3Origin,
   type S3OriginOptions,
 } from "@holdfast/origins";
-export { httpOrigin } from "./volume/origins/http-origin.ts";
+export {
+  type Access,
+  type AccessFence,
+  type AccessScan,
+  checkVolume,
+  connect,
+  connectToMember,
+  type DatabaseStatus,
+  type GrowOptions,
+  type GrowReport,
+  httpOrigin,
+  makeClientKey,
+  makeVolume,
+  type MakeVolumeOptions,
+  openOrigin,
+  openVolume,
+  type OpenVolumeOptions,
+  type Overview,
+  type ProcessDurability,
+  type ProcessStatus,
+  type QueueStatus,
+  renewTerms,
+  type RenewTermsOptions,
+  type RepairOptions,
+  type RepairReport,
+  restoreVolume,
+  type RestoreVolumeOptions,
+  verifyBackup,
+  Volume,
+  volumeOrigin,
+} from "@holdfast/volume-node";
 export type {
   DamageStatus,
   DatasetLoss,
@@ -150,64 +251,8 @@ export type {
   RemoteVolume,
   ServeClientsOptions,
 } from "@holdfast/remote";
-export type { Access, AccessFence, AccessScan } from "./access/access.ts";
-export { makeClientKey } from "./access/client-key.ts";
-export { connectToMember } from "./access/connect-to-member.ts";
-export { connect } from "./access/connect.ts";
-export { createObjectHandler } from "./http/object-handler.ts";
-export type { ObjectHandlerOptions } from "./http/responder.ts";
-export { createStatusHandler, type ShownDatabase } from "./http/status/status-handler.ts";
-export type { StatusHandlerOptions } from "./http/status/status-site.ts";
-export type { ItemChange } from "./open/arguments.ts";
-export type { SavedBackup, SaveOptions } from "./open/backup.ts";
-export type { Database, DatabaseListener } from "./open/database.ts";
-export * from "./open/error-classes.ts";
-export { type ErrorCode, isHoldfastError } from "./open/error-code.ts";
-export type { Items, KeyWatchOptions } from "./open/items.ts";
-export {
-  type LastingDataset,
-  type LastingDatasetOptions,
-  openLastingDataset,
-} from "./open/lasting-dataset.ts";
+export * from "@holdfast/database/error-classes";
 export type { Durability } from "@holdfast/item-store";
-export type { DatasetUsage } from "./open/transaction-types.ts";
-export type { DatabaseLock, Lead } from "./open/database-lock.ts";
-export type { LeadOptions, TakeLockOptions } from "./open/locks.ts";
-export { CallLine, type CallKeys, WriteLanes, type ReadTurn } from "./open/order/call-line.ts";
-export type { Objects, ObjectsOptions } from "./open/objects.ts";
-export { open } from "./open/open.ts";
-export type {
-  CountOptions,
-  ItemsOptions,
-  KeyRangeOptions,
-  ItemLifetimeOptions,
-  MemberOptions,
-  OpenOptions,
-  SetOptions,
-  ValueEncoding,
-  WhenFull,
-  DurabilityOptions,
-  PageOptions,
-  TimedCountOptions,
-} from "./open/options.ts";
-export type { TimedCount } from "./open/writes.ts";
-export type { PastItems } from "./open/past.ts";
-export type { AddedJob } from "./open/queue/new-job.ts";
-export type { WorkerEvents } from "./open/queue/announcer.ts";
-export type { JobEvents } from "./open/queue/event-streams.ts";
-export type { DelayOptions } from "./open/queue/handler-errors.ts";
-export type { ActiveJob, ActiveJobHandler, Job, JobHandler } from "./open/queue/job.ts";
-export type {
-  AddJobOptions,
-  FailedJobsOptions,
-  JobEventsOptions,
-  JobOptions,
-  JobRules,
-  ListJobsOptions,
-  QueueOptions,
-  ScheduleOptions,
-  WorkOptions,
-} from "./open/queue/options.ts";
 export type {
   JobCounts,
   JobEvent,
@@ -219,22 +264,4 @@ export type {
   RateLimit,
   ScheduleInfo,
 } from "@holdfast/job-queue";
-export type { FailedJob, Queue, QueueTransaction } from "./open/queue/queue.ts";
-export type { QueueWorker } from "./open/queue/worker.ts";
-export type { DatabaseEvents } from "./open/shared-volume.ts";
-export type { Joinable, Transaction } from "./open/transaction-types.ts";
-export { checkVolume } from "./volume/checking/check-volume.ts";
-export type { GrowOptions, GrowReport } from "./volume/growing/grow-options.ts";
-export { makeVolume, type MakeVolumeOptions } from "./volume/make-volume.ts";
-export type { ProcessDurability } from "./volume/monitoring/durability.ts";
-export type { DatabaseStatus, ProcessStatus } from "./volume/monitoring/health.ts";
-export type { Overview } from "./volume/monitoring/overview.ts";
-export type { QueueStatus } from "./volume/monitoring/queues.ts";
-export { openVolume, type OpenVolumeOptions } from "./volume/open-volume.ts";
-export { Volume } from "./volume/volume.ts";
-export { openOrigin } from "./volume/origins/open-origin.ts";
-export { volumeOrigin } from "./volume/origins/volume-origin.ts";
-export type { RepairOptions, RepairReport } from "./volume/repairing/repair-types.ts";
-export { restoreVolume, type RestoreVolumeOptions, verifyBackup } from "./volume/restore-volume.ts";
-export { renewTerms, type RenewTermsOptions } from "./volume/fencing/renew-terms.ts";
 export * from "./deprecated.ts";

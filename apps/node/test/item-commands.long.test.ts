@@ -1,11 +1,11 @@
 import { readFile } from "node:fs/promises";
 import { type Hosting, hostingOf } from "@holdfast/remote/internal";
+import type { AdminServers } from "@holdfast/volume-node/light";
+import { serveCommands } from "@holdfast/volume-node/test/local-stage";
+import { errorOf, type Result, useWorkplace } from "@holdfast/workplace";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
-import type { AdminServers } from "../src/access/admin/admin-servers.ts";
 import { itemText, valueOnTerminal } from "../src/cli/output/item-text.ts";
 import { type Dataset, openVolume, type Volume } from "../src/index.ts";
-import { errorOf, type Result, useWorkplace } from "./holdfast-process.ts";
-import { serveCommands } from "./local-stage.ts";
 import { runHere } from "./run-here.ts";
 
 const place = useWorkplace();

@@ -3,8 +3,11 @@ import type { ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { readdir } from "node:fs/promises";
 import { type Hosting, hostingOf } from "@holdfast/remote/internal";
+import type { AdminServers } from "@holdfast/volume-node/light";
+import { serveCommands, withMember } from "@holdfast/volume-node/test/local-stage";
+import { collectGarbage, generation, KEYS_COUNT, tally } from "@holdfast/volume-node/test/scan-stage";
+import { errorOf, useWorkplace } from "@holdfast/workplace";
 import { expect, onTestFinished, test, vi } from "vitest";
-import type { AdminServers } from "../src/access/admin/admin-servers.ts";
 import {
   connect,
   connectToMember,
@@ -15,10 +18,7 @@ import {
   ScanExpiredError,
   type Volume,
 } from "../src/index.ts";
-import { errorOf, useWorkplace } from "./holdfast-process.ts";
-import { serveCommands, withMember } from "./local-stage.ts";
 import { runHere } from "./run-here.ts";
-import { collectGarbage, generation, KEYS_COUNT, tally } from "./scan-stage.ts";
 
 const place = useWorkplace();
 

@@ -1,8 +1,7 @@
 /* Runs the command line in the test's process, which costs a fraction of a new one. For commands that need no pipe and no signal. */
+import { type Result, withoutProgress } from "@holdfast/workplace";
 import { type MockInstance, vi } from "vitest";
 import { runCommandLine } from "../src/cli/program.ts";
-import type { Result } from "./holdfast-process.ts";
-import { withoutProgress } from "./without-progress.ts";
 
 /** Runs a command to its end. Its lines of progress are left out. */
 export async function runHere(args: readonly string[]): Promise<Result> {

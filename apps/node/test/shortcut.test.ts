@@ -1,10 +1,10 @@
 import { spawnSync } from "node:child_process";
 import { cp, open, stat, writeFile } from "node:fs/promises";
 import { connect } from "node:net";
+import { superOf } from "@holdfast/volume-node/light";
+import { type MemberProcess, useWorkplace } from "@holdfast/workplace";
 import { beforeAll, expect, test } from "vitest";
 import { proofOf } from "../src/cli/shortcut/shortcut-client.ts";
-import { superOf } from "../src/volume/files/super-of.ts";
-import { type MemberProcess, useWorkplace } from "./holdfast-process.ts";
 
 /** All that `get` may load: each further module costs it about a millisecond. */
 const MODULES = ["main.js", "cli/shortcut/shortcut-client.js", "access/admin/socket-places.js"];

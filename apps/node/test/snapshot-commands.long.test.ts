@@ -1,14 +1,13 @@
 import { readFile } from "node:fs/promises";
 import { hostingOf } from "@holdfast/remote/internal";
+import { tableLines } from "@holdfast/text";
+import { CommandAccess, MemberCaller } from "@holdfast/volume-node/light";
+import { serveCommands } from "@holdfast/volume-node/test/local-stage";
+import { digestOf, errorOf, type Result, useWorkplace } from "@holdfast/workplace";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
-import { CommandAccess } from "../src/access/command-access.ts";
-import { MemberCaller } from "../src/access/member-caller.ts";
 import { pinnedSource } from "../src/cli/options/find-moments.ts";
 import { PatientCaller } from "../src/cli/reach/patient-caller.ts";
 import { type Dataset, openVolume, type Volume } from "../src/index.ts";
-import { tableLines } from "../src/text/text-table.ts";
-import { digestOf, errorOf, type Result, useWorkplace } from "./holdfast-process.ts";
-import { serveCommands } from "./local-stage.ts";
 import { runHere } from "./run-here.ts";
 
 const place = useWorkplace();

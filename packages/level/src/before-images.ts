@@ -1,4 +1,4 @@
-import type { Entry } from "holdfast";
+import type { Entry } from "@holdfast/item-store";
 import type { Range } from "./range.ts";
 
 /** What a key held before it was written; `value` is undefined if it was absent. */

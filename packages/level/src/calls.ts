@@ -8,7 +8,8 @@
  */
 // No test runner fakes `scheduler.yield`.
 import { scheduler } from "node:timers/promises";
-import { type Bytes, type CallLine, type Change, WriteLanes } from "holdfast";
+import { type CallLine, WriteLanes } from "@holdfast/database";
+import type { Bytes, Change } from "@holdfast/item-store";
 import type { Connection } from "./connection.ts";
 import { hasCode, isFull, isTooLarge } from "./errors.ts";
 import { sizeOf } from "./formats.ts";

@@ -1,4 +1,4 @@
-import type { Change } from "holdfast";
+import type { Change } from "@holdfast/item-store";
 import type { Calls } from "./calls.ts";
 import { Cursor, type CursorOptions } from "./cursor.ts";
 import type { SharedSnapshot } from "./shared-snapshot.ts";

@@ -1,14 +1,12 @@
+import { CallLine, LocationError, openLastingDataset } from "@holdfast/database";
 import {
-  CallLine,
   type Change,
   type Dataset,
   type Entry,
-  LocationError,
-  openLastingDataset,
   OutcomeUnknownError,
-  type ScanOptions,
-  type Volume,
-} from "holdfast";
+  type DatasetScanOptions as ScanOptions,
+} from "@holdfast/item-store";
+import type { Volume } from "@holdfast/volume-node";
 import { hasCode, LevelLocationError } from "./errors.ts";
 import { sizeOf } from "./formats.ts";
 import { MAIN, openDataset } from "./open-dataset.ts";

@@ -3,7 +3,7 @@
  *
  * A scan of the live dataset that fails after its first page is not continued, because no other scan has its moment.
  */
-import type { Bytes, Entry } from "holdfast";
+import type { Bytes, Entry } from "@holdfast/item-store";
 import type { Calls } from "./calls.ts";
 import { hasCode, isFenced, throwIfAborted } from "./errors.ts";
 import type { Range } from "./range.ts";

@@ -1,5 +1,5 @@
 import { types } from "node:util";
-import { HoldfastError } from "holdfast";
+import { HoldfastError } from "@holdfast/environment";
 
 /** The database is missing, already exists, or is a LevelDB database. */
 export class LevelLocationError extends HoldfastError<

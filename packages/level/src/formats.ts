@@ -4,7 +4,7 @@
  * Level has the empty key, and a dataset has not. So a key of zero bytes only, the empty one included, is stored with one more zero.
  * These keys sort before all others, so the order stays, and every other key is stored as it is.
  */
-import type { Bytes, Change } from "holdfast";
+import type { Bytes, Change } from "@holdfast/item-store";
 
 /** How abstract-level wants a key or a value. */
 export type Format = "utf8" | "buffer" | "view";

@@ -1,6 +1,9 @@
 /*
  * The database. Methods with an underscore are those that abstract-level calls, with encoded keys and values, while it is open.
  */
+import { type Bytes, type Change, Dataset } from "@holdfast/item-store";
+import { ClosedError } from "@holdfast/volume";
+import { Volume } from "@holdfast/volume-node";
 import {
   type AbstractBatchOperation,
   type AbstractBatchOptions,
@@ -9,7 +12,6 @@ import {
   AbstractLevel,
   type AbstractPutOptions,
 } from "abstract-level";
-import { type Bytes, type Change, ClosedError, Dataset, Volume } from "holdfast";
 import { Calls } from "./calls.ts";
 import { checkClearOptions, clearRange } from "./clear-range.ts";
 import { borrowed, type Connection, lasting } from "./connection.ts";

@@ -2,7 +2,7 @@
  * Copies another Level database byte for byte, so its sublevels and encodings need not be known.
  */
 import { types } from "node:util";
-import type { Change } from "holdfast";
+import type { Change } from "@holdfast/item-store";
 import { hasCode, throwIfAborted } from "./errors.ts";
 import { canExist, storedKey } from "./formats.ts";
 

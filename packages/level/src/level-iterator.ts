@@ -1,5 +1,5 @@
+import type { Bytes, Entry } from "@holdfast/item-store";
 import { AbstractIterator } from "abstract-level";
-import type { Bytes, Entry } from "holdfast";
 import type { Cursor } from "./cursor.ts";
 import { type Format, inFormat, levelKey } from "./formats.ts";
 

@@ -1,4 +1,5 @@
-import type { Dataset, Volume } from "holdfast";
+import type { Dataset } from "@holdfast/item-store";
+import type { Volume } from "@holdfast/volume-node";
 import { hasCode, LevelLocationError } from "./errors.ts";
 import type { HoldfastLevelOptions } from "./options.ts";
 

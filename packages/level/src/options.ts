@@ -1,5 +1,6 @@
+import type { Durability } from "@holdfast/item-store";
+import type { OpenVolumeOptions } from "@holdfast/volume-node";
 import type { AbstractDatabaseOptions } from "abstract-level";
-import type { Durability, OpenVolumeOptions } from "holdfast";
 
 /** An option of all writes. */
 export interface SyncOptions {

@@ -1,4 +1,4 @@
-import type { Bytes, ScanOptions } from "holdfast";
+import type { Bytes, DatasetScanOptions as ScanOptions } from "@holdfast/item-store";
 import { KEY_BYTES_MAX, storedKey } from "./formats.ts";
 
 /** A range as abstract-level passes it on. */

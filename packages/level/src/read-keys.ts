@@ -3,7 +3,7 @@
  */
 // No test runner fakes `scheduler.yield`.
 import { scheduler } from "node:timers/promises";
-import type { Bytes, Dataset } from "holdfast";
+import type { Bytes, Dataset } from "@holdfast/item-store";
 import type { Calls } from "./calls.ts";
 import { hasCode, isFenced } from "./errors.ts";
 import { canExist } from "./formats.ts";

@@ -6,7 +6,8 @@
  * and counted after the scan's first page is read. So each such write that a scan shows has its image. When the images take too much memory,
  * the views move to a snapshot of the volume, and need no more of them.
  */
-import type { Change, ReadTurn } from "holdfast";
+import type { ReadTurn } from "@holdfast/database";
+import type { Change } from "@holdfast/item-store";
 import { BeforeImages } from "./before-images.ts";
 import type { Connection } from "./connection.ts";
 import { canExist } from "./formats.ts";

@@ -1,7 +1,7 @@
 import { createRequire } from "node:module";
 import type { Readable } from "node:stream";
 import { HoldfastLevel } from "@holdfast/level";
-import { makeVolume, openVolume } from "holdfast";
+import { makeVolume, openVolume } from "@holdfast/volume-node";
 import { expect, onTestFinished, test } from "vitest";
 
 // Neither has types.

@@ -1,7 +1,8 @@
 import { readdir, rm, stat, utimes, writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import { open } from "@holdfast/database";
+import { openVolume } from "@holdfast/volume-node";
 import { ClassicLevel } from "classic-level";
-import { open, openVolume } from "holdfast";
 import { expect, test } from "vitest";
 import { HoldfastLevel } from "../src/index.ts";
 import { closing, MIB, newFolder, newVolume, puts } from "./rig.ts";

@@ -2,7 +2,7 @@
  * Random calls that overlap, against a map with history. `SEED=7 STEPS=100000` runs others, and more.
  */
 import { setImmediate as nextTurn } from "node:timers/promises";
-import type { Dataset } from "holdfast";
+import type { Dataset } from "@holdfast/item-store";
 import { importMutants } from "@holdfast/mutants";
 import { expect, test } from "vitest";
 import * as level from "../src/index.ts";
@@ -101,7 +101,9 @@ test(`each read shows one moment, with all answered writes and no later call (se
 
 test("without any one rule of the order of calls, a read shows no moment", async () => {
   const rules = ["level-images", "level-view-waits", "level-snapshot-first", "level-reads-first"];
-  const without = await importMutants<typeof level>(new URL("../src/index.ts", import.meta.url), rules);
+  const without = await importMutants<typeof level>(new URL("../src/index.ts", import.meta.url), rules, {
+    sharesPackages: true,
+  });
 
   for (const rule of rules)
     await expect(play(without(rule), 3000), `without ${rule}`).rejects.toThrow("no moment has");

@@ -1,4 +1,4 @@
-import { type Dataset, ScanExpiredError } from "holdfast";
+import { type Dataset, ScanExpiredError } from "@holdfast/item-store";
 import { expect, test } from "vitest";
 import { HoldfastLevel } from "../src/index.ts";
 import { closing, newVolume } from "./rig.ts";

@@ -4,7 +4,7 @@ import { readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
-import { openVolume } from "holdfast";
+import { openVolume } from "@holdfast/volume-node";
 import { expect, onTestFinished, test } from "vitest";
 import { HoldfastLevel } from "../src/index.ts";
 import { closing, newFolder } from "./rig.ts";

@@ -2,7 +2,7 @@ import { randomUUID } from "node:crypto";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { makeVolume, openVolume, type Volume } from "holdfast";
+import { makeVolume, openVolume, type Volume } from "@holdfast/volume-node";
 import { onTestFinished } from "vitest";
 
 export const MIB = 1024 * 1024;

@@ -2,7 +2,8 @@
 import { execFile } from "node:child_process";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { open, openVolume } from "holdfast";
+import { open } from "@holdfast/database";
+import { openVolume } from "@holdfast/volume-node";
 import { expect, test } from "vitest";
 import { HoldfastLevel } from "../src/index.ts";
 import { closing, newFolder, puts } from "./rig.ts";

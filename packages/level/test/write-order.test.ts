@@ -131,7 +131,9 @@ test(`random writes and clears that overlap take effect in their order (seed ${S
 
 test("without either rule between writes and clears, the order is another", async () => {
   const rules = ["level-clear-waits", "level-clear-first"];
-  const without = await importMutants<typeof level>(new URL("../src/index.ts", import.meta.url), rules);
+  const without = await importMutants<typeof level>(new URL("../src/index.ts", import.meta.url), rules, {
+    sharesPackages: true,
+  });
 
   for (const rule of rules)
     await expect(play(without(rule)), `without ${rule}`).rejects.toThrow("not the order");

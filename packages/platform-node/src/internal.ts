@@ -23,3 +23,4 @@ export { createNodeTransport, nodeTransport } from "./transport.ts";
 export type { NodeListener, NodeTransport, NodeTransportOptions, NodeTransportStats } from "./transport.ts";
 export { GUARD_WORD_PREFIX, guardWordOf } from "./process-guards.ts";
 export { repeatTogether } from "./shared-timers.ts";
+export { unlessCode } from "./unless-code.ts";

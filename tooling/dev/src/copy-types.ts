@@ -56,9 +56,9 @@ export function copyTypes(target: string): void {
     // Type declarations name the sources that they were made of.
     if (specifier.startsWith("."))
       return posix.join(posix.dirname(importer), specifier.replace(/\.ts$/, ".js"));
-    const [scope, name, subpath = "index"] = specifier.split("/");
+    const [scope, name, ...subpath] = specifier.split("/");
     const folder = folders.get(name === undefined ? specifier : `${scope}/${name}`);
-    if (folder !== undefined) return `${basename(folder)}/${subpath}.js`;
+    if (folder !== undefined) return `${basename(folder)}/${subpath.join("/") || "index"}.js`;
     if (isDependency(specifier)) return undefined;
     throw new Error(`${importer} imports ${specifier}, which the package.json at the root does not name`);
   }

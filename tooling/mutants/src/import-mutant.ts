@@ -15,6 +15,12 @@ import { mutationOf } from "./mutations.ts";
 
 const ROOT = fileURLToPath(new URL("../../..", import.meta.url));
 
+/** What a copy leaves out. */
+export interface CopyOptions {
+  /** True: the copy shares the other packages of the workspace with the unchanged code, so it accepts instances of their classes. */
+  readonly sharesPackages?: boolean;
+}
+
 /**
  * Imports a copy of a module in which these rules are broken. `Module` describes the exports that the caller uses.
  *
@@ -39,13 +45,15 @@ export async function importMutant<Module>(entry: URL, rules: Iterable<string>):
 export async function importMutants<Module>(
   entry: URL,
   rules: readonly string[],
+  options: CopyOptions = {},
 ): Promise<(rule: string) => Module> {
   const { withSwitches } = await import("./switches.ts");
   const edits = rules.flatMap((rule) => mutationOf(rule).edits.map((edit) => ({ rule, ...edit })));
-  const copy = await importCopy<Module & { $breakRule(rule: string): void }>(entry, {
+  const changes = {
     ...editing(edits, (source, own) => withSwitches(source, own, "$brokenRule")),
     intro: "let $brokenRule; export function $breakRule(rule) { $brokenRule = rule; }",
-  });
+  };
+  const copy = await importCopy<Module & { $breakRule(rule: string): void }>(entry, changes, options);
   return (rule) => {
     if (!rules.includes(rule)) throw new RangeError(`this copy cannot break ${rule}`);
     copy.$breakRule(rule);
@@ -53,7 +61,7 @@ export async function importMutants<Module>(
   };
 }
 
-async function importCopy<Module>(entry: URL, changes: Plugin): Promise<Module> {
+async function importCopy<Module>(entry: URL, changes: Plugin, options: CopyOptions = {}): Promise<Module> {
   // Node.js 20 resolves no links while its latest `stat` is that of a pipe or socket, which a test of real processes may leave.
   statSync(tmpdir());
   // Loaded on demand: most runs of the simulator break no rule.
@@ -65,7 +73,7 @@ async function importCopy<Module>(entry: URL, changes: Plugin): Promise<Module> 
       input: fileURLToPath(entry),
       platform: "node",
       tsconfig: false,
-      plugins: [workspaceSources(), changes],
+      plugins: [workspaceSources(options), changes],
       // Errors take their names from their classes.
       output: { file, keepNames: true, codeSplitting: false, minify: false, comments: false },
     });
@@ -77,7 +85,7 @@ async function importCopy<Module>(entry: URL, changes: Plugin): Promise<Module> 
 }
 
 /** Resolves workspace packages to their sources, and leaves other packages where they are installed. */
-function workspaceSources(): Plugin {
+function workspaceSources({ sharesPackages = false }: CopyOptions): Plugin {
   // Hundreds of modules import the same few packages, and each package has one version.
   const known = new Map<string, Promise<ResolveIdResult>>();
   return {
@@ -87,7 +95,11 @@ function workspaceSources(): Plugin {
       handler(specifier, importer) {
         const place =
           known.get(specifier) ??
-          this.resolve(specifier, importer).then((resolved) => placeOf(specifier, resolved));
+          this.resolve(specifier, importer).then((resolved) => {
+            if (resolved === null || !isAbsolute(resolved.id)) return resolved;
+            if (specifier.startsWith("@holdfast/") && !sharesPackages) return sourceOf(resolved);
+            return { id: pathToFileURL(resolved.id).href, external: true };
+          });
         known.set(specifier, place);
         return place;
       },
@@ -95,9 +107,7 @@ function workspaceSources(): Plugin {
   };
 }
 
-function placeOf(specifier: string, resolved: ResolvedId | null): ResolveIdResult {
-  if (resolved === null || !isAbsolute(resolved.id)) return resolved;
-  if (!specifier.startsWith("@holdfast/")) return { id: pathToFileURL(resolved.id).href, external: true };
+function sourceOf(resolved: ResolvedId): ResolvedId {
   return { ...resolved, id: resolved.id.replace(/^(.*)\/dist\/(.*)\.js$/, "$1/src/$2.ts") };
 }
 

@@ -1,9 +1,9 @@
 import type { Mutation } from "./mutation.ts";
 
-const READS = "apps/node/src/open/reads.ts";
-const WRITES = "apps/node/src/open/writes.ts";
+const READS = "packages/database/src/reads.ts";
+const WRITES = "packages/database/src/writes.ts";
 
-/** Mutations of the order of calls under `open` (W16, W21). The tests in apps/node/test/open/order catch them. */
+/** Mutations of the order of calls under `open` (W16, W21). The tests in packages/database/test/order catch them. */
 export const ORDER_MUTATIONS: readonly Mutation[] = [
   {
     rule: "order-write-write",
@@ -48,7 +48,7 @@ export const ORDER_MUTATIONS: readonly Mutation[] = [
     omission: "a transaction does not wait for the earlier calls on its keys",
     edits: [
       {
-        file: "apps/node/src/open/transaction-order.ts",
+        file: "packages/database/src/transaction-order.ts",
         text: "earlier !== undefined",
         replacement: "false",
       },
@@ -57,14 +57,14 @@ export const ORDER_MUTATIONS: readonly Mutation[] = [
   {
     rule: "order-snapshot",
     omission: "a snapshot does not wait for earlier writes",
-    edits: [{ file: "apps/node/src/open/past.ts", text: "line.read({}, ", replacement: "line.read([], " }],
+    edits: [{ file: "packages/database/src/past.ts", text: "line.read({}, ", replacement: "line.read([], " }],
   },
   {
     rule: "order-backup",
     omission: "a backup does not wait for earlier writes",
     edits: [
       {
-        file: "apps/node/src/open/backup.ts",
+        file: "packages/database/src/backup.ts",
         text: "shared.line.afterWrites(checkAndSave, options.signal)",
         replacement: "checkAndSave()",
       },
@@ -75,7 +75,7 @@ export const ORDER_MUTATIONS: readonly Mutation[] = [
     omission: "plain calls wait for an earlier transaction, whose body may wait for them",
     edits: [
       {
-        file: "apps/node/src/open/items.ts",
+        file: "packages/database/src/items.ts",
         text: "await transact(this.#parts, run, onlySignal(options))",
         replacement: "await this.#writes.alone({}, () => transact(this.#parts, run, undefined), undefined)",
       },
@@ -86,7 +86,7 @@ export const ORDER_MUTATIONS: readonly Mutation[] = [
     omission: "the calls of a body that runs again wait for all earlier writes",
     edits: [
       {
-        file: "apps/node/src/open/order/bodies.ts",
+        file: "packages/database/src/order/bodies.ts",
         text: "new Origin(this.#knownFrom)",
         replacement: "undefined",
       },
@@ -116,7 +116,7 @@ export const ORDER_MUTATIONS: readonly Mutation[] = [
     omission: "a write that is cancelled while it waits keeps its place",
     edits: [
       {
-        file: "apps/node/src/open/order/call-line.ts",
+        file: "packages/database/src/order/call-line.ts",
         text: "lane?.withdraw(gathered) !== false",
         replacement: "false",
       },

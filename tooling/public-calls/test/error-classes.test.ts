@@ -8,7 +8,7 @@ const ROOT = fileURLToPath(new URL("../../..", import.meta.url));
 
 /** Code that no call of the package `holdfast` runs: the command's, and that of packages with an interface of their own. */
 const ELSEWHERE =
-  /^(apps\/node\/src\/(cli|replication|shortcut|systemd|mount)|packages\/(dataset-endpoints|fuse|level|replication))\//;
+  /^(apps\/node\/src\/cli|packages\/(dataset-endpoints|fuse|level|records|replication|replication-jobs))\//;
 
 /** Classes that reach no caller, with the reason. */
 const NOT_THROWN: Readonly<Record<string, string>> = {
@@ -34,7 +34,10 @@ const NOT_THROWN: Readonly<Record<string, string>> = {
 };
 
 function sourcesOf(isWanted: (path: string) => boolean): readonly string[] {
-  const folders = ["apps/node", ...readdirSync(join(ROOT, "packages")).map((name) => `packages/${name}`)];
+  const packages = readdirSync(join(ROOT, "packages"), { withFileTypes: true }).filter((entry) =>
+    entry.isDirectory(),
+  );
+  const folders = ["apps/node", ...packages.map(({ name }) => `packages/${name}`)];
   return folders
     .flatMap((folder) =>
       readdirSync(join(ROOT, folder, "src"), { recursive: true, encoding: "utf8" }).map(

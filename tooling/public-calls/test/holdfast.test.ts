@@ -40,8 +40,6 @@ const span = argument("options", { to: "monday" }, "object");
 const NOT_CALLED = {
   isHoldfastError: "it takes anything",
   Volume: "openVolume makes it",
-  "Volume.deletedBlocksOf": "only the growth of a folder calls it",
-  "Volume.noteRelaxed": "only a relaxed handle of open calls it",
   Dataset: "Volume.dataset makes it",
   WriteLanes: "an adapter makes it with its own functions",
   "WriteLanes.next": "only a CallLine calls it",

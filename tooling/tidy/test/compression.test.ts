@@ -13,7 +13,7 @@ const BOUNDED: ReadonlySet<string> = new Set([
   // It inflates one chunk at a time, and its readers limit records and frames.
   "apps/node/src/cli/input/file-input.ts",
   // It runs in a browser, and fetches only its own page.
-  "apps/node/src/http/status/browser/keep-current.ts",
+  "packages/http/src/status/browser/keep-current.ts",
   "packages/dataset-endpoints/src/zfs/resume-token.ts",
   // It only names the codings.
   "packages/origins/src/http/codings.ts",

@@ -20,39 +20,51 @@ const FORMS: readonly string[] = [
 test("imports that lead down, or stay in their folder, pass", () => {
   const tree = {
     "main.ts": 'import "./cli/a.ts";',
-    "cli/a.ts": 'import "../open/queue/b.ts"; import "../text/d.ts";',
+    "cli/a.ts": 'import "../open/queue/b.ts";',
     "open/queue/b.ts": 'import "../c.ts";',
-    "open/c.ts": 'import "../text/d.ts";',
-    "text/d.ts": '// import "../cli/a.ts";',
+    "open/c.ts": '// import "../cli/a.ts";',
   };
   expect([...found(tidy.importRows, APP, tree), ...found(tidy.circles, APP, tree)]).toEqual([]);
 });
 
 test.each(FORMS)("an upward import is found: %j", (form) => {
   expect(
-    found(tidy.importRows, APP, { "volume/files/a.ts": form.replace("PATH", "../../cli/b.ts") }),
-  ).toEqual(["volume/files/a.ts:1: imports cli, which is not below volume"]);
+    found(tidy.importRows, APP, { "open/adapters/a.ts": form.replace("PATH", "../../cli/b.ts") }),
+  ).toEqual(["open/adapters/a.ts:1: imports cli, which is not below open"]);
 });
+
+test.each(["holdfast", "holdfast/keyv", "../../../apps/node/src/index.ts"])(
+  "a package that imports %s is found",
+  (name) => {
+    for (const form of FORMS)
+      expect(found(tidy.appImports, "packages/level/src/", { "a.ts": form.replace("PATH", name) })).toEqual([
+        "a.ts:1: imports the app: import the package that declares the name",
+      ]);
+  },
+);
 
 test("an import from a neighbour or an entry is found, and so is a file outside the rows", () => {
   const tree = { "open/a.ts": 'import "../http/b.ts";\nimport "../index.ts";', "loose.ts": "" };
   expect(found(tidy.importRows, APP, tree)).toEqual([
     "open/a.ts:1: imports http, which is not below open",
     "open/a.ts:2: imports index.ts, which is not below open",
-    "loose.ts: is in none of the folders cli, replication, open, http, access, volume, text",
+    "loose.ts: is in none of the folders cli, open",
   ]);
 });
 
-test.each([APP, "packages/item-store/src/", "packages/member/src/", "packages/remote/src/"])(
-  "a circle in %s is found",
-  (root) => {
-    for (const form of FORMS) {
-      const tree = {
-        "a.ts": 'import "./x/b.ts";',
-        "x/b.ts": 'import "./c.ts";',
-        "x/c.ts": form.replace("PATH", "../a.ts"),
-      };
-      expect(found(tidy.circles, root, tree)).toEqual(["x/c.ts:1: closes a circle: a.ts → x/b.ts → x/c.ts"]);
-    }
-  },
-);
+test.each([
+  APP,
+  "packages/database/src/",
+  "packages/item-store/src/",
+  "packages/member/src/",
+  "packages/remote/src/",
+])("a circle in %s is found", (root) => {
+  for (const form of FORMS) {
+    const tree = {
+      "a.ts": 'import "./x/b.ts";',
+      "x/b.ts": 'import "./c.ts";',
+      "x/c.ts": form.replace("PATH", "../a.ts"),
+    };
+    expect(found(tidy.circles, root, tree)).toEqual(["x/c.ts:1: closes a circle: a.ts → x/b.ts → x/c.ts"]);
+  }
+});

@@ -4,7 +4,7 @@
  * Other users can read the words until `hideSecrets` has run. Only the environment and files keep a secret from the first moment.
  */
 import { HIDDEN, withoutKey, withoutPasswords, withoutSecrets } from "@holdfast/environment/internal";
-import { overwriteCommandLine } from "../text/own-command-line.ts";
+import { overwriteCommandLine } from "@holdfast/text";
 
 // An import would run the lazy getters of that module while the secrets are still shown.
 const { existsSync } = process.getBuiltinModule("node:fs");

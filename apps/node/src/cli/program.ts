@@ -2,6 +2,7 @@
  * Declares the commands and their options. The implementations are in `commands/`.
  */
 import type { FenceScope } from "@holdfast/environment";
+import { parseCount, parseIdentity, parseSize, typedWords, UsageError } from "@holdfast/text";
 import { RELEASE } from "@holdfast/volume/release";
 import { Command, CommanderError } from "commander";
 import { hideSecrets, inheritedWords } from "./call-secrets.ts";
@@ -35,13 +36,10 @@ import {
 import { addConnectOption, withConnect } from "./options/connect-option.ts";
 import { ExitCode, exitCodeFor } from "./exit-codes.ts";
 import { groupCommands } from "./help-groups.ts";
-import { UsageError } from "../text/errors.ts";
 import { acceptFolders, withFolderHint } from "./options/folder-argument.ts";
 import { atSnapshot, type ItemOptions, onItems, target } from "./options/item-flags.ts";
 import { refuseMistakes } from "./options/mistakes.ts";
 import { printError } from "./output/output.ts";
-import { parseCount, parseIdentity, parseSize } from "../text/size.ts";
-import { typedWords } from "../text/typed-words.ts";
 
 /** Runs the command line and resolves with the exit code. Never throws. */
 export async function runCommandLine(argv: readonly string[]): Promise<number> {

@@ -14,13 +14,20 @@ import {
   measureSpace,
   settingsOf,
 } from "@holdfast/remote/internal";
+import {
+  clientPorts,
+  CommandAccess,
+  localProof,
+  MemberCaller,
+  RestingCaller,
+  socketCaller,
+  superOf,
+  type VolumeCaller,
+} from "@holdfast/volume-node/light";
+import { serveCommands, withMember } from "@holdfast/volume-node/test/local-stage";
+import { all, KEY, serve } from "@holdfast/volume-node/test/remote/stage";
+import { useWorkplace } from "@holdfast/workplace";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
-import type { VolumeCaller } from "../../src/access/access.ts";
-import { clientPorts } from "../../src/access/client-ports.ts";
-import { CommandAccess } from "../../src/access/command-access.ts";
-import { MemberCaller } from "../../src/access/member-caller.ts";
-import { RestingCaller } from "../../src/access/resting-caller.ts";
-import { localProof, socketCaller } from "../../src/access/socket-caller.ts";
 import { PatientCaller } from "../../src/cli/reach/patient-caller.ts";
 import {
   connectToMember,
@@ -33,10 +40,6 @@ import {
   SnapshotError,
   type Volume,
 } from "../../src/index.ts";
-import { superOf } from "../../src/volume/files/super-of.ts";
-import { useWorkplace } from "../holdfast-process.ts";
-import { serveCommands, withMember } from "../local-stage.ts";
-import { all, KEY, serve } from "../remote/stage.ts";
 
 const place = useWorkplace();
 let volumesCount = 0;

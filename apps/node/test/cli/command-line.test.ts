@@ -1,8 +1,8 @@
 import { chmod, readFile } from "node:fs/promises";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
+import { digestOf, errorOf, useWorkplace } from "@holdfast/workplace";
 import { expect, inject, test } from "vitest";
-import { digestOf, errorOf, useWorkplace } from "../holdfast-process.ts";
 
 const place = useWorkplace();
 

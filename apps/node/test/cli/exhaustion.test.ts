@@ -6,8 +6,8 @@ import { once } from "node:events";
 import { closeSync, openSync, readdirSync } from "node:fs";
 import { connect, type Socket } from "node:net";
 import { createInterface } from "node:readline";
+import { useWorkplace } from "@holdfast/workplace";
 import { expect, test, vi } from "vitest";
-import { useWorkplace } from "../holdfast-process.ts";
 
 const place = useWorkplace();
 

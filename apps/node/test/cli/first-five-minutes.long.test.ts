@@ -4,9 +4,8 @@
 import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { chmod, mkdir, writeFile } from "node:fs/promises";
+import { useWorkplace, withoutProgress } from "@holdfast/workplace";
 import { expect, inject, test } from "vitest";
-import { useWorkplace } from "../holdfast-process.ts";
-import { withoutProgress } from "../without-progress.ts";
 
 const place = useWorkplace();
 const COMMAND = inject("command");

@@ -1,9 +1,8 @@
 import { execFileSync, spawnSync } from "node:child_process";
 import { mkdir, symlink, writeFile } from "node:fs/promises";
 import { fileURLToPath } from "node:url";
+import { needPrograms, useWorkplace } from "@holdfast/workplace";
 import { beforeAll, expect, inject, test } from "vitest";
-import { useWorkplace } from "../holdfast-process.ts";
-import { needPrograms } from "../programs.ts";
 import { runHere } from "../run-here.ts";
 
 const place = useWorkplace();

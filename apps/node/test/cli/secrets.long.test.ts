@@ -4,9 +4,9 @@ import { once } from "node:events";
 import type { AddressInfo } from "node:net";
 import { inspect } from "node:util";
 import { whyNoMounts } from "@holdfast/fuse";
+import { MemberProcess, useWorkplace } from "@holdfast/workplace";
 import { beforeAll, expect, onTestFinished, test } from "vitest";
 import { connect, makeVolume, openOrigin, openVolume } from "../../src/index.ts";
-import { MemberProcess, useWorkplace } from "../holdfast-process.ts";
 
 const place = useWorkplace();
 const KEY = `shop:${"sesame".repeat(7)}x`;

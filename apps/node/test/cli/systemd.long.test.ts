@@ -2,10 +2,9 @@ import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { writeFile } from "node:fs/promises";
 import { deferred, SILENT_LOGGER } from "@holdfast/environment";
+import { needPrograms, useWorkplace } from "@holdfast/workplace";
 import { expect, onTestFinished, test } from "vitest";
 import { supervise } from "../../src/cli/systemd/supervision.ts";
-import { useWorkplace } from "../holdfast-process.ts";
-import { needPrograms } from "../programs.ts";
 
 /** Prints each message. `recv` closes the descriptor of a barrier, as systemd does. */
 const NOTIFY_SOCKET = `

@@ -1,12 +1,12 @@
 /* What commands and calls report is what has happened. */
 import { randomBytes } from "node:crypto";
 import { CancelledError } from "@holdfast/environment";
+import { warningsOf } from "@holdfast/volume-node/light";
+import { useWorkplace } from "@holdfast/workplace";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { quarantineLines } from "../../src/cli/commands/fence.ts";
 import { useAndLeave } from "../../src/cli/reach/reach.ts";
 import { openVolume } from "../../src/index.ts";
-import { warningsOf } from "../../src/volume/monitoring/warnings.ts";
-import { useWorkplace } from "../holdfast-process.ts";
 
 const place = useWorkplace();
 

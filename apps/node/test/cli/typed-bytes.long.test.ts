@@ -1,5 +1,5 @@
+import { type MemberProcess, useWorkplace } from "@holdfast/workplace";
 import { beforeAll, describe, expect, test } from "vitest";
-import { type MemberProcess, useWorkplace } from "../holdfast-process.ts";
 
 /** "café" and "cafè" as an old terminal, or an archive of Latin-1 names, gives them. */
 const LATIN1 = { first: String.raw`$'caf\xe9'`, second: String.raw`$'caf\xe8'` };

@@ -5,8 +5,11 @@ import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { request, type RequestOptions } from "node:http";
 import { text } from "node:stream/consumers";
 import { SILENT_LOGGER } from "@holdfast/environment";
+import { listenHttp } from "@holdfast/http/internal";
+import { volumePair } from "@holdfast/replication-jobs/test/volume-pair";
+import { warningsOf } from "@holdfast/volume-node/light";
+import { useWorkplace } from "@holdfast/workplace";
 import { expect, onTestFinished, test } from "vitest";
-import { listenHttp } from "../../src/http/listener.ts";
 import {
   createStatusHandler,
   directoryOrigin,
@@ -14,9 +17,6 @@ import {
   openVolume,
   type Volume,
 } from "../../src/index.ts";
-import { warningsOf } from "../../src/volume/monitoring/warnings.ts";
-import { useWorkplace } from "../holdfast-process.ts";
-import { volumePair } from "../cli/replicate/volume-pair.ts";
 
 type Ask = (path: string, options?: RequestOptions) => Promise<[status: number, text: string]>;
 

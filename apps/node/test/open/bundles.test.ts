@@ -3,8 +3,8 @@ import { cp, mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { bundleProgram } from "@holdfast/dev";
+import { newFolder, Program } from "@holdfast/workplace";
 import { afterAll, beforeAll, expect, inject, test } from "vitest";
-import { newFolder, Program } from "./stage.ts";
 
 let project: string;
 

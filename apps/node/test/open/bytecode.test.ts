@@ -3,8 +3,8 @@ import { execFile } from "node:child_process";
 import { chown, cp, readdir, readFile, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { promisify } from "node:util";
+import { newFolder } from "@holdfast/workplace";
 import { expect, inject, test } from "vitest";
-import { newFolder } from "./stage.ts";
 
 /** Prints a value, and whether V8 has taken bytecode for all chunks. */
 const PROGRAM = `

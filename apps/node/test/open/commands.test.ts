@@ -1,10 +1,10 @@
 /* Commands on a database that `open` has made. */
 import { mkdir, readdir, stat, writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import { openHere } from "@holdfast/database/test/stage";
+import { errorOf, newFolder, useWorkplace } from "@holdfast/workplace";
 import { expect, onTestFinished, test } from "vitest";
 import { open, type OpenOptions, openVolume } from "../../src/index.ts";
-import { errorOf, useWorkplace } from "../holdfast-process.ts";
-import { newFolder, openHere } from "./stage.ts";
 
 const MIB = 2 ** 20;
 const LONG = "x".repeat(3 * MIB);

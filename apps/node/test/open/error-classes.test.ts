@@ -1,6 +1,6 @@
 import { expectTypeOf, test } from "vitest";
 import type * as Exported from "../../src/index.ts";
-import type * as Listed from "../../src/open/error-classes.ts";
+import type * as Listed from "@holdfast/database/error-classes";
 
 type ErrorName = Extract<keyof typeof Exported, Capitalize<string> & `${string}Error`>;
 

@@ -2,10 +2,11 @@
 import { execFileSync } from "node:child_process";
 import { chownSync, existsSync, mkdirSync, statSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { all, openHere } from "@holdfast/database/test/stage";
+import { newFolder } from "@holdfast/workplace";
 import { expect, test } from "vitest";
 import { open, type OpenOptions } from "../../src/index.ts";
 import { runHere } from "../run-here.ts";
-import { all, newFolder, openHere } from "./stage.ts";
 
 const MIB = 2 ** 20;
 const NOBODY = 65_534;

@@ -2,8 +2,8 @@
 import { cp, rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
+import { newFolder, Program } from "@holdfast/workplace";
 import { expect, inject, test } from "vitest";
-import { newFolder, Program } from "./stage.ts";
 
 /** What a program does for the first time long after its start. Each gives true. */
 const FEATURES = `const features = {

@@ -2,8 +2,8 @@
 import { execFile } from "node:child_process";
 import { dirname } from "node:path";
 import { promisify } from "node:util";
+import { newFolder } from "@holdfast/workplace";
 import { expect, inject, test } from "vitest";
-import { newFolder } from "./stage.ts";
 
 async function run(text: string, ...flags: readonly string[]): Promise<string> {
   const words = [...flags, "-e", `(async (folder) => {${text}})(process.argv[1])`, await newFolder()];

@@ -1,10 +1,11 @@
 /* Upkeep works on a dataset that has all the snapshots, bookmarks and holds that it may have. */
 import { join } from "node:path";
+import { all, openHere } from "@holdfast/database/test/stage";
 import { BOOKMARKS_MAX, HOLDS_MAX, SNAPSHOTS_MAX } from "@holdfast/item-store/internal";
+import { newFolder } from "@holdfast/workplace";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { type Dataset, open, openVolume, type Volume } from "../../src/index.ts";
 import { runHere } from "../run-here.ts";
-import { all, newFolder, openHere } from "./stage.ts";
 
 const LIMIT = { code: "ERR_HOLDFAST_SNAPSHOT_LIMIT" };
 const namesUpTo = (count: number): readonly string[] =>

@@ -1,6 +1,6 @@
 /* Yarn's Plug'n'Play gives programs file handles that cannot flush. `npm run soak -- managers` tries Yarn itself. */
+import { newFolder, Program } from "@holdfast/workplace";
 import { expect, test } from "vitest";
-import { newFolder, Program } from "./stage.ts";
 
 test("a database is created and backed up where FileHandle.sync is not implemented", async () => {
   const before = `

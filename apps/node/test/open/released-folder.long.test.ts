@@ -6,14 +6,16 @@ import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { brotliDecompress } from "node:zlib";
+import { HoldfastStore as LimitStore } from "@holdfast/database/adapters/express-rate-limit";
+import { HoldfastStore as SessionStore } from "@holdfast/database/adapters/express-session";
+import { HoldfastStore as FastifyStore } from "@holdfast/database/adapters/fastify-session";
+import { createKeyv } from "@holdfast/database/adapters/keyv";
+import { holdfastDriver } from "@holdfast/database/adapters/unstorage";
+import { all, openHere } from "@holdfast/database/test/stage";
 import { SILENT_LOGGER } from "@holdfast/environment";
+import { newFolder } from "@holdfast/workplace";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { checkVolume, type Database, type ActiveJob } from "../../src/index.ts";
-import { HoldfastStore as LimitStore } from "../../src/open/adapters/express-rate-limit.ts";
-import { HoldfastStore as SessionStore } from "../../src/open/adapters/express-session.ts";
-import { HoldfastStore as FastifyStore } from "../../src/open/adapters/fastify-session.ts";
-import { createKeyv } from "../../src/open/adapters/keyv.ts";
-import { holdfastDriver } from "../../src/open/adapters/unstorage.ts";
 import { FAR_END_MS } from "../fixtures/contents.mjs";
 import {
   CENTURY_MS,
@@ -23,7 +25,6 @@ import {
   LONG_KEY,
   sessionOf,
 } from "../fixtures/folder-contents.mjs";
-import { all, newFolder, openHere } from "./stage.ts";
 
 const CLIENT = "192.0.2.1";
 

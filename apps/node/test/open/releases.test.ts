@@ -2,9 +2,10 @@
 import { copyFile, mkdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { brotliDecompressSync } from "node:zlib";
+import { openHere } from "@holdfast/database/test/stage";
+import { type Launch, newFolder, Program } from "@holdfast/workplace";
 import { expect, test } from "vitest";
 import { open, openVolume } from "../../src/index.ts";
-import { type Launch, newFolder, openHere, Program } from "./stage.ts";
 
 const HOOK = new URL("next-release.mjs", import.meta.url).href;
 

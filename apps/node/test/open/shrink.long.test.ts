@@ -4,12 +4,12 @@ import { chmodSync, cpSync, readdirSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
+import { all, openHere } from "@holdfast/database/test/stage";
 import { type Child, start } from "@holdfast/processes";
+import { HOLDFAST, newFolder, Program } from "@holdfast/workplace";
 import { expect, test } from "vitest";
 import { open, openVolume } from "../../src/index.ts";
-import { HOLDFAST } from "../installed-module.ts";
 import { runHere } from "../run-here.ts";
-import { all, newFolder, openHere, Program } from "./stage.ts";
 
 const COMMAND = new URL("../command/holdfast.cjs", HOLDFAST);
 const MIB = 2 ** 20;

@@ -5,11 +5,10 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { currentHost } from "@holdfast/host";
 import { start } from "@holdfast/processes";
+import { HOLDFAST, newFolder, Program } from "@holdfast/workplace";
 import { expect, test } from "vitest";
 import { makeVolume, open, openVolume } from "../../src/index.ts";
-import { HOLDFAST } from "../installed-module.ts";
 import { runHere } from "../run-here.ts";
-import { newFolder, Program } from "./stage.ts";
 
 const CONTAINER = ["--map-root-user", "--kill-child", "--pid", "--net", "--fork", "--mount-proc"];
 const MAY_UNSHARE = spawnSync("unshare", [...CONTAINER, "true"]).status === 0;

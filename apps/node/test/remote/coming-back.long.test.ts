@@ -3,6 +3,16 @@ import { readFile } from "node:fs/promises";
 import { deferred, SILENT_LOGGER } from "@holdfast/environment";
 import { nodeClock } from "@holdfast/platform-node";
 import { claimOwner, SessionOwners } from "@holdfast/remote/internal";
+import {
+  clientOf,
+  codeOf,
+  linkTo,
+  PATIENTLY,
+  serve,
+  volumeOfFile,
+  wireTo,
+} from "@holdfast/volume-node/test/remote/stage";
+import { useWorkplace } from "@holdfast/workplace";
 import { expect, onTestFinished, test } from "vitest";
 import {
   type ConnectOptions,
@@ -10,9 +20,7 @@ import {
   openVolume,
   type RemoteDataset,
 } from "../../src/index.ts";
-import { useWorkplace } from "../holdfast-process.ts";
 import { runHere } from "../run-here.ts";
-import { clientOf, codeOf, linkTo, PATIENTLY, serve, volumeOfFile, wireTo } from "./stage.ts";
 
 const { url, volume } = await volumeOfFile("remote-coming-back");
 const local = (await volume.dataset()).as("text");

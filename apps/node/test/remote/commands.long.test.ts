@@ -1,7 +1,7 @@
 import { chown, readFile, stat, writeFile } from "node:fs/promises";
+import { errorOf, useWorkplace } from "@holdfast/workplace";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { connect, openVolume } from "../../src/index.ts";
-import { errorOf, useWorkplace } from "../holdfast-process.ts";
 import { runHere } from "../run-here.ts";
 
 const place = useWorkplace();

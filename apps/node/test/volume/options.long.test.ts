@@ -3,9 +3,9 @@
  */
 import { Readable } from "node:stream";
 import { removeMemoryDevice } from "@holdfast/block-device";
+import { all, clientOf, EVERYTHING, KEY, serve } from "@holdfast/volume-node/test/remote/stage";
+import { useWorkplace } from "@holdfast/workplace";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
-import { useWorkplace } from "../holdfast-process.ts";
-import { all, clientOf, EVERYTHING, KEY, serve } from "../remote/stage.ts";
 import * as holdfast from "../../src/index.ts";
 
 /** The arguments of a call for these options. */

@@ -1,7 +1,7 @@
 import { SILENT_LOGGER } from "@holdfast/environment";
+import { withWaitNotices } from "@holdfast/volume-node/light";
 import { expect, test } from "vitest";
 import { OpeningDiagnostics } from "../../src/cli/reach/opening-diagnostics.ts";
-import { withWaitNotices } from "../../src/volume/wait-notice.ts";
 
 test("a program without a log is told once of a wrong address, and of a partition that lasts", () => {
   const told: string[] = [];

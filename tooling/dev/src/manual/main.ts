@@ -37,7 +37,7 @@ const OTHER_PACKAGES = [
     "keyv",
     "socket.io",
     "unstorage",
-  ].map((name) => `apps/node/node_modules/${name}`),
+  ].map((name) => `packages/database/node_modules/${name}`),
 ];
 const NAMESPACES = [
   ...(process.getuid?.() === 0 ? [] : ["--map-root-user"]),

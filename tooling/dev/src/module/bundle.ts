@@ -13,8 +13,8 @@ import { CODE_FILE, LOADER } from "./code.ts";
 import { codeFile, entryFile, threadFile } from "./entry-files.ts";
 
 const THREADS = {
-  "thread-main": "apps/node/dist/volume/threads/merges/thread-main",
-  "server-main": "apps/node/dist/volume/threads/server/server-main",
+  "thread-main": "packages/volume-node/dist/threads/merges/thread-main",
+  "server-main": "packages/volume-node/dist/threads/server/server-main",
 };
 
 /** These become scripts too, because the thread of a bundled program has no `node_modules`. */

@@ -11,6 +11,8 @@ import { type PackageManifest, readManifest, ROOT, tarballOf } from "../workspac
 import { PAGES_FOLDER, writeReadme } from "./linked-pages.ts";
 
 const COMPILED_ENDING = /\.(?:js|d\.ts)(?:\.map)?$/;
+const PAGES = [PAGES_FOLDER, "CHANGELOG.md"];
+const UNPUBLISHED_FIELDS = { scripts: undefined, devDependencies: undefined, publishConfig: undefined };
 
 const folder = relative(ROOT, process.cwd());
 const manifest = readManifest(folder);
@@ -21,6 +23,7 @@ await checkBuild();
 rmSync(target, { recursive: true, force: true });
 mkdirSync(target, { recursive: true });
 if (manifest.name === "holdfast") stageBundle();
+else if (manifest.name === "@holdfast/level") stageAlias("holdfast/level");
 else stagePackage();
 
 function stageBundle(): void {
@@ -36,16 +39,24 @@ function stagePackage(): void {
   const source = join(ROOT, folder);
   cpSync(join(source, "src"), join(target, "src"), { recursive: true });
   cpSync(join(source, "dist"), join(target, "dist"), { recursive: true, filter: isCurrentOutput });
+  stagePages();
+  writeManifest({ ...manifest, ...UNPUBLISHED_FIELDS, files: ["dist", "src", ...PAGES] });
+}
+
+/** Publishes another name for an entry of the bundle. A copy of its code would share neither the order of calls nor the classes of errors. */
+function stageAlias(entry: string): void {
+  mkdirSync(join(target, "dist"));
+  for (const file of ["index.js", "index.d.ts"])
+    writeFileSync(join(target, "dist", file), `export * from "${entry}";\n`);
+  stagePages();
+  writeManifest({ ...manifest, ...UNPUBLISHED_FIELDS, files: ["dist", ...PAGES] });
+}
+
+function stagePages(): void {
+  const source = join(ROOT, folder);
   if (existsSync(join(source, "CHANGELOG.md")))
     cpSync(join(source, "CHANGELOG.md"), join(target, "CHANGELOG.md"));
   writeReadme(folder, target);
-  writeManifest({
-    ...manifest,
-    files: ["dist", "src", PAGES_FOLDER, "CHANGELOG.md"],
-    scripts: undefined,
-    devDependencies: undefined,
-    publishConfig: undefined,
-  });
 }
 
 /** A build from before `npm run version-packages` would call itself by the former version. */

@@ -3,6 +3,7 @@
  * `/stable` has the other names that the standalone packages need. `/internal` has all names, for this repository alone.
  */
 import { type Finding, lineAt, type SourceFile, withoutComments } from "../tree.ts";
+import { ASSEMBLY } from "./assembly.ts";
 
 const PUBLISHED_SOURCE = /^(packages\/[^/]+|apps\/node)\/src\//;
 const NAMED_STATEMENT = /\b(?:import|export)\s+(?:type\s+)?\{([^}]*)\}\s+from\s+"([^"]+)"/g;
@@ -12,12 +13,14 @@ const INTERNAL_IMPORT = /(?:\bfrom\s+|\bimport\()"(@holdfast\/[a-z-]+)\/internal
 export function namedExports(files: readonly SourceFile[]): readonly Finding[] {
   return files
     .filter(({ path }) =>
-      /^(?:index|stable|deprecated|open\/error-classes)\.ts$/.test(path.replace(PUBLISHED_SOURCE, "")),
+      /^(?:index|stable|deprecated|error-classes|open\/adapters\/[^/]+)\.ts$/.test(
+        path.replace(PUBLISHED_SOURCE, ""),
+      ),
     )
     .flatMap(({ path, text }) =>
       [
         ...withoutComments(text).matchAll(
-          /\bexport\s+(?:type\s+)?\*(?! from "\.\/(?:deprecated|open\/error-classes)\.ts")/g,
+          /\bexport\s+(?:type\s+)?\*(?! from "(?:\.\/deprecated\.ts|@holdfast\/database\/error-classes)")/g,
         ),
       ].map(({ index }) => ({
         path,
@@ -33,11 +36,16 @@ export function internalPins(files: readonly SourceFile[]): readonly Finding[] {
   return files.flatMap(({ path, text }) => {
     const folder = PUBLISHED_SOURCE.exec(path)?.[1];
     if (folder === undefined) return [];
-    const { dependencies = {} } = JSON.parse(texts.get(`${folder}/package.json`) ?? "{}") as {
+    const { dependencies = {}, devDependencies = {} } = JSON.parse(
+      texts.get(`${folder}/package.json`) ?? "{}",
+    ) as {
       readonly dependencies?: Readonly<Record<string, string>>;
+      readonly devDependencies?: Readonly<Record<string, string>>;
     };
+    // The private packages in the app's bundle are never installed.
+    const ranges = folder === "apps/node" ? { ...devDependencies, ...dependencies } : dependencies;
     return [...text.matchAll(INTERNAL_IMPORT)]
-      .filter(([, name = ""]) => dependencies[name] !== "workspace:*")
+      .filter(([, name = ""]) => ranges[name] !== "workspace:*")
       .map(({ 1: name, index }) => ({
         path,
         line: lineAt(text, index),
@@ -70,7 +78,7 @@ export function documentedImports(files: readonly SourceFile[]): readonly Findin
     );
 }
 
-/** The app imports a name from the package that declares it, not through `member`. */
+/** The app and its private packages import a name from the package that declares it, not through `member`. */
 export function ownerImports(files: readonly SourceFile[]): readonly Finding[] {
   const passedOn = new Set(
     files
@@ -79,7 +87,7 @@ export function ownerImports(files: readonly SourceFile[]): readonly Finding[] {
       .flatMap(({ given, from }) => (from.startsWith(".") ? [] : given)),
   );
   return files
-    .filter(({ path }) => path.startsWith("apps/node/src/"))
+    .filter(({ path }) => ASSEMBLY.some((root) => path.startsWith(root)))
     .flatMap(({ path, text }) =>
       statementsOf(withoutComments(text))
         .filter(({ from }) => /^@holdfast\/member(?:\/internal)?$/.test(from))

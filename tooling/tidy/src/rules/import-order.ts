@@ -1,6 +1,7 @@
 /* Which way imports lead. Imports of types and `import()` count: they tie two files together for a reader as others do. */
 import { posix } from "node:path";
 import { type Finding, lineAt, type SourceFile, withoutComments } from "../tree.ts";
+import { ASSEMBLY } from "./assembly.ts";
 
 const APP = "apps/node/src/";
 
@@ -13,7 +14,7 @@ interface Rows {
 const ORDERS: readonly Rows[] = [
   {
     root: APP,
-    rows: [["cli"], ["replication"], ["open", "http"], ["access"], ["volume"], ["text"]],
+    rows: [["cli"], ["open"]],
   },
   {
     root: "packages/item-store/src/",
@@ -58,7 +59,11 @@ const ORDERS: readonly Rows[] = [
 /** The only files beside those folders. They stand above all rows. */
 const ENTRIES: ReadonlySet<string> = new Set(["main.ts", "index.ts", "internal.ts", "deprecated.ts"]);
 
-const WITHOUT_CIRCLES: readonly string[] = [...ORDERS.map(({ root }) => root), "packages/remote/src/"];
+const WITHOUT_CIRCLES: readonly string[] = [
+  ...ASSEMBLY,
+  ...ORDERS.map(({ root }) => root),
+  "packages/remote/src/",
+];
 
 const RELATIVE_IMPORT = /\b(?:from|import)[\s(]+"(\.\.?\/[^"]+)"/g;
 

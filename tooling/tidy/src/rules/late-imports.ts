@@ -1,7 +1,7 @@
 import { type Finding, lineAt, type SourceFile } from "../tree.ts";
 
 /** All that a program can import from a package. The command chooses its code at its start. */
-const LIBRARY = /^(?:packages\/[^/]+\/src\/|apps\/node\/src\/(?!cli\/|replication\/|main\.ts$))/;
+const LIBRARY = /^(?:packages\/(?!replication-jobs\/)[^/]+\/src\/|apps\/node\/src\/(?!cli\/|main\.ts$))/;
 
 /** A call, and not a method of that name or its mention in text. Modules of Node.js need no file. */
 const LATE_IMPORT = /(?<![.`\w]|async )import\((?!\s*"node:)|\bcreateRequire\(/g;
@@ -9,12 +9,12 @@ const LATE_IMPORT = /(?<![.`\w]|async )import\((?!\s*"node:)|\bcreateRequire\(/g
 /** The files that may have one such call. */
 const EXCEPTIONS: ReadonlySet<string> = new Set([
   // A static import of an optional package would fail for everyone who lacks it.
-  "apps/node/src/volume/monitoring/find-telemetry.ts",
+  "packages/volume-node/src/monitoring/find-telemetry.ts",
   "packages/origins/src/s3/sdk.ts",
   // Only the command reads text in other encodings.
-  "apps/node/src/text/source-text.ts",
+  "packages/records/src/source-text.ts",
   // It imports at its start, by a call because of a circle.
-  "apps/node/src/volume/threads/server/server-main.ts",
+  "packages/volume-node/src/threads/server/server-main.ts",
 ]);
 
 /**

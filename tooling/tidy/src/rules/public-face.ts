@@ -2,10 +2,10 @@ import { type Finding, lineAt, type SourceFile, withoutComments } from "../tree.
 
 const RE_EXPORT = /\s*export\s+(?:type\s+)?(?:\*(?:\s+as\s+\w+)?|\{[^}]*\})\s+from\s+"[^"]+";/y;
 
-/** A package's `src/index.ts` re-exports and nothing else: what it does not name is private. */
+/** A package's `src/index.ts` re-exports and nothing else: what it does not name is private. So do the app's other entries. */
 export function publicFace(files: readonly SourceFile[]): readonly Finding[] {
   return files.flatMap(({ path, text }) => {
-    if (!/^(?:packages|apps|tooling)\/[^/]+\/src\/index\.ts$/.test(path)) return [];
+    if (!/^(?:packages|apps|tooling)\/[^/]+\/src\/index\.ts$|^apps\/node\/src\/open\//.test(path)) return [];
     const code = withoutComments(text).trimEnd();
     RE_EXPORT.lastIndex = 0;
     let end = 0;

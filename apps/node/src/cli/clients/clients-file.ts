@@ -17,9 +17,9 @@ import {
   CLIENTS_PER_KEY,
   parseClientKey,
 } from "@holdfast/remote/internal";
-import { UsageError } from "../../text/errors.ts";
-import { type FieldPair, SettingsFile } from "../../replication/settings-file.ts";
-import { readKeyFile } from "../../replication/sides/key-file.ts";
+import { readKeyFile } from "@holdfast/replication-jobs";
+import { type FieldPair, SettingsFile } from "@holdfast/replication-jobs/settings";
+import { UsageError } from "@holdfast/text";
 
 /** One entry of the file. */
 export interface ListedClient extends Required<Omit<AllowedClient, "key">> {

@@ -10,11 +10,10 @@ import {
   settingsOf,
   type Welcome,
 } from "@holdfast/remote/internal";
-import type { VolumeCaller } from "../../access/access.ts";
-import { clientPorts } from "../../access/client-ports.ts";
-import { UsageError } from "../../text/errors.ts";
+import { readKeyFile } from "@holdfast/replication-jobs";
+import { UsageError } from "@holdfast/text";
+import { clientPorts, type VolumeCaller } from "@holdfast/volume-node/light";
 import type { StoresVolume } from "../reach/stores-volume.ts";
-import { readKeyFile } from "../../replication/sides/key-file.ts";
 
 /** Reads and writes through a member of any host. */
 export class RemoteCaller implements VolumeCaller, StoresVolume {

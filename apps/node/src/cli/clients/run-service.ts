@@ -5,8 +5,8 @@ import { stat } from "node:fs/promises";
 import { CancelledError, type Logger, sleep } from "@holdfast/environment";
 import { nodeClock } from "@holdfast/platform-node";
 import type { AllowedClient } from "@holdfast/remote";
+import { readSettingsText } from "@holdfast/replication-jobs/settings";
 import type { RunningMember, RunService } from "../commands/running-member.ts";
-import { readSettingsText } from "../../replication/settings-file.ts";
 import { parseClients, withKey } from "./clients-file.ts";
 
 /** Polling also sees files on shared file systems, and links that are turned to other files. */

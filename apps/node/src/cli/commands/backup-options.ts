@@ -1,8 +1,7 @@
 /* The options of `holdfast backup` and `holdfast restore`. */
+import { parseCount, parseSize, UsageError } from "@holdfast/text";
 import type { Command } from "commander";
 import { common, type CommonOptions, reachOf, URL_TEXT } from "../options/common-options.ts";
-import { UsageError } from "../../text/errors.ts";
-import { parseCount, parseSize } from "../../text/size.ts";
 
 interface BackupFlags {
   readonly force?: boolean;

@@ -2,14 +2,18 @@
 import { devicePath } from "@holdfast/block-device/internal";
 import { invariant, OWNER_MODE } from "@holdfast/environment/internal";
 import type { BackupInfo, BackupOptions, SkippedDamage } from "@holdfast/member";
-import { MemberCaller } from "../../access/member-caller.ts";
-import { FileError, UsageError } from "../../text/errors.ts";
-import { timeText } from "../../text/text-table.ts";
-import { checkBackupTarget, isTheVolume } from "../../volume/files/backup-target.ts";
-import { writeWholeFile } from "../../volume/files/whole-file.ts";
-import { countSnapshots, LEFT_BEHIND, LEFT_BEHIND_NOTE } from "../../volume/left-behind.ts";
-import { counted } from "../../volume/monitoring/figures.ts";
-import type { Volume } from "../../volume/volume.ts";
+import { FileError, timeText, UsageError } from "@holdfast/text";
+import type { Volume } from "@holdfast/volume-node";
+import {
+  checkBackupTarget,
+  counted,
+  countSnapshots,
+  isTheVolume,
+  LEFT_BEHIND,
+  LEFT_BEHIND_NOTE,
+  MemberCaller,
+  writeWholeFile,
+} from "@holdfast/volume-node/light";
 import { withEnding } from "../ending.ts";
 import { ExitCode } from "../exit-codes.ts";
 import { type Transfer, transferText, withByteProgress } from "../output/byte-progress.ts";

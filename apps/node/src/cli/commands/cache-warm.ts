@@ -7,12 +7,11 @@ import {
   type ObjectProgress,
   type ObjectStore,
 } from "@holdfast/object-store/internal";
+import { formatSize, NotFoundError, UsageError } from "@holdfast/text";
 import { transferText, withByteProgress } from "../output/byte-progress.ts";
-import { NotFoundError, UsageError } from "../../text/errors.ts";
 import { warnOfLeftOut } from "../output/left-out.ts";
 import { type OriginFlags, withOrigin } from "../options/origin-flags.ts";
 import { print, printError, printWarning } from "../output/output.ts";
-import { formatSize } from "../../text/size.ts";
 import { type CallOptions, type StoreCommand, withStores } from "../reach/with-stores.ts";
 import { openCache } from "./cache.ts";
 

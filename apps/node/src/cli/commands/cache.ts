@@ -5,12 +5,9 @@ import {
   type ObjectStore,
   type ObjectStoreOptions,
 } from "@holdfast/object-store";
-import { formatDuration, parseDuration } from "../../text/duration.ts";
-import { UsageError } from "../../text/errors.ts";
+import { formatDuration, formatSize, parseDuration, parseSize, tableLines, UsageError } from "@holdfast/text";
 import { withOrigin } from "../options/origin-flags.ts";
 import { print } from "../output/output.ts";
-import { formatSize, parseSize } from "../../text/size.ts";
-import { tableLines } from "../../text/text-table.ts";
 import { type StoreCommand, type StoresCommand, withStores } from "../reach/with-stores.ts";
 import type { StoresVolume } from "../reach/stores-volume.ts";
 import { deleteObjects } from "./object-names.ts";

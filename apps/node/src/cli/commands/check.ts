@@ -2,8 +2,8 @@
 import { isUtf8 } from "node:buffer";
 import type { CheckReport, DamagedItems, Finding } from "@holdfast/check";
 import { isMemberAddress, needsDisk } from "@holdfast/remote/internal";
-import { checkVolume } from "../../volume/checking/check-volume.ts";
-import { counted } from "../../volume/monitoring/figures.ts";
+import { checkVolume } from "@holdfast/volume-node";
+import { counted } from "@holdfast/volume-node/light";
 import { interruptible } from "../ending.ts";
 import { ExitCode } from "../exit-codes.ts";
 import { type ProgressStyle, transferText, withByteProgress } from "../output/byte-progress.ts";

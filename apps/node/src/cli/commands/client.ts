@@ -5,14 +5,12 @@ import { dirname, resolve } from "node:path";
 import { OWNER_MODE, suggestedCommand, withoutSecrets } from "@holdfast/environment/internal";
 import { open, rename, rm, syncFile } from "@holdfast/host/internal";
 import { checkRights, CLIENTS_MAX, type Grants } from "@holdfast/remote/internal";
+import { readSettingsText } from "@holdfast/replication-jobs/settings";
+import { FileError, NotFoundError, parseCount, tableOr, UsageError } from "@holdfast/text";
+import { makeClientKey } from "@holdfast/volume-node";
 import { type Document, isMap, parseDocument, YAMLMap } from "yaml";
-import { makeClientKey } from "../../access/client-key.ts";
-import { parseCount } from "../../text/size.ts";
-import { tableOr } from "../../text/text-table.ts";
 import { type ListedClient, parseClients, withKey } from "../clients/clients-file.ts";
-import { FileError, NotFoundError, UsageError } from "../../text/errors.ts";
 import { print, printedWarnings } from "../output/output.ts";
-import { readSettingsText } from "../../replication/settings-file.ts";
 
 /** The options of each command. */
 export interface ClientFlags {

@@ -12,8 +12,7 @@ import {
   renameDataset,
   setProperties,
 } from "@holdfast/remote/internal";
-import { tableLines, timeText } from "../../text/text-table.ts";
-import { UsageError } from "../../text/errors.ts";
+import { tableLines, timeText, UsageError } from "@holdfast/text";
 import { forEachOf } from "../options/find-moments.ts";
 import { print } from "../output/output.ts";
 import { type ReachOptions, withAccess, withReadAccess } from "../reach/reach.ts";

@@ -1,6 +1,8 @@
 /* `holdfast df`: shows how the space of a volume is used. */
 import { BLOCK_BYTES } from "@holdfast/environment";
 import { describeDatasets, measureSpace } from "@holdfast/remote/internal";
+import { formatSize, tableLines } from "@holdfast/text";
+import { fullnessWarnings, superOf } from "@holdfast/volume-node/light";
 import {
   blockCountOf,
   type DatasetSpace,
@@ -8,10 +10,6 @@ import {
   unconfirmedBlocks,
   type VolumeSpace,
 } from "@holdfast/volume/internal";
-import { formatSize } from "../../text/size.ts";
-import { tableLines } from "../../text/text-table.ts";
-import { superOf } from "../../volume/files/super-of.ts";
-import { fullnessWarnings } from "../../volume/monitoring/fullness.ts";
 import { print } from "../output/output.ts";
 import { withReadAccess } from "../reach/reach.ts";
 import type { DatasetCommand } from "./dataset.ts";

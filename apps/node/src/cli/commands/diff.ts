@@ -7,9 +7,8 @@ import {
   parseSecondMoment,
   readChanges,
 } from "@holdfast/remote/internal";
-import { LIMIT_MAX, parseLimit } from "../../text/size.ts";
+import { type KeyEncoding, LIMIT_MAX, parseKey, parseLimit } from "@holdfast/text";
 import { guidOf } from "../options/find-moments.ts";
-import { type KeyEncoding, parseKey } from "../options/key-encoding.ts";
 import { toExported, toExportedKey } from "../options/record-format.ts";
 import { itemText, keyText } from "../output/item-text.ts";
 import { toJson, writeOut } from "../output/output.ts";

@@ -1,6 +1,6 @@
 /* The options of `holdfast doctor`. The implementation is loaded on demand. */
+import { parseCount } from "@holdfast/text";
 import type { Command } from "commander";
-import { parseCount } from "../../text/size.ts";
 import { fenceOption, URL_TEXT } from "../options/common-options.ts";
 
 interface DoctorFlags {

@@ -9,9 +9,7 @@ import {
 } from "@holdfast/item-store/internal";
 import { type JournalLoss, PRESENT } from "@holdfast/member/internal";
 import { isMemberAddress, needsDisk } from "@holdfast/remote/internal";
-import { hasEarlierFormat } from "../../volume/files/earlier-format.ts";
-import { modeOfCopy } from "../../volume/files/file-privacy.ts";
-import { writeWholeFile } from "../../volume/files/whole-file.ts";
+import { hasEarlierFormat, modeOfCopy, writeWholeFile } from "@holdfast/volume-node/light";
 import { ExitCode } from "../exit-codes.ts";
 import { pinnedSource } from "../options/find-moments.ts";
 import { toExported } from "../options/record-format.ts";

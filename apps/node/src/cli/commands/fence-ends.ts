@@ -10,11 +10,9 @@ import {
   type UnconfirmedProcess,
 } from "@holdfast/member/internal";
 import { createNodeTransport, nodeClock, nodeRandom } from "@holdfast/platform-node";
-import { openByPlan } from "../../volume/open-volume.ts";
-import { hostEvidence, isOneHost } from "../../volume/fencing/host-evidence.ts";
-import type { LocalSuper } from "../../volume/files/super-of.ts";
+import { openByPlan } from "@holdfast/volume-node/internal";
+import { hostEvidence, isOneHost, type LocalSuper, watchPorts } from "@holdfast/volume-node/light";
 import { joinWith, leave, type ReachOptions } from "../reach/reach.ts";
-import { watchPorts } from "../../volume/watch-ports.ts";
 import { withDevice } from "../reach/with-device.ts";
 
 /** The processes that an operator confirms as ended, and their volume. */

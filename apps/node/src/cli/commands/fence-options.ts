@@ -1,7 +1,7 @@
 /* The options of `holdfast fence`. The implementation is loaded on demand. */
+import { UsageError } from "@holdfast/text";
 import type { Command } from "commander";
 import { common, type CommonOptions, reachOf } from "../options/common-options.ts";
-import { UsageError } from "../../text/errors.ts";
 
 interface FenceFlags extends CommonOptions {
   readonly list?: boolean;

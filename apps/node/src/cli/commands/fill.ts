@@ -1,6 +1,6 @@
 /* `holdfast fill`: fetches for other members, so that only this process needs the origin's credentials. */
 import { PRIVATE_MARK } from "@holdfast/environment/internal";
-import { UsageError } from "../../text/errors.ts";
+import { UsageError } from "@holdfast/text";
 import { runService, type ServiceCommand } from "../reach/lasting-service.ts";
 import { type OriginFlags, withOrigin } from "../options/origin-flags.ts";
 import { openCache } from "./cache.ts";

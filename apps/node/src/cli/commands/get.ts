@@ -1,10 +1,9 @@
 /* `holdfast get`. */
 import type { Entry } from "@holdfast/item-store";
 import { checkItem } from "@holdfast/remote/internal";
-import type { CommandAccess } from "../../access/command-access.ts";
-import { NotFoundError } from "../../text/errors.ts";
+import { type KeyEncoding, nameOfKey, NotFoundError } from "@holdfast/text";
+import type { CommandAccess } from "@holdfast/volume-node/light";
 import { pinnedSource } from "../options/find-moments.ts";
-import { type KeyEncoding, nameOfKey } from "../options/key-encoding.ts";
 import { toExported } from "../options/record-format.ts";
 import { itemText, valueOnTerminal } from "../output/item-text.ts";
 import { toJson, writeOut } from "../output/output.ts";

@@ -1,12 +1,11 @@
 /* `holdfast grow`: enlarges a volume. It always joins as a member, but only after the growth, because a full volume may admit none. */
-import { growDevice, type GrowTarget } from "../../volume/growing/grow-device.ts";
-import { openByPlan } from "../../volume/open-volume.ts";
+import { formatSize, parseSize, UsageError } from "@holdfast/text";
+import { openByPlan } from "@holdfast/volume-node/internal";
+import { growDevice, type GrowTarget } from "@holdfast/volume-node/light";
 import { withByteProgress } from "../output/byte-progress.ts";
 import { interruptible } from "../ending.ts";
-import { UsageError } from "../../text/errors.ts";
 import { print } from "../output/output.ts";
 import { joinWith, leave, type ReachOptions, superForCommand } from "../reach/reach.ts";
-import { formatSize, parseSize } from "../../text/size.ts";
 
 /** The input of `grow`. */
 export interface GrowCommand {

@@ -1,11 +1,9 @@
 /* The options of `holdfast import`. */
+import type { KeyRule, SourceOptions } from "@holdfast/records";
+import { bytesOf, parseCount, UsageError } from "@holdfast/text";
 import { type Command, Option } from "commander";
 import { common, type CommonOptions, reachOf } from "../options/common-options.ts";
 import { formOf, type FormOptions, withValueForm } from "../options/item-flags.ts";
-import { UsageError } from "../../text/errors.ts";
-import type { KeyRule, SourceOptions } from "../import/source-record.ts";
-import { parseCount } from "../../text/size.ts";
-import { bytesOf } from "../../text/typed-words.ts";
 
 interface ImportFlags extends CommonOptions, FormOptions, Pick<SourceOptions, "format" | "at"> {
   readonly dataset: string;

@@ -1,24 +1,24 @@
 /* `holdfast import`. */
 import { HoldfastError } from "@holdfast/environment";
 import { ValueTooLongError } from "@holdfast/item-store";
-import { sizesFor } from "@holdfast/volume/internal";
-import type { CommandAccess } from "../../access/command-access.ts";
-import { UsageError } from "../../text/errors.ts";
-import { tableLines } from "../../text/text-table.ts";
-import { Importer } from "../import/importer.ts";
-import { skippedPathFor, SkippedRecords } from "../import/skipped-records.ts";
 import {
+  type ImportedChange,
+  recordsOf,
   shortened,
   type SourceNotes,
   type SourceOptions,
   type SourceRecord,
-} from "../import/source-record.ts";
-import { recordsOf } from "../import/source-records.ts";
-import { Tallies } from "../import/tallies.ts";
-import { type ImportedChange, toChange } from "../import/to-change.ts";
+  Tallies,
+  toChange,
+} from "@holdfast/records";
+import { textOf } from "@holdfast/records/source-text";
+import { tableLines, UsageError } from "@holdfast/text";
+import type { CommandAccess } from "@holdfast/volume-node/light";
+import { sizesFor } from "@holdfast/volume/internal";
+import { Importer } from "../import/importer.ts";
+import { skippedPathFor, SkippedRecords } from "../import/skipped-records.ts";
 import { openFileInput } from "../input/file-input.ts";
 import { itemCheckOf, type ValueForm, valueInForm } from "../input/readable-items.ts";
-import { textOf } from "../../text/source-text.ts";
 import { valueBytesMaxOf } from "../input/value-input.ts";
 import { type ExportedRecord, toExported } from "../options/record-format.ts";
 import { withByteProgress } from "../output/byte-progress.ts";

@@ -1,8 +1,7 @@
 /* `holdfast init`. */
-import { UsageError } from "../../text/errors.ts";
-import { findVolume, isPlainPath } from "../../open/location.ts";
-import { statOf } from "../../volume/files/folders.ts";
-import { FIRST_SIZE_BYTES } from "../../volume/growing/growth-room.ts";
+import { findVolume, isPlainPath } from "@holdfast/database/internal";
+import { UsageError } from "@holdfast/text";
+import { FIRST_SIZE_BYTES, statOf } from "@holdfast/volume-node/light";
 import { interruptible } from "../ending.ts";
 import { print } from "../output/output.ts";
 

@@ -1,8 +1,7 @@
 /* The options of the commands on items. The implementations are loaded on demand. */
+import { bytesOf, parseDuration, parseLimit, UsageError } from "@holdfast/text";
 import { type Command, Option } from "commander";
-import { parseDuration } from "../../text/duration.ts";
 import { reachOf } from "../options/common-options.ts";
-import { UsageError } from "../../text/errors.ts";
 import {
   atSnapshot,
   boundsOf,
@@ -17,8 +16,6 @@ import {
   withValueForm,
 } from "../options/item-flags.ts";
 import type { ReachOptions } from "../reach/reach.ts";
-import { parseLimit } from "../../text/size.ts";
-import { bytesOf } from "../../text/typed-words.ts";
 import type { GetCommand } from "./get.ts";
 
 interface WriteFlags extends RangeOptions, FormOptions {

@@ -1,6 +1,6 @@
 /* `holdfast count`, and `del` of a range. The member does one step for each request, so the work ends with the command. */
 import { boundsOf, checkItem, deleteItems, firstRange } from "@holdfast/remote/internal";
-import { type CommandAccess, writtenDataset } from "../../access/command-access.ts";
+import { type CommandAccess, writtenDataset } from "@holdfast/volume-node/light";
 import { pinnedSource } from "../options/find-moments.ts";
 import type { Bounds } from "../options/item-flags.ts";
 import { print, printWarning, standardError, textOf } from "../output/output.ts";

@@ -2,11 +2,11 @@
 import { isUtf8 } from "node:buffer";
 import { HoldfastError } from "@holdfast/environment";
 import { checkItem, compareAndSet, deleteKeys, increment, type SentChange } from "@holdfast/remote/internal";
-import { type CommandAccess, writtenDataset } from "../../access/command-access.ts";
+import { nameOfKey } from "@holdfast/text";
+import { type CommandAccess, writtenDataset } from "@holdfast/volume-node/light";
 import { ConditionError, ExitCode, exitCodeFor } from "../exit-codes.ts";
 import { itemCheckOf, jsonExpectationOf, type ValueForm, valueInForm } from "../input/readable-items.ts";
 import { readValue, valueBytesMaxOf } from "../input/value-input.ts";
-import { nameOfKey } from "../options/key-encoding.ts";
 import { toExportedKey } from "../options/record-format.ts";
 import { print } from "../output/output.ts";
 import { type ReachOptions, withAccess } from "../reach/reach.ts";

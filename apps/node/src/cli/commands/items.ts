@@ -2,9 +2,9 @@
  * Commands that print the items of a range.
  */
 import { QUEUES_DATASET } from "@holdfast/job-queue/internal";
-import type { AccessScan } from "../../access/access.ts";
+import type { KeyEncoding } from "@holdfast/text";
+import type { AccessScan } from "@holdfast/volume-node";
 import { itemText } from "../output/item-text.ts";
-import type { KeyEncoding } from "../options/key-encoding.ts";
 import { printWarning, toJson, writeOut } from "../output/output.ts";
 import { type ReachOptions, withReadAccess } from "../reach/reach.ts";
 import { toExported } from "../options/record-format.ts";

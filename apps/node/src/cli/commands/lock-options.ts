@@ -1,10 +1,8 @@
 /* The options of `holdfast lock`. */
+import { parseCount, requirePosix, UsageError } from "@holdfast/text";
+import { DEFAULT_LISTEN_ADDRESS } from "@holdfast/volume-node/locations";
 import { type Command, Option } from "commander";
-import { DEFAULT_LISTEN_ADDRESS } from "../../volume/listen-address.ts";
 import { ExitCode } from "../exit-codes.ts";
-import { UsageError } from "../../text/errors.ts";
-import { parseCount } from "../../text/size.ts";
-import { requirePosix } from "../../text/require-posix.ts";
 import { parseWait, SERVER_WAIT_MS, URL_TEXT } from "../options/common-options.ts";
 
 interface LockFlags {

@@ -5,7 +5,7 @@ import { hexId } from "@holdfast/environment/internal";
 import { checkLockName, type Lock } from "@holdfast/lock-client/internal";
 import { LockTimeoutError, type NamedLockMode } from "@holdfast/lock-protocol";
 import { isMemberAddress } from "@holdfast/remote/internal";
-import type { Volume } from "../../volume/volume.ts";
+import type { Volume } from "@holdfast/volume-node";
 import { withEnding } from "../ending.ts";
 import { CommandStartError, runGuarded } from "../job/guarded-command.ts";
 import { printError, printWarning } from "../output/output.ts";

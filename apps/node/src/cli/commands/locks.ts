@@ -1,12 +1,9 @@
 /* `holdfast locks`: shows the holders and waiters of named locks. */
 import { utf8 } from "@holdfast/environment";
 import { describeCycle, type LockList, NAMED_LOCK_LIMITS } from "@holdfast/lock-protocol/internal";
-import { formatDuration } from "../../text/duration.ts";
-import { UsageError } from "../../text/errors.ts";
+import { formatDuration, rawByteIn, tableOr, UsageError } from "@holdfast/text";
 import { print } from "../output/output.ts";
 import { type ReachOptions, withReadAccess } from "../reach/reach.ts";
-import { tableOr } from "../../text/text-table.ts";
-import { rawByteIn } from "../../text/typed-words.ts";
 
 /** Lists the locks whose names begin with `prefix`. */
 export async function runLocks(

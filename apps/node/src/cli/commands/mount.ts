@@ -3,6 +3,7 @@
  */
 import { CancelledError, onAbort } from "@holdfast/environment/internal";
 import { mountSupervised } from "@holdfast/fuse";
+import { parseCount, requirePosix } from "@holdfast/text";
 import { wordsForChild } from "../call-secrets.ts";
 import { END_SIGNALS, SAME_REQUEST_MS, withEnding } from "../ending.ts";
 import type { ServiceCommand } from "../reach/lasting-service.ts";
@@ -10,8 +11,6 @@ import { LogOutput } from "../output/log-output.ts";
 import { makeLog } from "../output/make-log.ts";
 import { type OriginFlags, withOrigin } from "../options/origin-flags.ts";
 import { textOf } from "../output/output.ts";
-import { parseCount } from "../../text/size.ts";
-import { requirePosix } from "../../text/require-posix.ts";
 
 /** What to mount where. */
 export interface MountCommand extends ServiceCommand {

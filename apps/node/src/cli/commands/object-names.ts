@@ -9,11 +9,9 @@ import {
   type ObjectInfo,
   type ObjectStore,
 } from "@holdfast/object-store/internal";
-import { UsageError } from "../../text/errors.ts";
+import { formatSize, parseLimit, tableLines, UsageError } from "@holdfast/text";
 import { warnOfLeftOut } from "../output/left-out.ts";
 import { print, toJson, writeOut } from "../output/output.ts";
-import { formatSize, parseLimit } from "../../text/size.ts";
-import { tableLines } from "../../text/text-table.ts";
 import { type StoreCommand, type StoresCommand, withStore, withStores } from "../reach/with-stores.ts";
 
 /** The options of `list`. */

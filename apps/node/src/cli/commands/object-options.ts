@@ -1,6 +1,6 @@
 /* The options of `holdfast object`, `cache`, `fill`, `serve` and `mount`. The implementations are loaded on demand. */
+import { DEFAULT_LISTEN_ADDRESS } from "@holdfast/volume-node/locations";
 import { type Command, Option } from "commander";
-import { DEFAULT_LISTEN_ADDRESS } from "../../volume/listen-address.ts";
 import {
   logLevelOption,
   parseWait,

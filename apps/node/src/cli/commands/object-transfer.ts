@@ -1,10 +1,15 @@
 /* `holdfast object put` and `get`. */
 import { isatty } from "node:tty";
+import {
+  type ByteRange,
+  parseRangeSpec,
+  type RangeSpec,
+  rangeWithin,
+  reusedMemory,
+} from "@holdfast/http/internal";
 import { checkObjectName, type ObjectInfo, type ObjectProgress } from "@holdfast/object-store/internal";
-import { type ByteRange, parseRangeSpec, type RangeSpec, rangeWithin } from "../../http/byte-ranges.ts";
-import { reusedMemory } from "../../http/chunk-memory.ts";
+import { UsageError } from "@holdfast/text";
 import { type Transfer, transferText, withByteProgress } from "../output/byte-progress.ts";
-import { UsageError } from "../../text/errors.ts";
 import { openInput } from "../input/object-input.ts";
 import { isStandardOutput, openOutput } from "../output/object-output.ts";
 import { print } from "../output/output.ts";

@@ -1,7 +1,7 @@
 /* The options of `holdfast queue`. The implementations are loaded on demand. */
 import type { JobState } from "@holdfast/job-queue";
+import { parseCount } from "@holdfast/text";
 import { type Command, Option } from "commander";
-import { parseCount } from "../../text/size.ts";
 import { common, type CommonOptions, reachOf } from "../options/common-options.ts";
 
 const QUEUE_TEXT = "the name of a queue";

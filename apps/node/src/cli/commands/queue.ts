@@ -17,13 +17,8 @@ import {
   summaryOf,
 } from "@holdfast/job-queue/internal";
 import { changeQueue, pauseQueue, QUEUE_IDS_MAX, unscheduleQueue } from "@holdfast/remote/internal";
-import type { CommandAccess } from "../../access/command-access.ts";
-import { NotFoundError, UsageError } from "../../text/errors.ts";
-import { tableOr } from "../../text/text-table.ts";
-import { rawByteIn } from "../../text/typed-words.ts";
-import { counted } from "../../volume/monitoring/figures.ts";
-import { limitTexts } from "../../volume/monitoring/queue-words.ts";
-import { readQueues } from "../../volume/monitoring/queues.ts";
+import { NotFoundError, rawByteIn, tableOr, UsageError } from "@holdfast/text";
+import { type CommandAccess, counted, limitTexts, readQueues } from "@holdfast/volume-node/light";
 import { jobLines, jobTable, scheduleTable } from "../output/job-text.ts";
 import { print, printWarning } from "../output/output.ts";
 import { QUEUE_HEAD, queueRow } from "../output/queue-text.ts";

@@ -2,8 +2,8 @@
  * `holdfast renew`: resets the term slots. This is also the remedy when they are used up.
  */
 import { type FenceScope, hexId } from "@holdfast/environment/internal";
-import { openFenceAgent } from "../../volume/fencing/open-fence-agent.ts";
-import { renewTerms } from "../../volume/fencing/renew-terms.ts";
+import { openFenceAgent } from "@holdfast/fences";
+import { renewTerms } from "@holdfast/volume-node";
 import { print, printWarning } from "../output/output.ts";
 
 /** The input of `renew`. */

@@ -4,11 +4,9 @@ import { hexId, pathOperand, suggestedCommand } from "@holdfast/environment/inte
 import type { JournalLoss } from "@holdfast/member/internal";
 import { isMemberAddress, needsDisk } from "@holdfast/remote/internal";
 import type { DatasetLoss } from "@holdfast/volume";
-import { hasEarlierFormat } from "../../volume/files/earlier-format.ts";
-import { counted } from "../../volume/monitoring/figures.ts";
-import type { Volume } from "../../volume/volume.ts";
-import type { RepairReport } from "../../volume/repairing/repair-types.ts";
-import { repairVolume } from "../../volume/repairing/repair-volume.ts";
+import type { RepairReport, Volume } from "@holdfast/volume-node";
+import { repairVolume } from "@holdfast/volume-node/internal";
+import { counted, hasEarlierFormat } from "@holdfast/volume-node/light";
 import { ExitCode } from "../exit-codes.ts";
 import { withByteProgress } from "../output/byte-progress.ts";
 import {

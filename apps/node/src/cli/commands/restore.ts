@@ -11,23 +11,23 @@ import {
   suggestedCommand,
 } from "@holdfast/environment/internal";
 import { type BackupInfo, NoRestError } from "@holdfast/member";
+import { FileError, UsageError } from "@holdfast/text";
+import {
+  openVolume,
+  restoreVolume,
+  type RestoreVolumeOptions,
+  verifyBackup,
+  type Volume,
+} from "@holdfast/volume-node";
+import { ENCODING_PROPERTY, LEFT_BEHIND, LEFT_BEHIND_NOTE, superOf } from "@holdfast/volume-node/light";
+import { DEFAULT_LISTEN_ADDRESS, factsOfPath, FOLDER_LABEL } from "@holdfast/volume-node/locations";
 import { FORMAT_VERSION, VolumeError } from "@holdfast/volume/internal";
-import { LEFT_BEHIND, LEFT_BEHIND_NOTE } from "../../volume/left-behind.ts";
-import { DEFAULT_LISTEN_ADDRESS } from "../../volume/listen-address.ts";
-import { openVolume } from "../../volume/open-volume.ts";
-import type { Volume } from "../../volume/volume.ts";
-import { restoreVolume, type RestoreVolumeOptions, verifyBackup } from "../../volume/restore-volume.ts";
-import { FOLDER_LABEL } from "../../volume/files/volume-in-folder.ts";
-import { ENCODING_PROPERTY } from "../../volume/recorded-encoding.ts";
-import { superOf } from "../../volume/files/super-of.ts";
 import { type ProgressStyle, type Transfer, withByteProgress } from "../output/byte-progress.ts";
 import { interruptible } from "../ending.ts";
-import { FileError, UsageError } from "../../text/errors.ts";
 import { type FileInput, openFileInput } from "../input/file-input.ts";
 import { print, printWarning } from "../output/output.ts";
 import { joinVolume, useAndLeave } from "../reach/reach.ts";
 import { backupText, checkDistinct } from "./backup.ts";
-import { factsOfPath } from "../../volume/files/file-facts.ts";
 
 /** The backup to read. */
 export interface RestoreSource extends ProgressStyle {

@@ -11,8 +11,8 @@ import {
   parseMoment,
   rollBack,
 } from "@holdfast/remote/internal";
-import { MemberCaller } from "../../access/member-caller.ts";
-import { UsageError } from "../../text/errors.ts";
+import { UsageError } from "@holdfast/text";
+import { MemberCaller } from "@holdfast/volume-node/light";
 import { withEnding } from "../ending.ts";
 import { type Transfer, transferText, withByteProgress } from "../output/byte-progress.ts";
 import { print } from "../output/output.ts";

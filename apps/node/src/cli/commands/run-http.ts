@@ -1,9 +1,7 @@
 /* `holdfast run --http`. It listens before the process is a member, so that probes get an answer while it waits for a server. */
 import type { Logger } from "@holdfast/environment";
-import { listenHttp, parseHttpAddress } from "../../http/listener.ts";
-import { checkHostName } from "../../http/object-handler.ts";
-import { StatusSite } from "../../http/status/status-site.ts";
-import type { Volume } from "../../volume/volume.ts";
+import { checkHostName, listenHttp, parseHttpAddress, StatusSite } from "@holdfast/http/internal";
+import type { Volume } from "@holdfast/volume-node";
 import type { HttpCommand, RunningMember, RunService } from "./running-member.ts";
 
 /** A listener that waits for its member. */

@@ -2,10 +2,8 @@
 import type { Logger } from "@holdfast/environment";
 import { nodeClock } from "@holdfast/platform-node";
 import { DirectCaller, type Hosting } from "@holdfast/remote/internal";
-import { CommandAccess } from "../../access/command-access.ts";
-import { LastingVolume } from "../../volume/lasting/lasting-volume.ts";
-import { openVolume, type OpenVolumeOptions } from "../../volume/open-volume.ts";
-import type { Volume } from "../../volume/volume.ts";
+import { openVolume, type OpenVolumeOptions, type Volume } from "@holdfast/volume-node";
+import { CommandAccess, LastingVolume } from "@holdfast/volume-node/light";
 
 /** A caller gets `ReopeningError` after this time, well before a command gives up by itself. */
 const PATIENCE_MS = 5000;

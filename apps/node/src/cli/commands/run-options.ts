@@ -1,10 +1,9 @@
 /* The options of `holdfast run`. */
 import type { FenceScope } from "@holdfast/environment";
 import { checkClientAddress } from "@holdfast/remote/internal";
+import { parseCacheSize, UsageError } from "@holdfast/text";
+import { DEFAULT_LISTEN_ADDRESS } from "@holdfast/volume-node/locations";
 import type { Command } from "commander";
-import { parseCacheSize } from "../../text/size.ts";
-import { DEFAULT_LISTEN_ADDRESS } from "../../volume/listen-address.ts";
-import { UsageError } from "../../text/errors.ts";
 import {
   COPY_TEXT,
   fenceOption,

@@ -1,8 +1,8 @@
 /*
  * The timing of `holdfast run`: a factor for all times, and single times by name.
  */
+import { UsageError } from "@holdfast/text";
 import { checkTiming, DEFAULT_MEMBER_TIMING, type MemberTiming } from "@holdfast/volume/internal";
-import { UsageError } from "../../text/errors.ts";
 
 /** Beyond this factor a fail-over would take many minutes. */
 const FACTOR_MAX = 1000;

@@ -3,11 +3,8 @@
  */
 import { CancelledError, deferred, hexId } from "@holdfast/environment/internal";
 import { currentHost } from "@holdfast/host";
+import { localProof, newSocketAddresses, startAdminServers, superOf } from "@holdfast/volume-node/light";
 import type { Logger } from "pino";
-import { startAdminServers } from "../../access/admin/admin-servers.ts";
-import { newSocketAddresses } from "../../access/admin/admin-socket.ts";
-import { localProof } from "../../access/socket-caller.ts";
-import { superOf } from "../../volume/files/super-of.ts";
 import { onEnding } from "../ending.ts";
 import { ExitCode } from "../exit-codes.ts";
 import { LogOutput } from "../output/log-output.ts";

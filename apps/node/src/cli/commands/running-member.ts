@@ -1,7 +1,7 @@
 /* Types that `holdfast run` and its services share. */
 import type { FenceScope } from "@holdfast/environment";
+import type { LocalSuper } from "@holdfast/volume-node/light";
 import type { Logger } from "pino";
-import type { LocalSuper } from "../../volume/files/super-of.ts";
 import type { RunMembership } from "./run-membership.ts";
 
 /** The input of `run`. */

@@ -1,10 +1,9 @@
 /* `holdfast serve`: objects over HTTP. */
 import { once } from "node:events";
-import { listenHttp, parseHttpAddress } from "../../http/listener.ts";
-import { checkHostName, checkPublicUrl, createObjectHandler } from "../../http/object-handler.ts";
-import { UsageError } from "../../text/errors.ts";
+import { createObjectHandler } from "@holdfast/http";
+import { checkHostName, checkPublicUrl, listenHttp, parseHttpAddress } from "@holdfast/http/internal";
+import { parseCount, UsageError } from "@holdfast/text";
 import { runService, type ServiceCommand } from "../reach/lasting-service.ts";
-import { parseCount } from "../../text/size.ts";
 
 /** The options of `serve`. */
 export interface ServeFlags {

@@ -1,8 +1,8 @@
 /* `holdfast shrink`. */
-import { formatSize } from "../../text/size.ts";
-import { locationOf } from "../../volume/files/volume-in-folder.ts";
-import { Growth } from "../../open/growth.ts";
-import { shrinkFolder } from "../../volume/shrinking/shrink-folder.ts";
+import { Growth } from "@holdfast/database/internal";
+import { formatSize } from "@holdfast/text";
+import { shrinkFolder } from "@holdfast/volume-node/internal";
+import { locationOf } from "@holdfast/volume-node/locations";
 import { interruptible } from "../ending.ts";
 import { print } from "../output/output.ts";
 import { joinWith, type ReachOptions, superForCommand } from "../reach/reach.ts";

@@ -1,8 +1,8 @@
 /* The options of the commands on snapshots. The implementations are loaded on demand. */
 import { existsSync } from "node:fs";
+import { UsageError } from "@holdfast/text";
 import type { Command } from "commander";
 import { common, withKeyEncoding } from "../options/common-options.ts";
-import { UsageError } from "../../text/errors.ts";
 import { commandOf, type DatasetFlags } from "./dataset-options.ts";
 import type { DiffFlags } from "./diff.ts";
 import type { RestoreCommand } from "./rollback.ts";

@@ -12,8 +12,7 @@ import {
   type Sign,
   takeSnapshots,
 } from "@holdfast/remote/internal";
-import { tableOr, timeText } from "../../text/text-table.ts";
-import { NotFoundError, UsageError } from "../../text/errors.ts";
+import { NotFoundError, tableOr, timeText, UsageError } from "@holdfast/text";
 import { findBookmarks, findSnapshots, forEachOf, parseSelection } from "../options/find-moments.ts";
 import { print } from "../output/output.ts";
 import { withAccess, withReadAccess } from "../reach/reach.ts";

@@ -2,12 +2,10 @@
 import { HoldfastError, sleep, visible } from "@holdfast/environment";
 import { nodeClock } from "@holdfast/platform-node";
 import { takeOverview } from "@holdfast/remote/internal";
-import type { CommandAccess } from "../../access/command-access.ts";
-import { formatBlocks, parseCount } from "../../text/size.ts";
-import { timeText } from "../../text/text-table.ts";
-import { healthOf } from "../../volume/monitoring/health.ts";
-import type { Overview } from "../../volume/monitoring/overview.ts";
-import { defaultName } from "../../volume/node-member.ts";
+import { formatBlocks, parseCount, timeText } from "@holdfast/text";
+import type { Overview } from "@holdfast/volume-node";
+import { defaultName } from "@holdfast/volume-node/internal";
+import { type CommandAccess, healthOf } from "@holdfast/volume-node/light";
 import { withEnding } from "../ending.ts";
 import { type Health, healthLines } from "../output/health-text.ts";
 import { toJson, writeOut } from "../output/output.ts";

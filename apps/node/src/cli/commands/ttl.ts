@@ -1,7 +1,6 @@
 /* `holdfast ttl`. */
 import { checkItem, getLifetime, lifetimeOf, refuseMoment } from "@holdfast/remote/internal";
-import { NotFoundError } from "../../text/errors.ts";
-import { nameOfKey } from "../options/key-encoding.ts";
+import { nameOfKey, NotFoundError } from "@holdfast/text";
 import { toExportedKey } from "../options/record-format.ts";
 import { print } from "../output/output.ts";
 import { type ReachOptions, withReadAccess } from "../reach/reach.ts";

@@ -5,11 +5,10 @@
  * this command may elect itself with one vote, change the number, and leave.
  */
 import { blockOffset } from "@holdfast/environment";
+import { superOf, watchPorts } from "@holdfast/volume-node/light";
 import { layoutFor, livingVoters, quorumRegionOf, type SuperBlock } from "@holdfast/volume/internal";
-import { superOf } from "../../volume/files/super-of.ts";
 import { print } from "../output/output.ts";
 import { type ReachOptions, withAccess } from "../reach/reach.ts";
-import { watchPorts } from "../../volume/watch-ports.ts";
 import { withDevice } from "../reach/with-device.ts";
 
 /** The input of `tune`. */

@@ -4,19 +4,22 @@
 import { devicePath, warnOfMount } from "@holdfast/block-device/internal";
 import { hexId } from "@holdfast/environment/internal";
 import { measureSpace } from "@holdfast/remote/internal";
+import { formatBlocks, formatSize } from "@holdfast/text";
+import { defaultName } from "@holdfast/volume-node/internal";
+import {
+  copyOnWriteOf,
+  durabilityOf,
+  durabilityText,
+  fullnessWarnings,
+  healthOf,
+  hungWarnings,
+  makeVolumeBy,
+  noticeLog,
+  readQueues,
+} from "@holdfast/volume-node/light";
+import { givenLabel } from "@holdfast/volume-node/locations";
 import { longWaitText, type MemberStatus, type StatusReply } from "@holdfast/volume/internal";
-import { formatBlocks, formatSize } from "../../text/size.ts";
-import { copyOnWriteOf } from "../../volume/files/copy-on-write.ts";
-import { givenLabel } from "../../volume/files/volume-in-folder.ts";
-import { makeVolumeBy } from "../../volume/make-volume.ts";
-import { fullnessWarnings } from "../../volume/monitoring/fullness.ts";
-import { hungWarnings } from "../../volume/monitoring/warnings.ts";
-import { durabilityOf, durabilityText } from "../../volume/monitoring/durability.ts";
-import { healthOf } from "../../volume/monitoring/health.ts";
-import { readQueues } from "../../volume/monitoring/queues.ts";
 import { sourceOfAccess } from "../reach/queue-source.ts";
-import { defaultName } from "../../volume/node-member.ts";
-import { noticeLog } from "../../volume/notices.ts";
 import { interruptible } from "../ending.ts";
 import { healthLines } from "../output/health-text.ts";
 import { print, printWarning } from "../output/output.ts";

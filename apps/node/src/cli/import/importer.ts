@@ -3,8 +3,8 @@
  * later one stays. A batch applies its changes in order. Batches under way are not ordered among each other, hence a
  * key that is under way waits.
  */
-import type { CommandAccess } from "../../access/command-access.ts";
-import type { ImportedChange } from "./to-change.ts";
+import type { ImportedChange } from "@holdfast/records";
+import type { CommandAccess } from "@holdfast/volume-node/light";
 
 /** Batches under way at a time: the journal writes of several go together. */
 const BATCHES_IN_FLIGHT = 4;

@@ -1,10 +1,9 @@
 /* The records that `--skip-invalid` passes over: their count, and a file of JSON lines that is made for the first of them. */
 import { closeSync, existsSync, openSync, writeFileSync } from "node:fs";
 import { basename } from "node:path";
-import { modeOfCopy } from "../../volume/files/file-privacy.ts";
-import { FileError } from "../../text/errors.ts";
-import { bytesOf } from "../../text/typed-words.ts";
-import type { SourceRecord } from "./source-record.ts";
+import type { SourceRecord } from "@holdfast/records";
+import { bytesOf, FileError } from "@holdfast/text";
+import { modeOfCopy } from "@holdfast/volume-node/light";
 
 /** A free name in the working directory, after the source. */
 export function skippedPathFor(source: string): string {

@@ -5,10 +5,9 @@ import { addAbortSignal, pipeline } from "node:stream";
 import { createGunzip } from "node:zlib";
 import { HoldfastError } from "@holdfast/environment";
 import type { ObjectProgress } from "@holdfast/object-store";
-import { FileError } from "../../text/errors.ts";
+import { bytesOf, FileError } from "@holdfast/text";
+import { factsOfDescriptor } from "@holdfast/volume-node/locations";
 import { openInput } from "./object-input.ts";
-import { bytesOf } from "../../text/typed-words.ts";
-import { factsOfDescriptor } from "../../volume/files/file-facts.ts";
 
 /** A source of bytes. */
 export interface FileInput {

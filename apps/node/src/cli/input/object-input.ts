@@ -8,9 +8,8 @@ import { Socket } from "node:net";
 import { addAbortSignal } from "node:stream";
 import { isatty, ReadStream } from "node:tty";
 import { promisify } from "node:util";
-import { FileError } from "../../text/errors.ts";
-import { bytesOf } from "../../text/typed-words.ts";
-import { factsOfDescriptor } from "../../volume/files/file-facts.ts";
+import { bytesOf, FileError } from "@holdfast/text";
+import { factsOfDescriptor } from "@holdfast/volume-node/locations";
 
 /** An open input. */
 export interface ObjectInput {

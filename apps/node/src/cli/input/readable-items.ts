@@ -1,10 +1,14 @@
 /* Keeps a command from writing an item that the programs of its dataset cannot read: one such item would make each of their scans fail. */
+import { STRUCTURED } from "@holdfast/database/internal";
 import { Expectation } from "@holdfast/item-store/internal";
 import { describeDatasets } from "@holdfast/remote/internal";
-import type { CommandAccess } from "../../access/command-access.ts";
-import { STRUCTURED } from "../../open/structured/codec.ts";
-import { UsageError } from "../../text/errors.ts";
-import { problemOfItem, type RecordedEncoding, recordedEncodingOf } from "../../volume/recorded-encoding.ts";
+import { UsageError } from "@holdfast/text";
+import {
+  type CommandAccess,
+  problemOfItem,
+  type RecordedEncoding,
+  recordedEncodingOf,
+} from "@holdfast/volume-node/light";
 
 /** "checked": as given, if programs can read it. "string": as a string of JSON. "raw": as given, in any case. */
 export type ValueForm = "checked" | "string" | "raw";

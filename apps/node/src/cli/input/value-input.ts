@@ -1,8 +1,7 @@
 import { HoldfastError } from "@holdfast/environment";
 import { ITEM_VALUE_BYTES_MAX, LONG_VALUE_BYTES_MAX, ValueTooLongError } from "@holdfast/item-store/internal";
-import { FileError } from "../../text/errors.ts";
+import { bytesOf, FileError } from "@holdfast/text";
 import type { ReachOptions } from "../reach/reach.ts";
-import { bytesOf } from "../../text/typed-words.ts";
 
 /** An input that is too long is counted up to this limit, to report its size. The input may be endless. */
 const COUNTED_BYTES_MAX = 64 * 1024 * 1024;

@@ -1,9 +1,9 @@
 /* Manual pages in man(7), from the declarations that also give `--help`. */
 import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import { FileError } from "@holdfast/text";
 import { RELEASE } from "@holdfast/volume/release";
 import type { Command } from "commander";
-import { FileError } from "../../text/errors.ts";
 
 /** Characters that roff would interpret, or would typeset as other characters that a shell does not accept. */
 const ESCAPES: Readonly<Record<string, string>> = {

@@ -8,9 +8,8 @@ import {
   type ObjectInfo,
   type ObjectStore,
 } from "@holdfast/object-store/internal";
+import { hasFolder, listFiles, type NamedPath, parsePath } from "@holdfast/volume-node/light";
 import { lookUpInCache } from "./cache-lookup.ts";
-import { type NamedPath, parsePath } from "../../volume/objects/file-names.ts";
-import { hasFolder, listFiles } from "../../volume/objects/folder-listing.ts";
 import { isGone, throwAsErrno } from "./store-errors.ts";
 
 /** At most one log line in this interval, for all waiting programs together. */

@@ -1,9 +1,8 @@
 /* The arguments and options that the commands on an open volume share. */
+import { KEY_ENCODINGS, parseCount } from "@holdfast/text";
+import { DEFAULT_LISTEN_ADDRESS } from "@holdfast/volume-node/locations";
 import { type Command, Option } from "commander";
-import { DEFAULT_LISTEN_ADDRESS } from "../../volume/listen-address.ts";
-import { KEY_ENCODINGS } from "./key-encoding.ts";
 import type { ReachOptions } from "../reach/reach.ts";
-import { parseCount } from "../../text/size.ts";
 
 /** The options of {@link common}, as they were typed. */
 export interface CommonOptions {

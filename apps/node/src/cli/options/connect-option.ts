@@ -1,7 +1,7 @@
 /* `--connect ADDRESS` replaces the volume argument. It may come before or after the command's name. */
 import { isMemberAddress } from "@holdfast/remote/internal";
+import { UsageError } from "@holdfast/text";
 import type { Command } from "commander";
-import { UsageError } from "../../text/errors.ts";
 
 const FLAG = "--connect";
 

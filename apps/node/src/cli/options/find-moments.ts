@@ -11,7 +11,7 @@ import {
   parseMoment,
   type Sign,
 } from "@holdfast/remote/internal";
-import type { CommandAccess } from "../../access/command-access.ts";
+import type { CommandAccess } from "@holdfast/volume-node/light";
 import { ExitCode, exitCodeFor } from "../exit-codes.ts";
 
 /** Without a dataset, all datasets; without a name, all their moments. */

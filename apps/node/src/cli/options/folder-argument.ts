@@ -1,6 +1,7 @@
 /* Lets commands take the folder of a database as its <url>. */
 import { existsSync } from "node:fs";
 import { DeviceError, pathOperand, suggestedCommand } from "@holdfast/environment/internal";
+import { VOLUME_NAME, volumeInFolder } from "@holdfast/volume-node/locations";
 import type { Command } from "commander";
 
 /** How the driver ends its message on a missing path. */
@@ -17,10 +18,10 @@ export function acceptFolders(command: Command): void {
   command.hook("preAction", async (_, called) => {
     const url: unknown = command.processedArgs[place];
     if (called !== command || typeof url !== "string") return;
-    // Loaded on demand, as the commands are.
-    const { VOLUME_NAME, volumeInFolder } = await import("../../volume/files/volume-in-folder.ts");
     const path = volumeInFolder(url);
     if (path === undefined) {
+      // Loaded on demand, as the commands are.
+      const { isGrowingFile } = await import("./growing-file.ts");
       if (await isGrowingFile(url)) command.setOptionValue("isFolder", true);
       return;
     }
@@ -45,14 +46,4 @@ export function withFolderHint(error: unknown): unknown {
 
 function creationHint(folder: string): string {
   return `to create a database there, run ${suggestedCommand(["holdfast", "init", pathOperand(folder)])}`;
-}
-
-async function isGrowingFile(url: string): Promise<boolean> {
-  const { devicePath } = await import("@holdfast/block-device");
-  const { factsOfPath } = await import("../../volume/files/file-facts.ts");
-  const { isOfFolder } = await import("../../volume/files/super-of.ts");
-  const path = devicePath(url);
-  return (
-    path !== undefined && existsSync(path) && factsOfPath(path)?.isFile() === true && (await isOfFolder(url))
-  );
 }

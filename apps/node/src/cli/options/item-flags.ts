@@ -1,11 +1,10 @@
 /* The arguments and options that the commands on items share. */
 import { sourceOf } from "@holdfast/remote/internal";
+import { type KeyEncoding, parseKey, UsageError } from "@holdfast/text";
 import { type Command, Option } from "commander";
 import type { ItemsTarget } from "../commands/items.ts";
 import type { ValueForm } from "../input/readable-items.ts";
-import { UsageError } from "../../text/errors.ts";
 import { common, type CommonOptions, withKeyEncoding } from "./common-options.ts";
-import { type KeyEncoding, parseKey } from "./key-encoding.ts";
 
 /** The options of {@link onItems} and {@link atSnapshot}. */
 export interface ItemOptions extends CommonOptions {

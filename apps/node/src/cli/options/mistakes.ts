@@ -2,10 +2,9 @@
  * Mistakes in a call that every command refuses: repeated options, empty values, and the errors of the parser.
  */
 import { HIDDEN } from "@holdfast/environment/internal";
+import { rawByteIn, UsageError } from "@holdfast/text";
 import type { Command, CommanderError } from "commander";
 import { treatAsData } from "../call-secrets.ts";
-import { UsageError } from "../../text/errors.ts";
-import { rawByteIn } from "../../text/typed-words.ts";
 
 /** Options that mean something when they are empty. */
 const MAY_BE_EMPTY: ReadonlySet<string> = new Set(["label", "prefix", "number", "if-equals"]);

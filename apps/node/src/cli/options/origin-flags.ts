@@ -1,7 +1,7 @@
 /* The origin that a user names on the command line, with its credentials. */
 import type { Origin } from "@holdfast/environment";
-import { openOrigin } from "../../volume/origins/open-origin.ts";
-import { UsageError } from "../../text/errors.ts";
+import { UsageError } from "@holdfast/text";
+import { openOrigin } from "@holdfast/volume-node";
 
 /** `--origin`, `--header` and `--ca-file`. */
 export interface OriginFlags {
@@ -35,7 +35,7 @@ export async function withOrigin<T>(
 
 async function linesOf(word: string): Promise<readonly string[]> {
   if (!word.startsWith("@")) return [word];
-  const { readSettingsText } = await import("../../replication/settings-file.ts");
+  const { readSettingsText } = await import("@holdfast/replication-jobs/settings");
   return (await readSettingsText(word.slice(1))).split("\n").filter((line) => line.trim() !== "");
 }
 

@@ -1,9 +1,8 @@
 /* Progress of a transfer on stderr: one line that is rewritten on a terminal, else a line every few seconds. */
 import { visible } from "@holdfast/environment";
 import type { ObjectProgress } from "@holdfast/object-store";
-import { formatDuration } from "../../text/duration.ts";
+import { formatDuration, formatSize } from "@holdfast/text";
 import { standardError, toJson } from "./output.ts";
-import { formatSize } from "../../text/size.ts";
 
 /** How progress is shown. */
 export interface ProgressStyle {

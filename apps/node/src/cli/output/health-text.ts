@@ -1,9 +1,7 @@
 /* The first lines of a status. Scripts find the later lines by their first words, so these lines begin with different words. */
-import { durabilityText, type ProcessDurability } from "../../volume/monitoring/durability.ts";
-import type { DatabaseStatus, ProcessStatus } from "../../volume/monitoring/health.ts";
-import { formatDuration } from "../../text/duration.ts";
-import { formatSize } from "../../text/size.ts";
-import { timeText } from "../../text/text-table.ts";
+import { formatDuration, formatSize, timeText } from "@holdfast/text";
+import type { DatabaseStatus, ProcessDurability, ProcessStatus } from "@holdfast/volume-node";
+import { durabilityText } from "@holdfast/volume-node/light";
 import { queuesLines } from "./queue-text.ts";
 
 /** The parts of a {@link DatabaseStatus} that the lines show. */

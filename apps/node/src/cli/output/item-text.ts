@@ -2,7 +2,7 @@
 import { isUtf8 } from "node:buffer";
 import { visible } from "@holdfast/environment";
 import type { Entry } from "@holdfast/item-store";
-import type { KeyEncoding } from "../options/key-encoding.ts";
+import type { KeyEncoding } from "@holdfast/text";
 
 const MARK = "base64:";
 

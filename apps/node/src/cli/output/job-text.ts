@@ -1,7 +1,7 @@
 /* Jobs and schedules as lines of text. */
 import type { JobInfo, Schedule } from "@holdfast/job-queue/internal";
-import { tableOr, timeText } from "../../text/text-table.ts";
-import { shortened, timingText } from "../../volume/monitoring/queue-words.ts";
+import { tableOr, timeText } from "@holdfast/text";
+import { shortened, timingText } from "@holdfast/volume-node/light";
 
 /** The characters of a value or of an error in a row of a table. */
 const SHOWN_LENGTH_MAX = 60;

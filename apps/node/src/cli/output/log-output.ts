@@ -12,7 +12,7 @@
 import { constants, openSync, write, writeSync } from "node:fs";
 import { hasCode } from "@holdfast/environment/internal";
 import { currentHost } from "@holdfast/host";
-import { factsOfDescriptor } from "../../volume/files/file-facts.ts";
+import { factsOfDescriptor } from "@holdfast/volume-node/locations";
 
 /** Limit on queued lines, in bytes. Further lines are dropped. */
 const WAITING_BYTES_MAX: number = 1024 * 1024;

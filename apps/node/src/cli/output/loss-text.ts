@@ -5,7 +5,7 @@ import { hexId } from "@holdfast/environment/internal";
 import { type LostItems, lostItemsText, shownKey } from "@holdfast/item-store/internal";
 import type { JournalLoss } from "@holdfast/member/internal";
 import type { DatasetLoss } from "@holdfast/volume";
-import { counted } from "../../volume/monitoring/figures.ts";
+import { counted } from "@holdfast/volume-node/light";
 
 /** One line for each known key, and one for the others. `holders` names datasets and snapshots. */
 export function lostItemLines(verb: string, holders: string, lost: LostItems): readonly string[] {

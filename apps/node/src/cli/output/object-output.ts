@@ -10,13 +10,10 @@ import { sep } from "node:path";
 import { devicePath } from "@holdfast/block-device/internal";
 import { OWNER_MODE, unlessAborted } from "@holdfast/environment/internal";
 import { open, rename, rm, syncFileData } from "@holdfast/host/internal";
-import { isTheVolume } from "../../volume/files/backup-target.ts";
-import { modeOfCopy } from "../../volume/files/file-privacy.ts";
-import { FileError } from "../../text/errors.ts";
+import { bytesOf, FileError } from "@holdfast/text";
+import { isTheVolume, modeOfCopy } from "@holdfast/volume-node/light";
+import { endsAsFolder, factsOfPath } from "@holdfast/volume-node/locations";
 import { writeOut, writeTo } from "./output.ts";
-import { bytesOf } from "../../text/typed-words.ts";
-import { factsOfPath } from "../../volume/files/file-facts.ts";
-import { endsAsFolder } from "../../volume/files/volume-in-folder.ts";
 
 /** Writes all chunks, or stops when the reader of a pipe closes it. A chunk may be reused once the next one is requested. */
 export type ObjectOutput = (chunks: AsyncIterable<Uint8Array>, signal: AbortSignal) => Promise<void>;

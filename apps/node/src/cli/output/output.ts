@@ -14,9 +14,9 @@ import {
   visibleJson,
 } from "@holdfast/environment/internal";
 import { currentHost } from "@holdfast/host";
+import { warningText } from "@holdfast/text";
+import { factsOfDescriptor } from "@holdfast/volume-node/locations";
 import { concealed } from "../call-secrets.ts";
-import { factsOfDescriptor } from "../../volume/files/file-facts.ts";
-import { warningText } from "../../text/warning-text.ts";
 
 /** Writes a document: one line of JSON with `--json`, else the lines of text. */
 export async function print(isJson: boolean, document: unknown, lines: readonly string[]): Promise<void> {

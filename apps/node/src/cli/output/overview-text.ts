@@ -1,10 +1,8 @@
 /* An overview for a terminal. The lists that may be long come last. */
 import { CALL_KINDS } from "@holdfast/item-store";
-import { CALL_TITLES, counted, formatLatency, formatRate } from "../../volume/monitoring/figures.ts";
-import type { Claimant, Overview } from "../../volume/monitoring/overview.ts";
-import { formatDuration } from "../../text/duration.ts";
-import { formatSize } from "../../text/size.ts";
-import { tableLines } from "../../text/text-table.ts";
+import { formatDuration, formatSize, tableLines } from "@holdfast/text";
+import type { Overview } from "@holdfast/volume-node";
+import { CALL_TITLES, type Claimant, counted, formatLatency, formatRate } from "@holdfast/volume-node/light";
 import { QUEUE_HEAD, queueRow } from "./queue-text.ts";
 
 type Row = readonly string[];

@@ -1,6 +1,6 @@
 /* Queues as lines of text. */
-import { formatDuration } from "../../text/duration.ts";
-import type { QueueStatus } from "../../volume/monitoring/queues.ts";
+import { formatDuration } from "@holdfast/text";
+import type { QueueStatus } from "@holdfast/volume-node";
 
 /** The head of a table of queues. */
 export const QUEUE_HEAD: readonly string[] = [

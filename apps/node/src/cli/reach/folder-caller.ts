@@ -1,6 +1,7 @@
 /* A command's own membership in the folder of a database: the volume grows and takes long values, as it does under `open`. */
 import { realpath } from "node:fs/promises";
 import { devicePath } from "@holdfast/block-device/internal";
+import { Growth, withRoom } from "@holdfast/database/internal";
 import {
   type Call,
   type CallOptions,
@@ -10,13 +11,9 @@ import {
   type Write,
   writeItems,
 } from "@holdfast/remote/internal";
-import { MemberCaller } from "../../access/member-caller.ts";
-import { Growth } from "../../open/growth.ts";
-import { withRoom } from "../../open/remedies.ts";
-import { capPathOf, readCap } from "../../volume/growing/size-cap.ts";
-import { FileError } from "../../text/errors.ts";
-import type { OpenVolumeOptions } from "../../volume/open-volume.ts";
-import type { Volume } from "../../volume/volume.ts";
+import { FileError } from "@holdfast/text";
+import type { OpenVolumeOptions, Volume } from "@holdfast/volume-node";
+import { capPathOf, MemberCaller, readCap } from "@holdfast/volume-node/light";
 
 /** Beside a batch, these calls make one write, so that a refusal has done nothing. */
 const SINGLE_WRITES: ReadonlySet<number> = new Set([compareAndSet.command, increment.command]);

@@ -2,11 +2,11 @@
 import { deferred, hexId, sleep } from "@holdfast/environment/internal";
 import { type JournalLoss, type Member, unconfirmedEnds } from "@holdfast/member/internal";
 import { nodeClock } from "@holdfast/platform-node";
-import { openByPlan, type OpenVolumeOptions } from "../../volume/open-volume.ts";
-import type { Volume } from "../../volume/volume.ts";
+import type { OpenVolumeOptions, Volume } from "@holdfast/volume-node";
+import { openByPlan } from "@holdfast/volume-node/internal";
+import { watchPorts } from "@holdfast/volume-node/light";
 import { UnavailableError } from "../exit-codes.ts";
 import { type ReachOptions, withOwnVolume } from "./reach.ts";
-import { watchPorts } from "../../volume/watch-ports.ts";
 import { withDevice } from "./with-device.ts";
 
 /** The pause between two questions about a replay. */

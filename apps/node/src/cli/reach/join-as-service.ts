@@ -1,5 +1,5 @@
 import type { Logger } from "@holdfast/environment";
-import { type LastingObjects, openLastingObjects } from "../../volume/objects/lasting-objects.ts";
+import { type LastingObjects, openLastingObjects } from "@holdfast/volume-node/internal";
 
 /** How a service takes part in the volume. */
 export interface ServiceMembership {

@@ -1,11 +1,13 @@
 import { openBlockDevice } from "@holdfast/block-device";
 import { NoRestError, type RestingPorts, VolumeAtRest } from "@holdfast/member/internal";
+import {
+  type LocalSuper,
+  type MemberCaller,
+  RestingCaller,
+  restingPorts,
+  type VolumeCaller,
+} from "@holdfast/volume-node/light";
 import { fenceRemedy, FORMAT_VERSION, needsRenewal, type SuperBlock } from "@holdfast/volume/internal";
-import type { VolumeCaller } from "../../access/access.ts";
-import type { MemberCaller } from "../../access/member-caller.ts";
-import { RestingCaller } from "../../access/resting-caller.ts";
-import type { LocalSuper } from "../../volume/files/super-of.ts";
-import { restingPorts } from "../../volume/resting-ports.ts";
 
 /** Opens the volume for reading if no process has it open. */
 export async function openAtRest(

@@ -3,7 +3,7 @@
  * concern the user are printed at once.
  */
 import { type Logger, messageOf, pathOperand, suggestedCommand } from "@holdfast/environment/internal";
-import { noticeOf } from "../../volume/notices.ts";
+import { noticeOf } from "@holdfast/volume-node/light";
 
 /** Events that are printed although the command continues. */
 const TOLD: ReadonlySet<unknown> = new Set(["volume.is-copy"]);

@@ -6,9 +6,8 @@
 import { hexId, signalWithin, sleep, unlessAborted } from "@holdfast/environment/internal";
 import { nodeClock } from "@holdfast/platform-node";
 import { type Call, type CallOptions, describeDatasets, readStatus } from "@holdfast/remote/internal";
+import { fullnessWarnings, type VolumeCaller } from "@holdfast/volume-node/light";
 import { type LongWait, longWaitText, type StatusReply } from "@holdfast/volume/internal";
-import type { VolumeCaller } from "../../access/access.ts";
-import { fullnessWarnings } from "../../volume/monitoring/fullness.ts";
 import { UnavailableError } from "../exit-codes.ts";
 
 const PROBE_EVERY_MS = 1000;

@@ -2,8 +2,7 @@
 import { utf8 } from "@holdfast/environment";
 import type { TextItem, TextReads } from "@holdfast/item-store/internal";
 import { describeDatasets } from "@holdfast/remote/internal";
-import type { CommandAccess } from "../../access/command-access.ts";
-import type { QueueSource } from "../../volume/monitoring/queues.ts";
+import type { CommandAccess, QueueSource } from "@holdfast/volume-node/light";
 
 /** The way through a command's access, which may be to a volume at rest. */
 export function sourceOfAccess(access: CommandAccess): QueueSource {

@@ -7,16 +7,21 @@ import { deferred, DeviceError, onAbort, signalWithin, SILENT_LOGGER } from "@ho
 import { openNewestCommit } from "@holdfast/member/internal";
 import { isMemberAddress } from "@holdfast/remote/internal";
 import type { SuperBlock } from "@holdfast/volume";
-import type { VolumeCaller } from "../../access/access.ts";
-import { isAbandoned, removeSocket, socketAddresses } from "../../access/admin/admin-socket.ts";
-import { CommandAccess } from "../../access/command-access.ts";
-import { MemberCaller } from "../../access/member-caller.ts";
-import { localProof, socketCaller } from "../../access/socket-caller.ts";
-import { hasEarlierFormat } from "../../volume/files/earlier-format.ts";
-import { type LocalSuper, superOf } from "../../volume/files/super-of.ts";
-import { noticeLog } from "../../volume/notices.ts";
-import type { OpenVolumeOptions } from "../../volume/open-volume.ts";
-import type { Volume } from "../../volume/volume.ts";
+import type { OpenVolumeOptions, Volume } from "@holdfast/volume-node";
+import {
+  CommandAccess,
+  hasEarlierFormat,
+  isAbandoned,
+  localProof,
+  type LocalSuper,
+  MemberCaller,
+  noticeLog,
+  removeSocket,
+  socketAddresses,
+  socketCaller,
+  superOf,
+  type VolumeCaller,
+} from "@holdfast/volume-node/light";
 import type { RemoteCaller } from "../clients/remote-caller.ts";
 import { withEnding } from "../ending.ts";
 import { UnavailableError } from "../exit-codes.ts";
@@ -106,7 +111,7 @@ export function withOwnVolume<T>(
 ): Promise<T> {
   return withEnding(async (ending) => {
     const found = await superForCommand(url, options);
-    const open = options.open ?? (await import("../../volume/open-volume.ts")).openVolume;
+    const open = options.open ?? (await import("./joining.ts")).openVolume;
     const volume = await joinWith(open, { ...options, purpose: "any", url, found }, ending);
     const access = patientCaller(new MemberCaller(volume), { ...options, url }, ending);
     return await useAndLeave(access, options.isJson, () =>
@@ -275,7 +280,7 @@ export async function joinVolume(
   ending: AbortSignal,
 ): Promise<Volume> {
   // A command that goes through a running member never loads the engine.
-  const { openVolume } = await import("../../volume/open-volume.ts");
+  const { openVolume } = await import("./joining.ts");
   return await joinWith(openVolume, { ...options, url, found }, ending);
 }
 
@@ -320,7 +325,7 @@ export async function joinWith<T>(
 
 /** Reads a volume from the device alone, although members may run. */
 export async function openBesideMembers(url: string, { superBlock, device }: LocalSuper): Promise<Volume> {
-  const { openByPlan } = await import("../../volume/open-volume.ts");
+  const { openByPlan } = await import("./joining.ts");
   return await openByPlan(
     url,
     { fsid: superBlock.fsid, device, isReadOnly: true },

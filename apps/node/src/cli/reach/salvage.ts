@@ -3,10 +3,10 @@ import { type OpenedBlockDevice, openBlockDevice } from "@holdfast/block-device"
 import { type JournalLoss, journalLosses, openSalvaged } from "@holdfast/member/internal";
 import { readSuper, type SuperBlock, VOLUME_FORMAT_HASH } from "@holdfast/volume";
 import { nodeClock } from "@holdfast/platform-node";
-import { Volume } from "../../volume/volume.ts";
-import type { RepairParts } from "../../volume/repairing/repair-volume.ts";
+import { Volume } from "@holdfast/volume-node";
+import type { RepairParts } from "@holdfast/volume-node/internal";
+import { watchPorts } from "@holdfast/volume-node/light";
 import { withEnding } from "../ending.ts";
-import { watchPorts } from "../../volume/watch-ports.ts";
 import { withDevice } from "./with-device.ts";
 
 /** A volume as a repair of its journals would leave it. Closing `volume` closes the device. */

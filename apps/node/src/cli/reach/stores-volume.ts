@@ -1,4 +1,4 @@
-import type { LastingObjects } from "../../volume/objects/lasting-objects.ts";
+import type { LastingObjects } from "@holdfast/volume-node/internal";
 
 /** The stores of a volume, through a membership or with `--connect`. */
 export type StoresVolume = Omit<LastingObjects, "ended">;

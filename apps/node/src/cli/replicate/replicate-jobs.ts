@@ -1,12 +1,10 @@
 /*
  * `holdfast replicate run` and `check`: the jobs of a job file.
  */
-import type { ReplicationJob } from "../../replication/jobs/job.ts";
-import { readJobFile } from "../../replication/jobs/job-file.ts";
-import { formatDuration } from "../../text/duration.ts";
-import { NotFoundError } from "../../text/errors.ts";
+import type { ReplicationJob } from "@holdfast/replication-jobs";
+import { readJobFile } from "@holdfast/replication-jobs/settings";
+import { formatDuration, NotFoundError, tableLines } from "@holdfast/text";
 import { print } from "../output/output.ts";
-import { tableLines } from "../../text/text-table.ts";
 import { runJobs, type RunSettings } from "./replicate.ts";
 
 /** Which jobs of which file, and how. */

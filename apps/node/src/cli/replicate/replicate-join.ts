@@ -1,15 +1,15 @@
 /*
  * `holdfast replicate join`: the other end of an `ssh://` side. Users do not run it directly; they may put it into `authorized_keys`.
  */
-import { openLocalSide } from "../../replication/sides/open-local-side.ts";
-import { joinMeeting } from "../../replication/sides/meeting.ts";
 import {
   checkConfined,
+  joinMeeting,
   type JoinWords,
+  openLocalSide,
   readJoinRequest,
   readJoinSettings,
-} from "../../replication/sides/joined-side.ts";
-import { requirePosix } from "../../text/require-posix.ts";
+} from "@holdfast/replication-jobs";
+import { requirePosix } from "@holdfast/text";
 import { printWarning } from "../output/output.ts";
 
 /** The arguments of the command. */

@@ -1,8 +1,8 @@
 /*
  * Job states in the text format of Prometheus. Prometheus reserves the labels "job" and "instance".
  */
-import { type Labels, type Metric, metricsText, type Sample } from "../../http/status/metrics-text.ts";
-import { type KnownDataset, type KnownJob, targetsOf } from "../../replication/jobs/job-state.ts";
+import { type Labels, type Metric, metricsText, type Sample } from "@holdfast/http/internal";
+import { type KnownDataset, type KnownJob, targetsOf } from "@holdfast/replication-jobs";
 
 /** A job, and how `replicate status` judges it. */
 export interface MeasuredJob {

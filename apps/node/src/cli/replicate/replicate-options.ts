@@ -1,9 +1,9 @@
 /*
  * The arguments and options of `holdfast replicate` and its subcommands. Their code is loaded when one of them runs.
  */
+import type { JobValues } from "@holdfast/replication-jobs";
+import { UsageError, parseDuration } from "@holdfast/text";
 import { type Command, Option } from "commander";
-import type { JobValues } from "../../replication/jobs/job.ts";
-import { UsageError } from "../../text/errors.ts";
 import { logLevelOption, repeatable } from "../options/common-options.ts";
 import type { ResolveOptions } from "./replicate-resolve.ts";
 import type { TargetsOptions } from "./replicate-targets.ts";
@@ -191,7 +191,6 @@ function addJobCommands(replicate: Command, exit: (code: number) => void): void 
     )
     .addHelpText("after", AFTER_STATUS_HELP)
     .action(async (names: string[], { maxAge, prometheus = false, json = false }: StatusOptions) => {
-      const { parseDuration } = await import("../../text/duration.ts");
       const { printJobMetrics, runReplicationStatus } = await import("./replicate-status.ts");
       const maxAgeMs = maxAge === undefined ? undefined : parseDuration(maxAge);
       if (prometheus) await printJobMetrics({ names, maxAgeMs });

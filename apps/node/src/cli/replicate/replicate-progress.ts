@@ -3,10 +3,9 @@
  */
 import { visible } from "@holdfast/environment";
 import type { ReplicationEvent } from "@holdfast/replication";
+import { formatDuration, formatSize } from "@holdfast/text";
 import { MultiBar, type SingleBar } from "cli-progress";
-import { formatDuration } from "../../text/duration.ts";
 import { standardError } from "../output/output.ts";
-import { formatSize } from "../../text/size.ts";
 
 /** Shows what happens. */
 export interface ReplicationProgress {

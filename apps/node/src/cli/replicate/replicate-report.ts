@@ -3,11 +3,9 @@
  * were already in sync.
  */
 import type { DatasetVersion } from "@holdfast/environment";
-import { counted } from "../../volume/monitoring/figures.ts";
-import type { ReplicationJob } from "../../replication/jobs/job.ts";
-import type { SidePruning } from "../../replication/jobs/prune-dataset.ts";
-import type { DatasetResult, JobReport } from "../../replication/jobs/run-job.ts";
-import { tableLines } from "../../text/text-table.ts";
+import type { DatasetResult, JobReport, ReplicationJob, SidePruning } from "@holdfast/replication-jobs";
+import { tableLines } from "@holdfast/text";
+import { counted } from "@holdfast/volume-node/light";
 import { sizeOf } from "./replicate-progress.ts";
 
 /** States as people read them. */

@@ -1,14 +1,12 @@
 /*
  * `holdfast replicate reset` and `set-aside`: the commands that the message of a conflict between volumes offers.
  */
-import { DEFAULT_LISTEN_ADDRESS } from "../../volume/listen-address.ts";
-import { openVolume } from "../../volume/open-volume.ts";
-import type { Volume } from "../../volume/volume.ts";
-import { resetDataset, setDatasetAside } from "../../replication/jobs/resolve-conflict.ts";
-import { parseLocalSide, type VolumeSide } from "../../replication/sides/side-address.ts";
-import { superOf } from "../../volume/files/super-of.ts";
+import { parseLocalSide, resetDataset, setDatasetAside, type VolumeSide } from "@holdfast/replication-jobs";
+import { UsageError } from "@holdfast/text";
+import { openVolume, type Volume } from "@holdfast/volume-node";
+import { superOf } from "@holdfast/volume-node/light";
+import { DEFAULT_LISTEN_ADDRESS } from "@holdfast/volume-node/locations";
 import { withEnding } from "../ending.ts";
-import { UsageError } from "../../text/errors.ts";
 import { print } from "../output/output.ts";
 import { joinWith, useAndLeave } from "../reach/reach.ts";
 

@@ -2,10 +2,8 @@
  * `holdfast replicate serve`: lets other hosts send to this one, or fetch from it, by `tls://` sides.
  */
 import { type Logger, onAbort } from "@holdfast/environment/internal";
-import { readClientsFile } from "../../replication/sides/clients-file.ts";
-import { readKeyFile } from "../../replication/sides/key-file.ts";
-import { openLocalSide } from "../../replication/sides/open-local-side.ts";
-import { type Client, serveClients } from "../../replication/sides/serve-clients.ts";
+import { type Client, openLocalSide, readKeyFile, serveClients } from "@holdfast/replication-jobs";
+import { readClientsFile } from "@holdfast/replication-jobs/settings";
 import { withEnding } from "../ending.ts";
 import { ExitCode } from "../exit-codes.ts";
 import { makeLog } from "../output/make-log.ts";

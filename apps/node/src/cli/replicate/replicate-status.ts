@@ -1,18 +1,17 @@
 /*
  * `holdfast replicate status`: the state of jobs, for people and for monitoring.
  */
-import { formatDuration } from "../../text/duration.ts";
 import {
+  checkJobName,
+  doubtOf,
   JobStates,
   type KnownDataset,
   type KnownJob,
   stateFolder,
-} from "../../replication/jobs/job-state.ts";
-import { doubtOf } from "../../replication/jobs/job-targets.ts";
-import { checkJobName } from "../../replication/jobs/job.ts";
+} from "@holdfast/replication-jobs";
+import { formatDuration, tableLines } from "@holdfast/text";
 import { ExitCode } from "../exit-codes.ts";
 import { print, writeOut } from "../output/output.ts";
-import { tableLines } from "../../text/text-table.ts";
 import { jobMetrics, type MeasuredJob } from "./replicate-metrics.ts";
 import { wordOf } from "./replicate-report.ts";
 

@@ -1,20 +1,18 @@
 /*
  * `holdfast replicate targets`: lists, accepts and forgets the targets of a job.
  */
-import { formatDuration } from "../../text/duration.ts";
 import {
+  checkJobName,
+  JobBusyError,
   JobStates,
   type KnownJob,
+  type KnownTarget,
   stateFolder,
   targetsOf,
   withTargets,
-} from "../../replication/jobs/job-state.ts";
-import type { KnownTarget } from "../../replication/jobs/job-targets.ts";
-import { checkJobName } from "../../replication/jobs/job.ts";
-import { JobBusyError } from "../../replication/jobs/record-run.ts";
-import { NotFoundError, UsageError } from "../../text/errors.ts";
+} from "@holdfast/replication-jobs";
+import { formatDuration, NotFoundError, tableLines, UsageError } from "@holdfast/text";
 import { print } from "../output/output.ts";
-import { tableLines } from "../../text/text-table.ts";
 
 /** Ids of targets, and how to print. */
 export interface TargetsOptions {

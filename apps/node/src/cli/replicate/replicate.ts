@@ -3,16 +3,25 @@
  */
 import { HoldfastError } from "@holdfast/environment";
 import { nodeClock } from "@holdfast/platform-node";
-import { checkJobName, type JobValues, readJob, type ReplicationJob } from "../../replication/jobs/job.ts";
-import { JobStates, stateFolder } from "../../replication/jobs/job-state.ts";
-import { openSide } from "../../replication/sides/open-side.ts";
-import { recordRun } from "../../replication/jobs/record-run.ts";
-import type { JobPorts, JobReport, JobRunOptions } from "../../replication/jobs/run-job.ts";
-import { JobAlarm, repeat } from "../../replication/jobs/schedule.ts";
-import { targetMount } from "../../replication/sides/target-mount.ts";
+import {
+  checkJobName,
+  JobAlarm,
+  type JobPorts,
+  type JobReport,
+  type JobRunOptions,
+  JobStates,
+  type JobValues,
+  openSide,
+  readJob,
+  recordRun,
+  repeat,
+  type ReplicationJob,
+  stateFolder,
+  targetMount,
+} from "@holdfast/replication-jobs";
+import { UsageError } from "@holdfast/text";
 import { withEnding } from "../ending.ts";
 import { ExitCode, exitCodeFor } from "../exit-codes.ts";
-import { UsageError } from "../../text/errors.ts";
 import { print, printError, printWarning } from "../output/output.ts";
 import { showReplication } from "./replicate-progress.ts";
 import { planLines, reportDocument, reportLines } from "./replicate-report.ts";

@@ -1,7 +1,6 @@
 /* Runs `holdfast get` within a member, by the same declaration and the same code as the command. */
+import { type CommandAccess, type LocalSuper, superOf } from "@holdfast/volume-node/light";
 import { Command } from "commander";
-import type { CommandAccess } from "../../access/command-access.ts";
-import { type LocalSuper, superOf } from "../../volume/files/super-of.ts";
 import { type GetCommand, printValues } from "../commands/get.ts";
 import { declareGet } from "../commands/item-options.ts";
 import { ExitCode, exitCodeFor } from "../exit-codes.ts";

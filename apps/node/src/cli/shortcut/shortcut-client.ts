@@ -4,12 +4,7 @@
  * A read can be repeated. So after any surprise the whole program runs the call, and reports what is wrong. This module is most of what
  * such a call loads: an import of a built-in module would run all its lazy getters. docs/protocols/shortcut.md has the exchange.
  */
-import {
-  isPrivate,
-  prefixOf,
-  searchedDirectories,
-  SHORTCUT_ENDING,
-} from "../../access/admin/socket-places.ts";
+import { isPrivate, prefixOf, searchedDirectories, SHORTCUT_ENDING } from "@holdfast/volume-node/light";
 
 const fs = process.getBuiltinModule("node:fs");
 

@@ -4,7 +4,7 @@
 import { timingSafeEqual } from "node:crypto";
 import { type ByteStream, type Listener, type Logger, TransportError } from "@holdfast/environment";
 import { nodeTransport } from "@holdfast/platform-node";
-import { shortcutBeside } from "../../access/admin/socket-places.ts";
+import { shortcutBeside } from "@holdfast/volume-node/light";
 import { answerGet, type GetSource } from "./answer-get.ts";
 import { proofOf } from "./shortcut-client.ts";
 

@@ -3,14 +3,13 @@ import { stat } from "node:fs/promises";
 import { isAbsolute, resolve } from "node:path";
 import { devicePath } from "@holdfast/block-device/internal";
 import { hasSecrets, suggestedCommand } from "@holdfast/environment/internal";
+import { FileError, requirePosix, UsageError } from "@holdfast/text";
+import { userId } from "@holdfast/volume-node/light";
 import { Command } from "commander";
 import { addRunCommand, commandOf } from "../commands/run-options.ts";
 import { timingOf } from "../commands/run-times.ts";
 import { ExitCode } from "../exit-codes.ts";
-import { FileError, UsageError } from "../../text/errors.ts";
 import { refuseMistakes } from "../options/mistakes.ts";
-import { userId } from "../../access/admin/socket-places.ts";
-import { requirePosix } from "../../text/require-posix.ts";
 
 /** The member that a unit runs. */
 export interface UnitSettings {

@@ -2,10 +2,10 @@ import { once } from "node:events";
 import { createReadStream, existsSync } from "node:fs";
 import { mkdir, readdir, readFile, stat, writeFile } from "node:fs/promises";
 import { gzipSync } from "node:zlib";
+import { writeWholeFile } from "@holdfast/volume-node/light";
+import { useWorkplace } from "@holdfast/workplace";
 import { beforeAll, expect, test, vi } from "vitest";
-import { writeWholeFile } from "../../../src/volume/files/whole-file.ts";
 import { makeVolume, openVolume, restoreVolume, verifyBackup } from "../../../src/index.ts";
-import { useWorkplace } from "../../holdfast-process.ts";
 
 const place = useWorkplace();
 let backup: Buffer;

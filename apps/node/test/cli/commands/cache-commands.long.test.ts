@@ -1,9 +1,8 @@
 import { mkdir, readFile, symlink, writeFile } from "node:fs/promises";
 import { startTestOrigin, type TestOrigin } from "@holdfast/test-origin";
+import { errorOf, MemberProcess, useWorkplace, withGrowingWait } from "@holdfast/workplace";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { openVolume, type Volume } from "../../../src/index.ts";
-import { withGrowingWait } from "../../growing-wait.ts";
-import { errorOf, MemberProcess, useWorkplace } from "../../holdfast-process.ts";
 import { runHere } from "../../run-here.ts";
 
 const place = useWorkplace();

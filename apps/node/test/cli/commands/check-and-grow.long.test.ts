@@ -1,10 +1,10 @@
 /* `holdfast check` and `holdfast grow` on real files. Kinds of damage and crashes are tested in @holdfast/member. */
 import { open, readFile, stat, truncate } from "node:fs/promises";
 import { MIB } from "@holdfast/environment/internal";
+import { FileShelf } from "@holdfast/volume-node/light";
+import { useWorkplace } from "@holdfast/workplace";
 import { expect, test } from "vitest";
-import { FileShelf } from "../../../src/volume/checking/file-shelf.ts";
 import { openVolume } from "../../../src/index.ts";
-import { useWorkplace } from "../../holdfast-process.ts";
 
 const place = useWorkplace();
 const SMALL = BigInt(16 * MIB);

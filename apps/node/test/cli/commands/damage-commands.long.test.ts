@@ -1,10 +1,10 @@
 /* `holdfast repair` and `--skip-damage` on real files. Kinds of damage are tested in @holdfast/member. */
 import { open, readFile } from "node:fs/promises";
 import { MIB } from "@holdfast/environment/internal";
+import { prometheusText } from "@holdfast/http/internal";
+import { useWorkplace } from "@holdfast/workplace";
 import { expect, test } from "vitest";
 import { openVolume } from "../../../src/index.ts";
-import { prometheusText } from "../../../src/http/status/prometheus.ts";
-import { useWorkplace } from "../../holdfast-process.ts";
 
 const place = useWorkplace();
 

@@ -8,9 +8,9 @@ import { readFile, writeFile } from "node:fs/promises";
 import { type AddressInfo, createServer } from "node:net";
 import { promisify } from "node:util";
 import { brotliDecompress } from "node:zlib";
+import { digestOf, errorOf, type Result, useWorkplace } from "@holdfast/workplace";
 import { expect, test } from "vitest";
 import { checkVolume, openVolume } from "../../../src/index.ts";
-import { digestOf, errorOf, type Result, useWorkplace } from "../../holdfast-process.ts";
 
 const place = useWorkplace();
 

@@ -1,5 +1,5 @@
+import { errorOf, type MemberProcess, useWorkplace } from "@holdfast/workplace";
 import { beforeAll, describe, expect, test } from "vitest";
-import { errorOf, type MemberProcess, useWorkplace } from "../../holdfast-process.ts";
 
 describe.each([
   { way: "alone", via: "volume at rest", isServed: false },

@@ -3,9 +3,9 @@ import { type ChildProcess, execFile, spawn, spawnSync } from "node:child_proces
 import { once } from "node:events";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { promisify } from "node:util";
+import { useWorkplace } from "@holdfast/workplace";
 import { afterAll, beforeAll, describe, expect, inject, onTestFinished, test } from "vitest";
 import { openVolume, type Volume } from "../../../src/index.ts";
-import { useWorkplace } from "../../holdfast-process.ts";
 
 const workplace = useWorkplace();
 const PATIENTLY = { interval: 20 };

@@ -1,7 +1,7 @@
 import { once } from "node:events";
+import { errorOf, useWorkplace } from "@holdfast/workplace";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { openVolume, type Volume } from "../../../src/index.ts";
-import { errorOf, useWorkplace } from "../../holdfast-process.ts";
 
 const workplace = useWorkplace();
 let url = "";

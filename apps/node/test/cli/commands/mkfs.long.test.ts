@@ -4,9 +4,9 @@ import { existsSync } from "node:fs";
 import { open, readFile, readlink, rm, stat, symlink, truncate, writeFile } from "node:fs/promises";
 import { setTimeout } from "node:timers/promises";
 import { promisify } from "node:util";
+import { digestOf, errorOf, useWorkplace } from "@holdfast/workplace";
 import { describe, expect, test } from "vitest";
 import { makeVolume, openVolume } from "../../../src/index.ts";
-import { digestOf, errorOf, useWorkplace } from "../../holdfast-process.ts";
 
 const place = useWorkplace();
 

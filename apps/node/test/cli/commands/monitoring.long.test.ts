@@ -1,9 +1,9 @@
 import { once } from "node:events";
 import { createInterface } from "node:readline";
+import { MemberProcess, useWorkplace } from "@holdfast/workplace";
 import { expect, test } from "vitest";
 import { redrawn } from "../../../src/cli/output/screen.ts";
 import { openVolume } from "../../../src/index.ts";
-import { MemberProcess, useWorkplace } from "../../holdfast-process.ts";
 import { runHere } from "../../run-here.ts";
 
 const workplace = useWorkplace();

@@ -2,13 +2,13 @@ import { once } from "node:events";
 import { appendFile, mkdir, readdir, readFile, stat, symlink, writeFile } from "node:fs/promises";
 import { Readable } from "node:stream";
 import { buffer } from "node:stream/consumers";
+import { errorOf, MemberProcess, useWorkplace } from "@holdfast/workplace";
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from "vitest";
 import { withByteProgress } from "../../../src/cli/output/byte-progress.ts";
 import { openInput } from "../../../src/cli/input/object-input.ts";
 import { openOutput } from "../../../src/cli/output/object-output.ts";
 import { type ObjectStore, openVolume, type Volume } from "../../../src/index.ts";
 import { captureOutput, runHere } from "../../run-here.ts";
-import { errorOf, MemberProcess, useWorkplace } from "../../holdfast-process.ts";
 
 const place = useWorkplace();
 const CONTENT = Buffer.alloc((2 << 20) + 5, "0123456");

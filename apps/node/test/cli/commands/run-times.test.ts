@@ -1,8 +1,8 @@
+import { UsageError } from "@holdfast/text";
 import { DEFAULT_MEMBER_TIMING } from "@holdfast/volume/internal";
 import { expect, test } from "vitest";
 import { timingOf } from "../../../src/cli/commands/run-times.ts";
 import { ExitCode } from "../../../src/cli/exit-codes.ts";
-import { UsageError } from "../../../src/text/errors.ts";
 import { runHere } from "../../run-here.ts";
 
 test("a factor of 1 gives the default times", () => {

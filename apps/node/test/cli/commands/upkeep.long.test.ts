@@ -1,9 +1,8 @@
 /*
  * Votes and terms, looked after from the command line.
  */
+import { errorOf, MemberProcess, useWorkplace, withGrowingWait } from "@holdfast/workplace";
 import { expect, test } from "vitest";
-import { withGrowingWait } from "../../growing-wait.ts";
-import { errorOf, MemberProcess, useWorkplace } from "../../holdfast-process.ts";
 
 const place = useWorkplace();
 

@@ -1,9 +1,9 @@
 import { once } from "node:events";
 import { text } from "node:stream/consumers";
+import { writeUntilTrimmed } from "@holdfast/volume-node/test/trimmed-log";
+import { errorOf, MemberProcess, useWorkplace } from "@holdfast/workplace";
 import { expect, onTestFinished, test } from "vitest";
 import { openVolume } from "../../../src/index.ts";
-import { errorOf, MemberProcess, useWorkplace } from "../../holdfast-process.ts";
-import { writeUntilTrimmed } from "../../trimmed-log.ts";
 
 const workplace = useWorkplace();
 

@@ -1,9 +1,9 @@
 import { once } from "node:events";
 import { readFile, writeFile } from "node:fs/promises";
 import { gzipSync } from "node:zlib";
+import { errorOf, useWorkplace } from "@holdfast/workplace";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { type Access, connectToMember, openVolume } from "../../../src/index.ts";
-import { errorOf, useWorkplace } from "../../holdfast-process.ts";
 
 const place = useWorkplace();
 let url = "";

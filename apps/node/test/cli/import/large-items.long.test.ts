@@ -1,5 +1,5 @@
+import { useWorkplace } from "@holdfast/workplace";
 import { expect, test } from "vitest";
-import { useWorkplace } from "../../holdfast-process.ts";
 
 const MIB = 1024 * 1024;
 const place = useWorkplace();

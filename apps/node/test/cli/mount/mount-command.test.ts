@@ -1,9 +1,9 @@
 import { spawnSync } from "node:child_process";
 import { chmod, chown, mkdir, readFile } from "node:fs/promises";
 import { whyNoMounts } from "@holdfast/fuse";
+import { errorOf, MemberProcess, type RunSettings, useWorkplace } from "@holdfast/workplace";
 import { beforeAll, beforeEach, describe, expect, onTestFinished, test } from "vitest";
 import { openVolume } from "../../../src/index.ts";
-import { errorOf, MemberProcess, type RunSettings, useWorkplace } from "../../holdfast-process.ts";
 
 const NOBODY = 65_534;
 const workplace = useWorkplace();

@@ -1,10 +1,10 @@
 import { type Origin, OriginError, SILENT_LOGGER } from "@holdfast/environment";
 import type { FileSystem, FolderEntry } from "@holdfast/fuse";
 import type { ObjectStore } from "@holdfast/object-store";
+import { useWorkplace } from "@holdfast/workplace";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { openVolume, type Volume } from "../../../src/index.ts";
 import { StoreFileSystem } from "../../../src/cli/mount/store-file-system.ts";
-import { useWorkplace } from "../../holdfast-process.ts";
 
 const workplace = useWorkplace();
 const { signal } = new AbortController();

@@ -19,8 +19,8 @@ import {
   nodeRandom,
   Switchboard,
 } from "@holdfast/platform-node";
+import { useWorkplace } from "@holdfast/workplace";
 import { expect, test } from "vitest";
-import { useWorkplace } from "../../holdfast-process.ts";
 
 const place = useWorkplace();
 const identity = { key: new Uint8Array(32).fill(4) };

@@ -5,9 +5,9 @@ import { execFileSync } from "node:child_process";
 import { once } from "node:events";
 import { closeSync, constants, openSync, readFileSync, readSync, writeSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
+import { useWorkplace } from "@holdfast/workplace";
 import { afterEach, describe, expect, test, vi } from "vitest";
 import { LogOutput } from "../../../src/cli/output/log-output.ts";
-import { useWorkplace } from "../../holdfast-process.ts";
 
 const isLinux = process.platform === "linux";
 const place = useWorkplace();

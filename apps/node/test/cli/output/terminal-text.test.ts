@@ -1,9 +1,9 @@
 import { execFileSync } from "node:child_process";
 import { suggestedCommand } from "@holdfast/environment";
+import { useWorkplace } from "@holdfast/workplace";
 import { expect, onTestFinished, test } from "vitest";
 import { OpeningDiagnostics } from "../../../src/cli/reach/opening-diagnostics.ts";
 import { openVolume } from "../../../src/index.ts";
-import { useWorkplace } from "../../holdfast-process.ts";
 
 const place = useWorkplace();
 const NAME = "a\u001B[31m\u009B2J\u202E\nforged";

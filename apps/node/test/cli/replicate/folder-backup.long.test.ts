@@ -6,14 +6,12 @@ import { join } from "node:path";
 import { Readable } from "node:stream";
 import { buffer } from "node:stream/consumers";
 import { nodeClock } from "@holdfast/platform-node";
+import { openLocalSide, parseSideAddress, parseTargetAddress, runJob } from "@holdfast/replication-jobs";
+import { jobOf } from "@holdfast/replication-jobs/test/memory-world";
+import type { Result } from "@holdfast/workplace";
 import { afterEach, beforeEach, expect, inject, test, vi } from "vitest";
 import { makeVolume, open, openVolume, restoreVolume } from "../../../src/index.ts";
-import { openLocalSide } from "../../../src/replication/sides/open-local-side.ts";
-import { runJob } from "../../../src/replication/jobs/run-job.ts";
-import { parseSideAddress, parseTargetAddress } from "../../../src/replication/sides/side-address.ts";
-import type { Result } from "../../holdfast-process.ts";
 import { runHere } from "../../run-here.ts";
-import { jobOf } from "./memory-world.ts";
 
 const NIGHTLY = "--snapshot --keep-source last:1 --keep-target last:30 --job nightly".split(" ");
 const LONG = "x".repeat(2_000_000);

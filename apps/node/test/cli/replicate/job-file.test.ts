@@ -1,8 +1,8 @@
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { readJobFile } from "@holdfast/replication-jobs/settings";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { readJobFile } from "../../../src/replication/jobs/job-file.ts";
 import { runHere } from "../../run-here.ts";
 
 let folder = "";

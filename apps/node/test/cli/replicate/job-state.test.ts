@@ -1,13 +1,11 @@
 import { mkdir, mkdtemp, readdir, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { type JobReport, JobStates, recordRun, stateFolder } from "@holdfast/replication-jobs";
+import { jobOf, MemoryWorld } from "@holdfast/replication-jobs/test/memory-world";
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from "vitest";
 import { type ReplicationStatus, replicationStatus } from "../../../src/cli/replicate/replicate-status.ts";
-import { JobStates, stateFolder } from "../../../src/replication/jobs/job-state.ts";
-import { recordRun } from "../../../src/replication/jobs/record-run.ts";
-import type { JobReport } from "../../../src/replication/jobs/run-job.ts";
 import { runHere } from "../../run-here.ts";
-import { jobOf, MemoryWorld } from "./memory-world.ts";
 
 let folder = "";
 beforeAll(async () => {

@@ -5,15 +5,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { MemoryDatasets } from "@holdfast/memory-ports";
 import { nodeClock } from "@holdfast/platform-node";
+import { type JobReport, JobStates, recordRun, targetMount } from "@holdfast/replication-jobs";
+import { jobOf } from "@holdfast/replication-jobs/test/memory-world";
+import type { Result } from "@holdfast/workplace";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { makeVolume, openVolume, type Volume } from "../../../src/index.ts";
-import { JobStates } from "../../../src/replication/jobs/job-state.ts";
-import { recordRun } from "../../../src/replication/jobs/record-run.ts";
-import type { JobReport } from "../../../src/replication/jobs/run-job.ts";
-import { targetMount } from "../../../src/replication/sides/target-mount.ts";
-import type { Result } from "../../holdfast-process.ts";
 import { runHere } from "../../run-here.ts";
-import { jobOf } from "./memory-world.ts";
 
 let folder = "";
 const at = (name: string): string => join(folder, name);

@@ -1,7 +1,7 @@
 /* A local shell stands for ssh. */
 import { writeFile } from "node:fs/promises";
+import { useWorkplace } from "@holdfast/workplace";
 import { expect, test } from "vitest";
-import { useWorkplace } from "../../holdfast-process.ts";
 
 const workplace = useWorkplace();
 

@@ -2,10 +2,10 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { ManualClock } from "@holdfast/memory-ports";
+import { JobStates } from "@holdfast/replication-jobs";
+import { jobOf, MemoryWorld } from "@holdfast/replication-jobs/test/memory-world";
 import { expect, test, vi } from "vitest";
 import { runJobs } from "../../../src/cli/replicate/replicate.ts";
-import { JobStates } from "../../../src/replication/jobs/job-state.ts";
-import { jobOf, MemoryWorld } from "./memory-world.ts";
 
 test("a target in trouble is tried again with the snapshots that were made for it, until it works", async () => {
   const folder = await mkdtemp(join(tmpdir(), "hf-repeated-"));

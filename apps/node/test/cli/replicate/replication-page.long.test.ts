@@ -5,12 +5,12 @@ import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { obstacleToBtrfs, startBtrfsWorld } from "@holdfast/file-systems";
+import { JOB_FIELDS, readJob } from "@holdfast/replication-jobs";
+import { readJobFile } from "@holdfast/replication-jobs/settings";
+import { UsageError } from "@holdfast/text";
 import { Command } from "commander";
 import { afterAll, beforeAll, expect, inject, test } from "vitest";
 import { addReplicateCommands } from "../../../src/cli/replicate/replicate-options.ts";
-import { UsageError } from "../../../src/text/errors.ts";
-import { readJobFile } from "../../../src/replication/jobs/job-file.ts";
-import { JOB_FIELDS, readJob } from "../../../src/replication/jobs/job.ts";
 
 const COMMAND = inject("command");
 const read = (name: string): Promise<string> =>

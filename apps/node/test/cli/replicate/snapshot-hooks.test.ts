@@ -3,12 +3,11 @@ import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { ManualClock } from "@holdfast/memory-ports";
+import { JobStates, withHooks } from "@holdfast/replication-jobs";
+import { jobOf, MemoryWorld } from "@holdfast/replication-jobs/test/memory-world";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { runJobs } from "../../../src/cli/replicate/replicate.ts";
-import { JobStates } from "../../../src/replication/jobs/job-state.ts";
-import { withHooks } from "../../../src/replication/jobs/snapshot-hooks.ts";
 import { captureOutput } from "../../run-here.ts";
-import { jobOf, MemoryWorld } from "./memory-world.ts";
 
 let [folder, log] = ["", ""];
 let world: MemoryWorld;

@@ -5,9 +5,8 @@ import { execFile } from "node:child_process";
 import { readFile, writeFile } from "node:fs/promises";
 import { promisify } from "node:util";
 import { brotliDecompress } from "node:zlib";
+import { digestOf, errorOf, HOLDFAST, useWorkplace } from "@holdfast/workplace";
 import { expect, test } from "vitest";
-import { digestOf, errorOf, useWorkplace } from "../../holdfast-process.ts";
-import { HOLDFAST } from "../../installed-module.ts";
 
 const FIXTURES = new URL("../../../../../packages/member/test/fixtures/", import.meta.url);
 

@@ -8,6 +8,7 @@ import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { brotliDecompress } from "node:zlib";
 import { SILENT_LOGGER } from "@holdfast/environment";
+import { digestOf, useWorkplace } from "@holdfast/workplace";
 import { describe, expect, test } from "vitest";
 import {
   checkVolume,
@@ -19,7 +20,6 @@ import {
   type Volume,
 } from "../../../src/index.ts";
 import { changesOf, FAR_END_MS, itemsAfter, OBJECTS, ROUNDS, WATCHED } from "../../fixtures/contents.mjs";
-import { digestOf, useWorkplace } from "../../holdfast-process.ts";
 
 /** What the release told its user. */
 interface Facts {

@@ -2,10 +2,10 @@
 import { readFile, writeFile } from "node:fs/promises";
 import { promisify } from "node:util";
 import { brotliDecompress } from "node:zlib";
+import { digestOf, errorOf, useWorkplace } from "@holdfast/workplace";
 import { expect, test } from "vitest";
 import { checkVolume, openVolume } from "../../../src/index.ts";
 import { itemsAfter } from "../../fixtures/contents.mjs";
-import { digestOf, errorOf, useWorkplace } from "../../holdfast-process.ts";
 
 const place = useWorkplace();
 

@@ -1,0 +1,12 @@
+import { existsSync } from "node:fs";
+import { devicePath } from "@holdfast/block-device";
+import { isOfFolder } from "@holdfast/volume-node/light";
+import { factsOfPath } from "@holdfast/volume-node/locations";
+
+/** True if the URL names the volume of a folder, which grows as needed. */
+export async function isGrowingFile(url: string): Promise<boolean> {
+  const path = devicePath(url);
+  return (
+    path !== undefined && existsSync(path) && factsOfPath(path)?.isFile() === true && (await isOfFolder(url))
+  );
+}

@@ -1,0 +1,236 @@
+/*
+ * A store for express-session: one item for each session, which ends with its cookie.
+ *
+ * The copy of a session that a request holds is as old as that request. So `touch` never writes its data, which would undo the changes of
+ * other requests. And `set` writes a copy only while the session still exists, or it would revive a login that was destroyed.
+ */
+import { checkText, numberIn, type OptionChecks } from "@holdfast/environment/internal";
+import { type SessionData, Store } from "express-session";
+import type { Items } from "../items.ts";
+import type { Transaction } from "../transaction-types.ts";
+import { holdingAnswers, RunningRequests, type SessionRequest } from "./held-answers.ts";
+import { KeySpace } from "./key-space.ts";
+import { OwnItems } from "./own-items.ts";
+import {
+  answer,
+  checkTtl,
+  DEFAULT_TTL_MS,
+  lifeOf,
+  recordOf,
+  recordTextOf,
+  replaceGeneration,
+  type StoreCallback,
+  type StoredSession,
+} from "./session-records.ts";
+import { argumentsOf, type OtherOptions, type Source, SOURCE_OPTIONS, type SourceOptions } from "./source.ts";
+
+/** Options of {@link HoldfastStore}. */
+export interface HoldfastStoreOptions extends SourceOptions {
+  /** Stores with different prefixes have separate sessions. Default "sess". */
+  readonly prefix?: string | undefined;
+  /** A session whose cookie has no expiry lives this long after its last request. Default one day. */
+  readonly ttlMs?: number | undefined;
+  /**
+   * An unchanged session is written only if the request extends it by at least this time.
+   * The default is a tenth of the session's lifetime, but at most a minute.
+   */
+  readonly touchAfterMs?: number | undefined;
+}
+
+export type { StoreCallback };
+
+/** A session in a list. */
+export type ListedSession = SessionData & { readonly id: string };
+
+interface Settings {
+  readonly text: string;
+  readonly maxAgeMs: number;
+}
+
+/** By default a session expires at most this much earlier than its cookie. */
+const MARGIN_MS_MAX = 60_000;
+const MARGIN_SHARE = 1 / 10;
+
+const OPTIONS: OptionChecks<HoldfastStoreOptions> = {
+  ...SOURCE_OPTIONS,
+  prefix: checkText,
+  ttlMs: checkTtl,
+  touchAfterMs: numberIn(0, Infinity),
+};
+
+/**
+ * A session store that all processes share.
+ *
+ * @example
+ * app.use(session({ secret, resave: false, saveUninitialized: false, store: new HoldfastStore("./data") }));
+ */
+export class HoldfastStore extends Store {
+  readonly #items: OwnItems<string>;
+  readonly #keys: KeySpace;
+  readonly #ttlMs: number;
+  readonly #touchAfterMs: number | undefined;
+  /** The settings that each request's cookie had when its session was read. */
+  readonly #readSettings: WeakMap<object, Settings> = new WeakMap();
+  /** The id under which each copy of a session has been in this store. */
+  readonly #storedIds: WeakMap<object, string> = new WeakMap();
+  readonly #requests: RunningRequests = new RunningRequests();
+
+  constructor(options: HoldfastStoreOptions);
+  constructor(source: Source, options?: OtherOptions<HoldfastStoreOptions>);
+  constructor(first: Source | HoldfastStoreOptions, second?: OtherOptions<HoldfastStoreOptions>) {
+    super();
+    const {
+      source,
+      dataset = "express-session",
+      durability,
+      ...options
+    } = argumentsOf([first, second], OPTIONS);
+    this.#keys = new KeySpace(options.prefix ?? "sess");
+    this.#ttlMs = options.ttlMs ?? DEFAULT_TTL_MS;
+    this.#touchAfterMs = options.touchAfterMs;
+    this.#items = new OwnItems({
+      source,
+      dataset,
+      open: (db) => db.dataset(dataset, { encoding: "text", durability }),
+    });
+  }
+
+  /** The session, or null. */
+  get(id: string, callback?: StoreCallback<SessionData | null>): Promise<SessionData | null | undefined> {
+    return answer(callback, async () => {
+      const text = await this.#items.use((items) => items.get(this.#keys.itemKeyOf(id)));
+      if (text === undefined) return null;
+      const { session } = recordOf<SessionData>(text);
+      if (typeof session === "object" && session !== null) this.#storedIds.set(session, id);
+      return session;
+    });
+  }
+
+  /** Replaces the whole session. A session that was destroyed or has expired since it was loaded is not stored again. */
+  set(id: string, session: SessionData, callback?: StoreCallback): Promise<void> {
+    return answer(callback, async () => {
+      const text = recordTextOf(id, session);
+      const life = lifeOf(session, this.#ttlMs);
+      const key = this.#keys.itemKeyOf(id);
+      const replace = async (item: Transaction<string>): Promise<void> => {
+        if (await item.has(key)) item.put(key, text, life);
+      };
+      const isCopy = this.#storedIds.get(session) === id;
+      const save = (items: Items<string>): Promise<void> =>
+        isCopy ? items.update(key, replace, { sizeBytes: text.length }) : items.put(key, text, life);
+      // Only the middleware's own sessions have a request. Other objects are data that a program may store again.
+      const request = Reflect.get(session, "req") as SessionRequest | undefined;
+      const isOfRequest = request?.session === session;
+      if (isOfRequest) this.#requests.add(id, request);
+      await holdingAnswers(isOfRequest ? [request] : [], () => this.#items.use(save));
+      if (isOfRequest) this.#storedIds.set(session, id);
+    });
+  }
+
+  /** For @fastify/session: replaces a session unless it was destroyed or regenerated, and fails with the code `ENOENT` otherwise. */
+  compareAndSet(
+    id: string,
+    generation: string,
+    session: StoredSession,
+    callback?: StoreCallback,
+  ): Promise<void> {
+    const replacement = { id, generation, session, ttlMs: this.#ttlMs };
+    return answer(callback, () => replaceGeneration(this.#items, this.#keys, replacement));
+  }
+
+  /** Updates the session's cookie and expiry, if the session exists. */
+  override touch(id: string, session: SessionData, callback?: StoreCallback): Promise<void> {
+    return answer(callback, () => this.#items.use((items) => this.#touch(items, id, session)));
+  }
+
+  /** Ends a session. It need not exist. */
+  destroy(id: string, callback?: StoreCallback): Promise<void> {
+    const remove = (): Promise<void> => this.#items.use((items) => items.delete(this.#keys.itemKeyOf(id)));
+    return answer(callback, () => holdingAnswers(this.#requests.leaving(id), remove));
+  }
+
+  /** All sessions, each with its `id`. */
+  override all(callback?: StoreCallback<ListedSession[]>): Promise<ListedSession[] | undefined> {
+    return answer(callback, () =>
+      this.#items.use(async (items) => {
+        const sessions: ListedSession[] = [];
+        for await (const { value } of items.scan({ prefix: this.#keys.prefix })) {
+          const { id, session } = recordOf<SessionData>(value);
+          sessions.push({ ...session, id });
+        }
+        return sessions;
+      }),
+    );
+  }
+
+  /** The number of sessions. */
+  override length(callback?: StoreCallback<number>): Promise<number | undefined> {
+    return answer(callback, () => this.#items.use((items) => items.count({ prefix: this.#keys.prefix })));
+  }
+
+  /** Ends all sessions. */
+  override clear(callback?: StoreCallback): Promise<void> {
+    return answer(callback, async () => {
+      await this.#items.use((items) => items.deleteRange({ prefix: this.#keys.prefix }));
+    });
+  }
+
+  /** Waits for running calls, and closes the database if the store opened it. A process may also exit without calling it. */
+  close(): Promise<void> {
+    return this.#items.close();
+  }
+
+  /** The middleware calls it with the result of `get`. */
+  override createSession(...given: Parameters<Store["createSession"]>): ReturnType<Store["createSession"]> {
+    const [request, data] = given;
+    const session = super.createSession(...given);
+    const id = this.#storedIds.get(data);
+    if (id !== undefined) {
+      this.#storedIds.set(session, id);
+      this.#requests.add(id, request);
+    }
+    this.#readSettings.set(session, settingsOf(session));
+    return session;
+  }
+
+  async #touch(items: Items<string>, id: string, session: SessionData): Promise<void> {
+    const [key, life, settings] = [
+      this.#keys.itemKeyOf(id),
+      lifeOf(session, this.#ttlMs),
+      settingsOf(session),
+    ];
+    const endMs = "expiresMs" in life ? items.wallMs() + life.expiresMs : life.expiresAtMs;
+    const lifeMs = endMs - items.wallMs();
+    const marginMs = this.#touchAfterMs ?? Math.min(MARGIN_MS_MAX, lifeMs * MARGIN_SHARE);
+    await items.update(key, async (transaction) => {
+      const text = await transaction.get(key);
+      if (text === undefined) return;
+      const stored = recordOf<SessionData>(text).session;
+      const storedEndMs = (await transaction.lifetime(key))?.expiresAtMs ?? 0;
+      // Settings such as `maxAge` differ if this request or another one has changed them. The changes of another request are kept.
+      const isDue = areSame(settings, settingsOf(stored))
+        ? endMs - storedEndMs >= marginMs
+        : !areSame(settings, this.#readSettings.get(session));
+      const touched = { id, session: { ...stored, cookie: session.cookie } };
+      if (isDue) transaction.put(key, JSON.stringify(touched), { expiresAtMs: endMs });
+    });
+  }
+}
+
+/** @alias */
+export default HoldfastStore;
+
+/** A cookie without its expiry. The middleware's object and its JSON give the same text. */
+function settingsOf({ cookie }: Partial<SessionData>): Settings {
+  const text = JSON.stringify(cookie ?? {}, (name, value: unknown) =>
+    name === "expires" || name === "originalMaxAge" ? undefined : value,
+  );
+  const maxAgeMs = cookie?.originalMaxAge;
+  // A cookie without an age is not one of the age 0, which ends the session.
+  return { text: `${typeof maxAgeMs === "number"} ${text}`, maxAgeMs: maxAgeMs ?? 0 };
+}
+
+/** The middleware computes the age anew from two readings of the clock, so it shrinks by itself. A cookie only counts seconds. */
+function areSame(one: Settings, other: Settings | undefined): boolean {
+  return one.text === other?.text && Math.abs(one.maxAgeMs - other.maxAgeMs) < 1000;
+}

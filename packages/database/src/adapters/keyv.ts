@@ -1,0 +1,337 @@
+/*
+ * A store for Keyv: a cache that drops its oldest entries when it is full.
+ *
+ * It has the form of Keyv 5. Keyv 6 wraps such a store and passes it relative times too, as long as it declares no `capabilities`.
+ */
+import { EventEmitter } from "node:events";
+import { checkText, MIB, numberIn, type OptionChecks } from "@holdfast/environment/internal";
+import { checkAwaited } from "@holdfast/item-store/internal";
+import { Keyv } from "keyv";
+import type { Database } from "../database.ts";
+import type { Items } from "../items.ts";
+import { checkLimit, type ItemLifetimeOptions } from "../options.ts";
+import type { Transaction } from "../transaction-types.ts";
+import { KeySpace } from "./key-space.ts";
+import { likeKeyv5 } from "./keyv-6.ts";
+import { OwnItems } from "./own-items.ts";
+import { argumentsOf, type OtherOptions, type Source, SOURCE_OPTIONS, type SourceOptions } from "./source.ts";
+
+/** Options of {@link KeyvHoldfast}. */
+export interface KeyvHoldfastOptions extends SourceOptions {
+  /**
+   * The size limit of the dataset, for all namespaces together. A new dataset gets 128 MiB, or an eighth of a volume that cannot grow to 1 GiB.
+   */
+  readonly limitBytes?: number | undefined;
+}
+
+/** Options of {@link createKeyv}. */
+export interface CreateKeyvOptions extends KeyvHoldfastOptions {
+  /** Keyv's option. */
+  readonly namespace?: string | undefined;
+  /** Keyv's option: the default time to live of an entry, in milliseconds. */
+  readonly ttl?: number | undefined;
+}
+
+/** One entry of `setMany`. */
+export interface KeyvHoldfastEntry {
+  readonly key: string;
+  readonly value: unknown;
+  readonly ttl?: number | undefined;
+}
+
+interface Stored {
+  /** Only if the item's key has its hash. */
+  readonly key?: string;
+  readonly value: unknown;
+}
+
+const OPTIONS: OptionChecks<KeyvHoldfastOptions> = { ...SOURCE_OPTIONS, limitBytes: checkLimit };
+
+const CREATE_OPTIONS: OptionChecks<CreateKeyvOptions> = {
+  ...OPTIONS,
+  namespace: checkText,
+  ttl: numberIn(0, Infinity),
+};
+
+const LIMIT_BYTES = 128 * MIB;
+
+/** A cache takes several times its limit on the volume, until dropped entries are merged away. */
+const VOLUME_SHARE = 1 / 8;
+
+/** A longer life, such as `Infinity`, has no end. */
+const TTL_MS_MAX = 1000 * 365 * 86_400_000;
+
+const SHARED_STORE =
+  "two Keyv with different namespaces share one store, which knows only the last namespace: clear() of either deletes the entries of both; " +
+  "give each Keyv a store of its own, as createKeyv does";
+
+/**
+ * A Keyv store that all processes share.
+ *
+ * @example
+ * const cache = new Keyv(new KeyvHoldfast("./data"));
+ */
+export class KeyvHoldfast extends EventEmitter {
+  /** Keyv reads both fields. */
+  readonly opts: { readonly dialect: string; readonly url: string } = { dialect: "holdfast", url: "" };
+  readonly #items: OwnItems<Stored>;
+  #namespace: string | undefined;
+  #hasWarned = false;
+  #isOfKeyv6 = false;
+
+  constructor(options: KeyvHoldfastOptions);
+  constructor(source: Source, options?: OtherOptions<KeyvHoldfastOptions>);
+  constructor(first: Source | KeyvHoldfastOptions, second?: OtherOptions<KeyvHoldfastOptions>) {
+    super();
+    const { source, dataset = "keyv", limitBytes, durability } = argumentsOf([first, second], OPTIONS);
+    this.#items = new OwnItems({
+      source,
+      dataset,
+      open: (db) => openCache(db, dataset, { limitBytes, durability }),
+    });
+  }
+
+  /**
+   * Only Keyv 6 reads this property. The store uses that to detect the version, because the application may use a different copy of Keyv
+   * than this module finds.
+   */
+  get capabilities(): undefined {
+    this.#isOfKeyv6 = true;
+    return undefined;
+  }
+
+  /** Keyv assigns it. */
+  get namespace(): string | undefined {
+    return this.#namespace;
+  }
+
+  set namespace(namespace: string | undefined) {
+    const isChanged = this.#namespace !== undefined && namespace !== this.#namespace;
+    this.#namespace = namespace;
+    // Each Keyv listens to its store before it assigns the namespace. One Keyv may change its own.
+    if (!isChanged || this.listenerCount("error") < 2 || this.#hasWarned) return;
+    this.#hasWarned = true;
+    process.emitWarning(SHARED_STORE, { type: "HoldfastWarning" });
+  }
+
+  /** Undefined for a miss. */
+  async get<Value>(key: string): Promise<Value | undefined> {
+    return (await this.getMany<Value>([key]))[0];
+  }
+
+  /** The values in the order of the keys. */
+  async getMany<Value>(keys: readonly string[]): Promise<(Value | undefined)[]> {
+    const itemKeys = this.#itemKeysOf(keys);
+    const found = await this.#items.use((items) => items.getMany(itemKeys));
+    // The caller declares the type of its entries.
+    return found.map((stored) => stored?.value as Value | undefined);
+  }
+
+  /** True if the key has an entry. */
+  async has(key: string): Promise<boolean> {
+    const itemKey = this.#keys.itemKeyOf(key);
+    return await this.#items.use((items) => items.has(itemKey));
+  }
+
+  /** Returns for each key whether it has an entry. */
+  hasMany(keys: readonly string[]): Promise<boolean[]> {
+    return Promise.all(keys.map((key) => this.has(key)));
+  }
+
+  /** `ttl` is in milliseconds; without it, or with 0, the entry does not expire. */
+  async set(key: string, value: unknown, ttl?: number): Promise<boolean> {
+    checkAwaited("value", value);
+    const keys = this.#keys;
+    const itemKey = keys.itemKeyOf(key);
+    const stored = keys.keyOf(itemKey) === undefined ? { key, value } : { value };
+    await this.#items.use((items) => items.put(itemKey, stored, lifeOf(ttl)));
+    return true;
+  }
+
+  /** Returns for each entry whether it was stored, and emits the errors of the entries that were not. */
+  setMany(entries: readonly KeyvHoldfastEntry[]): Promise<boolean[]> & Promise<void> {
+    const results = entries.map(({ key, value, ttl }) =>
+      this.set(key, value, ttl).catch((error: unknown) => {
+        this.emit("error", error);
+        return false;
+      }),
+    );
+    // Keyv 5 declares that a store returns nothing, but passes the store's result on.
+    return Promise.all(results) as Promise<boolean[]> & Promise<void>;
+  }
+
+  /** True if the key had an entry. */
+  async delete(key: string): Promise<boolean> {
+    const itemKey = this.#keys.itemKeyOf(key);
+    return await this.#items.use((items) => take(items, itemKey));
+  }
+
+  /** True if each key had an entry. Keyv 6 gets an array with the answer for each key. */
+  async deleteMany(keys: readonly string[]): Promise<boolean> {
+    const itemKeys = this.#itemKeysOf(keys);
+    const existed = await this.#items.use((items) => Promise.all(itemKeys.map((key) => take(items, key))));
+    // The declared type is that of Keyv 5, whose store this is for the compiler.
+    return this.#isOfKeyv6 ? (existed as unknown as boolean) : existed.every(Boolean);
+  }
+
+  /** Deletes the entries of the namespace. */
+  async clear(): Promise<void> {
+    const { prefix } = this.#keys;
+    await this.#items.use((items) => items.deleteRange({ prefix }));
+  }
+
+  /** The keys and values of a namespace, by default of the store's own. */
+  async *iterator<Value>(
+    namespace: string | undefined = this.namespace,
+  ): AsyncGenerator<[string, Awaited<Value>], void> {
+    const keys = new KeySpace(namespace ?? "");
+    const { entries, first } = await this.#items.use(async (items) => {
+      const scan = items.scan({ prefix: keys.prefix });
+      return { entries: scan, first: await scan.next() };
+    });
+    try {
+      for (let step = first; step.done !== true; step = await entries.next()) {
+        const { key, value } = step.value;
+        // The caller declares the type of its entries.
+        yield [keys.keyOf(key) ?? value.key ?? key, value.value as Awaited<Value>];
+      }
+    } finally {
+      await entries.return();
+    }
+  }
+
+  /** Waits for running calls, and closes the database if the store opened it. A process may also exit without calling it. */
+  close(): Promise<void> {
+    return this.#items.close();
+  }
+
+  /** Keyv's name for {@link close}. */
+  disconnect(): Promise<void> {
+    return this.close();
+  }
+
+  get #keys(): KeySpace {
+    return new KeySpace(this.namespace ?? "");
+  }
+
+  #itemKeysOf(keys: readonly string[]): readonly string[] {
+    const space = this.#keys;
+    return keys.map((key) => space.itemKeyOf(key));
+  }
+}
+
+/** @alias */
+export default KeyvHoldfast;
+
+/** Keyv 5 has this method, and Keyv 6 does not. */
+const IS_KEYV_5 = "generateIterator" in Keyv.prototype;
+
+/**
+ * Keyv 5 passes `set` to its store one microtask later than other calls, because it awaits the serialization. So a later `delete` would
+ * overtake it. This store delays the other calls equally.
+ */
+class OrderedStore extends KeyvHoldfast {
+  constructor(source: Source, options: OtherOptions<KeyvHoldfastOptions>) {
+    super(source, options);
+    // Keyv passes `setMany` on later still. For a store without it, Keyv calls its own `set`.
+    Object.assign(this, { setMany: undefined });
+  }
+
+  override getMany<Value>(keys: readonly string[]): Promise<(Value | undefined)[]> {
+    return Promise.resolve().then(() => super.getMany<Value>(keys));
+  }
+
+  override has(key: string): Promise<boolean> {
+    return Promise.resolve().then(() => super.has(key));
+  }
+
+  override delete(key: string): Promise<boolean> {
+    return Promise.resolve().then(() => super.delete(key));
+  }
+
+  override deleteMany(keys: readonly string[]): Promise<boolean> {
+    return Promise.resolve().then(() => super.deleteMany(keys));
+  }
+
+  override clear(): Promise<void> {
+    return Promise.resolve().then(() => super.clear());
+  }
+
+  override async *iterator<Value>(namespace?: string): AsyncGenerator<[string, Awaited<Value>], void> {
+    await Promise.resolve();
+    yield* super.iterator<Value>(namespace);
+  }
+
+  override close(): Promise<void> {
+    return Promise.resolve().then(() => super.close());
+  }
+}
+
+/**
+ * Creates a Keyv with a new store. Unlike `new Keyv(store)` in Keyv 5, the result has `iterator`, and later calls never overtake a `set`
+ * that was not awaited.
+ *
+ * @example
+ * const cache = createCache({ stores: [createKeyv("./data")] });
+ */
+export function createKeyv(options: CreateKeyvOptions): Keyv;
+export function createKeyv(source: Source, options?: OtherOptions<CreateKeyvOptions>): Keyv;
+export function createKeyv(
+  first: Source | CreateKeyvOptions,
+  second?: OtherOptions<CreateKeyvOptions>,
+): Keyv {
+  const { source, dataset, limitBytes, durability, namespace, ttl } = argumentsOf(
+    [first, second],
+    CREATE_OPTIONS,
+  );
+  const store = new (IS_KEYV_5 ? OrderedStore : KeyvHoldfast)(source, { dataset, limitBytes, durability });
+  const keyv = new Keyv({
+    store,
+    ...(namespace === undefined ? {} : { namespace }),
+    ...(ttl === undefined ? {} : { ttl }),
+  });
+  if (!IS_KEYV_5) return likeKeyv5(keyv);
+  // The store gets only the text, in which a promise is {} already.
+  const { serialize } = keyv;
+  if (serialize !== undefined)
+    keyv.serialize = (entry) => {
+      checkAwaited("value", entry.value);
+      return serialize(entry);
+    };
+  // Keyv 5 offers it only to the stores that it knows by name.
+  keyv.iterator ??= keyv.generateIterator((name?: string) => store.iterator(name));
+  return keyv;
+}
+
+/** The default limit is for a new dataset only. It must not drop items that a program has put there, or replace a limit that it has chosen. */
+async function openCache(
+  db: Database,
+  name: string,
+  { limitBytes, durability }: KeyvHoldfastOptions,
+): Promise<Items<Stored>> {
+  if (limitBytes !== undefined)
+    return await db.dataset(name, { limitBytes, whenFull: "drop-oldest", durability });
+  const isEmpty = (await (await db.dataset(name)).count({ limit: 1 })) === 0;
+  // Another process may have set the limit and written since the first opening.
+  const items = await db.dataset<Stored>(name, { durability });
+  if (!isEmpty || (await items.usage()) !== undefined) return items;
+  return await openCache(db, name, {
+    limitBytes: Math.min(LIMIT_BYTES, Math.floor((await db.capacityBytes()) * VOLUME_SHARE)),
+    durability,
+  });
+}
+
+/** Deletes an entry. True if there was one. */
+function take(items: Items<Stored>, key: string): Promise<boolean> {
+  const deleteIfFound = async (item: Transaction<Stored>): Promise<boolean> => {
+    const isFound = await item.has(key);
+    if (isFound) item.delete(key);
+    return isFound;
+  };
+  return items.update(key, deleteIfFound, { isDeletion: true });
+}
+
+function lifeOf(ttl: number | undefined): ItemLifetimeOptions {
+  if (typeof ttl !== "number" || ttl === 0 || !(ttl <= TTL_MS_MAX)) return {};
+  return ttl < 0 ? { expiresAtMs: 0 } : { expiresMs: Math.ceil(ttl) };
+}

@@ -1,0 +1,117 @@
+/*
+ * The dataset of an adapter. Frameworks make their stores synchronously, so it opens in the background and calls wait.
+ *
+ * Those calls have no place in the line yet. So they begin in their order, together with later calls of other adapters of that dataset.
+ *
+ * No failure is final: the calls that waited for a failed opening get its error, and the next call tries again.
+ */
+import { unlessCode } from "@holdfast/platform-node/internal";
+import { ClosedError } from "@holdfast/volume";
+import type { Database } from "../database.ts";
+import type { Items } from "../items.ts";
+import { open } from "../open.ts";
+import { isLocation, mayBeSame, type Source } from "./source.ts";
+
+interface Opened<T> {
+  readonly db: Database;
+  readonly items: Items<T>;
+}
+
+/** The dataset of an adapter. */
+export interface Home<T> {
+  readonly source: Source;
+  readonly dataset: string;
+  readonly open: (db: Database) => Promise<Items<T>>;
+}
+
+/** For each adapter whose calls wait, a promise that settles when the last of them has begun. */
+const waiting: Map<Pick<Home<unknown>, "source" | "dataset">, Promise<unknown>> = new Map();
+
+/** One adapter's use of a database. */
+export class OwnItems<T> {
+  readonly #home: Home<T>;
+  readonly #calls: Set<Promise<unknown>> = new Set();
+  #opening: Promise<Opened<T>> | undefined;
+  #items: Items<T> | undefined;
+  #closing: Promise<void> | undefined;
+
+  constructor(home: Home<T>) {
+    this.#home = home;
+    this.#opened().catch((error: Error) => {
+      // Some frameworks hide the errors of calls, and a wrong location should show at the start.
+      if (!(error instanceof ClosedError)) process.emitWarning(error);
+    });
+  }
+
+  /** Runs a call that `close` waits for. `work` makes its call of the dataset before it awaits anything. */
+  async use<R>(work: (items: Items<T>) => Promise<R>): Promise<R> {
+    if (this.#closing !== undefined) throw new ClosedError();
+    const earlier = waiting.size === 0 ? [] : this.#earlier();
+    const call =
+      this.#items !== undefined && earlier.length === 0 ? work(this.#items) : this.#later(work, earlier);
+    this.#calls.add(call);
+    try {
+      return await call;
+    } finally {
+      this.#calls.delete(call);
+    }
+  }
+
+  /** Waits for the calls under way, makes their writes durable, and closes the database if this has opened it. Idempotent. */
+  close(): Promise<void> {
+    return (this.#closing ??= this.#close());
+  }
+
+  async #close(): Promise<void> {
+    // The callers of these promises handle the errors.
+    await Promise.allSettled([this.#opening, ...this.#calls]);
+    const opened = await this.#opening;
+    if (isLocation(this.#home.source)) await opened?.db.close();
+    // A database that was closed first flushes by itself.
+    else if (opened?.items.durability === "relaxed")
+      await unlessCode(opened.db.flush(), "ERR_HOLDFAST_CLOSED");
+  }
+
+  #earlier(): readonly Promise<unknown>[] {
+    const { source, dataset } = this.#home;
+    return Array.from(waiting).flatMap(([other, begun]) =>
+      other.dataset === dataset && mayBeSame(other.source, source) ? begun : [],
+    );
+  }
+
+  async #later<R>(work: (items: Items<T>) => Promise<R>, earlier: readonly Promise<unknown>[]): Promise<R> {
+    const opening = this.#opened();
+    // Each of the earlier calls has its own error.
+    const begun = Promise.allSettled([opening, ...earlier]).then(async () => {
+      const call = work((await opening).items);
+      // It is awaited below, after it has let the next call begin.
+      void Promise.allSettled([call]);
+      return { call };
+    });
+    waiting.set(this.#home, begun);
+    const { call } = await begun.finally(() => {
+      if (waiting.get(this.#home) === begun) waiting.delete(this.#home);
+    });
+    return await call;
+  }
+
+  #opened(): Promise<Opened<T>> {
+    return (this.#opening ??= this.#open().catch((error: unknown) => {
+      this.#opening = undefined;
+      throw error;
+    }));
+  }
+
+  async #open(): Promise<Opened<T>> {
+    const { source } = this.#home;
+    const db = await (isLocation(source) ? open(source) : source);
+    try {
+      this.#items = await this.#home.open(db);
+      return { db, items: this.#items };
+    } catch (error) {
+      // The first error is more useful than one from closing.
+      if (isLocation(source)) await Promise.allSettled([db.close()]);
+      throw error;
+    }
+  }
+}

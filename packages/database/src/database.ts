@@ -1,0 +1,217 @@
+/* The handle that `open` returns: the dataset "main", and the calls on the whole location. */
+import { unlessCode } from "@holdfast/platform-node/internal";
+import type { DatabaseStatus, Volume } from "@holdfast/volume-node";
+import { healthOf, readQueues, sourceOfMember } from "@holdfast/volume-node/light";
+import { cancellable, checkText, type SignalOptions, strictOptionsOf } from "@holdfast/environment/internal";
+import { hasOnlyLedger, isLedgerName } from "./limits/ledger-name.ts";
+import type { QueueOptions } from "./queue/options.ts";
+import { openQueue, type Queue } from "./queue/queue.ts";
+import { saveBackup, type SavedBackup, type SaveOptions } from "./backup.ts";
+import type { DatabaseLock, Lead } from "./database-lock.ts";
+import { flush } from "./flush.ts";
+import { HandleEvents } from "./handle-events.ts";
+import { Items } from "./items.ts";
+import { DatabaseLocks, type LeadOptions, type TakeLockOptions } from "./locks.ts";
+import { MEMORY } from "./location.ts";
+import { type Objects, type ObjectsOptions, openObjects } from "./objects.ts";
+import { MAIN, openItems } from "./open-dataset.ts";
+import { ITEMS_OPTIONS, type ItemsOptions, onlySignal } from "./options.ts";
+import { CallLine } from "./order/call-line.ts";
+import type { Scope } from "./scope.ts";
+import type { DatabaseEvents } from "./shared-volume.ts";
+import type { ItemsParts } from "./transaction-types.ts";
+
+/** A listener of one event. */
+export type DatabaseListener<Event extends keyof DatabaseEvents> = (...facts: DatabaseEvents[Event]) => void;
+
+/** An open database. If its process is paused, calls are delayed but do not fail. */
+export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
+  readonly #scope: Scope;
+  readonly #locks: DatabaseLocks;
+  readonly #events: HandleEvents;
+
+  /** @internal */
+  constructor(parts: ItemsParts<T>) {
+    super(MAIN, parts);
+    this.#scope = parts.scope;
+    this.#locks = new DatabaseLocks(this.#scope);
+    this.#events = new HandleEvents(this.#scope);
+  }
+
+  /** Opens another dataset, and creates it if it does not exist. */
+  dataset(name: string, options: ItemsOptions & { readonly encoding: "bytes" }): Promise<Items<Uint8Array>>;
+  dataset(name: string, options: ItemsOptions & { readonly encoding: "text" }): Promise<Items<string>>;
+  dataset<Value = unknown>(name: string, options?: ItemsOptions<Value>): Promise<Items<Value>>;
+  async dataset<Value>(name: string, options?: ItemsOptions<Value>): Promise<Items<Value>> {
+    checkText("name", name);
+    const own = strictOptionsOf<ItemsOptions<Value>>(options, ITEMS_OPTIONS);
+    return new Items(name, await openItems(this.#scope, name, { durability: this.durability, ...own }));
+  }
+
+  /** Opens a job queue, and creates it if it does not exist. */
+  queue<Data = unknown, Result = unknown>(
+    name: string,
+    options?: QueueOptions,
+  ): Promise<Queue<Data, Result>> {
+    return openQueue(this.#scope, name, options, this.durability);
+  }
+
+  /** The names of all datasets, in order. */
+  async datasets(options?: SignalOptions): Promise<readonly string[]> {
+    const signal = onlySignal(options);
+    const { lasting } = this.#scope.shared;
+    const names = await this.#scope.call(() =>
+      lasting.repeat((volume) => volume.datasets({ signal }), signal),
+    );
+    return names.filter((name) => !isLedgerName(name));
+  }
+
+  /** Permanently deletes a dataset and all its items. */
+  async destroyDataset(name: string, options?: SignalOptions): Promise<void> {
+    const signal = onlySignal(options);
+    const { shared } = this.#scope;
+    const { places } = shared.line;
+    const { stamp } = places;
+    const origin = shared.line.bodies.calling?.origin;
+    let id: bigint | undefined;
+    const destroy = async (volume: Volume): Promise<void> => {
+      const infos = volume.datasetInfos({ under: name, signal });
+      const [found] = (await unlessCode(infos, "ERR_HOLDFAST_DATASET_UNKNOWN")) ?? [];
+      // The former membership may have done it, and a later dataset of that name must stay.
+      if (id !== undefined && found?.id !== id) return;
+      id = found?.id;
+      // Calls that were made before this one must not find their dataset gone.
+      const extent = id === undefined ? [] : new CallLine(shared.line, id).extentOf({});
+      const earlier = places.before(stamp, { extent, kind: undefined, origin });
+      if (earlier !== undefined) await cancellable(earlier, signal, "destroying the dataset");
+      await volume.destroyDataset(name, { recursive: await hasOnlyLedger(volume, name, signal), signal });
+    };
+    await this.#scope.write(() => shared.change(shared.lasting, destroy, signal));
+  }
+
+  /** Opens a store for objects of any size, such as uploaded files, and creates it if it does not exist. */
+  objects(name: string, options?: ObjectsOptions): Promise<Objects> {
+    return openObjects(this.#scope, name, options);
+  }
+
+  /**
+   * Writes a consistent backup of all datasets and objects to a file, while all processes keep running.
+   * The file appears only when it is complete and durable.
+   * `holdfast restore` and `restoreVolume` read it.
+   *
+   * @throws {@link FileError} when the file exists or cannot be written.
+   */
+  backup(path: string | URL, options?: SaveOptions): Promise<SavedBackup> {
+    return saveBackup(this.#scope, path, options);
+  }
+
+  /**
+   * Makes relaxed writes durable: all that any process has acknowledged, and the earlier ones of this thread that were not awaited.
+   * A transaction counts only once it has resolved.
+   */
+  async flush(options?: SignalOptions): Promise<void> {
+    const signal = onlySignal(options);
+    const { line, lasting } = this.#scope.shared;
+    await this.#scope.call(() => line.afterWrites(() => flush(lasting, signal), signal));
+  }
+
+  /** Health, size, processes, last backup, recent errors and queues, as `holdfast status` shows them. */
+  async status(options?: SignalOptions): Promise<DatabaseStatus> {
+    const signal = onlySignal(options);
+    const { lasting, found } = this.#scope.shared;
+    const look = async (volume: Volume): Promise<DatabaseStatus> =>
+      healthOf(
+        await volume.status({ signal }),
+        found.url,
+        await readQueues(sourceOfMember(volume, signal), this.wallMs()),
+      );
+    const health = await this.#scope.call(() => lasting.repeat(look, signal));
+    return found.free === undefined ? health : { ...health, location: MEMORY };
+  }
+
+  /** The same for all handles of one location. @internal */
+  get volumeUrl(): string {
+    return this.#scope.shared.found.url;
+  }
+
+  /** For the status handler: the volume of the present membership, if there is one. @internal */
+  presentVolume(): Volume | undefined {
+    const { shared, isClosed } = this.#scope;
+    if (isClosed) return undefined;
+    shared.needMembership();
+    const { now } = shared.lasting;
+    if (now?.value.isReadOnly === false) return now.value;
+    // A failure shows as an outage on the page, and the next request tries again. At rest, a read finds out whether it can join by now.
+    void Promise.allSettled([shared.lasting.repeat((volume) => volume.statfs(), undefined)]);
+    return undefined;
+  }
+
+  /** The size that the volume has, or may grow to. @internal */
+  capacityBytes(): Promise<number> {
+    return this.#scope.call(() => this.#scope.shared.capacityBytes());
+  }
+
+  /** Waits for a named lock. It excludes all other callers, also those of this process. */
+  lock(name: string, options?: TakeLockOptions): Promise<DatabaseLock> {
+    return this.#locks.lock(name, options);
+  }
+
+  /** Takes a named lock if it is free, and resolves with undefined otherwise. */
+  tryLock(name: string, options?: TakeLockOptions): Promise<DatabaseLock | undefined> {
+    return this.#locks.tryLock(name, options);
+  }
+
+  /** Waits until the caller is the leader. The caller holds the lock `name` until the lock is released or lost, or `signal` aborts. */
+  leader(name: string, options?: LeadOptions): Promise<DatabaseLock>;
+  /**
+   * Runs `lead` as the leader, and campaigns again if the leadership is lost.
+   * Resolves when `lead` finishes while the caller is still the leader, or after `signal` has stopped it.
+   */
+  leader(name: string, lead: Lead, options?: LeadOptions): Promise<void>;
+  leader(name: string, second?: Lead | LeadOptions, options?: LeadOptions): Promise<DatabaseLock | void> {
+    return typeof second === "function"
+      ? this.#locks.lead(name, second, options)
+      : this.#locks.leader(name, second);
+  }
+
+  /** Adds a listener for the event "lost" or "rejoined". */
+  on<Event extends keyof DatabaseEvents>(event: Event, listener: DatabaseListener<Event>): this {
+    this.#events.change((emitter) => emitter.on(eventOf(event), listener));
+    return this;
+  }
+
+  /** Adds a listener that is called at most once. */
+  once<Event extends keyof DatabaseEvents>(event: Event, listener: DatabaseListener<Event>): this {
+    this.#events.change((emitter) => emitter.once(eventOf(event), listener));
+    return this;
+  }
+
+  /** Stops listening. */
+  off<Event extends keyof DatabaseEvents>(event: Event, listener: DatabaseListener<Event>): this {
+    this.#events.change((emitter) => emitter.off(event, listener));
+    return this;
+  }
+
+  /**
+   * Waits for running calls, jobs and leader functions, and ends this handle's locks, watches and ephemeral items.
+   * It makes earlier relaxed writes durable. A process may also exit without calling it.
+   */
+  async close(options?: SignalOptions): Promise<void> {
+    const signal = onlySignal(options);
+    const closed = this.#scope.close({ signal });
+    this.#locks.releaseCaller();
+    await closed;
+  }
+
+  /** For `await using`. */
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+}
+
+/** "error" is never emitted, but programs listen to it by habit. Any other name is a typo. */
+function eventOf(event: string): string {
+  if (!["lost", "rejoined", "error"].includes(event))
+    throw new RangeError(`a database has the events "lost" and "rejoined", not ${JSON.stringify(event)}`);
+  return event;
+}

@@ -1,0 +1,101 @@
+/* The classes of the errors that the package exports. `ErrorCode` is made of their codes. */
+export { ExtentError, FreeSpaceCorruptError, GrantExhaustedError } from "@holdfast/alloc-extent";
+export { TreeCorruptError } from "@holdfast/btree";
+export {
+  CompactionJobError,
+  CompactionRefusedError,
+  CompactionSpaceError,
+  ManifestError,
+} from "@holdfast/compaction";
+export {
+  CancelledError,
+  DeviceError,
+  HoldfastError,
+  InvariantError,
+  OriginError,
+  TransportError,
+} from "@holdfast/environment";
+export { FenceAgentError, FenceSetupError } from "@holdfast/fences";
+export {
+  CommitQueueFullError,
+  ConflictError,
+  CounterError,
+  DatasetDestroyedError,
+  DatasetError,
+  DatasetReadOnlyError,
+  DatasetStateError,
+  DecodingError,
+  JournalDamagedError,
+  JournalLostError,
+  JournalWriteError,
+  KeyTooLongError,
+  ManifestDamagedError,
+  OutcomeUnknownError,
+  ScanExpiredError,
+  SnapshotError,
+  SpaceFragmentedError,
+  StoreClosedError,
+  TransactionTooLargeError,
+  ValueTooLongError,
+  WatchExpiredError,
+} from "@holdfast/item-store";
+export {
+  DeadlockError,
+  LockError,
+  LockLostError,
+  LockReleasedError,
+  LockTimeoutError,
+} from "@holdfast/lock-protocol";
+export {
+  BackupError,
+  CloseTimeoutError,
+  DeviceRolledBackError,
+  NoRestError,
+  ReadOnlyError,
+  ReceiveError,
+  VolumeEndpointError,
+  WrongDigestError,
+} from "@holdfast/member";
+export { RequestError, SessionError, StreamError } from "@holdfast/net-reliable";
+export { ObjectDamagedError, ObjectError } from "@holdfast/object-store";
+export {
+  CorruptionError,
+  DeposedError,
+  DeviceStalledError,
+  ElectionDeviceError,
+  RecordWriteError,
+  ResignedError,
+  SplitterReadError,
+  SplitterWriteError,
+  TermsExhaustedError,
+} from "@holdfast/quorum";
+export { StaleSegmentError } from "@holdfast/segment";
+export { NoSpareError, ServerStoppedError } from "@holdfast/server";
+export { FileError } from "@holdfast/text";
+export {
+  CheckOutrunError,
+  ClosedError,
+  DeviceNotSharedError,
+  EvictedError,
+  FenceRefusedError,
+  FlushFailedError,
+  GrowRefusedError,
+  NoSpaceError,
+  NotGrantedError,
+  OpenTimeoutError,
+  OperationRefusedError,
+  OwnAddressError,
+  RenewIncompleteError,
+  RenewRefusedError,
+  SessionRefusedError,
+  TooFewVotersError,
+  VolumeError,
+  VolumeTooSmallError,
+} from "@holdfast/volume";
+export { ClientError, MemberError, MemberGoneError, RemoteError, SessionEndedError } from "@holdfast/remote";
+export { ReopeningError } from "@holdfast/volume-node";
+export { BlockError, FrameError, MessageError } from "@holdfast/wire-format";
+export { FullError, LocationError, TooManyDatabasesError } from "./errors.ts";
+export { DatasetFullError } from "./limits/errors.ts";
+export { DelayedError, RateLimitError, UnrecoverableError } from "./queue/handler-errors.ts";
+export { JobFailedError, JobUnavailableError } from "./queue/job-errors.ts";

@@ -1,0 +1,78 @@
+/* The errors of `open` itself. */
+import { type Facts, HoldfastError } from "@holdfast/environment";
+import { formatSize } from "@holdfast/text";
+
+const PROBLEMS = {
+  missing: "does not exist, and create is false or readOnly is true",
+  replaced:
+    "was deleted, moved or replaced while it was open: close this handle, and open the location again",
+  leveldb: "holds a LevelDB database: open another folder",
+  unusable: "cannot be used as the folder of a database",
+} as const;
+
+/** Why a location cannot be opened. */
+export type LocationProblem = keyof typeof PROBLEMS;
+
+/** A location has no database, and none can be created there. */
+export class LocationError extends HoldfastError<
+  "ERR_HOLDFAST_LOCATION",
+  { readonly location: string; readonly problem: LocationProblem }
+> {
+  static override readonly name: string = "LocationError";
+
+  constructor(location: string, problem: LocationProblem, cause?: Error) {
+    super(
+      "ERR_HOLDFAST_LOCATION",
+      problem === "unusable" ? "io" : "usage",
+      `${JSON.stringify(location)} ${PROBLEMS[problem]}${cause === undefined ? "" : ` (${cause.message})`}`,
+      { location, problem },
+      cause === undefined ? {} : { cause },
+    );
+  }
+}
+
+/** The process has too few free file descriptors for another database. Those that are open are not affected. */
+export class TooManyDatabasesError extends HoldfastError<
+  "ERR_HOLDFAST_TOO_MANY_DATABASES",
+  { readonly location: string }
+> {
+  static override readonly name: string = "TooManyDatabasesError";
+
+  constructor(location: string, lack: string) {
+    super(
+      "ERR_HOLDFAST_TOO_MANY_DATABASES",
+      "retry",
+      `${JSON.stringify(location)} cannot be opened, because ${lack}: close other databases, or raise the limit of open files ("ulimit -n")`,
+      { location },
+    );
+  }
+}
+
+/** The refusals of a volume that lacks blocks. Nothing was written. */
+export const SHORTAGES: readonly string[] = [
+  "ERR_HOLDFAST_NO_SPACE",
+  "ERR_HOLDFAST_SPACE_FRAGMENTED",
+  "ERR_HOLDFAST_SPACE_QUARANTINED",
+];
+
+/**
+ * A database has refused a write or a process, and cannot grow for it. The refusal is the cause, and gives its code. But a write that is
+ * too long only for the present size lacks space too.
+ */
+export class FullError extends HoldfastError<string, Facts & { readonly sizeBytes: number }> {
+  static override readonly name: string = "FullError";
+
+  constructor(
+    refusal: HoldfastError,
+    { sizeBytes, obstacle }: { readonly sizeBytes: number; readonly obstacle: string },
+  ) {
+    const isOfLength = refusal.category === "usage";
+    super(
+      isOfLength ? "ERR_HOLDFAST_NO_SPACE" : refusal.code,
+      isOfLength ? "retry" : refusal.category,
+      `the database has no room for this within its ${formatSize(sizeBytes)}, and cannot grow: ${obstacle}`,
+      { ...refusal.facts, sizeBytes },
+      { cause: refusal },
+    );
+  }
+}

@@ -1,0 +1,83 @@
+/*
+ * Lets an idle process exit. Only calls in progress keep it alive. When it has no other work, it closes its volumes cleanly.
+ * `process.exit()` and an uncaught error leave no time for that, so they only flush the relaxed writes.
+ */
+import { isError } from "@holdfast/environment/internal";
+import { clearInterval, setImmediate, setInterval, type Timer } from "@holdfast/environment/real-time";
+import type { LastingVolume } from "@holdfast/volume-node/light";
+import type { VolumeFile } from "./volume-file.ts";
+
+const TIMER_MS_MAX = 0x7fff_ffff;
+
+/** All watches share one listener: Node.js warns of more than ten. */
+const all: Set<ExitWatch> = new Set();
+
+/** The files that may have relaxed writes of this thread. */
+const relaxedFiles: Map<ExitWatch, VolumeFile> = new Map();
+
+/** Ties one volume to the life of the process. */
+export class ExitWatch {
+  readonly #volume: LastingVolume;
+  readonly #keeper: Timer = setInterval(() => {}, TIMER_MS_MAX).unref();
+
+  constructor(volume: LastingVolume) {
+    this.#volume = volume;
+    if (all.size === 0) process.on("beforeExit", leaveAll);
+    all.add(this);
+  }
+
+  /** Keeps the process alive, or allows it to exit. */
+  keep(isBusy: boolean): void {
+    if (isBusy) this.#keeper.ref();
+    else this.#keeper.unref();
+  }
+
+  /** True if the process is a member that no call uses. */
+  get isIdleMember(): boolean {
+    return !this.#volume.isBusy && this.#volume.now !== undefined;
+  }
+
+  /** Leaves, unless an earlier listener of `beforeExit` has begun a call. The event then comes again. */
+  leaveIfIdle(): void {
+    if (!this.isIdleMember) return;
+    const release = this.#volume.hold();
+    this.#volume
+      .leave()
+      .catch((error: Error) => process.emitWarning(error))
+      .finally(release);
+  }
+
+  /** Flushes this file when the process exits. Idempotent. */
+  flushAtExit(file: VolumeFile): void {
+    if (relaxedFiles.size === 0) process.on("exit", flushAll);
+    relaxedFiles.set(this, file);
+  }
+
+  close(): void {
+    clearInterval(this.#keeper);
+    all.delete(this);
+    if (all.size === 0) process.off("beforeExit", leaveAll);
+    if (relaxedFiles.delete(this) && relaxedFiles.size === 0) process.off("exit", flushAll);
+  }
+}
+
+function flushAll(): void {
+  for (const file of relaxedFiles.values()) {
+    try {
+      file.flushSync();
+    } catch (error) {
+      if (!isError(error)) throw error;
+      // The other files and listeners still get their turn. `emitWarning` would wait for a tick that never comes.
+      process.emit("warning", error);
+      process.exitCode ||= 1;
+    }
+  }
+}
+
+function leaveAll(): void {
+  if (![...all].some((watch) => watch.isIdleMember)) return;
+  // Runs after the program's own listeners, which may still use the database.
+  setImmediate(() => {
+    for (const watch of all) watch.leaveIfIdle();
+  });
+}

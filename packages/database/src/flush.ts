@@ -1,0 +1,36 @@
+/*
+ * Makes relaxed writes durable on demand. All processes write through one page cache, so one flush of the file covers them all.
+ */
+import { cancellable, checkLive, hasCode } from "@holdfast/environment/internal";
+import { flushWrites } from "@holdfast/item-store/internal";
+import type { Volume } from "@holdfast/volume-node";
+import type { Lasting, Tenure } from "@holdfast/volume-node/light";
+
+/** Flushes, under the next membership if the present one ends. */
+export async function flush(volume: Lasting<Volume>, signal: AbortSignal | undefined): Promise<void> {
+  checkLive(signal, "the flush");
+  const release = volume.hold();
+  try {
+    for (let isFlushed = false; !isFlushed;)
+      isFlushed = await flushIfMember(await volume.current(signal), signal);
+  } finally {
+    release();
+  }
+}
+
+/** False if the membership has ended for another reason than this flush. */
+export async function flushIfMember(
+  { value, membership }: Tenure<Volume>,
+  signal: AbortSignal | undefined,
+): Promise<boolean> {
+  if (value.isReadOnly) return true;
+  try {
+    await cancellable(value.dataset().then(flushWrites), signal, "the flush");
+    return true;
+  } catch (error) {
+    // The kernel reports a failed write-back once, so a second flush would succeed without writing anything.
+    const isFinal = hasCode(error, "ERR_HOLDFAST_JOURNAL_WRITE", "ERR_HOLDFAST_DEVICE_FLUSH");
+    if (isFinal || !(await membership.isLostWith(error))) throw error;
+    return false;
+  }
+}

@@ -1,0 +1,316 @@
+/*
+ * The sizes of a folder's volume, which grows with its content and its members. remedies.ts makes a refused write again.
+ *
+ * Sizes come from one fixed series. A process that is refused asks for the next size above the current one. Processes that are refused
+ * at the same time therefore ask for the same size, and the volume grows once.
+ */
+import { stat } from "node:fs/promises";
+import { cancellable, hasCode, HoldfastError, messageOf, MIB } from "@holdfast/environment/internal";
+import { JOURNAL_ENTRY_BYTES_MAX, LONG_VALUE_BYTES_MAX } from "@holdfast/item-store/internal";
+import { formatSize } from "@holdfast/text";
+import { GrowRefusedError } from "@holdfast/volume";
+import { nodeClock } from "@holdfast/platform-node";
+import { type OpenVolumeOptions, type Volume } from "@holdfast/volume-node";
+import { deletedBlocksOf, openByPlan } from "@holdfast/volume-node/internal";
+import {
+  FIRST_SIZE_BYTES,
+  growDevice,
+  growthRoomOf,
+  inSteps,
+  type OpeningPlan,
+  type Remedy,
+  superOf,
+  volumeSizeOf,
+} from "@holdfast/volume-node/light";
+import { FullError, SHORTAGES } from "./errors.ts";
+
+/** The greatest step of the series: a refused write may have to wait for its zeros. */
+const STEP_BYTES_MAX = 1024 * MIB;
+
+/** Below this share of free space, merges become slow. */
+const FREE_SHARE_MIN = 1 / 4;
+
+/** The same without the reserves, which take much of a small volume. */
+const AVAILABLE_SHARE_MIN = 1 / 16;
+
+/** A larger volume does not count its deleted items as free: its merges take too long for writers to wait for them. */
+const RECLAIMING_BYTES_MAX = 256 * MIB;
+
+/** The free space is checked after this many bytes of writes. */
+const LOOK_EVERY_BYTES = MIB;
+
+/** After a growth has failed, only a refused write tries again within this time. */
+const FAILED_PAUSE_MS = 10_000;
+
+/** The most growths for one opening. A refusal that persists after them has another cause. */
+const STEPS_MAX = 10;
+
+/** A value or a transaction may take an eighth of a volume's data blocks. One more share covers its other blocks. */
+export const LONGEST_SHARE: number = 9;
+
+/** Several servers in a row have died or were deposed. The server of a growth needs no spare, and makes new ones. */
+const NO_SPARE = "ERR_HOLDFAST_NO_SPARE";
+
+/** A volume of this size has as many spares as the largest. */
+const ALL_SPARES_BYTES = 64 * MIB;
+
+/** The errors for an excessive length, each with the limit of a large volume. */
+const LENGTHS_MAX: ReadonlyMap<string, number> = new Map([
+  ["ERR_HOLDFAST_VALUE_TOO_LONG", LONG_VALUE_BYTES_MAX],
+  ["ERR_HOLDFAST_TRANSACTION_TOO_LARGE", JOURNAL_ENTRY_BYTES_MAX],
+]);
+
+/** Why the free space is checked. */
+type Cause = "writes" | "refusal";
+
+/** A growth that is needed. */
+interface Need {
+  /** The size that was too small. */
+  readonly fromBytes: number;
+  /** The smallest size that may be enough. */
+  readonly leastBytes: number;
+  /** Steps of the series beyond that. */
+  readonly extraSteps?: number;
+}
+
+/** The growth of one volume. */
+export class Growth {
+  /** The volume never grows beyond it. */
+  maxSizeBytes: number = Infinity;
+  /** The advice in a refusal at that size. */
+  capRemedy: string = "raise maxSizeBytes";
+  readonly #tell: (message: string) => void;
+  #unseenBytes = Infinity;
+  #lookNotBeforeMs = -Infinity;
+  #hasWarned = false;
+  /** The room by the greatest size and the file system. */
+  #room: () => Promise<number> = async () => 0;
+  /** True if the last growth was refused in spite of that room, for example by a quota. */
+  #isHindered = false;
+  /** The growth under way in this process. It never rejects. */
+  #growing: Promise<unknown> | undefined;
+
+  /** @param tell - Called once, when a growth in the background has failed. */
+  constructor(tell: (message: string) => void = warnProcess) {
+    this.#tell = tell;
+  }
+
+  /** Opens the volume, and grows it if it has no room for another member. @throws {@link FullError} */
+  async open(path: string, options: OpenVolumeOptions, plan: OpeningPlan = {}): Promise<Volume> {
+    let volume: Volume | undefined;
+    this.#room = () => growthRoomOf(path, this.maxSizeBytes);
+    return (volume = await openByPlan(path, options, {
+      ...plan,
+      rest: { isPrivate: false },
+      takesTurn: true,
+      remedies: [...(plan.remedies ?? []), this.#remedy()],
+      grower: {
+        onShortage: () => volume && this.#lookSoon(volume, "refusal"),
+        mayGainSpares: () => this.maxSizeBytes >= ALL_SPARES_BYTES,
+      },
+      growthRoom: async () => (this.#isHindered ? 0 : await this.#room()),
+    }));
+  }
+
+  #remedy(): Remedy {
+    let triedBytes: number | undefined;
+    let stepCount = 0;
+    return {
+      async prepare(opening) {
+        // The size counts that the attempt finds, and a turn may take long.
+        await opening.enter();
+        // The attempt reports any problem with the path.
+        triedBytes = (await stat(opening.url).catch(() => undefined))?.size;
+      },
+      mend: async (refusal, opening) => {
+        if (
+          triedBytes === undefined ||
+          stepCount === STEPS_MAX ||
+          !isRefusal(refusal, ...SHORTAGES, NO_SPARE)
+        )
+          return false;
+        stepCount += 1;
+        const growsToBlocks = await this.#extendForMember(
+          opening.url,
+          { triedBytes, refusal },
+          opening.options.signal,
+        );
+        opening.plan = { ...opening.plan, growsToBlocks };
+        return true;
+      },
+    };
+  }
+
+  /** The growth that may let a refused write succeed; undefined if no size would. The growth throws {@link FullError}. */
+  remedyFor(
+    error: unknown,
+    refused: { readonly fromBytes: number; readonly writeBytes: number },
+  ): ((volume: Volume, signal: AbortSignal | undefined) => Promise<void>) | undefined {
+    if (!isRefusal(error, ...SHORTAGES, ...LENGTHS_MAX.keys())) return undefined;
+    const leastBytes = sizeAfter(error, { ...refused, maxBytes: this.maxSizeBytes });
+    if (leastBytes === undefined) return undefined;
+    return async (volume, signal) => {
+      const growing = this.#inTurn(() => this.#grow(volume, { fromBytes: refused.fromBytes, leastBytes }));
+      const obstacle = await cancellable(growing, signal, "the write");
+      if (obstacle !== undefined) throw new FullError(error, { sizeBytes: volume.sizeBytes, obstacle });
+    };
+  }
+
+  /** Notes a write of about `sizeBytes`. */
+  wrote(volume: Volume, sizeBytes: number): void {
+    this.#unseenBytes += sizeBytes;
+    if (sizeBytes > 0 && this.#unseenBytes >= LOOK_EVERY_BYTES) this.#lookSoon(volume, "writes");
+  }
+
+  /** Grows ahead of need, in the background. Flushes, sweeps and replays that found no room try again by themselves. */
+  #lookSoon(volume: Volume, cause: Cause): void {
+    if (this.#growing !== undefined) return;
+    this.#unseenBytes = 0;
+    if (volume.sizeBytes + FIRST_SIZE_BYTES > this.maxSizeBytes || nodeClock.now() < this.#lookNotBeforeMs)
+      return;
+    this.#inTurn(() => this.#look(volume, cause)).catch((error: unknown) => {
+      // The end of a membership is reported elsewhere.
+      if (!volume.hasEnded) this.#warn(messageOf(error));
+    });
+  }
+
+  async #look(volume: Volume, cause: Cause): Promise<void> {
+    const fromBytes = volume.sizeBytes;
+    const { totalBlocks, freeBlocks, availableBlocks } = await volume.statfs();
+    const total = Number(totalBlocks);
+    const lackingBlocks = Math.max(
+      total * FREE_SHARE_MIN - Number(freeBlocks),
+      total * AVAILABLE_SHARE_MIN - Number(availableBlocks),
+    );
+    if (lackingBlocks <= 0) return;
+    // Writers rather wait for the merges that free deleted items. The file never gives back what it has gained.
+    const mayReclaim = cause === "writes" && fromBytes < RECLAIMING_BYTES_MAX;
+    if (mayReclaim && (await deletedBlocksOf(volume)) >= lackingBlocks) return;
+    const obstacle = await this.#grow(volume, { fromBytes, leastBytes: fromBytes + FIRST_SIZE_BYTES });
+    if (obstacle !== undefined) this.#warn(`the database is nearly full, and cannot grow: ${obstacle}`);
+  }
+
+  #warn(message: string): void {
+    this.#lookNotBeforeMs = nodeClock.now() + FAILED_PAUSE_MS;
+    if (!this.#hasWarned) this.#tell(message);
+    this.#hasWarned = true;
+  }
+
+  #inTurn<T>(work: () => Promise<T>): Promise<T> {
+    const done = (this.#growing ?? Promise.resolve()).then(work);
+    const own = Promise.allSettled([done]).then(() => {
+      if (this.#growing === own) this.#growing = undefined;
+    });
+    this.#growing = own;
+    return done;
+  }
+
+  /** Resolves with the reason if the volume cannot grow. */
+  async #grow(volume: Volume, need: Need): Promise<string | undefined> {
+    const hasGrown = (): boolean => volume.sizeBytes > need.fromBytes;
+    if (hasGrown()) return undefined;
+    const ended = new AbortController();
+    const onProgress = (): void => void (volume.hasEnded && ended.abort());
+    try {
+      return await this.#trySizes(need, (sizeBytes) =>
+        volume.grow({ sizeBytes, onProgress, signal: ended.signal }),
+      );
+    } catch (error) {
+      // Another process has grown it meanwhile, to less than a step below the size that this one wanted.
+      if (hasGrown()) return undefined;
+      // The caller must see the end of the membership, and not the cancellation that it has caused.
+      if (ended.signal.aborted) await volume.statfs();
+      throw error;
+    }
+  }
+
+  /** Makes the file longer. Resolves with the size that the next opening commits; undefined if the volume has grown meanwhile. */
+  async #extendForMember(
+    path: string,
+    { triedBytes, refusal }: { readonly triedBytes: number; readonly refusal: HoldfastError },
+    signal: AbortSignal | undefined,
+  ): Promise<bigint | undefined> {
+    const { superBlock, device: identity } = await superOf(path);
+    const fromBytes = Number(await volumeSizeOf(path, superBlock));
+    if (fromBytes > triedBytes) return undefined;
+    let wanted: bigint | undefined;
+    const commit = async (blockCount: bigint): Promise<void> => void (wanted = blockCount);
+    // Many processes start together, and each refusal costs each of them an opening.
+    const leastBytes = fromBytes + FIRST_SIZE_BYTES;
+    const need =
+      refusal.code === NO_SPARE
+        ? {
+            fromBytes,
+            leastBytes,
+            extraSteps: Math.max(0, (ALL_SPARES_BYTES - leastBytes) / FIRST_SIZE_BYTES),
+          }
+        : { fromBytes, leastBytes, extraSteps: fromBytes > FIRST_SIZE_BYTES ? 1 : 0 };
+    const obstacle = await this.#trySizes(need, (sizeBytes) =>
+      growDevice({ url: path, identity, commit, isOneOfMany: true }, { sizeBytes, signal }),
+    );
+    if (obstacle !== undefined) throw new FullError(refusal, { sizeBytes: fromBytes, obstacle });
+    return wanted;
+  }
+
+  /** Tries a size of the series, and the least size if the disk has no room for that. Resolves with the obstacle if neither works. */
+  async #trySizes(
+    { fromBytes, leastBytes, extraSteps = 0 }: Need,
+    grow: (sizeBytes: number) => Promise<unknown>,
+  ): Promise<string | undefined> {
+    const { maxSizeBytes } = this;
+    if (leastBytes > maxSizeBytes)
+      return `it needs ${formatSize(leastBytes)}, and maxSizeBytes is ${formatSize(maxSizeBytes)}; delete data, or ${this.capRemedy}`;
+    let usualBytes = seriesFrom(leastBytes);
+    for (let step = 0; step < extraSteps; step += 1) usualBytes = seriesFrom(usualBytes + 1);
+    // A remainder below the smallest growth could never be used.
+    if (usualBytes + FIRST_SIZE_BYTES > maxSizeBytes) usualBytes = Math.floor(maxSizeBytes);
+    let obstacle: string | undefined;
+    for (const sizeBytes of new Set([usualBytes, leastBytes])) {
+      try {
+        await grow(sizeBytes);
+        this.#isHindered = false;
+        return undefined;
+      } catch (error) {
+        if (!(error instanceof GrowRefusedError)) throw error;
+        obstacle = error.reason;
+      }
+    }
+    this.#isHindered = leastBytes - fromBytes <= (await this.#room());
+    return obstacle;
+  }
+}
+
+function warnProcess(message: string): void {
+  process.emitWarning(message, { type: "HoldfastWarning", code: "ERR_HOLDFAST_GROW_REFUSED" });
+}
+
+function isRefusal(error: unknown, ...codes: readonly string[]): error is HoldfastError {
+  return error instanceof HoldfastError && !(error instanceof FullError) && hasCode(error, ...codes);
+}
+
+/** The smallest size that may accept a refused write. Undefined if there is none. */
+function sizeAfter(
+  refusal: HoldfastError,
+  { fromBytes, writeBytes, maxBytes }: Readonly<Record<"fromBytes" | "writeBytes" | "maxBytes", number>>,
+): number | undefined {
+  const lengthMax = LENGTHS_MAX.get(refusal.code);
+  if (lengthMax === undefined)
+    return Math.max(
+      fromBytes + FIRST_SIZE_BYTES,
+      Math.min(fromBytes + inSteps(writeBytes), Math.floor(maxBytes)),
+    );
+  const lengthBytes = Number(refusal.facts["lengthBytes"]);
+  // The limit of a transaction ends a few bytes before that of its entry.
+  const isAtLimit = Number(refusal.facts["maxBytes"]) > lengthMax - 1024;
+  if (lengthBytes > lengthMax || isAtLimit || writeBytes > JOURNAL_ENTRY_BYTES_MAX) return undefined;
+  // This volume takes that length already, so the limit is another one.
+  if (fromBytes > 2 * LONGEST_SHARE * lengthBytes) return undefined;
+  return Math.max(fromBytes + FIRST_SIZE_BYTES, inSteps(lengthBytes * LONGEST_SHARE));
+}
+
+/** The first size of the series that has at least `bytes`: 16, 32, 48, 64, 96, 128, 192 MiB and so on, and whole GiB from 2 GiB on. */
+function seriesFrom(bytes: number): number {
+  const halfBytes = 2 ** Math.floor(Math.log2(bytes)) / 2;
+  const stepBytes = Math.min(STEP_BYTES_MAX, Math.max(FIRST_SIZE_BYTES, halfBytes));
+  return Math.ceil(bytes / stepBytes) * stepBytes;
+}

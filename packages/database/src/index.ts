@@ -1,0 +1,54 @@
+export type { ItemChange } from "./arguments.ts";
+export type { SavedBackup, SaveOptions } from "./backup.ts";
+export type { DatabaseLock, Lead } from "./database-lock.ts";
+export type { Database, DatabaseListener } from "./database.ts";
+export { type ErrorCode, isHoldfastError } from "./error-code.ts";
+export { LocationError } from "./errors.ts";
+export type { Items, KeyWatchOptions } from "./items.ts";
+export { type LastingDataset, type LastingDatasetOptions, openLastingDataset } from "./lasting-dataset.ts";
+export { DatasetFullError } from "./limits/errors.ts";
+export type { LeadOptions, TakeLockOptions } from "./locks.ts";
+export type { Objects, ObjectsOptions } from "./objects.ts";
+export { open } from "./open.ts";
+export type {
+  CountOptions,
+  DurabilityOptions,
+  ItemLifetimeOptions,
+  ItemsOptions,
+  KeyRangeOptions,
+  MemberOptions,
+  OpenOptions,
+  PageOptions,
+  SetOptions,
+  TimedCountOptions,
+  ValueEncoding,
+  WhenFull,
+} from "./options.ts";
+export { type CallKeys, CallLine, type ReadTurn, WriteLanes } from "./order/call-line.ts";
+export type { PastItems } from "./past.ts";
+export type { WorkerEvents } from "./queue/announcer.ts";
+export type { JobEvents } from "./queue/event-streams.ts";
+export {
+  DelayedError,
+  type DelayOptions,
+  RateLimitError,
+  UnrecoverableError,
+} from "./queue/handler-errors.ts";
+export type { ActiveJob, ActiveJobHandler, Job, JobHandler } from "./queue/job.ts";
+export type { AddedJob } from "./queue/new-job.ts";
+export type {
+  AddJobOptions,
+  FailedJobsOptions,
+  JobEventsOptions,
+  JobOptions,
+  JobRules,
+  ListJobsOptions,
+  QueueOptions,
+  ScheduleOptions,
+  WorkOptions,
+} from "./queue/options.ts";
+export type { FailedJob, Queue, QueueTransaction } from "./queue/queue.ts";
+export type { QueueWorker } from "./queue/worker.ts";
+export type { DatabaseEvents } from "./shared-volume.ts";
+export type { DatasetUsage, Joinable, Transaction } from "./transaction-types.ts";
+export type { TimedCount } from "./writes.ts";

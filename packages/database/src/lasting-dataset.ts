@@ -1,0 +1,189 @@
+/* The parts of `open` that `holdfast/level` uses: the folder, its growth, the exit, and rejoining. */
+import { resolve } from "node:path";
+import {
+  checkBoolean,
+  checkFunction,
+  checkSignal,
+  checkText,
+  Mutex,
+  objectWith,
+  type OptionChecks,
+  strictOptionsOf,
+} from "@holdfast/environment/internal";
+import {
+  type Change,
+  type Dataset,
+  type DatasetScanOptions as ScanOptions,
+  type Durability,
+  type Entry,
+  identityOf,
+  pagesOf,
+  withDurability,
+  writeByLane,
+} from "@holdfast/item-store/internal";
+import type { OpenVolumeOptions, Volume } from "@holdfast/volume-node";
+import { FIRST_SIZE_BYTES, type Lasting } from "@holdfast/volume-node/light";
+import { lastingWays } from "./lasting-scan.ts";
+import { openWithRoom } from "./opening-room.ts";
+import { type FoundVolume, MEMORY } from "./location.ts";
+import { checkedLater } from "./options.ts";
+import { CallLine } from "./order/call-line.ts";
+import { change } from "./remedies.ts";
+import { SharedVolume } from "./shared-volume.ts";
+
+/** How to open a {@link LastingDataset}. */
+export interface LastingDatasetOptions {
+  /** False: a missing volume is not made. Default true. */
+  readonly create?: boolean | undefined;
+  /** The first size of a volume that is made in a folder. */
+  readonly sizeBytes?: number | undefined;
+  /** Handles of one process with equal options share a membership. `signal` concerns only this opening, and `onLost` only this handle. */
+  readonly volume?: Omit<OpenVolumeOptions, "keepsAlive"> | undefined;
+  /** Called before the volume is opened, with true if this call has made it. It may throw to refuse the volume. */
+  readonly onFound?: ((isNew: boolean) => void) | undefined;
+}
+
+/** A dataset that stays usable across memberships. Only calls in progress keep the process alive. */
+export interface LastingDataset {
+  /** Undefined while this process is not a member. */
+  readonly dataset: Dataset | undefined;
+  /** The order that all handles of this dataset share. The calls below take no place in it by themselves. */
+  readonly line: CallLine;
+  /** Runs work that may be done twice. */
+  read<R>(work: (dataset: Dataset) => Promise<R>): Promise<R>;
+  /** A scan that continues at the same point in time under the next membership. Its values are views of caches: do not write to them. */
+  pages(options: ScanOptions): AsyncGenerator<readonly Entry[], void, void>;
+  /** Runs work that makes one write of about `sizeBytes`, after the earlier writes of this handle. The volume of a folder grows for it. It is strict by default. */
+  write<R>(work: (dataset: Dataset) => Promise<R>, sizeBytes: number, durability?: Durability): Promise<R>;
+  /** Like {@link write} with `dataset.batch(changes)`, on a shorter way. The changes have no fields but `key` and `value`, and must stay unchanged. */
+  batch(changes: readonly Change[], sizeBytes: number, durability?: Durability): Promise<void>;
+  /** It does not wait for calls under way. If it fails, the handle stays open. */
+  close(): Promise<void>;
+}
+
+const OPTIONS: OptionChecks<LastingDatasetOptions> = {
+  create: checkBoolean,
+  sizeBytes: checkedLater,
+  volume: objectWith(),
+  onFound: checkFunction,
+};
+
+/**
+ * For adapters that need a dataset itself, as `holdfast/level` does. Programs use `open`.
+ *
+ * @param location - A folder, or a volume's path or URL.
+ * @param openDataset - Called for each membership.
+ * @throws as `open`.
+ */
+export async function openLastingDataset(
+  location: string,
+  openDataset: (volume: Volume) => Promise<Dataset>,
+  given?: LastingDatasetOptions,
+): Promise<LastingDataset> {
+  checkText("location", location);
+  checkFunction("openDataset", openDataset);
+  const { create = true, sizeBytes = FIRST_SIZE_BYTES, volume, onFound } = strictOptionsOf(given, OPTIONS);
+  const { signal, onLost, ...member } = volume ?? {};
+  if (signal !== undefined) checkSignal("volume.signal", signal);
+  if (onLost !== undefined) checkFunction("volume.onLost", onLost);
+  const listener = (error: Error): void => onLost?.(error);
+  const open = async (found: FoundVolume): Promise<LastingDataset> => {
+    onFound?.(found.isNew);
+    const handle = new Handle(() => {
+      const shared = SharedVolume.takeEqual(found, member);
+      shared.events.on("lost", listener);
+      return { shared, listener, dataset: shared.lasting.derive(openDataset) };
+    });
+    try {
+      await handle.open(signal);
+      return handle;
+    } catch (error) {
+      // The first error is more useful than one from closing.
+      await Promise.allSettled([handle.release()]);
+      throw error;
+    }
+  };
+  if (location.startsWith("file:")) return await open({ url: location, isNew: false, grows: false });
+  return await openWithRoom(
+    location === MEMORY ? resolve(location) : location,
+    { create, sizeBytes, signal },
+    open,
+  );
+}
+
+interface Share {
+  readonly shared: SharedVolume;
+  readonly listener: (error: Error) => void;
+  readonly dataset: Lasting<Dataset>;
+  /** The same dataset, from the first relaxed write on. */
+  relaxed?: Lasting<Dataset>;
+}
+
+function relaxedOf({ shared, dataset }: Share): Lasting<Dataset> {
+  shared.noteRelaxed();
+  return dataset.derive((strict) => Promise.resolve(withDurability(strict, "relaxed")));
+}
+
+class Handle implements LastingDataset {
+  readonly #take: () => Share;
+  readonly #writing: Mutex = new Mutex();
+  #share: Share;
+  #id: bigint | undefined;
+  #closing: Promise<void> | undefined;
+
+  constructor(take: () => Share) {
+    this.#take = take;
+    this.#share = take();
+  }
+
+  get dataset(): Dataset | undefined {
+    return this.#share.dataset.now?.value;
+  }
+
+  get line(): CallLine {
+    return new CallLine(this.#share.shared.line, this.#id);
+  }
+
+  async open(signal: AbortSignal | undefined): Promise<void> {
+    this.#id = await this.#share.dataset.repeat((dataset) => Promise.resolve(identityOf(dataset).id), signal);
+  }
+
+  read<R>(work: (dataset: Dataset) => Promise<R>): Promise<R> {
+    return this.#share.dataset.repeat(work, undefined);
+  }
+
+  pages(options: ScanOptions): AsyncGenerator<readonly Entry[], void, void> {
+    return pagesOf(lastingWays(undefined, this.#share.dataset, options));
+  }
+
+  write<R>(work: (dataset: Dataset) => Promise<R>, sizeBytes: number, durability?: Durability): Promise<R> {
+    const share = this.#share;
+    const { shared } = share;
+    const dataset = durability === "relaxed" ? (share.relaxed ??= relaxedOf(share)) : share.dataset;
+    const changing = { kind: "write", growth: shared.growth, sizeBytes, signal: undefined } as const;
+    // The keys of the work are unknown, so each write follows the one before.
+    return this.#writing.run(() => change(dataset, work, changing));
+  }
+
+  batch(changes: readonly Change[], sizeBytes: number, durability?: Durability): Promise<void> {
+    return this.write(
+      (dataset) => writeByLane(dataset, changes, () => dataset.batch(changes)),
+      sizeBytes,
+      durability,
+    );
+  }
+
+  close(): Promise<void> {
+    return (this.#closing ??= this.release().catch((error: unknown) => {
+      this.#share = this.#take();
+      this.#closing = undefined;
+      throw error;
+    }));
+  }
+
+  release(): Promise<void> {
+    const { shared, listener } = this.#share;
+    shared.events.off("lost", listener);
+    return shared.release();
+  }
+}

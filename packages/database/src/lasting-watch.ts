@@ -1,0 +1,108 @@
+/* A watch of a database. Under the next membership it continues from its position. It keeps the process alive until it ends. */
+import { type Cancel, invariant, onAbort, withoutSecrets } from "@holdfast/environment/internal";
+import {
+  type Dataset,
+  PagedWatcher,
+  type Watcher,
+  type WatchOptions,
+  type WatchPage,
+  type WatchSource,
+  type WatchWish,
+} from "@holdfast/item-store/internal";
+import { ReadOnlyError } from "@holdfast/member";
+import { VolumeError } from "@holdfast/volume";
+import type { Volume } from "@holdfast/volume-node";
+import { hasEarlierFormat, type Lasting, type Work } from "@holdfast/volume-node/light";
+import { replacePredecessor, type ReplacingOptions } from "./replacing.ts";
+import type { SharedVolume } from "./shared-volume.ts";
+import type { DatasetParts } from "./transaction-types.ts";
+
+/** Begins a watch. It ends without an error when its handle closes, or a successor replaces it. */
+export function lastingWatch(
+  { scope, dataset, identity }: DatasetParts,
+  { replaces, ...options }: WatchOptions & ReplacingOptions,
+): Watcher {
+  scope.shared.needMembership();
+  const source = new Source(scope.shared, dataset);
+  const stop = (): void => watcher.close();
+  const cancels: Cancel[] = [scope.addWatch(stop)];
+  const end = (): void => {
+    for (const cancel of cancels) cancel();
+    source.stop();
+  };
+  const begin = async (wish: WatchWish): Promise<WatchSource> => {
+    cancels.push(onAbort(wish.signal, end));
+    // Only now, so that a call with a wrong option leaves its predecessor running.
+    cancels.push(replacePredecessor(scope, { role: ["watch", identity.name], name: replaces, stop }));
+    const start = await scope.wait(wish.signal, (signal) => source.begin(wish, signal));
+    return { start, next: () => source.next(), passed: () => source.passed, stop: end };
+  };
+  const watcher = new PagedWatcher(options, begin, end);
+  // The caller gets the error from its loop and from `ready`.
+  watcher.ready.catch(end);
+  return watcher;
+}
+
+class Source {
+  readonly #shared: SharedVolume;
+  readonly #dataset: Lasting<Dataset>;
+  readonly #ending: AbortController = new AbortController();
+  #pages: AsyncGenerator<WatchPage, void, void> | undefined;
+  /** The watcher under the present membership. */
+  #watcher: PagedWatcher | undefined;
+  /** Where that watcher began. */
+  #position = "";
+  #release: Cancel | undefined;
+
+  constructor(shared: SharedVolume, dataset: Lasting<Dataset>) {
+    this.#shared = shared;
+    this.#dataset = dataset;
+  }
+
+  get passed(): string {
+    return this.#watcher?.passed ?? this.#position;
+  }
+
+  async begin({ prefix, from }: WatchWish, signal: AbortSignal): Promise<string> {
+    const start: Work<Dataset, Promise<string>> = async (dataset, { volume }) => {
+      if (volume.isReadOnly) throw await refusalAtRest(volume, this.#shared.found.url);
+      const first = dataset.watch({ prefix, from, signal });
+      return await first.ready.finally(() => first.close());
+    };
+    this.#position = await this.#shared.change(this.#dataset, start, signal);
+    const ending = this.#ending.signal;
+    if (ending.aborted) return this.#position;
+    this.#release = this.#dataset.hold();
+    this.#pages = this.#dataset.resume((dataset) => this.#pagesOf(dataset, prefix), ending);
+    return this.#position;
+  }
+
+  #pagesOf(dataset: Dataset, prefix: Uint8Array): AsyncGenerator<WatchPage, void, void> {
+    this.#position = this.#watcher?.position ?? this.#position;
+    const watcher = dataset.watch({ prefix, from: this.#position, signal: this.#ending.signal });
+    invariant(watcher instanceof PagedWatcher, "a member's watcher has pages");
+    this.#watcher = watcher;
+    return watcher.steps("own");
+  }
+
+  async next(): Promise<WatchPage> {
+    const step = await this.#pages?.next();
+    invariant(step?.done === false, "a watch ends only with an error");
+    return step.value;
+  }
+
+  stop(): void {
+    this.#ending.abort();
+    this.#release?.();
+    this.#release = undefined;
+  }
+}
+
+/** Why a handle that needs a member is still at rest. Its read fails instead, and so leads to a membership, if a writer has come since. */
+async function refusalAtRest(volume: Volume, url: string): Promise<Error> {
+  await volume.statfs();
+  if (!(await hasEarlierFormat(url))) return new ReadOnlyError();
+  const location = withoutSecrets(url);
+  const message = `${location} has the format of an earlier release, and a watch would upgrade it: open it once without readOnly`;
+  return new VolumeError("ERR_HOLDFAST_FORMAT_VERSION", message, location);
+}

@@ -1,0 +1,116 @@
+/*
+ * Writes of objects that outlast an eviction, and make the volume grow.
+ *
+ * An object changes by one commit. The next membership learns from the receipt whether that commit was made. If not, it writes bytes
+ * again from their start, and continues a stream after the part that the server has recorded (docs/protocols/recovery.md).
+ */
+import { BLOCK_BYTES, checkLive, KIB, ownBytes, wrongType } from "@holdfast/environment/internal";
+import { UploadTrail } from "@holdfast/member/internal";
+import { unlessCode } from "@holdfast/platform-node/internal";
+import { NoSpaceError } from "@holdfast/volume";
+import type {
+  AppendOptions,
+  DeleteOptions,
+  ObjectInfo,
+  ObjectSource,
+  ObjectStore,
+  PutOptions,
+} from "@holdfast/object-store";
+import type { Volume } from "@holdfast/volume-node";
+import type { Incarnation, Lasting } from "@holdfast/volume-node/light";
+import { ObjectStream } from "./object-stream.ts";
+import type { SharedVolume } from "./shared-volume.ts";
+
+/** For a write up to this size, the volume grows only after a refusal. */
+const SMALL_BYTES = 256 * KIB;
+
+/** Checksums and partly used extents take some more room than the bytes. */
+const OVERHEAD = 1.05;
+
+type Kind = "put" | "append";
+
+/** The writes to one store. */
+export class ObjectWrites {
+  readonly #shared: SharedVolume;
+  readonly #stores: Lasting<ObjectStore>;
+
+  constructor(shared: SharedVolume, stores: Lasting<ObjectStore>) {
+    this.#shared = shared;
+    this.#stores = stores;
+  }
+
+  put(name: string, source: ObjectSource, options: PutOptions): Promise<ObjectInfo> {
+    return this.#write({ kind: "put", name, source }, options);
+  }
+
+  append(name: string, source: ObjectSource, options: AppendOptions): Promise<ObjectInfo> {
+    return this.#write({ kind: "append", name, source }, options);
+  }
+
+  delete(name: string, options: DeleteOptions): Promise<boolean> {
+    const { signal, ifVersion } = options;
+    let before: ObjectInfo | undefined;
+    return this.#stores.repeat(async (store) => {
+      const now = await store.stat(name, { signal });
+      // The former membership may have done it, and a later object must stay.
+      const isDone = before !== undefined && now?.version !== before.version;
+      if (isDone && (ifVersion === undefined || now === undefined)) return true;
+      if (ifVersion === undefined || ifVersion === now?.version) before = now;
+      return await store.delete(name, options);
+    }, signal);
+  }
+
+  async #write(
+    { kind, name, source }: { readonly kind: Kind; readonly name: string; readonly source: ObjectSource },
+    options: PutOptions,
+  ): Promise<ObjectInfo> {
+    const { signal } = options;
+    const content = contentOf(source);
+    const isStream = content instanceof ObjectStream;
+    const trail = new UploadTrail(
+      this.#shared.receipts,
+      isStream ? (offset) => content.release(offset) : undefined,
+    );
+    const size = options.size ?? (isStream ? undefined : content.length);
+    const attempt = (store: ObjectStore, { volume }: Incarnation): Promise<ObjectInfo> => {
+      const makeRoom = (sizeBytes: number): Promise<void> => this.#makeRoom(volume, sizeBytes, signal);
+      const from = async (offset: number): Promise<ObjectSource> => {
+        const restBytes = isStream ? Number(size ?? 0) - offset : content.length;
+        if (restBytes > SMALL_BYTES) await makeRoom(restBytes);
+        return isStream ? content.chunks(offset, makeRoom) : content;
+      };
+      const write = (): Promise<ObjectInfo> => store[kind](name, trail.attempt(from), { ...options, size });
+      return isStream ? write() : this.#shared.withRoom(volume, Math.min(content.length, SMALL_BYTES), write);
+    };
+    try {
+      return await this.#stores.repeat(attempt, signal);
+    } finally {
+      trail.end();
+      if (isStream) content.close();
+    }
+  }
+
+  /** Grows the volume until `sizeBytes` are free, as far as it can grow. The write itself finds out if that is enough. */
+  async #makeRoom(volume: Volume, sizeBytes: number, signal: AbortSignal | undefined): Promise<void> {
+    if (this.#shared.growth === undefined) return;
+    const neededBlocks = Math.ceil((sizeBytes * OVERHEAD) / BLOCK_BYTES);
+    const probe = async (): Promise<void> => {
+      checkLive(signal, "writing the object");
+      const { availableBlocks } = await volume.statfs({ signal });
+      if (availableBlocks < neededBlocks) throw new NoSpaceError(neededBlocks, "an object");
+    };
+    await unlessCode(this.#shared.withRoom(volume, sizeBytes, probe), "ERR_HOLDFAST_NO_SPACE");
+  }
+}
+
+/** The write may have to wait, and the caller may change its array meanwhile. */
+function contentOf(source: ObjectSource): Uint8Array | ObjectStream {
+  if (typeof source === "string" || ArrayBuffer.isView(source)) return ownBytes("source", source);
+  if (
+    typeof source === "object" &&
+    source !== null &&
+    (Symbol.asyncIterator in source || Symbol.iterator in source)
+  )
+    return new ObjectStream(source);
+  throw wrongType("source", "a string, a Uint8Array or an iterable of these", source);
+}

@@ -1,0 +1,128 @@
+/* An object store of a database: strict options, and calls that the handle's `close` waits for. */
+import {
+  checkBoolean,
+  checkFunction,
+  checkSignal,
+  keepOutcome,
+  type OptionChecks,
+  SIGNAL_OPTIONS,
+  type SignalOptions,
+  strictOptionsOf,
+} from "@holdfast/environment/internal";
+import type { AppendOptions, ObjectStore, OpenObject, PutOptions } from "@holdfast/object-store";
+import { lastingStore, openStores } from "@holdfast/volume-node/light";
+import { closerOf, closeWithScope, steps } from "./dropped.ts";
+import { ObjectWrites } from "./object-writes.ts";
+import { checkedLater } from "./options.ts";
+import type { Scope } from "./scope.ts";
+
+/** Named objects of any size, such as uploaded files. A write resolves when it is durable. */
+export type Objects = Pick<
+  ObjectStore,
+  "name" | "put" | "append" | "stat" | "list" | "listFolder" | "open" | "read" | "stream" | "delete" | "usage"
+>;
+
+/** How to open an object store. */
+export interface ObjectsOptions extends SignalOptions {
+  /** If false, a missing store is not created. Default true. */
+  readonly create?: boolean | undefined;
+  /** The most bytes that the store may hold; `Infinity` removes the limit. It is kept on the volume. */
+  readonly limitBytes?: number | undefined;
+}
+
+const STORE: OptionChecks<ObjectsOptions> = {
+  create: checkBoolean,
+  limitBytes: checkedLater,
+  signal: checkSignal,
+};
+const FETCH = { onWait: checkFunction, signal: checkSignal };
+const OPEN = { ...FETCH, version: checkedLater, maxAgeMs: checkedLater, allowStale: checkBoolean };
+const RANGE = { ...FETCH, start: checkedLater, end: checkedLater, allocate: checkFunction };
+const READ = { ...OPEN, ...RANGE };
+const FOLDER = {
+  ...FETCH,
+  after: checkedLater,
+  limit: checkedLater,
+  cached: checkBoolean,
+  onPartial: checkFunction,
+  onLeftOut: checkFunction,
+};
+const LIST = { ...FOLDER, prefix: checkedLater };
+const DELETE = { ifVersion: checkedLater, signal: checkSignal };
+const APPEND: OptionChecks<AppendOptions> = {
+  ...DELETE,
+  size: checkedLater,
+  contentType: checkedLater,
+  onProgress: checkFunction,
+  onCommit: checkFunction,
+};
+const PUT: OptionChecks<PutOptions> = { ...APPEND, sha256: checkedLater, ifAbsent: checkBoolean };
+
+/** See `Database.objects`. */
+export async function openObjects(
+  scope: Scope,
+  name: string,
+  given: ObjectsOptions | undefined,
+): Promise<Objects> {
+  const options = strictOptionsOf(given, STORE);
+  if (options.limitBytes !== undefined) scope.checkWritable();
+  const stores = await scope.call(() =>
+    openStores(
+      scope.shared.lasting,
+      name,
+      scope.isReadOnly ? { ...options, create: false } : options,
+      (work) => (volume, membership) => scope.shared.withRoom(volume, 0, () => work(volume, membership)),
+    ),
+  );
+  const store = lastingStore(stores, name);
+  const writes = new ObjectWrites(scope.shared, stores);
+  const stepsOf = <T>(begin: () => AsyncIterator<T>): AsyncGenerator<T, void, void> =>
+    steps(scope, keepOutcome(begin));
+  return {
+    name,
+    put: (object, source, options) =>
+      scope.write(() => writes.put(object, source, strictOptionsOf(options, PUT))),
+    append: (object, source, options) =>
+      scope.write(() => writes.append(object, source, strictOptionsOf(options, APPEND))),
+    delete: (object, options) => scope.write(() => writes.delete(object, strictOptionsOf(options, DELETE))),
+    stat: (object, options) => scope.call(() => store.stat(object, strictOptionsOf(options, FETCH))),
+    read: (object, options) => scope.call(() => store.read(object, strictOptionsOf(options, READ))),
+    usage: (options) => scope.call(() => store.usage(strictOptionsOf(options, SIGNAL_OPTIONS))),
+    list: (options) => stepsOf(() => store.list(strictOptionsOf(options, LIST))),
+    listFolder: (prefix, options) =>
+      stepsOf(() => store.listFolder(prefix, strictOptionsOf(options, FOLDER))),
+    stream: (object, options) => stepsOf(() => store.stream(object, strictOptionsOf(options, READ))),
+    open: (object, options) =>
+      scope.call(async () => owned(scope, await store.open(object, strictOptionsOf(options, OPEN)))),
+  };
+}
+
+/** The same object, which closes with its handle, or when the program has dropped it with its methods and streams. */
+function owned(scope: Scope, object: OpenObject): OpenObject {
+  const reads = new Set<Promise<unknown>>();
+  const end = closerOf(scope, object);
+  // All methods and all reads under way refer to `reads`, and the scope does not.
+  const forget = closeWithScope(scope, reads, end);
+  const close = (): Promise<void> => {
+    forget();
+    return end();
+  };
+  const reading = <T>(work: () => Promise<T>): Promise<T> => {
+    const read = scope.call(work);
+    reads.add(read);
+    return read.finally(() => reads.delete(read));
+  };
+  return {
+    ...object,
+    read: (offset, into, options) =>
+      reading(() => object.read(offset, into, strictOptionsOf(options, FETCH))),
+    stream: (options) =>
+      steps(
+        scope,
+        keepOutcome(() => object.stream(strictOptionsOf(options, RANGE))),
+        reading,
+      ),
+    close,
+    [Symbol.asyncDispose]: close,
+  };
+}

@@ -1,0 +1,72 @@
+/* Opens a dataset of a database, and makes it if it is missing. Under each later membership its handle keeps to that very dataset. */
+import { cancellable } from "@holdfast/environment/internal";
+import {
+  type Dataset,
+  datasetBeside,
+  type DatasetIdentity,
+  identityOf,
+  withDurability,
+} from "@holdfast/item-store/internal";
+import { unlessCode } from "@holdfast/platform-node/internal";
+import type { Volume } from "@holdfast/volume-node";
+import { isLedgerName } from "./limits/ledger-name.ts";
+import { limitRequestOf, openLimit } from "./limits/open-limit.ts";
+import { encodingRecorder } from "./encoding-record.ts";
+import { encodingOf, type ItemsOptions } from "./options.ts";
+import { CallLine } from "./order/call-line.ts";
+import type { Scope } from "./scope.ts";
+import type { DatasetParts, ItemsParts } from "./transaction-types.ts";
+
+/** The dataset that every volume has. */
+export const MAIN = "main";
+
+/** Resolves when the dataset is open. */
+export async function openItems<T>(
+  scope: Scope,
+  name: string,
+  options: ItemsOptions<T>,
+): Promise<ItemsParts<T>> {
+  if (isLedgerName(name))
+    throw new RangeError(`"${name}" is an internal dataset that tracks a size limit: open its parent`);
+  const request = limitRequestOf(options);
+  if (request !== undefined) scope.checkWritable();
+  return await scope.call(async () => {
+    const parts = await openParts(scope, name, scope.isReadOnly ? { ...options, create: false } : options);
+    // A ledger is read in transactions.
+    const limit = scope.isReadOnly
+      ? undefined
+      : await openLimit({ name, parts, openParts }, request, options.signal);
+    return {
+      ...parts,
+      encoding: encodingOf(options.encoding),
+      limit,
+      onDecodedUse: encodingRecorder(parts, options.encoding),
+    };
+  });
+}
+
+async function openParts(
+  scope: Scope,
+  name: string,
+  { create = true, durability = "strict", signal }: Omit<ItemsOptions, "encoding">,
+): Promise<DatasetParts> {
+  const { shared } = scope;
+  const find = async (volume: Volume): Promise<DatasetIdentity> =>
+    identityOf(await (create ? openOrCreate(volume, name) : volume.dataset(name)));
+  const identity = await scope.call(() =>
+    cancellable(shared.change(shared.lasting, find, signal), signal, "opening the dataset"),
+  );
+  const dataset = shared.lasting.derive(async (volume) =>
+    withDurability(datasetBeside(await volume.dataset(), identity), durability),
+  );
+  await dataset.current(signal).finally(dataset.hold());
+  if (durability === "relaxed" && !scope.isReadOnly) shared.noteRelaxed();
+  return { scope, dataset, identity, durability, line: new CallLine(shared.line, identity.id) };
+}
+
+async function openOrCreate(volume: Volume, name: string): Promise<Dataset> {
+  const found = await unlessCode(volume.dataset(name), "ERR_HOLDFAST_DATASET_UNKNOWN");
+  if (found !== undefined) return found;
+  const made = await unlessCode(volume.createDataset(name, { parents: true }), "ERR_HOLDFAST_DATASET_EXISTS");
+  return made ?? (await volume.dataset(name));
+}

@@ -1,0 +1,76 @@
+/* The entry point for most programs: a database that creates itself, grows and rejoins automatically. */
+import { hasCode, optionsOf, strictOptionsOf } from "@holdfast/environment/internal";
+import { capPathOf, FIRST_SIZE_BYTES, recordCap, VOLUME_OPTIONS } from "@holdfast/volume-node/light";
+import { Database } from "./database.ts";
+import { type FoundVolume, MEMORY } from "./location.ts";
+import { MAIN, openItems } from "./open-dataset.ts";
+import { openWithRoom } from "./opening-room.ts";
+import { OPEN_OPTIONS, type OpenOptions } from "./options.ts";
+import { Scope } from "./scope.ts";
+import { SharedVolume } from "./shared-volume.ts";
+
+/** A file is replaced seldom, so a second failure has another cause. */
+const ATTEMPTS_MAX = 2;
+
+/**
+ * Opens a database, and creates it if it does not exist. Any number of processes may open it at the same time.
+ *
+ * @param location - A folder, a volume's path or URL, or ":memory:" for a database that is private to the handle.
+ * @example
+ * const db = await open("./data");
+ * await db.put("user/ada", { born: 1815 });
+ * @throws {@link LocationError} when the folder cannot be used; {@link VolumeError} for a file that is not a volume.
+ */
+export function open(
+  location: string | URL,
+  options: OpenOptions & { readonly encoding: "bytes" },
+): Promise<Database<Uint8Array>>;
+export function open(
+  location: string | URL,
+  options: OpenOptions & { readonly encoding: "text" },
+): Promise<Database<string>>;
+export function open<T = unknown>(location: string | URL, options?: OpenOptions<T>): Promise<Database<T>>;
+export async function open<T>(location: string | URL, given?: OpenOptions<T>): Promise<Database<T>> {
+  const options = strictOptionsOf<OpenOptions<T>>(given, OPEN_OPTIONS);
+  const { readOnly = false, create = !readOnly, signal, maxSizeBytes, clock, volume: member } = options;
+  if (readOnly && (create || location === MEMORY))
+    throw new TypeError(
+      `readOnly needs a database that exists: it cannot be combined with create or "${MEMORY}"`,
+    );
+  if (clock !== undefined && location !== MEMORY)
+    throw new TypeError(`clock needs "${MEMORY}": other processes that open a folder use the real clock`);
+  // A mistake must not leave a new folder behind.
+  if (member !== undefined) optionsOf(member, VOLUME_OPTIONS);
+  const creation = { create, readOnly, sizeBytes: FIRST_SIZE_BYTES, maxSizeBytes, clock, signal };
+  for (let attempt = 1; ; attempt += 1) {
+    let isFound = false;
+    try {
+      return await openWithRoom(location, { ...creation, create: create && attempt === 1 }, (found) => {
+        isFound = true;
+        return openFound(found, options);
+      });
+    } catch (error) {
+      const isReplaced = isFound && hasCode(error, "ERR_HOLDFAST_LOCATION", "ERR_HOLDFAST_DEVICE_REPLACED");
+      // `shrink` or a restore may have replaced the file meanwhile. No handle has shown the old one yet.
+      if (!isReplaced || attempt === ATTEMPTS_MAX) throw error;
+    }
+  }
+}
+
+async function openFound<T>(found: FoundVolume, options: OpenOptions<T>): Promise<Database<T>> {
+  const { readOnly = false, signal, maxSizeBytes, volume: member } = options;
+  const shared = SharedVolume.take(found, { member, maxSizeBytes, readOnly });
+  const scope = new Scope(shared, { readOnly });
+  try {
+    if (found.grows && !readOnly && maxSizeBytes !== undefined)
+      await recordCap(capPathOf(found.url), await shared.capacityBytes());
+    // An earlier handle may be at rest on a volume that was overwritten, which only a read shows.
+    if (shared.lasting.now?.value.isReadOnly === true)
+      await shared.lasting.repeat((volume) => volume.statfs(), signal);
+    return new Database(await openItems(scope, MAIN, options));
+  } catch (error) {
+    // The first error is more useful than one from closing.
+    await Promise.allSettled([scope.close({})]);
+    throw error;
+  }
+}

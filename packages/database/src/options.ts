@@ -1,0 +1,249 @@
+/* The options of `open` and of its calls. Unknown ones are refused. The values of those that the store knows are checked there. */
+import { types } from "node:util";
+import {
+  type Check,
+  checkBoolean,
+  checkFunction,
+  checkSignal,
+  checkText,
+  integerIn,
+  numberIn,
+  objectWith,
+  oneOf,
+  type OptionChecks,
+  outOfRange,
+  SIGNAL_OPTIONS,
+  type SignalOptions,
+  strictOptionsOf,
+  wrongType,
+} from "@holdfast/environment/internal";
+import { type Codec, type Durability, type Encoding, parseJson } from "@holdfast/item-store/internal";
+import type { OpenVolumeOptions } from "@holdfast/volume-node";
+import { FIRST_SIZE_BYTES } from "@holdfast/volume-node/light";
+import { type IncludedBounds, includedBounds } from "./key-bounds.ts";
+import { jsonTextOf } from "./json-text.ts";
+import { MARK, STRUCTURED } from "./structured/codec.ts";
+
+/** How values are stored. */
+export type ValueEncoding<T> = "json" | "structured" | "text" | "bytes" | Codec<T>;
+
+/** The action for a write that does not fit the limit of its dataset. */
+export type WhenFull = "refuse" | "drop-oldest";
+
+/** When the writes of a handle resolve. */
+export interface DurabilityOptions {
+  /**
+   * "strict": a write resolves when it is on the disk. "relaxed": it resolves when the kernel has it, so it survives the end of all
+   * processes, but a loss of power may take about the last second. The default is that of the database's handle, and "strict" for `open`.
+   */
+  readonly durability?: Durability | undefined;
+}
+
+/** How to open a dataset. */
+export interface ItemsOptions<T = unknown> extends DurabilityOptions, SignalOptions {
+  /** "json" by default. "structured" also keeps `Date`, `Map`, `Set`, `bigint` and bytes. */
+  readonly encoding?: ValueEncoding<T> | undefined;
+  /** If false, a missing database or dataset is not created. Default true. */
+  readonly create?: boolean | undefined;
+  /**
+   * The maximum total size of keys and values, plus 128 bytes for each item; at least 1,024.
+   * The limit is stored and applies to all processes. `Infinity` removes it.
+   */
+  readonly limitBytes?: number | undefined;
+  /** "refuse" (default): a write fails with `ERR_HOLDFAST_DATASET_FULL`. "drop-oldest": the items that were written longest ago are deleted. */
+  readonly whenFull?: WhenFull | undefined;
+}
+
+/** The options of `openVolume` that `open` does not set itself. */
+export type MemberOptions = Omit<OpenVolumeOptions, (typeof OWN_NAMES)[number]>;
+
+/** How to open a database. */
+export interface OpenOptions<T = unknown> extends ItemsOptions<T> {
+  /**
+   * The maximum size of the database, at least 16 MiB. This process and the commands never grow a folder's volume beyond it.
+   * It also limits the size of ":memory:".
+   */
+  readonly maxSizeBytes?: number | undefined;
+  /**
+   * If true, the handle refuses writes, locks, transactions and queues.
+   * It needs no write permission while no other process has the database open.
+   */
+  readonly readOnly?: boolean | undefined;
+  /** Returns the time in milliseconds since 1970; only for tests on ":memory:". The default is `Date.now`, so fake timers work. */
+  readonly clock?: (() => number) | undefined;
+  /** Options for several hosts, logging and timeouts. All handles that a process opens on one location share these options. */
+  readonly volume?: MemberOptions | undefined;
+}
+
+/** How long an item lives. Without these options the item is permanent, even if it had a lifetime before. */
+export interface ItemLifetimeOptions {
+  /** The item expires this many milliseconds after the call; at least 1. */
+  readonly expiresMs?: number | undefined;
+  /** The item expires at this time. */
+  readonly expiresAtMs?: number | Date | undefined;
+  /** If true, the item is deleted when this handle closes, or when its process dies or is evicted. */
+  readonly ephemeral?: boolean | undefined;
+}
+
+/** Options of `increment` and `setLifetime`. */
+export interface CountOptions extends ItemLifetimeOptions, SignalOptions {}
+
+/** Options of an `increment` that also returns the counter's remaining lifetime. */
+export interface TimedCountOptions extends CountOptions {
+  readonly withLifetime: true;
+}
+
+/** Options of `put` and `compareAndSet`. */
+export interface SetOptions extends CountOptions {
+  /** If true, an existing item keeps its lifetime, and the other lifetime options apply only to a new key. */
+  readonly keepLifetime?: boolean | undefined;
+}
+
+/** Which items a call visits. */
+export interface KeyRangeOptions extends SignalOptions {
+  /** First key, included. */
+  readonly from?: string | undefined;
+  /** Last key, included. */
+  readonly to?: string | undefined;
+  /** Only greater keys. For the next page, pass the last key of the page before. */
+  readonly after?: string | undefined;
+  /** Only smaller keys. For the next page with `reverse`, pass the last key of the page before. */
+  readonly before?: string | undefined;
+  /** Selects only the keys that begin with this prefix. */
+  readonly prefix?: string | undefined;
+  /** The maximum number of items. */
+  readonly limit?: number | undefined;
+  /** If true, the items are returned in descending key order. */
+  readonly reverse?: boolean | undefined;
+}
+
+/** Which items a page has. */
+export interface PageOptions extends KeyRangeOptions {
+  /** The maximum number of items. A shorter page is the last one. */
+  readonly limit: number;
+}
+
+const OWN_NAMES = ["signal", "onLost", "keepsAlive", "readOnly", "isReadOnly"] as const;
+
+/** For a value that a lower layer checks. */
+export const checkedLater: Check = () => {};
+
+/** A smaller limit was probably meant in another unit. */
+const LIMIT_BYTES_MIN = 1024;
+
+/** Checks the limit of a dataset. */
+export const checkLimit: Check = (name, value) => {
+  if (value !== Infinity) integerIn(LIMIT_BYTES_MIN, Number.MAX_SAFE_INTEGER)(name, value);
+};
+
+/** The checks of {@link DurabilityOptions}. */
+export const DURABILITY_OPTIONS: OptionChecks<DurabilityOptions> = { durability: oneOf("strict", "relaxed") };
+
+/** The checks of {@link ItemsOptions}. */
+export const ITEMS_OPTIONS: OptionChecks<ItemsOptions> = {
+  encoding: (_name, value) => void encodingOf(value as ValueEncoding<unknown>),
+  create: checkBoolean,
+  limitBytes: checkLimit,
+  whenFull: oneOf("refuse", "drop-oldest"),
+  ...DURABILITY_OPTIONS,
+  signal: checkSignal,
+};
+
+/** The checks of {@link OpenOptions}. */
+export const OPEN_OPTIONS: OptionChecks<OpenOptions> = {
+  ...ITEMS_OPTIONS,
+  maxSizeBytes: numberIn(FIRST_SIZE_BYTES, Infinity),
+  readOnly: checkBoolean,
+  clock: checkFunction,
+  volume(name, value) {
+    objectWith()(name, value);
+    const own = OWN_NAMES.find((field) => Reflect.get(Object(value), field) !== undefined);
+    if (own === undefined) return;
+    const place = own === "onLost" || own === "keepsAlive" ? "openVolume" : "the options of open itself";
+    throw new TypeError(`${name} has no "${own}": it belongs to ${place}`);
+  },
+};
+
+/** The checks of {@link ItemLifetimeOptions}. */
+export const ITEM_LIFETIME_OPTIONS: OptionChecks<ItemLifetimeOptions> = {
+  expiresMs: checkedLater,
+  expiresAtMs: checkedLater,
+  ephemeral: checkBoolean,
+};
+
+/** The checks of {@link CountOptions}. */
+export const COUNT_OPTIONS: OptionChecks<CountOptions> = { ...ITEM_LIFETIME_OPTIONS, signal: checkSignal };
+
+/** The checks of {@link SetOptions}. */
+export const SET_OPTIONS: OptionChecks<SetOptions> = { ...COUNT_OPTIONS, keepLifetime: checkBoolean };
+
+const RANGE_OPTIONS: OptionChecks<KeyRangeOptions> = {
+  from: checkText,
+  to: checkText,
+  after: checkBound,
+  before: checkBound,
+  prefix: checkText,
+  limit: checkedLater,
+  reverse: checkBoolean,
+  signal: checkSignal,
+};
+
+/** An empty cursor would end a list that begins with the newest item, and nobody would notice. */
+function checkBound(name: string, key: unknown): void {
+  checkText(name, key);
+  if (key === "") throw new RangeError(`${name} is empty: leave it out to get the first page`);
+}
+
+/** The signal of a call that has no other options. */
+export function onlySignal(given: SignalOptions | AbortSignal | undefined): AbortSignal | undefined {
+  return given === undefined ? undefined : strictOptionsOf(given, SIGNAL_OPTIONS).signal;
+}
+
+/** A checked range in the terms of the store, without the fields that are undefined. */
+export function rangeOf(given: KeyRangeOptions | AbortSignal | undefined): StoreRange {
+  // The checked copy has only the fields with a value.
+  const range = strictOptionsOf(given, RANGE_OPTIONS) as Defined<KeyRangeOptions>;
+  if (range.after === undefined && range.before === undefined) return range;
+  const { after: _after, before: _before, ...rest } = range;
+  return { ...rest, ...includedBounds(range) };
+}
+
+type StoreRange = Omit<Defined<KeyRangeOptions>, "from" | "to" | "after" | "before"> & IncludedBounds;
+
+/** The same fields, which are absent where they have no value. */
+export type Defined<T> = { readonly [Name in keyof T]?: Exclude<T[Name], undefined> };
+
+/** A time in milliseconds since 1970. */
+export function timeMsOf(time: number | Date | undefined): number | undefined {
+  return types.isDate(time) ? time.getTime() : time;
+}
+
+const BYTES: Codec<Uint8Array> = {
+  encode(value) {
+    if (!types.isUint8Array(value)) throw wrongType("value", "a Uint8Array", value);
+    return value;
+  },
+  decode: (bytes) => bytes,
+};
+
+const JSON_VALUES: Codec<unknown> = {
+  encode: (value) => jsonTextOf(value, "value"),
+  decode(bytes) {
+    if (bytes[0] === MARK) throw new TypeError('it was written with the encoding "structured"');
+    return parseJson(bytes);
+  },
+  isBorrowing: true,
+};
+
+/** The store's form of an encoding. */
+export function encodingOf<T>(encoding: ValueEncoding<T> = "json"): Encoding<T> {
+  // The caller declares the type of its items.
+  if (encoding === "json") return JSON_VALUES as Codec<T>;
+  if (encoding === "bytes") return BYTES as Codec<unknown> as Codec<T>;
+  if (encoding === "structured") return STRUCTURED as Codec<T>;
+  if (encoding === "text") return encoding;
+  if (typeof encoding === "string")
+    throw outOfRange("encoding", '"json", "structured", "text", "bytes" or a codec', encoding);
+  objectWith("encode", "decode")("encoding", encoding);
+  return encoding;
+}

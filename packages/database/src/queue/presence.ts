@@ -1,0 +1,117 @@
+/*
+ * Tells whether the process of a worker has ended, by the evidence that members use: /proc, and a socket beside the volume for other
+ * containers. The workers of a thread share a socket of their own, since that of their member ends with an eviction.
+ */
+import { randomBytes } from "node:crypto";
+import {
+  type Cancel,
+  hexId,
+  type MemberSocket,
+  type ProcessIdentity,
+  SILENT_LOGGER,
+} from "@holdfast/environment/internal";
+import type { Claimant, StoredProcess } from "@holdfast/job-queue/internal";
+import { backgroundClock, createNodeTransport, nodeProcesses } from "@holdfast/platform-node/internal";
+import { type HostEvidence, hostEvidence } from "@holdfast/volume-node/light";
+import type { SharedVolume } from "../shared-volume.ts";
+
+/** After this time the workers of a new process have seen the sockets of the dead, which can then be removed. */
+const TIDY_AFTER_MS = 60_000;
+
+const { own } = nodeProcesses;
+
+const OWN_PROCESS: StoredProcess = {
+  ...own,
+  namespace: String(own.namespace),
+  startTime: String(own.startTime),
+};
+
+const presences: WeakMap<SharedVolume, Presence> = new WeakMap();
+
+/** Shows that the workers of this thread are alive, and checks whether others are. */
+export class Presence {
+  /** What their claims say of them. */
+  readonly own: Pick<Claimant, "process" | "socket"> = { process: OWN_PROCESS, socket: randomName() };
+  readonly #shared: SharedVolume;
+  #opening: Promise<void> | undefined;
+  #evidence: HostEvidence | undefined;
+  #socket: MemberSocket | undefined;
+  #cancelTidy: Cancel | undefined;
+  #workersCount = 0;
+  #isNeededLater = false;
+
+  private constructor(shared: SharedVolume) {
+    this.#shared = shared;
+  }
+
+  /** Counts one more worker, which must {@link Presence.leave}. */
+  static join(shared: SharedVolume): Presence {
+    const presence = presences.get(shared) ?? new Presence(shared);
+    presences.set(shared, presence);
+    presence.#workersCount += 1;
+    return presence;
+  }
+
+  /** False until others can detect the end of this process. A worker takes no job before that. */
+  get isOpen(): boolean {
+    return this.#evidence !== undefined;
+  }
+
+  async open(signal: AbortSignal): Promise<void> {
+    const fsid = await this.#shared.lasting.repeat((volume) => Promise.resolve(volume.fsid), signal);
+    if (!this.isOpen) await (this.#opening ??= this.#open(fsid).finally(() => (this.#opening = undefined)));
+  }
+
+  /** False if that process lives, or if nothing is known of it. */
+  isGone({ process, socket }: Claimant): Promise<boolean> {
+    const processes = this.#evidence?.processes ?? nodeProcesses;
+    return processes.isGone(identityOf(process), socket === undefined ? undefined : BigInt(`0x${socket}`));
+  }
+
+  /** True if the kernel shows that process, and it is not stopped: a handler may compute, or block in a call such as `execSync`. */
+  isBusy({ process }: Claimant): boolean {
+    const state = nodeProcesses.activityOf?.(identityOf(process))?.state;
+    return state !== undefined && state !== "stopped";
+  }
+
+  /** @param mayHaveClaim - True if the socket must still show the end of this process. */
+  async leave(mayHaveClaim: boolean): Promise<void> {
+    this.#isNeededLater ||= mayHaveClaim;
+    this.#workersCount -= 1;
+    if (this.#workersCount > 0) return;
+    presences.delete(this.#shared);
+    this.#cancelTidy?.();
+    if (this.#isNeededLater) this.#socket?.leaveBehind();
+    else await this.#socket?.close();
+  }
+
+  async #open(fsid: bigint): Promise<void> {
+    const { found, member } = this.#shared;
+    const evidence = await hostEvidence(
+      // The opening of the volume has refused `oneHost` for a device that is not local.
+      { url: found.url, identity: hexId(fsid), isLocal: true },
+      {
+        ...member,
+        transport: createNodeTransport({ keepsAlive: false }),
+        log: member.log ?? SILENT_LOGGER,
+        purpose: "workers",
+        prefersSigns: true,
+      },
+    );
+    const { sockets } = evidence;
+    this.#socket = await sockets?.listen(BigInt(`0x${this.own.socket}`), (stream) => stream.destroy());
+    // It logs its own failures.
+    const tidy = (): void => void sockets?.tidy(() => false);
+    this.#cancelTidy = backgroundClock.at(backgroundClock.now() + TIDY_AFTER_MS, tidy);
+    this.#evidence = evidence;
+  }
+}
+
+/** 16 hexadecimal digits. */
+export function randomName(): string {
+  return randomBytes(8).toString("hex");
+}
+
+function identityOf(process: StoredProcess): ProcessIdentity {
+  return { ...process, namespace: BigInt(process.namespace), startTime: BigInt(process.startTime) };
+}

@@ -1,0 +1,181 @@
+/* The reads of one dataset, in bytes. Each takes its turn among the calls on its keys, and goes on under the next membership. */
+import { type Cancellation, signalOf } from "@holdfast/environment";
+import {
+  type ByteReads,
+  type Bytes,
+  countRange,
+  type Dataset,
+  type Entry,
+  isWaiting,
+  type ItemLifetime,
+  type ItemRangeOptions,
+  pagesOf,
+  ScanExpiredError,
+  type DatasetScanOptions as ScanOptions,
+  type ScanWays,
+  viewSoon,
+  type Watcher,
+  type WatchOptions,
+} from "@holdfast/item-store/internal";
+import type { Tenure, Work } from "@holdfast/volume-node/light";
+import { entriesOf, lastingWays } from "./lasting-scan.ts";
+import { lastingWatch } from "./lasting-watch.ts";
+import type { ReplacingOptions } from "./replacing.ts";
+import { type CallKeys, type CallLine, type ReadTurn, readyUnlessAborted } from "./order/call-line.ts";
+import { type KeyBounds, overlaps } from "./order/extents.ts";
+import type { DatasetParts } from "./transaction-types.ts";
+
+/** Expects arguments that are already checked, and that the caller cannot change. */
+export class ItemReads implements ByteReads {
+  readonly #parts: DatasetParts;
+
+  constructor(parts: DatasetParts) {
+    this.#parts = parts;
+  }
+
+  get(key: Bytes, options?: Cancellation): Promise<Uint8Array | undefined> {
+    return this.inTurn([key], (dataset) => dataset.get(key, options), signalOf(options));
+  }
+
+  view<T>(key: Bytes, read: (value: Uint8Array | undefined) => T, options?: Cancellation): Promise<T> {
+    const { scope, dataset, line } = this.#parts;
+    const { now } = dataset;
+    const signal = signalOf(options);
+    if (now === undefined || scope.isClosed || !line.isKeyReadable(key))
+      return this.inTurn([key], (items) => items.view(key, read, signal), signal);
+    // Most reads complete synchronously here, so they need no place in the line, and nothing needs to keep the process alive.
+    let outcome: T | Promise<T>;
+    try {
+      outcome = viewSoon(now.value, key, read, signal);
+    } catch (error) {
+      outcome = Promise.reject(error);
+    }
+    if (!(outcome instanceof Promise)) return Promise.resolve(outcome);
+    const first = { value: outcome, membership: now.membership };
+    return this.#finish(key, first, () => dataset.repeat((items) => items.view(key, read, signal), signal));
+  }
+
+  getMany(keys: readonly Bytes[], options?: Cancellation): Promise<(Uint8Array | undefined)[]> {
+    return this.inTurn(keys, (dataset) => dataset.getMany(keys, options), signalOf(options));
+  }
+
+  lifetime(key: Bytes, options?: Cancellation): Promise<ItemLifetime | undefined> {
+    return this.inTurn([key], (dataset) => dataset.lifetime(key, options), signalOf(options));
+  }
+
+  async count(options: ItemRangeOptions = {}): Promise<number> {
+    const { scope, dataset, line } = this.#parts;
+    const pages = (scan?: ScanOptions): ReturnType<ItemReads["pages"]> =>
+      pagesOf(inOrder(lastingWays(undefined, dataset, scan ?? {}), line, options));
+    scope.begin();
+    try {
+      for (;;) {
+        const membership = dataset.now?.membership;
+        try {
+          return await countRange({ pages }, options);
+        } catch (error) {
+          // The volume has needed the space of its moment while this process was paused. Any moment will do for a count.
+          if (!(error instanceof ScanExpiredError) || membership?.isOver === false) throw error;
+        }
+      }
+    } finally {
+      scope.end();
+    }
+  }
+
+  scan(options: ScanOptions = {}): AsyncGenerator<Entry, void, void> {
+    return entriesOf(this.pages(options));
+  }
+
+  /** The values are lent, as in {@link view}. */
+  pages(options: ScanOptions = {}): AsyncGenerator<readonly Entry[], void, void> {
+    const { scope, dataset, line } = this.#parts;
+    return pagesOf(inOrder(lastingWays(scope, dataset, options), line, options));
+  }
+
+  watch(options: WatchOptions & ReplacingOptions = {}): Watcher {
+    return lastingWatch(this.#parts, options);
+  }
+
+  /** Runs work that reads these keys and may be done twice. */
+  inTurn<R>(keys: CallKeys, work: Work<Dataset, Promise<R>>, signal: AbortSignal | undefined): Promise<R> {
+    const { scope, dataset, line } = this.#parts;
+    return scope.call(() => line.read(keys, () => dataset.repeat(work, signal), { signal }));
+  }
+
+  /** Ends a read whose first attempt has begun. */
+  async #finish<R>(key: Bytes, first: Tenure<Promise<R>>, again: () => Promise<R>): Promise<R> {
+    const { scope, dataset, line } = this.#parts;
+    scope.begin();
+    const [turn, release] = [line.turn([key]), dataset.hold()];
+    try {
+      return await first.value;
+    } catch (error) {
+      if (!(await first.membership.isLostWith(error))) throw error;
+      return await again();
+    } finally {
+      turn.end();
+      release();
+      scope.end();
+    }
+  }
+}
+
+/**
+ * The same scan, which sees the writes that were called before its first step, and none of the later ones. These wait only until it has its
+ * first page.
+ *
+ * A scan with a limit reaches few of the keys within its bounds. So it first tries its one pass, which counts if no earlier write lies
+ * among the keys that it has reached.
+ */
+function inOrder(ways: ScanWays, line: CallLine, options: ScanOptions): ScanWays {
+  let turn: ReadTurn | undefined;
+  const finish = async (attempt: Promise<readonly Entry[] | undefined>): typeof attempt => {
+    const earlier = line.places.writesIn(line.extentOf(options));
+    turn = line.turn(options);
+    try {
+      const entries = await attempt;
+      const reached = entries && earlier.length > 0 ? line.extentOf(reachedBy(entries, options)) : [];
+      if (entries === undefined || earlier.some((extent) => overlaps(extent, reached))) return undefined;
+      turn.end();
+      return entries;
+    } catch (error) {
+      turn.end();
+      throw error;
+    }
+  };
+  return {
+    tryAll() {
+      const attempt = ways.tryAll();
+      if (isWaiting(attempt)) return finish(attempt);
+      if (attempt === undefined || !line.places.hasWrites) return attempt;
+      return line.isReadable(reachedBy(attempt, options)) ? attempt : undefined;
+    },
+    async *pages() {
+      turn ??= line.turn(options);
+      let rest: ReturnType<ScanWays["pages"]> | undefined;
+      try {
+        if (turn.ready !== undefined) await readyUnlessAborted(turn, options);
+        // The scans before it have fetched the locks, so one that has waited tries its one pass again.
+        const isCrowded = line.firstPages.waitersCount > 0;
+        const begin = (): Promise<IteratorResult<readonly Entry[]>> =>
+          (rest = isCrowded ? pagesOf(ways) : ways.pages()).next();
+        const first = await line.firstPages.run(begin, options.signal);
+        turn.end();
+        if (first.done === true || rest === undefined) return;
+        yield first.value;
+        yield* rest;
+      } finally {
+        turn.end();
+        await rest?.return();
+      }
+    },
+  };
+}
+
+/** The keys on which the whole result of a scan depends. */
+function reachedBy(entries: readonly Entry[], options: ScanOptions): KeyBounds {
+  const { from, to, prefix, limit, reverse } = options;
+  const last = entries.length === limit ? entries.at(-1)?.key : undefined;
+  return reverse === true ? { from: last ?? from, to, prefix } : { from, to: last ?? to, prefix };
+}

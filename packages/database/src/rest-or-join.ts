@@ -1,0 +1,83 @@
+/*
+ * Opens the volume of a location in the way that its handles need: at rest, or as a member.
+ *
+ * Handles that only read must leave a volume to the release that writes it. Joining a volume of an earlier format would upgrade it, and a
+ * member keeps the processes of another release out. So they never join such a format, and try to rest again after each wait.
+ */
+import { hasCode, isError } from "@holdfast/environment/internal";
+import { openForCopies } from "@holdfast/member/internal";
+import { nodeClock } from "@holdfast/platform-node";
+import { unlessCode } from "@holdfast/platform-node/internal";
+import type { OpenVolumeOptions, Volume } from "@holdfast/volume-node";
+import { openByPlan } from "@holdfast/volume-node/internal";
+import {
+  hasEarlierFormat,
+  isOfOtherRelease,
+  Opening,
+  type OpeningPlan,
+  OtherReleaseWait,
+} from "@holdfast/volume-node/light";
+
+/** What the handles of a location need. A watch needs a membership, although it only reads. */
+export type Need = "reading" | "membership" | "writing";
+
+/** One opening of a location. */
+export interface RestOrJoin {
+  readonly url: string;
+  readonly options: OpenVolumeOptions;
+  /** Further handles may raise it during the opening. */
+  readonly need: () => Need;
+  /** True if this process has been a member, which proves that the format is the present one. */
+  readonly hasJoined: boolean;
+  readonly join: (plan: Pick<OpeningPlan, "beganMs">) => Promise<Volume>;
+}
+
+/** Waits while processes of another release use the volume. */
+export async function restOrJoin({ url, options, need, hasJoined, join }: RestOrJoin): Promise<Volume> {
+  const plan = { beganMs: nodeClock.now() };
+  const others = new OtherReleaseWait(new Opening(url, options, plan));
+  for (;;) {
+    const isEarlier = !hasJoined && (await isKnownAsEarlier(url, options.signal));
+    const mayRest = (): boolean => need() === "reading" || (isEarlier && need() !== "writing");
+    const resting = mayRest() ? await openAtRest(url, options) : undefined;
+    if (resting !== undefined && mayRest()) return resting;
+    await resting?.close();
+    if (isEarlier && need() !== "writing") {
+      await others.after("the processes that use it to end, or to upgrade it");
+      continue;
+    }
+    if (isEarlier) await others.untilAlone();
+    try {
+      return await join(plan);
+    } catch (error) {
+      if (isOfOtherRelease(error)) {
+        await others.after(`a server of another release to end (${error.message})`);
+        continue;
+      }
+      // A reader that may not write loses only the call that needs a member.
+      const isBarred = need() === "membership" && !hasJoined && isWriteBarred(error);
+      const instead = isBarred ? await openAtRest(url, options) : undefined;
+      if (instead !== undefined && need() !== "writing") return instead;
+      await instead?.close();
+      throw error;
+    }
+  }
+}
+
+/** Undefined if a process has the volume open. */
+function openAtRest(url: string, options: OpenVolumeOptions): Promise<Volume | undefined> {
+  const opened = openByPlan(url, { ...options, isReadOnly: true }, { read: openForCopies });
+  return unlessCode(opened, "ERR_HOLDFAST_NO_REST");
+}
+
+/** False for a failure that may pass, such as a lack of descriptors. */
+function isWriteBarred(error: unknown): boolean {
+  if (!isError(error) || !hasCode(error, "ERR_HOLDFAST_DEVICE_OPEN")) return false;
+  return hasCode(error.cause, "EROFS", "EACCES", "EPERM", "ERR_ACCESS_DENIED");
+}
+
+/** False if the volume cannot be read: the opening then reports the reason. */
+async function isKnownAsEarlier(url: string, signal: AbortSignal | undefined): Promise<boolean> {
+  const [answer] = await Promise.allSettled([hasEarlierFormat(url, signal)]);
+  return answer.status === "fulfilled" && answer.value;
+}

@@ -1,0 +1,170 @@
+/* Tracks one handle of `open`: its calls in progress, and the resources that end when it closes. */
+import {
+  type Cancel,
+  cancellable,
+  deferred,
+  type Deferred,
+  withAnySignal,
+} from "@holdfast/environment/internal";
+import { type CloseOptions, ReadOnlyError } from "@holdfast/member";
+import type { ItemOwner } from "@holdfast/item-store";
+import { ClosedError } from "@holdfast/volume";
+import type { Caller, Incarnation } from "@holdfast/volume-node/light";
+import type { SharedVolume } from "./shared-volume.ts";
+
+/** Closes a resource of a handle. */
+export type Closer = () => Promise<void> | void;
+
+/** Stops a leader. `impatience` aborts if the handle closes without waiting for it. */
+export type LeaderStopper = (impatience: AbortSignal) => Promise<void>;
+
+/** The lifecycle of one handle. */
+export class Scope implements Caller {
+  readonly shared: SharedVolume;
+  readonly isReadOnly: boolean;
+  readonly #users: Set<Closer> = new Set();
+  readonly #leaders: Set<LeaderStopper> = new Set();
+  readonly #watches: Set<Closer> = new Set();
+  readonly #holdings: Set<Closer> = new Set();
+  readonly #waits: AbortController = new AbortController();
+  #owner: { readonly value: ItemOwner; readonly membership: Incarnation } | undefined;
+  #isClosing = false;
+  #isClosed = false;
+  #callsCount = 0;
+  #drained: Deferred<void> | undefined;
+  #closing: Promise<void> | undefined;
+
+  constructor(shared: SharedVolume, { readOnly = false }: { readonly readOnly?: boolean | undefined } = {}) {
+    this.shared = shared;
+    this.isReadOnly = readOnly;
+  }
+
+  /** True once `close` was called. */
+  get isClosing(): boolean {
+    return this.#isClosing;
+  }
+
+  /** True once the handle takes no calls. */
+  get isClosed(): boolean {
+    return this.#isClosed;
+  }
+
+  /** @throws {@link ClosedError} once the handle takes no calls. */
+  check(): void {
+    if (this.isClosed) throw new ClosedError();
+  }
+
+  /** Runs a call that `close` waits for. */
+  async call<R>(work: () => Promise<R>): Promise<R> {
+    this.begin();
+    try {
+      return await work();
+    } finally {
+      this.end();
+    }
+  }
+
+  /** @throws {@link ReadOnlyError} */
+  checkWritable(): void {
+    if (this.isReadOnly) throw new ReadOnlyError();
+  }
+
+  /** The same as {@link call} for a change, which a read-only handle refuses. */
+  write<R>(work: () => Promise<R>): Promise<R> {
+    return this.isReadOnly ? Promise.reject(new ReadOnlyError()) : this.call(work);
+  }
+
+  /** The first half of {@link call}, for reads that cannot afford its promise. @throws {@link ClosedError} */
+  begin(): void {
+    this.check();
+    this.#callsCount += 1;
+  }
+
+  /** The second half. */
+  end(): void {
+    this.#callsCount -= 1;
+    if (this.#callsCount === 0) this.#drained?.resolve();
+  }
+
+  /** Runs an unbounded wait, which `close` ends with {@link ClosedError}. */
+  wait<R>(signal: AbortSignal | undefined, work: (signal: AbortSignal) => Promise<R>): Promise<R> {
+    return this.call(() =>
+      withAnySignal([signal, this.#waits.signal], work).catch((error: unknown) => {
+        this.check();
+        throw error;
+      }),
+    );
+  }
+
+  /** Registers something that makes calls, such as a worker. It is closed first, while calls are still taken. */
+  addUser(close: Closer): Cancel {
+    this.#users.add(close);
+    return () => void this.#users.delete(close);
+  }
+
+  /** Registers a leader's function. It is stopped together with the users, and its calls are taken until it has ended. */
+  addLeader(stop: LeaderStopper): Cancel {
+    this.#leaders.add(stop);
+    return () => void this.#leaders.delete(stop);
+  }
+
+  /** Registers a watch. It is closed like a holding, but before a leader is waited for: the leader may be in its loop. */
+  addWatch(close: Closer): Cancel {
+    this.#watches.add(close);
+    return () => void this.#watches.delete(close);
+  }
+
+  /** Registers a lock or an open object. It is closed after the last call. */
+  addHolding(close: Closer): Cancel {
+    this.#holdings.add(close);
+    return () => void this.#holdings.delete(close);
+  }
+
+  /** The owner of this handle's ephemeral items. */
+  ownerIn(membership: Incarnation): ItemOwner {
+    if (this.#owner?.membership !== membership)
+      this.#owner = { value: membership.volume.itemOwner(), membership };
+    return this.#owner.value;
+  }
+
+  /** Idempotent. When `signal` aborts, nothing more is waited for. */
+  close(options: CloseOptions): Promise<void> {
+    return (this.#closing ??= this.#close(options));
+  }
+
+  async #close(options: CloseOptions): Promise<void> {
+    const release = this.shared.lasting.hold();
+    this.#isClosing = true;
+    try {
+      // An abort listener of a leader may call `close` again, which must find this call under way.
+      const finished = this.#leaders.size > 0 ? Promise.resolve().then(() => this.#finish()) : this.#finish();
+      await cancellable(finished, options.signal, "closing");
+    } finally {
+      this.#refuseCalls();
+      await this.shared.release(options).finally(release);
+    }
+  }
+
+  #refuseCalls(): void {
+    this.#isClosed = true;
+    this.#waits.abort(new ClosedError());
+  }
+
+  async #finish(): Promise<void> {
+    const leaders = Array.from(this.#leaders, (stop) => stop(this.#waits.signal));
+    if (this.#users.size > 0) await closeAll(this.#users);
+    if (leaders.length > 0) await Promise.all([closeAll(this.#watches), ...leaders]);
+    this.#refuseCalls();
+    if (this.#callsCount > 0) await (this.#drained = deferred()).promise;
+    await closeAll([...this.#watches, ...this.#holdings]);
+    const owner = this.#owner;
+    if (owner === undefined || owner.membership.isOver) return;
+    await owner.value.close().catch(async (error: unknown) => {
+      if (!(await owner.membership.isLostWith(error))) throw error;
+    });
+  }
+}
+
+async function closeAll(closers: Iterable<Closer>): Promise<void> {
+  await Promise.all(Array.from(closers, async (close) => await close()));
+}

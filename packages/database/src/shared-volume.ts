@@ -1,0 +1,251 @@
+/* The one membership that all handles of this thread on one location share. */
+import { EventEmitter } from "node:events";
+import { isDeepStrictEqual } from "node:util";
+import { hasCode, SILENT_LOGGER } from "@holdfast/environment/internal";
+import { queueMicrotask } from "@holdfast/environment/real-time";
+import { type CloseOptions, Receipts } from "@holdfast/member";
+import { nodeClock } from "@holdfast/platform-node";
+import type { Volume } from "@holdfast/volume-node";
+import { noteRelaxed, openByPlan, ServerThread } from "@holdfast/volume-node/internal";
+import { type Lasting, LastingVolume, type OpeningPlan, type Work } from "@holdfast/volume-node/light";
+import { ExitWatch } from "./exit.ts";
+import { flushIfMember } from "./flush.ts";
+import { Growth } from "./growth.ts";
+import type { FoundVolume } from "./location.ts";
+import type { MemberOptions } from "./options.ts";
+import { CallLine } from "./order/call-line.ts";
+import { change, withRoom } from "./remedies.ts";
+import { type Need, restOrJoin, type RestOrJoin } from "./rest-or-join.ts";
+import { VolumeFile } from "./volume-file.ts";
+
+/** Events of a database's membership. */
+export interface DatabaseEvents {
+  /** This process was evicted. Its locks and ephemeral items have ended. */
+  lost: [error: Error];
+  /** This process is a member again. Write its ephemeral items again now. */
+  rejoined: [];
+}
+
+/** The options that one handle requests. */
+export interface HandleOptions {
+  readonly member: MemberOptions | undefined;
+  readonly maxSizeBytes: number | undefined;
+  readonly readOnly: boolean;
+}
+
+/** While the device fails, a call waits this long for it. */
+const PATIENCE_MS = 10_000;
+
+const inUse: Set<SharedVolume> = new Set();
+
+/** A volume with the handles that use it. */
+export class SharedVolume {
+  readonly found: FoundVolume;
+  readonly lasting: LastingVolume;
+  readonly events: EventEmitter<DatabaseEvents> = new EventEmitter<DatabaseEvents>().setMaxListeners(0);
+  readonly member: MemberOptions;
+  readonly receipts: Receipts = new Receipts();
+  /** The order of all calls of this thread on the location, also under another membership. */
+  readonly line: CallLine;
+  readonly #exit: ExitWatch;
+  readonly #file: VolumeFile;
+  readonly #thread: ServerThread = new ServerThread();
+  #growth: Growth | undefined;
+  #isOfOpen = false;
+  /** It never falls. */
+  #need: Need = "reading";
+  #handlesCount = 0;
+  #hasJoined = false;
+  #hasRelaxed = false;
+
+  private constructor(found: FoundVolume, member: MemberOptions) {
+    this.found = found;
+    this.member = member;
+    this.line = SharedVolume.#at(found)[0]?.line ?? new CallLine();
+    this.#file = new VolumeFile(found.url);
+    const { receipts } = this;
+    const succession: OpeningPlan = {
+      receipts,
+      threadKeeper: { thread: this.#thread, withRoom: (volume, open) => this.withRoom(volume, 0, open) },
+    };
+    this.lasting = new LastingVolume({
+      open: async (opening) => {
+        this.#file.check();
+        const options = {
+          longValues: true,
+          usesServerThread: true,
+          pollMaxUs: 0,
+          ...member,
+          ...opening,
+          keepsAlive: false,
+        };
+        if (found.free !== undefined)
+          return await openByPlan(found.url, options, {
+            rest: { isPrivate: true },
+            receipts,
+            wallMs: this.wallMs,
+          });
+        const { url } = found;
+        const join: RestOrJoin["join"] = (given) => {
+          const plan = { ...succession, ...given, rest: { isPrivate: false } };
+          this.#file.check();
+          return this.#growth?.open(url, options, plan) ?? openByPlan(url, options, plan);
+        };
+        try {
+          return await restOrJoin({ url, options, need: () => this.#need, hasJoined: this.#hasJoined, join });
+        } catch (error) {
+          const isOther = opening.fsid !== undefined && hasCode(error, "ERR_HOLDFAST_VOLUME_FSID");
+          throw isOther ? this.#file.overwritten() : error;
+        }
+      },
+      receipts,
+      rejoining: { role: "program", outlastsEvictions: true, log: member.log ?? SILENT_LOGGER },
+      patienceMs: PATIENCE_MS,
+      onBusy: (isBusy) => this.#exit.keep(isBusy),
+      onLost: (error) => {
+        if (hasCode(error, "ERR_HOLDFAST_DEVICE_REPLACED")) this.#file.lost();
+        // A listener that throws must not break the membership.
+        queueMicrotask(() => this.events.emit("lost", error));
+      },
+      onJoined: ({ volume }) => {
+        if (volume.isReadOnly) return;
+        if (this.#hasJoined) queueMicrotask(() => this.events.emit("rejoined"));
+        this.#hasJoined = true;
+        if (this.#hasRelaxed) noteRelaxed(volume);
+        // The moment of a scan passes from member to member, but not to a volume at rest.
+        this.needMembership();
+      },
+    });
+    this.#exit = new ExitWatch(this.lasting);
+  }
+
+  /** Counts one more handle of `open`. They all share one membership. @throws TypeError if it wants other options than that has. */
+  static take(
+    found: FoundVolume,
+    { member, maxSizeBytes = Infinity, readOnly }: HandleOptions,
+  ): SharedVolume {
+    const first = SharedVolume.#at(found).find((shared) => shared.#isOfOpen);
+    if (first !== undefined && member !== undefined && !isAlike(member, first.member))
+      throw new TypeError(
+        'this process has the location open with other "volume" options: give them to the first open, and share its handle',
+      );
+    const shared = SharedVolume.takeEqual(
+      found,
+      first === undefined ? (member ?? {}) : first.member,
+      readOnly ? "reading" : "writing",
+    );
+    shared.#isOfOpen = true;
+    if (shared.#growth !== undefined && !readOnly)
+      shared.#growth.maxSizeBytes = Math.min(shared.#growth.maxSizeBytes, maxSizeBytes);
+    return shared;
+  }
+
+  /** Counts one more handle of the membership with just these options. */
+  static takeEqual(
+    found: FoundVolume,
+    member: MemberOptions,
+    purpose: "reading" | "writing" = "writing",
+  ): SharedVolume {
+    const shared =
+      SharedVolume.#at(found).find((other) => isDeepStrictEqual(member, other.member)) ??
+      new SharedVolume(found, member);
+    inUse.add(shared);
+    shared.#handlesCount += 1;
+    if (purpose === "writing") shared.#raise("writing");
+    if (found.grows) shared.#growth ??= new Growth();
+    return shared;
+  }
+
+  /** The memberships of this thread. */
+  static get count(): number {
+    return inUse.size;
+  }
+
+  /** True if a further handle of that location would share a membership. */
+  static has(found: FoundVolume): boolean {
+    return SharedVolume.#at(found).length > 0;
+  }
+
+  /** A folder that was deleted and made again has another volume under the same name. */
+  static #at({ url }: FoundVolume): readonly SharedVolume[] {
+    return [...inUse].filter((shared) => shared.found.url === url && shared.#file.isInPlace());
+  }
+
+  /** The time by which items end and jobs are due, in milliseconds since 1970. */
+  readonly wallMs = (): number => (this.found.clock ?? nodeClock).wallMs();
+
+  /** From now on this process is a member, also if its handles only read. They stay at rest on a volume of an earlier format. */
+  needMembership(): void {
+    if (this.#need === "reading") this.#raise("membership");
+  }
+
+  /** Notes that a handle has chosen relaxed durability. */
+  noteRelaxed(): void {
+    this.#hasRelaxed = true;
+    this.#exit.flushAtExit(this.#file);
+    const volume = this.lasting.now?.value;
+    if (volume?.isReadOnly === false) noteRelaxed(volume);
+  }
+
+  /** The size that the volume has, or may grow to. */
+  async capacityBytes(): Promise<number> {
+    if (this.#growth !== undefined) return this.#growth.maxSizeBytes;
+    const { totalBlocks, blockBytes } = await this.lasting.repeat((volume) => volume.statfs(), undefined);
+    return Number(totalBlocks) * blockBytes;
+  }
+
+  /** Undefined unless the volume grows by itself. */
+  get growth(): Growth | undefined {
+    return this.#growth;
+  }
+
+  /** Makes a change that may be done twice, on a larger volume if it finds no room. */
+  change<T, R>(handle: Lasting<T>, work: Work<T, Promise<R>>, signal: AbortSignal | undefined): Promise<R> {
+    return change(handle, work, { kind: "repeatable", growth: this.#growth, signal });
+  }
+
+  /** Runs work of one membership that needs about `sizeBytes`, and again on a larger volume if it finds no room. */
+  withRoom<R>(volume: Volume, sizeBytes: number, work: () => Promise<R>): Promise<R> {
+    return withRoom(volume, work, { growth: this.#growth, sizeBytes, signal: undefined });
+  }
+
+  /** Makes acknowledged writes durable, and counts one handle less. The last one ends the membership. */
+  async release(options?: CloseOptions): Promise<void> {
+    const { now } = this.lasting;
+    try {
+      // The commit of a farewell or of an eviction flushes the file too.
+      if (this.#handlesCount > 1 && now !== undefined)
+        await flushIfMember(now, options?.signal).finally(this.lasting.hold());
+    } finally {
+      await this.#countDown(options);
+    }
+  }
+
+  async #countDown(options: CloseOptions | undefined): Promise<void> {
+    this.#handlesCount -= 1;
+    if (this.#handlesCount > 0) return;
+    inUse.delete(this);
+    this.lasting.hold();
+    try {
+      await this.lasting.close(options);
+    } finally {
+      // It is still there if the last membership was lost.
+      await this.#thread.close(options?.signal);
+      this.#exit.close();
+      this.found.free?.();
+    }
+  }
+
+  #raise(need: Need): void {
+    this.#need = need;
+    this.lasting.now?.membership.outdateIfResting();
+  }
+}
+
+/** A framework may run the user's module once for each of its bundles, and each run makes a logger of its own. The first one gets the events. */
+function isAlike(one: MemberOptions, other: MemberOptions): boolean {
+  return isDeepStrictEqual(
+    { ...one, log: one.log === undefined },
+    { ...other, log: other.log === undefined },
+  );
+}

@@ -1,0 +1,100 @@
+/* The interfaces between a transaction and its participants: datasets, their limits, and queues. */
+import type { SignalOptions } from "@holdfast/environment";
+import type {
+  Dataset,
+  DatasetIdentity,
+  Durability,
+  EncodedEntry,
+  Encoding,
+  ItemLifetime,
+} from "@holdfast/item-store/internal";
+import type { Lasting } from "@holdfast/volume-node/light";
+import type { LaterWork } from "./later-work.ts";
+import type { CountOptions, KeyRangeOptions, PageOptions, SetOptions, WhenFull } from "./options.ts";
+import type { CallLine } from "./order/call-line.ts";
+import type { Scope } from "./scope.ts";
+
+/** The reads and writes of a transaction in one dataset. They take effect in the order of the calls, and each call sees the earlier writes. */
+export interface Transaction<T = unknown> {
+  get<Value extends T = T>(key: string, options?: SignalOptions): NoInfer<Promise<Value | undefined>>;
+  get<_ extends T = T>(key: string, options?: SignalOptions): Promise<T | undefined>;
+  getMany<Value extends T = T>(
+    keys: readonly string[],
+    options?: SignalOptions,
+  ): NoInfer<Promise<(Value | undefined)[]>>;
+  getMany<_ extends T = T>(keys: readonly string[], options?: SignalOptions): Promise<(T | undefined)[]>;
+  has(key: string, options?: SignalOptions): Promise<boolean>;
+  /** Returns the remaining lifetime of an item, or undefined if the key does not exist. */
+  lifetime(key: string, options?: SignalOptions): Promise<ItemLifetime | undefined>;
+  /** Iterates over items in key order. Until the commit, no other writer can add an item to the part of the range that was read. */
+  scan<Value extends T = T>(
+    options?: KeyRangeOptions,
+  ): NoInfer<AsyncGenerator<EncodedEntry<Value>, void, void>>;
+  scan<_ extends T = T>(options?: KeyRangeOptions): AsyncGenerator<EncodedEntry<T>, void, void>;
+  page<Value extends T = T>(options: PageOptions): NoInfer<Promise<EncodedEntry<Value>[]>>;
+  page<_ extends T = T>(options: PageOptions): Promise<EncodedEntry<T>[]>;
+  count(options?: KeyRangeOptions): Promise<number>;
+  put(key: string, value: T, options?: SetOptions): void;
+  delete(key: string, options?: SignalOptions): void;
+  increment(key: string, by?: number, options?: CountOptions): Promise<number>;
+  deleteRange(options: KeyRangeOptions): Promise<number>;
+  /** Returns a view of this transaction for another dataset or a queue of the same database. */
+  in<Calls>(other: Joinable<Calls>): Calls;
+}
+
+/** How a handle reaches a dataset. */
+export interface DatasetParts {
+  readonly scope: Scope;
+  readonly dataset: Lasting<Dataset>;
+  readonly identity: DatasetIdentity;
+  readonly line: CallLine;
+  /** That of `dataset`. */
+  readonly durability: Durability;
+}
+
+/** The parts of a dataset's handle. */
+export interface ItemsParts<T> extends DatasetParts {
+  readonly encoding: Encoding<T>;
+  readonly limit?: Limit | undefined;
+  /** Called when the program writes, scans or watches values in its encoding. */
+  readonly onDecodedUse?: (() => void) | undefined;
+}
+
+/** Gives a run's calls in a dataset. */
+export type Within = <T>(parts: ItemsParts<T>) => Transaction<T>;
+
+/** A dataset's limit, and how much of it is used. */
+export interface DatasetUsage {
+  readonly limitBytes: number;
+  readonly whenFull: WhenFull;
+  /** The bytes of keys and values, and 128 for each item. */
+  readonly usedBytes: number;
+}
+
+/** The limit of a dataset, as a handle uses it. */
+export interface Limit {
+  /** The same dataset with values as bytes, for reading. */
+  readonly items: ItemsParts<Uint8Array>;
+  /** Chooses the lane of a transaction: another one if it may have conflicted with a writer in the last one. */
+  lane(choice: "same" | "other"): number;
+  /** @throws `NoRoomSignal` */
+  count(within: Within, keys: readonly string[], lane: number): Promise<void>;
+  /** Counts all items afresh. */
+  recount(signal: AbortSignal | undefined): Promise<void>;
+  usage(signal: AbortSignal | undefined): Promise<DatasetUsage | undefined>;
+}
+
+/** The method that `in` calls. */
+export const JOIN: unique symbol = Symbol("join");
+
+/** A database, a dataset or a queue. `Calls` is the type that `in` returns for it: a `Transaction`, or a `QueueTransaction`. */
+export interface Joinable<Calls> {
+  [JOIN](joining: Joining): Calls;
+}
+
+/** One run of a transaction's body. */
+export interface Joining {
+  /** @throws TypeError, which shows `handle`, for a dataset of another location. */
+  in<T>(parts: ItemsParts<T>, handle: object): Transaction<T>;
+  readonly later: LaterWork;
+}

@@ -1,0 +1,210 @@
+/* Transactions of a database. */
+import { checkFunction, hasCode, wrongType } from "@holdfast/environment/internal";
+import {
+  ConflictError,
+  type Dataset,
+  datasetBeside,
+  EncodedDataset,
+  type EncodedTransaction,
+  type LifetimeOptions,
+  TRANSACTION_ATTEMPTS_MAX,
+  type VolumeTransaction,
+  withDurability,
+} from "@holdfast/item-store/internal";
+import type { Incarnation, Tenure } from "@holdfast/volume-node/light";
+import { TallyLanes, Tally } from "./limits/tally.ts";
+import { countOptionsOf, keyOf, keysOf, setOptionsOf } from "./arguments.ts";
+import { SHORTAGES } from "./errors.ts";
+import { LaterWork } from "./later-work.ts";
+import { onlySignal, rangeOf } from "./options.ts";
+import { change } from "./remedies.ts";
+import { pageOf } from "./scan-of.ts";
+import type { Scope } from "./scope.ts";
+import { TransactionOrder } from "./transaction-order.ts";
+import {
+  type DatasetParts,
+  type ItemsParts,
+  JOIN,
+  type Joinable,
+  type Transaction,
+  type Within,
+} from "./transaction-types.ts";
+
+/** How to run a transaction. */
+export interface Transacting {
+  /** The approximate size of the writes. */
+  readonly sizeBytes?: number;
+  readonly signal: AbortSignal | undefined;
+  /** Absent for a transaction that is part of a call which has its place. */
+  readonly order?: TransactionOrder;
+  /** True if the body of another transaction, which may have a turn, waits for this one. */
+  readonly isNested?: boolean;
+  /** True if it stands for several calls, each of which a watch must report. */
+  readonly keepsEachWrite?: boolean;
+}
+
+/** The assumed size of a transaction. The real size is known only afterwards. */
+const USUAL_BYTES = 4096;
+
+const OF_SAME_LOCATION = "a database or a dataset of the same location";
+
+/** Among the calls that a body is given. */
+const USE_RESERVE: unique symbol = Symbol("use reserve");
+
+interface OwnTransaction<T> extends Transaction<T> {
+  readonly [USE_RESERVE]?: (() => void) | undefined;
+}
+
+/** Lets a run commit on a full database, as deletions do. Its writes must not make the data larger. */
+export function useReserve(transaction: OwnTransaction<unknown>): void {
+  transaction[USE_RESERVE]?.();
+}
+
+/** The same options, with the handle as the owner of an ephemeral item. */
+export function owned<T extends LifetimeOptions>(scope: Scope, membership: Incarnation, options: T): T {
+  return options.ephemeral === true ? { ...options, ephemeral: scope.ownerIn(membership) } : options;
+}
+
+/** Runs a user's transaction that begins in `home`. */
+export async function transact<T, R>(
+  home: ItemsParts<T>,
+  body: (transaction: Transaction<T>) => R | Promise<R>,
+  signal: AbortSignal | undefined,
+): Promise<R> {
+  checkFunction("run", body);
+  const { scope, line } = home;
+  scope.checkWritable();
+  const order = new TransactionOrder(line);
+  const isNested = order.trace.outer !== undefined;
+  scope.begin();
+  try {
+    const result = await transactWithin(home, (within) => body(within(home)), { signal, order, isNested });
+    order.trace.committed();
+    return result;
+  } finally {
+    scope.end();
+  }
+}
+
+/** Runs a transaction whose body has the parts of its datasets. The caller counts it as a call of its handle. */
+export function transactWithin<R>(
+  home: DatasetParts,
+  body: (within: Within) => R | Promise<R>,
+  { sizeBytes = USUAL_BYTES, signal, order, isNested = false, keepsEachWrite = false }: Transacting,
+): Promise<R> {
+  let lanes: TallyLanes | undefined;
+  let ofBody: unknown;
+  const rids: bigint[] = [];
+  const attempt = (value: Dataset, membership: Incarnation): Promise<R> => {
+    // A body that computes for long, while others need its locks, causes an eviction in each run.
+    const { rid } = membership.volume;
+    if (rids.at(-1) !== rid && rids.push(rid) > TRANSACTION_ATTEMPTS_MAX)
+      return Promise.reject(new ConflictError(TRANSACTION_ATTEMPTS_MAX));
+    return membership.volume.transaction(async (inner) => {
+      if (keepsEachWrite) inner.keepEachWrite?.();
+      if (isNested) inner.goAlone?.();
+      const run = new Run({ inner, tenure: { value, membership }, home, order });
+      const runBody = (): Promise<R> => run.later.behind(() => body(run.within));
+      let result: R;
+      try {
+        result = await (order === undefined ? runBody() : order.trace.run(runBody));
+      } catch (error) {
+        throw (ofBody = error);
+      }
+      if (run.tally !== undefined) {
+        // Deletions must not be refused for the counters that they change.
+        if (!run.hasPut) inner.useReserve?.();
+        await run.tally.count((lanes ??= new TallyLanes(isNested ? "other" : "same")));
+      }
+      return result;
+    }, signal);
+  };
+  // Only a commit needs space. A body has that error from another call, or from another database.
+  const isForeign = (error: unknown): boolean => error === ofBody && hasCode(error, ...SHORTAGES);
+  const { growth } = home.scope.shared;
+  return change(home.dataset, attempt, { kind: "write", growth, sizeBytes, signal, isForeign });
+}
+
+interface RunOptions {
+  readonly inner: VolumeTransaction;
+  /** The dataset `home` under the membership of this run. */
+  readonly tenure: Tenure<Dataset>;
+  readonly home: DatasetParts;
+  readonly order: TransactionOrder | undefined;
+}
+
+/** One run of a body. */
+class Run {
+  readonly within: Within = (parts) => this.in(parts);
+  readonly later: LaterWork = new LaterWork();
+  /** Undefined while the run has used no dataset with a limit. */
+  tally: Tally | undefined;
+  /** True once the run has written a value, in any dataset. */
+  hasPut = false;
+  readonly #options: RunOptions;
+
+  constructor(options: RunOptions) {
+    this.#options = options;
+  }
+
+  in<T>(parts: ItemsParts<T>): Transaction<T> {
+    const { inner, tenure, order } = this.#options;
+    const { dataset, identity, encoding, limit, line, scope } = parts;
+    const { now } = dataset;
+    parts.onDecodedUse?.();
+    const present =
+      now?.membership === tenure.membership
+        ? now.value
+        : withDurability(datasetBeside(tenure.value, identity), parts.durability);
+    const calls = this.#callsOf(inner.in(new EncodedDataset(present, encoding)), scope);
+    const counted =
+      limit === undefined ? calls : (this.tally ??= new Tally(this.within)).noting(calls, limit);
+    return order?.keep(counted, line, inner) ?? counted;
+  }
+
+  #callsOf<T>(part: EncodedTransaction<T>, scope: Scope): OwnTransaction<T> {
+    const { inner, tenure } = this.#options;
+    const { membership } = tenure;
+    return {
+      get(key, options) {
+        try {
+          return part.get(keyOf(key), onlySignal(options));
+        } catch (error) {
+          return Promise.reject(error);
+        }
+      },
+      getMany: async (keys, options) => await part.getMany(keysOf(keys), onlySignal(options)),
+      has: async (key, options) => (await part.lifetime(keyOf(key), onlySignal(options))) !== undefined,
+      lifetime: async (key, options) => await part.lifetime(keyOf(key), onlySignal(options)),
+      scan: (options) => part.scan(rangeOf(options)),
+      page: (options) => pageOf({ scan: (range) => part.scan(rangeOf(range)) }, options),
+      count: async (options) => await part.count(rangeOf(options)),
+      put: (key, value, options) => {
+        this.hasPut = true;
+        const [own, given] = [keyOf(key), setOptionsOf(options)];
+        part.put(own, value, given && owned(scope, membership, given));
+      },
+      delete: (key, options) => part.delete(keyOf(key), onlySignal(options)),
+      increment: async (key, by, options) => {
+        this.hasPut = true;
+        return await part.increment(keyOf(key), by, owned(scope, membership, countOptionsOf(options) ?? {}));
+      },
+      deleteRange: async (options) => await part.deleteRange(rangeOf(options)),
+      in: (other) => this.#enter(other),
+      [USE_RESERVE]: () => inner.useReserve?.(),
+    };
+  }
+
+  #enter<Calls>(other: Joinable<Calls>): Calls {
+    if (!(JOIN in Object(other))) throw wrongType("dataset", OF_SAME_LOCATION, other);
+    return other[JOIN]({ in: (parts, handle) => this.#inChecked(parts, handle), later: this.later });
+  }
+
+  #inChecked<T>(parts: ItemsParts<T>, handle: object): Transaction<T> {
+    const { scope } = parts;
+    if (scope.shared !== this.#options.home.scope.shared)
+      throw wrongType("dataset", OF_SAME_LOCATION, handle);
+    scope.check();
+    return this.in(parts);
+  }
+}

@@ -1,0 +1,528 @@
+/*
+ * The writes of one dataset. Each takes its place in the line, and keeps it until its outcome is final.
+ *
+ * Writes that wait at one key share a commit. Puts and deletions share a batch, and other writes that read first a transaction; a watch still
+ * sees each of them. Increments share an operation. Puts or deletions that begin together under one lock share a batch too. In
+ * a dataset with a limit, each write is a transaction with the ledger, so all writes of a handle share one.
+ *
+ * A write from the body of a transaction that runs again shares nothing, because the others may wait for the turn of that transaction.
+ */
+import { isUtf8 } from "node:buffer";
+import {
+  CancelledError,
+  type Gathering,
+  hasCode,
+  HoldfastError,
+  isRangeError,
+  isTypeError,
+  KIB,
+  MIB,
+  ownBytes,
+  utf8,
+} from "@holdfast/environment/internal";
+import {
+  type Bytes,
+  type Change,
+  checkLifetime,
+  checkStep,
+  type Codec,
+  CommitQueueFullError,
+  type Counted,
+  type Dataset,
+  deletedRangeOf,
+  deleteRange,
+  type Expected,
+  incrementTogether,
+  type ItemLifetime,
+  type ItemRangeOptions,
+  obstacleOf,
+  pagesOf,
+  type PutOptions,
+  writeByLane,
+  writesSettled,
+} from "@holdfast/item-store/internal";
+import { ReadOnlyError } from "@holdfast/member";
+import type { Incarnation, Work } from "@holdfast/volume-node/light";
+import { SHORTAGES } from "./errors.ts";
+import { lastingWays } from "./lasting-scan.ts";
+import type { SetOptions } from "./options.ts";
+import { type CallKeys, WriteLanes } from "./order/call-line.ts";
+import { change } from "./remedies.ts";
+import { owned, type Transacting, transactWithin } from "./transaction.ts";
+import type { DatasetParts, ItemsParts, Transaction, Within } from "./transaction-types.ts";
+
+/** A change with a text key. */
+export interface TextChange extends Change {
+  readonly key: string;
+}
+
+/** A counter, and how long it will live. */
+export interface TimedCount extends ItemLifetime {
+  readonly value: number;
+}
+
+/** One write in a lane. */
+interface Step {
+  readonly parts: DatasetParts;
+  readonly sizeBytes: number;
+  /** True if a full volume takes it. */
+  readonly isDeletion: boolean;
+  /** True for an increment. A watch sees only the last of those that share a commit. */
+  readonly isCounting?: boolean;
+  /** Makes it within a transaction. */
+  readonly apply: (within: Within) => unknown;
+}
+
+/** A write that reads nothing. */
+interface BlindStep extends Step {
+  readonly changes: readonly Change[];
+  /** Makes it by its own call, so that an error names the arguments of that. */
+  readonly alone: Work<Dataset, Promise<void>>;
+}
+
+/** An increment. */
+interface CountingStep extends Pick<Step, "parts" | "sizeBytes" | "isDeletion"> {
+  readonly key: string;
+  readonly by: number;
+  readonly life: PutOptions;
+  /** True if its result has the lifetime too. */
+  readonly isTimed: boolean;
+}
+
+/** The approximate size of an item without its value; and the same with its rows in a ledger. */
+const ITEM_BYTES = 64;
+const COUNTED_ITEM_BYTES = 512;
+
+/** Writes share a commit up to this size. The server executes none that is much larger for its members. */
+const SHARED_BYTES_MAX = 128 * KIB;
+
+/** Stands for a stored value of unknown size. A commit then holds few copies of a long one. */
+const ASSUMED_VALUE: Bytes = " ".repeat(4 * KIB);
+
+/** The most bytes that may wait in the line, as many as may wait for the journal. */
+const WAITING_BYTES_MAX = 1024 * MIB;
+
+/** The values are encoded and copied already. */
+const AS_ENCODED: Codec<Bytes> = { encode: (value) => value, decode: (bytes) => bytes };
+
+const BATCHES: Gathering<BlindStep> = gatheringOf(commitBatch);
+const INCREMENTS: Gathering<CountingStep> = gatheringOf(commitIncrements);
+const TRANSACTIONS: Gathering<Step> = gatheringOf(commitTransaction);
+const NESTED: WriteLanes<Step> = new WriteLanes(
+  gatheringOf((steps, signal) => commitTransaction(steps, signal, { isNested: true })),
+  "by-key",
+);
+
+/** What the handles of one membership share. */
+class SharedLanes {
+  readonly batches: WriteLanes<BlindStep> = new WriteLanes(BATCHES, "by-key");
+  readonly increments: WriteLanes<CountingStep> = new WriteLanes(INCREMENTS, "by-key");
+  readonly transactions: WriteLanes<Step> = new WriteLanes(TRANSACTIONS, "by-key");
+  waitingBytes = 0;
+}
+
+const lanesOfVolumes: WeakMap<object, SharedLanes> = new WeakMap();
+
+/** Expects checked arguments. A call may throw where its promise would reject. */
+export class Writes<T> {
+  readonly #parts: ItemsParts<T>;
+  readonly #encoded: ItemsParts<Bytes>;
+  readonly #shared: SharedLanes;
+  /** The one lane of a dataset with a limit. */
+  readonly #counted: WriteLanes<Step> | undefined;
+  readonly #itemBytes: number;
+  readonly #obstacle: () => string | undefined;
+
+  constructor(parts: ItemsParts<T>) {
+    const { scope, dataset, limit } = parts;
+    this.#parts = parts;
+    this.#encoded = { ...parts, encoding: AS_ENCODED };
+    this.#shared = lanesOfVolumes.get(scope.shared) ?? new SharedLanes();
+    lanesOfVolumes.set(scope.shared, this.#shared);
+    this.#counted = limit && new WriteLanes(TRANSACTIONS, "one");
+    this.#itemBytes = limit === undefined ? ITEM_BYTES : COUNTED_ITEM_BYTES;
+    this.#obstacle = () => dataset.now && obstacleOf(dataset.now.value);
+  }
+
+  put(key: string, encoded: Bytes, options: PutOptions | undefined): Promise<void> {
+    const value = ownValueOf(encoded);
+    // Taking options apart is slow, and most puts have none.
+    if (options === undefined)
+      return this.#blind([{ key, value }], undefined, (dataset) => dataset.put(key, value));
+    const { signal, ...life } = options;
+    if (life.keepLifetime === true)
+      return this.#conditional(key, { value, signal }, (items) => items.put(key, value, lifeOf(life)));
+    const { scope } = this.#parts;
+    const { keepLifetime: _kept, ...lifetime } = life;
+    return this.#blind([{ ...lifetime, key, value }], signal, (dataset, membership) =>
+      dataset.put(key, value, owned(scope, membership, options)),
+    );
+  }
+
+  delete(key: string, signal: AbortSignal | undefined): Promise<void> {
+    return this.#blind([{ key }], signal, (dataset) => dataset.delete(key, signal));
+  }
+
+  batch(given: readonly TextChange[], signal: AbortSignal | undefined): Promise<void> {
+    const changes = given.map((change) =>
+      change.value === undefined ? change : { ...change, value: ownValueOf(change.value) },
+    );
+    const { scope } = this.#parts;
+    return this.#blind(changes, signal, (dataset, membership) =>
+      dataset.batch(allOwned(scope, membership, changes), signal),
+    );
+  }
+
+  compareAndSet(
+    key: string,
+    { expected, encoded }: { readonly expected: Expected | undefined; readonly encoded: Bytes | undefined },
+    { signal, ...life }: PutOptions = {},
+  ): Promise<boolean> {
+    const value = encoded === undefined ? undefined : ownValueOf(encoded);
+    return this.#conditional(key, { value, signal }, async (items) => {
+      const found = await items.get(key);
+      const stored = found === undefined ? undefined : bytesOf(found);
+      const isExpected = expected?.isMetBy(stored) ?? stored === undefined;
+      if (isExpected && value !== undefined) items.put(key, value, lifeOf(life));
+      else if (isExpected && found !== undefined) items.delete(key);
+      return isExpected;
+    });
+  }
+
+  increment(key: string, by: number = 1, { signal, ...life }: PutOptions = {}): Promise<number> {
+    if (this.#forced !== undefined)
+      return this.update(key, (items) => items.increment(key, by, lifeOf(life)), {
+        isCounting: true,
+        signal,
+      });
+    return this.#count({ key, by, life, isTimed: false }, signal);
+  }
+
+  incrementTimed(key: string, by: number | undefined, { signal, ...life }: PutOptions): Promise<TimedCount> {
+    if (this.#forced === undefined)
+      return this.#count({ key, by: by === undefined ? 1 : by, life, isTimed: true }, signal);
+    const count = async (items: Transaction<T>): Promise<TimedCount> => {
+      const value = await items.increment(key, by, lifeOf(life));
+      // A counter that is created with an end in the past has ended already.
+      const ended = { expiresMs: 0, expiresAtMs: life.expiresAtMs, ephemeral: false };
+      return { value, ...((await items.lifetime(key)) ?? ended) };
+    };
+    return this.update(key, count, { isCounting: true, signal });
+  }
+
+  /** A row holds the value and the lifetime together, so the stored bytes are written again. */
+  setLifetime(key: string, { signal, ...life }: PutOptions = {}): Promise<boolean> {
+    checkLifetime("options", life);
+    return this.#conditional(key, { value: ASSUMED_VALUE, signal }, async (items) => {
+      const found = await items.get(key);
+      if (found !== undefined) items.put(key, found, lifeOf(life));
+      return found !== undefined;
+    });
+  }
+
+  /** Reads and writes one key in one step. `update` may run several times, and touches no other key. */
+  update<R>(
+    key: string,
+    update: (items: Transaction<T>) => R | Promise<R>,
+    { sizeBytes = 0, isDeletion = false, isCounting = false, signal }: Updating,
+  ): Promise<R> {
+    const step = this.#stepOf(this.#itemBytes + sizeBytes, isDeletion, (within) =>
+      update(within(this.#parts)),
+    );
+    return this.#enter([key], this.#forced ?? this.#shared.transactions, { ...step, isCounting }, signal);
+  }
+
+  /** It is many writes, and each has a known outcome. So it goes on under the next membership with its exact count. */
+  deleteRange(given: ItemRangeOptions): Promise<number> {
+    const options = deletedRangeOf(given);
+    const { dataset } = this.#parts;
+    const pages: Dataset["pages"] = (scan) =>
+      // `deleteRange` passes its own options on.
+      pagesOf(lastingWays(undefined, dataset, scan as ItemRangeOptions));
+    const batch = (changes: readonly Change[]): Promise<void> => this.#deletePage(changes, options.signal);
+    return this.alone(options, () => deleteRange({ pages, batch }, options), options.signal);
+  }
+
+  /** Runs a write that shares its keys with no other call. */
+  alone<R>(keys: CallKeys, work: () => Promise<R>, signal: AbortSignal | undefined): Promise<R> {
+    const { scope, line } = this.#parts;
+    const cancelling = { signal, obstacle: this.#obstacle, settled: () => this.#settled() };
+    return this.#refusal(keys) ?? scope.call(() => line.alone(keys, work, cancelling));
+  }
+
+  /** The lanes of the present call, if it must be a transaction whatever it writes. */
+  get #forced(): WriteLanes<Step> | undefined {
+    return this.#parts.line.bodies.calling === undefined ? this.#counted : NESTED;
+  }
+
+  /** In a lane, a step that does nothing ends after all earlier ones. */
+  #settled(): Promise<unknown> {
+    if (this.#counted === undefined) return settled(this.#parts);
+    const step = this.#stepOf(0, true, () => undefined);
+    return Promise.allSettled([this.#parts.line.write([], this.#counted, { step, sizeBytes: 0 })]);
+  }
+
+  #count<R>(
+    { key, by, life, isTimed }: Pick<CountingStep, "key" | "by" | "life" | "isTimed">,
+    signal: AbortSignal | undefined,
+  ): Promise<R> {
+    checkStep("by", by);
+    const step = { parts: this.#parts, sizeBytes: ITEM_BYTES, isDeletion: false, key, by, life, isTimed };
+    return this.#enter([key], this.#shared.increments, step, signal);
+  }
+
+  #blind(
+    changes: readonly TextChange[],
+    signal: AbortSignal | undefined,
+    alone: BlindStep["alone"],
+  ): Promise<void> {
+    const keys = changes.map(({ key }) => key);
+    const step = this.#blindStepOf(changes, alone);
+    const forced = this.#forced;
+    if (forced !== undefined) return this.#enter(keys, forced, step, signal);
+    // A write that can be cancelled stays alone, so that the store can still withdraw it.
+    const company = signal === undefined ? companyOf(keys, step) : undefined;
+    return this.#enter(keys, this.#shared.batches, step, signal, company);
+  }
+
+  /** It reads the stored bytes first, and may write them again. Their size is unknown, so it shares a commit only where it must. */
+  #conditional<R>(
+    key: string,
+    { value, signal }: { readonly value: Bytes | undefined; readonly signal: AbortSignal | undefined },
+    write: (items: Transaction<Bytes>) => R | Promise<R>,
+  ): Promise<R> {
+    const sizeBytes = this.#itemBytes + (value?.length ?? 0);
+    const step = this.#stepOf(sizeBytes, value === undefined, (within) => write(within(this.#encoded)));
+    const forced = this.#forced;
+    if (forced !== undefined) return this.#enter([key], forced, step, signal);
+    // The result of a step is that of its `apply`.
+    return this.alone([key], async () => (await commitTransaction([step], signal))[0] as R, signal);
+  }
+
+  /** Its range is taken already. */
+  async #deletePage(page: readonly Change[], signal: AbortSignal | undefined): Promise<void> {
+    const lanes = this.#forced;
+    // A transaction takes only keys that are text.
+    if (
+      lanes === undefined ||
+      (this.#counted === undefined && !page.every(({ key }) => isUtf8(bytesOf(key))))
+    ) {
+      const step = { parts: this.#parts, sizeBytes: page.length * ITEM_BYTES };
+      return await commitWrite(step, (dataset) => dataset.batch(page, signal), signal);
+    }
+    const changes = page.map(({ key }) => ({ key: utf8.decode(bytesOf(key)) }));
+    const step = this.#blindStepOf(changes, () => Promise.resolve());
+    await this.#parts.line.write([], lanes, { step, sizeBytes: step.sizeBytes, signal });
+  }
+
+  #blindStepOf(changes: readonly TextChange[], alone: BlindStep["alone"]): BlindStep {
+    let [sizeBytes, isDeletion] = [0, true];
+    for (const { value } of changes) {
+      sizeBytes += this.#itemBytes + (value?.length ?? 0);
+      isDeletion &&= value === undefined;
+    }
+    const apply = (within: Within): void => {
+      const items = within(this.#encoded);
+      for (const { key, value, ...life } of changes)
+        if (value === undefined) items.delete(key);
+        else items.put(key, value, lifeOf(life));
+    };
+    return { parts: this.#parts, sizeBytes, isDeletion, apply, changes, alone };
+  }
+
+  #stepOf(sizeBytes: number, isDeletion: boolean, apply: Step["apply"]): Step {
+    return { parts: this.#parts, sizeBytes, isDeletion, apply };
+  }
+
+  #enter<S extends Pick<Step, "sizeBytes">, R>(
+    keys: readonly string[],
+    lanes: WriteLanes<S>,
+    step: S,
+    signal: AbortSignal | undefined,
+    company?: number,
+  ): Promise<R> {
+    const refusal = this.#refusal(keys);
+    if (refusal !== undefined) return refusal;
+    const [{ scope, line }, shared, { sizeBytes }] = [this.#parts, this.#shared, step];
+    if (shared.waitingBytes > 0 && shared.waitingBytes + sizeBytes > WAITING_BYTES_MAX)
+      return Promise.reject(new CommitQueueFullError(shared.waitingBytes, WAITING_BYTES_MAX));
+    try {
+      scope.begin();
+    } catch (error) {
+      return Promise.reject(error);
+    }
+    shared.waitingBytes += sizeBytes;
+    const onAnswered = (): void => {
+      shared.waitingBytes -= sizeBytes;
+      scope.end();
+    };
+    const write = { step, sizeBytes, signal, obstacle: this.#obstacle, company, onAnswered };
+    // The result of a step is that of its `apply`.
+    return line.write(keys, lanes, write) as Promise<R>;
+  }
+
+  #refusal(keys: CallKeys): Promise<never> | undefined {
+    const { line, scope } = this.#parts;
+    return scope.isReadOnly ? Promise.reject(new ReadOnlyError()) : line.refusal(keys);
+  }
+}
+
+/** Describes an update. */
+export interface Updating {
+  /** About how long a value it writes. */
+  readonly sizeBytes?: number;
+  /** True if it only deletes. */
+  readonly isDeletion?: boolean;
+  /** True if it only counts. A watch then sees only the last of the updates that share a commit. */
+  readonly isCounting?: boolean;
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** The first character of a key decides its lock. A deletion must not wait for space with a put. */
+function companyOf(keys: readonly string[], { isDeletion }: Step): number | undefined {
+  const first = keys.length === 1 ? keys[0]?.codePointAt(0) : undefined;
+  return first === undefined ? undefined : 2 * first + Number(isDeletion);
+}
+
+function commitBatch(steps: readonly BlindStep[], signal: AbortSignal | undefined): Promise<void> {
+  const [first] = steps;
+  if (first === undefined) return Promise.resolve();
+  const write: BlindStep["alone"] = (dataset, membership) => {
+    const all: Change[] = [];
+    for (const { parts, changes } of steps)
+      for (const each of changes) all.push(owned(parts.scope, membership, each));
+    const otherwise = (): Promise<void> =>
+      steps.length === 1 ? first.alone(dataset, membership) : dataset.batch(all, signal);
+    // The store can withdraw a write only on the general way.
+    return signal === undefined ? writeByLane(dataset, all, otherwise) : otherwise();
+  };
+  if (steps.length === 1) return commitWrite(first, write, signal);
+  return commitWrite(
+    { parts: (steps.find(isStrict) ?? first).parts, sizeBytes: sizeOf(steps) },
+    write,
+    signal,
+  );
+}
+
+async function commitTransaction(
+  steps: readonly Step[],
+  signal: AbortSignal | undefined,
+  { isNested = false }: Pick<Transacting, "isNested"> = {},
+): Promise<readonly unknown[]> {
+  const [first] = steps;
+  if (first === undefined) return [];
+  const body = async (within: Within): Promise<unknown[]> => {
+    const results: unknown[] = [];
+    for (const { apply } of steps) results.push(await apply(within));
+    return results;
+  };
+  const keepsEachWrite = steps.some(({ isCounting }) => isCounting !== true);
+  return await transactWithin(first.parts, body, {
+    sizeBytes: sizeOf(steps),
+    signal,
+    isNested,
+    keepsEachWrite,
+  });
+}
+
+/** The steps of a lane have one key. */
+async function commitIncrements(
+  steps: readonly CountingStep[],
+  signal: AbortSignal | undefined,
+): Promise<readonly unknown[]> {
+  const [first] = steps;
+  if (first === undefined) return [];
+  const { outcomes, lifetime } = await commitWrite(
+    steps.length === 1 ? first : (steps.find(isStrict) ?? first),
+    (dataset, membership) => {
+      const increments = steps.map(({ parts, by, life }) => ({
+        by,
+        options: owned(parts.scope, membership, life),
+      }));
+      return incrementTogether(dataset, first.key, increments, signal);
+    },
+    signal,
+  );
+  return outcomes.map((outcome, index) => {
+    if (typeof outcome !== "number") return Promise.reject(outcome);
+    return steps[index]?.isTimed === true
+      ? timedCountOf(outcome, lifetime, first.parts.scope.shared.wallMs())
+      : outcome;
+  });
+}
+
+/** A counter that is created with an end in the past has no time left. */
+function timedCountOf(value: number, lifetime: Counted["lifetime"], nowMs: number): TimedCount {
+  const { endMs = Infinity, owner } = lifetime ?? {};
+  const ephemeral = owner !== undefined;
+  if (endMs === Infinity) return { value, ephemeral };
+  return { value, expiresMs: Math.max(0, Math.ceil(endMs - nowMs)), expiresAtMs: endMs, ephemeral };
+}
+
+/** W22: a shared commit goes through a strict handle if any of its writes came through one. */
+function isStrict({ parts }: Pick<Step, "parts">): boolean {
+  return parts.durability === "strict";
+}
+
+function commitWrite<R>(
+  { parts, sizeBytes }: Pick<Step, "parts" | "sizeBytes">,
+  work: Work<Dataset, Promise<R>>,
+  signal: AbortSignal | undefined,
+): Promise<R> {
+  const { growth } = parts.scope.shared;
+  return change(parts.dataset, work, { kind: "write", growth, sizeBytes, signal });
+}
+
+/** The store may still make a write that was cancelled, so its lane goes on only when the outcome is final. */
+function gatheringOf<S extends Pick<Step, "parts" | "isDeletion">>(
+  commit: Gathering<S>["commit"],
+): Gathering<S> {
+  const commitOrSettle: typeof commit = (steps, signal) =>
+    commit(steps, signal).catch(async (error: unknown) => {
+      if (error instanceof CancelledError && steps[0] !== undefined) await settled(steps[0].parts);
+      throw error;
+    });
+  return {
+    commit: (steps, signal) => (signal === undefined ? commit : commitOrSettle)(steps, signal),
+    maySplit,
+    bytesMax: SHARED_BYTES_MAX,
+  };
+}
+
+/** The next membership begins after the writes of a former one. */
+async function settled({ dataset: { now } }: DatasetParts): Promise<void> {
+  if (now !== undefined) await writesSettled(now.value);
+}
+
+function maySplit(error: unknown, steps: readonly Pick<Step, "isDeletion">[]): boolean {
+  if (!(error instanceof HoldfastError)) return isTypeError(error) || isRangeError(error);
+  // Each refusal for space takes long, and only a deletion would fare better alone.
+  if (hasCode(error, ...SHORTAGES)) return new Set(steps.map(({ isDeletion }) => isDeletion)).size > 1;
+  return !(error instanceof CancelledError) && ["usage", "conflict"].includes(error.category);
+}
+
+function allOwned(
+  scope: DatasetParts["scope"],
+  membership: Incarnation,
+  changes: readonly Change[],
+): readonly Change[] {
+  return changes.map((change) => owned(scope, membership, change));
+}
+
+function sizeOf(steps: readonly Step[]): number {
+  return steps.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
+}
+
+function lifeOf(options: PutOptions): SetOptions {
+  // A handle has checked that `ephemeral` is true or false.
+  return options as SetOptions;
+}
+
+function bytesOf(value: Bytes): Uint8Array {
+  return typeof value === "string" ? ownBytes("value", value) : value;
+}
+
+/** The write begins later, and a codec may use its array again. */
+function ownValueOf(value: Bytes): Bytes {
+  return typeof value === "string" ? value : ownBytes("value", value);
+}

@@ -1,0 +1,69 @@
+/* @fastify/session with its real package. */
+import fastifyCookie from "@fastify/cookie";
+import fastifySession from "@fastify/session";
+import fastify from "fastify";
+import { expect, onTestFinished, test } from "vitest";
+import { HoldfastStore as ExpressStore } from "../../src/adapters/express-session.ts";
+import { HoldfastStore } from "../../src/adapters/fastify-session.ts";
+import { openHere } from "../stage.ts";
+import { closedLater } from "./stage.ts";
+
+declare module "fastify" {
+  interface Session {
+    user?: string;
+  }
+}
+
+async function appWith(store: fastifySession.SessionStore) {
+  const app = fastify();
+  onTestFinished(() => app.close());
+  const slow = { arrive: (): void => {}, leave: (): void => {} };
+  await app.register(fastifyCookie);
+  await app.register(fastifySession, {
+    secret: "s".repeat(32),
+    store,
+    saveUninitialized: false,
+    cookie: { secure: false },
+  });
+  app.get("/login", async (request) => (request.session.user = "ada"));
+  app.get("/me", async (request) => request.session.user ?? "nobody");
+  app.get("/logout", async (request) => request.session.destroy().then(() => "bye"));
+  app.get("/regenerate", async (request) => request.session.regenerate().then(() => "new"));
+  app.get("/slow", async (request) => {
+    await new Promise<void>((resolve) => ((slow.leave = resolve), slow.arrive()));
+    return (request.session.user = "revived");
+  });
+  const { headers } = await app.inject("/login");
+  const cookie = String(headers["set-cookie"]).split(";")[0];
+  return { slow, get: async (url: string) => (await app.inject({ url, headers: { cookie } })).body };
+}
+
+test.each([
+  ["holdfast/fastify-session", HoldfastStore],
+  ["holdfast/express-session", ExpressStore],
+])("the store of %s keeps a login until its end", async (_name, Store) => {
+  const time = { nowMs: Date.now() };
+  const db = await openHere(":memory:", { clock: () => time.nowMs });
+  const { get } = await appWith(closedLater(new Store(db, { ttlMs: 1000 })) as HoldfastStore);
+
+  const seen = [];
+  for (const stepMs of [900, 900, 1000]) {
+    time.nowMs += stepMs;
+    seen.push(await get("/me"));
+  }
+
+  expect(seen).toEqual(["ada", "ada", "nobody"]);
+});
+
+test.each(["/logout", "/regenerate"])("a request under way does not undo %s", async (url) => {
+  const { get, slow } = await appWith(closedLater(new HoldfastStore(":memory:")));
+  const arrived = new Promise<void>((resolve) => (slow.arrive = resolve));
+  const late = get("/slow");
+  await arrived;
+
+  await get(url);
+  slow.leave();
+  await late;
+
+  expect(await get("/me")).toBe("nobody");
+});

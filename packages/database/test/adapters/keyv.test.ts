@@ -1,0 +1,175 @@
+import { newFolder, Program } from "@holdfast/workplace";
+import keyvTestSuite, { keyvIteratorTests } from "@keyv/test-suite";
+import { createCache } from "cache-manager";
+import { Keyv, type KeyvOptions } from "keyv";
+import * as vitest from "vitest";
+import DefaultStore, { createKeyv, KeyvHoldfast } from "../../src/adapters/keyv.ts";
+import { type Database, open } from "../../src/index.ts";
+import { all, evictable, openHere } from "../stage.ts";
+import { closedLater, imported } from "./stage.ts";
+
+const { afterAll, beforeAll, describe, expect, test } = vitest;
+
+const MIB = 2 ** 20;
+
+// Some of its entries live for 200 ms, which a busy machine may miss.
+describe("the suite of Keyv", { retry: 10 }, () => {
+  let db: Database;
+  beforeAll(async () => void (db = await open(":memory:")));
+  afterAll(() => db.close());
+
+  describe("with the store", () => keyvTestSuite(vitest, Keyv, () => new KeyvHoldfast(db)));
+
+  describe("with createKeyv", () => {
+    function CreatedKeyv({ namespace }: KeyvOptions): Keyv {
+      return createKeyv(db, { namespace });
+    }
+    keyvIteratorTests(vitest, CreatedKeyv as unknown as typeof Keyv, () => undefined);
+  });
+});
+
+describe("holdfast/keyv", () => {
+  test("works under cache-manager", async () => {
+    const cache = createCache({ stores: [createKeyv(":memory:")] });
+    let loadsCount = 0;
+    const load = (): Promise<unknown> => cache.wrap("page", () => ({ number: (loadsCount += 1) }), 3_600_000);
+
+    expect([await load(), await load()]).toEqual([{ number: 1 }, { number: 1 }]);
+    expect(await cache.ttl("page")).toBeGreaterThan(Date.now());
+    await cache.del("page");
+    expect(await load()).toEqual({ number: 2 });
+    await cache.mset<unknown>([
+      { key: "a", value: 1 },
+      { key: "b", value: Buffer.from([2]) },
+    ]);
+    expect(await cache.mget(["a", "b", "c"])).toEqual([1, Buffer.from([2]), undefined]);
+    await cache.clear();
+    expect(await cache.get("a")).toBeUndefined();
+    await cache.disconnect();
+  });
+
+  test("caches under keys of any length, and gives them back whole", async () => {
+    const cache = createKeyv({ db: await openHere(":memory:"), namespace: "n".repeat(2000) });
+    const keys = [1, 2].map((page) => `https://example.org/?${"q".repeat(5000)}&page=${page}`);
+
+    expect(await cache.setMany(keys.map((key, value) => ({ key, value })))).toEqual([true, true]);
+
+    expect(await cache.get(keys)).toEqual([0, 1]);
+    const entries = await all<[string, number]>(cache.iterator?.(undefined) ?? expect.unreachable());
+    expect(new Map(entries)).toEqual(new Map(keys.map((key, value) => [key, value])));
+  });
+
+  test("clear leaves a namespace whose name begins alike", async () => {
+    const db = await openHere(":memory:");
+    const caches = ["user", "user:admin", "user/x"].map((namespace) => createKeyv(db, { namespace }));
+    await Promise.all(caches.map((cache) => cache.set("ada", 1)));
+
+    await caches[0]?.clear();
+
+    expect(await Promise.all(caches.map((cache) => cache.has("ada")))).toEqual([false, true, true]);
+  });
+
+  test("of many deletions at once, one for each entry tells that it was there", async () => {
+    const cache = createKeyv(await openHere(":memory:"));
+    const keys = Array.from({ length: 300 }, (_, index) => `key${index}`);
+    await Promise.all(keys.map((key) => cache.set(key, 1)));
+
+    const results = await Promise.all(keys.flatMap((key) => [cache.delete(key), cache.delete(key)]));
+
+    expect(results).toEqual(keys.flatMap(() => [true, false]));
+  });
+
+  test("a ttl of 0 or Infinity has no end, and one that is over ends the entry", async () => {
+    const store = closedLater(new DefaultStore(":memory:"));
+    const ttls = [0, Infinity, Number.MAX_SAFE_INTEGER, 3_600_000.5, -1];
+
+    for (const ttl of ttls) await store.set(String(ttl), "v", ttl);
+
+    expect(await store.hasMany(ttls.map(String))).toEqual([true, true, true, true, false]);
+  });
+
+  test("an entry beyond the limit is not stored, and its error is emitted", async () => {
+    const cache = createKeyv(await openHere(":memory:"), { limitBytes: 4096 });
+    const errors: unknown[] = [];
+    cache.on("error", (error) => errors.push(error));
+
+    const results = await cache.setMany([
+      { key: "large", value: "x".repeat(5000) },
+      { key: "small", value: 1 },
+    ]);
+
+    expect(results).toEqual([false, true]);
+    expect(errors).toMatchObject([{ code: "ERR_HOLDFAST_DATASET_FULL" }]);
+  });
+
+  test("a new dataset has a limit that fits its volume, and an existing one keeps what it has", async () => {
+    const limitOf = async (db: Database, options?: object): Promise<number | undefined> => {
+      await new KeyvHoldfast(db, options).has("a");
+      return (await (await db.dataset("keyv")).usage())?.limitBytes;
+    };
+    const db = await openHere(await newFolder());
+
+    expect(await limitOf(await openHere(await newFolder(), { maxSizeBytes: 64 * MIB }))).toBe(8 * MIB);
+    expect([await limitOf(db), await limitOf(db, { limitBytes: MIB }), await limitOf(db)]).toEqual([
+      128 * MIB,
+      MIB,
+      MIB,
+    ]);
+    await new KeyvHoldfast(db, { limitBytes: Infinity }).set("a", "1");
+    expect(await limitOf(db)).toBeUndefined();
+  });
+
+  test(
+    "two processes share a full cache, and one goes on when the other is killed amid its writes",
+    { tags: "long" },
+    async () => {
+      const folder = await newFolder();
+      const other = new Program(
+        folder,
+        `const cache = ${imported("holdfast/keyv")}.createKeyv(folder, { limitBytes: 50000 });
+      cache.throwOnErrors = true;
+      await cache.setMany(Array.from({ length: 400 }, (_, index) => ({ key: "other" + index, value: 1 })));
+      console.log("full");
+      for (let index = 400; ; index++) await cache.set("other" + index, 1);`,
+      );
+      expect(await other.line()).toBe("full");
+      const db = await openHere(folder);
+      const cache = createKeyv(db);
+      cache.throwOnErrors = true;
+      for (let index = 0; index < 12; index += 1) await cache.set(`own${index}`, 1);
+
+      other.child.kill("SIGKILL");
+      expect(await other.exit()).toBe("SIGKILL");
+      await cache.set("last", 1);
+
+      const items = await db.dataset("keyv", { encoding: "text" });
+      const sizes = (await all(items.scan())).map(({ key, value }) => 128 + key.length + value.length);
+      const usedBytes = sizes.reduce((sum, size) => sum + size);
+      expect(await items.usage()).toMatchObject({ limitBytes: 50_000, usedBytes });
+      expect(usedBytes).toBeLessThanOrEqual(50_000);
+      expect(await cache.get(["other0", "last"])).toEqual([undefined, 1]);
+    },
+  );
+
+  test("goes on after an eviction", async () => {
+    const { db, evict } = await evictable();
+    const cache = createKeyv(db);
+    await cache.set("before", 1);
+
+    const rejoined = new Promise<void>((resolve) => db.once("rejoined", resolve));
+    await evict();
+    await db.datasets();
+    await rejoined;
+
+    expect(await cache.set("after", 2)).toBe(true);
+    expect(await cache.get(["before", "after"])).toEqual([1, 2]);
+  });
+});
+
+test("the iterator of createKeyv does not overtake a set that was not awaited", async () => {
+  const keyv = createKeyv(await openHere(":memory:"));
+
+  const [, first] = await Promise.all([keyv.set("a", 1), keyv.iterator?.(undefined).next()]);
+
+  expect(first?.value).toEqual(["a", 1]);
+});

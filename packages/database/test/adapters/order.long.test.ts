@@ -1,0 +1,119 @@
+/* What frameworks do without waiting. */
+import { once } from "node:events";
+import { get, type IncomingMessage } from "node:http";
+import express from "express";
+import session from "express-session";
+import { newFolder } from "@holdfast/workplace";
+import { Keyv } from "keyv";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { HoldfastStore } from "../../src/adapters/express-session.ts";
+import { createKeyv, KeyvHoldfast } from "../../src/adapters/keyv.ts";
+import { openHere } from "../stage.ts";
+import { closedLater, imported, serve, startWorker } from "./stage.ts";
+
+/** Resolves with the head of the answer, as a browser that follows a redirect does. */
+async function headOf(url: string, cookie: string = ""): Promise<{ user: unknown; cookie: string }> {
+  const [response] = (await once(get(url, { headers: { cookie }, agent: false }), "response")) as [
+    IncomingMessage,
+  ];
+  response.resume();
+  return {
+    user: response.headers["x-user"],
+    cookie: response.headers["set-cookie"]?.[0]?.split(";")[0] ?? cookie,
+  };
+}
+
+test("a redirect to another worker finds its login, and its logout", async () => {
+  const folder = await newFolder();
+  const text = `const { HoldfastStore } = ${imported("holdfast/express-session")};
+    app.use(${imported("express-session")}.default({ secret: "test", resave: false, saveUninitialized: false, store: new HoldfastStore(folder) }));
+    app.get("/", ({ session }, response) => response.set("x-user", session.user ?? "nobody").end());
+    app.get("/login", ({ session }, response) => { session.user = "ada"; response.redirect("/"); });
+    app.get("/save", ({ session }, response) => { session.user = "ada"; session.save(); response.redirect("/"); });
+    app.get("/logout", ({ session }, response) => { session.destroy(); response.redirect("/"); });`;
+  const workers = [await startWorker(folder, text), await startWorker(folder, text)];
+
+  for (let round = 0; round < 20; round += 1) {
+    const [one, other] = (round % 2 === 0 ? workers : workers.toReversed()).map(({ url }) => url);
+    const { cookie } = await headOf(`${one}/${round < 10 ? "login" : "save"}`);
+    expect((await headOf(`${other}/`, cookie)).user).toBe("ada");
+    await headOf(`${one}/logout`, cookie);
+    expect((await headOf(`${other}/`, cookie)).user).toBe("nobody");
+  }
+});
+
+test("a request that changes its session does not undo a logout beside it", async () => {
+  const store = closedLater(new HoldfastStore(":memory:"));
+  const app = express().use(session({ secret: "test", resave: false, saveUninitialized: false, store }));
+  app.get(
+    "/login",
+    (request, response) => void response.json(Object.assign(request.session, { user: "ada" }).user),
+  );
+  app.get("/logout", (request, response) => void request.session.destroy(() => response.end()));
+  app.get("/slow", (request, response, next) => {
+    Object.assign(request.session, { visits: 1 });
+    headOf(`${url}/logout`, request.headers.cookie).then(() => response.end(), next);
+  });
+  const url = await serve(app);
+
+  await headOf(`${url}/slow`, (await headOf(`${url}/login`)).cookie);
+
+  expect(await store.length()).toBe(0);
+});
+
+test("a cache entry does not survive its deletion, also while its stores open", async () => {
+  const folder = await newFolder();
+  const [one, other] = [createKeyv(folder), createKeyv(folder)];
+  onTestFinished(async () => void (await Promise.all([one.disconnect(), other.disconnect()])));
+
+  for (const [writer, deleter] of [
+    [other, one],
+    [one, other],
+    [one, one],
+  ] as const) {
+    const [, wasThere, isThere] = await Promise.all([
+      writer.store.set("page", "old"),
+      deleter.store.delete("page"),
+      writer.store.has("page"),
+    ]);
+    expect([wasThere, isThere]).toEqual([true, false]);
+  }
+});
+
+test("two Keyv with different namespaces on one store are warned of, once", async () => {
+  const warn = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
+  onTestFinished(() => warn.mockRestore());
+  const db = await openHere(":memory:");
+  const [own, shared] = [new KeyvHoldfast(db), new KeyvHoldfast(db)];
+
+  new Keyv({ store: own, namespace: "pages" }).namespace = "users";
+  expect(warn).not.toHaveBeenCalled();
+  const caches = ["pages", "users", "carts"].map((namespace) => new Keyv({ store: shared, namespace }));
+
+  expect(warn).toHaveBeenCalledExactlyOnceWith(expect.stringContaining("share one store"), expect.anything());
+  await Promise.all([own.has("page"), ...caches.map((cache) => cache.has("page"))]);
+});
+
+test("no call of createKeyv overtakes a set that was not awaited", async () => {
+  const folder = await newFolder();
+  const cache = createKeyv(folder);
+
+  const calls = [
+    cache.set("cleared", 1),
+    cache.clear(),
+    cache.set("read", 1),
+    cache.get("read"),
+    cache.has("read"),
+    cache.set("deleted", 1),
+    cache.delete("deleted"),
+    cache.setMany([{ key: "many", value: 1 }]),
+    cache.set("many", 2),
+    cache.delete("last"),
+    cache.set("last", 3),
+    cache.disconnect(),
+  ];
+
+  expect((await Promise.all(calls)).slice(3, 5)).toEqual([1, true]);
+  const next = createKeyv(await openHere(folder));
+  expect(await next.getMany(["cleared", "deleted", "many", "last"])).toEqual([undefined, undefined, 2, 3]);
+});

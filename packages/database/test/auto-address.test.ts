@@ -1,0 +1,88 @@
+/*
+ * Which address `auto` chooses.
+ */
+import { execFile, spawnSync } from "node:child_process";
+import { join } from "node:path";
+import { promisify } from "node:util";
+import { openVolume } from "@holdfast/volume-node";
+import { chooseAddress, type RouteSources } from "@holdfast/volume-node/light";
+import { useWorkplace } from "@holdfast/workplace";
+import { expect, test } from "vitest";
+
+const place = useWorkplace();
+
+const NAMESPACE = ["--map-root-user", "--net"];
+const SOME_LINK = "ip link add v0 type veth peer name v1 && ip address add fd00::1/64 dev v0";
+const hasNamespaces = spawnSync("unshare", [...NAMESPACE, "sh", "-c", SOME_LINK]).status === 0;
+
+/** Each entry is "LINK ADDRESS", with a third word if the address is temporary. */
+function choiceAmong(
+  entries: readonly string[],
+  defaults: readonly string[],
+  sources: RouteSources = {},
+): string {
+  const addresses = entries.map((entry) => {
+    const [link = "", address = "", temporary] = entry.split(" ");
+    return { link, address, family: address.includes(":") ? "IPv6" : "IPv4", isLasting: !temporary } as const;
+  });
+  const choice = chooseAddress({ addresses, defaultLinks: { IPv4: defaults, IPv6: defaults } }, sources);
+  return choice.type === "chosen"
+    ? choice.own.address
+    : `one of ${choice.candidates.map(({ address }) => address).join(", ")}`;
+}
+
+const THREE = ["eth0 10.0.0.5", "eth1 10.1.0.5", "eth2 10.2.0.5", "docker0 172.17.0.1"];
+
+test("the route to the server counts first, then that to the storage, then the default route", () => {
+  const towardsStorage = "10.1.0.5";
+
+  expect(choiceAmong(THREE, ["eth0"], { towardsServer: "10.2.0.5", towardsStorage })).toBe("10.2.0.5");
+  expect(choiceAmong(THREE, ["eth0"], { towardsStorage })).toBe("10.1.0.5");
+  expect(choiceAmong(THREE, ["eth0"])).toBe("10.0.0.5");
+});
+
+test("a storage server on this host, or in one of its containers, says nothing about the network", () => {
+  for (const towardsStorage of ["127.0.0.1", "172.17.0.1"])
+    expect(choiceAmong(THREE, ["eth2"], { towardsStorage })).toBe("10.2.0.5");
+});
+
+test("a temporary address is not chosen, although the kernel sends from it", () => {
+  const entries = ["eth0 10.0.0.5", "eth0 fd00::abcd temporary", "eth0 fd00::5"];
+
+  expect(choiceAmong(entries, [], { towardsServer: "fd00::abcd" })).toBe("fd00::5");
+});
+
+test("of one interface the primary IPv4 address is chosen", () => {
+  expect(choiceAmong(["eth0 fd00::5", "eth0 10.0.0.5", "eth0 10.0.0.99"], [])).toBe("10.0.0.5");
+});
+
+test("equal default routes and bridges for containers are listed, not guessed", () => {
+  expect(choiceAmong(THREE, ["eth0", "eth1"])).toBe("one of 10.0.0.5, 10.1.0.5, 10.2.0.5");
+  expect(choiceAmong(["docker0 172.17.0.1"], [])).toBe("one of 172.17.0.1");
+});
+
+test("a misspelt auto is refused with its forms", async () => {
+  const url = await place.volume("misspelt.hf");
+
+  for (const listen of ["atuo", "atuo:7000", "auto:", "auto:65536", "auto:http", "AUTO"])
+    await expect(openVolume(url, { listen })).rejects.toMatchObject({
+      code: "ERR_HOLDFAST_ADDRESS_INVALID",
+      message: expect.stringContaining("write auto, auto:PORT, tls://"),
+    });
+});
+
+test.runIf(hasNamespaces)("auto follows the kernel's interfaces and routes (needs namespaces)", async () => {
+  const words = [join(import.meta.dirname, "auto-address.mjs"), await place.volume("auto.hf")];
+
+  const { stdout } = await promisify(execFile)("unshare", [...NAMESPACE, process.execPath, ...words]);
+
+  expect(JSON.parse(stdout)).toEqual({
+    withoutNetwork: expect.stringMatching(/^ERR_HOLDFAST_LISTEN: .* bring its network up first$/),
+    twoNetworks: expect.stringMatching(
+      /^ERR_HOLDFAST_LISTEN: .*: tls:\/\/10.1.0.5:7000 \(eth0\), tls:\/\/10.2.0.5:7000 \(eth1\)$/,
+    ),
+    defaultRoute: "tls://10.2.0.5:7000",
+    besideServer: expect.stringMatching(/^tls:\/\/10\.1\.0\.5:\d+$/),
+    onlyIpv6: "tls://[fd00::1:5]:7000",
+  });
+});

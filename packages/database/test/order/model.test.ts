@@ -1,0 +1,52 @@
+/* `SEED=7` runs other programs, and `PROGRAMS=10000` more of them. With `SHRINK=no`, the first program that fails is reported as it is. */
+import { useWorkplace } from "@holdfast/workplace";
+import { expect, test } from "vitest";
+import { tryChangingFolders } from "./changing/programs.ts";
+import { tryPrograms } from "./model.ts";
+import { anyQueueCall } from "./queue-calls.ts";
+import * as subject from "./subject.ts";
+
+const SEED = Number(process.env["SEED"] ?? 1);
+const PROGRAMS = Number(process.env["PROGRAMS"] ?? 90);
+
+const shrinks = process.env["SHRINK"] !== "no";
+
+const workplace = useWorkplace();
+
+/** A long run needs more than the usual limit. */
+const options = { timeout: Math.max(300_000, PROGRAMS * 3000) };
+
+test.for([
+  ["in a calm folder", "calm", 0.82],
+  ["while the folder grows", "growing", 0.05],
+  ["while the folder is full", "full", 0.01],
+] as const)(
+  `calls that are not awaited take effect in their order %s (seed ${SEED})`,
+  options,
+  async ([, climate, share]) => {
+    const trial = {
+      seed: SEED,
+      programsCount: Math.ceil(PROGRAMS * share),
+      weights: { [climate]: 1 },
+      shrinks,
+    };
+
+    await expect(tryPrograms(subject, trial)).resolves.toBeUndefined();
+  },
+);
+
+test(`all calls on a queue take effect in their order (seed ${SEED})`, options, async () => {
+  const trial = { seed: SEED, programsCount: Math.ceil(PROGRAMS * 0.25), weights: { calm: 1 }, shrinks };
+
+  await expect(tryPrograms(subject, { ...trial, calls: anyQueueCall() })).resolves.toBeUndefined();
+});
+
+test(
+  `handles of all kinds give the right results while others change their folder (seed ${SEED})`,
+  options,
+  async () => {
+    const trial = { seed: SEED, programsCount: Math.ceil(PROGRAMS * 0.12), shrinks };
+
+    await expect(tryChangingFolders(subject, workplace, trial)).resolves.toBeUndefined();
+  },
+);

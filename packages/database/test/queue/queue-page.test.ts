@@ -1,0 +1,84 @@
+/* The status page of one queue, as a client gets it. tooling/status-page has it in a browser. */
+import { once } from "node:events";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import { createStatusHandler, type StatusHandlerOptions } from "@holdfast/http";
+import { expect, onTestFinished, test } from "vitest";
+import type { Database } from "../../src/index.ts";
+import { drained, queueIn } from "./stage.ts";
+
+type Get = (query: string) => Promise<{ readonly status: number; readonly text: string }>;
+
+async function serve(db: Database, options?: StatusHandlerOptions): Promise<Get> {
+  const server = createServer(createStatusHandler(db, options));
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  onTestFinished(() => void server.close());
+  return async (query) => {
+    const response = await fetch(`http://127.0.0.1:${(server.address() as AddressInfo).port}/${query}`);
+    return { status: response.status, text: await response.text() };
+  };
+}
+
+test("data, results and stacks are on the page only if the program allows it", async () => {
+  const { db, mail } = await queueIn(":memory:", { attempts: 1, keepCompleted: { count: 9 } });
+  for (const id of ["good", "bad"]) await mail.add(`secret-${id}`, { id });
+  await mail.schedule("yearly", { cron: "@yearly", data: "secret-schedule" });
+  const worker = mail.work(async (job) => {
+    await job.updateProgress("halfway");
+    if (job.id === "good") return "secret-result";
+    throw Object.assign(new Error("no mailbox", { cause: new Error("refused") }), { stack: "secret-stack" });
+  });
+  worker.on("failed", () => {});
+  await drained(mail);
+
+  const hidden = await (await serve(db))("?queue=mail&showJobData=true");
+  const shown = await (await serve(db, { showJobData: true }))("?queue=mail");
+
+  expect(hidden.text).toMatch(/>bad<[^]*no mailbox[^]*refused[^]*halfway[^]*>good<[^]*@yearly/);
+  expect(hidden.text).not.toContain("secret");
+  expect(shown.text.match(/(?<=secret-)\w+/g)).toEqual(["bad", "stack", "good", "result", "schedule"]);
+  // @ts-expect-error -- as from a variable of the environment
+  expect(() => createStatusHandler(db, { showJobData: "false" })).toThrow(TypeError);
+});
+
+test("the page stays small with many jobs, long data and many schedules, and its links lead to every job", async () => {
+  const { db, mail } = await queueIn();
+  const ids = Array.from({ length: 120 }, (_, index) => `job-${index}`);
+  await Promise.all(ids.map((id, index) => mail.add("x".repeat(index === 0 ? 200_000 : 1), { id })));
+  await Promise.all(ids.slice(0, 51).map((_, index) => mail.schedule(`s${index}`, { cron: "@yearly" })));
+  const get = await serve(db, { showJobData: true });
+
+  const pages: string[] = [];
+  for (let link: string | undefined = "?queue=mail"; link !== undefined;) {
+    const { text } = await get(link.replaceAll("&#38;", "&"));
+    pages.push(text);
+    link = /href="([^"]+)">More waiting jobs/.exec(text)?.[1];
+  }
+
+  expect(pages.map((page) => page.match(/(?<=>)job-\d+/g))).toEqual([
+    ids.slice(0, 5),
+    ids.slice(0, 50),
+    ids.slice(50, 100),
+    ids.slice(100),
+  ]);
+  expect(pages[0]).toMatch(/too long for this page[^]*These are the first 50\./);
+  expect(pages.filter((page) => page.length > 50_000)).toEqual([]);
+});
+
+test("a wrong queue, state or cursor is refused with its cause, and creates nothing", async () => {
+  const { db } = await queueIn();
+  const [get, before] = [await serve(db), await db.datasets()];
+
+  for (const [query, status, cause] of [
+    ["post", 404, "no such queue"],
+    ["", 404, "no such queue"],
+    ["mail@daily", 404, "no such queue"],
+    ["m".repeat(2000), 404, "no such queue"],
+    ["mail&state=done", 400, "state must be one of"],
+    ["mail&cursor=x", 400, "state must be one of"],
+    ["mail&state=failed&cursor=x", 400, "cursor must"],
+    [`mail&state=failed&cursor=failed:0:q%252Ffailed%252F${"x".repeat(9000)}`, 400, "cursor must"],
+  ] as const)
+    expect(await get(`?queue=${query}`)).toEqual({ status, text: expect.stringContaining(cause) });
+  expect(await db.datasets()).toEqual(before);
+});

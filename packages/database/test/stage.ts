@@ -1,0 +1,42 @@
+/* What the tests of `open` begin with. Everything is taken away when a test has finished. */
+import { join } from "node:path";
+import { openVolume, type Volume } from "@holdfast/volume-node";
+import { newFolder } from "@holdfast/workplace";
+import { onTestFinished } from "vitest";
+import { type Database, open, type OpenOptions } from "../src/index.ts";
+
+/** A handle that is closed after the test. */
+export async function openHere<T = unknown>(
+  location: string,
+  options?: OpenOptions<T>,
+): Promise<Database<T>> {
+  const db = await open<T>(location, options);
+  onTestFinished(() => db.close());
+  return db;
+}
+
+/** A database whose server is another member, which can evict it. */
+export async function evictable(): Promise<{
+  readonly db: Database;
+  readonly folder: string;
+  readonly server: Volume;
+  readonly evict: () => Promise<void>;
+}> {
+  const folder = await newFolder();
+  await (await open(folder)).close();
+  const server = await openVolume(join(folder, "volume.hf"));
+  onTestFinished(() => server.close());
+  const db = await openHere(folder, { volume: { listen: false, name: "evictable" } });
+  const evict = async (): Promise<void> => {
+    for (const { rid, name } of (await server.status()).members)
+      if (name === "evictable") await server.fence(rid, { isForced: true, operator: "test" });
+  };
+  return { db, folder, server, evict };
+}
+
+/** All that an iterator gives. */
+export async function all<T>(steps: AsyncIterable<T>): Promise<T[]> {
+  const items: T[] = [];
+  for await (const item of steps) items.push(item);
+  return items;
+}

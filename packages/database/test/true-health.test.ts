@@ -1,0 +1,77 @@
+/* The status of a folder asks for a person only when one is needed, and an opening that waits says why. */
+import { rm } from "node:fs/promises";
+import { join } from "node:path";
+import { SILENT_LOGGER } from "@holdfast/environment";
+import { openVolume } from "@holdfast/volume-node";
+import { newFolder, Program, useWorkplace } from "@holdfast/workplace";
+import { expect, test } from "vitest";
+import { open } from "../src/index.ts";
+import { openHere } from "./stage.ts";
+
+const place = useWorkplace();
+
+test("a process at a breakpoint is no problem, while others write and when they have left", async () => {
+  const folder = await newFolder();
+  const program = new Program(
+    folder,
+    `await (await open(folder)).increment("visits"); console.log("done"); setInterval(() => {}, 1000);`,
+  );
+  await program.line();
+  program.child.kill("SIGSTOP");
+
+  const db = await openHere(folder);
+  const before = await db.status();
+  await db.increment("visits");
+  const after = await db.status();
+  await db.close();
+  const printed = [await place.succeed(["status", folder, "--details"]), await place.succeed(["df", folder])];
+
+  expect([...before.problems, ...after.problems]).toEqual([]);
+  expect(after.recentErrors.map(({ event }) => event)).not.toContain("quarantine.alarm");
+  expect(printed[0]).toMatch(/^health {4}healthy\n[^]*lives on the server's host/);
+  expect(printed.join("\n")).not.toMatch(/fence|full/);
+});
+
+test("a folder without free blocks is full only if it cannot grow", async () => {
+  const folder = await newFolder();
+  await (await open(folder)).close();
+  // This opening never grows the volume.
+  await using volume = await openVolume(join(folder, "volume.hf"));
+  const db = await openHere(folder, { maxSizeBytes: volume.sizeBytes });
+  const main = await volume.dataset();
+  const fill = async (): Promise<never> => {
+    for (let key = 0; ; key += 1) await main.put(`${key}`, crypto.getRandomValues(new Uint8Array(60_000)));
+  };
+  await expect(fill()).rejects.toMatchObject({ code: "ERR_HOLDFAST_NO_SPACE" });
+
+  const capped = [(await db.status()).problems, (await volume.overview()).warnings];
+  await rm(join(folder, "volume.hf.max-size"), { force: true });
+
+  for (const problems of capped) expect(problems.join()).toMatch(/is full|left for new data/);
+  expect(await volume.status()).toMatchObject({ isFull: false, growthBytes: expect.any(Number) });
+  await expect.poll(async () => (await volume.overview()).warnings).toEqual([]);
+  expect((await db.status()).isHealthy).toBe(false);
+});
+
+test("an opening that lacks votes says so, in the log or else as a warning of the process", async () => {
+  const folder = await newFolder();
+  await (await open(folder)).close();
+  const lines: object[] = [];
+  const log = { ...SILENT_LOGGER, warn: (facts: object) => void lines.push(facts) };
+  const giveUp = new AbortController();
+  const program = new Program(
+    folder,
+    `process.removeAllListeners("warning").on("warning", ({ code, message }) => /voters/.test(message) && console.log(code, message));
+     await open(folder, { volume: { votes: 3 } });`,
+  );
+  const opening = openVolume(join(folder, "volume.hf"), { signal: giveUp.signal, log, listen: false }).catch(
+    String,
+  );
+
+  expect(await program.line()).toMatch(/^opening\.waits opening \S+\/data waits for .*3 voters must agree/);
+  await expect
+    .poll(() => lines)
+    .toContainEqual({ event: "opening.waits", awaited: expect.stringContaining("does not vote") });
+  giveUp.abort();
+  await opening;
+});

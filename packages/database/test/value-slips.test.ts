@@ -1,0 +1,118 @@
+/* Values that JSON would turn into `{}`. */
+import { runInNewContext } from "node:vm";
+import { openVolume } from "@holdfast/volume-node";
+import { newFolder, Program } from "@holdfast/workplace";
+import type { SessionData } from "express-session";
+import { describe, expect, test } from "vitest";
+import { HoldfastStore } from "../src/adapters/express-session.ts";
+import { createKeyv, KeyvHoldfast } from "../src/adapters/keyv.ts";
+import { openHere } from "./stage.ts";
+
+const ADA = { born: 1815 };
+
+describe.each<[string, unknown]>([
+  ["a promise", Promise.resolve({ born: 1912 })],
+  ["a promise of another realm", runInNewContext("Promise.resolve(1)")],
+  // oxlint-disable-next-line unicorn/no-thenable -- The query builders of database libraries have this form.
+  ["a query that was not awaited", { table: "users", then: (): void => {} }],
+])("%s does not replace a record", (_, slip) => {
+  const refusal = (name: string): Error => new TypeError(`${name} must not be a promise: await it first`);
+
+  test("in any write of a database, with any encoding", async () => {
+    const db = await openHere(":memory:");
+    const encoding = {
+      encode: (value: unknown) => JSON.stringify(value),
+      decode: (bytes: Uint8Array): unknown => JSON.parse(Buffer.from(bytes).toString()),
+    };
+    const others = [await db.dataset("own", { encoding }), await db.dataset("small", { limitBytes: 4096 })];
+
+    for (const items of [db, ...others]) {
+      await items.put("ada", ADA);
+      const writes = [
+        () => items.put("ada", slip),
+        () => items.batch([{ key: "ada", value: slip }]),
+        () => items.compareAndSet("ada", ADA, slip),
+        () => items.compareAndSet("ada", slip, 1),
+        () => items.transaction(async (transaction) => transaction.put("ada", slip)),
+        () => db.transaction(async (transaction) => transaction.in(items).put("ada", slip)),
+      ];
+      for (const write of writes) await expect(write()).rejects.toEqual(refusal("value"));
+      expect(await items.get("ada")).toEqual(ADA);
+    }
+  });
+
+  test("in a dataset of openVolume", async () => {
+    const folder = await newFolder();
+    await (await openHere(folder)).put("ada", ADA);
+    await using volume = await openVolume(`${folder}/volume.hf`);
+    const items = (await volume.dataset()).as("json");
+
+    await expect(items.put("ada", slip)).rejects.toEqual(refusal("value"));
+
+    expect(await items.get("ada")).toEqual(ADA);
+  });
+
+  test("in a session or a cache, and is no job", async () => {
+    const db = await openHere(":memory:");
+    const [mail, sessions, cache] = [await db.queue("mail"), new HoldfastStore(db), createKeyv(db)];
+    await sessions.set("ada", ADA as unknown as SessionData);
+    await cache.set("ada", ADA);
+
+    await expect(mail.add(slip)).rejects.toEqual(refusal("data"));
+    await expect(db.transaction((one) => one.in(mail).add(slip))).rejects.toEqual(refusal("data"));
+    await expect(sessions.set("ada", slip as SessionData)).rejects.toEqual(refusal("session"));
+    await expect(cache.set("ada", slip)).rejects.toEqual(refusal("value"));
+    await expect(new KeyvHoldfast(db).set("ada", slip)).rejects.toEqual(refusal("value"));
+
+    expect([await sessions.get("ada"), await cache.get("ada")]).toEqual([ADA, ADA]);
+    expect(await mail.counts()).toMatchObject({ waiting: 0 });
+  });
+});
+
+/** What a new process prints, and its warnings about values. */
+async function outputOf(text: string): Promise<readonly string[]> {
+  const program = new Program(
+    await newFolder(),
+    `process.on("warning", ({ code, message }) => code === "value.field-lost" && console.log(message));
+    const db = await open(folder);
+    ${text}
+    await db.close();`,
+    { env: { NODE_NO_WARNINGS: "1" } },
+  );
+  const lines: string[] = [];
+  for (let line = await program.line(); line !== undefined; line = await program.line()) lines.push(line);
+  expect(await program.exit()).toBe(0);
+  return lines;
+}
+
+test("a Set, a Map or a promise inside a value is stored as {}, with one warning that names the field", async () => {
+  const lines = await outputOf(`
+    await db.put("sound", { empty: {}, text: "{}", then: 1, own: Object.assign(new Map(), { toJSON: () => ({}) }) });
+    for (const key of ["a", "b"]) await db.put(key, { users: [{ tags: new Set([1]) }, { tags: new Set([2]) }] });
+    console.log(JSON.stringify(await db.get("b")));
+    await (await db.queue("mail")).add({ body: Promise.resolve("text") });
+    await db.put("c", { "by\\n\\u001b[2J\\u202eid": new Map([[1, 2]]) });
+    const volume = await (await import(HOLDFAST)).openVolume(folder + "/volume.hf");
+    await (await volume.dataset()).as("json").put("d", new Map([[1, 2]]));
+    await volume.close();
+    console.log(JSON.stringify(await db.get("d")));`);
+
+  expect(lines).toEqual([
+    "value.users[0].tags is a Set, which JSON stores as {}: convert it to an array",
+    '{"users":[{"tags":{}},{"tags":{}}]}',
+    "data.body is a Promise, which JSON stores as {}: await it first",
+    String.raw`value["by\n\u001b[2J\u{202e}id"] is a Map, which JSON stores as {}: convert it with Object.fromEntries`,
+    "value is a Map, which JSON stores as {}: convert it with Object.fromEntries",
+    "{}",
+  ]);
+});
+
+test("a getter that leads in a circle ends the search, and fields that are named by ids end the warnings", async () => {
+  const lines = await outputOf(`
+    let readsCount = 0;
+    const circle = { get next() { return readsCount++ === 0 ? {} : circle; } };
+    await db.put("circle", circle);
+    await db.put("a", Object.fromEntries(Array.from({ length: 50 }, (_, id) => ["user" + id, new Set()])));`);
+
+  expect(lines).toHaveLength(20);
+});

@@ -1,0 +1,143 @@
+/* The summary, errors, members, elections and locks. */
+import { formatDuration, formatSize, timeText } from "@holdfast/text";
+import type { Overview } from "@holdfast/volume-node";
+import {
+  type Claimant,
+  counted,
+  durabilityText,
+  formatLatency,
+  formatRate,
+  type MemberRates,
+} from "@holdfast/volume-node/light";
+import { type Markup, markup } from "./markup.ts";
+import { bar, list } from "./pictures.ts";
+
+/** A browser redraws the page each second. */
+const MEMBERS_SHOWN_MAX = 100;
+
+/** Of the holders of one lock, and of its waiters. */
+const CLAIMANTS_SHOWN_MAX = 4;
+
+/** The figures at the top. */
+export function summary({
+  warnings,
+  server,
+  members,
+  space,
+  lastBackupMs,
+  recentErrors = [],
+  timeMs,
+}: Overview): Markup {
+  const connected = members.filter(({ state }) => state === "connected" || state === "slow").length;
+  const [newest] = recentErrors;
+  const tiles: readonly (readonly [string, string, string])[] = [
+    ["Health", warnings.length === 0 ? "Healthy" : "Not healthy", counted(warnings.length, "problem")],
+    ["Size", formatSize(space.totalBytes - space.freeBytes), `used of ${formatSize(space.totalBytes)}`],
+    ["Processes", `${connected} of ${members.length}`, `connected; ${server.name} serves`],
+    lastBackupMs === undefined
+      ? ["Last backup", "None", "recorded"]
+      : ["Last backup", ago(lastBackupMs, timeMs), timeText(lastBackupMs)],
+    [
+      "Recent errors",
+      `${recentErrors.reduce((sum, { count }) => sum + count, 0)}`,
+      newest === undefined ? "on this server" : `the last ${ago(newest.timeMs, timeMs)}`,
+    ],
+  ];
+  return markup`<dl class="summary">${tiles.map(
+    ([title, figure, note]) =>
+      markup`<div><dt>${title}</dt><dd><b class="large"><bdi>${figure}</bdi></b> <small><bdi>${note}</bdi></small></dd></div>`,
+  )}</dl>`;
+}
+
+/** What the server has logged as warnings and errors. */
+export function errorsSection({ recentErrors = [], timeMs: nowMs }: Overview): Markup | undefined {
+  if (recentErrors.length === 0) return undefined;
+  const rows = recentErrors.map(
+    ({ timeMs, event, message, count }) => markup`<li class="pair">
+      <span>${message} <small><code>${event}</code>${count > 1 && `, ${count} times`}</small></span>
+      <span>${ago(timeMs, nowMs)}</span>
+    </li>`,
+  );
+  return list(rows, { of: "errors" });
+}
+
+/** Each member, with its share of the cluster's work. */
+export function membersSection({ members }: Overview): Markup {
+  const sumOf = (field: keyof MemberRates): number =>
+    members.reduce((sum, { rates }) => sum + (rates?.[field] ?? 0), 0);
+  const [reads, writes] = [sumOf("readsPerSecond"), sumOf("writesPerSecond")];
+  const tiles = members.slice(0, MEMBERS_SHOWN_MAX).map(
+    ({
+      rid,
+      name,
+      role,
+      state,
+      rates,
+      cachedBytes,
+      ...member
+    }) => markup`<li class="${role === "server" && "serving"}">
+      <div class="pair"><h3><bdi>${name}</bdi></h3> <span class="badge ${state === "connected" ? "good" : "warning"}">${state}</span></div>
+      <p><small><b>${role}</b> · <code>${rid}</code></small></p>
+      ${member.durability === "relaxed" && markup`<p><small>durability: ${durabilityText(member)}</small></p>`}
+      <p class="pair"><small>reads a second</small> <b>${formatRate(rates?.readsPerSecond)}</b></p>
+      ${bar(["blue", (rates?.readsPerSecond ?? 0) / reads])}
+      <p class="pair"><small>writes a second</small> <b>${formatRate(rates?.writesPerSecond)}</b></p>
+      ${bar(["green", (rates?.writesPerSecond ?? 0) / writes])}
+      <p class="pair"><small>mean write ${formatLatency(rates?.meanWriteMs)}</small> <small>cache ${formatSize(cachedBytes)}</small></p>
+    </li>`,
+  );
+  const rest =
+    members.length > tiles.length && `These are ${tiles.length} of ${members.length}; status.json has all.`;
+  return markup`<p class="note">Bars show each member's share of all calls. ${rest}</p>
+    ${list(tiles, { of: "members", first: 8, style: "members" })}`;
+}
+
+/** The servers that this member has met, on a line of time. */
+export function electionsSection({ elections, server, timeMs }: Overview): Markup {
+  const spanMs = timeMs - (elections.at(-1)?.metMs ?? timeMs);
+  const reigns = elections.map((election, index) => ({
+    election,
+    style: index === 0 ? "blue" : index % 2 === 1 ? "grey" : "violet",
+    lengthMs: (elections[index - 1]?.metMs ?? timeMs) - election.metMs,
+  }));
+  const rows = reigns.map(
+    ({ election, style }) => markup`<li class="pair">
+      <span class="swatch ${style}"><bdi>${election.server}</bdi> <small>term ${election.term}</small></span>
+      <span>${formatDuration(timeMs - election.metMs)} ago</span>
+    </li>`,
+  );
+  return markup`<p class="note">When this member met each server. ${counted(server.votes, "vote")} needed;
+      ${server.termsUsed} of ${server.termsMax} terms used.</p>
+    <div class="thick">${bar(...reigns.toReversed().map(({ style, lengthMs }) => [style, lengthMs / spanMs] as const))}</div>
+    ${list(rows, { of: "elections" })}`;
+}
+
+/** Each lock with its queue. */
+export function locksSection({ locks }: Overview): Markup | undefined {
+  if (locks.listed.length === 0) return undefined;
+  const rows = locks.listed.map(
+    ({ name, holders, waiters }) => markup`<li>
+      <h3><bdi>${name}</bdi></h3>
+      <ol class="queue">${queue(holders, "holds")}${queue(waiters, "waits")}</ol>
+    </li>`,
+  );
+  return markup`<p class="note">${counted(locks.holdersCount, "holder")} and ${counted(locks.waitersCount, "waiter")}; the longest wait comes first.</p>
+    ${list(rows, { of: "locks", first: 3 })}`;
+}
+
+function queue(claimants: readonly Claimant[], verb: "holds" | "waits"): Markup {
+  const style = verb === "holds" ? "badge good" : "badge warning";
+  const restCount = claimants.length - CLAIMANTS_SHOWN_MAX;
+  const shown = claimants
+    .slice(0, CLAIMANTS_SHOWN_MAX)
+    .map(
+      ({ member, mode, forMs }) =>
+        markup`<li class="${style}"><b><bdi>${member}</bdi></b> ${verb} ${formatDuration(forMs)}${mode === "shared" && ", shared"}</li>`,
+    );
+  return markup`${shown}${restCount > 0 && markup`<li class="${style}">and ${restCount} more</li>`}`;
+}
+
+/** The clocks of two hosts may differ. */
+function ago(timeMs: number, nowMs: number): string {
+  return `${formatDuration(Math.max(0, nowMs - timeMs))} ago`;
+}

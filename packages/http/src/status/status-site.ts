@@ -1,0 +1,235 @@
+/* Answers the requests of one status handler. Each answer comes in a bounded time, with a server or without. */
+import type { IncomingMessage, ServerResponse } from "node:http";
+import {
+  hexId,
+  HoldfastError,
+  type Logger,
+  type SignalOptions,
+  signalWithin,
+  SILENT_LOGGER,
+} from "@holdfast/environment/internal";
+import type { Overview, Volume } from "@holdfast/volume-node";
+import { readsOfDataset, reused } from "@holdfast/volume-node/light";
+import { checkHost } from "../host-check.ts";
+import { HttpRefusal } from "../refusal.ts";
+import { type RequestTarget, targetOf } from "../request-target.ts";
+import { grafanaDashboard } from "./grafana.ts";
+import { CONTENT_SECURITY_POLICY, outagePage } from "./page/frame.ts";
+import { statusPage } from "./page/page.ts";
+import { queuePage } from "./page/queue-page.ts";
+import { prometheusText } from "./prometheus.ts";
+import { queueQueryOf, type QueueView, viewQueue } from "./queue-view.ts";
+
+/** The part of a volume that a status handler uses. */
+export interface ShownVolume extends Pick<Volume, "fsid" | "hasEnded"> {
+  overview(options?: SignalOptions): ReturnType<Volume["overview"]>;
+  statfs(options?: SignalOptions): ReturnType<Volume["statfs"]>;
+  /** Only the page of a queue needs it. */
+  dataset?(name: string, options?: SignalOptions): ReturnType<Volume["dataset"]>;
+}
+
+/** How to serve the status. */
+export interface StatusHandlerOptions {
+  /** The prefix of all paths, such as "/holdfast". It may be left out if a framework removes it, as `app.use` of Express does. */
+  readonly basePath?: string | undefined;
+  /** Host names to answer for beside IP addresses and "localhost"; "*" allows all. The probes answer for every name. */
+  readonly allowedHosts?: readonly string[] | undefined;
+  /** True shows the data, results and stack traces of jobs to everyone who can open the page. Default false. */
+  readonly showJobData?: boolean | undefined;
+  /** Gets failures as warnings. */
+  readonly log?: Logger | undefined;
+}
+
+type Answer = readonly [status: number, type: string, text: string];
+
+const PATHS: ReadonlySet<string> = new Set([
+  "",
+  "healthz",
+  "readyz",
+  "status.json",
+  "metrics",
+  "grafana.json",
+]);
+
+const TEXT = "text/plain; charset=utf-8";
+const HTML = "text/html; charset=utf-8";
+const JSON_TYPE = "application/json";
+
+/** Longer than a fail-over. */
+const OVERVIEW_WAIT_MS = 3000;
+
+/** Shorter than the second that probes commonly get. */
+const READY_WAIT_MS = 900;
+
+/** Requests that wait for the server at a time. */
+const WAITING_MAX = 256;
+
+const ENDED = "This process is no longer a member of the volume.";
+
+/** The paths of one handler. */
+export class StatusSite {
+  readonly #volume: () => ShownVolume | undefined;
+  readonly #basePath: string;
+  readonly #allowedHosts: readonly string[];
+  readonly #showJobData: boolean;
+  readonly #log: Logger;
+  readonly #probe = reused(
+    () => this.#ask(READY_WAIT_MS, (volume, signal) => volume.statfs({ signal })),
+    () => 0,
+  );
+  readonly #look = reused(
+    () => this.#ask(OVERVIEW_WAIT_MS, (volume, signal) => volume.overview({ signal })),
+    () => 0,
+  );
+  #waitingCount = 0;
+  #fsid: bigint | undefined;
+
+  constructor(
+    volume: () => ShownVolume | undefined,
+    { basePath = "", allowedHosts = [], showJobData = false, log = SILENT_LOGGER }: StatusHandlerOptions,
+  ) {
+    this.#volume = volume;
+    this.#basePath = basePath.replace(/\/$/, "");
+    this.#allowedHosts = allowedHosts;
+    this.#showJobData = showJobData;
+    this.#log = log;
+  }
+
+  /** Members start counting calls at the first overview. This requests one before the first HTTP request. */
+  async beginCounting(): Promise<void> {
+    await this.#look();
+  }
+
+  /** True if a request is for a path that does not begin with `basePath`. */
+  isOutside(request: IncomingMessage): boolean {
+    return (
+      request.url?.startsWith("/") === true && pathsBelow(this.#basePath, targetOf(request)).length === 0
+    );
+  }
+
+  async respond(request: IncomingMessage, response: ServerResponse): Promise<void> {
+    const [status, type, text] = await this.#route(request).catch((error: unknown): Answer => {
+      const refusal = this.#refusalFor(error);
+      return [refusal.status, TEXT, `${refusal.message}\n`];
+    });
+    response.writeHead(status, {
+      "Content-Type": type,
+      "Content-Length": Buffer.byteLength(text),
+      "Cache-Control": "no-store",
+      "Content-Security-Policy": CONTENT_SECURITY_POLICY,
+      "X-Content-Type-Options": "nosniff",
+      ...(status === 405 && { Allow: "GET, HEAD" }),
+    });
+    response.end(request.method === "HEAD" ? undefined : text);
+  }
+
+  async #route(request: IncomingMessage): Promise<Answer> {
+    const target = targetOf(request);
+    if (request.method !== "GET" && request.method !== "HEAD")
+      throw new HttpRefusal(405, "this server is read-only");
+    const path = pathsBelow(this.#basePath, target).find((one) => PATHS.has(one));
+    if (path === "healthz")
+      return this.#volume()?.hasEnded === true ? [503, TEXT, `${ENDED}\n`] : [200, TEXT, "ok\n"];
+    if (path === "readyz") {
+      const probed = await this.#wait(this.#probe);
+      if (probed instanceof HttpRefusal) throw probed;
+      return [200, TEXT, "ok\n"];
+    }
+    checkHost(target.authority, this.#allowedHosts);
+    if (path === "" && target.query.has("queue"))
+      return pageOf(await this.#wait(() => this.#lookAtQueue(target.query)), queuePage);
+    if (path === "") return pageOf(await this.#wait(this.#look), statusPage);
+    if (path === "status.json") return jsonOf(await this.#wait(this.#look));
+    if (path === "metrics") return metricsOf(await this.#wait(this.#look), this.#fsid);
+    if (path === "grafana.json")
+      return [200, JSON_TYPE, `${JSON.stringify(grafanaDashboard(), undefined, 2)}\n`];
+    throw new HttpRefusal(404, "there are /, /metrics, /healthz, /readyz, /status.json and /grafana.json");
+  }
+
+  #lookAtQueue(given: URLSearchParams): Promise<QueueView | HttpRefusal> {
+    const query = { ...queueQueryOf(given), showJobData: this.#showJobData };
+    return this.#ask(OVERVIEW_WAIT_MS, (volume, signal) =>
+      viewQueue(async (name) => {
+        if (volume.dataset === undefined)
+          throw new HttpRefusal(501, "This handler has no access to datasets.");
+        return readsOfDataset(await volume.dataset(name, { signal }), signal);
+      }, query),
+    );
+  }
+
+  async #wait<T>(ask: () => Promise<T>): Promise<T> {
+    if (this.#waitingCount >= WAITING_MAX)
+      throw new HttpRefusal(503, `this server answers at most ${WAITING_MAX} requests at a time`);
+    this.#waitingCount += 1;
+    try {
+      return await ask();
+    } finally {
+      this.#waitingCount -= 1;
+    }
+  }
+
+  /** Resolves with the server's answer, or with the reason why there is none. */
+  async #ask<T>(
+    waitMs: number,
+    ask: (volume: ShownVolume, signal: AbortSignal) => Promise<T>,
+  ): Promise<T | HttpRefusal> {
+    let volume: ShownVolume | undefined;
+    try {
+      volume = this.#volume();
+      if (volume === undefined)
+        return new HttpRefusal(
+          503,
+          "This process is not a member at the moment: it is joining or leaving the volume.",
+        );
+      this.#fsid = volume.fsid;
+      if (volume.hasEnded) return new HttpRefusal(503, ENDED);
+      const signal = signalWithin(waitMs);
+      return await ask(volume, signal).catch((error: unknown) => {
+        if (!signal.aborted) throw error;
+        return new HttpRefusal(503, "No server answers this member.");
+      });
+    } catch (error) {
+      return volume?.hasEnded === true ? new HttpRefusal(503, ENDED) : this.#refusalFor(error);
+    }
+  }
+
+  /** Messages of errors name devices, so a client gets only their code. */
+  #refusalFor(error: unknown): HttpRefusal {
+    if (error instanceof HttpRefusal) return error;
+    this.#log.warn({ event: "http.failed", err: error }, "a request failed");
+    return new HttpRefusal(
+      500,
+      `The status cannot be read${error instanceof HoldfastError ? ` (${error.code})` : ""}: see the member's log.`,
+    );
+  }
+}
+
+/** The readings of a path below `basePath`. That may begin at any segment of the prefix that a framework has removed, or behind it. */
+function pathsBelow(basePath: string, { mount, path }: RequestTarget): readonly string[] {
+  const whole = `${mount}/${path}`;
+  return Array.from(`${mount}/`.matchAll(/\//g), ({ index }) => index)
+    .filter(
+      (index) => `${whole}/`.startsWith(`${basePath}/`, index) && index + basePath.length >= mount.length,
+    )
+    .map((index) => whole.slice(index + basePath.length + 1));
+}
+
+function pageOf<T>(look: T | HttpRefusal, draw: (look: T) => string): Answer {
+  return look instanceof HttpRefusal
+    ? [look.status, HTML, outagePage(look.message)]
+    : [200, HTML, draw(look)];
+}
+
+function jsonOf(look: Overview | HttpRefusal): Answer {
+  const [status, document] =
+    look instanceof HttpRefusal ? [look.status, { error: look.message }] : [200, look];
+  return [status, JSON_TYPE, `${JSON.stringify(document)}\n`];
+}
+
+function metricsOf(look: Overview | HttpRefusal, fsid: bigint | undefined): Answer {
+  const text = prometheusText(
+    fsid === undefined ? undefined : hexId(fsid),
+    look instanceof HttpRefusal ? undefined : look,
+  );
+  return [200, "text/plain; version=0.0.4; charset=utf-8", text];
+}

@@ -1,0 +1,10 @@
+export {
+  type KeyRule,
+  shortened,
+  type SourceNotes,
+  type SourceOptions,
+  type SourceRecord,
+} from "./source-record.ts";
+export { recordsOf } from "./source-records.ts";
+export { Tallies } from "./tallies.ts";
+export { type ImportedChange, toChange } from "./to-change.ts";

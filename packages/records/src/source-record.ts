@@ -1,0 +1,74 @@
+/* The inputs and outputs of the readers of all formats. */
+import { UsageError } from "@holdfast/text";
+import type { JsonField } from "./json-text.ts";
+
+/** Where the key of a record comes from. `value` names the field to store in place of the whole record. */
+export type KeyRule =
+  /** The record is `{"key", "value"}`, as export writes it, or a field of an object. */
+  | { readonly type: "exported" }
+  | { readonly type: "field"; readonly field: string; readonly value?: string | undefined }
+  /** Prefix and number, eight digits, from 0. */
+  | { readonly type: "number"; readonly prefix: Buffer; readonly value?: string | undefined };
+
+/** The user's options for a source. The rest is detected. */
+export interface SourceOptions {
+  readonly rule: KeyRule;
+  /** Its extension is a hint. */
+  readonly path?: string | undefined;
+  readonly format?: "csv" | "tsv" | "json" | "jsonl" | "object" | undefined;
+  /** The path of the records within a JSON document, with dots. */
+  readonly at?: string | undefined;
+  readonly separator?: string | undefined;
+  /** False: no character quotes. */
+  readonly quote?: string | false | undefined;
+  readonly escape?: string | undefined;
+  readonly headerLine?: number | undefined;
+  /** Names the columns of a table without a header, or replaces the names in `headerLine`. */
+  readonly columns?: readonly string[] | undefined;
+}
+
+/** The decisions of a reader, for the user to check. */
+export interface SourceNotes {
+  /** How the source was read, unless as plain JSON records. */
+  readAs?: string;
+  readonly warnings: string[];
+}
+
+/** One record and where it came from. */
+export interface SourceRecord {
+  /** Valid JSON, unless there is a problem. */
+  readonly text: string;
+  /** The line where it begins. */
+  readonly line: number;
+  /** For messages: `line 12`, or `element 11 (line 12)`. */
+  readonly where: string;
+  /** For a field of an object: its name, as JSON. */
+  readonly name?: string | undefined;
+  /** For a row: the row as it is written, and its cells by the names that the user calls them. */
+  readonly row?: string;
+  readonly fields?: readonly JsonField[];
+  /** Why it cannot be read. Later records can still be read. */
+  readonly problem?: string | undefined;
+}
+
+/** The error for a record whose end is not found. */
+export function tooLong(
+  { recordLengthMax }: { readonly recordLengthMax: number },
+  where: string,
+  hint = "",
+): UsageError {
+  return new UsageError(
+    `${where} has more than ${recordLengthMax} characters, the limit for a record${hint}`,
+  );
+}
+
+/** Names in a message: the first dozen. */
+export function nameList(names: readonly string[]): string {
+  const shown = names.slice(0, 12).map((name) => JSON.stringify(shortened(name, 40)));
+  return [...shown, ...(names.length > shown.length ? ["…"] : [])].join(", ");
+}
+
+/** The beginning of a long text. */
+export function shortened(text: string, lengthMax: number): string {
+  return text.length > lengthMax ? `${text.slice(0, lengthMax)}…` : text;
+}

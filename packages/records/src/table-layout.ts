@@ -1,0 +1,188 @@
+/*
+ * Finds the separator and the header of a table in its first lines. Two readings that are equally good are refused, and so is a header
+ * that may be data. The delimiter detection of csv-parse always gives an answer, and knows no titles.
+ */
+import { UsageError } from "@holdfast/text";
+import { newlinesIn } from "./source-text.ts";
+import { BOX_BAR, drawingOf, hasBar, isHeaderRule } from "./drawn-table.ts";
+import { nameList, type SourceOptions } from "./source-record.ts";
+import { type Dialect, isBlank, type Row, rowsOf } from "./table-rows.ts";
+
+/** One reading of the first lines. */
+export interface TableLayout {
+  readonly dialect: Dialect;
+  /** The rows above the header. */
+  readonly title: readonly Row[];
+  /** Its text is empty if the table has none. It includes the ruled line below it. */
+  readonly header: Row;
+  readonly line: number;
+  /** "" for a column without a name. */
+  readonly names: readonly string[];
+  /** The cells of a row: one more than the names if all rows end with a separator. */
+  readonly width: number;
+  /** The share of the rows that fit. */
+  readonly fit: number;
+  /** The rows below the header that are not blank. */
+  readonly data: readonly Row[];
+}
+
+/** The first lines of a table. */
+export interface TableSample {
+  readonly text: string;
+  readonly line: number;
+}
+
+/** A number, a date or a time. */
+export const NUMBER: RegExp = /^[-+]?\d[\d.,:/-]*$/;
+
+const SEPARATORS = [",", ";", "\t", "|", BOX_BAR];
+
+const HEADER_HINT = "give the line of the header with --header-line, or name the columns with --columns";
+
+/** @throws {@link UsageError} with the option that settles the question. */
+export function layoutOf(sample: TableSample, options: SourceOptions): TableLayout {
+  const separators = options.separator === undefined ? SEPARATORS : [options.separator];
+  const usual = options.separator ?? (options.format === "tsv" ? "\t" : ",");
+  const hasColumns = ({ names }: TableLayout): number => Number(missingColumn(names, options) === undefined);
+  const isPromised = ({ dialect }: TableLayout): number =>
+    Number(usual === "\t" && dialect.separator === usual);
+  const isSplit = ({ names, dialect }: TableLayout): boolean =>
+    names.length > 1 || dialect.drawing !== undefined;
+  const compare = (a: TableLayout, b: TableLayout): number =>
+    hasColumns(b) - hasColumns(a) ||
+    Number(isSplit(b)) - Number(isSplit(a)) ||
+    b.fit - a.fit ||
+    a.line - b.line ||
+    isPromised(b) - isPromised(a);
+  const [best = readWith(usual, sample, options), second] = separators
+    .map((separator) => readWith(separator, sample, options))
+    .filter((layout) => isSplit(layout) || layout.dialect.separator === usual)
+    .sort(compare);
+  checkHeader(best, options);
+  if (second !== undefined && best.fit > 0 && compare(best, second) === 0)
+    throw new UsageError(
+      `line ${best.line} can be split at ${JSON.stringify(best.dialect.separator)} or at ${JSON.stringify(second.dialect.separator)}: choose with --separator`,
+    );
+  return best;
+}
+
+/** The columns that the import needs. */
+export function wantedColumns({ rule }: SourceOptions): readonly string[] {
+  if (rule.type === "exported") return ["key", "value"];
+  return [rule.type === "field" ? rule.field : undefined, rule.value].filter((name) => name !== undefined);
+}
+
+/** The column of this name, or the only one that differs from it in case or in the encoding of accents; else −1. */
+export function columnOf(names: readonly string[], wanted: string): number {
+  if (names.includes(wanted)) return names.indexOf(wanted);
+  const isAlike = (name: string): boolean =>
+    name.normalize().toLowerCase() === wanted.trim().normalize().toLowerCase();
+  return names.filter(isAlike).length === 1 ? names.findIndex(isAlike) : -1;
+}
+
+function missingColumn(names: readonly string[], options: SourceOptions): string | undefined {
+  return wantedColumns(options).find((wanted) => columnOf(names, wanted) < 0);
+}
+
+function readWith(separator: string, sample: TableSample, options: SourceOptions): TableLayout {
+  const dialect = { separator, quote: options.quote ?? '"', escape: options.escape, isSpaced: false };
+  const drawing = drawingOf(sample.text, separator);
+  const drawn = drawing && readAs({ ...dialect, drawing }, sample, options);
+  // Bars below a header without any are in the cells of another table.
+  if (drawn !== undefined && (drawn.header.text === "" || hasBar(drawn.header.text, separator))) return drawn;
+  const spaced = readAs({ ...dialect, isSpaced: true }, sample, options);
+  const [, ...others] = spaced.header.text.trim().split(separator);
+  const isSpaced =
+    spaced.names.length > 1 && others.length > 0 && others.every((part) => part.startsWith(" "));
+  return isSpaced ? spaced : readAs(dialect, sample, options);
+}
+
+function readAs(dialect: Dialect, sample: TableSample, options: SourceOptions): TableLayout {
+  const { columns, headerLine } = options;
+  const rows = [...rowsOf(sample.text, dialect, { isLast: true })];
+  const title = rows.splice(0, (columns ?? headerLine) === undefined ? headerIndex(rows, options) : 0);
+  const hasHeader = columns === undefined || headerLine !== undefined;
+  const header = (hasHeader ? takeHeader(rows, dialect) : undefined) ?? { cells: [], text: "" };
+  const names = columns ?? namesOf(header);
+  const data = rows.filter((row) => !isBlank(row));
+  const hasSpare = data.length > 1 && data.every(({ cells }) => cells[names.length] === "");
+  const width = names.length + Number(hasSpare);
+  const fit = data.length === 0 ? 1 : data.filter(({ cells }) => cells.length === width).length / data.length;
+  const line = title.reduce((sum, { text }) => sum + newlinesIn(text), sample.line);
+  return { dialect, title, header, line, names, width, fit, data };
+}
+
+function takeHeader(rows: Row[], { drawing }: Dialect): Row | undefined {
+  const header = rows.shift();
+  if (header === undefined || drawing === undefined || !isHeaderRule(rows[0]?.text ?? "")) return header;
+  return { ...header, text: header.text + (rows.shift()?.text ?? "") };
+}
+
+/** A header has more names than each row above it has values. It has the wanted columns, or stands below something that looks like a title. */
+function headerIndex(rows: readonly Row[], options: SourceOptions): number {
+  const counts = rows.map(({ cells }) => cells.filter((cell) => cell.trim() !== "").length);
+  const candidates = rows
+    .map((row, index) => ({ row, index, count: counts[index] ?? 0 }))
+    .filter(({ index, count }) => count > Math.max(0, ...counts.slice(0, index)));
+  const fits = ({ row, index }: { readonly row: Row; readonly index: number }): boolean => {
+    const below = rows.slice(index + 1).filter((other) => !isBlank(other));
+    return 2 * below.filter(({ cells }) => cells.length === row.cells.length).length > below.length;
+  };
+  const named = candidates.filter(({ row }) => missingColumn(namesOf(row), options) === undefined);
+  const header = named.findLast(fits) ?? named[0];
+  if (header !== undefined && wantedColumns(options).length > 0) return header.index;
+  const titled = candidates.filter(fits).findLast(({ index }) => {
+    const above = rows.slice(0, index);
+    const isSetOff = counts[index - 1] === 0 && above.every(({ cells }) => cells.slice(2).join("") === "");
+    return above.every(isTitle) || isSetOff;
+  });
+  return (
+    titled?.index ??
+    Math.max(
+      0,
+      rows.findIndex((row) => !isBlank(row)),
+    )
+  );
+}
+
+function isTitle({ cells, text, problem }: Row): boolean {
+  return (
+    problem === undefined && (text.startsWith("# ") || cells.slice(1).every((cell) => cell.trim() === ""))
+  );
+}
+
+/** Data frames leave the name of their first column empty. */
+function namesOf({ cells }: Row): readonly string[] {
+  return cells.map((cell, index) => cell.trim() || (index === 0 ? "column1" : ""));
+}
+
+function checkHeader({ header, names, line, dialect }: TableLayout, options: SourceOptions): void {
+  const { rule, format, columns, headerLine } = options;
+  const missing = missingColumn(names, options);
+  const isConfirmed =
+    (columns ?? headerLine) !== undefined || (wantedColumns(options).length > 0 && missing === undefined);
+  const isTable = format !== undefined || isConfirmed || dialect.drawing !== undefined;
+  if (!isTable && (names.length < 2 || /^\s*[[{<]/.test(header.text)))
+    throw new UsageError(
+      "the source begins neither with JSON nor with the header of a table: see --format and --separator",
+    );
+  if (header.problem !== undefined) throw new UsageError(`line ${line} ${header.problem}`);
+  const subject = columns === undefined ? `the header in line ${line}` : "--columns";
+  if (missing !== undefined) {
+    const hint =
+      rule.type === "exported"
+        ? "name the column that is the key with --key, or number the rows with --number PREFIX"
+        : `name one of them, or ${HEADER_HINT}`;
+    throw new UsageError(`${subject} has no column "${missing}", only ${nameList(names)}: ${hint}`);
+  }
+  const twice = names.toSorted().find((name, index, sorted) => name !== "" && name === sorted[index + 1]);
+  if (twice !== undefined)
+    throw new UsageError(
+      `${subject} has the column ${nameList([twice])} twice: --header-line ${line} with --columns gives other names`,
+    );
+  const number = names.find((name) => NUMBER.test(name));
+  if (!isConfirmed && number !== undefined)
+    throw new UsageError(
+      `line ${line} has ${nameList([number])}, so it may be data rather than a header: ${HEADER_HINT}`,
+    );
+}

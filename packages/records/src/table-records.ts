@@ -1,0 +1,173 @@
+/* The rows of a CSV or TSV table as JSON objects. Each cell stays text: `007`, `1.10` and `01/02/2024` are not interpreted. */
+import { UsageError } from "@holdfast/text";
+import { dashCells, hasBar, isHeaderRule } from "./drawn-table.ts";
+import {
+  nameList,
+  type SourceNotes,
+  type SourceOptions,
+  type SourceRecord,
+  tooLong,
+} from "./source-record.ts";
+import { columnOf, layoutOf, NUMBER, type TableLayout, wantedColumns } from "./table-layout.ts";
+import { isBlank, LINE, type Row, rowsOf } from "./table-rows.ts";
+import { endOfLine, type Reading, type TextCursor } from "./text-cursor.ts";
+
+/** The layout is detected from this many lines, or from fewer long ones. */
+const SAMPLE_LINES = 100;
+const SAMPLE_LENGTH = 64 * 1024;
+
+/** Reads to the end of the source. */
+export function* readTable(cursor: TextCursor, options: SourceOptions, notes: SourceNotes): Reading {
+  const layout = yield* readHead(cursor, options, notes);
+  const toRecord = recordMaker(layout, options);
+  let last = { line: 0, label: "" };
+  let hasWarned = false;
+  // psql and grid tables print the further lines of a long cell as rows whose other cells are empty.
+  let mayContinue = layout.dialect.drawing?.isMarkdown === false;
+  const withDashes = dashReader(layout);
+  for (;;) {
+    const [text, isLast] = [cursor.look(Infinity), cursor.isEnded];
+    const lines = isLast ? text : text.slice(0, Math.max(text.lastIndexOf("\n"), text.lastIndexOf("\r")) + 1);
+    for (const found of rowsOf(lines, layout.dialect, { isLast })) {
+      const row = withDashes(found);
+      const { line } = cursor;
+      cursor.take(row.text.length);
+      if (isBlank(row)) continue;
+      if (!hasWarned && cursor.line > line + 1 && joinsRows(row, layout)) {
+        hasWarned = true;
+        notes.warnings.push(
+          `quotes join line ${line} and the lines below it into one record, though each looks like a row: "--quote none" reads quotes as text`,
+        );
+      }
+      if (mayContinue && last.line > 0 && row.cells[0] === "") {
+        mayContinue = false;
+        notes.warnings.push(
+          `line ${line} begins with an empty cell, and is taken as a record: a cell of several lines needs CSV`,
+        );
+      }
+      last = { line, label: row.cells[0] ?? "" };
+      yield toRecord(row, line);
+    }
+    if (isLast) break;
+    if (cursor.length > cursor.recordLengthMax)
+      throw tooLong(cursor, `the row in line ${cursor.line}`, "; is a quote not closed?");
+    yield* cursor.more();
+  }
+  if (/^(?:grand )?(?:totals?|sum):?$/i.test(last.label.trim()))
+    notes.warnings.push(`line ${last.line} looks like a row of totals, and is taken as a record`);
+}
+
+/** Markdown has one ruled line, below its header. Later rows get their cells even if they look like a ruled line. */
+function dashReader({ dialect: { drawing }, header, title }: TableLayout): (row: Row) => Row {
+  const [names = "", rule = ""] = header.text.split(/[\r\n]+/);
+  const hasTopRule = isHeaderRule(title.at(-1)?.text ?? "");
+  if (drawing?.isMarkdown !== true || rule === "" || hasTopRule) return (row) => row;
+  let [isInTable, isBelowHeader] = [true, false];
+  return (row) => {
+    const cells = row.cells.length === 0 && !isBelowHeader ? dashCells(row.text, drawing) : row.cells;
+    // A further table has a ruled line of its own.
+    isBelowHeader = row.cells.length > 0 && (!isInTable || row.text.trim() === names.trim());
+    isInTable = hasBar(row.text, "|");
+    return { ...row, cells };
+  };
+}
+
+/** Consumes everything before the first row of data. */
+function* readHead(cursor: TextCursor, options: SourceOptions, notes: SourceNotes): Reading<TableLayout> {
+  const { headerLine = 1 } = options;
+  const first = cursor.look(yield* behindLine(cursor, 0));
+  const declared = /^"?sep=(.)"?(?:\1| )*[\r\n]/i.exec(first)?.[1];
+  if (declared !== undefined) cursor.take(first.length);
+  while (cursor.line < headerLine) if (cursor.take(yield* behindLine(cursor, 0)) === "") break;
+  let length = 0;
+  for (let count = 0; count < SAMPLE_LINES && length < SAMPLE_LENGTH; count += 1)
+    length = yield* behindLine(cursor, length);
+  if (length === 0) throw new UsageError(`the source ends in line ${cursor.line}, before its header`);
+  const sample = { text: cursor.look(length), line: cursor.line };
+  const layout = layoutOf(sample, { ...options, separator: options.separator ?? declared });
+  const { title, header, names, dialect, line } = layout;
+  for (const { text } of [...title, header]) cursor.take(text.length);
+  const leftOut = title.filter((row) => !isBlank(row)).map(({ text }) => text.trim());
+  if (leftOut.length > 0)
+    notes.warnings.push(
+      `line ${line} is taken as the header, and the text above it is left out: ${nameList(leftOut)}; --header-line confirms or corrects that`,
+    );
+  if (beginsWithDashes(layout))
+    notes.warnings.push(`the row below line ${line} looks like a ruled line, and is taken as a record`);
+  else if (beginsWithUnits(layout))
+    notes.warnings.push(
+      `the row below line ${line} looks like units or a second header, and is taken as a record`,
+    );
+  notes.readAs = `a table with ${JSON.stringify(dialect.separator)} between the columns ${nameList(names.filter((name) => name !== ""))}`;
+  return layout;
+}
+
+function beginsWithDashes({ data: [first] }: TableLayout): boolean {
+  if (first === undefined || first.problem !== undefined) return false;
+  // A spreadsheet that has saved a drawn table adds quotes, empty cells and columns of its own.
+  const strokes = first.cells.filter((cell) => /^[\s|]*:?[-=]{2,}:?[\s|]*$/.test(cell));
+  return strokes.length >= Math.min(2, first.cells.length);
+}
+
+/** True if the first row has no number, and a word above a column of numbers. */
+function beginsWithUnits({ data: [first, ...others] }: TableLayout): boolean {
+  if (first === undefined || others.length < 2 || first.cells.some((cell) => NUMBER.test(cell))) return false;
+  return first.cells.some(
+    (cell, index) => cell !== "" && others.every(({ cells }) => NUMBER.test(cells[index] ?? "")),
+  );
+}
+
+/** True if each line of a row has the cells of a whole row, as between two stray quotes. */
+function joinsRows({ text }: Row, { dialect, width }: TableLayout): boolean {
+  const lines = text.split(/[\r\n]+/).filter((line) => line !== "");
+  return width > 1 && lines.every((line) => line.split(dialect.separator).length === width);
+}
+
+function* behindLine(cursor: TextCursor, offset: number): Reading<number> {
+  const end = yield* cursor.reach(endOfLine, offset);
+  if (end === Infinity) throw tooLong(cursor, `a line from line ${cursor.line} on`);
+  return end + (LINE.exec(cursor.look(2, end))?.[0].length ?? 0);
+}
+
+function recordMaker(layout: TableLayout, options: SourceOptions): (row: Row, line: number) => SourceRecord {
+  const { names } = layout;
+  const columns = names.flatMap((name, index) =>
+    name === "" ? [] : [{ name, index, label: `${JSON.stringify(name)}:` }],
+  );
+  const named = [...new Set(wantedColumns(options))].map((name) => ({ name, index: columnOf(names, name) }));
+  // The import warns of columns beside "key" and "value".
+  const others = options.rule.type === "exported" ? columns : [];
+  const wanted = named.concat(others.filter((column) => named.every(({ index }) => index !== column.index)));
+  return (row, line) => {
+    const where = `line ${line}`;
+    const problem = row.problem ?? problemOf(row, layout);
+    if (problem !== undefined)
+      return { text: "", row: row.text, line, where, problem: `${where} ${problem}` };
+    const text = `{${columns.map(({ label, index }) => label + JSON.stringify(row.cells[index])).join()}}`;
+    const fields = wanted.map(({ name, index }) => ({ name, text: JSON.stringify(row.cells[index]) }));
+    return { text, row: row.text, fields, line, where };
+  };
+}
+
+function problemOf(row: Row, { names, width, header, line, dialect }: TableLayout): string | undefined {
+  const { cells, text } = row;
+  const { separator, drawing } = dialect;
+  if (drawing !== undefined && !hasBar(text, separator))
+    return `is not a row of the table from line ${line} on: remove the text, or add --skip-invalid`;
+  if (cells.length > width || cells.length <= names.findLastIndex((name) => name !== "")) {
+    const need = drawing === undefined ? "quotes" : drawing.isMarkdown ? "a backslash before that" : "CSV";
+    const hint = cells.length > width ? `: a cell with ${JSON.stringify(separator)} in it needs ${need}` : "";
+    return `has ${cells.length} ${cells.length === 1 ? "cell" : "cells"}, and the table has ${names.length} from line ${line} on${hint}`;
+  }
+  const nameless = cells.findIndex((cell, index) => (names[index] ?? "") === "" && cell.trim() !== "");
+  if (nameless >= 0)
+    return `has a value in column ${nameless + 1}, which has no name in line ${line}: see --header-line and --columns`;
+  if (cells.length < 2) return undefined;
+  // After the byte order mark of a concatenated file, the quotes of the first cell are text.
+  const isMarked = text.startsWith("\uFEFF") && text.trim() === header.text.trim();
+  if (isMarked || cells.every((cell, index) => cell.trim() === header.cells[index]?.trim()))
+    return "repeats the header: import joined files one by one, or add --skip-invalid";
+  if (header.text === "" && cells.every((cell, index) => cell.trim() === names[index]))
+    return "has the names of --columns, so it is a header: omit that option, or add --header-line";
+  return undefined;
+}

@@ -1,0 +1,136 @@
+/* Converts a record to an item. Values other than strings are stored as written. */
+import { HoldfastError } from "@holdfast/environment";
+import { checkItem } from "@holdfast/remote/internal";
+import { isEncoded, UsageError } from "@holdfast/text";
+import { fieldsOf, type JsonField, textOfString, withoutSpace } from "./json-text.ts";
+import type { KeyRule, SourceRecord } from "./source-record.ts";
+
+const EXPORTED_FIELDS: ReadonlySet<string> = new Set(["key", "value", "encoding", "expiresAtMs"]);
+
+const NUMBER_DIGITS = 8;
+
+/** With the flag "u" a surrogate matches only where it is alone. */
+const LONE_SURROGATE = /\p{Surrogate}/u;
+
+/** A change whose sizes are known. */
+export interface ImportedChange {
+  readonly key: Buffer;
+  readonly value: Buffer;
+  readonly expiresAtMs?: number;
+  /** The first field of the record that is not stored, if there is one. */
+  readonly leftOut?: string;
+}
+
+/** The change that a record asks for. @throws {@link UsageError} naming the record. */
+export function toChange(
+  record: SourceRecord,
+  index: number,
+  rule: KeyRule,
+  valueBytesMax?: number,
+): ImportedChange {
+  if (record.problem !== undefined) throw new UsageError(record.problem);
+  const change = changeOf(record, index, rule);
+  try {
+    checkItem(change.key, change.value, valueBytesMax);
+  } catch (error) {
+    if (!(error instanceof HoldfastError)) throw error;
+    const { name, text } = record;
+    const hint = name !== undefined && text.startsWith("[") ? arrayHint(textOfString(name)) : "";
+    throw new UsageError(`${record.where}: ${error.message}${hint}`, { cause: error });
+  }
+  return change;
+}
+
+/** For a user who may have meant the elements of a field. */
+export function arrayHint(field: string): string {
+  return `; --at ${JSON.stringify(field)} imports the elements of that array`;
+}
+
+function changeOf(record: SourceRecord, index: number, rule: KeyRule): ImportedChange {
+  const { name, text, where } = record;
+  switch (rule.type) {
+    case "exported":
+      return name === undefined
+        ? exportedChange(record)
+        : { key: encoded(name, where), value: bytesOf(text, where) };
+    case "field":
+      return { key: keyInField(record, rule.field), value: valueOf(record, rule.value) };
+    case "number": {
+      const number = Buffer.from(String(index).padStart(NUMBER_DIGITS, "0"));
+      return { key: Buffer.concat([rule.prefix, number]), value: valueOf(record, rule.value) };
+    }
+  }
+}
+
+function valueOf(record: SourceRecord, field: string | undefined): Buffer {
+  if (field === undefined) return Buffer.from(record.text);
+  const value = textOfField(fieldsIn(record), field, record.where);
+  if (value === undefined) throw new UsageError(`${record.where} has no field "${field}"`);
+  return bytesOf(value, record.where);
+}
+
+function bytesOf(json: string, where: string): Buffer {
+  return json.startsWith('"') ? encoded(json, where) : Buffer.from(withoutSpace(json));
+}
+
+function fieldsIn({ fields, text }: SourceRecord): readonly JsonField[] {
+  return fields ?? fieldsOf(text);
+}
+
+function exportedChange(record: SourceRecord): ImportedChange {
+  const { where } = record;
+  const fields = fieldsIn(record);
+  const [key, value, encoding, end] = [...EXPORTED_FIELDS].map((name) => textOfField(fields, name, where));
+  if (key?.startsWith('"') === false && value !== undefined)
+    throw new UsageError(`${where}: its "key" is not a string: "--key key --value value" takes numbers too`);
+  if (key === undefined || value === undefined)
+    throw new UsageError(
+      `${where} has no "key" and "value": name the field that is the key with --key, or number the records with --number PREFIX; "--format object" reads an object of keys and values`,
+    );
+  const other = fields.find(({ name }) => !EXPORTED_FIELDS.has(name));
+  const rest = { ...(other && { leftOut: other.name }), ...lifetimeOf(end, where) };
+  if (encoding === undefined) return { key: encoded(key, where), value: bytesOf(value, where), ...rest };
+  const [keyText, valueText] = [textOfString(key), value.startsWith('"') ? textOfString(value) : "?"];
+  if (encoding !== '"base64"' || !isEncoded(keyText, "base64") || !isEncoded(valueText, "base64"))
+    throw new UsageError(`${where}: its "encoding" is not "base64", or its key or value is not valid base64`);
+  return { key: Buffer.from(keyText, "base64"), value: Buffer.from(valueText, "base64"), ...rest };
+}
+
+/** A table has the number as text, and an empty cell for an item without an end. */
+function lifetimeOf(
+  json: string | undefined,
+  where: string,
+): Pick<ImportedChange, "expiresAtMs"> | undefined {
+  if (json === undefined || json === "null" || json === '""') return undefined;
+  const expiresAtMs = Number(/^"?(\d+)"?$/.exec(json)?.[1]);
+  if (!Number.isNaN(new Date(expiresAtMs).getTime())) return { expiresAtMs };
+  throw new UsageError(`${where}: its "expiresAtMs" is not a whole number of milliseconds since 1970`);
+}
+
+/** A number is a key as it is written: 1.10 is not 1.1, and none is too long. */
+function keyInField(record: SourceRecord, field: string): Buffer {
+  const [{ where }, fields] = [record, fieldsIn(record)];
+  const key = textOfField(fields, field, where) ?? "";
+  if (/^[-\d]/.test(key)) return Buffer.from(key);
+  if (key.startsWith('"') && key !== '""') return encoded(key, where);
+  const array = key === "" ? fields.find(({ text }) => /^\[\s*\{/.test(text)) : undefined;
+  const hint = array === undefined ? "" : arrayHint(array.name);
+  throw new UsageError(`${where} has no text or number in its field "${field}"${hint}`);
+}
+
+function textOfField(fields: readonly JsonField[], name: string, where: string): string | undefined {
+  const found = fields.filter((field) => field.name === name);
+  if (found.length > 1)
+    throw new UsageError(`${where} has the field "${name}" more than once: keep only one`);
+  return found[0]?.text;
+}
+
+/** A string of JSON as UTF-8. */
+function encoded(json: string, where: string): Buffer {
+  const text = textOfString(json);
+  if (LONE_SURROGATE.test(text))
+    throw new UsageError(
+      `${where} has half a character (${/\\u[dD][89a-fA-F][0-9a-fA-F]{2}/.exec(json)?.[0]} without its other half), which UTF-8 cannot encode: correct it`,
+    );
+  return Buffer.from(text);
+}

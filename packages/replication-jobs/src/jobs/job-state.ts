@@ -1,0 +1,273 @@
+/*
+ * The state of each job between runs: when it last succeeded, and which snapshots are missing. Each job has its own file, so that jobs
+ * do not overwrite each other. The file is replaced atomically, so a reader sees the state of one run.
+ */
+import { mkdir, readdir, readFile, stat, writeFile } from "node:fs/promises";
+import { homedir } from "node:os";
+import { isAbsolute, join } from "node:path";
+import { hasCode, isError, OWNER_MODE } from "@holdfast/environment/internal";
+import { despiteHolds, rename, rm } from "@holdfast/host/internal";
+import type { OutcomeState } from "@holdfast/replication";
+import { FileError } from "@holdfast/text";
+import { claimFile } from "@holdfast/volume-node/light";
+import type { ReplicationJob } from "./job.ts";
+import { basesOfTargets, type KnownTarget, UNIDENTIFIED } from "./job-targets.ts";
+import type { JobReport } from "./run-job.ts";
+
+/** A snapshot, for display. All times in this file are in milliseconds since 1970. */
+export interface KnownSnapshot {
+  readonly guid: string;
+  readonly name: string;
+  readonly createdMs: number;
+}
+
+/** The stored state of one dataset of a job. */
+export interface KnownDataset {
+  readonly source: string;
+  readonly target: string;
+  /** How the last run ended for it. */
+  readonly state: OutcomeState;
+  readonly isGood: boolean;
+  readonly reason?: string;
+  /** When it was last found in sync. */
+  readonly succeededMs?: number;
+  /** The newest snapshot that both sides have. */
+  readonly newest?: KnownSnapshot;
+  /** Snapshots that the target still lacked after the last run. */
+  readonly missing?: {
+    readonly count: number;
+    readonly oldest: KnownSnapshot;
+    readonly newest: KnownSnapshot;
+  };
+}
+
+/** The stored state of a job. */
+export interface KnownJob {
+  /** Absent in the states of release 0.2, which have no `targets` and no `totals`. */
+  readonly format?: typeof STATE_FORMAT;
+  readonly job: string;
+  readonly source: string;
+  readonly target: string;
+  /** When the last run began. */
+  readonly startedMs: number;
+  /** When it ended. Absent while it is running, or if its process was killed. */
+  readonly endedMs?: number;
+  /** When a run last ended with all datasets in sync. */
+  readonly succeededMs?: number;
+  /** Why the last run could not begin or was ended, or how its hook failed. */
+  readonly failure?: string;
+  readonly datasets: readonly KnownDataset[];
+  /** Data other than snapshots that a volume's replica still lacked after the last run. */
+  readonly lacks?: readonly string[] | undefined;
+  /** Its other differences from the source that the last run has named. */
+  readonly notes?: readonly string[] | undefined;
+  /** The warnings of the last run. */
+  readonly warnings?: readonly string[] | undefined;
+  /** Guids of the newest snapshots that have arrived since `datasets` was written, by the names of their datasets at the source. */
+  readonly arrived?: Readonly<Record<string, string>>;
+  /** Least recently used first. */
+  readonly targets?: readonly KnownTarget[];
+  /** Of all runs that have ended. */
+  readonly totals?: { readonly runsCount: number; readonly failuresCount: number; readonly bytes: number };
+}
+
+const STATE_FORMAT = 2;
+
+/** The right to run a job: one process at a time has it. */
+export interface JobClaim {
+  release(): Promise<void>;
+}
+
+/** The folder of the job states: a system folder for root, otherwise the user's own. */
+export function stateFolder(
+  environment: NodeJS.ProcessEnv = process.env,
+  userId: number | undefined = process.getuid?.(),
+): string {
+  // Relative paths don't count, says the XDG Base Directory Specification.
+  const home = environment["XDG_STATE_HOME"];
+  if (home !== undefined && isAbsolute(home)) return join(home, "holdfast/replication");
+  return userId === 0
+    ? "/var/lib/holdfast/replication"
+    : join(homedir(), ".local/state/holdfast/replication");
+}
+
+/** The jobs whose state is in one folder. */
+export class JobStates {
+  readonly #folder: string;
+  /** The states last read, by path. A run asks again for each dataset that it prunes. */
+  readonly #read: Map<string, { readonly writtenNs: bigint; readonly known: KnownJob }> = new Map();
+
+  constructor(folder: string) {
+    this.#folder = folder;
+  }
+
+  /** Claims a job; "taken" while another process runs it. @throws {@link FileError} if the folder can't be written to. */
+  async claim(job: string): Promise<JobClaim | "taken"> {
+    const path = join(this.#folder, `${job}.lock`);
+    try {
+      await mkdir(this.#folder, { recursive: true });
+      // Reports the reason if the file cannot be created.
+      await despiteHolds("opening", () => writeFile(path, "", { flag: "a", mode: OWNER_MODE }));
+    } catch (cause) {
+      throw new FileError("write", path, cause);
+    }
+    return (await claimFile(path, { isAbsent: false })) ?? "taken";
+  }
+
+  /** Undefined if the job has no state. @throws {@link FileError} if its state cannot be read. */
+  async read(job: string): Promise<KnownJob | undefined> {
+    const path = this.#pathOf(job);
+    try {
+      const { mtimeNs: writtenNs } = await stat(path, { bigint: true });
+      const before = this.#read.get(path);
+      if (before?.writtenNs === writtenNs) return before.known;
+      const known: unknown = JSON.parse(await despiteHolds("opening", () => readFile(path, "utf8")));
+      if (isKnownJob(known)) {
+        this.#read.set(path, { writtenNs, known });
+        return known;
+      }
+    } catch (cause) {
+      if (hasCode(cause, "ENOENT")) return undefined;
+      throw new FileError("read", path, cause);
+    }
+    throw new FileError(
+      "read",
+      path,
+      "it is not a job state file: remove it, and the next run writes a new one",
+    );
+  }
+
+  /** All jobs that have a state, sorted by name. */
+  async readAll(): Promise<readonly KnownJob[]> {
+    let names: readonly string[];
+    try {
+      names = await readdir(this.#folder);
+    } catch (cause) {
+      if (hasCode(cause, "ENOENT")) return [];
+      throw new FileError("read", this.#folder, cause);
+    }
+    const jobs = names.filter((name) => name.endsWith(SUFFIX)).map((name) => name.slice(0, -SUFFIX.length));
+    const known = await Promise.all(jobs.toSorted().map((job) => this.read(job)));
+    return known.filter((job) => job !== undefined);
+  }
+
+  async write(known: KnownJob): Promise<void> {
+    const path = this.#pathOf(known.job);
+    // Only the process that has claimed the job writes, so one temporary name is enough.
+    const draft = `${path}.new`;
+    try {
+      const text = `${JSON.stringify(known)}\n`;
+      await despiteHolds("opening", () => writeFile(draft, text, { flush: true, mode: OWNER_MODE }));
+      await rename(draft, path);
+    } catch (cause) {
+      await rm(draft, { force: true });
+      throw new FileError("write", path, cause);
+    }
+  }
+
+  #pathOf(job: string): string {
+    return join(this.#folder, `${job}${SUFFIX}`);
+  }
+}
+
+const SUFFIX = ".json";
+
+/** Guids of the bases of these jobs' next transfers. */
+export function basesOf(jobs: readonly KnownJob[]): ReadonlySet<string> {
+  return new Set(jobs.flatMap((known) => basesOfTargets(targetsOf(known))));
+}
+
+/** The targets of a job. A state of release 0.2 describes one target, whose cursor has the name of the job. */
+export function targetsOf({
+  job,
+  target,
+  succeededMs,
+  datasets,
+  arrived,
+  targets,
+}: KnownJob): readonly KnownTarget[] {
+  if (targets !== undefined) return targets;
+  const newest = datasets.flatMap(({ source, newest: base }) =>
+    base === undefined ? [] : [[source, base.guid] as const],
+  );
+  const bases = { ...Object.fromEntries(newest), ...arrived };
+  return [{ id: UNIDENTIFIED, cursor: job, place: target, bases, succeededMs, standing: "accepted" }];
+}
+
+/** A state with other targets. */
+export function withTargets(known: KnownJob, targets: readonly KnownTarget[]): KnownJob {
+  return { ...known, format: STATE_FORMAT, targets };
+}
+
+/** The state at the start of a run. The previous results stay until the run ends. */
+export function begun(job: ReplicationJob, before: KnownJob | undefined, nowMs: number): KnownJob {
+  const { succeededMs, datasets = [], arrived, totals } = before ?? {};
+  return {
+    job: job.name,
+    source: job.source.text,
+    target: job.target.text,
+    startedMs: nowMs,
+    lacks: before?.lacks,
+    notes: before?.notes,
+    warnings: before?.warnings,
+    ...(succeededMs === undefined ? {} : { succeededMs }),
+    datasets,
+    ...(arrived === undefined ? {} : { arrived }),
+    ...(totals === undefined ? {} : { totals }),
+  };
+}
+
+/** The state after a run, from its report or its error. */
+export function ended(known: KnownJob, result: JobReport | Error, nowMs: number): KnownJob {
+  const { runsCount = 0, failuresCount = 0, bytes = 0 } = known.totals ?? {};
+  const totals = {
+    runsCount: runsCount + 1,
+    failuresCount: failuresCount + (isError(result) || !result.isGood ? 1 : 0),
+    bytes: bytes + (isError(result) ? 0 : result.bytes),
+  };
+  if (isError(result)) return { ...known, endedMs: nowMs, failure: result.message, totals };
+  const before = new Map(known.datasets.map((dataset) => [dataset.source, dataset]));
+  const { arrived: _, ...lasting } = known;
+  return {
+    ...lasting,
+    endedMs: nowMs,
+    totals,
+    ...(result.failure === undefined ? {} : { failure: result.failure }),
+    lacks: result.volume?.lacks,
+    notes: result.volume?.notes,
+    warnings: result.warnings.length === 0 ? undefined : result.warnings,
+    ...(result.isGood ? { succeededMs: nowMs } : {}),
+    datasets: result.datasets.map(({ source, target, state, isGood, reason, newest, missing }) => {
+      const succeededMs = isGood ? nowMs : before.get(source)?.succeededMs;
+      const [oldest, last] = [missing[0], missing.at(-1)];
+      return {
+        source,
+        target,
+        state,
+        isGood,
+        ...(reason === undefined ? {} : { reason }),
+        ...(succeededMs === undefined ? {} : { succeededMs }),
+        ...(newest === undefined ? {} : { newest: toKnown(newest) }),
+        ...(oldest === undefined || last === undefined
+          ? {}
+          : { missing: { count: missing.length, oldest: toKnown(oldest), newest: toKnown(last) } }),
+      };
+    }),
+  };
+}
+
+function toKnown({ guid, name, createdMs }: KnownSnapshot): KnownSnapshot {
+  return { guid, name, createdMs };
+}
+
+function isKnownJob(value: unknown): value is KnownJob {
+  if (typeof value !== "object" || value === null) return false;
+  const { job, startedMs, datasets, targets = [] } = value as Partial<KnownJob>;
+  const hasTargets = Array.isArray(targets) && targets.every(isKnownTarget);
+  return typeof job === "string" && typeof startedMs === "number" && Array.isArray(datasets) && hasTargets;
+}
+
+function isKnownTarget(value: unknown): boolean {
+  const { id, cursor, place, bases } = (value ?? {}) as Partial<KnownTarget>;
+  return [id, cursor, place].every((text) => typeof text === "string") && typeof (bases ?? 0) === "object";
+}

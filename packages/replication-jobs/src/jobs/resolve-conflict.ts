@@ -1,0 +1,98 @@
+/*
+ * The two ways to resolve a conflict at a target volume. Both may be interrupted and repeated.
+ */
+import {
+  type Dataset,
+  type Entry,
+  MAIN_DATASET_NAME,
+  SnapshotError,
+  type SnapshotInfo,
+  SNAPSHOTS_MAX,
+  temporarySnapshotName,
+} from "@holdfast/item-store/internal";
+import { nodeClock } from "@holdfast/platform-node";
+import type { DatasetVersion } from "@holdfast/environment";
+import type { Volume } from "@holdfast/volume-node";
+import { snapshotName } from "./job.ts";
+
+/** Items that one transaction deletes. */
+const DELETED_AT_ONCE = 256;
+
+/** Makes a dataset a replica that ends with this snapshot. Resolves with the names of the later snapshots, which are destroyed. */
+export async function resetDataset(
+  dataset: Dataset,
+  snapshot: string,
+  signal: AbortSignal,
+): Promise<readonly string[]> {
+  const { creation } = await dataset.at(snapshot).info({ signal });
+  const later = (await dataset.snapshots({ signal })).filter((each) => each.creation > creation);
+  refuseHeld(later);
+  await dataset.rollback(snapshot, { demote: true, signal });
+  for (const { name, guid } of later) await dataset.destroySnapshot(name, { guid, signal });
+  return later.map(({ name }) => name);
+}
+
+/** Moves a dataset with its snapshots to a free name, and resolves with that name. */
+export async function setDatasetAside(volume: Volume, name: string, signal: AbortSignal): Promise<string> {
+  const names = new Set(await volume.datasets(signal));
+  let newName = `${name}.old`;
+  for (let number = 2; names.has(newName); number += 1) newName = `${name}.old-${number}`;
+  if (name === MAIN_DATASET_NAME) await moveMain(volume, newName, signal);
+  else await volume.renameDataset(name, newName, signal);
+  return newName;
+}
+
+/** `main` cannot be renamed, so it is copied and then emptied. Nothing is deleted that the copy does not have. */
+async function moveMain(volume: Volume, newName: string, signal: AbortSignal): Promise<void> {
+  const main = await volume.dataset(MAIN_DATASET_NAME, signal);
+  const snapshots = await main.snapshots({ signal });
+  refuseHeld(snapshots);
+  const { isReceiving, isReadOnly } = await main.info({ signal });
+  if (isReceiving) await main.promote({ signal });
+  const nowMs = nodeClock.wallMs();
+  // The copy keeps this snapshot only if it has room for it.
+  const hasRoom = snapshots.length < SNAPSHOTS_MAX;
+  const name = hasRoom
+    ? snapshotName("set-aside", nowMs)
+    : temporarySnapshotName("set-aside", volume.rid, Math.floor(nowMs));
+  const last = await main.snapshot(name, { signal });
+  const endpoint = await volume.endpoint();
+  const copied =
+    (await endpoint.dataset(MAIN_DATASET_NAME, signal))?.versions.filter(({ kind }) => kind === "snapshot") ??
+    [];
+  let from: DatasetVersion | undefined;
+  for (const to of copied) {
+    const step = { ...(from === undefined ? {} : { from }), through: [], to };
+    await endpoint.receive(newName, step, endpoint.send(MAIN_DATASET_NAME, step, signal), signal);
+    from = to;
+  }
+  const copy = await volume.dataset(newName, signal);
+  if (!isReceiving) await copy.promote({ signal });
+  if (isReadOnly) await copy.setProperties({ isReadOnly }, { signal });
+  await main.setProperties({ isReadOnly: false }, { signal });
+  await endpoint.destroySnapshots(MAIN_DATASET_NAME, copied, signal);
+  for await (const page of copy.at(last.name).pages({ signal }))
+    for (let at = 0; at < page.length; at += DELETED_AT_ONCE)
+      await deleteUnchanged(main, page.slice(at, at + DELETED_AT_ONCE), signal);
+  if (!hasRoom) await copy.destroySnapshot(name, { signal });
+}
+
+function deleteUnchanged(dataset: Dataset, entries: readonly Entry[], signal: AbortSignal): Promise<void> {
+  return dataset.transaction(async (transaction) => {
+    for (const { key, value } of entries) {
+      const current = await transaction.get(key);
+      if (current !== undefined && Buffer.compare(current, value) === 0) transaction.delete(key);
+    }
+  }, signal);
+}
+
+/** Call it before changing anything. */
+function refuseHeld(snapshots: readonly SnapshotInfo[]): void {
+  const held = snapshots.find(({ holds }) => holds.length > 0);
+  if (held !== undefined)
+    throw new SnapshotError(
+      "ERR_HOLDFAST_SNAPSHOT_HELD",
+      { dataset: held.dataset, name: held.name },
+      held.holds.join(", "),
+    );
+}

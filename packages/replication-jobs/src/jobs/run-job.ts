@@ -1,0 +1,557 @@
+/*
+ * One run of a job: makes snapshots if configured, replicates, and prunes each dataset once it has arrived.
+ */
+import {
+  type Clock,
+  type DatasetReceiver,
+  type DatasetSender,
+  type DatasetState,
+  type DatasetVersion,
+  deferred,
+  isError,
+  Mutex,
+  suggestedCommand,
+  type TransferStep,
+} from "@holdfast/environment";
+import {
+  type DatasetOutcome,
+  type OutcomeState,
+  type PatienceOptions,
+  replicate,
+  type ReplicationEvent,
+  type ReplicationReport,
+  type VolumeOutcome,
+  withPatience,
+} from "@holdfast/replication/internal";
+import { warningText } from "@holdfast/text";
+import { chooseDatasets, type DatasetChoice } from "./dataset-rules.ts";
+import { DEFAULT_SNAPSHOT_PREFIX, type ReplicationJob, snapshotName } from "./job.ts";
+import { JobTargets, type SideListings } from "./job-targets.ts";
+import { readKeyFile } from "../sides/key-file.ts";
+import type { SideOptions } from "../sides/open-side.ts";
+import { foreseePruning, pruneDataset, type Pruner, type SidePruning } from "./prune-dataset.ts";
+import { replicaNotes } from "./replica-notes.ts";
+import { type SideAddress, targetWithin } from "../sides/side-address.ts";
+import { withHooks } from "./snapshot-hooks.ts";
+import { whichCopy } from "./target-copies.ts";
+import type { TargetMount } from "../sides/target-mount.ts";
+import { identifyTarget, listDatasets, removeForgotten } from "./target-run.ts";
+import {
+  createTarget,
+  growTarget,
+  missingPlace,
+  objectWarnings,
+  opennessWarning,
+  pairVolumes,
+  type RunVolumes,
+  sweepTarget,
+} from "./volume-run.ts";
+import { watchListing, type WatchedListing } from "./watched-listing.ts";
+
+/** A side that can send and receive. */
+export type Side = DatasetSender & DatasetReceiver;
+
+/** The external dependencies of a run. */
+export interface JobPorts {
+  readonly open: (address: SideAddress, options: SideOptions) => Promise<Side>;
+  readonly clock: Clock;
+  readonly mountOf?: (address: SideAddress) => Promise<TargetMount | undefined>;
+}
+
+/** How to run a job this time. */
+export interface JobRunOptions {
+  /** Receives warnings as they occur. */
+  readonly warn?: (message: string) => void;
+  /** Plans only, and changes nothing. */
+  readonly isDryRun: boolean;
+  /** False: a job that makes snapshots has just made them, and this run sends those. */
+  readonly makesSnapshots: boolean;
+  readonly signal: AbortSignal;
+  /** Returns the guids of snapshots that other jobs need now. They are never destroyed. */
+  readonly neededGuids?: () => Promise<ReadonlySet<string>>;
+  /** The targets that the job has had. The run adds what it learns. */
+  readonly targets?: JobTargets;
+  /** Receives each event, with the name of its dataset. */
+  readonly onEvent: (event: ReplicationEvent, dataset: string) => void;
+}
+
+/** How a run ended for one dataset. */
+export interface DatasetResult {
+  /** Names, as each side calls the dataset. */
+  readonly source: string;
+  readonly target: string;
+  readonly state: OutcomeState;
+  /** True if the target has all that it should have, and nothing else went wrong. */
+  readonly isGood: boolean;
+  readonly snapshotsCount: number;
+  readonly bytes: number;
+  /** In a dry run, the estimated bytes to send. Undefined if there is no estimate. */
+  readonly expectedBytes?: number;
+  readonly reason?: string;
+  /** The newest snapshot that both sides have. */
+  readonly newest?: DatasetVersion;
+  /** Snapshots that the target still lacks, oldest first. */
+  readonly missing: readonly DatasetVersion[];
+  readonly prunings: readonly SidePruning[];
+  readonly omittedObjects?: DatasetOutcome["omittedObjects"];
+}
+
+/** How a run ended. */
+export interface JobReport {
+  readonly datasets: readonly DatasetResult[];
+  /** True if all datasets are good, and there is no `failure`. */
+  readonly isGood: boolean;
+  /** A failure that concerns no dataset: that of the after-snapshot hook. */
+  readonly failure?: string;
+  /** The snapshots that were made first, or would have been. */
+  readonly snapshot?: string;
+  readonly bytes: number;
+  readonly durationMs: number;
+  /** Problems that did not make the run fail. */
+  readonly warnings: readonly string[];
+  /** The volume that was made as the target, or would have been. */
+  readonly created?: { readonly url: string; readonly sizeBytes: number };
+  /** Between volumes, except in a dry run. The run is not good if the target lacks something. */
+  readonly volume?: Omit<VolumeOutcome, "deletedObjects">;
+  /** In a dry run that would copy stores: the objects that would be sent. */
+  readonly plannedObjectsCount?: number;
+}
+
+/** Default limit on the time without progress, in milliseconds. */
+const STALL_MS = 300_000;
+
+/** Time limit for closing a side, in milliseconds. The result of closing does not matter. */
+const CLOSE_MS = 5000;
+
+/** Identity of a snapshot that exists only in a dry run. */
+const FORESEEN_GUID = "foreseen";
+
+/** Identity of a target that exists only in a dry run. */
+const FORESEEN_TARGET = "ID";
+
+const GOOD: ReadonlySet<OutcomeState> = new Set(["in-sync", "replicated", "nothing-to-send"]);
+
+/**
+ * Runs a job once.
+ *
+ * @throws if the run cannot begin: a side is unreachable, or the datasets do not fit the rules.
+ */
+export async function runJob(
+  job: ReplicationJob,
+  ports: JobPorts,
+  options: JobRunOptions,
+): Promise<JobReport> {
+  const { signal } = options;
+  const { keyFile, sshProgram, remoteCommand, listen } = job.reach;
+  const patience = { clock: ports.clock, stallMs: job.stallMs ?? STALL_MS, signal };
+  const log = { warn: (facts: object, message: string): void => options.warn?.(warningText(facts, message)) };
+  const reach = {
+    // Read for each run, so that a replaced key takes effect in the next run.
+    ...given("key", keyFile === undefined ? undefined : await readKeyFile(keyFile, { log })),
+    ...given("sshProgram", sshProgram),
+    ...given("remoteCommand", remoteCommand),
+    ...given("listen", listen),
+  };
+  const openings = await Promise.allSettled(
+    (["source", "target"] as const).map((role) =>
+      withPatience(patience, `the answer of ${job[role].text}`, (end) =>
+        ports.open(job[role].address, { ...reach, settings: job.settings[role], signal: end }),
+      ),
+    ),
+  );
+  const sides = openings.flatMap((opening) => (opening.status === "fulfilled" ? [opening.value] : []));
+  try {
+    signal.throwIfAborted();
+    for (const opening of openings) if (opening.status === "rejected") throw opening.reason;
+    const [source, target] = sides as [Side, Side];
+    const volumes = await pairVolumes(job, { source, target }, patience);
+    const openness = volumes && opennessWarning(volumes);
+    if (openness !== undefined) options.warn?.(openness);
+    return await new JobRun(job, patience, options, {
+      source,
+      target: volumes?.target.side ?? target,
+      volumes,
+    }).run(await ports.mountOf?.(job.target.address));
+  } finally {
+    await closeAll(sides, ports.clock);
+  }
+}
+
+class JobRun {
+  readonly #job: ReplicationJob;
+  readonly #clock: Clock;
+  readonly #patience: PatienceOptions;
+  readonly #options: JobRunOptions;
+  /** Name of the snapshots that are made first. */
+  #snapshot: string | undefined;
+  readonly #volumes: RunVolumes | undefined;
+  readonly #source: WatchedListing<Side>;
+  readonly #target: WatchedListing<Side>;
+  readonly #choice: DatasetChoice;
+  readonly #targets: JobTargets;
+  /** Path of the target below the source, if it lies there. */
+  readonly #copies: string | undefined;
+  readonly #prunings: Map<string, Promise<readonly SidePruning[] | Error>> = new Map();
+  readonly #pruningTurn: Mutex = new Mutex();
+
+  constructor(
+    job: ReplicationJob,
+    patience: PatienceOptions,
+    options: JobRunOptions,
+    {
+      source,
+      target,
+      volumes,
+    }: { readonly source: Side; readonly target: Side; readonly volumes: RunVolumes | undefined },
+  ) {
+    this.#job = job;
+    const { clock } = patience;
+    this.#clock = clock;
+    this.#patience = patience;
+    this.#options = options;
+    const { snapshotPrefix } = job;
+    this.#snapshot =
+      snapshotPrefix === undefined || !options.makesSnapshots
+        ? undefined
+        : snapshotName(snapshotPrefix, clock.wallMs());
+    this.#source = watchListing(source, (state) => (options.isDryRun ? this.#withForeseen(state) : state));
+    this.#target = watchListing(target);
+    this.#choice = chooseDatasets(job.rules, source, target);
+    this.#targets = options.targets ?? new JobTargets(job, []);
+    this.#volumes = volumes;
+    this.#copies = volumes?.copies ?? targetWithin(job.source.address, job.target.address);
+  }
+
+  async run(mount: TargetMount | undefined): Promise<JobReport> {
+    const { isDryRun, signal, onEvent } = this.#options;
+    const { name } = this.#job;
+    const startedMs = this.#clock.now();
+    const id = await identifyTarget(name, this.#target.endpoint, this.#patience);
+    this.#targets.checkMounted(id, mount);
+    this.#targets.checkFolder(this.#volumes && missingPlace(this.#job, this.#volumes));
+    const created = await this.#prepareVolumes();
+    await this.#meetTarget(created === undefined ? id : await this.#createdId(), mount);
+    const met = this.#targets.current;
+    const snapshot = this.#snapshot;
+    const failure = snapshot === undefined || isDryRun ? undefined : await this.#makeSnapshots(snapshot);
+
+    const run = replicate({
+      source: this.#source.endpoint,
+      target: this.#target.endpoint,
+      job: met?.cursor ?? name,
+      clock: this.#clock,
+      isIncluded: (path) => this.#isIncluded(path),
+      targetOf: (path) => this.#choice.targetOf(path),
+      isChosen: (version) => this.#isChosen(version),
+      initial: this.#job.initial,
+      intermediate: this.#job.isNewestOnly ? "none" : "all",
+      skipsTakenObjects: this.#job.skipsTakenObjects,
+      skippedStores: this.#job.skippedStores,
+      snapshotRemedy: "make one, or let --snapshot make them",
+      isDryRun,
+      signal,
+      ...given("concurrency", this.#job.concurrency),
+      ...given("attempts", this.#job.attempts),
+      stallMs: this.#patience.stallMs,
+      ...given("bytesPerSecond", this.#job.bytesPerSecond),
+    });
+    // The loop over the events throws the same error.
+    run.result.catch(() => {});
+    for await (const event of run) {
+      onEvent(event, this.#source.endpoint.nameOf(event.path));
+      if (event.type === "finished" && !isDryRun) this.#prune(event.outcome);
+    }
+    const report = await run.result;
+    const { outcomes, bytes, warnings: ofSides = [] } = report;
+    // A parent often has nothing to send. A source that has nothing at all gives no backup.
+    const isEmpty = outcomes.every(({ state }) => state === "nothing-to-send");
+    const datasets: DatasetResult[] = [];
+    for (const outcome of outcomes) {
+      const { reason, ...result } = await this.#resultOf(outcome);
+      if (isEmpty) datasets.push({ ...result, ...given("reason", reason), isGood: false });
+      else datasets.push({ ...result, ...given("reason", this.#isOnlyPlace(outcome) ? undefined : reason) });
+    }
+    const { warnings, ...objects } = await this.#finishVolumes(report, datasets);
+    const left = isDryRun ? [] : await removeForgotten(this.#targets, this.#source, this.#patience);
+    return {
+      ...given("created", created),
+      ...objects,
+      ...given("plannedObjectsCount", report.plannedObjectsCount),
+      datasets,
+      isGood:
+        failure === undefined &&
+        datasets.every(({ isGood }) => isGood) &&
+        (report.volume?.lacks.length ?? 0) === 0,
+      ...given("failure", failure),
+      ...(snapshot === undefined ? {} : { snapshot }),
+      bytes,
+      durationMs: this.#clock.now() - startedMs,
+      warnings: this.#choice
+        .unusedRules()
+        .map(
+          (rule) =>
+            `the rule "${rule}" matches no dataset of ${this.#job.source.text}: is it the whole name?`,
+        )
+        .concat(this.#lostCopies(outcomes, met?.bases ?? {}), ofSides, warnings, left),
+    };
+  }
+
+  async #createdId(): Promise<string | undefined> {
+    return this.#options.isDryRun
+      ? FORESEEN_TARGET
+      : identifyTarget(this.#job.name, this.#target.endpoint, this.#patience);
+  }
+
+  /** Without an `id` there is no target, and the run itself reports the reason. */
+  async #meetTarget(id: string | undefined, mount: TargetMount | undefined): Promise<void> {
+    if (id === undefined) return;
+    const look = async (): Promise<SideListings> => ({
+      source: await this.#chosenDatasets(),
+      target: await listDatasets(this.#target.endpoint, "target", this.#patience),
+    });
+    const found = this.#volumes === undefined ? { id } : await whichCopy(id, this.#targets.all, look);
+    const warning = await this.#targets.meet({ ...found, mountPoint: mount?.point }, look);
+    if (warning !== undefined) this.#options.warn?.(warning);
+  }
+
+  /** Warns of datasets that are sent in full although this same target had a copy of them. */
+  #lostCopies(
+    outcomes: readonly DatasetOutcome[],
+    bases: Readonly<Record<string, string>>,
+  ): readonly string[] {
+    const lost = outcomes.filter(
+      ({ path, targetPath, snapshotsCount }) =>
+        snapshotsCount > 0 &&
+        Object.hasOwn(bases, this.#source.endpoint.nameOf(path)) &&
+        this.#target.states.get(targetPath)?.versions.some(({ kind }) => kind === "snapshot") !== true,
+    );
+    const [first] = lost;
+    if (first === undefined) return [];
+    const more = lost.length === 1 ? "" : ` and ${lost.length - 1} more`;
+    return [
+      `the earlier copy in ${this.#target.endpoint.nameOf(first.targetPath)}${more} is gone with its snapshots: the job starts a new copy there`,
+    ];
+  }
+
+  /** Makes a first run work without preparation: takes a first snapshot of the source, creates a missing target, and grows a small one. */
+  async #prepareVolumes(): Promise<JobReport["created"]> {
+    const volumes = this.#volumes;
+    if (volumes === undefined) return undefined;
+    if (
+      this.#job.isSilentOnSnapshots &&
+      (await this.#chosenDatasets()).every(({ versions }) => versions.length === 0)
+    )
+      this.#snapshot = snapshotName(DEFAULT_SNAPSHOT_PREFIX, this.#clock.wallMs());
+    const warning = this.#options.isDryRun ? undefined : await growTarget(volumes, this.#patience);
+    if (warning !== undefined) this.#options.warn?.(warning);
+    if (volumes.target.identity !== undefined || this.#job.initial === "none") return undefined;
+    if (!this.#options.isDryRun) await createTarget(volumes, this.#patience);
+    return { url: volumes.target.url, sizeBytes: volumes.source.sizeBytes };
+  }
+
+  /** Frees old objects, and reports differences other than snapshots. */
+  async #finishVolumes(
+    { outcomes, volume }: ReplicationReport,
+    datasets: readonly DatasetResult[],
+  ): Promise<Pick<JobReport, "warnings" | "volume">> {
+    const volumes = this.#volumes;
+    if (volumes === undefined || volume === undefined) return { warnings: [] };
+    const { deletedObjects, ...told } = volume;
+    const isGood = datasets.every((dataset) => dataset.isGood);
+    const prunings = datasets.flatMap((dataset) => dataset.prunings).filter(({ side }) => side === "target");
+    const hasPruned = prunings.some(({ decisions }) => decisions.some(({ isKept }) => !isKept));
+    // A failed comparison of the stores does not prove that any object was deleted.
+    const isCompared = deletedObjects !== undefined || volume.lacks.length === 0;
+    if (isGood && hasPruned && isCompared && !this.#options.signal.aborted)
+      await sweepTarget(volumes, deletedObjects, this.#patience);
+    const isStale = ({ state, path, newest }: DatasetOutcome): boolean =>
+      state === "in-sync" &&
+      newest?.name.startsWith(DEFAULT_SNAPSHOT_PREFIX) === true &&
+      this.#source.states.get(path)?.isReplica !== true;
+    const stale =
+      isGood && this.#job.isSilentOnSnapshots && outcomes.some(isStale)
+        ? ["writes after the newest snapshot were not sent: add --snapshot to send them"]
+        : [];
+    const warnings = [...stale, ...objectWarnings(volumes, outcomes), ...volume.warnings];
+    const notes = replicaNotes(volumes, {
+      outcomes,
+      sources: this.#source.states,
+      targets: this.#target.states,
+    });
+    return { warnings, volume: { ...told, warnings, notes: [...notes, ...volume.notes] } };
+  }
+
+  async #chosenDatasets(): Promise<readonly DatasetState[]> {
+    return (await listDatasets(this.#source.endpoint, "source", this.#patience)).filter(
+      ({ path, isPlaceholder }) =>
+        !isPlaceholder && this.#isIncluded(path) && this.#choice.targetOf(path) !== undefined,
+    );
+  }
+
+  /** Snapshots exactly the datasets that will be sent, at one moment. Resolves as {@link withHooks}. */
+  async #makeSnapshots(name: string): Promise<string | undefined> {
+    const { endpoint } = this.#source;
+    const paths = (await this.#chosenDatasets())
+      .filter(({ isReplica }) => isReplica !== true)
+      .map(({ path }) => path);
+    // The run itself reports why there are no datasets.
+    if (paths.length === 0) return undefined;
+    const { signal, warn = () => {} } = this.#options;
+    return await withHooks({ job: this.#job, snapshot: name, clock: this.#clock, signal, warn }, () =>
+      withPatience(this.#patience, `making the snapshots ${name}`, (end) =>
+        endpoint.createSnapshots(paths, name, end),
+      ),
+    );
+  }
+
+  /** In a dry run: a dataset with the snapshot that would be made of it. */
+  #withForeseen(state: DatasetState): DatasetState {
+    if (this.#snapshot === undefined || state.isPlaceholder || state.isReplica === true) return state;
+    const order =
+      state.versions.reduce((last, version) => (version.order > last ? version.order : last), 0n) + 1n;
+    const made: DatasetVersion = {
+      kind: "snapshot",
+      guid: FORESEEN_GUID,
+      order,
+      name: this.#snapshot,
+      createdMs: this.#clock.wallMs(),
+    };
+    return { ...state, versions: [...state.versions, made] };
+  }
+
+  /** Prunes one dataset at a time, while others are still being sent. */
+  #prune(outcome: DatasetOutcome): void {
+    const { keepAtSource, keepAtTarget } = this.#job;
+    if (!GOOD.has(outcome.state) || keepAtSource.length + keepAtTarget.length === 0) return;
+    this.#prunings.set(
+      outcome.path,
+      this.#pruningTurn
+        .run(() => {
+          this.#options.signal.throwIfAborted();
+          return pruneDataset(this.#pruner, outcome);
+        })
+        .catch((error: unknown) => (isError(error) ? error : new Error(String(error)))),
+    );
+  }
+
+  get #pruner(): Pruner {
+    return {
+      job: this.#job,
+      source: this.#source.endpoint,
+      target: this.#target.endpoint,
+      neededGuids: this.#options.neededGuids ?? (async () => new Set()),
+      awaitedGuids: this.#targets.awaitedGuids,
+      patience: this.#patience,
+    };
+  }
+
+  async #resultOf(outcome: DatasetOutcome): Promise<DatasetResult> {
+    const { path, targetPath, state, snapshotsCount, bytes, reason } = outcome;
+    const { isDryRun } = this.#options;
+    const pruned = isDryRun ? await this.#foreseen(outcome) : ((await this.#prunings.get(path)) ?? []);
+    const problem = isError(pruned) ? `old snapshots could not be destroyed: ${pruned.message}` : undefined;
+    const why = problem ?? (state === "left-out" ? this.#leftOutReason(outcome) : reason);
+    const { newest, missing } = this.#lagOf(outcome);
+    const expectedBytes = state === "planned" ? await this.#estimate(outcome) : undefined;
+    return {
+      source: this.#source.endpoint.nameOf(path),
+      target: this.#target.endpoint.nameOf(targetPath),
+      state,
+      isGood: GOOD.has(state) && problem === undefined,
+      snapshotsCount,
+      bytes,
+      ...given("expectedBytes", expectedBytes),
+      ...given("reason", why),
+      ...given("omittedObjects", outcome.omittedObjects),
+      ...given("newest", newest),
+      missing,
+      prunings: isError(pruned) ? [] : pruned,
+    };
+  }
+
+  /** Suggests a rule that excludes the dataset. Not for a dataset with snapshots, because the rule would exclude these too. */
+  #leftOutReason({ path, reason, newest }: DatasetOutcome): string | undefined {
+    const rule = suggestedCommand(["--except", this.#source.endpoint.nameOf(path)]);
+    return newest === undefined ? `${reason} (to do without it here: ${rule})` : reason;
+  }
+
+  /** True for a placeholder, which only contains other datasets and needs no report. */
+  #isOnlyPlace({ state, path }: DatasetOutcome): boolean {
+    return state === "nothing-to-send" && this.#source.states.get(path)?.isPlaceholder === true;
+  }
+
+  /** The snapshots that existed at the start of the run and that the target lacks. */
+  #lagOf({ path, targetPath, state, newest }: DatasetOutcome): Pick<DatasetResult, "newest" | "missing"> {
+    if (GOOD.has(state)) return { ...given("newest", newest), missing: [] };
+    const versions = (this.#source.states.get(path)?.versions ?? []).toSorted((a, b) =>
+      a.order < b.order ? -1 : 1,
+    );
+    const received = new Map(
+      this.#target.states
+        .get(targetPath)
+        ?.versions.filter(({ kind }) => kind === "snapshot")
+        .map((version) => [version.guid, version]),
+    );
+    const common = newest ?? versions.findLast(({ guid }) => received.has(guid));
+    const missing = versions.filter(
+      (version) =>
+        version.kind === "snapshot" && version.order > (common?.order ?? -1n) && this.#isChosen(version),
+    );
+    // The source may have nothing but its own bookmark of it.
+    const name = received.get(common?.guid ?? "")?.name;
+    return { ...given("newest", common && { ...common, name: name ?? common.name }), missing };
+  }
+
+  /** Excludes a target below the source. Otherwise each run would copy the copy, one level deeper. */
+  #isIncluded(path: string): boolean {
+    const isCopy = this.#copies !== undefined && `${path}/`.startsWith(`${this.#copies}/`);
+    return !isCopy && this.#choice.isIncluded(path);
+  }
+
+  #isChosen({ name }: DatasetVersion): boolean {
+    return this.#job.snapshots?.test(name) ?? true;
+  }
+
+  async #foreseen(outcome: DatasetOutcome): Promise<readonly SidePruning[]> {
+    if (outcome.state !== "planned" && !GOOD.has(outcome.state)) return [];
+    return foreseePruning(this.#pruner, outcome, {
+      source: this.#source.states.get(outcome.path)?.versions ?? [],
+      target: this.#target.states.get(outcome.targetPath)?.versions ?? [],
+    });
+  }
+
+  async #estimate({ path, steps = [] }: DatasetOutcome): Promise<number | undefined> {
+    const existing = steps.flatMap(existingPart);
+    if (existing.length === 0) return undefined;
+    let sum = 0;
+    for (const step of existing) {
+      const bytes = await withPatience(this.#patience, "the estimate", (end) =>
+        this.#source.endpoint.estimateBytes(path, step, end),
+      );
+      if (bytes === undefined) return undefined;
+      sum += bytes;
+    }
+    return sum;
+  }
+}
+
+/** The step without the snapshot that exists only in a dry run. Empty if no snapshot remains. */
+function existingPart({ from, through, to, partial }: TransferStep): readonly TransferStep[] {
+  const existing = [...through, to].filter(({ guid }) => guid !== FORESEEN_GUID);
+  const last = existing.at(-1);
+  return last === undefined
+    ? []
+    : [{ ...given("from", from), ...given("partial", partial), through: existing.slice(0, -1), to: last }];
+}
+
+/** An object with this property, or an empty one if the value is undefined. */
+function given<K extends string, T>(name: K, value: T | undefined): { readonly [key in K]?: T } {
+  return value === undefined ? {} : ({ [name]: value } as { readonly [key in K]: T });
+}
+
+async function closeAll(sides: readonly Side[], clock: Clock): Promise<void> {
+  const late = deferred<void>();
+  const cancelTimer = clock.at(clock.now() + CLOSE_MS, () => late.resolve());
+  await Promise.race([Promise.allSettled(sides.map((side) => side.close())), late.promise]);
+  cancelTimer();
+}

@@ -1,0 +1,78 @@
+import { isUtf8 } from "node:buffer";
+import { existsSync } from "node:fs";
+import { stat } from "node:fs/promises";
+import { type Logger, SILENT_LOGGER, warnOfOpenKey, withoutKey } from "@holdfast/environment/internal";
+import { FileError, UsageError } from "@holdfast/text";
+import { readSmallFile } from "../small-file.ts";
+
+/** A shorter key could be guessed. */
+const KEY_BYTES_MIN = 16;
+
+/** Enough for any key. A larger file is the wrong file. */
+const KEY_BYTES_MAX = 4096;
+
+/** Room for the longest key in UTF-16, with white space around it. */
+const FILE_BYTES_MAX = 64 * 1024;
+
+/** How a key file is read. */
+export interface KeyFileOptions {
+  /** Receives a warning if other users can open the file. */
+  readonly log?: Pick<Logger, "warn"> | undefined;
+  /** The command that makes such a key, for the message. */
+  readonly maker?: string;
+}
+
+/**
+ * Reads the key that a client and a host share: the whole file, except the bytes that editors and `echo` add.
+ *
+ * @throws FileError, or UsageError if that can't be a key.
+ */
+export async function readKeyFile(
+  path: string,
+  { log = SILENT_LOGGER, maker = "openssl rand -hex 32" }: KeyFileOptions = {},
+): Promise<Uint8Array> {
+  let bytes: Buffer | undefined;
+  try {
+    bytes = await readSmallFile(path, FILE_BYTES_MAX);
+    warnOfOpenKey(log, path, await stat(path));
+  } catch (cause) {
+    throw unreadable(path, cause);
+  }
+  const key = bytes && keyIn(bytes);
+  if (key === undefined || key.length < KEY_BYTES_MIN || key.length > KEY_BYTES_MAX)
+    throw new UsageError(
+      `${path} has ${key?.length ?? `more than ${FILE_BYTES_MAX}`} bytes, but a key must have ${KEY_BYTES_MIN} to ${KEY_BYTES_MAX}: make one with "${maker}"`,
+    );
+  return key;
+}
+
+/** A text is the same key however it was saved. Random bytes may begin like a mark or a blank, and keep their beginning. */
+function keyIn(file: Buffer): Buffer {
+  const text = textIn(file);
+  const bytes =
+    text === undefined ? file : Buffer.from(text.replace(/^[\uFEFF\t\n\r ]+/, "").replaceAll("\r\n", "\n"));
+  return bytes.subarray(0, bytes.findLastIndex((byte) => byte > 0x20) + 1);
+}
+
+function textIn(file: Buffer): string | undefined {
+  if (isUtf8(file)) {
+    const text = file.toString();
+    return /[^\P{Cc}\t\n\r]/u.test(text) ? undefined : text;
+  }
+  if (file.length % 2 !== 0) return undefined;
+  // Nearly all random bytes are UTF-16 of some script, so only ASCII counts.
+  return [file, Buffer.from(file).swap16()]
+    .map((bytes) => bytes.toString("utf16le"))
+    .find((text) => /^\uFEFF[\t\n\r -~]*$/.test(text));
+}
+
+/** The system's error repeats the path, so it is left out where the path may be the key itself. */
+function unreadable(path: string, cause: unknown): FileError {
+  const shown = existsSync(path) ? path : withoutKey(path);
+  if (shown === path) return new FileError("read", path, cause);
+  return new FileError(
+    "read",
+    shown,
+    "there is no such file, and the name may be a key: give the path of the key's file, not its text",
+  );
+}

@@ -1,0 +1,65 @@
+/* Two open volumes in memory, and jobs between them. */
+import type { Dataset } from "@holdfast/item-store";
+import type { VolumeEndpoint } from "@holdfast/member";
+import { nodeClock } from "@holdfast/platform-node";
+import { makeVolume, openVolume, type Volume } from "@holdfast/volume-node";
+import { onTestFinished } from "vitest";
+import type { JobValues } from "../src/jobs/job.ts";
+import { type JobReport, runJob } from "../src/jobs/run-job.ts";
+import type { SideAddress } from "../src/sides/side-address.ts";
+import { jobOf } from "./memory-world.ts";
+
+/** Gives the side that a run uses in place of an endpoint. */
+export type Adapt = (endpoint: VolumeEndpoint) => VolumeEndpoint | Promise<VolumeEndpoint>;
+
+export interface VolumePair {
+  readonly source: Volume;
+  readonly target: Volume;
+  /** Runs a job from "a.hf" to "b.hf", with a snapshot. */
+  readonly run: (values?: JobValues, adapt?: Adapt) => Promise<JobReport>;
+}
+
+/** They are closed after the test. Each pair takes the memory of the one before. */
+export async function volumePair(): Promise<VolumePair> {
+  const [source, target] = await Promise.all([newVolume("a"), newVolume("b")]);
+  const open = (side: SideAddress): Promise<VolumeEndpoint> => {
+    if (side.type !== "volume") throw new Error("only volumes are here");
+    return (side.url === "a.hf" ? source : target).endpoint({
+      url: side.url,
+      objectPartBytes: 1_100_000,
+      dataset: side.root || undefined,
+    });
+  };
+  const options = {
+    isDryRun: false,
+    makesSnapshots: true,
+    signal: new AbortController().signal,
+    onEvent: () => {},
+  };
+  return {
+    source,
+    target,
+    run: (values, adapt = (endpoint) => endpoint) =>
+      runJob(
+        jobOf({ source: "a.hf", target: "b.hf", snapshot: true, ...values }),
+        { open: async (side) => await adapt(await open(side)), clock: nodeClock },
+        options,
+      ),
+  };
+}
+
+/** All items as text. */
+export async function contentOf(items: Pick<Dataset, "scan">): Promise<Record<string, string>> {
+  const content: Record<string, string> = {};
+  for await (const { key, value } of items.scan())
+    content[Buffer.from(key).toString()] = Buffer.from(value).toString();
+  return content;
+}
+
+async function newVolume(name: string): Promise<Volume> {
+  const url = `memory:replica-${name}?size=48M`;
+  await makeVolume(url, { isForced: true });
+  const volume = await openVolume(url);
+  onTestFinished(() => volume.close());
+  return volume;
+}

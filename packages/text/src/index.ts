@@ -1,0 +1,18 @@
+export { formatDuration, parseDuration } from "./duration.ts";
+export { FileError, NotFoundError, UsageError } from "./errors.ts";
+export { isEncoded, KEY_ENCODINGS, type KeyEncoding, nameOfKey, parseKey } from "./key-encoding.ts";
+export { overwriteCommandLine } from "./own-command-line.ts";
+export { requirePosix } from "./require-posix.ts";
+export {
+  formatBlocks,
+  formatSize,
+  LIMIT_MAX,
+  parseCacheSize,
+  parseCount,
+  parseIdentity,
+  parseLimit,
+  parseSize,
+} from "./size.ts";
+export { tableLines, tableOr, timeText } from "./text-table.ts";
+export { bytesOf, rawByteIn, typedWords } from "./typed-words.ts";
+export { warningText } from "./warning-text.ts";

@@ -1,0 +1,33 @@
+/* Calls on a volume that this process has opened. */
+import type { Cancel } from "@holdfast/environment";
+import { type Dataset, spareMoment } from "@holdfast/item-store/internal";
+import { nodeClock } from "@holdfast/platform-node";
+import { type Call, type CallOptions, DirectCaller, hostingOf } from "@holdfast/remote/internal";
+import type { Volume } from "../volume.ts";
+import type { Access, VolumeCaller } from "./access.ts";
+
+/** Closing it closes the volume. */
+export class MemberCaller implements VolumeCaller {
+  readonly via: Access["via"];
+  readonly volume: Volume;
+  readonly #direct: DirectCaller;
+
+  constructor(volume: Volume) {
+    this.via = volume.isReadOnly ? "volume at rest" : "own membership";
+    this.volume = volume;
+    this.#direct = new DirectCaller(hostingOf(volume), nodeClock);
+  }
+
+  call<Request, Reply>(call: Call<Request, Reply>, request: Request, options?: CallOptions): Promise<Reply> {
+    return this.#direct.call(call, request, options);
+  }
+
+  /** Asks the server to keep the segments that a scan at rest still reads, until the returned function is called. */
+  async spare(resting: Dataset): Promise<Cancel> {
+    return await spareMoment({ resting, member: await this.volume.dataset() });
+  }
+
+  close(): Promise<void> {
+    return this.volume.close();
+  }
+}

@@ -1,0 +1,70 @@
+/* Folders that survive a crash. */
+import type { Stats } from "node:fs";
+import { mkdir, open, readdir, stat } from "node:fs/promises";
+import { basename, dirname, join } from "node:path";
+import { hasCode } from "@holdfast/environment/internal";
+import { currentHost, rename, rm, syncFile } from "@holdfast/host/internal";
+import { unlessCode } from "@holdfast/platform-node/internal";
+import { newDraftPath } from "./drafts.ts";
+import { handOver } from "./ownership.ts";
+import { VOLUME_NAME } from "./volume-in-folder.ts";
+
+/** Only the files of the database: the folder may get others later. */
+const IGNORED = "/.gitignore\n/.holdfast-*\n/volume.hf*\n";
+
+/** Each process that opens the folder meanwhile may remove the draft of a text. */
+const ATTEMPTS_MAX = 100;
+
+/** Undefined if nothing is there. */
+export function statOf(path: string): Promise<Stats | undefined> {
+  return unlessCode(stat(path), "ENOENT");
+}
+
+/** Makes a folder and those above it, durably. */
+export async function makeFolder(path: string): Promise<void> {
+  if ((await statOf(path)) !== undefined) return;
+  // Level by level: with `recursive`, Node.js reports a read-only file system as ENOENT.
+  await makeFolder(dirname(path));
+  await mkdir(path).then(
+    () => handOver(path),
+    (error: unknown) => {
+      if (!hasCode(error, "EEXIST")) throw error;
+    },
+  );
+  await syncFolder(dirname(path));
+}
+
+/** Gives the folder of a new database a `.gitignore`, because the volume holds all data and its own key. A folder with other files gets none. */
+export async function ignoreForGit(volumePath: string): Promise<void> {
+  if (basename(volumePath) !== VOLUME_NAME || !(await readdir(dirname(volumePath))).every(isOwn)) return;
+  await writeWholeText(join(dirname(volumePath), ".gitignore"), IGNORED);
+}
+
+function isOwn(name: string): boolean {
+  return name.startsWith(".holdfast-") || name.startsWith(VOLUME_NAME);
+}
+
+/** Writes or replaces a short text beside a volume. A kill leaves at most a draft, which the next process removes. */
+export async function writeWholeText(path: string, text: string, durability?: "durable"): Promise<void> {
+  for (let attempt = 1; ; attempt += 1) {
+    const draft = newDraftPath(dirname(path));
+    const file = await open(draft, "wx");
+    try {
+      await handOver(draft);
+      await file.writeFile(text);
+      if (durability === "durable") await syncFile(file);
+      await file.close();
+      return await rename(draft, path);
+    } catch (error) {
+      if (!hasCode(error, "ENOENT") || attempt === ATTEMPTS_MAX) throw error;
+    } finally {
+      await file.close();
+      await rm(draft, { force: true });
+    }
+  }
+}
+
+/** A new name is durable only when its folder is. */
+export function syncFolder(path: string | Buffer): Promise<void> {
+  return currentHost().files.syncFolder(path);
+}

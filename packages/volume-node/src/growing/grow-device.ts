@@ -1,0 +1,147 @@
+/* The steps of a growth on this host: checks the request, extends a file, and has the server commit the new size. */
+import {
+  devicePath,
+  isOnNetwork,
+  openBlockDevice,
+  type OpenedBlockDevice,
+  statPath,
+} from "@holdfast/block-device/internal";
+import { BLOCK_BYTES, blockOffset, checkLive, optionsOf, sleep } from "@holdfast/environment/internal";
+import { formatSize } from "@holdfast/text";
+import {
+  GrowRefusedError,
+  GROWTH_BLOCKS_MIN,
+  livingVoters,
+  readCurrentCommit,
+  readSuper,
+  truncationOf,
+  VOLUME_FORMAT_HASH,
+} from "@holdfast/volume/internal";
+import { nodeClock } from "@holdfast/platform-node";
+import { claimFile, type FileClaim } from "../files/file-claim.ts";
+import { extendFile } from "./extend-file.ts";
+import { GROW_OPTIONS, type GrowOptions, type GrowReport } from "./grow-options.ts";
+import { lockOverNetwork } from "./network-lock.ts";
+import { watchPorts } from "../watch-ports.ts";
+
+/** The volume to grow. */
+export interface GrowTarget {
+  readonly url: string;
+  /** Of the device that `url` must still lead to. */
+  readonly identity: string;
+  /** True: does not wait for its turn once the file has the wanted size. Several callers may then report the same gain. */
+  readonly isOneOfMany?: boolean;
+  /** Has the server commit the size. `lacksVoters` is true if several votes are needed and no voter runs. */
+  readonly commit: (blockCount: bigint, lacksVoters: () => Promise<boolean>) => Promise<void>;
+}
+
+/** A process that waits for the claim looks at the file this often. */
+const LOOK_AGAIN_MS = 25;
+
+/** It asks for the claim again if the file has not grown for this long. */
+const CLAIM_AGAIN_MS = 200;
+
+/** After this time it assumes that the holder is paused, and continues without the claim. Both then append, which overwrites nothing. */
+const PATIENCE_MS = 5000;
+
+/** Grows a volume. An impossible request is refused before the file changes. */
+export async function growDevice(target: GrowTarget, given: GrowOptions): Promise<GrowReport> {
+  const options = optionsOf(given, GROW_OPTIONS);
+  checkLive(options.signal, "growing the volume");
+  const { url, identity } = target;
+  const device = await openBlockDevice(url);
+  try {
+    if (device.identity !== identity) throw new GrowRefusedError(`${url} now refers to another file or disk`);
+    const path = devicePath(url);
+    const file = path !== undefined && (await statPath(path)).isFile() ? path : undefined;
+    const isShared = file !== undefined && (await isOnNetwork(file));
+    const lock = isShared ? await lockOverNetwork(file, nodeClock, options.signal) : undefined;
+    const claim = file === undefined ? undefined : (lock ?? (await claimInTurn(file, options, target)));
+    try {
+      return await growClaimed({ ...target, device, file, locked: lock?.file }, options);
+    } finally {
+      await claim?.release();
+    }
+  } finally {
+    await device.close();
+  }
+}
+
+/** Processes that grow one file take turns, or each would append its own zeros. */
+async function claimInTurn(
+  file: string,
+  { sizeBytes, signal }: GrowOptions,
+  { isOneOfMany = false }: GrowTarget,
+): Promise<FileClaim | undefined> {
+  let seenBytes = Number((await statPath(file)).size);
+  let [changedMs, claimMs] = [nodeClock.now(), -Infinity];
+  // A file of just the wanted size needs no zeros.
+  const wantedBytes = isOneOfMany && sizeBytes !== undefined ? wholeBlocks(sizeBytes) : undefined;
+  while (seenBytes !== wantedBytes) {
+    if (nodeClock.now() >= claimMs) {
+      const claim = await claimFile(file, { isAbsent: false });
+      if (claim !== "taken") return claim;
+      if (nodeClock.now() - changedMs >= PATIENCE_MS) break;
+      claimMs = nodeClock.now() + CLAIM_AGAIN_MS;
+    }
+    await sleep(nodeClock, LOOK_AGAIN_MS, signal);
+    const size = Number((await statPath(file)).size);
+    if (size !== seenBytes)
+      [seenBytes, changedMs, claimMs] = [size, nodeClock.now(), nodeClock.now() + CLAIM_AGAIN_MS];
+  }
+  return undefined;
+}
+
+interface ClaimedTarget extends GrowTarget {
+  readonly device: OpenedBlockDevice;
+  /** Its path, if the device is a file. */
+  readonly file: string | undefined;
+  /** The descriptor that has its lock, if it is on a network file system. */
+  readonly locked: number | undefined;
+}
+
+async function growClaimed(target: ClaimedTarget, options: GrowOptions): Promise<GrowReport> {
+  const { device, file, locked, commit } = target;
+  const ports = watchPorts(device);
+  await device.remeasure?.();
+  const { superBlock } = await readSuper(device, VOLUME_FORMAT_HASH);
+  const { layout, region, state } = await readCurrentCommit(superBlock, ports);
+  // Zeros in place of a lost end would hide the loss.
+  const truncation = await truncationOf(device, layout);
+  if (truncation !== undefined) throw truncation;
+  const formerSizeBytes = Number(blockOffset(layout.blockCount));
+  const sizeBytes = sizeFor(target, {
+    formerSizeBytes,
+    wantedBytes: wholeBlocks(options.sizeBytes ?? device.sizeBytes),
+  });
+  if (file !== undefined) await extendFile({ path: file, locked }, sizeBytes, options);
+  const blockCount = BigInt(sizeBytes / BLOCK_BYTES);
+  // Commits even without a gain, to complete a growth that was interrupted after its commit.
+  if (blockCount > superBlock.blockCount)
+    await commit(blockCount, async () => state.votes > 1 && (await livingVoters(region, ports)).length === 0);
+  return { formerSizeBytes, sizeBytes };
+}
+
+/** A volume that grows takes the whole device, because its second super block is searched from the end. */
+function sizeFor(
+  { url, device, file }: ClaimedTarget,
+  { formerSizeBytes, wantedBytes }: Readonly<Record<"formerSizeBytes" | "wantedBytes", number>>,
+): number {
+  if (wantedBytes <= formerSizeBytes) return formerSizeBytes;
+  const deviceBytes = wholeBlocks(device.sizeBytes);
+  if (wantedBytes > deviceBytes && file === undefined)
+    throw new RangeError(
+      `${url} has ${formatSize(deviceBytes)} and is not a file: enlarge it with its own tools first`,
+    );
+  const sizeBytes = Math.max(wantedBytes, deviceBytes);
+  const leastBytes = blockOffset(GROWTH_BLOCKS_MIN);
+  if (sizeBytes - formerSizeBytes < leastBytes)
+    throw new RangeError(
+      `a volume grows by at least ${formatSize(leastBytes)}, not by ${formatSize(sizeBytes - formerSizeBytes)}`,
+    );
+  return sizeBytes;
+}
+
+function wholeBlocks(bytes: bigint | number): number {
+  return Number(bytes) - (Number(bytes) % BLOCK_BYTES);
+}

@@ -1,0 +1,39 @@
+/* The `maxSizeBytes` that a program has last given, recorded beside the volume for the commands. Programs obey only their own option. */
+import { readTextFile } from "@holdfast/block-device/internal";
+import { messageOf, visible } from "@holdfast/environment/internal";
+import { rm } from "@holdfast/host/internal";
+import { unlessCode } from "@holdfast/platform-node/internal";
+import { writeWholeText } from "../files/folders.ts";
+
+/** The file of the record. @param volumePath - Without symbolic links. */
+export function capPathOf(volumePath: string): string {
+  return `${volumePath}.max-size`;
+}
+
+/** Infinity if none is recorded. @throws RangeError if the file holds no number. */
+export async function readCap(path: string): Promise<number> {
+  const text = await textOf(path);
+  if (text === undefined) return Infinity;
+  if (!/^\d+\s*$/.test(text))
+    throw new RangeError("it does not contain a number of bytes: correct or delete it");
+  return Number(text);
+}
+
+/** Infinity removes the record. A failure is only a warning: a database on a full disk must open, so that data can be deleted. */
+export async function recordCap(path: string, maxSizeBytes: number): Promise<void> {
+  try {
+    if (maxSizeBytes > Number.MAX_SAFE_INTEGER) await rm(path, { force: true });
+    else await replace(path, `${Math.floor(maxSizeBytes)}\n`);
+  } catch (error) {
+    const message = `commands will not know this maxSizeBytes: ${messageOf(error)}`;
+    process.emitWarning(visible(message), { type: "HoldfastWarning", code: "ERR_HOLDFAST_FILE" });
+  }
+}
+
+async function replace(path: string, text: string): Promise<void> {
+  if ((await textOf(path)) !== text) await writeWholeText(path, text, "durable");
+}
+
+function textOf(path: string): Promise<string | undefined> {
+  return unlessCode(readTextFile(path), "ENOENT");
+}

@@ -1,0 +1,90 @@
+/* Internal names whose code needs no fence, origin, checker or thread. A command that only calls a running member loads no more than these. */
+export type { VolumeCaller } from "./access/access.ts";
+export { type AdminServers, startAdminServers } from "./access/admin/admin-servers.ts";
+export {
+  isAbandoned,
+  newSocketAddresses,
+  privateSocketDirectory,
+  removeSocket,
+  socketAddresses,
+} from "./access/admin/admin-socket.ts";
+export {
+  isPrivate,
+  prefixOf,
+  searchedDirectories,
+  SHORTCUT_ENDING,
+  shortcutBeside,
+  userId,
+} from "./access/admin/socket-places.ts";
+export { clientPorts } from "./access/client-ports.ts";
+export { CommandAccess, writtenDataset } from "./access/command-access.ts";
+export { MemberCaller } from "./access/member-caller.ts";
+export { RestingCaller } from "./access/resting-caller.ts";
+export { restingPages } from "./access/resting-scan.ts";
+export { localProof, socketCaller } from "./access/socket-caller.ts";
+export { chooseAddress, type RouteSources } from "./addresses/choose-address.ts";
+export { FileShelf } from "./checking/file-shelf.ts";
+export { cursorName, targetId } from "./cursor-name.ts";
+export { lackOfDescriptors } from "./descriptor-room.ts";
+export { type HostEvidence, hostEvidence, isOneHost } from "./fencing/host-evidence.ts";
+export { checkBackupTarget, isTheVolume } from "./files/backup-target.ts";
+export { copyOnWriteOf } from "./files/copy-on-write.ts";
+export { draftsIn, newDraftPath, removeDraftsBeside } from "./files/drafts.ts";
+export { hasEarlierFormat } from "./files/earlier-format.ts";
+export { claimFile } from "./files/file-claim.ts";
+export { modeOfCopy } from "./files/file-privacy.ts";
+export { ignoreForGit, makeFolder, statOf, syncFolder } from "./files/folders.ts";
+export { handOver } from "./files/ownership.ts";
+export { isOfFolder, type LocalSuper, superOf } from "./files/super-of.ts";
+export { type WholeFile, writeWholeFile } from "./files/whole-file.ts";
+export { growDevice, type GrowTarget } from "./growing/grow-device.ts";
+export { FIRST_SIZE_BYTES, growthRoomOf, inSteps } from "./growing/growth-room.ts";
+export { capPathOf, readCap, recordCap } from "./growing/size-cap.ts";
+export { volumeSizeOf } from "./growing/volume-size.ts";
+export { Incarnation } from "./lasting/incarnation.ts";
+export { LastingVolume } from "./lasting/lasting-volume.ts";
+export type { Caller, Lasting, Tenure, Work } from "./lasting/lasting.ts";
+export { countSnapshots, LEFT_BEHIND, LEFT_BEHIND_NOTE } from "./left-behind.ts";
+export { makeVolumeBy } from "./make-volume.ts";
+export { durabilityOf, durabilityText } from "./monitoring/durability.ts";
+export { CALL_TITLES, counted, formatLatency, formatRate, formatShare } from "./monitoring/figures.ts";
+export { fullnessWarnings } from "./monitoring/fullness.ts";
+export { healthOf } from "./monitoring/health.ts";
+export {
+  type CacheOverview,
+  type Claimant,
+  MEMBER_STATES,
+  type MemberOverview,
+  type MemberRates,
+  type Rates,
+  type SpaceOverview,
+} from "./monitoring/overview.ts";
+export { limitTexts, shortened, timingText } from "./monitoring/queue-words.ts";
+export {
+  isOverdue,
+  type QueueSource,
+  readQueue,
+  readQueues,
+  readsOfDataset,
+  sourceOfMember,
+} from "./monitoring/queues.ts";
+export { reused } from "./monitoring/reused.ts";
+export { hungWarnings, warningsOf } from "./monitoring/warnings.ts";
+export { noticeLog, noticeOf } from "./notices.ts";
+export { hasExtension, type NamedPath, parsePath } from "./objects/file-names.ts";
+export { hasFolder, listFiles } from "./objects/folder-listing.ts";
+export { lastingStore, openStores } from "./objects/lasting-store.ts";
+export { isMissingStore } from "./objects/missing-store.ts";
+export { isNotableWait } from "./objects/notable-wait.ts";
+export { VOLUME_OPTIONS } from "./opening/options.ts";
+export { isOfOtherRelease, OtherReleaseWait } from "./opening/other-release.ts";
+export { Opening, type OpeningPlan, type Remedy } from "./opening/plan.ts";
+export {
+  ENCODING_PROPERTY,
+  problemOfItem,
+  type RecordedEncoding,
+  recordedEncodingOf,
+} from "./recorded-encoding.ts";
+export { restingPorts } from "./resting-ports.ts";
+export { withWaitNotices } from "./wait-notice.ts";
+export { watchPorts } from "./watch-ports.ts";

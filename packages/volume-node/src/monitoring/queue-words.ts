@@ -1,0 +1,25 @@
+/* The words on queues that the command and the status page share. */
+import type { QueueSummary, Schedule } from "@holdfast/job-queue/internal";
+import { timeText } from "@holdfast/text";
+import { counted } from "./figures.ts";
+
+/** When a schedule ticks. */
+export function timingText({ timing, skipIfUnfinished }: Schedule): string {
+  const when = "cron" in timing ? `${timing.cron} (${timing.timeZone})` : `every ${timing.everyMs} ms`;
+  return skipIfUnfinished === true ? `${when}, unless its last job is unfinished` : when;
+}
+
+/** A phrase for each limit that may keep the jobs of a queue waiting. */
+export function limitTexts({ limits }: QueueSummary): readonly string[] {
+  const { concurrency, rateLimit, heldUntilMs } = limits ?? {};
+  return [
+    concurrency !== undefined && `at most ${counted(concurrency, "job")} at once`,
+    rateLimit !== undefined && `at most ${counted(rateLimit.max, "start")} in ${rateLimit.durationMs} ms`,
+    heldUntilMs !== undefined && `no starts until ${timeText(heldUntilMs)}`,
+  ].filter((text) => text !== false);
+}
+
+/** A text of at most this length, which ends with "…" if it was cut. No character is cut in half. */
+export function shortened(text: string, lengthMax: number): string {
+  return text.length > lengthMax ? `${text.slice(0, lengthMax - 1).replace(/\p{Cs}$/u, "")}…` : text;
+}

@@ -1,0 +1,135 @@
+/* The queues of a volume, for `status`, the page and the metrics. */
+import { hasCode, HoldfastError, isError } from "@holdfast/environment/internal";
+import { wallClockMs } from "@holdfast/environment/real-time";
+import { type Dataset, type DatasetInfo, type TextReads, textReadsOf } from "@holdfast/item-store/internal";
+import {
+  endOf,
+  numberIn,
+  parsed,
+  QUEUES_DATASET,
+  type QueueSummary,
+  sortable,
+  summaryOf,
+  TICK_PREFIX,
+  type Ticks,
+  TICKS_KEY,
+} from "@holdfast/job-queue/internal";
+import type { Member } from "@holdfast/member";
+import { timeText } from "@holdfast/text";
+
+/** A queue and its jobs. */
+export interface QueueStatus extends QueueSummary {
+  readonly name: string;
+  /** The time of the oldest tick that has waited for a worker for more than a minute. Absent if there is none, or the queue is paused. */
+  readonly overdueSinceMs?: number;
+}
+
+/** The queues of a volume. */
+export interface QueuesStatus {
+  /** Those with the most failed jobs first, and then those with the oldest waiting one. */
+  readonly queues: readonly QueueStatus[];
+  /** A sentence for each queue that cannot be read, and one for those whose schedules are overdue. */
+  readonly problems: readonly string[];
+}
+
+/** A way to the datasets of a volume. */
+export interface QueueSource {
+  datasets(): Promise<readonly DatasetInfo[]>;
+  readsOf(dataset: string): Promise<TextReads>;
+}
+
+/** Queues that are read at a time. */
+const CONCURRENT_MAX = 16;
+
+/** Even a busy worker adds the job of a tick at once. A deploy may leave a queue without workers for this long. */
+const OVERDUE_MS_MAX = 60_000;
+
+/** The way through a member. */
+export function sourceOfMember(
+  member: Pick<Member, "datasetInfos" | "dataset">,
+  signal?: AbortSignal,
+): QueueSource {
+  return {
+    datasets: () => member.datasetInfos({ signal }),
+    readsOf: async (name) => readsOfDataset(await member.dataset(name, { signal }), signal),
+  };
+}
+
+/** The items of a queue's dataset. */
+export function readsOfDataset(dataset: Dataset, signal: AbortSignal | undefined): TextReads {
+  const items = dataset.as("text");
+  return textReadsOf({
+    getMany: (keys) => items.getMany(keys, { signal }),
+    scan: (range) => items.scan({ ...range, signal }),
+  });
+}
+
+/** Reads a few items of each queue. */
+export async function readQueues(source: QueueSource, nowMs: number = wallClockMs()): Promise<QueuesStatus> {
+  const prefix = `${QUEUES_DATASET}/`;
+  const left = (await source.datasets())
+    .filter(({ name }) => name.startsWith(prefix) && !name.includes("/", prefix.length))
+    .values();
+  const [queues, overdue, problems]: [QueueStatus[], QueueStatus[], string[]] = [[], [], []];
+  const readSome = async (): Promise<void> => {
+    for (const { name: dataset, isReceiving, isReadOnly } of left) {
+      const name = dataset.slice(prefix.length);
+      try {
+        const queue = await readQueue(await source.readsOf(dataset), name, nowMs);
+        queues.push(queue);
+        // No worker can run on a replica, or on another dataset that refuses writes.
+        if (queue.overdueSinceMs !== undefined && !isReceiving && !isReadOnly) overdue.push(queue);
+      } catch (error) {
+        if (hasCode(error, "ERR_HOLDFAST_DATASET_UNKNOWN", "ERR_HOLDFAST_DATASET_DESTROYED")) continue;
+        if (!isOfRecords(error)) throw error;
+        problems.push(`The queue ${name} cannot be read: ${error.message}`);
+      }
+    }
+  };
+  await Promise.all(Array.from({ length: CONCURRENT_MAX }, readSome));
+  queues.sort(
+    (a, b) => b.failed - a.failed || b.oldestWaitingMs - a.oldestWaitingMs || (a.name < b.name ? -1 : 1),
+  );
+  return { queues, problems: problems.toSorted().concat(overdueProblems(overdue)) };
+}
+
+/** Reads a few items of one queue. */
+export async function readQueue(items: TextReads, name: string, nowMs: number): Promise<QueueStatus> {
+  const queue = { name, ...(await summaryOf(items, nowMs)) };
+  const fromMs = parsed<Ticks>((await items.getMany([TICKS_KEY]))[0])?.fromMs ?? Infinity;
+  if (!isOverdue(queue, { tickMs: fromMs, nowMs })) return queue;
+  // That time is only a bound: its schedule may have been removed.
+  const [first] = await items.scan({
+    from: TICK_PREFIX + sortable(fromMs),
+    to: endOf(TICK_PREFIX),
+    limit: 1,
+  });
+  const tickMs = first === undefined ? Infinity : numberIn(first.key);
+  return isOverdue(queue, { tickMs, nowMs }) ? { ...queue, overdueSinceMs: tickMs } : queue;
+}
+
+/** True if a tick has waited for a worker for too long. A paused queue misses its ticks on purpose. */
+export function isOverdue(
+  { isPaused }: QueueSummary,
+  { tickMs, nowMs }: Readonly<Record<"tickMs" | "nowMs", number>>,
+): boolean {
+  return !isPaused && nowMs - tickMs > OVERDUE_MS_MAX;
+}
+
+/** At most one sentence, because thousands of queues may have lost their workers together. */
+function overdueProblems(queues: readonly QueueStatus[]): readonly string[] {
+  const [first] = queues.toSorted((a, b) => (a.name < b.name ? -1 : 1));
+  if (first?.overdueSinceMs === undefined) return [];
+  const since = timeText(first.overdueSinceMs);
+  const others = queues.length === 1 ? "" : ` In all, ${queues.length} queues have overdue schedules.`;
+  return [
+    `A schedule of the queue ${first.name} has been overdue since ${since}, because no worker has added its job: start a worker, or use "holdfast queue unschedule".${others}`,
+  ];
+}
+
+/** Damage, or an item that no queue has written, must not hide the rest of a status. */
+function isOfRecords(error: unknown): error is Error {
+  if (error instanceof HoldfastError)
+    return error.category === "corruption" || error.code === "ERR_HOLDFAST_DECODING";
+  return isError(error) && ["SyntaxError", "TypeError"].includes(error.name);
+}

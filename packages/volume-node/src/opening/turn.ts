@@ -1,0 +1,126 @@
+/*
+ * Processes open the volume of a folder a few at a time.
+ *
+ * A process without a server dials, reads hints and campaigns. Many such processes take the processor from the server that they wait
+ * for, and then depose it. A process that waits for its turn only checks a few files. Turns are only an optimisation: no guarantee
+ * depends on them.
+ */
+import { lstat, lutimes, readlink, symlink } from "node:fs/promises";
+import { availableParallelism } from "node:os";
+import { dirname, join } from "node:path";
+import { type Cancel, checkLive, hasCode, sleep } from "@holdfast/environment/internal";
+import { backgroundClock, nodeClock, nodeRandom, unlessCode } from "@holdfast/platform-node/internal";
+import type { OpenVolumeOptions } from "./options.ts";
+import { isThere, rm } from "@holdfast/host/internal";
+
+/** A turn is a symbolic link to "PID-TIME", which one system call creates atomically. */
+const TURN_PREFIX = ".holdfast-turn-";
+
+/** One server admits them all, so more would not be faster. */
+const TURNS_MAX = 4;
+
+/** A process touches its turn at this interval. On a busy machine, where openings are slow, no further ones then start. */
+const TOUCH_MS = 1000;
+
+/** A turn that was not touched for this long is taken over: its process is paused. */
+const SILENCE_MS = 10_000;
+
+/** A turn is touched for at most this long, because its process may need the votes of processes that wait for a turn. */
+const TOUCHED_MS_MAX = 60_000;
+
+/** The pause between two checks is a quarter of the time waited, within these bounds, and up to as much again at random. */
+const PAUSE_MS_MIN = 10;
+const PAUSE_MS_MAX = 500;
+
+/** The turn of this process, or its place if it goes on without one. */
+export interface Turn {
+  end(): Promise<void>;
+}
+
+const NO_TURN: Turn = { end: () => Promise.resolve() };
+
+/** Resolves in this process's turn, or after `waitMsMax`. */
+export async function takeTurn(
+  volumePath: string,
+  { signal, keepsAlive }: OpenVolumeOptions,
+  waitMsMax: number,
+): Promise<Turn> {
+  const turns = Array.from({ length: Math.min(TURNS_MAX, availableParallelism()) }, (_, index) =>
+    join(dirname(volumePath), `${TURN_PREFIX}${index}`),
+  );
+  const clock = keepsAlive === false ? backgroundClock : nodeClock;
+  const beganMs = nodeClock.now();
+  for (let waitedMs = 0; waitedMs < waitMsMax; waitedMs = Math.floor(nodeClock.now() - beganMs)) {
+    checkLive(signal, "opening the volume");
+    for (const turn of turns) {
+      const mark = `${process.pid}-${Math.floor(nodeClock.wallMs())}`;
+      // Turns are skipped if no link can be created, for example on a full disk.
+      const isTaken = await take(turn, mark).catch(() => undefined);
+      if (isTaken === undefined) return NO_TURN;
+      if (isTaken) return held(turn, mark);
+    }
+    const pauseMs = Math.min(PAUSE_MS_MAX, Math.max(PAUSE_MS_MIN, waitedMs / 4));
+    await sleep(clock, pauseMs * (1 + nodeRandom.u32() / 2 ** 32), signal);
+  }
+  return NO_TURN;
+}
+
+function held(turn: string, mark: string): Turn {
+  const stop = keepTouching(turn);
+  return {
+    async end() {
+      stop();
+      // A turn that cannot be removed ends by its age.
+      await Promise.allSettled([remove(turn, mark)]);
+    },
+  };
+}
+
+/** False if another process has the turn. */
+async function take(turn: string, mark: string): Promise<boolean> {
+  const found = await markAt(turn);
+  if (found !== undefined) {
+    if (isRunning(found) && (await isTouched(turn))) return false;
+    await remove(turn, found);
+  }
+  try {
+    await symlink(mark, turn);
+    return true;
+  } catch (error) {
+    if (hasCode(error, "EEXIST")) return false;
+    throw error;
+  }
+}
+
+function keepTouching(turn: string): Cancel {
+  const untilMs = backgroundClock.now() + TOUCHED_MS_MAX;
+  const arm = (): Cancel =>
+    backgroundClock.at(backgroundClock.now() + TOUCH_MS, () => {
+      const seconds = nodeClock.wallMs() / 1000;
+      // It may have been taken over and removed.
+      void Promise.allSettled([lutimes(turn, seconds, seconds)]);
+      if (backgroundClock.now() < untilMs) cancel = arm();
+    });
+  let cancel = arm();
+  return () => cancel();
+}
+
+async function isTouched(turn: string): Promise<boolean> {
+  const nowMs = nodeClock.wallMs();
+  const facts = await unlessCode(lstat(turn), "ENOENT");
+  return facts !== undefined && Math.abs(nowMs - facts.mtimeMs) < SILENCE_MS;
+}
+
+async function remove(turn: string, mark: string): Promise<void> {
+  if ((await markAt(turn)) === mark) await rm(turn, { force: true });
+}
+
+function markAt(turn: string): Promise<string | undefined> {
+  return unlessCode(readlink(turn), "ENOENT");
+}
+
+/** A process of another container may be taken for dead. One more process then opens the volume. */
+function isRunning(mark: string): boolean {
+  const pid = Number.parseInt(mark, 10);
+  return pid > 0 && isThere(pid);
+}

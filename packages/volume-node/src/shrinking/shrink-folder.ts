@@ -1,0 +1,147 @@
+/*
+ * Makes the volume of a folder smaller: its content is copied into a draft, which then takes its name.
+ *
+ * Until that rename the volume is as it was, so a kill loses nothing. No write of another process is lost either: this process makes the
+ * draft and then finds no other user, and each later member removes the draft before it writes (files/drafts.ts).
+ */
+import type { Stats } from "node:fs";
+import { chmod, chown, lstat, mkdir, realpath, stat } from "node:fs/promises";
+import { basename, dirname, join } from "node:path";
+import { devicePath, isOnNetwork, openBlockDevice } from "@holdfast/block-device/internal";
+import { checkLive, HoldfastError, sleep } from "@holdfast/environment/internal";
+import { rename, rm } from "@holdfast/host/internal";
+import { type Member, VolumeCopy } from "@holdfast/member/internal";
+import { nodeClock } from "@holdfast/platform-node";
+import { UsageError } from "@holdfast/text";
+import { newDraftPath } from "../files/drafts.ts";
+import { statOf, syncFolder } from "../files/folders.ts";
+import { handOver, unlessImpossible } from "../files/ownership.ts";
+import { locationOf, VOLUME_NAME } from "../files/volume-in-folder.ts";
+import { findUser } from "../files/volume-users.ts";
+import type { OpeningPlan } from "../opening/plan.ts";
+import type { Volume } from "../volume.ts";
+import { fillDraft } from "./fill-draft.ts";
+
+/** The sizes of the file before and after. They are equal if its content needs all of it. */
+export interface ShrinkReport {
+  readonly formerSizeBytes: number;
+  readonly sizeBytes: number;
+}
+
+/** How to shrink. */
+export interface Shrinking {
+  /** Becomes a member of the volume. */
+  readonly join: (plan: OpeningPlan) => Promise<Volume>;
+  readonly signal: AbortSignal;
+}
+
+/** The members of killed processes stay recorded until they are evicted. */
+const LEAVING_MS = 3000;
+const LOOK_EVERY_MS = 50;
+
+/** Another process has the database open. */
+class InUseError extends HoldfastError<"ERR_HOLDFAST_IN_USE", { readonly location: string }> {
+  static override readonly name: string = "InUseError";
+
+  constructor(location: string, { user, ...options }: ErrorOptions & { readonly user?: string } = {}) {
+    const message = `${location} is in use${user === undefined ? "" : ` by ${user}`}, and was left as it is: stop its processes, and shrink it again`;
+    super("ERR_HOLDFAST_IN_USE", "conflict", message, { location }, options);
+  }
+}
+
+/** @throws `ERR_HOLDFAST_IN_USE`; {@link UsageError} for a volume that would lose something. */
+export async function shrinkFolder(url: string, shrinking: Shrinking): Promise<ShrinkReport> {
+  const path = await replaceablePathOf(url);
+  // Before the join, which would evict a process that is stopped, and so end its locks.
+  await checkUnused(url);
+  const [folder, former] = [dirname(path), await stat(path)];
+  const draftFolder = newDraftPath(folder);
+  const draft = join(draftFolder, "draft.hf");
+  const state = { hasDraft: false };
+  try {
+    const sizeBytes = await withMember(shrinking, async (volume, member) => {
+      // After the join, which removes the draft that a killed creator of the volume has left as a second name.
+      if ((await stat(path)).nlink > 1)
+        throw new UsageError(`${url} has a hard link, which would keep the old file: remove that first`);
+      await mkdir(draftFolder);
+      state.hasDraft = true;
+      await handOver(draftFolder);
+      // Whoever may change the folder must be able to remove the draft.
+      await chmod(draftFolder, (await stat(folder)).mode & 0o7777).catch(unlessImpossible);
+      await checkAlone(volume, url, shrinking.signal);
+      const copy = await VolumeCopy.begin(await member.backupParts(), shrinking.signal);
+      return await fillDraft(draft, copy, { ...shrinking, maxBytes: volume.sizeBytes }).finally(() =>
+        copy.end(),
+      );
+    });
+    if (sizeBytes === undefined) return { formerSizeBytes: former.size, sizeBytes: (await stat(path)).size };
+    await giveAccessOf(former, draft);
+    checkLive(shrinking.signal, "shrinking the database");
+    await rename(draft, path);
+    await syncFolder(folder);
+    return { formerSizeBytes: former.size, sizeBytes };
+  } catch (cause) {
+    const wasRemoved = state.hasDraft && (await statOf(draftFolder)) === undefined;
+    throw wasRemoved ? new InUseError(locationOf(url), { cause }) : cause;
+  } finally {
+    await rm(draftFolder, { recursive: true, force: true });
+  }
+}
+
+/** Each user of the volume must see the draft. */
+async function replaceablePathOf(url: string): Promise<string> {
+  const given = devicePath(url);
+  const path = given === undefined ? "" : await realpath(given);
+  if (basename(path) !== VOLUME_NAME || !(await lstat(path)).isFile())
+    throw new UsageError(
+      `${url} is not the folder of a database: move such a file to FOLDER/${VOLUME_NAME} first`,
+    );
+  if (await isOnNetwork(path))
+    throw new UsageError(
+      `${url} is on a network file system, where other hosts may miss the change: use backup and restore`,
+    );
+  const { mode } = await stat(dirname(path));
+  if ((((mode & 0o111) << 2) & ~mode) !== 0)
+    throw new UsageError(`some users may enter ${dirname(path)} but not list it: allow both or neither`);
+  return path;
+}
+
+async function withMember<T>(
+  shrinking: Shrinking,
+  work: (volume: Volume, member: Member) => Promise<T>,
+): Promise<T> {
+  const members: Member[] = [];
+  const volume = await shrinking.join({ onMember: (member) => members.push(member) });
+  try {
+    const [member] = members.slice(-1);
+    if (member === undefined) throw new UsageError("this process cannot write to the database");
+    return await work(volume, member);
+  } finally {
+    await volume.close();
+  }
+}
+
+async function checkUnused(url: string, ownRid?: bigint): Promise<void> {
+  const device = await openBlockDevice(url, { isReadOnly: true });
+  const user = await findUser(device, ownRid).finally(() => device.close());
+  if (user !== undefined) throw new InUseError(locationOf(url), { user });
+}
+
+async function checkAlone(volume: Volume, url: string, signal: AbortSignal): Promise<void> {
+  await checkUnused(url, volume.rid);
+  for (const untilMs = nodeClock.now() + LEAVING_MS; ; await sleep(nodeClock, LOOK_EVERY_MS, signal)) {
+    const others = (await volume.status({ signal })).members.filter(
+      ({ rid, isEvicted }) => rid !== volume.rid && !isEvicted,
+    );
+    if (others.length === 0) return;
+    if (others.some(({ isConnected }) => isConnected) || nodeClock.now() >= untilMs)
+      throw new InUseError(locationOf(url));
+  }
+}
+
+/** A draft that its users could not open must not replace the volume, so a refusal is an error. */
+async function giveAccessOf({ uid, gid, mode }: Stats, draft: string): Promise<void> {
+  const made = await stat(draft);
+  if (made.uid !== uid || made.gid !== gid) await chown(draft, uid, gid);
+  if (made.mode !== mode) await chmod(draft, mode & 0o777);
+}

@@ -1,0 +1,368 @@
+/* The calls of an open volume. */
+import type { OpenedBlockDevice } from "@holdfast/block-device";
+import type { CheckOptions, CheckReport } from "@holdfast/check";
+import { type Cancellation, optionsOf, signalOf } from "@holdfast/environment";
+import type {
+  AnyChange,
+  BatchChanges,
+  CreateDatasetOptions,
+  Dataset,
+  DatasetInfo,
+  DatasetInfosOptions,
+  DestroyDatasetOptions,
+  ItemOwner,
+  RenameDatasetOptions,
+  SnapshotInfo,
+  SnapshotOptions,
+  VolumeChange,
+  VolumeTransaction,
+} from "@holdfast/item-store";
+import type {
+  LeaderOptions,
+  ListLocksOptions,
+  Lock,
+  LockOptions,
+  TryLockOptions,
+} from "@holdfast/lock-client";
+import type { LockList } from "@holdfast/lock-protocol";
+import {
+  type BackupOptions,
+  type CloseOptions,
+  type EndpointOptions,
+  type FenceOptions,
+  Member,
+  type MemberCalls,
+  type MemberReport,
+  ReadOnlyError,
+  type SpaceOptions,
+  type TuneChange,
+  type VolumeEndpoint,
+} from "@holdfast/member/internal";
+import type { ObjectStore, ObjectStoreInfo, ObjectStoreOptions } from "@holdfast/object-store";
+import type { ClientService, ServeClientsOptions } from "@holdfast/remote";
+import {
+  ClosedError,
+  type FenceReply,
+  type StatusReply,
+  type VolumeSpace,
+  type VolumeStatfs,
+} from "@holdfast/volume";
+import { checkOpenDevice } from "./checking/check-volume.ts";
+import { GROW_OPTIONS, type GrowOptions, type GrowReport } from "./growing/grow-options.ts";
+import { Monitor } from "./monitoring/monitor.ts";
+import type { Overview } from "./monitoring/overview.ts";
+import type { RepairOptions, RepairReport } from "./repairing/repair-types.ts";
+import { startClientService } from "./client-service.ts";
+import { repairVolume } from "./repairing/repair-volume.ts";
+import { growDevice } from "./growing/grow-device.ts";
+
+/** Makes the status show that this member has relaxed handles. It is no method, because only `open` may call it. */
+export let noteRelaxed: (volume: Volume) => void;
+
+/** Estimates the blocks of deleted items, which the next merges free. It is no method, because only `open` needs it. */
+export let deletedBlocksOf: (volume: Volume) => Promise<number>;
+
+/** An open volume. */
+export class Volume implements AsyncDisposable {
+  readonly #member: MemberCalls;
+  readonly #device: OpenedBlockDevice;
+  readonly #stopTelemetry: (() => void) | undefined;
+  readonly #leave: (options: CloseOptions) => Promise<void>;
+  #monitor: Monitor | undefined;
+  #closing: Promise<void> | undefined;
+
+  constructor(
+    member: MemberCalls,
+    device: OpenedBlockDevice,
+    stopTelemetry?: () => void,
+    leave: (options: CloseOptions) => Promise<void> = (options) => member.close(options),
+  ) {
+    this.#leave = leave;
+    this.#member = member;
+    this.#device = device;
+    this.#stopTelemetry = stopTelemetry;
+  }
+
+  /** The id of the volume. */
+  get fsid(): bigint {
+    return this.#member.fsid;
+  }
+
+  /** The size of the volume, as last seen by this process. For a read-only volume it is the size of the device. */
+  get sizeBytes(): number {
+    return this.#member instanceof Member ? this.#member.sizeBytes : Number(this.#device.sizeBytes);
+  }
+
+  /** True if it was opened with `readOnly`. */
+  get isReadOnly(): boolean {
+    return !(this.#member instanceof Member);
+  }
+
+  /** The member id of this handle; 0 if it is read-only. */
+  get rid(): bigint {
+    return this.#member.rid;
+  }
+
+  /**
+   * True while a write by this handle may still reach the device.
+   * If it is false after {@link close} has settled, the handle can never write again.
+   */
+  get mayStillWrite(): boolean {
+    return this.#member.mayStillWrite;
+  }
+
+  /** True once {@link close} was called, or the membership was lost. */
+  get hasEnded(): boolean {
+    return this.#member.ending.aborted;
+  }
+
+  /** A dataset; "main" always exists. @throws {@link DatasetError} `ERR_HOLDFAST_DATASET_UNKNOWN` */
+  dataset(name?: string, options?: Cancellation): Promise<Dataset> {
+    return this.#member.dataset(name, options);
+  }
+
+  /** Creates a dataset. @throws {@link DatasetError} `ERR_HOLDFAST_DATASET_EXISTS` */
+  createDataset(name: string, options?: CreateDatasetOptions | AbortSignal): Promise<Dataset> {
+    return this.#member.createDataset(name, options);
+  }
+
+  /** The datasets with their properties, each directly before those below it. @throws {@link DatasetError} when `under` is unknown. */
+  datasetInfos(options?: DatasetInfosOptions | AbortSignal): Promise<readonly DatasetInfo[]> {
+    return this.#member.datasetInfos(options);
+  }
+
+  /** The size and the free space of the volume. It costs the server less than a status. */
+  statfs(options?: Cancellation): Promise<VolumeStatfs> {
+    return this.#member.statfs(options);
+  }
+
+  static {
+    noteRelaxed = (volume) => volume.#joined().monitoring.noteRelaxed();
+    deletedBlocksOf = (volume) => volume.#joined().deletedBlocks();
+  }
+
+  /**
+   * Creates an owner for `{ ephemeral: owner }`. Its items are deleted when the owner closes or this member ends.
+   * An owner costs nothing until its first write.
+   */
+  itemOwner(): ItemOwner {
+    return this.#joined().itemOwner();
+  }
+
+  /** Gives a dataset another name; its handles keep working. @throws {@link DatasetError} when `name` is unknown or `newName` is taken. */
+  renameDataset(name: string, newName: string, options?: RenameDatasetOptions | AbortSignal): Promise<void> {
+    return this.#member.renameDataset(name, newName, options);
+  }
+
+  /** Permanently deletes a dataset and all its items. Its space is freed in the background. @throws {@link DatasetError} when it is unknown. */
+  destroyDataset(name: string, options?: DestroyDatasetOptions | AbortSignal): Promise<void> {
+    return this.#member.destroyDataset(name, options);
+  }
+
+  /** Like {@link Dataset.transaction}, over several datasets: `transaction.in(dataset)` reads and writes in one of them. */
+  transaction<T>(run: (transaction: VolumeTransaction) => Promise<T>, options?: Cancellation): Promise<T> {
+    return this.#member.transaction(run, options);
+  }
+
+  /** Applies changes to several datasets atomically. */
+  batch(changes: readonly VolumeChange[], options?: Cancellation): Promise<void>;
+  /** Applies changes atomically to views, or to datasets that may belong to a member or to a client. */
+  batch<Values extends readonly unknown[]>(
+    changes: BatchChanges<Values>,
+    options?: Cancellation,
+  ): Promise<void>;
+  batch(changes: readonly AnyChange[], options?: Cancellation): Promise<void> {
+    return this.#member.batch(changes, options);
+  }
+
+  /** Names of all datasets, in order. */
+  datasets(options?: Cancellation): Promise<readonly string[]> {
+    return this.#member.datasets(options);
+  }
+
+  /** Takes snapshots of several datasets atomically, at the same point in time; see {@link Dataset.snapshot}. */
+  snapshot(
+    datasets: readonly string[],
+    name: string,
+    options?: SnapshotOptions | AbortSignal,
+  ): Promise<readonly SnapshotInfo[]> {
+    return this.#member.snapshot(datasets, name, options);
+  }
+
+  /** Opens a store of objects of any size, and creates it unless `create` is false. @throws {@link ObjectError} */
+  objects(name: string, options?: ObjectStoreOptions | AbortSignal): Promise<ObjectStore> {
+    return this.#member.objects(name, options);
+  }
+
+  /** All object stores, in the order of their names. */
+  objectStores(options?: Cancellation): Promise<readonly ObjectStoreInfo[]> {
+    return this.#member.objectStores(options);
+  }
+
+  /** Permanently deletes a store and its objects, and returns false if it did not exist. Its space is freed in the background. */
+  dropObjectStore(name: string, options?: Cancellation): Promise<boolean> {
+    return this.#member.dropObjectStore(name, options);
+  }
+
+  /**
+   * Waits for a named lock. It excludes all other callers, also those of this process, and is not reentrant.
+   *
+   * @example
+   * await using lock = await volume.lock("invoice-42", { timeoutMs: 10_000 });
+   * await send(invoice, { token: lock.token, signal: lock.signal });
+   * @throws {@link LockTimeoutError}, {@link DeadlockError}, {@link CancelledError}.
+   */
+  async lock(name: string, options?: LockOptions | AbortSignal): Promise<Lock> {
+    const { meter } = this.#joined().monitoring;
+    return await meter.time("lock", meter.begin(), this.#member.namedLocks.lock(name, options));
+  }
+
+  /** Takes a named lock if it is free, and resolves with undefined otherwise. */
+  tryLock(name: string, options?: TryLockOptions | AbortSignal): Promise<Lock | undefined> {
+    return this.#member.namedLocks.tryLock(name, options);
+  }
+
+  /** Waits until the caller is the leader. The caller holds the exclusive lock `name` until it releases the lock or `options.signal` aborts. */
+  leader(name: string, options?: LeaderOptions | AbortSignal): Promise<Lock> {
+    return this.#member.namedLocks.leader(name, options);
+  }
+
+  /** Lists the holders and waiters of named locks in the whole cluster. */
+  locks(options?: ListLocksOptions | AbortSignal): Promise<LockList> {
+    return this.#member.namedLocks.locks(options);
+  }
+
+  /**
+   * Lets programs without the disk use the volume through this process; they call `connect`.
+   *
+   * @throws {@link TransportError} when this process cannot listen there.
+   */
+  async serveClients(options: ServeClientsOptions): Promise<ClientService> {
+    return await startClientService({ volume: this, member: this.#joined() }, options);
+  }
+
+  /** The volume, or a dataset with those below it, as a side for `replicate` of `@holdfast/replication`. */
+  endpoint(options?: EndpointOptions | AbortSignal): Promise<VolumeEndpoint> {
+    return this.#member.endpoint(options);
+  }
+
+  /**
+   * Returns a consistent backup of the whole volume as a stream of bytes, which `restoreVolume` reads. Writers are not blocked.
+   * @throws {@link BackupError}
+   */
+  backup(options?: BackupOptions | AbortSignal): AsyncGenerator<Uint8Array, void, void> {
+    const member: MemberCalls & Partial<Pick<Member, "backup">> = this.#member;
+    return member.backup?.(options) ?? this.#joined().backup(options);
+  }
+
+  /** The state of this process as a member. */
+  report(): MemberReport {
+    return this.#member.report();
+  }
+
+  /** The space of each dataset, snapshot and object store; the parts add up to the volume. */
+  space(options?: SpaceOptions | AbortSignal): Promise<VolumeSpace> {
+    return this.#member.space(options);
+  }
+
+  /** The figures of the status page, for the whole cluster; waits until there is a server. See docs/programs/monitoring.md. */
+  async overview(options?: Cancellation): Promise<Overview> {
+    const signal = signalOf(options);
+    this.#monitor ??= new Monitor(this.#joined(), this.#device.url);
+    return await this.#monitor.overview(signal);
+  }
+
+  /** The status of the volume, from the server. */
+  status(options?: Cancellation): Promise<StatusReply> {
+    return this.#member.status(options);
+  }
+
+  /**
+   * Declares that a member can never write again, so that its blocks are freed. Evicts it first if it is still a member.
+   *
+   * @throws {@link FenceRefusedError} when it is connected (unless `force`), serves, or is unknown.
+   */
+  fence(rid: bigint, options: FenceOptions): Promise<FenceReply> {
+    return this.#member.fence(rid, options);
+  }
+
+  /** Verifies every reference, checksum and block while all members keep running; see {@link checkVolume}. */
+  async check(options?: CheckOptions | AbortSignal): Promise<CheckReport> {
+    if (this.#closing !== undefined) throw new ClosedError();
+    const report = await checkOpenDevice(this.#device, options);
+    const blocks = report.findings.flatMap(({ part, block = [] }) => (part === "segment" ? block : []));
+    // The report is valid even if this member cannot inform its server.
+    if (blocks.length > 0 && this.#member instanceof Member)
+      await Promise.allSettled([this.#member.damage.reportAt(blocks)]);
+    return report;
+  }
+
+  /**
+   * Checks the volume, discards the data that was lost in damaged blocks, and lists it; see docs/programs/damage.md. All members keep
+   * running.
+   */
+  async repair(options?: RepairOptions | AbortSignal): Promise<RepairReport> {
+    if (this.#closing !== undefined) throw new ClosedError();
+    return await repairVolume(
+      { member: this.#joined(), check: (own) => checkOpenDevice(this.#device, own) },
+      options,
+    );
+  }
+
+  /**
+   * Gives the volume more space while all members keep running; see docs/programs/space.md.
+   *
+   * @example await volume.grow({ sizeBytes: 4 * 1024 ** 3 });
+   * @throws {@link GrowRefusedError}; RangeError for a gain below 16 MiB, or a size that a disk or an export does not have.
+   */
+  async grow(options?: GrowOptions | AbortSignal): Promise<GrowReport> {
+    if (this.#closing !== undefined) throw new ClosedError();
+    const member = this.#joined();
+    const own = optionsOf(options, GROW_OPTIONS);
+    const { url, identity } = this.#device;
+    return await growDevice(
+      { url, identity, commit: (blockCount) => member.grow(blockCount, own.signal) },
+      own,
+    );
+  }
+
+  /** Changes how many voters must agree before one of them starts an election. @throws {@link TooFewVotersError} */
+  tune(change: TuneChange, options?: Cancellation): Promise<void> {
+    return this.#member.tune(change, options);
+  }
+
+  /**
+   * Writes back pending data, leaves the cluster, and hands over the server role. Idempotent. It waits for other members until
+   * `timing.closeMs` has passed or `signal` aborts. This process then leaves as if it had crashed, and no acknowledged write is lost.
+   *
+   * @throws {@link CloseTimeoutError} `ERR_HOLDFAST_CLOSE_TIMEOUT`, {@link CancelledError}.
+   */
+  close(options?: CloseOptions | AbortSignal): Promise<void> {
+    try {
+      const signal = signalOf(options);
+      return (this.#closing ??= this.#close({ signal }));
+    } catch (error) {
+      return Promise.reject(error);
+    }
+  }
+
+  /** For `await using`. */
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+
+  /** For calls that need a membership. @throws {@link ReadOnlyError} */
+  #joined(): Member {
+    if (this.#member instanceof Member) return this.#member;
+    throw new ReadOnlyError();
+  }
+
+  async #close(options: CloseOptions): Promise<void> {
+    try {
+      await this.#leave(options);
+    } finally {
+      this.#stopTelemetry?.();
+      await this.#device.close();
+    }
+  }
+}

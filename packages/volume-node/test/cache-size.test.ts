@@ -1,0 +1,20 @@
+import { MIB } from "@holdfast/environment/internal";
+import { parseCacheSize } from "@holdfast/text";
+import { expect, test } from "vitest";
+import { defaultCacheBytes } from "../src/cache-size.ts";
+import { openVolume } from "../src/index.ts";
+
+test.each([
+  [64, 8],
+  [512, 32],
+  [8192, 512],
+  [262_144, 1024],
+])("with %i MiB of memory the cache has %i MiB", (memory, cache) => {
+  expect(defaultCacheBytes(memory * MIB)).toBe(cache * MIB);
+});
+
+test("a cache size whose unit was forgotten is refused before the volume is touched", async () => {
+  expect(parseCacheSize("256M")).toBe(256 * MIB);
+  expect(() => parseCacheSize("256")).toThrow('--cache must be a size from 1M to 1T, not "256"');
+  await expect(openVolume("no-such-volume", { cacheBytes: 256 })).rejects.toThrow(/cacheBytes.*1048576/);
+});

@@ -1,0 +1,25 @@
+/* The app assembles packages, and no package knows of it. */
+import { type Finding, lineAt, type SourceFile, withoutComments } from "../tree.ts";
+
+const PRIVATE_PACKAGES = ["database", "fences", "http", "records", "replication-jobs", "text", "volume-node"];
+
+/** The sources of the app, and of the packages that only its bundle contains. */
+export const ASSEMBLY: readonly string[] = [
+  "apps/node/src/",
+  ...PRIVATE_PACKAGES.map((name) => `packages/${name}/src/`),
+];
+
+const APP_IMPORT = /\b(?:from|import)[\s(]+"(?:holdfast["/]|(?:\.\.\/)+apps\/)/g;
+
+/** No source of a package imports the app, by its name or by a path. */
+export function appImports(files: readonly SourceFile[]): readonly Finding[] {
+  return files
+    .filter(({ path }) => /^packages\/[^/]+\/src\/.*\.ts$/.test(path))
+    .flatMap(({ path, text }) =>
+      [...withoutComments(text).matchAll(APP_IMPORT)].map(({ index }) => ({
+        path,
+        line: lineAt(text, index),
+        message: "imports the app: import the package that declares the name",
+      })),
+    );
+}
