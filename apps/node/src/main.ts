@@ -1,6 +1,4 @@
 #!/usr/bin/env node
-import { answerByShortcut } from "./cli/shortcut/shortcut-client.ts";
-
 /** Matches each word that has a secret or precedes one. Calls without such a word skip loading call-secrets.ts. */
 const SUSPECT = /[:?@\s]|^--key-file/;
 
@@ -11,8 +9,6 @@ void main(process.argv.slice(2));
 async function main(words: readonly string[]): Promise<void> {
   if (words.some((word) => SUSPECT.test(word))) (await import("./cli/call-secrets.ts")).hideSecrets(words);
   if (words.includes("lock")) (await import("./cli/job/given-descriptors.ts")).noteGivenDescriptors();
-  const code = await answerByShortcut(words);
-  if (code !== undefined) process.exit(code);
   const { runCommandLine } = await import("./cli/program.ts");
   const { endProcess } = await import("./cli/output/output.ts");
   // Unfinished work must not keep the process from exiting.

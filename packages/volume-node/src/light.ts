@@ -8,14 +8,7 @@ export {
   removeSocket,
   socketAddresses,
 } from "./access/admin/admin-socket.ts";
-export {
-  isPrivate,
-  prefixOf,
-  searchedDirectories,
-  SHORTCUT_ENDING,
-  shortcutBeside,
-  userId,
-} from "./access/admin/socket-places.ts";
+export { userId } from "./access/admin/socket-places.ts";
 export { clientPorts } from "./access/client-ports.ts";
 export { CommandAccess, writtenDataset } from "./access/command-access.ts";
 export { MemberCaller } from "./access/member-caller.ts";

@@ -46,8 +46,8 @@ test("fill keeps its password, query and header out of the list of processes, an
   expect(JSON.stringify(await fill.end("SIGTERM"))).not.toContain("sesame");
 });
 
-test("a password has left the list of processes before the command looks for a member or loads its program", async () => {
-  // The shortcut of "get" comes before both, and begins with this call.
+test("a password has left the list of processes before the command looks for a member", async () => {
+  // The command first asks whether its path is a folder.
   const spy = `const fs = require("node:fs"), { statSync } = fs;
     fs.statSync = (path, ...rest) => {
       if (path === "v.hf") process.exit(fs.readFileSync("/proc/self/cmdline").includes("sesame") ? 41 : 42);

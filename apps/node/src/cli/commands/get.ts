@@ -16,30 +16,17 @@ export interface GetCommand extends ItemsTarget {
   readonly keyEncoding: KeyEncoding;
 }
 
-/** Where values go. */
-export interface ValueOutput {
-  /** Resolves false once the reader is gone. */
-  readonly write: (data: string | Uint8Array) => Promise<boolean>;
-  readonly isTerminal: boolean;
-}
-
 /** Limit on concurrent reads. */
 const WIDTH = 32;
 
 /** Prints the values to standard output. */
 export function runGet(command: GetCommand, reach: ReachOptions): Promise<void> {
   for (const key of command.keys) checkItem(key, undefined);
-  return withReadAccess(command.url, reach, (access) =>
-    printValues(access, command, { write: writeOut, isTerminal: process.stdout.isTTY }),
-  );
+  return withReadAccess(command.url, reach, (access) => printValues(access, command));
 }
 
 /** Prints the items that exist, in the order of the call. @throws {@link NotFoundError} afterwards, if others do not. */
-export async function printValues(
-  access: CommandAccess,
-  command: GetCommand,
-  output: ValueOutput,
-): Promise<void> {
+async function printValues(access: CommandAccess, command: GetCommand): Promise<void> {
   const { dataset, keys } = command;
   const source = keys.length > 1 ? await pinnedSource(access, dataset) : dataset;
   const missing: Buffer[] = [];
@@ -49,7 +36,7 @@ export async function printValues(
       .map(async (key) => ({ key, value: await access.get(source, key) }));
     for (const { key, value } of await Promise.all(reads)) {
       if (value === undefined) missing.push(key);
-      else if (!(await output.write(shown({ key, value }, command, output)))) return;
+      else if (!(await writeOut(shown({ key, value }, command)))) return;
     }
   }
   const [first] = missing;
@@ -58,11 +45,8 @@ export async function printValues(
   throw new NotFoundError(`there is no key ${nameOfKey(first)} in dataset "${dataset}"${others}`);
 }
 
-function shown(
-  entry: Entry,
-  { isJson, keys, keyEncoding }: GetCommand,
-  { isTerminal }: ValueOutput,
-): string | Uint8Array {
+function shown(entry: Entry, { isJson, keys, keyEncoding }: GetCommand): string | Uint8Array {
+  const isTerminal = process.stdout.isTTY;
   if (isJson) return `${toJson(toExported(entry))}\n`;
   if (keys.length > 1) return `${itemText(entry, keyEncoding, isTerminal)}\n`;
   return isTerminal ? valueOnTerminal(entry.value) : entry.value;

@@ -15,8 +15,6 @@ import {
   target,
   withValueForm,
 } from "../options/item-flags.ts";
-import type { ReachOptions } from "../reach/reach.ts";
-import type { GetCommand } from "./get.ts";
 
 interface WriteFlags extends RangeOptions, FormOptions {
   readonly ifAbsent?: boolean;
@@ -63,9 +61,16 @@ export function addItemCommands(program: Command): void {
       };
       return (await writes()).runPut(target(url, flags), item, reachOf(flags));
     });
-  declareGet(program.command("get"), async (command, reach) =>
-    (await import("./get.ts")).runGet(command, reach),
-  );
+  onKeys(
+    atSnapshot(program.command("get").description("print the value of a key, or the items of several")),
+    "<key>",
+  )
+    .argument("[keys...]", "with further keys, each item is a line as scan prints it")
+    .action(async (url: string, first: string, others: string[], flags: KeyOptions) => {
+      const keys = [first, ...others].map((word) => keyOf(word, flags));
+      const command = { ...target(url, flags), keys, keyEncoding: flags.keyEncoding };
+      return (await import("./get.ts")).runGet(command, reachOf(flags));
+    });
   inRange(onKeys(program.command("del").description("delete keys, all at once, or a range of keys")))
     .argument("[keys...]", "each 1 to 1024 bytes; they need not exist")
     .option("--if-equals <value>", "only if the one key has this value")
@@ -106,19 +111,6 @@ export function addItemCommands(program: Command): void {
       const [bounds, limit] = [boundsOf(flags), parseLimit(flags.limit)];
       const scan = { ...bounds, ...(limit !== undefined && { limit }), isReverse: reverse, keyEncoding };
       return (await import("./items.ts")).runScan(target(url, flags), scan, reachOf(flags));
-    });
-}
-
-/** Declares `get`, for the program and for a member that answers in its place. */
-export function declareGet(
-  get: Command,
-  run: (command: GetCommand, reach: ReachOptions) => Promise<void> | void,
-): void {
-  onKeys(atSnapshot(get.description("print the value of a key, or the items of several")), "<key>")
-    .argument("[keys...]", "with further keys, each item is a line as scan prints it")
-    .action((url: string, first: string, others: string[], flags: KeyOptions) => {
-      const keys = [first, ...others].map((word) => keyOf(word, flags));
-      return run({ ...target(url, flags), keys, keyEncoding: flags.keyEncoding }, reachOf(flags));
     });
 }
 

@@ -2,7 +2,6 @@
  * `holdfast run`: runs a member until a signal stops it.
  */
 import { CancelledError, deferred, hexId } from "@holdfast/environment/internal";
-import { currentHost } from "@holdfast/host";
 import { localProof, newSocketAddresses, startAdminServers, superOf } from "@holdfast/volume-node/light";
 import type { Logger } from "pino";
 import { onEnding } from "../ending.ts";
@@ -10,7 +9,6 @@ import { ExitCode } from "../exit-codes.ts";
 import { LogOutput } from "../output/log-output.ts";
 import { makeLog } from "../output/make-log.ts";
 import { textOf } from "../output/output.ts";
-import { startShortcut } from "../shortcut/shortcut-server.ts";
 import { joinToRun } from "./run-membership.ts";
 import { timingOf } from "./run-times.ts";
 import type { RunCommand, RunningMember, RunService } from "./running-member.ts";
@@ -19,7 +17,7 @@ import type { RunCommand, RunningMember, RunService } from "./running-member.ts"
 type StartService = (member: RunningMember) => Promise<RunService | undefined>;
 
 /** They start in this order once the process is a member, and end in reverse before it leaves. */
-const SERVICES: readonly StartService[] = [serveCommands, serveShortcut, serveClients, notifySystemd];
+const SERVICES: readonly StartService[] = [serveCommands, serveClients, notifySystemd];
 
 /** If joining takes this long, the reason for the wait is logged. The line is repeated at this interval. */
 const WAITING_MS = 15_000;
@@ -137,18 +135,6 @@ async function serveCommands({ membership, addresses, found, log }: RunningMembe
     log,
   });
   return { facts: { socket: admin.address }, close: () => admin.close() };
-}
-
-async function serveShortcut({
-  command,
-  membership,
-  addresses,
-  found,
-  log,
-}: RunningMember): Promise<RunService | undefined> {
-  // Its client looks only for Unix sockets in private directories.
-  if (!currentHost().isPosix) return undefined;
-  return await startShortcut({ url: command.url, access: membership.access, addresses, found, log });
 }
 
 /** It is the last service: "ready" means that all others answer. */

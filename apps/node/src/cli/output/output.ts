@@ -37,11 +37,6 @@ export function toJson(document: unknown): string {
 
 /** Prints an error as one line of text, or as a JSON document. A bug in this program is printed with its stack. */
 export function printError(isJson: boolean, error: unknown): void {
-  standardError().write(errorText(isJson, error));
-}
-
-/** The text that {@link printError} writes. */
-export function errorText(isJson: boolean, error: unknown): string {
   const { code, message: told } = describe(error);
   const message = concealed(told);
   const text = `holdfast: ${message} (${code})`;
@@ -49,7 +44,7 @@ export function errorText(isJson: boolean, error: unknown): string {
   const isRemote = error instanceof Error && error.name === "RemoteError";
   const lines =
     code === "ERR_HOLDFAST_INTERNAL" ? text.split(/\n(?= +at )/) : isRemote ? text.split("\r\n") : [text];
-  return textOf(isJson, { error: { code, message } }, lines);
+  standardError().write(textOf(isJson, { error: { code, message } }, lines));
 }
 
 /** Reports a problem that did not fail the command, but should be fixed. */

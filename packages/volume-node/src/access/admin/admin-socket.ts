@@ -26,7 +26,6 @@ import {
   ownDirectories,
   prefixOf,
   searchedDirectories,
-  shortcutBeside,
   userId,
 } from "./socket-places.ts";
 
@@ -177,9 +176,9 @@ async function isOld(path: string): Promise<boolean> {
   return facts !== undefined && wallClockMs() - facts.mtimeMs > LEFT_OVER_AGE_MS;
 }
 
-/** The shortcut goes first: only its admin socket leads to it. */
+/** A member of an earlier release also leaves `NAME.get`. That socket is removed first, because only `NAME.sock` leads to it. */
 async function unlinkPair(path: string): Promise<void> {
-  await unlessCode(unlink(shortcutBeside(path)), "ENOENT");
+  await unlessCode(unlink(path.replace(/\.sock$/, ".get")), "ENOENT");
   await unlessCode(unlink(path), "ENOENT");
 }
 

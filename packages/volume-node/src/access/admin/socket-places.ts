@@ -1,17 +1,10 @@
 /*
- * The names of members' sockets and of their directories; admin-socket.ts has the rules. The shortcut loads this module, so it imports no other.
+ * The names of members' sockets and of their directories; admin-socket.ts has the rules.
  */
+import { createHash } from "node:crypto";
 import type { Stats } from "node:fs";
-
-const path = process.getBuiltinModule("node:path");
-
-/** Stands for ".sock" in the name of a member's socket for the shortcut. */
-export const SHORTCUT_ENDING = ".get";
-
-/** The path or address of the shortcut that belongs to an admin socket. */
-export function shortcutBeside(socket: string): string {
-  return socket.replace(/\.sock$/, SHORTCUT_ENDING);
-}
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
 
 /** Where a command looks. @param file - The real path of the volume, if that is a file. */
 export function searchedDirectories(file: string | undefined): ReadonlySet<string> {
@@ -28,16 +21,16 @@ export function searchedDirectories(file: string | undefined): ReadonlySet<strin
 export function ownDirectories(): readonly string[] {
   const { XDG_RUNTIME_DIR: session = "", RUNTIME_DIRECTORY: service = "" } = process.env;
   return [
-    ...(session === "" ? [] : [path.join(session, "holdfast")]),
+    ...(session === "" ? [] : [join(session, "holdfast")]),
     // Of a systemd unit with RuntimeDirectory=; there may be several.
-    ...(service === "" ? [] : service.split(":").map((directory) => path.join(directory, privateName()))),
-    path.join(process.getBuiltinModule("node:os").tmpdir(), privateName()),
+    ...(service === "" ? [] : service.split(":").map((directory) => join(directory, privateName()))),
+    join(tmpdir(), privateName()),
   ];
 }
 
 /** The directory beside a volume's file. */
 export function directoryBeside(file: string): string {
-  return path.join(path.dirname(file), hiddenName());
+  return join(dirname(file), hiddenName());
 }
 
 /** The name of that directory. */
@@ -57,7 +50,7 @@ export function userId(): number {
 
 /** How the names of the sockets of one device begin. */
 export function prefixOf(device: string): string {
-  const hash = process.getBuiltinModule("node:crypto").createHash("sha256");
+  const hash = createHash("sha256");
   return `${hash.update(device).digest("hex").slice(0, 16)}-`;
 }
 
