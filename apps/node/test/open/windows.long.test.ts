@@ -19,10 +19,10 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { openHere } from "@holdfast/database/test/stage";
 import { bundleProgram } from "@holdfast/dev";
 import { afterAll, beforeAll, describe, expect, inject, test } from "vitest";
-import { open } from "../src/index.ts";
-import { openHere } from "./stage.ts";
+import { open } from "../../src/index.ts";
 
 const { WINDOWS_NODE = "", KILLS = "6", PROGRAMS = "10" } = process.env;
 const HAS_WINE = WINDOWS_NODE !== "" && spawnSync("wineserver", ["--version"]).status === 0;
@@ -56,7 +56,7 @@ describe.skipIf(!HAS_WINE)("under Wine (needs wine, and WINDOWS_NODE)", () => {
     mkdirSync(project);
     // Wine does not resolve links, so a package would not find the dependencies that pnpm puts beside it.
     symlinkSync(
-      fileURLToPath(new URL("../../../node_modules/.pnpm/node_modules", import.meta.url)),
+      fileURLToPath(new URL("../../../../node_modules/.pnpm/node_modules", import.meta.url)),
       join(root, "node_modules"),
     );
     symlinkSync(inject("packages"), join(project, "node_modules"));
@@ -141,7 +141,7 @@ describe.skipIf(!HAS_WINE)("under Wine (needs wine, and WINDOWS_NODE)", () => {
   test("the full pipe of a paused process stalls no look at it, and no exit", async () => {
     writeFileSync(
       join(project, "pipes.ts"),
-      `export { isListening, nodeTransport } from ${JSON.stringify(fileURLToPath(new URL("../../platform-node/src/internal.ts", import.meta.url)))};`,
+      `export { isListening, nodeTransport } from ${JSON.stringify(fileURLToPath(new URL("../../../../packages/platform-node/src/internal.ts", import.meta.url)))};`,
     );
     await bundleProgram(join(project, "pipes.ts"), join(project, "pipes.mjs"));
 
@@ -182,7 +182,7 @@ describe.skipIf(!HAS_WINE)("under Wine (needs wine, and WINDOWS_NODE)", () => {
 
   test("calls that are not awaited take effect in their order", { timeout: 900_000 }, async () => {
     await bundleProgram(
-      fileURLToPath(new URL("order/model.ts", import.meta.url)),
+      fileURLToPath(new URL("../../../../packages/database/test/order/model.ts", import.meta.url)),
       join(project, "model.mjs"),
     );
 
