@@ -1,5 +1,5 @@
 /*
- * What the end of a process, or of a kernel, proves about its writes to a file system (decision 14).
+ * What the end of a process, or of a kernel, proves about its writes to a file system (decision 7).
  *
  * A killed thread stays in the kernel until its write has ended on file systems with a disk, on FUSE (`request_wait_answer`), and on 9P,
  * which waits for the answer to a flush. Clients of NFS and SMB let it go while the request is on its way. A FUSE program may answer before

@@ -2,7 +2,7 @@
  * Sockets that read into memory of ours.
  *
  * Node.js gives a socket 64 KiB of new memory for each read, and copies out what came: between two processes that
- * exchange messages of some KiB, that is a seventh of all they do (decision 18). A socket that dials can be told
+ * exchange messages of some KiB, that is a seventh of all they do (decision 24). A socket that dials can be told
  * otherwise. One that was accepted can not, so its connection is taken over by one that we make.
  */
 import { type OnReadOpts, Socket, type SocketConstructorOpts } from "node:net";

@@ -3,7 +3,7 @@
  *
  * Nothing that arrives is trusted: extension types, maps, nesting beyond the declared shape, bytes behind the value
  * and lengths beyond the declared limits are refused. Maps never occur, so neither do prototype keys.
- * @msgpack/msgpack carries them because it is the field's best kept codec (decision 3); the limit of
+ * @msgpack/msgpack carries them because it is the field's best kept codec (decision 21); the limit of
  * nesting, and that nothing is allocated beyond what arrived, are ours: the library has neither (measured).
  */
 import { messageOf } from "@holdfast/environment/stable";

@@ -2,7 +2,7 @@
  * One of a device's connections across its lives: dials again whenever it is lost, with a back-off, until it is closed.
  *
  * A change that was not answered may still be carried out, so it is sent again only if its caller has said that it may be
- * (decision 16). Where a connection does not answer in time it is retired: what may be repeated goes elsewhere, the rest
+ * (decision 15). Where a connection does not answer in time it is retired: what may be repeated goes elsewhere, the rest
  * waits for its answer. Where it ends, the rest fails.
  */
 import { isError, type Logger } from "@holdfast/environment";

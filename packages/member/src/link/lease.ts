@@ -6,7 +6,7 @@
  * pause in between. `Clock.elapsed` measures the lease: suspending a machine stops its other clocks, but not the server that reassigns
  * the locks.
  *
- * The server's own member has a shorter lease, so that a successor can break its locks soon (decision 19). The lease becomes
+ * The server's own member has a shorter lease, so that a successor can break its locks soon (decision 9). The lease becomes
  * short before the first record of the reign is written, whichever server granted it: a successor that adopts this record assumes the
  * short lease. The normal length returns when a later server counts the member in.
  *

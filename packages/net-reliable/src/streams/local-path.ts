@@ -2,7 +2,7 @@
  * Limits a sender's bytes in flight within one host, so that the system's congestion control does not slow it down.
  *
  * BBR counts segments. It allows 10 on a new connection and 15 to 18 on an older one. Once a connection exceeds that, BBR paces each of its
- * segments, which costs more than sending them (decision 18). A segment counts until the reader has read it. So frames are charged to the
+ * segments, which costs more than sending them (decision 24). A segment counts until the reader has read it. So frames are charged to the
  * window in whole segments, and a new connection's window grows gradually.
  */
 import { STRIPE_BYTES } from "@holdfast/wire-format/stable";

@@ -1,5 +1,5 @@
 /*
- * The wait for the previous server's member while its fate is unknown (decision 19).
+ * The wait for the previous server's member while its fate is unknown (decision 9).
  *
  * That member's lease is short and cannot be renewed after this term's announcement, so it expires soon after this server has adopted the
  * last record. From then on the member is evicted as soon as it alone blocks a lock request. Otherwise it has as much time to return as any

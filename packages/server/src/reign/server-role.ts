@@ -4,7 +4,7 @@
  * A server starts in this order:
  *   1. It listens, so that the address works as soon as it is published.
  *   2. It records the opening, which publishes the address. Earlier requests are queued.
- *   3. It rebuilds the lock table from the members' reports. Recorded members that do not report in time are evicted (decision 7).
+ *   3. It rebuilds the lock table from the members' reports. Recorded members that do not report in time are evicted (decision 6).
  *   4. It finishes the work that former servers left.
  *
  * An error that concerns one request is sent to its member. A failure of the device or of background work ends the reign. Unanswered
