@@ -126,9 +126,13 @@ class Bundle {
     if (symbol === undefined) return node;
     if (this.#isOurs(symbol)) return factory.createIdentifier(this.nameOf(symbol));
     const [specifier] = symbol.declarations ?? [];
-    if (specifier === undefined || !ts.isImportSpecifier(specifier)) return node;
-    const from = specifier.parent.parent.parent.moduleSpecifier.getText();
-    const line = `${from.startsWith('"node:') ? "" : NOT_OUR_DEPENDENCY}import { ${(specifier.propertyName ?? specifier.name).text} as % } from ${from};`;
+    if (specifier === undefined || !(ts.isImportSpecifier(specifier) || ts.isImportClause(specifier)))
+      return node;
+    const [clause, imported] = ts.isImportClause(specifier)
+      ? [specifier, "default"]
+      : [specifier.parent.parent, (specifier.propertyName ?? specifier.name).text];
+    const from = clause.parent.moduleSpecifier.getText();
+    const line = `${from.startsWith('"node:') ? "" : NOT_OUR_DEPENDENCY}import { ${imported} as % } from ${from};`;
     const name = this.#imports.get(line) ?? this.#unique(node.text);
     this.#imports.set(line, name);
     return factory.createIdentifier(name);

@@ -1,4 +1,5 @@
 // The types of the entries /stable. Made by `npm run surface -- --stable`.
+import { default as fs } from "node:fs";
 import { BigIntStats as BigIntStats } from "node:fs";
 declare const BATCH_HEADER_BYTES = 32;
 declare function batchLength({ view }: FrameSpace, offset: number, end: number): number | undefined;
