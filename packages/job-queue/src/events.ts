@@ -1,5 +1,5 @@
 /*
- * What has happened to jobs, for those who follow a queue (Q5 in docs/protocols/queues.md).
+ * What has happened to jobs, for those who follow a queue (Q25 in docs/protocols/queues.md).
  *
  * Each commit overwrites one item with its events and the next serial number. So the log of a watch is their only history, and a queue
  * that nobody has ever followed has no such item.

@@ -1,5 +1,5 @@
 /*
- * Tells a follower where jobs stand, and which events that includes (Q5 in docs/protocols/queues.md). The follower's watch has begun
+ * Tells a follower where jobs stand, and which events that includes (Q25 in docs/protocols/queues.md). The follower's watch has begun
  * before, so each end of a job is either in the reply or in a later event.
  */
 import type { ProcedureItems } from "@holdfast/item-store/internal";

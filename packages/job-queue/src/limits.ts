@@ -1,5 +1,5 @@
 /*
- * The limits on starting jobs, across all workers (Q6 to Q8 in docs/protocols/queues.md). They are a part of the head.
+ * The limits on starting jobs, across all workers (Q26 to Q28 in docs/protocols/queues.md). They are a part of the head.
  *
  * A handler begins some time after its job was taken, and after a change of the server that may be seconds. So a job holds its place in
  * the rate limit from when it is taken, and its window starts only when its worker has reported the beginning.

@@ -1,5 +1,5 @@
 /*
- * The jobs that are kept after their end, and when they leave (Q1 to Q3 in docs/protocols/queues.md).
+ * The jobs that are kept after their end, and when they leave (Q21 to Q23 in docs/protocols/queues.md).
  *
  * There are three gauges: the time, and the numbers of completed and of failed jobs that had a rule. A kept job has a mark on each gauge
  * that its rule names, and leaves when one gauge reaches its mark. So no job's rule affects another job, and the head has a bound below

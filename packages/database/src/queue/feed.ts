@@ -1,5 +1,5 @@
 /*
- * Brings the events of single jobs to all who follow them through one handle (Q5 in docs/protocols/queues.md).
+ * Brings the events of single jobs to all who follow them through one handle (Q25 in docs/protocols/queues.md).
  *
  * They share one watch, and those that begin together share a request. So an event costs the same among thousands of waiters.
  */
