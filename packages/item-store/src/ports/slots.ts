@@ -40,13 +40,11 @@ export function slotItem(rid: bigint, { slot, sequence }: Slot, result?: Uint8Ar
   return { key: slotKey(rid, slot), value, isRelaxed: true };
 }
 
-/** The items of the answer that a slot's value stands for; undefined unless it proves that this operation was executed. */
-export function itemsInSlot(
-  { sequence, writes, isIncrement, call }: OperateRequest,
-  value: Uint8Array | undefined,
-): readonly Operation[] | undefined {
-  const result = resultInSlot(sequence, value);
-  if (result === undefined) return undefined;
+/** The items with which the server has answered an operation, from the result in its slot. */
+export function itemsOfResult(
+  { writes, isIncrement, call }: OperateRequest,
+  result: Uint8Array,
+): readonly Operation[] {
   const before = result.length > 0 ? result : undefined;
   if (call !== undefined) return [{ key: call.key, value: before ?? new Uint8Array() }];
   return isIncrement === true ? writes.map(({ key }) => ({ key, value: before })) : [];

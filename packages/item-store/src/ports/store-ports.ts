@@ -12,7 +12,7 @@ import type { FollowPorts } from "./follow-ports.ts";
 import type { JournalHalf } from "../types/journal-region.ts";
 import type { LifetimePorts } from "../types/lifetimes.ts";
 import type { CallMeter } from "../metering/call-meter.ts";
-import type { LaneRequest } from "./lane-frames.ts";
+import type { LaneRequest, LaneVerdict } from "./lane-frames.ts";
 import type { PastPorts } from "./past-ports.ts";
 import type { Procedure } from "./procedure.ts";
 import type { Receipt } from "./receipt.ts";
@@ -74,10 +74,10 @@ export interface StoreLane {
   /** False while this member is the server. */
   readonly isOpen: boolean;
   /**
-   * Has the server of the request's term execute it once, and resolves with the encoded verdicts. No bytes mean that a later server has
+   * Has the server of the request's term execute it once, and resolves with the verdicts. Undefined means that a later server has
    * answered instead. One request is under way at a time.
    */
-  send(request: LaneRequest): Promise<Uint8Array>;
+  send(request: LaneRequest): Promise<readonly LaneVerdict[] | undefined>;
 }
 
 /** A run of blocks. */

@@ -20,7 +20,7 @@ import {
   type OperateRequest,
   type Shipment,
 } from "../ports/served-messages.ts";
-import { itemsInSlot, resultInSlot, slotKey } from "../ports/slots.ts";
+import { itemsOfResult, resultInSlot, slotKey } from "../ports/slots.ts";
 import { Window } from "./window.ts";
 import type { LockRanges } from "../keys/lock-ranges.ts";
 import type { Reads } from "../reading/reads.ts";
@@ -45,6 +45,8 @@ export interface Departure {
   /** Supplies a larger shipment at the last moment. Its answer is awaited even if `signal` aborts. */
   readonly gather?: () => Shipment;
 }
+
+type SentWrite = Pick<OperateRequest, "term" | "slot" | "sequence">;
 
 /** The operations that one member has sent. */
 export class Shipping {
@@ -109,7 +111,7 @@ export class Shipping {
     }
   }
 
-  /** The same for calls of the lane. Without verdicts, nothing was written. */
+  /** Like {@link ship}, for calls of the lane. An empty list means that nothing was written. */
   async shipCalls(lane: StoreLane, calls: readonly LaneCall[]): Promise<readonly LaneVerdict[]> {
     this.#sources.check();
     const slot = this.#slots.tryTake();
@@ -156,37 +158,44 @@ export class Shipping {
     try {
       const reply = await server.operate(request);
       if (reply.outcome !== OperateOutcome.otherTerm) return reply;
-      const items = itemsInSlot(
-        request,
-        await this.#readSlot(slotKey(this.#sources.ports.rid, request.slot)),
-      );
-      const wasExecuted = items !== undefined;
-      server.onResolved?.({ term: request.term, wasExecuted });
-      return wasExecuted ? { ...reply, outcome: OperateOutcome.done, items } : reply;
+      const result = await this.#resultAfterFailOver(request);
+      if (result === undefined) return reply;
+      return { ...reply, outcome: OperateOutcome.done, items: itemsOfResult(request, result) };
     } catch (cause) {
-      // A write to the server in this process has no slot. It has failed only if the receipt lacks its journal entry.
-      const items = this.#receipt && itemsInSlot(request, (await this.#receipt).slots.get(request.slot));
-      if (items !== undefined) return { outcome: OperateOutcome.done, items, served: [], parts: [] };
-      this.#sources.checkFailure();
-      throw new OutcomeUnknownError(request.term, { cause });
+      const items = itemsOfResult(request, await this.#resultInReceipt(request, cause));
+      return { outcome: OperateOutcome.done, items, served: [], parts: [] };
     }
   }
 
   async #send(lane: StoreLane, request: LaneRequest): Promise<readonly LaneVerdict[]> {
-    const { term, slot, sequence, calls } = request;
-    const { rid, server } = this.#sources.ports;
+    const { calls } = request;
     try {
-      const answer = await lane.send(request);
-      if (answer.length > 0) return decodeVerdicts(answer, calls.length);
-      const stored = resultInSlot(sequence, await this.#readSlot(slotKey(rid, slot)));
-      server?.onResolved?.({ term, wasExecuted: stored !== undefined });
-      return stored === undefined ? [] : decodeVerdicts(stored, calls.length);
+      const verdicts = await lane.send(request);
+      if (verdicts !== undefined) return verdicts;
+      const result = await this.#resultAfterFailOver(request);
+      return result === undefined ? [] : decodeVerdicts(result, calls.length);
     } catch (cause) {
-      const kept = this.#receipt && resultInSlot(sequence, (await this.#receipt).slots.get(slot));
-      if (kept !== undefined) return decodeVerdicts(kept, calls.length);
-      this.#sources.checkFailure();
-      throw new OutcomeUnknownError(term, { cause });
+      const kept = await this.#resultInReceipt(request, cause);
+      return decodeVerdicts(kept, calls.length);
     }
+  }
+
+  /** D7: reads the result that the former server has stored. Undefined if that server has not executed the write. */
+  async #resultAfterFailOver({ term, slot, sequence }: SentWrite): Promise<Uint8Array | undefined> {
+    const { rid, server } = this.#sources.ports;
+    const result = resultInSlot(sequence, await this.#readSlot(slotKey(rid, slot)));
+    server?.onResolved?.({ term, wasExecuted: result !== undefined });
+    return result;
+  }
+
+  /** W14: the result of a write whose request has failed. @throws unless the receipt proves that the write was executed. */
+  async #resultInReceipt(request: SentWrite, cause: unknown): Promise<Uint8Array> {
+    // A write to the server in this process has no slot. It has failed only if the receipt lacks its journal entry.
+    const result =
+      this.#receipt && resultInSlot(request.sequence, (await this.#receipt).slots.get(request.slot));
+    if (result !== undefined) return result;
+    this.#sources.checkFailure();
+    throw new OutcomeUnknownError(request.term, { cause });
   }
 
   async #readSlot(key: Key): Promise<Uint8Array | undefined> {

@@ -1,7 +1,7 @@
 /*
  * Carries the requests of the lane to the server (docs/protocols/lane.md).
  *
- * The socket is only a short cut. A request goes by the session while there is no socket, and again by the session if the socket ends or its
+ * The socket only saves time. A request goes by the session while there is no socket, and again by the session if the socket ends or its
  * answer is late (D44). So the session alone finds out that a server is silent, replaced, or has evicted this member.
  */
 import {
@@ -20,6 +20,7 @@ import {
   FrameReader,
   LANE_SECRET_BYTES,
   type LaneRequest,
+  type LaneVerdict,
   type StoreLane,
   verdictsFor,
 } from "@holdfast/item-store/internal";
@@ -31,8 +32,8 @@ import type { ServerLink } from "../link/server-link.ts";
 /** A member that makes only a few writes spares the socket. After each attempt to connect, the count doubles until one succeeds. */
 const REQUESTS_BEFORE_SOCKET = 4;
 
-/** An answer is late when it has been awaited at two looks that are this far apart. */
-const LOOK_MS = 50;
+/** An answer is late when it has been awaited at two ticks that are this far apart. */
+const TICK_MS = 50;
 
 /** An unused socket is closed after this time, because a process may have hundreds of volumes open. */
 const IDLE_MS = 10_000;
@@ -47,9 +48,11 @@ export interface LaneLinkOptions {
   readonly dial: () => Promise<ByteStream | undefined>;
 }
 
+type Answer = readonly LaneVerdict[] | undefined;
+
 interface Pending {
   readonly request: LaneRequest;
-  readonly resolve: (verdicts: Uint8Array | Promise<Uint8Array>) => void;
+  readonly resolve: (answer: Answer | Promise<Answer>) => void;
   wasSeen: boolean;
 }
 
@@ -64,7 +67,7 @@ export class LaneLink implements StoreLane {
   #requestsCount = 0;
   #connectAtCount = REQUESTS_BEFORE_SOCKET;
   #cancelTimer: Cancel | undefined;
-  #isLooking = false;
+  #isTicking = false;
   #isClosed = false;
 
   constructor(options: LaneLinkOptions) {
@@ -75,7 +78,7 @@ export class LaneLink implements StoreLane {
     return this.#options.operations.server === undefined;
   }
 
-  send(request: LaneRequest): Promise<Uint8Array> {
+  send(request: LaneRequest): Promise<Answer> {
     const stream = this.#term === request.term ? this.#stream : undefined;
     if (stream === undefined) {
       this.#requestsCount += 1;
@@ -85,7 +88,7 @@ export class LaneLink implements StoreLane {
     const frame = encodeRequest(request);
     if (stream.writeNow === undefined) stream.write(frame);
     else stream.writeNow(frame);
-    if (!this.#isLooking) this.#arm(LOOK_MS, this.#look);
+    if (!this.#isTicking) this.#arm(TICK_MS, this.#tick);
     return new Promise((resolve) => (this.#pending = { request, resolve, wasSeen: false }));
   }
 
@@ -101,8 +104,9 @@ export class LaneLink implements StoreLane {
     this.#disconnect();
   }
 
-  #bySession(request: LaneRequest): Promise<Uint8Array> {
-    return this.#options.link.request(Command.laneRequest, copyBytes(encodeRequest(request)));
+  async #bySession(request: LaneRequest): Promise<Answer> {
+    const encoded = await this.#options.link.request(Command.laneRequest, copyBytes(encodeRequest(request)));
+    return encoded.length === 0 ? undefined : decodeVerdicts(encoded, request.calls.length);
   }
 
   #repeat(): void {
@@ -111,17 +115,17 @@ export class LaneLink implements StoreLane {
     pending?.resolve(this.#bySession(pending.request));
   }
 
-  readonly #look = (): void => {
+  readonly #tick = (): void => {
     if (this.#pending?.wasSeen === true) this.#repeat();
     if (this.#pending === undefined) return this.#arm(IDLE_MS, this.#disconnect);
     this.#pending.wasSeen = true;
-    this.#arm(LOOK_MS, this.#look);
+    this.#arm(TICK_MS, this.#tick);
   };
 
   #arm(ms: number, action: () => void): void {
     const { clock } = this.#options;
     this.#cancelTimer?.();
-    this.#isLooking = action === this.#look;
+    this.#isTicking = action === this.#tick;
     this.#cancelTimer = clock.at(clock.now() + ms, action);
   }
 
@@ -191,10 +195,10 @@ export class LaneLink implements StoreLane {
 
   readonly #answered = (frame: Uint8Array): void => {
     const pending = this.#pending;
-    const verdicts = pending && verdictsFor(pending.request.sequence, frame);
-    if (pending === undefined || verdicts === undefined) return;
+    const encoded = pending && verdictsFor(pending.request.sequence, frame);
+    if (pending === undefined || encoded === undefined) return;
     // Malformed verdicts throw here, while the session can still repeat the request.
-    decodeVerdicts(verdicts, pending.request.calls.length);
+    const verdicts = decodeVerdicts(encoded, pending.request.calls.length);
     this.#pending = undefined;
     pending.resolve(verdicts);
   };
