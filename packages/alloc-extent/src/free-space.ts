@@ -546,6 +546,8 @@ export class FreeSpace {
   }
 
   async #cut(outer: Extent, inner: Extent): Promise<void> {
+    invariant(extentCovers(outer, inner), "only free blocks are handed out");
+    invariant(!this.#unsettled.overlaps(inner), "a freed block is handed out only after its commit");
     await this.#delete(outer);
     if (outer.start < inner.start) await this.#insert(extentBetween(outer.start, inner.start));
     if (extentEnd(inner) < extentEnd(outer))

@@ -9,6 +9,7 @@
  *
  * This is where the trees of the metadata get their blocks, the free-space tree included (see free-space.ts).
  */
+import { invariant } from "@holdfast/environment";
 import { type BrokenRules, checkNoBrokenRules } from "@holdfast/environment/stable";
 import { ExtentError, GrantExhaustedError } from "./errors.ts";
 import { type Extent, checkExtent, extentBetween, extentEnd, extentsOverlap } from "./extent.ts";
@@ -111,6 +112,7 @@ export class MetadataGrant {
   allocate(): bigint {
     const block = this.#available.takeFirstBlock();
     if (block === undefined) throw new GrantExhaustedError(this.grantedBlocks, this.pendingBlocks);
+    invariant(this.#grants.has(block), "metadata goes only to blocks that are granted in this term");
     return block;
   }
 
@@ -136,7 +138,10 @@ export class MetadataGrant {
 
   /** The record is durable. */
   commitDone(): void {
-    for (const extent of this.#unsettled.commitDone().extents()) this.#available.add(extent);
+    for (const extent of this.#unsettled.commitDone().extents()) {
+      invariant(this.#grants.has(extent.start), "a commit makes only granted blocks available");
+      this.#available.add(extent);
+    }
   }
 
   /** Captures the current state in O(1), so that it can be restored within the same commit. */

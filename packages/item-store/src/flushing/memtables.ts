@@ -481,12 +481,14 @@ export class Memtables {
   async #record(table: ItemTable, epoch: bigint, space: StoreSpace): Promise<void> {
     const { ports, journal, cache } = this.#options;
     const segments = await this.#shortage.retry(() => writeWithRetries(table, { ...ports, space }));
-    // Tried again with the same segments: blocks that a server was told of are not given back.
+    invariant(segments.length > 0, "an epoch is recorded with the segments that hold its items");
+    // Each attempt names the same segments. A server may have recorded them, so their blocks cannot be given back.
     await this.#shortage.retry(() => ports.recordSegments(segments, epoch));
     await this.#leaveDoubtfulHalf(epoch);
     await this.#options.size.cutBack(epoch);
     await this.#options.size.growIfBusy(epoch);
     // No await from here on: a reader sees the items in the frozen table, or in cache and manifest.
+    invariant(this.#frozen?.table === table, "a memtable stays readable until the manifest has its items");
     cache.adopt(table);
     journal.recorded(epoch);
     this.#frozen = undefined;

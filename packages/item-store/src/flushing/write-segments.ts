@@ -5,7 +5,7 @@
  * Extents are used as they come: short ones make more and smaller segments. A write that failed may land later: the
  * blocks of a segment that could not be finished are in doubt, and are given back as such. Those of finished ones are quiet.
  */
-import { BLOCK_BYTES, type BlockDevice, type Clock, DeviceError } from "@holdfast/environment";
+import { BLOCK_BYTES, type BlockDevice, type Clock, DeviceError, invariant } from "@holdfast/environment";
 import {
   type ItemPosition,
   leastSegmentBlocks,
@@ -155,9 +155,10 @@ async function writeLayer(
       buffer,
       hasCuts,
     });
+    let segment: SegmentRef;
     try {
       hasItem = await fill(writer, cursor, target.clock);
-      segments.push(await writer.finish());
+      segment = await writer.finish();
     } catch (error) {
       await writer.abandon();
       target.space.abandon?.(extent);
@@ -165,6 +166,11 @@ async function writeLayer(
     }
     rest = writer.unused;
     const usedBlocks = extent.lengthBlocks - (writer.unused?.lengthBlocks ?? 0);
+    invariant(
+      segment.extent.start === extent.start && segment.extent.lengthBlocks === usedBlocks,
+      "each block of an extent goes either to its segment or back to the pool",
+    );
+    segments.push(segment);
     remainingBytes = Math.max(0, remainingBytes - usedBlocks * BLOCK_BYTES);
   }
   return rest;

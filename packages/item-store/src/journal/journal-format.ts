@@ -25,7 +25,7 @@
  * the epoch, the index and the predecessor that its place wants. So neither a torn write, nor what an earlier epoch
  * or an earlier owner of the blocks left there, is ever taken for an entry.
  */
-import { BLOCK_BYTES } from "@holdfast/environment";
+import { BLOCK_BYTES, invariant } from "@holdfast/environment";
 import { STORED_VALUE_BYTES_MAX } from "@holdfast/segment/internal";
 import {
   KEY_BYTES,
@@ -199,6 +199,7 @@ export class EntryBuilder {
   finish(place: EntryPlace): { readonly block: Uint8Array; readonly checksum: number } {
     const sizeBytes = entrySizeBlocks(this.#end - HEADER_BYTES) * BLOCK_BYTES;
     const block = this.#bytes.subarray(0, sizeBytes);
+    invariant(block.length === sizeBytes, "an entry fits the buffer that was prepared for it");
     block.fill(0, this.#end);
     // Field by field: the codec would cost each commit a dozen functions. It reads what is written here.
     const view = this.#view;

@@ -219,12 +219,17 @@ export class Journal {
     const lengthBlocks = block.length / BLOCK_BYTES;
     const { itemsBytes } = this.entry;
     invariant(lengthBlocks <= this.freeBlocks, "a journal entry stays within its half");
+    invariant(this.#epoch - this.#recordedEpoch <= 2n, "an entry overwrites no epoch that is unrecorded");
     this.#isWriting = true;
     this.#before = this.#newest;
     this.#newest = { epoch: this.#epoch, address, checksum };
     const epoch = this.#epoch;
     const repeated = this.#canMove ? (): void => void this.#doubtfulEpochs.add(epoch) : undefined;
     const appended = (): Promise<void> => {
+      invariant(
+        this.#isWriting && this.#epoch === epoch,
+        "a write ends once, in the epoch in which it began",
+      );
       this.#isWriting = false;
       this.#usedBlocks += lengthBlocks;
       this.#itemsBytes += itemsBytes;

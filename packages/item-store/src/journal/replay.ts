@@ -7,7 +7,7 @@
  *
  * A loss of power may also leave a gap among entries that were not flushed. The replay ends there, and reports the entries behind it (W23).
  */
-import { BLOCK_BYTES, type BlockDevice, MIB, blockOffset } from "@holdfast/environment/internal";
+import { BLOCK_BYTES, type BlockDevice, blockOffset, invariant, MIB } from "@holdfast/environment/internal";
 import { STORED_VALUE_BYTES_MAX } from "@holdfast/segment/internal";
 import type { Key } from "@holdfast/wire-format";
 import { readBrokenEntry } from "./broken-entry.ts";
@@ -67,6 +67,7 @@ interface EpochEnd {
 export async function replayJournal(replay: JournalReplay): Promise<ReplayedJournal> {
   const { unrecorded, others } = await openHalves(replay);
   const lastEpoch = unrecorded.at(-1)?.parsed.epoch ?? replay.sinceEpoch;
+  invariant(lastEpoch - replay.sinceEpoch === BigInt(unrecorded.length), "a replay skips no epoch");
   const epoch = lastEpoch + 1n;
   const next = others.filter(({ half }) => half === halfOfEpoch(replay.region, epoch));
   const ends = [...unrecorded.slice(-1).map(endOf), ...next.map((half) => ({ ...half, epoch, endBlock: 0 }))];

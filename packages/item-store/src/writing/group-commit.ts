@@ -15,7 +15,15 @@
  * The first transaction may have to wait for space. It does so without the turn, so that locks can be written back, and transactions under
  * other locks pass it (overtaking.ts). Those calls that cannot pass limit its wait (hold-up.ts).
  */
-import { after, type Clock, DONE, type Mutex, settling, sleep } from "@holdfast/environment/internal";
+import {
+  after,
+  type Clock,
+  DONE,
+  invariant,
+  type Mutex,
+  settling,
+  sleep,
+} from "@holdfast/environment/internal";
 import { hasLifetime } from "@holdfast/segment/internal";
 import type { BlockWait } from "../flushing/block-wait.ts";
 import { CommitQueueFullError } from "../errors/store-errors.ts";
@@ -368,6 +376,11 @@ export class GroupCommit {
     if (this.#failure === undefined) this.#options.publish?.(group);
     // The store may have failed meanwhile; this group has then been rejected already.
     if (this.#failure !== undefined) return;
+    invariant(journal.epoch === this.#groupEnd.epoch, "a group enters the memtable of its own epoch");
+    invariant(
+      journal.entryCount === this.#groupEnd.entryCount,
+      "a group takes effect after its entry, and before the next",
+    );
     const cut = this.#options.cut();
     journal.renumber(cut);
     memtables.active.enterCut(cut);

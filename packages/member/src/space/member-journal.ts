@@ -5,7 +5,7 @@
  * it grows. It shrinks in place. The blocks that it leaves return to the pool, except doubtful ones.
  */
 import { JOURNAL_HALF_BLOCKS_MIN, type JournalHalf, type JournalRegion } from "@holdfast/item-store";
-import type { Logger } from "@holdfast/environment";
+import { invariant, type Logger } from "@holdfast/environment";
 import { Command, MoveJournalRequest, NoSpaceError } from "@holdfast/volume/internal";
 import type { MemberSpace } from "./member-space.ts";
 import type { ServerLink } from "../link/server-link.ts";
@@ -76,13 +76,17 @@ export class MemberJournal {
     }
   }
 
-  /** Moves such a half to blocks that were taken from the pool, or cuts it in place. */
+  /** Moves a half whose items are no longer needed to blocks that were taken from the pool, or cuts it in place. */
   async moveTo(half: JournalHalf, to: JournalHalf): Promise<JournalHalf> {
     const { space, link, log } = this.#options;
     await link.operation(Command.moveJournal, (operation) =>
       MoveJournalRequest.encode({ ...operation, from: half.start, to }),
     );
     const { first, second } = this.#region;
+    invariant(
+      half.start === first.start || half.start === second.start,
+      "the blocks that a journal leaves were one of its halves",
+    );
     this.#region = half.start === first.start ? { first: to, second } : { first, second: to };
     const isCut = to.start === half.start;
     space.put(isCut ? restOf(half, to.lengthBlocks) : half);

@@ -5,7 +5,7 @@
  * A change that fails, or that no commit could hold, is undone and affects no other change. A failed commit ends the reign: its outcome is
  * unknown, and only the next server can determine it.
  */
-import { type Deferred, deferred, type Logger, Mutex } from "@holdfast/environment";
+import { deferred, type Deferred, invariant, type Logger, Mutex } from "@holdfast/environment";
 import type { Leadership } from "@holdfast/quorum";
 import { VolumeState } from "@holdfast/volume";
 import type { VolumeTrees } from "./volume-trees.ts";
@@ -157,8 +157,10 @@ export class Committer {
     try {
       if (!trees.isDirty && !leadership.hasNews) return await leadership.check();
       const state = await trees.flush();
+      assertFollows(state, this.#committed);
       const seq = await leadership.commit(VolumeState.encode(state), address);
       log.debug({ event: "commit.recorded", term: leadership.term, seq }, "a commit is recorded");
+      invariant(trees.state === state, "the state does not change while its record is written");
       trees.recorded();
       this.#committed = state;
       this.#commits += 1;
@@ -173,4 +175,11 @@ export class Committer {
   #assertAlive(): void {
     if (this.#failure !== undefined) throw this.#failure.error;
   }
+}
+
+/** Members compare these counters with the values that they know. A lower value would hide a change from them. */
+function assertFollows(next: VolumeState, { manifestVersion, evictGeneration, cut }: VolumeState): void {
+  invariant(next.manifestVersion >= manifestVersion, "no commit lowers the version of the manifest");
+  invariant(next.evictGeneration >= evictGeneration, "no commit lowers the count of evictions");
+  invariant(next.cut >= cut, "no commit lowers the cut");
 }

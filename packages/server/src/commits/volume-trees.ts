@@ -135,7 +135,7 @@ export class VolumeTrees {
   #isResigning = false;
   #droppedElsewhere = 0;
   #reachedElsewhereCount = 0;
-  /** First blocks of the grants that were retired since {@link reachedElsewhere} looked. */
+  /** First blocks of the grants that were retired since {@link reachedElsewhere} ran. */
   readonly #newlyRetired: Set<bigint> = new Set();
 
   constructor(options: VolumeTreesOptions, opened: VolumeState) {
@@ -574,6 +574,7 @@ export class VolumeTrees {
       metadataGrants: this.#grants,
       free: this.free.counters,
     };
+    invariant(this.#dirtyNodes === 0, "the roots of a record reach every change");
     // This commit's record settles exactly the blocks freed and granted so far: no await may come before these two calls.
     this.#metadata.commitStarted();
     this.free.commitStarted();
