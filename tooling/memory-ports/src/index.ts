@@ -2,6 +2,7 @@ export * from "./device-image.ts";
 export * from "./manual-clock.ts";
 export * from "./memory-network.ts";
 export * from "./memory-session-ports.ts";
+export * from "./memory-shared-files.ts";
 export * from "./seeded-random.ts";
 export * from "./memory-datasets.ts";
 export * from "./memory-device.ts";

@@ -1,67 +1,18 @@
 /* A crowd in which `one` follows the range of "counter", and stories that each turn on one rule of following. */
-import { deferred, MIB, type SharedFiles } from "@holdfast/environment/internal";
+import { MemorySharedFiles } from "@holdfast/memory-ports";
+import { deferred, MIB } from "@holdfast/environment/internal";
 import { PATIENT, USUAL } from "../member/mixed-times.ts";
 import { textOf } from "../world/member-world.ts";
 import { type Contender, gather } from "./crowd.ts";
 
-/** Files in memory. */
-export class Kernel implements SharedFiles {
-  readonly named: Map<string, { bytes: Uint8Array }> = new Map();
-  /** The files that are not discarded. */
-  openCount = 0;
-  isFull = false;
-  onWrite: () => void = () => {};
-  /** What the next read finds in place of the file. */
-  #earlier: Uint8Array | undefined;
-  #newest: { bytes: Uint8Array } | undefined;
-  #fileCount = 0;
-
-  /** Later writes reach the newest file after its next read, as those of a process on another processor may. */
-  delayWrites(): void {
-    this.#earlier = this.#newest?.bytes.slice();
-  }
-
-  create(sizeBytes: number): ReturnType<SharedFiles["create"]> {
-    const [name, content] = [String((this.#fileCount += 1)), { bytes: new Uint8Array(sizeBytes) }];
-    this.named.set(name, content);
-    this.#newest = content;
-    this.openCount += 1;
-    return {
-      name,
-      write: (offset, bytes) => {
-        if (this.isFull) throw new Error("no space left");
-        content.bytes.set(bytes, offset);
-        this.onWrite();
-      },
-      hide: () => void this.named.delete(name),
-      discard: () => {
-        content.bytes = new Uint8Array(0);
-        this.named.delete(name);
-        this.openCount -= 1;
-      },
-    };
-  }
-
-  open(name: string): ReturnType<SharedFiles["open"]> {
-    const content = this.named.get(name);
-    const read = (offset: number, into: Uint8Array, length: number): boolean => {
-      const found = (this.#earlier ?? content?.bytes)?.subarray(offset, offset + length) ?? [];
-      this.#earlier = undefined;
-      into.set(found);
-      return found.length === length;
-    };
-    return content && { read, close: () => {} };
-  }
-}
-
 /** How a follower looks. */
 export type Way = "file" | "request";
 
-type Stage = Awaited<ReturnType<typeof gather>> & { readonly kernel: Kernel };
+type Stage = Awaited<ReturnType<typeof gather>> & { readonly kernel: MemorySharedFiles };
 
 /** "counter" is "0", and `one` follows it. */
 export async function followed(way: Way = "file", feedBytes = 65_536, timing = USUAL): Promise<Stage> {
-  const kernel = new Kernel();
+  const kernel = new MemorySharedFiles();
   const options = { sharedFiles: way === "file" ? kernel : undefined, storeLimits: { feedBytes } };
   const stage = await gather(3, 64 * MIB, (number) => (number === 1 ? { ...options, timing } : options));
   await stage.crowd.contend();

@@ -1,0 +1,100 @@
+/* The rules of following (docs/protocols/served-ranges.md), between two stores without members. */
+import { deferred } from "@holdfast/environment";
+import { describe, expect, test } from "vitest";
+import { FEED_BYTES, FollowingRig } from "./following-rig.ts";
+import { openMember } from "./world.ts";
+
+describe.each(["file", "request"] as const)("a follower that reads the feed by %s", (route) => {
+  test("D31: sees no write before its check has passed", async () => {
+    const rig = await FollowingRig.start(route);
+    const [reached, passed] = [deferred<void>(), deferred<void>()];
+    rig.host.checkCommitted = () => {
+      reached.resolve();
+      return passed.promise;
+    };
+
+    const put = rig.put("new");
+    await reached.promise;
+
+    expect(await rig.read()).toEqual({ value: "old", route });
+    passed.resolve();
+    await put;
+  });
+
+  test.each(["new", undefined])("D32, D33: sees a write as soon as it is answered: %s", async (value) => {
+    const rig = await FollowingRig.start(route);
+
+    await rig.put(value);
+
+    expect(await rig.read()).toEqual({ value, route });
+  });
+
+  test("D34: ships its reads while its lease is over", async () => {
+    const rig = await FollowingRig.start(route);
+
+    rig.guest.isLeaseValid = false;
+
+    expect(await rig.read()).toEqual({ value: "old", route: "shipped" });
+  });
+
+  test("D35: sees the write of a member that has taken the server's lock", async () => {
+    const rig = await FollowingRig.start(route);
+
+    await rig.put("elsewhere", openMember(rig.server, 3n));
+
+    expect(await rig.read()).toEqual({ value: "elsewhere", route: "shipped" });
+  });
+
+  test("D36: stops following when it leaves its server", async () => {
+    const rig = await FollowingRig.start(route);
+
+    rig.guest.store.leaveServer();
+
+    expect(await rig.read()).toEqual({ value: "old", route: "shipped" });
+  });
+
+  test("D38: sees the writes from before its start", async () => {
+    const rig = await FollowingRig.start(route);
+
+    expect(await rig.read()).toEqual({ value: "old", route });
+  });
+
+  test("keeps up through laps of the ring, flushes and merges", async () => {
+    const rig = await FollowingRig.start(route);
+
+    for (const letter of "abcdefghij") {
+      const value = letter.repeat(FEED_BYTES / 4);
+      await rig.put(value);
+      await rig.host.store.flush();
+      await rig.server.compact();
+      expect(await rig.read()).toEqual({ value, route });
+    }
+  });
+
+  test("D40: asks the server when the ring has lapped it", async () => {
+    const rig = await FollowingRig.start(route);
+
+    for (const letter of "abcde") await rig.put(letter.repeat(FEED_BYTES / 4));
+    await rig.put("new");
+
+    expect(await rig.read()).toEqual({ value: "new", route: "shipped" });
+  });
+
+  test("sees a write that is too long for the ring", async () => {
+    const rig = await FollowingRig.start(route);
+    const value = "x".repeat(FEED_BYTES);
+
+    await rig.put(value);
+
+    expect(await rig.read()).toEqual({ value, route: "shipped" });
+  });
+});
+
+test("D37: a follower turns to requests when the server cannot write the file", async () => {
+  const rig = await FollowingRig.start("file");
+  rig.files.isFull = true;
+
+  await rig.put("new");
+
+  expect(await rig.read()).toEqual({ value: "new", route: "request" });
+});
