@@ -20,7 +20,7 @@ import {
 import type { OpenedBlockDevice } from "../opened-block-device.ts";
 import type { NbdConnection } from "./connection.ts";
 import { GuardedPieces } from "./guarded-pieces.ts";
-import { Lane } from "./lane.ts";
+import { Channel } from "./channel.ts";
 import { NbdServerError } from "./nbd-error.ts";
 import { Piece, type Verb } from "./piece.ts";
 import { PieceQueue } from "./piece-queue.ts";
@@ -101,7 +101,7 @@ export class NbdDevice implements OpenedBlockDevice {
   readonly isReadOnly: boolean;
   readonly identity: string;
   readonly #facts: NbdDeviceFacts;
-  readonly #lanes: readonly Lane[];
+  readonly #channels: readonly Channel[];
   readonly #queue: PieceQueue = new PieceQueue();
   readonly #guarded: GuardedPieces = new GuardedPieces({
     passed: (pieces) => this.#again(pieces),
@@ -131,9 +131,9 @@ export class NbdDevice implements OpenedBlockDevice {
     this.identity = facts.identity;
     this.#facts = facts;
     this.#rangeBytesMax = { trim: facts.rangeBytesMax, zeroing: facts.rangeBytesMax };
-    this.#lanes = Array.from({ length: facts.connectionsCount }, () => this.#newLane());
-    this.#lanes[0]?.adopt(first);
-    for (const lane of this.#lanes) lane.start();
+    this.#channels = Array.from({ length: facts.connectionsCount }, () => this.#newChannel());
+    this.#channels[0]?.adopt(first);
+    for (const channel of this.#channels) channel.start();
   }
 
   /** How often a connection was lost. */
@@ -201,7 +201,7 @@ export class NbdDevice implements OpenedBlockDevice {
     });
     if (found === undefined || found <= this.sizeBytes) return;
     this.sizeBytes = found;
-    for (const lane of this.#lanes) lane.replace();
+    for (const channel of this.#channels) channel.replace();
   }
 
   /** One range after the other, in halves of what the server calls too long: not every server tells its limit. */
@@ -227,9 +227,9 @@ export class NbdDevice implements OpenedBlockDevice {
     }
   }
 
-  #newLane(): Lane {
+  #newChannel(): Channel {
     const { url, log } = this.#facts;
-    return new Lane({
+    return new Channel({
       url,
       log,
       dial: (signal) => this.#facts.dial(signal),
@@ -328,7 +328,7 @@ export class NbdDevice implements OpenedBlockDevice {
   /** The connection with the fewest requests among those with room. */
   #freeConnection(lengthBytes: number): NbdConnection | undefined {
     let best: NbdConnection | undefined;
-    for (const { active } of this.#lanes) {
+    for (const { active } of this.#channels) {
       if (active === undefined || !active.hasRoom(lengthBytes)) continue;
       if (best === undefined || active.inFlightCount < best.inFlightCount) best = active;
     }
@@ -393,7 +393,7 @@ export class NbdDevice implements OpenedBlockDevice {
   }
 
   #sweep(nowMs: number): void {
-    for (const lane of this.#lanes) lane.sweep(nowMs, this.#facts.requestTimeoutMs);
+    for (const channel of this.#channels) channel.sweep(nowMs, this.#facts.requestTimeoutMs);
     if (this.#hasAnswered) this.#lastAnswerMs = nowMs;
     this.#hasAnswered = false;
     // One that was sent has had its time, whatever else was answered: it may be what ends each connection.
@@ -401,7 +401,7 @@ export class NbdDevice implements OpenedBlockDevice {
     const late = this.#queue.removeUnless(
       ({ deadlineMs, isSent }) => deadlineMs > nowMs || !(isSent || isStuck),
     );
-    for (const piece of late) this.#failLate(piece, this.#lanes[0]?.lastFailure);
+    for (const piece of late) this.#failLate(piece, this.#channels[0]?.lastFailure);
     for (const piece of this.#guarded.removeUnless(({ deadlineMs }) => deadlineMs > nowMs))
       this.#failLate(piece, new Error("its writer could not confirm that it may still write"));
   }
@@ -415,7 +415,7 @@ export class NbdDevice implements OpenedBlockDevice {
   }
 
   async #close(): Promise<void> {
-    if (this.#lanes.every(({ active }) => active === undefined)) this.#failQueue();
+    if (this.#channels.every(({ active }) => active === undefined)) this.#failQueue();
     if (this.#unsettledCount > 0) {
       let timer: Timer | undefined;
       await new Promise<void>((resolve) => {
@@ -425,7 +425,7 @@ export class NbdDevice implements OpenedBlockDevice {
       clearTimeout(timer);
     }
     this.#failQueue();
-    await Promise.all(this.#lanes.map((lane) => lane.close()));
+    await Promise.all(this.#channels.map((channel) => channel.close()));
     clearTimeout(this.#sweepTimer);
   }
 

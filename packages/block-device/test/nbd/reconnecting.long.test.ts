@@ -7,7 +7,7 @@ import { type Deferred, deferred } from "@holdfast/environment";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { openNbdDevice } from "../../src/index.ts";
 import { IN_FLIGHT_COUNT_MAX } from "../../src/nbd/connection.ts";
-import { REFUSING_CONNECTIONS_MAX } from "../../src/nbd/lane.ts";
+import { REFUSING_CONNECTIONS_MAX } from "../../src/nbd/channel.ts";
 import { PIECES_WAITING_MAX } from "../../src/nbd/nbd-device.ts";
 import { COMMAND, ESHUTDOWN } from "../../src/nbd/protocol.ts";
 import { obey, openScripted, socketPath } from "./scripted-device.ts";

@@ -13,7 +13,7 @@
  * a flush has ended or the range was dropped since. Otherwise a slow reader could bring back an item whose deletion had been flushed and
  * had left the cache.
  *
- * Where gets name text keys, an item stands on a generation's shelf in place of its table, and is found before the memtables are asked. So
+ * Where gets name text keys, an item is in a generation's text table instead of its item table, and is found before the memtables are asked. So
  * it has no stamp: it is cached in the step that reads it, and forgotten in the step that writes its key or drops its range.
  */
 import { STORED_VALUE_BYTES_MAX } from "@holdfast/segment/internal";
@@ -21,7 +21,13 @@ import { compareBytes, type Key, type KeyRange } from "@holdfast/wire-format/int
 import { ItemTable, hashKey } from "../memtable/item-table.ts";
 import type { CachedRange, LockRanges } from "../keys/lock-ranges.ts";
 import { textIn } from "../keys/text-key.ts";
-import { heapBytesOf, SHELF_SLOTS, SHELF_VALUE_BYTES_MAX, type TextIndex, TextShelf } from "./text-shelf.ts";
+import {
+  heapBytesOf,
+  TEXT_TABLE_SLOTS,
+  TEXT_VALUE_BYTES_MAX,
+  type TextIndex,
+  TextTable,
+} from "./text-table.ts";
 
 /** Default limit of the cache, 64 MiB. */
 export const READ_CACHE_BYTES_MAX: number = 64 * 1024 * 1024;
@@ -54,7 +60,7 @@ interface Generation {
   /** Counts up. */
   readonly number: number;
   readonly table: ItemTable;
-  readonly shelf: TextShelf;
+  readonly textTable: TextTable;
   /** Stamp of all rows; undefined: each row has its own. */
   readonly stamp: number | undefined;
 }
@@ -144,18 +150,18 @@ export class ReadCache {
     const entry = texts.get(text);
     if (entry === undefined) return UNKNOWN;
     this.findsTotal += 1;
-    const index = (this.#generationCount - (entry % SHELF_SLOTS)) % SHELF_SLOTS;
-    const value = (this.#generations[index] as Generation).shelf.valueAt(entry);
-    if (index > 1 && this.#isLeaving(index)) this.#shelve(texts, text, value);
+    const index = (this.#generationCount - (entry % TEXT_TABLE_SLOTS)) % TEXT_TABLE_SLOTS;
+    const value = (this.#generations[index] as Generation).textTable.valueAt(entry);
+    if (index > 1 && this.#isLeaving(index)) this.#addByText(texts, text, value);
     return value;
   }
 
   /** Caches the newest value of a key, read in this step, for {@link findText}. False if it is not kept. @param text - From {@link textIn}. */
   addText(text: string | undefined, value: Uint8Array | undefined, { texts }: CachedRange): boolean {
-    if (text === undefined || texts === undefined || (value?.length ?? 0) > SHELF_VALUE_BYTES_MAX)
+    if (text === undefined || texts === undefined || (value?.length ?? 0) > TEXT_VALUE_BYTES_MAX)
       return false;
     if (this.#bytesMax === 0 || this.#textHeapBytes >= this.textHeapBytesMax) return false;
-    this.#shelve(texts, text, value);
+    this.#addByText(texts, text, value);
     return true;
   }
 
@@ -288,9 +294,9 @@ export class ReadCache {
     this.#grown();
   }
 
-  #shelve(texts: TextIndex, text: string, value: Uint8Array | undefined): void {
+  #addByText(texts: TextIndex, text: string, value: Uint8Array | undefined): void {
     const { size } = texts;
-    this.#newest().shelf.put(texts, text, value);
+    this.#newest().textTable.put(texts, text, value);
     if (texts.size > size) this.#textHeapBytes += heapBytesOf(text);
     this.#grown();
   }
@@ -312,7 +318,7 @@ export class ReadCache {
 
   #add(table: ItemTable, stamp: number | undefined): Generation {
     const number = (this.#generationCount += 1);
-    const generation = { number, table, shelf: new TextShelf(number % SHELF_SLOTS), stamp };
+    const generation = { number, table, textTable: new TextTable(number % TEXT_TABLE_SLOTS), stamp };
     this.#generations.unshift(generation);
     return generation;
   }
@@ -327,11 +333,11 @@ export class ReadCache {
   }
 
   #dropOldest(): void {
-    const { shelf } = this.#generations.pop() as Generation;
-    this.#textHeapBytes -= shelf.clear();
+    const { textTable } = this.#generations.pop() as Generation;
+    this.#textHeapBytes -= textTable.clear();
   }
 }
 
-function sizeOf({ table, shelf }: Generation): number {
-  return table.sizeBytes + shelf.sizeBytes;
+function sizeOf({ table, textTable }: Generation): number {
+  return table.sizeBytes + textTable.sizeBytes;
 }

@@ -1,4 +1,4 @@
-/* The way of a dataset's puts and deletions into the lane, for layers that keep the order of calls themselves (D42). */
+/* Offers a dataset's puts and deletions to the lane. The calling layer must keep the order of calls itself (D42). */
 import { HoldfastError, isRangeError, isTypeError } from "@holdfast/environment/internal";
 import { hasValidEnd, isPermanent } from "../lifetimes/lifetime-arguments.ts";
 import { FRAME_BYTES_MAX, FRAME_CALLS_MAX } from "../ports/lane-frames.ts";

@@ -42,7 +42,7 @@ export interface Sight {
   readonly position: number;
   /** On the wall clock. */
   readonly nowMs: number;
-  /** Of this member's manifest before the look. A later one may have writes that the look did not find. */
+  /** The version of this member's manifest before the look. A later version may have writes that the look did not find. */
   readonly version: bigint;
 }
 
@@ -61,7 +61,7 @@ export class Following {
   #isOver = false;
   #isLookShared = false;
 
-  /** The manifest is newer than `start`. */
+  /** The member must have refreshed its manifest since it got `start`. */
   constructor(start: FeedStart, sources: FollowingSources) {
     const { ports, link, ranges, segments, cache } = sources;
     this.feed = start.feed;

@@ -40,7 +40,7 @@ export class Overlay implements FeedSink {
   #epoch = 0;
   #version = 0n;
 
-  /** The manifest is newer than `start`. */
+  /** The member must have refreshed its manifest since it got `start`. */
   constructor(start: FeedStart, ranges: LockRanges, cache: ReadCache) {
     this.#ranges = ranges;
     this.#cache = cache;

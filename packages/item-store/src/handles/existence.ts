@@ -65,7 +65,7 @@ export function duringAll<T>(
   return from(0);
 }
 
-/** The life of a dataset in a store. Undefined without a server, where no dataset is destroyed. */
+/** Tracks whether a dataset of a store exists. Undefined without a server, where no dataset is destroyed. */
 export function existenceOf(
   { directory, gates }: { readonly directory?: DatasetDirectory | undefined; readonly gates?: DatasetGates },
   name: string,

@@ -25,14 +25,14 @@ export async function getMany(
   const values = own.map((): Uint8Array | undefined => undefined);
   const unread = own.entries();
   let isOver = false;
-  const lane = async (): Promise<void> => {
+  const worker = async (): Promise<void> => {
     for (const [index, key] of unread) {
       if (isOver) return;
       values[index] = await get(key, given[index] as Bytes);
     }
   };
   try {
-    await Promise.all(Array.from({ length: Math.min(own.length, READS_AT_ONCE_MAX) }, lane));
+    await Promise.all(Array.from({ length: Math.min(own.length, READS_AT_ONCE_MAX) }, worker));
     return values;
   } finally {
     isOver = true;

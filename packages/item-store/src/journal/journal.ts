@@ -69,10 +69,10 @@ export class Journal {
   #usedBlocks = 0;
   /** Bytes of items in the entries of this epoch. */
   #itemsBytes = 0;
-  /** Of the halves that have moved. */
+  /** The capacity in blocks of each half that has moved. */
   readonly #capacities: WeakMap<JournalHalf, number> = new WeakMap();
   #isWriting = false;
-  /** Entries of all epochs: those that are written, those of them that are stable, and those that a later entry calls stable. */
+  /** Three counts over all epochs: written entries, stable entries, and entries that a later entry marks as stable. */
   #writtenCount = 0;
   #flushedCount = 0;
   #provenCount = 0;
@@ -87,7 +87,7 @@ export class Journal {
   readonly #readBackView: DataView = new DataView(this.#readBack.buffer);
 
   /**
-   * A journal that nothing was written to under this rid.
+   * Creates an empty journal. The region must hold no entry with this rid.
    *
    * @throws RangeError when a half is smaller or greater than the limits.
    */
@@ -152,7 +152,7 @@ export class Journal {
     return this.#provenCount < Math.min(this.#flushedCount, this.#writtenCount - 1);
   }
 
-  /** Where an epoch stands, or would stand. */
+  /** The half that holds an epoch, or will hold it. */
   half(epoch: bigint): JournalHalf {
     return halfOfEpoch(this.#region, epoch);
   }

@@ -40,7 +40,7 @@ const ADVICE_MAX = 4096;
 /** Advice of this age is still passed on to the next server. Finding contention again would cost hand-overs in every range. */
 const INHERITED_MS_MAX = 10_000;
 
-/** Times that one call is shipped without a result before it insists. */
+/** A call is shipped at most this many times without a result. Then it takes its locks. */
 const ROUNDS_MAX = 4;
 
 /** From this many locks on, a call asks for them together. */
@@ -52,7 +52,7 @@ export interface Call extends Departure, Omit<Locking, "signal"> {
   readonly mayFollow?: boolean;
 }
 
-/** The locks that a call wants. Without a shipment, no part of a range will do. */
+/** The locks that a call wants. A call without a shipment needs the locks of whole ranges, not of parts. */
 type Wish = Pick<Call, "wanted" | "signal"> & { readonly shipment: Shipment | undefined };
 
 /** The locks for a call, or its result from the server: `done` or `conflict`. */
@@ -199,7 +199,7 @@ export class Router {
     return true;
   }
 
-  /** The same for one range. */
+  /** True if the range is served, and this member lacks its lock. */
   isShipped({ range }: CachedRange, mode: LockMode): boolean {
     if (!this.#advice.has(range.id)) return false;
     const hold = this.#ports.locks.tryAcquire(range, mode);
@@ -264,7 +264,7 @@ export class Router {
     return hold;
   }
 
-  /** It takes no lock: after any other answer than the values, each read finds its own route. */
+  /** Ships several reads without taking a lock. If the server returns no values, each read finds its own route. */
   async #readTogether(keys: readonly Key[], range: CachedRange): Promise<readonly Operation[] | undefined> {
     const { server } = this.#ports;
     if (server === undefined) return undefined;
@@ -280,7 +280,7 @@ export class Router {
     return reply.items;
   }
 
-  /** It takes no lock: after any other answer than `done`, each transaction finds its own route. */
+  /** Ships a write without taking a lock. Unless the answer is `done`, the caller must find another route. */
   async #commit(
     shipment: Shipment,
     ranges: Iterable<CachedRange>,
@@ -302,7 +302,7 @@ export class Router {
     for (const start of served) this.#advise(lockIdOf({ start, end: start }));
   }
 
-  /** Apart from {@link tryRead}, so that a warm read allocates no closure. */
+  /** Separate from {@link tryRead}, so that a warm read allocates no closure. */
   #tryReadPart(key: Key, { range }: CachedRange): StoreLockHold | undefined {
     return this.parts.tryAcquire(range, "read", () => [key]);
   }

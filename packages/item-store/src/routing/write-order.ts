@@ -80,18 +80,18 @@ export class WriteOrder {
   }
 
   #append(write: Write, names: string[]): void {
-    const lane = this.#laneOf(write.call);
-    if (lane !== undefined) names.push(lane);
+    const family = this.#servedFamilyOf(write.call);
+    if (family !== undefined) names.push(family);
     // A write that must wait for a lock shares no buffer with writes that need other locks.
-    const shared = lane ?? (names.length === 1 ? names[0] : undefined);
+    const shared = family ?? (names.length === 1 ? names[0] : undefined);
     const last = shared === undefined ? undefined : this.#queues.lastOf(shared);
-    const isAlike = last !== undefined && (lane !== undefined || last.names.length === 1);
+    const isAlike = last !== undefined && (family !== undefined || last.names.length === 1);
     if (isAlike && this.#queues.widen(last, names)) last.item.add(write);
     else void this.#empty(this.#queues.enter(names, new Set([write])));
   }
 
   /** The name that the served ranges of a dataset have in common, if the write can be shipped. */
-  #laneOf({ wanted, shipment }: WriteCall): string | undefined {
+  #servedFamilyOf({ wanted, shipment }: WriteCall): string | undefined {
     for (const range of wanted.keys())
       if (this.#router.isServed(range)) return isShippable(shipment) ? familyOf(range.range) : undefined;
     return undefined;

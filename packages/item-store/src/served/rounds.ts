@@ -40,7 +40,7 @@ export interface LockedWrite extends Watcher {
   readonly reads: readonly NamedItem[];
   readonly ranges: readonly RangeRead[];
   readonly alive: SeenAlive | undefined;
-  /** Its slot is among them. */
+  /** Includes the write to the caller's slot. */
   readonly writes: readonly NamedItem[];
   readonly usesReserve: boolean;
   readonly itemsBytes: number;
@@ -53,14 +53,14 @@ export interface LockedWrite extends Watcher {
   isLive(): boolean;
   /** Told why a read or the journal's queue has failed it. */
   onError(error: unknown): void;
-  /** The first call counts. An error has ended the store, and the outcome is unknown (D10). */
+  /** Reports the outcome; only the first call counts. An error means that the store has ended and the outcome is unknown (D10). */
   end(outcome: Verdict | { readonly error: unknown }): void;
 }
 
 /** What rounds work with. */
 export type RoundSources = TransactionSources;
 
-/** With its rows, a write takes less than so many times its own bytes. */
+/** A write with its rows in a watch's log is less than this many times as large as the write alone. */
 export const LOGGED_GROWTH = 3;
 
 const NO_LOCKS: HeldLocks = new Map();

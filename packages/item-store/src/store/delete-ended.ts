@@ -32,7 +32,7 @@ export interface Deleting {
 export async function deleteEnded(keys: readonly Key[], deleting: Deleting): Promise<void> {
   const { store, life, ends, signal } = deleting;
   const batches = batchesOf(keys, deleting);
-  const lane = async (): Promise<void> => {
+  const worker = async (): Promise<void> => {
     for await (const batch of batches) {
       const body = async (transaction: Transaction): Promise<void> => {
         for (const key of batch) if (endedBytes(await transaction.get(key), ends) > 0) transaction.del(key);
@@ -41,7 +41,7 @@ export async function deleteEnded(keys: readonly Key[], deleting: Deleting): Pro
       await (life?.during(commit, signal) ?? commit());
     }
   };
-  await Promise.all(Array.from({ length: BATCHES_AT_ONCE }, lane));
+  await Promise.all(Array.from({ length: BATCHES_AT_ONCE }, worker));
 }
 
 /** Leaves out the keys that live on: their writers would keep overtaking the transaction. */

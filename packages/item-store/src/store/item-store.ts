@@ -260,7 +260,7 @@ export class ItemStore implements LiveStore {
       try {
         const value = await this.#parts.reads.get(key, range);
         this.#check();
-        // Looked at after the data was fetched: a pause in between may have outlived the lease.
+        // The lease is checked after the fetch, because it may have ended while the process was paused.
         if (lease.isValid) return value;
       } finally {
         hold.release();

@@ -15,7 +15,7 @@ import type { OpenSegments } from "../reading/open-segments.ts";
 import type { StorePorts } from "../ports/store-ports.ts";
 import { ALL_KEYS } from "../keys/key-ranges.ts";
 import { datasetOf, hasUserKey, USER_KEY_OFFSET } from "../keys/user-key.ts";
-import { SegmentAgenda, TableAgenda } from "./agendas.ts";
+import { SegmentExpiryIndex, TableExpiryIndex } from "./expiry-indexes.ts";
 import { deleteEnded } from "./delete-ended.ts";
 import type { Ends, Lifetimes } from "../lifetimes/lifetimes.ts";
 import type { LifetimePorts } from "../types/lifetimes.ts";
@@ -30,7 +30,7 @@ const RETRY_MS = 5000;
 /** How long a closing server goes on, so that space also returns on a volume that only short programs open. */
 const FINISH_MS = 200;
 
-/** Keys that all agendas of segments remember together, and the bounds for one. Fewer keys mean more reading. */
+/** Keys that all expiry indexes of segments remember together, and the bounds for one. Fewer keys mean more reading. */
 const KEPT_KEYS = { total: 131_072, min: 16, max: 4096 };
 
 /** Remembered keys that one round takes. Beyond it the segments are read, one in each round. */
@@ -50,8 +50,8 @@ export interface ReaperSources {
 export class Reaper {
   readonly #sources: ReaperSources;
   readonly #stop: Aborter = makeAborter();
-  #tables: WeakMap<ItemTable, TableAgenda> = new WeakMap();
-  #segments: Map<bigint, SegmentAgenda> = new Map();
+  #tables: WeakMap<ItemTable, TableExpiryIndex> = new WeakMap();
+  #segments: Map<bigint, SegmentExpiryIndex> = new Map();
   #manifestVersion: bigint | undefined;
   /** Datasets whose ended rows were passed over, and when to ask about them again. */
   readonly #postponed: Map<bigint, number> = new Map();
@@ -109,12 +109,12 @@ export class Reaper {
   async #round(): Promise<boolean> {
     await this.#resumePostponed();
     await this.#followManifest();
-    const agendas = [...this.#followTables(), ...this.#segments.values()];
-    const owners = new Set(agendas.flatMap((agenda) => [...agenda.owners]));
+    const indexes = [...this.#followTables(), ...this.#segments.values()];
+    const owners = new Set(indexes.flatMap((index) => [...index.owners]));
     const ends = await this.#sources.lifetimes.ends(owners, this.#stop.signal);
-    const share = Math.max(KEPT_KEYS.min, ROUND_KEYS / agendas.length);
+    const share = Math.max(KEPT_KEYS.min, ROUND_KEYS / indexes.length);
     await this.#delete(
-      agendas.flatMap((agenda) => agenda.take(ends, share)),
+      indexes.flatMap((index) => index.take(ends, share)),
       ends,
     );
     const segment = this.#chooseSegment(ends);
@@ -122,12 +122,12 @@ export class Reaper {
     return segment !== undefined;
   }
 
-  #followTables(): readonly TableAgenda[] {
+  #followTables(): readonly TableExpiryIndex[] {
     return this.#sources.tables().map((table) => {
-      const agenda = this.#tables.get(table) ?? new TableAgenda(table);
-      this.#tables.set(table, agenda);
-      agenda.catchUp();
-      return agenda;
+      const index = this.#tables.get(table) ?? new TableExpiryIndex(table);
+      this.#tables.set(table, index);
+      index.catchUp();
+      return index;
     });
   }
 
@@ -139,34 +139,34 @@ export class Reaper {
     if (version === this.#manifestVersion) return;
     const known = this.#segments;
     const refs = view.sourcesIn(ALL_KEYS).filter(({ firstEndMs }) => firstEndMs !== undefined);
-    this.#segments = new Map(refs.map((ref) => [ref.id, known.get(ref.id) ?? new SegmentAgenda(ref)]));
+    this.#segments = new Map(refs.map((ref) => [ref.id, known.get(ref.id) ?? new SegmentExpiryIndex(ref)]));
     this.#manifestVersion = version;
   }
 
   /** At random, or a series of short programs would all spend their time on the same rows, which are deleted already. */
-  #chooseSegment(ends: Ends): SegmentAgenda | undefined {
+  #chooseSegment(ends: Ends): SegmentExpiryIndex | undefined {
     const { clock, random } = this.#sources.ports;
     const now = clock.now();
     const due = [...this.#segments.values()].filter(
-      (agenda) => agenda.restsUntilMs <= now && agenda.needsReading(ends),
+      (index) => index.restsUntilMs <= now && index.needsReading(ends),
     );
     if (due.length === 0) return undefined;
-    return due.find((agenda) => agenda.mayHaveLostOwner(ends)) ?? due[random.u32() % due.length];
+    return due.find((index) => index.mayHaveLostOwner(ends)) ?? due[random.u32() % due.length];
   }
 
-  async #read(agenda: SegmentAgenda, ends: Ends): Promise<readonly Key[]> {
+  async #read(index: SegmentExpiryIndex, ends: Ends): Promise<readonly Key[]> {
     const { readers, ports } = this.#sources;
     const { total, min, max } = KEPT_KEYS;
     const keptMax = Math.min(Math.max(min, Math.floor(total / this.#segments.size)), max);
     try {
-      const reader = readers.find(agenda.ref) ?? (await readers.open(agenda.ref));
-      return await agenda.read(reader.stream(ALL_KEYS), { ends, keptMax, pause: () => this.#pause() });
+      const reader = readers.find(index.ref) ?? (await readers.open(index.ref));
+      return await index.read(reader.stream(ALL_KEYS), { ends, keptMax, pause: () => this.#pause() });
     } catch (error) {
       if (!(error instanceof StaleSegmentError)) throw error;
       // The rows of a merged segment are in others by now. A damaged one must not hold up the rest.
-      agenda.restsUntilMs = ports.clock.now() + RETRY_MS;
+      index.restsUntilMs = ports.clock.now() + RETRY_MS;
       await this.#followManifest();
-      if (this.#segments.has(agenda.ref.id)) this.#warn(error);
+      if (this.#segments.has(index.ref.id)) this.#warn(error);
       return [];
     }
   }
@@ -204,7 +204,7 @@ export class Reaper {
     }
   }
 
-  /** New agendas report all ended rows again. */
+  /** New expiry indexes report all ended rows again. */
   #startOver(): void {
     this.#tables = new WeakMap();
     this.#forgetSegments();

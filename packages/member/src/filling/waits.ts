@@ -39,7 +39,7 @@ interface Reader extends Deferred<WaitReply> {
   readonly onWait: FetchOptions["onWait"];
 }
 
-interface Lane {
+interface Tier {
   readonly queued: Set<Wait>;
   freeCount: number;
 }
@@ -58,7 +58,7 @@ export class Waits {
   readonly #clock: Clock;
   readonly #waits: Map<string, Wait> = new Map();
   /** Waits that last must keep out neither new readers nor those that can go on with a stale version. */
-  readonly #lanes: Readonly<Record<"stale" | "first" | "again", Lane>> = {
+  readonly #tiers: Readonly<Record<"stale" | "first" | "again", Tier>> = {
     stale: { queued: new Set(), freeCount: HELD_WAITS_MAX / 4 },
     first: { queued: new Set(), freeCount: HELD_WAITS_MAX / 4 },
     again: { queued: new Set(), freeCount: HELD_WAITS_MAX / 2 },
@@ -120,7 +120,7 @@ export class Waits {
     };
     this.#waits.set(key, wait);
     wait.readers.add(reader);
-    if (wait.readers.size === 1) this.#lanes[wish.hasStale === true ? "stale" : "first"].queued.add(wait);
+    if (wait.readers.size === 1) this.#tiers[wish.hasStale === true ? "stale" : "first"].queued.add(wait);
     this.#sendQueued();
     return wait;
   }
@@ -136,25 +136,25 @@ export class Waits {
 
   /** False if the wait was already over. */
   #forget(wait: Wait): boolean {
-    for (const { queued } of Object.values(this.#lanes)) queued.delete(wait);
+    for (const { queued } of Object.values(this.#tiers)) queued.delete(wait);
     return this.#waits.get(wait.key) === wait && this.#waits.delete(wait.key);
   }
 
   #sendQueued(): void {
-    for (const lane of Object.values(this.#lanes)) {
-      for (const wait of lane.queued) {
-        if (lane.freeCount === 0) break;
-        lane.queued.delete(wait);
-        void this.#ask(wait, lane);
+    for (const tier of Object.values(this.#tiers)) {
+      for (const wait of tier.queued) {
+        if (tier.freeCount === 0) break;
+        tier.queued.delete(wait);
+        void this.#ask(wait, tier);
       }
     }
   }
 
-  async #ask(wait: Wait, lane: Lane): Promise<void> {
-    lane.freeCount -= 1;
+  async #ask(wait: Wait, tier: Tier): Promise<void> {
+    tier.freeCount -= 1;
     this.#lastTicket += 1;
     wait.ticket = this.#lastTicket;
-    const waitedMs = lane === this.#lanes.again ? Math.round(this.#clock.now() - wait.sinceMs) : 0;
+    const waitedMs = tier === this.#tiers.again ? Math.round(this.#clock.now() - wait.sinceMs) : 0;
     try {
       const request = { ...wait.wish, store: this.#link.store, ticket: wait.ticket, waitedMs };
       this.#answered(
@@ -165,7 +165,7 @@ export class Waits {
       this.#forget(wait);
       for (const reader of wait.readers) reader.reject(error);
     }
-    lane.freeCount += 1;
+    tier.freeCount += 1;
     this.#sendQueued();
   }
 
@@ -179,10 +179,10 @@ export class Waits {
     if (this.#clock.now() >= this.#nextNoticeMs) {
       this.#nextNoticeMs = this.#clock.now() + QUEUED_NOTICE_MS;
       const message = `earlier reads of this process wait: ${reply.cause.message}`;
-      for (const { queued } of Object.values(this.#lanes))
+      for (const { queued } of Object.values(this.#tiers))
         for (const other of queued) this.#tell(other, { ...reply.cause, message });
     }
-    this.#lanes.again.queued.add(wait);
+    this.#tiers.again.queued.add(wait);
     this.#tell(wait, reply.cause);
   }
 

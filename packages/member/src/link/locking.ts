@@ -44,7 +44,7 @@ export interface LockClientOptions {
   /** Command number of a LOCK that may be refused as served. By default every request insists. */
   readonly commandLockUnlessServed?: number;
   /** How long a fetched lock is used before a revocation is handled, in milliseconds; 0 by default. */
-  readonly tenureMs?: number;
+  readonly holdTimeMs?: number;
   /** Idle locks kept before the oldest is given back, one per acquire. */
   readonly idleLimit: number;
   /**

@@ -32,7 +32,7 @@ import { CALL_OVERLOADED, RequestError } from "@holdfast/net-reliable";
 import { equalBytes, type KeyRange } from "@holdfast/wire-format/internal";
 import type { LockClientDriver, LockClientOptions, LockClientStats, LockHold } from "../link/locking.ts";
 import { Refusal, type Respond, SESSION_ERRORS_MIN, decodeIfValid } from "@holdfast/volume/internal";
-import { Tenures } from "./tenures.ts";
+import { HoldTimes } from "./hold-times.ts";
 import { TurnBudget } from "./turn-budget.ts";
 
 /** Creates the lock client of one member. */
@@ -70,7 +70,7 @@ class RunningLockClient implements LockClientDriver {
   readonly #options: LockClientOptions;
   readonly #machine: LockClient;
   readonly #budget: TurnBudget;
-  readonly #tenures: Tenures;
+  readonly #holdTimes: HoldTimes;
   /** Counts of insisting waits, by lock. */
   readonly #insisting: Map<string, number> = new Map();
   readonly #waits: Map<number, Wait> = new Map();
@@ -87,7 +87,7 @@ class RunningLockClient implements LockClientDriver {
     this.#options = options;
     this.#machine = new LockClient(options);
     this.#budget = new TurnBudget(options.clock);
-    this.#tenures = new Tenures(options.clock, options.tenureMs ?? 0);
+    this.#holdTimes = new HoldTimes(options.clock, options.holdTimeMs ?? 0);
   }
 
   tryAcquire(range: KeyRange, mode: LockMode): LockHold | undefined {
@@ -153,7 +153,7 @@ class RunningLockClient implements LockClientDriver {
     this.#invalidationsTotal += 1;
     this.#invalidations.set(invalidation, { start, respond });
     const id = lockIdOf({ start, end: start });
-    this.#tenures.after(id, () =>
+    this.#holdTimes.after(id, () =>
       this.#run(this.#machine.handle({ type: "invalidate", invalidation, id, to, term })),
     );
   }
@@ -164,7 +164,7 @@ class RunningLockClient implements LockClientDriver {
 
   onNewServer(term: bigint): void {
     this.#run(this.#machine.handle({ type: "new-server", term }));
-    this.#tenures.endAll();
+    this.#holdTimes.endAll();
   }
 
   shutDown(): void {
@@ -174,7 +174,7 @@ class RunningLockClient implements LockClientDriver {
   loseAll(error: Error): void {
     this.#lostError ??= error;
     this.#run(this.#machine.handle({ type: "lose-all" }));
-    this.#tenures.endAll();
+    this.#holdTimes.endAll();
   }
 
   obstacle(): string | undefined {
@@ -278,7 +278,7 @@ class RunningLockClient implements LockClientDriver {
     const { commandLock, commandLockUnlessServed = commandLock } = this.#options;
     const command = mode === "null" || this.#insisting.has(range.id) ? commandLock : commandLockUnlessServed;
     // The server answers no request for this lock before its revocation is answered.
-    this.#tenures.end(range.id);
+    this.#holdTimes.end(range.id);
     this.#options.call(command, body, (error, answer) => {
       const grant = error === 0 ? decodeIfValid(LockGrant, answer) : undefined;
       if (grant === undefined || !equalBytes(grant.start, range.start)) {
@@ -297,14 +297,14 @@ class RunningLockClient implements LockClientDriver {
 
   #settle(range: LockRange, mode: LockMode, manifestVersion: bigint): void {
     const settled = (): void => {
-      this.#tenures.usable(range.id);
+      this.#holdTimes.usable(range.id);
       this.#run(this.#machine.handle({ type: "settled", range }));
     };
     const failed = (error: unknown): void => {
-      this.#tenures.end(range.id);
+      this.#holdTimes.end(range.id);
       this.#run(this.#machine.handle({ type: "settle-failed", range, error }));
     };
-    this.#tenures.granted(range.id);
+    this.#holdTimes.granted(range.id);
     const work = this.#options.onGrant?.(range, mode, manifestVersion);
     if (work === undefined) settled();
     else work.then(settled, failed);

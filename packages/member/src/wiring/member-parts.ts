@@ -73,7 +73,7 @@ import { createLockClient } from "../locks/lock-client-driver.ts";
 import { LockRelay } from "../locks/lock-relay.ts";
 import type { LockClientDriver } from "../link/locking.ts";
 import { createNamedLocks } from "../locks/named-locks.ts";
-import { TENURE_MS } from "../locks/tenures.ts";
+import { HOLD_TIME_MS } from "../locks/hold-times.ts";
 import type { OpenMemberOptions } from "./member-options.ts";
 import { type Listening, openWitness } from "./member-socket.ts";
 import { MemberObjects } from "../stores/member-objects.ts";
@@ -514,7 +514,7 @@ export class MemberParts {
       checkWritable: (range) => this.directory.checkWritable(range),
       goneError: () => this.#goneError(),
       obstacle: () => this.longWaits.text,
-      tenureMs: TENURE_MS,
+      holdTimeMs: HOLD_TIME_MS,
       idleLimit: IDLE_LOCKS_MAX,
       // Before there is a store there is no lock, and nothing to write back.
       flush: (range, to) => this.store?.invalidate(range, to) ?? Promise.resolve(),

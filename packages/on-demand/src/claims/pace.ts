@@ -6,7 +6,7 @@ import { doublingPause } from "@holdfast/environment/internal";
 import type { Task } from "./task.ts";
 
 /** The queues of tasks: those that may have killed fetchers, repeated ones, those with a waiter, and prefetch. */
-export type Lane = "suspect" | "retry" | "urgent" | "ahead";
+export type Tier = "suspect" | "retry" | "urgent" | "ahead";
 
 const PAUSE_FIRST_MS = 100;
 const PAUSE_MAX_MS = 5000;
@@ -26,8 +26,8 @@ const SUSPECT_LOSSES = 3;
 /** The longest pause between two suspects. An innocent one waits this long for each guilty one. */
 const SUSPECTS_PAUSE_MAX_MS = 1000;
 
-/** The lane of a task. */
-export function laneOf(task: Task): Lane {
+/** The tier of a task. */
+export function tierOf(task: Task): Tier {
   if (task.lossesCount >= SUSPECT_LOSSES) return "suspect";
   if (task.failuresCount > 0) return "retry";
   return task.waiters.size > 0 ? "urgent" : "ahead";
@@ -52,15 +52,15 @@ export class FetchPace {
     return this.#isSilent;
   }
 
-  /** The earliest time of the next claim in a lane. */
-  opensAt(lane: Lane): number {
-    if (lane === "urgent") return this.#allFromMs;
-    return Math.max(this.#allFromMs, lane === "suspect" ? this.#suspectsFromMs : this.#retriesFromMs);
+  /** The earliest time of the next claim in a tier. */
+  opensAt(tier: Tier): number {
+    if (tier === "urgent") return this.#allFromMs;
+    return Math.max(this.#allFromMs, tier === "suspect" ? this.#suspectsFromMs : this.#retriesFromMs);
   }
 
   /** During an outage, one repeated attempt at a time probes the origin. */
-  granted(lane: Lane, now: number): void {
-    if (lane !== "retry" || !this.isFailing) return;
+  granted(tier: Tier, now: number): void {
+    if (tier !== "retry" || !this.isFailing) return;
     this.#retriesFromMs = now + pause(this.#failuresCount - OUTAGE_FAILURES + 1);
   }
 

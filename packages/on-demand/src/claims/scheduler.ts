@@ -7,7 +7,7 @@
 import { FETCHING_SHARE } from "../pieces.ts";
 import { MEMBER_CLAIMS_MAX } from "../protocol/claim-messages.ts";
 import { FairQueue } from "./fair-queue.ts";
-import { type Lane, laneOf, type FetchPace } from "./pace.ts";
+import { type Tier, tierOf, type FetchPace } from "./pace.ts";
 import type { Task } from "./task.ts";
 
 /** Claims in one cache, which limits the load on its origin. */
@@ -16,8 +16,8 @@ const CACHE_CLAIMS_MAX = 32;
 /** The share of the claims that one name, or all tasks that are not urgent, may fill. The rest is kept for new readers. */
 const CROWD_SHARE = 0.75;
 
-/** Lanes in the order of their priority, each with the claims that one member may have in it. */
-const LANES: readonly (readonly [Lane, number])[] = [
+/** Tiers in the order of their priority, each with the claims that one member may have in it. */
+const TIERS: readonly (readonly [Tier, number])[] = [
   ["suspect", 1],
   ["retry", MEMBER_CLAIMS_MAX * CROWD_SHARE],
   ["urgent", MEMBER_CLAIMS_MAX],
@@ -27,8 +27,8 @@ const LANES: readonly (readonly [Lane, number])[] = [
 /** A member that fetches. */
 export interface Fetcher {
   readonly rid: bigint;
-  readonly claims: Map<Task, Lane>;
-  readonly queues: Readonly<Record<Lane, FairQueue>>;
+  readonly claims: Map<Task, Tier>;
+  readonly queues: Readonly<Record<Tier, FairQueue>>;
   stallMs: number;
 }
 
@@ -109,7 +109,7 @@ export class Scheduler {
 
   /** Queues a task, or moves it to the queues where it belongs now. */
   enqueue(task: Task): void {
-    const places = new Set(this.candidates(task).map(({ queues }) => queues[laneOf(task)]));
+    const places = new Set(this.candidates(task).map(({ queues }) => queues[tierOf(task)]));
     for (const queue of this.#places.get(task) ?? []) if (!places.has(queue)) queue.delete(task);
     for (const queue of places) queue.add(task);
     this.#places.set(task, [...places]);
@@ -127,39 +127,39 @@ export class Scheduler {
   next(now: number): Choice | undefined {
     this.#deadline = Infinity;
     if (this.#places.size === 0) return undefined;
-    for (const [lane, claimsMax] of LANES) {
-      const choice = this.#choose(lane, claimsMax);
+    for (const [tier, claimsMax] of TIERS) {
+      const choice = this.#choose(tier, claimsMax);
       if (choice === undefined) continue;
-      const opensAt = this.#pace.opensAt(lane);
+      const opensAt = this.#pace.opensAt(tier);
       if (opensAt > now) this.#deadline = Math.min(this.#deadline, opensAt);
-      else return this.#take(choice, lane, now);
+      else return this.#take(choice, tier, now);
     }
     return undefined;
   }
 
-  #take({ task, fetcher }: Choice, lane: Lane, now: number): Choice {
+  #take({ task, fetcher }: Choice, tier: Tier, now: number): Choice {
     for (const queue of this.#places.get(task) ?? []) queue.rotate(task.question.name);
     this.release(task);
     this.#claimed.set(task, fetcher);
-    fetcher.claims.set(task, lane);
+    fetcher.claims.set(task, tier);
     // Among equally busy members, the one that waited longest goes next.
     this.#fetchers.delete(fetcher.rid);
     this.#fetchers.set(fetcher.rid, fetcher);
-    this.#pace.granted(lane, now);
+    this.#pace.granted(tier, now);
     return { task, fetcher };
   }
 
-  /** The least busy member that can take a task of a lane. */
-  #choose(lane: Lane, claimsMax: number): Choice | undefined {
-    const share = lane === "ahead" ? CROWD_SHARE : 1;
+  /** The least busy member that can take a task of a tier. */
+  #choose(tier: Tier, claimsMax: number): Choice | undefined {
+    const share = tier === "ahead" ? CROWD_SHARE : 1;
     if (this.#claimed.size >= CACHE_CLAIMS_MAX * share) return undefined;
     let best: Choice | undefined;
     for (const fetcher of this.#fetchers.values()) {
       if (fetcher.claims.size >= (best?.fetcher.claims.size ?? MEMBER_CLAIMS_MAX * share)) continue;
-      const queue = fetcher.queues[lane];
+      const queue = fetcher.queues[tier];
       let task = queue.first;
       if (task === undefined) continue;
-      if ([...fetcher.claims.values()].filter((held) => held === lane).length >= claimsMax) continue;
+      if ([...fetcher.claims.values()].filter((held) => held === tier).length >= claimsMax) continue;
       if (!this.#admits(fetcher, task)) {
         queue.rotate(task.question.name);
         task = queue.first;

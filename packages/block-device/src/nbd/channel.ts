@@ -1,5 +1,5 @@
 /*
- * One of a device's connections across its lives: dials again whenever it is lost, with a back-off, until it is closed.
+ * A channel keeps one connection of a device open. It dials again after each loss, with a back-off, until it is closed.
  *
  * A change that was not answered may still be carried out, so it is sent again only if its caller has said that it may be
  * (decision 15). Where a connection does not answer in time it is retired: what may be repeated goes elsewhere, the rest
@@ -13,8 +13,8 @@ import { NbdProtocolError } from "./nbd-error.ts";
 import type { Piece } from "./piece.ts";
 import { ESHUTDOWN } from "./protocol.ts";
 
-/** What a lane needs of its device. */
-export interface LanePorts {
+/** What a channel needs of its device. */
+export interface ChannelPorts {
   readonly url: string;
   readonly log: Logger;
   /** Connects; gives up by the signal. */
@@ -49,9 +49,9 @@ const BACK_OFF_LAST_MS = 500;
  */
 export const REFUSING_CONNECTIONS_MAX = 8;
 
-/** A lane. */
-export class Lane {
-  readonly #ports: LanePorts;
+/** Keeps one connection open. */
+export class Channel {
+  readonly #ports: ChannelPorts;
   readonly #ending: AbortController = new AbortController();
   readonly #retired: Set<NbdConnection> = new Set();
   /** Retired connections that have not failed. */
@@ -65,7 +65,7 @@ export class Lane {
   #lastFailure: Error | undefined;
   #left: (() => void) | undefined;
 
-  constructor(ports: LanePorts) {
+  constructor(ports: ChannelPorts) {
     this.#ports = ports;
   }
 

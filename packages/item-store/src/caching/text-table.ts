@@ -1,16 +1,16 @@
 /*
  * The items of one generation of the read cache that are found by their text.
  *
- * Each lock range has one `Map` for all generations. Its entries are numbers, which name a shelf and a place, so that the collector has
+ * Each lock range has one `Map` for all generations. Its entries are numbers, which name a table and a place, so that the collector has
  * only the keys to trace. In the arena two bytes of length stand before each value.
  */
 import { Arena, offsetOf } from "../memtable/arena.ts";
 
-/** Shelves that entries can tell apart. */
-export const SHELF_SLOTS = 8;
+/** The number of text tables that entries can tell apart. */
+export const TEXT_TABLE_SLOTS = 8;
 
 /** A longer value costs more to copy than its key to encode. */
-export const SHELF_VALUE_BYTES_MAX = 4096;
+export const TEXT_VALUE_BYTES_MAX = 4096;
 
 /** Bytes of V8's heap for an item, beside the characters of its key: a string and an entry of a `Map`, which may be half empty. */
 const ITEM_HEAP_BYTES = 80;
@@ -27,14 +27,14 @@ export function heapBytesOf(text: string): number {
 }
 
 /** Values that are only appended, so that views of them stay true. */
-export class TextShelf {
+export class TextTable {
   /** It includes the items that were forgotten. */
   #heapBytes = 0;
   readonly #slot: number;
   readonly #arena: Arena = new Arena();
   readonly #indexes: Set<TextIndex> = new Set();
 
-  /** @param slot - Less than {@link SHELF_SLOTS}, and that of no other shelf in use. An entry has it as its remainder. */
+  /** @param slot - Less than {@link TEXT_TABLE_SLOTS}, and that of no other table in use. An entry has it as its remainder. */
   constructor(slot: number) {
     this.#slot = slot;
   }
@@ -49,13 +49,13 @@ export class TextShelf {
     const offset = offsetOf(place);
     this.#arena.viewOf(place).setUint16(offset, value?.length ?? ABSENT);
     if (value !== undefined) this.#arena.chunkOf(place).set(value, offset + LENGTH_BYTES);
-    index.set(text, place * SHELF_SLOTS + this.#slot);
+    index.set(text, place * TEXT_TABLE_SLOTS + this.#slot);
     this.#indexes.add(index);
     this.#heapBytes += heapBytesOf(text);
   }
 
   valueAt(entry: number): Uint8Array | undefined {
-    const place = (entry - this.#slot) / SHELF_SLOTS;
+    const place = (entry - this.#slot) / TEXT_TABLE_SLOTS;
     const chunk = this.#arena.chunkOf(place);
     const start = offsetOf(place) + LENGTH_BYTES;
     const length = ((chunk[start - 2] as number) << 8) | (chunk[start - 1] as number);
@@ -67,7 +67,7 @@ export class TextShelf {
     let heapBytes = 0;
     for (const index of this.#indexes)
       index.forEach((entry, text) => {
-        if (entry % SHELF_SLOTS === this.#slot && index.delete(text)) heapBytes += heapBytesOf(text);
+        if (entry % TEXT_TABLE_SLOTS === this.#slot && index.delete(text)) heapBytes += heapBytesOf(text);
       });
     return heapBytes;
   }

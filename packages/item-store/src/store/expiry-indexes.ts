@@ -1,7 +1,7 @@
 /*
  * Tells which rows of a memtable or a segment have ended. A row that was reported is forgotten.
  *
- * There is no index of ends on the volume: the rows are the index, so no write, merge, clone or replay has to keep one up to date.
+ * These indexes exist only in memory and are built from the rows, so no write, merge, clone or replay has to keep one up to date.
  */
 import { copyBytes } from "@holdfast/environment/internal";
 import {
@@ -22,7 +22,7 @@ import { type Ends, hasEnded } from "../lifetimes/lifetimes.ts";
 const ROWS_PER_TURN = 4096;
 
 /** The rows of a memtable that have not ended yet. */
-export class TableAgenda {
+export class TableExpiryIndex {
   /** The owners that these rows wait for. */
   readonly owners: Set<bigint> = new Set();
   readonly #table: ItemTable;
@@ -58,7 +58,7 @@ export class TableAgenda {
 }
 
 /** How a segment is read. */
-export interface AgendaReading {
+export interface ExpiryReading {
   readonly ends: Ends;
   /** How many of the next rows to remember. */
   readonly keptMax: number;
@@ -66,7 +66,7 @@ export interface AgendaReading {
 }
 
 /** The next rows of a segment to end. The segment is read again when they are used up, or when one of its owners ends. */
-export class SegmentAgenda {
+export class SegmentExpiryIndex {
   readonly ref: SegmentRef;
   /** The owners that its rows wait for. */
   owners: ReadonlySet<bigint> = new Set();
@@ -108,7 +108,7 @@ export class SegmentAgenda {
   }
 
   /** Walks the whole segment, and returns the keys of the rows that have ended. A failure changes nothing. */
-  async read(cursor: PositionedCursor, { ends, keptMax, pause }: AgendaReading): Promise<readonly Key[]> {
+  async read(cursor: PositionedCursor, { ends, keptMax, pause }: ExpiryReading): Promise<readonly Key[]> {
     const ended: Key[] = [];
     const next: { readonly key: Key; readonly endMs: number }[] = [];
     const [living, gone] = [new Set<bigint>(), new Set(this.#reported.owners)];
