@@ -4,7 +4,7 @@
 import { cancellable, checkLive, hasCode } from "@holdfast/environment/internal";
 import { flushWrites } from "@holdfast/item-store/internal";
 import type { Volume } from "@holdfast/volume-node";
-import type { Lasting, Tenure } from "@holdfast/volume-node/light";
+import type { Lasting, BoundHandle } from "@holdfast/volume-node/light";
 
 /** Flushes, under the next membership if the present one ends. */
 export async function flush(volume: Lasting<Volume>, signal: AbortSignal | undefined): Promise<void> {
@@ -20,7 +20,7 @@ export async function flush(volume: Lasting<Volume>, signal: AbortSignal | undef
 
 /** False if the membership has ended for another reason than this flush. */
 export async function flushIfMember(
-  { value, membership }: Tenure<Volume>,
+  { value, membership }: BoundHandle<Volume>,
   signal: AbortSignal | undefined,
 ): Promise<boolean> {
   if (value.isReadOnly) return true;

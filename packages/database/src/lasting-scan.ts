@@ -14,7 +14,7 @@ import {
   spareMoment,
 } from "@holdfast/item-store/internal";
 import { NoRestError } from "@holdfast/member";
-import { type Lasting, restingPages, type Tenure, type Work } from "@holdfast/volume-node/light";
+import { type Lasting, restingPages, type BoundHandle, type Work } from "@holdfast/volume-node/light";
 import { equalBytes } from "@holdfast/wire-format/internal";
 import { steps } from "./dropped.ts";
 import type { Scope } from "./scope.ts";
@@ -68,7 +68,11 @@ async function* pagesAtRestOrNot(
 }
 
 /** No other opening can read its moment, so it keeps its own open, while the other calls go on to the next. */
-async function* pagesAtRest(dataset: Lasting<Dataset>, own: Tenure<Dataset>, scan: ResumableScan): Pages {
+async function* pagesAtRest(
+  dataset: Lasting<Dataset>,
+  own: BoundHandle<Dataset>,
+  scan: ResumableScan,
+): Pages {
   const release = own.membership.keep();
   let latest = own.membership;
   try {

@@ -17,7 +17,7 @@ import type {
   PutOptions,
 } from "@holdfast/object-store";
 import type { Volume } from "@holdfast/volume-node";
-import type { Incarnation, Lasting } from "@holdfast/volume-node/light";
+import type { Membership, Lasting } from "@holdfast/volume-node/light";
 import { ObjectStream } from "./object-stream.ts";
 import type { SharedVolume } from "./shared-volume.ts";
 
@@ -72,7 +72,7 @@ export class ObjectWrites {
       isStream ? (offset) => content.release(offset) : undefined,
     );
     const size = options.size ?? (isStream ? undefined : content.length);
-    const attempt = (store: ObjectStore, { volume }: Incarnation): Promise<ObjectInfo> => {
+    const attempt = (store: ObjectStore, { volume }: Membership): Promise<ObjectInfo> => {
       const makeRoom = (sizeBytes: number): Promise<void> => this.#makeRoom(volume, sizeBytes, signal);
       const from = async (offset: number): Promise<ObjectSource> => {
         const restBytes = isStream ? Number(size ?? 0) - offset : content.length;

@@ -17,7 +17,7 @@ import {
   type Watcher,
   type WatchOptions,
 } from "@holdfast/item-store/internal";
-import type { Tenure, Work } from "@holdfast/volume-node/light";
+import type { BoundHandle, Work } from "@holdfast/volume-node/light";
 import { entriesOf, lastingWays } from "./lasting-scan.ts";
 import { lastingWatch } from "./lasting-watch.ts";
 import type { ReplacingOptions } from "./replacing.ts";
@@ -104,7 +104,7 @@ export class ItemReads implements ByteReads {
   }
 
   /** Ends a read whose first attempt has begun. */
-  async #finish<R>(key: Bytes, first: Tenure<Promise<R>>, again: () => Promise<R>): Promise<R> {
+  async #finish<R>(key: Bytes, first: BoundHandle<Promise<R>>, again: () => Promise<R>): Promise<R> {
     const { scope, dataset, line } = this.#parts;
     scope.begin();
     const [turn, release] = [line.turn([key]), dataset.hold()];

@@ -6,7 +6,7 @@
  */
 import type { Cancel } from "@holdfast/environment";
 import type { Volume } from "@holdfast/volume-node";
-import { Incarnation, type Lasting, type Tenure, type Work } from "@holdfast/volume-node/light";
+import { Membership, type Lasting, type BoundHandle, type Work } from "@holdfast/volume-node/light";
 import type { Growth } from "./growth.ts";
 
 /** Describes a change. */
@@ -49,7 +49,7 @@ interface Attempts {
 
 interface Failure {
   readonly error: unknown;
-  readonly membership: Incarnation;
+  readonly membership: Membership;
   /** The size of the volume when the attempt began. */
   readonly fromBytes: number;
 }
@@ -88,7 +88,7 @@ export function withRoom<R>(
   work: () => Promise<R>,
   changing: Omit<Changing, "kind">,
 ): Promise<R> {
-  const now: Tenure<Volume> = { value: volume, membership: new Incarnation(volume) };
+  const now: BoundHandle<Volume> = { value: volume, membership: new Membership(volume) };
   const handle = { now, current: () => Promise.resolve(now), hold: (): Cancel => () => {} };
   return change(handle, work, { ...changing, kind: "bound" });
 }

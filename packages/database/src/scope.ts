@@ -9,7 +9,7 @@ import {
 import { type CloseOptions, ReadOnlyError } from "@holdfast/member";
 import type { ItemOwner } from "@holdfast/item-store";
 import { ClosedError } from "@holdfast/volume";
-import type { Caller, Incarnation } from "@holdfast/volume-node/light";
+import type { Caller, Membership } from "@holdfast/volume-node/light";
 import type { SharedVolume } from "./shared-volume.ts";
 
 /** Closes a resource of a handle. */
@@ -27,7 +27,7 @@ export class Scope implements Caller {
   readonly #watches: Set<Closer> = new Set();
   readonly #holdings: Set<Closer> = new Set();
   readonly #waits: AbortController = new AbortController();
-  #owner: { readonly value: ItemOwner; readonly membership: Incarnation } | undefined;
+  #owner: { readonly value: ItemOwner; readonly membership: Membership } | undefined;
   #isClosing = false;
   #isClosed = false;
   #callsCount = 0;
@@ -121,7 +121,7 @@ export class Scope implements Caller {
   }
 
   /** The owner of this handle's ephemeral items. */
-  ownerIn(membership: Incarnation): ItemOwner {
+  ownerIn(membership: Membership): ItemOwner {
     if (this.#owner?.membership !== membership)
       this.#owner = { value: membership.volume.itemOwner(), membership };
     return this.#owner.value;

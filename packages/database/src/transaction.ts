@@ -11,7 +11,7 @@ import {
   type VolumeTransaction,
   withDurability,
 } from "@holdfast/item-store/internal";
-import type { Incarnation, Tenure } from "@holdfast/volume-node/light";
+import type { Membership, BoundHandle } from "@holdfast/volume-node/light";
 import { TallyLanes, Tally } from "./limits/tally.ts";
 import { countOptionsOf, keyOf, keysOf, setOptionsOf } from "./arguments.ts";
 import { SHORTAGES } from "./errors.ts";
@@ -48,7 +48,7 @@ const USUAL_BYTES = 4096;
 
 const OF_SAME_LOCATION = "a database or a dataset of the same location";
 
-/** Among the calls that a body is given. */
+/** The key of a hidden method of a transaction. A symbol keeps that method out of the interface that users see. */
 const USE_RESERVE: unique symbol = Symbol("use reserve");
 
 interface OwnTransaction<T> extends Transaction<T> {
@@ -61,7 +61,7 @@ export function useReserve(transaction: OwnTransaction<unknown>): void {
 }
 
 /** The same options, with the handle as the owner of an ephemeral item. */
-export function owned<T extends LifetimeOptions>(scope: Scope, membership: Incarnation, options: T): T {
+export function owned<T extends LifetimeOptions>(scope: Scope, membership: Membership, options: T): T {
   return options.ephemeral === true ? { ...options, ephemeral: scope.ownerIn(membership) } : options;
 }
 
@@ -95,7 +95,7 @@ export function transactWithin<R>(
   let lanes: TallyLanes | undefined;
   let ofBody: unknown;
   const rids: bigint[] = [];
-  const attempt = (value: Dataset, membership: Incarnation): Promise<R> => {
+  const attempt = (value: Dataset, membership: Membership): Promise<R> => {
     // A body that computes for long, while others need its locks, causes an eviction in each run.
     const { rid } = membership.volume;
     if (rids.at(-1) !== rid && rids.push(rid) > TRANSACTION_ATTEMPTS_MAX)
@@ -103,7 +103,7 @@ export function transactWithin<R>(
     return membership.volume.transaction(async (inner) => {
       if (keepsEachWrite) inner.keepEachWrite?.();
       if (isNested) inner.goAlone?.();
-      const run = new Run({ inner, tenure: { value, membership }, home, order });
+      const run = new Run({ inner, bound: { value, membership }, home, order });
       const runBody = (): Promise<R> => run.later.behind(() => body(run.within));
       let result: R;
       try {
@@ -128,7 +128,7 @@ export function transactWithin<R>(
 interface RunOptions {
   readonly inner: VolumeTransaction;
   /** The dataset `home` under the membership of this run. */
-  readonly tenure: Tenure<Dataset>;
+  readonly bound: BoundHandle<Dataset>;
   readonly home: DatasetParts;
   readonly order: TransactionOrder | undefined;
 }
@@ -148,14 +148,14 @@ class Run {
   }
 
   in<T>(parts: ItemsParts<T>): Transaction<T> {
-    const { inner, tenure, order } = this.#options;
+    const { inner, bound, order } = this.#options;
     const { dataset, identity, encoding, limit, line, scope } = parts;
     const { now } = dataset;
     parts.onDecodedUse?.();
     const present =
-      now?.membership === tenure.membership
+      now?.membership === bound.membership
         ? now.value
-        : withDurability(datasetBeside(tenure.value, identity), parts.durability);
+        : withDurability(datasetBeside(bound.value, identity), parts.durability);
     const calls = this.#callsOf(inner.in(new EncodedDataset(present, encoding)), scope);
     const counted =
       limit === undefined ? calls : (this.tally ??= new Tally(this.within)).noting(calls, limit);
@@ -163,8 +163,8 @@ class Run {
   }
 
   #callsOf<T>(part: EncodedTransaction<T>, scope: Scope): OwnTransaction<T> {
-    const { inner, tenure } = this.#options;
-    const { membership } = tenure;
+    const { inner, bound } = this.#options;
+    const { membership } = bound;
     return {
       get(key, options) {
         try {

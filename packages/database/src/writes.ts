@@ -42,7 +42,7 @@ import {
   writesSettled,
 } from "@holdfast/item-store/internal";
 import { ReadOnlyError } from "@holdfast/member";
-import type { Incarnation, Work } from "@holdfast/volume-node/light";
+import type { Membership, Work } from "@holdfast/volume-node/light";
 import { SHORTAGES } from "./errors.ts";
 import { lastingWays } from "./lasting-scan.ts";
 import type { SetOptions } from "./options.ts";
@@ -61,7 +61,7 @@ export interface TimedCount extends ItemLifetime {
   readonly value: number;
 }
 
-/** One write in a lane. */
+/** One write in a gatherer. */
 interface Step {
   readonly parts: DatasetParts;
   readonly sizeBytes: number;
@@ -128,7 +128,7 @@ export class Writes<T> {
   readonly #parts: ItemsParts<T>;
   readonly #encoded: ItemsParts<Bytes>;
   readonly #shared: SharedLanes;
-  /** The one lane of a dataset with a limit. */
+  /** The one gatherer of a dataset with a limit. */
   readonly #counted: WriteLanes<Step> | undefined;
   readonly #itemBytes: number;
   readonly #obstacle: () => string | undefined;
@@ -255,7 +255,7 @@ export class Writes<T> {
     return this.#parts.line.bodies.calling === undefined ? this.#counted : NESTED;
   }
 
-  /** In a lane, a step that does nothing ends after all earlier ones. */
+  /** In a gatherer, a step that does nothing ends after all earlier ones. */
   #settled(): Promise<unknown> {
     if (this.#counted === undefined) return settled(this.#parts);
     const step = this.#stepOf(0, true, () => undefined);
@@ -281,8 +281,8 @@ export class Writes<T> {
     const forced = this.#forced;
     if (forced !== undefined) return this.#enter(keys, forced, step, signal);
     // A write that can be cancelled stays alone, so that the store can still withdraw it.
-    const company = signal === undefined ? companyOf(keys, step) : undefined;
-    return this.#enter(keys, this.#shared.batches, step, signal, company);
+    const affinity = signal === undefined ? affinityOf(keys, step) : undefined;
+    return this.#enter(keys, this.#shared.batches, step, signal, affinity);
   }
 
   /** It reads the stored bytes first, and may write them again. Their size is unknown, so it shares a commit only where it must. */
@@ -339,7 +339,7 @@ export class Writes<T> {
     lanes: WriteLanes<S>,
     step: S,
     signal: AbortSignal | undefined,
-    company?: number,
+    affinity?: number,
   ): Promise<R> {
     const refusal = this.#refusal(keys);
     if (refusal !== undefined) return refusal;
@@ -356,7 +356,7 @@ export class Writes<T> {
       shared.waitingBytes -= sizeBytes;
       scope.end();
     };
-    const write = { step, sizeBytes, signal, obstacle: this.#obstacle, company, onAnswered };
+    const write = { step, sizeBytes, signal, obstacle: this.#obstacle, affinity, onAnswered };
     // The result of a step is that of its `apply`.
     return line.write(keys, lanes, write) as Promise<R>;
   }
@@ -379,7 +379,7 @@ export interface Updating {
 }
 
 /** The first character of a key decides its lock. A deletion must not wait for space with a put. */
-function companyOf(keys: readonly string[], { isDeletion }: Step): number | undefined {
+function affinityOf(keys: readonly string[], { isDeletion }: Step): number | undefined {
   const first = keys.length === 1 ? keys[0]?.codePointAt(0) : undefined;
   return first === undefined ? undefined : 2 * first + Number(isDeletion);
 }
@@ -425,7 +425,7 @@ async function commitTransaction(
   });
 }
 
-/** The steps of a lane have one key. */
+/** The steps of a gatherer have one key. */
 async function commitIncrements(
   steps: readonly CountingStep[],
   signal: AbortSignal | undefined,
@@ -473,7 +473,7 @@ function commitWrite<R>(
   return change(parts.dataset, work, { kind: "write", growth, sizeBytes, signal });
 }
 
-/** The store may still make a write that was cancelled, so its lane goes on only when the outcome is final. */
+/** The store may still make a write that was cancelled, so its gatherer goes on only when the outcome is final. */
 function gatheringOf<S extends Pick<Step, "parts" | "isDeletion">>(
   commit: Gathering<S>["commit"],
 ): Gathering<S> {
@@ -503,7 +503,7 @@ function maySplit(error: unknown, steps: readonly Pick<Step, "isDeletion">[]): b
 
 function allOwned(
   scope: DatasetParts["scope"],
-  membership: Incarnation,
+  membership: Membership,
   changes: readonly Change[],
 ): readonly Change[] {
   return changes.map((change) => owned(scope, membership, change));

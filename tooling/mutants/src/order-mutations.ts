@@ -117,7 +117,7 @@ export const ORDER_MUTATIONS: readonly Mutation[] = [
     edits: [
       {
         file: "packages/database/src/order/call-line.ts",
-        text: "lane?.withdraw(gathered) !== false",
+        text: "gatherer?.withdraw(gathered) !== false",
         replacement: "false",
       },
     ],

@@ -31,7 +31,7 @@ export interface LaneWrite<Step> extends Cancelling {
   readonly step: Step;
   readonly sizeBytes: number;
   /** Writes with equal numbers wait for the same things. Those that begin together may share a commit, whatever their keys. @internal */
-  readonly company?: number | undefined;
+  readonly affinity?: number | undefined;
   /** Called once, when the caller has its result or its error. @internal */
   readonly onAnswered?: (() => void) | undefined;
 }
@@ -48,7 +48,7 @@ export interface ReadTurn {
 export class WriteLanes<Step> {
   readonly #gathering: Gathering<Step>;
   readonly #only: Gatherer<Step> | undefined;
-  /** The latest lane of each company, while it has work. */
+  /** The latest gatherer of each affinity, while it has work. */
   readonly #latest: Map<string, Gatherer<Step>> = new Map();
 
   /** @param width - "one": all writes share one commit at a time. "by-key": only those that meet at a key do, and others run beside them. */
@@ -57,22 +57,22 @@ export class WriteLanes<Step> {
     this.#only = width === "one" ? new Gatherer(gathering) : undefined;
   }
 
-  /** A lane that no other write shares. @internal */
+  /** A gatherer that no other write shares. @internal */
   apart(): Gatherer<Step> {
     return new Gatherer(this.#gathering);
   }
 
-  /** The lane for a write that follows none. @internal */
-  next(dataset: string, { company, sizeBytes }: LaneWrite<Step>): Gatherer<Step> {
-    if (this.#only !== undefined || company === undefined) return this.#only ?? this.apart();
-    const name = dataset + company;
+  /** The gatherer for a write that waits for no earlier write. @internal */
+  next(dataset: string, { affinity, sizeBytes }: LaneWrite<Step>): Gatherer<Step> {
+    if (this.#only !== undefined || affinity === undefined) return this.#only ?? this.apart();
+    const name = dataset + affinity;
     const latest = this.#latest.get(name);
     if (latest?.takesAtOnce(sizeBytes) === true) return latest;
-    const lane = new Gatherer(this.#gathering, () => {
-      if (this.#latest.get(name) === lane) this.#latest.delete(name);
+    const gatherer = new Gatherer(this.#gathering, () => {
+      if (this.#latest.get(name) === gatherer) this.#latest.delete(name);
     });
-    this.#latest.set(name, lane);
-    return lane;
+    this.#latest.set(name, gatherer);
+    return gatherer;
   }
 }
 
@@ -171,7 +171,7 @@ export class CallLine {
     const { step, sizeBytes, signal } = write;
     const { extent, origin } = this.useOf(keys, lanes);
     return new Promise((resolve, reject) => {
-      let lane: Gatherer<Step> | undefined;
+      let gatherer: Gatherer<Step> | undefined;
       let { onAnswered } = write;
       const end = (): void => {
         onAnswered?.();
@@ -193,11 +193,11 @@ export class CallLine {
       };
       const begin = (followed: object | undefined): object => {
         // A write follows only those of its own kind.
-        lane =
+        gatherer =
           (followed as Gatherer<Step> | undefined) ??
           (origin === undefined ? lanes.next(this.#dataset, write) : lanes.apart());
-        lane.add(gathered);
-        return lane;
+        gatherer.add(gathered);
+        return gatherer;
       };
       const place = places.enter({ extent, kind: lanes, origin, begin });
       const unwatch =
@@ -207,7 +207,7 @@ export class CallLine {
           onAnswered?.();
           onAnswered = undefined;
           // A commit that has begun may still take effect, so it keeps its place.
-          if (lane?.withdraw(gathered) !== false) places.leave(place);
+          if (gatherer?.withdraw(gathered) !== false) places.leave(place);
         });
     });
   }

@@ -2,7 +2,7 @@
  * The calls of one thread on one location that have not ended, in the order in which they were made (W16 in docs/protocols/order.md).
  *
  * A call begins when each earlier call that shares a key with it has ended. There are two exceptions. Reads do not wait for reads. And a
- * write may follow earlier writes into their lane, which commits them in order. A call keeps its place while it waits for a membership,
+ * write may follow earlier writes into their gatherer, which commits them in order. A call keeps its place while it waits for a membership,
  * for growth or for room, so nothing below this class has to keep an order.
  *
  * A call joins the queues of all its keys at once, and waits only for earlier calls. So no two calls wait for each other. Spans, and
@@ -11,7 +11,7 @@
 import { ExtentIndex } from "./extent-index.ts";
 import { endingOf, ENDINGS_COUNT, type Extent, isSpan } from "./extents.ts";
 
-/** The kind of all reads. Any other object is a kind of writes that may share a lane. */
+/** The kind of all reads. Any other object is a kind of writes that may share a gatherer. */
 export const READING: object = {};
 
 /** Beyond this many writes in its range, a short scan waits for all of them instead of comparing them with the keys that it reaches. */
@@ -31,10 +31,10 @@ export interface Claim extends Use {
   /**
    * Called in its turn, which may be before `enter` returns. It must not call the user's code.
    *
-   * @param lane - That of the earlier writes which it follows, if any are under way.
-   * @returns The lane that a write has gone into.
+   * @param gatherer - The gatherer of the earlier writes that this call follows, if any are under way.
+   * @returns The gatherer that a write has gone into.
    */
-  begin(lane: object | undefined): object | void;
+  begin(gatherer: object | undefined): object | void;
 }
 
 /** One call, from `enter` to `leave`. */
@@ -44,7 +44,7 @@ export interface Place {
   /** The number of calls that were made before it. */
   readonly stamp: number;
   state: "waiting" | "begun" | "left";
-  lane: object | undefined;
+  gatherer: object | undefined;
   /** The queues that have not admitted it, and one more while it waits for a call that an index has found. */
   blockedCount: number;
   onLeft: (() => void)[] | undefined;
@@ -52,7 +52,7 @@ export interface Place {
 
 /** The calls on one key. */
 interface Queue {
-  /** Those that were admitted and have not left. They are reads, or writes of one lane. */
+  /** The calls that were admitted and have not left. They are reads, or writes of one gatherer. */
   admittedCount: number;
   lastAdmitted: Place;
   waiting: Set<Place> | undefined;
@@ -115,7 +115,7 @@ export class Places {
       extent,
       stamp: this.#stamp,
       state: "waiting",
-      lane: undefined,
+      gatherer: undefined,
       blockedCount: 1,
       onLeft: undefined,
     };
@@ -203,7 +203,7 @@ export class Places {
     for (const place of queue.waiting) {
       if (queue.admittedCount > 0) {
         if (!mayFollow(place, queue.lastAdmitted)) return;
-        place.lane = queue.lastAdmitted.lane;
+        place.gatherer = queue.lastAdmitted.gatherer;
       }
       queue.waiting.delete(place);
       queue.admittedCount += 1;
@@ -238,8 +238,8 @@ export class Places {
       if (place.state !== "waiting") continue;
       const { claim } = place;
       place.state = "begun";
-      place.lane = claim.begin(place.lane) ?? undefined;
-      if (place.lane === undefined) continue;
+      place.gatherer = claim.begin(place.gatherer) ?? undefined;
+      if (place.gatherer === undefined) continue;
       for (const name of queuedNamesOf(claim) ?? []) {
         const queue = this.#queues.get(name);
         if (queue !== undefined) this.#admit(queue);
@@ -271,7 +271,11 @@ function mayFollow(place: Place, last: Place): boolean {
   const { kind } = place.claim;
   if (kind === undefined || kind !== last.claim.kind) return false;
   if (kind === READING) return true;
-  return last.state !== "waiting" && last.lane !== undefined && (place.lane ?? last.lane) === last.lane;
+  return (
+    last.state !== "waiting" &&
+    last.gatherer !== undefined &&
+    (place.gatherer ?? last.gatherer) === last.gatherer
+  );
 }
 
 /** Undefined for a call that joins no queue. */

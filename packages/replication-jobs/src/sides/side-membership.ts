@@ -7,7 +7,7 @@ import {
 } from "@holdfast/member/internal";
 import { openVolume, type OpenVolumeOptions } from "@holdfast/volume-node";
 import { openByPlan } from "@holdfast/volume-node/internal";
-import { hasEarlierFormat, type Incarnation, LastingVolume, noticeLog } from "@holdfast/volume-node/light";
+import { hasEarlierFormat, type Membership, LastingVolume, noticeLog } from "@holdfast/volume-node/light";
 import type { VolumeSide } from "./side-address.ts";
 
 /** A volume that is idle for this long is closed, so that its disk can be removed. */
@@ -41,7 +41,7 @@ export function sideCalls({ url, root, stores }: VolumeSide, options: Membership
     options;
   // All that was received is committed, so the run has not failed.
   const onError = (error: unknown): void => warn(`cannot close ${url} cleanly: ${String(error)}`);
-  const opened = new WeakMap<Incarnation, VolumeEndpoint>();
+  const opened = new WeakMap<Membership, VolumeEndpoint>();
   let loss: Error | undefined;
   const opening = (): OpenVolumeOptions => ({
     ...(listen === undefined ? {} : { listen }),
@@ -69,7 +69,7 @@ export function sideCalls({ url, root, stores }: VolumeSide, options: Membership
     opened.set(membership, endpoint);
     return endpoint;
   });
-  const explained = (error: unknown, membership: Incarnation | undefined): unknown => {
+  const explained = (error: unknown, membership: Membership | undefined): unknown => {
     if (membership?.isLost !== true) return error;
     const message = `this process is no longer a member of ${url}: ${String(loss)}`;
     return new VolumeEndpointError("ERR_HOLDFAST_REPLICA_INTERRUPTED", message, { cause: error });
@@ -101,11 +101,11 @@ export function sideCalls({ url, root, stores }: VolumeSide, options: Membership
     },
     async *iterate(call) {
       const release = endpoints.hold();
-      let membership: Incarnation | undefined;
+      let membership: Membership | undefined;
       try {
-        const tenure = await endpoints.current(undefined);
-        membership = tenure.membership;
-        yield* call(tenure.value);
+        const bound = await endpoints.current(undefined);
+        membership = bound.membership;
+        yield* call(bound.value);
       } catch (error) {
         throw explained(error, membership);
       } finally {

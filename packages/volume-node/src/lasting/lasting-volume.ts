@@ -21,8 +21,8 @@ import { ClosedError, EvictedError } from "@holdfast/volume";
 import { nodeClock } from "@holdfast/platform-node";
 import type { Volume } from "../volume.ts";
 import { isOfDevice, ReopeningError } from "./errors.ts";
-import { Lasting, type Tenure } from "./lasting.ts";
-import { Incarnation } from "./incarnation.ts";
+import { Lasting, type BoundHandle } from "./lasting.ts";
+import { Membership } from "./membership.ts";
 import { Rejoining, type RejoiningOptions } from "./rejoining.ts";
 
 /** The options that each opening passes to `openVolume`. */
@@ -38,7 +38,7 @@ export interface Opening {
 export interface LastingOptions {
   readonly open: (opening: Opening) => Promise<Volume>;
   /** Ends a membership; by default the volume is just closed. */
-  readonly close?: (membership: Incarnation, options: CloseOptions | undefined) => Promise<void>;
+  readonly close?: (membership: Membership, options: CloseOptions | undefined) => Promise<void>;
   /** With it the volume is opened again as soon as a membership is lost. Without it the next call does that, and tries once. */
   readonly rejoining?: RejoiningOptions;
   /** While the device fails, a call gets {@link ReopeningError} after this time. By default it waits. */
@@ -52,7 +52,7 @@ export interface LastingOptions {
   /** Called when a membership has ended by itself. */
   readonly onLost?: (error: Error) => void;
   /** Called with each membership, the first one too. */
-  readonly onJoined?: (membership: Incarnation) => void;
+  readonly onJoined?: (membership: Membership) => void;
 }
 
 /** A volume that opens with the first call, and again after each loss. */
@@ -62,7 +62,7 @@ export class LastingVolume extends Lasting<Volume> {
   /** Aborts with the error for all later calls. */
   readonly #ending: AbortController = new AbortController();
   readonly #failure: Deferred<never> = deferred();
-  #tenure: Tenure<Volume> | undefined;
+  #bound: BoundHandle<Volume> | undefined;
   #opening: Promise<void> | undefined;
   #leaving: Promise<unknown> = Promise.resolve();
   #closing: Promise<void> | undefined;
@@ -80,8 +80,8 @@ export class LastingVolume extends Lasting<Volume> {
     void Promise.allSettled([this.#failure.promise]);
   }
 
-  get now(): Tenure<Volume> | undefined {
-    return this.#tenure?.membership.isOver === false ? this.#tenure : undefined;
+  get now(): BoundHandle<Volume> | undefined {
+    return this.#bound?.membership.isOver === false ? this.#bound : undefined;
   }
 
   /** Rejects with the reason when a service cannot be a member any more. */
@@ -103,7 +103,7 @@ export class LastingVolume extends Lasting<Volume> {
     return this.#release;
   }
 
-  async current(signal: AbortSignal | undefined): Promise<Tenure<Volume>> {
+  async current(signal: AbortSignal | undefined): Promise<BoundHandle<Volume>> {
     for (;;) {
       this.#ending.signal.throwIfAborted();
       const { now } = this;
@@ -114,8 +114,8 @@ export class LastingVolume extends Lasting<Volume> {
 
   /** Ends the present membership cleanly. The next call begins another one. */
   leave(options?: CloseOptions): Promise<void> {
-    const membership = this.#tenure?.membership;
-    this.#tenure = undefined;
+    const membership = this.#bound?.membership;
+    this.#bound = undefined;
     if (membership === undefined) return this.#leaving.then(() => {});
     const closed = this.#closeMembership(membership, options);
     // The caller gets the error; the next opening only waits.
@@ -141,7 +141,7 @@ export class LastingVolume extends Lasting<Volume> {
     if (this.#callsCount > 0) return;
     const { idle, onBusy } = this.#options;
     onBusy?.(false);
-    if (idle !== undefined && this.#tenure !== undefined && !this.#ending.signal.aborted)
+    if (idle !== undefined && this.#bound !== undefined && !this.#ending.signal.aborted)
       this.#cancelIdle = nodeClock.at(nodeClock.now() + idle.afterMs, () => {
         this.leave().catch(idle.onError);
       });
@@ -176,9 +176,9 @@ export class LastingVolume extends Lasting<Volume> {
       do {
         await this.leave();
         const volume = await this.#openVolume();
-        const membership = new Incarnation(volume, this.#options.receipts);
+        const membership = new Membership(volume, this.#options.receipts);
         this.#fsid = volume.fsid;
-        this.#tenure = { value: volume, membership };
+        this.#bound = { value: volume, membership };
         if (!membership.isOver) this.#trouble = undefined;
         this.#rejoining?.joined(volume);
         this.#options.onJoined?.(membership);
@@ -235,7 +235,7 @@ export class LastingVolume extends Lasting<Volume> {
     void (this.#rejoining === undefined ? this.leave() : this.#open());
   }
 
-  async #closeMembership(membership: Incarnation, options: CloseOptions | undefined): Promise<void> {
+  async #closeMembership(membership: Membership, options: CloseOptions | undefined): Promise<void> {
     const { close } = this.#options;
     membership.leave();
     try {

@@ -4,16 +4,16 @@
  * The caller chooses the method for its kind of work, because the kind decides what to do if the membership ends during the work.
  */
 import { type Cancel, cancellable } from "@holdfast/environment/internal";
-import type { Incarnation } from "./incarnation.ts";
+import type { Membership } from "./membership.ts";
 
-/** A handle and its membership. */
-export interface Tenure<T> {
+/** A handle that is valid during one membership, with that membership. */
+export interface BoundHandle<T> {
   readonly value: T;
-  readonly membership: Incarnation;
+  readonly membership: Membership;
 }
 
 /** Work on the handle of one membership. */
-export type Work<T, R> = (value: T, membership: Incarnation) => R;
+export type Work<T, R> = (value: T, membership: Membership) => R;
 
 /** Counts the calls under way for the user of a handle. */
 export interface Caller {
@@ -25,10 +25,10 @@ export interface Caller {
 /** A handle that stays usable across memberships. */
 export abstract class Lasting<T> {
   /** The handle of the present membership, if it is open. */
-  abstract get now(): Tenure<T> | undefined;
+  abstract get now(): BoundHandle<T> | undefined;
 
   /** Waits while this process is not a member. */
-  abstract current(signal: AbortSignal | undefined): Promise<Tenure<T>>;
+  abstract current(signal: AbortSignal | undefined): Promise<BoundHandle<T>>;
 
   /** Counts as a call in progress until the returned function is called. Call it exactly once. */
   abstract hold(): Cancel;
@@ -74,14 +74,14 @@ export abstract class Lasting<T> {
     signal: AbortSignal | undefined,
     caller?: Caller,
   ): AsyncGenerator<R, void, void> {
-    let steps: { readonly iterator: AsyncIterator<R>; readonly membership: Incarnation } | undefined;
-    const step = (value: T, membership: Incarnation): Promise<IteratorResult<R>> => {
+    let steps: { readonly iterator: AsyncIterator<R>; readonly membership: Membership } | undefined;
+    const step = (value: T, membership: Membership): Promise<IteratorResult<R>> => {
       if (steps?.membership !== membership)
         steps = { iterator: rest(value, membership)[Symbol.asyncIterator](), membership };
       return steps.iterator.next();
     };
     const leave = async (): Promise<void> => void (await steps?.iterator.return?.());
-    const next = (value: T, membership: Incarnation): Promise<IteratorResult<R>> =>
+    const next = (value: T, membership: Membership): Promise<IteratorResult<R>> =>
       steps === undefined || steps.membership === membership
         ? step(value, membership)
         : leave().then(() => step(value, membership));
@@ -102,8 +102,8 @@ export abstract class Lasting<T> {
 class Derived<Parent, T> extends Lasting<T> {
   readonly #parent: Lasting<Parent>;
   readonly #open: Work<Parent, Promise<T>>;
-  #opening: Tenure<Promise<T>> | undefined;
-  #opened: Tenure<T> | undefined;
+  #opening: BoundHandle<Promise<T>> | undefined;
+  #opened: BoundHandle<T> | undefined;
 
   constructor(parent: Lasting<Parent>, open: Work<Parent, Promise<T>>) {
     super();
@@ -111,7 +111,7 @@ class Derived<Parent, T> extends Lasting<T> {
     this.#open = open;
   }
 
-  get now(): Tenure<T> | undefined {
+  get now(): BoundHandle<T> | undefined {
     return this.#opened?.membership.isOver === false ? this.#opened : undefined;
   }
 
@@ -119,7 +119,7 @@ class Derived<Parent, T> extends Lasting<T> {
     return this.#parent.hold();
   }
 
-  async current(signal: AbortSignal | undefined): Promise<Tenure<T>> {
+  async current(signal: AbortSignal | undefined): Promise<BoundHandle<T>> {
     for (;;) {
       const { value: parent, membership } = await this.#parent.current(signal);
       if (this.#opening?.membership !== membership)

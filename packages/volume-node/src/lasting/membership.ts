@@ -4,8 +4,8 @@ import { OutcomeUnknownError } from "@holdfast/item-store";
 import type { CloseOptions, Receipts } from "@holdfast/member";
 import type { Volume } from "../volume.ts";
 
-/** One membership of several. */
-export class Incarnation {
+/** The period from one join to the next eviction or close. */
+export class Membership {
   readonly volume: Volume;
   readonly #knowsOutcomes: boolean;
   #isLeft = false;
@@ -17,17 +17,17 @@ export class Incarnation {
     this.#knowsOutcomes = receipts?.covers(volume.rid) === true;
   }
 
-  /** True once it was lost or left. */
+  /** True once the membership was lost or left. */
   get isOver(): boolean {
     return this.#isLeft || this.volume.hasEnded;
   }
 
-  /** True if it has ended by itself. */
+  /** True if the membership has ended without a close, for example by an eviction. */
   get isLost(): boolean {
     return !this.#isLeft && this.volume.hasEnded;
   }
 
-  /** Notes that this process ends it on purpose. A membership that was lost before stays lost. */
+  /** Notes that this process ends the membership on purpose. A membership that was lost before stays lost. */
   leave(): void {
     if (!this.volume.hasEnded) this.#isLeft = true;
   }
