@@ -34,6 +34,7 @@ import {
 } from "./file-calls.ts";
 import { type Transfer, transferNow, transferWhole } from "./file-handle.ts";
 import { FilePageCache } from "./file-page-cache.ts";
+import { usableMemoryBytes } from "./system-facts.ts";
 import { FileSyncs } from "./file-syncs.ts";
 import type { NamedFile } from "./named-file.ts";
 import type { OpenedBlockDevice } from "./opened-block-device.ts";
@@ -153,9 +154,11 @@ export class FileDevice implements OpenedBlockDevice {
 
   #newPageCache(): PageCache {
     const descriptor = (): number => this.#cachedDescriptor ?? this.#descriptor;
+    let memoryBytes: number | undefined;
     return new FilePageCache({
       descriptor,
       isClosed: () => this.#closing !== undefined,
+      fitsInMemory: () => this.sizeBytes <= (memoryBytes ??= usableMemoryBytes()) / 2,
       read: async (offsetBytes, into) => {
         if (endsBeyond(this, offsetBytes, into.length)) await this.remeasure();
         await this.#read(offsetBytes, into, descriptor());

@@ -2,7 +2,7 @@
  * Reads of a local file through the kernel's page cache.
  *
  * The way to a thread and back costs ten times as much as copying a page. So short reads are made on the calling thread, as far as
- * read-guard.ts allows.
+ * read-guard.ts allows. While they wait for the disk, each also reads the pages around it, as the kernel does for a mapped file.
  */
 import { readSync } from "node:fs";
 import { isError, type PageCache } from "@holdfast/environment";
@@ -12,11 +12,20 @@ import { ReadGuard } from "./read-guard.ts";
 /** Longer reads are worth a thread. */
 const COPY_BYTES_MAX = 65_536;
 
+/** A disk reads so much nearly as quickly as one page. */
+const AROUND_BYTES = 65_536;
+
+/** A new buffer for each such read would cause full garbage collections. */
+const SPARE_BUFFERS_MAX = 8;
+const SPARE_BUFFERS: Uint8Array[] = [];
+
 /** What the page cache needs of its device. */
 export interface CachedFile {
   /** Opened without O_DIRECT. */
   descriptor(): number;
   isClosed(): boolean;
+  /** In a file that does not fit, the pages around a read would only displace others. */
+  fitsInMemory(): boolean;
   /** Reads from that descriptor on another thread. */
   read(offsetBytes: bigint, into: Uint8Array): Promise<void>;
 }
@@ -24,10 +33,11 @@ export interface CachedFile {
 /** The port over a file. */
 export class FilePageCache implements PageCache {
   readonly #file: CachedFile;
-  readonly #guard: ReadGuard = new ReadGuard();
+  readonly #guard: ReadGuard;
 
-  constructor(file: CachedFile) {
+  constructor(file: CachedFile, guard: ReadGuard = new ReadGuard()) {
     this.#file = file;
+    this.#guard = guard;
   }
 
   async read(offsetBytes: bigint, into: Uint8Array): Promise<void> {
@@ -37,6 +47,7 @@ export class FilePageCache implements PageCache {
       await renewal;
       if (this.tryRead(offsetBytes, into)) return;
     }
+    if (this.#guard.isPaused(monotonicMs()) && (await this.#readAround(offsetBytes, into))) return;
     await this.#file.read(offsetBytes, into);
   }
 
@@ -58,5 +69,21 @@ export class FilePageCache implements PageCache {
 
   forget(): void {
     // Only the kernel knows which pages it has.
+  }
+
+  /** False if `into` is still to be read. */
+  async #readAround(offsetBytes: bigint, into: Uint8Array): Promise<boolean> {
+    const start = Number(offsetBytes) % AROUND_BYTES;
+    if (start < 0 || start + into.length > AROUND_BYTES || !this.#file.fitsInMemory()) return false;
+    const buffer = SPARE_BUFFERS.pop() ?? new Uint8Array(AROUND_BYTES);
+    try {
+      await this.#file.read(offsetBytes - BigInt(start), buffer);
+    } catch {
+      // A bad sector or the end of the file may lie beside the wanted bytes. The read of only those reports their own failure.
+      return false;
+    }
+    into.set(buffer.subarray(start, start + into.length));
+    if (SPARE_BUFFERS.length < SPARE_BUFFERS_MAX) SPARE_BUFFERS.push(buffer);
+    return true;
   }
 }

@@ -40,6 +40,11 @@ export class ReadGuard {
     return this.#spentMs < TURN_MS && nowMs >= this.#pausedUntilMs;
   }
 
+  /** True while reads are kept off the calling thread because they have waited for the disk. */
+  isPaused(nowMs: number): boolean {
+    return nowMs < this.#pausedUntilMs;
+  }
+
   /** A read has blocked between these times. */
   note(beganMs: number, endedMs: number): void {
     const tookMs = endedMs - beganMs;

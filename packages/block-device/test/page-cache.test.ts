@@ -4,7 +4,9 @@ import { join } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import { DONE, type PageCache } from "@holdfast/environment/internal";
 import { describe, expect, onTestFinished, test } from "vitest";
+import { FilePageCache } from "../src/file-page-cache.ts";
 import { type OpenedBlockDevice, openBlockDevice } from "../src/index.ts";
+import { ReadGuard } from "../src/read-guard.ts";
 import { allowsCachedReads } from "../src/system-facts.ts";
 
 const into = new Uint8Array(4096);
@@ -75,5 +77,50 @@ describe.runIf(await allowsCachedReads(tmpdir()))("a local file", () => {
 
     expect(cache.tryRead(0n, into)).toBe(false);
     await expect(cache.read(0n, into)).rejects.toMatchObject({ code });
+  });
+});
+
+/** A file whose reads have waited for the disk. Each page holds its number. */
+function coldFile({ fits = true, badPage = -1 } = {}): { cache: PageCache; requests: string[] } {
+  const guard = new ReadGuard();
+  const lateMs = 1e15;
+  while (!guard.isPaused(lateMs)) guard.note(lateMs - 10, lateMs);
+  const requests: string[] = [];
+  const read = async (offsetBytes: bigint, bytes: Uint8Array): Promise<void> => {
+    const [first, count] = [Number(offsetBytes) / 4096, bytes.length / 4096];
+    requests.push(`${count} from ${first}`);
+    if (badPage >= first && badPage < first + count) throw new Error("bad sector");
+    for (let page = 0; page < count; page += 1) bytes.fill(first + page, page * 4096);
+  };
+  const file = { descriptor: () => -1, isClosed: () => false, fitsInMemory: () => fits, read };
+  return { cache: new FilePageCache(file, guard), requests };
+}
+
+describe("a cold file", () => {
+  test("does not need a trip to the disk for each page: a read takes the pages around it", async () => {
+    const { cache, requests } = coldFile();
+    const other = new Uint8Array(8192);
+
+    await Promise.all([cache.read(19n * 4096n, into), cache.read(46n * 4096n, other)]);
+
+    expect(requests).toEqual(["16 from 16", "16 from 32"]);
+    expect([into[0], into[4095], other[0], other[8191]]).toEqual([19, 19, 46, 47]);
+  });
+
+  test("that does not fit in memory is read page by page", async () => {
+    const { cache, requests } = coldFile({ fits: false });
+
+    await cache.read(19n * 4096n, into);
+
+    expect(requests).toEqual(["1 from 19"]);
+  });
+
+  test("fails only the read of a bad sector, and not those beside it", async () => {
+    const { cache } = coldFile({ badPage: 20 });
+
+    await cache.read(21n * 4096n, into);
+
+    expect(into[0]).toBe(21);
+    await expect(cache.read(20n * 4096n, into)).rejects.toThrow("bad sector");
   });
 });
