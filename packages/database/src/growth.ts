@@ -95,6 +95,11 @@ export class Growth {
     this.#tell = tell;
   }
 
+  /** Resolves when the growth under way in this process has ended, if there is one. */
+  async settled(): Promise<void> {
+    await this.#growing;
+  }
+
   /** Opens the volume, and grows it if it has no room for another member. @throws {@link FullError} */
   async open(path: string, options: OpenVolumeOptions, plan: OpeningPlan = {}): Promise<Volume> {
     let volume: Volume | undefined;

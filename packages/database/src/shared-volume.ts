@@ -66,7 +66,11 @@ export class SharedVolume {
     const { receipts } = this;
     const succession: OpeningPlan = {
       receipts,
-      threadKeeper: { thread: this.#thread, withRoom: (volume, open) => this.withRoom(volume, 0, open) },
+      threadKeeper: {
+        thread: this.#thread,
+        withRoom: (volume, open) => this.withRoom(volume, 0, open),
+        grown: async () => await this.#growth?.settled(),
+      },
     };
     this.lasting = new LastingVolume({
       open: async (opening) => {

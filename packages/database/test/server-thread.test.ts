@@ -95,6 +95,17 @@ test("calls go on while the process that serves computes, and it shows as one pr
   expect(events).not.toContain("election.started");
 });
 
+test("the second process does not stall again for a growth: a new folder grows before the hand-over", async () => {
+  const { folder, run } = await hostAlone();
+  await run(
+    `globalThis.first = Promise.race(["volume.grown", "server.handed-over"].map((event) => heard(event).then(() => event)))`,
+  );
+
+  await (await join(folder)).put("second", 2);
+
+  expect(await run("return await first")).toBe("volume.grown");
+});
+
 test("a folder that has no room for the thread's member grows", { tags: "long" }, async () => {
   const { folder, run } = await hostAlone();
   const path = `${folder}/volume.hf`;

@@ -116,7 +116,7 @@ export async function attempt(
     });
     const withRoom: Principal["withRoom"] = (open) => threadKeeper?.withRoom(volume, open) ?? open();
     thread.attach(
-      { member, settings, log, withRoom, onShortage: plan.grower?.onShortage },
+      { member, settings, log, withRoom, grown: threadKeeper?.grown, onShortage: plan.grower?.onShortage },
       forThread?.deputy,
     );
     return volume;

@@ -31,6 +31,8 @@ export interface OpeningPlan extends Pick<
   readonly threadKeeper?: {
     readonly thread: ServerThread;
     readonly withRoom: (volume: Volume, open: () => Promise<boolean>) => Promise<boolean>;
+    /** Resolves when the growth under way has ended. */
+    readonly grown?: () => Promise<void>;
   };
   /** In place of the real wall clock, for a private volume. */
   readonly wallMs?: () => number;

@@ -31,6 +31,8 @@ export interface Principal {
   readonly log: Logger;
   /** Called when the deputy lacks blocks. */
   readonly onShortage?: (() => void) | undefined;
+  /** Resolves when the growth that `onShortage` has begun is over. */
+  readonly grown?: (() => Promise<void>) | undefined;
   /** Runs the deputy's opening, and again on a larger volume if it finds no room. */
   readonly withRoom: (open: () => Promise<boolean>) => Promise<boolean>;
 }
@@ -173,8 +175,9 @@ export class ServerThread {
     });
     if (!hasJoined) return false;
     log.info({ event: "server.thread-started", rid }, "the server's thread has joined");
-    // A small volume is crowded now. It grows before calls have to wait for that.
+    // A small volume is crowded now. Calls go on while it grows, but they would wait if the election had to share the disk with the growth.
     principal.onShortage?.();
+    await principal.grown?.();
     while (isWanted()) {
       this.#isHandedOver = true;
       if (await member.handOver(rid)) return true;
