@@ -68,3 +68,16 @@ test.each([
     expect(found(tidy.circles, root, tree)).toEqual(["x/c.ts:1: closes a circle: a.ts → x/b.ts → x/c.ts"]);
   }
 });
+
+test.each([
+  ['import { a, type B } from "./a.ts";', true],
+  ['import a, {\n  b,\n} from "./a.ts";', true],
+  ['export * as a from "./a.ts";', true],
+  ['import "./a.ts";', true],
+  ['import type { A } from "./a.ts";', false],
+  ['await import("./a.ts");', false],
+])("in any other folder, %j closes a circle: %s", (form, isFound) => {
+  const findings = found(tidy.circles, "tooling/any/test/", { "a.ts": 'import "./b.mjs";', "b.mjs": form });
+
+  expect(findings).toEqual(isFound ? ["b.mjs:1: closes a circle: a.ts → b.mjs"] : []);
+});

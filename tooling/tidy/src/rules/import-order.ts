@@ -67,6 +67,11 @@ const WITHOUT_CIRCLES: readonly string[] = [
 
 const RELATIVE_IMPORT = /\b(?:from|import)[\s(]+"(\.\.?\/[^"]+)"/g;
 
+/** The imports and re-exports that load a module before their own runs. */
+const LOADING_IMPORT = /^(?:(?:import|export) (?!type )[\w\s{},*$]+ from|import) "(\.\.?\/[^"]+)"/gm;
+
+const MODULE = /\.[cm]?[jt]s$/;
+
 interface Import {
   readonly path: string;
   readonly line: number;
@@ -92,9 +97,17 @@ function outOfRow(file: SourceFile, { root, rows }: Rows): readonly Finding[] {
   });
 }
 
-/** No chain of imports leads back to its first file. Each finding is an import that closes a circle. */
+/**
+ * No chain of imports leads back to its first file. Each finding is an import that closes a circle. Outside {@link WITHOUT_CIRCLES}, types and
+ * `import()` do not count. The linter's rule for this searches the whole graph again for each file, which takes a third of its time.
+ */
 export function circles(files: readonly SourceFile[]): readonly Finding[] {
-  const imports = new Map(sourcesIn(files, WITHOUT_CIRCLES).map((file) => [file.path, importsOf(file)]));
+  const strict = new Set(sourcesIn(files, WITHOUT_CIRCLES));
+  const imports = new Map(
+    files
+      .filter(({ path }) => MODULE.test(path))
+      .map((file) => [file.path, importsOf(file, strict.has(file) ? RELATIVE_IMPORT : LOADING_IMPORT)]),
+  );
   const findings: Finding[] = [];
   const visited = new Set<string>();
   const visit = (path: string, before: readonly string[]): void => {
@@ -117,8 +130,8 @@ function sourcesIn(files: readonly SourceFile[], folders: readonly string[]): re
   );
 }
 
-function importsOf({ path, text }: SourceFile): readonly Import[] {
-  return [...withoutComments(text).matchAll(RELATIVE_IMPORT)].map(({ 1: relative = "", index }) => ({
+function importsOf({ path, text }: SourceFile, pattern: RegExp = RELATIVE_IMPORT): readonly Import[] {
+  return [...withoutComments(text).matchAll(pattern)].map(({ 1: relative = "", index }) => ({
     path,
     line: lineAt(text, index),
     target: posix.join(posix.dirname(path), relative).replace(/\.js$/, ".ts"),
