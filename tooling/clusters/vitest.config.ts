@@ -1,6 +1,11 @@
 import { defineConfig } from "vitest/config";
 
 export default defineConfig({
-  // Longer than a run waits for a stuck host, so that a failure comes with its report.
-  test: { testTimeout: 300_000, fileParallelism: false },
+  test: {
+    // Longer than a run waits for a stuck host, so that a failure comes with its report.
+    testTimeout: 300_000,
+    fileParallelism: false,
+    // Node.js loads the compiled packages sooner than Vitest transforms them.
+    server: { deps: { external: [/\/dist\//] } },
+  },
 });

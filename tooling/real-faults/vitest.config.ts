@@ -5,6 +5,9 @@ delete process.env["NODE_EXTRA_CA_CERTS"];
 
 export default defineConfig({
   test: {
+    globalSetup: "test/bundle-programs.ts",
+    // Node.js loads the compiled packages itself. Vitest would transform them, and evaluate the result again for each file.
+    server: { deps: { external: [/\/dist\//] } },
     // Real processes on a machine that may have other things to do.
     testTimeout: 180_000,
     // One crowd of processes would starve the members of another test until they are evicted.

@@ -17,6 +17,9 @@ const REPEAT_MS = 1000;
 /** So many looks wait for the quarantine to empty. Ceph's fence waits 30 s for a watch to expire. */
 const QUARANTINE_LOOKS = 90;
 
+/** Enough if no death is to be confirmed. The blocks that a living member has written twice stay until it ends (F14). */
+const LOOKS_WITHOUT_DEATHS = 5;
+
 /** All hosts of a site. */
 export class Fleet {
   /** Errors that ended a member or an attempt to open, by code. */
@@ -109,7 +112,9 @@ export class Fleet {
 
   /** Gives the quarantine time to empty, and returns its size. */
   async settleQuarantine(): Promise<number | undefined> {
-    for (let look = 0; look < QUARANTINE_LOOKS && this.#quarantinedBytes !== 0; look += 1) {
+    const hasNoDeaths = this.#site.fence === "operator" && this.#unconfirmed.size === 0;
+    const looksMax = hasNoDeaths ? LOOKS_WITHOUT_DEATHS : QUARANTINE_LOOKS;
+    for (let look = 0; look < looksMax && this.#quarantinedBytes !== 0; look += 1) {
       this.confirmDeaths();
       const [worker] = this.#workers.values();
       worker?.order({ type: "measure" });

@@ -28,8 +28,10 @@ export interface Place {
   readonly durability?: Durability | undefined;
 }
 
-/** The program of a member. */
-const PROGRAM = fileURLToPath(new URL("../dist/member-process.js", import.meta.url));
+/** The program of a member. The tests name a bundle of it, which starts faster. */
+export const MEMBER_PROGRAM: string =
+  process.env["HOLDFAST_MEMBER_PROGRAM"] ??
+  fileURLToPath(new URL("../dist/member-process.js", import.meta.url));
 
 /** A place on this host. */
 export function placeOnLoopback(url: string): Place {
@@ -68,7 +70,7 @@ export class CrewMember {
     const words = [
       ...place.prefix,
       process.execPath,
-      PROGRAM,
+      MEMBER_PROGRAM,
       place.durability === undefined ? nameOfOwn(place.url, name) : place.url,
       place.listen,
       name,

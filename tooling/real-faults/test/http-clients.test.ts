@@ -5,16 +5,15 @@
 import { execFile, spawnSync } from "node:child_process";
 import { createHash, randomBytes } from "node:crypto";
 import { mkdir, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
-import { createRequire } from "node:module";
 import { tmpdir, userInfo } from "node:os";
 import { dirname, join } from "node:path";
 import { promisify } from "node:util";
 import { gzipSync } from "node:zlib";
 import { type Child, start, Transcript } from "@holdfast/processes";
 import { startTestOrigin, type TestOrigin } from "@holdfast/test-origin";
-import { afterEach, beforeEach, expect, test, type TestContext } from "vitest";
+import { afterEach, beforeEach, expect, inject, test, type TestContext } from "vitest";
 
-const MAIN = join(dirname(createRequire(import.meta.url).resolve("holdfast")), "main.js");
+const MAIN = inject("command");
 
 /** Index pages are generated, so they have no length, validator or ranges. */
 const GENERATED = { "content-length": undefined, etag: undefined, "accept-ranges": undefined };

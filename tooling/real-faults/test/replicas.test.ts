@@ -2,12 +2,11 @@ import type { ChildProcess } from "node:child_process";
 import { mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { type BtrfsWorld, obstacleToBtrfs, startBtrfsWorld } from "@holdfast/file-systems";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, inject, test } from "vitest";
 import { canMakeNamespaces, type NamespaceHost, NamespaceNetwork, until } from "../src/index.ts";
 
-const HOLDFAST = fileURLToPath(new URL("../../../apps/node/dist/main.js", import.meta.url));
+const HOLDFAST = inject("command");
 const PORT = 7710;
 const obstacle =
   obstacleToBtrfs() ?? (canMakeNamespaces() ? undefined : "network namespaces are not permitted");

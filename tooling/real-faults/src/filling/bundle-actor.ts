@@ -19,7 +19,7 @@ new Script(readFileSync(filename, "utf8"), { filename, cachedData }).runInThisCo
 `;
 
 /** The programs of threads stay files of the build. */
-const ownUrls: Plugin = {
+export const ownUrls: Plugin = {
   name: "own-urls",
   transform: {
     filter: { code: "import.meta.url" },
