@@ -5,7 +5,7 @@ import { execFileSync } from "node:child_process";
 import { existsSync, mkdirSync, readdirSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { NewMachine } from "../new-machine.ts";
-import { installedFolders, readManifest, ROOT } from "../workspace.ts";
+import { installedFolders, ROOT } from "../workspace.ts";
 
 /** Releases a copy of the files as they are here, committed or not. */
 export class Maintainer {
@@ -54,7 +54,7 @@ export class Maintainer {
     const listing = ["ls-files", "-z", "--cached", "--others", "--exclude-standard"];
     const files = execFileSync("git", listing, { cwd: ROOT, encoding: "utf8" }).split("\0").slice(0, -1);
     const built = [...installedFolders().values()].filter(
-      (folder) => readManifest(folder).private !== true || folder === "tooling/dev",
+      (folder) => !folder.startsWith("tooling/") || folder === "tooling/dev",
     );
     // The links in a package's `node_modules` are relative, so those to its siblings stay within the copy.
     const made = built.flatMap((folder) => [join(folder, "dist"), join(folder, "node_modules")]);
