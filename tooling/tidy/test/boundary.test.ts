@@ -41,7 +41,7 @@ test("an import of /internal is found if the dependency is a range", () => {
 test("a page or an example that imports a deprecated or internal name is found", () => {
   const tree = {
     "packages/x/src/deprecated.txt": "# Not shown\nfrom ./internal.ts\n  first, type Old\n",
-    "apps/node/src/deprecated.ts": 'export { inner as former } from "./a.ts";',
+    "apps/node/src/deprecated.txt": "from ./a.ts\n  inner as former\n",
     "packages/x/README.md": '# x\nimport { shown, type Old } from "@holdfast/x";',
     "docs/a.md": 'import { shown } from "@holdfast/x/internal";',
     "examples/a/a.mjs": 'import { former as mine, open } from "holdfast";',

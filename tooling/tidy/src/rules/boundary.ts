@@ -58,9 +58,9 @@ export function internalPins(files: readonly SourceFile[]): readonly Finding[] {
 export function documentedImports(files: readonly SourceFile[]): readonly Finding[] {
   const deprecated = new Map(
     files.flatMap(({ path, text }) => {
-      const folder = /^(?:packages|apps)\/([^/]+)\/src\/deprecated\.(?:ts|txt)$/.exec(path)?.[1];
+      const folder = /^(?:packages|apps)\/([^/]+)\/src\/deprecated\.txt$/.exec(path)?.[1];
       if (folder === undefined) return [];
-      const names = text.replaceAll(/^(?:#|from ).*/gm, "").match(/\w+(?=,|$| \})/gm);
+      const names = text.replaceAll(/^(?:#|from ).*/gm, "").match(/\w+(?=,|$)/gm);
       return [[path.startsWith("apps/") ? "holdfast" : `@holdfast/${folder}`, new Set(names)] as const];
     }),
   );
