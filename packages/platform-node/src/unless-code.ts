@@ -1,4 +1,4 @@
-import { hasCode } from "@holdfast/environment/internal";
+import { hasCode } from "@holdfast/environment/stable";
 
 /** The result of `work`, or undefined if it fails with one of these codes. Any other error passes. */
 export function unlessCode<T>(work: Promise<T>, ...codes: readonly string[]): Promise<T | undefined> {
