@@ -13,6 +13,7 @@ import { formatSize } from "@holdfast/text";
 import {
   draftsIn,
   FIRST_SIZE_BYTES,
+  FOLDER_LABEL,
   handOver,
   ignoreForGit,
   makeFolder,
@@ -20,8 +21,8 @@ import {
   newDraftPath,
   statOf,
   syncFolder,
+  VOLUME_NAME,
 } from "@holdfast/volume-node/light";
-import { FOLDER_LABEL, VOLUME_NAME } from "@holdfast/volume-node/locations";
 import { warnOfBuildOutput } from "./build-output.ts";
 import { LocationError } from "./errors.ts";
 

@@ -10,7 +10,7 @@ import { JOURNAL_ENTRY_BYTES_MAX, LONG_VALUE_BYTES_MAX } from "@holdfast/item-st
 import { formatSize } from "@holdfast/text";
 import { GrowRefusedError } from "@holdfast/volume";
 import { nodeClock } from "@holdfast/platform-node";
-import { type OpenVolumeOptions, type Volume } from "@holdfast/volume-node";
+import type { OpenVolumeOptions, Volume } from "@holdfast/volume-node";
 import { deletedBlocksOf, openByPlan } from "@holdfast/volume-node/internal";
 import {
   FIRST_SIZE_BYTES,

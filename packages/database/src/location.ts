@@ -12,8 +12,7 @@ import {
 import { BLOCK_BYTES, checkLive, checkText, HoldfastError, wrongType } from "@holdfast/environment/internal";
 import { formatVolume, VolumeError } from "@holdfast/volume";
 import { nodeRandom } from "@holdfast/platform-node";
-import { isOfFolder, removeDraftsBeside, statOf } from "@holdfast/volume-node/light";
-import { VOLUME_NAME } from "@holdfast/volume-node/locations";
+import { isOfFolder, removeDraftsBeside, statOf, VOLUME_NAME } from "@holdfast/volume-node/light";
 import { LocationError } from "./errors.ts";
 import { type Creation, prepareFolder } from "./folder.ts";
 import { ProgramClock } from "./program-clock.ts";

@@ -21,7 +21,6 @@ export {
 export { JobAlarm, repeat } from "./jobs/schedule.ts";
 export { withHooks } from "./jobs/snapshot-hooks.ts";
 export { checkConfined, type JoinWords, readJoinRequest, readJoinSettings } from "./sides/joined-side.ts";
-export { readKeyFile } from "./sides/key-file.ts";
 export { joinMeeting } from "./sides/meeting.ts";
 export { openLocalSide } from "./sides/open-local-side.ts";
 export { openSide } from "./sides/open-side.ts";

@@ -1,6 +1,5 @@
 export { type ExamineOptions, examineVolume } from "./doctor/examine-volume.ts";
 export type { Finding } from "./doctor/finding.ts";
-export { defaultName } from "./node-member.ts";
 export { type LastingObjects, openLastingObjects } from "./objects/lasting-objects.ts";
 export { openByPlan } from "./open-volume.ts";
 export { type RepairParts, repairVolume } from "./repairing/repair-volume.ts";

@@ -9,6 +9,7 @@ export {
   socketAddresses,
 } from "./access/admin/admin-socket.ts";
 export { userId } from "./access/admin/socket-places.ts";
+export { makeClientKey } from "./access/client-key.ts";
 export { clientPorts } from "./access/client-ports.ts";
 export { CommandAccess, writtenDataset } from "./access/command-access.ts";
 export { MemberCaller } from "./access/member-caller.ts";
@@ -18,8 +19,10 @@ export { localProof, socketCaller } from "./access/socket-caller.ts";
 export { chooseAddress, type RouteSources } from "./addresses/choose-address.ts";
 export { FileShelf } from "./checking/file-shelf.ts";
 export { cursorName, targetId } from "./cursor-name.ts";
+export { defaultName } from "./default-name.ts";
 export { lackOfDescriptors } from "./descriptor-room.ts";
 export { type HostEvidence, hostEvidence, isOneHost } from "./fencing/host-evidence.ts";
+export { renewTerms } from "./fencing/renew-terms.ts";
 export { checkBackupTarget, isTheVolume } from "./files/backup-target.ts";
 export { copyOnWriteOf } from "./files/copy-on-write.ts";
 export { draftsIn, newDraftPath, removeDraftsBeside } from "./files/drafts.ts";
@@ -29,6 +32,14 @@ export { modeOfCopy } from "./files/file-privacy.ts";
 export { ignoreForGit, makeFolder, statOf, syncFolder } from "./files/folders.ts";
 export { handOver } from "./files/ownership.ts";
 export { isOfFolder, type LocalSuper, superOf } from "./files/super-of.ts";
+export {
+  endsAsFolder,
+  FOLDER_LABEL,
+  givenLabel,
+  locationOf,
+  VOLUME_NAME,
+  volumeInFolder,
+} from "./files/volume-in-folder.ts";
 export { type WholeFile, writeWholeFile } from "./files/whole-file.ts";
 export { growDevice, type GrowTarget } from "./growing/grow-device.ts";
 export { FIRST_SIZE_BYTES, growthRoomOf, inSteps } from "./growing/growth-room.ts";

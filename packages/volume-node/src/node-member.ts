@@ -1,7 +1,6 @@
 /* Opens a member with the drivers of Node.js: that of an application, or that of a server's thread. */
 import { devicePath, type OpenedBlockDevice } from "@holdfast/block-device/internal";
 import type { Logger } from "@holdfast/environment";
-import { ownHostName } from "@holdfast/host/internal";
 import {
   damageOfEvicted,
   EndedMembers,
@@ -21,6 +20,7 @@ import {
   nodePorts,
   readMachineId,
 } from "@holdfast/platform-node/internal";
+import { defaultName } from "./default-name.ts";
 import { proofOfCopy } from "./files/copy-proof.ts";
 import { processesBeside } from "./files/device-holders.ts";
 import { FOLDER_LABEL } from "./files/volume-in-folder.ts";
@@ -63,11 +63,6 @@ const endedMembers = new EndedMembers();
 
 /** The death of one process gives a replay to each volume that it had open. One volume alone does as many at a time. */
 const replayInTurn = turnsOf(8);
-
-/** The default name of a process in the status. */
-export function defaultName(): string {
-  return `${ownHostName()}/${process.pid}`;
-}
 
 /** As `damageOfEvicted`, with the drivers of Node.js. */
 export function findKnownDamage(

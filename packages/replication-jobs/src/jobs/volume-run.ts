@@ -21,7 +21,7 @@ import {
   withPatience,
 } from "@holdfast/replication/internal";
 import { NotFoundError, UsageError } from "@holdfast/text";
-import { VOLUME_NAME } from "@holdfast/volume-node/locations";
+import { VOLUME_NAME } from "@holdfast/volume-node/light";
 import type { ReplicationJob } from "./job.ts";
 
 type Side = DatasetSender & DatasetReceiver;

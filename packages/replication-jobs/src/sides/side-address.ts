@@ -15,7 +15,8 @@ import { hasSecrets, withoutSecrets } from "@holdfast/environment/internal";
 import { isDatasetName } from "@holdfast/item-store/internal";
 import { checkStoreName } from "@holdfast/object-store/internal";
 import { requirePosix, UsageError } from "@holdfast/text";
-import { endsAsFolder, factsOfPath, VOLUME_NAME, volumeInFolder } from "@holdfast/volume-node/locations";
+import { endsAsFolder, VOLUME_NAME, volumeInFolder } from "@holdfast/volume-node/light";
+import { factsOfPath } from "@holdfast/volume-node/locations";
 
 /** A side on the host where it is opened. */
 export type LocalSide = FileSystemSide | VolumeSide;

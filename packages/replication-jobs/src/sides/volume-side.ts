@@ -26,9 +26,9 @@ import {
   makeVolumeBy,
   statOf,
   superOf,
+  VOLUME_NAME,
   volumeSizeOf,
 } from "@holdfast/volume-node/light";
-import { VOLUME_NAME } from "@holdfast/volume-node/locations";
 import { sideText, type VolumeSide } from "./side-address.ts";
 import { type MembershipOptions, sideCalls } from "./side-membership.ts";
 import { growSide, withSpaceAdvice } from "./side-room.ts";

@@ -17,7 +17,7 @@ import {
   CLIENTS_PER_KEY,
   parseClientKey,
 } from "@holdfast/remote/internal";
-import { readKeyFile } from "@holdfast/replication-jobs";
+import { readKeyFile } from "@holdfast/replication-jobs/keys";
 import { type FieldPair, SettingsFile } from "@holdfast/replication-jobs/settings";
 import { UsageError } from "@holdfast/text";
 

@@ -10,7 +10,7 @@ import {
   settingsOf,
   type Welcome,
 } from "@holdfast/remote/internal";
-import { readKeyFile } from "@holdfast/replication-jobs";
+import { readKeyFile } from "@holdfast/replication-jobs/keys";
 import { UsageError } from "@holdfast/text";
 import { clientPorts, type VolumeCaller } from "@holdfast/volume-node/light";
 import type { StoresVolume } from "../reach/stores-volume.ts";

@@ -7,7 +7,7 @@ import { open, rename, rm, syncFile } from "@holdfast/host/internal";
 import { checkRights, CLIENTS_MAX, type Grants } from "@holdfast/remote/internal";
 import { readSettingsText } from "@holdfast/replication-jobs/settings";
 import { FileError, NotFoundError, parseCount, tableOr, UsageError } from "@holdfast/text";
-import { makeClientKey } from "@holdfast/volume-node";
+import { makeClientKey } from "@holdfast/volume-node/light";
 import { type Document, isMap, parseDocument, YAMLMap } from "yaml";
 import { type ListedClient, parseClients, withKey } from "../clients/clients-file.ts";
 import { print, printedWarnings } from "../output/output.ts";

@@ -1,5 +1,5 @@
 /* `holdfast init`. */
-import { findVolume, isPlainPath } from "@holdfast/database/internal";
+import { findVolume, isPlainPath } from "@holdfast/database/light";
 import { UsageError } from "@holdfast/text";
 import { FIRST_SIZE_BYTES, statOf } from "@holdfast/volume-node/light";
 import { interruptible } from "../ending.ts";

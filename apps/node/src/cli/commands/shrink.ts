@@ -2,7 +2,7 @@
 import { Growth } from "@holdfast/database/internal";
 import { formatSize } from "@holdfast/text";
 import { shrinkFolder } from "@holdfast/volume-node/internal";
-import { locationOf } from "@holdfast/volume-node/locations";
+import { locationOf } from "@holdfast/volume-node/light";
 import { interruptible } from "../ending.ts";
 import { print } from "../output/output.ts";
 import { joinWith, type ReachOptions, superForCommand } from "../reach/reach.ts";

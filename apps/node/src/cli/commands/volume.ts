@@ -5,19 +5,19 @@ import { devicePath, warnOfMount } from "@holdfast/block-device/internal";
 import { hexId } from "@holdfast/environment/internal";
 import { measureSpace } from "@holdfast/remote/internal";
 import { formatBlocks, formatSize } from "@holdfast/text";
-import { defaultName } from "@holdfast/volume-node/internal";
 import {
   copyOnWriteOf,
+  defaultName,
   durabilityOf,
   durabilityText,
   fullnessWarnings,
+  givenLabel,
   healthOf,
   hungWarnings,
   makeVolumeBy,
   noticeLog,
   readQueues,
 } from "@holdfast/volume-node/light";
-import { givenLabel } from "@holdfast/volume-node/locations";
 import { longWaitText, type MemberStatus, type StatusReply } from "@holdfast/volume/internal";
 import { sourceOfAccess } from "../reach/queue-source.ts";
 import { interruptible } from "../ending.ts";

@@ -1,5 +1,5 @@
 /* Keeps a command from writing an item that the programs of its dataset cannot read: one such item would make each of their scans fail. */
-import { STRUCTURED } from "@holdfast/database/internal";
+import { STRUCTURED } from "@holdfast/database/light";
 import { Expectation } from "@holdfast/item-store/internal";
 import { describeDatasets } from "@holdfast/remote/internal";
 import { UsageError } from "@holdfast/text";

@@ -1,7 +1,6 @@
 /* Lets commands take the folder of a database as its <url>. */
 import { existsSync } from "node:fs";
 import { DeviceError, pathOperand, suggestedCommand } from "@holdfast/environment/internal";
-import { VOLUME_NAME, volumeInFolder } from "@holdfast/volume-node/locations";
 import type { Command } from "commander";
 
 /** How the driver ends its message on a missing path. */
@@ -18,10 +17,10 @@ export function acceptFolders(command: Command): void {
   command.hook("preAction", async (_, called) => {
     const url: unknown = command.processedArgs[place];
     if (called !== command || typeof url !== "string") return;
+    // Loaded on demand, as the commands are.
+    const { isGrowingFile, VOLUME_NAME, volumeInFolder } = await import("./folder-volume.ts");
     const path = volumeInFolder(url);
     if (path === undefined) {
-      // Loaded on demand, as the commands are.
-      const { isGrowingFile } = await import("./growing-file.ts");
       if (await isGrowingFile(url)) command.setOptionValue("isFolder", true);
       return;
     }

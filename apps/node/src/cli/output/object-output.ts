@@ -11,8 +11,8 @@ import { devicePath } from "@holdfast/block-device/internal";
 import { OWNER_MODE, unlessAborted } from "@holdfast/environment/internal";
 import { open, rename, rm, syncFileData } from "@holdfast/host/internal";
 import { bytesOf, FileError } from "@holdfast/text";
-import { isTheVolume, modeOfCopy } from "@holdfast/volume-node/light";
-import { endsAsFolder, factsOfPath } from "@holdfast/volume-node/locations";
+import { endsAsFolder, isTheVolume, modeOfCopy } from "@holdfast/volume-node/light";
+import { factsOfPath } from "@holdfast/volume-node/locations";
 import { writeOut, writeTo } from "./output.ts";
 
 /** Writes all chunks, or stops when the reader of a pipe closes it. A chunk may be reused once the next one is requested. */

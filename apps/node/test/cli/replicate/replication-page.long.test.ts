@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { obstacleToBtrfs, startBtrfsWorld } from "@holdfast/file-systems";
 import { JOB_FIELDS, readJob } from "@holdfast/replication-jobs";
-import { readJobFile } from "@holdfast/replication-jobs/settings";
+import { readJobFile } from "@holdfast/replication-jobs/job-files";
 import { UsageError } from "@holdfast/text";
 import { Command } from "commander";
 import { afterAll, beforeAll, expect, inject, test } from "vitest";

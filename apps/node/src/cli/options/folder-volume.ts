@@ -1,7 +1,10 @@
+/* Finds the volume of a folder. This needs the drivers, so folder-argument.ts loads it late. */
 import { existsSync } from "node:fs";
 import { devicePath } from "@holdfast/block-device";
 import { isOfFolder } from "@holdfast/volume-node/light";
 import { factsOfPath } from "@holdfast/volume-node/locations";
+
+export { VOLUME_NAME, volumeInFolder } from "@holdfast/volume-node/light";
 
 /** True if the URL names the volume of a folder, which grows as needed. */
 export async function isGrowingFile(url: string): Promise<boolean> {

@@ -1,0 +1,2 @@
+/* Files of keys, for commands that load no replication. */
+export { readKeyFile } from "./sides/key-file.ts";
