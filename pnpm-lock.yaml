@@ -45,9 +45,6 @@ catalogs:
     '@redis/client':
       specifier: 6.4.0
       version: 6.4.0
-    '@types/cli-progress':
-      specifier: 3.11.6
-      version: 3.11.6
     '@types/express':
       specifier: 5.0.6
       version: 5.0.6
@@ -90,9 +87,6 @@ catalogs:
     classic-level:
       specifier: 3.0.0
       version: 3.0.0
-    cli-progress:
-      specifier: 3.12.0
-      version: 3.12.0
     commander:
       specifier: 14.0.3
       version: 14.0.3
@@ -202,9 +196,6 @@ importers:
       abstract-level:
         specifier: 3.1.1
         version: 3.1.1
-      cli-progress:
-        specifier: 3.12.0
-        version: 3.12.0
       commander:
         specifier: 14.0.3
         version: 14.0.3
@@ -236,9 +227,6 @@ importers:
       '@opentelemetry/api':
         specifier: 1.9.1
         version: 1.9.1
-      '@types/cli-progress':
-        specifier: 3.11.6
-        version: 3.11.6
       '@types/express-session':
         specifier: 1.19.0
         version: 1.19.0
@@ -447,9 +435,6 @@ importers:
       '@holdfast/wire-format':
         specifier: workspace:*
         version: link:../../packages/wire-format
-      cli-progress:
-        specifier: 'catalog:'
-        version: 3.12.0
       commander:
         specifier: 'catalog:'
         version: 14.0.3
@@ -505,9 +490,6 @@ importers:
       '@opentelemetry/api':
         specifier: 'catalog:'
         version: 1.9.1
-      '@types/cli-progress':
-        specifier: 'catalog:'
-        version: 3.11.6
       '@types/express-session':
         specifier: 'catalog:'
         version: 1.19.0
@@ -974,6 +956,9 @@ importers:
       '@holdfast/environment':
         specifier: workspace:*
         version: link:../environment
+      '@holdfast/host':
+        specifier: workspace:*
+        version: link:../host
     devDependencies:
       '@holdfast/tsconfig':
         specifier: workspace:*
@@ -3837,9 +3822,6 @@ packages:
   '@types/chai@5.2.3':
     resolution: {integrity: sha512-Mw558oeA9fFbv65/y4mHtXDs9bPnFMZAL/jxdPFUpOHHIXX91mcgEHbS5Lahr+pwZFR8A7GQleRWeI6cGFC2UA==}
 
-  '@types/cli-progress@3.11.6':
-    resolution: {integrity: sha512-cE3+jb9WRlu+uOSAugewNpITJDt1VF8dHOopPO4IABFc3SXYL5WE/+PTz/FCdZRRfIujiWW3n3aMbv1eIGVRWA==}
-
   '@types/connect@3.4.38':
     resolution: {integrity: sha512-K6uROf1LD88uDQqJCktA4yzL1YYAK6NgfsI0v/mTgyPKWsX1CnJ0XPSDhViejru1GcRkLWb8RlzFYJRqGUbaug==}
 
@@ -4480,10 +4462,6 @@ packages:
     resolution: {integrity: sha512-9KDcoEVwyUXrjcJNvHD0NFc/hiwe/WPVYIleQh2O1N2Zro5gWJZ/K+3DGn8w8P/F6FxOgzyC5bxDyHIgCSPhGg==}
     engines: {node: '>=8.0.0', npm: '>=5.0.0'}
     hasBin: true
-
-  cli-progress@3.12.0:
-    resolution: {integrity: sha512-tRkV3HJ1ASwm19THiiLIXLO7Im7wlTuKnvkYaTkyoAPefqjNg7W7DHKUlGRxy9vxDvbyCYQkQozvptuMkGCg8A==}
-    engines: {node: '>=4'}
 
   cli-table3@0.6.5:
     resolution: {integrity: sha512-+W/5efTR7y5HRD7gACw9yQjqMVvEMLBHmboM/kPWam+H+Hmyrgjh6YncVKK122YZkXrLudzTuAukUw9FnMf7IQ==}
@@ -8161,10 +8139,6 @@ snapshots:
       '@types/deep-eql': 4.0.2
       assertion-error: 2.0.1
 
-  '@types/cli-progress@3.11.6':
-    dependencies:
-      '@types/node': 20.19.43
-
   '@types/connect@3.4.38':
     dependencies:
       '@types/node': 20.19.43
@@ -8904,10 +8878,6 @@ snapshots:
       parse5: 5.1.1
       parse5-htmlparser2-tree-adapter: 6.0.1
       yargs: 16.2.2
-
-  cli-progress@3.12.0:
-    dependencies:
-      string-width: 4.2.3
 
   cli-table3@0.6.5:
     dependencies:

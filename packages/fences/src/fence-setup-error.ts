@@ -23,3 +23,9 @@ export function checkFencesWork(): void {
       remedy: "use none: one host with a local disk needs no fence",
     });
 }
+
+/** Gives the option `cannotStart` of `runProgram`, with a remedy such as "install ceph-common". */
+export function advising(remedy: string): (program: string, cause: Error) => FenceSetupError {
+  return (program, cause) =>
+    new FenceSetupError({ problem: `${program} cannot be run: ${cause.message}`, remedy }, { cause });
+}

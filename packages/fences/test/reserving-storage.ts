@@ -2,8 +2,8 @@
  * A disk with persistent reservations, and stand-ins for `sg_persist` and `nvme` on its hosts. Their output and exit codes follow the sources of
  * sg3_utils 1.46 and nvme-cli 2.3, 2.12 and 3.0.
  */
+import type { ProgramResult } from "@holdfast/host/internal";
 import type { RunTool } from "../src/reservations/reserved-disk.ts";
-import type { ProgramResult } from "../src/run-program.ts";
 
 type Answer = "done" | "conflict" | "unsupported";
 

@@ -22,7 +22,7 @@ import { LiveMount, type Mount } from "./mounting/live-mount.ts";
 import { prepareMountPoint } from "./mounting/mount-point.ts";
 import { chooseMounter } from "./mounting/mounter.ts";
 import { openDevice } from "./mounting/open-device.ts";
-import { runProgram } from "./mounting/run-program.ts";
+import { tryProgram } from "./mounting/system-programs.ts";
 import { checkFileSystem, LocalBackend } from "./serving/local-backend.ts";
 import { Supervisor } from "./serving/supervisor.ts";
 
@@ -130,7 +130,7 @@ async function mountBackend(
     await cancellable(backend.started, signal, "mounting");
     // Starting may take long, and somebody else may have mounted meanwhile.
     await prepareMountPoint(directory, { name, mounter, log });
-    const failure = await runProgram(mounter.attach({ directory, name, source, allowsOthers }), [
+    const failure = await tryProgram(mounter.attach({ directory, name, source, allowsOthers }), [
       device.descriptor,
     ]);
     if (failure !== undefined)

@@ -1,6 +1,7 @@
 /* For the packages of this repository: the documented names and all others. Any release may change the others. */
 export * from "./index.ts";
 export { isSameFile } from "./file-identity.ts";
+export { killGroup } from "./kill-group.ts";
 export { parseMountTable } from "./macos.ts";
 export { despiteHolds, link, open, rename, rm, truncate, unlink } from "./patient-files.ts";
 export { isThere, mountAt, ownHostName } from "./posix.ts";
@@ -14,3 +15,4 @@ export {
 } from "./linux/process-identity.ts";
 export { parseMountInfo } from "./linux/mount-info.ts";
 export { syncFile, syncFileData } from "./flush.ts";
+export { type ProgramOptions, type ProgramResult, runProgram } from "./run-program.ts";

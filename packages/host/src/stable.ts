@@ -1,6 +1,7 @@
 /* The undocumented names that the standalone packages need. They depend on this package by a range, so these names keep their types and behaviour. */
 export { isSameFile } from "./file-identity.ts";
 export { syncFile } from "./flush.ts";
+export { killGroup } from "./kill-group.ts";
 export { isShown } from "./linux/process-end.ts";
 export {
   namespaceOf,

@@ -14,8 +14,9 @@ import {
   type FenceAnswer,
   type FenceTarget,
 } from "@holdfast/environment";
-import { checkText, hasCode, hexId, messageOf, numberIn } from "@holdfast/environment/stable";
+import { checkText, hexId, messageOf, numberIn } from "@holdfast/environment/stable";
 import { clearTimeout, setImmediate, setTimeout } from "@holdfast/environment/real-time";
+import { killGroup } from "@holdfast/host/stable";
 import { AgentOutput } from "./agent-output.ts";
 
 /** An agent that takes longer is killed with all it started, and asked again later. */
@@ -122,14 +123,4 @@ function environmentOf(target: FenceTarget): NodeJS.ProcessEnv {
     HOLDFAST_FENCE_TAG: tag,
     HOLDFAST_FENCE_REASON: reason,
   };
-}
-
-/** Kills the process group that this child leads. */
-export function killGroup(pid: number): void {
-  try {
-    process.kill(-pid, "SIGKILL");
-  } catch (error) {
-    // It ended by itself in this moment, or runs as somebody whom we may not signal: its answer does not count any more.
-    if (!hasCode(error, "ESRCH", "EPERM")) throw error;
-  }
 }

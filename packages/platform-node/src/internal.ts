@@ -2,7 +2,7 @@
 export { formatHostAddress, isLoopback, parseAddress } from "./address.ts";
 export { backgroundClock, nodeClock } from "./clock.ts";
 export { nodeCryptography } from "./cryptography.ts";
-export { executableFenceAgent, killGroup } from "./fence-agent.ts";
+export { executableFenceAgent } from "./fence-agent.ts";
 export { isListening } from "./listening.ts";
 export { readMachineId } from "./machine-id.ts";
 export { nodeProcesses } from "./node-processes.ts";

@@ -1,2 +1,3 @@
 /* Files in YAML, for commands that load no replication. */
-export { type FieldPair, readSettingsText, SettingsFile } from "./settings-file.ts";
+export { type ClientFields, clientsIn } from "./client-list.ts";
+export { readSettingsText, SettingsFile } from "./settings-file.ts";

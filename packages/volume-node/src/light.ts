@@ -22,7 +22,6 @@ export { cursorName, targetId } from "./cursor-name.ts";
 export { defaultName } from "./default-name.ts";
 export { lackOfDescriptors } from "./descriptor-room.ts";
 export { type HostEvidence, hostEvidence, isOneHost } from "./fencing/host-evidence.ts";
-export { renewTerms } from "./fencing/renew-terms.ts";
 export { checkBackupTarget, isTheVolume } from "./files/backup-target.ts";
 export { copyOnWriteOf } from "./files/copy-on-write.ts";
 export { draftsIn, newDraftPath, removeDraftsBeside } from "./files/drafts.ts";

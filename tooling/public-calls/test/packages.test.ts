@@ -138,7 +138,7 @@ describe("platform-node", () => {
     calls,
     `
     isListening repeatTogether
-    formatHostAddress killGroup isLoopback parseAddress
+    formatHostAddress isLoopback parseAddress
     NodeMemberSockets guardWordOf openFilesOf parseProcessStat wakeMembers
   `,
   );

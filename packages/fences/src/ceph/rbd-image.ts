@@ -1,7 +1,7 @@
 /* An RBD image and its cluster, through the programs `rbd` and `ceph` of release 16 or later. They read their keys from files. */
-import { FenceSetupError } from "../fence-setup-error.ts";
+import { type ProgramOptions, runProgram } from "@holdfast/host/internal";
+import { advising, FenceSetupError } from "../fence-setup-error.ts";
 import type { FenceSetting } from "../fence-kind.ts";
-import { type ProgramOptions, runProgram } from "../run-program.ts";
 
 /** By default, both programs look for a monitor for five minutes. */
 const CONNECT_SECONDS = 20;
@@ -73,11 +73,11 @@ export class RbdImage {
 
   async #run(
     [program, ...words]: readonly [string, ...string[]],
-    options: Omit<ProgramOptions, "remedy">,
+    options: Omit<ProgramOptions, "cannotStart">,
   ): Promise<Buffer> {
     const { code, output, errors } = await runProgram([program, ...this.#common, ...words], {
       ...options,
-      remedy: "install ceph-common",
+      cannotStart: advising("install ceph-common"),
     });
     if (code === 0) return output;
     throw new FenceSetupError({

@@ -3,8 +3,8 @@
  * line. The exit code of `status` is 0 for on and 2 for off.
  */
 import { readFile, stat } from "node:fs/promises";
-import { FenceSetupError } from "../fence-setup-error.ts";
-import { type ProgramResult, runProgram } from "../run-program.ts";
+import { type ProgramResult, runProgram } from "@holdfast/host/internal";
+import { advising, FenceSetupError } from "../fence-setup-error.ts";
 
 /** Files of options and of plugs are a few lines. */
 const FILE_BYTES_MAX = 64 * 1024;
@@ -68,7 +68,7 @@ export class AgentProgram {
   #run(lines: ReadonlyMap<string, string>, signal: AbortSignal): Promise<ProgramResult> {
     const input = [...lines].map(([name, value]) => `${name}=${value}\n`).join("");
     const remedy = "install fence-agents, and give the agent's whole path if PATH lacks /usr/sbin";
-    return runProgram([this.name], { signal, input, remedy });
+    return runProgram([this.name], { signal, input, cannotStart: advising(remedy) });
   }
 }
 

@@ -3,9 +3,9 @@ import { constants } from "node:fs";
 import { open, readFile, readlink, realpath, stat } from "node:fs/promises";
 import { basename, dirname } from "node:path";
 import { devicePath, type OpenedBlockDevice } from "@holdfast/block-device/internal";
+import { runProgram } from "@holdfast/host/internal";
 import { unlessCode } from "@holdfast/platform-node/internal";
-import { FenceSetupError } from "../fence-setup-error.ts";
-import { runProgram } from "../run-program.ts";
+import { advising, FenceSetupError } from "../fence-setup-error.ts";
 import { findWriters } from "./file-writers.ts";
 import { NvmeDisk } from "./nvme-disk.ts";
 import type { Obstacle, ReservingHost } from "./reservation-fence.ts";
@@ -63,7 +63,7 @@ export async function diskAt(path: string, folder: string): Promise<ReservedDisk
 }
 
 function tool(program: string, remedy: string): RunTool {
-  return (args, signal) => runProgram([program, ...args], { signal, remedy });
+  return (args, signal) => runProgram([program, ...args], { signal, cannotStart: advising(remedy) });
 }
 
 async function checkSight(): Promise<void> {

@@ -9,6 +9,7 @@
  * on its own if the controller supports long host identifiers. So the short form is never asked of such a controller before it has refused
  * the extended one.
  */
+import type { ProgramResult } from "@holdfast/host/internal";
 import {
   type Outcome,
   type Preemption,
@@ -18,7 +19,6 @@ import {
   toolFailure,
   unreadableAnswer,
 } from "./reserved-disk.ts";
-import type { ProgramResult } from "../run-program.ts";
 
 const ALL_REGISTRANTS = 5;
 

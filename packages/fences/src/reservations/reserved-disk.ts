@@ -1,6 +1,6 @@
 /* What SCSI and NVMe have in common. A key belongs to a host's connection to the disk, and only a host with a key may write. */
+import type { ProgramResult } from "@holdfast/host/internal";
 import { FenceSetupError } from "../fence-setup-error.ts";
-import type { ProgramResult } from "../run-program.ts";
 
 /** Runs `sg_persist` or `nvme` with these arguments. */
 export type RunTool = (args: readonly string[], signal: AbortSignal) => Promise<ProgramResult>;

@@ -4,6 +4,7 @@
  * The type is 5, "write exclusive, registrants only". It ends only when its holder unregisters, which Holdfast never does; a preemption of
  * the holder passes it on. Type 7 would do as well by the standard, but tgt 1.0.85 keeps a pointer to a preempted holder of that type.
  */
+import type { ProgramResult } from "@holdfast/host/internal";
 import {
   type Outcome,
   type Preemption,
@@ -13,7 +14,6 @@ import {
   toolFailure,
   unreadableAnswer,
 } from "./reserved-disk.ts";
-import type { ProgramResult } from "../run-program.ts";
 
 const TYPE = "--prout-type=5";
 

@@ -6,7 +6,7 @@
  */
 import { spawn } from "node:child_process";
 import { MountError } from "../mount-error.ts";
-import { endOf, PROGRAM_ENVIRONMENT } from "../mounting/run-program.ts";
+import { endOf, PROGRAM_ENVIRONMENT } from "../mounting/system-programs.ts";
 import type { Device } from "./device.ts";
 import { decodeMessage, type Notice, type Request } from "./requests.ts";
 

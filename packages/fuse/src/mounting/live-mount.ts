@@ -16,7 +16,7 @@ import { type MountStatus, KernelSession, type SessionOptions } from "../kernel/
 import { MountError } from "../mount-error.ts";
 import { mountAt } from "./mount-point.ts";
 import type { Mounter } from "./mounter.ts";
-import { PROGRAM_LIMIT_MS, runProgram } from "./run-program.ts";
+import { PROGRAM_LIMIT_MS, tryProgram } from "./system-programs.ts";
 
 /** A mounted file system. */
 export interface Mount extends AsyncDisposable {
@@ -140,7 +140,7 @@ export class LiveMount implements Mount {
 
   async #runDetach(): Promise<void> {
     if (!this.#isAttached()) return;
-    const failure = await runProgram(this.#parts.mounter.detach(this.directory));
+    const failure = await tryProgram(this.#parts.mounter.detach(this.directory));
     if (failure !== undefined && this.#isAttached())
       throw new MountError("ERR_HOLDFAST_MOUNT_FAILED", `cannot unmount ${this.directory}: ${failure}`);
   }

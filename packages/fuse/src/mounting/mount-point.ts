@@ -8,7 +8,7 @@ import { type Logger, suggestedCommand } from "@holdfast/environment";
 import { type Errno, errnoOf } from "../errno.ts";
 import { MountError } from "../mount-error.ts";
 import type { Mounter } from "./mounter.ts";
-import { runProgram } from "./run-program.ts";
+import { tryProgram } from "./system-programs.ts";
 
 /** A line of the mount table. */
 export interface MountEntry {
@@ -75,7 +75,7 @@ async function removeDeadMount(
   const detach = mounter.detach(directory);
   if (type !== `fuse.${name}` || !(await isDead(directory)))
     return `${type} is mounted there; end its process, or run: ${suggestedCommand(detach)}`;
-  const failure = await runProgram(detach);
+  const failure = await tryProgram(detach);
   if (failure === undefined)
     log.warn({ event: "mount.stale-removed", directory }, "removed a mount whose process had died");
   return failure;
@@ -83,7 +83,7 @@ async function removeDeadMount(
 
 /** The kernel never answers statfs(2) from a cache. */
 async function isDead(directory: string): Promise<boolean> {
-  return /not connected|connection abort/i.test((await runProgram(["stat", "-f", directory])) ?? "");
+  return /not connected|connection abort/i.test((await tryProgram(["stat", "-f", directory])) ?? "");
 }
 
 async function isEmpty(directory: string): Promise<boolean> {

@@ -6,7 +6,7 @@
  */
 import { readFileSync } from "node:fs";
 import { MountError } from "../mount-error.ts";
-import { type CommandLine, findProgram } from "./run-program.ts";
+import { type CommandLine, findProgram } from "./system-programs.ts";
 
 /** What is mounted where. */
 export interface MountTarget {

@@ -7,6 +7,7 @@
 import { spawn } from "node:child_process";
 import type { Socket } from "node:net";
 import { type Clock, deferred, HoldfastError, messageOf, onAbort } from "@holdfast/environment/internal";
+import { killGroup } from "@holdfast/host/internal";
 import type { ReplicationJob } from "./job.ts";
 
 /** The run whose snapshots are made. */
@@ -118,9 +119,9 @@ async function runShell(
   unwatch();
   const { pid } = child;
   if (pid !== undefined && child.exitCode === null && child.signalCode === null) {
-    signalGroup(pid, "SIGTERM");
+    killGroup(pid, "SIGTERM");
     await within(clock, TERMINATE_MS, close.promise);
-    signalGroup(pid, "SIGKILL");
+    killGroup(pid, "SIGKILL");
   }
   await within(clock, OUTPUT_DRAIN_MS, close.promise);
   child.unref();
@@ -140,12 +141,4 @@ async function within(clock: Clock, ms: number, event: Promise<void>): Promise<v
   const cancelTimer = clock.at(clock.now() + ms, () => late.resolve());
   await Promise.race([event, late.promise]);
   cancelTimer();
-}
-
-function signalGroup(pid: number, signal: NodeJS.Signals): void {
-  try {
-    process.kill(-pid, signal);
-  } catch {
-    // It has ended, or belongs to another user by now. The hook counts as failed in both cases.
-  }
 }

@@ -12,6 +12,7 @@
  * find its copies changed by the other.
  */
 import { dirname, resolve } from "node:path";
+import { type ClientFields, clientsIn } from "../client-list.ts";
 import { type FieldPair, type Fields, readSettingsText, SettingsFile, startOf } from "../settings-file.ts";
 import { absoluteSide, type LocalSide, parseLocalSide, withStores } from "./side-address.ts";
 import { readSideSettings, SIDE_FIELDS, type SideSettings } from "./side-settings.ts";
@@ -35,7 +36,7 @@ export interface ClientsFile {
 /** A client is always confined. */
 const SETTING_FIELDS = SIDE_FIELDS.filter((field) => field !== "confine");
 
-const CLIENT_FIELDS = ["key-file", "side", "rights", "stores", ...SETTING_FIELDS];
+const CLIENT_FIELDS = ["side", "rights", "stores", ...SETTING_FIELDS];
 
 /** The default address is on loopback, which is safe for a first trial. */
 const DEFAULT_LISTEN = "tls://127.0.0.1:7710";
@@ -48,9 +49,9 @@ export async function readClientsFile(path: string): Promise<ClientsFile> {
   if (clients === undefined)
     throw file.failure(0, 'there are no clients: write "clients:", and a name for each below it');
   const listen = top.get("listen");
-  const entries = [...file.fieldsOf(clients.value, "clients", undefined)].map(([name, pair]) => ({
-    pair,
-    entry: readClient(file, name, pair, dirname(path)),
+  const entries = Array.from(clientsIn(file, clients, CLIENT_FIELDS), (client) => ({
+    pair: client.pair,
+    entry: readClient(file, client, dirname(path)),
   }));
   for (const [index, { entry, pair }] of entries.entries()) {
     const rival = entries.slice(0, index).find((other) => overlap(other.entry.side, entry.side))?.entry;
@@ -63,8 +64,7 @@ export async function readClientsFile(path: string): Promise<ClientsFile> {
   };
 }
 
-function readClient(file: SettingsFile, name: string, pair: FieldPair, folder: string): ClientEntry {
-  const fields = file.fieldsOf(pair.value ?? pair.key, `the client "${name}"`, CLIENT_FIELDS);
+function readClient(file: SettingsFile, { name, pair, fields }: ClientFields, folder: string): ClientEntry {
   if (!/^[\w.-]{1,64}$/.test(name))
     throw file.failure(
       startOf(pair.key),

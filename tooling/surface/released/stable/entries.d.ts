@@ -173,6 +173,7 @@ declare function isSameFile(first: FileIdentity, second: FileIdentity): boolean;
 declare function syncFile(file: {
     readonly fd: number;
 }): Promise<void>;
+declare function killGroup(pid: number, signal?: "SIGKILL" | "SIGTERM"): void;
 declare function isShown(process: ProcessIdentity, own: ProcessIdentity): boolean;
 declare function namespaceOf(identity: ProcessIdentity): bigint;
 declare function parseProcessStat(line: string): ProcessStat;
@@ -580,6 +581,7 @@ export { isTraceable as "@holdfast/environment/stable isTraceable" };
 export { keepOutcome as "@holdfast/environment/stable keepOutcome" };
 export { keyAt as "@holdfast/segment/stable keyAt" };
 export { keyKind as "@holdfast/wire-format/stable keyKind" };
+export { killGroup as "@holdfast/host/stable killGroup" };
 export { list as "@holdfast/wire-format/stable list" };
 export { lockErrorOf as "@holdfast/lock-protocol/stable lockErrorOf" };
 export { makeAborter as "@holdfast/environment/stable makeAborter" };

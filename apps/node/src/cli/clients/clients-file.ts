@@ -18,7 +18,7 @@ import {
   parseClientKey,
 } from "@holdfast/remote/internal";
 import { readKeyFile } from "@holdfast/replication-jobs/keys";
-import { type FieldPair, SettingsFile } from "@holdfast/replication-jobs/settings";
+import { type ClientFields, clientsIn, SettingsFile } from "@holdfast/replication-jobs/settings";
 import { UsageError } from "@holdfast/text";
 
 /** One entry of the file. */
@@ -27,15 +27,16 @@ export interface ListedClient extends Required<Omit<AllowedClient, "key">> {
   readonly keyFile: string;
 }
 
+const CLIENT_FIELDS = ["read", "write", "manage", "connections"];
+
 /** @throws UsageError with the line of an error. An empty file is an error, since an editor may be writing it. */
 export function parseClients(path: string, text: string): readonly ListedClient[] {
   const file = new SettingsFile(path, text);
   const clients = file.fieldsOf(file.contents, "the file", ["clients"]).get("clients");
   if (clients === undefined || file.valueOf(clients) === undefined) return [];
-  return Array.from(file.fieldsOf(clients.value, "clients", undefined), ([name, pair]) => {
-    const { keyFile, ...rights } = readEntry(file, name, pair);
-    return { name, keyFile: resolve(dirname(path), keyFile), ...rights };
-  });
+  return Array.from(clientsIn(file, clients, CLIENT_FIELDS), (client) =>
+    readEntry(file, client, dirname(path)),
+  );
 }
 
 /** An entry with its key. @throws FileError, UsageError or RangeError. */
@@ -49,14 +50,7 @@ export async function withKey(
   return { key, ...rights };
 }
 
-function readEntry(file: SettingsFile, name: string, pair: FieldPair): Omit<ListedClient, "name"> {
-  const fields = file.fieldsOf(pair.value ?? pair.key, `the client "${name}"`, [
-    "key-file",
-    "read",
-    "write",
-    "manage",
-    "connections",
-  ]);
+function readEntry(file: SettingsFile, { name, fields }: ClientFields, folder: string): ListedClient {
   const take = <T>(field: string, check: (name: string, value: unknown) => void, otherwise: T): T => {
     const given = fields.get(field);
     const value = (given && file.valueOf(given)) ?? otherwise;
@@ -65,7 +59,8 @@ function readEntry(file: SettingsFile, name: string, pair: FieldPair): Omit<List
     return value as T;
   };
   return {
-    keyFile: take("key-file", checkText, `${name}.key`),
+    name,
+    keyFile: resolve(folder, take("key-file", checkText, `${name}.key`)),
     read: take<string[]>("read", CLIENT_CHECKS.read, []),
     write: take<string[]>("write", CLIENT_CHECKS.write, []),
     manage: take<string[]>("manage", CLIENT_CHECKS.manage, []),

@@ -3,15 +3,14 @@ import { boundsOf, checkItem, deleteItems, firstRange } from "@holdfast/remote/i
 import { type CommandAccess, writtenDataset } from "@holdfast/volume-node/light";
 import { pinnedSource } from "../options/find-moments.ts";
 import type { Bounds } from "../options/item-flags.ts";
-import { print, printWarning, standardError, textOf } from "../output/output.ts";
+import { print, printWarning, toJson } from "../output/output.ts";
+import { Progress } from "../output/progress.ts";
 import { type ReachOptions, withAccess, withReadAccess } from "../reach/reach.ts";
 import type { ItemsTarget } from "./items.ts";
 
 interface RangeCommand extends ItemsTarget {
   readonly isQuiet: boolean;
 }
-
-const PROGRESS_EVERY_MS = 5000;
 
 /** Prints the number of items in a range. */
 export function runCount(command: RangeCommand, bounds: Bounds, reach: ReachOptions): Promise<void> {
@@ -65,10 +64,8 @@ function checkBounds({ from, to, prefix }: Bounds): void {
 }
 
 function progressOf({ isJson, isQuiet }: RangeCommand): (items: number) => void {
-  let toldMs = performance.now();
+  const progress = new Progress({ mayRedraw: false });
   return (items) => {
-    if (isQuiet || performance.now() < toldMs + PROGRESS_EVERY_MS) return;
-    toldMs = performance.now();
-    standardError().write(textOf(isJson, { progress: { items } }, [`${items} items so far`]));
+    if (!isQuiet) progress.show(isJson ? toJson({ progress: { items } }) : `${items} items so far`);
   };
 }

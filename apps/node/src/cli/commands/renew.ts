@@ -3,7 +3,7 @@
  */
 import { type FenceScope, hexId } from "@holdfast/environment/internal";
 import { openFenceAgent } from "@holdfast/fences";
-import { renewTerms } from "@holdfast/volume-node/light";
+import { renewTerms } from "@holdfast/volume-node";
 import { print, printWarning } from "../output/output.ts";
 
 /** The input of `renew`. */

@@ -23,7 +23,7 @@ import { sourceOfAccess } from "../reach/queue-source.ts";
 import { interruptible } from "../ending.ts";
 import { healthLines } from "../output/health-text.ts";
 import { print, printWarning } from "../output/output.ts";
-import { startProgress } from "../output/progress.ts";
+import { Progress } from "../output/progress.ts";
 import { servedDocument, servedLines } from "../output/served-text.ts";
 import { type ReachOptions, withReadAccess } from "../reach/reach.ts";
 import { holderLines } from "./df.ts";
@@ -42,7 +42,7 @@ export interface MkfsCommand {
 /** Formats a file or a device. */
 export async function runMkfs(command: MkfsCommand): Promise<void> {
   const { url, sizeBytes, label, votes, isForced, isJson } = command;
-  const progress = startProgress("mkfs");
+  const progress = new Progress({ mayRedraw: true });
   const made = await interruptible((signal) =>
     makeVolumeBy(url, {
       signal,
@@ -50,9 +50,12 @@ export async function runMkfs(command: MkfsCommand): Promise<void> {
       label,
       votes,
       isForced,
-      onProgress: (share) => progress.update(Math.round(share * 100), 100),
+      onProgress: (share) => {
+        const percent = Math.round(share * 100);
+        progress.show(`mkfs: ${percent} of 100 (${percent} %)`);
+      },
     }),
-  ).finally(() => progress.stop());
+  ).finally(() => progress.end());
   const bytes = made.blockCount * 4096n;
   const path = devicePath(url);
   const copies = path === undefined ? undefined : await copyOnWriteOf(path);

@@ -1,8 +1,9 @@
-/* Progress of a transfer on stderr: one line that is rewritten on a terminal, else a line every few seconds. */
+/* The progress of a transfer: its size, its rate and the time that is left. */
 import { visible } from "@holdfast/environment";
 import type { ObjectProgress } from "@holdfast/object-store";
 import { formatDuration, formatSize } from "@holdfast/text";
-import { standardError, toJson } from "./output.ts";
+import { toJson } from "./output.ts";
+import { Progress, REDRAW_EVERY_MS } from "./progress.ts";
 
 /** How progress is shown. */
 export interface ProgressStyle {
@@ -17,18 +18,13 @@ export interface Transfer {
   readonly bytesPerSecond: number;
 }
 
-const REDRAW_EVERY_MS = 250;
-const LINE_EVERY_MS = 5000;
-const ERASE_LINE = "\u001B[2K";
-
 /** Runs `work`, and shows its progress. A timer drives the display, so a stalled transfer shows a falling rate. */
 export async function withByteProgress<T>(
   what: string,
   { isQuiet, isJson }: ProgressStyle,
   work: (report: (progress: ObjectProgress) => void) => Promise<T>,
 ): Promise<readonly [result: T, transfer: Transfer]> {
-  const output = standardError();
-  const isRedrawn = output.isTTY && !isJson;
+  const display = new Progress({ mayRedraw: !isJson });
   const startMs = performance.now();
   let latest: ObjectProgress = { doneBytes: 0, totalBytes: undefined };
   const transfer = (): Transfer => {
@@ -38,11 +34,9 @@ export async function withByteProgress<T>(
   const show = (): void => {
     const { bytesPerSecond } = transfer();
     const text = `${visible(what)}: ${progressText(latest, bytesPerSecond)}`;
-    // The cursor rests at the start of the line, so that a warning overwrites it.
-    if (isRedrawn) output.write(`${ERASE_LINE}${text.slice(1 - (output.columns || 80))}\r`);
-    else output.write(`${isJson ? toJson({ progress: { ...latest, bytesPerSecond } }) : text}\n`);
+    display.show(isJson ? toJson({ progress: { ...latest, bytesPerSecond } }) : text);
   };
-  const timer = isQuiet ? undefined : setInterval(show, isRedrawn ? REDRAW_EVERY_MS : LINE_EVERY_MS);
+  const timer = isQuiet ? undefined : setInterval(show, REDRAW_EVERY_MS);
   try {
     const result = await work((progress) => {
       latest = progress;
@@ -50,7 +44,7 @@ export async function withByteProgress<T>(
     return [result, transfer()];
   } finally {
     clearInterval(timer);
-    if (isRedrawn && !isQuiet) output.write(ERASE_LINE);
+    display.end();
   }
 }
 

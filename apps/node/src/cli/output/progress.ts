@@ -1,54 +1,60 @@
-/*
- * Progress of long work on stderr: a bar on a terminal, else a line every few seconds.
- */
-import { Presets, SingleBar } from "cli-progress";
+/* The display of progress on stderr. A terminal has one row for each piece of work, which is redrawn. Other output gets a line every few seconds. */
 import { standardError } from "./output.ts";
 
-/** Reports the progress of long work. */
-export interface Progress {
-  /** `done` of `total`, in whatever unit; call as often as is convenient. */
-  update(done: number, total: number): void;
-  stop(): void;
+/** How one piece of work is shown. */
+export interface ProgressOptions {
+  /** False gives lines on a terminal too. */
+  readonly mayRedraw: boolean;
+  /** Shorter work gets no line. */
+  readonly firstLineMs?: number;
 }
+
+/** The shortest time between two drawings of a row. */
+export const REDRAW_EVERY_MS = 250;
 
 const LINE_EVERY_MS = 5000;
+const ERASE_BELOW = "\u001B[J";
+const CURSOR_UP = "\u001B[A";
 
-/** Progress of `what`. */
-export function startProgress(what: string): Progress {
-  return standardError().isTTY ? bar(what) : lines(what);
+/** The rows on the terminal, from the top. */
+const rows = new Map<Progress, string>();
+
+/** The progress of one piece of work. */
+export class Progress {
+  readonly isRedrawn: boolean;
+  #nextMs: number;
+
+  constructor({ mayRedraw, firstLineMs = LINE_EVERY_MS }: ProgressOptions) {
+    this.isRedrawn = mayRedraw && standardError().isTTY;
+    this.#nextMs = this.isRedrawn ? 0 : performance.now() + firstLineMs;
+  }
+
+  /** Shows a text without control characters, unless the previous one is too recent. */
+  show(text: string): void {
+    if (this.isRedrawn) rows.set(this, text);
+    if (performance.now() < this.#nextMs) return;
+    this.#nextMs = performance.now() + (this.isRedrawn ? REDRAW_EVERY_MS : LINE_EVERY_MS);
+    if (this.isRedrawn) drawRows();
+    else printAboveProgress(text);
+  }
+
+  /** Removes its row from the terminal. */
+  end(): void {
+    if (rows.delete(this)) drawRows();
+  }
 }
 
-function bar(what: string): Progress {
-  const single = new SingleBar(
-    {
-      format: `${what} [{bar}] {percentage}% {value}/{total} {eta_formatted}`,
-      stream: standardError(),
-      hideCursor: true,
-    },
-    Presets.shades_classic,
-  );
-  let isStarted = false;
-  return {
-    update(done, total) {
-      if (!isStarted) single.start(total, done);
-      isStarted = true;
-      single.setTotal(total);
-      single.update(done);
-    },
-    stop: () => single.stop(),
-  };
+/** Prints a line that stays. */
+export function printAboveProgress(line: string): void {
+  standardError().write(`${rows.size > 0 ? ERASE_BELOW : ""}${line}\n`);
+  if (rows.size > 0) drawRows();
 }
 
-function lines(what: string): Progress {
-  let next = performance.now() + LINE_EVERY_MS;
-  return {
-    update(done, total) {
-      if (performance.now() < next) return;
-      next = performance.now() + LINE_EVERY_MS;
-      standardError().write(
-        `${what}: ${done} of ${total} (${Math.floor((100 * done) / Math.max(1, total))} %)\n`,
-      );
-    },
-    stop: () => {},
-  };
+/** The cursor rests at the start of the first row, so that a warning overwrites it. It could not return there if a row wrapped or scrolled away. */
+function drawRows(): void {
+  const output = standardError();
+  const shown = [...rows.values()]
+    .slice(0, output.rows || 24)
+    .map((text) => text.slice(1 - (output.columns || 80)));
+  output.write(`${ERASE_BELOW}${shown.join("\n")}${CURSOR_UP.repeat(Math.max(0, shown.length - 1))}\r`);
 }

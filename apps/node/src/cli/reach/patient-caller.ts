@@ -3,14 +3,12 @@
  *
  * The interrupted call may or may not take effect.
  */
-import { hexId, signalWithin, sleep, unlessAborted } from "@holdfast/environment/internal";
-import { nodeClock } from "@holdfast/platform-node";
+import { hexId, signalWithin, unlessAborted } from "@holdfast/environment/internal";
 import { type Call, type CallOptions, describeDatasets, readStatus } from "@holdfast/remote/internal";
 import { fullnessWarnings, type VolumeCaller } from "@holdfast/volume-node/light";
 import { type LongWait, longWaitText, type StatusReply } from "@holdfast/volume/internal";
 import { UnavailableError } from "../exit-codes.ts";
-
-const PROBE_EVERY_MS = 1000;
+import { probeServer } from "./probe-server.ts";
 
 /** A server that runs answers within this time. */
 const STATUS_LIMIT_MS = 3000;
@@ -51,18 +49,15 @@ export class PatientCaller implements VolumeCaller {
   /** Waits for work that may take any time, as long as a server answers beside it. Its signal aborts when the wait ends. */
   async whileServed<T>(work: (signal: AbortSignal) => Promise<T>): Promise<T> {
     const over = new AbortController();
-    const watch = async (): Promise<never> => {
-      for (;;) {
-        await sleep(nodeClock, PROBE_EVERY_MS, over.signal);
-        // Every key may list datasets, but few may see the status.
-        if (this.via === "remote member")
-          await this.call(describeDatasets, { name: undefined, recursive: true });
-        else this.#tell((await this.call(readStatus, {})).longWait);
-      }
+    const ask = async (): Promise<void> => {
+      // Every key may list datasets, but few may see the status.
+      if (this.via === "remote member")
+        await this.call(describeDatasets, { name: undefined, recursive: true });
+      else this.#tell((await this.call(readStatus, {})).longWait);
     };
     try {
       return await unlessAborted(
-        Promise.race([work(over.signal), watch()]),
+        Promise.race([work(over.signal), probeServer(ask, over.signal)]),
         this.#signal,
         () => this.#signal.reason,
       );

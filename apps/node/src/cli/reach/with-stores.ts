@@ -2,16 +2,16 @@
  * How a one-shot command reaches objects. If it may write the disk, it becomes a member, also beside a running one: the bytes then pass straight between
  * this process and the device, and what it leaves unfinished ends with it.
  */
-import { signalWithin, sleep, unlessAborted } from "@holdfast/environment/internal";
+import { signalWithin, unlessAborted } from "@holdfast/environment/internal";
 import { ReadOnlyError } from "@holdfast/member";
 import type { CacheWait, FetchOptions, ObjectStore } from "@holdfast/object-store";
-import { nodePorts } from "@holdfast/platform-node";
 import { isMemberAddress } from "@holdfast/remote/internal";
 import { openLastingObjects } from "@holdfast/volume-node/internal";
 import { isNotableWait } from "@holdfast/volume-node/light";
 import { withEnding } from "../ending.ts";
 import { UnavailableError } from "../exit-codes.ts";
 import { printWarning } from "../output/output.ts";
+import { probeServer } from "./probe-server.ts";
 import {
   joinWith,
   type ReachOptions,
@@ -41,8 +41,6 @@ export interface CallOptions extends FetchOptions {
   readonly signal: AbortSignal;
 }
 
-const PROBE_EVERY_MS = 1000;
-
 /** The minimum interval between two warnings with the same reason. */
 const REMIND_EVERY_MS = 30_000;
 
@@ -65,7 +63,7 @@ export function withStores<T>(
     const stopping = new AbortController();
     const stop = (reason: unknown): void => stopping.abort(reason);
     const signal = AbortSignal.any([ending, stopping.signal]);
-    watchServer(volume, waitMs, signal).catch(stop);
+    probeServer(() => askServer(volume, waitMs, signal), signal).catch(stop);
     const close = (): Promise<void> =>
       unlessAborted(volume.close(), signalWithin(waitMs), () => new UnavailableError(waitMs));
     return useAndLeave({ close }, isJson, async () => {
@@ -97,15 +95,11 @@ export function withStore<T>(
   );
 }
 
-/** A transfer may take any time, so a small request beside it finds out whether a server still answers. */
-async function watchServer(volume: StoresVolume, waitMs: number, ending: AbortSignal): Promise<never> {
-  for (;;) {
-    await sleep(nodePorts.clock, PROBE_EVERY_MS, ending);
-    const signal = signalWithin(waitMs, ending);
-    await volume.objectStores({ signal }).catch((error: unknown) => {
-      throw signal.aborted ? new UnavailableError(waitMs) : error;
-    });
-  }
+async function askServer(volume: StoresVolume, waitMs: number, ending: AbortSignal): Promise<void> {
+  const signal = signalWithin(waitMs, ending);
+  await volume.objectStores({ signal }).catch((error: unknown) => {
+    throw signal.aborted ? new UnavailableError(waitMs) : error;
+  });
 }
 
 function waitReporter(

@@ -1,7 +1,9 @@
-import { type ChildProcess, spawn } from "node:child_process";
+import type { ChildProcess } from "node:child_process";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
+import { messageOf } from "@holdfast/environment/internal";
 import { clearTimeout, setTimeout } from "@holdfast/environment/real-time";
+import { runProgram } from "@holdfast/host/internal";
 
 /** A program with its arguments. */
 export type CommandLine = readonly [string, ...string[]];
@@ -24,39 +26,47 @@ export function findProgram(name: string): string | undefined {
 }
 
 /** Runs a program, which gets `descriptors` as 3 and up. Resolves with why it failed, or undefined. */
-export function runProgram(
-  [program, ...words]: CommandLine,
+export async function tryProgram(
+  line: CommandLine,
   descriptors: readonly number[] = [],
 ): Promise<string | undefined> {
-  const child = spawn(program, words, {
-    stdio: ["ignore", "ignore", "pipe", ...descriptors],
-    env: PROGRAM_ENVIRONMENT,
-    detached: true,
-  });
-  return new Promise((resolve) => {
-    // Its end is not awaited: a process that waits for a mount may outlast SIGKILL.
-    const timer = setTimeout(() => {
-      child.kill("SIGKILL");
-      resolve(`${program} did not end within ${PROGRAM_LIMIT_MS / 1000} s`);
-    }, PROGRAM_LIMIT_MS);
-    void endOf(child)
-      .then(resolve)
-      .finally(() => clearTimeout(timer));
-  });
+  const [program] = line;
+  const limit = new AbortController();
+  const late = (): void =>
+    limit.abort(new Error(`${program} did not end within ${PROGRAM_LIMIT_MS / 1000} s`));
+  const timer = setTimeout(late, PROGRAM_LIMIT_MS);
+  try {
+    const { code, killedBy, errors } = await runProgram(line, {
+      signal: limit.signal,
+      cannotStart,
+      env: PROGRAM_ENVIRONMENT,
+      descriptors,
+      keepsOutput: false,
+    });
+    return code === 0 ? undefined : oneLine(errors) || `${program} ended with ${killedBy ?? code}`;
+  } catch (error) {
+    return messageOf(error);
+  } finally {
+    clearTimeout(timer);
+  }
 }
 
-/** Resolves with why a child failed, or undefined. */
+/** Resolves with why a child without a time limit failed, or undefined. */
 export function endOf(child: ChildProcess): Promise<string | undefined> {
   let said = "";
   child.stderr?.setEncoding("utf8").on("data", (text: string) => (said += text));
   return new Promise((resolve) => {
-    child.on("error", (error) => resolve(`cannot run ${child.spawnfile}: ${error.message}`));
+    child.on("error", (error) => resolve(cannotStart(child.spawnfile, error).message));
     child.once("close", (code, signal) =>
-      resolve(
-        code === 0
-          ? undefined
-          : said.trim().replaceAll(/\s+/g, " ") || `${child.spawnfile} ended with ${signal ?? code}`,
-      ),
+      resolve(code === 0 ? undefined : oneLine(said) || `${child.spawnfile} ended with ${signal ?? code}`),
     );
   });
+}
+
+function cannotStart(program: string, cause: Error): Error {
+  return new Error(`cannot run ${program}: ${cause.message}`, { cause });
+}
+
+function oneLine(text: string): string {
+  return text.trim().replaceAll(/\s+/g, " ");
 }
