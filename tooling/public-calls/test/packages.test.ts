@@ -138,7 +138,7 @@ describe("platform-node", () => {
     calls,
     `
     isListening repeatTogether
-    formatHostAddress isLoopback parseAddress
+    formatHostAddress isLoopback parseAddress unlessCode
     NodeMemberSockets guardWordOf openFilesOf parseProcessStat wakeMembers
   `,
   );
