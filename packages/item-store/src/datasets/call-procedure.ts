@@ -5,11 +5,11 @@
 import { checkLive, invariant, utf8 } from "@holdfast/environment/internal";
 import { findBinding } from "../handles/binding.ts";
 import type { Dataset } from "./dataset.ts";
-import { transactAcross } from "./volume-transaction.ts";
 import { ConflictError } from "../errors/store-errors.ts";
 import { SHIPPED_BYTES_MAX } from "../ports/served-messages.ts";
 import type { Procedure, ProcedureItems, TextItem, TextRange, TextReads } from "../ports/procedure.ts";
 import type { Waker } from "../routing/wakes.ts";
+import { transactAcross } from "./transact-across.ts";
 
 /** One call. */
 export interface ProcedureOptions {

@@ -28,10 +28,11 @@ import { checkDatasetName, isDatasetName, MAIN_DATASET, MAIN_DATASET_NAME } from
 import type { DatasetDirectory } from "../ports/directory.ts";
 import { ItemCatalog } from "./item-catalog.ts";
 import { existenceOf } from "../handles/existence.ts";
-import { transactAcross, type VolumeTransaction } from "./volume-transaction.ts";
+import type { VolumeTransaction } from "./volume-transaction.ts";
 import type { AnyChange } from "./any-dataset.ts";
 import type { Change } from "../types/items.ts";
 import type { DatasetStore } from "./dataset-store.ts";
+import { transactAcross } from "./transact-across.ts";
 
 /** One change in a batch over several datasets. */
 export interface VolumeChange extends Change {

@@ -58,7 +58,6 @@ import type {
 import type { DatasetDirectory, OpenedDataset } from "../ports/directory.ts";
 import { type DatasetExistence, existenceOf } from "../handles/existence.ts";
 import { DatasetDestroyedError } from "../errors/dataset-errors.ts";
-import { transactAcross } from "./volume-transaction.ts";
 import type { Watcher, WatchOptions } from "../types/watch.ts";
 import { watchDataset } from "./watch-dataset.ts";
 import type { Bytes, Change, Entry, ItemRangeOptions, ScanOptions } from "../types/items.ts";
@@ -66,6 +65,7 @@ import type { TransactionPart } from "../types/transaction-part.ts";
 import type { DatasetStore } from "./dataset-store.ts";
 import { copyOf, ItemReads } from "../handles/item-reads.ts";
 import { isLive } from "../handles/stores.ts";
+import { transactAcross } from "./transact-across.ts";
 
 /** Like {@link Dataset.view}, without a promise if the value is in memory. It may throw where that rejects. */
 export function viewSoon<T>(
