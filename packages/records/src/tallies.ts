@@ -1,4 +1,5 @@
 /* Counters for the warnings of an import. */
+import { wallClockMs } from "@holdfast/environment/real-time";
 import { KeyTally } from "./key-tally.ts";
 import type { ImportedChange } from "./to-change.ts";
 
@@ -42,7 +43,7 @@ export class Tallies {
   }
 
   lookAtFields({ expiresAtMs, leftOut }: ImportedChange, where: string): void {
-    if (expiresAtMs !== undefined && expiresAtMs <= Date.now()) note(this.#expired, where);
+    if (expiresAtMs !== undefined && expiresAtMs <= wallClockMs()) note(this.#expired, where);
     if (leftOut !== undefined) note(this.#shortened, `${JSON.stringify(leftOut)} in ${where}`);
   }
 }
