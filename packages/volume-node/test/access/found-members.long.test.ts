@@ -77,7 +77,7 @@ test("sockets of members that were killed do not gather, although nobody names t
   const { socket } = await next.started;
 
   const sockets = await readdir(dirname(socket.slice("unix:".length)));
-  expect(sockets).toEqual([`${basename(socket, ".sock")}.get`, basename(socket)]);
+  expect(sockets).toEqual([basename(socket)]);
   await next.end("SIGTERM");
 });
 
