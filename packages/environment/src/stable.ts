@@ -17,11 +17,13 @@ export {
   objectWith,
   oneOf,
   outOfRange,
+  secretly,
   sizeUpTo,
   textUpTo,
   U64_MAX,
   wrongType,
 } from "./arguments/arguments.ts";
+export { checkUnknownFields } from "./arguments/options.ts";
 export { type BrokenRules, checkNoBrokenRules, checkRetiredOptions } from "./arguments/retired-options.ts";
 export { concatBytes } from "./arrays/concat-bytes.ts";
 export { partitionPoint } from "./arrays/partition-point.ts";

@@ -10,7 +10,7 @@
  * proof too, because another program may be listening at a reused address.
  */
 import { isRangeError, type Cryptography, utf8 } from "@holdfast/environment";
-import { bigintIn, checkBytes, copyBytes, U64_MAX } from "@holdfast/environment/stable";
+import { bigintIn, checkBytes, copyBytes, secretly, U64_MAX } from "@holdfast/environment/stable";
 import { type StructCodec, bytes, struct, u16, u64 } from "@holdfast/wire-format";
 import { LONE_FRAME_BYTES, flag, u53 } from "@holdfast/wire-format/stable";
 import { COMMAND_CHALLENGE, COMMAND_GREETING, COMMAND_WELCOME } from "./codes.ts";
@@ -47,7 +47,7 @@ const word = bigintIn(0n, U64_MAX);
  * @throws RangeError when the key is shorter than {@link KEY_BYTES_MIN}.
  */
 export function completeIdentity({ key, fsid = 0n, formatHash = 0n }: IdentityOptions): SessionIdentity {
-  checkBytes("identity.key", key);
+  secretly(checkBytes, "a Uint8Array")("identity.key", key);
   if (key.length < KEY_BYTES_MIN)
     throw new RangeError(`a session's key must have at least ${KEY_BYTES_MIN} bytes, not ${key.length}`);
   word("identity.fsid", fsid);

@@ -30,6 +30,7 @@ import {
   messageOf,
   numberIn,
   objectWith,
+  secretly,
   textUpTo,
 } from "@holdfast/environment/stable";
 import {
@@ -78,7 +79,7 @@ export interface NodeTransportOptions {
 }
 
 const TRANSPORT_OPTIONS: OptionChecks<NodeTransportOptions> = {
-  key: checkBytes,
+  key: secretly(checkBytes, "a Uint8Array"),
   identity: textUpTo(IDENTITY_LENGTH_MAX),
   keyOf: checkFunction,
   log: objectWith("debug", "info", "warn", "error"),

@@ -10,6 +10,10 @@ let end: () => Promise<void> = async () => {};
 afterEach(() => end());
 
 describe("TLS", () => {
+  test("an error does not show a key that was given as text", () => {
+    expect(() => createNodeTransport({ key: "a secret" as never })).toThrow(/, not a string$/);
+  });
+
   test("an accepted stream names the address of its other end, and both say that no byte can change", async () => {
     const { listener, accepted } = await secureListener();
 

@@ -72,6 +72,14 @@ export function checkBytes(
   checkAttached(name, value);
 }
 
+/** The same check for an argument that holds a secret and is no string. Its error does not quote a string, which is probably the secret. */
+export function secretly(check: Check, expected: string): Check {
+  return (name, value) => {
+    if (typeof value === "string") throw new TypeError(`${name} must be ${expected}, not a string`);
+    check(name, value);
+  };
+}
+
 /** Copies bytes into new memory. `slice` would not copy a `Buffer`. */
 export function copyBytes(bytes: Uint8Array): Uint8Array {
   return new Uint8Array(bytes);

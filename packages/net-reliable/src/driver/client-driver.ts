@@ -426,7 +426,9 @@ export class ClientDriver implements ClientSession {
       stream?.destroy();
       return;
     }
-    this.#warnings.warn(facts, "server refused this connection");
+    if (code === REFUSAL.BAD_PROOF)
+      this.#warnings.warn(facts, "server refused this connection, and may have another key");
+    else this.#warnings.warn(facts, "server refused this connection");
     if (isProven && code === REFUSAL.OTHER_DEVICE) this.#options.onOtherDevice?.(this.#address);
     else if (isProven && isFinalRefusal(code)) this.#options.onDoubtfulRefusal?.(code, this.#address);
     if (this.#stream !== undefined) this.#hangUp(this.#stream);

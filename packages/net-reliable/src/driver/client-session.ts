@@ -6,6 +6,7 @@ import {
   checkOptions,
   checkText,
   objectWith,
+  secretly,
   U64_MAX,
 } from "@holdfast/environment/stable";
 import { ClientDriver } from "./client-driver.ts";
@@ -13,7 +14,7 @@ import type { ClientSession, ClientSessionOptions } from "./client-options.ts";
 import { checkPorts, type SessionPorts } from "./session-ports.ts";
 
 const OPTIONS: OptionChecks<ClientSessionOptions> = {
-  identity: objectWith(),
+  identity: secretly(objectWith(), "an object with a key"),
   address: checkText,
   findServer: checkFunction,
   rid: bigintIn(0n, U64_MAX),

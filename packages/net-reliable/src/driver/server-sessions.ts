@@ -12,6 +12,7 @@ import {
   checkOptions,
   checkText,
   objectWith,
+  secretly,
   U64_MAX,
 } from "@holdfast/environment/stable";
 import type { Beacon } from "../beacon.ts";
@@ -37,7 +38,7 @@ import type { ReceivedStream, StreamRequestOptions } from "./stream-ports.ts";
 import { ServerStreams } from "./stream-server.ts";
 
 const OPTIONS: OptionChecks<ServerSessionsOptions> = {
-  identity: objectWith(),
+  identity: secretly(objectWith(), "an object with a key"),
   listenAddress: checkText,
   term: bigintIn(0n, U64_MAX),
   timing: objectWith(),
