@@ -1,12 +1,15 @@
 /* A client of named locks with a session of its own. */
 import { SILENT_LOGGER } from "@holdfast/environment";
-import { objectWith } from "@holdfast/environment/stable";
+import { checkUnknownFields, objectWith } from "@holdfast/environment/stable";
 import { LockError } from "@holdfast/lock-protocol";
+import { DEFAULT_LOCK_LEASE_MS } from "@holdfast/lock-protocol/stable";
 import {
   type ClientSession,
   type ClientSessionOptions,
+  DEFAULT_SESSION_TIMING,
   REFUSAL,
   type SessionPorts,
+  type SessionTiming,
   startClientSession,
 } from "@holdfast/net-reliable";
 import { NamedLockClient } from "./named-lock-client.ts";
@@ -27,19 +30,34 @@ export interface ConnectedLocks extends Pick<NamedLockClient, "lock" | "tryLock"
   close(): Promise<void>;
 }
 
+const KNOWN: Record<keyof ConnectLocksOptions, true> = {
+  identity: true,
+  address: true,
+  findServer: true,
+  timing: true,
+  name: true,
+  leaseMs: true,
+};
+
+/** A pause between two dials shortens the restart that a lock outlasts. */
+const DIALS_PER_LEASE = 40;
+
 /** Connects to a server of named locks, and to each of its successors. It returns at once: calls wait for the connection. */
 export function connectLocks(options: ConnectLocksOptions, ports: SessionPorts): ConnectedLocks {
   objectWith()("options", options);
   objectWith()("ports", ports);
+  checkUnknownFields("options", options, KNOWN);
   const client: NamedLockClient = new NamedLockClient({
     ...options,
     clock: ports.clock,
     log: ports.log ?? SILENT_LOGGER,
     call: (command, body, done) => session.call(command, body, done),
+    obstacle: () => obstacleOf(session),
   });
-  const session = startClientSession(
+  const session: ClientSession = startClientSession(
     {
       ...options,
+      timing: options.timing ?? timingFor(options.leaseMs),
       onServer: async ({ term }) => client.meet(term),
       onRefused: (code) => client.fail(refusedError(code)),
     },
@@ -53,6 +71,21 @@ export function connectLocks(options: ConnectLocksOptions, ports: SessionPorts):
     locks: (given) => client.locks(given),
     close: () => client.close().finally(() => session.close()),
   };
+}
+
+function timingFor(leaseMs: number = DEFAULT_LOCK_LEASE_MS): SessionTiming {
+  const { reconnectMinMs, reconnectMaxMs } = DEFAULT_SESSION_TIMING;
+  const pauseMs = Math.max(reconnectMinMs, Math.min(leaseMs / DIALS_PER_LEASE, reconnectMaxMs));
+  return { ...DEFAULT_SESSION_TIMING, reconnectMaxMs: pauseMs };
+}
+
+function obstacleOf(session: ClientSession): string | undefined {
+  if (session.isConnected) return undefined;
+  // A refusal without the key proves nothing, so the session keeps dialling.
+  const { refusedCount, greetedCount } = session.stats();
+  return refusedCount > 0 && greetedCount === 0
+    ? "the server refuses this client: compare the keys of both sides"
+    : "no server answers at its address";
 }
 
 function refusedError(code: number): LockError {

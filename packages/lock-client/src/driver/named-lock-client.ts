@@ -18,6 +18,7 @@ import {
   describeCycle,
   lockErrorOf,
   NameClaim,
+  DEFAULT_LOCK_LEASE_MS,
   NAMED_LOCK_COMMANDS,
   NAMED_LOCK_LIMITS,
   NAMED_LOCK_REFUSALS,
@@ -326,6 +327,8 @@ export class NamedLockClient {
   }
 
   #obstacleOf({ name, mayWait }: NameClaim): string {
+    const ofSession = this.#options.obstacle?.();
+    if (ofSession !== undefined) return ofSession;
     if (!this.#lease.hasMetServer)
       return "no request was sent, because the session has not connected, or its onServer does not call meet(term)";
     if (this.#lease.round?.isReported !== true) return "no server has answered";
@@ -372,7 +375,7 @@ function refusalError(refusal: number): LockError {
     return new LockError(
       "ERR_HOLDFAST_LOCK_REFUSED",
       "usage",
-      "leaseMs is longer than the server's leaseMaxMs",
+      `leaseMs, which is ${DEFAULT_LOCK_LEASE_MS} by default, is longer than the server's leaseMaxMs`,
       refusal,
     );
   if (refusal === NAMED_LOCK_REFUSALS.leaseNotRecorded)

@@ -40,6 +40,8 @@ export interface NamedLockClientOptions {
   readonly leaseMs?: number | undefined;
   /** Extends the lease while this client responds slowly. Without it the lease has a fixed length. */
   readonly stretcher?: LeaseStretcher | undefined;
+  /** Says why the session has no server, for the error of a wait that has ended. Undefined while it has one. */
+  readonly obstacle?: (() => string | undefined) | undefined;
 }
 
 /** How to try a lock. */
@@ -117,6 +119,7 @@ const CLIENT_OPTIONS: OptionChecks<NamedLockClientOptions> = {
   name: textUpTo(NAMED_LOCK_LIMITS.memberLength),
   leaseMs: checkLockLease,
   stretcher: objectWith("renewed", "nextStretchMs"),
+  obstacle: checkFunction,
 };
 
 /** @throws TypeError or RangeError that names the wrong option. */

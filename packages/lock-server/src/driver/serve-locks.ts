@@ -1,6 +1,6 @@
 /* A server of named locks with sessions of its own. */
 import { SILENT_LOGGER } from "@holdfast/environment";
-import { objectWith } from "@holdfast/environment/stable";
+import { checkUnknownFields, objectWith } from "@holdfast/environment/stable";
 import { type ServerSessionsOptions, type SessionPorts, startServerSessions } from "@holdfast/net-reliable";
 import type { NamedLockServerOptions } from "./named-lock-options.ts";
 import { NamedLockServer } from "./named-lock-server.ts";
@@ -20,11 +20,26 @@ export interface ServedLocks {
   close(): Promise<void>;
 }
 
+const KNOWN: Record<keyof ServeLocksOptions, true> = {
+  identity: true,
+  listenAddress: true,
+  term: true,
+  timing: true,
+  leaseMaxMs: true,
+  store: true,
+  check: true,
+  confirmLease: true,
+  reserveTokens: true,
+  claimsMax: true,
+  onFatal: true,
+};
+
 /** Serves named locks at an address. @throws TransportError if it cannot listen there. */
 export async function serveLocks(options: ServeLocksOptions, ports: SessionPorts): Promise<ServedLocks> {
   objectWith()("options", options);
   objectWith()("ports", ports);
   objectWith("wallMs")("ports.clock", ports.clock);
+  checkUnknownFields("options", options, KNOWN);
   const { clock, log = SILENT_LOGGER } = ports;
   const term = options.term ?? BigInt(Math.max(1, Math.floor(clock.wallMs())));
   const server = new NamedLockServer({ ...options, term, clock, log });
