@@ -505,9 +505,15 @@ importers:
       keyv:
         specifier: 'catalog:'
         version: 5.6.0
+      socket.io:
+        specifier: 'catalog:'
+        version: 4.8.4
       socket.io-adapter:
         specifier: 'catalog:'
         version: 2.5.9
+      socket.io-client:
+        specifier: 'catalog:'
+        version: 4.8.4
       typescript:
         specifier: 'catalog:'
         version: 7.0.2
