@@ -12,6 +12,8 @@ export const RUNS: ReadonlyMap<string, string> = new Map([
   ["queue", "queue"],
   ["kept", "kept"],
   ["large", "large --quick"],
+  ["relaxed", "relaxed --quick"],
+  ["start", "start --quick"],
 ]);
 
 /** What one run has measured, and where. */
