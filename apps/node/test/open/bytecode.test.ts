@@ -21,13 +21,27 @@ const PROGRAM = `
     console.log(await db.get("ada"), taken.every(Boolean), await db.get(1).catch(({ message }) => message));
   });`;
 
+/** Runs a second process until the server's thread is older than the delay of saving. That process prints how many scripts it has saved. */
+const TWO_PROCESSES = `
+  const second = \`
+    const { prototype } = require("node:vm").Script;
+    const { createCachedData } = Object.getPrototypeOf(prototype);
+    let savedCount = 0;
+    prototype.createCachedData = function () { savedCount += 1; return createCachedData.call(this); };
+    require("holdfast").open("../data").then((db) => process.stdin.resume().on("end", () => db.close().then(() => console.log(savedCount))));\`;
+  let child;
+  const info = ({ event }) => event === "server.thread-started" && setTimeout(() => child.stdin.end(), 6000);
+  require("holdfast").open("../data", { volume: { log: { debug() {}, info, warn() {}, error() {} } } }).then(() => {
+    child = require("node:child_process").spawn(process.execPath, ["-e", second], { stdio: ["pipe", "inherit", "inherit"] });
+  });`;
+
 async function installation() {
   const root = join(dirname(await newFolder()), "holdfast");
   const filter = (path: string) => !/bytecode-|dist\/(command|module)/.test(path);
   await cp(join(inject("packages"), "holdfast"), root, { recursive: true, filter });
   const chunks = join(root, "dist");
-  const run = async () =>
-    (await promisify(execFile)(process.execPath, ["-e", PROGRAM], { cwd: root })).stdout;
+  const run = async (program = PROGRAM) =>
+    (await promisify(execFile)(process.execPath, ["-e", program], { cwd: root })).stdout;
   const files = async (pattern: RegExp) =>
     (await readdir(chunks, { recursive: true }))
       .filter((name) => pattern.test(name))
@@ -42,6 +56,13 @@ test("the second process starts from bytecode", async () => {
     expect.stringMatching(/^1815 false/),
     expect.stringMatching(/^1815 true/),
   ]);
+});
+
+test("after an installation, neither the server's thread nor a second process stalls to save bytecode", async () => {
+  const { run, files } = await installation();
+
+  expect(await run(TWO_PROCESSES)).toBe("0\n");
+  expect(await files(/^bytecode-[^/]+$/)).toEqual([expect.stringContaining("bytecode-program-")]);
 });
 
 test("damaged bytecode is not run, and is replaced", async () => {

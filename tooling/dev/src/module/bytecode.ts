@@ -17,16 +17,27 @@ const SAVE_AFTER_MS = 5000;
 /** V8 notices neither damaged bytecode nor an edit that keeps the length of the source. So the bytecode follows a checksum of both. */
 const CHECKSUM_BYTES = 4;
 
+/** The role of the user's own threads. */
+export const PROGRAM_ROLE = "program";
+
+/** Saving blocks a thread for about 100 ms, and all processes would wait for this one. It uses the bytecode of programs, which serve too. */
+const SERVER_ROLE = "server-main";
+
 /** The bytecode for threads of one role, and for this Node.js with its flags. */
 export class Bytecode {
   readonly #dist: string;
   readonly #folder: string;
+  readonly #maySave: boolean;
   readonly #unsaved: { readonly file: string; readonly seed: number; readonly script: Script }[] = [];
 
   constructor(dist: string, role: string) {
     const tag = process.getBuiltinModule("node:v8").cachedDataVersionTag();
     this.#dist = dist;
-    this.#folder = path.join(dist, `bytecode-${role}-${process.version}-${tag}`);
+    this.#maySave = role !== SERVER_ROLE;
+    this.#folder = path.join(
+      dist,
+      `bytecode-${this.#maySave ? role : PROGRAM_ROLE}-${process.version}-${tag}`,
+    );
   }
 
   /** Compiles a script from its bytecode. If there is none, it is saved later. */
@@ -35,7 +46,7 @@ export class Bytecode {
     const seed = zlib.crc32(source);
     const cachedData = bytecodeIn(file, seed);
     const script = new vm.Script(source, { ...options, cachedData });
-    if (cachedData === undefined && this.#unsaved.push({ file, seed, script }) === 1) {
+    if (cachedData === undefined && this.#maySave && this.#unsaved.push({ file, seed, script }) === 1) {
       process.getBuiltinModule("node:timers").setTimeout(this.#save, SAVE_AFTER_MS).unref();
       process.once("exit", this.#save);
     }
@@ -46,6 +57,8 @@ export class Bytecode {
     process.off("exit", this.#save);
     for (const { file, seed, script } of this.#unsaved.splice(0))
       unlessRefused(() => {
+        // Of the processes that have started together, only the first pays for the saving.
+        if (bytecodeIn(file, seed) !== undefined) return;
         // Files of another user, such as root, would keep the owner from removing the package.
         if (fs.statSync(this.#dist).uid !== (process.geteuid?.() ?? 0)) return;
         fs.accessSync(this.#dist, fs.constants.W_OK);

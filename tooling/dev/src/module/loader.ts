@@ -5,7 +5,7 @@
  * file. A framework may put it into several bundles of one process. They share one instance of the library, and so one membership.
  */
 import type { Worker, WorkerOptions } from "node:worker_threads";
-import { Bytecode } from "./bytecode.ts";
+import { Bytecode, PROGRAM_ROLE } from "./bytecode.ts";
 import { type Code, CODE_FILE, LOADER, type Script } from "./code.ts";
 import { ownFile } from "./own-file.ts";
 
@@ -42,7 +42,7 @@ export function load(code: Code, name: string, peer?: Peer): object {
   const library = (instances[Symbol.for(`holdfast.${code.build}`)] ??= new Library(
     code,
     ownFile(),
-    "program",
+    PROGRAM_ROLE,
   ));
   return peer === undefined ? library.require(name) : library.requireWith(name, peer);
 }
@@ -65,7 +65,7 @@ class Library {
 
   /**
    * @param file - The loader's file, or the bundle that contains it.
-   * @param role - Threads of different roles use different functions, so each has its own bytecode.
+   * @param role - Threads of different roles use different functions, so the role chooses the bytecode.
    */
   constructor(code: Code, file: string, role: string) {
     this.#code = code;
