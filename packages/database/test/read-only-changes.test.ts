@@ -10,10 +10,9 @@ import {
 } from "node:fs";
 import { cp, mkdir, readFile, rename, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { brotliDecompressSync } from "node:zlib";
 import { SILENT_LOGGER } from "@holdfast/environment";
 import { restoreVolume } from "@holdfast/volume-node";
-import { digestOf, newFolder, Program } from "@holdfast/workplace";
+import { digestOf, newFolder, Program, unpackFixture } from "@holdfast/workplace";
 import { expect, test } from "vitest";
 import { type Database, open } from "../src/index.ts";
 import { all, openHere } from "./stage.ts";
@@ -157,7 +156,7 @@ test("a reader leaves an earlier format as it is, and can watch once a writer ha
     new URL("../../../apps/node/test/fixtures/0.3.0-dev/folder.hf.br", import.meta.url),
   ];
   await mkdir(folder, { mode: 0o700 });
-  await writeFile(path, brotliDecompressSync(await readFile(fixture)), { mode: 0o600 });
+  await unpackFixture(fixture, path);
   const before = await digestOf(path);
   const db = await openHere(folder, { readOnly: true, volume: { log: SILENT_LOGGER } });
 

@@ -2,10 +2,8 @@
  * The records that a release kept in a folder mean the same today, and work goes on with them. `fixtures/make-folder.mjs` and
  * `make-records.mjs` say what they are.
  */
-import { mkdir, readFile, writeFile } from "node:fs/promises";
+import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
-import { promisify } from "node:util";
-import { brotliDecompress } from "node:zlib";
 import { HoldfastStore as LimitStore } from "@holdfast/database/adapters/express-rate-limit";
 import { HoldfastStore as SessionStore } from "@holdfast/database/adapters/express-session";
 import { HoldfastStore as FastifyStore } from "@holdfast/database/adapters/fastify-session";
@@ -13,7 +11,7 @@ import { createKeyv } from "@holdfast/database/adapters/keyv";
 import { holdfastDriver } from "@holdfast/database/adapters/unstorage";
 import { all, openHere } from "@holdfast/database/test/stage";
 import { SILENT_LOGGER } from "@holdfast/environment";
-import { newFolder } from "@holdfast/workplace";
+import { newFolder, unpackFixture } from "@holdfast/workplace";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { checkVolume, type Database, type ActiveJob } from "../../src/index.ts";
 import { FAR_END_MS } from "../fixtures/contents.mjs";
@@ -34,9 +32,9 @@ const ITEM_BYTES = "item/0".length + FILLING.length + 2 + 128;
 /** The volume must be sound after the work. */
 async function withFixture(name: string, work: (db: Database) => Promise<void>): Promise<void> {
   const folder = await newFolder();
-  const packed = await readFile(new URL(`../fixtures/${name}.hf.br`, import.meta.url));
+  const packed = new URL(`../fixtures/${name}.hf.br`, import.meta.url);
   await mkdir(folder, { mode: 0o700 });
-  await writeFile(join(folder, "volume.hf"), await promisify(brotliDecompress)(packed), { mode: 0o600 });
+  await unpackFixture(packed, join(folder, "volume.hf"));
   // Nobody confirms the end of the killed process, which ran on another host. That would be a warning.
   const db = await openHere(folder, { create: false, volume: { log: SILENT_LOGGER } });
   expect(await all(db.scan())).toEqual([{ key: "user/ada", value: { born: 1815 } }]);

@@ -1,9 +1,8 @@
 /* Rolling restarts. This build is the old release, and a changed copy of it the new one. */
-import { copyFile, mkdir, readFile, writeFile } from "node:fs/promises";
+import { copyFile, mkdir } from "node:fs/promises";
 import { join } from "node:path";
-import { brotliDecompressSync } from "node:zlib";
 import { openHere } from "@holdfast/database/test/stage";
-import { type Launch, newFolder, Program } from "@holdfast/workplace";
+import { type Launch, newFolder, Program, unpackFixture } from "@holdfast/workplace";
 import { expect, test } from "vitest";
 import { open, openVolume } from "../../src/index.ts";
 
@@ -106,7 +105,7 @@ test.each([1, 2])("the killed members of a volume of format %i are not waited fo
   const folder = await newFolder();
   const fixture = new URL(`../../../../packages/member/test/fixtures/format-${version}.br`, import.meta.url);
   await mkdir(folder);
-  await writeFile(join(folder, "volume.hf"), brotliDecompressSync(await readFile(fixture)));
+  await unpackFixture(fixture, join(folder, "volume.hf"));
 
   const db = await openHere(folder);
 

@@ -66,8 +66,8 @@ async function contentOf(folder: string): Promise<unknown> {
           hashOf(
             JSON.stringify(
               (await all(items.scan())).map(({ key, value, expiresAtMs }) => [
-                [...key],
-                [...value],
+                Buffer.from(key).toString("base64"),
+                Buffer.from(value).toString("base64"),
                 expiresAtMs,
               ]),
             ),

@@ -6,9 +6,7 @@ import { randomUUID } from "node:crypto";
 import { once } from "node:events";
 import { readFile, writeFile } from "node:fs/promises";
 import { type AddressInfo, createServer } from "node:net";
-import { promisify } from "node:util";
-import { brotliDecompress } from "node:zlib";
-import { digestOf, errorOf, type Result, useWorkplace } from "@holdfast/workplace";
+import { digestOf, errorOf, type Result, unpackFixture, useWorkplace } from "@holdfast/workplace";
 import { expect, test } from "vitest";
 import { checkVolume, openVolume } from "../../../src/index.ts";
 
@@ -42,8 +40,7 @@ test.for(["format-1.br", "format-2.br", "this release"])(
   async (source) => {
     const isOld = source.endsWith(".br");
     const url = isOld ? place.path(`${source}.hf`) : await place.volume("new.hf", 16n << 20n);
-    if (isOld)
-      await writeFile(url, await promisify(brotliDecompress)(await readFile(new URL(source, FIXTURES))));
+    if (isOld) await unpackFixture(new URL(source, FIXTURES), url);
     const before = await readFile(url);
 
     const result = await place.run(["doctor", url, "--hosts", "1", "--json"]);

@@ -2,10 +2,9 @@
  * The upgrade of a volume's format cannot be undone. Commands that only read leave an earlier format as it is, and all others say what they did.
  */
 import { execFile } from "node:child_process";
-import { readFile, writeFile } from "node:fs/promises";
+import { writeFile } from "node:fs/promises";
 import { promisify } from "node:util";
-import { brotliDecompress } from "node:zlib";
-import { digestOf, errorOf, HOLDFAST, useWorkplace } from "@holdfast/workplace";
+import { digestOf, errorOf, HOLDFAST, unpackFixture, useWorkplace } from "@holdfast/workplace";
 import { expect, test } from "vitest";
 
 const FIXTURES = new URL("../../../../../packages/member/test/fixtures/", import.meta.url);
@@ -23,8 +22,7 @@ let count = 0;
 
 async function unpack(fixture: string | URL): Promise<string> {
   const path = workplace.path(`${(count += 1)}.hf`);
-  const packed = await readFile(new URL(fixture, FIXTURES));
-  await writeFile(path, await promisify(brotliDecompress)(packed), { mode: 0o600 });
+  await unpackFixture(new URL(fixture, FIXTURES), path);
   return path;
 }
 

@@ -2,13 +2,11 @@
  * Files that a release wrote open whole, and work goes on with them. `fixtures/make-fixtures.mjs` says what they are.
  */
 import { createReadStream } from "node:fs";
-import { mkdir, readFile, rename, rm, writeFile } from "node:fs/promises";
+import { mkdir, readFile, rename, rm } from "node:fs/promises";
 import { dirname } from "node:path";
 import { fileURLToPath } from "node:url";
-import { promisify } from "node:util";
-import { brotliDecompress } from "node:zlib";
 import { SILENT_LOGGER } from "@holdfast/environment";
-import { digestOf, useWorkplace } from "@holdfast/workplace";
+import { digestOf, unpackFixture, useWorkplace } from "@holdfast/workplace";
 import { describe, expect, test } from "vitest";
 import {
   checkVolume,
@@ -51,8 +49,7 @@ describe.each(RELEASES)("what release $release wrote", async ({ release, upgrade
   async function unpack(name: string, as: string): Promise<string> {
     const path = workplace.path(as);
     await mkdir(dirname(path), { recursive: true });
-    const bytes = await promisify(brotliDecompress)(await readFile(new URL(`${name}.br`, folder)));
-    await writeFile(path, bytes, { mode: 0o600 });
+    await unpackFixture(new URL(`${name}.br`, folder), path);
     return path;
   }
 

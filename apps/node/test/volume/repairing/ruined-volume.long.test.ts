@@ -1,8 +1,6 @@
 /* A volume that release 0.2.0-dev left without a free block and without a spare. `fixtures/make-ruined.mjs` says what it holds. */
 import { readFile, writeFile } from "node:fs/promises";
-import { promisify } from "node:util";
-import { brotliDecompress } from "node:zlib";
-import { digestOf, errorOf, useWorkplace } from "@holdfast/workplace";
+import { digestOf, errorOf, unpackFixture, useWorkplace } from "@holdfast/workplace";
 import { expect, test } from "vitest";
 import { checkVolume, openVolume } from "../../../src/index.ts";
 import { itemsAfter } from "../../fixtures/contents.mjs";
@@ -12,8 +10,8 @@ const place = useWorkplace();
 const RID = /\b[0-9a-f]{16}\b/g;
 
 async function ruined(name: string): Promise<string> {
-  const packed = await readFile(new URL("../../fixtures/0.2.0-dev/ruined.hf.br", import.meta.url));
-  await writeFile(place.path(name), await promisify(brotliDecompress)(packed), { mode: 0o600 });
+  const packed = new URL("../../fixtures/0.2.0-dev/ruined.hf.br", import.meta.url);
+  await unpackFixture(packed, place.path(name));
   return place.path(name);
 }
 

@@ -1,10 +1,9 @@
 /* What happens to the handles and to the folder, between the calls of a program and during them. */
-import { cp, readFile, rename, rm, stat, writeFile } from "node:fs/promises";
+import { cp, rename, rm, stat } from "node:fs/promises";
 import { join } from "node:path";
-import { brotliDecompressSync } from "node:zlib";
 import { SILENT_LOGGER } from "@holdfast/environment";
 import * as fc from "fast-check";
-import { digestOf } from "@holdfast/workplace";
+import { digestOf, unpackFixture } from "@holdfast/workplace";
 import { expect } from "vitest";
 import { expectAll, finishScan, key, plainValue, slot, type Step } from "./calls.ts";
 import { type Content, copyOf, emptyContent, endOwner } from "./content.ts";
@@ -182,7 +181,7 @@ const overwrite = fc.constant(
 const readsEarlier = fc.constantFrom("watch", "backup", "status").map((verb) =>
   step(`a reader of an earlier format calls ${verb}`, async ({ folder, surroundings }) => {
     const path = `${folder}.earlier`;
-    await writeFile(path, brotliDecompressSync(await readFile(EARLIER_FORMAT)), { mode: 0o600 });
+    await unpackFixture(EARLIER_FORMAT, path);
     const before = await digestOf(path);
     await using db = await surroundings.holdfast.open(path, {
       readOnly: true,
