@@ -4,6 +4,7 @@
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import ts from "typescript-api";
+import { programOf } from "./program.ts";
 import { COMPILER_OPTIONS, exportsOf, type Published, publishedEntries, resolved } from "./published.ts";
 import { TypeFit } from "./type-fit.ts";
 
@@ -16,7 +17,7 @@ export function brokenTypes(
   root: string,
   packages: readonly Published[] = publishedEntries(root),
 ): readonly string[] {
-  const program = ts.createProgram([record, ...packages.map(({ types }) => types)], {
+  const program = programOf([record, ...packages.map(({ types }) => types)], {
     ...COMPILER_OPTIONS,
     skipLibCheck: false,
     types: ["node"],

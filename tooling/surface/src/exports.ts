@@ -2,12 +2,13 @@
  * What programs can import: every exported name of the packages that are published, as their built type declarations have it.
  */
 import ts from "typescript-api";
+import { programOf } from "./program.ts";
 import { COMPILER_OPTIONS, exportsOf, isPrivate, publishedEntries, resolved } from "./published.ts";
 
 /** Reads the packages of a build. */
 export function recordExports(root: string): readonly string[] {
   const packages = publishedEntries(root);
-  const program = ts.createProgram(
+  const program = programOf(
     packages.map(({ types }) => types),
     COMPILER_OPTIONS,
   );
