@@ -12,6 +12,8 @@ export default defineConfig({
     testTimeout: 180_000,
     // One crowd of processes would starve the members of another test until they are evicted.
     fileParallelism: false,
+    // So the packages are loaded and optimised once.
+    isolate: false,
     hookTimeout: 60_000,
     // Tests mostly wait for others to notice something.
     maxWorkers: 4,

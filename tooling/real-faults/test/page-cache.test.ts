@@ -3,10 +3,11 @@ import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { open } from "holdfast";
-import { describe, expect, test } from "vitest";
+import { describe, expect, inject, test } from "vitest";
 import {
   canMountDisks,
   damageIn,
+  moduleBeside,
   MountedDisk,
   PowerJudge,
   remainsIn,
@@ -62,7 +63,7 @@ describe.skipIf(!canMountDisks())("a folder on ext4", () => {
       await using disk = await MountedDisk.make(directory, { hasJournalApart: true });
       const folder = join(disk.path, "data");
       const work = {
-        module: "holdfast",
+        module: moduleBeside(inject("command")),
         folder,
         round: 0,
         durability,

@@ -1,12 +1,13 @@
-import { describe, expect, test } from "vitest";
+import { describe, expect, inject, test } from "vitest";
 import { canMountDisks, losePower } from "../src/index.ts";
 import { freshDirectory } from "./stage.ts";
 
 const seed = Number(process.env["SEED"] ?? 1);
+const command = inject("command");
 
 describe.skipIf(!canMountDisks())(`a folder on ext4 that loses power (seed ${seed})`, () => {
   test("keeps its durable writes and whole transactions, and repeats no token or id", async () => {
-    const { faults, strict, relaxed } = await losePower(await freshDirectory(), { count: 5, seed });
+    const { faults, strict, relaxed } = await losePower(await freshDirectory(), { count: 5, seed, command });
 
     expect(faults).toEqual([]);
     expect(strict).toBeGreaterThan(0);
@@ -14,7 +15,7 @@ describe.skipIf(!canMountDisks())(`a folder on ext4 that loses power (seed ${see
   });
 
   test("is found at fault if no flush reaches the disk", async () => {
-    const { faults } = await losePower(await freshDirectory(), { count: 1, seed, isPlanted: true });
+    const { faults } = await losePower(await freshDirectory(), { count: 1, seed, command, isPlanted: true });
 
     expect(faults).toContainEqual(expect.stringMatching(/^the strict write .* is lost$/));
   });

@@ -36,6 +36,8 @@ const RECOVERY_MS = 400;
 
 /** How often the power goes, and how it is judged. */
 export interface PowerOptions {
+  /** The command of an installed package. By default the run bundles one. */
+  readonly command?: string;
   readonly count: number;
   /** Chooses moments and pages. It does not repeat a run. */
   readonly seed: number;
@@ -58,7 +60,7 @@ export interface PowerResult extends Readonly<PowerCounts> {
 /** Leaves the disk, the last notes and the volume as the last loss left it in `directory`. */
 export async function losePower(directory: string, options: PowerOptions): Promise<PowerResult> {
   const [random, judge] = [new SeededRandom(options.seed), new PowerJudge(options.lossMsMax)];
-  const module = moduleBeside(await installPackage(directory));
+  const module = moduleBeside(options.command ?? (await installPackage(directory)));
   await using disk = await MountedDisk.make(directory);
   const folder = join(disk.path, "data");
   await (await open(folder)).close();
