@@ -15,9 +15,11 @@ import { promisify } from "node:util";
 const MODEL = fileURLToPath(new URL("../../docs/protocols/election.pml", import.meta.url));
 const TURNS = fileURLToPath(new URL("../../docs/protocols/turns.pml", import.meta.url));
 const SEARCH_DEPTH_MAX = 1_000_000;
-const MEMORY_MIB_MAX = 2048;
+const MEMORY_MIB_MAX = 3072;
 // At a time. Each may take that much memory.
 const SEARCHES_MAX = 2;
+// A search reads its table of states at random. Huge pages save a fifth of its time.
+const env = { GLIBC_TUNABLES: "glibc.malloc.hugetlb=1", ...process.env };
 
 // Each takes seconds. The larger searches that were run once are listed in docs/protocols/election.md and at the top of turns.pml.
 const HOLDS = [
@@ -135,11 +137,11 @@ async function searchInTurn() {
 
 /** Searches every interleaving of one configuration, as far as the first error. */
 async function search({ model, defines, wanted }, cwd) {
-  const execute = async (command, args) => (await promisify(execFile)(command, args, { cwd })).stdout;
+  const execute = async (command, args) => (await promisify(execFile)(command, args, { cwd, env })).stdout;
   const startedAt = Date.now();
   const flags = defines.map((define) => `-D${define}`);
   await execute("spin", [...flags, "-a", model]);
-  const limits = ["-DSAFETY", "-DCOLLAPSE", `-DMEMLIM=${MEMORY_MIB_MAX}`];
+  const limits = ["-DSAFETY", "-DNOFAIR", `-DMEMLIM=${MEMORY_MIB_MAX}`];
   // The compiler takes much of the time, and most of it for a mutant, which is caught early.
   await execute("gcc", [wanted === "caught" ? "-O0" : "-O1", ...limits, "-o", "pan", "pan.c"]);
   // In turns.pml a process that is dead, or finds no term, stops where it is: -E allows that.
