@@ -23,6 +23,9 @@ export function commitSources(folder: string, change?: (folder: string) => void)
     ).trim();
   mkdirSync(folder);
   git("init", "--quiet", "--initial-branch=main");
+  // Each installation clones it, and would spend seconds on compressing it.
+  git("config", "core.compression", "0");
+  git("config", "pack.window", "0");
   git(`--work-tree=${ROOT}`, "add", "--all", ROOT);
   git("commit", "--quiet", "--message=The files as they are");
   if (change !== undefined) {

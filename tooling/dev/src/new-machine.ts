@@ -39,6 +39,7 @@ export class NewMachine {
       PATH: [...tools, ...path].join(delimiter),
       HOME: home,
       npm_config_update_notifier: "false",
+      npm_config_audit: "false",
       ...(registry === undefined ? {} : confineTo(registry, home)),
     };
   }
@@ -124,7 +125,6 @@ function confineTo(registry: string, home: string): NodeJS.ProcessEnv {
     `proxy=${registry}`,
     `https-proxy=${registry}`,
     "noproxy=127.0.0.1",
-    "audit=false",
   ];
   writeFileSync(join(home, ".npmrc"), `${settings.join("\n")}\n`);
   return {

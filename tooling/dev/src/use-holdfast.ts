@@ -40,7 +40,9 @@ export async function useHoldfast(machine: NewMachine, manager: "npm" | "pnpm"):
   for (const [module, moduleResolution] of RESOLUTIONS) {
     const how = ["--module", module, "--moduleResolution", moduleResolution, "--target", "es2022"];
     const strictly = ["--strict", "--noEmit", "--skipLibCheck", "false", "--types", "node"];
-    await machine.run("npx", "tsc", ...how, ...strictly, "first.mts", "level.mts", "required.cts");
+    // The compiler's own declarations would take half of its time.
+    const files = ["--skipDefaultLibCheck", "first.mts", "level.mts", "required.cts"];
+    await machine.run(join(machine.project, "node_modules/.bin/tsc"), ...how, ...strictly, ...files);
   }
 }
 

@@ -3,9 +3,12 @@
  */
 import { execFileSync } from "node:child_process";
 import { existsSync, mkdirSync, readdirSync, symlinkSync } from "node:fs";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { NewMachine } from "../new-machine.ts";
 import { installedFolders, ROOT } from "../workspace.ts";
+
+/** A release starts npm and pnpm 150 times. From version 22 on, Node.js keeps their compiled code. */
+const NEWEST_NODE = process.env["NEWEST_NODE"];
 
 /** Releases a copy of the files as they are here, committed or not. */
 export class Maintainer {
@@ -15,7 +18,7 @@ export class Maintainer {
 
   constructor(registry: string) {
     this.#registry = registry;
-    this.machine = new NewMachine([], registry);
+    this.machine = new NewMachine(NEWEST_NODE === undefined ? [] : [dirname(NEWEST_NODE)], registry);
   }
 
   /** Makes the clone, and the remote repository that it pushes to. */
@@ -24,6 +27,8 @@ export class Maintainer {
     await this.#shell(`
       git config --global user.name holdfast
       git config --global user.email holdfast@localhost
+      git config --global core.compression 0
+      git config --global pack.window 0
       git init --quiet --bare ../origin.git
       git init --quiet --initial-branch=main
       git remote add origin ../origin.git
@@ -95,6 +100,7 @@ export class Maintainer {
   }
 
   async #shell(commands: string): Promise<void> {
-    await this.machine.run("sh", "-ec", commands);
+    const cache = join(this.machine.project, "../compiled");
+    await this.machine.run("env", `NODE_COMPILE_CACHE=${cache}`, "sh", "-ec", commands);
   }
 }
