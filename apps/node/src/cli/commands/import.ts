@@ -150,7 +150,7 @@ class ImportRun {
     if (records === 0) printWarning(isJson, "the source has no records");
     for (const warning of this.#tallies.warnings) printWarning(isJson, warning);
     const rate = Math.round(records / Math.max(seconds, 0.001));
-    const way = via === "local member" || via === "remote member" ? `a ${via}` : "an own membership";
+    const way = via === "local member" || via === "remote member" ? `a ${via}` : "its own membership";
     const outcome = isDryRun
       ? `would import ${records} records into "${dataset}"`
       : `imported ${records} records into "${dataset}" in ${seconds.toFixed(1)} s (${rate}/s) through ${way}`;
