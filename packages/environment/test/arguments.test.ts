@@ -142,3 +142,9 @@ test("an outcome is made at once and told when it is asked for", () => {
   expect(good()).toBe(1);
   expect(bad).toThrow("bad");
 });
+
+test("the range of all safe integers does not look cut off", () => {
+  expect(() => integerIn(Number.MIN_SAFE_INTEGER, Number.MAX_SAFE_INTEGER)("by", 1.5)).toThrow(
+    "from -9007199254740991 to 9007199254740991, not 1.5",
+  );
+});

@@ -298,5 +298,6 @@ function isWellFormed(text: string): boolean {
 }
 
 function rangeText(min: number | bigint, max: number | bigint): string {
-  return max === Infinity || max === Number.MAX_SAFE_INTEGER ? `from ${min}` : `from ${min} to ${max}`;
+  const isOpen = max === Infinity || (max === Number.MAX_SAFE_INTEGER && min !== Number.MIN_SAFE_INTEGER);
+  return isOpen ? `from ${min}` : `from ${min} to ${max}`;
 }
