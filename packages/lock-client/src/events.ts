@@ -56,6 +56,8 @@ export type LockClientEvent =
   | { readonly type: "new-server"; readonly term: bigint }
   /** Every acquire goes by here when there are more idle locks than the limit. */
   | { readonly type: "shrink" }
+  /** Another member will soon want this WRITE lock. It is flushed and returned when its present users have ended. */
+  | { readonly type: "give-back"; readonly range: LockRange }
   /** No more acquires; demands are still served. */
   | { readonly type: "shut-down" }
   /** The member was evicted: it holds nothing any more. */

@@ -127,6 +127,9 @@ export class LockClient {
       case "shrink":
         this.#shrink(effects);
         break;
+      case "give-back":
+        this.#giveBackWrite(event.range, effects);
+        break;
       case "shut-down":
         this.#shutDown(effects);
         break;
@@ -298,10 +301,19 @@ export class LockClient {
 
   #shrink(effects: LockClientEffect[]): void {
     const { oldest } = this.#locks.idle;
-    if (oldest === undefined || !this.isOverIdleLimit) return;
-    this.#locks.idle.remove(oldest);
-    oldest.isGivingBack = true;
-    this.#advance(oldest, effects);
+    if (oldest !== undefined && this.isOverIdleLimit) this.#giveBack(oldest, effects);
+  }
+
+  #giveBackWrite({ id }: LockRange, effects: LockClientEffect[]): void {
+    const lock = this.#locks.find(id);
+    // A weaker lock may have a request in flight.
+    if (lock?.usable === "write") this.#giveBack(lock, effects);
+  }
+
+  #giveBack(lock: LockState, effects: LockClientEffect[]): void {
+    this.#locks.idle.remove(lock);
+    lock.isGivingBack = true;
+    this.#advance(lock, effects);
   }
 
   #shutDown(effects: LockClientEffect[]): void {

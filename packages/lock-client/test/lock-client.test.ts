@@ -271,6 +271,24 @@ describe("cancelling and refusing", () => {
   });
 });
 
+describe("a lock that is given back", () => {
+  test("takes no new user, and is flushed and returned when its last user has ended", () => {
+    const client = holding("write");
+    const lock = taken(client, "write");
+
+    expect(client.handle({ type: "give-back", range })).toEqual([]);
+    expect(client.take(range.id, "read")).toBeUndefined();
+    expect(client.release(lock, "write")).toEqual([{ type: "flush", range, to: "null" }]);
+    expect(client.report()).toMatchObject([{ mode: "write" }]);
+    expect(flushed(client)).toEqual([request("null", "null")]);
+  });
+
+  test("must be held for writing", () => {
+    for (const client of [newClient(), holding("read")])
+      expect(client.handle({ type: "give-back", range })).toEqual([]);
+  });
+});
+
 describe("idle locks", () => {
   test("C16: above the limit each shrink gives back the one that fell idle first, and no more", () => {
     const client = newClient(2);

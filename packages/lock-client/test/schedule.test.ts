@@ -15,6 +15,7 @@ const action = fc.constantFrom(
   "demand-read",
   "demand-null",
   "shrink",
+  "give-back",
 );
 
 test("in any order of events no demand is answered over a user's head, and the counts return to zero", () => {
@@ -61,6 +62,7 @@ class Owner {
       "demand-read": () => this.#demand("read"),
       "demand-null": () => this.#demand("null"),
       shrink: () => this.client.handle({ type: "shrink" }),
+      "give-back": () => this.client.handle({ type: "give-back", range }),
     };
     for (const effect of handlers[name]?.() ?? []) this.#take(effect);
   }

@@ -4,14 +4,16 @@
  */
 import { type Deferred, deferred, type Logger } from "@holdfast/environment";
 import {
+  LOG_ZONE,
   OperateReply,
   OperateRequest,
   type OperationExecutor,
+  SLOT_RANGE,
   type StoreServer,
   WakeReply,
   WakeRequest,
 } from "@holdfast/item-store/internal";
-import type { LockMode, LockRange } from "@holdfast/lock-protocol";
+import { type LockMode, type LockRange, lockRange } from "@holdfast/lock-protocol";
 import type { NearServer, OperationHost } from "@holdfast/server";
 import { Command } from "@holdfast/volume/internal";
 import type { LockClientDriver, LockHold } from "../link/locking.ts";
@@ -21,7 +23,7 @@ import type { ServerLink } from "../link/server-link.ts";
 export interface OperationLinkOptions {
   readonly rid: bigint;
   readonly link: Pick<ServerLink, "request" | "termAfter" | "slowdown">;
-  readonly locks: Pick<LockClientDriver, "acquireUnlessServed">;
+  readonly locks: Pick<LockClientDriver, "acquireUnlessServed" | "giveBack" | "report">;
   readonly log: Logger;
 }
 
@@ -60,6 +62,20 @@ export class OperationLink implements StoreServer, OperationHost {
 
   isServedHere(range: LockRange): boolean {
     return this.server?.isServed(range) === true;
+  }
+
+  /**
+   * Runs a hand-over, and then returns the locks that the successor needs. So one flush runs during the election. Otherwise the successor
+   * would demand the locks one after the other, and each would cost a flush of what this member has written meanwhile.
+   */
+  async handOver(resign: () => Promise<boolean>): Promise<boolean> {
+    const { locks } = this.#options;
+    const served = locks
+      .report()
+      .filter((range) => range.start[0] === LOG_ZONE || this.isServedHere(lockRange(range)));
+    const hasResigned = await resign();
+    if (hasResigned) for (const range of [...served, SLOT_RANGE]) locks.giveBack?.(range);
+    return hasResigned;
   }
 
   offer(executor: OperationExecutor): void {

@@ -85,6 +85,8 @@ export interface LockClientDriver {
   acquireSpan?(span: KeyRange, signal?: AbortSignal): Promise<LockHold | { readonly obstacles: Uint8Array }>;
   /** Handles an INVALIDATE from the server. `respond` is called once, when the mode is given up. */
   handleInvalidate(body: Uint8Array, respond: Respond): void;
+  /** Flushes and returns a WRITE lock before the server demands it. Does nothing if this member lacks that lock. */
+  giveBack?(range: KeyRange): void;
   /** Lists the held locks for a new server. Call it after {@link onNewServer}, with no await in between. */
   report(): LockReport[];
   /** Switches to the server of this term. Invalidations from earlier servers are declined, and their grants ignored. */

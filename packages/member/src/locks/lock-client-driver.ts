@@ -158,6 +158,10 @@ class RunningLockClient implements LockClientDriver {
     );
   }
 
+  giveBack(range: KeyRange): void {
+    this.#run(this.#machine.handle({ type: "give-back", range: lockRange(range) }));
+  }
+
   report(): LockReport[] {
     return this.#machine.report();
   }

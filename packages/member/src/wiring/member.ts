@@ -355,7 +355,9 @@ export class Member {
    */
   async handOver(successor: bigint): Promise<boolean> {
     checkRid("successor", successor);
-    return !this.ending.aborted && (await this.#parts.reign?.handOver(successor)) === true;
+    const { reign, operations } = this.#parts;
+    if (this.ending.aborted || reign === undefined) return false;
+    return await operations.handOver(() => reign.handOver(successor));
   }
 
   /** Reports the space used by each dataset, snapshot and object store. The parts add up to the size of the volume. */

@@ -158,6 +158,7 @@ export class LockWorld {
       member.waits.set(waiter, range);
       this.#perform(member, member.client.handle({ type: "acquire", waiter, range, mode }));
     } else this.#use(member, lock, mode);
+    if (this.#below(20) === 0) this.#perform(member, member.client.handle({ type: "give-back", range }));
     if (!member.client.isOverIdleLimit) return;
     this.sightings.givenBack += 1;
     this.#perform(member, member.client.handle({ type: "shrink" }));

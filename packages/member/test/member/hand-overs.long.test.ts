@@ -113,6 +113,25 @@ test("a served range stays served across a hand-over, and each increment counts 
   expect(textOf(await world.finish((await deputy.member.dataset()).get("count")))).toBe(String(state.count));
 });
 
+test("writes after a hand-over do not wait for the former server once for each served range", async () => {
+  const world = await MemberWorld.format();
+  const loop = new EventLoop();
+  const former = await world.open({ loop, onStanding: () => {} });
+  const [other, deputy] = [await world.open(), await world.open()];
+  const [own, theirs] = [await former.member.dataset(), await other.member.dataset()];
+  const keys = ["a", "b", "c"];
+  for (const key of keys) for (const dataset of [own, theirs]) await world.finish(dataset.increment(key));
+  expect((await world.finish(other.member.status())).served).toHaveLength(keys.length);
+
+  await world.finish(former.member.handOver(deputy.member.rid));
+  await world.clock.advance(300);
+  loop.block();
+  const counting = Promise.all(keys.map((key) => theirs.increment(key)));
+  await world.clock.advance(300);
+
+  expect(await Promise.race([counting, Promise.resolve("waiting")])).toEqual([3, 3, 3]);
+});
+
 test("a principal and its deputy are one member in the status, and the principal is told when others need its server", async () => {
   const standings: Standing[] = [];
   const { world, principal, deputy, other } = await handedOver({ onStanding: (now) => standings.push(now) });
