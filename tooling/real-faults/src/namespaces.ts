@@ -104,14 +104,17 @@ export class NamespaceNetwork {
 
   /** What `from` sends to `to` is lost from now on; the other way stays. */
   async cutOneWay(from: NamespaceHost, to: NamespaceHost): Promise<void> {
-    const entry = ["neighbour", "replace", to.address, "lladdr", NOBODY, "dev", "eth0", "nud", "permanent"];
-    await run("ip", ["-n", from.namespace, ...entry]);
+    await cutWays([{ from, to }]);
   }
 
-  /** The two hear nothing of each other from now on. */
-  async cutPair(one: NamespaceHost, other: NamespaceHost): Promise<void> {
-    await this.cutOneWay(one, other);
-    await this.cutOneWay(other, one);
+  /** From now on, `one` and each of the others hear nothing of each other. */
+  async separate(one: NamespaceHost, ...others: readonly NamespaceHost[]): Promise<void> {
+    await cutWays(
+      others.flatMap((other) => [
+        { from: one, to: other },
+        { from: other, to: one },
+      ]),
+    );
   }
 
   /** Undoes every cut. */
@@ -157,4 +160,15 @@ export class NamespaceNetwork {
     if (!this.#hosts.includes(host)) throw new RangeError(`${host.namespace} belongs to another network`);
     return this.#hosts.indexOf(host) + 1;
   }
+}
+
+/** All commands are started before the first one gets its order. A host that is cut off before the others would be evicted as a minority. */
+async function cutWays(ways: readonly Record<"from" | "to", NamespaceHost>[]): Promise<void> {
+  const started = ways.map(({ from, to }) => ({
+    to,
+    command: run("ip", ["-n", from.namespace, "-batch", "-"]),
+  }));
+  for (const { to, command } of started)
+    command.child.stdin?.end(`neighbour replace ${to.address} lladdr ${NOBODY} dev eth0 nud permanent\n`);
+  await Promise.all(started.map(({ command }) => command));
 }

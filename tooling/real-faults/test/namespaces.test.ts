@@ -33,7 +33,7 @@ test.skipIf(!canMakeNamespaces())(
       const [first, second, third] = threeOf(network);
       expect(await connects(first.prefix, second)).toBe(true);
 
-      await network.cutPair(first, second);
+      await network.separate(first, second);
 
       expect(await connects(first.prefix, second)).toBe(false);
       expect(await connects(second.prefix, first)).toBe(false);

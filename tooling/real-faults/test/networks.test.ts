@@ -58,7 +58,7 @@ testOnHosts("a server that one member does not reach goes on, and evicts that me
   const { crew, server, others } = await startOnHosts(3, 2);
   const [separate = server, witness = server] = others;
 
-  await net().cutPair(hostOf(server), hostOf(separate));
+  await net().separate(hostOf(server), hostOf(separate));
   await crew.untilNotMember(separate, witness);
   await crew.goOn([server, witness]);
 
@@ -74,7 +74,7 @@ testOnHosts(
     const { crew, server, others } = await startOnHosts(5, 3);
     const majority = others.slice(1);
 
-    for (const member of majority) await net().cutPair(hostOf(server), hostOf(member));
+    await net().separate(hostOf(server), ...majority.map(hostOf));
     const successor = await crew.server(others);
     await crew.goOn(others);
     await net().healAll();
