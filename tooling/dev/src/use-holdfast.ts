@@ -40,7 +40,7 @@ export async function useHoldfast(machine: NewMachine, manager: "npm" | "pnpm"):
   for (const [module, moduleResolution] of RESOLUTIONS) {
     const how = ["--module", module, "--moduleResolution", moduleResolution, "--target", "es2022"];
     const strictly = ["--strict", "--noEmit", "--skipLibCheck", "false", "--types", "node"];
-    // The compiler's own declarations would take half of its time.
+    // Only the compiler's own declarations go unchecked.
     const files = ["--skipDefaultLibCheck", "first.mts", "level.mts", "required.cts"];
     await machine.run(join(machine.project, "node_modules/.bin/tsc"), ...how, ...strictly, ...files);
   }
