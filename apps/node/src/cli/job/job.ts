@@ -11,10 +11,11 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { closeSync } from "node:fs";
 import { constants } from "node:os";
-import { Readable } from "node:stream";
+import { Duplex } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
 import { codeOf } from "@holdfast/environment/internal";
 import { isGivenDescriptor } from "./given-descriptors.ts";
+import { heldWords } from "./held-start.ts";
 import {
   type JobMarks,
   makeMarks,
@@ -54,7 +55,7 @@ export class Job {
   readonly #watchdog: JobWatchdog;
   readonly #hasTable: boolean = hasProcessTable();
   #child: ChildProcess | undefined;
-  #presence: Readable | undefined;
+  #presence: Duplex | undefined;
   /** The command's own group, until it is found empty. */
   #group: number | undefined;
   #session: number | undefined;
@@ -68,11 +69,12 @@ export class Job {
   /** Resolves with the command's exit code, or with 128 plus the signal that ended it. Rejects if it cannot be started. */
   async run(): Promise<number> {
     const { words, env, isDetached } = this.#options;
-    const [program = "", ...args] = words;
+    const held = this.#hasTable ? undefined : heldWords(words, env);
+    const [program = "", ...args] = held ?? words;
     const { id, file } = this.#marks;
     if (this.#hasTable) this.#session = liveProcess(process.pid)?.session;
     // The marks are enough for the watchdog if this process is killed before it sends the process ids.
-    this.#instructWatchdog();
+    if (this.#hasTable) this.#watchdog.guard({ target: undefined, session: "any" });
     const child = spawn(program, args, {
       env: { ...env, [MARK_VARIABLE]: id },
       stdio: Array.from({ length: MARK_DESCRIPTOR + 1 }, (_, descriptor) => {
@@ -89,7 +91,8 @@ export class Job {
     this.#instructWatchdog();
     const presence = child.stdio?.at(PRESENCE_DESCRIPTOR);
     // An error closes the socket like its end.
-    if (presence instanceof Readable) this.#presence = presence.on("error", () => {}).resume();
+    if (presence instanceof Duplex) this.#presence = presence.on("error", () => {}).resume();
+    if (held !== undefined) this.#presence?.write("\n");
     await once(child, "exit");
     this.#instructWatchdog();
     return child.exitCode ?? 128 + constants.signals[child.signalCode ?? "SIGKILL"];

@@ -14,8 +14,8 @@ import { type JobMarks, MARK_DESCRIPTOR, MARK_VARIABLE } from "./job-marks.ts";
 export interface KillTarget {
   /** The argument of `kill` for its group or its first process. Undefined once that has ended, because its id may be reused. */
   readonly target: number | undefined;
-  /** Undefined if `/proc` cannot be used. */
-  readonly session: number | undefined;
+  /** Undefined if `/proc` cannot be used; `"any"` until the command's session is known. */
+  readonly session: number | "any" | undefined;
 }
 
 /** Rounds that follow each other quickly. Later ones are a second apart. */
@@ -68,6 +68,7 @@ while [ $((round += 1)) -le ${ROUNDS_MAX} ]; do
     lives "$pid" || continue
     [ "$its_session" = "$session" ] && hit "$pid"
     owner=$(tr '\\0' '\\n' < "$path/cmdline" | sed -n 's/^${GUARD_WORD_PREFIX}\\([0-9]*\\).*/\\1/p')
+    [ "$session" = any ] && [ -z "$owner" ] && hit "$pid"
     [ -n "$owner" ] && ! lives "$owner" && found=yes
   done
   [ $found = no ] && exit

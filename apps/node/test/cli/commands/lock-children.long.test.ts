@@ -32,6 +32,17 @@ while [ ! -e $1.end ] && [ -e $1.pid ]; do sleep 0.05; done`;
 /** Starts the worker as a program that closes descriptors does. */
 const CLOSING = `bash -c 'exec sh worker.sh $0 40>&- 41>&-' $JOB`;
 
+/** Prints the command's process number, gives the command time to begin, and kills holdfast before `spawn` returns. */
+const DIES_AT_THE_START = `const { prototype } = require("node:child_process").ChildProcess;
+const { spawn } = prototype;
+prototype.spawn = function (options) {
+  const result = spawn.call(this, options);
+  if (!options.args.at(-1).includes("worker.sh")) return result;
+  require("node:fs").writeSync(1, String(this.pid));
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 300);
+  process.kill(process.pid, "SIGKILL");
+};`;
+
 /** Scripts that leave the worker behind. */
 const LEAVING = {
   "in the background": "sh worker.sh $JOB &",
@@ -179,6 +190,46 @@ test("the next holder does not start beside the job of a killed holdfast whose w
 
   expect(early).toMatchObject({ code: "ERR_HOLDFAST_LOCK_TIMEOUT" });
   expect([(await volume.lock(job.name)).isHeld, job.runs("pid")]).toEqual([true, false]);
+});
+
+describe.each([
+  { system: "with /proc", within: [] },
+  ...(CAN_HIDE_PROC ? [{ system: "without /proc", within: WITHOUT_PROC }] : []),
+])("$system", ({ within }) => {
+  const lock = (words: readonly string[], flags: readonly string[] = []) => {
+    const holdfast = [...within, "env", "odd.name=kept", process.execPath, ...flags, inject("command")];
+    const line = [...holdfast, "lock", url, `job${(jobCount += 1)}`, "--", ...words];
+    return promisify(execFile)("env", line, { cwd: workplace.directory });
+  };
+
+  test("a command does not outlive a holdfast that is killed while it starts the command", async () => {
+    const name = `early${jobCount}`;
+    writeFileSync(workplace.path("dies.cjs"), DIES_AT_THE_START);
+    onTestFinished(() => writeFileSync(workplace.path(`${name}.end`), ""));
+    const script = `exec sh worker.sh ${name} 40>&- 41>&- > /dev/null 2>&1`;
+
+    const ended = await lock(["bash", "-c", script], ["-r", "./dies.cjs"]).catch((error) => error);
+
+    expect(ended).toMatchObject({ signal: "SIGKILL", stdout: expect.stringMatching(/^\d+$/) });
+    await expect.poll(() => isRunning(Number(ended.stdout)), PATIENTLY).toBe(false);
+  });
+
+  test("the command gets its words and variables unchanged", async () => {
+    const program = "process.env['odd.name'] + process.argv[1]";
+
+    expect((await lock([process.execPath, "-p", program, " $HOME *"])).stdout).toBe("kept $HOME *\n");
+  });
+
+  test.each([
+    ["no-such-program", 127],
+    ["./worker.sh", 126],
+    ["/", 126],
+  ])("%s is refused with the code %i", async (program, code) => {
+    await expect(lock([program])).rejects.toMatchObject({
+      code,
+      stderr: expect.stringContaining(`cannot run ${program}`),
+    });
+  });
 });
 
 test("the command gets the caller's descriptors from 3 on, and none of Node.js or of the volume", async () => {
