@@ -110,6 +110,12 @@ test("tuning options of other stores are harmless", async () => {
   expect(await warningsOf(() => optionsOf(given as object, EXAMPLE))).toHaveLength(5);
 });
 
+test("text in the place of a range is not answered with advice about signals", () => {
+  expect(() => strictOptionsOf<object>("user:" as never, { ...EXAMPLE, prefix: () => {} })).toThrow(
+    'options must be an object such as { prefix }, not "user:"',
+  );
+});
+
 test("a call that cannot be undone refuses harmless names too", () => {
   expect(() => strictOptionsOf({ comment: "old" } as never, EXAMPLE)).toThrow('options has no "comment"');
 });

@@ -60,7 +60,7 @@ export function optionsOf<T extends object>(
   checks: OptionChecks<T>,
   name: string = "options",
 ): T {
-  const fields = fieldsOf(name, given);
+  const fields = fieldsOf(name, given, checks);
   const own = knownOptions(name, fields, checks);
   checkUnknownFields(name, fields, checks);
   return own;
@@ -72,7 +72,7 @@ export function strictOptionsOf<T extends object>(
   checks: OptionChecks<T>,
   name: string = "options",
 ): T {
-  const fields = fieldsOf(name, given);
+  const fields = fieldsOf(name, given, checks);
   const own = knownOptions(name, fields, checks);
   for (const field in fields) if (isUnknown(field, fields, checks)) throw refusal(name, field, checks);
   return own;
@@ -102,11 +102,12 @@ export function checkUnknownFields(name: string, fields: object, known: object):
   }
 }
 
-function fieldsOf(name: string, given: unknown): object {
+function fieldsOf(name: string, given: unknown, known: object): object {
   if (given === undefined) return {};
   if (isBareSignal(given)) return { signal: given };
   if (typeof given === "object" && given !== null && !isContainer(given)) return given;
-  throw wrongType(name, name === "options" ? "an object such as { signal }" : "an object", given);
+  const example = typeof given === "string" && "prefix" in known ? "prefix" : "signal";
+  throw wrongType(name, name === "options" ? `an object such as { ${example} }` : "an object", given);
 }
 
 function isBareSignal(given: unknown): given is AbortSignal {
