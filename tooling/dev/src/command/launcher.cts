@@ -13,8 +13,10 @@ const DEFERRED: ReadonlySet<string> = new Set(["node:child_process", "node:tls",
 
 const CHUNKS = `${__dirname}/chunks`;
 
-/** The size tells builds of one version apart. */
-const BYTECODE = `${__dirname}/bytecode-${process.version}-${fs.statSync(process.execPath).size}`;
+/** The size tells builds of one version apart. On Linux without `/proc`, Node.js may not know its own file. */
+const BUILD = path.isAbsolute(process.execPath) ? fs.statSync(process.execPath).size : undefined;
+
+const BYTECODE = `${__dirname}/bytecode-${process.version}-${BUILD}`;
 
 /** What a script cannot do by itself. */
 const launcher = {
@@ -24,7 +26,7 @@ const launcher = {
 };
 
 const chunks = new Map<string, { readonly exports: object }>();
-const hasBytecode = fs.existsSync(BYTECODE) || compile();
+const hasBytecode = BUILD !== undefined && (fs.existsSync(BYTECODE) || compile());
 load(`./${path.basename(__filename, ".cjs")}.js`);
 
 function load(name: string): unknown {

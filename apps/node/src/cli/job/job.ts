@@ -11,11 +11,11 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { closeSync } from "node:fs";
 import { constants } from "node:os";
-import { Duplex } from "node:stream";
+import { Readable, Writable } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
 import { codeOf } from "@holdfast/environment/internal";
 import { isGivenDescriptor } from "./given-descriptors.ts";
-import { heldWords } from "./held-start.ts";
+import { heldStart, HOLD_DESCRIPTOR } from "./held-start.ts";
 import {
   type JobMarks,
   makeMarks,
@@ -55,7 +55,7 @@ export class Job {
   readonly #watchdog: JobWatchdog;
   readonly #hasTable: boolean = hasProcessTable();
   #child: ChildProcess | undefined;
-  #presence: Duplex | undefined;
+  #presence: Readable | undefined;
   /** The command's own group, until it is found empty. */
   #group: number | undefined;
   #session: number | undefined;
@@ -69,16 +69,18 @@ export class Job {
   /** Resolves with the command's exit code, or with 128 plus the signal that ended it. Rejects if it cannot be started. */
   async run(): Promise<number> {
     const { words, env, isDetached } = this.#options;
-    const held = this.#hasTable ? undefined : heldWords(words, env);
-    const [program = "", ...args] = held ?? words;
     const { id, file } = this.#marks;
+    const start = { words, env: { ...env, [MARK_VARIABLE]: id } };
+    const held = this.#hasTable ? undefined : heldStart(start);
+    const [program = "", ...args] = (held ?? start).words;
     if (this.#hasTable) this.#session = liveProcess(process.pid)?.session;
     // The marks are enough for the watchdog if this process is killed before it sends the process ids.
     if (this.#hasTable) this.#watchdog.guard({ target: undefined, session: "any" });
     const child = spawn(program, args, {
-      env: { ...env, [MARK_VARIABLE]: id },
+      env: (held ?? start).env,
       stdio: Array.from({ length: MARK_DESCRIPTOR + 1 }, (_, descriptor) => {
         if (descriptor <= 2) return "inherit";
+        if (descriptor === HOLD_DESCRIPTOR && held !== undefined) return "pipe";
         if (descriptor === PRESENCE_DESCRIPTOR) return "pipe";
         if (descriptor === MARK_DESCRIPTOR) return file ?? "ignore";
         return isGivenDescriptor(descriptor) ? descriptor : "ignore";
@@ -91,8 +93,10 @@ export class Job {
     this.#instructWatchdog();
     const presence = child.stdio?.at(PRESENCE_DESCRIPTOR);
     // An error closes the socket like its end.
-    if (presence instanceof Duplex) this.#presence = presence.on("error", () => {}).resume();
-    if (held !== undefined) this.#presence?.write("\n");
+    if (presence instanceof Readable) this.#presence = presence.on("error", () => {}).resume();
+    const hold = child.stdio?.at(HOLD_DESCRIPTOR);
+    // If a signal has ended the shell, its exit says so.
+    if (hold instanceof Writable) hold.on("error", () => {}).end("\n");
     await once(child, "exit");
     this.#instructWatchdog();
     return child.exitCode ?? 128 + constants.signals[child.signalCode ?? "SIGKILL"];

@@ -2,6 +2,7 @@
 import { type ChildProcess, execFile, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { basename, dirname } from "node:path";
 import { promisify } from "node:util";
 import { useWorkplace } from "@holdfast/workplace";
 import { afterAll, beforeAll, describe, expect, inject, onTestFinished, test } from "vitest";
@@ -43,6 +44,16 @@ prototype.spawn = function (options) {
   process.kill(process.pid, "SIGKILL");
 };`;
 
+/** A shell would change or drop most of these. */
+const VARIABLES = [
+  `PATH=${dirname(process.execPath)}:/usr/bin:/bin`,
+  "odd.name= 'a'  \\n $PATH #",
+  "SHELLOPTS=errexit",
+  "IFS=x",
+  "PWD=/nowhere",
+  "V0=",
+];
+
 /** Scripts that leave the worker behind. */
 const LEAVING = {
   "in the background": "sh worker.sh $JOB &",
@@ -54,6 +65,7 @@ beforeAll(async () => {
   url = await workplace.volume("children.hf");
   volume = await openVolume(url);
   writeFileSync(workplace.path("worker.sh"), WORKER);
+  writeFileSync(workplace.path("no-interpreter"), "#!/no/such/shell\n", { mode: 0o755 });
 });
 
 afterAll(() => volume.close());
@@ -197,7 +209,15 @@ describe.each([
   ...(CAN_HIDE_PROC ? [{ system: "without /proc", within: WITHOUT_PROC }] : []),
 ])("$system", ({ within }) => {
   const lock = (words: readonly string[], flags: readonly string[] = []) => {
-    const holdfast = [...within, "env", "odd.name=kept", process.execPath, ...flags, inject("command")];
+    const holdfast = [
+      ...within,
+      "env",
+      "-i",
+      ...VARIABLES,
+      basename(process.execPath),
+      ...flags,
+      inject("command"),
+    ];
     const line = [...holdfast, "lock", url, `job${(jobCount += 1)}`, "--", ...words];
     return promisify(execFile)("env", line, { cwd: workplace.directory });
   };
@@ -214,14 +234,19 @@ describe.each([
     await expect.poll(() => isRunning(Number(ended.stdout)), PATIENTLY).toBe(false);
   });
 
-  test("the command gets its words and variables unchanged", async () => {
-    const program = "process.env['odd.name'] + process.argv[1]";
+  test("a holdfast whose Node.js was found in PATH starts, and passes on words unchanged", async () => {
+    expect((await lock(["printf", "[%s]", " $HOME *", "", "-i"])).stdout).toBe("[ $HOME *][][-i]");
+  });
 
-    expect((await lock([process.execPath, "-p", program, " $HOME *"])).stdout).toBe("kept $HOME *\n");
+  test("the command gets its variables unchanged", async () => {
+    const lines = (await lock(["env"])).stdout.trim().split("\n");
+
+    expect(lines.filter((line) => !line.startsWith("HOLDFAST_"))).toEqual(VARIABLES);
   });
 
   test.each([
     ["no-such-program", 127],
+    ["./no-interpreter", 127],
     ["./worker.sh", 126],
     ["/", 126],
   ])("%s is refused with the code %i", async (program, code) => {
