@@ -19,7 +19,8 @@ await (word === "worker" ? work() : drive(Number(word)));
 
 async function work() {
   process.on("disconnect", () => process.exit(1));
-  const db = await open(folder);
+  // On a busy machine, elections may outlast the usual lease. The locks of a killed process do not wait for their lease.
+  const db = await open(folder, { volume: { lockLeaseMs: 120_000 } });
   const queue = await db.queue("jobs", { attempts: 1000, backoffMs: 1 });
   queue.work(({ data }) => db.put(`done/${String(data)}`, true));
   for (;;) {
@@ -31,6 +32,7 @@ async function work() {
     const lock = await db.lock("turn");
     const turn = ((await db.get("turns")) ?? 0) + 1;
     await db.put("turns", turn);
+    assert(lock.isHeld, "the lock was lost");
     await lock.release();
     process.send({ number, turn });
     await sleep(20);

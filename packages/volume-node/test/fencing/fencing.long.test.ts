@@ -60,11 +60,22 @@ test("a killed server of this host is replaced and leaves nothing in quarantine"
   expect(await statusOf(url)).toMatchObject({ quarantinedBlocks: 0, quarantine: [] });
 });
 
+test("a connected member is not fenced", async () => {
+  // With the usual times, a member that a busy machine holds up for 400 ms is disconnected.
+  const patiently = ["--timing", "10"];
+  const url = await place.volume("living.hf");
+  await place.member(url, patiently);
+  const { rid } = await (await place.member(url, patiently)).started;
+
+  const refused = await place.run(["fence", url, rid, "--yes", "--json"]);
+
+  expect([refused.code, errorOf(refused).code]).toEqual([1, "ERR_HOLDFAST_FENCE_LIVING"]);
+});
+
 test("what a dead member of another host held waits for an operator, who must promise", async () => {
   const url = await place.volume("operator.hf");
   const server = await place.member(url);
   const { child, rid } = await startRemote(url);
-  const early = await place.run(["fence", url, rid, "--yes", "--json"]);
   await child.stop("SIGKILL");
   await place.succeed(["get", url, "held"]);
   await server.logged("member.evicted");
@@ -75,7 +86,6 @@ test("what a dead member of another host held waits for an operator, who must pr
   const fenced = await place.succeed(["fence", url, rid, "--yes"]);
   const again = await place.run(["fence", url, rid, "--yes", "--json"]);
 
-  expect([early.code, errorOf(early).code]).toEqual([1, "ERR_HOLDFAST_FENCE_LIVING"]);
   expect(before.quarantine).toMatchObject([{ rid, evidence: "none", problem: "" }]);
   expect(listed).toContain(rid);
   expect(listed).toContain("not confirmed dead");
