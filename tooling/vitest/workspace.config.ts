@@ -66,8 +66,14 @@ const COLLECT_SELDOM = [
 
 const FLAGS = [...COLLECT_SELDOM, ...OPTIMISE_CHEAPLY];
 
-/** Tests of real processes wait half of the time. They run first, in more workers than there are processors. */
-const WHILE_WAITING = { maxWorkers: 2 * availableParallelism() + 1, sequence: { groupOrder: 1 } };
+/** Short tests of real processes wait half of the time. Long ones compute more, and further workers would only starve their members. */
+const WORKERS_PER_PROCESSOR = process.argv.includes("--tags-filter=long") ? 1 : 2;
+
+/** Tests of real processes run first, in more workers than there are processors. */
+const WHILE_WAITING = {
+  maxWorkers: WORKERS_PER_PROCESSOR * availableParallelism() + 1,
+  sequence: { groupOrder: 1 },
+};
 
 // Node.js parses these certificates whenever it starts, which can double the time of a start. Tests make their own certificates.
 delete process.env["NODE_EXTRA_CA_CERTS"];
