@@ -17,11 +17,21 @@ const RELAXED = { durability: "relaxed" } as const;
 const SYNC_SPY = `
   const fs = (await import("node:fs")).default;
   let [syncsCount, keepsImage, image] = [0, false, Buffer.alloc(0)];
+  const noteSync = () => {
+    syncsCount += 1;
+    if (keepsImage) image = fs.readFileSync(folder + "/volume.hf");
+  };
+  // While the thread pool is late, as on a busy machine, a spare thread makes the calls.
+  const { prototype: threads } = (await import("node:worker_threads")).Worker;
+  const { postMessage } = threads;
+  threads.postMessage = function (message, ...rest) {
+    if (Object.values(message ?? {}).includes("fdatasync")) noteSync();
+    return postMessage.call(this, message, ...rest);
+  };
   for (const name of ["fdatasync", "fdatasyncSync"]) {
     const real = fs[name];
     fs[name] = (...all) => {
-      syncsCount += 1;
-      if (keepsImage) image = fs.readFileSync(folder + "/volume.hf");
+      noteSync();
       return real(...all);
     };
   }
@@ -87,6 +97,17 @@ test.for([undefined, "relaxed"])(
     expect(await relaxedAmong(setUp, writes)).toEqual(durability === undefined ? [] : Object.keys(writes));
   },
 );
+
+test("strict writes are synced while the thread pool is full", async () => {
+  const setUp = `const db = await open(folder);
+    await db.put("k", 0);
+    const { pbkdf2 } = await import("node:crypto");
+    const fill = () => {
+      for (let thread = 0; thread < 4; thread += 1) pbkdf2("a", "b", 500_000, 32, "sha256", () => {});
+    }`;
+
+  expect(await relaxedAmong(setUp, { put: `(index === 0 && fill(), db.put("k", index))` })).toEqual([]);
+});
 
 test("a commit is strict if any of its writes came through a strict handle", async () => {
   const setUp = `const db = await open(folder, RELAXED);

@@ -63,6 +63,13 @@ test("on macOS a durable write ends with fdatasync, and the device does not clai
       // After a slow turn of the event loop, a request blocks.
       const blocking = fs[name + "Sync"];
       fs[name + "Sync"] = (...given) => (calls.push(name), blocking(...given));
+      // While the thread pool is late, a spare thread makes it.
+      const { prototype: threads } = process.getBuiltinModule("node:worker_threads").Worker;
+      const { postMessage } = threads;
+      threads.postMessage = function (...given) {
+        if (given[0]?.[0] === name) calls.push(name);
+        return postMessage.apply(this, given);
+      };
     }
     process.getBuiltinModule("node:module").syncBuiltinESMExports();`;
   const text = `
