@@ -10,7 +10,8 @@ const KNIP =
 
 const GATES = {
   layers: "turbo boundaries",
-  lint: "turbo run lint --continue --concurrency=100%",
+  // One process reads the shared declarations once. A process for each package takes far longer.
+  lint: "oxlint --deny-warnings",
   format: "oxfmt --check",
   "dead-code": KNIP,
   "dead-product-code": `${KNIP} --cache-location node_modules/.cache/knip-production --production --exclude dependencies -W "./packages/*" -W apps/node`,

@@ -25,3 +25,14 @@ export function directDependents(
     .filter(({ needs }) => changed.some(({ name }) => name in needs))
     .map(({ folder }) => folder);
 }
+
+/** The changed packages and their direct dependents, whose lint depends on the changed types. A change outside the packages may affect all code. */
+export function pathsToLint(
+  files: readonly SourceFile[],
+  changedPaths: readonly string[],
+): readonly string[] {
+  const folders = changedPaths
+    .filter((path) => path !== "" && !path.endsWith(".md"))
+    .map((path) => IN_PACKAGE.exec(path)?.[1] ?? ".");
+  return folders.includes(".") ? ["."] : [...new Set([...folders, ...directDependents(files, changedPaths)])];
+}

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { directDependents } from "../src/dependents.ts";
+import { directDependents, pathsToLint } from "../src/dependents.ts";
 
 const TREE = Object.entries({
   "packages/low": { name: "low" },
@@ -16,4 +16,13 @@ test("tests, pages and files outside the packages reach no dependent", () => {
   expect(
     directDependents(TREE, ["packages/low/test/a.test.ts", "packages/low/README.md", "turbo.json"]),
   ).toEqual([]);
+});
+
+test.each([
+  ["packages/middle/src/a.ts", ["packages/middle", "apps/top"]],
+  ["packages/middle/test/a.test.ts", ["packages/middle"]],
+  [".oxlintrc.json", ["."]],
+  ["README.md", []],
+])("a change of %s lints %j", (path, linted) => {
+  expect(pathsToLint(TREE, [path])).toEqual(linted);
 });

@@ -12,15 +12,6 @@ const runs: Record<string, { readonly program: string; readonly options: string 
 );
 const names = Object.keys(runs);
 
-test("the root's lint task names all code outside the packages", () => {
-  const [, task = ""] = /"\/\/#lint": \{\s*"command": (\[.*?\])/s.exec(texts.get("turbo.json") ?? "") ?? [];
-  const packages = [...texts.keys()].flatMap((path) => /^.+(?=\/package\.json$)/.exec(path) ?? []);
-  const linted: readonly string[] = [...JSON.parse(task), ...packages];
-  const code = [...texts.keys()].filter((path) => /\.[cm]?[jt]s$/.test(path));
-
-  expect(code.filter((path) => !linted.some((place) => `${path}/`.startsWith(`${place}/`)))).toEqual([]);
-});
-
 test("each script that a page or a source names is there", () => {
   expect(strangers(/npm run ([a-z][\w-]*(?::[a-z]+)?)/g, scripts)).toEqual([]);
 });

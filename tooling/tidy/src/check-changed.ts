@@ -1,10 +1,10 @@
 /*
- * The tests of `npm run check`: the short ones that uncommitted changes reach. `tsc -b` must have run.
+ * The lint and the short tests of `npm run check`, for the code that uncommitted changes reach. `tsc -b` must have run.
  *
  * Vitest follows imports only within a package, so all short tests of the direct dependents of a changed package run as well.
  */
 import { execSync, spawnSync } from "node:child_process";
-import { directDependents } from "./dependents.ts";
+import { directDependents, pathsToLint } from "./dependents.ts";
 import { readTree, REPOSITORY_ROOT } from "./tree.ts";
 
 const VITEST =
@@ -14,8 +14,11 @@ const changedPaths = [
   "git diff -z --name-only --no-renames HEAD",
   "git ls-files -z --others --exclude-standard",
 ].flatMap((command) => execSync(command, { cwd: REPOSITORY_ROOT, encoding: "utf8" }).split("\0"));
-const dependents = directDependents(readTree(), changedPaths);
+const tree = readTree();
+const dependents = directDependents(tree, changedPaths);
+const linted = pathsToLint(tree, changedPaths);
 
+if (linted.length > 0) run(`oxlint --deny-warnings --no-error-on-unmatched-pattern ${linted.join(" ")}`);
 run(`${VITEST} --changed`);
 if (dependents.length > 0) {
   console.log(`direct dependents: ${dependents.join(", ")}`);
