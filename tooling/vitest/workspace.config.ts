@@ -10,6 +10,7 @@ import { ClosingLine } from "./closing-line.ts";
 import { COMPILED, compiledSources } from "./compiled-sources.ts";
 import { FileOrder } from "./file-order.ts";
 import { PATIENCE } from "./patience.ts";
+import { SlowestFiles } from "./slow-files.ts";
 
 /** These stand among the tests of real processes, but only compute, on volumes in memory. */
 const IN_MEMORY = ["packages/level/test/{abstract-suite,model,write-order}.test.ts"];
@@ -67,11 +68,11 @@ const COLLECT_SELDOM = [
 const FLAGS = [...COLLECT_SELDOM, ...OPTIMISE_CHEAPLY];
 
 /** Short tests of real processes wait half of the time. Long ones compute more, and further workers would only starve their members. */
-const WORKERS_PER_PROCESSOR = process.argv.includes("--tags-filter=long") ? 1 : 2;
+const EXTRA_WORKERS = process.argv.includes("--tags-filter=long") ? 1 : availableParallelism();
 
 /** Tests of real processes run first, in more workers than there are processors. */
 const WHILE_WAITING = {
-  maxWorkers: WORKERS_PER_PROCESSOR * availableParallelism() + 1,
+  maxWorkers: availableParallelism() + EXTRA_WORKERS,
   sequence: { groupOrder: 1 },
 };
 
@@ -107,7 +108,7 @@ export default defineConfig({
       }),
     ],
     sequence: { sequencer: FileOrder },
-    reporters: ["default", new ClosingLine()],
+    reporters: ["default", new SlowestFiles(), new ClosingLine()],
   },
 });
 

@@ -12,6 +12,12 @@ const runs: Record<string, { readonly program: string; readonly options: string 
 );
 const names = Object.keys(runs);
 
+test("each file in tooling/vitest/slow-files.json is there", () => {
+  const { short, long } = JSON.parse(texts.get("tooling/vitest/slow-files.json") ?? "");
+
+  expect(Object.keys({ ...short, ...long }).filter((path) => !texts.has(path))).toEqual([]);
+});
+
 test("each script that a page or a source names is there", () => {
   expect(strangers(/npm run ([a-z][\w-]*(?::[a-z]+)?)/g, scripts)).toEqual([]);
 });
