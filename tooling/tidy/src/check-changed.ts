@@ -4,7 +4,7 @@
  * Vitest follows imports only within a package, so all short tests of the direct dependents of a changed package run as well.
  */
 import { execSync, spawnSync } from "node:child_process";
-import { directDependents, pathsToLint } from "./dependents.ts";
+import { affectedFolders, directDependents } from "./dependents.ts";
 import { readTree, REPOSITORY_ROOT } from "./tree.ts";
 
 const VITEST =
@@ -16,10 +16,13 @@ const changedPaths = [
 ].flatMap((command) => execSync(command, { cwd: REPOSITORY_ROOT, encoding: "utf8" }).split("\0"));
 const tree = readTree();
 const dependents = directDependents(tree, changedPaths);
-const linted = pathsToLint(tree, changedPaths);
+const affected = affectedFolders(tree, changedPaths);
 
-if (linted.length > 0) run(`oxlint --deny-warnings --no-error-on-unmatched-pattern ${linted.join(" ")}`);
-run(`${VITEST} --changed`);
+if (affected.length > 0) {
+  run(`oxlint --deny-warnings --no-error-on-unmatched-pattern ${affected.join(" ")}`);
+  // Without folders, Vitest would transform all code of the repository to find the imports.
+  run(`${VITEST} ${affected.join(" ")} --changed`);
+}
 if (dependents.length > 0) {
   console.log(`direct dependents: ${dependents.join(", ")}`);
   run(`${VITEST} ${dependents.map((folder) => `${folder}/test/`).join(" ")}`);

@@ -26,13 +26,21 @@ export function directDependents(
     .map(({ folder }) => folder);
 }
 
-/** The changed packages and their direct dependents, whose lint depends on the changed types. A change outside the packages may affect all code. */
-export function pathsToLint(
+/** The changed packages and their direct dependents. A change outside the packages may affect all code. */
+export function affectedFolders(
   files: readonly SourceFile[],
   changedPaths: readonly string[],
 ): readonly string[] {
-  const folders = changedPaths
-    .filter((path) => path !== "" && !path.endsWith(".md"))
-    .map((path) => IN_PACKAGE.exec(path)?.[1] ?? ".");
-  return folders.includes(".") ? ["."] : [...new Set([...folders, ...directDependents(files, changedPaths)])];
+  const paths = changedPaths.filter((path) => path !== "" && !path.endsWith(".md"));
+  const folders = paths.map(folderOf);
+  if (folders.includes(".")) return ["."];
+  // A package may export the helpers of its tests, so they count as a change of the whole package.
+  const shared = paths
+    .filter((path) => !path.endsWith(".test.ts"))
+    .map((path) => `${folderOf(path)}/package.json`);
+  return [...new Set([...folders, ...directDependents(files, shared)])];
+}
+
+function folderOf(path: string): string {
+  return IN_PACKAGE.exec(path)?.[1] ?? ".";
 }

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { directDependents, pathsToLint } from "../src/dependents.ts";
+import { affectedFolders, directDependents } from "../src/dependents.ts";
 
 const TREE = Object.entries({
   "packages/low": { name: "low" },
@@ -21,8 +21,9 @@ test("tests, pages and files outside the packages reach no dependent", () => {
 test.each([
   ["packages/middle/src/a.ts", ["packages/middle", "apps/top"]],
   ["packages/middle/test/a.test.ts", ["packages/middle"]],
+  ["packages/middle/test/stage.ts", ["packages/middle", "apps/top"]],
   [".oxlintrc.json", ["."]],
   ["README.md", []],
-])("a change of %s lints %j", (path, linted) => {
-  expect(pathsToLint(TREE, [path])).toEqual(linted);
+])("a change of %s affects %j", (path, folders) => {
+  expect(affectedFolders(TREE, [path])).toEqual(folders);
 });
