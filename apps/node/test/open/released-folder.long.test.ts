@@ -2,18 +2,14 @@
  * The records that a release kept in a folder mean the same today, and work goes on with them. `fixtures/make-folder.mjs` and
  * `make-records.mjs` say what they are.
  */
-import { mkdir } from "node:fs/promises";
-import { join } from "node:path";
 import { HoldfastStore as LimitStore } from "@holdfast/database/adapters/express-rate-limit";
 import { HoldfastStore as SessionStore } from "@holdfast/database/adapters/express-session";
 import { HoldfastStore as FastifyStore } from "@holdfast/database/adapters/fastify-session";
 import { createKeyv } from "@holdfast/database/adapters/keyv";
 import { holdfastDriver } from "@holdfast/database/adapters/unstorage";
-import { all, openHere } from "@holdfast/database/test/stage";
-import { SILENT_LOGGER } from "@holdfast/environment";
-import { newFolder, unpackFixture } from "@holdfast/workplace";
+import { all } from "@holdfast/database/test/stage";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { checkVolume, type Database, type ActiveJob } from "../../src/index.ts";
+import type { ActiveJob } from "../../src/index.ts";
 import { FAR_END_MS } from "../fixtures/contents.mjs";
 import {
   CENTURY_MS,
@@ -23,27 +19,16 @@ import {
   LONG_KEY,
   sessionOf,
 } from "../fixtures/folder-contents.mjs";
+import { withFixture } from "./released-fixture.ts";
 
 const CLIENT = "192.0.2.1";
 
 /** The key, the value as JSON, and 128 bytes. */
 const ITEM_BYTES = "item/0".length + FILLING.length + 2 + 128;
 
-/** The volume must be sound after the work. */
-async function withFixture(name: string, work: (db: Database) => Promise<void>): Promise<void> {
-  const folder = await newFolder();
-  const packed = new URL(`../fixtures/${name}.hf.br`, import.meta.url);
-  await mkdir(folder, { mode: 0o700 });
-  await unpackFixture(packed, join(folder, "volume.hf"));
-  // Nobody confirms the end of the killed process, which ran on another host. That would be a warning.
-  const db = await openHere(folder, { create: false, volume: { log: SILENT_LOGGER } });
-  expect(await all(db.scan())).toEqual([{ key: "user/ada", value: { born: 1815 } }]);
-  await work(db);
-  await db.close();
-  expect(await checkVolume(join(folder, "volume.hf"))).toMatchObject({ isSound: true, isComplete: true });
-}
+const SINCE_FORMAT_4 = ["0.3.0-dev+6fe6724d", "0.3.0-dev+311e78c2"];
 
-describe.each(["0.3.0-dev", "0.3.0-dev+6fe6724d"])("in a folder of release %s", (release) => {
+describe.each(["0.3.0-dev", ...SINCE_FORMAT_4])("in a folder of release %s", (release) => {
   const withFolder = withFixture.bind(undefined, `${release}/folder`);
 
   test("each job has its state, and a worker does those that are due, also that of a killed worker", () =>
@@ -243,7 +228,7 @@ describe.each(["0.3.0-dev", "0.3.0-dev+6fe6724d"])("in a folder of release %s", 
     }));
 });
 
-describe.each(["0.3.0-dev+6fe6724d"])("among the further records of release %s", (release) => {
+describe.each(SINCE_FORMAT_4)("among the further records of release %s", (release) => {
   const withRecords = withFixture.bind(undefined, `${release}/records`);
 
   test("each encoding gives the values that were stored", () =>

@@ -31,6 +31,7 @@ const RELEASED = [
   { formatVersion: SECOND_FORMAT_VERSION, release: "0.2.0-dev" },
   { formatVersion: 3, release: "0.3.0-dev" },
   { formatVersion: 4, release: "0.3.0-dev" },
+  { formatVersion: 5, release: "0.3.0-dev" },
 ].map((made) => {
   const packed = readFileSync(new URL(`../fixtures/format-${made.formatVersion}.br`, import.meta.url));
   return { ...made, image: new DeviceImage(brotliDecompressSync(packed)) };
