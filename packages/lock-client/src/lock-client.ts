@@ -12,7 +12,7 @@
  *   4. Users that a grant serves are users before a demand is looked at: a mode is used before it is taken away.
  *   5. A demand for what is no longer held is answered at once, and messages of an earlier term are ignored.
  *
- * A cancelled wait leaves its request in flight; the grant then lies idle in the cache. Nothing here reads a clock, so
+ * Cancelling a wait does not withdraw the request, and its grant is cached as an idle lock. Nothing here reads a clock, so
  * events carry no time; nothing allocates when a cached lock is taken or released.
  */
 import { invariant, type OptionChecks } from "@holdfast/environment";

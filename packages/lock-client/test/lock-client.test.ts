@@ -229,7 +229,7 @@ describe("giving up on demand", () => {
 });
 
 describe("cancelling and refusing", () => {
-  test("a cancelled wait leaves its request in flight, and the late grant lies idle", () => {
+  test("cancelling a wait does not withdraw the request, and the late grant lies idle", () => {
     const client = newClient();
     acquire(client, 1, "write");
 

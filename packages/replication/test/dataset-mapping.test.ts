@@ -1,32 +1,73 @@
 import { expect, test } from "vitest";
 import { checkDatasetMapping, parseDatasetMapping } from "../src/index.ts";
 
-const mapping = parseDatasetMapping({
-  "a/b/c<": "root1",
-  "a/b<": "root2",
-  "<": "root3/b/c",
-  b: "!",
-  "a/b/c/d/e<": "!",
-  "q<": "root4/1/2",
-});
+interface Case {
+  readonly rule: string;
+  readonly patterns: Readonly<Record<string, string>>;
+  readonly targets: Readonly<Record<string, string | undefined>>;
+}
 
-test.each([
-  ["a/b/c", "root1"],
-  ["a/b/c/d", "root1/d"],
-  ["a/b/c/d/e", undefined],
-  ["a/b/c/d/e/f", undefined],
-  ["a/b/e", "root2/e"],
-  ["a/b", "root2"],
-  ["x", "root3/b/c"],
-  ["x/y", "root3/b/c/y"],
-  ["q", "root4/1/2"],
-  ["q/r", "root4/1/2/r"],
-  ["b", undefined],
-  ["b/c", "root3/b/c/c"],
-  ["a/bb", "root3/b/c/bb"],
-  ["a/b/../../etc", undefined],
-])("%s goes to %s", (source, target) => {
-  expect(mapping(source)).toBe(target);
+const CASES: readonly Case[] = [
+  {
+    rule: "the target replaces the pattern's path, whether it has more names or fewer",
+    patterns: { "ssd<": "vault/berlin/fast", "hdd/media/photos<": "pictures" },
+    targets: {
+      ssd: "vault/berlin/fast",
+      "ssd/mail/inbox": "vault/berlin/fast/mail/inbox",
+      "hdd/media/photos": "pictures",
+      "hdd/media/photos/2024": "pictures/2024",
+      "hdd/media": undefined,
+    },
+  },
+  {
+    rule: "the pattern with the longest path wins",
+    patterns: { "<": "rest", "ssd<": "daily", "ssd/shop/orders<": "hourly" },
+    targets: {
+      ssd: "daily",
+      "ssd/shop": "daily/shop",
+      "ssd/shop/orders": "hourly",
+      "ssd/shop/orders/open": "hourly/open",
+    },
+  },
+  {
+    rule: "< alone replaces the name of the pool",
+    patterns: { "<": "vault/oslo" },
+    targets: { hdd: "vault/oslo", "ssd/wiki/uploads": "vault/oslo/wiki/uploads" },
+  },
+  {
+    rule: "an exclusion with < also excludes the datasets below",
+    patterns: { "ssd/ci<": "builds", "ssd/ci/cache<": "!" },
+    targets: { "ssd/ci/logs": "builds/logs", "ssd/ci/cache": undefined, "ssd/ci/cache/npm": undefined },
+  },
+  {
+    rule: "an exclusion without < leaves the datasets below to a wider pattern",
+    patterns: { "<": "vault", "hdd/guests": "!", usb: "!" },
+    targets: {
+      "hdd/guests": undefined,
+      "hdd/guests/router": "vault/guests/router",
+      usb: undefined,
+      "usb/scans": "vault/scans",
+    },
+  },
+  {
+    rule: "a pattern matches whole names",
+    patterns: { "ssd/mail<": "post", "ssd<": "vault" },
+    targets: { "ssd/mailman": "vault/mailman", "ssd2/mail": undefined },
+  },
+  {
+    rule: "a path with .. has no target",
+    patterns: { "ssd/wiki<": "pages", "<": "vault" },
+    targets: { "ssd/wiki/../keys": undefined, "hdd/../..": undefined },
+  },
+];
+
+test.each(CASES)("$rule", ({ patterns, targets }) => {
+  // The order in which the patterns are written must not count.
+  for (const entries of [Object.entries(patterns), Object.entries(patterns).reverse()]) {
+    const targetOf = parseDatasetMapping(Object.fromEntries(entries));
+
+    expect(Object.keys(targets).map((source) => [source, targetOf(source)])).toEqual(Object.entries(targets));
+  }
 });
 
 test("a pattern without < is for one dataset, and its target is used as it is", () => {

@@ -2,13 +2,13 @@ import { expect, test } from "vitest";
 import { formatHistory, HistoryFormatError, parseHistory } from "../src/index.ts";
 
 const GOOD = `{"model":"kv","note":"an example"}
-{"e":"call","id":7,"c":3,"f":"write","k":"x","v":5,"t":10}
-{"e":"call","id":8,"c":4,"f":"read","k":"x"}
-{"e":"ok","id":7,"out":null,"t":12}
-{"e":"ok","id":8,"out":5}
-{"e":"call","id":9,"c":3,"f":"delete","k":"x"}
+{"e":"call","id":2,"c":3,"f":"write","k":"stock","v":40,"t":10}
+{"e":"call","id":8,"c":4,"f":"read","k":"stock"}
+{"e":"ok","id":2,"out":null,"t":12}
+{"e":"ok","id":8,"out":40}
+{"e":"call","id":9,"c":3,"f":"delete","k":"stock"}
 {"e":"info","id":9}
-{"e":"call","id":10,"c":4,"f":"cas","k":"x","old":null,"v":"y"}
+{"e":"call","id":10,"c":4,"f":"cas","k":"stock","old":null,"v":"y"}
 {"e":"fail","id":10}
 {"e":"call","id":11,"c":4,"f":"add","k":"n","v":2}
 `;
@@ -24,8 +24,8 @@ test("calls and completions are joined; a call without completion is of unknown 
   expect(
     operations.map(({ id, outcome, out, calledAt, returnedAt }) => [id, outcome, out, calledAt, returnedAt]),
   ).toEqual([
-    [7, "ok", null, 0, 2],
-    [8, "ok", 5, 1, 3],
+    [2, "ok", null, 0, 2],
+    [8, "ok", 40, 1, 3],
     [9, "info", null, 4, Infinity],
     [10, "fail", null, 6, 7],
     [11, "info", null, 8, Infinity],

@@ -1,5 +1,5 @@
 /*
- * Keeps snapshots that get sparser with age: `1x1h(keep=all) | 24x1h | 30x1d`.
+ * Keeps snapshots that get sparser with age: `1x6h(keep=all) | 14x3h | 21x1d`.
  *
  * From the newest snapshot backwards, time is cut into 1 hour, then 24 times 1 hour, then 30 times 1 day. Of each piece the oldest
  * snapshot stays, or as many of them as `keep` says. The oldest, since it is the first to move on into the next piece, where it will be

@@ -2,7 +2,7 @@
  * Rules that say which snapshots stay, as people write them on a command line and in a configuration:
  *
  *   last:30                                  the newest 30
- *   grid:1x1h(keep=all) | 24x1h | 30x1d      fewer with age
+ *   grid:1x6h(keep=all) | 14x3h | 21x1d      fewer with age
  *   regex:^manual_                           those with such a name
  *   not-regex:^tmp_                          those without such a name
  */

@@ -39,7 +39,7 @@ export class PrunedHistory {
 
 /** The most nights that one run destroys, when the clock of a nightly job is set by each of these numbers of days, two nights apart. */
 export function mostNightsLost(leapsDays: readonly number[]): number {
-  const history = new PrunedHistory("1x1h(keep=all) | 24x1h | 30x1d");
+  const history = new PrunedHistory("2x30m(keep=all) | 12x2h | 30x1d");
   history.run(40, DAY_MS);
   const losses = leapsDays.map((days) => {
     history.clockMs += days * DAY_MS;

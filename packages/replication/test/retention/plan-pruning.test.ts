@@ -132,7 +132,7 @@ test("a clock that falls back by years lets no history expire", () => {
 });
 
 test("a grid that prunes after each snapshot keeps a history without large gaps", () => {
-  const rules = ["grid:1x1h(keep=all) | 24x1h | 14x1d | 3x7d"];
+  const rules = ["grid:1x3h(keep=all) | 45x1h | 13x1d | 3x7d"];
   const everyMs = HOUR_MS / 2;
   let versions: DatasetVersion[] = [];
   for (let index = 0; index < 48 * 40; index += 1) {
@@ -148,12 +148,12 @@ test("a grid that prunes after each snapshot keeps a history without large gaps"
   const gaps = versions.slice(1).map((version, index) => {
     const olderMs = versions[index]?.createdMs ?? 0;
     const ageMs = nowMs - olderMs;
-    const pieceMs = ageMs < 25 * HOUR_MS ? HOUR_MS : ageMs < 14 * DAY_MS + 25 * HOUR_MS ? DAY_MS : 7 * DAY_MS;
+    const pieceMs = ageMs < 2 * DAY_MS ? HOUR_MS : ageMs < 15 * DAY_MS ? DAY_MS : 7 * DAY_MS;
     return { ageMs, pieces: (version.createdMs - olderMs) / pieceMs };
   });
   expect(gaps.filter(({ pieces }) => pieces > 1)).toEqual([]);
   expect(nowMs - (versions[0]?.createdMs ?? 0)).toBeGreaterThan(28 * DAY_MS);
-  expect(versions.length).toBeLessThanOrEqual(2 + 24 + 14 + 3 + 1);
+  expect(versions.length).toBeLessThanOrEqual(6 + 45 + 13 + 3 + 1);
 });
 
 test("whatever the clocks say, protected, held, foreign and newest snapshots stay", () => {

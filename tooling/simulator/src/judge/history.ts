@@ -2,8 +2,8 @@
  * Histories of a cluster as its clients saw it: JSON lines that any outside checker can judge.
  *
  * One recorder outside the cluster writes them, in real-time order. An optional first line names the model; then each
- * operation is a call and at most one completion. Writing and reading share one validation, and it is strict: unknown
- * fields, unknown functions, a second call of one id, a completion without a call and empty histories are errors.
+ * operation is a call and at most one completion. Writing and reading share one validation. It requires at least one
+ * operation, a new id for each call, and a call before each completion, and it accepts only the model's functions and fields.
  */
 
 /** A value that a history can hold. */
