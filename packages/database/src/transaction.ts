@@ -17,6 +17,7 @@ import { countOptionsOf, keyOf, keysOf, setOptionsOf } from "./arguments.ts";
 import { SHORTAGES } from "./errors.ts";
 import { LaterWork } from "./later-work.ts";
 import { onlySignal, rangeOf } from "./options.ts";
+import type { BodyTrace } from "./order/bodies.ts";
 import { change } from "./remedies.ts";
 import { pageOf } from "./scan-of.ts";
 import type { Scope } from "./scope.ts";
@@ -37,8 +38,8 @@ export interface Transacting {
   readonly signal: AbortSignal | undefined;
   /** Absent for a transaction that is part of a call which has its place. */
   readonly order?: TransactionOrder;
-  /** True if the body of another transaction, which may have a turn, waits for this one. */
-  readonly isNested?: boolean;
+  /** The body of another transaction, which may have a turn, and which waits for this one. */
+  readonly outer?: BodyTrace | undefined;
   /** True if it stands for several calls, each of which a watch must report. */
   readonly keepsEachWrite?: boolean;
 }
@@ -75,10 +76,10 @@ export async function transact<T, R>(
   const { scope, line } = home;
   scope.checkWritable();
   const order = new TransactionOrder(line);
-  const isNested = order.trace.outer !== undefined;
+  const { outer } = order.trace;
   scope.begin();
   try {
-    const result = await transactWithin(home, (within) => body(within(home)), { signal, order, isNested });
+    const result = await transactWithin(home, (within) => body(within(home)), { signal, order, outer });
     order.trace.committed();
     return result;
   } finally {
@@ -90,7 +91,7 @@ export async function transact<T, R>(
 export function transactWithin<R>(
   home: DatasetParts,
   body: (within: Within) => R | Promise<R>,
-  { sizeBytes = USUAL_BYTES, signal, order, isNested = false, keepsEachWrite = false }: Transacting,
+  { sizeBytes = USUAL_BYTES, signal, order, outer, keepsEachWrite = false }: Transacting,
 ): Promise<R> {
   let lanes: TallyLanes | undefined;
   let ofBody: unknown;
@@ -102,19 +103,19 @@ export function transactWithin<R>(
       return Promise.reject(new ConflictError(TRANSACTION_ATTEMPTS_MAX));
     return membership.volume.transaction(async (inner) => {
       if (keepsEachWrite) inner.keepEachWrite?.();
-      if (isNested) inner.goAlone?.();
+      if (outer !== undefined) inner.goAlone?.(outer.attempt?.turns?.());
       const run = new Run({ inner, bound: { value, membership }, home, order });
       const runBody = (): Promise<R> => run.later.behind(() => body(run.within));
       let result: R;
       try {
-        result = await (order === undefined ? runBody() : order.trace.run(runBody));
+        result = await (order === undefined ? runBody() : order.trace.run(inner, runBody));
       } catch (error) {
         throw (ofBody = error);
       }
       if (run.tally !== undefined) {
         // Deletions must not be refused for the counters that they change.
         if (!run.hasPut) inner.useReserve?.();
-        await run.tally.count((lanes ??= new TallyLanes(isNested ? "other" : "same")));
+        await run.tally.count((lanes ??= new TallyLanes(outer === undefined ? "same" : "other")));
       }
       return result;
     }, signal);

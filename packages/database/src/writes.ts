@@ -108,10 +108,6 @@ const AS_ENCODED: Codec<Bytes> = { encode: (value) => value, decode: (bytes) => 
 const BATCHES: Gathering<BlindStep> = gatheringOf(commitBatch);
 const INCREMENTS: Gathering<CountingStep> = gatheringOf(commitIncrements);
 const TRANSACTIONS: Gathering<Step> = gatheringOf(commitTransaction);
-const NESTED: WriteLanes<Step> = new WriteLanes(
-  gatheringOf((steps, signal) => commitTransaction(steps, signal, { isNested: true })),
-  "by-key",
-);
 
 /** What the handles of one membership share. */
 class SharedLanes {
@@ -252,7 +248,10 @@ export class Writes<T> {
 
   /** The lanes of the present call, if it must be a transaction whatever it writes. */
   get #forced(): WriteLanes<Step> | undefined {
-    return this.#parts.line.bodies.calling === undefined ? this.#counted : NESTED;
+    const outer = this.#parts.line.bodies.calling;
+    if (outer === undefined) return this.#counted;
+    const nested = gatheringOf<Step>((steps, signal) => commitTransaction(steps, signal, { outer }));
+    return new WriteLanes(nested, "by-key");
   }
 
   /** In a gatherer, a step that does nothing ends after all earlier ones. */
@@ -407,7 +406,7 @@ function commitBatch(steps: readonly BlindStep[], signal: AbortSignal | undefine
 async function commitTransaction(
   steps: readonly Step[],
   signal: AbortSignal | undefined,
-  { isNested = false }: Pick<Transacting, "isNested"> = {},
+  { outer }: Pick<Transacting, "outer"> = {},
 ): Promise<readonly unknown[]> {
   const [first] = steps;
   if (first === undefined) return [];
@@ -420,7 +419,7 @@ async function commitTransaction(
   return await transactWithin(first.parts, body, {
     sizeBytes: sizeOf(steps),
     signal,
-    isNested,
+    outer,
     keepsEachWrite,
   });
 }

@@ -9,6 +9,7 @@
  * traced, and a later one only if this thread has made other calls meanwhile.
  */
 import { AsyncLocalStorage } from "node:async_hooks";
+import type { VolumeTransaction } from "@holdfast/item-store";
 import { type Extent, isSpan, overlaps, type Span } from "./extents.ts";
 import { Origin, type Places } from "./places.ts";
 
@@ -48,6 +49,8 @@ export class BodyTrace {
   /** What its calls have in common. Undefined until a run is traced. */
   origin: Origin | undefined;
   isTraced = false;
+  /** The present run in the store. The writes that the body makes through the database run within its turns. */
+  attempt: VolumeTransaction | undefined;
   readonly #number: number;
   /** What all runs so far have read: a run may write a key before it reads it. */
   readonly #names: Set<string> = new Set();
@@ -72,7 +75,8 @@ export class BodyTrace {
   }
 
   /** One run. @throws TypeError if it has written through the wrong handle, even if it has caught that error. */
-  async run<R>(body: () => Promise<R>): Promise<R> {
+  async run<R>(attempt: VolumeTransaction, body: () => Promise<R>): Promise<R> {
+    this.attempt = attempt;
     const { places, calledCount } = this.bodies;
     if (this.#knownFrom !== undefined && (this.#mayNest || places.stamp !== this.stamp)) {
       this.origin ??= this.outer?.origin ?? new Origin(this.#knownFrom);

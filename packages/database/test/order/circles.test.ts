@@ -2,33 +2,20 @@
  * A transaction's body calls a helper that uses the database, while other requests of the thread write the keys that it has read. Each run
  * meets such a write, so only a run that has its turn can commit.
  */
-import { EventEmitter, on } from "node:events";
-import { setImmediate as nextTurn } from "node:timers/promises";
+import { setTimeout as sleep } from "node:timers/promises";
 import { expect, onTestFinished, test } from "vitest";
 import type { Database, Transaction } from "../../src/index.ts";
 import { createKeyv } from "../../src/adapters/keyv.ts";
 import { all, evictable, openHere } from "../stage.ts";
+import { outsideRequests } from "./outside-requests.ts";
 
 type Call = (db: Database) => Promise<unknown>;
 
 /** Runs `request` outside the body each time that the result is called. */
 function requests(request: () => Promise<unknown>): () => Promise<void> {
-  const [arrivals, made] = [new EventEmitter(), [] as Promise<unknown>[]];
-  const serving = (async () => {
-    for await (const [isLast] of on(arrivals, "request")) {
-      if (isLast === true) return;
-      made.push(request());
-    }
-  })();
-  onTestFinished(async () => {
-    arrivals.emit("request", true);
-    await serving;
-    await Promise.all(made);
-  });
-  return async () => {
-    arrivals.emit("request");
-    await nextTurn();
-  };
+  const { arrive, end } = outsideRequests(request);
+  onTestFinished(end);
+  return arrive;
 }
 
 let count = 0;
@@ -60,6 +47,10 @@ const HELPERS: readonly (readonly [string, Call])[] = [
   ["an increment of another key", (db) => db.increment("status")],
   ["a compareAndSet of another key", (db) => db.compareAndSet("status", -1, 0)],
   ["a deleteRange of other keys", (db) => db.deleteRange({ prefix: "status" })],
+  [
+    "a transaction that copies its key",
+    (db) => db.transaction(async (inner) => inner.put("status", (await inner.get("stock")) ?? 0)),
+  ],
 ];
 
 test.each(HELPERS)("a contended transaction commits although its body calls %s", async (_name, helper) => {
@@ -70,6 +61,33 @@ test.each(HELPERS)("a contended transaction commits although its body calls %s",
     requests(() => deliver(db)),
     () => helper(db),
   );
+
+  expect(await sold).toBe("sold");
+});
+
+test.each(HELPERS)(
+  "it commits although other writes reach the server before it calls %s",
+  async (_name, helper) => {
+    const db = await openHere(":memory:");
+    const arrive = requests(() => deliver(db));
+
+    const sold = sell(db, arrive, () => sleep(20).then(() => helper(db)));
+
+    expect(await sold).toBe("sold");
+  },
+);
+
+test("it commits although its body adds a job, while a transaction that adds one waits for it", async () => {
+  const db = await openHere(":memory:");
+  const queue = await db.queue("mails");
+  const arrive = requests(() =>
+    db.transaction(async (own) => {
+      await own.increment("stock");
+      await own.in(queue).add("delivered");
+    }),
+  );
+
+  const sold = sell(db, arrive, () => sleep(20).then(() => queue.add("selling")));
 
   expect(await sold).toBe("sold");
 });

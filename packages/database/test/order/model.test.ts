@@ -1,7 +1,10 @@
 /* `SEED=7` runs other programs, and `PROGRAMS=10000` more of them. With `SHRINK=no`, the first program that fails is reported as it is. */
 import { useWorkplace } from "@holdfast/workplace";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
+import { anyCall } from "./calls.ts";
 import { tryChangingFolders } from "./changing/programs.ts";
+import { anyContendedCall } from "./contended-calls.ts";
 import { tryPrograms } from "./model.ts";
 import { anyQueueCall } from "./queue-calls.ts";
 import * as subject from "./subject.ts";
@@ -39,6 +42,13 @@ test(`all calls on a queue take effect in their order (seed ${SEED})`, options, 
   const trial = { seed: SEED, programsCount: Math.ceil(PROGRAMS * 0.25), weights: { calm: 1 }, shrinks };
 
   await expect(tryPrograms(subject, { ...trial, calls: anyQueueCall() })).resolves.toBeUndefined();
+});
+
+test(`contended transactions commit, whatever their bodies wait for (seed ${SEED})`, options, async () => {
+  const trial = { seed: SEED, programsCount: Math.ceil(PROGRAMS * 0.06), weights: { calm: 1 }, shrinks };
+  const calls = fc.oneof({ weight: 3, arbitrary: anyCall([100, 5000]) }, anyContendedCall());
+
+  await expect(tryPrograms(subject, { ...trial, calls })).resolves.toBeUndefined();
 });
 
 test(

@@ -27,8 +27,14 @@ export interface TransactionAcross {
   useReserve?(): void;
   /** Lets watches report each write of this attempt, and not only the last one of each key. Intended for layers that commit several calls together. */
   keepEachWrite?(): void;
-  /** Lets the commit of this attempt pass the member's other operations. Intended for a write that a transaction with a turn waits for. */
-  goAlone?(): void;
+  /**
+   * Lets the commit of this attempt pass the member's other operations. Intended for a write that another transaction waits for.
+   *
+   * @param outerTurns - The `turns()` of that transaction. The commit does not wait for the keys that they reserve.
+   */
+  goAlone?(outerTurns?: readonly bigint[]): void;
+  /** Identifies the reservations of keys that this attempt has after a conflict. Intended for `goAlone`. */
+  turns?(): readonly bigint[];
   /** Makes the later calls of this attempt, and its commit, wait for `earlier`. Intended for layers that order operations themselves. */
   waitFor?(earlier: Promise<void>): void;
 }
@@ -99,7 +105,8 @@ function transactionOf(store: DatasetStore, run: Run, lives: Set<DatasetExistenc
     in: within,
     useReserve: () => run.inner.useReserve?.(),
     keepEachWrite: () => run.inner.keepEachWrite?.(),
-    goAlone: () => run.inner.goAlone?.(),
+    goAlone: (outerTurns) => run.inner.goAlone?.(outerTurns),
+    turns: () => run.inner.turns?.() ?? [],
     waitFor: (earlier) => run.order.writeAfterReading(() => earlier),
   };
 }

@@ -74,6 +74,8 @@ export interface Shipment {
   readonly failureCount?: number | undefined;
   /** The turn that the caller has. */
   readonly turn?: bigint | undefined;
+  /** The turns of the caller's transactions whose bodies wait for this operation. */
+  readonly outerTurns?: readonly bigint[] | undefined;
   /** The first keys of the operation's ranges that the previous server was serving until just now. */
   readonly inherited?: readonly Key[] | undefined;
 }
@@ -187,6 +189,7 @@ export const OperateRequest: MessageCodec<OperateRequest> = message("OperateRequ
   ),
   failureCount: optional(uint),
   turn: optional(uint64),
+  outerTurns: optional(array(uint64, ITEMS_MAX)),
   inherited: optional(array(keyKind, ITEMS_MAX)),
   usesReserve: optional(bool),
   isIncrement: optional(bool),
@@ -256,5 +259,5 @@ export function shippedBytes(list: readonly Operation[]): number {
   return sizeBytes;
 }
 
-/** The longest turn. A slower body gets none. */
+/** The longest turn. */
 export const KEPT_MS_MAX = 1000;

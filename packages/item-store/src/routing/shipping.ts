@@ -96,6 +96,7 @@ export class Shipping {
         call,
         failureCount,
         turn,
+        outerTurns: shipment.outerTurns,
         inherited,
         term,
         slot,

@@ -38,7 +38,7 @@ import {
   type ShippedScan,
 } from "../ports/served-messages.ts";
 import { RoundPace } from "./round-pace.ts";
-import type { Place } from "../keys/name-queues.ts";
+import type { KeyPlace } from "./key-queues.ts";
 import { type LockedWrite, type NamedItem, Rounds, type Verdict } from "./rounds.ts";
 import { ownerOfSlot, type Slot, SLOT_RANGE, slotItem, SLOTS_PER_MEMBER } from "../ports/slots.ts";
 import { LogRows } from "./log-rows.ts";
@@ -59,6 +59,7 @@ interface Work {
   readonly writes: readonly NamedItem[];
   readonly usesReserve: boolean;
   readonly failureCount: number | undefined;
+  readonly outerTurns?: readonly bigint[] | undefined;
 }
 
 interface Tentative extends Operation {
@@ -131,6 +132,7 @@ export class Executor implements OperationExecutor {
       call,
       failureCount,
       turn,
+      outerTurns,
     }: Shipment,
     caller: OperationCaller,
     slot: Slot | undefined,
@@ -147,6 +149,7 @@ export class Executor implements OperationExecutor {
       writes: writes.map(named),
       usesReserve,
       failureCount,
+      outerTurns,
     };
     const names = this.#namesOf(work);
     if (isIncrement === true) return this.#increment(work, names, slot);
@@ -227,13 +230,21 @@ export class Executor implements OperationExecutor {
     return [...names];
   }
 
-  #write(work: Work, names: readonly string[], turn: Place<bigint> | undefined): Promise<ShipmentResult> {
+  #enter(
+    { caller: { rid }, reads, ranges, failureCount, outerTurns }: Work,
+    names: readonly string[],
+  ): KeyPlace {
+    const mayKeep = failureCount !== undefined && reads.length + ranges.length > 0;
+    return this.#kept.enter(names, { rid, mayKeep, outerTurns });
+  }
+
+  #write(work: Work, names: readonly string[], turn: KeyPlace | undefined): Promise<ShipmentResult> {
     const { queues } = this.#kept;
     if (turn !== undefined) this.#pace.turnUsed();
-    const place = turn ?? queues.enter(names, work.caller.rid);
+    const place = turn ?? this.#enter(work, names);
     const answer = (verdict: Verdict): ShipmentResult | Promise<ShipmentResult> =>
       verdict === "conflict"
-        ? this.#giveTurn(work, queues.enter(names, work.caller.rid))
+        ? this.#giveTurn(work, this.#enter(work, names))
         : { outcome: OperateOutcome[verdict], items: [] };
     const inTurn = (): Promise<ShipmentResult> => {
       const isPromising = work.reads.every((read) => this.#isExpected(read));
@@ -247,7 +258,7 @@ export class Executor implements OperationExecutor {
       if (!isKept) leave();
       return verdict.then(answer);
     };
-    return place.blockedCount > 0 && place.ready !== undefined ? place.ready.promise.then(inTurn) : inTurn();
+    return place.ready?.promise.then(inTurn) ?? inTurn();
   }
 
   /** D26: a transaction that runs here, on the value that the admitted writes leave. */
@@ -258,10 +269,10 @@ export class Executor implements OperationExecutor {
     } = work;
     if (write?.value === undefined) return DECLINED;
     const { queues } = this.#kept;
-    const place = queues.enter(names, caller.rid);
+    const place = this.#enter(work, names);
     let [verdict, before]: [Promise<Verdict>?, Uint8Array?] = [];
     try {
-      if (place.blockedCount > 0) await place.ready?.promise;
+      if (place.ready !== undefined) await place.ready.promise;
       const expected = this.#expected(write);
       const read =
         expected === UNKNOWN
@@ -391,7 +402,7 @@ export class Executor implements OperationExecutor {
   }
 
   /** Tells a transaction that has only read whether its keys and ranges hold at one moment. It gets no turn. */
-  async #confirmRanges(work: Work, turn: Place<bigint> | undefined): Promise<ShipmentResult> {
+  async #confirmRanges(work: Work, turn: KeyPlace | undefined): Promise<ShipmentResult> {
     const { caller } = work;
     const holdTogether = async (): Promise<boolean> => {
       const held = await this.#acquire(work, this.#readLocksOf(work));
@@ -408,11 +419,7 @@ export class Executor implements OperationExecutor {
     return { outcome: isValid ? OperateOutcome.done : OperateOutcome.conflict, items: [] };
   }
 
-  async #read(
-    work: Work,
-    names: readonly string[],
-    turn: Place<bigint> | undefined,
-  ): Promise<ShipmentResult> {
+  async #read(work: Work, names: readonly string[], turn: KeyPlace | undefined): Promise<ShipmentResult> {
     const { caller, reads, failureCount } = work;
     if (turn !== undefined) await this.#awaitTentative(reads);
     const items = await this.#confirmed(this.#atOneMoment(reads, caller), caller);
@@ -422,13 +429,13 @@ export class Executor implements OperationExecutor {
       failureCount === undefined ||
       items.every(({ value }, index) => isSameValue(value, reads[index]?.value));
     if (isSettled) return { outcome: OperateOutcome.done, items };
-    return await this.#giveTurn(work, this.#kept.queues.enter(names, caller.rid));
+    return await this.#giveTurn(work, this.#enter(work, names));
   }
 
-  /** Answers a conflict when `place` is at the heads, with the values that the next run should find. */
-  async #giveTurn(work: Work, place: Place<bigint>): Promise<ShipmentResult> {
+  /** Answers a conflict when `place` holds its keys, with the values that the next run should find. */
+  async #giveTurn(work: Work, place: KeyPlace): Promise<ShipmentResult> {
     const { caller, reads, failureCount } = work;
-    if (place.blockedCount > 0) await place.ready?.promise;
+    if (place.ready !== undefined) await place.ready.promise;
     // The next run scans committed items, so the writes that were admitted before its turn must be among them.
     if (work.ranges.length > 0)
       await Promise.allSettled(new Set(Array.from(this.#tentative.values(), ({ verdict }) => verdict)));
@@ -444,7 +451,7 @@ export class Executor implements OperationExecutor {
     return {
       outcome: OperateOutcome.conflict,
       items: items === undefined || shippedBytes(items) > SHIPPED_BYTES_MAX ? [] : items,
-      turn: isKept ? this.#kept.keep(place, failureCount) : undefined,
+      turn: isKept ? this.#kept.keep(place, caller.rid, failureCount) : undefined,
     };
   }
 

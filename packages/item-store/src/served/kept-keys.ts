@@ -1,13 +1,13 @@
 /*
  * Turns at the server: after a conflict, a transaction's keys are kept for its next run (D19).
  *
- * Every shipped write passes the queues of its keys. A turn is a place at their heads that stays for a while. Correctness does not depend
+ * Every shipped write passes the queues of its keys. A turn is a place that holds its keys for a while. Correctness does not depend
  * on turns, and a turn holds no lock.
  */
 import { type Cancel, type Clock, doublingPause } from "@holdfast/environment/internal";
 import { type Key, type KeyRange, rangeHas } from "@holdfast/wire-format/internal";
 import { ALL_KEYS, hullOf } from "../keys/key-ranges.ts";
-import { NameQueues, type Place } from "../keys/name-queues.ts";
+import { type KeyPlace, KeyQueues } from "./key-queues.ts";
 import { KEPT_MS_MAX } from "../ports/served-messages.ts";
 
 /** Length of a turn after the first failure: enough for a round trip on a busy machine. It doubles with each further one. */
@@ -16,12 +16,26 @@ const KEPT_MS_MIN = 50;
 /** Hulls that are remembered. Without its hull, a queue guards its whole lock range. */
 const GUARDED_MAX = 1024;
 
-/** The queues and turns of one store. The item of a place is its member. */
+/** The facts about an operation that decide what it waits for. */
+export interface Arrival {
+  readonly rid: bigint;
+  /** True if it may get a turn, and so keep its keys for long. */
+  readonly mayKeep: boolean;
+  readonly outerTurns: readonly bigint[] | undefined;
+}
+
+interface Turn {
+  readonly rid: bigint;
+  readonly place: KeyPlace;
+  readonly cancelEnd: Cancel;
+}
+
+/** The queues and turns of one store. */
 export class KeptKeys {
-  readonly queues: NameQueues<bigint> = new NameQueues();
+  readonly queues: KeyQueues = new KeyQueues();
   readonly #clock: Clock;
   readonly #slowdown: () => number;
-  readonly #turns: Map<bigint, { readonly place: Place<bigint>; readonly cancelEnd: Cancel }> = new Map();
+  readonly #turns: Map<bigint, Turn> = new Map();
   /** For each queue of writes to a lock range, the hull of the keys that it guards while it has an entry. */
   readonly #guarded: Map<string, KeyRange> = new Map();
   #lastTurn = 0n;
@@ -49,20 +63,32 @@ export class KeptKeys {
     return key === undefined || rangeHas(this.#guarded.get(name) ?? ALL_KEYS, key) ? name : undefined;
   }
 
-  /** Makes a turn of a place at the heads, and returns its number. */
-  keep(place: Place<bigint>, failureCount: number): bigint {
+  /** Queues an operation. One that a body waits for runs within the turn of that body, and passes the operations that wait. */
+  enter(names: readonly string[], { rid, mayKeep, outerTurns = [] }: Arrival): KeyPlace {
+    const outer: (KeyPlace | undefined)[] = [];
+    for (const turn of outerTurns) {
+      const kept = this.#turns.get(turn);
+      if (kept?.rid === rid) outer.push(kept.place);
+    }
+    if (outer.length === 0) return this.queues.enter(names, mayKeep ? "in-order" : "passing");
+    const others = names.filter((name) => !outer.includes(this.queues.holderOf(name)));
+    return this.queues.enter(others, "passing");
+  }
+
+  /** Makes a member's turn of a place that holds its keys, and returns its number. */
+  keep(place: KeyPlace, rid: bigint, failureCount: number): bigint {
     this.#lastTurn += 1n;
     const turn = this.#lastTurn;
     const endMs =
       this.#clock.now() + this.#slowdown() * doublingPause(failureCount + 1, KEPT_MS_MIN, KEPT_MS_MAX);
-    this.#turns.set(turn, { place, cancelEnd: this.#clock.at(endMs, () => this.#end(turn, place)) });
+    this.#turns.set(turn, { rid, place, cancelEnd: this.#clock.at(endMs, () => this.#end(turn, rid)) });
     return turn;
   }
 
   /** Takes over the place of a member's turn; undefined if the turn is over. */
-  resume(turn: bigint | undefined, rid: bigint): Place<bigint> | undefined {
+  resume(turn: bigint | undefined, rid: bigint): KeyPlace | undefined {
     const kept = turn === undefined ? undefined : this.#turns.get(turn);
-    if (turn === undefined || kept?.place.item !== rid) return undefined;
+    if (turn === undefined || kept?.rid !== rid) return undefined;
     kept.cancelEnd();
     this.#turns.delete(turn);
     return kept.place;
@@ -70,12 +96,12 @@ export class KeptKeys {
 
   /** Ends all turns. */
   endAll(): void {
-    for (const [turn, { place }] of this.#turns) this.#end(turn, place);
+    for (const [turn, { rid }] of this.#turns) this.#end(turn, rid);
   }
 
-  #end(turn: bigint, place: Place<bigint>): void {
-    this.resume(turn, place.item);
-    this.queues.leave(place);
+  #end(turn: bigint, rid: bigint): void {
+    const place = this.resume(turn, rid);
+    if (place !== undefined) this.queues.leave(place);
   }
 }
 

@@ -18,7 +18,8 @@ import {
   type ShipmentResult,
   SHIPPED_BYTES_MAX,
 } from "../ports/served-messages.ts";
-import { NameQueues, type Place } from "../keys/name-queues.ts";
+import { NameQueues } from "../keys/name-queues.ts";
+import type { KeyPlace, KeyQueues } from "./key-queues.ts";
 import type { NamedItem, Verdict } from "./rounds.ts";
 import { type Slot, slotItem } from "../ports/slots.ts";
 import { DatasetKeys, datasetOf } from "../keys/user-key.ts";
@@ -41,7 +42,7 @@ export interface RunWrites {
 /** What the executor of shipped operations lends to procedures. */
 export interface Admission extends Pick<RunSources, "expected" | "admitted"> {
   /** The queues in which transactions keep their turns. */
-  readonly turns: NameQueues<bigint>;
+  readonly turns: KeyQueues;
   readonly sleepers: Sleepers;
   isLive(caller: OperationCaller): boolean;
   admit(run: RunWrites): Promise<Verdict>;
@@ -55,7 +56,7 @@ interface Request {
   readonly caller: OperationCaller;
   readonly slot: Slot | undefined;
   /** Its place among the turns at the keys that it writes, if it has had to wait for one. */
-  place: Place<bigint> | undefined;
+  place: KeyPlace | undefined;
 }
 
 /** A run that has been admitted, or has ended. */
@@ -141,10 +142,13 @@ export class ProcedureExecutor {
     // D28: before the validation, which finds the earlier writes.
     for (const key of result.wakeKeys ?? []) admission.sleepers.add(caller.rid, keys.key(key));
     if (writes.length === 0) return { verdict: await admission.confirm(reads, caller), reply };
-    if (request.place === undefined && writes.some(({ name }) => admission.turns.has(name))) {
+    if (
+      request.place === undefined &&
+      writes.some(({ name }) => admission.turns.holderOf(name) !== undefined)
+    ) {
       request.place = admission.turns.enter(
         writes.map(({ name }) => name),
-        caller.rid,
+        "passing",
       );
       return { verdict: "conflict" };
     }

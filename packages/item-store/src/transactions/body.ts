@@ -33,6 +33,8 @@ export interface Given {
   readonly values: ReadonlyMap<string, PastRead>;
   /** True if all of it held together at one moment during this transaction. Otherwise it is a guess. */
   readonly isOfOneMoment: boolean;
+  /** The turn that the server keeps for the run. */
+  readonly turn?: bigint | undefined;
   readonly lasting?: LastingMoment | undefined;
   /** Z13: the items that expire by this time count as ended. */
   readonly fromMs?: number | undefined;
@@ -53,7 +55,8 @@ export class Body implements LivingTransaction, Watcher {
   /** True if the volume has taken back the space of a moment that the run read from. */
   hasExpired = false;
   usesReserve = false;
-  goesAlone = false;
+  /** Defined if the body of another transaction waits for this run. */
+  outerTurns: readonly bigint[] | undefined;
   readonly #sources: TransactionSources;
   readonly #given: Given;
   readonly #signal: AbortSignal | undefined;
@@ -91,8 +94,12 @@ export class Body implements LivingTransaction, Watcher {
     this.writes.keepEach();
   }
 
-  goAlone(): void {
-    this.goesAlone = true;
+  goAlone(outerTurns: readonly bigint[] = []): void {
+    this.outerTurns = outerTurns;
+  }
+
+  turns(): readonly bigint[] {
+    return (this.outerTurns ?? []).concat(this.#given.turn ?? []);
   }
 
   /** The key is checked and the value copied, so that the body cannot alter a recorded read. */

@@ -35,8 +35,6 @@ import type { TransactionSources } from "./transaction.ts";
 
 /** What a failed run leaves to the next. */
 export interface Found extends Given {
-  /** The turn that the server keeps. */
-  readonly turn?: bigint | undefined;
   /** The next run should read the lock ranges of these keys from one moment. */
   readonly locks?: readonly KeyRange[] | undefined;
 }
@@ -165,8 +163,19 @@ export class TransactionCommit {
     const alive = writes.length === 0 ? undefined : this.#alive;
     const rangeReads = this.#ranges.length === 0 ? undefined : this.#ranges;
     const usesReserve = this.#body.usesReserve ? true : undefined;
-    const isUrgent = this.#body.goesAlone || turn !== undefined ? true : undefined;
-    const shipment = { reads, ranges: rangeReads, alive, writes, usesReserve, isUrgent, failureCount, turn };
+    const { outerTurns } = this.#body;
+    const isUrgent = (outerTurns ?? turn) === undefined ? undefined : true;
+    const shipment = {
+      reads,
+      ranges: rangeReads,
+      alive,
+      writes,
+      usesReserve,
+      isUrgent,
+      failureCount,
+      turn,
+      outerTurns,
+    };
     return { wanted, scanned: rangeReads, shipment, signal };
   }
 

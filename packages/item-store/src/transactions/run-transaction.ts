@@ -2,7 +2,7 @@
  * Optimistic transactions: read without keeping locks, write into a buffer (body.ts), validate and commit under locks (commit.ts), and run
  * again after a conflict.
  *
- * Local transactions that were repeatedly overtaken at one key or range take turns (turns.ts), or most of them would run out of attempts.
+ * Local transactions that were repeatedly overtaken at one key or range take turns (key-turns.ts), or most of them would run out of attempts.
  * A transaction that only reads ends at its second run with any number of writers, unless that run reads other keys.
  *
  * After a conflict in a served range, the server keeps the keys for the next run (served/kept-keys.ts). A transaction that keeps failing
@@ -28,6 +28,9 @@ const EAGER_ATTEMPTS = 3;
 /** Attempts after which turns at the server have their full length. */
 const PATIENT_ATTEMPTS = 6;
 
+/** Turns of full length that one transaction may outlast. Each has held other writers up in vain. */
+const OUTLASTED_TURNS_MAX = 6;
+
 /** Runs whose scans may lose their moment to the writers, before the body's outcome counts all the same. */
 const EXPIRED_RUNS_MAX = 3;
 
@@ -51,7 +54,8 @@ export async function runTransaction<T>(
   // They add up, so that a body whose keys depend on what it reads finds them all in the end.
   let momentLocks: LockRangeSet | undefined;
   let lookAhead: LookAhead | undefined;
-  let isSlow = false;
+  let wasSlow = false;
+  let outlastedCount = 0;
   let expiredCount = 0;
   const cancelled = (): Error =>
     new CancelledError("the transaction", { cause: signal?.reason, obstacle: ports.locks.obstacle?.() });
@@ -73,9 +77,14 @@ export async function runTransaction<T>(
         const outcome = await unlessAborted(settle(run(body)), signal, cancelled);
         if (body.hasExpired && (expiredCount += 1) < EXPIRED_RUNS_MAX) continue;
         const bodyMs = ports.clock.now() - begunMs;
-        // A body that outlasts every turn would hold others up in vain. Waits for locks and servers slow down early runs too.
-        isSlow ||= attemptCount > PATIENT_ATTEMPTS && bodyMs >= KEPT_MS_MAX * (ports.server?.slowdown ?? 1);
-        const failureCount = isSlow ? undefined : attemptCount - 1;
+        // Early runs do not count, because they also wait for locks and servers.
+        const isSlow =
+          attemptCount > PATIENT_ATTEMPTS && bodyMs >= KEPT_MS_MAX * (ports.server?.slowdown ?? 1);
+        if (isSlow && found.turn !== undefined) outlastedCount += 1;
+        // After two slow runs in a row, the body must show a quick one before it may hold other writers up again.
+        const wantsTurn = !(isSlow && wasSlow) && outlastedCount < OUTLASTED_TURNS_MAX;
+        wasSlow = isSlow;
+        const failureCount = wantsTurn ? attemptCount - 1 : undefined;
         const writes = outcome.isDone ? body.writes.all : [];
         if (fromMs !== undefined && writes.length === 0) {
           await lookAhead?.catchUp(fromMs, signal);
@@ -100,7 +109,8 @@ export async function runTransaction<T>(
       if (found !== NOTHING_FOUND) continue;
       await commits.settled(commits.position);
       if (attemptCount < EAGER_ATTEMPTS) continue;
-      if (endTurn === undefined && body.overtakenAt !== undefined) {
+      // The transaction that waits for this one may have the turn at that key.
+      if (endTurn === undefined && body.overtakenAt !== undefined && body.outerTurns === undefined) {
         endTurn = await turns.take(body.overtakenAt, signal);
         continue;
       }

@@ -34,8 +34,10 @@ export interface LivingTransaction extends Transaction {
   useReserve?(): void;
   /** Lets watches report each write of this run, and not only the last one of each key. */
   keepEachWrite?(): void;
-  /** Lets the commit of this run pass the member's other operations, which may wait for a turn. */
-  goAlone?(): void;
+  /** Lets the commit of this run pass the member's other operations, which may wait for a turn, and run within `outerTurns`. */
+  goAlone?(outerTurns?: readonly bigint[]): void;
+  /** The turn of this run, and the turns within which it runs. */
+  turns?(): readonly bigint[];
 }
 
 /** A scan within a transaction. */

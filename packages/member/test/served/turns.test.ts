@@ -23,3 +23,43 @@ test("D16: a body's write gets a slot while all others wait for its turn, so no 
   expect(await crowd.read(one)).toBe("100");
   expect(Math.max(...runCounts)).toBe(2);
 });
+
+/** A transaction whose key another member writes during each run. Tells its outcome, and how many of those writes waited for a whole turn. */
+async function contended(isSlow: (run: number) => boolean): Promise<{ outcome: unknown; heldCount: number }> {
+  const { crowd, one, other } = await gather();
+  await crowd.contend();
+  const { clock } = crowd.world;
+  const waits: Promise<number>[] = [];
+  const committed = one.items.transaction(async (transaction) => {
+    await transaction.get("counter");
+    const sinceMs = clock.now();
+    const run = waits.push(
+      other.items.put("counter", `run ${waits.length}`).then(() => clock.now() - sinceMs),
+    );
+    // The first six runs outlast their shorter turns.
+    await crowd.sleep(run < 7 ? 30 * 2 ** (run - 1) : isSlow(run) ? 1200 : 20);
+    transaction.put("counter", "own");
+    return "committed";
+  });
+  const outcome = await crowd.finish(committed.catch((error: { code: string }) => error.code));
+  const waitsMs = await crowd.finish(Promise.all(waits));
+  return { outcome, heldCount: waitsMs.filter((waitMs) => waitMs > 900).length };
+}
+
+test.each<[string, (run: number) => boolean]>([
+  ["one slow run", (run) => run === 7],
+  ["ten slow runs in a row", (run) => run < 17],
+  ["a delay in every second run", (run) => run % 2 === 1],
+])("D19: a contended transaction commits after %s", async (_name, isSlow) => {
+  expect((await contended(isSlow)).outcome).toBe("committed");
+});
+
+test.each<[string, number, (run: number) => boolean]>([
+  ["always", 2, () => true],
+  ["whenever it has a turn", 6, (run) => run % 3 !== 0],
+])(
+  "D19: a body that is slow %s holds other writers up for %i full turns",
+  async (_name, heldCount, isSlow) => {
+    expect(await contended(isSlow)).toEqual({ outcome: "ERR_HOLDFAST_CONFLICT", heldCount });
+  },
+);
