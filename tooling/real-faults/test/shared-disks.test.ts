@@ -1,7 +1,10 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import { SeededRandom } from "@holdfast/memory-ports";
 import { expect, onTestFinished, test } from "vitest";
 import { canMakeLoopDevices, hasNbdkit, LoopDevice, placeOnLoopback } from "../src/index.ts";
 import { freshVolume, startCrew, startDisk, without } from "./stage.ts";
+
+const SEED = Number(process.env["SEED"] ?? 1);
 
 // Skipped where nbdkit is not installed (Debian: nbdkit).
 const testOnDisks = hasNbdkit() ? test : test.skip;
@@ -10,15 +13,16 @@ const testOnDisks = hasNbdkit() ? test : test.skip;
 const LOAD_MS = 700;
 
 testOnDisks(
-  "when the power goes under load, disk and members alike, every acknowledged write is there afterwards",
+  `when the power goes under load, disk and members alike, every acknowledged write is there afterwards (seed ${SEED})`,
   async () => {
+    const random = new SeededRandom(SEED);
     const path = await freshVolume();
     const disk = await startDisk(path, { hasVolatileCache: true });
     const places = [1, 2].map(() => placeOnLoopback(disk.url));
     let crew = await startCrew(places);
     for (let loss = 0; loss < 3; loss += 1) {
       await crew.load();
-      await sleep(Math.random() * LOAD_MS);
+      await sleep(random.u32() % LOAD_MS);
       await disk.losePower();
       await crew.end();
 

@@ -5,11 +5,14 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { all, openHere } from "@holdfast/database/test/stage";
+import { SeededRandom } from "@holdfast/memory-ports";
 import { type Child, start } from "@holdfast/processes";
 import { HOLDFAST, newFolder, Program } from "@holdfast/workplace";
 import { expect, test } from "vitest";
 import { open, openVolume } from "../../src/index.ts";
 import { runHere } from "../run-here.ts";
+
+const SEED = Number(process.env["SEED"] ?? 1);
 
 const COMMAND = new URL("../command/holdfast.cjs", HOLDFAST);
 const MIB = 2 ** 20;
@@ -194,7 +197,8 @@ test("a process that has begun to open the folder during the copy keeps its file
   expect([ending, await service.line()]).toEqual([1, "1"]);
 });
 
-test("shrink survives a kill at any moment", { timeout: 900_000 }, async () => {
+test(`shrink survives a kill at any moment (seed ${SEED})`, { timeout: 900_000 }, async () => {
+  const random = new SeededRandom(SEED);
   const [original, folder] = [await bloatedFolder(), await newFolder()];
   const before = await contentOf(original);
   const renew = (): void => {
@@ -209,7 +213,7 @@ test("shrink survives a kill at any moment", { timeout: 900_000 }, async () => {
   for (let killsCount = 0; killsCount < KILLS_COUNT;) {
     if (sizeOf(folder) === 16) renew();
     const child = startShrink(folder);
-    await sleep(wholeMs * (0.2 + 0.8 * Math.random()));
+    await sleep(wholeMs * (0.2 + 0.8 * (random.u32() / 2 ** 32)));
     if ((await child.stop("SIGKILL")) === "SIGKILL") killsCount += 1;
     // The machine may have been busier during the measurement, and no later kill would then come in time.
     else wholeMs *= 0.8;

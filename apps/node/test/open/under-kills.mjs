@@ -2,10 +2,11 @@
  * Runs on any system, beside an installed Holdfast: `node under-kills.mjs FOLDER KILLS`.
  *
  * Four processes count, take a lock and run jobs, while one after the other is killed. Then the folder is backed up, restored and checked.
- * The last line is the JSON of what was counted.
+ * The last line is the JSON of what was counted. The variable `SEED`, 1 by default, chooses the victims and the moments.
  */
 import assert from "node:assert/strict";
 import { fork } from "node:child_process";
+import { createHash } from "node:crypto";
 import { once } from "node:events";
 import { createReadStream, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
@@ -14,6 +15,7 @@ import { inspect } from "node:util";
 import { checkVolume, open, openVolume, restoreVolume } from "holdfast";
 
 const [folder, word] = process.argv.slice(2);
+const SEED = Number(process.env["SEED"] ?? 1);
 
 await (word === "worker" ? work() : drive(Number(word)));
 
@@ -57,9 +59,10 @@ async function drive(killsCount) {
   const workers = [start(), start(), start(), start()];
   const sizes = [];
   for (let kill = 0; kill < killsCount; kill += 1) {
-    const [victim] = workers.splice(Math.floor(Math.random() * workers.length), 1);
+    const random = createHash("sha256").update(`${SEED} ${kill}`).digest();
+    const [victim] = workers.splice(random[0] % workers.length, 1);
     await once(victim, "message");
-    await sleep(Math.random() * 40);
+    await sleep(random[1] % 40);
     victim.kill("SIGKILL");
     await once(victim, "exit");
     if (kill < killsCount - 4) workers.push(start());
