@@ -1,12 +1,16 @@
 /*
  * The calls of `node:fs` that a member needs while it runs. They do not wait for a full thread pool: see thread-pool.ts.
  */
+import { channel } from "node:diagnostics_channel";
 import fs, { type BigIntStats, type StatsFs } from "node:fs";
 import { promisify } from "node:util";
 import { despiteHolds } from "@holdfast/host/stable";
 import { threadPool } from "./thread-pool.ts";
 
 const BIG = { bigint: true } as const;
+
+/** Reports each sync on the thread that asks for it, whichever thread makes the system call. */
+const SYNCS = channel("holdfast:device:sync");
 
 /** stat(2). */
 export async function statPath(path: string): Promise<BigIntStats> {
@@ -79,15 +83,22 @@ export function closeDescriptor(descriptor: number): Promise<void> {
 export function syncDescriptor(descriptor: number, name: "fdatasync" | "fsync" = "fdatasync"): Promise<void> {
   return threadPool().once({
     inPool: () => syncInPool(descriptor, name),
-    inThread: (thread) => thread.call(name, descriptor),
+    inThread: (thread) => reported(descriptor, thread.call(name, descriptor)),
   });
 }
 
 /** As {@link syncDescriptor}, however full the pool is. */
 export function syncInPool(descriptor: number, name: "fdatasync" | "fsync" = "fdatasync"): Promise<void> {
-  return new Promise((resolve, reject) =>
+  const done = new Promise<void>((resolve, reject) =>
     fs[name](descriptor, (error) => (error === null ? resolve() : reject(error))),
   );
+  return reported(descriptor, done);
+}
+
+/** fdatasync(2) on the calling thread. */
+export function syncNow(descriptor: number): void {
+  fs.fdatasyncSync(descriptor);
+  if (SYNCS.hasSubscribers) SYNCS.publish({ descriptor });
 }
 
 /** pwrite(2), or write(2) without a position. Resolves with the number of bytes written. */
@@ -114,6 +125,11 @@ export function readSome(descriptor: number, into: Uint8Array, position: number)
 /** As {@link readSome}, however full the pool is. */
 export function readSomeInPool(descriptor: number, into: Uint8Array, position: number): Promise<number> {
   return counting((done) => fs.read(descriptor, into, 0, into.length, position, done));
+}
+
+function reported(descriptor: number, done: Promise<void>): Promise<void> {
+  if (SYNCS.hasSubscribers) SYNCS.publish({ descriptor, done });
+  return done;
 }
 
 function counting(call: (done: (error: Error | null, count: number) => void) => void): Promise<number> {

@@ -10,7 +10,6 @@
  *
  * Requests go to another thread (thread-pool.ts), unless blocking-calls.ts or read-guard.ts lets a short one block.
  */
-import { fdatasyncSync } from "node:fs";
 import { DeviceError, invariant, type PageCache, type WriteOptions } from "@holdfast/environment";
 import { after, checkBytes, DONE, messageOf } from "@holdfast/environment/stable";
 import { isPageAligned } from "@holdfast/wire-format/stable";
@@ -30,6 +29,7 @@ import {
   readSomeInPool,
   syncDescriptor,
   syncInPool,
+  syncNow,
   writeSome,
 } from "./file-calls.ts";
 import { type Transfer, transferNow, transferWhole } from "./file-handle.ts";
@@ -362,7 +362,7 @@ export class FileDevice implements OpenedBlockDevice {
       if (syncs?.isIdle === false || blocking?.mayBlock("other") !== true)
         return await (syncs?.flush() ?? syncDescriptor(this.#descriptor));
       const beganMs = blocking.nowMs();
-      if (syncs === undefined) fdatasyncSync(this.#descriptor);
+      if (syncs === undefined) syncNow(this.#descriptor);
       else syncs.flushNow();
       blocking.blocked(blocking.nowMs() - beganMs);
     } catch (cause) {

@@ -5,12 +5,12 @@
  * next sync, and does not say whose page it was (filesystems/vfs.rst, "Handling errors during writeback"). So a descriptor has one sync at a
  * time, and a write counts as stable only if no sync has failed since it began.
  */
-import { fdatasyncSync } from "node:fs";
-import { syncDescriptor } from "./file-calls.ts";
+import { syncDescriptor, syncNow } from "./file-calls.ts";
 
 /** The syncs of one descriptor. */
 export class FileSyncs {
   readonly #descriptor: number;
+  readonly #syncElsewhere: (descriptor: number) => Promise<void>;
   /** Durable writes that have not reached the page cache yet. */
   readonly #writing: Set<Promise<void>> = new Set();
   #running: Promise<void> | undefined;
@@ -18,7 +18,8 @@ export class FileSyncs {
   /** The latest one. Each failure is another object. */
   #failure: { readonly cause: unknown } | undefined;
 
-  constructor(descriptor: number) {
+  constructor(descriptor: number, syncElsewhere: (descriptor: number) => Promise<void> = syncDescriptor) {
+    this.#syncElsewhere = syncElsewhere;
     this.#descriptor = descriptor;
   }
 
@@ -30,7 +31,7 @@ export class FileSyncs {
   /** Syncs on the calling thread, while {@link isIdle}. After false, the caller goes on with {@link durably}. */
   trySync(): boolean {
     try {
-      fdatasyncSync(this.#descriptor);
+      syncNow(this.#descriptor);
       return true;
     } catch (cause) {
       this.#failure = { cause };
@@ -81,7 +82,7 @@ export class FileSyncs {
   }
 
   async #run(): Promise<void> {
-    await syncDescriptor(this.#descriptor).catch((cause: unknown) => (this.#failure = { cause }));
+    await this.#syncElsewhere(this.#descriptor).catch((cause: unknown) => (this.#failure = { cause }));
     this.#running = undefined;
   }
 }

@@ -1,21 +1,15 @@
-import fs from "node:fs";
-import { syncBuiltinESMExports } from "node:module";
-import { expect, onTestFinished, test, vi } from "vitest";
+import { setImmediate } from "node:timers/promises";
+import { expect, test, vi } from "vitest";
 import { FileSyncs } from "../src/file-syncs.ts";
 
 /** A kernel that reports a failure to so many syncs. */
 function failing(failuresCount: number): FileSyncs {
   let count = 0;
-  const spy = vi.spyOn(fs, "fdatasync").mockImplementation((_descriptor, done) => {
+  return new FileSyncs(1000, async () => {
+    await setImmediate();
     count += 1;
-    setImmediate(done, count <= failuresCount ? new Error("EIO") : null);
+    if (count <= failuresCount) throw new Error("EIO");
   });
-  syncBuiltinESMExports();
-  onTestFinished(() => {
-    spy.mockRestore();
-    syncBuiltinESMExports();
-  });
-  return new FileSyncs(1000);
 }
 
 test("a durable write is made again if another sync may have taken the report of its failure", async () => {

@@ -13,7 +13,7 @@ const TOOLS = `
   const fs = process.getBuiltinModule("node:fs");
   const { Worker } = process.getBuiltinModule("node:worker_threads");
   const { setTimeout: sleep } = process.getBuiltinModule("node:timers/promises");
-  const { openBlockDevice, openDescriptor, statPath } = await import(${JSON.stringify(MODULE)});
+  const { openBlockDevice, openDescriptor, statPath, syncDescriptor, syncInPool, syncNow } = await import(${JSON.stringify(MODULE)});
   const fill = () => fs.open("pool", "r", () => {});
   const free = () => fs.openSync("pool", "r+");
   const block = (byte, length = 4096) => new Uint8Array(length).fill(byte);
@@ -75,6 +75,23 @@ test("reads that are stuck in the pool are made again, leave slots for writes, a
   expect(await printed(text)).toBe("1111111111");
 });
 
+test.for([
+  ["the calling thread", "", "syncNow"],
+  ["the pool", "", "syncInPool"],
+  ["the spare thread", "fill();", "syncDescriptor"],
+])("a sync on %s is reported once, and reaches the kernel", async ([, setUp, sync]) => {
+  const text = `
+    const reported = [];
+    process.getBuiltinModule("node:diagnostics_channel").subscribe("holdfast:device:sync", ({ descriptor }) => reported.push(descriptor));
+    const [file, sync] = [fs.openSync("volume", "r+"), async (descriptor) => ${sync}(descriptor)];
+    ${setUp}
+    await sync(file);
+    console.log(reported.join() === String(file), await sync(2 ** 30).catch(({ syscall, code }) => syscall + " " + code));
+    free();`;
+
+  expect(await printed(text)).toBe("true fdatasync EBADF");
+});
+
 test("a write does not wait for a password hash", async () => {
   const text = `
     const device = await openBlockDevice("volume");
@@ -92,7 +109,8 @@ test("a terminated thread is not gone while its spare thread is in a system call
     await statPath("volume");
     const opened = openDescriptor("disk", "r");
     const waits = () => fs.readdirSync("/proc/self/task").filter((task) => fs.readFileSync("/proc/self/task/" + task + "/wchan", "utf8") === "wait_for_partner");
-    for (let look = 0; look < 100 && waits().length < 2; look += 1) await sleep(20);
+    // A kernel that names the wait of the pool will name that of the spare thread. The count only serves other kernels.
+    for (let look = 0; waits().length === 1 || (look < 100 && waits().length === 0); look += 1) await sleep(20);
     process.getBuiltinModule("node:worker_threads").parentPort.postMessage("waiting");
     await opened;`;
   const text = `

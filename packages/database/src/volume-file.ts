@@ -1,6 +1,7 @@
 /* A volume's file may be deleted or replaced while it is open. A handle must not silently continue with other data, even with a copy. */
-import { type BigIntStats, closeSync, fdatasyncSync, openSync, statSync } from "node:fs";
+import { type BigIntStats, closeSync, openSync, statSync } from "node:fs";
 import { isAbsolute } from "node:path";
+import { syncNow } from "@holdfast/block-device/internal";
 import { hasCode } from "@holdfast/environment/internal";
 import { LocationError } from "./errors.ts";
 
@@ -46,7 +47,7 @@ export class VolumeFile {
     if (this.#found === undefined || !this.isInPlace()) return;
     const descriptor = openSync(this.#url, "r+");
     try {
-      fdatasyncSync(descriptor);
+      syncNow(descriptor);
     } finally {
       closeSync(descriptor);
     }

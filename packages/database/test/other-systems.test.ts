@@ -56,29 +56,20 @@ test("on macOS a durable write ends with fdatasync, and the device does not clai
   const blockDevice = new URL("../../block-device/dist/index.js", import.meta.url).href;
   const before = `
     const fs = process.getBuiltinModule("node:fs");
-    const calls = [];
-    for (const name of ["write", "fdatasync"]) {
-      const original = fs[name];
-      fs[name] = (...given) => original(...given.slice(0, -1), (...result) => (calls.push(name), given.at(-1)(...result)));
-      // After a slow turn of the event loop, a request blocks.
-      const blocking = fs[name + "Sync"];
-      fs[name + "Sync"] = (...given) => (calls.push(name), blocking(...given));
-      // While the thread pool is late, a spare thread makes it.
-      const { prototype: threads } = process.getBuiltinModule("node:worker_threads").Worker;
-      const { postMessage } = threads;
-      threads.postMessage = function (...given) {
-        if (given[0]?.[0] === name) calls.push(name);
-        return postMessage.apply(this, given);
-      };
-    }
-    process.getBuiltinModule("node:module").syncBuiltinESMExports();`;
+    const synced = [];
+    process.getBuiltinModule("node:diagnostics_channel").subscribe("holdfast:device:sync", async ({ done }) => {
+      const bytes = fs.readFileSync(folder);
+      await done;
+      synced.push([bytes[0], bytes[4096]]);
+    });`;
   const text = `
     const { createVolumeFile, openBlockDevice } = await import(${JSON.stringify(blockDevice)});
     await createVolumeFile(folder, 8192);
     const device = await openBlockDevice(folder);
-    await device.write(0n, new Uint8Array(4096), { isDurable: false });
-    await device.write(4096n, new Uint8Array(4096), { isDurable: true });
-    console.log(device.isDirect, calls.join());`;
+    synced.length = 0;
+    await device.write(0n, new Uint8Array(4096).fill(1), { isDurable: false });
+    await device.write(4096n, new Uint8Array(4096).fill(2), { isDurable: true });
+    console.log(device.isDirect, JSON.stringify(synced));`;
 
   const program = new Program(await newFolder(), text, {
     before,
@@ -86,7 +77,7 @@ test("on macOS a durable write ends with fdatasync, and the device does not clai
     env: { SYSTEM_NAME: "darwin" },
   });
 
-  expect(await program.line()).toBe("false write,write,fdatasync");
+  expect(await program.line()).toBe("false [[1,2]]");
 });
 
 describe.skipIf(!canHide)("on macOS (needs user namespaces)", () => {
