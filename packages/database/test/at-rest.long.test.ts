@@ -2,7 +2,7 @@
 import { copyFile, link, mkdir, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { makeVolume, openVolume } from "@holdfast/volume-node";
-import { newFolder } from "@holdfast/workplace";
+import { keepDefaultTimes, newFolder } from "@holdfast/workplace";
 import { expect, test } from "vitest";
 import { openHere } from "./stage.ts";
 
@@ -19,6 +19,7 @@ async function untilQuiet(file: string): Promise<void> {
 }
 
 test("an idle database is not written, and is neither formatted nor read as if it were closed", async () => {
+  keepDefaultTimes();
   const folder = await newFolder();
   const file = join(folder, "volume.hf");
   const db = await openHere(folder);
@@ -33,6 +34,7 @@ test("an idle database is not written, and is neither formatted nor read as if i
 });
 
 test("an idle database is seen to be open through a hard link in another folder, and its copy is not", async () => {
+  keepDefaultTimes();
   const [folder, other] = [await newFolder(), await newFolder()];
   const [file, linked, copy] = [join(folder, "volume.hf"), join(other, "linked.hf"), join(other, "copy.hf")];
   const db = await openHere(folder);

@@ -3,11 +3,14 @@ import { lstat, lutimes, readdir, symlink } from "node:fs/promises";
 import { join } from "node:path";
 import { openVolume, type OpenVolumeOptions } from "@holdfast/volume-node";
 import { Opening } from "@holdfast/volume-node/light";
-import { newFolder, Program } from "@holdfast/workplace";
+import { newFolder, Program, useDefaultTimes } from "@holdfast/workplace";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { type Database, open } from "../src/index.ts";
 import { Growth } from "../src/growth.ts";
 import { openHere } from "./stage.ts";
+
+// The defaults must carry crowds, also beside a paused process.
+useDefaultTimes();
 
 const MIB = 1024 * 1024;
 

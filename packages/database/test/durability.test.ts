@@ -1,13 +1,13 @@
-/* The option `durability` and `flush`, judged by the calls of `fdatasync` that a program makes. */
+/* The option `durability` and `flush`, judged by the syncs that the device of a program reports. */
 import { copyFile } from "node:fs/promises";
 import { join } from "node:path";
 import { statusPage } from "@holdfast/http/internal";
 import { makeVolume } from "@holdfast/volume-node";
-import { newFolder, Program, useWorkplace } from "@holdfast/workplace";
+import { keepDefaultTimes, newFolder, Program, useWorkplace } from "@holdfast/workplace";
 import { expect, test } from "vitest";
 import { type Database, open } from "../src/index.ts";
 import { imported } from "./adapters/stage.ts";
-import { evictable, openHere } from "./stage.ts";
+import { evictable, openHere, openPatiently } from "./stage.ts";
 
 const place = useWorkplace();
 
@@ -17,25 +17,10 @@ const RELAXED = { durability: "relaxed" } as const;
 const SYNC_SPY = `
   const fs = (await import("node:fs")).default;
   let [syncsCount, keepsImage, image] = [0, false, Buffer.alloc(0)];
-  const noteSync = () => {
+  (await import("node:diagnostics_channel")).subscribe("holdfast:device:sync", () => {
     syncsCount += 1;
     if (keepsImage) image = fs.readFileSync(folder + "/volume.hf");
-  };
-  // While the thread pool is late, as on a busy machine, a spare thread makes the calls.
-  const { prototype: threads } = (await import("node:worker_threads")).Worker;
-  const { postMessage } = threads;
-  threads.postMessage = function (message, ...rest) {
-    if (Object.values(message ?? {}).includes("fdatasync")) noteSync();
-    return postMessage.call(this, message, ...rest);
-  };
-  for (const name of ["fdatasync", "fdatasyncSync"]) {
-    const real = fs[name];
-    fs[name] = (...all) => {
-      noteSync();
-      return real(...all);
-    };
-  }
-  (await import("node:module")).syncBuiltinESMExports();
+  });
   const syncsIn = async (count, write) => {
     await write(count);
     const before = syncsCount;
@@ -222,7 +207,11 @@ test.for([
 });
 
 test("a flush that the disk refuses is reported, and the handle goes on", async () => {
+  // The next member waits until the times of the failed one have expired.
+  keepDefaultTimes();
   const before = `const fs = (await import("node:fs")).default;
+    // Under the permission model no spare thread starts, whose syncs would miss this fault.
+    process.permission = { has: () => true };
     let isFailing = false;
     const { fdatasync, fdatasyncSync } = fs;
     const failure = () => ((isFailing = false), Object.assign(new Error("i/o error"), { code: "EIO" }));
@@ -323,7 +312,10 @@ test("a flush resolves in memory and at rest, and fails when it is cancelled or 
   const folder = await newFolder();
   await (await open(folder)).close();
 
-  for (const db of [await open(":memory:", RELAXED), await open(folder, { ...RELAXED, readOnly: true })]) {
+  for (const db of [
+    await openPatiently(":memory:", RELAXED),
+    await openPatiently(folder, { ...RELAXED, readOnly: true }),
+  ]) {
     await expect(db.flush()).resolves.toBeUndefined();
     await expect(db.flush({ signal: AbortSignal.abort() })).rejects.toMatchObject({
       code: "ERR_HOLDFAST_CANCELLED",

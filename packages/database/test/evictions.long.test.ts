@@ -1,4 +1,5 @@
 /* The same handle goes on after the others have given its process up. */
+import { keepDefaultTimes } from "@holdfast/workplace";
 import { expect, test } from "vitest";
 import { evictable } from "./stage.ts";
 
@@ -54,6 +55,7 @@ test("a watch goes on from its position", async () => {
 });
 
 test("a held lock is lost, and a wait for one goes on", async () => {
+  keepDefaultTimes();
   const { db, server, evict } = await evictable();
   const blocker = await server.lock("wanted");
   const held = await db.lock("held");
@@ -66,6 +68,7 @@ test("a held lock is lost, and a wait for one goes on", async () => {
 });
 
 test("a leader campaigns again", async () => {
+  keepDefaultTimes();
   const { db, evict } = await evictable();
   const tokens: string[] = [];
 

@@ -3,9 +3,12 @@ import { spawnSync } from "node:child_process";
 import { rm, stat, writeFile } from "node:fs/promises";
 import { start } from "@holdfast/processes";
 import { makeVolume } from "@holdfast/volume-node";
-import { useWorkplace } from "@holdfast/workplace";
+import { useDefaultTimes, useWorkplace } from "@holdfast/workplace";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { openHere } from "./stage.ts";
+
+// A host that is let in again waits until the times of its former member have expired.
+useDefaultTimes();
 
 const hasNbdkit = spawnSync("nbdkit", ["--version"]).status === 0;
 const why = hasNbdkit ? "" : " (skipped: nbdkit not found, apt-get install nbdkit)";

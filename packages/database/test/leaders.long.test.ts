@@ -1,6 +1,6 @@
 import { once } from "node:events";
 import { deferred } from "@holdfast/environment";
-import { newFolder, Program } from "@holdfast/workplace";
+import { keepDefaultTimes, newFolder, Program } from "@holdfast/workplace";
 import { expect, test } from "vitest";
 import { type Database, open } from "../src/index.ts";
 import { openHere } from "./stage.ts";
@@ -95,6 +95,7 @@ test.each([
 });
 
 test("a pause of their own process does not make calls for free locks fail", async () => {
+  keepDefaultTimes();
   const program = new Program(
     await newFolder(),
     `const db = await open(folder, { volume: { lockLeaseMs: 2000 } });

@@ -1,8 +1,8 @@
 import type { Codec } from "@holdfast/item-store";
 import { newFolder } from "@holdfast/workplace";
 import { expect, test } from "vitest";
-import { type Database, open } from "../src/index.ts";
-import { openHere } from "./stage.ts";
+import type { Database } from "../src/index.ts";
+import { openHere, openPatiently } from "./stage.ts";
 
 const KEYS = ["a", `b${"-".repeat(30)}`, `c${"-".repeat(300)}`];
 
@@ -18,7 +18,7 @@ async function* valuesOf<T>(db: Database<T>): AsyncGenerator<readonly [string, T
 
 async function filled(place: "memory" | "segments", encoding: Codec<Uint8Array> | "bytes") {
   const folder = await newFolder();
-  const writer = await open(folder, { encoding: "bytes" });
+  const writer = await openPatiently(folder, { encoding: "bytes" });
   await writer.batch(KEYS.map((key) => ({ key, value: valueOf(key) })));
   if (place === "segments") await writer.close();
   const db = await openHere<Uint8Array>(folder, { encoding });

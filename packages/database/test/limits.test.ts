@@ -1,9 +1,9 @@
 import { join } from "node:path";
-import { openVolume } from "@holdfast/volume-node";
+import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import { newFolder, Program } from "@holdfast/workplace";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { DatasetFullError, type Items, open } from "../src/index.ts";
-import { all, evictable, openHere } from "./stage.ts";
+import { DatasetFullError, type Items } from "../src/index.ts";
+import { all, evictable, openHere, openPatiently } from "./stage.ts";
 
 const FULL = { code: "ERR_HOLDFAST_DATASET_FULL" };
 
@@ -282,7 +282,7 @@ describe("the limit of a dataset", () => {
     const folder = await newFolder();
     const items = await (await openHere(folder)).dataset("limited", { encoding: "text", limitBytes: 3000 });
     await putAll(items, keysFrom(0, 3));
-    const volume = await openVolume(join(folder, "volume.hf"));
+    const volume = await openPatientVolume(join(folder, "volume.hf"));
     onTestFinished(() => volume.close());
     const past = await volume.dataset("limited");
     await past.batch([{ key: keyAt(0) }, { key: keyAt(1) }, { key: keyAt(3), value: VALUE }]);
@@ -320,7 +320,11 @@ describe("the limit of a dataset", () => {
 
   test("lets close wait for the writes under way", async () => {
     const folder = await newFolder();
-    const db = await open(folder, { encoding: "text", limitBytes: 10_000, whenFull: "drop-oldest" });
+    const db = await openPatiently<string>(folder, {
+      encoding: "text",
+      limitBytes: 10_000,
+      whenFull: "drop-oldest",
+    });
 
     await Promise.all([putAll(db, keysFrom(0, 30)), db.close()]);
 
@@ -333,7 +337,7 @@ describe("the limit of a dataset", () => {
     const db = await openHere(folder);
     await (await db.dataset("plain")).put("a", 1);
     const items = await db.dataset("limited", { limitBytes: 2000 });
-    const volume = await openVolume(join(folder, "volume.hf"));
+    const volume = await openPatientVolume(join(folder, "volume.hf"));
     onTestFinished(() => volume.close());
     expect(await db.datasets()).toEqual(["limited", "main", "plain"]);
     expect(await volume.datasets()).toEqual(["limited", "limited/holdfast.limit", "main", "plain"]);

@@ -6,8 +6,7 @@ import { dirname, join } from "node:path";
 import { restoreVolume, verifyBackup } from "@holdfast/volume-node";
 import { newFolder, Program } from "@holdfast/workplace";
 import { expect, test } from "vitest";
-import { open } from "../src/index.ts";
-import { all, evictable, openHere } from "./stage.ts";
+import { all, evictable, openHere, openPatiently } from "./stage.ts";
 
 const MIB = 1024 * 1024;
 
@@ -33,7 +32,7 @@ test("objects are written, listed, read and deleted, and unknown options are ref
 
 test("close waits for a put under way, and later calls are refused", async () => {
   const folder = await newFolder();
-  const db = await open(folder);
+  const db = await openPatiently(folder);
   const files = await db.objects("files");
   const bytes = Buffer.from("before");
 

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { brotliDecompressSync } from "node:zlib";
 import { SILENT_LOGGER } from "@holdfast/environment";
 import { checkVolume, makeVolume } from "@holdfast/volume-node";
-import { newFolder } from "@holdfast/workplace";
+import { keepDefaultTimes, newFolder } from "@holdfast/workplace";
 import { describe, expect, test } from "vitest";
 import { openHere } from "./stage.ts";
 
@@ -37,6 +37,7 @@ describe.runIf(existsSync("/proc/self/fdinfo"))("on Linux", () => {
   });
 
   test("a folder of format 4 uses the page cache only once its upgrade has shut earlier releases out", async () => {
+    keepDefaultTimes();
     const folder = await newFolder();
     const file = join(folder, "volume.hf");
     const packed = readFileSync(

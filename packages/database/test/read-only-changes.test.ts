@@ -14,8 +14,8 @@ import { SILENT_LOGGER } from "@holdfast/environment";
 import { restoreVolume } from "@holdfast/volume-node";
 import { digestOf, newFolder, Program, unpackFixture } from "@holdfast/workplace";
 import { expect, test } from "vitest";
-import { type Database, open } from "../src/index.ts";
-import { all, openHere } from "./stage.ts";
+import type { Database } from "../src/index.ts";
+import { all, openHere, openPatiently } from "./stage.ts";
 
 /** Several pages. */
 const COUNT = 3000;
@@ -26,7 +26,7 @@ const CHANGE = `const db = await open(folder); await db.deleteRange({ from: "use
 
 async function filled(): Promise<string> {
   const folder = await newFolder();
-  const db = await open(folder);
+  const db = await openPatiently(folder);
   await db.batch(KEYS.map((key) => ({ key, value: "old" })));
   await db.snapshot("monday");
   await db.close();
@@ -73,7 +73,7 @@ test.runIf(existsSync("/proc/self/fd"))(
   "a scan that is left unfinished keeps no file open after close",
   async () => {
     const folder = await filled();
-    const db = await open(folder, { readOnly: true });
+    const db = await openPatiently(folder, { readOnly: true });
     const scan = db.scan();
     await scan.next();
     await db.watch().ready;
@@ -137,7 +137,7 @@ test.skipIf(process.platform === "win32")(
 
 test("a reader stops serving a volume that a restore has overwritten, and a new handle reads the new one", async () => {
   const [folder, backup] = [await filled(), `${await newFolder()}.backup`];
-  const writer = await open(folder);
+  const writer = await openPatiently(folder);
   await writer.backup(backup);
   await writer.put("user/0001", "after the backup");
   await writer.close();

@@ -5,13 +5,13 @@ import { join } from "node:path";
 import { newFolder, Program } from "@holdfast/workplace";
 import { expect, test } from "vitest";
 import { open } from "../src/index.ts";
-import { all, openHere } from "./stage.ts";
+import { all, openHere, openPatiently } from "./stage.ts";
 
 const MAY_MOUNT = spawnSync("unshare", ["--map-root-user", "--mount", "true"]).status === 0;
 
 async function closedDatabase(): Promise<string> {
   const folder = await newFolder();
-  const db = await open(folder);
+  const db = await openPatiently(folder);
   await db.put("ada", 1815);
   await db.snapshot("monday");
   await (await db.dataset("cache", { limitBytes: 4096 })).put("page", "text");
@@ -27,7 +27,7 @@ test("a database at rest is read without a write to its folder", async () => {
     readFileSync(join(folder, "volume.hf")).toString("base64"),
   ];
   const before = state();
-  const db = await open(folder, { readOnly: true });
+  const db = await openPatiently(folder, { readOnly: true });
 
   expect(await all(db.scan())).toEqual([{ key: "ada", value: 1815 }]);
   expect([await db.at("monday").get("ada"), await (await db.dataset("cache")).get("page")]).toEqual([

@@ -2,11 +2,10 @@
 import { spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, readdirSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { newFolder, Program } from "@holdfast/workplace";
+import { keepDefaultTimes, newFolder, Program } from "@holdfast/workplace";
 import { expect, test } from "vitest";
-import { open } from "../src/index.ts";
 import { failOver } from "./fail-over.ts";
-import { openHere } from "./stage.ts";
+import { openHere, openPatiently } from "./stage.ts";
 
 const WORDS = ["--input-type=module", "-e"];
 const UNSHARE = ["unshare", "--map-root-user", "--kill-child"];
@@ -73,7 +72,7 @@ test.each(["EPERM", "EACCES"])("a folder opens where a sandbox refuses /sys with
 
 test("under the permission model a folder is refused with the reason, and can be read", async () => {
   const [folder, missing] = [await newFolder(), await newFolder()];
-  const db = await open(folder);
+  const db = await openPatiently(folder);
   await db.put("ada", 1815);
   await db.close();
   const flag = process.allowedNodeEnvironmentFlags.has("--permission")
@@ -100,6 +99,7 @@ test.skipIf(!MAY_UNSHARE)(
   "with oneContainer, restarts of a container whose sockets prove nothing do not grow the folder",
   { tags: "long" },
   async () => {
+    keepDefaultTimes();
     const folder = await newFolder();
     mkdirSync(folder);
     const command = [...UNSHARE, "--pid", "--fork", "--mount-proc", process.execPath, ...WORDS];
@@ -135,6 +135,7 @@ test.skipIf(!HAS_GVISOR)(
   "with oneContainer, restarts under gVisor do not grow the folder (needs runsc)",
   { tags: "long" },
   async () => {
+    keepDefaultTimes();
     const folder = await newFolder();
     const command = [...RUNSC, "env", "HOLDFAST_ONE_CONTAINER=1", process.execPath, ...WORDS];
     const text = `console.log(String(await (await open(folder)).increment("starts"))); process.exit(0);`;

@@ -1,16 +1,26 @@
 /* What the tests of `open` begin with. Everything is taken away when a test has finished. */
 import { join } from "node:path";
-import { openVolume, type Volume } from "@holdfast/volume-node";
+import type { Volume } from "@holdfast/volume-node";
+import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import { newFolder } from "@holdfast/workplace";
+import { openWithTimes, timeOptions } from "@holdfast/workplace/times";
 import { onTestFinished } from "vitest";
 import { type Database, open, type OpenOptions } from "../src/index.ts";
 
-/** A handle that is closed after the test. */
+/** `open` with times that outlast the stalls of a busy machine, unless the test has chosen its own. */
+export function openPatiently<T = unknown>(
+  location: string | URL,
+  options?: OpenOptions<T>,
+): Promise<Database<T>> {
+  return openWithTimes((timed) => open<T>(location, timed), options, timeOptions());
+}
+
+/** A patient handle that is closed after the test. */
 export async function openHere<T = unknown>(
   location: string,
   options?: OpenOptions<T>,
 ): Promise<Database<T>> {
-  const db = await open<T>(location, options);
+  const db = await openPatiently<T>(location, options);
   onTestFinished(() => db.close());
   return db;
 }
@@ -24,7 +34,7 @@ export async function evictable(): Promise<{
 }> {
   const folder = await newFolder();
   await (await open(folder)).close();
-  const server = await openVolume(join(folder, "volume.hf"));
+  const server = await openPatientVolume(join(folder, "volume.hf"));
   onTestFinished(() => server.close());
   const db = await openHere(folder, { volume: { listen: false, name: "evictable" } });
   const evict = async (): Promise<void> => {

@@ -3,17 +3,17 @@ import { createReadStream } from "node:fs";
 import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
 import { statusPage } from "@holdfast/http/internal";
-import { openVolume, restoreVolume } from "@holdfast/volume-node";
+import { restoreVolume } from "@holdfast/volume-node";
+import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import { newFolder, useWorkplace } from "@holdfast/workplace";
 import { expect, test } from "vitest";
-import { open } from "../src/index.ts";
-import { evictable, openHere } from "./stage.ts";
+import { evictable, openHere, openPatiently } from "./stage.ts";
 
 const place = useWorkplace();
 
 async function closedDatabase(): Promise<string> {
   const folder = await newFolder();
-  await using db = await open(folder);
+  await using db = await openPatiently(folder);
   await db.put("ada", 1815);
   return folder;
 }
@@ -111,7 +111,7 @@ test(
 );
 
 test("a backup that is not read to its end is not the last backup", async () => {
-  await using volume = await openVolume(join(await closedDatabase(), "volume.hf"));
+  await using volume = await openPatientVolume(join(await closedDatabase(), "volume.hf"));
 
   const chunks = volume.backup();
   await chunks.next();
@@ -142,7 +142,7 @@ test("the status of a database lists only the program as a member, and has terms
 });
 
 test("the page names the location in its title, and has no empty cards", async () => {
-  await using volume = await openVolume(join(await closedDatabase(), "volume.hf"));
+  await using volume = await openPatientVolume(join(await closedDatabase(), "volume.hf"));
   const cards = async (): Promise<readonly string[]> =>
     Array.from(statusPage(await volume.overview()).matchAll(/<section id="(\w+)"/g), ([, id = ""]) => id);
 

@@ -4,7 +4,7 @@ import { copyFile, mkdir, rename, rm, stat, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { start } from "@holdfast/processes";
 import { makeVolume } from "@holdfast/volume-node";
-import { newFolder, Program } from "@holdfast/workplace";
+import { keepDefaultTimes, newFolder, Program } from "@holdfast/workplace";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { evictable, openHere } from "./stage.ts";
 
@@ -14,6 +14,7 @@ const REPLACED = { code: "ERR_HOLDFAST_LOCATION", facts: { problem: "replaced" }
 test.skipIf(!hasNbdkit)(
   "calls fail while the device does, and the handle goes on by itself afterwards",
   async () => {
+    keepDefaultTimes();
     const folder = await newFolder();
     await mkdir(folder);
     const [socket, full] = [join(folder, "disk.sock"), join(folder, "full")];
@@ -58,6 +59,7 @@ test("writes into a deleted folder are refused, and a new handle begins afresh",
 });
 
 test("a handle does not take a copy for its volume, and goes on when the file is back", async () => {
+  keepDefaultTimes();
   const folder = await newFolder();
   const db = await openHere(folder);
   const [file, aside] = [join(folder, "volume.hf"), join(folder, "aside")];
@@ -73,6 +75,7 @@ test("a handle does not take a copy for its volume, and goes on when the file is
 });
 
 test("a process that is paused again and again leaves no blocks behind", { tags: "long" }, async () => {
+  keepDefaultTimes();
   const { folder, server } = await evictable();
   const main = await server.dataset();
   const program = new Program(

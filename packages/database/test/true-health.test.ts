@@ -2,8 +2,8 @@
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { SILENT_LOGGER } from "@holdfast/environment";
-import { openVolume } from "@holdfast/volume-node";
-import { newFolder, Program, useWorkplace } from "@holdfast/workplace";
+import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
+import { keepDefaultTimes, newFolder, Program, useWorkplace } from "@holdfast/workplace";
 import { expect, test } from "vitest";
 import { open } from "../src/index.ts";
 import { openHere } from "./stage.ts";
@@ -11,6 +11,7 @@ import { openHere } from "./stage.ts";
 const place = useWorkplace();
 
 test("a process at a breakpoint is no problem, while others write and when they have left", async () => {
+  keepDefaultTimes();
   const folder = await newFolder();
   const program = new Program(
     folder,
@@ -36,7 +37,7 @@ test("a folder without free blocks is full only if it cannot grow", async () => 
   const folder = await newFolder();
   await (await open(folder)).close();
   // This opening never grows the volume.
-  await using volume = await openVolume(join(folder, "volume.hf"));
+  await using volume = await openPatientVolume(join(folder, "volume.hf"));
   const db = await openHere(folder, { maxSizeBytes: volume.sizeBytes });
   const main = await volume.dataset();
   const fill = async (): Promise<never> => {
@@ -54,6 +55,7 @@ test("a folder without free blocks is full only if it cannot grow", async () => 
 });
 
 test("an opening that lacks votes says so, in the log or else as a warning of the process", async () => {
+  keepDefaultTimes();
   const folder = await newFolder();
   await (await open(folder)).close();
   const lines: object[] = [];
@@ -64,9 +66,11 @@ test("an opening that lacks votes says so, in the log or else as a warning of th
     `process.removeAllListeners("warning").on("warning", ({ code, message }) => /voters/.test(message) && console.log(code, message));
      await open(folder, { volume: { votes: 3 } });`,
   );
-  const opening = openVolume(join(folder, "volume.hf"), { signal: giveUp.signal, log, listen: false }).catch(
-    String,
-  );
+  const opening = openPatientVolume(join(folder, "volume.hf"), {
+    signal: giveUp.signal,
+    log,
+    listen: false,
+  }).catch(String);
 
   expect(await program.line()).toMatch(/^opening\.waits opening \S+\/data waits for .*3 voters must agree/);
   await expect

@@ -1,6 +1,6 @@
 /* Values that JSON would turn into `{}`. */
 import { runInNewContext } from "node:vm";
-import { openVolume } from "@holdfast/volume-node";
+import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import { newFolder, Program } from "@holdfast/workplace";
 import type { SessionData } from "express-session";
 import { describe, expect, test } from "vitest";
@@ -44,7 +44,7 @@ describe.each<[string, unknown]>([
   test("in a dataset of openVolume", async () => {
     const folder = await newFolder();
     await (await openHere(folder)).put("ada", ADA);
-    await using volume = await openVolume(`${folder}/volume.hf`);
+    await using volume = await openPatientVolume(`${folder}/volume.hf`);
     const items = (await volume.dataset()).as("json");
 
     await expect(items.put("ada", slip)).rejects.toEqual(refusal("value"));

@@ -4,7 +4,8 @@ import { once } from "node:events";
 import { type IncomingHttpHeaders, type IncomingMessage, request, type RequestOptions } from "node:http";
 import { buffer } from "node:stream/consumers";
 import { SILENT_LOGGER } from "@holdfast/environment";
-import { makeVolume, openVolume, type Volume } from "@holdfast/volume-node";
+import { makeVolume, type Volume } from "@holdfast/volume-node";
+import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import { afterAll, beforeAll, onTestFinished } from "vitest";
 import { type Listener, listenHttp } from "../src/listener.ts";
 import { createObjectHandler, type ObjectHandlerOptions } from "../src/index.ts";
@@ -29,7 +30,7 @@ export function useVolume(): () => Volume {
   beforeAll(async () => {
     const url = `memory:${randomUUID()}?size=128M`;
     await makeVolume(url);
-    volume = await openVolume(url);
+    volume = await openPatientVolume(url);
   });
   afterAll(() => volume.close());
   return () => volume;

@@ -2,7 +2,8 @@ import { randomUUID } from "node:crypto";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { makeVolume, openVolume, type Volume } from "@holdfast/volume-node";
+import { makeVolume, type Volume } from "@holdfast/volume-node";
+import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import { onTestFinished } from "vitest";
 
 export const MIB = 1024 * 1024;
@@ -24,7 +25,7 @@ export function closing<T extends { close(): Promise<void> }>(resource: T): T {
 export async function newVolume(size = "32M"): Promise<{ url: string; volume: Volume }> {
   const url = `memory:${randomUUID()}?size=${size}`;
   await makeVolume(url);
-  return { url, volume: closing(await openVolume(url)) };
+  return { url, volume: closing(await openPatientVolume(url)) };
 }
 
 /** A batch that gives `count` keys one value. */

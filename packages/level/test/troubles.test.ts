@@ -3,7 +3,7 @@ import { execFile } from "node:child_process";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { open } from "@holdfast/database";
-import { openVolume } from "@holdfast/volume-node";
+import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import { expect, test } from "vitest";
 import { HoldfastLevel } from "../src/index.ts";
 import { closing, newFolder, puts } from "./rig.ts";
@@ -11,7 +11,7 @@ import { closing, newFolder, puts } from "./rig.ts";
 test("an iterator goes on in its moment after an eviction", async () => {
   const folder = await newFolder();
   await (await open(folder)).close();
-  const server = closing(await openVolume(join(folder, "volume.hf")));
+  const server = closing(await openPatientVolume(join(folder, "volume.hf")));
   const db = closing(new HoldfastLevel(folder, { volume: { listen: false, name: "evictable" } }));
   const before = puts(3000, "old");
   await db.batch(before);

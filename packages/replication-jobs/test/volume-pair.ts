@@ -2,7 +2,8 @@
 import type { Dataset } from "@holdfast/item-store";
 import type { VolumeEndpoint } from "@holdfast/member";
 import { nodeClock } from "@holdfast/platform-node";
-import { makeVolume, openVolume, type Volume } from "@holdfast/volume-node";
+import { makeVolume, type Volume } from "@holdfast/volume-node";
+import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import { onTestFinished } from "vitest";
 import type { JobValues } from "../src/jobs/job.ts";
 import { type JobReport, runJob } from "../src/jobs/run-job.ts";
@@ -59,7 +60,7 @@ export async function contentOf(items: Pick<Dataset, "scan">): Promise<Record<st
 async function newVolume(name: string): Promise<Volume> {
   const url = `memory:replica-${name}?size=48M`;
   await makeVolume(url, { isForced: true });
-  const volume = await openVolume(url);
+  const volume = await openPatientVolume(url);
   onTestFinished(() => volume.close());
   return volume;
 }

@@ -5,6 +5,7 @@ import { connect } from "node:net";
 import { useWorkplace } from "@holdfast/workplace";
 import { expect, test } from "vitest";
 import { openVolume, type Volume } from "../src/index.ts";
+import { openPatientVolume } from "./patient-volume.ts";
 
 const place = useWorkplace();
 
@@ -13,8 +14,8 @@ test("members at TLS addresses share a volume, survive their server, and let no 
   const listen = ["--listen", "tls://127.0.0.2:0"];
   const first = await place.member(url, [...listen, "--name", "first"]);
   {
-    await using second = await openVolume(url, { listen: "tls://127.0.0.3:0", name: "second" });
-    await using third = await openVolume(url, { listen: "tls://127.0.0.4:0", name: "third" });
+    await using second = await openPatientVolume(url, { listen: "tls://127.0.0.3:0", name: "second" });
+    await using third = await openPatientVolume(url, { listen: "tls://127.0.0.4:0", name: "third" });
     const [two, three] = await Promise.all([second.dataset(), third.dataset()]);
     await two.put("ada", "1815");
     expect(await three.get("ada")).toEqual(new TextEncoder().encode("1815"));

@@ -2,11 +2,12 @@ import { runInNewContext } from "node:vm";
 import type { Dataset, Entry } from "@holdfast/item-store";
 import { afterAll, beforeEach, expect, test } from "vitest";
 import { removeMemoryDevice } from "@holdfast/block-device";
-import { makeVolume, openVolume } from "../src/index.ts";
+import { makeVolume } from "../src/index.ts";
+import { openPatientVolume } from "./patient-volume.ts";
 
 const URL = "memory:bytes?size=64M";
 await makeVolume(URL);
-const volume = await openVolume(URL);
+const volume = await openPatientVolume(URL);
 let dataset: Dataset;
 let datasetCount = 0;
 

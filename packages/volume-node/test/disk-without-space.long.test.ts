@@ -4,9 +4,12 @@
 import { spawnSync } from "node:child_process";
 import { rm, stat, writeFile } from "node:fs/promises";
 import { type Child, start } from "@holdfast/processes";
-import { errorOf, useWorkplace } from "@holdfast/workplace";
+import { errorOf, useDefaultTimes, useWorkplace } from "@holdfast/workplace";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { openVolume } from "../src/index.ts";
+
+// After a failed write, the next member waits until the times of the former one have expired.
+useDefaultTimes();
 
 const isInstalled = spawnSync("nbdkit", ["--version"]).status === 0;
 const why = isInstalled ? "" : " (skipped: nbdkit not found, apt-get install nbdkit)";

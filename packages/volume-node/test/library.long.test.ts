@@ -1,6 +1,6 @@
 import { getEventListeners } from "node:events";
 import type { Dataset } from "@holdfast/item-store";
-import { useWorkplace, VOLUME_BYTES } from "@holdfast/workplace";
+import { keepDefaultTimes, useWorkplace, VOLUME_BYTES } from "@holdfast/workplace";
 import { expect, test } from "vitest";
 import { makeVolume, openVolume, type Volume } from "../src/index.ts";
 
@@ -149,6 +149,7 @@ test("a wait can be cancelled, and leaves nothing behind", async () => {
 });
 
 test("a member that was evicted while it stood still is told by onLost, once; every call fails from then on", async () => {
+  keepDefaultTimes();
   const url = await place.volume("lost.hf");
   const { rid: server } = await (await place.member(url, ["--name", "server"])).started;
   const lost: Error[] = [];

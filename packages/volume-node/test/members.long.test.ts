@@ -5,7 +5,7 @@ import { once } from "node:events";
 import { existsSync } from "node:fs";
 import { createServer, connect } from "node:net";
 import { setTimeout } from "node:timers/promises";
-import { errorOf, MemberProcess, useWorkplace } from "@holdfast/workplace";
+import { errorOf, keepDefaultTimes, MemberProcess, useWorkplace } from "@holdfast/workplace";
 import { expect, test } from "vitest";
 import { connectToMember } from "../src/index.ts";
 
@@ -46,6 +46,7 @@ test("a member that was killed leaves its socket; the next command removes it an
 });
 
 test("a frozen member is passed over by the next command, evicted, and ends with exit code 5 when it wakes up", async () => {
+  keepDefaultTimes();
   const url = await place.volume("frozen.hf");
   const frozen = await place.member(url);
   await place.succeed(["put", url, "key", "value"]);
@@ -63,6 +64,7 @@ test("a frozen member is passed over by the next command, evicted, and ends with
 });
 
 test("a member that stands still for a second, as on a busy host, answers afterwards", async () => {
+  keepDefaultTimes();
   const url = await place.volume("busy.hf");
   const member = await place.member(url);
   const access = await connectToMember(url, (await member.started).socket);
@@ -156,6 +158,7 @@ test("without enough voters a command gives up after --wait, with exit code 4, a
 });
 
 test("garbage to the server's port is cut off, and members go on", async () => {
+  keepDefaultTimes();
   const url = await place.volume("garbage.hf");
   const member = await place.member(url);
   const opened: { readonly address: string } = JSON.parse(await member.logged("server.opened"));

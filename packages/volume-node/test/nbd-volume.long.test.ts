@@ -6,9 +6,12 @@ import { once } from "node:events";
 import { copyFile, rm, truncate, writeFile } from "node:fs/promises";
 import { connect } from "node:net";
 import { type Child, start } from "@holdfast/processes";
-import { errorOf, useWorkplace, VOLUME_BYTES } from "@holdfast/workplace";
+import { errorOf, useDefaultTimes, useWorkplace, VOLUME_BYTES } from "@holdfast/workplace";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { openVolume } from "../src/index.ts";
+
+// Behind NBD, the others wait until the times of a killed member expire.
+useDefaultTimes();
 
 const isInstalled = spawnSync("nbdkit", ["--version"]).status === 0;
 const why = isInstalled ? "" : " (skipped: nbdkit not found, apt-get install nbdkit)";

@@ -3,6 +3,7 @@ export { HOLDFAST } from "./installed-module.ts";
 export { needPrograms } from "./need-programs.ts";
 export { newFolder } from "./new-folder.ts";
 export { type Launch, Program } from "./program.ts";
+export { keepDefaultTimes, useDefaultTimes } from "./times.ts";
 export { unpackFixture } from "./unpack-fixture.ts";
 export { withoutProgress } from "./without-progress.ts";
 export {

@@ -3,6 +3,7 @@ import { createInterface } from "node:readline";
 import { type Ending, start } from "@holdfast/processes";
 import { onTestFinished } from "vitest";
 import { HOLDFAST } from "./installed-module.ts";
+import { openWithTimes, timeOptions } from "./times.ts";
 
 /** How a {@link Program} starts. */
 export interface Launch {
@@ -17,7 +18,7 @@ export interface Launch {
 
 const NODE = [process.execPath, "--input-type=module", "-e"];
 
-/** A program in a process of its own. Its text sees `open`, `folder` and `HOLDFAST`, the URL of the module. */
+/** A program in a process of its own. Its text sees `open` with the times of the test, `folder` and `HOLDFAST`, the URL of the module. */
 export class Program {
   readonly child: ChildProcess;
   readonly #lines: AsyncIterator<string>;
@@ -30,7 +31,9 @@ export class Program {
   ) {
     const source = `const HOLDFAST = ${JSON.stringify(module)}; const folder = ${JSON.stringify(folder)};
       ${before}
-      const { open } = await import(HOLDFAST);
+      const { open: openAsGiven } = await import(HOLDFAST);
+      const open = (location, options) =>
+        (${String(openWithTimes)})((timed) => openAsGiven(location, timed), options, ${JSON.stringify(timeOptions())});
       ${text}`;
     const child = start([...command, source, folder], {
       env: { ...process.env, ...env },

@@ -13,6 +13,7 @@ import { type Child, start, type StartOptions, Transcript } from "@holdfast/proc
 import { afterAll, beforeAll, beforeEach, expect, inject } from "vitest";
 import { HOLDFAST } from "./installed-module.ts";
 import { type Result, runInReusedProcess } from "./reused-process.ts";
+import { timeArguments } from "./times.ts";
 import { withoutProgress } from "./without-progress.ts";
 
 export type { Result };
@@ -129,13 +130,14 @@ export class Workplace {
     return execFileSync(process.execPath, [COMMAND, ...args], { ...this.#surroundings, encoding: "utf8" });
   }
 
-  /** Starts `holdfast run` and resolves once it is a member. */
+  /** Starts `holdfast run` with the times of the test, and resolves once it is a member. */
   async member(
     url: string,
     args: readonly string[] = [],
     settings: RunSettings = {},
   ): Promise<MemberProcess> {
-    const child = this.spawn(["run", url, "--json", ...args], settings);
+    const times = args.includes("--timing") ? [] : timeArguments();
+    const child = this.spawn(["run", url, "--json", ...times, ...args], settings);
     child.stdin?.end();
     const member = new MemberProcess(child);
     await member.started;

@@ -8,15 +8,10 @@ import { SILENT_LOGGER } from "@holdfast/environment";
 import { listenHttp } from "@holdfast/http/internal";
 import { volumePair } from "@holdfast/replication-jobs/test/volume-pair";
 import { warningsOf } from "@holdfast/volume-node/light";
+import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import { useWorkplace } from "@holdfast/workplace";
 import { expect, onTestFinished, test } from "vitest";
-import {
-  createStatusHandler,
-  directoryOrigin,
-  makeVolume,
-  openVolume,
-  type Volume,
-} from "../../src/index.ts";
+import { createStatusHandler, directoryOrigin, makeVolume, type Volume } from "../../src/index.ts";
 
 type Ask = (path: string, options?: RequestOptions) => Promise<[status: number, text: string]>;
 
@@ -43,8 +38,8 @@ async function serve(...args: Parameters<typeof createStatusHandler>): Promise<A
 async function twoMembers(): Promise<{ url: string; server: Volume; other: Volume }> {
   const url = `memory:${randomUUID()}?size=32M`;
   await makeVolume(url);
-  const server = await openVolume(url, { name: 'a"b\\c\nd' });
-  const other = await openVolume(url, { name: "other", listen: false });
+  const server = await openPatientVolume(url, { name: 'a"b\\c\nd' });
+  const other = await openPatientVolume(url, { name: "other", listen: false });
   onTestFinished(() => other.close().then(() => server.close()));
   return { url, server, other };
 }
@@ -152,7 +147,7 @@ test("without a server a member is healthy but not ready, gives no old figures, 
     expect.stringMatching(/^holdfast_up\{volume="\w+"\} 0$/),
   ]);
 
-  const next = await openVolume(url, { name: "next" });
+  const next = await openPatientVolume(url, { name: "next" });
   onTestFinished(() => next.close());
   await expect.poll(() => ask("/readyz"), PATIENT).toEqual([200, "ok\n"]);
   expect((await other.overview()).elections).toMatchObject([{ server: "next" }, {}]);

@@ -4,6 +4,7 @@ import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { bundleProgram } from "@holdfast/dev";
 import { newFolder, Program } from "@holdfast/workplace";
+import { timeOptions } from "@holdfast/workplace/times";
 import { afterAll, beforeAll, expect, inject, test } from "vitest";
 
 let project: string;
@@ -44,7 +45,7 @@ test("a process with two bundles appears once in the status, although each has a
   const folder = await newFolder();
   const program = new Program(
     folder,
-    `const options = () => ({ volume: { log: { debug() {}, info() {}, warn() {}, error() {} } } });
+    `const options = () => ({ volume: { ...${JSON.stringify(timeOptions())}, log: { debug() {}, info() {}, warn() {}, error() {} } } });
     const other = await import(${JSON.stringify(await bundleBeside(folder, "other.mjs"))});
     const handles = [await open(folder, options()), await other.open(folder, options())];
     for (const db of handles) await db.increment("visits");

@@ -1,10 +1,11 @@
 /* Commands on a database that `open` has made. */
 import { mkdir, readdir, stat, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { openHere } from "@holdfast/database/test/stage";
+import { openHere, openPatiently } from "@holdfast/database/test/stage";
+import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import { errorOf, newFolder, useWorkplace } from "@holdfast/workplace";
 import { expect, onTestFinished, test } from "vitest";
-import { open, type OpenOptions, openVolume } from "../../src/index.ts";
+import { open, type OpenOptions } from "../../src/index.ts";
 
 const MIB = 2 ** 20;
 const LONG = "x".repeat(3 * MIB);
@@ -13,7 +14,7 @@ const place = useWorkplace();
 
 async function closedDatabase(options?: OpenOptions): Promise<{ folder: string; path: string }> {
   const folder = await newFolder();
-  await (await open(folder, options)).close();
+  await (await openPatiently(folder, options)).close();
   return { folder, path: join(folder, "volume.hf") };
 }
 
@@ -86,9 +87,9 @@ test("commands do not grow a database beyond the maxSizeBytes that a program gav
 
   for (const { stderr } of refused) expect(stderr).toMatch(/maxSizeBytes is 16 MiB.*volume\.hf\.max-size/);
   expect((await stat(path)).size).toBe(16 * MIB);
-  await (await open(folder, { maxSizeBytes: 64 * MIB })).close();
+  await (await openPatiently(folder, { maxSizeBytes: 64 * MIB })).close();
   await place.succeed(["put", folder, "film", "-"], { input: LONG });
-  await (await open(folder, { maxSizeBytes: Infinity })).close();
+  await (await openPatiently(folder, { maxSizeBytes: Infinity })).close();
   expect(await readdir(folder)).not.toContain("volume.hf.max-size");
 });
 
@@ -97,7 +98,7 @@ test("a record of maxSizeBytes that holds no number stops a command's write, and
   await writeFile(`${path}.max-size`, "plenty");
 
   const refused = await place.run(["put", folder, "ada", "1815", "--json"]);
-  await (await open(folder, { maxSizeBytes: 16 * MIB })).close();
+  await (await openPatiently(folder, { maxSizeBytes: 16 * MIB })).close();
 
   expect(errorOf(refused).code).toBe("ERR_HOLDFAST_FILE");
   await place.succeed(["put", folder, "ada", "1815"]);
@@ -112,7 +113,7 @@ test(
     await place.succeed(["incr", folder, "visits"]);
     const fill = async (): Promise<never> => {
       for (;;) {
-        const volume = await openVolume(path);
+        const volume = await openPatientVolume(path);
         onTestFinished(() => volume.close());
       }
     };

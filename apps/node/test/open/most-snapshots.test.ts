@@ -2,9 +2,10 @@
 import { join } from "node:path";
 import { all, openHere } from "@holdfast/database/test/stage";
 import { BOOKMARKS_MAX, HOLDS_MAX, SNAPSHOTS_MAX } from "@holdfast/item-store/internal";
+import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import { newFolder } from "@holdfast/workplace";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { type Dataset, open, openVolume, type Volume } from "../../src/index.ts";
+import { type Dataset, open, type Volume } from "../../src/index.ts";
 import { runHere } from "../run-here.ts";
 
 const LIMIT = { code: "ERR_HOLDFAST_SNAPSHOT_LIMIT" };
@@ -12,7 +13,7 @@ const namesUpTo = (count: number): readonly string[] =>
   Array.from({ length: count }, (_, index) => `n${index}`);
 
 async function withMain<T>(folder: string, use: (main: Dataset, volume: Volume) => Promise<T>): Promise<T> {
-  await using volume = await openVolume(join(folder, "volume.hf"));
+  await using volume = await openPatientVolume(join(folder, "volume.hf"));
   return await use(await volume.dataset(), volume);
 }
 

@@ -2,9 +2,12 @@
 import { copyFile, mkdir } from "node:fs/promises";
 import { join } from "node:path";
 import { openHere } from "@holdfast/database/test/stage";
-import { type Launch, newFolder, Program, unpackFixture } from "@holdfast/workplace";
+import { type Launch, newFolder, Program, unpackFixture, useDefaultTimes } from "@holdfast/workplace";
 import { expect, test } from "vitest";
 import { open, openVolume } from "../../src/index.ts";
+
+// A process that cannot talk to the former members waits until their times have expired.
+useDefaultTimes();
 
 const HOOK = new URL("next-release.mjs", import.meta.url).href;
 

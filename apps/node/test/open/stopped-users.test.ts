@@ -5,10 +5,13 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { currentHost } from "@holdfast/host";
 import { start } from "@holdfast/processes";
-import { HOLDFAST, newFolder, Program } from "@holdfast/workplace";
+import { HOLDFAST, newFolder, Program, useDefaultTimes } from "@holdfast/workplace";
 import { expect, test } from "vitest";
 import { makeVolume, open, openVolume } from "../../src/index.ts";
 import { runHere } from "../run-here.ts";
+
+// The tests pause processes until the others give them up.
+useDefaultTimes();
 
 const CONTAINER = ["--map-root-user", "--kill-child", "--pid", "--net", "--fork", "--mount-proc"];
 const MAY_UNSHARE = spawnSync("unshare", [...CONTAINER, "true"]).status === 0;

@@ -12,7 +12,7 @@ import {
   volumeOfFile,
   wireTo,
 } from "@holdfast/volume-node/test/remote/stage";
-import { useWorkplace } from "@holdfast/workplace";
+import { keepDefaultTimes, useWorkplace } from "@holdfast/workplace";
 import { expect, onTestFinished, test } from "vitest";
 import {
   type ConnectOptions,
@@ -124,6 +124,7 @@ test("a client whose lease ran out while it was cut off takes its lock again", a
 });
 
 test("a paused member that is not evicted for long does not stop the client, which is told again when its items have ended", async () => {
+  keepDefaultTimes();
   const [path, file] = [await place.volume("v.hf"), place.path("clients.yaml")];
   await runHere(["client", "add", file, "app", "--write", "main"]);
   const key = await readFile(place.path("app.key"), "utf8");

@@ -1,5 +1,5 @@
 import { chown, readFile, stat, writeFile } from "node:fs/promises";
-import { errorOf, useWorkplace } from "@holdfast/workplace";
+import { errorOf, keepDefaultTimes, useWorkplace } from "@holdfast/workplace";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { connect, openVolume } from "../../src/index.ts";
 import { runHere } from "../run-here.ts";
@@ -7,6 +7,7 @@ import { runHere } from "../run-here.ts";
 const place = useWorkplace();
 
 test("commands work with --connect within the rights of their key, until it is revoked; a killed member frees no lock", async () => {
+  keepDefaultTimes();
   const [url, file] = [await place.volume("v.hf"), place.path("clients.yaml")];
   await runHere(["client", "add", file, "shop", "--write", "main", "--write", "store:*", "--read", "prices"]);
   await runHere(["client", "add", file, "jobs", "--write", "lock:*"]);

@@ -4,8 +4,8 @@ import { createCache } from "cache-manager";
 import { Keyv, type KeyvOptions } from "keyv";
 import * as vitest from "vitest";
 import DefaultStore, { createKeyv, KeyvHoldfast } from "../../src/adapters/keyv.ts";
-import { type Database, open } from "../../src/index.ts";
-import { all, evictable, openHere } from "../stage.ts";
+import type { Database } from "../../src/index.ts";
+import { all, evictable, openHere, openPatiently } from "../stage.ts";
 import { closedLater, imported } from "./stage.ts";
 
 const { afterAll, beforeAll, describe, expect, test } = vitest;
@@ -15,7 +15,7 @@ const MIB = 2 ** 20;
 // Some of its entries live for 200 ms, which a busy machine may miss.
 describe("the suite of Keyv", { retry: 10 }, () => {
   let db: Database;
-  beforeAll(async () => void (db = await open(":memory:")));
+  beforeAll(async () => void (db = await openPatiently(":memory:")));
   afterAll(() => db.close());
 
   describe("with the store", () => keyvTestSuite(vitest, Keyv, () => new KeyvHoldfast(db)));

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { openVolume } from "@holdfast/volume-node";
+import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import { newFolder, Program } from "@holdfast/workplace";
 import { describe, expect, test } from "vitest";
 import { HoldfastStore } from "../../src/adapters/express-rate-limit.ts";
@@ -40,7 +40,7 @@ describe("the source of an adapter", () => {
   test("is checked by the constructor", async () => {
     const folder = await newFolder();
     await (await open(folder)).close();
-    const volume = closedLater(await openVolume(join(folder, "volume.hf")));
+    const volume = closedLater(await openPatientVolume(join(folder, "volume.hf")));
     const make =
       (...given: readonly unknown[]) =>
       (): unknown =>

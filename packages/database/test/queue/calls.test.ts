@@ -3,8 +3,8 @@ import { once } from "node:events";
 import { deferred } from "@holdfast/environment";
 import { newFolder } from "@holdfast/workplace";
 import { describe, expect, test } from "vitest";
-import { type Job, open, type QueueTransaction } from "../../src/index.ts";
-import { openHere } from "../stage.ts";
+import type { Job, QueueTransaction } from "../../src/index.ts";
+import { openHere, openPatiently } from "../stage.ts";
 import { drained, NO_JOBS, queueIn, until } from "./stage.ts";
 
 const HOUR_MS = 3_600_000;
@@ -288,7 +288,7 @@ describe("workers", () => {
   test("a database that closes without waiting aborts the signals of its jobs", async () => {
     const folder = await newFolder();
     await openHere(folder);
-    const db = await open(folder);
+    const db = await openPatiently(folder);
     const mail = await db.queue("mail");
     await mail.add(1);
     const started = deferred<Job>();

@@ -3,11 +3,14 @@ import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { deferred } from "@holdfast/environment";
-import { HOLDFAST, newFolder, Program } from "@holdfast/workplace";
+import { SeededRandom } from "@holdfast/memory-ports";
+import { HOLDFAST, keepDefaultTimes, newFolder, Program } from "@holdfast/workplace";
 import { expect, onTestFinished, test } from "vitest";
 import type { Job } from "../../src/index.ts";
 import { evictable } from "../stage.ts";
 import { drained, NO_JOBS, queueIn, until } from "./stage.ts";
+
+const SEED = Number(process.env["SEED"] ?? 1);
 
 const CONTAINER = ["--map-root-user", "--net", "--pid", "--mount-proc", "--kill-child"];
 
@@ -114,6 +117,7 @@ test(
   "a job that computes until its process is evicted runs once, and other jobs go on meanwhile",
   { tags: "long" },
   async () => {
+    keepDefaultTimes();
     const folder = await newFolder();
     const busy = program(
       folder,
@@ -162,6 +166,7 @@ test(
   "a worker that is stopped for longer than its lease loses its job, and its late outcome is ignored",
   { tags: "long" },
   async () => {
+    keepDefaultTimes();
     const folder = await newFolder();
     const { mail } = await queueIn(folder);
     await mail.add(0);
@@ -271,6 +276,7 @@ test.each([
   "jobs that block %s, each for less than the lease and together for more, run once",
   { tags: "long" },
   async (_when, before, after) => {
+    keepDefaultTimes();
     const folder = await newFolder();
     const { mail } = await queueIn(folder);
     await Promise.all(Array.from({ length: 24 }, (_, index) => mail.add(index)));
@@ -291,6 +297,7 @@ test.each([
 );
 
 test("no handler begins for a job that its worker has lost while it computed", { tags: "long" }, async () => {
+  keepDefaultTimes();
   const folder = await newFolder();
   const { mail } = await queueIn(folder);
   await Promise.all(["first", "second", "third"].map((id) => mail.add(0, { id, attempts: 5 })));
@@ -335,14 +342,18 @@ test("a worker keeps its process alive until it is closed", { tags: "long" }, as
 });
 
 test(
-  "each acknowledged job ends once while workers and the server are killed and paused",
+  `each acknowledged job ends once while workers and the server are killed and paused (seed ${SEED})`,
   { tags: "long" },
   async () => {
+    const random = new SeededRandom(SEED);
+    keepDefaultTimes();
     const folder = await newFolder();
     const text = `
+    const workMs = ${JSON.stringify(Array.from({ length: 100 }, () => random.u32() % 30))};
+    let startsCount = 0;
     const worker = mail.work(async ({ id, attempt }) => {
       note("start " + id + " " + attempt + " " + process.pid);
-      await sleep(Math.random() * 30);
+      await sleep(workMs[startsCount++ % workMs.length]);
       note("end " + id);
     }, { concurrency: 4, leaseMs: 1e9 });
     for (let count = 0; !existsSync(folder + ".go"); count += 1) {

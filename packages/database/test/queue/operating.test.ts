@@ -1,7 +1,7 @@
 /* Queues in the command, the status, the page and the metrics. */
 import { join } from "node:path";
 import { prometheusText, statusPage } from "@holdfast/http/internal";
-import { openVolume } from "@holdfast/volume-node";
+import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import { errorOf, newFolder, Program, useWorkplace } from "@holdfast/workplace";
 import { expect, onTestFinished, test } from "vitest";
 import type { Database, Queue } from "../../src/index.ts";
@@ -87,7 +87,7 @@ test.each([
 
 test("status, page and metrics have the failed jobs and the age of the oldest waiting one", async () => {
   const { folder, db } = await troubled();
-  const volume = await openVolume(join(folder, "volume.hf"));
+  const volume = await openPatientVolume(join(folder, "volume.hf"));
   onTestFinished(() => volume.close());
   await until(async () => (await volume.overview()).holdings !== undefined);
 

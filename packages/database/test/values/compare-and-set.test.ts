@@ -2,7 +2,7 @@
 import { join } from "node:path";
 import { deserialize, serialize } from "node:v8";
 import type { Codec } from "@holdfast/item-store";
-import { openVolume } from "@holdfast/volume-node";
+import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import { clientOf, serve } from "@holdfast/volume-node/test/remote/stage";
 import { newFolder, useWorkplace } from "@holdfast/workplace";
 import { describe, expect, test } from "vitest";
@@ -137,7 +137,7 @@ test("instances that differ only in private fields never match", async () => {
 test("in views of openVolume and of a client, exactly one of many callers succeeds", async () => {
   const folder = await newFolder();
   await openHere(folder);
-  await using volume = await openVolume(join(folder, "volume.hf"));
+  await using volume = await openPatientVolume(join(folder, "volume.hf"));
   const [local, remote] = [await volume.dataset(), await (await clientOf([await serve(volume)])).dataset()];
 
   for (const items of [local.as("json"), remote.as("json")])

@@ -4,8 +4,11 @@
 import { mkdir, readdir, utimes, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { isOnLocalDisk } from "@holdfast/block-device/internal";
-import { type RunSettings, useWorkplace } from "@holdfast/workplace";
+import { type RunSettings, useDefaultTimes, useWorkplace } from "@holdfast/workplace";
 import { expect, test } from "vitest";
+
+// Where a death cannot be seen, the others wait until the times of the dead member expire.
+useDefaultTimes();
 
 const place = useWorkplace();
 

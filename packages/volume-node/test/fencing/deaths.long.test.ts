@@ -4,9 +4,12 @@
 import { execFileSync, spawnSync } from "node:child_process";
 import { copyFile, mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { type RunSettings, useWorkplace } from "@holdfast/workplace";
+import { type RunSettings, useDefaultTimes, useWorkplace } from "@holdfast/workplace";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { openVolume } from "../../src/index.ts";
+
+// Where a death cannot be seen, the others wait until the times of the dead member expire.
+useDefaultTimes();
 
 const place = useWorkplace();
 

@@ -4,8 +4,11 @@
 import { chmod, readFile, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { type Child, start, Transcript } from "@holdfast/processes";
-import { digestOf, errorOf, useWorkplace } from "@holdfast/workplace";
+import { digestOf, errorOf, useDefaultTimes, useWorkplace } from "@holdfast/workplace";
 import { expect, inject, test, vi } from "vitest";
+
+// Where a death cannot be seen, the others wait until the times of the dead member expire.
+useDefaultTimes();
 
 const place = useWorkplace();
 

@@ -4,8 +4,11 @@
 import { openBlockDevice, createVolumeFile } from "@holdfast/block-device";
 import { formatVolume } from "@holdfast/member";
 import { nodeRandom } from "@holdfast/platform-node";
-import { errorOf, useWorkplace, withGrowingWait } from "@holdfast/workplace";
+import { errorOf, useDefaultTimes, useWorkplace, withGrowingWait } from "@holdfast/workplace";
 import { expect, test } from "vitest";
+
+// The tests pause servers until the others give them up.
+useDefaultTimes();
 
 const place = useWorkplace();
 

@@ -3,9 +3,12 @@
  */
 import { execFileSync, spawnSync } from "node:child_process";
 import { copyFile, link, mkdir, rename, symlink, unlink } from "node:fs/promises";
-import { useWorkplace } from "@holdfast/workplace";
+import { useDefaultTimes, useWorkplace } from "@holdfast/workplace";
 import { expect, test, vi } from "vitest";
 import { openVolume, type Volume } from "../../src/index.ts";
+
+// The copy of a volume in use opens when the times of its recorded members have expired.
+useDefaultTimes();
 
 const place = useWorkplace();
 

@@ -8,7 +8,8 @@ import {
 } from "@opentelemetry/sdk-metrics";
 import { InMemorySpanExporter, NodeTracerProvider, SimpleSpanProcessor } from "@opentelemetry/sdk-trace-node";
 import { expect, onTestFinished, test } from "vitest";
-import { makeVolume, openVolume } from "../../src/index.ts";
+import { makeVolume } from "../../src/index.ts";
+import { openPatientVolume } from "../patient-volume.ts";
 
 test("a program with OpenTelemetry gets each call below its caller's span, and metrics, unless it declines", async () => {
   const spans = new InMemorySpanExporter();
@@ -24,7 +25,10 @@ test("a program with OpenTelemetry gets each call below its caller's span, and m
   });
   const url = `memory:${randomUUID()}?size=32M`;
   await makeVolume(url, { label: "shop" });
-  const [volume, declining] = [await openVolume(url), await openVolume(url, { usesTelemetry: false })];
+  const [volume, declining] = [
+    await openPatientVolume(url),
+    await openPatientVolume(url, { usesTelemetry: false }),
+  ];
   onTestFinished(() => declining.close().then(() => volume.close()));
   const items = await volume.dataset();
   const within = (work: () => Promise<unknown>): Promise<string> =>

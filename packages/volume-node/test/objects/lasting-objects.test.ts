@@ -1,14 +1,15 @@
 import { randomBytes } from "node:crypto";
 import { removeMemoryDevice } from "@holdfast/block-device";
 import { expect, onTestFinished, test } from "vitest";
-import { makeVolume, openVolume } from "../../src/index.ts";
+import { makeVolume } from "../../src/index.ts";
 import { openLastingObjects } from "../../src/objects/lasting-objects.ts";
+import { openPatientVolume } from "../patient-volume.ts";
 
 const URL = "memory:lasting-objects?size=64M";
 
 test("a stream goes on after an eviction, and never with another version", async () => {
   await makeVolume(URL);
-  const server = await openVolume(URL);
+  const server = await openPatientVolume(URL);
   const lasting = await openLastingObjects(URL, { listen: false });
   onTestFinished(async () => {
     await lasting.close();

@@ -2,7 +2,8 @@ import { resolve } from "node:path";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { removeMemoryDevice } from "@holdfast/block-device";
 import { originSuite, settleByWaiting } from "@holdfast/conformance";
-import { makeVolume, openOrigin, openVolume, type Volume, volumeOrigin } from "../../src/index.ts";
+import { makeVolume, openOrigin, type Volume, volumeOrigin } from "../../src/index.ts";
+import { openPatientVolume } from "../patient-volume.ts";
 
 const URL = "memory:volume-origin?size=64M";
 const { signal } = new AbortController();
@@ -10,7 +11,7 @@ let volume: Volume;
 
 beforeAll(async () => {
   await makeVolume(URL);
-  volume = await openVolume(URL);
+  volume = await openPatientVolume(URL);
 });
 
 afterAll(async () => {

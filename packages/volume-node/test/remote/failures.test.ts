@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { LEAVING_MS, RESUME_MS } from "@holdfast/remote/internal";
 import { expect, test } from "vitest";
-import { openVolume } from "../../src/index.ts";
+import { openPatientVolume } from "../patient-volume.ts";
 import { all, clientOf, codeOf, givenTime, PATIENTLY, serve, volumeOfFile, wireTo } from "./stage.ts";
 
 const { url, volume } = await volumeOfFile("remote-failures");
@@ -63,7 +63,7 @@ test("a member that stops in order fails no write", () =>
   }));
 
 test("a lock, a watch, a transaction and a download go on through the next member", async () => {
-  const member = await openVolume(url, { listen: false, pollMaxUs: 0 });
+  const member = await openPatientVolume(url, { listen: false, pollMaxUs: 0 });
   const client = await clientOf([await serve(member), await serve(volume)], { lockLeaseMs: 60_000 });
   const [main, store, lock] = [
     await client.dataset(),

@@ -7,7 +7,8 @@ import type { AllowedClient, ClientService, ConnectOptions, RemoteVolume } from 
 import { introduce, keyedRoute, Link, parseClientKey } from "@holdfast/remote/internal";
 import { afterAll, onTestFinished } from "vitest";
 import { clientPorts } from "../../src/access/client-ports.ts";
-import { connect, makeClientKey, makeVolume, openVolume, type Volume } from "../../src/index.ts";
+import { connect, makeClientKey, makeVolume, type Volume } from "../../src/index.ts";
+import { openPatientVolume } from "../patient-volume.ts";
 
 export const KEY: string = makeClientKey("app");
 export const EVERYTHING: AllowedClient = { key: KEY, write: ["*", "store:*", "lock:*"] };
@@ -18,7 +19,7 @@ const ATTEMPTS_MAX = 5;
 export async function volumeOfFile(name: string, size = "256M"): Promise<{ url: string; volume: Volume }> {
   const url = `memory:${name}?size=${size}`;
   await makeVolume(url);
-  const volume = await openVolume(url, { pollMaxUs: 0 });
+  const volume = await openPatientVolume(url, { pollMaxUs: 0 });
   afterAll(async () => {
     await volume.close();
     removeMemoryDevice(name);

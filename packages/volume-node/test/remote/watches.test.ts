@@ -2,7 +2,7 @@ import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { WATCHES_MAX } from "@holdfast/remote/internal";
 import { expect, onTestFinished, test } from "vitest";
-import { openVolume } from "../../src/index.ts";
+import { openPatientVolume } from "../patient-volume.ts";
 import { writeUntilTrimmed } from "../trimmed-log.ts";
 import { clientOf, codeOf, PATIENTLY, serve, volumeOfFile, wireTo } from "./stage.ts";
 
@@ -18,7 +18,7 @@ function times<T>(count: number, make: (index: number) => T): T[] {
 
 test.each(["stops", "dies"])("the watch of a quiet prefix goes on when its member %s", async (fate) => {
   const items = await volume.createDataset(fate);
-  const member = await openVolume(url, { listen: false, pollMaxUs: 0 });
+  const member = await openPatientVolume(url, { listen: false, pollMaxUs: 0 });
   onTestFinished(() => member.close());
   const first = await serve(member);
   const wire = await wireTo(first);

@@ -5,7 +5,7 @@ import { once } from "node:events";
 import { Worker } from "node:worker_threads";
 import { useWorkplace } from "@holdfast/workplace";
 import { expect, test } from "vitest";
-import { openVolume } from "../../src/index.ts";
+import { openPatientVolume } from "../patient-volume.ts";
 
 const place = useWorkplace();
 
@@ -14,7 +14,7 @@ test("members in worker threads work; one that is terminated in the middle of wr
   const program = new URL("thread-member.mjs", import.meta.url);
   const workers = ["a", "b"].map((name) => new Worker(program, { workerData: { url, name } }));
   await Promise.all(workers.map((worker) => once(worker, "message")));
-  const volume = await openVolume(url, { name: "main" });
+  const volume = await openPatientVolume(url, { name: "main" });
   expect((await volume.status()).members.map(({ name }) => name).toSorted()).toEqual(["a", "b", "main"]);
 
   await Promise.all(workers.map((worker) => worker.terminate()));

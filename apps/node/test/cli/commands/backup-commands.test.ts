@@ -3,9 +3,10 @@ import { createReadStream, existsSync } from "node:fs";
 import { mkdir, readdir, readFile, stat, writeFile } from "node:fs/promises";
 import { gzipSync } from "node:zlib";
 import { writeWholeFile } from "@holdfast/volume-node/light";
+import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import { useWorkplace } from "@holdfast/workplace";
 import { beforeAll, expect, test, vi } from "vitest";
-import { makeVolume, openVolume, restoreVolume, verifyBackup } from "../../../src/index.ts";
+import { makeVolume, restoreVolume, verifyBackup } from "../../../src/index.ts";
 
 const place = useWorkplace();
 let backup: Buffer;
@@ -42,7 +43,7 @@ test("a restore makes a missing volume, and replaces one only when forced and th
 
 test("a forced restore that cannot fit leaves the volume as it is", async () => {
   await place.volume("large.hf");
-  const volume = await openVolume(place.path("large.hf"));
+  const volume = await openPatientVolume(place.path("large.hf"));
   await (await volume.objects("files")).put("zeros", new Uint8Array(17 << 20));
   await writeFile(place.path("large.backup"), volume.backup());
   await volume.close();
@@ -62,7 +63,7 @@ test("an empty volume takes a restore, and keeps its size", async () => {
 
 test("the backup of a full volume fits the file that its restore makes", async () => {
   await makeVolume(place.path("full.hf"), { sizeBytes: 16n << 20n });
-  const volume = await openVolume(place.path("full.hf"));
+  const volume = await openPatientVolume(place.path("full.hf"));
   try {
     const main = await volume.dataset();
     await expect(async () => {
@@ -80,7 +81,7 @@ test("the backup of a full volume fits the file that its restore makes", async (
 test("a backup into a pipe warns of the snapshots that stay behind", async () => {
   await place.succeed(["mkfs", "past.hf", "--size", "16M"]);
   {
-    await using volume = await openVolume(place.path("past.hf"));
+    await using volume = await openPatientVolume(place.path("past.hf"));
     await (await volume.dataset()).snapshot("monday");
   }
 

@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { appendFile, mkdir, readdir, readFile, stat, symlink, writeFile } from "node:fs/promises";
 import { Readable } from "node:stream";
 import { buffer } from "node:stream/consumers";
-import { errorOf, MemberProcess, useWorkplace } from "@holdfast/workplace";
+import { errorOf, keepDefaultTimes, MemberProcess, useWorkplace } from "@holdfast/workplace";
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from "vitest";
 import { withByteProgress } from "../../../src/cli/output/byte-progress.ts";
 import { openInput } from "../../../src/cli/input/object-input.ts";
@@ -188,6 +188,7 @@ test("serve tells its address, keeps its port, and ends in order", async () => {
 });
 
 test("a put that loses its server gives up after --wait, also when it leaves", async () => {
+  keepDefaultTimes();
   const pair = place.path("pair.hf");
   await runHere(["mkfs", pair, "--size", "32M", "--votes", "2"]);
   const voters = await Promise.all([place.member(pair), place.member(pair)]);

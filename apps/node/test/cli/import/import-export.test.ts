@@ -1,9 +1,10 @@
 import { once } from "node:events";
 import { readFile, writeFile } from "node:fs/promises";
 import { gzipSync } from "node:zlib";
+import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import { errorOf, useWorkplace } from "@holdfast/workplace";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type Access, connectToMember, openVolume } from "../../../src/index.ts";
+import { type Access, connectToMember } from "../../../src/index.ts";
 
 const place = useWorkplace();
 let url = "";
@@ -298,7 +299,7 @@ test("what is exported and imported again is the same, binary keys and values to
 });
 
 test("an export leaves ephemeral items out", async () => {
-  const volume = await openVolume(url);
+  const volume = await openPatientVolume(url);
   try {
     await (
       await volume.createDataset("living")

@@ -1,9 +1,9 @@
 import { spawnSync } from "node:child_process";
 import { chmod, chown, mkdir, readFile } from "node:fs/promises";
 import { whyNoMounts } from "@holdfast/fuse";
+import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import { errorOf, MemberProcess, type RunSettings, useWorkplace } from "@holdfast/workplace";
 import { beforeAll, beforeEach, describe, expect, onTestFinished, test } from "vitest";
-import { openVolume } from "../../../src/index.ts";
 
 const NOBODY = 65_534;
 const workplace = useWorkplace();
@@ -23,7 +23,7 @@ async function startMount(url: string, settings: RunSettings = {}): Promise<Memb
 
 test("a mount shows a store, outlasts a SIGKILL of its serving process, and ends on SIGHUP", async () => {
   const url = await workplace.volume("mounted.hf");
-  const volume = await openVolume(url);
+  const volume = await openPatientVolume(url);
   onTestFinished(() => volume.close());
   const store = await volume.objects("models", { limitBytes: 16 << 20 });
   await store.put("llama/weights", "0123456789\n".repeat(100_000));
@@ -92,7 +92,7 @@ describe("in a mount namespace with its own /dev", () => {
     });
     skip(tools.status !== 0, "an ordinary user cannot run fusermount or this Node.js");
     const url = await workplace.volume("user.hf");
-    const volume = await openVolume(url);
+    const volume = await openPatientVolume(url);
     await (await volume.objects("models")).put("a", "mine");
     await volume.close();
     await chmod(workplace.directory, 0o755);

@@ -1,9 +1,10 @@
 import { type Origin, OriginError, SILENT_LOGGER } from "@holdfast/environment";
 import type { FileSystem, FolderEntry } from "@holdfast/fuse";
 import type { ObjectStore } from "@holdfast/object-store";
+import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import { useWorkplace } from "@holdfast/workplace";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { openVolume, type Volume } from "../../../src/index.ts";
+import type { Volume } from "../../../src/index.ts";
 import { StoreFileSystem } from "../../../src/cli/mount/store-file-system.ts";
 
 const workplace = useWorkplace();
@@ -11,7 +12,7 @@ const { signal } = new AbortController();
 let volume: Volume;
 
 beforeAll(async () => {
-  volume = await openVolume(await workplace.volume("files.hf"));
+  volume = await openPatientVolume(await workplace.volume("files.hf"));
 });
 afterAll(() => volume.close());
 

@@ -1,9 +1,9 @@
 import { execFileSync } from "node:child_process";
 import { suggestedCommand } from "@holdfast/environment";
+import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import { useWorkplace } from "@holdfast/workplace";
 import { expect, onTestFinished, test } from "vitest";
 import { OpeningDiagnostics } from "../../../src/cli/reach/opening-diagnostics.ts";
-import { openVolume } from "../../../src/index.ts";
 
 const place = useWorkplace();
 const NAME = "a\u001B[31m\u009B2J\u202E\nforged";
@@ -14,7 +14,7 @@ const OBEYED = /[^\P{Cc}\n]|\u202E|^forged/mu;
 
 test("labels, names and paths are shown as text by every command, in errors and in JSON", async () => {
   const url = await place.volume(NAME);
-  const volume = await openVolume(url, { name: NAME });
+  const volume = await openPatientVolume(url, { name: NAME });
   onTestFinished(() => volume.close());
   await volume.lock(NAME);
 
