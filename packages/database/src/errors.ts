@@ -7,6 +7,8 @@ const PROBLEMS = {
   replaced:
     "was deleted, moved or replaced while it was open: close this handle, and open the location again",
   leveldb: "holds a LevelDB database: open another folder",
+  unfinished:
+    'holds an unfinished restore or first copy: wait for its "holdfast restore" or "holdfast replicate", or run that command again',
   unusable: "cannot be used as the folder of a database",
 } as const;
 

@@ -12,7 +12,13 @@ import {
 import { BLOCK_BYTES, checkLive, checkText, HoldfastError, wrongType } from "@holdfast/environment/internal";
 import { formatVolume, VolumeError } from "@holdfast/volume";
 import { nodeRandom } from "@holdfast/platform-node";
-import { isOfFolder, removeDraftsBeside, statOf, VOLUME_NAME } from "@holdfast/volume-node/light";
+import {
+  isOfFolder,
+  isUnfinishedFile,
+  removeDraftsBeside,
+  statOf,
+  VOLUME_NAME,
+} from "@holdfast/volume-node/light";
 import { LocationError } from "./errors.ts";
 import { type Creation, prepareFolder } from "./folder.ts";
 import { ProgramClock } from "./program-clock.ts";
@@ -77,6 +83,7 @@ async function findAt(path: string, creation: Creation): Promise<FoundVolume> {
   // The join would be too late: by then a `shrink` may have replaced the file that this process is about to open.
   if (creation.readOnly !== true) await removeDraftsBeside(url);
   const facts = await stat(url);
+  if (isFolder && !isNew && (await isUnfinishedFile(url))) throw new LocationError(path, "unfinished");
   // The driver would only say that it cannot open such a device.
   if (facts.isFile() && facts.size < BLOCK_BYTES)
     throw new VolumeError(

@@ -1,7 +1,8 @@
 /* The entry point for most programs: a database that creates itself, grows and rejoins automatically. */
-import { hasCode, optionsOf, strictOptionsOf } from "@holdfast/environment/internal";
+import { copyMarkOf, hasCode, optionsOf, strictOptionsOf } from "@holdfast/environment/internal";
 import { capPathOf, FIRST_SIZE_BYTES, recordCap, VOLUME_OPTIONS } from "@holdfast/volume-node/light";
 import { Database } from "./database.ts";
+import { LocationError } from "./errors.ts";
 import { type FoundVolume, MEMORY } from "./location.ts";
 import { MAIN, openItems } from "./open-dataset.ts";
 import { openWithRoom } from "./opening-room.ts";
@@ -67,10 +68,23 @@ async function openFound<T>(found: FoundVolume, options: OpenOptions<T>): Promis
     // An earlier handle may be at rest on a volume that was overwritten, which only a read shows.
     if (shared.lasting.now?.value.isReadOnly === true)
       await shared.lasting.repeat((volume) => volume.statfs(), signal);
+    if (!found.isNew) await refuseUnfinished(shared, signal);
     return new Database(await openItems(scope, MAIN, options));
   } catch (error) {
     // The first error is more useful than one from closing.
     await Promise.allSettled([scope.close({})]);
     throw error;
   }
+}
+
+/** Half a restore would read as a database that has lost data, and the program would create the missing datasets. */
+async function refuseUnfinished(shared: SharedVolume, signal: AbortSignal | undefined): Promise<void> {
+  const { user, isPlaceholder, isReceiving } = await shared.lasting.repeat(
+    async (volume) => await (await volume.dataset()).info({ signal }),
+    signal,
+  );
+  const mark = copyMarkOf(user);
+  const isFirstRun = mark?.isUnfinished === true && mark.wholeMs === undefined;
+  if (isFirstRun ? isPlaceholder || isReceiving : isPlaceholder && isReceiving)
+    throw new LocationError(shared.found.url, "unfinished");
 }

@@ -19,6 +19,7 @@ export * from "./errors/invariant.ts";
 export * from "./errors/out-of-space.ts";
 export * from "./errors/plain-error.ts";
 export type * from "./ports/block-extent.ts";
+export { COPY_MARK, type CopyMark, copyMarkOf } from "./ports/copy-mark.ts";
 export type * from "./ports/dataset-endpoint.ts";
 export * from "./ports/device-with.ts";
 export * from "./ports/fencing.ts";

@@ -35,6 +35,7 @@ export { fencedError, isDeviceFenced } from "./errors/device-fenced.ts";
 export { firstCause } from "./errors/holdfast-error.ts";
 export { isOutOfSpace } from "./errors/out-of-space.ts";
 export { fromPlain, type PlainError, toPlain } from "./errors/plain-error.ts";
+export { COPY_MARK, type CopyMark, copyMarkOf } from "./ports/copy-mark.ts";
 export { deviceWith } from "./ports/device-with.ts";
 export { BOOTLESS_NAMESPACE, isBootless, isTraceable, UNKNOWN_PROCESS } from "./ports/fencing.ts";
 export { VOLUME_MODE, warnOfOpenKey } from "./privacy/file-modes.ts";

@@ -4,6 +4,7 @@ export { type SpaceOptions, spaceOptionsOf } from "./space/space-reader.ts";
 export * from "./backup/backup-types.ts";
 export { readBackup } from "./backup/backup-reader.ts";
 export { VolumeCopy } from "./restoring/volume-copy.ts";
+export { formatFilled } from "./restoring/format-filled.ts";
 export { restoreBackup } from "./restoring/restore-backup.ts";
 export { VolumeEndpointError } from "./endpoint/endpoint-error.ts";
 export * from "./endpoint/endpoint-options.ts";

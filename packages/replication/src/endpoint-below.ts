@@ -43,6 +43,7 @@ class EndpointBelow implements DatasetSender, DatasetReceiver {
     this.storageId = endpoint.storageId?.bind(endpoint);
     const { volume } = endpoint;
     const copying = volume?.copying;
+    const rollBack = copying?.rollBack;
     this.volume = volume && {
       describe: (signal) => volume.describe(signal),
       create: (...call) => volume.create(...call),
@@ -59,6 +60,7 @@ class EndpointBelow implements DatasetSender, DatasetReceiver {
         stores: async (...call) => ({ ...(await copying.stores(...call)), isWhole: false }),
         putStore: (...call) => copying.putStore(...call),
         putSettings: (path, ...rest) => copying.putSettings(this.#whole(path), ...rest),
+        rollBack: rollBack && ((path, ...rest) => rollBack(this.#whole(path), ...rest)),
         receivedObjects: (paths, ...rest) =>
           copying.receivedObjects(
             paths.map((path) => this.#whole(path)),

@@ -3,6 +3,8 @@ export { checkPartial, checkVersions } from "./check-versions.ts";
 export { parseDatasetFilter } from "./dataset-filter.ts";
 export { checkDatasetMapping, type DatasetMapping, parseDatasetMapping } from "./dataset-mapping.ts";
 export { endpointBelow } from "./endpoint-below.ts";
+export { findFlaw, findTear, restorableGuids } from "./moments/check-replicas.ts";
+export { restoreWords } from "./moments/run-command.ts";
 export { type DatasetPlan, type PlanInput, planDataset } from "./plan-dataset.ts";
 export * from "./replication-error.ts";
 export * from "./replicate.ts";

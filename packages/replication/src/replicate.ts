@@ -2,7 +2,7 @@
  * Replicates all datasets of one side to another: looks at both, plans each dataset, and sends what is missing. It destroys nothing that
  * it did not make, and may be cut off at any moment: the next run goes on.
  */
-import { copyVolume, planVolume } from "./run/copy-volume.ts";
+import { beginCopy, copyVolume, planVolume } from "./run/copy-volume.ts";
 import { runDataset } from "./run/dataset-run.ts";
 import { EventFeed, type ReplicationEvent } from "./run/events.ts";
 import { type ReplicationOptions, settleOptions, type SettledOptions } from "./run/options.ts";
@@ -47,25 +47,27 @@ export function replicate(options: ReplicationOptions): ReplicationRun {
 
 async function runAll(options: SettledOptions, feed: EventFeed): Promise<ReplicationReport> {
   const startedMs = options.clock.now();
-  const [seen, omissions] = await Promise.all([survey(options), askForOmissions(options)]);
-  const context = {
+  const [first, omissions] = await Promise.all([survey(options), askForOmissions(options)]);
+  const shared = {
     options,
     feed,
-    survey: seen,
-    volumes: await surveyVolumes(options, seen),
-    places: new TargetPlaces(options, seen.targetPaths, seen.pairs),
+    volumes: await surveyVolumes(options, first),
     turns: new PriorityLimiter(options.concurrency),
     objectTurns: new PriorityLimiter(1),
     throttle: new Throttle(options.clock, options.bytesPerSecond),
   };
+  const volumeRun = shared.volumes && { ...shared, survey: first, volumes: shared.volumes };
+  const copy = volumeRun && !options.isDryRun ? await beginCopy(volumeRun) : undefined;
+  const seen = copy?.context.survey ?? first;
+  const places = new TargetPlaces(options, new Set(seen.targets.keys()), seen.pairs);
+  const context = { ...shared, survey: seen, places };
   const [ofDatasets] = await Promise.all([
     Promise.all(seen.pairs.map((pair) => runDataset(context, pair))),
     options.isDryRun ? undefined : releaseAside(options, seen.heldAside),
   ]);
   const outcomes = withOmissions(options, ofDatasets, omissions);
-  const warnings = await takeWarnings(options);
-  const volumeRun = context.volumes && { ...context, volumes: context.volumes };
-  const volume = volumeRun && !options.isDryRun ? await copyVolume(volumeRun, outcomes) : undefined;
+  const warnings = [...(seen.restore?.warnings ?? []), ...(await takeWarnings(options))];
+  const volume = copy && (await copyVolume(copy, outcomes));
   return {
     ...(warnings.length === 0 ? {} : { warnings }),
     outcomes,

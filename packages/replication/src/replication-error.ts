@@ -13,6 +13,8 @@ export type ReplicationErrorCode =
   | "ERR_HOLDFAST_REPLICATION_FORBIDDEN"
   /** The target has another object under the name of one that is to be sent. */
   | "ERR_HOLDFAST_REPLICATION_OBJECT_TAKEN"
+  /** Replicas are incomplete, or not of one moment. */
+  | "ERR_HOLDFAST_REPLICATION_MIXED"
   /** No byte moved for longer than allowed. */
   | "ERR_HOLDFAST_REPLICATION_STALLED";
 
@@ -21,6 +23,7 @@ const categories: Readonly<Record<ReplicationErrorCode, ErrorCategory>> = {
   ERR_HOLDFAST_REPLICATION_PEER: "protocol",
   ERR_HOLDFAST_REPLICATION_FORBIDDEN: "usage",
   ERR_HOLDFAST_REPLICATION_OBJECT_TAKEN: "conflict",
+  ERR_HOLDFAST_REPLICATION_MIXED: "conflict",
   ERR_HOLDFAST_REPLICATION_STALLED: "retry",
 };
 

@@ -7,3 +7,4 @@ export { shrinkFolder } from "./shrinking/shrink-folder.ts";
 export { DeputyHost } from "./threads/server/deputy-host.ts";
 export { ServerThread } from "./threads/server/server-thread.ts";
 export { deletedBlocksOf, noteRelaxed } from "./volume.ts";
+export { makerPorts } from "./maker-ports.ts";

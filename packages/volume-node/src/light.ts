@@ -48,6 +48,7 @@ export { Membership } from "./lasting/membership.ts";
 export { LastingVolume } from "./lasting/lasting-volume.ts";
 export type { Caller, Lasting, BoundHandle, Work } from "./lasting/lasting.ts";
 export { countSnapshots, LEFT_BEHIND, LEFT_BEHIND_NOTE } from "./left-behind.ts";
+export { isUnfinishedFile } from "./files/unfinished-file.ts";
 export { makeVolumeBy } from "./make-volume.ts";
 export { durabilityOf, durabilityText } from "./monitoring/durability.ts";
 export { CALL_TITLES, counted, formatLatency, formatRate, formatShare } from "./monitoring/figures.ts";

@@ -8,14 +8,13 @@ import {
   checkText,
   OWNER_MODE,
   signalOf,
-  SILENT_LOGGER,
   wrongType,
 } from "@holdfast/environment/internal";
 import { type BackupInfo, readBackup, restoreBackup } from "@holdfast/member/internal";
-import { createNodeTransport, nodePorts } from "@holdfast/platform-node";
-import { DEFAULT_LISTEN_ADDRESS } from "./listen-address.ts";
+import { makerPorts } from "./maker-ports.ts";
 import { makeOptionsOf, type MakeVolumeOptions, makeVolumeBy } from "./make-volume.ts";
 import { makeFolder, statOf } from "./files/folders.ts";
+import { makerOf } from "./files/unfinished-file.ts";
 import { endsAsFolder, volumeInFolder } from "./files/volume-in-folder.ts";
 
 /** The options of `makeVolume`. The size, label and votes default to those in the backup. */
@@ -44,16 +43,10 @@ export async function restoreVolume(
     const madeFolders = await missingFolders(url);
     const target = await targetOf(url);
     const sizeBytes = options.sizeBytes ?? (await sizeFor(target, BigInt(backup.info.restoreBytes)));
-    const ports = {
-      ...nodePorts,
-      transport: createNodeTransport(),
-      log: SILENT_LOGGER,
-      listenAddress: DEFAULT_LISTEN_ADDRESS,
-    };
     await makeVolumeBy(
       target,
       { ...options, label, votes, ...(sizeBytes !== undefined && { sizeBytes }) },
-      { format: (device, format) => restoreBackup(backup, format, { ...ports, device }), mode: OWNER_MODE },
+      { format: (device, format) => restoreBackup(backup, format, makerPorts(device)), mode: OWNER_MODE },
     ).catch(async (error: unknown) => {
       // A folder that another process has filled meanwhile stays.
       for (const folder of madeFolders) await Promise.allSettled([rmdir(folder)]);
@@ -102,9 +95,12 @@ async function targetOf(url: string): Promise<string> {
 async function sizeFor(url: string, wantedBytes: bigint): Promise<bigint | undefined> {
   const path = devicePath(url);
   if (path === undefined || /^\/dev\/(?!shm\/)/.test(path)) return undefined;
+  // The file of a killed restore is emptied first.
+  const isUnfinished = async (): Promise<boolean> => (await makerOf(path)) !== undefined;
   // Making the volume explains what is wrong with a path.
   return await stat(path, { bigint: true }).then(
-    (found) => (found.isFile() && found.size < wantedBytes ? wantedBytes : undefined),
+    async (found) =>
+      found.isFile() && (found.size < wantedBytes || (await isUnfinished())) ? wantedBytes : undefined,
     () => wantedBytes,
   );
 }

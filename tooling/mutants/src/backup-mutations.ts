@@ -40,7 +40,7 @@ export const BACKUP_MUTATIONS: readonly Mutation[] = [
     omission: "a device is a volume before its restore is complete",
     edits: [
       {
-        file: "packages/member/src/restoring/restore-backup.ts",
+        file: "packages/member/src/restoring/format-filled.ts",
         text: "withholding(ports.device, supers)",
         replacement: "ports.device",
       },

@@ -207,6 +207,8 @@ export interface VolumeCopyCalls {
   putStore(store: StoreDescription, signal?: AbortSignal): Promise<StoreDescription | undefined>;
   /** Changes the settings of a replica or a placeholder. User properties that only this dataset has are kept. */
   putSettings(path: string, settings: DatasetSettings, signal?: AbortSignal): Promise<void>;
+  /** Takes the replica of an unfinished run back to one of its snapshots, and destroys the later ones. */
+  readonly rollBack?: ((path: string, to: DatasetVersion, signal?: AbortSignal) => Promise<void>) | undefined;
   /** Lists the objects that were received for these datasets. */
   receivedObjects(
     paths: readonly string[],
@@ -224,8 +226,8 @@ export interface VolumeCalls {
   /** Absent if the other host has release 0.2. */
   readonly copying?: VolumeCopyCalls | undefined;
   describe(signal?: AbortSignal): Promise<VolumeFacts>;
-  /** Makes the volume if it does not exist. */
-  create(sizeBytes: number, signal?: AbortSignal, label?: string): Promise<void>;
+  /** Makes the volume if it does not exist. With `mainMark`, its `main` is from the start a placeholder with this mark of a run. */
+  create(sizeBytes: number, signal?: AbortSignal, label?: string, mainMark?: string): Promise<void>;
   /** Grows the volume to at least this size, if {@link VolumeFacts.mayGrow}. */
   grow?(sizeBytes: number, signal?: AbortSignal): Promise<void>;
   /** Lists the objects that the items of a step refer to. */

@@ -2,7 +2,7 @@
  * A stream of items: the changes between two moments of a dataset, in key order. It has no state but the last key, so it resumes there.
  * The receiver accepts the snapshot only after the stream's last frame.
  */
-import type { TransferStep } from "@holdfast/environment";
+import { COPY_MARK, type TransferStep } from "@holdfast/environment/internal";
 import {
   type ChangedEntry,
   type ChangesOptions,
@@ -11,6 +11,7 @@ import {
   ITEM_VALUE_BYTES_MAX,
   LONG_VALUE_BYTES_MAX,
   USER_KEY_BYTES_MAX,
+  USER_PROPERTIES_MAX,
 } from "@holdfast/item-store/internal";
 import {
   array,
@@ -219,7 +220,13 @@ async function copyProperties(
   signal: AbortSignal | undefined,
 ): Promise<void> {
   const { user } = await dataset.info({ signal });
-  const changed = properties.filter(({ name, value }) => user[name] !== value);
+  // An earlier release sends the mark of its own replica.
+  const changed = properties.filter(
+    ({ name, value }) => user[name] !== value && !(name === COPY_MARK && name in user),
+  );
+  const count = new Set([...Object.keys(user), ...changed.map(({ name }) => name)]).size;
+  if (count > USER_PROPERTIES_MAX)
+    await dataset.setProperties({ user: { [COPY_MARK]: undefined } }, { signal });
   if (changed.length > 0)
     await dataset.setProperties(
       { user: Object.fromEntries(changed.map(({ name, value }) => [name, value])) },

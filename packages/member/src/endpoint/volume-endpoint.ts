@@ -6,6 +6,7 @@ import {
   checkLive,
   checkSignal,
   checkText,
+  COPY_MARK,
   type DatasetSettings,
   type DatasetState,
   type DatasetVersion,
@@ -38,6 +39,7 @@ import { ObjectGuard } from "./object-guard.ts";
 import { namedObjects, objectsReceivedFor, storedObjects } from "./object-lists.ts";
 import { receiveObjects, sendObjects } from "./object-stream.ts";
 import { ReceivedObjects } from "./received-objects.ts";
+import { rollBackReplica } from "./roll-back-replica.ts";
 import { describeStores, takeStore } from "./store-settings.ts";
 import { FRAME_BYTES_MAX, FrameReader } from "./stream-frames.ts";
 import { epochProperties } from "./sent-epoch.ts";
@@ -113,6 +115,8 @@ class Endpoint implements VolumeEndpoint {
         }),
         putStore: (store, signal) => takeStore(parts, store, signal),
         putSettings: (path, settings, signal) => this.#putSettings(path, settings, signal),
+        rollBack: async (path, to, signal) =>
+          await rollBackReplica(await this.#open(path, signal), to, signal),
         receivedObjects: async (paths, position, signal) =>
           await objectsReceivedFor(parts, await this.#idsOf(paths, signal), { position, signal }),
         releaseObjects: async (objects) => this.#guard.releaseObjects(objects),
@@ -190,7 +194,12 @@ class Endpoint implements VolumeEndpoint {
     if (step.objects !== undefined) return yield* sendObjects(this.#parts, step, signal);
     const dataset = await this.#open(path, signal);
     const epoch = epochProperties(await this.#member.receiving.tokenEpoch(signal), step.to.createdMs);
-    yield* sendItems(dataset, step, { frameBytes: this.#frameBytes, epoch, signal });
+    // The receiver has a mark of its own.
+    const {
+      user: { [COPY_MARK]: _, ...user },
+      ...info
+    } = await dataset.info({ signal });
+    yield* sendItems(dataset, step, { info: { ...info, user }, frameBytes: this.#frameBytes, epoch, signal });
   }
 
   async settle(
@@ -297,8 +306,11 @@ class Endpoint implements VolumeEndpoint {
     signal?: AbortSignal,
   ): Promise<void> {
     const dataset = await this.#open(path, signal);
-    await this.#checkReceivable(path, await dataset.info({ signal }), signal);
-    await dataset.setProperties({ isReadOnly, user }, { signal });
+    const info = await dataset.info({ signal });
+    await this.#checkReceivable(path, info, signal);
+    // An empty `main` that waits for its first stream must not pass for an empty database.
+    const isAwaited = COPY_MARK in user && !info.isReceiving && !info.isPlaceholder;
+    await dataset.setProperties({ isReadOnly, user, ...(isAwaited && { isPlaceholder: true }) }, { signal });
   }
 
   async #idsOf(paths: readonly string[], signal?: AbortSignal): Promise<ReadonlySet<bigint>> {

@@ -233,7 +233,7 @@ export function ended(known: KnownJob, result: JobReport | Error, nowMs: number)
     endedMs: nowMs,
     totals,
     ...(result.failure === undefined ? {} : { failure: result.failure }),
-    lacks: result.volume?.lacks,
+    lacks: result.volume?.lacks.concat(result.volume.missingObjects ?? []),
     notes: result.volume?.notes,
     warnings: result.warnings.length === 0 ? undefined : result.warnings,
     ...(result.isGood ? { succeededMs: nowMs } : {}),

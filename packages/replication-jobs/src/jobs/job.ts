@@ -68,6 +68,9 @@ export interface ReplicationJob {
   readonly isSilentOnSnapshots: boolean;
   readonly hooks: JobHooks;
   readonly skipsTakenObjects: boolean;
+  readonly skipsMissingObjects: boolean;
+  /** True: a restore takes each replica as far as it has arrived. */
+  readonly allowsMixed: boolean;
   /** Stores of which only the objects that items name are sent. */
   readonly skippedStores: readonly string[];
   readonly keepAtSource: readonly KeepRule[];
@@ -116,6 +119,8 @@ export const JOB_FIELDS = [
   "listen",
   "skip-taken-objects",
   "skip-store",
+  "skip-missing-objects",
+  "mixed",
 ] as const;
 
 /** The unparsed values of a job. */
@@ -206,6 +211,8 @@ export function readJob(name: string | undefined, values: JobValues, fail: Field
       timeoutMs: read.optional("hook-timeout", (value) => parseDuration(readText(value))),
     },
     skipsTakenObjects: read.optional("skip-taken-objects", readSwitch) ?? false,
+    skipsMissingObjects: read.optional("skip-missing-objects", readSwitch) ?? false,
+    allowsMixed: read.optional("mixed", readSwitch) ?? false,
     skippedStores: read.optional("skip-store", (value) => [value].flat().map(readText)) ?? [],
     keepAtSource,
     keepAtTarget,

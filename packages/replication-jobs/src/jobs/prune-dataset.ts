@@ -22,6 +22,8 @@ export interface Pruner {
   readonly neededGuids: () => Promise<ReadonlySet<string>>;
   /** Guids of the bases of the job's other targets. A bookmark serves as well as a snapshot. */
   readonly awaitedGuids: ReadonlySet<string>;
+  /** Guids of the last complete moment of a target volume. */
+  readonly restorableGuids?: ReadonlySet<string>;
   readonly patience: PatienceOptions;
 }
 
@@ -109,7 +111,7 @@ function notedBases({ patience }: Pruner, side: DatasetSender, path: string): Pr
 }
 
 function decide(
-  { job, awaitedGuids }: Pruner,
+  { job, awaitedGuids, restorableGuids }: Pruner,
   neededGuids: ReadonlySet<string>,
   {
     side,
@@ -128,6 +130,7 @@ function decide(
     (version) =>
       version.guid === newest?.guid ||
       neededGuids.has(version.guid) ||
+      restorableGuids?.has(version.guid) === true ||
       isUnsent(version) ||
       isAwaited(version),
   );

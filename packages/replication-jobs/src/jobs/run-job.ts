@@ -13,6 +13,7 @@ import {
   suggestedCommand,
   type TransferStep,
 } from "@holdfast/environment";
+import { COPY_MARK, type CopyMark } from "@holdfast/environment/internal";
 import {
   type DatasetOutcome,
   type OutcomeState,
@@ -20,6 +21,8 @@ import {
   replicate,
   type ReplicationEvent,
   type ReplicationReport,
+  restorableGuids,
+  restoreWords,
   type VolumeOutcome,
   withPatience,
 } from "@holdfast/replication/internal";
@@ -27,6 +30,7 @@ import { warningText } from "@holdfast/text";
 import { chooseDatasets, type DatasetChoice } from "./dataset-rules.ts";
 import { DEFAULT_SNAPSHOT_PREFIX, type ReplicationJob, snapshotName } from "./job.ts";
 import { JobTargets, type SideListings } from "./job-targets.ts";
+import { jobWords } from "./job-words.ts";
 import { readKeyFile } from "../sides/key-file.ts";
 import type { SideOptions } from "../sides/open-side.ts";
 import { foreseePruning, pruneDataset, type Pruner, type SidePruning } from "./prune-dataset.ts";
@@ -242,11 +246,14 @@ class JobRun {
       clock: this.#clock,
       isIncluded: (path) => this.#isIncluded(path),
       targetOf: (path) => this.#choice.targetOf(path),
-      isChosen: (version) => this.#isChosen(version),
+      ...(this.#job.snapshots && { isChosen: (version: DatasetVersion) => this.#isChosen(version) }),
       initial: this.#job.initial,
       intermediate: this.#job.isNewestOnly ? "none" : "all",
       skipsTakenObjects: this.#job.skipsTakenObjects,
       skippedStores: this.#job.skippedStores,
+      skipsMissingObjects: this.#job.skipsMissingObjects,
+      allowsMixed: this.#job.allowsMixed,
+      commandWords: jobWords(this.#job),
       snapshotRemedy: "make one, or let --snapshot make them",
       isDryRun,
       signal,
@@ -257,11 +264,16 @@ class JobRun {
     });
     // The loop over the events throws the same error.
     run.result.catch(() => {});
+    const early =
+      this.#volumes === undefined
+        ? this.#pruner
+        : { ...this.#pruner, job: { ...this.#job, keepAtTarget: [] } };
     for await (const event of run) {
       onEvent(event, this.#source.endpoint.nameOf(event.path));
-      if (event.type === "finished" && !isDryRun) this.#prune(event.outcome);
+      if (event.type === "finished" && !isDryRun) this.#prune(event.outcome, early);
     }
     const report = await run.result;
+    if (this.#volumes !== undefined && !isDryRun) this.#pruneReplicas(report);
     const { outcomes, bytes, warnings: ofSides = [] } = report;
     // A parent often has nothing to send. A source that has nothing at all gives no backup.
     const isEmpty = outcomes.every(({ state }) => state === "nothing-to-send");
@@ -345,8 +357,28 @@ class JobRun {
     const warning = this.#options.isDryRun ? undefined : await growTarget(volumes, this.#patience);
     if (warning !== undefined) this.#options.warn?.(warning);
     if (volumes.target.identity !== undefined || this.#job.initial === "none") return undefined;
-    if (!this.#options.isDryRun) await createTarget(volumes, this.#patience);
+    if (!this.#options.isDryRun) await createTarget(volumes, this.#patience, await this.#firstMark(volumes));
     return { url: volumes.target.url, sizeBytes: volumes.source.sizeBytes };
+  }
+
+  /** The mark for the `main` of a new target, if the run is to fill it. */
+  async #firstMark({ target }: RunVolumes): Promise<CopyMark | undefined> {
+    const main = await withPatience(this.#patience, "the source's answer", (end) =>
+      this.#source.endpoint.dataset("main", end),
+    );
+    if (
+      main === undefined ||
+      target.root !== "" ||
+      !this.#isIncluded("main") ||
+      this.#choice.targetOf("main") !== "main"
+    )
+      return undefined;
+    if (main.isReplica === true || (main.isPlaceholder && COPY_MARK in (main.settings?.user ?? {})))
+      return { isUnfinished: true, restore: restoreWords(jobWords(this.#job)) };
+    const hasSnapshot = main.versions.some(
+      (version) => version.kind === "snapshot" && this.#isChosen(version),
+    );
+    return hasSnapshot || this.#snapshot !== undefined ? { isUnfinished: true } : undefined;
   }
 
   /** Frees old objects, and reports differences other than snapshots. */
@@ -419,16 +451,30 @@ class JobRun {
     return { ...state, versions: [...state.versions, made] };
   }
 
+  /** A target volume is pruned last. Its last complete moment stays unless this run has brought a newer one. */
+  #pruneReplicas({ outcomes, isInSync }: ReplicationReport): void {
+    if (this.#options.signal.aborted) return;
+    const kept = isInSync ? [] : restorableGuids([...this.#target.states.values()]);
+    const pruner = {
+      ...this.#pruner,
+      job: { ...this.#job, keepAtSource: [] },
+      restorableGuids: new Set(kept),
+    };
+    for (const outcome of outcomes) this.#prune(outcome, pruner);
+  }
+
   /** Prunes one dataset at a time, while others are still being sent. */
-  #prune(outcome: DatasetOutcome): void {
-    const { keepAtSource, keepAtTarget } = this.#job;
+  #prune(outcome: DatasetOutcome, pruner: Pruner): void {
+    const { keepAtSource, keepAtTarget } = pruner.job;
+    const earlier = this.#prunings.get(outcome.path);
     if (!GOOD.has(outcome.state) || keepAtSource.length + keepAtTarget.length === 0) return;
     this.#prunings.set(
       outcome.path,
       this.#pruningTurn
-        .run(() => {
+        .run(async () => {
           this.#options.signal.throwIfAborted();
-          return pruneDataset(this.#pruner, outcome);
+          const done = (await earlier) ?? [];
+          return isError(done) ? done : [...done, ...(await pruneDataset(pruner, outcome))];
         })
         .catch((error: unknown) => (isError(error) ? error : new Error(String(error)))),
     );

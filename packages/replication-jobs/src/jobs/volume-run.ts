@@ -3,6 +3,7 @@
  */
 import { devicePath } from "@holdfast/block-device/internal";
 import {
+  type CopyMark,
   type DatasetReceiver,
   type DatasetSender,
   isError,
@@ -98,10 +99,14 @@ export function opennessWarning({ source, target }: RunVolumes): string | undefi
 }
 
 /** Makes the target as large as the source, and with its label. */
-export async function createTarget({ source, target }: RunVolumes, patience: PatienceOptions): Promise<void> {
+export async function createTarget(
+  { source, target }: RunVolumes,
+  patience: PatienceOptions,
+  mainMark: CopyMark | undefined,
+): Promise<void> {
   const stallMs = patience.stallMs + source.sizeBytes / CREATED_BYTES_PER_MS_MIN;
   await withPatience({ ...patience, stallMs }, `making ${target.url}`, (end) =>
-    target.calls.create(source.sizeBytes, end, source.label),
+    target.calls.create(source.sizeBytes, end, source.label, mainMark && JSON.stringify(mainMark)),
   );
 }
 

@@ -18,10 +18,10 @@ import {
 } from "@holdfast/environment/internal";
 import { VOLUME_TRAITS, type VolumeEndpoint } from "@holdfast/member/internal";
 import { NotFoundError } from "@holdfast/text";
-import { formatVolume } from "@holdfast/volume";
 import { currentHost } from "@holdfast/host";
 import {
   hasEarlierFormat,
+  isUnfinishedFile,
   makeFolder,
   makeVolumeBy,
   statOf,
@@ -29,6 +29,7 @@ import {
   VOLUME_NAME,
   volumeSizeOf,
 } from "@holdfast/volume-node/light";
+import { targetFormatter } from "./format-target.ts";
 import { sideText, type VolumeSide } from "./side-address.ts";
 import { type MembershipOptions, sideCalls } from "./side-membership.ts";
 import { growSide, withSpaceAdvice } from "./side-room.ts";
@@ -80,7 +81,7 @@ export function volumeSide(side: VolumeSide, { mayCreate, ...options }: VolumeSi
     close: () => membership.close(),
     volume: {
       describe: () => describe(url, mayCreate),
-      async create(sizeBytes, signal, label = "") {
+      async create(sizeBytes, signal, label = "", mainMark) {
         if (!(await isMissing(url))) return;
         const command = suggestedCommand(["holdfast", "mkfs", pathOperand(url), "--size", String(sizeBytes)]);
         if (!mayCreate)
@@ -89,7 +90,7 @@ export function volumeSide(side: VolumeSide, { mayCreate, ...options }: VolumeSi
         await makeVolumeBy(
           url,
           { sizeBytes: BigInt(sizeBytes), label, ...(signal === undefined ? {} : { signal }) },
-          { format: formatVolume, mode: OWNER_MODE },
+          { format: targetFormatter(mainMark, signal), mode: OWNER_MODE },
         );
       },
       ...(mayCreate && {
@@ -108,6 +109,7 @@ export function volumeSide(side: VolumeSide, { mayCreate, ...options }: VolumeSi
             : await copy((calls) => calls.stores(...call), "read"),
         putStore: (...call) => copy((calls) => calls.putStore(...call)),
         putSettings: (...call) => copy((calls) => calls.putSettings(...call)),
+        rollBack: (...call) => copy(async (calls) => await calls.rollBack?.(...call)),
         receivedObjects: (...call) => copy((calls) => calls.receivedObjects(...call), "read"),
         releaseObjects: (...call) => copy((calls) => calls.releaseObjects(...call)),
         sweepReleased: (...call) => copy((calls) => calls.sweepReleased(...call)),
@@ -157,7 +159,8 @@ async function isMissing(url: string): Promise<boolean> {
   if (path === undefined || /^\/dev\/(?!shm\/)/.test(path)) return false;
   // Opening the volume explains all other errors.
   return await stat(path).then(
-    () => false,
+    // A run may have been killed while it made the file.
+    async (found) => found.isFile() && (found.size === 0 || (await isUnfinishedFile(path))),
     (error: NodeJS.ErrnoException) => error.code === "ENOENT",
   );
 }

@@ -49,8 +49,8 @@ export function remoteVolume(ask: AskVolume): VolumeCalls {
         missingFolder: optionalText("missingFolder", missingFolder),
       };
     },
-    async create(sizeBytes, signal, label) {
-      await ask("create", { sizeBytes, label }, signal);
+    async create(sizeBytes, signal, label, mainMark) {
+      await ask("create", { sizeBytes, label, mainMark }, signal);
     },
     async grow(sizeBytes, signal) {
       await ask("grow", { sizeBytes }, signal);
@@ -90,6 +90,9 @@ export function remoteCopying(ask: AskVolume): VolumeCopyCalls {
     async putSettings(path, settings, signal) {
       await ask("putSettings", { path, settings }, signal);
     },
+    async rollBack(path, to, signal) {
+      await ask("rollBack", { path, step: { through: [], to } }, signal);
+    },
     receivedObjects: async (paths, position, signal) =>
       pageOf(await ask("receivedObjects", { paths, position }, signal)),
     async releaseObjects(objects, signal) {
@@ -106,12 +109,17 @@ export function answerVolumeCall(
   signal: AbortSignal | undefined,
 ): Promise<unknown> {
   if (volume === undefined) throw unexpected("the call", "one that a file system has", method);
-  const { path, step, position, page, sizeBytes, label } = values;
+  const { path, step, position, page, sizeBytes, label, mainMark } = values;
   switch (method) {
     case "describe":
       return volume.describe(signal);
     case "create":
-      return volume.create(sizeOf(sizeBytes), signal, optionalText("label", label));
+      return volume.create(
+        sizeOf(sizeBytes),
+        signal,
+        optionalText("label", label),
+        optionalText("mainMark", mainMark),
+      );
     case "grow":
       if (volume.grow === undefined) throw unexpected("method", "one that this side allows", method);
       return volume.grow(sizeOf(sizeBytes), signal);
@@ -137,7 +145,7 @@ function answerCopyCall(
   signal: AbortSignal | undefined,
 ): Promise<unknown> {
   if (copying === undefined) throw unexpected("method", "one that this side knows", method);
-  const { path, paths, position, store, settings, objects } = values;
+  const { path, paths, position, store, settings, objects, step } = values;
   switch (method) {
     case "stores":
       return copying.stores(optionalText("position", position), signal);
@@ -147,6 +155,11 @@ function answerCopyCall(
       checkPath("path", path);
       checkSettings("settings", settings);
       return copying.putSettings(path, settings, signal);
+    case "rollBack":
+      if (copying.rollBack === undefined) throw unexpected("method", "one that this side allows", method);
+      checkPath("path", path);
+      checkStep("step", step);
+      return copying.rollBack(path, step.to, signal);
     case "receivedObjects":
       return copying.receivedObjects(pathsOf("paths", paths), optionalText("position", position), signal);
     case "releaseObjects":

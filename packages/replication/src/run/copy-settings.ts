@@ -1,6 +1,6 @@
 /* Gives replicas the read-only flags and the properties of their sources, and copies placeholders. These have no history: the present ones go. */
 import type { DatasetSettings } from "@holdfast/environment";
-import { messageOf } from "@holdfast/environment/stable";
+import { COPY_MARK, messageOf } from "@holdfast/environment/stable";
 import { ask, type CopyContext } from "./copy-context.ts";
 import type { DatasetOutcome } from "./outcome.ts";
 import { isPassing } from "./retries.ts";
@@ -28,7 +28,7 @@ export async function copySettings(context: CopyContext, outcomes: readonly Data
     const name = options.target.nameOf(pair.targetPath);
     try {
       if (!arrived.has(pair) && !(await placeFor(context, pair))) continue;
-      const [wanted, found] = [pair.source.settings ?? PLAIN, pair.target?.settings ?? PLAIN];
+      const [wanted, found] = [withoutMark(pair.source.settings), withoutMark(pair.target?.settings)];
       const surplus = Object.keys(found.user).filter((key) => !Object.hasOwn(wanted.user, key));
       if (surplus.length > 0)
         findings.notes.push(`${name} keeps properties that its source lacks: ${namesText(surplus)}`);
@@ -54,6 +54,13 @@ async function placeFor(context: CopyContext, { source, targetPath }: DatasetPai
     await target.createPlaceholder(targetPath, end);
     return (await target.dataset(targetPath, end))?.isPlaceholder === true;
   });
+}
+
+function withoutMark({
+  isReadOnly,
+  user: { [COPY_MARK]: _, ...user },
+}: DatasetSettings = PLAIN): DatasetSettings {
+  return { isReadOnly, user };
 }
 
 function isCovered(wanted: DatasetSettings, found: DatasetSettings): boolean {

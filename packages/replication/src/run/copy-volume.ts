@@ -3,11 +3,15 @@
  * belongs to a dataset that has arrived, so a run into the wrong volume leaves that one as it is.
  */
 import { messageOf } from "@holdfast/environment/stable";
+import { finishRun } from "../moments/finish-run.ts";
+import { beginMarks, type MarkedReplica } from "../moments/run-marks.ts";
+import { undoCutRun } from "../moments/undo-cut-run.ts";
 import type { CopyContext } from "./copy-context.ts";
 import { copySettings } from "./copy-settings.ts";
 import { copyStores } from "./copy-stores.ts";
 import { type DatasetOutcome, isGood, type ReplicationReport, type VolumeOutcome } from "./outcome.ts";
 import { bringStoredObjects, countPlannedObjects, countStoredObjects } from "./stored-objects.ts";
+import { survey } from "./survey.ts";
 import { newTally } from "./transfer.ts";
 import { namesText, VolumeFindings } from "./volume-findings.ts";
 
@@ -17,17 +21,31 @@ const NOTHING: Copied = { objectsCount: 0 };
 
 type VolumeRun = Omit<CopyContext, "findings" | "tally">;
 
+/** A run between volumes that is ready for its first stream. */
+export interface BegunCopy {
+  readonly context: CopyContext;
+  readonly replicas: readonly MarkedReplica[];
+}
+
+/** Prepares the target for the datasets. */
+export async function beginCopy(run: VolumeRun): Promise<BegunCopy> {
+  const first = contextOf(run);
+  const context = (await undoCutRun(first)) ? { ...first, survey: await survey(run.options) } : first;
+  return { context, replicas: await beginMarks(context) };
+}
+
 /** Never throws: what went wrong is in the outcome. */
 export async function copyVolume(
-  run: VolumeRun,
+  { context, replicas }: BegunCopy,
   outcomes: readonly DatasetOutcome[],
 ): Promise<VolumeOutcome> {
-  const context = contextOf(run);
   const { findings, options, tally, volumes } = context;
   let copied = NOTHING;
   try {
     await copySettings(context, outcomes);
     copied = await copyObjects(context, outcomes);
+    if (outcomes.every(isGood) && findings.told().lacks.length === 0)
+      await finishRun(context, outcomes, replicas);
   } catch (error) {
     const why = options.signal.aborted ? "the run was ended" : messageOf(error);
     findings.lacks.push(`${volumes.target.url} may lack settings and objects: ${why}`);

@@ -80,8 +80,8 @@ function stateAfter({ state }: DatasetPlan, { snapshotsCount }: Tally): OutcomeS
 /** Tries until there is nothing to transfer any more, and gives the plan that says so. */
 async function bringUpToDate(context: RunContext, pair: DatasetPair, tally: Tally): Promise<DatasetPlan> {
   const { options, feed } = context;
-  const plan = planPair(context, pair, undefined);
-  const last = plan.state === "steps" ? plan.steps.at(-1)?.to : undefined;
+  const plan = planPair(context, pair, pair.last);
+  const last = plan.state === "steps" ? plan.steps.at(-1)?.to : pair.last;
   const stepsCount = plan.state === "steps" ? plan.steps.length : 0;
   feed.tell({ type: "planned", path: pair.path, state: plan.state, stepsCount });
   if (options.isDryRun) return plan;
@@ -160,8 +160,9 @@ async function carryOut(
   return newest === undefined ? plan : { state: "in-sync", newest, discardsPartial: false };
 }
 
-function planPair(
-  { options, survey }: RunContext,
+/** Plans one dataset, up to the snapshot `last` if that is given. */
+export function planPair(
+  { options, survey }: Pick<RunContext, "options" | "survey">,
   { source, target }: DatasetPair,
   last: DatasetVersion | undefined,
 ): DatasetPlan {

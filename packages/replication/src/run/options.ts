@@ -57,6 +57,12 @@ export interface ReplicationOptions {
   readonly skipsTakenObjects?: boolean;
   /** Between volumes: of these stores, only the objects that items name are sent. */
   readonly skippedStores?: readonly string[];
+  /** Between volumes: items may name objects that the source no longer has. */
+  readonly skipsMissingObjects?: boolean;
+  /** From the replicas of a volume: sends each up to its newest snapshot, although these are not of one moment. */
+  readonly allowsMixed?: boolean;
+  /** For advice: the arguments of `holdfast replicate` that repeat this run, the two sides first. */
+  readonly commandWords?: readonly string[];
   /** The advice for a dataset without a chosen snapshot. Default: "make one". */
   readonly snapshotRemedy?: string;
   /** Plans only, and changes nothing on either side. */
@@ -68,7 +74,10 @@ export interface ReplicationOptions {
 }
 
 /** The options with nothing left open. */
-export type SettledOptions = Required<Omit<ReplicationOptions, "dryRun">>;
+export type SettledOptions = Required<Omit<ReplicationOptions, "dryRun">> & {
+  /** `isChosen`, if it was given. */
+  readonly selection: ReplicationOptions["isChosen"];
+};
 
 /** Longest name of a job: bookmarks and holds have it in their names, which ZFS limits. */
 const JOB_LENGTH_MAX = 64;
@@ -91,7 +100,10 @@ const checks = {
   stallMs: numberIn(1, Infinity),
   bytesPerSecond: numberIn(1, Infinity),
   skipsTakenObjects: checkBoolean,
-  skippedStores: storeNames,
+  skippedStores: textList,
+  skipsMissingObjects: checkBoolean,
+  allowsMixed: checkBoolean,
+  commandWords: textList,
   snapshotRemedy: checkText,
   dryRun: checkBoolean,
   isDryRun: checkBoolean,
@@ -119,15 +131,19 @@ export function settleOptions(given: ReplicationOptions): SettledOptions {
     bytesPerSecond: options.bytesPerSecond ?? Infinity,
     skipsTakenObjects: options.skipsTakenObjects ?? false,
     skippedStores: options.skippedStores ?? [],
+    skipsMissingObjects: options.skipsMissingObjects ?? false,
+    allowsMixed: options.allowsMixed ?? false,
+    commandWords: options.commandWords ?? [options.source.nameOf(""), options.target.nameOf("")],
+    selection: options.isChosen,
     snapshotRemedy: options.snapshotRemedy ?? "make one",
     isDryRun: options.isDryRun ?? false,
     signal: options.signal ?? makeAborter().signal,
   };
 }
 
-function storeNames(name: string, value: unknown): void {
+function textList(name: string, value: unknown): void {
   if (!Array.isArray(value)) throw wrongType(name, "an array", value);
-  for (const store of value) checkText(name, store);
+  for (const text of value) checkText(name, text);
 }
 
 /** Names of jobs become parts of names of bookmarks and holds. */

@@ -78,6 +78,8 @@ export interface VolumeOutcome {
   readonly lacks: readonly string[];
   /** What stays behind because the options or the target's administrator say so, or until the next snapshot. */
   readonly warnings: readonly string[];
+  /** Sentences on items whose objects the source no longer has. The run cannot mend that, but a restore will need a flag. */
+  readonly missingObjects?: readonly string[];
   /** Other differences between the two sides. */
   readonly notes: readonly string[];
   /** The objects that came with their stores, and the bytes of those streams. */

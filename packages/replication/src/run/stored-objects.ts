@@ -147,6 +147,7 @@ class StoreSender {
     const { wanted, taken } = await persist(context, async () => {
       const lacking = await this.#compare(page);
       if (lacking.wanted.length === 0) return lacking;
+      context.findings.hasReplacedObjects ||= lacking.wanted.some(({ replaces }) => replaces !== undefined);
       context.feed.tell({ type: "step", path: main.path, to });
       await streamObjects(
         context,

@@ -2,21 +2,16 @@
  * Looks at both sides once, and pairs each dataset of the source with its place at the target.
  */
 import type { DatasetEndpoint, DatasetState, EndpointTraits } from "@holdfast/environment";
+import { planRestore, type RestorePlan } from "../moments/plan-restore.ts";
 import { ReplicationError } from "../replication-error.ts";
+import type { DatasetPair } from "./dataset-pair.ts";
 import type { SettledOptions } from "./options.ts";
 import { StallLimit, withPatience } from "./patience.ts";
 
 /** Far more than any machine has; a side that lists them for ever must not fill the memory. */
 const DATASETS_MAX = 100_000;
 
-/** A dataset of the source and its place at the target. */
-export interface DatasetPair {
-  readonly path: string;
-  readonly targetPath: string;
-  readonly source: DatasetState;
-  /** Undefined if there is nothing in that place yet. */
-  readonly target: DatasetState | undefined;
-}
+export type { DatasetPair };
 
 /** Both sides as they are at the start of a run. */
 export interface Survey {
@@ -24,8 +19,11 @@ export interface Survey {
   readonly pairs: readonly DatasetPair[];
   readonly sourceTraits: EndpointTraits;
   readonly targetTraits: EndpointTraits;
-  /** Paths of everything that the target has. */
-  readonly targetPaths: ReadonlySet<string>;
+  /** Everything that the target has, by path. */
+  readonly targets: ReadonlyMap<string, DatasetState>;
+  /** The target's paths for the datasets of the run, and for those that its rules leave out. */
+  readonly claimedPaths: ReadonlySet<string>;
+  readonly restore: RestorePlan | undefined;
   /** Datasets of the source that are left out, and have snapshots that somebody holds: this job, perhaps, when it still meant them. */
   readonly heldAside: readonly string[];
 }
@@ -46,17 +44,24 @@ export async function survey(options: SettledOptions): Promise<Survey> {
   ]);
   if (sources.size === 0)
     throw new ReplicationError("ERR_HOLDFAST_REPLICATION_RULE", `there is no dataset ${source.nameOf("")}`);
-  const pairs = pairUp(options, sources, targets);
-  if (pairs.length === 0)
+  const meant = pairUp(options, sources, targets);
+  if (meant.length === 0)
     throw new ReplicationError(
       "ERR_HOLDFAST_REPLICATION_RULE",
       `none of the ${sources.size} datasets from ${source.nameOf("")} on is chosen`,
     );
+  const restore = source.volume && planRestore(options, meant);
+  const pairs = restore?.pairs.map((pair) => ({ ...pair, target: targets.get(pair.targetPath) })) ?? meant;
+  const meantPaths = new Set(meant.map(({ path }) => path));
+  const claimedPaths = new Set([
+    ...pairs.map(({ targetPath }) => targetPath),
+    ...[...sources.keys()].filter((path) => !meantPaths.has(path)),
+  ]);
   const chosen = new Set(pairs.map(({ path }) => path));
   const heldAside = [...sources.values()]
     .filter(({ path, versions }) => !chosen.has(path) && versions.some(({ isHeld }) => isHeld === true))
     .map(({ path }) => path);
-  return { pairs, sourceTraits, targetTraits, targetPaths: new Set(targets.keys()), heldAside };
+  return { pairs, sourceTraits, targetTraits, targets, claimedPaths, restore, heldAside };
 }
 
 /** Refuses a volume together with a file system. @throws ReplicationError `ERR_HOLDFAST_REPLICATION_RULE` */

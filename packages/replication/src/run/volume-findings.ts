@@ -18,6 +18,9 @@ export class VolumeFindings {
   readonly lacks: string[] = [];
   readonly warnings: string[] = [];
   readonly notes: string[] = [];
+  readonly missingObjects: string[] = [];
+  /** True if the copy of the stores has replaced an object, which an unchanged item may name. */
+  hasReplacedObjects = false;
   readonly #targetUrl: string;
   readonly #leftOut: Map<string, LeftOutObjects & Omission> = new Map();
 
@@ -31,7 +34,7 @@ export class VolumeFindings {
     this.#leftOut.set(key, { ...omission, store, count: count + 1, first });
   }
 
-  told(): Pick<VolumeOutcome, "lacks" | "warnings" | "notes" | "leftOutObjects"> {
+  told(): Pick<VolumeOutcome, "lacks" | "warnings" | "notes" | "leftOutObjects" | "missingObjects"> {
     const leftOut = [...this.#leftOut.values()];
     const sentences = (wanted: Omission["weight"]): readonly string[] =>
       leftOut
@@ -44,6 +47,7 @@ export class VolumeFindings {
       lacks: [...this.lacks, ...sentences("lacks")],
       warnings: [...this.warnings, ...sentences("warnings")],
       notes: this.notes,
+      ...(this.missingObjects.length > 0 && { missingObjects: this.missingObjects }),
       leftOutObjects: leftOut.map(({ store, count, first }) => ({ store, count, first })),
     };
   }

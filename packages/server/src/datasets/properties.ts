@@ -1,7 +1,7 @@
 /*
  * The rules for the properties and the ids of a dataset. Each function runs inside one change, and throws an {@link Objection}.
  */
-import { utf8 } from "@holdfast/environment";
+import { COPY_MARK, utf8 } from "@holdfast/environment/internal";
 import { type OpenedDataset, USER_PROPERTIES_MAX, writeBanOf } from "@holdfast/item-store/internal";
 import {
   type AllocateIdsRequest,
@@ -58,6 +58,7 @@ export async function promote(
   // K11: received snapshots have the times of the source's clock, which may be ahead of this one.
   for (const { createdMs } of dataset.isReceiving ? await tree.bases.of(dataset.id) : [])
     trees.amend({ tokenEpoch: tokenEpochAtLeast(trees.state, createdMs) });
+  await tree.properties.delete([dataset.id, COPY_MARK]);
   const nextId = dataset.nextId + (dataset.isReceiving && opened.keepsIds !== true ? PROMOTION_GAP : 0n);
   await tree.put({
     ...dataset,

@@ -7,6 +7,8 @@
 import type { FileHandle } from "node:fs/promises";
 import { BLOCK_BYTES } from "@holdfast/environment/internal";
 import { open, syncFileData } from "@holdfast/host/internal";
+import { unlessCode } from "@holdfast/platform-node/internal";
+import { superOf } from "./super-of.ts";
 
 const MARK = "This file is not a Holdfast volume yet. It is being made by process ";
 
@@ -32,6 +34,12 @@ export async function makerOf(path: string): Promise<number | undefined> {
     const text = buffer.toString("latin1");
     return text.startsWith(MARK) ? Number.parseInt(text.slice(MARK.length), 10) : undefined;
   });
+}
+
+/** True for a file whose maker has not written its super blocks. */
+export async function isUnfinishedFile(path: string): Promise<boolean> {
+  if ((await makerOf(path)) === undefined) return false;
+  return (await unlessCode(superOf(path), "ERR_HOLDFAST_NOT_A_VOLUME")) === undefined;
 }
 
 async function writeFirstBlock(path: string, block: Uint8Array): Promise<void> {

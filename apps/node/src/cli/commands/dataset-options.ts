@@ -41,8 +41,12 @@ export function addDatasetCommands(program: Command): void {
     onDataset(parent.command("promote").description("make replicas writable; they receive no more"))
       .argument("[dataset]", "default: all replicas of the volume")
       .option("-r, --recursive", "also the datasets below it")
-      .action(async (url: string, name: string | undefined, flags: DatasetFlags) =>
-        (await load()).runPromote(commandOf(url, flags), name),
+      .option("--force", "even if they are incomplete, or not of one moment")
+      .action(async (url: string, name: string | undefined, flags: DatasetFlags & { force?: boolean }) =>
+        (await import("./promote.ts")).runPromote(commandOf(url, flags), {
+          name,
+          isForced: flags.force ?? false,
+        }),
       );
 }
 

@@ -1,19 +1,16 @@
 /*
  * Commands on the tree of datasets and on their properties.
  */
-import { pathOperand, suggestedCommand } from "@holdfast/environment/internal";
 import type { DatasetInfo } from "@holdfast/item-store";
 import {
   createDataset,
   describeDatasets,
   destroyDataset,
-  promote,
   type PropertyChanges,
   renameDataset,
   setProperties,
 } from "@holdfast/remote/internal";
 import { tableLines, timeText, UsageError } from "@holdfast/text";
-import { forEachOf } from "../options/find-moments.ts";
 import { print } from "../output/output.ts";
 import { type ReachOptions, withAccess, withReadAccess } from "../reach/reach.ts";
 
@@ -111,31 +108,6 @@ export function runDatasetDestroy(
   return withAccess(url, reach, async (access) => {
     await access.call(destroyDataset, { name, recursive });
     await print(isJson, { dataset: name }, [`destroyed dataset "${name}"${more}`]);
-  });
-}
-
-/** Makes replicas and placeholders writable: one, a subtree, or all of the volume. */
-export function runPromote(
-  { url, isJson, reach, recursive }: DatasetCommand,
-  name: string | undefined,
-): Promise<void> {
-  return withAccess(url, reach, async (access) => {
-    const { infos } = await access.call(describeDatasets, { name, recursive });
-    const replicas = infos.filter((info) => info.isReceiving || info.isPlaceholder);
-    const datasets = replicas.map((info) => info.name);
-    await forEachOf(datasets, (dataset) => access.call(promote, { name: dataset }));
-    const lines = replicas.map(({ name: dataset, isReadOnly }) => {
-      const command = suggestedCommand([
-        "holdfast",
-        "dataset",
-        "set",
-        pathOperand(url),
-        dataset,
-        "--no-read-only",
-      ]);
-      return `promoted dataset "${dataset}"${isReadOnly ? `; it stays read-only until \`${command}\`` : ""}`;
-    });
-    await print(isJson, { datasets }, lines.length === 0 ? ["no replica to promote"] : lines);
   });
 }
 

@@ -73,6 +73,8 @@ interface ReplicateOptions extends OutputOptions, EndpointOptions {
   readonly runWith?: string;
   readonly listen?: string;
   readonly skipTakenObjects?: boolean;
+  readonly skipMissingObjects?: boolean;
+  readonly mixed?: boolean;
   readonly skipStore: readonly string[];
 }
 
@@ -134,6 +136,8 @@ export function addReplicateCommands(
     .option("--remote-command <words>", "how to call holdfast on an ssh:// side, e.g. 'sudo holdfast'")
     .option("--run-with <words>", "prefix for ZFS and btrfs commands on this host, e.g. 'sudo -n'")
     .option("--listen <address>", LISTEN_TEXT)
+    .option("--mixed", "restore each replica as far as it has arrived, not at one moment")
+    .option("--skip-missing-objects", "accept items whose objects the source no longer has")
     .option("--skip-taken-objects", "leave out objects whose names the target volume uses for its own")
     .addOption(
       repeatable("--skip-store <name>", "of this object store, send only the objects that items name"),
@@ -348,6 +352,8 @@ function valuesOf(source: string, target: string, options: ReplicateOptions): Jo
     "run-with": options.runWith,
     listen: options.listen,
     "skip-taken-objects": options.skipTakenObjects,
+    "skip-missing-objects": options.skipMissingObjects,
+    mixed: options.mixed,
     "skip-store": someOf(options.skipStore),
   };
   return Object.fromEntries(Object.entries(values).filter(([, value]) => value !== undefined));

@@ -1,0 +1,43 @@
+/*
+ * After a restore, the backup may be ahead in the datasets that an interrupted run had reached. Those snapshots are part of no complete
+ * moment, and the restored source has gone on without them. The next run discards them, so that backups go on.
+ */
+import { messageOf } from "@holdfast/environment/stable";
+import { ask, type CopyContext } from "../run/copy-context.ts";
+import { planPair } from "../run/dataset-run.ts";
+import { namesText } from "../run/volume-findings.ts";
+import { restorableGuids } from "./check-replicas.ts";
+import { markOf } from "./replica-groups.ts";
+
+/** More snapshots are the work of a job that has failed for long. They may be the only copy of much data, so the operator decides. */
+const DISCARDED_MAX = 3;
+
+/** Resolves with true if it has changed the target. */
+export async function undoCutRun(context: CopyContext): Promise<boolean> {
+  const { options, survey, volumes, findings } = context;
+  const rollBack = volumes.target.calls.copying?.rollBack;
+  const cut = survey.pairs.filter(({ target }) => markOf(target)?.isUnfinished === true);
+  if (rollBack === undefined || survey.restore !== undefined || cut.length === 0) return false;
+  const restorable = new Set(restorableGuids([...survey.targets.values()]));
+  let hasChanged = false;
+  for (const pair of cut) {
+    const plan = planPair(context, pair, undefined);
+    if (
+      plan.state !== "diverged" ||
+      !restorable.has(plan.common.guid) ||
+      plan.receiverOnly.length > DISCARDED_MAX
+    )
+      continue;
+    const name = options.target.nameOf(pair.targetPath);
+    const snapshots = `the snapshots of an interrupted run (${namesText(plan.receiverOnly.map((each) => each.name))})`;
+    try {
+      await ask(context, `rolling ${name} back`, (end) => rollBack(pair.targetPath, plan.common, end));
+      findings.warnings.push(`${name} has discarded ${snapshots}, which its restored source lacks`);
+      hasChanged = true;
+    } catch (error) {
+      // The dataset then ends as diverged, with the commands for that.
+      findings.warnings.push(`${name} cannot discard ${snapshots}: ${messageOf(error)}`);
+    }
+  }
+  return hasChanged;
+}
