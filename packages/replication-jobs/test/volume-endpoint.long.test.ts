@@ -119,7 +119,7 @@ test("deletions, empty and large values, ids and properties arrive, with the job
   expect(await contentOf(copy)).toEqual(await contentOf(users));
   expect(await users.bookmarks()).toHaveLength(1);
   expect(await users.snapshots()).toMatchObject([{ holds: [] }]);
-  expect((await copy.info()).user).toEqual({ owner: "ada" });
+  expect((await copy.info()).user).toEqual({ owner: "ada", "holdfast:copy": expect.any(String) });
   expect((await copy.info()).nextId).toBeGreaterThan(id);
   await expect(copy.put("a", "b")).rejects.toMatchObject({ code: "ERR_HOLDFAST_DATASET_READ_ONLY" });
 });
