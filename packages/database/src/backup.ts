@@ -57,7 +57,7 @@ const SAVE_OPTIONS: OptionChecks<SaveOptions> = {
   signal: checkSignal,
 };
 
-/** Another process disturbs a backup if it stops serving or destroys a dataset. A reload of all workers does so several times. */
+/** Another process disturbs a backup if it stops serving. A reload of all workers does so several times. */
 const DISTURBANCES_MAX = 8;
 
 /** See `Database.backup`. */

@@ -3,11 +3,12 @@ import { unlessCode } from "@holdfast/platform-node/internal";
 import type { DatabaseStatus, Volume } from "@holdfast/volume-node";
 import { healthOf, readQueues, sourceOfMember } from "@holdfast/volume-node/light";
 import { cancellable, checkText, type SignalOptions, strictOptionsOf } from "@holdfast/environment/internal";
-import { hasOnlyLedger, isLedgerName } from "./limits/ledger-name.ts";
+import { isLedgerName } from "./limits/ledger-name.ts";
 import type { QueueOptions } from "./queue/options.ts";
 import { openQueue, type Queue } from "./queue/queue.ts";
 import { saveBackup, type SavedBackup, type SaveOptions } from "./backup.ts";
 import type { DatabaseLock, Lead } from "./database-lock.ts";
+import { destroyWithLedger } from "./destroy-dataset.ts";
 import { flush } from "./flush.ts";
 import { HandleEvents } from "./handle-events.ts";
 import { Items } from "./items.ts";
@@ -75,8 +76,9 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
     const origin = shared.line.bodies.calling?.origin;
     let id: bigint | undefined;
     const destroy = async (volume: Volume): Promise<void> => {
-      const infos = volume.datasetInfos({ under: name, signal });
-      const [found] = (await unlessCode(infos, "ERR_HOLDFAST_DATASET_UNKNOWN")) ?? [];
+      const listing = volume.datasetInfos({ under: name, signal });
+      const infos = (await unlessCode(listing, "ERR_HOLDFAST_DATASET_UNKNOWN")) ?? [];
+      const [found] = infos;
       // The former membership may have done it, and a later dataset of that name must stay.
       if (id !== undefined && found?.id !== id) return;
       id = found?.id;
@@ -84,7 +86,7 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
       const extent = id === undefined ? [] : new CallLine(shared.line, id).extentOf({});
       const earlier = places.before(stamp, { extent, kind: undefined, origin });
       if (earlier !== undefined) await cancellable(earlier, signal, "destroying the dataset");
-      await volume.destroyDataset(name, { recursive: await hasOnlyLedger(volume, name, signal), signal });
+      await destroyWithLedger(volume, { url: shared.found.url, name, infos }, signal);
     };
     await this.#scope.write(() => shared.change(shared.lasting, destroy, signal));
   }

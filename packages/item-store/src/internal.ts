@@ -95,6 +95,7 @@ export {
   areSnapshotsAllowed,
   BOOKMARKS_MAX,
   HOLDS_MAX,
+  isCopySnapshot,
   isTemporarySnapshot,
   SNAPSHOT_DATASETS_MAX,
   SNAPSHOTS_MAX,

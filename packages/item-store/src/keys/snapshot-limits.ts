@@ -38,3 +38,8 @@ export function areSnapshotsAllowed(names: readonly string[]): boolean {
     SNAPSHOTS_MAX
   );
 }
+
+/** True for a snapshot that Holdfast has made for a copy: a temporary one, or one of a replication job, whose name ends with its time. */
+export function isCopySnapshot(name: string): boolean {
+  return isTemporarySnapshot(name) || /^(?!set-aside_).+_\d{8}_\d{6}_\d{3}$/.test(name);
+}

@@ -104,7 +104,7 @@ test.each(["killed", "left by its reader", "cancelled"])(
     }),
 );
 
-test("a backup outlasts its server, but fails if a dataset is destroyed under it", () =>
+test("a backup outlasts its server and its datasets, but fails if its snapshot is destroyed", () =>
   play(async ({ world, server, user: { member } }) => {
     await (await member.createDataset("a")).put("k", "1");
     await (await member.objects("files")).put("a", "text");
@@ -112,12 +112,33 @@ test("a backup outlasts its server, but fails if a dataset is destroyed under it
     const [first] = [await lucky.next(), await unlucky.next()];
 
     await server.member.abandon();
+    await member.destroyDataset("a");
+    await pause(world, 5000);
     const copy = await restoredFrom(world, [first.value ?? new Uint8Array(), ...(await collect(lucky))]);
-    await member.destroyDataset("a", { recursive: true });
+    const main = await member.dataset();
+    for (const { name } of await main.snapshots()) await main.destroySnapshot(name);
 
     expect(await contentOf(await copy.dataset("a"))).toEqual({ k: "1" });
     await expect(collect(unlucky)).rejects.toMatchObject({ code: "ERR_HOLDFAST_BACKUP_DISTURBED" });
   }));
+
+test.each(["ends", "is killed"])(
+  "a dataset that is destroyed under a backup is swept when the backup %s",
+  (end) =>
+    play(async ({ world, server, user: { member } }) => {
+      await (await member.createDataset("a")).put("k", "1");
+      const backup = member.backup();
+      await backup.next();
+      await server.member.destroyDataset("a");
+      await pause(world, 5000);
+      expect(server.host.events).not.toContain("dataset.swept");
+
+      await (end === "ends" ? collect(backup) : member.abandon());
+      if (end !== "ends") await server.member.fence(member.rid, { operator: "test", isForced: true });
+
+      while (!server.host.events.includes("dataset.swept")) await pause(world, 500);
+    }),
+);
 
 test("a backup is refused if it is cut anywhere, has any byte changed, lacks a frame or goes on", () =>
   play(async ({ user: { member } }) => {

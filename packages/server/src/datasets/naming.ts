@@ -1,11 +1,12 @@
 /*
  * The rules for creating, renaming and destroying datasets. Each function runs inside one change, and throws an {@link Objection}.
  */
-import { checkDatasetName, isDatasetName, MAIN_DATASET } from "@holdfast/item-store/internal";
+import { checkDatasetName, isCopySnapshot, isDatasetName, MAIN_DATASET } from "@holdfast/item-store/internal";
 import {
   type DatasetPlace,
   type DatasetTree,
   type DestroyDatasetRequest,
+  JOB_MARK_PREFIX,
   type NamedDataset,
   NO_PARENT,
   type RenameDatasetRequest,
@@ -59,10 +60,12 @@ export async function doomedBy(
   const ids: bigint[] = [];
   for await (const dataset of tree.subtree(top)) {
     if (dataset !== top && !recursive) throw new Objection("children", name);
-    if (await tree.bases.hasHolds(dataset.id)) throw new Objection("held", dataset.name);
+    if (await tree.bases.hasHolds(dataset.id, isUserHold)) throw new Objection("held", dataset.name);
     ids.push(dataset.id);
   }
-  if (!recursive && (await tree.bases.of(id)).some(({ kind }) => kind === "snapshot"))
+  const snapshots = recursive ? [] : (await tree.bases.of(id)).filter(({ kind }) => kind === "snapshot");
+  // The snapshots of a replica are the backup itself.
+  if (snapshots.some((snapshot) => top.isReceiving || !isCopySnapshot(snapshot.name)))
     throw new Objection("snapshots", name);
   return { top, ids: ids.sort((a, b) => (a < b ? -1 : 1)) };
 }
@@ -85,4 +88,9 @@ async function parentNamed(trees: VolumeTrees, name: string, ancestry: Ancestry)
   const found = await trees.datasets.find(name);
   if (found === undefined && !ancestry.parents) throw new Objection("unknown", name);
   return (found ?? (await createDataset(trees, name, ancestry))).id;
+}
+
+/** The hold of a replication job protects its snapshot from pruning, but not its dataset from its owner. */
+function isUserHold(tag: string): boolean {
+  return !tag.startsWith(JOB_MARK_PREFIX);
 }

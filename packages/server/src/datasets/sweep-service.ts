@@ -4,6 +4,7 @@
  */
 import {
   DatasetCommand,
+  DatasetSection,
   type DatasetTree,
   DESTROYED_PER_MESSAGE,
   DestroyedReply,
@@ -15,6 +16,7 @@ import type { Handler, Service, ServiceContext } from "../service.ts";
 import { checkCarriedOver } from "./carry-over.ts";
 import { checkSweepTerm } from "./dataset-service.ts";
 import { occupiedRanges } from "./occupied-ranges.ts";
+import { hasLingering } from "../snapshots/lingering.ts";
 
 /** Entries that one commit removes. They are neighbours, so they fill few nodes. */
 const ENTRIES_PER_COMMIT = 64;
@@ -45,7 +47,7 @@ export class SweepService implements Service {
     checkCarriedOver(committer.committed);
     return committer.readCommitted(async (trees) => {
       const datasets: bigint[] = [];
-      for await (const id of trees.datasets.destroyed())
+      for await (const id of trees.datasets.destroyed((each) => hasLingering(trees.datasets, each)))
         if (datasets.push(id) === DESTROYED_PER_MESSAGE) break;
       return DestroyedReply.encode({ datasets });
     });
@@ -73,6 +75,7 @@ export class SweepService implements Service {
 
 /** Removes bases, for which merges would keep the deleted items, and the ban that would refuse the deletions. False if more is left. */
 async function stripSome(tree: DatasetTree, id: bigint): Promise<boolean> {
+  if (!(await tree.section(DatasetSection.hold).clear([id], ENTRIES_PER_COMMIT))) return false;
   const bases = (await tree.bases.of(id)).slice(0, ENTRIES_PER_COMMIT);
   for (const base of bases) await tree.bases.remove(base);
   await tree.bans.delete(id);

@@ -21,10 +21,11 @@ import type {
 } from "@holdfast/volume/internal";
 import type { VolumeTrees } from "../commits/volume-trees.ts";
 import { ProblemError } from "./problems.ts";
+import { isLingering } from "./lingering.ts";
 
 /** A base with its dataset. */
 export interface FoundBase {
-  readonly dataset: NamedDataset;
+  readonly dataset: Pick<NamedDataset, "id" | "name">;
   readonly base: BaseRecord;
 }
 
@@ -45,8 +46,12 @@ export function baseAt(
 
 /** The base at an address. */
 export async function existingBase(datasets: DatasetTree, address: BaseAddress): Promise<FoundBase> {
-  const dataset = await existingDataset(datasets, address.dataset);
+  const id = address.dataset;
   const base = await baseAt(datasets, address);
+  const dataset =
+    base !== undefined && (await isLingering(datasets, base))
+      ? ((await datasets.get(id)) ?? { id, name: String(id) })
+      : await existingDataset(datasets, id);
   if (base === undefined) throw new ProblemError("unknown", dataset);
   return { dataset, base };
 }

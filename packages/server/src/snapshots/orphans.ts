@@ -5,6 +5,7 @@ import { type BaseRecord, NoSpaceError } from "@holdfast/volume";
 import type { VolumeTrees } from "../commits/volume-trees.ts";
 import type { ServiceContext } from "../service.ts";
 import { changeSome, STEP_DATASETS_MAX } from "./steps.ts";
+import { resumeSweeps } from "./lingering.ts";
 
 /**
  * Destroys all such snapshots. It commits nothing if there are none.
@@ -12,15 +13,17 @@ import { changeSome, STEP_DATASETS_MAX } from "./steps.ts";
  * @param removed - A member that is gone, although its farewell may not be recorded yet.
  */
 export async function destroyOrphans(
-  { committer, compactor }: Pick<ServiceContext, "committer" | "compactor">,
+  context: Pick<ServiceContext, "committer" | "compactor" | "operationHost">,
   removed: bigint | undefined,
 ): Promise<void> {
+  const { committer, compactor } = context;
   try {
     while ((await committer.read((trees) => someOrphans(trees, removed))).length > 0) {
       await committer.mutate(async (trees) =>
         changeSome(trees, await someOrphans(trees, removed), (base) => trees.datasets.bases.remove(base)),
       );
       compactor.lookForWork();
+      await resumeSweeps(context);
     }
   } catch (error) {
     // Their records stay, so the next departure or the next server finds them again.

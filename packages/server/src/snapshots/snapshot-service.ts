@@ -35,8 +35,9 @@ import { destroyOrphans } from "./orphans.ts";
 import { ProblemError } from "./problems.ts";
 import { takenBy } from "./snapshot-records.ts";
 import { Writers, type WritersContext } from "./writers.ts";
+import { resumeSweeps } from "./lingering.ts";
 
-type Context = CutterContext & WritersContext & Pick<ServiceContext, "fsid">;
+type Context = CutterContext & WritersContext & Pick<ServiceContext, "fsid" | "operationHost">;
 type Answer = Promise<Partial<SnapshotReply>>;
 
 const DONE: SnapshotReply = { problem: undefined, datasets: [], manifestVersion: 0n };
@@ -148,6 +149,7 @@ export class SnapshotService implements Service {
 
   async #destroy(rid: bigint, request: DestroyBaseRequest): Answer {
     await destroyBases(this.#context, rid, request);
+    await resumeSweeps(this.#context);
     return DONE;
   }
 

@@ -137,9 +137,10 @@ export class BaseTable {
     return false;
   }
 
-  /** True if a snapshot of the dataset has a hold. */
-  async hasHolds(dataset: bigint): Promise<boolean> {
-    return (await this.#holds.first([dataset])) !== undefined;
+  /** True if a snapshot of the dataset has a hold whose tag counts. */
+  async hasHolds(dataset: bigint, counts: (tag: string) => boolean = () => true): Promise<boolean> {
+    for await (const entry of this.#holds.scan([dataset])) if (counts(entry.text(2))) return true;
+    return false;
   }
 
   /** False for a snapshot that may still turn out void. Users do not see such a one. */

@@ -160,9 +160,13 @@ export class DatasetTree {
     await this.#destroyed.put([record.id]);
   }
 
-  /** The destroyed datasets that are not forgotten yet, children first. */
-  async *destroyed(): AsyncGenerator<bigint, void, void> {
-    for await (const entry of this.#destroyed.scan()) yield* this.#upwards(entry.word(0));
+  /** The destroyed datasets that are not forgotten yet, children first. The list of a subtree ends before a spared one. */
+  async *destroyed(isSpared?: (id: bigint) => Promise<boolean>): AsyncGenerator<bigint, void, void> {
+    for await (const entry of this.#destroyed.scan())
+      for await (const id of this.#upwards(entry.word(0))) {
+        if ((await isSpared?.(id)) === true) break;
+        yield id;
+      }
   }
 
   /** Removes the last entries of a destroyed dataset whose children are forgotten. */
