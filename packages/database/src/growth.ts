@@ -5,6 +5,7 @@
  * at the same time therefore ask for the same size, and the volume grows once.
  */
 import { stat } from "node:fs/promises";
+import { devicePath } from "@holdfast/block-device/internal";
 import { cancellable, hasCode, HoldfastError, messageOf, MIB } from "@holdfast/environment/internal";
 import { JOURNAL_ENTRY_BYTES_MAX, LONG_VALUE_BYTES_MAX } from "@holdfast/item-store/internal";
 import { formatSize } from "@holdfast/text";
@@ -23,6 +24,7 @@ import {
   volumeSizeOf,
 } from "@holdfast/volume-node/light";
 import { FullError, SHORTAGES } from "./errors.ts";
+import { type Growing, withRoom } from "./remedies.ts";
 
 /** The greatest step of the series: a refused write may have to wait for its zeros. */
 const STEP_BYTES_MAX = 1024 * MIB;
@@ -74,11 +76,13 @@ interface Need {
 }
 
 /** The growth of one volume. */
-export class Growth {
+export class Growth implements Growing {
   /** The volume never grows beyond it. */
   maxSizeBytes: number = Infinity;
   /** The advice in a refusal at that size. */
   capRemedy: string = "raise maxSizeBytes";
+  /** The volume keeps its size while this is false. */
+  isAllowed: () => boolean = () => true;
   readonly #tell: (message: string) => void;
   #unseenBytes = Infinity;
   #lookNotBeforeMs = -Infinity;
@@ -101,19 +105,28 @@ export class Growth {
   }
 
   /** Opens the volume, and grows it if it has no room for another member. @throws {@link FullError} */
-  async open(path: string, options: OpenVolumeOptions, plan: OpeningPlan = {}): Promise<Volume> {
+  open(path: string, options: OpenVolumeOptions, plan: OpeningPlan = {}): Promise<Volume> {
+    return this.join(path, options, { ...plan, rest: { isPrivate: false }, takesTurn: true });
+  }
+
+  /** The same for a member that neither rests nor takes turns, unless its plan says so. */
+  async join(path: string, options: OpenVolumeOptions, plan: OpeningPlan = {}): Promise<Volume> {
     let volume: Volume | undefined;
     this.#room = () => growthRoomOf(path, this.maxSizeBytes);
     return (volume = await openByPlan(path, options, {
       ...plan,
-      rest: { isPrivate: false },
-      takesTurn: true,
-      remedies: [...(plan.remedies ?? []), this.#remedy()],
+      remedies: [...(plan.remedies ?? []), ...(this.isAllowed() ? [this.#remedy()] : [])],
       grower: {
         onShortage: () => volume && this.#lookSoon(volume, "refusal"),
-        mayGainSpares: () => this.maxSizeBytes >= ALL_SPARES_BYTES,
+        mayGainSpares: () => plan.rest !== undefined && this.maxSizeBytes >= ALL_SPARES_BYTES,
+        withRoom: (sizeBytes, attempt, signal) =>
+          volume === undefined || !this.isAllowed()
+            ? attempt()
+            : withRoom(volume, attempt, { growth: this, sizeBytes, signal }).catch((error: unknown) => {
+                throw error instanceof FullError ? error.cause : error;
+              }),
       },
-      growthRoom: async () => (this.#isHindered ? 0 : await this.#room()),
+      growthRoom: async () => (this.#isHindered || !this.isAllowed() ? 0 : await this.#room()),
     }));
   }
 
@@ -125,7 +138,7 @@ export class Growth {
         // The size counts that the attempt finds, and a turn may take long.
         await opening.enter();
         // The attempt reports any problem with the path.
-        triedBytes = (await stat(opening.url).catch(() => undefined))?.size;
+        triedBytes = (await stat(devicePath(opening.url) ?? opening.url).catch(() => undefined))?.size;
       },
       mend: async (refusal, opening) => {
         if (
@@ -169,7 +182,7 @@ export class Growth {
 
   /** Grows ahead of need, in the background. Flushes, sweeps and replays that found no room try again by themselves. */
   #lookSoon(volume: Volume, cause: Cause): void {
-    if (this.#growing !== undefined) return;
+    if (this.#growing !== undefined || !this.isAllowed()) return;
     this.#unseenBytes = 0;
     if (volume.sizeBytes + FIRST_SIZE_BYTES > this.maxSizeBytes || nodeClock.now() < this.#lookNotBeforeMs)
       return;

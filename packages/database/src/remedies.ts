@@ -7,7 +7,15 @@
 import type { Cancel } from "@holdfast/environment";
 import type { Volume } from "@holdfast/volume-node";
 import { Membership, type Lasting, type BoundHandle, type Work } from "@holdfast/volume-node/light";
-import type { Growth } from "./growth.ts";
+
+/** What a change needs of `Growth`. */
+export interface Growing {
+  wrote(volume: Volume, sizeBytes: number): void;
+  remedyFor(
+    error: unknown,
+    refused: { readonly fromBytes: number; readonly writeBytes: number },
+  ): ((volume: Volume, signal: AbortSignal | undefined) => Promise<void>) | undefined;
+}
 
 /** Describes a change. */
 export interface Changing {
@@ -17,7 +25,7 @@ export interface Changing {
    */
   readonly kind: "write" | "repeatable" | "bound";
   /** Undefined if the volume does not grow. */
-  readonly growth: Growth | undefined;
+  readonly growth: Growing | undefined;
   /** About how much it writes. */
   readonly sizeBytes?: number | undefined;
   readonly signal: AbortSignal | undefined;

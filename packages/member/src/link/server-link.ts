@@ -52,6 +52,7 @@ import {
 } from "@holdfast/volume/internal";
 import type { LockClientDriver } from "./locking.ts";
 import { Lease } from "./lease.ts";
+import { RECORDING_COMMANDS, type WithRoom } from "./with-room.ts";
 
 /** The settings and callbacks of a {@link ServerLink}. */
 export interface ServerLinkOptions {
@@ -77,6 +78,8 @@ export interface ServerLinkOptions {
   readonly onVotes: (votes: number) => void;
   /** Called when a server refuses a request for a lack of blocks. */
   readonly onShortage?: (() => void) | undefined;
+  /** Present if this process grows the volume. */
+  readonly withRoom?: WithRoom | undefined;
   /** Called when the session meets the server of this term, before any waiting request goes there. */
   readonly onServer?: (term: bigint) => void;
   /** Called right after `onServer`. Requests through `ask` go to that server only, ahead of the join. */
@@ -274,7 +277,27 @@ export class ServerLink {
   }
 
   /** Sends a request that takes effect exactly once, across any number of servers. */
-  async operation(
+  operation(
+    command: number,
+    encode: (operation: Operation) => Uint8Array,
+    signal?: AbortSignal,
+  ): Promise<Uint8Array> {
+    return RECORDING_COMMANDS.has(command)
+      ? this.withRoom(0, () => this.#operate(command, encode, signal), signal)
+      : this.#operate(command, encode, signal);
+  }
+
+  /** See {@link WithRoom}. */
+  withRoom<T>(sizeBytes: number, attempt: () => Promise<T>, signal?: AbortSignal): Promise<T> {
+    return this.#options.withRoom?.(sizeBytes, attempt, signal) ?? attempt();
+  }
+
+  /** True if {@link withRoom} may grow the volume. */
+  get mayGrow(): boolean {
+    return this.#options.withRoom !== undefined;
+  }
+
+  async #operate(
     command: number,
     encode: (operation: Operation) => Uint8Array,
     signal?: AbortSignal,

@@ -26,7 +26,7 @@ const SHORT_GRANTS_MAX = 16;
 /** What a {@link BlockPool} needs. */
 export interface BlockPoolOptions {
   readonly client: ObjectClient;
-  readonly link: Pick<ServerLink, "operation">;
+  readonly link: Pick<ServerLink, "operation" | "withRoom" | "mayGrow">;
   readonly clock: Clock;
   readonly log: Logger;
   readonly doubtful: DoubtfulBlocks;
@@ -79,7 +79,7 @@ export class BlockPool {
   }
 
   async #ask(blocks: number): Promise<Extent> {
-    const { client, grantBlocksMax, ended } = this.#options;
+    const { grantBlocksMax, ended } = this.#options;
     const leastBlocks = PIECE_BYTES / BLOCK_BYTES;
     let run = this.#cut(blocks, USEFUL_BLOCKS);
     if (this.#free.extentCount > RUNS_MAX) void this.release();
@@ -87,7 +87,7 @@ export class BlockPool {
       if (grants === SHORT_GRANTS_MAX) throw new NoSpaceError(blocks, "an object");
       if (ended.aborted) throw ended.reason;
       try {
-        const granted = await client.takeBlocks({
+        const granted = await this.#grant({
           leastBlocks: Math.min(blocks, leastBlocks),
           blocks: Math.max(blocks, Math.min(grantBlocksMax(), this.#wantedBlocks)),
         });
@@ -100,6 +100,18 @@ export class BlockPool {
       }
     }
     return run;
+  }
+
+  /** A volume grows as far as it can before its caches give way. */
+  async #grant(wish: Readonly<Record<"blocks" | "leastBlocks", number>>): Promise<Extent> {
+    const { client, link } = this.#options;
+    const take = (): Promise<Extent> => client.takeBlocks({ ...wish, mayGrow: true });
+    try {
+      if (link.mayGrow) return await link.withRoom(wish.blocks * BLOCK_BYTES, take);
+    } catch (error) {
+      if (!(error instanceof NoSpaceError)) throw error;
+    }
+    return await client.takeBlocks(wish);
   }
 
   #cut(blocks: number, leastBlocks: number): Extent | undefined {

@@ -30,6 +30,7 @@ import {
   type WriterPorts,
 } from "@holdfast/object-store/internal";
 import { NoSpaceError } from "@holdfast/volume";
+import type { ServerLink } from "../link/server-link.ts";
 import { toHex } from "@holdfast/wire-format/internal";
 import { TrailedSource, type UploadTrail } from "../receipts/upload-trail.ts";
 import { refusalError } from "./object-client.ts";
@@ -50,6 +51,7 @@ export interface UploadPorts extends WriterPorts, Successor {
   readonly cryptography: Cryptography;
   /** Aborts when the member leaves. */
   readonly ended: AbortSignal;
+  readonly link: Pick<ServerLink, "rid" | "term" | "withRoom">;
   /** Called whenever buffers have been used. */
   readonly onUse: () => void;
 }
@@ -257,8 +259,8 @@ export class Uploads {
   }
 
   /** Spares a long upload that cannot succeed. The server checks again when the object is published. */
-  async #refuseEarly({ store, place, size, ifAbsent, ifVersion }: Upload): Promise<void> {
-    const { client, device } = this.#ports;
+  async #refuseEarly({ store, place, size, ifAbsent, ifVersion, signal }: Upload): Promise<void> {
+    const { client, device, link } = this.#ports;
     if (ifAbsent === true || ifVersion !== undefined) {
       const { head } = await client.open({ store, name: place.name, pin: 0 }, { place });
       if (ifAbsent === true && head !== undefined) throw refusalError(ObjectRefusal.exists, place);
@@ -266,10 +268,13 @@ export class Uploads {
         throw refusalError(ObjectRefusal.otherVersion, place);
     }
     if (size === undefined) return;
-    if (size > device.sizeBytes) throw new NoSpaceError(Math.ceil(Number(size) / BLOCK_BYTES), "an object");
     const [state] = (await client.stores({ name: place.store }, {})).stores;
     if (state?.id !== store) throw refusalError(ObjectRefusal.unknownStore, place);
     if (size > (state.settings.limitBytes ?? Infinity)) throw refusalError(ObjectRefusal.overLimit, place);
+    const checkSize = async (): Promise<void> => {
+      if (size > device.sizeBytes) throw new NoSpaceError(Math.ceil(Number(size) / BLOCK_BYTES), "an object");
+    };
+    if (size > device.sizeBytes) await link.withRoom(Number(size), checkSize, signal);
   }
 
   #digestFor({ sha256 = false }: Upload): Digest | undefined {

@@ -10,6 +10,7 @@ import {
   NoSpaceError,
   TakeExtentRequest,
 } from "@holdfast/volume/internal";
+import { BLOCK_BYTES } from "@holdfast/environment";
 import type { DoubtfulBlocks } from "../space/doubtful-blocks.ts";
 import { giveBack } from "../space/give-back.ts";
 import type { ServerLink } from "../link/server-link.ts";
@@ -19,7 +20,7 @@ const SHORT_GRANTS_MAX = 16;
 
 /** What {@link RunBlocks} needs. */
 export interface RunBlocksOptions {
-  readonly link: Pick<ServerLink, "operation">;
+  readonly link: Pick<ServerLink, "operation" | "withRoom">;
   readonly doubtful: DoubtfulBlocks;
   readonly segmentBlocks: number;
   /** Grants double up to this length. */
@@ -39,7 +40,12 @@ export class RunBlocks {
   }
 
   /** The extent for a full segment, or a shorter one of at least `leastBlocks`. @throws {@link NoSpaceError} */
-  async take(leastBlocks: number): Promise<Extent> {
+  take(leastBlocks: number): Promise<Extent> {
+    const { link, segmentBlocks } = this.#options;
+    return link.withRoom(Math.max(leastBlocks, segmentBlocks) * BLOCK_BYTES, () => this.#take(leastBlocks));
+  }
+
+  async #take(leastBlocks: number): Promise<Extent> {
     if (this.#unused.length >= EXTENTS_PER_MESSAGE) await this.#returnUnused();
     for (let grants = 0; this.#grant.lengthBlocks < leastBlocks; grants += 1) {
       if (grants === SHORT_GRANTS_MAX) throw new NoSpaceError(leastBlocks, "an item, in one run");

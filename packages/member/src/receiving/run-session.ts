@@ -45,7 +45,7 @@ export interface ReceivePorts {
   readonly rid: bigint;
   readonly clock: Clock;
   readonly log: Logger;
-  readonly link: Pick<ServerLink, "operation" | "request" | "term" | "failure">;
+  readonly link: Pick<ServerLink, "operation" | "request" | "term" | "failure" | "withRoom" | "mayGrow">;
   readonly directory: Pick<ServerDirectory, "withTree">;
   readonly doubtful: DoubtfulBlocks;
   readonly sizes: VolumeSizes;

@@ -46,7 +46,17 @@ export class StreamReceiver implements Receiver {
   }
 
   write(changes: readonly ReceivedChange[]): Promise<void> {
-    return this.#step(() => this.#session.write(this.#itemsOf(changes)));
+    const { link, valueBytesMax } = this.#ports;
+    return this.#step(async () => {
+      if (!Array.isArray(changes)) throw wrongType("changes", "an array", changes);
+      // A larger volume takes longer values.
+      const formerMax = link.mayGrow ? valueBytesMax() : Infinity;
+      for (const change of changes) {
+        const long = (change.value?.length ?? 0) > formerMax ? valueToStore(change) : undefined;
+        if (long !== undefined) await link.withRoom(0, async () => checkStoredLength(long, valueBytesMax()));
+      }
+      await this.#session.write(this.#itemsOf(changes));
+    });
   }
 
   async accept(options: AcceptOptions = {}): Promise<void> {
@@ -86,7 +96,6 @@ export class StreamReceiver implements Receiver {
   }
 
   *#itemsOf(changes: readonly ReceivedChange[]): Generator<RunItem, void, void> {
-    if (!Array.isArray(changes)) throw wrongType("changes", "an array", changes);
     const valueBytesMax = this.#ports.valueBytesMax();
     for (const change of changes) {
       const key = this.#keys.key(change.key);

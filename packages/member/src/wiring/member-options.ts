@@ -16,6 +16,7 @@ import type { Awaited } from "../status/awaited-server.ts";
 import type { MergeRunner } from "../manifest/compaction-worker.ts";
 import type { EndedMembers } from "../leaving/ended-members.ts";
 import type { FillingOptions } from "../filling/filling.ts";
+import type { WithRoom } from "../link/with-room.ts";
 import type { Receipts } from "../receipts/receipts.ts";
 import type { ReceiveLimits } from "../receiving/types.ts";
 import type { GrowthRoom } from "../space/with-growth.ts";
@@ -27,6 +28,8 @@ export interface Grower {
   readonly onShortage: () => void;
   /** True if the volume may grow large enough to have the full number of spares. */
   readonly mayGainSpares: () => boolean;
+  /** Grows the volume for objects, received streams and records. */
+  readonly withRoom?: WithRoom;
 }
 
 /** "member": not the server. "alone": serves only its own thread and its principal. "needed": also serves members on other event loops. */

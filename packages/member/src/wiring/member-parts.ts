@@ -439,6 +439,7 @@ export class MemberParts {
         onOtherDevice: (address) => search.foundOtherDevice(address),
         isServerHere: () => search.isServerHere(),
         onShortage: options.grower?.onShortage,
+        withRoom: options.grower?.withRoom,
         onVotes: (votes) => {
           search.votes = votes;
         },

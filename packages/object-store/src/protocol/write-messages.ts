@@ -19,6 +19,8 @@ export interface TakeObjectBlocksRequest extends Numbered {
   readonly blocks: number;
   /** The shortest run that is acceptable when no whole chunk is left. */
   readonly leastBlocks: number;
+  /** True if the sender answers a refusal by growing the volume. The server then evicts nothing, and waits for no merge. */
+  readonly mayGrow?: boolean | undefined;
 }
 
 export const TakeObjectBlocksRequest: MessageCodec<TakeObjectBlocksRequest> =
@@ -26,6 +28,7 @@ export const TakeObjectBlocksRequest: MessageCodec<TakeObjectBlocksRequest> =
     ...NUMBERED,
     blocks: uint,
     leastBlocks: uint,
+    mayGrow: optional(bool),
   });
 
 /** Adds extents, in any order, to a draft of the sender or to a cached object. */

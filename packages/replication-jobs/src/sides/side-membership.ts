@@ -8,6 +8,7 @@ import {
 import { openVolume, type OpenVolumeOptions } from "@holdfast/volume-node";
 import { openByPlan } from "@holdfast/volume-node/internal";
 import { hasEarlierFormat, type Membership, LastingVolume, noticeLog } from "@holdfast/volume-node/light";
+import { openGrowing } from "@holdfast/database/internal";
 import type { VolumeSide } from "./side-address.ts";
 
 /** A volume that is idle for this long is closed, so that its disk can be removed. */
@@ -35,8 +36,16 @@ export interface SideCalls {
   close(): Promise<void>;
 }
 
-/** The first call opens the volume. */
-export function sideCalls({ url, root, stores }: VolumeSide, options: MembershipOptions): SideCalls {
+/**
+ * The first call opens the volume.
+ *
+ * @param isTarget - True once the side receives, so that any file grows. Without it, not even a folder grows.
+ */
+export function sideCalls(
+  { url, root, stores }: VolumeSide,
+  options: MembershipOptions,
+  isTarget?: () => boolean,
+): SideCalls {
   const { listen, warn = (message: string): void => process.emitWarning(message, "HoldfastWarning") } =
     options;
   // All that was received is committed, so the run has not failed.
@@ -52,7 +61,14 @@ export function sideCalls({ url, root, stores }: VolumeSide, options: Membership
   });
   const volume = new LastingVolume({
     // Another disk may be plugged in by the next opening.
-    open: ({ onLost, signal }) => openVolume(url, { ...opening(), signal, onLost }),
+    open: ({ onLost, signal }) =>
+      isTarget === undefined
+        ? openVolume(url, { ...opening(), signal, onLost })
+        : openGrowing(
+            url,
+            { ...opening(), signal, onLost },
+            { tell: (warning) => warn(`${url}: ${warning}`), growsAnyFile: isTarget },
+          ),
     async close(membership) {
       try {
         await opened.get(membership)?.close();

@@ -43,11 +43,14 @@ export interface VolumeSideOptions extends MembershipOptions {
 /** Makes the side. Its first call opens the volume. */
 export function volumeSide(side: VolumeSide, { mayCreate, ...options }: VolumeSideOptions): VolumeEndpoint {
   const { url, root } = side;
-  const membership = sideCalls(side, options);
-  const write = <T>(call: (endpoint: VolumeEndpoint) => Promise<T>): Promise<T> =>
-    membership.use(call).catch(async (error: unknown) => {
+  let isTarget = false;
+  const membership = sideCalls(side, options, mayCreate ? () => isTarget : undefined);
+  const write = <T>(call: (endpoint: VolumeEndpoint) => Promise<T>): Promise<T> => {
+    isTarget = true;
+    return membership.use(call).catch(async (error: unknown) => {
       throw await withSpaceAdvice(error, url);
     });
+  };
   const copy = <T>(call: (calls: VolumeCopyCalls) => Promise<T>, way: "use" | "read" = "use"): Promise<T> =>
     membership[way](({ volume: { copying } }) => {
       invariant(copying !== undefined, "a volume of this release copies its stores");

@@ -71,7 +71,7 @@ export class ServedCache {
   /** For objects without ranges, by name. */
   readonly #describers: Map<string, bigint> = new Map();
   #settings: StoreSettings;
-  #room = { bytes: 0, untilMs: -Infinity };
+  #room = { bytes: 0, untilMs: -Infinity, dataBlocks: 0 };
   #nextTrim: Promise<void> | undefined;
 
   constructor(context: ServiceContext, evictor: Evictor, state: StoreState) {
@@ -86,13 +86,18 @@ export class ServedCache {
   async configure(trees: VolumeTrees, { settings }: StoreState): Promise<void> {
     const { clock, objects } = this.#context;
     this.#settings = settings;
-    if (clock.now() >= this.#room.untilMs) {
+    const { dataBlocks } = trees;
+    if (clock.now() >= this.#room.untilMs || dataBlocks !== this.#room.dataBlocks) {
       const caches = (await trees.objects.stores.list()).filter((store) => store.settings.note !== undefined);
       const blocks = caches.reduce(
         (sum, { counts }) => sum + counts.blocks,
         await objects.space.roomBlocks(trees),
       );
-      this.#room = { bytes: Math.max(MIB, blocks * BLOCK_BYTES), untilMs: clock.now() + MEASURE_MS };
+      this.#room = {
+        bytes: Math.max(MIB, blocks * BLOCK_BYTES),
+        untilMs: clock.now() + MEASURE_MS,
+        dataBlocks,
+      };
     }
     const capacityBytes = this.#capacityBytes;
     this.recent.fit(capacityBytes);

@@ -84,14 +84,20 @@ export class Objects {
   }
 
   /** The same for an operation that needs space. It waits while space is being made. */
-  async grow(rid: bigint, operation: Operation, apply: Apply<Uint8Array>): Promise<Uint8Array> {
+  async grow(
+    rid: bigint,
+    operation: Operation & { readonly mayGrow?: boolean | undefined },
+    apply: Apply<Uint8Array>,
+  ): Promise<Uint8Array> {
+    const { committer, compactor } = this.#context;
+    const reclaimer = operation.mayGrow === true ? { reclaim: () => committer.settleFreed() } : compactor;
     const attempt = (): Promise<Uint8Array> =>
       this.operate(rid, operation, async (change) => {
         await this.space.checkGrowth(change.trees);
         return await apply(change);
       });
     try {
-      return await withSpace(this.#context.compactor, false, attempt);
+      return await withSpace(reclaimer, false, attempt);
     } catch (error) {
       if (!(error instanceof NoSpaceError)) throw error;
       // A refusal waits for a commit (O9), which may have freed blocks before the wait for them began.

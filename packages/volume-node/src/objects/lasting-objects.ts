@@ -8,6 +8,7 @@ import type { StatusReply } from "@holdfast/volume";
 import type { ObjectStore, ObjectStoreInfo, ObjectStoreOptions, WaitOptions } from "@holdfast/object-store";
 import { LastingVolume } from "../lasting/lasting-volume.ts";
 import { openVolume, type OpenVolumeOptions } from "../open-volume.ts";
+import type { Volume } from "../volume.ts";
 import { lastingStore, openStores } from "./lasting-store.ts";
 
 /** The object stores of a volume, across memberships. */
@@ -26,11 +27,12 @@ export interface LastingObjects {
 export async function openLastingObjects(
   url: string,
   options: OpenVolumeOptions = {},
+  open: (url: string, options: OpenVolumeOptions) => Promise<Volume> = openVolume,
 ): Promise<LastingObjects> {
   const { openTimeoutMs: _, ...later } = options;
   const volume = new LastingVolume({
     open: (opening) =>
-      openVolume(
+      open(
         url,
         opening.fsid === undefined ? { ...options, onLost: opening.onLost } : { ...later, ...opening },
       ),

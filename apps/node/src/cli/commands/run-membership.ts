@@ -2,8 +2,9 @@
 import type { Logger } from "@holdfast/environment";
 import { nodeClock } from "@holdfast/platform-node";
 import { DirectCaller, type Hosting } from "@holdfast/remote/internal";
-import { openVolume, type OpenVolumeOptions, type Volume } from "@holdfast/volume-node";
+import type { OpenVolumeOptions, Volume } from "@holdfast/volume-node";
 import { CommandAccess, LastingVolume } from "@holdfast/volume-node/light";
+import { openGrowing } from "@holdfast/database/internal";
 
 /** A caller gets `ReopeningError` after this time, well before a command gives up by itself. */
 const PATIENCE_MS = 5000;
@@ -29,7 +30,7 @@ export async function joinToRun(
   let latest: Volume;
   const lasting = new LastingVolume({
     open: ({ onLost, signal, fsid }) =>
-      openVolume(url, { ...options, onLost, ...(fsid === undefined ? {} : { signal }) }),
+      openGrowing(url, { ...options, onLost, ...(fsid === undefined ? {} : { signal }) }),
     rejoining: { role: "service", outlastsEvictions: false, log: options.log },
     patienceMs: PATIENCE_MS,
     onJoined: ({ volume }) => (latest = volume),

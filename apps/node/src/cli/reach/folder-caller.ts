@@ -1,7 +1,6 @@
 /* A command's own membership in the folder of a database: the volume grows and takes long values, as it does under `open`. */
-import { realpath } from "node:fs/promises";
 import { devicePath } from "@holdfast/block-device/internal";
-import { Growth, withRoom } from "@holdfast/database/internal";
+import { Growth, obeyCap, withRoom } from "@holdfast/database/internal";
 import {
   type Call,
   type CallOptions,
@@ -11,9 +10,8 @@ import {
   type Write,
   writeItems,
 } from "@holdfast/remote/internal";
-import { FileError } from "@holdfast/text";
 import type { OpenVolumeOptions, Volume } from "@holdfast/volume-node";
-import { capPathOf, MemberCaller, readCap } from "@holdfast/volume-node/light";
+import { MemberCaller } from "@holdfast/volume-node/light";
 
 /** Beside a batch, these calls make one write, so that a refusal has done nothing. */
 const SINGLE_WRITES: ReadonlySet<number> = new Set([compareAndSet.command, increment.command]);
@@ -26,17 +24,10 @@ export async function joinFolder(
   const growth = new Growth(tell);
   const volume = await join(async (url, options) => {
     const path = devicePath(url) ?? url;
-    await obeyCap(growth, capPathOf(await realpath(path)));
+    await obeyCap(growth, path);
     return await growth.open(path, { ...options, longValues: true });
   });
   return new FolderCaller(volume, growth);
-}
-
-async function obeyCap(growth: Growth, path: string): Promise<void> {
-  growth.maxSizeBytes = await readCap(path).catch((error: unknown) => {
-    throw new FileError("read", path, error);
-  });
-  growth.capRemedy = `raise maxSizeBytes in the program; if no program gives it, delete ${path}`;
 }
 
 class FolderCaller extends MemberCaller {

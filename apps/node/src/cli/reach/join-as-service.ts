@@ -1,5 +1,6 @@
 import type { Logger } from "@holdfast/environment";
 import { type LastingObjects, openLastingObjects } from "@holdfast/volume-node/internal";
+import { openGrowing } from "@holdfast/database/internal";
 
 /** How a service takes part in the volume. */
 export interface ServiceMembership {
@@ -21,11 +22,15 @@ export function joinAsService(
     () => log.warn({ event: "run.waiting", isVoter: listen !== false }, "no server yet"),
     WAITING_MS,
   );
-  return openLastingObjects(url, {
-    listen,
-    log,
-    signal,
-    ...(name === undefined ? {} : { name }),
-    ...(openTimeoutMs === undefined ? {} : { openTimeoutMs }),
-  }).finally(() => clearInterval(waiting));
+  return openLastingObjects(
+    url,
+    {
+      listen,
+      log,
+      signal,
+      ...(name === undefined ? {} : { name }),
+      ...(openTimeoutMs === undefined ? {} : { openTimeoutMs }),
+    },
+    openGrowing,
+  ).finally(() => clearInterval(waiting));
 }

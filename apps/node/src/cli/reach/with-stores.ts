@@ -8,6 +8,7 @@ import type { CacheWait, FetchOptions, ObjectStore } from "@holdfast/object-stor
 import { isMemberAddress } from "@holdfast/remote/internal";
 import { openLastingObjects } from "@holdfast/volume-node/internal";
 import { isNotableWait } from "@holdfast/volume-node/light";
+import { openGrowing } from "@holdfast/database/internal";
 import { withEnding } from "../ending.ts";
 import { UnavailableError } from "../exit-codes.ts";
 import { printWarning } from "../output/output.ts";
@@ -53,10 +54,11 @@ export function withStores<T>(
   return withEnding(async (ending) => {
     let shortage: Error | undefined;
     const onNoRoom = (error: Error): void => void (shortage = error);
+    const tell = (warning: string): void => printWarning(isJson, warning);
     const volume: StoresVolume = isMemberAddress(url)
       ? await reachRemote(url, command, ending)
       : await joinWith(
-          openLastingObjects,
+          (path, options) => openLastingObjects(path, options, (...call) => openGrowing(...call, { tell })),
           { ...command, found: await superForCommand(url, command), purpose: "objects", onNoRoom },
           ending,
         );

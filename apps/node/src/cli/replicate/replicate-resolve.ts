@@ -3,9 +3,10 @@
  */
 import { parseLocalSide, resetDataset, setDatasetAside, type VolumeSide } from "@holdfast/replication-jobs";
 import { UsageError } from "@holdfast/text";
-import { openVolume, type Volume } from "@holdfast/volume-node";
+import type { Volume } from "@holdfast/volume-node";
 import { superOf } from "@holdfast/volume-node/light";
 import { DEFAULT_LISTEN_ADDRESS } from "@holdfast/volume-node/locations";
+import { openGrowing } from "@holdfast/database/internal";
 import { withEnding } from "../ending.ts";
 import { print } from "../output/output.ts";
 import { joinWith, useAndLeave } from "../reach/reach.ts";
@@ -56,7 +57,7 @@ function withVolume<T>(
   return withEnding(async (ending) => {
     const volume = await joinWith(
       // Setting `main` aside copies its values, however long they are.
-      (path, given) => openVolume(path, { ...given, longValues: true }),
+      (path, given) => openGrowing(path, { ...given, longValues: true }),
       { url, found: await superOf(url), waitMs: WAIT_MS, listen, isJson, purpose: "any" },
       ending,
     );

@@ -1,0 +1,144 @@
+/* Backups go on without an operator, and the program does not notice them. */
+import { randomBytes } from "node:crypto";
+import { mkdir, mkdtemp, rm, stat, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterEach, beforeEach, expect, inject, test, vi } from "vitest";
+import { makeVolume, open, openVolume, restoreVolume } from "../../../src/index.ts";
+import { runHere } from "../../run-here.ts";
+
+const MIB = 2 ** 20;
+const NIGHTLY = "--snapshot --keep-source last:1 --keep-target last:3 --job nightly --attempts 1".split(" ");
+let [folder, data, file, backup] = ["", "", "", ""];
+
+beforeEach(async () => {
+  folder = await mkdtemp(join(tmpdir(), "hf-unattended-"));
+  [data, file, backup] = [join(folder, "data"), join(folder, "data/volume.hf"), join(folder, "backup.hf")];
+  vi.stubEnv("XDG_STATE_HOME", folder);
+});
+
+afterEach(async () => {
+  vi.unstubAllEnvs();
+  await rm(folder, { recursive: true });
+});
+
+test.each(["file", "folder", "ssh"])("a target grows beyond the size of its source: %s", async (kind) => {
+  const source = join(folder, "source.hf");
+  const target = kind === "ssh" ? await overSsh(backup) : [kind === "file" ? backup : data];
+  await makeVolume(source, { sizeBytes: 32 * MIB });
+  await using volume = await openVolume(source);
+  const [items, files] = [await volume.dataset(), await volume.objects("files")];
+
+  for (let day = 0; day < 6; day += 1) {
+    for (let key = 0; key < 40; key += 1) await items.put(`k${key}`, randomBytes(50_000));
+    await files.put(`day${day}`, randomBytes(4 * MIB));
+    await must("replicate", source, ...target, "--snapshot", "--keep-source", "last:1", "--attempts", "1");
+    await files.delete(`day${day}`);
+  }
+
+  expect((await stat(kind === "folder" ? file : backup)).size).toBeGreaterThan(32 * MIB);
+  expect((await stat(source)).size).toBe(32 * MIB);
+});
+
+test("a small folder grows for one restored dataset with long values", async () => {
+  await using db = await open(data);
+  const users = await db.dataset("users");
+  for (let key = 0; key < 6; key += 1) await users.put(`k${key}`, "x".repeat(3 * MIB));
+  await night();
+  const other = join(folder, "other");
+  await must("init", other);
+
+  await must("replicate", `${backup}#users`, `${other}#users`, "--initial", "all", "--attempts", "1");
+
+  expect((await stat(join(other, "volume.hf"))).size).toBeGreaterThan(18 * MIB);
+});
+
+test("a folder grows for the objects and caches of commands, up to its greatest size", async () => {
+  await (await open(data, { maxSizeBytes: 96 * MIB })).close();
+  const origin = join(folder, "origin");
+  await mkdir(origin);
+  await writeFile(join(origin, "model"), randomBytes(20 * MIB));
+  await writeFile(join(origin, "huge"), Buffer.alloc(100 * MIB));
+
+  await must("object", "put", data, "files", "model", join(origin, "model"));
+  await must("cache", "create", data, "models", "--origin", origin);
+  await must("cache", "warm", data, "models", "model");
+
+  await using volume = await openVolume(file);
+  expect((await (await volume.objects("models")).usage()).usedBytes).toBeGreaterThanOrEqual(20 * MIB);
+  await must("object", "get", data, "models", "huge", join(folder, "huge"));
+  expect((await stat(file)).size).toBe(96 * MIB);
+});
+
+test("the snapshots and holds of a job do not keep a program from destroying datasets", async () => {
+  await using db = await open(data);
+  await (await db.dataset("limited", { limitBytes: MIB })).put("k", 1);
+  await (await db.queue("mail")).add("hello");
+  await db.dataset("held");
+  await night();
+  await using volume = await openVolume(file);
+  const held = await volume.dataset("held");
+  for (const { name } of await held.snapshots()) await held.hold(name, "holdfast:killed");
+
+  for (const name of ["limited", "queues/mail", "held"]) await db.destroyDataset(name);
+
+  expect(await db.datasets()).toEqual(["main", "queues"]);
+  expect((await runHere(["dataset", "destroy", backup, "held", "--yes"])).stderr).toContain("has snapshots");
+});
+
+test("a person's snapshots and holds protect a dataset, and the advice works", async () => {
+  await using db = await open(data);
+  await db.dataset("users", { limitBytes: MIB });
+  await using volume = await openVolume(file);
+  const users = await volume.dataset("users");
+  await users.snapshot("holdfast_20261220_030000_000");
+  await users.hold("holdfast_20261220_030000_000", "audit");
+  const advice = (): Promise<string[]> =>
+    db.destroyDataset("users").then(
+      () => [],
+      (error: Error) => /`holdfast (.*)`/.exec(error.message)?.[1]?.split(" ") ?? [],
+    );
+
+  expect(await must(...(await advice()))).toContain("audit");
+  await users.release("holdfast_20261220_030000_000", "audit");
+  await users.snapshot("holdfast_mine");
+  expect(await must(...(await advice()))).toContain("destroyed");
+});
+
+test("a backup has the dataset that is destroyed under it", async () => {
+  await using db = await open(data);
+  const users = await db.dataset("users");
+  await users.put("long", "x".repeat(4 * MIB));
+  await users.put("ada", 1815);
+  await using volume = await openVolume(file);
+  async function* disturbed(): AsyncGenerator<Uint8Array> {
+    let count = 0;
+    for await (const chunk of volume.backup()) {
+      if (count++ === 0) await db.destroyDataset("users");
+      yield chunk;
+    }
+  }
+
+  await restoreVolume(disturbed(), backup);
+
+  await using copy = await open(backup);
+  expect(await (await copy.dataset("users")).get("ada")).toBe(1815);
+});
+
+/** Runs a command that must succeed, and gives all that it has printed. */
+async function must(...words: readonly string[]): Promise<string> {
+  const { code, stdout, stderr } = await runHere([...words]);
+  expect(code, `${stdout}${stderr}`).toBe(0);
+  return stdout + stderr;
+}
+
+function night(target: readonly string[] = [backup]): Promise<string> {
+  return must("replicate", data, ...target, ...NIGHTLY);
+}
+
+async function overSsh(path: string): Promise<readonly string[]> {
+  const ssh = join(folder, "ssh");
+  const script = `#!/bin/sh\nfor last; do :; done\nexec "${process.execPath}" "${inject("command")}" \${last#holdfast}\n`;
+  await writeFile(ssh, script, { mode: 0o700 });
+  return [`ssh://127.0.0.1${path}`, "--ssh", ssh];
+}

@@ -1,0 +1,41 @@
+/* Commands grow a volume up to the `maxSizeBytes` that a program has recorded beside it. */
+import { realpath } from "node:fs/promises";
+import { devicePath } from "@holdfast/block-device/internal";
+import { FileError } from "@holdfast/text";
+import { openVolume, type OpenVolumeOptions, type Volume } from "@holdfast/volume-node";
+import { capPathOf, isOfFolder, readCap, statOf } from "@holdfast/volume-node/light";
+import { Growth } from "./growth.ts";
+
+/** How a command grows a volume. */
+export interface CommandGrowth {
+  /** Receives the warning that the volume cannot grow. */
+  readonly tell?: (warning: string) => void;
+  /** While this is true, a file grows although it was not made for a folder. */
+  readonly growsAnyFile?: () => boolean;
+}
+
+/** Like `openVolume`, but the volume of a folder grows as needed. */
+export async function openGrowing(
+  url: string,
+  options: OpenVolumeOptions,
+  { tell, growsAnyFile }: CommandGrowth = {},
+): Promise<Volume> {
+  const path = devicePath(url);
+  if (path === undefined || options.isReadOnly === true) return await openVolume(url, options);
+  const isAllowed = (await isOfFolder(url)) ? () => true : growsAnyFile;
+  if (isAllowed === undefined || (await statOf(path))?.isFile() !== true)
+    return await openVolume(url, options);
+  const growth = new Growth(tell);
+  growth.isAllowed = isAllowed;
+  await obeyCap(growth, path);
+  return await growth.join(url, options);
+}
+
+/** Gives a growth the recorded limit of its volume. */
+export async function obeyCap(growth: Growth, volumePath: string): Promise<void> {
+  const path = capPathOf(await realpath(volumePath));
+  growth.maxSizeBytes = await readCap(path).catch((error: unknown) => {
+    throw new FileError("read", path, error);
+  });
+  growth.capRemedy = `raise maxSizeBytes in the program; if no program gives it, delete ${path}`;
+}
