@@ -42,6 +42,7 @@ export type {
   VolumeCalls,
   VolumeCopyCalls,
   VolumeFacts,
+  VolumeUpkeepCalls,
   WantedObject,
 } from "./ports/dataset-endpoint.ts";
 export type {

@@ -42,6 +42,7 @@ class EndpointBelow implements DatasetSender, DatasetReceiver {
     this.bases = bases && ((path, signal) => bases(this.#whole(path), signal));
     this.storageId = endpoint.storageId?.bind(endpoint);
     const { volume } = endpoint;
+    const upkeep = volume?.upkeep;
     const copying = volume?.copying;
     const rollBack = copying?.rollBack;
     this.volume = volume && {
@@ -56,6 +57,19 @@ class EndpointBelow implements DatasetSender, DatasetReceiver {
           signal,
         ),
       sweepObjects: (signal) => volume.sweepObjects(signal),
+      upkeep: upkeep && {
+        // A copy of a part is no backup of the volume.
+        recordBackup: async () => {},
+        passObjects: (paths, heir, ...rest) =>
+          upkeep.passObjects(
+            paths.map((path) => this.#whole(path)),
+            this.#whole(heir),
+            ...rest,
+          ),
+        renameReplica: async (path, newPath, signal) =>
+          await upkeep.renameReplica(this.#below(path), this.#below(newPath), signal),
+        destroyReplica: async (path, signal) => await upkeep.destroyReplica(this.#below(path), signal),
+      },
       copying: copying && {
         stores: async (...call) => ({ ...(await copying.stores(...call)), isWhole: false }),
         putStore: (...call) => copying.putStore(...call),
@@ -151,6 +165,11 @@ class EndpointBelow implements DatasetSender, DatasetReceiver {
 
   close(): Promise<void> {
     return this.#endpoint.close();
+  }
+
+  #below(path: string): string {
+    if (path === "") throw new RangeError("the root of a side cannot be renamed or destroyed");
+    return this.#whole(path);
   }
 
   #whole(path: string): string {

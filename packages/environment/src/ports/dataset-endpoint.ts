@@ -221,8 +221,27 @@ export interface VolumeCopyCalls {
   sweepReleased(signal?: AbortSignal): Promise<boolean>;
 }
 
+/** The calls with which a job keeps a backup going. They change only replicas and placeholders, and never the endpoint's root. */
+export interface VolumeUpkeepCalls {
+  /** Has the status of the source show a completed backup. It does nothing unless the endpoint has the whole volume. */
+  recordBackup(signal?: AbortSignal): Promise<void>;
+  /** Lets one page of the objects that were received for `paths` count as received for `heir`. Resolves with the position of the next. */
+  passObjects(
+    paths: readonly string[],
+    heir: string,
+    position: string | undefined,
+    signal?: AbortSignal,
+  ): Promise<string | undefined>;
+  /** Renames a replica with those below it. */
+  renameReplica(path: string, newPath: string, signal?: AbortSignal): Promise<void>;
+  /** Destroys a replica with its snapshots, and those below it. */
+  destroyReplica(path: string, signal?: AbortSignal): Promise<void>;
+}
+
 /** The calls that a Holdfast volume offers in addition to its datasets. Each call does a bounded amount of work, except `create` and `grow`. */
 export interface VolumeCalls {
+  /** Absent if the other host has an earlier release. */
+  readonly upkeep?: VolumeUpkeepCalls | undefined;
   /** Absent if the other host has release 0.2. */
   readonly copying?: VolumeCopyCalls | undefined;
   describe(signal?: AbortSignal): Promise<VolumeFacts>;

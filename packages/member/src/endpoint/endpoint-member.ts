@@ -4,6 +4,7 @@ import type {
   Dataset,
   DatasetInfo,
   DatasetInfosOptions,
+  DestroyDatasetOptions,
   SnapshotInfo,
   SnapshotOptions,
 } from "@holdfast/item-store";
@@ -20,6 +21,8 @@ export interface EndpointMember {
   datasets(options?: Cancellation): Promise<readonly string[]>;
   datasetInfos(options?: DatasetInfosOptions): Promise<readonly DatasetInfo[]>;
   createDataset(name: string, options?: CreateDatasetOptions): Promise<Dataset>;
+  renameDataset(name: string, newName: string, options?: Cancellation): Promise<void>;
+  destroyDataset(name: string, options?: DestroyDatasetOptions): Promise<void>;
   snapshot(
     datasets: readonly string[],
     name: string,

@@ -15,6 +15,8 @@ export interface EndpointParts {
     settings: StoreSettings,
     signal: AbortSignal | undefined,
   ) => Promise<void>;
+  /** Absent for a volume that is only read. */
+  readonly backedUp?: (signal: AbortSignal | undefined) => Promise<void>;
   /** The stores that the endpoint may use; all without it. */
   readonly givenStores?: ReadonlySet<string> | undefined;
 }

@@ -44,6 +44,7 @@ import { describeStores, takeStore } from "./store-settings.ts";
 import { FRAME_BYTES_MAX, FrameReader } from "./stream-frames.ts";
 import { epochProperties } from "./sent-epoch.ts";
 import type { EndpointMember } from "./endpoint-member.ts";
+import { replicaUpkeep } from "./replica-upkeep.ts";
 
 // For tools that read or write streams without a volume.
 export { decodeItems, ItemsBegin } from "./item-stream.ts";
@@ -108,6 +109,7 @@ class Endpoint implements VolumeEndpoint {
         dataset === "" ? await storedObjects(parts, position, signal) : { sender: identity, objects: [] },
       lackingObjects: (path, page, signal) => this.#lackingObjects(path, page, signal),
       sweepObjects: () => this.#guard.sweep("for-items"),
+      upkeep: replicaUpkeep(parts, dataset),
       copying: {
         stores: async (position, signal) => ({
           ...(await describeStores(parts, position, signal)),
@@ -166,7 +168,8 @@ class Endpoint implements VolumeEndpoint {
     versions: readonly DatasetVersion[],
     signal?: AbortSignal,
   ): Promise<void> {
-    const dataset = await this.#open(path, signal);
+    const dataset = await tolerating(GONE, this.#open(path, signal));
+    if (dataset === undefined) return;
     let held: Error | undefined;
     for (const { name, guid } of versions)
       await tolerating(GONE, dataset.destroySnapshot(name, { guid, signal })).catch((error: unknown) => {
@@ -210,8 +213,9 @@ class Endpoint implements VolumeEndpoint {
   ): Promise<void> {
     const dataset = await tolerating(GONE, this.#open(path, signal));
     if (dataset === undefined) return;
-    if (to !== undefined) await moveBookmark(dataset, to, { job, signal });
-    await releaseHolds(dataset, { job, signal });
+    if (to !== undefined)
+      await tolerating(["ERR_HOLDFAST_DATASET_DESTROYED"], moveBookmark(dataset, to, { job, signal }));
+    await tolerating(GONE, releaseHolds(dataset, { job, signal }));
   }
 
   async forget(path: string, job: string, signal?: AbortSignal): Promise<void> {

@@ -307,7 +307,7 @@ export class Member {
     const putStore: EndpointParts["putStore"] = async (name, settings, signal) =>
       (await this.#parts.objects()).putStore(name, settings, { signal });
     const parts = { member: this, clock, sizeBytes: this.sizeBytes, stores, putStore };
-    return volumeEndpoint(parts, options);
+    return volumeEndpoint({ ...parts, backedUp: (signal) => this.monitoring.backedUp(signal) }, options);
   }
 
   /** Streams a point-in-time backup of the whole volume, which `restoreVolume` can read. Writers are not blocked. @throws {@link BackupError} */

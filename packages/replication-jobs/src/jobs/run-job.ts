@@ -51,6 +51,10 @@ import {
   sweepTarget,
 } from "./volume-run.ts";
 import { watchListing, type WatchedListing } from "./watched-listing.ts";
+import { limitBacklog } from "./limit-backlog.ts";
+import { recordBackup } from "./record-backup.ts";
+import { destroyReplaced, type ListedRun, setReplacedAside } from "./replaced-replicas.ts";
+import { isMomentLost, MOMENT_ATTEMPTS_MAX, type RunMoment, takeMoment } from "./whole-moment.ts";
 
 /** A side that can send and receive. */
 export type Side = DatasetSender & DatasetReceiver;
@@ -105,7 +109,7 @@ export interface JobReport {
   readonly datasets: readonly DatasetResult[];
   /** True if all datasets are good, and there is no `failure`. */
   readonly isGood: boolean;
-  /** A failure that concerns no dataset: that of the after-snapshot hook. */
+  /** A failure that concerns no single dataset, such as that of the after-snapshot hook. */
   readonly failure?: string;
   /** The snapshots that were made first, or would have been. */
   readonly snapshot?: string;
@@ -196,6 +200,9 @@ class JobRun {
   /** Path of the target below the source, if it lies there. */
   readonly #copies: string | undefined;
   readonly #prunings: Map<string, Promise<readonly SidePruning[] | Error>> = new Map();
+  /** The paths at the target whose replicas have made room for new datasets. */
+  readonly #replaced: Set<string> = new Set();
+  readonly #warnings: string[] = [];
   readonly #pruningTurn: Mutex = new Mutex();
 
   constructor(
@@ -227,7 +234,7 @@ class JobRun {
   }
 
   async run(mount: TargetMount | undefined): Promise<JobReport> {
-    const { isDryRun, signal, onEvent } = this.#options;
+    const { isDryRun } = this.#options;
     const { name } = this.#job;
     const startedMs = this.#clock.now();
     const id = await identifyTarget(name, this.#target.endpoint, this.#patience);
@@ -236,13 +243,95 @@ class JobRun {
     const created = await this.#prepareVolumes();
     await this.#meetTarget(created === undefined ? id : await this.#createdId(), mount);
     const met = this.#targets.current;
+    const { report, failure } = await this.#sendMoment();
     const snapshot = this.#snapshot;
-    const failure = snapshot === undefined || isDryRun ? undefined : await this.#makeSnapshots(snapshot);
+    if (this.#volumes !== undefined && !isDryRun) this.#pruneReplicas(report);
+    const { outcomes, bytes, warnings: ofSides = [] } = report;
+    // A parent often has nothing to send. A source that has nothing at all gives no backup.
+    const isEmpty = outcomes.every(({ state }) => state === "nothing-to-send");
+    const datasets: DatasetResult[] = [];
+    for (const outcome of outcomes) {
+      const { reason, ...result } = await this.#resultOf(outcome);
+      if (isEmpty) datasets.push({ ...result, ...given("reason", reason), isGood: false });
+      else datasets.push({ ...result, ...given("reason", this.#isOnlyPlace(outcome) ? undefined : reason) });
+    }
+    const isGood =
+      failure === undefined &&
+      datasets.every((dataset) => dataset.isGood) &&
+      (report.volume?.lacks.length ?? 0) === 0;
+    if (isGood && this.#volumes !== undefined && !isDryRun) {
+      await destroyReplaced(
+        this.#listed,
+        datasets.flatMap(({ prunings }) => prunings),
+      );
+      const run = { job: this.#job, report, sources: this.#source.states };
+      this.#warnings.push(...(await recordBackup(this.#volumes, run, this.#patience)));
+    }
+    const { warnings, ...objects } = await this.#finishVolumes(report, datasets);
+    const left = isDryRun ? [] : await removeForgotten(this.#targets, this.#source, this.#patience);
+    return {
+      ...given("created", created),
+      ...objects,
+      ...given("plannedObjectsCount", report.plannedObjectsCount),
+      datasets,
+      isGood,
+      ...given("failure", failure),
+      ...(snapshot === undefined ? {} : { snapshot }),
+      bytes,
+      durationMs: this.#clock.now() - startedMs,
+      warnings: this.#choice
+        .unusedRules()
+        .map(
+          (rule) =>
+            `the rule "${rule}" matches no dataset of ${this.#job.source.text}: is it the whole name?`,
+        )
+        .concat(this.#lostCopies(outcomes, met?.bases ?? {}), this.#warnings, ofSides, warnings, left),
+    };
+  }
 
+  /** Takes the snapshots and sends them, and again if a dataset is destroyed in between. */
+  async #sendMoment(): Promise<{ readonly report: ReplicationReport; readonly failure: string | undefined }> {
+    const { isDryRun, signal } = this.#options;
+    let bytes = 0;
+    for (let attempt = 1; ; attempt += 1) {
+      const moment =
+        this.#snapshot === undefined || isDryRun
+          ? undefined
+          : { source: this.#source.endpoint, name: this.#snapshot, patience: this.#patience };
+      const failure = moment && (await this.#makeSnapshots(moment));
+      if (this.#volumes !== undefined && !isDryRun) {
+        if (moment === undefined) await this.#chosenDatasets();
+        await listDatasets(this.#target.endpoint, "target", this.#patience);
+        for (const path of await setReplacedAside(this.#listed)) this.#replaced.add(path);
+        this.#source.reuse();
+      }
+      const sent = await this.#send();
+      const report = { ...sent, bytes: (bytes += sent.bytes) };
+      const mayBeLost = moment !== undefined && this.#volumes !== undefined && !signal.aborted;
+      if (!mayBeLost || !(await isMomentLost(moment, this.#source.states, report.outcomes)))
+        return { report, failure };
+      if (attempt === MOMENT_ATTEMPTS_MAX || failure !== undefined)
+        return {
+          report: { ...report, isInSync: false },
+          failure:
+            failure ??
+            `in each of ${attempt} attempts, a dataset was destroyed before it was sent: leave short-lived datasets out with --except`,
+        };
+      await Promise.all(this.#prunings.values());
+      this.#prunings.clear();
+      this.#snapshot = snapshotName(
+        this.#job.snapshotPrefix ?? DEFAULT_SNAPSHOT_PREFIX,
+        this.#clock.wallMs(),
+      );
+    }
+  }
+
+  async #send(): Promise<ReplicationReport> {
+    const { isDryRun, signal, onEvent } = this.#options;
     const run = replicate({
       source: this.#source.endpoint,
       target: this.#target.endpoint,
-      job: met?.cursor ?? name,
+      job: this.#targets.current?.cursor ?? this.#job.name,
       clock: this.#clock,
       isIncluded: (path) => this.#isIncluded(path),
       targetOf: (path) => this.#choice.targetOf(path),
@@ -272,39 +361,21 @@ class JobRun {
       onEvent(event, this.#source.endpoint.nameOf(event.path));
       if (event.type === "finished" && !isDryRun) this.#prune(event.outcome, early);
     }
-    const report = await run.result;
-    if (this.#volumes !== undefined && !isDryRun) this.#pruneReplicas(report);
-    const { outcomes, bytes, warnings: ofSides = [] } = report;
-    // A parent often has nothing to send. A source that has nothing at all gives no backup.
-    const isEmpty = outcomes.every(({ state }) => state === "nothing-to-send");
-    const datasets: DatasetResult[] = [];
-    for (const outcome of outcomes) {
-      const { reason, ...result } = await this.#resultOf(outcome);
-      if (isEmpty) datasets.push({ ...result, ...given("reason", reason), isGood: false });
-      else datasets.push({ ...result, ...given("reason", this.#isOnlyPlace(outcome) ? undefined : reason) });
-    }
-    const { warnings, ...objects } = await this.#finishVolumes(report, datasets);
-    const left = isDryRun ? [] : await removeForgotten(this.#targets, this.#source, this.#patience);
+    return await run.result;
+  }
+
+  get #listed(): ListedRun {
+    const sources = [...this.#source.states].flatMap(([path, state]) => {
+      const targetPath = this.#isIncluded(path) ? this.#choice.targetOf(path) : undefined;
+      return targetPath === undefined ? [] : [[targetPath, state] as const];
+    });
     return {
-      ...given("created", created),
-      ...objects,
-      ...given("plannedObjectsCount", report.plannedObjectsCount),
-      datasets,
-      isGood:
-        failure === undefined &&
-        datasets.every(({ isGood }) => isGood) &&
-        (report.volume?.lacks.length ?? 0) === 0,
-      ...given("failure", failure),
-      ...(snapshot === undefined ? {} : { snapshot }),
-      bytes,
-      durationMs: this.#clock.now() - startedMs,
-      warnings: this.#choice
-        .unusedRules()
-        .map(
-          (rule) =>
-            `the rule "${rule}" matches no dataset of ${this.#job.source.text}: is it the whole name?`,
-        )
-        .concat(this.#lostCopies(outcomes, met?.bases ?? {}), ofSides, warnings, left),
+      job: this.#job,
+      target: this.#target.endpoint,
+      sources: new Map(sources),
+      targets: this.#target.states,
+      patience: this.#patience,
+      warn: (message) => this.#warnings.push(message),
     };
   }
 
@@ -334,6 +405,7 @@ class JobRun {
     const lost = outcomes.filter(
       ({ path, targetPath, snapshotsCount }) =>
         snapshotsCount > 0 &&
+        !this.#replaced.has(targetPath) &&
         Object.hasOwn(bases, this.#source.endpoint.nameOf(path)) &&
         this.#target.states.get(targetPath)?.versions.some(({ kind }) => kind === "snapshot") !== true,
     );
@@ -421,19 +493,27 @@ class JobRun {
   }
 
   /** Snapshots exactly the datasets that will be sent, at one moment. Resolves as {@link withHooks}. */
-  async #makeSnapshots(name: string): Promise<string | undefined> {
-    const { endpoint } = this.#source;
-    const paths = (await this.#chosenDatasets())
-      .filter(({ isReplica }) => isReplica !== true)
-      .map(({ path }) => path);
+  async #makeSnapshots(moment: RunMoment): Promise<string | undefined> {
+    const { source, name } = moment;
+    const list = async (): Promise<readonly DatasetState[]> =>
+      (await this.#chosenDatasets()).filter(({ isReplica }) => isReplica !== true);
+    const datasets = await list();
     // The run itself reports why there are no datasets.
-    if (paths.length === 0) return undefined;
+    if (datasets.length === 0) return undefined;
     const { signal, warn = () => {} } = this.#options;
-    return await withHooks({ job: this.#job, snapshot: name, clock: this.#clock, signal, warn }, () =>
-      withPatience(this.#patience, `making the snapshots ${name}`, (end) =>
-        endpoint.createSnapshots(paths, name, end),
-      ),
-    );
+    const hooked = { job: this.#job, snapshot: name, clock: this.#clock, signal, warn };
+    if (this.#volumes === undefined) {
+      const paths = datasets.map(({ path }) => path);
+      return await withHooks(hooked, () =>
+        withPatience(this.#patience, `making the snapshots ${name}`, (end) =>
+          source.createSnapshots(paths, name, end),
+        ),
+      );
+    }
+    this.#warnings.push(...(await limitBacklog(this.#pruner, datasets)));
+    return await withHooks(hooked, async () => {
+      this.#warnings.push(...(await takeMoment(moment, datasets, list)));
+    });
   }
 
   /** In a dry run: a dataset with the snapshot that would be made of it. */

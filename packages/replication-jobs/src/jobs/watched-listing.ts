@@ -5,6 +5,8 @@ export interface WatchedListing<T extends DatasetEndpoint> {
   readonly endpoint: T;
   /** By path, as they were when they were last listed. */
   readonly states: ReadonlyMap<string, DatasetState>;
+  /** Has the next listing repeat the last one. */
+  reuse(): void;
 }
 
 /**
@@ -17,7 +19,12 @@ export function watchListing<T extends DatasetEndpoint>(
   tell: (state: DatasetState) => DatasetState = (state) => state,
 ): WatchedListing<T> {
   const states = new Map<string, DatasetState>();
+  let isReused = false;
   async function* datasets(signal?: AbortSignal): AsyncGenerator<DatasetState> {
+    if (isReused) {
+      isReused = false;
+      return yield* states.values();
+    }
     states.clear();
     for await (const found of endpoint.datasets(signal)) {
       const state = tell(found);
@@ -33,5 +40,5 @@ export function watchListing<T extends DatasetEndpoint>(
       return typeof member === "function" ? member.bind(endpoint) : member;
     },
   });
-  return { endpoint: watched, states };
+  return { endpoint: watched, states, reuse: () => void (isReused = true) };
 }

@@ -28,6 +28,7 @@ import {
 } from "./endpoint-messages.ts";
 import { linesOf } from "./json-lines.ts";
 import { type AskVolume, remoteCopying, remoteVolume } from "./volume-calls.ts";
+import { remoteUpkeep } from "./upkeep-calls.ts";
 
 /** The part of a session that an endpoint uses. A `ClientSession` of `@holdfast/net-reliable` implements it. */
 export interface EndpointSession {
@@ -73,6 +74,7 @@ interface Names {
   readonly hasStorageId?: boolean;
   readonly hasOmissions?: boolean;
   readonly hasWarnings?: boolean;
+  readonly hasUpkeep?: boolean;
   readonly copiesVolumes?: boolean;
 }
 
@@ -93,7 +95,8 @@ class RemoteEndpoint implements DatasetSender, DatasetReceiver {
     this.storageId = names.hasStorageId === true ? (signal) => this.#storageId(signal) : undefined;
     const ask: AskVolume = (method, values, signal) => this.#ask({ call: "volume", method, values }, signal);
     const copying = names.copiesVolumes === true ? remoteCopying(ask) : undefined;
-    this.volume = names.isVolume === true ? { ...remoteVolume(ask), copying } : undefined;
+    const upkeep = names.hasUpkeep === true ? remoteUpkeep(ask) : undefined;
+    this.volume = names.isVolume === true ? { ...remoteVolume(ask), copying, upkeep } : undefined;
   }
 
   nameOf(path: string): string {

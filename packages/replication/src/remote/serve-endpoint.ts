@@ -30,6 +30,7 @@ import {
 } from "./endpoint-messages.ts";
 import { collect, line } from "./json-lines.ts";
 import { answerVolumeCall, READING_METHODS } from "./volume-calls.ts";
+import { answerUpkeepCall } from "./upkeep-calls.ts";
 
 /** The endpoint that a client may use, and the client's rights. */
 export interface EndpointAccess {
@@ -181,9 +182,13 @@ class Service {
           hasBases: endpoint.bases !== undefined,
           hasStorageId: endpoint.storageId !== undefined,
           ...(endpoint.volume?.copying !== undefined && { copiesVolumes: true }),
+          ...(endpoint.volume?.upkeep !== undefined && { hasUpkeep: true }),
         };
       case "volume":
-        return answerVolumeCall(endpoint.volume, call, signal);
+        return (
+          answerUpkeepCall(endpoint.volume?.upkeep, call, signal) ??
+          answerVolumeCall(endpoint.volume, call, signal)
+        );
       case "traits":
         return endpoint.traits(signal);
       case "createSnapshots":

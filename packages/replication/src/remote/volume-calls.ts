@@ -1,7 +1,13 @@
 /*
  * Both ends of the calls that only a volume has. Each end checks what the other one sends.
  */
-import type { ObjectsPage, StoreDescription, VolumeCalls, VolumeCopyCalls } from "@holdfast/environment";
+import type {
+  ObjectsPage,
+  StoreDescription,
+  VolumeCalls,
+  VolumeCopyCalls,
+  VolumeUpkeepCalls,
+} from "@holdfast/environment";
 import {
   checkObjects,
   checkPath,
@@ -13,7 +19,10 @@ import {
 
 type Values = Readonly<Record<string, unknown>>;
 
-type Method = Exclude<keyof VolumeCalls, "copying"> | keyof VolumeCopyCalls;
+type Method =
+  | Exclude<keyof VolumeCalls, "copying" | "upkeep">
+  | keyof VolumeCopyCalls
+  | keyof VolumeUpkeepCalls;
 
 /** Sends a call to the other host. */
 export type AskVolume = (method: Method, values: Values, signal: AbortSignal | undefined) => Promise<unknown>;
@@ -25,6 +34,7 @@ export const READING_METHODS: ReadonlySet<string> = new Set<Method>([
   "storedObjects",
   "stores",
   "receivedObjects",
+  "recordBackup",
 ]);
 
 /** The volume of another host. */
@@ -189,7 +199,8 @@ function byteOf(value: unknown): number {
   return value;
 }
 
-function pathsOf(name: string, value: unknown): readonly string[] {
+/** Refuses anything but a list of paths. */
+export function pathsOf(name: string, value: unknown): readonly string[] {
   return listOf(name, value).map((path) => {
     checkPath(name, path);
     return path;
@@ -219,7 +230,8 @@ function recordOf(name: string, value: unknown): Values {
   return value;
 }
 
-function optionalText(name: string, value: unknown): string | undefined {
+/** Refuses anything but a text or nothing. */
+export function optionalText(name: string, value: unknown): string | undefined {
   if (value !== undefined && typeof value !== "string") throw unexpected(name, "a string", value);
   return value;
 }

@@ -39,7 +39,12 @@ export async function publishObject(change: ObjectChange, request: Publication):
   if (request.ifAbsent && old !== undefined) throw new RefusedError(ObjectRefusal.exists, "the name exists");
   checkVersion(old, request.ifVersion);
   if (request.formerName !== undefined) {
-    const renamed = await takeFormer(change.tree, request.formerName, request);
+    const renamed = await formerWithAttributes(change.tree, request.formerName, request);
+    if (request.formerName === name) {
+      await change.tree.putHead(renamed);
+      return renamed;
+    }
+    await change.tree.names.set(store.id, utf8.encode(request.formerName), 0);
     if (old !== undefined) await change.unname(old, name);
     return await change.tree.name(renamed, name);
   }
@@ -87,15 +92,17 @@ export async function nameCached(
   );
 }
 
-/** Frees the name of an object that gets another one in this change. Only the replication that wrote an object may rename it. */
-async function takeFormer(tree: ObjectTree, formerName: string, request: Publication): Promise<ObjectHead> {
-  const { store, name, attributes, draft, extents } = request;
-  if (formerName === name || draft !== 0 || extents.length > 0)
-    throw new RangeError("a renamed object gets another name and no other bytes");
+/** Only the replication that wrote an object may give it another name or another mark. */
+async function formerWithAttributes(
+  tree: ObjectTree,
+  formerName: string,
+  request: Publication,
+): Promise<ObjectHead> {
+  const { store, attributes, draft, extents } = request;
+  if (draft !== 0 || extents.length > 0) throw new RangeError("a renamed object gets no other bytes");
   const head = await tree.find(store, formerName);
   if (head?.attributes.received === undefined || head.isCached || head.attributes.size !== attributes.size)
     throw new RefusedError(ObjectRefusal.otherVersion, "the former name does not have these bytes");
-  await tree.names.set(store, utf8.encode(formerName), 0);
   return { ...head, attributes };
 }
 

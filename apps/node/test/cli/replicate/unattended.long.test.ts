@@ -3,6 +3,9 @@ import { randomBytes } from "node:crypto";
 import { mkdir, mkdtemp, rm, stat, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { nodeClock } from "@holdfast/platform-node";
+import { openLocalSide, runJob } from "@holdfast/replication-jobs";
+import { jobOf } from "@holdfast/replication-jobs/test/memory-world";
 import { afterEach, beforeEach, expect, inject, test, vi } from "vitest";
 import { makeVolume, open, openVolume, restoreVolume } from "../../../src/index.ts";
 import { runHere } from "../../run-here.ts";
@@ -124,6 +127,51 @@ test("a backup has the dataset that is destroyed under it", async () => {
   await using copy = await open(backup);
   expect(await (await copy.dataset("users")).get("ada")).toBe(1815);
 });
+
+test("a recreated queue is backed up over ssh, and a restore has no earlier copy of it", async () => {
+  const target = await overSsh(backup);
+  await using db = await open(data);
+  await (await db.queue("mail")).add("old");
+  await night(target);
+  await db.destroyDataset("queues/mail");
+  await (await db.queue("mail")).add("new");
+
+  expect(await night(target)).toContain("queues/mail.old-");
+
+  expect(await must("status", data)).toMatch(/backup .* ago/);
+  expect(await restored()).toEqual(await db.datasets());
+});
+
+test("a run that ends while it replaces a dataset leaves the last moment restorable", async () => {
+  await using db = await open(data);
+  await (await db.dataset("users")).put("ada", "old");
+  await night();
+  await db.destroyDataset("users");
+  await (await db.dataset("users")).put("ada", "new");
+  const openCut: Parameters<typeof runJob>[1]["open"] = async (side) => {
+    if (side.type !== "volume") throw new Error("only volumes are here");
+    return { ...(await openLocalSide(side, "owner")), receive: () => Promise.reject(new Error("cut")) };
+  };
+
+  await runJob(
+    jobOf({ source: data, target: backup, snapshot: true, attempts: 1 }),
+    { open: openCut, clock: nodeClock },
+    { isDryRun: false, makesSnapshots: true, signal: new AbortController().signal, onEvent: () => {} },
+  );
+
+  expect(await restored()).toEqual(["main", "users"]);
+  await using copy = await open(join(folder, "restored"));
+  expect(await (await copy.dataset("users")).get("ada")).toBe("old");
+  await must("replicate", join(folder, "restored"), backup, ...NIGHTLY);
+});
+
+/** Restores the backup, and gives its datasets. */
+async function restored(): Promise<readonly string[]> {
+  const path = join(folder, "restored");
+  await must("replicate", backup, path, "--initial", "all");
+  await must("promote", path);
+  return (await must("dataset", "list", path)).trim().split("\n");
+}
 
 /** Runs a command that must succeed, and gives all that it has printed. */
 async function must(...words: readonly string[]): Promise<string> {

@@ -1,0 +1,52 @@
+/* The upkeep of a backup. A client may be confined to `root`, so each call checks by itself that it changes only replicas below it. */
+import type { ObjectVersion, VolumeUpkeepCalls } from "@holdfast/environment";
+import type { DatasetInfo } from "@holdfast/item-store";
+import { VolumeEndpointError } from "./endpoint-error.ts";
+import { type EndpointParts, tolerating } from "./endpoint-parts.ts";
+import { objectsReceivedFor } from "./object-lists.ts";
+import { OTHER_OBJECT } from "./object-stream.ts";
+
+/** The calls of an endpoint with this root. */
+export function replicaUpkeep(parts: EndpointParts, root: string): VolumeUpkeepCalls {
+  const { member } = parts;
+  const nameOf = (path: string): string => [root, path].filter((part) => part !== "").join("/");
+  const checkSubtree = async (path: string, signal: AbortSignal | undefined): Promise<void> => {
+    if (path === "") throw new RangeError("the root of a side cannot be renamed or destroyed");
+    for (const info of await member.datasetInfos({ under: nameOf(path), signal })) replicaId(info);
+  };
+  return {
+    async recordBackup(signal) {
+      if (root === "" && parts.givenStores === undefined) await parts.backedUp?.(signal);
+    },
+    async passObjects(paths, heir, position, signal) {
+      const idOf = async (path: string): Promise<bigint> =>
+        replicaId(await (await member.dataset(nameOf(path), signal)).info({ signal }));
+      const [formers, dataset] = [new Set(await Promise.all(paths.map(idOf))), await idOf(heir)];
+      const { objects, next } = await objectsReceivedFor(parts, formers, { position, signal });
+      const stores = await parts.stores(signal);
+      const pass = async ({ store, name, version }: ObjectVersion): Promise<void> => {
+        const head = await stores.get(store)?.head(name, { signal });
+        if (head?.attributes.received === undefined) return;
+        const attributes = { ...head.attributes, received: { ...head.attributes.received, dataset } };
+        await stores
+          .get(store)
+          ?.rename({ formerName: name, name }, { attributes, ifVersion: version, signal });
+      };
+      await Promise.all(objects.map((object) => tolerating(OTHER_OBJECT, pass(object))));
+      return next;
+    },
+    async renameReplica(path, newPath, signal) {
+      await checkSubtree(path, signal);
+      await member.renameDataset(nameOf(path), nameOf(newPath), { signal });
+    },
+    async destroyReplica(path, signal) {
+      await checkSubtree(path, signal);
+      await member.destroyDataset(nameOf(path), { recursive: true, signal });
+    },
+  };
+}
+
+function replicaId({ id, name, isReceiving, isPlaceholder }: DatasetInfo): bigint {
+  if (isReceiving || isPlaceholder) return id;
+  throw new VolumeEndpointError("ERR_HOLDFAST_REPLICA_CONFLICT", `"${name}" is not a replica`);
+}

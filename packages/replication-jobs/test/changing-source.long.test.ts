@@ -1,0 +1,117 @@
+/* A job beside a program whose datasets come and go. */
+import { objectReference } from "@holdfast/object-store";
+import type { Volume } from "@holdfast/volume-node";
+import { expect, test } from "vitest";
+import { type Adapt, contentOf, volumePair } from "./volume-pair.ts";
+
+const KEEP = { "keep-source": "last:1", "keep-target": "last:2", attempts: 1 };
+
+test("a recreated dataset is backed up again, and its earlier copy expires without blocking its objects", async () => {
+  const { source, target, run } = await volumePair();
+  const files = await source.objects("files");
+  const first = await files.put("logo", "one");
+  await (await source.createDataset("a")).put("old", objectReference("files", first));
+  await source.createDataset("a/child");
+  await run(KEEP);
+  await recreate(source, "a");
+
+  expect(await run(KEEP)).toMatchObject({
+    isGood: true,
+    warnings: [expect.stringContaining("is now b.hf#a.old-")],
+  });
+  expect(await contentOf(await target.dataset("a"))).toEqual({ new: "1" });
+  await run(KEEP);
+  expect(await target.datasets()).toHaveLength(4);
+  expect((await run(KEEP)).warnings).toEqual([expect.stringContaining("was destroyed")]);
+  expect(await target.datasets()).toEqual(["a", "main"]);
+
+  const { version } = await files.put("logo", "two");
+  expect(await run(KEEP)).toMatchObject({ isGood: true });
+  expect(await (await target.objects("files")).stat("logo")).toMatchObject({ version });
+});
+
+test("a source that continues no replica replaces none", async () => {
+  const { source, target, run } = await volumePair();
+  await source.createDataset("one/a", { parents: true });
+  await source.createDataset("other/a", { parents: true });
+  await run({ source: "a.hf#one", target: "b.hf#copy" });
+
+  expect(await run({ source: "a.hf#other", target: "b.hf#copy" })).toMatchObject({ isGood: false });
+  expect(await target.datasets()).toEqual(["copy", "copy/a", "main"]);
+});
+
+test("an endpoint renames and destroys neither its root nor a dataset in use", async () => {
+  const { target } = await volumePair();
+  await target.createDataset("alpha/own", { parents: true });
+  const { upkeep } = (await target.endpoint({ dataset: "alpha" })).volume;
+
+  await expect(upkeep?.destroyReplica("")).rejects.toThrow("root");
+  await expect(upkeep?.destroyReplica("own")).rejects.toThrow("not a replica");
+  await expect(upkeep?.renameReplica("own", "other")).rejects.toThrow("not a replica");
+});
+
+test.each(["createSnapshots", "protect", "receive", "settle", "destroySnapshots"] as const)(
+  "a run succeeds although datasets come and go before its first %s",
+  async (call) => {
+    const { source, target, run } = await volumePair();
+    await source.createDataset("again");
+    await run(KEEP);
+    await source.createDataset("brief");
+    let changing: Promise<unknown> | undefined;
+    const change = (): Promise<unknown> =>
+      (changing ??= Promise.all([source.destroyDataset("brief"), recreate(source, "again")]));
+
+    expect(await run(KEEP, before(call, change))).toMatchObject({ isGood: true });
+    expect(await run(KEEP)).toMatchObject({ isGood: true });
+    expect(await contentOf(await target.dataset("again"))).toEqual({ new: "1" });
+  },
+);
+
+test("failing runs do not pile up snapshots, and the job recovers by itself", async () => {
+  const { source, run } = await volumePair();
+  const main = await source.dataset();
+  await run(KEEP);
+  await main.snapshot("mine");
+  for (let count = 100; count < 354; count += 1) await main.snapshot(`holdfast_20260101_000000_${count}`);
+
+  expect(await run(KEEP, before("receive", fail))).toMatchObject({ isGood: false });
+  expect(await main.snapshots()).toHaveLength(20);
+  expect(await run(KEEP)).toMatchObject({ isGood: true });
+  expect(await main.snapshots()).toMatchObject([{ name: "mine" }, {}]);
+});
+
+test("the status shows a replication as a backup, unless it fails, is partial or sends nothing new", async () => {
+  const { source, run } = await volumePair();
+  await source.createDataset("a");
+  await run(KEEP, before("receive", fail));
+  await run({ source: "a.hf#a" });
+  await run({ filter: { main: true } });
+  await run({ "skip-store": "files" });
+  await run({ snapshot: false });
+  expect((await source.status()).lastBackupMs).toBeUndefined();
+
+  await run();
+
+  expect((await source.status()).lastBackupMs).toBeGreaterThan(0);
+});
+
+async function recreate(volume: Volume, name: string): Promise<void> {
+  await volume.destroyDataset(name, { recursive: true });
+  await (await volume.createDataset(name)).put("new", "1");
+}
+
+function fail(): Promise<never> {
+  return Promise.reject(new Error("the disk has failed"));
+}
+
+function before(
+  call: "createSnapshots" | "protect" | "receive" | "settle" | "destroySnapshots",
+  act: () => Promise<unknown>,
+): Adapt {
+  return (endpoint) => {
+    const real = endpoint[call];
+    return Object.assign(endpoint, {
+      [call]: (...values: unknown[]) => act().then(() => Reflect.apply(real, endpoint, values)),
+    });
+  };
+}
