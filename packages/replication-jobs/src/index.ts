@@ -4,6 +4,7 @@ export {
   type KnownJob,
   stateFolder,
   targetsOf,
+  wasKilled,
   withTargets,
 } from "./jobs/job-state.ts";
 export { doubtOf, type KnownTarget } from "./jobs/job-targets.ts";

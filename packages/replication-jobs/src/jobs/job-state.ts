@@ -3,10 +3,10 @@
  * do not overwrite each other. The file is replaced atomically, so a reader sees the state of one run.
  */
 import { mkdir, readdir, readFile, stat, writeFile } from "node:fs/promises";
-import { homedir } from "node:os";
+import { homedir, hostname } from "node:os";
 import { isAbsolute, join } from "node:path";
 import { hasCode, isError, OWNER_MODE } from "@holdfast/environment/internal";
-import { despiteHolds, rename, rm } from "@holdfast/host/internal";
+import { despiteHolds, isThere, rename, rm } from "@holdfast/host/internal";
 import type { OutcomeState } from "@holdfast/replication";
 import { FileError } from "@holdfast/text";
 import { claimFile } from "@holdfast/volume-node/light";
@@ -50,6 +50,8 @@ export interface KnownJob {
   readonly target: string;
   /** When the last run began. */
   readonly startedMs: number;
+  /** The process of a run that has not ended. */
+  readonly runner?: { readonly host: string; readonly pid: number } | undefined;
   /** When it ended. Absent while it is running, or if its process was killed. */
   readonly endedMs?: number;
   /** When a run last ended with all datasets in sync. */
@@ -207,6 +209,7 @@ export function begun(job: ReplicationJob, before: KnownJob | undefined, nowMs: 
     source: job.source.text,
     target: job.target.text,
     startedMs: nowMs,
+    runner: { host: hostname(), pid: process.pid },
     lacks: before?.lacks,
     notes: before?.notes,
     warnings: before?.warnings,
@@ -217,8 +220,17 @@ export function begun(job: ReplicationJob, before: KnownJob | undefined, nowMs: 
   };
 }
 
+/** True if the process of the last run is known to have died before the run ended. */
+export function wasKilled({ runner }: KnownJob): boolean {
+  return runner?.host === hostname() && !isThere(runner.pid);
+}
+
 /** The state after a run, from its report or its error. */
-export function ended(known: KnownJob, result: JobReport | Error, nowMs: number): KnownJob {
+export function ended(
+  { runner: _runner, ...known }: KnownJob,
+  result: JobReport | Error,
+  nowMs: number,
+): KnownJob {
   const { runsCount = 0, failuresCount = 0, bytes = 0 } = known.totals ?? {};
   const totals = {
     runsCount: runsCount + 1,

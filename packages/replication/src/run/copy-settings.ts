@@ -56,11 +56,9 @@ async function placeFor(context: CopyContext, { source, targetPath }: DatasetPai
   });
 }
 
-function withoutMark({
-  isReadOnly,
-  user: { [COPY_MARK]: _, ...user },
-}: DatasetSettings = PLAIN): DatasetSettings {
-  return { isReadOnly, user };
+function withoutMark(settings: DatasetSettings = PLAIN): DatasetSettings {
+  const { [COPY_MARK]: _, ...user } = settings.user;
+  return { ...settings, user };
 }
 
 function isCovered(wanted: DatasetSettings, found: DatasetSettings): boolean {

@@ -97,9 +97,12 @@ function pairUp(
       );
     pairs.set(targetPath, { path, targetPath, source, target: targets.get(targetPath) });
   }
-  // With the least of all characters between the names, what is below a dataset comes right after it.
-  const rank = ({ targetPath }: DatasetPair): string => targetPath.replaceAll("/", "\0");
   return [...pairs.values()].toSorted((a, b) => (rank(a) < rank(b) ? -1 : 1));
+}
+
+/** With the least of all characters between the names, what is below a dataset comes right after it. */
+function rank({ targetPath }: DatasetPair): string {
+  return targetPath.replaceAll("/", "\0");
 }
 
 async function list(

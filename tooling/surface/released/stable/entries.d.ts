@@ -237,6 +237,21 @@ interface PlainError {
     readonly fields: readonly PlainFact[];
 }
 declare function toPlain(error: unknown): PlainError;
+declare const COPY_MARK = "holdfast:copy";
+interface CopyMark {
+    readonly isUnfinished?: boolean | undefined;
+    readonly hasOnlyItems?: boolean | undefined;
+    readonly dueMs?: number | undefined;
+    readonly wholeMs?: number | undefined;
+    readonly sinceMs?: number | undefined;
+    readonly goneMs?: number | undefined;
+    readonly isApart?: boolean | undefined;
+    readonly isMixed?: boolean | undefined;
+    readonly lacksObjects?: boolean | undefined;
+    readonly part?: string | undefined;
+    readonly restore?: readonly string[] | undefined;
+}
+declare function copyMarkOf(user: Readonly<Record<string, string>> | undefined): CopyMark | undefined;
 declare function deviceWith(device: BlockDevice, calls: Partial<DeviceCalls>): BlockDevice;
 declare const BOOTLESS_NAMESPACE = 1n;
 declare function isBootless({ bootId, namespace }: ProcessIdentity): boolean;
@@ -483,6 +498,8 @@ export { BOOTLESS_NAMESPACE as "@holdfast/environment/stable BOOTLESS_NAMESPACE"
 export { BodyCodec as "@holdfast/lock-protocol/stable BodyCodec" };
 export { BrokenRules as "@holdfast/environment/stable BrokenRules" };
 export { CHUNK_BLOCKS as "@holdfast/segment/stable CHUNK_BLOCKS" };
+export { COPY_MARK as "@holdfast/environment/stable COPY_MARK" };
+export { CopyMark as "@holdfast/environment/stable CopyMark" };
 export { DEFAULT_LOCK_LEASE_MS as "@holdfast/lock-protocol/stable DEFAULT_LOCK_LEASE_MS" };
 export { DONE as "@holdfast/environment/stable DONE" };
 export { FIRST_KEY as "@holdfast/wire-format/stable FIRST_KEY" };
@@ -545,6 +562,7 @@ export { compareBytes as "@holdfast/wire-format/stable compareBytes" };
 export { comparePositions as "@holdfast/segment/stable comparePositions" };
 export { concatBytes as "@holdfast/environment/stable concatBytes" };
 export { copyBytes as "@holdfast/environment/stable copyBytes" };
+export { copyMarkOf as "@holdfast/environment/stable copyMarkOf" };
 export { copyRange as "@holdfast/wire-format/stable copyRange" };
 export { crc32c as "@holdfast/wire-format/stable crc32c" };
 export { crc32cOfView as "@holdfast/wire-format/stable crc32cOfView" };

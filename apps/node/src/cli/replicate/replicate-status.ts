@@ -8,6 +8,7 @@ import {
   type KnownDataset,
   type KnownJob,
   stateFolder,
+  wasKilled,
 } from "@holdfast/replication-jobs";
 import { formatDuration, tableLines } from "@holdfast/text";
 import { ExitCode } from "../exit-codes.ts";
@@ -105,8 +106,10 @@ function describeJob(job: KnownJob | string, maxAgeMs: number | undefined, nowMs
     return Math.abs(nowMs - (succeededMs ?? -Infinity)) > (maxAgeMs ?? Infinity) ? "too old" : "fine";
   };
   const datasets = job.datasets.map((dataset) => ({ ...dataset, health: healthOf(dataset) }));
+  // A killed run may have replaced objects that the last complete moment names.
+  const failure = wasKilled(job) ? "it was killed" : job.failure;
   const own: Health =
-    job.failure !== undefined ? "failed" : datasets.length === 0 ? stillNew(job, maxAgeMs, nowMs) : "fine";
+    failure !== undefined ? "failed" : datasets.length === 0 ? stillNew(job, maxAgeMs, nowMs) : "fine";
   const { lacks = [], warnings = [], notes = [] } = job;
   const whole: Health = lacks.length === 0 ? "fine" : "incomplete";
   const doubt = doubtOf(job.job, job.targets ?? []);
@@ -125,7 +128,7 @@ function describeJob(job: KnownJob | string, maxAgeMs: number | undefined, nowMs
     const result = `${wordOf(dataset.state)}${age}${reason}`;
     return [`  ${dataset.source}`, ago(dataset.succeededMs), lagOf(dataset, nowMs), result];
   };
-  const end = job.endedMs === undefined ? "still runs, or was killed" : (job.failure ?? "ended");
+  const end = failure ?? (job.endedMs === undefined ? "still runs, or was killed" : "ended");
   return {
     document: { ...job, health, datasets },
     lines: [

@@ -1,7 +1,8 @@
 /* What the commands and `open` make of a restore that has not ended. */
 import { mkdir, mkdtemp, rm, truncate, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { hostname, tmpdir } from "node:os";
 import { join } from "node:path";
+import { JobStates, stateFolder } from "@holdfast/replication-jobs";
 import type { Result } from "@holdfast/workplace";
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test, vi } from "vitest";
 import { objectReference, open } from "../../../src/index.ts";
@@ -53,6 +54,24 @@ test("an unfinished restore is not opened, promoted or backed up, and the advice
     });
   for (const line of [/`holdfast (.*?)`/.exec(restore.stdout)?.[1] ?? "", "promote ./back"])
     expect(await type(line)).toMatchObject({ code: 0 });
+});
+
+test.for([
+  [2 ** 30, "failed"],
+  [process.pid, "unknown"],
+] as const)("the status tells a killed run from one that goes on (%#)", async ([pid, health]) => {
+  const runner = { host: hostname(), pid };
+  await mkdir(stateFolder(), { recursive: true });
+  await new JobStates(stateFolder()).write({
+    job: "cut",
+    source: "a",
+    target: "b",
+    startedMs: 0,
+    datasets: [],
+    runner,
+  });
+
+  expect((await type("replicate status cut")).stdout).toContain(`cut: ${health};`);
 });
 
 function type(line: string): Promise<Result> {
