@@ -2,7 +2,7 @@ import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
 import { all, openHere } from "@holdfast/database/test/stage";
 import { SILENT_LOGGER } from "@holdfast/environment";
-import { newFolder, unpackFixture } from "@holdfast/workplace";
+import { keepDefaultTimes, newFolder, unpackFixture } from "@holdfast/workplace";
 import { expect } from "vitest";
 import { checkVolume, type Database } from "../../src/index.ts";
 
@@ -12,6 +12,8 @@ export async function withFixture(
   work: (db: Database) => Promise<void>,
   prepare?: (path: string) => Promise<void>,
 ): Promise<void> {
+  // The opening waits until the times of the killed process have expired.
+  keepDefaultTimes();
   const folder = await newFolder();
   const packed = new URL(`../fixtures/${name}.hf.br`, import.meta.url);
   await mkdir(folder, { mode: 0o700 });

@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Durability } from "@holdfast/item-store";
 import type { Volume } from "@holdfast/volume-node";
+import { timeOptions } from "@holdfast/workplace/times";
 import type { Database, Items, Queue } from "../../src/index.ts";
 import type * as subject from "./subject.ts";
 
@@ -39,9 +40,9 @@ export async function newWorld(holdfast: Subject, maxSizeBytes: number = Infinit
   const parent = await mkdtemp(join(tmpdir(), "holdfast-order-"));
   const folder = join(parent, "data");
   await (await holdfast.open(folder)).close();
-  const other = await holdfast.openVolume(join(folder, "volume.hf"), { longValues: true });
+  const other = await holdfast.openVolume(join(folder, "volume.hf"), { ...timeOptions(), longValues: true });
   const openHandles = async (durability: Durability): Promise<Handles> => {
-    const volume = { listen: false, name: "program" } as const;
+    const volume = { ...timeOptions(), listen: false, name: "program" } as const;
     const db = await holdfast.open(folder, { encoding: "text", volume, maxSizeBytes, durability });
     const named = await db.dataset("named", { encoding: "text" });
     const limited = await db.dataset("limited", { encoding: "text", limitBytes: 64 * MIB });

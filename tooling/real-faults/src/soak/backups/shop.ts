@@ -66,7 +66,7 @@ export class Shop {
     const object = await files.put(name, content);
     await photos.put(key, objectReference(files.name, object));
     this.#history.record((state) =>
-      state.set(`photos ${key}`, factOf(String(object.version))).set(`object ${key}`, factOf(content)),
+      state.set(`photos ${key}`, factOf(object.version)).set(`object ${key}`, factOf(content)),
     );
     if (oldName !== undefined && oldName !== name) await files.delete(oldName);
   }
