@@ -31,6 +31,7 @@ export interface RequestTarget {
 
 const WRITE_OPTIONS: OptionChecks<WriteOptions> = {
   isDurable: checkBoolean,
+  isExpendable: checkBoolean,
   repeated: checkFunction,
   visible: checkFunction,
   guard: checkFunction,
@@ -42,8 +43,8 @@ export function checkWriteOptions(options: WriteOptions): void {
   let isPlain = typeof options?.isDurable === "boolean";
   for (const name in isPlain ? options : {}) {
     const value: unknown = Reflect.get(options, name);
-    isPlain &&=
-      name === "isDurable" || (name in WRITE_OPTIONS && (value === undefined || typeof value === "function"));
+    const type = name === "isDurable" || name === "isExpendable" ? "boolean" : "function";
+    isPlain &&= name in WRITE_OPTIONS && (value === undefined || typeof value === type);
   }
   if (!isPlain) checkOptions<WriteOptions>("options", options, WRITE_OPTIONS);
 }

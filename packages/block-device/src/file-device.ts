@@ -224,6 +224,7 @@ export class FileDevice implements OpenedBlockDevice {
     if (hasBlocked && this.isDirect && isDurable && isOfJournal && this.#tellsVisible && !this.isBlocking)
       visible();
     const written = hasBlocked ? DONE : this.#track(this.#writeInPool(request, options));
+    if (!isDurable && options.isExpendable !== true) this.#syncs?.cover(written);
     return journal === undefined ? written : after(written, () => journal.wrote(journal.nowMs() - beganMs));
   }
 

@@ -5,7 +5,12 @@
  * next sync, and does not say whose page it was (filesystems/vfs.rst, "Handling errors during writeback"). So a descriptor has one sync at a
  * time, and a write counts as stable only if no sync has failed since it began.
  */
+import { DONE } from "@holdfast/environment/stable";
 import { syncDescriptor, syncNow } from "./file-calls.ts";
+
+interface Failure {
+  readonly cause: unknown;
+}
 
 /** The syncs of one descriptor. */
 export class FileSyncs {
@@ -16,7 +21,13 @@ export class FileSyncs {
   #running: Promise<void> | undefined;
   #next: Promise<void> | undefined;
   /** The latest one. Each failure is another object. */
-  #failure: { readonly cause: unknown } | undefined;
+  #failure: Failure | undefined;
+  /** The first failure that may have hit a write which relied on a flush. */
+  #loss: Failure | undefined;
+  /** Counts of the writes that rely on a flush: those that have begun, have ended, and are known to be stable. */
+  #begunCount = 0;
+  #endedCount = 0;
+  #stableCount = 0;
 
   constructor(descriptor: number, syncElsewhere: (descriptor: number) => Promise<void> = syncDescriptor) {
     this.#syncElsewhere = syncElsewhere;
@@ -32,9 +43,10 @@ export class FileSyncs {
   trySync(): boolean {
     try {
       syncNow(this.#descriptor);
+      this.#stableCount = this.#endedCount;
       return true;
     } catch (cause) {
-      this.#failure = { cause };
+      this.#fail(cause);
       return false;
     }
   }
@@ -47,16 +59,31 @@ export class FileSyncs {
     if (!(await this.#attempt(write)) && !(await this.#attempt(write))) throw this.#failure?.cause;
   }
 
-  /** Resolves when all earlier writes are stable. After any failure, that is never certain again. */
+  /** Notes a write that has just begun, and that relies on a later flush. */
+  cover(written: Promise<void>): void {
+    this.#begunCount += 1;
+    const end = (): void => void (this.#endedCount += 1);
+    if (written === DONE) end();
+    else written.then(end, end);
+  }
+
+  /** Resolves when all earlier writes are stable. After a failure that may have hit a covered write, that is never certain again. */
   async flush(): Promise<void> {
+    const before = this.#failure;
     await this.#sync();
-    if (this.#failure !== undefined) throw this.#failure.cause;
+    this.#checkSince(before);
   }
 
   /** The same on the calling thread, while {@link isIdle}. */
   flushNow(): void {
+    const before = this.#failure;
     this.trySync();
-    if (this.#failure !== undefined) throw this.#failure.cause;
+    this.#checkSince(before);
+  }
+
+  #checkSince(before: Failure | undefined): void {
+    if (this.#loss !== undefined) throw this.#loss.cause;
+    if (this.#failure !== before) throw this.#failure?.cause;
   }
 
   async #attempt(write: () => Promise<void>): Promise<boolean> {
@@ -82,7 +109,18 @@ export class FileSyncs {
   }
 
   async #run(): Promise<void> {
-    await this.#syncElsewhere(this.#descriptor).catch((cause: unknown) => (this.#failure = { cause }));
+    const endedCount = this.#endedCount;
+    try {
+      await this.#syncElsewhere(this.#descriptor);
+      this.#stableCount = endedCount;
+    } catch (cause) {
+      this.#fail(cause);
+    }
     this.#running = undefined;
+  }
+
+  #fail(cause: unknown): void {
+    this.#failure = { cause };
+    if (this.#stableCount < this.#begunCount) this.#loss ??= this.#failure;
   }
 }

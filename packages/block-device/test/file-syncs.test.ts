@@ -31,7 +31,36 @@ test("a durable write fails while the disk does, and succeeds afterwards", async
 
 test("no flush succeeds after a failed sync, whose pages the kernel calls clean", async () => {
   const syncs = failing(1);
+  syncs.cover(Promise.resolve());
   await syncs.durably(async () => {});
 
   await expect(syncs.flush()).rejects.toThrow("EIO");
+  await expect(syncs.flush()).rejects.toThrow("EIO");
 });
+
+test("an old failure does not fail the flush of later writes", async () => {
+  const syncs = failing(1);
+  await syncs.durably(async () => {});
+  syncs.cover(Promise.resolve());
+
+  await expect(syncs.flush()).resolves.toBeUndefined();
+});
+
+test.for([
+  ["had ended", "fulfilled", Promise.resolve()],
+  ["was under way", "rejected", new Promise<void>(() => {})],
+] as const)(
+  "if a write %s at the sync before a failure, a later flush is %s",
+  async ([, status, written]) => {
+    let count = 0;
+    const syncs = new FileSyncs(0, async () => {
+      if ((count += 1) === 2) throw new Error("EIO");
+    });
+    syncs.cover(written);
+    await Promise.resolve();
+    await syncs.flush();
+    await syncs.durably(async () => {});
+
+    expect(await Promise.allSettled([syncs.flush()])).toMatchObject([{ status }]);
+  },
+);

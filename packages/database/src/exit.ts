@@ -1,9 +1,11 @@
 /*
  * Lets an idle process exit. Only calls in progress keep it alive. When it has no other work, it closes its volumes cleanly.
- * `process.exit()` and an uncaught error leave no time for that, so they only flush the relaxed writes.
+ * `process.exit()` and an uncaught error leave no time for that, so they only flush the relaxed writes. Worker threads get no such
+ * chance when their process exits, so a thread with only strict writes flushes too.
  */
 import { isError } from "@holdfast/environment/internal";
 import { clearInterval, setImmediate, setInterval, type Timer } from "@holdfast/environment/real-time";
+import type { Durability } from "@holdfast/item-store";
 import type { LastingVolume } from "@holdfast/volume-node/light";
 import type { VolumeFile } from "./volume-file.ts";
 
@@ -12,8 +14,8 @@ const TIMER_MS_MAX = 0x7fff_ffff;
 /** All watches share one listener: Node.js warns of more than ten. */
 const all: Set<ExitWatch> = new Set();
 
-/** The files that may have relaxed writes of this thread. */
-const relaxedFiles: Map<ExitWatch, VolumeFile> = new Map();
+/** The files that may have relaxed writes of this process, with the weakest durability that this thread uses. */
+const flushedFiles: Map<ExitWatch, readonly [VolumeFile, Durability]> = new Map();
 
 /** Ties one volume to the life of the process. */
 export class ExitWatch {
@@ -48,28 +50,28 @@ export class ExitWatch {
   }
 
   /** Flushes this file when the process exits. Idempotent. */
-  flushAtExit(file: VolumeFile): void {
-    if (relaxedFiles.size === 0) process.on("exit", flushAll);
-    relaxedFiles.set(this, file);
+  flushAtExit(file: VolumeFile, durability: Durability): void {
+    if (flushedFiles.size === 0) process.on("exit", flushAll);
+    flushedFiles.set(this, [file, durability]);
   }
 
   close(): void {
     clearInterval(this.#keeper);
     all.delete(this);
     if (all.size === 0) process.off("beforeExit", leaveAll);
-    if (relaxedFiles.delete(this) && relaxedFiles.size === 0) process.off("exit", flushAll);
+    if (flushedFiles.delete(this) && flushedFiles.size === 0) process.off("exit", flushAll);
   }
 }
 
 function flushAll(): void {
-  for (const file of relaxedFiles.values()) {
+  for (const [file, durability] of flushedFiles.values()) {
     try {
       file.flushSync();
     } catch (error) {
       if (!isError(error)) throw error;
       // The other files and listeners still get their turn. `emitWarning` would wait for a tick that never comes.
       process.emit("warning", error);
-      process.exitCode ||= 1;
+      if (durability === "relaxed") process.exitCode ||= 1;
     }
   }
 }

@@ -18,6 +18,19 @@ export async function flush(volume: Lasting<Volume>, signal: AbortSignal | undef
   }
 }
 
+/** For a thread that has made only strict writes. The first flush may report an old failure of another process, so it is repeated, as a strict write is. */
+export async function flushForOthers(
+  volume: BoundHandle<Volume>,
+  signal: AbortSignal | undefined,
+): Promise<boolean> {
+  try {
+    return await flushIfMember(volume, signal);
+  } catch (error) {
+    if (!hasCode(error, "ERR_HOLDFAST_JOURNAL_WRITE")) throw error;
+    return await flushIfMember(volume, signal);
+  }
+}
+
 /** False if the membership has ended for another reason than this flush. */
 export async function flushIfMember(
   { value, membership }: BoundHandle<Volume>,

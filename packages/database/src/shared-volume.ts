@@ -9,7 +9,7 @@ import type { Volume } from "@holdfast/volume-node";
 import { noteRelaxed, openByPlan, ServerThread } from "@holdfast/volume-node/internal";
 import { type Lasting, LastingVolume, type OpeningPlan, type Work } from "@holdfast/volume-node/light";
 import { ExitWatch } from "./exit.ts";
-import { flushIfMember } from "./flush.ts";
+import { flushForOthers, flushIfMember } from "./flush.ts";
 import { Growth } from "./growth.ts";
 import type { FoundVolume } from "./location.ts";
 import type { MemberOptions } from "./options.ts";
@@ -116,6 +116,7 @@ export class SharedVolume {
         if (this.#hasJoined) queueMicrotask(() => this.events.emit("rejoined"));
         this.#hasJoined = true;
         if (this.#hasRelaxed) noteRelaxed(volume);
+        else this.#exit.flushAtExit(this.#file, "strict");
         // The moment of a scan passes from member to member, but not to a volume at rest.
         this.needMembership();
       },
@@ -186,7 +187,7 @@ export class SharedVolume {
   /** Notes that a handle has chosen relaxed durability. */
   noteRelaxed(): void {
     this.#hasRelaxed = true;
-    this.#exit.flushAtExit(this.#file);
+    this.#exit.flushAtExit(this.#file, "relaxed");
     const volume = this.lasting.now?.value;
     if (volume?.isReadOnly === false) noteRelaxed(volume);
   }
@@ -219,7 +220,9 @@ export class SharedVolume {
     try {
       // The commit of a farewell or of an eviction flushes the file too.
       if (this.#handlesCount > 1 && now !== undefined)
-        await flushIfMember(now, options?.signal).finally(this.lasting.hold());
+        await (this.#hasRelaxed ? flushIfMember : flushForOthers)(now, options?.signal).finally(
+          this.lasting.hold(),
+        );
     } finally {
       await this.#countDown(options);
     }

@@ -1,5 +1,5 @@
 import { randomUUID } from "node:crypto";
-import { readFile } from "node:fs/promises";
+import { open as openFile, readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { open } from "holdfast";
@@ -89,6 +89,30 @@ describe.skipIf(!canMountDisks())("a folder on ext4", () => {
       expect(
         notes.filter((note) => note.type === "failed" && !note.code.startsWith("ERR_HOLDFAST_")),
       ).toEqual([]);
+    },
+  );
+
+  test.each(["a put", "nothing"])(
+    "an old write error, followed by %s, costs a strict program no lock",
+    async (next) => {
+      await using disk = await MountedDisk.make(await freshDirectory(), { hasJournalApart: true });
+      const folder = join(disk.path, "data");
+      await using db = await open(folder);
+      const lock = await db.lock("leader");
+      await db.put("key", 1);
+      await using other = await openFile(volumeIn(folder), "r+");
+      const { buffer } = await other.read({ position: 0 });
+      await disk.device.failWrites();
+      await other.write(buffer, 0, buffer.length, 0);
+      await expect(other.datasync()).rejects.toMatchObject({ syscall: "fdatasync" });
+      await disk.device.recover();
+
+      if (next === "a put") await db.put("key", 2);
+      await (await open(folder)).close();
+      await (await db.dataset("visits", { durability: "relaxed" })).put("key", 3);
+      await db.flush();
+
+      expect(lock.isHeld).toBe(true);
     },
   );
 

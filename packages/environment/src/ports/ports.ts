@@ -39,6 +39,8 @@ export interface Random {
 export interface WriteOptions {
   /** True: the bytes are on stable storage when the promise resolves (FUA, O_DSYNC). */
   readonly isDurable: boolean;
+  /** True for a write that need never be durable, such as a heartbeat. Its possible loss is no reason for a later `flush` to fail. */
+  readonly isExpendable?: boolean | undefined;
   /**
    * Allows a network device to resend the write if its connection ended without an answer, and is called when that happens. The first
    * attempt may then still land at any time, so the caller must ensure that nothing different is ever written to these bytes. Without this

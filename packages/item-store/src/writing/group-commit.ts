@@ -220,9 +220,12 @@ export class GroupCommit {
     this.#writeBack.stop();
   }
 
-  /** Makes all acknowledged writes durable. A failure ends the commit, so that a replay saves what the cache still has. */
+  /** Makes all acknowledged writes durable. A failure with unflushed entries ends the commit, so that a replay saves what the cache still has. */
   flush(): Promise<void> {
-    return this.#options.journal.flush().catch(this.#endWith);
+    const { journal } = this.#options;
+    return journal
+      .flush()
+      .catch((error: unknown) => (journal.hasUnflushed ? this.#endWith(error) : Promise.reject(error)));
   }
 
   /** Takes a transaction out again that is in no group yet; false when it is too late. */

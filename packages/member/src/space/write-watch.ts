@@ -61,6 +61,7 @@ export class WriteWatch {
         };
         if (!options.isDurable) this.#unflushed.add(offsetBytes, length);
         const failed = (error: unknown): void => {
+          this.#hasFailed = true;
           if (!isOutOfSpace(error)) doubt();
         };
         const { repeated } = options;
@@ -75,7 +76,9 @@ export class WriteWatch {
       flush: () => {
         const covered = this.#unflushed;
         this.#unflushed = new DoubtfulBlocks();
-        return this.#follow(device.flush(), () => this.#doubt(covered));
+        return this.#follow(device.flush(), () => {
+          if (covered.runs.length > 0) this.#doubt(covered);
+        });
       },
     });
   }
@@ -88,7 +91,7 @@ export class WriteWatch {
     return all.runs;
   }
 
-  /** True once a write or a flush has failed, or a write was resent. */
+  /** True once a write or its flush has failed, or a write was resent. */
   get hasFailed(): boolean {
     return this.#hasFailed;
   }
@@ -118,7 +121,6 @@ export class WriteWatch {
     try {
       await write;
     } catch (error) {
-      this.#hasFailed = true;
       failed(error);
       throw error;
     } finally {

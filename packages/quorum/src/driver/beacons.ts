@@ -72,7 +72,10 @@ export class Beacons {
     const { device, random } = this.#ports;
     const beacon = { id: this.#nextId(), secret: random.bytes(BEACON_SECRET_BYTES) };
     const writes = beaconBlocks(this.#region, beacon.id).map((block) =>
-      device.write(blockOffset(block), sealBeacon(this.#region, block, beacon), { isDurable: false }),
+      device.write(blockOffset(block), sealBeacon(this.#region, block, beacon), {
+        isDurable: false,
+        isExpendable: true,
+      }),
     );
     await oneSuffices(writes);
     return beacon;

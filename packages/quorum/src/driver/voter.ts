@@ -358,7 +358,7 @@ class VoterDriver implements Voter {
     const block = region.hintsBlock + BigInt(random.u32() % region.hintsCount);
     const sealed = sealHint(region, block, { address: address(), note: this.#note(hint), ...hint });
     try {
-      await device.write(blockOffset(block), sealed, { isDurable: false });
+      await device.write(blockOffset(block), sealed, { isDurable: false, isExpendable: true });
     } catch (error) {
       if (!(error instanceof DeviceError)) throw error;
       this.#writeFailures.warn(

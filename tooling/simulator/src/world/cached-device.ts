@@ -15,16 +15,18 @@ export class CachedDevice extends SimulatedDevice {
   readonly isCached = true;
   readonly #cache: KernelCache;
   readonly #process: SimulatedProcess;
-  /** The kernel's count of failures when this device was opened, and at the end of its latest sync. */
-  readonly #openedAtCount: number;
+  /** The kernel's count of failures at the end of this device's latest sync. */
   #reportedCount: number;
+  /** Counts of the writes that rely on a flush: those that have begun, have ended, and are known to be stable. */
+  readonly #covered = { begun: 0, ended: 0, stable: 0 };
+  /** True once a failure may have hit such a write. */
+  #hasLoss = false;
 
   /** Made by {@link SimulatedDisk.open}. */
   constructor(disk: SimulatedDisk, process: SimulatedProcess, url: string, cache: KernelCache) {
     super(disk, process, url);
     this.#cache = cache;
     this.#process = process;
-    this.#openedAtCount = cache.failureCount;
     this.#reportedCount = cache.failureCount;
   }
 
@@ -36,7 +38,7 @@ export class CachedDevice extends SimulatedDevice {
       return super.write(offsetBytes, bytes, plain);
     };
     const written = write();
-    if (!options.isDurable) return written;
+    if (!options.isDurable) return options.isExpendable === true ? written : this.#cover(written);
     const hasSynced = written === DONE && this.#cache.trySync(this.#process);
     if (hasSynced && this.#cache.failureCount === this.#reportedCount) return DONE;
     return this.#becomesStable(written).then(async (isStable) => {
@@ -48,16 +50,26 @@ export class CachedDevice extends SimulatedDevice {
   override async flush(): Promise<void> {
     const refusal = this.refusal(0n, 0);
     if (refusal !== undefined) throw refusal;
-    await this.#becomesStable(DONE);
-    if (this.#reportedCount > this.#openedAtCount)
+    if (!(await this.#becomesStable(DONE)) || this.#hasLoss)
       throw injectedError("FLUSH", { url: this.url, offset: 0, lengthBytes: 0 });
+  }
+
+  #cover(written: Promise<void>): Promise<void> {
+    this.#covered.begun += 1;
+    const end = (): void => void (this.#covered.ended += 1);
+    if (written === DONE) end();
+    else written.then(end, end);
+    return written;
   }
 
   /** Syncs behind a write that has just begun. False if any sync of this device reports a failure meanwhile. */
   async #becomesStable(written: Promise<void>): Promise<boolean> {
     const countBefore = this.#reportedCount;
     await written;
+    const { ended } = this.#covered;
     await this.#cache.sync(this.#process);
+    if (this.#cache.failureCount === this.#reportedCount) this.#covered.stable = ended;
+    else this.#hasLoss ||= this.#covered.stable < this.#covered.begun;
     this.#reportedCount = this.#cache.failureCount;
     return this.#reportedCount === countBefore;
   }
