@@ -2,7 +2,7 @@
  * One seed: a service works, its operator saves it every few nights, and twice the machine is lost.
  *
  * A run that is not killed must succeed. A restore must give one moment of the model, no older than the last whole run. It may fail instead,
- * but then the commands in its error must lead to such a moment. The service and its backups go on from the restored database.
+ * but then a command in its error must lead to such a moment. The service and its backups go on from the restored database.
  */
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
@@ -11,7 +11,7 @@ import { Dice } from "./dice.ts";
 import { type Bounds, History, type State } from "./history.ts";
 import { moveTo, today } from "./moved-clock.ts";
 import { anyRecipe, type Recipe } from "./recipes.ts";
-import type { Shell } from "./shell.ts";
+import type { Outcome, Shell } from "./shell.ts";
 import { MISSING, openShop, Shop, stateOf } from "./shop.ts";
 
 export interface DrillOptions {
@@ -25,7 +25,8 @@ export interface DrillOptions {
 /** An operator gives up after so many errors in a row. */
 const ADVICE_DEPTH_MAX = 3;
 
-const ADVISED_COMMAND = /holdfast (?:replicate|promote|restore|grow)(?: [\w./#@:'^$-]+)+/g;
+/** An error names commands to choose from. The operator takes none that gives up the one moment. */
+const ADVISED_COMMAND = /(?<=`)holdfast (?![^`]*--(?:force|mixed|except))[^`]+/g;
 
 export class Drill {
   readonly #options: DrillOptions;
@@ -33,8 +34,8 @@ export class Drill {
   readonly #dice: Dice;
   readonly #recipe: Recipe;
   readonly #history: History = new History();
-  /** The moments during the last whole run. */
-  #saved: Bounds = { first: 0 };
+  /** The moments during each whole run, and the snapshot that it has sent. */
+  readonly #saved: (Bounds & { readonly snapshot: string | undefined })[] = [];
   /** True if the operator has followed the advice to restore without some objects. */
   #acceptsLoss = false;
 
@@ -59,9 +60,10 @@ export class Drill {
         await shop.db.close();
         await this.#loseAndRestore();
         shop = await this.#open();
-        await this.#judge(shop);
+        await this.#resume(shop);
       }
       await shop.order();
+      if (this.#recipe.keepsAll) await this.#lookBack();
     } finally {
       await shop.db.close();
     }
@@ -71,30 +73,35 @@ export class Drill {
     return new Shop(await openShop(join(this.#shell.folder, "data")), this.#history, this.#dice);
   }
 
+  async #destroy(shop: Shop): Promise<void> {
+    if (!this.#options.keepsDatasets) this.#shell.note(`destroyed ${await shop.destroy()}`);
+  }
+
   async #work(shop: Shop): Promise<void> {
-    if (this.#dice.oneIn(3) && !this.#options.keepsDatasets)
-      this.#shell.note(`destroyed ${await shop.destroy()}`);
+    if (this.#dice.oneIn(3)) await this.#destroy(shop);
     for (let count = 1 + this.#dice.below(2); count > 0; count -= 1) await shop.order();
     if (this.#dice.oneIn(2)) await shop.upload();
   }
 
-  /** The service takes an order meanwhile. */
+  /** The service goes on meanwhile. */
   async #save(shop: Shop, isKilled: boolean): Promise<void> {
     const [shell, { save, verify }, first] = [this.#shell, this.#recipe, this.#history.moment];
     const [share, pauseMs] = [this.#anyShare(), this.#dice.below(150)];
-    const run = async (): Promise<boolean> => {
-      if (typeof save !== "string") await save(shop.db, shell.folder);
+    const run = async (): Promise<Outcome> => {
+      if (typeof save !== "string")
+        return await save(shop.db, shell.folder).then(() => ({ code: 0, text: "" }));
       // The shell truncates the last file before a pipeline starts.
-      else if (isKilled && !save.includes(" | ")) return (await shell.interrupt(save, share)).code === 0;
-      else await shell.succeed(save);
-      return true;
+      return await (isKilled && !save.includes(" | ") ? shell.interrupt(save, share) : shell.run(save));
     };
-    const both = [run(), sleep(pauseMs).then(() => shop.order())] as const;
+    const work = (): Promise<void> => (this.#dice.oneIn(8) ? this.#destroy(shop) : shop.order());
+    const both = [run(), sleep(pauseMs).then(work)] as const;
     await Promise.allSettled(both);
-    const [isWhole] = await Promise.all(both);
+    const [{ code, text }] = await Promise.all(both);
     shell.note(`that was during the moments ${first} to ${this.#history.moment}`);
-    if (!isWhole) return;
-    this.#saved = { first, last: this.#history.moment };
+    if (code === "SIGKILL") return;
+    if (code !== 0) throw new Error(`the backup has failed: ${text}`);
+    const snapshot = (await shop.db.snapshots()).at(-1)?.name;
+    this.#saved.push({ first, last: this.#history.moment, snapshot });
     await shell.succeed(verify);
   }
 
@@ -111,28 +118,56 @@ export class Drill {
       if (isKilled && (await shell.interrupt(line, share)).code === 0) continue;
       // An operator who overlooks the kill goes on with the last command, which must not succeed on half a restore.
       const last = restore.at(-1) ?? line;
-      if (isKilled && isOverlooked && last !== line && (await shell.run(last)).code === 0) return;
-      await this.#follow(line, 0);
+      const hasty = isKilled && isOverlooked && last !== line ? await shell.run(last) : undefined;
+      if (hasty?.code === 0) return;
+      await this.#follow(this.#adviceIn(hasty?.text ?? "") ?? line, 0);
     }
   }
 
-  /** Runs a command. If that fails, it runs the commands that the error names. */
+  /** Runs a command. If that fails, it runs a command that the error names. */
   async #follow(line: string, depth: number): Promise<void> {
     const { code, text } = await this.#shell.run(line);
     if (code === 0) return;
-    const advice = text.match(ADVISED_COMMAND);
-    if (advice === null || depth === ADVICE_DEPTH_MAX)
+    const advised = this.#adviceIn(text);
+    if (advised === undefined || depth === ADVICE_DEPTH_MAX)
       throw new Error(`"${line}" has failed without advice that works: ${text}`);
-    this.#options.tally.advised += 1;
-    this.#acceptsLoss ||= text.includes("object");
-    for (const advised of advice) await this.#follow(advised, depth + 1);
+    this.#acceptsLoss ||= advised.includes("--skip-missing-objects");
+    await this.#follow(advised, depth + 1);
   }
 
-  async #judge(shop: Shop): Promise<void> {
-    const found: State = await stateOf(shop.db);
+  #adviceIn(text: string): string | undefined {
+    const [first, ...others] = text.match(ADVISED_COMMAND) ?? [];
+    if (first === undefined) return undefined;
+    this.#options.tally.advised += 1;
+    return this.#dice.pick([first, ...others]);
+  }
+
+  /** The service goes on from the restored moment, and uploads the photos that it has lost. */
+  async #resume(shop: Shop): Promise<void> {
+    const found = await stateOf(shop.db);
+    this.#history.returnTo(this.#judge(found, { first: this.#saved.at(-1)?.first ?? 0 }));
+    for (const [name, { value }] of found) if (value === MISSING) await shop.upload(name.split(" ")[1]);
+  }
+
+  /** The further restores from a second volume: an earlier state, and one dataset beside the live one. */
+  async #lookBack(): Promise<void> {
+    const [earliest, newest] = [this.#saved[0], this.#saved.at(-1)];
+    if (earliest === undefined || newest === undefined) throw new Error("no run has ended");
+    this.#acceptsLoss = false;
+    await this.#follow(`holdfast replicate backup.hf earlier/ --snapshots ${earliest.snapshot}`, 0);
+    await this.#shell.succeed("holdfast promote earlier");
+    await using db = await openShop(join(this.#shell.folder, "earlier"));
+    this.#judge(await stateOf(db), earliest);
+    await this.#shell.succeed("holdfast replicate backup.hf#main earlier#restored");
+    const restored = [...(await stateOf(db))].filter(([name]) => name.startsWith("restored "));
+    const asMain = new Map(restored.map(([name, fact]) => [name.replace("restored", "main"), fact]));
+    this.#judge(asMain, { first: newest.first, counts: (name) => name.startsWith("main ") });
+  }
+
+  #judge(found: State, bounds: Bounds): number {
     const counts = (name: string): boolean => !(this.#acceptsLoss && found.get(name)?.value === MISSING);
-    this.#history.returnTo(this.#history.momentOf(found, { first: this.#saved.first, counts }));
     this.#options.tally.restores += 1;
+    return this.#history.momentOf(found, { counts, ...bounds });
   }
 
   #anyShare(): number {

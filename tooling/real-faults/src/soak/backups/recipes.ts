@@ -9,8 +9,8 @@ export interface Recipe {
   /** Must succeed after a whole run of `save`. */
   readonly verify: string;
   readonly restore: readonly string[];
-  /** True if the copy is a second volume, with a snapshot for each run. */
-  readonly isReplica: boolean;
+  /** True if the copy is a second volume, with a snapshot of each run so far. */
+  readonly keepsAll: boolean;
 }
 
 export function anyRecipe(dice: Dice): Recipe {
@@ -21,18 +21,19 @@ export function anyRecipe(dice: Dice): Recipe {
       fileRecipe((db, folder) => db.backup(join(folder, "last.backup"), { force: true })),
     ]);
   }
+  const keptCount = dice.pick([30, 2, 1]);
   return {
-    save: `holdfast replicate data backup.hf --snapshot --keep-source last:1 --keep-target last:${dice.pick([30, 2, 1])} --job nightly`,
+    save: `holdfast replicate data backup.hf --snapshot --keep-source last:1 --keep-target last:${keptCount} --job nightly`,
     verify: "holdfast replicate status nightly --max-age 25h",
     restore: [
       `holdfast replicate backup.hf data${dice.pick([" --initial all", ""])}`,
       "holdfast promote data",
     ],
-    isReplica: true,
+    keepsAll: keptCount === 30,
   };
 }
 
 function fileRecipe(save: Recipe["save"]): Recipe {
   const restore = "holdfast restore last.backup";
-  return { save, verify: `${restore} --dry-run`, restore: [`${restore} data/`], isReplica: false };
+  return { save, verify: `${restore} --dry-run`, restore: [`${restore} data/`], keepsAll: false };
 }

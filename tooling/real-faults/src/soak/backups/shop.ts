@@ -53,12 +53,11 @@ export class Shop {
   }
 
   /** Replaces a photo by the manual's three steps, or under the name of the old one. */
-  async upload(): Promise<void> {
+  async upload(key: string = this.#dice.pick(["front", "back"])): Promise<void> {
     const [files, photos] = [
       await this.db.objects("files"),
       await this.db.dataset("photos", { encoding: "bytes" }),
     ];
-    const key = this.#dice.pick(["front", "back"]);
     const stored = await photos.get(key);
     const oldName = stored && parseObjectReference(stored)?.name;
     const name = (this.#dice.oneIn(4) ? oldName : undefined) ?? `${key}-${this.#history.moment}`;
