@@ -80,6 +80,17 @@ test("failing runs do not pile up snapshots, and the job recovers by itself", as
   expect(await main.snapshots()).toMatchObject([{ name: "mine" }, {}]);
 });
 
+test("a job whose replica has reached the limit of snapshots recovers once it has rules", async () => {
+  const { source, run } = await volumePair();
+  const main = await source.dataset();
+  for (let count = 100; count < 355; count += 1) await main.snapshot(`holdfast_20260101_000000_${count}`);
+  await run({ initial: "all" });
+
+  await run(KEEP);
+
+  expect(await run(KEEP)).toMatchObject({ isGood: true });
+});
+
 test("the status shows a replication as a backup, unless it fails, is partial or sends nothing new", async () => {
   const { source, run } = await volumePair();
   await source.createDataset("a");

@@ -1,6 +1,6 @@
 /*
  * Destroys a job's own snapshots of one dataset that no rule keeps, on both sides. Runs only for a dataset that has just been found in
- * sync. Snapshots that the next transfer needs always stay.
+ * sync, or whose replica is full. Snapshots that the next transfer needs always stay.
  */
 import type { DatasetSender, DatasetState, DatasetVersion } from "@holdfast/environment";
 import {

@@ -23,10 +23,12 @@ import {
   type ReplicationReport,
   restorableGuids,
   restoreWords,
+  snapshotsOf,
   type VolumeOutcome,
   withPatience,
 } from "@holdfast/replication/internal";
 import { warningText } from "@holdfast/text";
+import { SNAPSHOTS_MAX } from "@holdfast/item-store/internal";
 import { chooseDatasets, type DatasetChoice } from "./dataset-rules.ts";
 import { DEFAULT_SNAPSHOT_PREFIX, type ReplicationJob, snapshotName } from "./job.ts";
 import { JobTargets, type SideListings } from "./job-targets.ts";
@@ -359,7 +361,8 @@ class JobRun {
         : { ...this.#pruner, job: { ...this.#job, keepAtTarget: [] } };
     for await (const event of run) {
       onEvent(event, this.#source.endpoint.nameOf(event.path));
-      if (event.type === "finished" && !isDryRun) this.#prune(event.outcome, early);
+      if (event.type === "finished" && !isDryRun && GOOD.has(event.outcome.state))
+        this.#prune(event.outcome, early);
     }
     return await run.result;
   }
@@ -540,14 +543,24 @@ class JobRun {
       job: { ...this.#job, keepAtSource: [] },
       restorableGuids: new Set(kept),
     };
-    for (const outcome of outcomes) this.#prune(outcome, pruner);
+    // A replica at its limit takes no snapshot until it is pruned.
+    const isAtLimit = ({ state, targetPath, snapshotsCount }: DatasetOutcome): boolean => {
+      const replica = this.#target.states.get(targetPath);
+      return (
+        state === "failed" &&
+        replica?.isReplica === true &&
+        snapshotsOf(replica).length + snapshotsCount >= SNAPSHOTS_MAX
+      );
+    };
+    for (const outcome of outcomes)
+      if (GOOD.has(outcome.state) || isAtLimit(outcome)) this.#prune(outcome, pruner);
   }
 
   /** Prunes one dataset at a time, while others are still being sent. */
   #prune(outcome: DatasetOutcome, pruner: Pruner): void {
     const { keepAtSource, keepAtTarget } = pruner.job;
     const earlier = this.#prunings.get(outcome.path);
-    if (!GOOD.has(outcome.state) || keepAtSource.length + keepAtTarget.length === 0) return;
+    if (keepAtSource.length + keepAtTarget.length === 0) return;
     this.#prunings.set(
       outcome.path,
       this.#pruningTurn
