@@ -5,12 +5,20 @@
  * that makes each write durable (O_DSYNC), and possibly a third for verified reads through the page cache. A cached device does everything
  * with one descriptor, and syncs it after a durable write (file-syncs.ts).
  *
+ * Linux fails a whole folio of its cache, up to 2 MiB, for one bad sector. So a failed cached read is repeated with O_DIRECT.
+ *
  * Requests longer than a slot of the pool go in pieces, all at once. The promise settles after the last of them, so that no memory is touched
  * afterwards.
  *
  * Requests go to another thread (thread-pool.ts), unless blocking-calls.ts or read-guard.ts lets a short one block.
  */
-import { DeviceError, invariant, type PageCache, type WriteOptions } from "@holdfast/environment";
+import {
+  BLOCK_BYTES,
+  DeviceError,
+  invariant,
+  type PageCache,
+  type WriteOptions,
+} from "@holdfast/environment";
 import { after, checkBytes, DONE, messageOf } from "@holdfast/environment/stable";
 import { isPageAligned } from "@holdfast/wire-format/stable";
 import type { AlignedPool, Slot } from "./aligned-pool.ts";
@@ -138,7 +146,7 @@ export class FileDevice implements OpenedBlockDevice {
     if (this.#inFlight.size === 0) await this.#track(closeAll(this.#unneeded.splice(0)));
   }
 
-  /** The first descriptor stays open, because the file's name is checked through it. */
+  /** The first descriptor stays open, for direct reads and for the check of the file's name. */
   async #useCache(): Promise<void> {
     const descriptor = await this.#facts.openCached?.();
     if (descriptor === undefined) return;
@@ -180,6 +188,13 @@ export class FileDevice implements OpenedBlockDevice {
     } catch (error) {
       return Promise.reject(error);
     }
+  }
+
+  async readUncached(offsetBytes: bigint, into: Uint8Array): Promise<void> {
+    checkBytes("into", into);
+    if (endsBeyond(this, offsetBytes, into.length)) await this.remeasure();
+    checkRequest(this, this.#closing !== undefined, "read", offsetBytes, into.length);
+    await this.#track(this.#inPieces(offsetBytes, into, "read", this.#facts.descriptor));
   }
 
   #read(offsetBytes: bigint, into: Uint8Array, descriptor: number): Promise<void> {
@@ -267,6 +282,7 @@ export class FileDevice implements OpenedBlockDevice {
       if (needsSlot && verb === "read") bytes.set(memory);
       return syncs?.trySync() ?? true;
     } catch (cause) {
+      if (this.#canReadPastCache({ verb, descriptor })) return false;
       throw this.#transferError({ verb, offsetBytes, lengthBytes }, cause);
     } finally {
       if (slot !== undefined) this.#pool.give(slot);
@@ -422,9 +438,28 @@ export class FileDevice implements OpenedBlockDevice {
         !threadPool().isInDoubt &&
         this.#pool.hasPlenty(bytes.length);
       const slot = mayRepeat ? this.#pool.tryTake(bytes.length) : undefined;
-      await (slot === undefined ? this.#transferOnce(transfer) : this.#readOrRepeat(transfer, slot));
+      const done = slot === undefined ? this.#transferOnce(transfer) : this.#readOrRepeat(transfer, slot);
+      await (this.#canReadPastCache(transfer) ? done.catch(() => this.#readPastCache(transfer)) : done);
     } catch (cause) {
       throw this.#transferError({ verb, offsetBytes: BigInt(position), lengthBytes: bytes.length }, cause);
+    }
+  }
+
+  #canReadPastCache({ verb, descriptor }: Pick<Transfer, "verb" | "descriptor">): boolean {
+    return verb === "read" && this.#facts.isDirect && descriptor !== this.#facts.descriptor;
+  }
+
+  /** Fails only at a block that neither the disk nor the cache has. The kernel writes dirty pages back before a direct read. */
+  async #readPastCache(cached: Transfer): Promise<void> {
+    const { descriptor } = this.#facts;
+    try {
+      await this.#transferOnce({ ...cached, descriptor });
+    } catch {
+      for (let start = 0; start < cached.bytes.length; start += BLOCK_BYTES) {
+        const bytes = cached.bytes.subarray(start, start + BLOCK_BYTES);
+        const block = { ...cached, bytes, position: cached.position + start };
+        await this.#transferOnce({ ...block, descriptor }).catch(() => this.#transferOnce(block));
+      }
     }
   }
 

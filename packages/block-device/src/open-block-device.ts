@@ -53,6 +53,9 @@ const REASONS: ReadonlyMap<string | undefined, string> = new Map([
 /** What the system says when only the right to write is missing. */
 const NO_WRITE_CODES: ReadonlySet<string | undefined> = new Set(["EACCES", "EPERM", "EROFS"]);
 
+/** A direct read also tells errors of the medium and of its checksums apart. */
+const BAD_SECTOR_CODES: ReadonlySet<string | undefined> = new Set(["EIO", "ENODATA", "EILSEQ"]);
+
 const READ_ONLY = "read-only; only commands that read, and programs that pass readOnly, can use it";
 
 const NOTHING_ATTACHED =
@@ -293,6 +296,8 @@ async function sectorOfFile({ descriptor, isDirect }: Descriptors): Promise<numb
     return SECTOR_BYTES_MIN;
   } catch (error) {
     if (codeOf(error) === "EINVAL") return SECTOR_BYTES_MAX;
+    // The file system has accepted the request, and the disk has a bad sector there.
+    if (BAD_SECTOR_CODES.has(codeOf(error))) return SECTOR_BYTES_MIN;
     throw error;
   } finally {
     sharedPool().give(slot);

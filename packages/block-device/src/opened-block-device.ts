@@ -50,4 +50,6 @@ export interface OpenedBlockDevice extends BlockDevice {
    * outcome. All processes that write to the file must make this call.
    */
   useCache?(): Promise<void>;
+  /** Like `read`, but bypasses the page cache even after {@link useCache}, where the system has O_DIRECT. */
+  readUncached?(offsetBytes: bigint, into: Uint8Array): Promise<void>;
 }

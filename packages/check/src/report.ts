@@ -45,6 +45,8 @@ export interface Finding {
   /** The number of the first affected block. A block has 4 KiB. */
   readonly block?: number | undefined;
   readonly items?: readonly DamagedItems[];
+  /** For a segment: the rows that cannot be read, including replaced values and deletions. A repair gives up no more. */
+  readonly lostRowsCount?: number;
   readonly object?: DamagedObject;
 }
 

@@ -49,6 +49,8 @@ export interface CompactionJob extends Omit<CompactionPlan, "outputBlocks" | "ne
   readonly past?: JobPast | undefined;
   /** Set if the job repairs its single segment: the number of rows that the repair gives up (damage/repair.ts). */
   readonly lostCount?: number | undefined;
+  /** Identifies the blocks of those rows. */
+  readonly lostMark?: number | undefined;
 }
 
 /** Layout of a job on the wire. */
@@ -66,6 +68,7 @@ export const CompactionJob: MessageCodec<CompactionJob> = message("CompactionJob
   isUpkeep: optional(bool),
   past: optional(JobPast),
   lostCount: optional(uint),
+  lostMark: optional(uint),
 });
 
 /** Where a merge ended before its inputs did. Those that begin there or later stay as they are. */

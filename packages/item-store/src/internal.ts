@@ -37,7 +37,13 @@ export type { Snapshot } from "./past/snapshot.ts";
 export type * from "./types/past.ts";
 export type * from "./ports/store-ports.ts";
 export * from "./caching/read-cache.ts";
-export { type JournalReplay, type ReplayedJournal, replayJournal, verifyJournal } from "./journal/replay.ts";
+export {
+  isUnreadableJournal,
+  type JournalReplay,
+  type ReplayedJournal,
+  replayJournal,
+  verifyJournal,
+} from "./journal/replay.ts";
 export type { JournalEnd, Receipt } from "./ports/receipt.ts";
 export { SCAN_PREFETCH_MAX, type ScanOptions } from "./scans/scan.ts";
 export type { OperationCaller, OperationExecutor } from "./ports/executor-port.ts";

@@ -141,3 +141,36 @@ test.each([
 
   expect(await outcomeOf(replay, ["a", "b", "c"])).toMatchObject({ values, gaps: { length: gapCount } });
 });
+
+function failReads(device: MemoryDevice, ...blocks: bigint[]): void {
+  device.onRead = (first, count) => {
+    if (blocks.some((bad) => first <= bad && bad < Number(first) + count)) throw new Error("EIO");
+  };
+}
+
+test("bad sectors in the unused blocks of a journal do not stop its replay", async () => {
+  const replay = await written(["a"], ["b"]);
+  failReads(replay.device, 0n, 13n, 41n);
+
+  expect(await replayJournal(replay)).toMatchObject({ entryCount: 2, cutOff: undefined });
+});
+
+test("a bad sector inside the last entry does not pass for an interrupted write", async () => {
+  const replay = await written(
+    ["a"],
+    Array.from({ length: 200 }, (_, index) => `k${index}`),
+  );
+  failReads(replay.device, 12n);
+
+  await expect(replayJournal(replay)).rejects.toMatchObject({ code: "ERR_HOLDFAST_DEVICE_READ" });
+  expect((await salvageJournal(replay)).gaps).toMatchObject([{ block: 11n, isExact: false }]);
+});
+
+test("the loss of one entry is not taken for the loss of all entries behind it", async () => {
+  const replay = await written(["a"], ["b"], ["c"]);
+  failReads(replay.device, 11n);
+  const listed = await salvageJournal(replay);
+  failReads(replay.device, 11n, 12n);
+
+  expect((await salvageJournal(replay)).mark).not.toBe(listed.mark);
+});

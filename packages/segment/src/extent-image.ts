@@ -1,24 +1,22 @@
 /* The blocks of one segment in memory, as a device: whatever is learnt from them is true of one reading. */
-import { BLOCK_BYTES, type BlockDevice, blockOffset, DeviceError } from "@holdfast/environment";
+import { BLOCK_BYTES, type BlockDevice, blockOffset } from "@holdfast/environment";
 import { StaleSegmentError } from "./errors.ts";
 import type { SegmentExtent } from "./format.ts";
+import { isUnreadable, readAroundBadBlocks } from "./unreadable-blocks.ts";
 
 /** True for an error that damage causes: wrong bytes, or a read that the device has failed. */
 export function isBadRead(error: unknown): boolean {
-  return (
-    error instanceof StaleSegmentError ||
-    (error instanceof DeviceError && error.code === "ERR_HOLDFAST_DEVICE_READ")
-  );
+  return error instanceof StaleSegmentError || isUnreadable(error);
 }
 
 /**
- * Reads an extent past all caches. A block that the device cannot read is given as zeros, which fail their checksum.
+ * Reads an extent. A block that the device cannot read is given as zeros, which fail their checksum.
  *
  * @throws {@link DeviceError} when the device fails as a whole.
  */
 export async function readImage(device: BlockDevice, extent: SegmentExtent): Promise<Uint8Array> {
   const image = new Uint8Array(extent.lengthBlocks * BLOCK_BYTES);
-  await readHalving(device, blockOffset(extent.start), image);
+  await readAroundBadBlocks(device, extent.start, image);
   return image;
 }
 
@@ -36,18 +34,4 @@ export function deviceOf(like: BlockDevice, { start }: SegmentExtent, image: Uin
     flush: () => Promise.resolve(),
     close: () => Promise.resolve(),
   };
-}
-
-async function readHalving(device: BlockDevice, offsetBytes: bigint, into: Uint8Array): Promise<void> {
-  try {
-    return await device.read(offsetBytes, into);
-  } catch (error) {
-    if (!isBadRead(error)) throw error;
-  }
-  // Throws if the fault is not one of these blocks.
-  await device.read(0n, new Uint8Array(BLOCK_BYTES));
-  if (into.length === BLOCK_BYTES) return void into.fill(0);
-  const half = Math.floor(into.length / BLOCK_BYTES / 2) * BLOCK_BYTES;
-  await readHalving(device, offsetBytes, into.subarray(0, half));
-  await readHalving(device, offsetBytes + BigInt(half), into.subarray(half));
 }

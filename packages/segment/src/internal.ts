@@ -15,3 +15,4 @@ export { type Gap, type LostKeys, Salvage } from "./salvage.ts";
 export type { PassBlock } from "./segment-cursor.ts";
 export type { KeptDeletions, SegmentCuts } from "./summary-extension.ts";
 export { SegmentWriter, type SegmentWriterOptions } from "./writer.ts";
+export { isUnreadable, readAroundBadBlocks } from "./unreadable-blocks.ts";

@@ -3,9 +3,10 @@
  *
  * Keys in damaged blocks are only candidates. A key counts as known when the digest of the footer confirms it; no value ever does.
  */
-import { BLOCK_BYTES, type BlockDevice } from "@holdfast/environment";
+import { BLOCK_BYTES, type BlockDevice, utf8 } from "@holdfast/environment";
+import { deviceWith } from "@holdfast/environment/stable";
 import type { Key, KeyRange } from "@holdfast/wire-format";
-import { compareBytes, nextKey, previousKey } from "@holdfast/wire-format/stable";
+import { compareBytes, hash128, nextKey, previousKey } from "@holdfast/wire-format/stable";
 import { BLOCK_ROWS_MAX } from "./block-ends.ts";
 import { copyKeyAt, type ItemPosition, noPosition } from "./cursor.ts";
 import { DataBlock } from "./data-block.ts";
@@ -49,6 +50,8 @@ export class Salvage {
   readonly indexError: StaleSegmentError | undefined;
   readonly gaps: Gap[] = [];
   #lostCount: number;
+  /** True if the page cache has given rows that the device has lost. */
+  #isRescued = false;
   /** Of the lost keys. Segments of earlier formats have none. */
   readonly #digest: KeyDigest | undefined;
   readonly #candidates: Key[] = [];
@@ -63,6 +66,19 @@ export class Salvage {
 
   /** Reads and verifies the whole segment. @throws {@link DeviceError} when the device fails as a whole. */
   static async of(device: BlockDevice, fsid: bigint, ref: SegmentRef): Promise<Salvage> {
+    const stored = await Salvage.#read(device, fsid, ref);
+    const { pageCache, isCached = false } = device;
+    if (stored.gaps.length === 0 || pageCache === undefined || isCached) return stored;
+    const cached = await Salvage.#read(
+      deviceWith(device, { read: pageCache.read.bind(pageCache) }),
+      fsid,
+      ref,
+    );
+    cached.#isRescued = true;
+    return cached.lostCount < stored.lostCount ? cached : stored;
+  }
+
+  static async #read(device: BlockDevice, fsid: bigint, ref: SegmentRef): Promise<Salvage> {
     const image = await readImage(device, ref.extent);
     const salvage = new Salvage(
       ref,
@@ -77,13 +93,20 @@ export class Salvage {
     return this.#lostCount;
   }
 
+  /** Equal for two readings of a segment that have lost the same blocks; 0 if none is lost. */
+  get mark(): number {
+    if (this.gaps.length === 0) return 0;
+    const hash = hash128(utf8.encode(this.gaps.map(({ numbers }) => numbers).join(";")));
+    return new DataView(hash.buffer, hash.byteOffset).getUint32(0, true);
+  }
+
   /** True if the segment's key digest is available. Without it, no lost key can be confirmed. */
   get hasDigest(): boolean {
     return this.#digest !== undefined;
   }
 
   get isSound(): boolean {
-    return this.indexError === undefined && this.gaps.length === 0;
+    return this.indexError === undefined && this.gaps.length === 0 && !this.#isRescued;
   }
 
   /** The gap that a key lies in. */

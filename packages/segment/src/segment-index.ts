@@ -29,6 +29,7 @@ import {
 import { sharedBytesOf } from "./index-builder.ts";
 import { KEY_DIGEST_BYTES } from "./key-digest.ts";
 import { type KeyProbe, compareTailsAt } from "./key-probe.ts";
+import { isUnreadable } from "./unreadable-blocks.ts";
 
 /** Blocks read together with the footer; the tail of a full segment mostly fits. */
 const TAIL_GUESS_BLOCKS = 16;
@@ -154,10 +155,8 @@ export async function readSegmentIndex(
   fsid: bigint,
   ref: SegmentRef,
 ): Promise<SegmentIndex> {
-  const guessBlocks = Math.min(TAIL_GUESS_BLOCKS, ref.extent.lengthBlocks);
-  const end = new Uint8Array(guessBlocks * BLOCK_BYTES);
-  const endStart = ref.extent.lengthBlocks - guessBlocks;
-  await device.read(blockOffset(ref.extent.start + BigInt(endStart)), end);
+  const end = await readEnd(device, ref, Math.min(TAIL_GUESS_BLOCKS, ref.extent.lengthBlocks));
+  const endStart = ref.extent.lengthBlocks - end.length / BLOCK_BYTES;
   const { footer, version } = openFooterBlock(end.subarray(end.length - BLOCK_BYTES), fsid, ref);
   const tailBytes = (ref.extent.lengthBlocks - 1 - footer.dataBlocks) * BLOCK_BYTES;
   const tail = new Uint8Array(tailBytes);
@@ -172,6 +171,18 @@ export async function readSegmentIndex(
     });
   }
   return new SegmentIndex(footer, version === 1 ? convertFirstIndex(footer, tail) : tail, version);
+}
+
+/** The last `count` blocks. If they cannot be read, only the footer: the bad sector may belong to a data block. */
+async function readEnd(device: BlockDevice, ref: SegmentRef, count: number): Promise<Uint8Array> {
+  const end = new Uint8Array(count * BLOCK_BYTES);
+  try {
+    await device.read(blockOffset(ref.extent.start + BigInt(ref.extent.lengthBlocks - count)), end);
+    return end;
+  } catch (error) {
+    if (count === 1 || !isUnreadable(error)) throw error;
+    return await readEnd(device, ref, 1);
+  }
 }
 
 /** Verifies and decodes the last block of a segment. @throws {@link StaleSegmentError} */

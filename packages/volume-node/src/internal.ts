@@ -8,3 +8,4 @@ export { DeputyHost } from "./threads/server/deputy-host.ts";
 export { ServerThread } from "./threads/server/server-thread.ts";
 export { deletedBlocksOf, noteRelaxed } from "./volume.ts";
 export { makerPorts } from "./maker-ports.ts";
+export { isCachedFolder } from "./node-member.ts";

@@ -81,6 +81,11 @@ export function findKnownDamage(
   });
 }
 
+/** True if all members of this volume use the page cache from their start. */
+export function isCachedFolder({ label, formatVersion }: OpenedVolume["superBlock"]): boolean {
+  return label === FOLDER_LABEL && formatVersion > FOURTH_FORMAT_VERSION;
+}
+
 /** Joins the volume; that of a folder through the page cache. `more` goes to `openMember` as it is. The caller closes the device. */
 export async function openNodeMember(
   opened: OpenedVolume,
@@ -89,7 +94,7 @@ export async function openNodeMember(
 ): Promise<Member> {
   const { device, superBlock } = opened;
   const isOfFolder = superBlock.label === FOLDER_LABEL;
-  if (isOfFolder && superBlock.formatVersion > FOURTH_FORMAT_VERSION) await device.useCache?.();
+  if (isCachedFolder(superBlock)) await device.useCache?.();
   const member = await join(opened, settings, more);
   try {
     // Earlier releases bypass the cache. A server upgrades the volume before it admits a member, so they are shut out by now.

@@ -36,12 +36,15 @@ export interface DamageRequest {
   readonly offset?: number | undefined;
   /** For `repair`: {@link SegmentLoss.rowCount} as it was listed. No other loss is accepted. */
   readonly rowCount?: number | undefined;
+  /** For `repair`: {@link SegmentLoss.mark} as it was listed. */
+  readonly mark?: number | undefined;
 }
 
 export const DamageRequest: MessageCodec<DamageRequest> = message("DamageRequest", {
   segment: uint64,
   offset: optional(uint),
   rowCount: optional(uint),
+  mark: optional(uint),
 });
 
 /** Identifies the version of an object that is damaged. */
@@ -72,6 +75,8 @@ export interface DatasetLoss extends Omit<LostItems, "isWholeRange"> {
 export interface SegmentLoss {
   /** Rows that cannot be read, replaced ones included. */
   readonly rowCount: number;
+  /** Identifies the blocks of those rows. */
+  readonly mark?: number | undefined;
   /** The maximum number of unreadable rows that a dataset or a snapshot needs. */
   readonly itemCount: number;
   /** Empty if nothing is lost. */
@@ -86,6 +91,7 @@ const name = string(DATASET_NAME_LENGTH_MAX);
 
 export const SegmentLoss: MessageCodec<SegmentLoss> = message("SegmentLoss", {
   rowCount: uint,
+  mark: optional(uint),
   itemCount: uint,
   losses: array(
     message<DatasetLoss>("DatasetLoss", {

@@ -4,12 +4,13 @@
  *
  * The result proves no voter dead: a paused voter, or one with a stalled device, is not found.
  */
-import { BLOCK_BYTES, type BlockDevice, blockOffset, type Clock, sleep } from "@holdfast/environment";
+import { type BlockDevice, type Clock, sleep } from "@holdfast/environment";
 import {
   type Hint,
   type QuorumRegion,
   REACHED_VOTERS_MAX,
   readHint,
+  readHintBlocks,
   skippedHeartbeats,
   standbysOf,
 } from "@holdfast/quorum/internal";
@@ -91,12 +92,9 @@ export async function readNewestHints(
   region: QuorumRegion,
   device: BlockDevice,
 ): Promise<ReadonlyMap<bigint, Hint>> {
-  const bytes = new Uint8Array(region.hintsCount * BLOCK_BYTES);
-  await device.read(blockOffset(region.hintsBlock), bytes);
   const seen = new Map<bigint, Hint>();
-  for (let index = 0; index < region.hintsCount; index += 1) {
-    const block = bytes.subarray(index * BLOCK_BYTES, (index + 1) * BLOCK_BYTES);
-    const hint = readHint(region, region.hintsBlock + BigInt(index), block);
+  for (const [index, block] of (await readHintBlocks(region, device)).entries()) {
+    const hint = block && readHint(region, region.hintsBlock + BigInt(index), block);
     if (hint === undefined || hint.counter < (seen.get(hint.rid)?.counter ?? 0)) continue;
     seen.set(hint.rid, hint);
   }

@@ -9,7 +9,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Child, start } from "@holdfast/processes";
-import { FlushFault } from "./flush-fault.ts";
+import { RequestFaults } from "./request-faults.ts";
 
 /** How long the server may take to make its socket. */
 const START_MS = 10_000;
@@ -22,6 +22,8 @@ export interface FaultyDiskOptions {
   readonly writeDelayMs?: number;
   /** Clients must flush, since no write is durable by itself, and a flush can be told to fail. */
   readonly hasFlushFaults?: boolean;
+  /** Single sectors can be made unreadable. Requests then pass through this process, which must not block on the disk. */
+  readonly hasBadSectors?: boolean;
   /** The server writes a line to this file for each request. */
   readonly logPath?: string;
 }
@@ -36,7 +38,7 @@ export class FaultyDisk {
   readonly #directory: string;
   readonly #words: readonly string[];
   #process: Child;
-  #flushFault: FlushFault | undefined;
+  #faults: RequestFaults | undefined;
 
   private constructor(directory: string, words: readonly string[]) {
     this.#directory = directory;
@@ -46,7 +48,7 @@ export class FaultyDisk {
 
   /** Where clients find it. */
   get url(): string {
-    return this.#flushFault?.url ?? `nbd+unix:///?socket=${join(this.#directory, "nbd.sock")}`;
+    return this.#faults?.url ?? `nbd+unix:///?socket=${join(this.#directory, "nbd.sock")}`;
   }
 
   /** Serves `path`. */
@@ -57,6 +59,7 @@ export class FaultyDisk {
       "nbdkit",
       "--foreground",
       "--newstyle",
+      ...(options.hasBadSectors === true ? ["--log=null"] : []),
       "--unix",
       join(directory, "nbd.sock"),
       "--threads",
@@ -85,8 +88,8 @@ export class FaultyDisk {
     const disk = new FaultyDisk(directory, words);
     try {
       await disk.#untilUp();
-      if (hasFlushFaults)
-        disk.#flushFault = await FlushFault.start(join(directory, "flush.sock"), join(directory, "nbd.sock"));
+      if (hasFlushFaults || options.hasBadSectors === true)
+        disk.#faults = await RequestFaults.start(join(directory, "flush.sock"), join(directory, "nbd.sock"));
       return disk;
     } catch (error) {
       await disk.stop();
@@ -106,13 +109,19 @@ export class FaultyDisk {
 
   /** The next flush fails with EIO, and does not happen; later ones succeed. */
   failNextFlush(): void {
-    if (this.#flushFault === undefined) throw new Error("this disk was not started with hasFlushFaults");
-    this.#flushFault.failNextFlush();
+    if (this.#faults === undefined) throw new Error("this disk was not started with hasFlushFaults");
+    this.#faults.failNextFlush();
+  }
+
+  /** The byte offsets at which reads fail until they are written. */
+  get badSectors(): Set<number> {
+    if (this.#faults === undefined) throw new Error("this disk was not started with hasBadSectors");
+    return this.#faults.badSectors;
   }
 
   /** Flushes that failed so far. */
   get failedFlushesCount(): number {
-    return this.#flushFault?.failedCount ?? 0;
+    return this.#faults?.failedCount ?? 0;
   }
 
   /** Reads and writes go well again. */
@@ -146,7 +155,7 @@ export class FaultyDisk {
 
   /** Ends the server. */
   async stop(): Promise<void> {
-    await this.#flushFault?.stop();
+    await this.#faults?.stop();
     await this.#process.stop("SIGKILL");
     await rm(this.#directory, { recursive: true, force: true });
   }

@@ -5,7 +5,7 @@
  * one more condition here: a second read must fail at the same place.
  */
 import { hexId, HoldfastError, isError } from "@holdfast/environment/internal";
-import { JournalDamagedError, verifyJournal } from "@holdfast/item-store/internal";
+import { isUnreadableJournal, JournalDamagedError, verifyJournal } from "@holdfast/item-store/internal";
 import { MemberRecord } from "@holdfast/volume";
 import { equalBytes } from "@holdfast/wire-format/internal";
 import { memberItem } from "../audit/tree-items.ts";
@@ -43,11 +43,12 @@ export async function checkJournals(
       run.counts.replaced += 1;
       continue;
     }
+    const damage = isUnreadableJournal(first) ? first.cause : first;
     run.find({
       severity: "damage",
       part: "journal",
-      block: blockOf(first),
-      message: `the latest writes of member ${hexId(rid)} (${record.name}) cannot be replayed: ${first instanceof JournalDamagedError ? first.reason : first.message}`,
+      block: blockOf(damage),
+      message: `the latest writes of member ${hexId(rid)} (${record.name}) cannot be replayed: ${damage instanceof JournalDamagedError ? damage.reason : damage.message}`,
       remedy: `if that member still runs, close it cleanly, which saves them from its memory; otherwise "holdfast repair" gives up the lost writes, or ${RESTORE}`,
     });
   }

@@ -3,6 +3,7 @@ import { BLOCK_BYTES, copyBytes, isError } from "@holdfast/environment/internal"
 import {
   keyAt,
   noPosition,
+  Salvage,
   SegmentReader,
   type SegmentRef,
   StaleSegmentError,
@@ -16,6 +17,7 @@ export interface SegmentDamage {
   readonly block: bigint;
   /** From the last sound key before it to the first one behind it, or to the ends of the segment. */
   readonly range: KeyRange;
+  readonly lostRowsCount: number;
 }
 
 /** What to read, and memory for it. */
@@ -38,6 +40,7 @@ export async function findSegmentDamage(
     return {
       message: reader.message,
       range: whole,
+      lostRowsCount: await lostWithoutIndex(run, fsid, ref),
       block: reader instanceof StaleSegmentError ? reader.facts.block : ref.footer.address,
     };
   let itemCount = 0;
@@ -50,8 +53,15 @@ export async function findSegmentDamage(
   return {
     message: `segment ${ref.id} has ${itemCount} items, but ${ref.itemCount} are counted`,
     range: whole,
+    lostRowsCount: Math.max(0, ref.itemCount - itemCount),
     block: ref.extent.start,
   };
+}
+
+/** 0 if the index can be rebuilt. */
+async function lostWithoutIndex(run: CheckRun, fsid: bigint, ref: SegmentRef): Promise<number> {
+  const salvage = await run.attempt(() => Salvage.of(run.device, fsid, ref));
+  return isError(salvage) ? ref.itemCount : salvage.lostCount;
 }
 
 /** Runs of data blocks that fit `bytesMax`, or single blocks. */
@@ -71,10 +81,12 @@ function* spansOf(reader: SegmentReader, bytesMax: number): Generator<readonly [
 async function narrowDown(run: CheckRun, reader: SegmentReader): Promise<SegmentDamage | undefined> {
   const { first, last, extent } = reader.ref;
   let [start, block, damagedCount] = [first, extent.start, 0];
+  let lostRowsCount = reader.ref.itemCount;
   let end: Key | undefined;
   let error: Error | undefined;
   for (let number = 0; number < reader.blockCount; number += 1) {
     const data = await run.attempt(async () => (await reader.readBlocks(number, number))[0]);
+    if (!isError(data)) lostRowsCount -= data?.itemCount ?? 0;
     if (isError(data) || data === undefined) {
       error ??= data;
       end = undefined;
@@ -86,7 +98,7 @@ async function narrowDown(run: CheckRun, reader: SegmentReader): Promise<Segment
   }
   const more =
     damagedCount > 1 ? `; ${damagedCount} of its ${reader.blockCount} data blocks are damaged` : "";
-  return error && { message: error.message + more, block, range: { start, end: end ?? last } };
+  return error && { message: error.message + more, block, lostRowsCount, range: { start, end: end ?? last } };
 }
 
 function keyOf(block: DataBlock, row: number): Key {

@@ -35,7 +35,7 @@ export async function checkSegments(
   const later = await follower.newest();
   const listed = await listSegments(run, later);
   const names = await DatasetNames.read(run, later);
-  for (const [id, { message, block, range }] of suspects) {
+  for (const [id, { message, block, range, lostRowsCount }] of suspects) {
     await run.pause();
     const segment = listed.get(id);
     if (segment === undefined) {
@@ -49,6 +49,7 @@ export async function checkSegments(
       message,
       block: Number(block),
       items,
+      lostRowsCount,
       remedy: remedyFor(segment, items),
     });
   }

@@ -30,6 +30,8 @@ export interface AssessmentPorts {
   readonly look: () => Promise<{ readonly view: ManifestView; readonly bases: VolumeBases | undefined }>;
   /** Lets other work run. It throws to end the assessment. */
   readonly pause: () => Promise<void>;
+  /** If true, a segment that reads as sound is assessed too. Only the page cache may still have its blocks. */
+  readonly includesSound?: boolean;
 }
 
 /** The readers that may have needed a lost row: the dataset itself, and the snapshots with `since < their cut ≤ cut`. */
@@ -73,7 +75,7 @@ export async function assessSegment(id: bigint, ports: AssessmentPorts): Promise
     const { view, bases } = await ports.look();
     const ref = segmentWith(view, id);
     const salvage = ref && (await Salvage.of(ports.device, ports.fsid, ref));
-    if (salvage === undefined || salvage.isSound) return undefined;
+    if (salvage === undefined || (salvage.isSound && ports.includesSound !== true)) return undefined;
     const others = new OtherVersions(salvage, ports);
     await others.read(view);
     // Blocks that were used again look like damage, and would hide older versions.

@@ -13,7 +13,7 @@ import { type Assessment, assessSegment, type LostKey } from "./assess.ts";
 type Row = Pick<ItemCursor, "key" | "seq" | "value">;
 
 /**
- * Like {@link runCompaction}, for a job with a `lostCount`. V19: it gives up no other number of rows than that.
+ * Like {@link runCompaction}, for a job with a `lostCount`. V19: it gives up only the rows that the server has found lost.
  *
  * @param newestView - Fetches the newest manifest.
  */
@@ -23,7 +23,7 @@ export async function runRepair(
   newestView: () => Promise<ManifestView>,
 ): Promise<CompactionResult> {
   checkJob(job);
-  const { past, upper, lostCount } = job;
+  const { past, upper } = job;
   const pace = new Pace(ports);
   const bases =
     past?.known === undefined ? new Map(past?.bases.map((each) => [each.dataset, each])) : undefined;
@@ -32,10 +32,15 @@ export async function runRepair(
     fsid: ports.fsid,
     look: async () => ({ view: await newestView(), bases }),
     pause: () => pace.rest(),
+    includesSound: true,
   });
-  if (assessment === undefined || assessment.salvage.lostCount !== lostCount || assessment.isTooWide)
+  if (assessment === undefined || !isAsOrdered(assessment, job))
     throw new CompactionJobError(job.id, "the damage of its segment is not what the server has found");
   return await runCompaction(job, { ...ports, input: cursorOf(rowsOf(assessment, job)) });
+}
+
+function isAsOrdered({ salvage, isTooWide }: Assessment, { lostCount, lostMark }: CompactionJob): boolean {
+  return !isTooWide && salvage.lostCount === lostCount && salvage.mark === (lostMark ?? salvage.mark);
 }
 
 async function* rowsOf({ salvage, keys }: Assessment, { past }: CompactionJob): AsyncGenerator<Row> {

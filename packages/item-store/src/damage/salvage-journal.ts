@@ -4,12 +4,12 @@
  * V22: each valid entry is kept, also behind a gap, since it is whole by its own checksum. Each key that can be read in a lost entry gets
  * a deletion at that place. A gap whose keys are not certain says so. A broken last entry is no gap: it may never have been acknowledged.
  */
-import { BLOCK_BYTES, type BlockDevice, blockOffset, DeviceError, utf8 } from "@holdfast/environment";
+import { BLOCK_BYTES, utf8 } from "@holdfast/environment";
 import { STORED_VALUE_BYTES_MAX } from "@holdfast/segment/internal";
 import { crc32c, type Key } from "@holdfast/wire-format/internal";
 import { ItemTable } from "../memtable/item-table.ts";
 import { halfOfEpoch } from "../journal/journal.ts";
-import type { JournalHalf } from "../types/journal-region.ts";
+import { type HalfImage, readHalf, unreadableEntryAt } from "../journal/half-image.ts";
 import {
   cutsOfEntry,
   entrySizeBlocks,
@@ -19,13 +19,7 @@ import {
   openEntry,
   visitItems,
 } from "../journal/journal-format.ts";
-import {
-  cutOffIn,
-  type JournalReplay,
-  putNewest,
-  readHalf,
-  type ReplayedJournal,
-} from "../journal/replay.ts";
+import { cutOffIn, type JournalReplay, putNewest, type ReplayedJournal } from "../journal/replay.ts";
 import { hasUserKey } from "../keys/user-key.ts";
 import { type BrokenEntry, type EpochPlace, readBrokenEntry } from "../journal/broken-entry.ts";
 
@@ -46,15 +40,8 @@ export interface JournalGap {
 /** What is left of a journal. */
 export interface SalvagedJournal extends ReplayedJournal {
   readonly gaps: readonly JournalGap[];
-  /** Equal for equal gaps, so that a server gives up only what was listed. */
+  /** Equal for equal gaps among equally many entries, so that a server gives up only what was listed. */
   readonly mark: number;
-}
-
-/** A half, with zeros for the blocks that cannot be read. */
-interface HalfImage {
-  readonly half: JournalHalf;
-  readonly bytes: Uint8Array;
-  readonly unreadable: ReadonlySet<number>;
 }
 
 interface Hole {
@@ -77,7 +64,7 @@ export async function salvageJournal(replay: JournalReplay): Promise<SalvagedJou
   const epochs: (Pieces & { readonly epoch: bigint; readonly image: HalfImage })[] = [];
   // W3: at most two epochs are unrecorded.
   for (const epoch of [sinceEpoch + 2n, sinceEpoch + 1n]) {
-    const image = await imageOf(device, halfOfEpoch(region, epoch));
+    const image = await readHalf(device, halfOfEpoch(region, epoch));
     const found = piecesOf(image, { ...replay, epoch });
     const wasFlushed = epochs.some(({ pieces }) => pieces.length > 0) || image.unreadable.size > 0;
     epochs.unshift({ epoch, image, ...(wasFlushed ? found : untilUnflushedGap(found, image)) });
@@ -88,7 +75,7 @@ export async function salvageJournal(replay: JournalReplay): Promise<SalvagedJou
     const end = { from: endBlock, to: image.half.lengthBlocks, lostCount: undefined };
     const hole = holeIn(image, { ...replay, epoch }, end);
     const isMissing = epoch < lastEpoch && (pieces.length === 0 || hole.broken.length > 0);
-    return isMissing || image.unreadable.has(endBlock) ? [...pieces, hole] : pieces;
+    return isMissing || unreadableEntryAt(image, endBlock, replay) !== undefined ? [...pieces, hole] : pieces;
   });
   const { table, gaps } = replayPieces(all);
   const text = gaps.map(({ block, entryCount, keys, isExact }) => [block, entryCount, isExact, ...keys]);
@@ -98,31 +85,7 @@ export async function salvageJournal(replay: JournalReplay): Promise<SalvagedJou
       .filter(({ epoch }) => epoch >= lastEpoch)
       .map(({ epoch, image, endBlock }) => ({ ...image, epoch, endBlock })),
   );
-  return { lastEpoch, table, cutOff, gaps, mark: crc32c(utf8.encode(text.join(";"))) };
-}
-
-async function imageOf(device: BlockDevice, half: JournalHalf): Promise<HalfImage> {
-  const unreadable = new Set<number>();
-  try {
-    return { half, bytes: await readHalf(device, half), unreadable };
-  } catch (error) {
-    if (!isUnreadable(error)) throw error;
-    const bytes = new Uint8Array(half.lengthBlocks * BLOCK_BYTES);
-    for (let block = 0; block < half.lengthBlocks; block += 1) {
-      const into = bytes.subarray(block * BLOCK_BYTES, (block + 1) * BLOCK_BYTES);
-      await device.read(blockOffset(half.start + BigInt(block)), into).catch((cause: unknown) => {
-        if (!isUnreadable(cause)) throw cause;
-        into.fill(0);
-        unreadable.add(block);
-      });
-    }
-    if (unreadable.size === half.lengthBlocks) throw error;
-    return { half, bytes, unreadable };
-  }
-}
-
-function isUnreadable(error: unknown): boolean {
-  return error instanceof DeviceError && error.code === "ERR_HOLDFAST_DEVICE_READ";
+  return { lastEpoch, table, cutOff, gaps, mark: crc32c(utf8.encode([all.length, ...text].join(";"))) };
 }
 
 /** The valid entries of an epoch and the holes between them, and the block behind the last one. */

@@ -7,13 +7,14 @@
  *
  * A loss of power may also leave a gap among entries that were not flushed. The replay ends there, and reports the entries behind it (W23).
  */
-import { BLOCK_BYTES, type BlockDevice, blockOffset, invariant, MIB } from "@holdfast/environment/internal";
+import { BLOCK_BYTES, type BlockDevice, DeviceError, invariant } from "@holdfast/environment";
 import { STORED_VALUE_BYTES_MAX } from "@holdfast/segment/internal";
 import type { Key } from "@holdfast/wire-format";
 import { readBrokenEntry } from "./broken-entry.ts";
 import { JournalDamagedError } from "../errors/store-errors.ts";
 import { ItemTable } from "../memtable/item-table.ts";
-import { halfOfEpoch, JOURNAL_HALF_BLOCKS_MAX } from "./journal.ts";
+import { readHalf, unreadableEntryAt } from "./half-image.ts";
+import { halfOfEpoch } from "./journal.ts";
 import type { JournalHalf, JournalRegion } from "../types/journal-region.ts";
 import {
   cutsOfEntry,
@@ -22,9 +23,6 @@ import {
   plausibleKeysOf,
   visitItems,
 } from "./journal-format.ts";
-
-/** Bytes of one read of a replay. */
-const READ_BYTES: number = MIB;
 
 /** The journal to replay, and the epoch to start after. */
 export interface JournalReplay {
@@ -62,7 +60,7 @@ interface EpochEnd {
  * Reads a journal. Changes nothing, so it can be repeated.
  *
  * @throws {@link JournalDamagedError} `ERR_HOLDFAST_JOURNAL_DAMAGED` when an acknowledged entry is missing.
- * @throws {@link DeviceError} `ERR_HOLDFAST_DEVICE_READ` when the device cannot be read.
+ * @throws {@link DeviceError} `ERR_HOLDFAST_DEVICE_READ` when a block that may hold such an entry cannot be read.
  */
 export async function replayJournal(replay: JournalReplay): Promise<ReplayedJournal> {
   const { unrecorded, others } = await openHalves(replay);
@@ -80,6 +78,13 @@ export async function verifyJournal(replay: JournalReplay): Promise<void> {
   await openHalves(replay);
 }
 
+/** True if a bad sector has stopped a replay. That stays an error of the device, because the block may become readable again. */
+export function isUnreadableJournal(
+  error: unknown,
+): error is DeviceError & { readonly cause: JournalDamagedError } {
+  return error instanceof DeviceError && error.cause instanceof JournalDamagedError;
+}
+
 /** The first of these ends that has a broken entry, or entries behind a gap. */
 export function cutOffIn({ fsid, rid }: JournalReplay, ends: readonly EpochEnd[]): ReplayedJournal["cutOff"] {
   for (const { half, bytes, epoch, endBlock, parsed } of ends) {
@@ -90,18 +95,6 @@ export function cutOffIn({ fsid, rid }: JournalReplay, ends: readonly EpochEnd[]
     return { block: half.start + BigInt(endBlock), keys };
   }
   return undefined;
-}
-
-/** The bytes of one half. */
-export async function readHalf(device: BlockDevice, half: JournalHalf): Promise<Uint8Array> {
-  if (half.lengthBlocks > JOURNAL_HALF_BLOCKS_MAX)
-    throw new RangeError(`half a journal has at most ${JOURNAL_HALF_BLOCKS_MAX} blocks`);
-  const bytes = new Uint8Array(half.lengthBlocks * BLOCK_BYTES);
-  for (let offset = 0; offset < bytes.length; offset += READ_BYTES) {
-    const into = bytes.subarray(offset, Math.min(bytes.length, offset + READ_BYTES));
-    await device.read(blockOffset(half.start) + BigInt(offset), into);
-  }
-  return bytes;
 }
 
 async function openHalves(
@@ -170,8 +163,16 @@ interface OpenedHalf {
 }
 
 async function openHalf(replay: JournalReplay, half: JournalHalf): Promise<OpenedHalf> {
-  const bytes = await readHalf(replay.device, half);
+  const image = await readHalf(replay.device, half);
+  const { bytes } = image;
   const parsed = parseJournalHalf(bytes, replay, replay.sinceEpoch);
+  const isRecorded = parsed.entries.length > 0 && parsed.epoch <= replay.sinceEpoch;
+  const failure = isRecorded ? undefined : unreadableEntryAt(image, parsed.usedBlocks, replay);
+  if (failure !== undefined) {
+    const block = failure.facts.offsetBytes / BigInt(BLOCK_BYTES);
+    const cause = new JournalDamagedError(failure.message, parsed.epoch, block, replay.device.url);
+    throw new DeviceError(failure.code, cause.message, failure.facts, { cause });
+  }
   if (parsed.strayBlock !== undefined) {
     throw new JournalDamagedError(
       `an entry at block ${parsed.usedBlocks} of a half is not valid, but a later one is`,

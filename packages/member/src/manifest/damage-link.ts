@@ -100,8 +100,8 @@ export class DamageLink {
   }
 
   /** Gives up what {@link examine} has listed. Resolves with the reason if the segment stays damaged. */
-  async repair(segment: bigint, { rowCount }: SegmentLoss): Promise<string | undefined> {
-    const request = DamageRequest.encode({ segment, rowCount });
+  async repair(segment: bigint, { rowCount, mark }: SegmentLoss): Promise<string | undefined> {
+    const request = DamageRequest.encode({ segment, rowCount, mark });
     const { problem } = RepairReply.decode(await this.#link.request(DamageCommand.repair, request));
     await this.#manifest.refresh();
     return problem;

@@ -9,6 +9,7 @@ import {
 } from "@holdfast/environment/internal";
 import {
   datasetOf,
+  isUnreadableJournal,
   JournalDamagedError,
   type JournalGap,
   type JournalReplay,
@@ -80,7 +81,7 @@ export async function damageOfEvicted(
   superBlock: SuperBlock,
   ports: RestingPorts,
   callPorts: () => Promise<CallPorts>,
-): Promise<JournalDamagedError | undefined> {
+): Promise<JournalDamagedError | DeviceError | undefined> {
   const first = [...(await membersIn(superBlock, ports, CROWD_MEMBERS)).values()];
   const hasNone =
     first.length < CROWD_MEMBERS
@@ -88,7 +89,9 @@ export async function damageOfEvicted(
       : await serverEvictsNone(superBlock, { ...(await callPorts()), ...ports });
   if (hasNone) return undefined;
   const found = await findDamaged(superBlock, ports, ({ isEvicted }) => isEvicted);
-  return found.map(({ error }) => error).find((error) => error instanceof JournalDamagedError);
+  return found
+    .map(({ error }) => error)
+    .find((error) => error instanceof JournalDamagedError || isUnreadableJournal(error));
 }
 
 /** The losses of all damaged journals, except those of members that are seen to run. */

@@ -1,6 +1,7 @@
 /* What a member is opened with. */
 import type {
   BlockDevice,
+  DeviceError,
   FenceAgent,
   MemberSockets,
   Processes,
@@ -104,7 +105,7 @@ export interface OpenMemberOptions extends Required<SessionPorts>, RetiredOption
   /** Accepts the loss of these damaged journals before joining. Otherwise a server stops when it replays one of them. */
   readonly givesUpJournals?: readonly JournalRequest[] | undefined;
   /** If set, the opening performs the growth and the fencing, and then fails with this error instead of joining. */
-  readonly knownDamage?: JournalDamagedError | undefined;
+  readonly knownDamage?: JournalDamagedError | DeviceError | undefined;
   /** If true, this member can write values of up to 16 MiB, or an eighth of the volume. Every member can read such values. */
   readonly longValues?: boolean | undefined;
   readonly storeLimits?: Omit<ItemStoreOptions, "journal">;

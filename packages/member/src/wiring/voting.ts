@@ -1,5 +1,6 @@
 /* A member as a voter: it starts its reign, and leaves if it can never be elected and no other server appears. */
 import { type Cancel, isError } from "@holdfast/environment/internal";
+import { isUnreadableJournal } from "@holdfast/item-store/internal";
 import { CorruptionError, type Peer } from "@holdfast/quorum/internal";
 import { DEFAULT_COMPACTOR_LIMITS } from "@holdfast/server/internal";
 import { ownProcess, type VolumeLayout } from "@holdfast/volume/internal";
@@ -24,6 +25,8 @@ export interface ServingParts {
 export class Voting {
   /** The last term that this member has won. */
   wonTerm = 0n;
+  /** The message of the last unreadable journal that has stopped this server. */
+  #unreadJournal: string | undefined;
   #cancelCheck: Cancel = () => {};
   readonly #parts: PartsContext;
   readonly #search: ServerSearch;
@@ -131,6 +134,11 @@ export class Voting {
     if (!isError(error)) return;
     // The volume is gone, so no server will ever appear.
     if (error instanceof CorruptionError && error.code === "ERR_HOLDFAST_TERMS_FOREIGN") link.close(error);
+    if (isUnreadableJournal(error)) {
+      // No server could replay it during the pause. Further attempts would only use up terms while calls wait.
+      if (this.#unreadJournal === error.message) link.close(error);
+      this.#unreadJournal = error.message;
+    }
     if (isForGood) this.#leaveIfAlone(error, false);
     else
       this.#afterRecovery(() => {

@@ -184,6 +184,22 @@ test("damage on the volume is fetched again", () =>
     expect(origin.counts.bytes).toBeLessThanOrEqual(MIB + 4 * PIECE);
   }));
 
+test("a range with a bad sector is fetched again", () =>
+  withCache({}, async ({ world, origin, cache }) => {
+    const sum = origin.set("a", MIB);
+    let bad = 0n;
+    world.device.onWrite = (write) => {
+      if (write.bytes.length >= PIECE) bad = write.block;
+    };
+    await cache.warm("a");
+    world.device.onWrite = () => {};
+    world.device.onRead = (block, count) => {
+      if (block <= bad && bad < Number(block) + count) throw new Error("EIO");
+    };
+
+    expect(digest(await cache.read("a"))).toBe(sum);
+  }));
+
 test("a cancelled read leaves its buffer alone, and the other reader of its range is served", () =>
   withCache({}, async ({ origin, cache, sleep }) => {
     const sum = origin.set("a", 1000);

@@ -97,7 +97,7 @@ test("merges that fail give their blocks back, and rest before they are tried ag
   Object.assign(server.host.device, {
     read: (offset: bigint, into: Uint8Array) =>
       // The stream of a merge reads a segment in large pieces.
-      reads.areRefused && into.length > 32 * 1024
+      reads.areRefused && into.length > 16 * 1024
         ? Promise.reject(refusal(offset, into.length))
         : read(offset, into),
   });

@@ -89,14 +89,16 @@ test("one damaged copy of a checksum table costs no data", () =>
     });
   }));
 
-test("an error of the device reaches the reader, and is not remembered", () =>
-  withStore({}, async ({ store, world }) => {
+test("an error of the device reaches the reader after the sound pieces, and is not remembered", () =>
+  withStore({}, async ({ store, world, blockOf }) => {
     await store.put("a", MEDIUM);
     const object = await store.open("a");
-    world.device.onRead = (_block, count) => {
-      if (count > 100) throw new Error("EIO");
+    const bad = blockOf(MEDIUM.subarray(2 * PIECE));
+    world.device.onRead = (block, count) => {
+      if (block <= bad && bad < Number(block) + count) throw new Error("EIO");
     };
 
+    expect(MEDIUM.subarray(0, PIECE).equals((await object.stream().next()).value ?? Buffer.of())).toBe(true);
     expect(await failure(collect(object.stream()))).toBe("DEVICE_READ");
     world.device.onRead = () => {};
     expect(MEDIUM.equals(Buffer.concat(await collect(object.stream())))).toBe(true);

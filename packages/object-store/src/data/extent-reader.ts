@@ -2,12 +2,12 @@
  * Reads ranges of extents through a small cache of windows, which all readers of a member share. The cache holds what was read ahead, so
  * a stalled stream owns no memory. It also lets readers that are close together share one read of the device.
  */
-import { type BlockDevice, type Clock, MIB } from "@holdfast/environment/internal";
+import { type BlockDevice, type Clock, DeviceError, MIB } from "@holdfast/environment/internal";
 import { READ_ATTEMPTS } from "@holdfast/wire-format/internal";
 import type { ObjectExtent } from "../protocol/records.ts";
 import type { BufferPool } from "./buffer-pool.ts";
 import { PIECE_BYTES, wholeBlocks } from "./extent-layout.ts";
-import { PieceReader } from "./piece-reader.ts";
+import { PieceReader, type Pieces } from "./piece-reader.ts";
 
 /** The length of a window, counted from the start of its extent. */
 export const WINDOW_BYTES: number = MIB;
@@ -36,6 +36,8 @@ export interface Mismatch {
   readonly start: number;
   readonly end: number;
   readonly block: bigint;
+  /** Set if the device cannot read them. */
+  readonly failure?: DeviceError;
 }
 
 /** Receives verified bytes, which are valid during the call. */
@@ -125,8 +127,17 @@ export class ExtentReader {
   async #readPieces({ extent, start, end }: ExtentRange, sink: Sink): Promise<Mismatch | undefined> {
     const first = start - (start % PIECE_BYTES);
     const final = Math.min(extent.bytes, Math.ceil(end / PIECE_BYTES) * PIECE_BYTES);
+    const blockAt = (at: number): bigint => extent.start + BigInt(wholeBlocks(at));
     for (let attempt = 1; ; attempt += 1) {
-      const pieces = await this.#pieces.read(extent, first, final);
+      let pieces: Pieces | undefined;
+      try {
+        pieces = await this.#pieces.read(extent, first, final);
+      } catch (failure) {
+        if (!(failure instanceof DeviceError) || failure.code !== "ERR_HOLDFAST_DEVICE_READ") throw failure;
+        if (final - first <= PIECE_BYTES) return { start: first, end: final, block: blockAt(first), failure };
+        // The bad sector may lie in a later piece.
+        return await this.#readPieces({ extent, start, end: first + PIECE_BYTES }, sink);
+      }
       if (pieces !== undefined) {
         const { buffer, verifiedBytes } = pieces;
         try {
@@ -137,7 +148,6 @@ export class ExtentReader {
         if (verifiedBytes > 0) return undefined;
       }
       if (attempt < READ_ATTEMPTS) continue;
-      const blockAt = (at: number): bigint => extent.start + BigInt(wholeBlocks(at));
       if (pieces === undefined) return { start: 0, end: extent.bytes, block: blockAt(extent.bytes) };
       return { start: first, end: Math.min(final, first + PIECE_BYTES), block: blockAt(first) };
     }

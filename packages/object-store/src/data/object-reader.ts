@@ -132,6 +132,8 @@ export class ObjectReader {
         this.#readAhead(offset + end, cursor.aheadEnd);
         const mismatch = await reading;
         if (mismatch === undefined) return;
+        // A cache fetches an unreadable range once more.
+        if (mismatch.failure !== undefined && (gaps === undefined || repairs > 0)) throw mismatch.failure;
         const recorded = await this.#wait(options, () => map.locate(at));
         if (recorded === undefined || !isSameExtent(recorded, extent)) continue;
         if (gaps === undefined) this.#options.onDamage?.();

@@ -18,6 +18,7 @@ import {
 import { doublingPause } from "@holdfast/environment/stable";
 import type { BlockRange, BlocksRead, IoEffect, IoEvent, ReadBlocks, WriteBlock } from "../block-reading.ts";
 import type { Check, CheckOutcome } from "../check.ts";
+import type { QuorumRegion } from "../region.ts";
 import { ReadMemory } from "./read-memory.ts";
 
 /** The ports that elections and commits need. */
@@ -114,8 +115,21 @@ function isWrite<Outcome extends { readonly type: string }>(
   return effect.type === "write-block";
 }
 
+/**
+ * Reads the blocks of the hints. Voters write to random ones, so a few bad sectors hide no voter for long.
+ *
+ * @throws {@link DeviceError} when more than a quarter of them cannot be read.
+ */
+export function readHintBlocks(
+  { hintsBlock, hintsCount }: QuorumRegion,
+  device: ReadPorts["device"],
+  memory?: ReadMemory,
+): Promise<readonly (Uint8Array | undefined)[]> {
+  return readRange({ address: hintsBlock, count: hintsCount, unreadableMax: hintsCount / 4 }, device, memory);
+}
+
 async function readRange(
-  range: BlockRange,
+  range: BlockRange & { readonly unreadableMax?: number },
   device: ReadPorts["device"],
   memory?: ReadMemory,
 ): Promise<readonly (Uint8Array | undefined)[]> {
@@ -125,16 +139,24 @@ async function readRange(
   } catch (error) {
     if (!(error instanceof DeviceError)) throw error;
     memory?.spoil();
-    if (range.count === 1) return [undefined];
-    const blocks = Array.from({ length: range.count }, (_, index) =>
-      readRange({ address: range.address + BigInt(index), count: 1 }, device),
-    );
-    return (await Promise.all(blocks)).flat();
+    const blocks = range.count === 1 ? [undefined] : await readSingly(range, device);
+    if (blocks.filter((block) => block === undefined).length > (range.unreadableMax ?? Infinity)) throw error;
+    return blocks;
   }
   const blocks: Uint8Array[] = [];
   for (let start = 0; start < bytes.length; start += BLOCK_BYTES)
     blocks.push(bytes.subarray(start, start + BLOCK_BYTES));
   return blocks;
+}
+
+async function readSingly(
+  { address, count }: BlockRange,
+  device: ReadPorts["device"],
+): Promise<readonly (Uint8Array | undefined)[]> {
+  const blocks = Array.from({ length: count }, (_, index) =>
+    readRange({ address: address + BigInt(index), count: 1 }, device),
+  );
+  return (await Promise.all(blocks)).flat();
 }
 
 /** A search or reading of `@holdfast/quorum`. */

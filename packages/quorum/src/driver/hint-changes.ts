@@ -1,9 +1,10 @@
-import { BLOCK_BYTES, type BlockDevice, blockOffset } from "@holdfast/environment";
+import type { BlockDevice } from "@holdfast/environment";
 import { copyBytes } from "@holdfast/environment/stable";
 import { BlockHeader } from "@holdfast/wire-format";
 import { equalBytes } from "@holdfast/wire-format/stable";
 import { type Hint, readHint } from "../hint.ts";
 import type { QuorumRegion } from "../region.ts";
+import { readHintBlocks } from "./block-io.ts";
 import { ReadMemory } from "./read-memory.ts";
 
 /**
@@ -22,13 +23,12 @@ export class HintChanges {
 
   /** All hints are new to the first reading. @throws {@link DeviceError} */
   async read(): Promise<readonly Hint[]> {
-    const { hintsBlock, hintsCount } = this.#region;
+    const { hintsBlock } = this.#region;
     const memory = new ReadMemory();
-    const bytes = memory.take(hintsCount);
-    await this.#device.read(blockOffset(hintsBlock), bytes);
+    const blocks = await readHintBlocks(this.#region, this.#device, memory);
     const news: Hint[] = [];
-    for (let index = 0; index < hintsCount; index += 1) {
-      const block = bytes.subarray(index * BLOCK_BYTES, (index + 1) * BLOCK_BYTES);
+    for (const [index, block] of blocks.entries()) {
+      if (block === undefined) continue;
       const header = block.subarray(0, BlockHeader.sizeBytes);
       const former = this.#headers[index];
       if (former !== undefined && equalBytes(former, header)) continue;

@@ -4,7 +4,6 @@
  * Elections and hints never wait for sessions or for the server.
  */
 import {
-  BLOCK_BYTES,
   blockOffset,
   type Cancel,
   type Clock,
@@ -29,7 +28,7 @@ import {
 import { slackMsOf, slowestMs } from "../latency.ts";
 import { firstTerm, type QuorumRegion } from "../region.ts";
 import { Rest, REST_LOOK_MS } from "../rest.ts";
-import { type QuorumPorts, driveToOutcome } from "./block-io.ts";
+import { type QuorumPorts, driveToOutcome, readHintBlocks } from "./block-io.ts";
 import { HintChanges } from "./hint-changes.ts";
 import { ReadMemory } from "./read-memory.ts";
 import { type TermUsage, termUsage } from "../term-usage.ts";
@@ -389,9 +388,9 @@ class VoterDriver implements Voter {
     const { region } = this.#options;
     const { device } = this.#ports;
     const memory = new ReadMemory();
-    const bytes = memory.take(region.hintsCount);
+    let blocks: readonly (Uint8Array | undefined)[];
     try {
-      await device.read(blockOffset(region.hintsBlock), bytes);
+      blocks = await readHintBlocks(region, device, memory);
     } catch (error) {
       if (!(error instanceof DeviceError)) throw error;
       this.#readFailures.warn({ event: "hints.read-failed", err: error }, "the hints could not be read");
@@ -399,9 +398,8 @@ class VoterDriver implements Voter {
       return;
     }
     const hints: Hint[] = [];
-    for (let index = 0; index < region.hintsCount; index += 1) {
-      const block = bytes.subarray(index * BLOCK_BYTES, (index + 1) * BLOCK_BYTES);
-      const hint = readHint(region, region.hintsBlock + BigInt(index), block);
+    for (const [index, block] of blocks.entries()) {
+      const hint = block && readHint(region, region.hintsBlock + BigInt(index), block);
       if (hint !== undefined) hints.push(hint);
     }
     memory.release();

@@ -118,14 +118,14 @@ export class DamageService implements Service {
     return SpacePart.encode({ lengthBytes: whole.length, bytes: whole.subarray(offset, end) });
   }
 
-  #giveUp({ segment, rowCount }: DamageRequest): Promise<Uint8Array> {
+  #giveUp({ segment, rowCount, mark }: DamageRequest): Promise<Uint8Array> {
     return this.#turns.run(async () => {
       let problem: string | undefined;
       for (let attempt = 0; attempt < REPAIR_ATTEMPTS_MAX; attempt += 1) {
-        const found = await this.#examine(segment);
+        const found = (await this.#examine(segment)) ?? (await this.#find(segment, { includesSound: true }));
         if (found === undefined) return RepairReply.encode({});
         problem =
-          found.loss.rowCount === rowCount
+          found.loss.rowCount === rowCount && found.loss.mark === (mark ?? found.loss.mark)
             ? await this.#repair(found)
             : "its damage has changed since it was listed: run the repair again";
         if (problem === undefined) break;
@@ -195,10 +195,11 @@ export class DamageService implements Service {
     return found;
   }
 
-  async #find(segment: bigint): Promise<Finding | undefined> {
+  async #find(segment: bigint, { includesSound = false } = {}): Promise<Finding | undefined> {
     const { device, fsid, compactor, committer } = this.#context;
     const look = () => compactor.lookWithBases();
-    const assessment = await assessSegment(segment, { device, fsid, look, pause: () => this.#pause() });
+    const pause = () => this.#pause();
+    const assessment = await assessSegment(segment, { device, fsid, look, pause, includesSound });
     return (
       assessment && { assessment, loss: await committer.read((trees) => describeLoss(trees, assessment)) }
     );

@@ -60,7 +60,7 @@ export async function describeLoss(trees: VolumeTrees, assessment: Assessment): 
     for (const id of await logsIn(trees, gap)) unwatched.add(id);
   }
   const itemCount = knownCount + (hasUnknown ? unknownCount : 0);
-  return { rowCount: salvage.lostCount, itemCount, losses, unwatched: [...unwatched] };
+  return { rowCount: salvage.lostCount, mark: salvage.mark, itemCount, losses, unwatched: [...unwatched] };
 }
 
 /** The sentences for a status. */

@@ -181,10 +181,10 @@ export class Compactor {
   /** Makes a member rewrite a damaged segment. Resolves when the job has ended, with the reason if the segment was not replaced. */
   async repair(assessment: Assessment, alongside: Alongside): Promise<string | undefined> {
     const { committer, sizes, workers } = this.#options;
-    const { ref, lostCount } = assessment.salvage;
+    const { ref, lostCount, mark } = assessment.salvage;
     const worker = this.#jobs.nextWorker() ?? workers()[0];
     if (worker === undefined) return "no member is there to write it anew";
-    const plan = { ...planRepair(assessment, sizes.segmentBlocks), lostCount };
+    const plan = { ...planRepair(assessment, sizes.segmentBlocks), lostCount, lostMark: mark };
     // Its deletions need cuts once there are snapshots, even if its rows have none.
     const upper = committer.committed.cut === 0 ? [ref] : [{ cuts: { max: 0, isFixed: true }, ...ref }];
     const past = planPast({ ...plan, upper }, this.#bases.current, { ...sizes, pilesMax: PILES_MIN });

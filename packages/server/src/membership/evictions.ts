@@ -25,6 +25,7 @@ import {
 } from "@holdfast/environment";
 import {
   hasUserKey,
+  isUnreadableJournal,
   JournalDamagedError,
   lostItemsText,
   type ReplayedJournal,
@@ -228,7 +229,7 @@ export class Evictions {
       });
     } catch (error) {
       // This server may still release the blocks of others, which a repair may need.
-      if (error instanceof JournalDamagedError) return true;
+      if (error instanceof JournalDamagedError || isUnreadableJournal(error)) return true;
       throw error;
     } finally {
       this.#lookCount -= 1;

@@ -1,7 +1,7 @@
 /* Checks a volume with the drivers of Node.js. */
-import { openBlockDevice } from "@holdfast/block-device";
+import { type OpenedBlockDevice, openBlockDevice } from "@holdfast/block-device";
 import { checkDevice, type CheckOptions, type CheckReport } from "@holdfast/check";
-import type { BlockDevice } from "@holdfast/environment";
+import { deviceWith } from "@holdfast/environment/internal";
 import { nodeClock } from "@holdfast/platform-node";
 import { FileShelf } from "./file-shelf.ts";
 
@@ -20,11 +20,13 @@ export async function checkVolume(url: string, options?: CheckOptions | AbortSig
   }
 }
 
-/** The same on a device that the caller closes. */
+/** The same on a device that the caller closes. It judges the disk, whatever the page cache holds. */
 export async function checkOpenDevice(
-  device: BlockDevice,
+  opened: OpenedBlockDevice,
   options?: CheckOptions | AbortSignal,
 ): Promise<CheckReport> {
+  const read = opened.isCached === true ? opened.readUncached?.bind(opened) : undefined;
+  const device = read === undefined ? opened : deviceWith(opened, { read });
   const shelf = new FileShelf();
   try {
     return await checkDevice({ device, clock: nodeClock, shelf }, options);

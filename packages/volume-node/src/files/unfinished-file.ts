@@ -30,8 +30,9 @@ export async function makerOf(path: string): Promise<number | undefined> {
   const file = await open(path, "r").catch(() => undefined);
   if (file === undefined) return undefined;
   return await withFile(file, async () => {
-    const { buffer } = await file.read(Buffer.alloc(MARK.length + 16), 0, MARK.length + 16, 0);
-    const text = buffer.toString("latin1");
+    // A bad sector nearby must not keep a volume from opening.
+    const read = await unlessCode(file.read(Buffer.alloc(MARK.length + 16), 0, MARK.length + 16, 0), "EIO");
+    const text = read?.buffer.toString("latin1") ?? "";
     return text.startsWith(MARK) ? Number.parseInt(text.slice(MARK.length), 10) : undefined;
   });
 }

@@ -10,8 +10,9 @@ import {
   strictOptionsOf,
 } from "@holdfast/environment/internal";
 import type { DamageCalls, Member } from "@holdfast/member/internal";
-import type { DatasetLoss } from "@holdfast/volume";
+import type { DatasetLoss, SegmentLoss } from "@holdfast/volume";
 import { ObjectDamagedError } from "@holdfast/object-store";
+import { namesFailure, namesLoss } from "./named-loss.ts";
 import type { RepairOptions, RepairReport } from "./repair-types.ts";
 
 /** The volume to repair. */
@@ -22,6 +23,14 @@ export interface RepairParts {
 
 /** Keys of one transaction: far below its limit, however long they are. */
 const DELETED_AT_ONCE = 32;
+
+const NO_LOSS: SegmentLoss = { rowCount: 0, itemCount: 0, losses: [] };
+
+const NOT_AS_CHECKED =
+  "reads now fail in blocks that the check has not named, so nothing was discarded: check the path to the device, and run the repair again";
+
+const STILL_READABLE =
+  "the object was kept because it can be read now, perhaps only from the page cache: get it and put it again at once";
 
 /** See `Volume.repair`. */
 export async function repairVolume(
@@ -72,13 +81,18 @@ class Repair {
     const segments = await damage.segmentsAt(findings.map(({ block }) => block ?? -1));
     for (const [index, finding] of findings.entries()) {
       const segment = segments[index];
-      const loss = segment === undefined ? undefined : await damage.examine(segment);
-      if (segment === undefined || loss === undefined) {
-        // Unless the server has just rewritten it, it belongs to an unfinished receive, or the damage is not a checksum error.
-        if (await damage.isInSegment(finding.block ?? -1)) this.remaining.push(finding);
+      const listed = segment === undefined ? undefined : await damage.examine(segment);
+      // The server may just have rewritten it.
+      if (listed === undefined && !(await damage.isInSegment(finding.block ?? -1))) continue;
+      if (segment === undefined) {
+        // It belongs to an unfinished receive.
+        this.remaining.push(finding);
         continue;
       }
-      const problem = this.#isDry ? undefined : await damage.repair(segment, loss);
+      // If the server can read all of it, the page cache may have the last copy. A rewrite saves that.
+      const loss = listed ?? NO_LOSS;
+      let problem = namesLoss(finding, loss) ? undefined : NOT_AS_CHECKED;
+      if (!this.#isDry) problem ??= await damage.repair(segment, loss);
       if (problem !== undefined) this.remaining.push({ ...finding, remedy: problem });
       else {
         this.segmentsCount += 1;
@@ -94,7 +108,7 @@ class Repair {
     for (const finding of findings) {
       const { object } = finding;
       if (object === undefined) this.remaining.push(finding);
-      else if (await this.#remove(object)) this.removed.push(object);
+      else if (await this.#remove(finding, object)) this.removed.push(object);
     }
   }
 
@@ -122,13 +136,14 @@ class Repair {
     });
   }
 
-  /** False if the name now has an undamaged object, or none. */
-  async #remove({ store: storeName, name, start, end }: DamagedObject): Promise<boolean> {
+  /** False if the object is gone, or does not fail as the finding says. */
+  async #remove(finding: Finding, { store: storeName, name, start, end }: DamagedObject): Promise<boolean> {
     const store = await this.#member.objects(storeName, { create: false });
     const version = (await store.stat(name))?.version;
     if (version === undefined) return false;
     try {
       for await (const bytes of store.stream(name, { version, start, end })) void bytes;
+      this.remaining.push({ ...finding, remedy: STILL_READABLE });
       return false;
     } catch (error) {
       if (
@@ -136,6 +151,10 @@ class Repair {
         !(error instanceof DeviceError && error.code === "ERR_HOLDFAST_DEVICE_READ")
       )
         throw error;
+      if (!namesFailure(finding, error)) {
+        this.remaining.push({ ...finding, remedy: NOT_AS_CHECKED });
+        return false;
+      }
     }
     return this.#isDry || (await store.delete(name, { ifVersion: version }));
   }

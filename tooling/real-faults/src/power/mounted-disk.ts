@@ -7,6 +7,7 @@ import { existsSync } from "node:fs";
 import { mkdir, open, readFile, truncate, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { promisify } from "node:util";
+import { BLOCK_BYTES } from "@holdfast/environment";
 import { start } from "@holdfast/processes";
 import { canMakeLoopDevices, LoopDevice } from "../loop-devices.ts";
 import { FaultyDisk, hasNbdkit } from "../nbdkit.ts";
@@ -52,11 +53,12 @@ export class MountedDisk implements AsyncDisposable {
    */
   static async make(
     directory: string,
-    options: { readonly hasJournalApart?: boolean } = {},
+    options: { readonly hasJournalApart?: boolean; readonly hasBadSectors?: boolean } = {},
   ): Promise<MountedDisk> {
     const image = await sparseFile(join(directory, "image"), DISK_BYTES);
     const device = await FaultyDisk.start(image, {
       hasVolatileCache: true,
+      hasBadSectors: options.hasBadSectors ?? false,
       logPath: join(directory, "requests"),
     });
     const disk = new MountedDisk(directory, device);
@@ -93,6 +95,20 @@ export class MountedDisk implements AsyncDisposable {
     await using file = await open(join(this.#directory, "fuse", "nbd"), "r+");
     for (let at = image.indexOf(text); at >= 0; at = image.indexOf(text, at + 1))
       await file.write("?".repeat(text.length), at);
+  }
+
+  /** Makes a block of a file unreadable on the disk. The page cache keeps its copy. Needs `hasBadSectors`. */
+  async spoil(path: string, block: number): Promise<void> {
+    // A hole has no sector.
+    await using file = await open(path, "r+");
+    const { buffer } = await file.read(Buffer.alloc(BLOCK_BYTES), 0, BLOCK_BYTES, block * BLOCK_BYTES);
+    await file.write(buffer, 0, BLOCK_BYTES, block * BLOCK_BYTES);
+    await file.sync();
+    const { stdout } = await run("filefrag", ["-e", `-b${BLOCK_BYTES}`, path]);
+    for (const [, first, last, physical] of stdout.matchAll(/^ *\d+: +(\d+)\.\. *(\d+): +(\d+)/gm))
+      if (Number(first) <= block && block <= Number(last))
+        return void this.device.badSectors.add((Number(physical) + block - Number(first)) * BLOCK_BYTES);
+    throw new Error(`${path} has no block ${block}`);
   }
 
   /** Until the next reboot no flush reaches the disk, so that a judge has something to find. */

@@ -21,7 +21,7 @@ import { print, printWarning } from "../output/output.ts";
 import { withJournalsGivenUp } from "../reach/give-up-journals.ts";
 import { type ReachOptions, withOwnVolume } from "../reach/reach.ts";
 import { isWithoutRoom, readsAloneText } from "../reach/read-alone.ts";
-import { lostJournals, withSalvage } from "../reach/salvage.ts";
+import { journalsToGiveUp, withSalvage } from "../reach/salvage.ts";
 import { findingDocument, findingLines } from "./check.ts";
 
 /** What to repair. */
@@ -40,7 +40,7 @@ interface WholeReport extends RepairReport {
 export async function runRepair(command: RepairCommand): Promise<number> {
   const { url, isDry, isJson } = command;
   if (isMemberAddress(url)) throw needsDisk("a repair");
-  const journals = await lostJournals(url);
+  const journals = await journalsToGiveUp(url);
   if (journals.length > 0)
     return await (isDry ? listAlone(command, journals) : repairJournals(command, journals));
   if (isDry && (await hasEarlierFormat(url))) return await listAlone(command, journals);

@@ -1,10 +1,11 @@
 /* For commands that only look at damage: they read the device alone where a journal is damaged, or the volume has no room for them. */
 import { type OpenedBlockDevice, openBlockDevice } from "@holdfast/block-device";
+import { deviceWith } from "@holdfast/environment/internal";
 import { type JournalLoss, journalLosses, openSalvaged } from "@holdfast/member/internal";
 import { readSuper, type SuperBlock, VOLUME_FORMAT_HASH } from "@holdfast/volume";
 import { nodeClock } from "@holdfast/platform-node";
 import { Volume } from "@holdfast/volume-node";
-import type { RepairParts } from "@holdfast/volume-node/internal";
+import { isCachedFolder, type RepairParts } from "@holdfast/volume-node/internal";
 import { watchPorts } from "@holdfast/volume-node/light";
 import { withEnding } from "../ending.ts";
 import { withDevice } from "./with-device.ts";
@@ -20,6 +21,16 @@ export async function lostJournals(url: string): Promise<readonly JournalLoss[]>
   return await withDevice(url, { isReadOnly: true }, async (device) =>
     journalLosses(await superBlockOf(device), watchPorts(device)),
   );
+}
+
+/** The same as a server will find it. In a folder, the page cache may still have entries that the disk has lost. */
+export async function journalsToGiveUp(url: string): Promise<readonly JournalLoss[]> {
+  return await withDevice(url, { isReadOnly: true, usesPageCache: true }, async (device) => {
+    const superBlock = await superBlockOf(device);
+    const cache = isCachedFolder(superBlock) ? device.pageCache : undefined;
+    const source = cache === undefined ? device : deviceWith(device, { read: cache.read.bind(cache) });
+    return await journalLosses(superBlock, { ...watchPorts(device), device: source });
+  });
 }
 
 /** The caller must warn the user about {@link lostJournals}. */

@@ -1,6 +1,6 @@
 /*
- * What nbdkit's filters cannot do: a flush that fails once. Stands between a client and an NBD server on a Unix socket, passes
- * everything on, and answers a flush itself when it was told to.
+ * What nbdkit's filters cannot do: a flush that fails once, and a sector that is unreadable until it is written. This proxy stands between
+ * a client and an NBD server on a Unix socket.
  *
  * Only requests are looked at (fixed newstyle NBD, transmission phase): each begins with a magic number of its own, so what comes
  * before the first of them is the handshake.
@@ -11,14 +11,18 @@ import { createConnection, createServer, type Server, type Socket } from "node:n
 const REQUEST_MAGIC = 0x2560_9513;
 const SIMPLE_REPLY_MAGIC = 0x6744_6698;
 const REQUEST_BYTES = 28;
+const COMMAND_READ = 0;
 const COMMAND_WRITE = 1;
 const COMMAND_FLUSH = 3;
 const EIO = 5;
+const BEYOND_ANY_DISK = 1n << 60n;
 
-/** An NBD server as seen through a path on which flushes fail when told to. */
-export class FlushFault {
+/** An NBD server as seen through a path on which requests fail when told to. */
+export class RequestFaults {
   /** Where clients find it. */
   readonly url: string;
+  /** The byte offsets at which reads fail. A write mends its sectors, as on a real disk. */
+  readonly badSectors: Set<number> = new Set();
   readonly #server: Server;
   readonly #sockets: Set<Socket> = new Set();
   #failuresDue = 0;
@@ -31,8 +35,8 @@ export class FlushFault {
   }
 
   /** Listens at `path`, on behalf of the server at `target`. */
-  static async start(path: string, target: string): Promise<FlushFault> {
-    const fault = new FlushFault(path, target);
+  static async start(path: string, target: string): Promise<RequestFaults> {
+    const fault = new RequestFaults(path, target);
     await once(fault.#server, "listening");
     return fault;
   }
@@ -69,11 +73,22 @@ export class FlushFault {
     const requests = new RequestStream({
       pass: (bytes) => server.write(bytes),
       request: (head) => {
+        this.#meetBadSectors(head);
         if (head.readUInt16BE(6) === COMMAND_FLUSH && this.#isDue()) client.write(refusalOf(head));
         else server.write(head);
       },
     });
     client.on("data", (chunk) => requests.take(chunk));
+  }
+
+  #meetBadSectors(head: Buffer): void {
+    const [command, start] = [head.readUInt16BE(6), Number(head.readBigUInt64BE(16))];
+    for (const offset of this.badSectors) {
+      if (offset < start || offset >= start + head.readUInt32BE(24)) continue;
+      if (command === COMMAND_WRITE) this.badSectors.delete(offset);
+      // The server refuses such a read. A reply from here could land in the middle of one of its own.
+      if (command === COMMAND_READ) head.writeBigUInt64BE(BEYOND_ANY_DISK, 16);
+    }
   }
 
   #isDue(): boolean {
