@@ -13,7 +13,6 @@ import { formatSize } from "@holdfast/text";
 import {
   draftsIn,
   FIRST_SIZE_BYTES,
-  FOLDER_LABEL,
   handOver,
   ignoreForGit,
   makeFolder,
@@ -23,6 +22,7 @@ import {
   syncFolder,
   VOLUME_NAME,
 } from "@holdfast/volume-node/light";
+import { FOLDER_LABEL } from "@holdfast/volume/internal";
 import { warnOfBuildOutput } from "./build-output.ts";
 import { LocationError } from "./errors.ts";
 

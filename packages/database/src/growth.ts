@@ -188,7 +188,7 @@ export class Growth implements Growing {
       return;
     this.#inTurn(() => this.#look(volume, cause)).catch((error: unknown) => {
       // The end of a membership is reported elsewhere.
-      if (!volume.hasEnded) this.#warn(messageOf(error));
+      if (!volume.hasEnded && !hasCode(error, "ERR_HOLDFAST_CLOSED")) this.#warn(messageOf(error));
     });
   }
 

@@ -33,7 +33,6 @@ export { handOver } from "./files/ownership.ts";
 export { isOfFolder, type LocalSuper, superOf } from "./files/super-of.ts";
 export {
   endsAsFolder,
-  FOLDER_LABEL,
   givenLabel,
   locationOf,
   VOLUME_NAME,

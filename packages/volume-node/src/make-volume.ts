@@ -33,6 +33,7 @@ import {
 } from "@holdfast/environment/internal";
 import { unlessCode } from "@holdfast/platform-node/internal";
 import {
+  FOLDER_LABEL,
   checkVotes,
   formatVolume,
   layoutFor,
@@ -48,7 +49,6 @@ import { makeWrittenInPlace } from "./files/copy-on-write.ts";
 import { claimFile, type FileClaim } from "./files/file-claim.ts";
 import { narrowMode } from "./files/file-privacy.ts";
 import { ignoreForGit } from "./files/folders.ts";
-import { FOLDER_LABEL } from "./files/volume-in-folder.ts";
 import { findForeignData } from "./files/foreign-data.ts";
 import { makerOf, markFinished, markUnfinished } from "./files/unfinished-file.ts";
 import { findUser } from "./files/volume-users.ts";

@@ -9,6 +9,7 @@ import {
   type OpenMemberOptions,
 } from "@holdfast/member/internal";
 import {
+  FOLDER_LABEL,
   completeTiming,
   FOURTH_FORMAT_VERSION,
   type SomeTiming,
@@ -23,7 +24,6 @@ import {
 import { defaultName } from "./default-name.ts";
 import { proofOfCopy } from "./files/copy-proof.ts";
 import { processesBeside } from "./files/device-holders.ts";
-import { FOLDER_LABEL } from "./files/volume-in-folder.ts";
 import { watchWritesOf } from "./files/write-looks.ts";
 import { hostEvidence, type HostOptions } from "./fencing/host-evidence.ts";
 import { DEFAULT_LISTEN_ADDRESS } from "./listen-address.ts";

@@ -135,6 +135,9 @@ const NOT_OURS: ReadonlySet<BlockErrorCode> = new Set([
   "ERR_HOLDFAST_BLOCK_MAGIC",
 ]);
 
+/** The label of a volume that was made for a folder. It distinguishes such a volume from one of `mkfs` with the same name. */
+export const FOLDER_LABEL = "holdfast:folder";
+
 /** The format hashes of earlier releases, by format version. */
 const EARLIER_FORMAT_HASHES: ReadonlyMap<number, bigint> = new Map([
   [FIRST_FORMAT_VERSION, FIRST_FORMAT_HASH],

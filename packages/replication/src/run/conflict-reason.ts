@@ -26,7 +26,7 @@ export function conflictReason(
     case "in-sync":
       return undefined;
     case "nothing-to-send":
-      return `${source} has no snapshot that is chosen: ${options.snapshotRemedy}`;
+      return `${source} has no snapshot that is chosen: ${pair.source.isReplica === true ? "it is a replica, so choose among the snapshots that it has received" : options.snapshotRemedy}`;
     case "refused":
       return `${target} does not exist, and first transfers are turned off (initial: none)`;
     case "occupied":

@@ -55,9 +55,9 @@ export class Evictor {
   }
 
   /** Evicts until a store is within its limit, even with the bytes that are being fetched. */
-  async trim(store: number, comingBytes: () => number): Promise<void> {
+  async trim(store: number, comingBytes: () => number, defaultLimitBytes?: number): Promise<void> {
     const demandOf = async (tree: ObjectTree): Promise<Demand> =>
-      excessOf(await tree.stores.get(store), comingBytes());
+      excessOf(await tree.stores.get(store), comingBytes(), defaultLimitBytes);
     await this.#mutex.run(async () => {
       while (isUnmet(await this.#options.committer.read((trees) => demandOf(trees.objects)))) {
         if (
@@ -176,8 +176,12 @@ export class Evictor {
   }
 }
 
-function excessOf(state: StoreState | undefined, comingBytes: number): Demand {
-  const limitBytes = state?.settings.limitBytes;
+function excessOf(
+  state: StoreState | undefined,
+  comingBytes: number,
+  defaultLimitBytes: number | undefined,
+): Demand {
+  const limitBytes = state?.settings.limitBytes ?? defaultLimitBytes;
   if (state?.settings.note === undefined || limitBytes === undefined)
     return { bytes: 0, namesCount: 0, isDire: false };
   const { filledBytes, objectCount } = state.counts;

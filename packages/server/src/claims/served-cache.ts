@@ -43,6 +43,7 @@ import {
   forgetMissing,
   unlessFull,
 } from "./cache-changes.ts";
+import { defaultLimitBytes } from "./default-limit.ts";
 import { ClaimsDriver } from "./claims-driver.ts";
 import type { Evictor } from "./evictor.ts";
 import { MissingNames } from "./missing-names.ts";
@@ -72,6 +73,7 @@ export class ServedCache {
   readonly #describers: Map<string, bigint> = new Map();
   #settings: StoreSettings;
   #room = { bytes: 0, untilMs: -Infinity, dataBlocks: 0 };
+  #defaultLimitBytes: number | undefined;
   #nextTrim: Promise<void> | undefined;
 
   constructor(context: ServiceContext, evictor: Evictor, state: StoreState) {
@@ -84,7 +86,7 @@ export class ServedCache {
 
   /** Takes over the present settings, and the room that caches have on the volume. */
   async configure(trees: VolumeTrees, { settings }: StoreState): Promise<void> {
-    const { clock, objects } = this.#context;
+    const { clock, objects, superBlock } = this.#context;
     this.#settings = settings;
     const { dataBlocks } = trees;
     if (clock.now() >= this.#room.untilMs || dataBlocks !== this.#room.dataBlocks) {
@@ -92,6 +94,10 @@ export class ServedCache {
       const blocks = caches.reduce(
         (sum, { counts }) => sum + counts.blocks,
         await objects.space.roomBlocks(trees),
+      );
+      this.#defaultLimitBytes = defaultLimitBytes(
+        { label: superBlock.label, sizeBytes: dataBlocks * BLOCK_BYTES },
+        caches.filter((store) => store.settings.limitBytes === undefined).length,
       );
       this.#room = {
         bytes: Math.max(MIB, blocks * BLOCK_BYTES),
@@ -187,15 +193,16 @@ export class ServedCache {
 
   /** Keeps the limit. Callers share a run that has not begun yet. */
   async trim(): Promise<void> {
-    if (this.#settings.limitBytes === undefined) return;
-    await (this.#nextTrim ??= this.#evictor.trim(this.#store, () => {
+    if ((this.#settings.limitBytes ?? this.#defaultLimitBytes) === undefined) return;
+    const comingBytes = (): number => {
       this.#nextTrim = undefined;
       return this.driver.machine.claimedBytes;
-    }));
+    };
+    await (this.#nextTrim ??= this.#evictor.trim(this.#store, comingBytes, this.#defaultLimitBytes));
   }
 
   get #capacityBytes(): number {
-    return Math.min(this.#settings.limitBytes ?? Infinity, this.#room.bytes);
+    return Math.min(this.#settings.limitBytes ?? this.#defaultLimitBytes ?? Infinity, this.#room.bytes);
   }
 
   #noteDescriber(name: string, rid: bigint): void {

@@ -1,8 +1,12 @@
 import { openBlockDevice } from "@holdfast/block-device";
 import { type Logger, SILENT_LOGGER } from "@holdfast/environment";
 import { isMemberAddress, needsDisk } from "@holdfast/remote/internal";
-import { readSuperToRenew, type SuperReading, VOLUME_FORMAT_HASH } from "@holdfast/volume/internal";
-import { FOLDER_LABEL } from "./volume-in-folder.ts";
+import {
+  FOLDER_LABEL,
+  readSuperToRenew,
+  type SuperReading,
+  VOLUME_FORMAT_HASH,
+} from "@holdfast/volume/internal";
 
 /** A volume's super block, and where it was read. */
 export interface LocalSuper extends SuperReading {

@@ -2,13 +2,11 @@
 import { existsSync } from "node:fs";
 import { basename, dirname, sep } from "node:path";
 import { devicePath } from "@holdfast/block-device/internal";
+import { FOLDER_LABEL } from "@holdfast/volume/internal";
 import { factsOfPath } from "./file-facts.ts";
 
 /** The name of the volume in its folder. */
 export const VOLUME_NAME = "volume.hf";
-
-/** The label of a volume that was made for a folder. It distinguishes such a volume from one of `mkfs` with the same name. */
-export const FOLDER_LABEL = "holdfast:folder";
 
 /** The label that a person has given; else empty. */
 export function givenLabel(label: string): string {

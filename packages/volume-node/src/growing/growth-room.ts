@@ -1,7 +1,7 @@
 /* How much the volume of a folder can still grow by itself. Its status counts that as room. */
 import { devicePath, realPath, statFileSystem, statPath } from "@holdfast/block-device/internal";
 import { MIB } from "@holdfast/environment/internal";
-import { FOLDER_LABEL } from "../files/volume-in-folder.ts";
+import { FOLDER_LABEL } from "@holdfast/volume/internal";
 import { capPathOf, readCap } from "./size-cap.ts";
 
 /** The size of a new volume, and the smallest growth. */

@@ -14,6 +14,7 @@ import type { ListedLock, LockList } from "@holdfast/lock-protocol";
 import type { Member } from "@holdfast/member";
 import type { ClusterActivity, MemberStatus, StatusReply } from "@holdfast/volume";
 import { backgroundClock } from "@holdfast/platform-node/internal";
+import { FOLDER_LABEL } from "@holdfast/volume/internal";
 import { durabilityOf } from "./durability.ts";
 import { countHoldings } from "./holdings.ts";
 import type {
@@ -29,7 +30,7 @@ import { readQueues, sourceOfMember } from "./queues.ts";
 import { RateHistory } from "./rates.ts";
 import { reused } from "./reused.ts";
 import { warningsOf } from "./warnings.ts";
-import { FOLDER_LABEL, givenLabel } from "../files/volume-in-folder.ts";
+import { givenLabel } from "../files/volume-in-folder.ts";
 
 const OVERVIEW_REST_MS = 250;
 

@@ -19,15 +19,9 @@ import {
   verifyBackup,
   type Volume,
 } from "@holdfast/volume-node";
-import {
-  ENCODING_PROPERTY,
-  FOLDER_LABEL,
-  LEFT_BEHIND,
-  LEFT_BEHIND_NOTE,
-  superOf,
-} from "@holdfast/volume-node/light";
+import { ENCODING_PROPERTY, LEFT_BEHIND, LEFT_BEHIND_NOTE, superOf } from "@holdfast/volume-node/light";
 import { DEFAULT_LISTEN_ADDRESS, factsOfPath } from "@holdfast/volume-node/locations";
-import { FORMAT_VERSION, VolumeError } from "@holdfast/volume/internal";
+import { FOLDER_LABEL, FORMAT_VERSION, VolumeError } from "@holdfast/volume/internal";
 import { type ProgressStyle, type Transfer, withByteProgress } from "../output/byte-progress.ts";
 import { interruptible } from "../ending.ts";
 import { type FileInput, openFileInput } from "../input/file-input.ts";
