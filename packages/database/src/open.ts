@@ -1,6 +1,12 @@
 /* The entry point for most programs: a database that creates itself, grows and rejoins automatically. */
-import { copyMarkOf, hasCode, optionsOf, strictOptionsOf } from "@holdfast/environment/internal";
-import { capPathOf, FIRST_SIZE_BYTES, recordCap, VOLUME_OPTIONS } from "@holdfast/volume-node/light";
+import { hasCode, optionsOf, strictOptionsOf } from "@holdfast/environment/internal";
+import {
+  capPathOf,
+  FIRST_SIZE_BYTES,
+  isUnfinishedCopy,
+  recordCap,
+  VOLUME_OPTIONS,
+} from "@holdfast/volume-node/light";
 import { Database } from "./database.ts";
 import { LocationError } from "./errors.ts";
 import { type FoundVolume, MEMORY } from "./location.ts";
@@ -79,12 +85,9 @@ async function openFound<T>(found: FoundVolume, options: OpenOptions<T>): Promis
 
 /** Half a restore would read as a database that has lost data, and the program would create the missing datasets. */
 async function refuseUnfinished(shared: SharedVolume, signal: AbortSignal | undefined): Promise<void> {
-  const { user, isPlaceholder, isReceiving } = await shared.lasting.repeat(
+  const main = await shared.lasting.repeat(
     async (volume) => await (await volume.dataset()).info({ signal }),
     signal,
   );
-  const mark = copyMarkOf(user);
-  const isFirstRun = mark?.isUnfinished === true && mark.wholeMs === undefined;
-  if (isFirstRun ? isPlaceholder || isReceiving : isPlaceholder && isReceiving)
-    throw new LocationError(shared.found.url, "unfinished");
+  if (isUnfinishedCopy(main)) throw new LocationError(shared.found.url, "unfinished");
 }

@@ -44,7 +44,7 @@ test("a file that Windows saved is read, and without an address only this host i
 test.each([
   ["listen: tls://a:1", "there are no clients"],
   ["clients:\n  a: {side: zfs:x}", ':2:3: "key-file" is missing here'],
-  ["clients:\n  a: {key-file: k, side: tank}", '"tank" is not a side of a replication'],
+  ["clients:\n  a: {key-file: k, side: tank}", '"tank" does not exist, and is not a side of a replication'],
   ["clients:\n  a: {key-file: k, side: zfs:x, rights: all}", 'rights of "a" are read or write, not "all"'],
   ["clients:\n  a: {key-file: k, side: zfs:x, right: read}", 'can\'t have "right"'],
   ["clients:\n  a: {key-file: k, side: zfs:x, stores: [files]}", "zfs:x is not a volume"],

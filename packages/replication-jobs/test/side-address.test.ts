@@ -25,7 +25,10 @@ test.each([
 });
 
 test.each([
-  ["tank/home", '"tank/home" is not a side of a replication: write it like zfs:tank/home'],
+  [
+    "tank/home",
+    '"tank/home" does not exist, and is not a side of a replication: write it like zfs:tank/home',
+  ],
   ["./mistyped", "there is no database at this path"],
   ["btrfs:data", "no absolute path"],
   ["zfs:", '"zfs:" names nothing'],

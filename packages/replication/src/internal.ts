@@ -4,7 +4,7 @@ export { parseDatasetFilter } from "./dataset-filter.ts";
 export { checkDatasetMapping, type DatasetMapping, parseDatasetMapping } from "./dataset-mapping.ts";
 export { endpointBelow } from "./endpoint-below.ts";
 export { findFlaw, findTear, restorableGuids } from "./moments/check-replicas.ts";
-export { markOf, replicaGroups, snapshotsOf } from "./moments/replica-groups.ts";
+export { isFormerMain, markOf, replicaGroups, snapshotsOf } from "./moments/replica-groups.ts";
 export { restoreWords } from "./moments/run-command.ts";
 export { type DatasetPlan, type PlanInput, planDataset } from "./plan-dataset.ts";
 export * from "./replication-error.ts";

@@ -91,3 +91,4 @@ export {
 export { restingPorts } from "./resting-ports.ts";
 export { withWaitNotices } from "./wait-notice.ts";
 export { watchPorts } from "./watch-ports.ts";
+export { isUnfinishedCopy } from "./monitoring/unfinished-copy.ts";

@@ -8,6 +8,7 @@
 import { COPY_MARK, type DatasetState, messageOf } from "@holdfast/environment/internal";
 import { USER_PROPERTIES_MAX } from "@holdfast/item-store/internal";
 import {
+  isFormerMain,
   markOf,
   type PatienceOptions,
   replicaGroups,
@@ -51,7 +52,11 @@ export async function setReplacedAside(run: ListedRun): Promise<readonly string[
     [path, ...ancestorsOf(path)].some((each) => replaced.has(each)),
   );
   const dropped = related.filter(
-    ({ path, isGone }) => !isGone && !sources.has(path) && job.rules.filter === undefined,
+    (replica) =>
+      !replica.isGone &&
+      !isFormerMain(replica) &&
+      !sources.has(replica.path) &&
+      job.rules.filter === undefined,
   );
   // A run replaces and prunes only the objects that came for its own datasets.
   const formers = [...moved, ...dropped.map(({ path }) => path)];

@@ -9,9 +9,10 @@ import {
   type SnapshotInfo,
   SNAPSHOTS_MAX,
   temporarySnapshotName,
+  USER_PROPERTIES_MAX,
 } from "@holdfast/item-store/internal";
 import { nodeClock } from "@holdfast/platform-node";
-import type { DatasetVersion } from "@holdfast/environment";
+import { COPY_MARK, copyMarkOf, type DatasetVersion } from "@holdfast/environment/internal";
 import type { Volume } from "@holdfast/volume-node";
 import { snapshotName } from "./job.ts";
 
@@ -47,8 +48,16 @@ async function moveMain(volume: Volume, newName: string, signal: AbortSignal): P
   const main = await volume.dataset(MAIN_DATASET_NAME, signal);
   const snapshots = await main.snapshots({ signal });
   refuseHeld(snapshots);
-  const { isReceiving, isReadOnly } = await main.info({ signal });
-  if (isReceiving) await main.promote({ signal });
+  const { isReceiving, isReadOnly, user } = await main.info({ signal });
+  const endpoint = await volume.endpoint();
+  if (isReceiving) {
+    // A run deletes the objects that came for `main` and that its source lacks.
+    await endpoint.createPlaceholder(newName, signal);
+    let next: string | undefined;
+    do next = await endpoint.volume.upkeep?.passObjects([MAIN_DATASET_NAME], newName, next, signal);
+    while (next !== undefined);
+    await main.promote({ signal });
+  }
   const nowMs = nodeClock.wallMs();
   // The copy keeps this snapshot only if it has room for it.
   const hasRoom = snapshots.length < SNAPSHOTS_MAX;
@@ -56,7 +65,6 @@ async function moveMain(volume: Volume, newName: string, signal: AbortSignal): P
     ? snapshotName("set-aside", nowMs)
     : temporarySnapshotName("set-aside", volume.rid, Math.floor(nowMs));
   const last = await main.snapshot(name, { signal });
-  const endpoint = await volume.endpoint();
   const copied =
     (await endpoint.dataset(MAIN_DATASET_NAME, signal))?.versions.filter(({ kind }) => kind === "snapshot") ??
     [];
@@ -68,13 +76,18 @@ async function moveMain(volume: Volume, newName: string, signal: AbortSignal): P
   }
   const copy = await volume.dataset(newName, signal);
   if (!isReceiving) await copy.promote({ signal });
+  else if (new Set([COPY_MARK, ...Object.keys(user)]).size <= USER_PROPERTIES_MAX) {
+    const mark = JSON.stringify({ ...copyMarkOf(user), part: MAIN_DATASET_NAME, restore: undefined });
+    await copy.setProperties({ user: { [COPY_MARK]: mark } }, { signal });
+  }
   if (isReadOnly) await copy.setProperties({ isReadOnly }, { signal });
   await main.setProperties({ isReadOnly: false }, { signal });
   await endpoint.destroySnapshots(MAIN_DATASET_NAME, copied, signal);
   for await (const page of copy.at(last.name).pages({ signal }))
     for (let at = 0; at < page.length; at += DELETED_AT_ONCE)
       await deleteUnchanged(main, page.slice(at, at + DELETED_AT_ONCE), signal);
-  if (!hasRoom) await copy.destroySnapshot(name, { signal });
+  // In a replica, it would count as a moment that the other datasets lack.
+  if (!hasRoom || (isReceiving && snapshots.length > 0)) await copy.destroySnapshot(name, { signal });
 }
 
 function deleteUnchanged(dataset: Dataset, entries: readonly Entry[], signal: AbortSignal): Promise<void> {

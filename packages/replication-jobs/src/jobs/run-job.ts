@@ -43,6 +43,7 @@ import { whichCopy } from "./target-copies.ts";
 import type { TargetMount } from "../sides/target-mount.ts";
 import { identifyTarget, listDatasets, removeForgotten } from "./target-run.ts";
 import {
+  checkSelection,
   createTarget,
   growTarget,
   missingPlace,
@@ -405,11 +406,17 @@ class JobRun {
     outcomes: readonly DatasetOutcome[],
     bases: Readonly<Record<string, string>>,
   ): readonly string[] {
+    const setAside = new Set(
+      [...this.#target.states.values()]
+        .filter(({ path }) => path.includes(".old"))
+        .flatMap(({ versions }) => versions.map(({ guid }) => guid)),
+    );
     const lost = outcomes.filter(
       ({ path, targetPath, snapshotsCount }) =>
         snapshotsCount > 0 &&
         !this.#replaced.has(targetPath) &&
         Object.hasOwn(bases, this.#source.endpoint.nameOf(path)) &&
+        !setAside.has(bases[this.#source.endpoint.nameOf(path)] ?? "") &&
         this.#target.states.get(targetPath)?.versions.some(({ kind }) => kind === "snapshot") !== true,
     );
     const [first] = lost;
@@ -424,6 +431,7 @@ class JobRun {
   async #prepareVolumes(): Promise<JobReport["created"]> {
     const volumes = this.#volumes;
     if (volumes === undefined) return undefined;
+    if (this.#job.snapshots !== undefined) checkSelection(this.#job, await this.#chosenDatasets());
     if (
       this.#job.isSilentOnSnapshots &&
       (await this.#chosenDatasets()).every(({ versions }) => versions.length === 0)

@@ -6,6 +6,7 @@ import {
   type CopyMark,
   type DatasetReceiver,
   type DatasetSender,
+  type DatasetState,
   isError,
   modeText,
   type ObjectVersion,
@@ -17,8 +18,11 @@ import {
 import {
   type DatasetOutcome,
   endpointBelow,
+  namesText,
   objectsText,
   type PatienceOptions,
+  ReplicationError,
+  snapshotsOf,
   withPatience,
 } from "@holdfast/replication/internal";
 import { NotFoundError, UsageError } from "@holdfast/text";
@@ -83,6 +87,20 @@ export async function pairVolumes(
     target,
     copies: target.root.startsWith(above) ? target.root.slice(above.length) : undefined,
   };
+}
+
+/** Refuses a restore that selects no snapshot. Its target would stay marked as unfinished. */
+export function checkSelection(job: ReplicationJob, sources: readonly DatasetState[]): void {
+  const mayGetSnapshots =
+    job.snapshotPrefix !== undefined && sources.some(({ isReplica }) => isReplica !== true);
+  if (mayGetSnapshots || !sources.some(({ isReplica }) => isReplica === true)) return;
+  const snapshots = sources.flatMap(snapshotsOf).toSorted((a, b) => b.createdMs - a.createdMs);
+  const names = [...new Set(snapshots.map(({ name }) => name))];
+  if (names.length === 0 || names.some((name) => job.snapshots?.test(name) ?? true)) return;
+  throw new ReplicationError(
+    "ERR_HOLDFAST_REPLICATION_MIXED",
+    `--snapshots matches no snapshot of ${job.source.text}, which has ${namesText(names)}`,
+  );
 }
 
 /** A target that exists may have members and data of its own, so its mode is left to its owner. */

@@ -207,7 +207,9 @@ function parseVolumeSide(
     path === undefined ? isNbdUrl(url) : path !== url || NAME_OF_FILE.test(path) || exists(path);
   if (!isVolume || path === "") {
     const advice = /^\.{0,2}\//.test(named) ? "there is no database at this path; write a side" : "write it";
-    throw new UsageError(`"${text}" is not a side of a replication: ${advice} like ${EXAMPLES}`);
+    const isLocalPath = volumeOf === volumeOfDatabase && path === url && url !== "";
+    const missing = isLocalPath && !existsSync(url) ? "does not exist, and " : "";
+    throw new UsageError(`"${text}" ${missing}is not a side of a replication: ${advice} like ${EXAMPLES}`);
   }
   if (root !== "" && !isDatasetName(root))
     throw new UsageError(

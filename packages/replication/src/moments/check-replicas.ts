@@ -4,7 +4,7 @@ import { pathOperand } from "@holdfast/environment/stable";
 import { namesText } from "../run/volume-findings.ts";
 import { chooseMoment } from "./choose-moment.ts";
 import { flawOf } from "./plan-restore.ts";
-import { markOf, type Replica, replicaGroups } from "./replica-groups.ts";
+import { livingGroups, markOf, type Replica, replicaGroups } from "./replica-groups.ts";
 import { quoted, resumingCommand } from "./run-command.ts";
 
 /** Why replicas are not one moment, and how to get one. */
@@ -26,7 +26,7 @@ export function findTear(states: readonly DatasetState[], url: string): ReplicaF
       remedies: [`To finish it, run its command again${command === undefined ? "" : `: ${command}`}`],
     };
   }
-  const groups = replicaGroups(states).filter((group) => group.some(({ isGone }) => !isGone));
+  const groups = livingGroups(replicaGroups(states));
   return groups.map((group) => tearIn(group, url)).find((flaw) => flaw !== undefined);
 }
 

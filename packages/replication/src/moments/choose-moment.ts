@@ -6,7 +6,7 @@
  *   3. A newer moment is passed over only if an unfinished run explains it. Otherwise the operator decides.
  */
 import type { DatasetVersion } from "@holdfast/environment";
-import { momentOf, type Replica } from "./replica-groups.ts";
+import { isFormerMain, momentOf, type Replica } from "./replica-groups.ts";
 
 /** Snapshots that were taken together. */
 export interface Moment {
@@ -73,7 +73,8 @@ function existenceAt(atMs: number, holders: readonly Replica[]): (replica: Repli
   const isLastDue = holders.some(({ mark, isGone }) => !isGone && mark?.dueMs === atMs);
   return ({ path, mark = {}, snapshots }) => {
     const { sinceMs, goneMs, isUnfinished, wholeMs, dueMs } = mark;
-    if (dueMs === atMs || path === "main") return true;
+    if (dueMs === atMs) return true;
+    if (path === "main") return !holders.some(isFormerMain);
     if (goneMs !== undefined && (isLastDue || atMs >= goneMs)) return false;
     if (sinceMs !== undefined)
       return sinceMs <= atMs && !(isLastWhole && isUnfinished === true && wholeMs === undefined);

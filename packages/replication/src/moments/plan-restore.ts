@@ -5,7 +5,15 @@ import type { SettledOptions } from "../run/options.ts";
 import type { DatasetPair } from "../run/dataset-pair.ts";
 import { namesText } from "../run/volume-findings.ts";
 import { chooseMoment, type Moment, type MomentChoice, momentOptions } from "./choose-moment.ts";
-import { markOf, type Replica, replicaGroups, snapshotsOf } from "./replica-groups.ts";
+import {
+  formerPath,
+  isFormerMain,
+  livingGroups,
+  markOf,
+  type Replica,
+  replicaGroups,
+  snapshotsOf,
+} from "./replica-groups.ts";
 import { commandWith } from "./run-command.ts";
 
 /** What a restore sends. */
@@ -29,7 +37,7 @@ export function planRestore(options: SettledOptions, pairs: readonly DatasetPair
   const isFirst =
     pairs.every(({ target }) => snapshotsOf(target).length === 0) ||
     pairs.some(({ target }) => markOf(target)?.restore !== undefined);
-  const living = groups.filter((group) => group.some(({ isGone }) => !isGone));
+  const living = groupsToRestore(options, groups);
   const lasts = new Map<string, DatasetVersion | undefined>();
   const warnings: string[] = [];
   let unsettled: Moment | undefined;
@@ -62,19 +70,42 @@ export function planRestore(options: SettledOptions, pairs: readonly DatasetPair
   };
 }
 
+/** A database that was set aside is restored only if its successor has no chosen snapshot. */
+function groupsToRestore(
+  { isChosen }: SettledOptions,
+  groups: readonly (readonly Replica[])[],
+): readonly (readonly Replica[])[] {
+  const hasChosen = ({ snapshots }: Replica): boolean => [...snapshots.values()].some(isChosen);
+  const living = livingGroups(groups);
+  const ofMain = living.find((group) => group.some(({ path }) => path === "main"));
+  const former = groups.findLast((group) => group.some(isFormerMain) && group.some(hasChosen));
+  if (former !== undefined && ofMain?.some(hasChosen) !== true) return [former];
+  return ofMain === undefined ? living : living.filter((group) => group === ofMain || !group.every(isStray));
+}
+
+/** The run of an unrelated database fails at `main`, but leaves the datasets whose names were free. */
+function isStray({ path, mark }: Replica): boolean {
+  return (
+    mark?.isUnfinished === true &&
+    mark.wholeMs === undefined &&
+    mark.isApart !== true &&
+    !path.endsWith("/main")
+  );
+}
+
 /** A replica that was set aside for a later dataset of its name had that name at its own moments. */
 function withFormerNames(
   pairs: readonly DatasetPair[],
   replicas: ReadonlyMap<string, Replica>,
 ): readonly DatasetPair[] {
-  const taken = new Set(pairs.map(({ targetPath }) => targetPath));
-  return pairs.map((pair) => {
-    const parts = pair.path.split("/").map((part, depth, all) => {
-      const former = replicas.get(all.slice(0, depth + 1).join("/"))?.mark?.part;
-      return former !== undefined && part.startsWith(`${former}.old`) ? former : part;
-    });
-    const targetPath = parts.join("/");
-    return pair.targetPath !== pair.path || taken.has(targetPath) ? pair : { ...pair, targetPath };
+  const hasFormerMain = pairs.some(({ path, source }) => isFormerMain({ path, mark: markOf(source) }));
+  const filled = pairs.filter(({ source }) => !hasFormerMain || source.isVacant !== true);
+  const taken = new Set(filled.map(({ targetPath }) => targetPath));
+  return filled.map((pair) => {
+    const targetPath = formerPath(pair.path, replicas);
+    if (pair.targetPath !== pair.path || taken.has(targetPath)) return pair;
+    taken.add(targetPath);
+    return { ...pair, targetPath };
   });
 }
 

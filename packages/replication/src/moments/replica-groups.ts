@@ -59,6 +59,30 @@ export function replicaGroups(states: readonly DatasetState[]): readonly (readon
   return connected(replicas, linksOf);
 }
 
+/** True for the copy of `main` that an operator has set aside. */
+export function isFormerMain({ path, mark }: Pick<Replica, "path" | "mark">): boolean {
+  return mark?.part === "main" && /^main\.old[^/]*$/.test(path);
+}
+
+/** The path that a replica had before it, or a dataset above it, was set aside. */
+export function formerPath(path: string, replicas: ReadonlyMap<string, Replica>): string {
+  const parts = path.split("/").map((part, depth, all) => {
+    const former = replicas.get(all.slice(0, depth + 1).join("/"))?.mark?.part;
+    return former !== undefined && part.startsWith(`${former}.old`) ? former : part;
+  });
+  return parts.join("/");
+}
+
+/** Leaves out the groups that their sources no longer have, and those that an operator has set aside. */
+export function livingGroups(groups: readonly (readonly Replica[])[]): readonly (readonly Replica[])[] {
+  const replicas = new Map(groups.flat().map((replica) => [replica.path, replica]));
+  const isSetAside = (group: readonly Replica[]): boolean =>
+    !group.some(({ path }) => path === "main") &&
+    (group.some(isFormerMain) || group.every(({ path }) => formerPath(path, replicas) !== path));
+  const living = groups.filter((group) => group.some(({ isGone }) => !isGone));
+  return living.every(isSetAside) ? living : living.filter((group) => !isSetAside(group));
+}
+
 function replicaOf(state: DatasetState): readonly Replica[] {
   const mark = markOf(state);
   if (mark === undefined && state.isReplica !== true) return [];

@@ -21,6 +21,19 @@ export function commandWith({ commandWords }: SettledOptions, more: readonly str
   return quoted(["replicate", ...(at < 0 ? commandWords : commandWords.toSpliced(at, 2)), ...more]);
 }
 
+/** The commands that restore the source of this run from its target. */
+export function restoringCommands({ commandWords, source }: SettledOptions): string {
+  const [from = "", to = "", ...options] = commandWords;
+  const reach = options.flatMap((word, at) =>
+    /^--(key-file|ssh|remote-command|listen)$/.test(word) ? options.slice(at, at + 2) : [],
+  );
+  // Without its slash, a missing folder with a dot in its name would become a file.
+  const lacksSlash = source.nameOf("").endsWith("/volume.hf") && !/(\/|#|volume\.hf)$/.test(from);
+  const place = lacksSlash ? `${from}/` : from;
+  const promote = /^(ssh|tls):/.test(place) ? "promote it on its host" : quoted(["promote", place]);
+  return `${quoted(["replicate", to, place, "--initial", "all", ...reach])}, then ${promote}`;
+}
+
 /** The command that goes on with the restore that a mark names; undefined if it has other options. */
 export function resumingCommand(restore: readonly string[], url: string): string | undefined {
   const [source, ...options] = restore;

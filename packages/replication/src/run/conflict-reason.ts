@@ -4,23 +4,34 @@
  */
 import { type DatasetVersion, suggestedCommand } from "@holdfast/environment";
 import { pathOperand } from "@holdfast/environment/stable";
+import { restoringCommands } from "../moments/run-command.ts";
 import type { DatasetPlan } from "../plan-dataset.ts";
 import type { SettledOptions } from "./options.ts";
-import type { DatasetPair, Survey } from "./survey.ts";
+import { type DatasetPair, parentOf, type Survey } from "./survey.ts";
 
 /** Snapshots that a sentence names; of more it gives the number. */
 const NAMED_MAX = 3;
 
+const CONFLICTS: ReadonlySet<DatasetPlan["state"]> = new Set([
+  "occupied",
+  "no-common",
+  "diverged",
+  "receiver-ahead",
+]);
+
+interface PlannedRun {
+  readonly options: SettledOptions;
+  readonly survey: Survey;
+  readonly planOf: (pair: DatasetPair) => DatasetPlan;
+}
+
 /** Why the plan has no steps; undefined if there is no need for any. */
-export function conflictReason(
-  { options, survey }: { readonly options: SettledOptions; readonly survey: Survey },
-  pair: DatasetPair,
-  plan: DatasetPlan,
-): string | undefined {
+export function conflictReason(run: PlannedRun, pair: DatasetPair, plan: DatasetPlan): string | undefined {
+  const { options, survey } = run;
   const source = options.source.nameOf(pair.path);
   const target = options.target.nameOf(pair.targetPath);
   const { remedies } = survey.targetTraits;
-  const setAside = told("To keep it and start anew", remedies.setAside, target);
+  const setAside = CONFLICTS.has(plan.state) ? setAsideAdvice(run, pair) : "";
   switch (plan.state) {
     case "steps":
     case "in-sync":
@@ -30,9 +41,9 @@ export function conflictReason(
     case "refused":
       return `${target} does not exist, and first transfers are turned off (initial: none)`;
     case "occupied":
-      return `${target} exists already, without snapshots, and may have data: a first transfer would replace it.${setAside}`;
+      return `${target} exists already, without snapshots, and may have data: a first transfer would replace it.${volumeAdvice(run, pair)}${setAside}`;
     case "no-common":
-      return `${target} has ${listed(plan.receiverOnly)}, none of which ${source} has: they are different datasets, or the common snapshots were destroyed.${setAside}`;
+      return `${target} has ${listed(plan.receiverOnly)}, none of which ${source} has: they are different datasets, or the common snapshots were destroyed.${volumeAdvice(run, pair)}${setAside}`;
     case "diverged":
     case "receiver-ahead": {
       const rollBack = told(
@@ -46,6 +57,31 @@ export function conflictReason(
       return `${target} has ${listed(plan.receiverOnly)} that ${source} lacks, made after ${described(plan.common)}, the newest common one.${doubt}${rollBack}${setAside}`;
     }
   }
+}
+
+/** If the two volumes are different databases, setting datasets aside is rarely what the operator wants. */
+function volumeAdvice({ options, survey, planOf }: PlannedRun, pair: DatasetPair): string {
+  const main = survey.pairsByTarget.get("main");
+  if (options.source.volume === undefined || main === undefined) return "";
+  const [source, target] = options.commandWords;
+  if (survey.restore !== undefined)
+    return pair.target?.isReplica === true
+      ? ""
+      : ` To restore the whole database, stop the programs that use ${target}, move it away, and run this command again.`;
+  if (main.target?.isReplica !== true || planOf(main).state !== "no-common") return "";
+  if (pair !== main) return " Read the advice for main first.";
+  return ` If the database was lost and ${source} is a new one, stop its programs, move it away, and restore: ${restoringCommands(options)}. If ${source} is the database that you want, as after a restore from a backup file, give the job a new target.`;
+}
+
+function setAsideAdvice({ options, survey, planOf }: PlannedRun, { targetPath }: DatasetPair): string {
+  const { target } = options;
+  for (let path = target.volume && parentOf(targetPath); path !== undefined; path = parentOf(path)) {
+    const above = survey.pairsByTarget.get(path);
+    // `main` is not renamed, so its children stay.
+    if (above !== undefined && !target.nameOf(path).endsWith("#main") && CONFLICTS.has(planOf(above).state))
+      return ` It moves along if you set ${target.nameOf(path)} aside.`;
+  }
+  return told("To keep it and start anew", survey.targetTraits.remedies.setAside, target.nameOf(targetPath));
 }
 
 function listed(versions: readonly DatasetVersion[]): string {

@@ -44,7 +44,11 @@ async function outcomeOf(context: RunContext, pair: DatasetPair, tally: Tally): 
   try {
     const plan = await bringUpToDate(context, pair, tally);
     const newest = tally.newest ?? (plan.state === "in-sync" ? plan.newest : undefined);
-    const reason = conflictReason(context, pair, plan);
+    const reason = conflictReason(
+      { ...context, planOf: (other) => planPair(context, other, other.last) },
+      pair,
+      plan,
+    );
     return {
       path,
       targetPath,

@@ -11,6 +11,7 @@ import type {
   WantedObject,
 } from "@holdfast/environment";
 import { messageOf } from "@holdfast/environment/stable";
+import { isReceivable } from "../moments/replica-groups.ts";
 import { takenRemedy } from "./bring-objects.ts";
 import { ask, type CopyContext, persist } from "./copy-context.ts";
 import type { VolumeOutcome } from "./outcome.ts";
@@ -173,9 +174,15 @@ class StoreSender {
   #compare(page: ObjectsPage): Promise<LackingObjects> {
     const { options, volumes } = this.#context;
     const offered = { ...page, peers: this.#step.copy.peers, isOfStores: true };
-    return withPatience(options, COMPARING, (end) =>
-      volumes.target.calls.lackingObjects(this.#step.main.targetPath, offered, end),
-    );
+    const { target, targetPath } = this.#step.main;
+    return withPatience(options, COMPARING, async (end) => {
+      // A promoted dataset refuses every offer, also of objects that its volume has.
+      if (target !== undefined && !isReceivable(target)) {
+        const lacking = await volumes.target.calls.lackingObjects(undefined, offered, end);
+        if (lacking.wanted.length + lacking.taken.length === 0) return lacking;
+      }
+      return await volumes.target.calls.lackingObjects(targetPath, offered, end);
+    });
   }
 
   #whyTaken(object: ObjectVersion): Omission {

@@ -17,6 +17,7 @@ export type { DatasetPair };
 export interface Survey {
   /** Parents before what is below them, at the target. */
   readonly pairs: readonly DatasetPair[];
+  readonly pairsByTarget: ReadonlyMap<string, DatasetPair>;
   readonly sourceTraits: EndpointTraits;
   readonly targetTraits: EndpointTraits;
   /** Everything that the target has, by path. */
@@ -61,7 +62,8 @@ export async function survey(options: SettledOptions): Promise<Survey> {
   const heldAside = [...sources.values()]
     .filter(({ path, versions }) => !chosen.has(path) && versions.some(({ isHeld }) => isHeld === true))
     .map(({ path }) => path);
-  return { pairs, sourceTraits, targetTraits, targets, claimedPaths, restore, heldAside };
+  const pairsByTarget = new Map(pairs.map((pair) => [pair.targetPath, pair]));
+  return { pairs, pairsByTarget, sourceTraits, targetTraits, targets, claimedPaths, restore, heldAside };
 }
 
 /** Refuses a volume together with a file system. @throws ReplicationError `ERR_HOLDFAST_REPLICATION_RULE` */

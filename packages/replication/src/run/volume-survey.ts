@@ -4,6 +4,7 @@
  * Stores belong to no dataset. They go along with `main`, which every volume has, so a job for a part of a volume does not take them.
  */
 import type { StoreDescription, VolumeCalls, VolumeCopyCalls } from "@holdfast/environment";
+import { isFormerMain, markOf } from "../moments/replica-groups.ts";
 import { ReplicationError } from "../replication-error.ts";
 import type { SettledOptions } from "./options.ts";
 import { withPatience } from "./patience.ts";
@@ -62,7 +63,10 @@ export async function surveyVolumes(
     withPatience(options, "the source's answer", (end) => options.source.dataset("", end)),
   ]);
   // A placeholder stands for a volume that was sent below it.
-  const main = top?.isPlaceholder === false ? undefined : pairs.find(({ path }) => path === MAIN);
+  const main =
+    top?.isPlaceholder === false
+      ? undefined
+      : (pairs.find(({ path }) => path === MAIN) ?? pairs.find(becomesMain));
   if (main === undefined || from.copying === undefined || to.copying === undefined)
     return { source, target, main, copy: undefined };
   const isWholeTarget = target.isWhole && main.targetPath === MAIN;
@@ -78,6 +82,10 @@ export async function surveyVolumes(
     main,
     copy: { source: from.copying, target: to.copying, peers, isWholeTarget, copiedLimits },
   };
+}
+
+function becomesMain({ path, targetPath, source }: DatasetPair): boolean {
+  return targetPath === MAIN && isFormerMain({ path, mark: markOf(source) });
 }
 
 function surveyed(options: SettledOptions, calls: VolumeCalls): Promise<SurveyedVolume> {

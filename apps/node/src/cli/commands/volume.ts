@@ -3,7 +3,7 @@
  */
 import { devicePath, warnOfMount } from "@holdfast/block-device/internal";
 import { hexId } from "@holdfast/environment/internal";
-import { measureSpace } from "@holdfast/remote/internal";
+import { describeDatasets, measureSpace } from "@holdfast/remote/internal";
 import { formatBlocks, formatSize } from "@holdfast/text";
 import {
   copyOnWriteOf,
@@ -14,6 +14,7 @@ import {
   givenLabel,
   healthOf,
   hungWarnings,
+  isUnfinishedCopy,
   makeVolumeBy,
   noticeLog,
   readQueues,
@@ -80,6 +81,9 @@ export interface StatusCommand {
   readonly showsDetails: boolean;
 }
 
+const UNFINISHED =
+  'The volume holds an unfinished restore or first copy: wait for its "holdfast replicate", or run that command again.';
+
 /** Prints the status of the volume. */
 export async function runStatus(
   { url, showsSpace, showsDetails }: StatusCommand,
@@ -89,8 +93,15 @@ export async function runStatus(
     const status = await access.status();
     const space = showsSpace ? await access.call(measureSpace, { isExact: false }) : undefined;
     const warnings = warningsOf(status, url);
+    const source = sourceOfAccess(access);
+    const { infos } = await access.call(describeDatasets, { name: undefined, recursive: true });
+    const { queues, problems } = await readQueues({ ...source, datasets: () => Promise.resolve(infos) });
+    const isUnfinished = infos.some((info) => info.name === "main" && isUnfinishedCopy(info));
+    const whole = healthOf(status, url, {
+      queues,
+      problems: isUnfinished ? [UNFINISHED, ...problems] : problems,
+    });
     // This command does not count as one of the user's processes.
-    const whole = healthOf(status, url, await readQueues(sourceOfAccess(access)));
     const health = { ...whole, processes: whole.processes.filter((process) => !isOwn(process)) };
     const members = status.members.filter((member) => !isOwn(member));
     const name = givenLabel(label) === "" ? "" : ` "${label}"`;

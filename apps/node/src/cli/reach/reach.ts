@@ -3,7 +3,14 @@
  */
 import { basename } from "node:path";
 import { warnOfMount } from "@holdfast/block-device/internal";
-import { deferred, DeviceError, onAbort, signalWithin, SILENT_LOGGER } from "@holdfast/environment/internal";
+import {
+  deferred,
+  DeviceError,
+  hasCode,
+  onAbort,
+  signalWithin,
+  SILENT_LOGGER,
+} from "@holdfast/environment/internal";
 import { openNewestCommit } from "@holdfast/member/internal";
 import { isMemberAddress } from "@holdfast/remote/internal";
 import type { SuperBlock } from "@holdfast/volume";
@@ -12,6 +19,7 @@ import {
   CommandAccess,
   hasEarlierFormat,
   isAbandoned,
+  isUnfinishedFile,
   localProof,
   type LocalSuper,
   MemberCaller,
@@ -22,6 +30,7 @@ import {
   superOf,
   type VolumeCaller,
 } from "@holdfast/volume-node/light";
+import { VolumeError } from "@holdfast/volume/internal";
 import type { RemoteCaller } from "../clients/remote-caller.ts";
 import { withEnding } from "../ending.ts";
 import { UnavailableError } from "../exit-codes.ts";
@@ -193,7 +202,17 @@ export async function superForCommand(
   url: string,
   { isJson }: Pick<ReachOptions, "isJson">,
 ): Promise<LocalSuper> {
-  const found = await superOf(url, { ...SILENT_LOGGER, ...printedWarnings(isJson) });
+  const found = await superOf(url, { ...SILENT_LOGGER, ...printedWarnings(isJson) }).catch(
+    async (error: unknown) => {
+      if (!hasCode(error, "ERR_HOLDFAST_NOT_A_VOLUME") || !(await isUnfinishedFile(url))) throw error;
+      throw new VolumeError(
+        "ERR_HOLDFAST_NOT_A_VOLUME",
+        `${url} is not a Holdfast volume yet: wait for the command that creates it, such as "holdfast restore", or run that command again`,
+        url,
+        { cause: error },
+      );
+    },
+  );
   const notices = noticeLog(url, (message) => printWarning(isJson, message));
   await warnOfMount(url, notices);
   return found;

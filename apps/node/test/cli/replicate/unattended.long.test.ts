@@ -165,6 +165,77 @@ test("a run that ends while it replaces a dataset leaves the last moment restora
   await must("replicate", join(folder, "restored"), backup, ...NIGHTLY);
 });
 
+test("the job of a lost database advises a restore, which works", async () => {
+  const [restore = [], promote = []] = (await loseDatabase()).filter((words) => words[1] !== "set-aside");
+
+  expect((await runHere(restore)).stdout).toContain("move it away");
+  await rm(data, { recursive: true });
+  await must(...restore);
+  await must(...promote);
+
+  expect(await must(...restore)).not.toContain("lacks");
+  expect(await must("get", data, "age")).toContain("old");
+  await night();
+});
+
+test("a database that is set aside keeps its objects, and both databases can be restored", async () => {
+  const commands = await loseDatabase();
+  const [snapshot = ""] = /holdfast_[\d_]+/.exec(await must("snapshot", "list", backup, "--json")) ?? [];
+  for (const words of commands) if (words[1] === "set-aside") await must(...words);
+
+  for (let day = 0; day < 4; day += 1) expect(await night()).not.toMatch(/is gone|has deleted/);
+
+  expect(await restored()).toEqual(["main", "queues", "queues/mail", "queues/new", "users-new"]);
+  const earlier = join(folder, "earlier");
+  expect(await must("replicate", backup, earlier, "--snapshots", snapshot)).toContain("not restored");
+  await must("promote", earlier);
+  await using db = await open(earlier);
+  expect(await db.datasets()).toEqual(["main", "queues", "queues/mail", "queues/old", "users-old"]);
+  expect(await db.get("age")).toBe("old");
+  await must("object", "get", earlier, "files", "old", join(folder, "object"));
+});
+
+test("a restore that selects no snapshot creates no target", async () => {
+  await must("init", data);
+  await night();
+
+  const result = await runHere(["replicate", backup, join(folder, "r"), "--snapshots", "typo"]);
+
+  expect(result).toMatchObject({ code: 1, stderr: expect.stringContaining('which has "holdfast_') });
+  await expect(stat(join(folder, "r"))).rejects.toThrow("ENOENT");
+});
+
+test("status reports what a killed restore leaves", async () => {
+  const side = await openLocalSide({ type: "volume", url: file, root: "" }, "owner");
+  await side.volume?.create(32 * MIB, undefined, "", JSON.stringify({ isUnfinished: true, restore: [] }));
+  await side.close();
+  expect(await must("status", data)).toMatch(/not healthy\n.*unfinished restore/);
+
+  await writeFile(
+    file,
+    "This file is not a Holdfast volume yet. It is being made by process 1\n".padEnd(MIB, "\0"),
+  );
+  expect((await runHere(["status", data])).stderr).toContain("run that command again");
+});
+
+/** Backs a database up, and replaces it by a new one. Gives the commands that the next run advises. */
+async function loseDatabase(): Promise<readonly string[][]> {
+  for (const age of ["old", "new"]) {
+    await rm(data, { recursive: true, force: true });
+    await using db = await open(data);
+    await db.put("age", age);
+    await db.dataset(`users-${age}`);
+    for (const name of ["mail", age]) await (await db.queue(name)).add(age);
+    await using volume = await openVolume(file);
+    await (await volume.objects("files")).put(age, age);
+    if (age === "old") await night();
+  }
+  const { stdout } = await runHere(["replicate", data, backup, ...NIGHTLY]);
+  return [...stdout.matchAll(/`holdfast (.*?)`/g)].map(([, words = ""]) =>
+    words.replaceAll("'", "").split(" "),
+  );
+}
+
 /** Restores the backup, and gives its datasets. */
 async function restored(): Promise<readonly string[]> {
   const path = join(folder, "restored");
