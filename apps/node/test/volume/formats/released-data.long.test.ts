@@ -73,7 +73,10 @@ describe.each(RELEASES)("what release $release wrote", async ({ release, upgrade
       ["visits", "41"],
     ]);
     expect(await sessions.lifetime(LIVING)).toMatchObject({ expiresAtMs: FAR_END_MS, ephemeral: false });
-    expect((await sessions.info()).user).toEqual({ owner: "ada" });
+    const { user, isReceiving } = await sessions.info();
+    // A run records its progress in each replica.
+    const mark = isReceiving ? user["holdfast:copy"] : undefined;
+    expect(user).toEqual({ owner: "ada", "holdfast:copy": mark });
 
     const [files, links] = [await volume.objects("files", { create: false }), await volume.dataset("links")];
     for (const [name, parts] of Object.entries(OBJECTS)) {
