@@ -1,6 +1,7 @@
 /* Many processes on a folder that began small. */
 import { lstat, lutimes, readdir, symlink } from "node:fs/promises";
 import { join } from "node:path";
+import { unlessCode } from "@holdfast/platform-node/internal";
 import { openVolume, type OpenVolumeOptions } from "@holdfast/volume-node";
 import { Opening } from "@holdfast/volume-node/light";
 import { newFolder, Program, useDefaultTimes } from "@holdfast/workplace";
@@ -154,9 +155,12 @@ describe("a folder that the journals of its processes have filled", () => {
     const { path } = await madeFolder();
     const volume = await new Growth().open(path, {});
     onTestFinished(() => volume.close());
+    const items = await volume.dataset();
     await takeAllRoom(path);
 
-    await expect(volume.createDataset("first")).rejects.toMatchObject({ code: "ERR_HOLDFAST_NO_SPACE" });
+    // Only the refusal of blocks tells the growth of these writes. They may fail before it has ended.
+    const puts = Array.from({ length: 128 }, (_, index) => items.put(`k${index}`, new Uint8Array(MIB / 32)));
+    await Promise.all(puts.map((put) => unlessCode(put, "ERR_HOLDFAST_NO_SPACE")));
 
     await expect.poll(() => volume.sizeBytes, { timeout: 30_000 }).toBe(32 * MIB);
   });

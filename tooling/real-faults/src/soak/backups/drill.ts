@@ -128,7 +128,8 @@ export class Drill {
   async #follow(line: string, depth: number): Promise<void> {
     const { code, text } = await this.#shell.run(line);
     if (code === 0) return;
-    const advised = this.#adviceIn(text);
+    // A restore that was killed after its last write has left a whole volume.
+    const advised = text.includes("add --force to destroy it") ? `${line} --force` : this.#adviceIn(text);
     if (advised === undefined || depth === ADVICE_DEPTH_MAX)
       throw new Error(`"${line}" has failed without advice that works: ${text}`);
     this.#acceptsLoss ||= advised.includes("--skip-missing-objects");
