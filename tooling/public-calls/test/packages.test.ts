@@ -74,6 +74,7 @@ describe("block-device", async () => {
     isOnNetwork mountHazards parseNbdUrl warnOfMount
     deviceNumberOf
     checkRoomForThread closeDescriptor isThreadPoolFull openDescriptor readTextFile realPath statDescriptor statFileSystem statLink statPath syncDescriptor writeSome
+    syncNow
   `,
   );
 });
@@ -226,6 +227,7 @@ describe("quorum", async () => {
     Preparation TermKeeper TermWalk bankOf firstLimits generationOf isLastTerm isOfRenewedSlots keepingStep limitsBy
     bankNumber banksCount beginning endIn newestLap prepared recordRanges runReading splitterLap termAfter termsLeft useOf
     areaOf closedExtents extentArea extentWish isNeverOpened isRunningShort moveTo readyArea recordTerm termAtOrBelow withExtents
+    readHintBlocks
   `,
   );
 });
@@ -336,6 +338,7 @@ describe("replication", () => {
     calls,
     `
     checkPartial checkVersions connectEndpoint endpointBelow serveEndpoint withPatience namesText objectsText
+    findFlaw findTear isFormerMain markOf replicaGroups restorableGuids restoreWords snapshotsOf
   `,
   );
 });
@@ -371,6 +374,7 @@ describe("segment", async () => {
     BlockCache KeyProbe Salvage SegmentWriter isBadRead compareKeysAt concatenateCursors copyKeyAt keyAt mergeCursors
     noPosition positioned seqAt valueAt comparePositions compareTailsAt hasLifetime lifetimeAt readLifetime withLifetime cutsOf leastSegmentBlocks seqOfCuts
     RowBuffer cutAt setCutsAt sinceAt HeldKey copyWords blocksFor hasLifetimeAt earliestEndMs
+    isUnreadable readAroundBadBlocks
   `,
   );
 });
@@ -441,6 +445,7 @@ describe("item-store", async () => {
     checkStep incrementTogether callProcedure mayWrite procedureItemsOf textReadsOf
     plausibleKeysOf openEntry cutsOfEntry keysOfRun runOf familyNameOf familyOf isDeletionType isPermanent shippedBytes isShippable
     Shortage hullOf hasUserKeyAt userKeyAt userKeyLength
+    isCopySnapshot isUnreadableJournal
   `,
   );
 });
