@@ -1,10 +1,10 @@
 /* Restores from a second volume whose runs were interrupted. */
-import { COPY_MARK, type DatasetState, type TransferStep } from "@holdfast/environment/internal";
+import { COPY_MARK, type DatasetState } from "@holdfast/environment/internal";
 import { objectReference } from "@holdfast/object-store";
 import { findFlaw } from "@holdfast/replication/internal";
 import type { Volume } from "@holdfast/volume-node";
 import { expect, test } from "vitest";
-import { type Adapt, contentOf, volumePair, type VolumePair } from "./volume-pair.ts";
+import { contentOf, cutting, volumePair, type VolumePair } from "./volume-pair.ts";
 
 const RESTORE = { source: "b.hf", target: "a.hf#back", snapshot: undefined };
 const long = { tags: "long" };
@@ -147,15 +147,6 @@ async function shop(): Promise<VolumePair> {
 async function write(volume: Volume, night: string): Promise<void> {
   for (const { name, isReceiving } of await volume.datasetInfos())
     if (!isReceiving) await (await volume.dataset(name)).put("night", night);
-}
-
-function cutting(dataset: string, isCut: (step: TransferStep) => boolean = () => true): Adapt {
-  return (endpoint) => {
-    const receive = endpoint.receive.bind(endpoint);
-    endpoint.receive = (path, step, ...rest) =>
-      path === dataset && isCut(step) ? Promise.reject(new RangeError("cut")) : receive(path, step, ...rest);
-    return endpoint;
-  };
 }
 
 async function restored(volume: Volume): Promise<Record<string, string | undefined>> {

@@ -1,4 +1,5 @@
 /* Two open volumes in memory, and jobs between them. */
+import type { TransferStep } from "@holdfast/environment";
 import type { Dataset } from "@holdfast/item-store";
 import type { VolumeEndpoint } from "@holdfast/member";
 import { nodeClock } from "@holdfast/platform-node";
@@ -6,7 +7,7 @@ import { makeVolume, type Volume } from "@holdfast/volume-node";
 import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import { onTestFinished } from "vitest";
 import type { JobValues } from "../src/jobs/job.ts";
-import { type JobReport, runJob } from "../src/jobs/run-job.ts";
+import { type JobReport, type JobRunOptions, runJob } from "../src/jobs/run-job.ts";
 import type { SideAddress } from "../src/sides/side-address.ts";
 import { jobOf } from "./memory-world.ts";
 
@@ -17,7 +18,7 @@ export interface VolumePair {
   readonly source: Volume;
   readonly target: Volume;
   /** Runs a job from "a.hf" to "b.hf", with a snapshot. */
-  readonly run: (values?: JobValues, adapt?: Adapt) => Promise<JobReport>;
+  readonly run: (values?: JobValues, adapt?: Adapt, options?: Partial<JobRunOptions>) => Promise<JobReport>;
 }
 
 /** They are closed after the test. Each pair takes the memory of the one before. */
@@ -40,12 +41,22 @@ export async function volumePair(): Promise<VolumePair> {
   return {
     source,
     target,
-    run: (values, adapt = (endpoint) => endpoint) =>
+    run: (values, adapt = (endpoint) => endpoint, given = {}) =>
       runJob(
         jobOf({ source: "a.hf", target: "b.hf", snapshot: true, ...values }),
         { open: async (side) => await adapt(await open(side)), clock: nodeClock },
-        options,
+        { ...options, ...given },
       ),
+  };
+}
+
+/** Fails the transfers into a dataset. */
+export function cutting(dataset: string, isCut: (step: TransferStep) => boolean = () => true): Adapt {
+  return (endpoint) => {
+    const receive = endpoint.receive.bind(endpoint);
+    endpoint.receive = (path, step, ...rest) =>
+      path === dataset && isCut(step) ? Promise.reject(new RangeError("cut")) : receive(path, step, ...rest);
+    return endpoint;
   };
 }
 

@@ -32,6 +32,7 @@ export async function recordBackup(
     );
     return [];
   } catch (error) {
+    if (patience.signal.aborted) return [];
     return [`the status of ${source.url} does not show this backup: ${messageOf(error)}`];
   }
 }

@@ -42,6 +42,7 @@ import { withHooks } from "./snapshot-hooks.ts";
 import { whichCopy } from "./target-copies.ts";
 import type { TargetMount } from "../sides/target-mount.ts";
 import { identifyTarget, listDatasets, removeForgotten } from "./target-run.ts";
+import { unlessStopped } from "./unless-stopped.ts";
 import {
   checkSelection,
   createTarget,
@@ -237,7 +238,7 @@ class JobRun {
   }
 
   async run(mount: TargetMount | undefined): Promise<JobReport> {
-    const { isDryRun } = this.#options;
+    const { isDryRun, signal } = this.#options;
     const { name } = this.#job;
     const startedMs = this.#clock.now();
     const id = await identifyTarget(name, this.#target.endpoint, this.#patience);
@@ -263,10 +264,8 @@ class JobRun {
       datasets.every((dataset) => dataset.isGood) &&
       (report.volume?.lacks.length ?? 0) === 0;
     if (isGood && this.#volumes !== undefined && !isDryRun) {
-      await destroyReplaced(
-        this.#listed,
-        datasets.flatMap(({ prunings }) => prunings),
-      );
+      const prunings = datasets.flatMap((dataset) => dataset.prunings);
+      await unlessStopped(signal, () => destroyReplaced(this.#listed, prunings));
       const run = { job: this.#job, report, sources: this.#source.states };
       this.#warnings.push(...(await recordBackup(this.#volumes, run, this.#patience)));
     }
@@ -477,8 +476,8 @@ class JobRun {
     const hasPruned = prunings.some(({ decisions }) => decisions.some(({ isKept }) => !isKept));
     // A failed comparison of the stores does not prove that any object was deleted.
     const isCompared = deletedObjects !== undefined || volume.lacks.length === 0;
-    if (isGood && hasPruned && isCompared && !this.#options.signal.aborted)
-      await sweepTarget(volumes, deletedObjects, this.#patience);
+    if (isGood && hasPruned && isCompared)
+      await unlessStopped(this.#options.signal, () => sweepTarget(volumes, deletedObjects, this.#patience));
     const isStale = ({ state, path, newest }: DatasetOutcome): boolean =>
       state === "in-sync" &&
       newest?.name.startsWith(DEFAULT_SNAPSHOT_PREFIX) === true &&
@@ -573,9 +572,10 @@ class JobRun {
       outcome.path,
       this.#pruningTurn
         .run(async () => {
-          this.#options.signal.throwIfAborted();
           const done = (await earlier) ?? [];
-          return isError(done) ? done : [...done, ...(await pruneDataset(pruner, outcome))];
+          if (isError(done)) return done;
+          const more = await unlessStopped(this.#options.signal, () => pruneDataset(pruner, outcome));
+          return [...done, ...(more ?? [])];
         })
         .catch((error: unknown) => (isError(error) ? error : new Error(String(error)))),
     );

@@ -70,6 +70,7 @@ export async function removeForgotten(
         });
       targets.drop(target);
     } catch (error) {
+      if (patience.signal.aborted) break;
       warnings.push(
         `the bookmarks of the forgotten target ${target.id} are still at the source: ${messageOf(error)}`,
       );

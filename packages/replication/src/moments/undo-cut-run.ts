@@ -35,6 +35,7 @@ export async function undoCutRun(context: CopyContext): Promise<boolean> {
       findings.warnings.push(`${name} has discarded ${snapshots}, which its restored source lacks`);
       hasChanged = true;
     } catch (error) {
+      if (options.signal.aborted) throw error;
       // The dataset then ends as diverged, with the commands for that.
       findings.warnings.push(`${name} cannot discard ${snapshots}: ${messageOf(error)}`);
     }
