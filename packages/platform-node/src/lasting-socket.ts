@@ -8,11 +8,11 @@
  *     first listener therefore stays open without its file: it removes the member's name before a replacement closes.
  *   - A replacement stays open until the next one has its place, so that the two never have the same inode.
  */
-import { chmodSync } from "node:fs";
+import { chmodSync, existsSync } from "node:fs";
 import { lstat, rename, unlink } from "node:fs/promises";
-import type { ByteStream, Logger, MemberSocket } from "@holdfast/environment";
+import type { ByteStream, Cancel, Logger, MemberSocket } from "@holdfast/environment";
 import { codeOf } from "@holdfast/environment/stable";
-import { clearTimeout, setTimeout, type Timer } from "@holdfast/environment/real-time";
+import { repeatTogether } from "./shared-timers.ts";
 import type { NodeListener, NodeTransport } from "./transport.ts";
 
 /** Whoever can enter the folder may connect, as to an address of loopback: a session opens with a proof of the volume's key. */
@@ -28,6 +28,8 @@ export interface LastingSocketOptions {
   readonly draftPath: string;
   /** While this is missing, somebody deletes the whole folder, and the socket is not made again. */
   readonly neededPath: string;
+  /** False if a call on the folder may block on a network. */
+  readonly isLocal: boolean;
   readonly accept: (stream: ByteStream) => void;
   /** Called each time that the socket's file was made. */
   readonly onMade: () => void;
@@ -40,15 +42,18 @@ export class LastingSocket implements MemberSocket {
   readonly #options: LastingSocketOptions;
   readonly #first: NodeListener;
   #replacement: NodeListener | undefined;
-  #timer: Timer | undefined;
+  readonly #stopLooks: Cancel;
   #looking: Promise<void> | undefined;
-  #isClosed = false;
   #hasFailed = false;
 
   private constructor(options: LastingSocketOptions, first: NodeListener) {
     this.#options = options;
     this.#first = first;
-    this.#lookLater();
+    this.#stopLooks = repeatTogether(LOOK_EVERY_MS, () => {
+      // A call in the thread pool would wake two threads.
+      if (!options.isLocal || !existsSync(options.path))
+        this.#looking ??= this.#look().finally(() => (this.#looking = undefined));
+    });
   }
 
   /** Listens. No other process may know the member yet. @throws the error of the transport, or of the file system. */
@@ -61,8 +66,7 @@ export class LastingSocket implements MemberSocket {
 
   /** A socket whose file stays must stay too: closed, it would say that its process is dead. */
   async close(): Promise<void> {
-    this.#isClosed = true;
-    clearTimeout(this.#timer);
+    this.#stopLooks();
     await this.#looking;
     if (!(await isRemoved(this.#options.path, this.#options.log))) return this.leaveBehind();
     await Promise.all([this.#first.close(), this.#replacement?.close()]);
@@ -70,13 +74,6 @@ export class LastingSocket implements MemberSocket {
 
   leaveBehind(): void {
     this.#first.unref();
-  }
-
-  #lookLater(): void {
-    if (this.#isClosed) return;
-    this.#timer = setTimeout(() => {
-      this.#looking = this.#look().then(() => this.#lookLater());
-    }, LOOK_EVERY_MS).unref();
   }
 
   async #look(): Promise<void> {

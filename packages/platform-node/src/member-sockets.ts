@@ -169,6 +169,7 @@ export class NodeMemberSockets implements MemberSockets {
       neededPath: this.#volumePath ?? this.#folder,
       accept,
       // The member need not wait: an entry that a loss of power takes away only proves nothing.
+      isLocal: this.#isOnLocalDisk,
       onMade: () => void (this.#isOnLocalDisk && this.#syncFolder()),
       transport: this.#transport,
       log: this.#log,
