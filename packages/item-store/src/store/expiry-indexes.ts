@@ -33,8 +33,9 @@ export class TableExpiryIndex {
     this.#table = table;
   }
 
-  get isEmpty(): boolean {
-    return this.#waiting.length === 0;
+  /** No row ends by time before this. */
+  get nextEndMs(): number {
+    return this.#waiting.reduce((firstMs, { endMs }) => Math.min(firstMs, endMs), Infinity);
   }
 
   /** Enters the rows that were written since the last call. */
@@ -86,7 +87,7 @@ export class SegmentExpiryIndex {
 
   /** True if rows may have ended that {@link take} has not given. */
   needsReading(ends: Ends): boolean {
-    return this.#nextEndMs <= ends.nowMs || this.mayHaveLostOwner(ends);
+    return this.nextEndMs <= ends.nowMs || this.mayHaveLostOwner(ends);
   }
 
   /** True if one of its owners has ended, or they are still unknown. */
@@ -99,11 +100,12 @@ export class SegmentExpiryIndex {
   take({ nowMs }: Ends, countMax: number): readonly Key[] {
     const count = this.#next.findIndex(({ endMs }, index) => endMs > nowMs || index >= countMax);
     const taken = this.#next.splice(0, count < 0 ? Infinity : count);
-    this.#reported = { nowMs: Math.min(nowMs, this.#nextEndMs - 1), owners: this.#reported.owners };
+    this.#reported = { nowMs: Math.min(nowMs, this.nextEndMs - 1), owners: this.#reported.owners };
     return taken.map(({ key }) => key);
   }
 
-  get #nextEndMs(): number {
+  /** No row ends by time before this. */
+  get nextEndMs(): number {
     return this.#next[0]?.endMs ?? this.#readAtMs;
   }
 

@@ -113,7 +113,7 @@ export class ItemStore implements LiveStore {
       checkEnded: () => this.#checkEnded(),
       obstacle: () => this.obstacle(),
       known: (key) => this.#known(key),
-      onLifetime: () => this.reaper?.wake(),
+      onLifetime: (lifetime) => this.reaper?.expect(lifetime),
       failed: (error) => {
         if (this.#failure !== undefined) return;
         this.#fail(error);

@@ -2,10 +2,12 @@
  * Turns ended items into deletions, so that watchers see them and their space returns (docs/protocols/lifetimes.md).
  *
  * Z4: each member reaps its memtables, and the server's member also the segments. A row is always in one of them, or in a journal whose
- * replay makes a segment. The reaper keeps nothing that a successor needs, and has no timer until it meets a lifetime.
+ * replay makes a segment. The reaper keeps nothing that a successor needs.
+ *
+ * Z15: a round runs when the earliest known end has come, or after an event that may have brought an earlier one.
  */
 import { type Aborter, type Cancel, checkLive, makeAborter, onAbort } from "@holdfast/environment/internal";
-import { StaleSegmentError } from "@holdfast/segment";
+import { type Lifetime, StaleSegmentError } from "@holdfast/segment/internal";
 import { compareBytes, equalBytes, type Key } from "@holdfast/wire-format/internal";
 import { DatasetDestroyedError, DatasetReadOnlyError, writeBanOf } from "../errors/dataset-errors.ts";
 import { MAIN_DATASET } from "../keys/dataset-names.ts";
@@ -21,8 +23,14 @@ import type { Ends, Lifetimes } from "../lifetimes/lifetimes.ts";
 import type { LifetimePorts } from "../types/lifetimes.ts";
 import type { LiveStore } from "../handles/stores.ts";
 
-/** The pause between two rounds. The ends within it share locks and commits. */
+/** The shortest pause between two rounds. The ends within it share locks and commits. */
 const ROUND_MS = 250;
+
+/** Timers miss steps of the wall clock, and stop while the machine is suspended. So a long wait reads the wall clock this often. */
+const CLOCK_CHECK_MS = 10_000;
+
+/** The due time of work that waits for no end. */
+const AT_ONCE = -Infinity;
 
 /** The pause before work that failed or was banned is tried again. */
 const RETRY_MS = 5000;
@@ -55,16 +63,31 @@ export class Reaper {
   #manifestVersion: bigint | undefined;
   /** Datasets whose ended rows were passed over, and when to ask about them again. */
   readonly #postponed: Map<bigint, number> = new Map();
-  #cancelTimer: Cancel | undefined;
+  /** The owners that the last round found alive, and whose end the member will report. */
+  #watchedOwners: ReadonlySet<bigint> = new Set();
+  /** By the wall clock: when the next round is due. */
+  #dueMs = Infinity;
+  #timer: { readonly atMs: number; readonly cancel: Cancel } | undefined;
   #running: Promise<void> | undefined;
 
   constructor(sources: ReaperSources) {
     this.#sources = sources;
   }
 
-  /** A row with a lifetime has appeared. A run that is under way looks for such rows when it ends. */
+  /** A row with this lifetime has entered a memtable. */
+  expect({ endMs, owner }: Lifetime): void {
+    const dueMs = owner === undefined || this.#watchedOwners.has(owner) ? endMs : AT_ONCE;
+    if (dueMs < this.#dueMs) this.#schedule(dueMs);
+  }
+
+  /** Segments with lifetimes may have appeared. */
   wake(): void {
-    if (this.#running === undefined) this.#runAfter(ROUND_MS);
+    if (this.#dueMs !== AT_ONCE) this.#schedule(AT_ONCE);
+  }
+
+  /** An owner may have ended, or the member reports the ends of other owners from now on. */
+  reviewOwners(): void {
+    if (this.#watchedOwners.size > 0 || this.#running !== undefined) this.wake();
   }
 
   /** Does what is due for a short time, then stops. */
@@ -79,30 +102,55 @@ export class Reaper {
 
   /** Stops for good. */
   stop(): void {
-    this.#cancelTimer?.();
+    this.#timer?.cancel();
     this.#stop.abort();
   }
 
-  #runAfter(pauseMs: number): void {
-    if (this.#cancelTimer !== undefined || this.#stop.signal.aborted) return;
-    const { clock } = this.#sources.ports;
-    this.#cancelTimer = clock.at(clock.now() + pauseMs, () => {
-      this.#cancelTimer = undefined;
-      this.#running ??= this.#run();
+  /** A run that is under way sets the timer when it ends. */
+  #schedule(dueMs: number, pauseMs = ROUND_MS): void {
+    this.#dueMs = Math.min(this.#dueMs, dueMs);
+    if (this.#running !== undefined || this.#stop.signal.aborted) return;
+    const { ports, lifetimes, member } = this.#sources;
+    const { clock } = ports;
+    const leftMs = this.#dueMs - lifetimes.nowMs;
+    const waitMs = leftMs === Infinity ? leftMs : Math.min(leftMs, member.clockCheckMs ?? CLOCK_CHECK_MS);
+    const atMs = Math.max(clock.now() + pauseMs, Math.min(clock.now() + waitMs, this.#resumeAtMs));
+    if (atMs >= (this.#timer?.atMs ?? Infinity)) return;
+    this.#timer?.cancel();
+    const cancel = clock.at(atMs, () => {
+      this.#timer = undefined;
+      if (this.#dueMs <= lifetimes.nowMs || this.#resumeAtMs <= clock.now()) this.#running ??= this.#run();
+      else this.#schedule(this.#dueMs, 1);
     });
+    this.#timer = { atMs, cancel };
+  }
+
+  get #resumeAtMs(): number {
+    return [...this.#postponed.values()].reduce((a, b) => Math.min(a, b), Infinity);
   }
 
   async #run(): Promise<void> {
+    this.#dueMs = Infinity;
     try {
       while (await this.#round()) await this.#pause();
-      const isWaiting = this.#postponed.size > 0 || this.#followTables().some(({ isEmpty }) => !isEmpty);
-      if (isWaiting || this.#sources.member.reapsSegments()) this.#runAfter(ROUND_MS);
+      this.#running = undefined;
+      this.#schedule(this.#nextDueMs());
     } catch (error) {
       this.#warn(error);
       this.#startOver();
-      this.#runAfter(RETRY_MS);
+      this.#running = undefined;
+      this.#schedule(AT_ONCE, RETRY_MS);
     }
-    this.#running = undefined;
+  }
+
+  /** Each round asks about the owners that are not watched. */
+  #nextDueMs(): number {
+    let dueMs = Infinity;
+    for (const { owners, nextEndMs } of [...this.#followTables(), ...this.#segments.values()]) {
+      for (const owner of owners) if (!this.#watchedOwners.has(owner)) return AT_ONCE;
+      dueMs = Math.min(dueMs, nextEndMs);
+    }
+    return dueMs;
   }
 
   /** Reads at most one segment, so that a backlog does not hold up fresh ends. True if more may be due. */
@@ -112,6 +160,9 @@ export class Reaper {
     const indexes = [...this.#followTables(), ...this.#segments.values()];
     const owners = new Set(indexes.flatMap((index) => [...index.owners]));
     const ends = await this.#sources.lifetimes.ends(owners, this.#stop.signal);
+    this.#watchedOwners = new Set(
+      [...owners].filter((owner) => !ends.owners.has(owner) && this.#sources.member.reportsEndOf?.(owner)),
+    );
     const share = Math.max(KEPT_KEYS.min, ROUND_KEYS / indexes.length);
     await this.#delete(
       indexes.flatMap((index) => index.take(ends, share)),

@@ -1,6 +1,6 @@
 /* Creates the parts of one item store and connects them. */
 import { Mutex } from "@holdfast/environment/internal";
-import { readLifetime } from "@holdfast/segment/internal";
+import { type Lifetime, readLifetime } from "@holdfast/segment/internal";
 import type { Key } from "@holdfast/wire-format/internal";
 import { CacheBudget } from "../caching/cache-budget.ts";
 import { FEED_BYTES } from "../following/feed.ts";
@@ -50,7 +50,7 @@ export interface StoreHooks {
   /** Looks a key up in memory. */
   readonly known: (key: Key) => Lookup;
   /** Called when an item with a lifetime is committed. */
-  readonly onLifetime: () => void;
+  readonly onLifetime: (lifetime: Lifetime) => void;
   /** Ends the store. */
   readonly failed: (error: unknown) => void;
 }
@@ -173,8 +173,9 @@ export class StoreParts {
         if (cache.hasTexts) cache.forgetText(key, this.ranges.of(key));
       },
       onLifetime: (stored) => {
-        this.#hasOwnedRows ||= readLifetime(stored).owner !== undefined;
-        store.onLifetime();
+        const lifetime = readLifetime(stored);
+        this.#hasOwnedRows ||= lifetime.owner !== undefined;
+        store.onLifetime(lifetime);
       },
       failed,
     });

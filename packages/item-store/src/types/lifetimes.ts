@@ -69,6 +69,10 @@ export interface LifetimePorts {
   readonly log: Logger;
   /** True while this member is the server, its own server has admitted it, and the volume's segments hold items with lifetimes. */
   reapsSegments(): boolean;
+  /** True if the member will tell the reaper when this owner ends. The reaper asks about other owners four times a second. */
+  reportsEndOf?(owner: bigint): boolean;
+  /** How soon the reaper notices a step of the wall clock, in milliseconds. Default 10,000. */
+  readonly clockCheckMs?: number | undefined;
 }
 
 /** The transaction may commit only before this time, and while all these owners live. */

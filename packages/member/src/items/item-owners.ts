@@ -26,6 +26,8 @@ type Link = Pick<ServerLink, "request" | "failure">;
 
 /** The owners of one member. */
 export class ItemOwners implements Owners {
+  /** Called when an owner of this member has ended. */
+  onEnded: () => void = () => {};
   readonly #rid: bigint;
   readonly #link: Link;
   readonly #log: Logger;
@@ -70,6 +72,11 @@ export class ItemOwners implements Owners {
     this.#open.add(state.scope);
     if (!this.#isAnnounced) this.#announce();
     return (this.#rid << 32n) | BigInt(state.scope);
+  }
+
+  /** True for this member, and for its scopes. */
+  isOwn(owner: bigint): boolean {
+    return scopeOf(owner).rid === this.#rid;
   }
 
   async findEnded(
@@ -164,7 +171,10 @@ export class ItemOwners implements Owners {
 
   /** Scopes that close while a report is under way share the next one. */
   async #close(scope: number): Promise<void> {
-    if (this.#open.delete(scope)) this.#version += 1;
+    if (this.#open.delete(scope)) {
+      this.#version += 1;
+      this.onEnded();
+    }
     const version = this.#version;
     this.#closing.add(scope);
     await this.#turn.run(async () => {

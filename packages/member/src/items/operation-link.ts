@@ -32,6 +32,7 @@ export class OperationLink implements StoreServer, OperationHost {
   readonly rid: bigint;
   server: NearServer | undefined;
   onDatasetDestroyed: () => void = () => {};
+  onOwnerEnded: () => void = () => {};
   onLifetimes: (term: bigint) => void = () => {};
   readonly #options: OperationLinkOptions;
   readonly #executor: Deferred<OperationExecutor> = deferred();

@@ -59,6 +59,8 @@ export interface OpenMemberOptions extends Required<SessionPorts>, RetiredOption
   readonly merges?: MergeRunner;
   /** Sockets next to the volume. Members try these sockets first, and fall back to their listening addresses. */
   readonly sockets?: MemberSockets;
+  /** Items that expire by a step of the wall clock are deleted within this time, in milliseconds. Default 10,000. */
+  readonly clockCheckMs?: number | undefined;
   /** Shared files for the server's feed. Without them, a follower sends a request for each read of the feed; see docs/protocols/served-ranges.md. */
   readonly sharedFiles?: SharedFiles | undefined;
   /**

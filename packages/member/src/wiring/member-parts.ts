@@ -318,6 +318,8 @@ export class MemberParts {
       dial: () => this.search.dialNear(this.ending.signal),
     });
     this.operations.onDatasetDestroyed = () => this.sweeper.destroyed();
+    this.operations.onOwnerEnded = () => this.store?.reaper?.reviewOwners();
+    this.itemOwners.onEnded = this.operations.onOwnerEnded;
     this.operations.onLifetimes = (term) => this.#reapIn(term);
     this.reign = this.voting.start(layout, {
       operationHost: this.operations,
@@ -397,7 +399,7 @@ export class MemberParts {
 
   /** Waits until the link has left the former server, which does not know the newest owners. */
   #reapIn(term: bigint): void {
-    if (term <= (this.#reapingTerm ?? 0n)) return;
+    if (term < (this.#reapingTerm ?? 0n)) return;
     this.#reapingTerm = term;
     this.link.termAfter(term - 1n).then(
       () => this.store?.reaper?.wake(),
@@ -449,6 +451,7 @@ export class MemberParts {
         sparedReport: () => this.spared.report(),
         onServer: (term) => {
           this.store?.leaveServer();
+          this.store?.reaper?.reviewOwners();
           this.lane.reset();
           search.settle();
           this.namedLocks.meet(term);

@@ -62,6 +62,7 @@ export interface StoreNeeds extends PartsContext {
   readonly damage: DamageLink;
   readonly termStatus: TermStatusReader;
   readonly reapsSegments: boolean;
+  readonly voting: { readonly wonTerm: bigint };
 }
 
 /** The ports and limits of one member's store. */
@@ -100,7 +101,13 @@ export class MemberStorePorts {
         procedure: executeQueueRequest,
         directory: parts.directory,
         past: new SnapshotClient(link, manifest, (restore) => parts.runs.restore(restore)),
-        lifetimes: { owners: parts.itemOwners, log, reapsSegments: () => parts.reapsSegments },
+        lifetimes: {
+          owners: parts.itemOwners,
+          log,
+          reapsSegments: () => parts.reapsSegments,
+          reportsEndOf: (owner) => parts.voting.wonTerm === link.term || parts.itemOwners.isOwn(owner),
+          clockCheckMs: parts.options.clockCheckMs,
+        },
         watch: watchLink(link, manifest, { clock, rid }),
         following: followLink(link, {
           files: sharedFiles,

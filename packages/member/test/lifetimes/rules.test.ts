@@ -29,6 +29,32 @@ const RULES = [
     "scopes-reported",
   ],
   ["Z7: a silent owner gets no courtesy", "silentOwner", [["k=1"], []], "no-courtesy-for-owners"],
+  ["Z15: items that end tomorrow, or with a living owner, cost no round", "nothingDue", 0, "reap-waits"],
+  [
+    "Z15: an item that ends before the earlier ones is deleted in time",
+    "earlierEnd",
+    ["late"],
+    "reap-earlier-end",
+  ],
+  [
+    "Z15: items are deleted soon after the wall clock has stepped past their end",
+    "clockStep",
+    [],
+    "reap-checks-clock",
+  ],
+  [
+    "Z15: the end of an owner wakes the reapers",
+    "lateEnds",
+    [["flushed", "member"], ["member"], []],
+    "reap-ended-owner",
+  ],
+  [
+    "Z15: a member deletes the item of another owner that it has rewritten",
+    "foreignOwner",
+    [],
+    "reap-foreign-owner",
+  ],
+  ["Z15: a segment whose commit is slow is reaped", "slowCommit", [], "reap-after-commit"],
 ] as const;
 
 const without = await importMutants<{ play: typeof play }>(

@@ -10,6 +10,8 @@ import { MemberWorld } from "../world/member-world.ts";
 /** Two rounds of the reaper, and its work. */
 export const PROMPT_MS = 600;
 
+const DAY_MS = 86_400_000;
+
 /** The keys that take space in a dataset, ended or not. */
 export async function storedKeys({ store }: Member, dataset: bigint = MAIN_DATASET): Promise<string[]> {
   const keys: string[] = [];
@@ -91,6 +93,86 @@ const STORIES: Readonly<Record<string, (rig: PastRig) => Promise<unknown>>> = {
     other.host.kill();
     await sleep(world, 2000 + PROMPT_MS);
     return [before, await storedKeys(server.member)];
+  },
+
+  /** Counts the rounds: each asks once what has ended. */
+  async nothingDue({ world, server, other, there }) {
+    const write = (): Promise<void> =>
+      there.batch([
+        { key: "session", value: "1", expiresMs: DAY_MS },
+        { key: "present", value: "1", ephemeral: true },
+      ]);
+    await write();
+    await other.member.store.flush();
+    await write();
+    await sleep(world, 2 * PROMPT_MS);
+    let roundsCount = 0;
+    for (const { lifetimes } of [server.member.store, other.member.store]) {
+      const ends = lifetimes.ends.bind(lifetimes);
+      lifetimes.ends = (...given) => {
+        roundsCount += 1;
+        return ends(...given);
+      };
+    }
+    await write();
+    await sleep(world, 11_000);
+    return roundsCount;
+  },
+
+  async earlierEnd({ world, other, there }) {
+    await there.put("late", "1", { expiresMs: DAY_MS });
+    await there.put("soon", "1", { expiresMs: 1000 });
+    await sleep(world, 1000 + PROMPT_MS);
+    return await storedKeys(other.member);
+  },
+
+  async clockStep({ world, other, there }) {
+    await there.put("k", "1", { expiresMs: DAY_MS });
+    const wallMs = world.clock.wallMs.bind(world.clock);
+    world.clock.wallMs = () => wallMs() + DAY_MS;
+    await sleep(world, 10_000 + PROMPT_MS);
+    return await storedKeys(other.member);
+  },
+
+  async lateEnds({ world, server, other, there }) {
+    const [fresh, flushed] = [other.member.itemOwner(), other.member.itemOwner()];
+    await there.put("flushed", "1", { ephemeral: flushed });
+    await there.put("member", "1", { ephemeral: true });
+    await other.member.store.flush();
+    await there.put("fresh", "1", { ephemeral: fresh });
+    const seen: string[][] = [];
+    for (const owner of [fresh, flushed, other.member]) {
+      await sleep(world, 2 * PROMPT_MS);
+      await owner.close();
+      await sleep(world, PROMPT_MS);
+      seen.push(await storedKeys(server.member));
+    }
+    return seen;
+  },
+
+  /** The row has a key of its own, which the server's reaper does not know. */
+  async foreignOwner({ world, server, other, here }) {
+    const owner = server.member.itemOwner();
+    await here.put("a", "1", { ephemeral: owner });
+    const stored = await server.member.store.get(userKey(MAIN_DATASET, utf8.encode("a")));
+    await other.member.store.transact([{ key: userKey(MAIN_DATASET, utf8.encode("z")), value: stored }]);
+    await sleep(world, PROMPT_MS);
+    await owner.close();
+    await sleep(world, PROMPT_MS);
+    return await storedKeys(other.member);
+  },
+
+  async slowCommit({ world, server, other, there }) {
+    await there.put("k", "1", { expiresMs: 3000 });
+    const { device } = server.host;
+    const write = device.write.bind(device);
+    Object.assign(device, {
+      write: (...given: Parameters<typeof write>) => sleep(world, 200).then(() => write(...given)),
+    });
+    await other.member.store.flush();
+    Object.assign(device, { write });
+    await sleep(world, 3000 + PROMPT_MS);
+    return await storedKeys(other.member);
   },
 };
 

@@ -586,6 +586,7 @@ export class VolumeTrees {
 
   /** Reports that the record of the last {@link flush} is committed. The blocks that it granted and freed may now be used. */
   recorded(): void {
+    this.manifest.recorded();
     this.#isStateDirty = false;
     this.#metadata.commitDone();
     this.free.commitDone();

@@ -27,7 +27,7 @@ export interface PendingChanges {
 
 /** A manifest whose view costs only what has changed. */
 export class WorkingManifest {
-  /** Called when segments whose items end by themselves are read or added. */
+  /** Called when segments whose items end by themselves are read or added, and again when members can see them. */
   onLifetimes: () => void = () => {};
   readonly #stored: Manifest;
   readonly #reader: NodeReader;
@@ -38,6 +38,7 @@ export class WorkingManifest {
   #loading: Promise<void> | undefined;
   /** The changes that were written while the view is being read. */
   #missed: ManifestChange[] | undefined;
+  #hasNewLifetimes = false;
 
   constructor(tree: BTree, reader: NodeReader) {
     this.#stored = new Manifest(tree);
@@ -143,8 +144,16 @@ export class WorkingManifest {
     this.#root = root;
   }
 
+  /** All changes so far are committed. */
+  recorded(): void {
+    if (this.#hasNewLifetimes) this.onLifetimes();
+    this.#hasNewLifetimes = false;
+  }
+
   #notice(refs: readonly SegmentRef[]): void {
-    if (refs.some(({ firstEndMs }) => firstEndMs !== undefined)) this.onLifetimes();
+    if (refs.every(({ firstEndMs }) => firstEndMs === undefined)) return;
+    this.#hasNewLifetimes = true;
+    this.onLifetimes();
   }
 
   async #read(mirror: ManifestMirror): Promise<void> {

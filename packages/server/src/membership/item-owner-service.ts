@@ -15,7 +15,7 @@ import {
   OwnerCensus,
   ScopeReport,
 } from "@holdfast/volume/internal";
-import type { Handler, Service } from "../service.ts";
+import type { Handler, Service, ServiceContext } from "../service.ts";
 
 interface Scopes extends Omit<ScopeReport, "open"> {
   readonly open: ReadonlySet<number>;
@@ -35,6 +35,11 @@ export class ItemOwnerService implements Service {
   readonly #members: Map<bigint, Scopes> = new Map();
   /** Recorded members that have neither reported nor been removed. */
   readonly #awaited: Map<bigint, Deferred<void>> = new Map();
+  readonly #host: ServiceContext["operationHost"];
+
+  constructor({ operationHost }: Pick<ServiceContext, "operationHost">) {
+    this.#host = operationHost;
+  }
 
   opened(members: readonly bigint[]): void {
     for (const rid of members) {
@@ -51,6 +56,7 @@ export class ItemOwnerService implements Service {
   memberRemoved(rid: bigint): void {
     this.#members.delete(rid);
     this.#settle(rid);
+    this.#host?.onOwnerEnded?.();
   }
 
   /** Z7: courtesy would keep the address of a dead service listed for an hour. */
@@ -67,6 +73,7 @@ export class ItemOwnerService implements Service {
     const known = this.#members.get(rid);
     if (known !== undefined && known.version < version)
       this.#members.set(rid, { version, lastScope, open: new Set(open) });
+    this.#host?.onOwnerEnded?.();
     return EMPTY_BODY;
   }
 

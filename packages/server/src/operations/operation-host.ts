@@ -22,6 +22,8 @@ export interface OperationHost {
   onDatasetDestroyed?(): void;
   /** Called when the server of this term has found a segment whose items have lifetimes. */
   onLifetimes?(term: bigint): void;
+  /** Called when an owner of ephemeral items may have ended. */
+  onOwnerEnded?(): void;
   attach(server: NearServer): void;
   detach(server: NearServer): void;
 }

@@ -28,6 +28,9 @@ import { Volume } from "../volume.ts";
 import { withWaitNotices } from "../wait-notice.ts";
 import type { Opening } from "./plan.ts";
 
+/** A test that moves its clock waits this long for the deletion of expired items. */
+const MOVED_CLOCK_CHECK_MS = 250;
+
 /** @param openOther - Opens the volumes that are origins of this one's objects. */
 export async function attempt(
   opening: Opening,
@@ -86,7 +89,10 @@ export async function attempt(
     const member = await openNodeMember(opened, own, {
       ...forThread,
       origins: originOpeners(url, openOther),
-      ...(plan.wallMs && { clock: { ...backgroundClock, wallMs: plan.wallMs } }),
+      ...(plan.wallMs && {
+        clock: { ...backgroundClock, wallMs: plan.wallMs },
+        clockCheckMs: MOVED_CLOCK_CHECK_MS,
+      }),
       receipts: plan.receipts,
       grower: plan.grower,
       growthRoom: plan.growthRoom ?? recordedGrowthRoom(url, superBlock),
