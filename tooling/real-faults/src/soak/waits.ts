@@ -1,81 +1,102 @@
 /*
- * Measures how long a member waits for what another one held when it was killed or paused, at the default times.
+ * Measures how long a call waits for what another member held when it was killed or paused, at the default times.
  *
  *     npm run soak -- waits --runs 5
+ *     npm run soak -- waits --runs 2 --open --idle-seconds 60 --checkout ../last-release
  */
-import { once } from "node:events";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { pathToFileURL } from "node:url";
 import { parseArgs } from "node:util";
-import { startModule } from "@holdfast/processes";
-import { makeVolume, openVolume, type Volume } from "holdfast";
-
-/** What the survivor asks for. Keys with different first bytes have different locks. */
-const CALLS: Readonly<Record<string, (volume: Volume) => Promise<unknown>>> = {
-  "its key": async (volume) => (await volume.dataset()).put("held", "2"),
-  "another key": async (volume) => (await volume.dataset()).put("free", "2"),
-  "its named lock": (volume) => volume.lock("held"),
-  "another named lock": (volume) => volume.lock("free"),
-};
+import { type Child, startModule } from "@holdfast/processes";
+import type { Answer, Order, Setting } from "./waits-process.ts";
 
 interface Fault {
   readonly role: "member" | "server";
   readonly signal: "SIGKILL" | "SIGSTOP";
+  /** A holder of a named lock renews its lease, so it is never silent for long. */
+  readonly hasLock: boolean;
 }
+
+type Member = Child<Order, Answer>;
+
+/** The cases wait side by side. Their faults are this far apart, so that their elections do not compete for the processors. */
+const FAULTS_APART_MS = 1500;
 
 const { values } = parseArgs({
-  options: { runs: { type: "string", default: "5" }, victim: { type: "string" } },
+  options: {
+    runs: { type: "string", default: "5" },
+    open: { type: "boolean", default: false },
+    "idle-seconds": { type: "string", default: "0" },
+    checkout: { type: "string" },
+  },
 });
-if (values.victim === undefined) await report(Number(values.runs));
-else await hold(values.victim);
+const [runsCount, idleMs] = [Number(values.runs), 1000 * Number(values["idle-seconds"])];
+if (!Number.isInteger(runsCount) || runsCount < 1)
+  throw new RangeError("--runs must be a whole number from 1 up");
+if (!Number.isFinite(idleMs) || idleMs < 0) throw new RangeError("--idle-seconds must be a number from 0 up");
+const entry =
+  values.checkout === undefined
+    ? "holdfast"
+    : pathToFileURL(resolve(values.checkout, "apps/node/dist/index.js")).href;
 
-async function report(runsCount: number): Promise<void> {
-  if (!Number.isInteger(runsCount) || runsCount < 1)
-    throw new RangeError("--runs must be a whole number from 1 up");
+const faults: Fault[] = [];
+for (const hasLock of values.open ? [true, false] : [true])
   for (const signal of ["SIGKILL", "SIGSTOP"] as const)
-    for (const role of ["member", "server"] as const) {
-      const runs: (readonly number[])[] = [];
-      while (runs.length < runsCount) runs.push(await measure({ role, signal }));
-      for (const [index, call] of Object.keys(CALLS).entries()) {
-        const waits = runs.flatMap((run) => run[index] ?? []).toSorted((left, right) => left - right);
-        console.log(
-          `${signal} of a ${role}, ${call}: median ${waits[runsCount >> 1]} ms, longest ${waits.at(-1)} ms`,
-        );
-      }
-    }
-}
+    for (const role of ["member", "server"] as const) faults.push({ role, signal, hasLock });
 
-/** Milliseconds from the fault to the answer of each call. */
-async function measure({ role, signal }: Fault): Promise<readonly number[]> {
+const runs: (readonly Answer[])[] = [];
+while (runs.length < runsCount) runs.push(await measureAll());
+for (const [index, { role, signal, hasLock }] of faults.entries())
+  for (const call of Object.keys(runs[0]?.[index]?.waitsMs ?? {})) {
+    if (!hasLock && call === "its named lock") continue;
+    const waits = runs.flatMap((run) => run[index]?.waitsMs?.[call] ?? []).toSorted((a, b) => a - b);
+    const fault = `${signal} of a ${role}${hasLock ? "" : " without a named lock"}`;
+    console.log(`${fault}, ${call}: median ${waits[runsCount >> 1]} ms, longest ${waits.at(-1)} ms`);
+  }
+
+/** The survivor's answer for each fault. */
+async function measureAll(): Promise<readonly Answer[]> {
   const folder = await mkdtemp(join(tmpdir(), "holdfast-waits-"));
-  const path = join(folder, "volume.hf");
-  await makeVolume(path, { sizeBytes: 64n << 20n });
-  // The first one to open a volume serves it.
-  let volume = role === "member" ? await openVolume(path) : undefined;
-  const victim = startModule(new URL(import.meta.url), ["--victim", path]);
+  const members: Member[] = [];
+  const start = async (setting: Setting): Promise<Member> => {
+    const member: Member = startModule(new URL("waits-process.js", import.meta.url), [
+      JSON.stringify(setting),
+    ]);
+    members.push(member);
+    await member.next();
+    return member;
+  };
   try {
-    await victim.next();
-    const survivor = (volume ??= await openVolume(path));
-    await victim.ask("write");
-    if (survivor.report().isServing !== (role === "member"))
-      throw new Error("the server changed before the fault");
-    victim.signal(signal);
-    const startMs = performance.now();
-    const waitedMs = (): number => Math.round(performance.now() - startMs);
-    return await Promise.all(Object.values(CALLS).map((call) => call(survivor).then(waitedMs)));
+    const pairs = [];
+    for (const [index, fault] of faults.entries()) {
+      const setting = { entry, path: join(folder, String(index)), isFolder: values.open };
+      // The first one to open a volume serves it.
+      pairs.push({ fault, server: await start(setting), member: await start(setting) });
+    }
+    return await Promise.all(
+      pairs.map(({ fault, ...pair }, index) =>
+        sleep((index + 1) * FAULTS_APART_MS).then(() => measure(fault, pair)),
+      ),
+    );
   } finally {
-    victim.signal("SIGKILL");
-    await volume?.close();
+    await Promise.all(members.map((member) => member.stop("SIGKILL")));
     await rm(folder, { recursive: true });
   }
 }
 
-async function hold(path: string): Promise<void> {
-  const volume = await openVolume(path);
-  process.send?.("joined");
-  await once(process, "message");
-  await volume.lock("held");
-  await (await volume.dataset()).put("held", "1");
-  process.send?.("holding");
+async function measure(
+  { role, signal, hasLock }: Fault,
+  pair: Record<Fault["role"], Member>,
+): Promise<Answer> {
+  const [victim, survivor] = [pair[role], role === "server" ? pair.member : pair.server];
+  if (hasLock) await victim.ask("lock");
+  await victim.ask("write");
+  if ((await pair.server.ask("role")).isServer !== true)
+    throw new Error("the server changed before the fault");
+  await sleep(idleMs);
+  victim.signal(signal);
+  return await survivor.ask("call");
 }
