@@ -10,7 +10,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { Dice } from "./dice.ts";
 import { type Bounds, History, type State } from "./history.ts";
 import { moveTo, today } from "./moved-clock.ts";
-import { anyRecipe, type Recipe } from "./recipes.ts";
+import { type Recipe, recipeOf } from "./recipes.ts";
 import type { Outcome, Shell } from "./shell.ts";
 import { MISSING, openShop, Shop, stateOf } from "./shop.ts";
 
@@ -21,6 +21,9 @@ export interface DrillOptions {
   /** True if the service destroys no dataset. */
   readonly keepsDatasets: boolean;
 }
+
+/** About the time that an order takes. */
+const WORK_MS = 20;
 
 /** An operator gives up after so many errors in a row. */
 const ADVICE_DEPTH_MAX = 3;
@@ -43,7 +46,7 @@ export class Drill {
     this.#options = options;
     this.#shell = options.shell;
     this.#dice = new Dice(options.seed);
-    this.#recipe = anyRecipe(this.#dice);
+    this.#recipe = recipeOf(options.seed, this.#dice);
   }
 
   async run(): Promise<void> {
@@ -55,7 +58,9 @@ export class Drill {
           moveTo(today() + 1 + this.#dice.below(7));
           if (isLarge) await shop.rewriteCatalog();
           await this.#work(shop);
+          if (this.#recipe.service === "closed") await shop.db.close();
           await this.#save(shop, night > 1 && this.#dice.oneIn(night === nightsCount ? 2 : 5));
+          if (this.#recipe.service === "closed") shop = await this.#open();
         }
         await shop.db.close();
         await this.#loseAndRestore();
@@ -83,24 +88,29 @@ export class Drill {
     if (this.#dice.oneIn(2)) await shop.upload();
   }
 
-  /** The service goes on meanwhile. */
+  /** The service goes on meanwhile, unless it is closed. */
   async #save(shop: Shop, isKilled: boolean): Promise<void> {
-    const [shell, { save, verify }, first] = [this.#shell, this.#recipe, this.#history.moment];
+    const [shell, { save, verify, service, rotate, keepsAll }, first] = [
+      this.#shell,
+      this.#recipe,
+      this.#history.moment,
+    ];
     const [share, pauseMs] = [this.#anyShare(), this.#dice.below(150)];
     const run = async (): Promise<Outcome> => {
+      if (service === "writing") await sleep(pauseMs + share * WORK_MS);
       if (typeof save !== "string")
         return await save(shop.db, shell.folder).then(() => ({ code: 0, text: "" }));
-      // The shell truncates the last file before a pipeline starts.
-      return await (isKilled && !save.includes(" | ") ? shell.interrupt(save, share) : shell.run(save));
+      return await (isKilled ? shell.interrupt(save, share) : shell.run(save));
     };
     const work = (): Promise<void> => (this.#dice.oneIn(8) ? this.#destroy(shop) : shop.order());
-    const both = [run(), sleep(pauseMs).then(work)] as const;
+    const both = [run(), service === "closed" ? Promise.resolve() : sleep(pauseMs).then(work)] as const;
     await Promise.allSettled(both);
     const [{ code, text }] = await Promise.all(both);
     shell.note(`that was during the moments ${first} to ${this.#history.moment}`);
+    if (rotate !== undefined) await shell.succeed(rotate);
     if (code === "SIGKILL") return;
     if (code !== 0) throw new Error(`the backup has failed: ${text}`);
-    const snapshot = (await shop.db.snapshots()).at(-1)?.name;
+    const snapshot = keepsAll ? (await shop.db.snapshots()).at(-1)?.name : undefined;
     this.#saved.push({ first, last: this.#history.moment, snapshot });
     await shell.succeed(verify);
   }
@@ -146,7 +156,8 @@ export class Drill {
   /** The service goes on from the restored moment, and uploads the photos that it has lost. */
   async #resume(shop: Shop): Promise<void> {
     const found = await stateOf(shop.db);
-    this.#history.returnTo(this.#judge(found, { first: this.#saved.at(-1)?.first ?? 0 }));
+    const part = this.#recipe.hasOnlyMain === true ? { counts: isOfMain } : {};
+    this.#history.returnTo(this.#judge(found, { first: this.#saved.at(-1)?.first ?? 0, ...part }));
     for (const [name, { value }] of found) if (value === MISSING) await shop.upload(name.split(" ")[1]);
   }
 
@@ -162,7 +173,7 @@ export class Drill {
     await this.#shell.succeed("holdfast replicate backup.hf#main earlier#restored");
     const restored = [...(await stateOf(db))].filter(([name]) => name.startsWith("restored "));
     const asMain = new Map(restored.map(([name, fact]) => [name.replace("restored", "main"), fact]));
-    this.#judge(asMain, { first: newest.first, counts: (name) => name.startsWith("main ") });
+    this.#judge(asMain, { first: newest.first, counts: isOfMain });
   }
 
   #judge(found: State, bounds: Bounds): number {
@@ -174,4 +185,8 @@ export class Drill {
   #anyShare(): number {
     return this.#dice.below(1000) / 1000;
   }
+}
+
+function isOfMain(fact: string): boolean {
+  return fact.startsWith("main ");
 }

@@ -1,4 +1,5 @@
 /* The recipes of docs/copies/backup.md, for a database in the folder `data`. */
+import { execFileSync } from "node:child_process";
 import { join } from "node:path";
 import type { Database } from "holdfast";
 import type { Dice } from "./dice.ts";
@@ -11,9 +12,38 @@ export interface Recipe {
   readonly restore: readonly string[];
   /** True if the copy is a second volume, with a snapshot of each run so far. */
   readonly keepsAll: boolean;
+  /** What the service does when `save` starts. By default it is about to write. */
+  readonly service?: "closed" | "writing";
+  /** Runs after each `save`, also after a killed one. */
+  readonly rotate?: string;
+  /** True if the copy has only the items of `main`. */
+  readonly hasOnlyMain?: boolean;
 }
 
-export function anyRecipe(dice: Dice): Recipe {
+const COPY = "cp data/volume.hf last.hf";
+const OF_COPY = {
+  verify: "holdfast check last.hf",
+  restore: ["mkdir data && cp last.hf data/volume.hf"],
+  keepsAll: false,
+};
+
+/** These have few ways to fail, so each gets one of twenty seeds. */
+const SIMPLE_RECIPES: Readonly<Record<number, Recipe>> = {
+  6: { ...OF_COPY, save: COPY, service: "closed" },
+  7: { ...OF_COPY, save: snapshotDisk, service: "writing" },
+  8: {
+    save: "holdfast export data next.jsonl",
+    rotate: "[ ! -e next.jsonl ] || mv next.jsonl last.jsonl",
+    verify: "holdfast import data last.jsonl --dry-run",
+    restore: ["mkdir data && holdfast mkfs data/volume.hf --size 64M", "holdfast import data last.jsonl"],
+    keepsAll: false,
+    hasOnlyMain: true,
+  },
+};
+
+export function recipeOf(seed: number, dice: Dice): Recipe {
+  const simple = SIMPLE_RECIPES[seed % 20];
+  if (simple !== undefined) return simple;
   if (dice.oneIn(3)) {
     return dice.pick([
       fileRecipe("holdfast backup data last.backup --force"),
@@ -31,6 +61,13 @@ export function anyRecipe(dice: Dice): Recipe {
     ],
     keepsAll: keptCount === 30,
   };
+}
+
+/** Blocks the service's thread. Its other threads may finish their writes, so the copy counts only if the file still equals it. */
+async function snapshotDisk(_: Database, folder: string): Promise<void> {
+  execFileSync("sh", ["-ec", `${COPY}; until cmp -s data/volume.hf last.hf; do ${COPY}; done`], {
+    cwd: folder,
+  });
 }
 
 function fileRecipe(save: Recipe["save"]): Recipe {

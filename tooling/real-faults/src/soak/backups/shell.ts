@@ -23,7 +23,7 @@ const CLOCK = new URL("moved-clock.js", import.meta.url).href;
 /** Stands for the writes of a command that has not run to its end yet. */
 const ASSUMED_WRITES_COUNT = 500;
 
-/** Lines begin with `holdfast`, and their words contain no spaces. */
+/** The words of a line contain no spaces. */
 export class Shell {
   readonly folder: string;
   readonly transcript: string[] = [];
@@ -44,7 +44,7 @@ export class Shell {
   }
 
   async run(line: string): Promise<Outcome> {
-    if (line.includes(" | ")) return this.#noted(line, await this.#runPipeline(line));
+    if (isScript(line)) return this.#noted(line, await this.#runScript(line));
     const before = writesOf(this.#reused);
     const outcome = await this.#reused.ask(
       { words: wordsOf(line), day: today() },
@@ -62,6 +62,8 @@ export class Shell {
 
   /** Kills the command after this share of its usual writes, which depend less on the machine than its time does. It may end sooner. */
   async interrupt(line: string, share: number): Promise<Outcome> {
+    // Only Holdfast promises anything after a kill. The shell truncates the last file before a pipeline starts.
+    if (isScript(line)) return await this.run(line);
     const writesCount = share * (this.#writesCounts.get(line) ?? ASSUMED_WRITES_COUNT);
     const child = this.#start([...this.#program, ...wordsOf(line)]);
     const printed = child.printed();
@@ -83,7 +85,7 @@ export class Shell {
     return start(words, { ...this.#surroundings, stdio: ["ignore", "pipe", "pipe"] });
   }
 
-  async #runPipeline(line: string): Promise<Outcome> {
+  async #runScript(line: string): Promise<Outcome> {
     const script = `program=("$@"); holdfast() { "\${program[@]}" "$@"; }; ${line}`;
     const child = this.#start(["bash", "-o", "pipefail", "-c", script, "bash", ...this.#program]);
     return { text: await child.printed(), code: await child.ended };
@@ -93,6 +95,10 @@ export class Shell {
     this.note(`${line} → ${outcome.code}\n${outcome.text.replaceAll(/^/gm, "    ")}`);
     return outcome;
   }
+}
+
+function isScript(line: string): boolean {
+  return !line.startsWith("holdfast ") || line.includes(" | ");
 }
 
 function wordsOf(line: string): readonly string[] {
