@@ -2,7 +2,12 @@
 import type { DatasetReceiver, DatasetSender, EndpointTraits, VolumeCalls } from "@holdfast/environment";
 
 /** A volume as the source or target of a replication. Closing the endpoint leaves the volume open. */
-export type VolumeEndpoint = DatasetSender & DatasetReceiver & { readonly volume: VolumeCalls };
+export type VolumeEndpoint = DatasetSender &
+  DatasetReceiver & {
+    readonly volume: VolumeCalls;
+    /** Makes the objects that came for a dataset the volume's own, so that no run replaces or deletes them. Only a local endpoint has it. */
+    adoptObjects?(path: string, signal?: AbortSignal): Promise<void>;
+  };
 
 /** Options of an endpoint, including the part of the volume that it exposes. */
 export interface EndpointOptions {

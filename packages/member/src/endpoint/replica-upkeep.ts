@@ -1,6 +1,7 @@
 /* The upkeep of a backup. A client may be confined to `root`, so each call checks by itself that it changes only replicas below it. */
 import type { ObjectVersion, VolumeUpkeepCalls } from "@holdfast/environment";
 import type { DatasetInfo } from "@holdfast/item-store";
+import type { ReceivedMark } from "@holdfast/object-store";
 import { VolumeEndpointError } from "./endpoint-error.ts";
 import { type EndpointParts, tolerating } from "./endpoint-parts.ts";
 import { objectsReceivedFor } from "./object-lists.ts";
@@ -23,16 +24,7 @@ export function replicaUpkeep(parts: EndpointParts, root: string): VolumeUpkeepC
         replicaId(await (await member.dataset(nameOf(path), signal)).info({ signal }));
       const [formers, dataset] = [new Set(await Promise.all(paths.map(idOf))), await idOf(heir)];
       const { objects, next } = await objectsReceivedFor(parts, formers, { position, signal });
-      const stores = await parts.stores(signal);
-      const pass = async ({ store, name, version }: ObjectVersion): Promise<void> => {
-        const head = await stores.get(store)?.head(name, { signal });
-        if (head?.attributes.received === undefined) return;
-        const attributes = { ...head.attributes, received: { ...head.attributes.received, dataset } };
-        await stores
-          .get(store)
-          ?.rename({ formerName: name, name }, { attributes, ifVersion: version, signal });
-      };
-      await Promise.all(objects.map((object) => tolerating(OTHER_OBJECT, pass(object))));
+      await changeMarks(parts, objects, { change: (mark) => ({ ...mark, dataset }), signal });
       return next;
     },
     async renameReplica(path, newPath, signal) {
@@ -44,6 +36,39 @@ export function replicaUpkeep(parts: EndpointParts, root: string): VolumeUpkeepC
       await member.destroyDataset(nameOf(path), { recursive: true, signal });
     },
   };
+}
+
+/** Removes the marks of the objects that came for a dataset. Abandoned parts keep theirs, so that pruning finds them. No client can call this. */
+export async function adoptObjects(
+  parts: EndpointParts,
+  dataset: bigint,
+  signal: AbortSignal | undefined,
+): Promise<void> {
+  let position: string | undefined;
+  do {
+    const { objects, next } = await objectsReceivedFor(parts, new Set([dataset]), { position, signal });
+    const whole = objects.filter(({ offset }) => offset === undefined);
+    await changeMarks(parts, whole, { change: () => undefined, signal });
+    position = next;
+  } while (position !== undefined);
+}
+
+async function changeMarks(
+  parts: EndpointParts,
+  objects: readonly ObjectVersion[],
+  {
+    change,
+    signal,
+  }: { change: (mark: ReceivedMark) => ReceivedMark | undefined; signal: AbortSignal | undefined },
+): Promise<void> {
+  const stores = await parts.stores(signal);
+  const changeOne = async ({ store, name, version }: ObjectVersion): Promise<void> => {
+    const head = await stores.get(store)?.head(name, { signal });
+    if (head?.attributes.received === undefined) return;
+    const attributes = { ...head.attributes, received: change(head.attributes.received) };
+    await stores.get(store)?.rename({ formerName: name, name }, { attributes, ifVersion: version, signal });
+  };
+  await Promise.all(objects.map((object) => tolerating(OTHER_OBJECT, changeOne(object))));
 }
 
 function replicaId({ id, name, isReceiving, isPlaceholder }: DatasetInfo): bigint {

@@ -44,7 +44,7 @@ import { describeStores, takeStore } from "./store-settings.ts";
 import { FRAME_BYTES_MAX, FrameReader } from "./stream-frames.ts";
 import { epochProperties } from "./sent-epoch.ts";
 import type { EndpointMember } from "./endpoint-member.ts";
-import { replicaUpkeep } from "./replica-upkeep.ts";
+import { adoptObjects, replicaUpkeep } from "./replica-upkeep.ts";
 
 // For tools that read or write streams without a volume.
 export { decodeItems, ItemsBegin } from "./item-stream.ts";
@@ -251,6 +251,11 @@ class Endpoint implements VolumeEndpoint {
     } finally {
       frames.close();
     }
+  }
+
+  async adoptObjects(path: string, signal?: AbortSignal): Promise<void> {
+    const { id } = await (await this.#open(path, signal)).info({ signal });
+    await adoptObjects(this.#parts, id, signal);
   }
 
   close(): Promise<void> {

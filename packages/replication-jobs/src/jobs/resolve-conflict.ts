@@ -50,14 +50,14 @@ async function moveMain(volume: Volume, newName: string, signal: AbortSignal): P
   refuseHeld(snapshots);
   const { isReceiving, isReadOnly, user } = await main.info({ signal });
   const endpoint = await volume.endpoint();
+  // A run deletes the objects that came for `main` and that its source lacks.
   if (isReceiving) {
-    // A run deletes the objects that came for `main` and that its source lacks.
     await endpoint.createPlaceholder(newName, signal);
     let next: string | undefined;
     do next = await endpoint.volume.upkeep?.passObjects([MAIN_DATASET_NAME], newName, next, signal);
     while (next !== undefined);
     await main.promote({ signal });
-  }
+  } else await endpoint.adoptObjects?.(MAIN_DATASET_NAME, signal);
   const nowMs = nodeClock.wallMs();
   // The copy keeps this snapshot only if it has room for it.
   const hasRoom = snapshots.length < SNAPSHOTS_MAX;

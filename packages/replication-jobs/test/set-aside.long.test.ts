@@ -1,0 +1,30 @@
+import { objectReference } from "@holdfast/object-store";
+import { expect, test } from "vitest";
+import { setDatasetAside } from "../src/jobs/resolve-conflict.ts";
+import { volumePair } from "./volume-pair.ts";
+
+test("pruning keeps the objects of datasets that were promoted and then set aside", async () => {
+  const { source, target, run } = await volumePair();
+  const files = await source.objects("files");
+  const names = ["main", "users"];
+  await source.createDataset("users");
+  await files.put("unnamed", "pixels");
+  for (const name of names)
+    await (
+      await source.dataset(name)
+    ).put("photo", objectReference("files", await files.put(name, "pixels")));
+  await run();
+  for (const name of names) await (await source.dataset(name)).delete("photo");
+  await run({ keep: "last:1" });
+  for (const name of names) {
+    await (await target.dataset(name)).promote();
+    await setDatasetAside(target, name, new AbortController().signal);
+  }
+  for (const name of [...names, "unnamed"]) await files.delete(name);
+
+  for (const { isGood } of [await run(), await run({ keep: "last:1" })]) expect(isGood).toBe(true);
+
+  const kept = await target.objects("files");
+  for (const name of [...names, "unnamed"])
+    expect(Buffer.from(await kept.read(name)).toString()).toBe("pixels");
+});
