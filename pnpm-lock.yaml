@@ -1930,6 +1930,9 @@ importers:
       '@holdfast/remote':
         specifier: workspace:*
         version: link:../remote
+      '@holdfast/replication':
+        specifier: workspace:*
+        version: link:../replication
       '@holdfast/server':
         specifier: workspace:*
         version: link:../server

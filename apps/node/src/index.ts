@@ -107,6 +107,7 @@ export {
   type DatasetInfo,
   type DatasetInfosOptions,
   type DatasetProperties,
+  type PromoteOptions,
   type DatasetTransaction,
   type DestroyDatasetOptions,
   type DestroySnapshotOptions,
@@ -224,6 +225,7 @@ export {
   verifyBackup,
   Volume,
   volumeOrigin,
+  type VolumeBackupOptions,
 } from "@holdfast/volume-node";
 export type {
   DamageStatus,

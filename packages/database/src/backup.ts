@@ -32,6 +32,8 @@ import type { SharedVolume } from "./shared-volume.ts";
 export interface SaveOptions extends SignalOptions {
   /** If true, an existing file is replaced once the new backup is complete. A file that holds a volume is never replaced. */
   readonly force?: boolean | undefined;
+  /** If true, replicas are saved even if they are not of one moment. */
+  readonly mixed?: boolean | undefined;
   /** Called for each chunk. The total is an estimate, and the count restarts if the backup restarts. */
   readonly onProgress?: ((progress: ObjectProgress) => void) | undefined;
 }
@@ -53,6 +55,7 @@ export interface SavedBackup {
 
 const SAVE_OPTIONS: OptionChecks<SaveOptions> = {
   force: checkBoolean,
+  mixed: checkBoolean,
   onProgress: checkFunction,
   signal: checkSignal,
 };

@@ -15,6 +15,7 @@ export type {
   DatasetInfo,
   DatasetInfosOptions,
   DatasetProperties,
+  PromoteOptions,
   DestroyDatasetOptions,
   RenameDatasetOptions,
   WriteBan,

@@ -70,6 +70,7 @@ export * from "./ports/watch-ports.ts";
 export { parsePosition } from "./watch/position.ts";
 export type * from "./types/watch.ts";
 export * from "./datasets/catalog.ts";
+export { checkPromotion } from "./datasets/check-promotion.ts";
 export * from "./datasets/dataset-arguments.ts";
 export * from "./errors/dataset-errors.ts";
 export { datasetOfItemLock, gateLockOf, itemLockOf } from "./keys/dataset-locks.ts";

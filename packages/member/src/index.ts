@@ -21,6 +21,7 @@ export {
   type DatasetInfo,
   type DatasetInfosOptions,
   type DatasetProperties,
+  type PromoteOptions,
   DatasetReadOnlyError,
   DatasetStateError,
   type DatasetTransaction,

@@ -39,3 +39,4 @@ export type { DamageCalls } from "./resting/damage-at-rest.ts";
 export { damageOfEvicted, type JournalLoss, journalLosses } from "./resting/damaged-journals.ts";
 export { PRESENT } from "./resting/past-at-rest.ts";
 export type { Awaited } from "./status/awaited-server.ts";
+export { BACKUP_OPTIONS } from "./backup/write-backup.ts";

@@ -1,4 +1,5 @@
 /* Restores from a second volume whose runs were interrupted. */
+import { buffer } from "node:stream/consumers";
 import { COPY_MARK, type DatasetState } from "@holdfast/environment/internal";
 import { objectReference } from "@holdfast/object-store";
 import { findFlaw } from "@holdfast/replication/internal";
@@ -7,6 +8,7 @@ import { expect, test } from "vitest";
 import { contentOf, cutting, volumePair, type VolumePair } from "./volume-pair.ts";
 
 const RESTORE = { source: "b.hf", target: "a.hf#back", snapshot: undefined };
+const MIXED = { code: "ERR_HOLDFAST_REPLICATION_MIXED" };
 const long = { tags: "long" };
 
 test("orders come back with their jobs after a cut run that prunes, and backups go on", async () => {
@@ -133,6 +135,45 @@ test("a dataset with as many properties as it may have is still replicated", lon
 
   expect((await run()).isGood).toBe(true);
   expect((await (await target.dataset("mail")).info()).user).toEqual(user);
+});
+
+test.for(["b.hf", "b.hf#shop"])(
+  "a program saves the torn replicas of %s only with an option",
+  long,
+  async (place) => {
+    const { source, target, run } = await volumePair();
+    await source.createDataset("mail");
+    await run({ target: place });
+    await expect(buffer(target.backup())).resolves.not.toHaveLength(0);
+
+    await run({ target: place }, cutting("mail"));
+
+    await expect(buffer(target.backup())).rejects.toMatchObject(MIXED);
+    await expect(buffer(target.backup({ mixed: true }))).resolves.not.toHaveLength(0);
+  },
+);
+
+test(
+  "a program promotes half a restore only by force, and the database beside it is still saved",
+  long,
+  async () => {
+    const { source, run } = await shop();
+    await run(RESTORE, cutting("mail"));
+
+    await expect(buffer(source.backup())).resolves.not.toHaveLength(0);
+    for (const dataset of [await source.dataset("back/main"), await source.dataset("back/mail")]) {
+      await expect(dataset.promote()).rejects.toMatchObject(MIXED);
+      await dataset.promote({ force: true });
+      await dataset.put("night", "2");
+    }
+  },
+);
+
+test("a program does not promote a cut first run to an empty database", long, async () => {
+  const { target, run } = await volumePair();
+  await run({}, cutting("main"));
+
+  await expect((await target.dataset()).promote()).rejects.toMatchObject(MIXED);
 });
 
 /** Two datasets after their first night. */

@@ -18,3 +18,4 @@ export { volumeOrigin } from "./origins/volume-origin.ts";
 export type { RepairOptions, RepairReport } from "./repairing/repair-types.ts";
 export { restoreVolume, type RestoreVolumeOptions, verifyBackup } from "./restore-volume.ts";
 export { Volume } from "./volume.ts";
+export type { VolumeBackupOptions } from "./checked-backup.ts";

@@ -26,7 +26,6 @@ import type {
 } from "@holdfast/lock-client";
 import type { LockList } from "@holdfast/lock-protocol";
 import {
-  type BackupOptions,
   type CloseOptions,
   type EndpointOptions,
   type FenceOptions,
@@ -47,6 +46,7 @@ import {
   type VolumeSpace,
   type VolumeStatfs,
 } from "@holdfast/volume";
+import { checkedBackup, type VolumeBackupOptions } from "./checked-backup.ts";
 import { checkOpenDevice } from "./checking/check-volume.ts";
 import { GROW_OPTIONS, type GrowOptions, type GrowReport } from "./growing/grow-options.ts";
 import { Monitor } from "./monitoring/monitor.ts";
@@ -248,11 +248,14 @@ export class Volume implements AsyncDisposable {
 
   /**
    * Returns a consistent backup of the whole volume as a stream of bytes, which `restoreVolume` reads. Writers are not blocked.
-   * @throws {@link BackupError}
+   * @throws {@link BackupError}, or `ERR_HOLDFAST_REPLICATION_MIXED` if the volume is an incomplete copy of another.
    */
-  backup(options?: BackupOptions | AbortSignal): AsyncGenerator<Uint8Array, void, void> {
+  backup(options?: VolumeBackupOptions | AbortSignal): AsyncGenerator<Uint8Array, void, void> {
     const member: MemberCalls & Partial<Pick<Member, "backup">> = this.#member;
-    return member.backup?.(options) ?? this.#joined().backup(options);
+    return checkedBackup(
+      { member, url: this.#device.url, backup: (own) => member.backup?.(own) ?? this.#joined().backup(own) },
+      options,
+    );
   }
 
   /** The state of this process as a member. */

@@ -436,7 +436,7 @@ describe("item-store", async () => {
     EncodedDataset checkDeletedRange checkItemRange checkLifetime refuseMisnamedLifetime storedValueOf userValueOf writeOptionsOf
     ItemCatalog checkDatasetName datasetOfItemLock deleteRemains gateLockOf isDatasetName itemLockOf writeBanOf
     isShortOfSpace parseJournalHalf replayJournal salvageJournal verifyJournal visitItems writeSegments CacheBudget CachePool PastItems unknownBase
-    begun checkIdCount checkSnapshotDatasets ownOptions ownStrictOptions propertiesOf wantedBase wantedSnapshot
+    begun checkIdCount checkPromotion checkSnapshotDatasets ownOptions ownStrictOptions propertiesOf wantedBase wantedSnapshot
     checkAwaited codecOf countRange datasetBeside deleteRange encodeWith identityOf obstacleOf readingView storeOf writesSettled
     flushedCountAt flushWrites hasValidEnd mayRelax withDurability
     FrameReader callBytes decodeRequest decodeVerdicts encodeAnswer encodeRequest encodeVerdicts verdictsFor writeByLane

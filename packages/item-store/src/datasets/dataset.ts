@@ -7,6 +7,7 @@
  * bytes.
  */
 import type { ByteTypes, ItemCalls } from "../values/item-calls.ts";
+import { checkPromotion } from "./check-promotion.ts";
 import { DatasetKeys } from "../keys/user-key.ts";
 import type { Durability, Operation } from "../types/operation.ts";
 import { putOptionsOf, writeOptionsOf } from "../lifetimes/lifetime-arguments.ts";
@@ -54,6 +55,7 @@ import type {
   DatasetCallOptions,
   DatasetInfo,
   DatasetProperties,
+  PromoteOptions,
 } from "../types/datasets.ts";
 import type { DatasetDirectory, OpenedDataset } from "../ports/directory.ts";
 import { type DatasetExistence, existenceOf } from "../handles/existence.ts";
@@ -149,9 +151,13 @@ export class Dataset implements ItemCalls<ByteTypes> {
     await directory.editor().setProperties(opened, own, signal);
   }
 
-  /** Turns a replica or a placeholder into an ordinary dataset, which accepts writes and no further transfers. Has no effect on other datasets. */
-  async promote(options?: Cancellation): Promise<void> {
-    const { directory, opened, signal } = this.#callWith(options);
+  /**
+   * Turns a replica or a placeholder into an ordinary dataset, which accepts writes and no further transfers. Has no effect on other datasets.
+   *
+   * @throws {@link DatasetStateError} `ERR_HOLDFAST_REPLICATION_MIXED` if its restore is unfinished.
+   */
+  async promote(options?: PromoteOptions | AbortSignal): Promise<void> {
+    const { directory, opened, signal } = this.#callWith(await checkPromotion(this, options));
     await directory.editor().promote(opened, signal);
   }
 

@@ -42,7 +42,8 @@ export class DatasetReadOnlyError extends HoldfastError<
 export type DatasetStateCode =
   | "ERR_HOLDFAST_DATASET_NOT_EMPTY"
   | "ERR_HOLDFAST_DATASET_HELD"
-  | "ERR_HOLDFAST_DATASET_LIMIT";
+  | "ERR_HOLDFAST_DATASET_LIMIT"
+  | "ERR_HOLDFAST_REPLICATION_MIXED";
 
 /** The current state of the dataset does not allow this change or its destruction. Nothing was changed. */
 export class DatasetStateError extends HoldfastError<DatasetStateCode, { readonly dataset: string }> {

@@ -79,3 +79,10 @@ export interface DatasetInfosOptions extends DatasetCallOptions {
   /** Lists only this dataset and its descendants. */
   readonly under?: string | undefined;
 }
+
+/** Options of `promote`. */
+export interface PromoteOptions {
+  /** Also promotes a dataset of an unfinished restore or first copy. */
+  readonly force?: boolean | undefined;
+  readonly signal?: AbortSignal | undefined;
+}

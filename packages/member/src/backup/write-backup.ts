@@ -8,6 +8,7 @@ import {
   HoldfastError,
   type Logger,
   MIB,
+  type OptionChecks,
   optionsOf,
 } from "@holdfast/environment/internal";
 import { GONE } from "../endpoint/endpoint-parts.ts";
@@ -29,6 +30,14 @@ const HEADROOM = 1.25;
 
 /** About what the frames of an object take beside its name and its data. */
 const OBJECT_OVERHEAD_BYTES = 96;
+
+/** The checks of the options of a backup. */
+export const BACKUP_OPTIONS: OptionChecks<BackupOptions> = {
+  onBegin: checkFunction,
+  onProgress: checkFunction,
+  onDamage: checkFunction,
+  signal: checkSignal,
+};
 
 /** What a backup is written from. */
 export interface BackupSource {
@@ -69,17 +78,7 @@ export async function* writeMoment(
   parts: BackupSource,
   options: BackupOptions | AbortSignal | undefined,
 ): AsyncGenerator<Uint8Array, void, void> {
-  const {
-    onBegin,
-    onProgress,
-    onDamage: tellDamage,
-    signal,
-  } = optionsOf<BackupOptions>(options, {
-    onBegin: checkFunction,
-    onProgress: checkFunction,
-    onDamage: checkFunction,
-    signal: checkSignal,
-  });
+  const { onBegin, onProgress, onDamage: tellDamage, signal } = optionsOf(options, BACKUP_OPTIONS);
   const skipped = { count: 0 };
   const onDamage: BackupOptions["onDamage"] =
     tellDamage &&

@@ -77,7 +77,7 @@ async function restoreDataset(
   // A promotion removes the mark of an unfinished run, which a placeholder must keep.
   const user = isPlaceholder ? (await dataset.info({ signal })).user : {};
   // X8: this skips the ids that the original has given since the backup.
-  if (!isReceiving || isPlaceholder) await dataset.promote({ signal });
+  if (!isReceiving || isPlaceholder) await dataset.promote({ force: true, signal });
   if (isReadOnly || isPlaceholder)
     await dataset.setProperties({ isReadOnly, isPlaceholder, user }, { signal });
 }

@@ -148,7 +148,7 @@ export const setProperties: Call<Named & { changes: PropertyChanges }, DatasetIn
   },
 };
 
-/** Makes a replica writable. */
+/** Makes a replica writable. The caller checks first whether it is complete. */
 export const promote: Call<Named, object> = {
   command: 35,
   kind: "write",
@@ -157,7 +157,7 @@ export const promote: Call<Named, object> = {
   reply: Nothing,
   needs: ({ name }) => [toManage("dataset", name)],
   async run({ name, id }, { client }) {
-    await (await client.openings.present(name, id)).promote();
+    await (await client.openings.present(name, id)).promote({ force: true });
     return {};
   },
 };

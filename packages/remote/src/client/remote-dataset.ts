@@ -21,6 +21,7 @@ import {
   type ChangesOptions,
   checkDatasetName,
   checkIdCount,
+  checkPromotion,
   checkSnapshotName,
   checkStep,
   CLONE_OPTIONS,
@@ -43,6 +44,7 @@ import {
   type ItemRangeOptions,
   type OpenedDataset,
   ownOptions,
+  type PromoteOptions,
   propertiesOf,
   type PutOptions,
   putOptionsOf,
@@ -335,8 +337,8 @@ export class RemoteDataset implements ItemCalls<ByteTypes> {
     await this.#ask(setProperties, { ...this.#dataset, changes }, signalOf(options));
   }
 
-  async promote(options?: Cancellation): Promise<void> {
-    await this.#ask(promote, this.#dataset, signalOf(options));
+  async promote(options?: PromoteOptions | AbortSignal): Promise<void> {
+    await this.#ask(promote, this.#dataset, await checkPromotion(this, options));
   }
 
   /** With `pooled`, the ids come from the pool of the member that answers. */

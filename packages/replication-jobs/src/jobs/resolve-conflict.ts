@@ -56,7 +56,7 @@ async function moveMain(volume: Volume, newName: string, signal: AbortSignal): P
     let next: string | undefined;
     do next = await endpoint.volume.upkeep?.passObjects([MAIN_DATASET_NAME], newName, next, signal);
     while (next !== undefined);
-    await main.promote({ signal });
+    await main.promote({ force: true, signal });
   } else await endpoint.adoptObjects?.(MAIN_DATASET_NAME, signal);
   const nowMs = nodeClock.wallMs();
   // The copy keeps this snapshot only if it has room for it.

@@ -115,7 +115,7 @@ export class CopyCalls {
       replica,
       { what: "promoted", host, needs: [], refusals: RACES },
       async (dataset) => {
-        await dataset.promote();
+        await dataset.promote({ force: true });
         this.#unpromoted.delete(replica);
       },
     );

@@ -1,6 +1,6 @@
 /* `holdfast backup`. It joins as a member even if another one runs, so that its snapshots end with its process. */
 import { devicePath } from "@holdfast/block-device/internal";
-import { type DatasetState, invariant, OWNER_MODE } from "@holdfast/environment/internal";
+import { invariant, OWNER_MODE } from "@holdfast/environment/internal";
 import type { BackupInfo, BackupOptions, SkippedDamage } from "@holdfast/member";
 import { FileError, timeText, UsageError } from "@holdfast/text";
 import type { Volume } from "@holdfast/volume-node";
@@ -163,7 +163,6 @@ async function saveFrom(
   const [, transfer] = await useAndLeave(access, isJson, () =>
     withByteProgress("backup", command, (onProgress) => {
       async function* chunks(signal: AbortSignal): AsyncGenerator<Uint8Array> {
-        if (onDamage === undefined) await refuseTorn(volume, command.url, signal);
         if (onDamage === undefined) seen.snapshotsCount = await countSnapshots(volume, signal);
         yield* volume.backup({ signal, onProgress, onDamage, onBegin: (info) => (seen.info = info) });
         seen.isWhole = true;
@@ -179,23 +178,6 @@ async function saveFrom(
     );
   invariant(seen.info !== undefined, "a completed backup has reported its start");
   return [{ ...seen.info, leftSnapshotsCount: seen.snapshotsCount }, transfer];
-}
-
-/** A backup file has no snapshots, so a restore from it could not go back to the moment that all replicas have. */
-async function refuseTorn(volume: Volume, url: string, signal: AbortSignal): Promise<void> {
-  const { isReceiving, isPlaceholder } = await (await volume.dataset(undefined, signal)).info({ signal });
-  if (!isReceiving && !isPlaceholder) return;
-  const { findTear, ReplicationError } = await import("@holdfast/replication/internal");
-  const states: DatasetState[] = [];
-  for await (const state of (await volume.endpoint()).datasets(signal)) states.push(state);
-  const tear = findTear(states, url);
-  if (tear === undefined) return;
-  const finding = `a backup of ${url} would not be of one moment: ${tear.finding}`;
-  const anyway = "To save the volume as it is, add --skip-damage";
-  throw new ReplicationError(
-    "ERR_HOLDFAST_REPLICATION_MIXED",
-    [finding, ...tear.remedies, anyway].join(". "),
-  );
 }
 
 /** Fails before any output if the stream cannot begin. */

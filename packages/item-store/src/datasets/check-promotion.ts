@@ -1,0 +1,22 @@
+/* A promotion removes the mark of an unfinished run, and half a restore would then pass for a whole database. */
+import { checkBoolean, checkSignal, copyMarkOf, optionsOf } from "@holdfast/environment/internal";
+import { DatasetStateError } from "../errors/dataset-errors.ts";
+import type { DatasetInfo, PromoteOptions } from "../types/datasets.ts";
+
+/** Refuses a dataset of an unfinished restore, and the `main` of an unfinished first copy. Resolves with the signal of the options. */
+export async function checkPromotion(
+  dataset: { info(signal?: AbortSignal): Promise<DatasetInfo> },
+  options: PromoteOptions | AbortSignal | undefined,
+): Promise<AbortSignal | undefined> {
+  const { force, signal } = optionsOf<PromoteOptions>(options, { force: checkBoolean, signal: checkSignal });
+  if (force === true) return signal;
+  const { name, user, isReceiving, isPlaceholder } = await dataset.info(signal);
+  const mark = isReceiving || isPlaceholder ? copyMarkOf(user) : undefined;
+  const isFirstCopy = name === "main" && mark?.isUnfinished === true && mark.wholeMs === undefined;
+  if (mark?.restore === undefined && !isFirstCopy) return signal;
+  throw new DatasetStateError(
+    "ERR_HOLDFAST_REPLICATION_MIXED",
+    name,
+    "is part of an unfinished restore or first copy: run that replication again, or pass force: true to promote the dataset as it is",
+  );
+}
