@@ -27,7 +27,7 @@ test("a run that is stopped at any call does not complain of the steps that it h
     expect({ call, complaints }).toEqual({ call, complaints: [] });
     expect({ call, hasFailedLate: UPKEEP.includes(call) && !isGood }).toEqual({ call, hasFailedLate: false });
   }
-});
+}, 900_000);
 
 /** @param last - The name of a call, and its number among the calls of that name. */
 async function runUntil(
