@@ -215,7 +215,14 @@ export const FULL_SIZES: Sizes = {
     durationMs: 4000,
   },
   functions: { shortTurns: 100, longTurns: 500, keysCount: 100_000, settleMs: 5000 },
-  light: { rounds: 3, keysCount: 20_000, fromsMs: [3000, 120_000], durationMs: 8000, hasSqlite: true },
+  light: {
+    rounds: 3,
+    keysCount: 20_000,
+    fromsMs: [3000, 120_000],
+    durationMs: 8000,
+    hasSqlite: true,
+    rare: { fromsMs: [75_000], durationMs: 20_000 },
+  },
   relaxed: { rounds: 3, keysCount: 20_000, fromsMs: [3000, 20_000], durationMs: 8000, hasSqlite: true },
 };
 
@@ -266,6 +273,13 @@ export const QUICK_SIZES: Sizes = {
     durationMs: 1000,
   },
   functions: { ...FULL_SIZES.functions, writes: ["put"] },
-  light: { rounds: 1, keysCount: 20_000, fromsMs: [3000], durationMs: 8000, hasSqlite: true },
+  light: {
+    rounds: 1,
+    keysCount: 20_000,
+    fromsMs: [3000],
+    durationMs: 8000,
+    hasSqlite: true,
+    rare: { fromsMs: [75_000], durationMs: 20_000 },
+  },
   relaxed: { rounds: 1, keysCount: 20_000, fromsMs: [3000], durationMs: 8000, hasSqlite: true },
 };

@@ -85,7 +85,7 @@ const TINY: Sizes = {
     command: inject("command"),
   },
   functions: { shortTurns: 1, longTurns: 5, keysCount: 100, settleMs: 0, writes: ["put", "job"] },
-  light: TINY_SERVICE,
+  light: { ...TINY_SERVICE, rare: { fromsMs: [0], durationMs: 500 } },
   relaxed: TINY_SERVICE,
   // ZFS takes its time here, and its rows come about in the same way.
   replication: { fileSystems: ["btrfs"], datasets: 2, rounds: 1, largeBytes: 4 << 20 },

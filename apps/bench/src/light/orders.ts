@@ -14,8 +14,8 @@ export interface Setting {
   readonly keysCount: number;
   /** Writes do not wait for the disk. */
   readonly isRelaxed: boolean;
-  /** "single puts" are made one after the other, without a pause. */
-  readonly calls: "light" | "single puts";
+  /** "single puts" are made one after the other, without a pause. "rare" calls write items that expire, if the store has them. */
+  readonly calls: "light" | "rare" | "single puts";
 }
 
 /**
@@ -28,6 +28,8 @@ export interface Look {
   readonly elapsedMs: number;
   /** Of all threads. */
   readonly processorUs: number;
+  /** Voluntary context switches of all threads. */
+  readonly wakesCount: number;
   readonly residentBytes: number;
   readonly gets: Durations;
   readonly puts: Durations;

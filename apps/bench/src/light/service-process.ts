@@ -12,6 +12,9 @@ import { openStore, sessionOf } from "./stores.ts";
 const CALLS_PER_SECOND = 200;
 const PUT_SHARE = 0.1;
 
+/** Rare calls are evenly spaced, so that each short period has the same number of gets and puts. */
+const RARE_PAUSE_MS = 200;
+
 /** A synchronous store would never let an order in. */
 const PUTS_PER_TURN = 16;
 
@@ -36,6 +39,7 @@ async function obey(order: Order): Promise<Look | void> {
   if (order === "look") return await look();
   if (order === "load") return await load();
   if (setting.calls === "light") callFrom(performance.now());
+  else if (setting.calls === "rare") callRarely();
   else void putWithoutPause();
 }
 
@@ -53,6 +57,16 @@ function callFrom(dueMs: number): void {
   for (; nextMs <= performance.now(); nextMs -= (1000 / CALLS_PER_SECOND) * Math.log(1 - Math.random()))
     void call(Math.random() < PUT_SHARE);
   timer = setTimeout(callFrom, Math.ceil(nextMs - performance.now()), nextMs);
+}
+
+function callRarely(): void {
+  // Processes that called in step would share the wakes of their server.
+  let count = Math.floor(Math.random() / PUT_SHARE);
+  const next = (): void => {
+    count += 1;
+    void call(count % (1 / PUT_SHARE) === 0);
+  };
+  timer = setTimeout(() => (timer = setInterval(next, RARE_PAUSE_MS)), Math.random() * RARE_PAUSE_MS);
 }
 
 async function putWithoutPause(): Promise<void> {
@@ -76,16 +90,24 @@ async function look(): Promise<Look> {
   return {
     elapsedMs: since.atMs - before.atMs,
     processorUs: since.processorUs - before.processorUs,
+    wakesCount: since.wakesCount - before.wakesCount,
     residentBytes: process.memoryUsage.rss(),
     gets: before.gets.durations(),
     puts: before.puts.durations(),
   };
 }
 
-function newPeriod(): { atMs: number; processorUs: number; gets: Histogram; puts: Histogram } {
+function newPeriod(): {
+  atMs: number;
+  processorUs: number;
+  wakesCount: number;
+  gets: Histogram;
+  puts: Histogram;
+} {
   return {
     atMs: performance.now(),
     processorUs: processorUs(),
+    wakesCount: process.resourceUsage().voluntaryContextSwitches,
     gets: new Histogram(),
     puts: new Histogram(),
   };

@@ -20,6 +20,8 @@ export interface JsonStore {
   close(): unknown;
 }
 
+const SESSION_MS = 3_600_000;
+
 /** A new value for a key. */
 export function sessionOf(key: string): Session {
   return { key, seenAtMs: Date.now(), roles: ["reader", "writer"], note: "n".repeat(100) };
@@ -36,10 +38,16 @@ export function openStore(setting: Setting): Promise<JsonStore> {
   return openers[setting.store](setting);
 }
 
-async function openHoldfast({ module, location, isRelaxed }: Setting): Promise<JsonStore> {
+async function openHoldfast({ module, location, isRelaxed, calls }: Setting): Promise<JsonStore> {
   // The suite has chosen the module for the store.
   const { open } = (await import(pathToFileURL(module).href)) as typeof Holdfast;
-  return await open<Session>(location, isRelaxed ? { durability: "relaxed" } : {});
+  const db = await open<Session>(location, isRelaxed ? { durability: "relaxed" } : {});
+  if (calls !== "rare") return db;
+  return {
+    get: (key) => db.get(key),
+    put: (key, session) => db.put(key, session, { expiresMs: SESSION_MS }),
+    close: () => db.close(),
+  };
 }
 
 async function openSqlite({ module, location, isRelaxed }: Setting): Promise<JsonStore> {
@@ -56,7 +64,7 @@ async function openSqlite({ module, location, isRelaxed }: Setting): Promise<Jso
   };
 }
 
-async function openRedis({ location }: Setting): Promise<JsonStore> {
+async function openRedis({ location, calls }: Setting): Promise<JsonStore> {
   const { Redis } = await import("ioredis");
   const redis = new Redis({ path: location, lazyConnect: true, retryStrategy: null });
   await redis.connect();
@@ -65,7 +73,10 @@ async function openRedis({ location }: Setting): Promise<JsonStore> {
       const text = await redis.get(key);
       return text === null ? undefined : parsed(text);
     },
-    put: (key, session) => redis.set(key, JSON.stringify(session)),
+    put: (key, session) =>
+      calls === "rare"
+        ? redis.set(key, JSON.stringify(session), "PX", SESSION_MS)
+        : redis.set(key, JSON.stringify(session)),
     close: () => redis.quit(),
   };
 }
