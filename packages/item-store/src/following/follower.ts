@@ -3,6 +3,8 @@
  *
  * Following costs a flush at its start, and then the work of applying each write. So a member follows only while it reads enough. Nothing
  * here concerns safety but {@link Follower.stop} and the order of the steps in {@link Follower.moment}.
+ *
+ * Reads do all the upkeep. The only timer is the deadline of an idle follower, which they keep moving.
  */
 import { type Cancel, cancellable, copyBytes, HoldfastError } from "@holdfast/environment/internal";
 import type { Key, KeyRange } from "@holdfast/wire-format";
@@ -21,11 +23,14 @@ import type { FollowPorts } from "../ports/follow-ports.ts";
 const SHIPPED_READS_MIN = 8;
 const WINDOW_MS = 1000;
 
-/** A follower reads its file this often, and tells the server what it has read. */
-const TICK_MS = 250;
+/** A read reviews the following if the last review is so old. */
+const REVIEW_MS = 250;
 
-/** It stops after so many ticks without a read. */
-const IDLE_TICKS_MAX = 40;
+/** A follower tells the server of its reads once in so many writes. The server's range policy waits for twice as many. */
+const REPORT_ITEMS = 16;
+
+/** It stops after so long without a review. */
+const IDLE_MS = 10_000;
 
 /** Applying so many writes costs about as much as one shipped read. */
 const ITEMS_PER_READ_MAX = 100;
@@ -33,7 +38,7 @@ const ITEMS_PER_READ_MAX = 100;
 /** It stops when it has applied so many writes that no read has paid for. */
 const UNPAID_ITEMS_MAX = 50_000;
 
-/** Of many reads in a tick, the server hears of the first ones and of a sample. */
+/** Of many reads between two reviews, the server hears of the first ones and of a sample. */
 const NOTED_READS = 16;
 
 /** What a follower works with. */
@@ -44,12 +49,19 @@ export interface FollowerSources {
   readonly budget: Pick<CacheBudget, "lend" | "takeBack">;
 }
 
-/** What has happened since the last tick. */
-interface Tick {
-  readonly position: number;
-  readonly itemCount: number;
+/** The reads of one feed. */
+interface Use {
+  /** The count since the last review. */
   readCount: number;
+  reviewDueMs: number;
+  /** The items of the feed at the last review, and at the last report. */
+  reviewedItems: number;
+  reportedItems: number;
+  unpaidItems: number;
+  /** The keys since the last report. */
   readonly read: Map<CachedRange, KeyRange>;
+  /** The ranges of all reports. */
+  readonly reported: WeakSet<CachedRange>;
 }
 
 /** The follower of one store. */
@@ -60,10 +72,8 @@ export class Follower {
   #stopCount = 0;
   #asking: Promise<void> | undefined;
   #shipped = { sinceMs: -Infinity, count: 0, ranges: new Set<CachedRange>() };
-  #tick: Tick = { position: 0, itemCount: 0, readCount: 0, read: new Map() };
-  #cancelTick: Cancel | undefined;
-  #idleTicks = 0;
-  #unpaidItems = 0;
+  #use: Use = noUse();
+  #cancelIdleEnd: Cancel | undefined;
   #isClosed = false;
 
   constructor(sources: FollowerSources) {
@@ -117,6 +127,8 @@ export class Follower {
 
   /** The server has read for this member in the served ranges that begin with these keys. */
   shipped(served: readonly Key[]): void {
+    // The range may have begun since the last look.
+    this.#following?.readFile();
     const lacking = this.#lacking(served);
     if (lacking.length === 0) return;
     const nowMs = this.#sources.ports.clock.now();
@@ -172,13 +184,18 @@ export class Follower {
 
   /** True if this read should be noted. */
   #countRead(): boolean {
-    const count = (this.#tick.readCount += 1);
+    const count = (this.#use.readCount += 1);
     return count <= NOTED_READS || count % NOTED_READS === 0;
   }
 
   #note(range: CachedRange, keys: KeyRange): void {
-    const { read } = this.#tick;
+    const { read, reviewDueMs } = this.#use;
     if (read.size < ASKED_RANGES_MAX) read.set(range, hullOf(read.get(range) ?? keys, keys));
+    const following = this.#following;
+    if (following === undefined || this.#sources.ports.clock.now() < reviewDueMs) return;
+    this.#use.reviewDueMs = Infinity;
+    // A review may end the following, which the present read still uses.
+    void Promise.resolve().then(() => this.#review(following));
   }
 
   /** It never rejects: without a feed, reads are shipped. */
@@ -212,30 +229,37 @@ export class Follower {
       this.#leave(link, error === undefined ? "over" : "failed", error);
     const following = new Following(start, { ports, link, ranges, segments, cache: budget.lend(), onEnd });
     this.#following = following;
-    this.#idleTicks = 0;
-    this.#unpaidItems = 0;
-    this.#tickLater(link, following);
+    this.#use = noUse();
+    this.#review(following);
     link.log.debug({ event: "follow.began", feed: start.feed }, "this member follows its server");
     return following;
   }
 
-  #tickLater(link: FollowPorts, following: Following): void {
-    const { clock } = this.#sources.ports;
-    const { position, overlay } = following;
-    this.#tick = { position, itemCount: overlay.itemCount, readCount: 0, read: new Map() };
-    this.#cancelTick = clock.at(clock.now() + TICK_MS * this.#slowdown, () => {
-      const tick = this.#tick;
-      following.readFile();
-      const paidItems = ITEMS_PER_READ_MAX * tick.readCount;
-      this.#unpaidItems = Math.max(0, this.#unpaidItems + overlay.itemCount - tick.itemCount - paidItems);
-      this.#idleTicks = tick.readCount === 0 ? this.#idleTicks + 1 : 0;
-      if (this.#idleTicks >= IDLE_TICKS_MAX || this.#unpaidItems > UNPAID_ITEMS_MAX)
-        return this.#leave(link, "few-reads");
-      // Readers matter to the server's advice only beside writes.
-      if (tick.read.size > 0 && following.position > tick.position && this.#asking === undefined)
-        void this.#ask([], [...tick.read.values()]);
-      this.#tickLater(link, following);
-    });
+  #review(following: Following): void {
+    const { clock, following: link } = this.#sources.ports;
+    if (following !== this.#following || link === undefined) return;
+    const [use, { itemCount }, nowMs] = [this.#use, following.overlay, clock.now()];
+    const leave = (): void => this.#leave(link, "few-reads");
+    const paidItems = ITEMS_PER_READ_MAX * use.readCount;
+    use.unpaidItems = Math.max(0, use.unpaidItems + itemCount - use.reviewedItems - paidItems);
+    if (use.unpaidItems > UNPAID_ITEMS_MAX) return leave();
+    use.readCount = 0;
+    use.reviewedItems = itemCount;
+    use.reviewDueMs = nowMs + REVIEW_MS * this.#slowdown;
+    this.#cancelIdleEnd?.();
+    this.#cancelIdleEnd = clock.at(nowMs + IDLE_MS * this.#slowdown, leave);
+    this.#report(itemCount);
+  }
+
+  /** Readers matter to the server's advice only beside writes. The first report of a range makes the server wait for further ones. */
+  #report(itemCount: number): void {
+    const { read, reported, reportedItems } = this.#use;
+    const itemsMin = [...read.keys()].every((range) => reported.has(range)) ? REPORT_ITEMS : 1;
+    if (read.size === 0 || itemCount - reportedItems < itemsMin || this.#asking !== undefined) return;
+    void this.#ask([], [...read.values()]);
+    for (const range of read.keys()) reported.add(range);
+    read.clear();
+    this.#use.reportedItems = itemCount;
   }
 
   #leave(link: FollowPorts, reason: "over" | "failed" | "few-reads", error?: unknown): void {
@@ -251,7 +275,12 @@ export class Follower {
     if (this.#following === undefined) return;
     this.#following.close();
     this.#following = undefined;
-    this.#cancelTick?.();
+    this.#cancelIdleEnd?.();
     this.#sources.budget.takeBack();
   }
+}
+
+function noUse(): Use {
+  const counts = { readCount: 0, reviewedItems: 0, reportedItems: 0, unpaidItems: 0 };
+  return { ...counts, reviewDueMs: Infinity, read: new Map(), reported: new WeakSet() };
 }

@@ -188,7 +188,7 @@ export class Advice {
   followed(rid: bigint, read: readonly KeyRange[]): void {
     const now = this.#context.clock.now();
     for (const keys of read)
-      this.#policy.used(rid, { range: this.#ranges.of(keys.start).range, keys, isWrite: false }, now);
+      this.#policy.followed(rid, { range: this.#ranges.of(keys.start).range, keys, isWrite: false }, now);
   }
 
   /** The server executes a procedure in any case. Its range is served so that transactions there do not take the lock away. */

@@ -16,6 +16,9 @@ const PATIENCE_MS_MIN = 1000;
 /** With fewer writes than these, a writer may be alone by chance. */
 const LONE_WRITES_MIN = 8;
 
+/** Followers report once in 16 writes, so fewer operations than these do not show who reads their ranges. */
+const FOLLOWED_OPERATIONS_MIN = 32;
+
 /** How long members must keep to separate keys before a range is split. */
 const APART_MS_MIN = 500;
 
@@ -59,6 +62,8 @@ export type RangeChange =
   | { readonly state: "delegated"; readonly reason: "one-writer" | "silence" };
 
 interface History {
+  /** The operations that a decision needs. */
+  evidenceCount: number;
   patienceMs: number;
   delegatedMs: number;
   apartMs: number;
@@ -178,9 +183,17 @@ export class RangePolicy {
       return isInside ? undefined : this.serve(use.range, "crossed", now);
     }
     if (serving.alone?.rid !== rid) serving.alone = undefined;
-    if (use.isWrite && isLoneWrite(serving, { rid, countMin: LONE_WRITES_MIN * this.#slowdown() }, now))
+    const { evidenceCount } = serving.history;
+    if (use.isWrite && isLoneWrite(serving, { rid, countMin: evidenceCount * this.#slowdown() }, now))
       this.#delegate(serving, "one-writer", now);
     else this.#splitIfApart(serving, { rid, keys: use.keys }, now);
+  }
+
+  /** A follower has reported its reads. */
+  followed(rid: bigint, use: RangeUse, now: number): void {
+    const serving = this.find(use.range, now);
+    if (serving !== undefined) serving.history.evidenceCount = FOLLOWED_OPERATIONS_MIN;
+    this.used(rid, use, now);
   }
 
   #splitIfApart(
@@ -190,7 +203,8 @@ export class RangePolicy {
   ): void {
     const { spans, history, range } = serving;
     spans.add(rid, keys);
-    if (now - spans.sinceMs < history.apartMs * this.#slowdown() || !spans.isConclusive) return;
+    if (now - spans.sinceMs < history.apartMs * this.#slowdown()) return;
+    if (!spans.isConclusive(history.evidenceCount)) return;
     this.#splitCount += 1n;
     serving.parts = spans.divide(range, writeSeqOf(this.#term, this.#splitCount));
     serving.spans = new UsedKeyBounds(now);
@@ -208,6 +222,7 @@ export class RangePolicy {
   #historyOf({ id }: LockRange): History {
     if (this.#histories.size >= HISTORIES_MAX) this.#histories.clear();
     const history = this.#histories.get(id) ?? {
+      evidenceCount: LONE_WRITES_MIN,
       patienceMs: 0,
       delegatedMs: -Infinity,
       apartMs: 0,

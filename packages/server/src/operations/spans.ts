@@ -21,9 +21,10 @@ export class UsedKeyBounds {
     this.sinceMs = sinceMs;
   }
 
-  /** True once there is enough to judge by. */
-  get isConclusive(): boolean {
-    return this.#operationCount >= OPERATIONS_PER_PART_MIN * Math.min(this.#spans.size, PARTS_MAX);
+  /** True once there is enough to judge by, and at least so many operations. */
+  isConclusive(countMin: number): boolean {
+    const partsCount = Math.min(this.#spans.size, PARTS_MAX);
+    return this.#operationCount >= Math.max(countMin, OPERATIONS_PER_PART_MIN * partsCount);
   }
 
   /** Counts one operation. */
