@@ -71,18 +71,19 @@ export class NamedFile {
     const now = monotonicMs();
     // A path with a symbolic link in it is never the file's own, and is followed each time: the link may lead elsewhere.
     const isInPlace = isLocal && now - this.#followedMs < OWN_PATH_MS && ownPathOf(descriptor) === this.#path;
-    return isInPlace ? DONE : this.#follow(now);
+    if (isInPlace) return DONE;
+    // A rare read counts only if its check needs no wait.
+    const found = isLocal ? factsNow(this.#path) : undefined;
+    if (found === undefined || !isSameFile(found, this.#opened) || found.size < this.#sizeBytes)
+      return this.#follow(found);
+    this.#followedMs = now;
+    return DONE;
   }
 
-  async #follow(now: number): Promise<void> {
-    const { isLocal } = this.#options;
+  async #follow(foundLocally: BigIntStats | undefined): Promise<void> {
     if (this.#nfsFolder !== undefined) await refreshNames(this.#nfsFolder);
-    const found = isLocal ? factsNow(this.#path) : await factsAt(this.#path);
-    if (found !== undefined && isSameFile(found, this.#opened)) {
-      this.#checkSize(found);
-      this.#followedMs = now;
-      return;
-    }
+    const found = this.#options.isLocal ? foundLocally : await factsAt(this.#path);
+    if (found !== undefined && isSameFile(found, this.#opened)) return this.#checkSize(found);
     const facts = await this.#factsUnlessStale();
     const nlink = facts?.nlink ?? 0n;
     if (nlink > 0n && this.#nfsFolder !== undefined && (found !== undefined || (await isMissing(this.#path))))

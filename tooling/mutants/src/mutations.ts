@@ -29,6 +29,7 @@ import { SERVED_MUTATIONS } from "./served-mutations.ts";
 import { SNAPSHOT_MUTATIONS } from "./snapshot-mutations.ts";
 import { LIFETIME_MUTATIONS } from "./lifetime-mutations.ts";
 import { NAMED_LOCK_MUTATIONS } from "./named-lock-mutations.ts";
+import { READ_CHECK_MUTATIONS } from "./read-check-mutations.ts";
 import { TIME_MUTATIONS } from "./time-mutations.ts";
 import { QUEUE_MUTATIONS } from "./queue-mutations.ts";
 import { WATCH_MUTATIONS } from "./watch-mutations.ts";
@@ -342,6 +343,7 @@ export const MUTATIONS: readonly Mutation[] = [
       },
     ],
   },
+  ...READ_CHECK_MUTATIONS,
   ...TIME_MUTATIONS,
   ...COURTESY_MUTATIONS,
   ...LIFETIME_MUTATIONS,

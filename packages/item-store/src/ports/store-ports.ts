@@ -85,7 +85,7 @@ export interface StoreExtent extends BlockExtent {}
 
 /** The time during which this member may trust its cached locks. The store checks the lease after it has fetched the data. */
 export interface StoreLease {
-  /** True while no server can have given this member's locks to others. */
+  /** True while no server can have given this member's locks to others. Asking may cost a look at the volume. */
   readonly isValid: boolean;
   /** Resolves when the lease is valid. Rejects if the lease can never become valid again. */
   valid(signal?: AbortSignal): Promise<void>;

@@ -1,5 +1,5 @@
 /*
- * The check after every journal write (W1 in ARCHITECTURE.md): announce, then read.
+ * The check after every journal write (W1 in ARCHITECTURE.md): announce, then read. A read without a lease passes it too (W27).
  *
  * The member reads the device once its write is visible to others. The read must show the term in which the member was counted in, no
  * announcement of a later term, and no eviction of the member. Any later replay of the journal then sees the write.

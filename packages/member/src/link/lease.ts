@@ -13,6 +13,8 @@
  * The short lease is renewed only while it is used, and for one normal lease after that. So it is still valid at the end of a slow
  * read, and an idle server does not read the device to renew it. A member that rests or stands by does the same with the normal lease, later.
  *
+ * W27: in the page cache, a read without a lease checks the volume (read-check.ts). The lease is then renewed only for frequent reads.
+ *
  * G6: a member with a deputy has the short lease too, from before a server is told of the deputy until a server has recorded that there is none.
  *
  * Slow renewals stretch both lengths (G5). A stretch counts once a server has recorded it, and ends before a server is told so. At every
@@ -27,6 +29,7 @@ import {
   onAbort,
 } from "@holdfast/environment/internal";
 import type { Stretcher } from "@holdfast/quorum/internal";
+import { ReadCheck, type VolumeCheck } from "./read-check.ts";
 
 /** Renewals requested within one lease, so that one late or lost renewal does no harm. */
 const RENEWALS_PER_LEASE = 4;
@@ -48,6 +51,8 @@ export interface LeaseOptions {
   readonly ownLeaseMs: number;
   /** True: the normal lease too is renewed only while it is used. */
   readonly rests?: boolean;
+  /** Lets the rare reads of a member that rests do without a lease. */
+  readonly volumeCheck?: VolumeCheck | undefined;
   /** Requests a renewal. `answered` is called once with the server's answer, however late. */
   readonly ask: (answered: (isGranted: boolean) => void) => void;
   /**
@@ -68,6 +73,7 @@ export class Lease {
   /** True while the member stands by. It then renews like one that rests. */
   isStandingBy = false;
   readonly #options: LeaseOptions;
+  readonly #check: ReadCheck | undefined;
   #untilMs: number = Number.NEGATIVE_INFINITY;
   /** The latest term that this member won, and the latest term whose server counted it in. */
   #wonTerm = 0n;
@@ -82,7 +88,7 @@ export class Lease {
   readonly #appointments: Deferred<boolean>[] = [];
   /** When the lease was last checked. */
   #usedMs: number = Number.NEGATIVE_INFINITY;
-  /** True while renewals are suspended for lack of use. The next check resumes them. */
+  /** True while renewals are suspended for lack of use. The next read that needs the lease resumes them. */
   #isSuspended = false;
   #unusedRenewalsCount = 0;
   #failure: { readonly error: Error } | undefined;
@@ -90,6 +96,7 @@ export class Lease {
 
   constructor(options: LeaseOptions) {
     this.#options = options;
+    this.#check = options.volumeCheck && new ReadCheck(options.volumeCheck, () => this.#afterCheck());
     this.#deputy = options.deputy;
     this.#mayHaveDeputy = options.deputy !== undefined;
   }
@@ -114,9 +121,11 @@ export class Lease {
   get isValid(): boolean {
     const now = this.time();
     this.#usedMs = now;
+    this.#check?.count(now);
+    const isValid = this.#isRunningAt(now) || this.#passesCheck(now);
     // A caller that polls instead of waiting finds the lease renewed at a later check.
-    if (this.#isSuspended) this.#renew();
-    return this.#isRunningAt(now);
+    if (this.#isSuspended && this.#isNeededAt(now)) this.#renew();
+    return isValid;
   }
 
   /** Shortens the lease when this member has won a term: later servers assume the short lease. */
@@ -180,8 +189,30 @@ export class Lease {
     this.#renewLater();
   }
 
+  #passesCheck(now: number): boolean {
+    return this.#failure === undefined && this.#countedTerm > 0n && this.#check?.passes(now) === true;
+  }
+
+  /** Waiters get one more check, and then wait for a lease. */
+  #afterCheck(): void {
+    if (this.#waiters.size === 0) return;
+    if (this.#check?.keepsWaiting === false && this.#passesCheck(this.time())) this.#wakeSome();
+    if (this.#waiters.size > 0) this.#renew();
+  }
+
+  #isNeededAt(now: number): boolean {
+    const { leaseMs, stretchMsMin } = this.#options;
+    // Only renewals begin and end a stretch.
+    if (this.#check?.isCheap === true && this.#stretchMs === 0 && (stretchMsMin?.() ?? 0) === 0)
+      return now - this.#check.leaseWantedMs <= leaseMs;
+    return now - this.#usedMs <= (this.#isShort ? leaseMs : UNUSED_MS_MAX);
+  }
+
   #wake(): void {
-    if (!this.#isRunningAt(this.time())) return;
+    if (this.#isRunningAt(this.time())) this.#wakeSome();
+  }
+
+  #wakeSome(): void {
     let wokenCount = 0;
     for (const waiter of this.#waiters) {
       if (wokenCount === WOKEN_MAX) return void this.#options.clock.yield().then(() => this.#wake());
@@ -210,12 +241,12 @@ export class Lease {
   }
 
   #renewLater(): void {
-    const { clock, leaseMs, rests = false } = this.#options;
+    const { clock, rests = false } = this.#options;
     if (this.#isAsking) return;
     this.#cancelTimer();
     if (this.#appointments.length > 0) return this.#renew();
     this.#cancelTimer = clock.at(clock.now() + this.#lengthMs / RENEWALS_PER_LEASE, () => {
-      const isUnused = this.time() - this.#usedMs > (this.#isShort ? leaseMs : UNUSED_MS_MAX);
+      const isUnused = !this.#isNeededAt(this.time());
       this.#unusedRenewalsCount = isUnused ? this.#unusedRenewalsCount + 1 : 0;
       // Only renewals show that a stretch can end. But those of many idle volumes would keep each other slow.
       const isSettled = this.#stretchMs === 0 || (rests && this.#unusedRenewalsCount > UNUSED_RENEWALS_MAX);

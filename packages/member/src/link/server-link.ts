@@ -52,6 +52,7 @@ import {
 } from "@holdfast/volume/internal";
 import type { LockClientDriver } from "./locking.ts";
 import { Lease } from "./lease.ts";
+import type { VolumeCheck } from "./read-check.ts";
 import { RECORDING_COMMANDS, type WithRoom } from "./with-room.ts";
 
 /** The settings and callbacks of a {@link ServerLink}. */
@@ -102,6 +103,8 @@ export interface ServerLinkOptions {
     | undefined;
   /** Runs before each renewal of the lease. It reports its own failures. */
   readonly beforeRenewal?: (() => Promise<void>) | undefined;
+  /** See `LeaseOptions.volumeCheck`. */
+  readonly volumeCheck?: VolumeCheck | undefined;
   /** Handles requests from the server. */
   readonly handle: RequestHandler;
   /** A frame came from the server of this term. */
@@ -157,6 +160,7 @@ export class ServerLink {
       leaseMs: options.timing.leaseMs,
       ownLeaseMs: options.timing.ownLeaseMs,
       rests: options.rests ?? false,
+      volumeCheck: options.volumeCheck,
       ask: (answered) => {
         const renew = (): void => this.#renew(EMPTY_BODY, answered);
         const ready = options.beforeRenewal?.() ?? DONE;

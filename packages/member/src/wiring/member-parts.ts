@@ -433,6 +433,10 @@ export class MemberParts {
         beforeJoin: rescueOf(options) && ((ask) => rescue(options, this.growth, ask)),
         // Cached reads never touch the file, so nothing else would tell them that it was deleted or replaced.
         beforeRenewal: device.isLocal ? () => this.ownDevice.checkName?.() ?? DONE : undefined,
+        volumeCheck:
+          options.rests === true && device.isLocal
+            ? { isCheap: () => device.isCached === true, run: this.storePorts.makeCheck() }
+            : undefined,
         findServer: (term) => search.findServer(term),
         isForgotten: (term) => isForgotten({ device, clock, region, rid }, term),
         findBeacon: (id) => findBeacon(region, device, id),

@@ -70,7 +70,6 @@ export class MemberStorePorts {
   /** True if this member was evicted, and its last writes may wait for the next one. */
   awaitsReceipt = false;
   #lastSegmentId = 0n;
-  #checking: CommitCheckOptions | undefined;
   #journal: MemberJournal | undefined;
   readonly #parts: StoreNeeds;
 
@@ -125,7 +124,7 @@ export class MemberStorePorts {
         refreshManifest: () => manifest.refresh(),
         reportDamage: (segment) => parts.damage.report(segment),
         spareBlocks: (extents) => parts.spared.replace(extents),
-        checkCommitted: this.#checkCommitted.bind(this),
+        checkCommitted: this.makeCheck(),
         claimReceipt: receipts && ((failure, slots) => this.#claimReceipt(receipts, failure, slots)),
         moveJournal: (half, lengthBlocks) => journal.move(half, lengthBlocks),
         moveJournalTo: (half, run) => journal.moveTo(half, run),
@@ -143,6 +142,21 @@ export class MemberStorePorts {
           link.close(cause instanceof JournalLostError ? cause : new FlushFailedError(rid, { cause })),
       },
     );
+  }
+
+  /** The check of W1. Reads and writes each have their own: a reading that another has overtaken would look like a rollback. */
+  makeCheck(): () => Promise<void> {
+    let checking: CommitCheckOptions | undefined;
+    return () => {
+      const { link, termStatus, reign, ownDevice } = this.#parts;
+      checking ??= {
+        link,
+        newestSeen: new NewestSeen(),
+        readTermStatus: (term) => termStatus.read(term, reign?.settledSeq(term)),
+      };
+      // No call may succeed on a file that was removed or replaced.
+      return both(checkCommitted(checking), ownDevice.checkName?.() ?? DONE);
+    };
   }
 
   /** Returns the blocks of the journal and the pool that the store does not need. */
@@ -191,19 +205,6 @@ export class MemberStorePorts {
     const { options, reign, geometry } = this.#parts;
     const isAllowed = options.grower !== undefined && reign?.isServing === true;
     return isAllowed ? sparseHalfBlocksFor(geometry.layout.dataCount) : 0;
-  }
-
-  #checkCommitted(): Promise<void> {
-    const { link, termStatus, reign, ownDevice } = this.#parts;
-    const committed = checkCommitted(
-      (this.#checking ??= {
-        link,
-        newestSeen: new NewestSeen(),
-        readTermStatus: (term) => termStatus.read(term, reign?.settledSeq(term)),
-      }),
-    );
-    // Writes to a file that was removed or replaced must not be acknowledged.
-    return both(committed, ownDevice.checkName?.() ?? DONE);
   }
 
   async #recordSegments(segments: readonly SegmentRef[], journalEpoch: bigint): Promise<void> {

@@ -1,7 +1,13 @@
 /*
  * Whole members of one volume in one process: a device and a network in memory, and a clock that the test moves.
  */
-import { type Cryptography, MIB, type Transport, utf8 } from "@holdfast/environment/internal";
+import {
+  type BlockDevice,
+  type Cryptography,
+  MIB,
+  type Transport,
+  utf8,
+} from "@holdfast/environment/internal";
 import { DeviceImage, ManualClock, MemoryNetwork, SeededRandom, MemoryDevice } from "@holdfast/memory-ports";
 import { createHash, createHmac } from "node:crypto";
 import { formatVolume } from "@holdfast/volume/internal";
@@ -22,6 +28,8 @@ export type TestOptions = Partial<Omit<OpenMemberOptions, "listenAddress">> & {
   readonly listenAddress?: string | undefined;
   /** Its event loop, if it is to be blocked. */
   readonly loop?: EventLoop;
+  /** Wraps the device of its process, each request of which takes a turn. */
+  readonly wrapDevice?: (device: BlockDevice) => BlockDevice;
   /** The network as its host sees it. */
   readonly network?: Transport;
 };
@@ -94,6 +102,7 @@ export class MemberWorld {
       device,
       listenAddress,
       loop,
+      wrapDevice,
       network = this.network,
       ...others
     } = {
@@ -104,7 +113,7 @@ export class MemberWorld {
     const ports = { device, clock, transport: network };
     const host = new Host(loop?.gate(ports) ?? ports);
     const opening = openMember({
-      device: host.device,
+      device: wrapDevice?.(host.device) ?? host.device,
       clock: host.clock,
       transport: host.transport,
       log: host.log,
