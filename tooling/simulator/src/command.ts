@@ -6,7 +6,8 @@ import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { mutationOf } from "@holdfast/mutants";
-import { countCoverage, missingPoints } from "./coverage/points.ts";
+import { countCoverage, type CoverageCount, missingPoints } from "./coverage/points.ts";
+import { REST_POINTS } from "./coverage/rest-points.ts";
 import { formatHistory } from "./judge/history-text.ts";
 import { loadSimulator } from "./load-simulator.ts";
 import { formatPlan, parsePlan } from "./plan/plan-text.ts";
@@ -99,7 +100,7 @@ async function run(
 /** Runs the kept plans; the first that fails ends the command. They are of use to whoever runs many seeds as they come. */
 async function runKeptPlans(output: Output, parsed: SimulateArguments): Promise<number> {
   const { seedCount, brokenRules, faults, plan: only, keptPlansPath = PLANS_FOLDER } = parsed;
-  if (parsed.remoteCount > 0 || parsed.cache !== undefined || parsed.hasLane) return 0;
+  if (parsed.remoteCount > 0 || parsed.cache !== undefined || parsed.hasLane || parsed.isForRest) return 0;
   if (seedCount === 1 || brokenRules.size > 0 || faults !== undefined || only !== undefined) return 0;
   const plans = readPlans(keptPlansPath);
   for (const { name, plan } of plans) {
@@ -154,19 +155,17 @@ async function simulate(output: Output, parsed: SimulateArguments, args: readonl
   const isBad = last !== undefined && last.violations.length > 0;
   if (last !== undefined)
     keep(output, isBad && parsed.isShrinkWanted ? await shrink(output, last, parsed) : last, parsed);
-  output.stdout.write(parsed.isJson ? toJson(result, seconds) : toText(result, seconds));
+  const coverage = countCoverage(result.counters, parsed.isForRest ? REST_POINTS : undefined);
+  output.stdout.write((parsed.isJson ? toJson : toText)(result, seconds, coverage));
   if (isBad && !parsed.isJson) output.stdout.write(describeViolations(last, parsed));
-  return isBad || isCoverageMissing(output, result, parsed) ? 1 : 0;
+  return isBad || (parsed.isCoverageRequired && isCoverageMissing(output, coverage, result.seedCount))
+    ? 1
+    : 0;
 }
 
-/** Says which points were not met; true if they were required. */
-function isCoverageMissing(
-  output: Output,
-  { counters, seedCount }: SeedsResult,
-  { isCoverageRequired }: SimulateArguments,
-): boolean {
-  if (!isCoverageRequired) return false;
-  const missing = missingPoints(countCoverage(counters), seedCount);
+/** Says which points were not met; true if there are any. */
+function isCoverageMissing(output: Output, coverage: readonly CoverageCount[], seedCount: number): boolean {
+  const missing = missingPoints(coverage, seedCount);
   for (const { name, what } of missing)
     output.stderr.write(`never happened in ${seedCount} seeds: ${name}: ${what}\n`);
   return missing.length > 0;
@@ -176,8 +175,11 @@ function row(count: number, name: string): string {
   return `  ${String(count).padStart(9)}  ${name}\n`;
 }
 
-function toText({ seedCount, eventCount, counters, last }: SeedsResult, seconds: number): string {
-  const coverage = countCoverage(counters);
+function toText(
+  { seedCount, eventCount, counters, last }: SeedsResult,
+  seconds: number,
+  coverage: readonly CoverageCount[],
+): string {
   const isPoint = new Set(coverage.map(({ name }) => name));
   const others = counters.filter(([name]) => !isPoint.has(name)).map(([name, count]) => row(count, name));
   const points = coverage.map(({ name, frequency, what, count }) =>
@@ -192,7 +194,11 @@ function toText({ seedCount, eventCount, counters, last }: SeedsResult, seconds:
   );
 }
 
-function toJson({ seedCount, eventCount, counters, last }: SeedsResult, seconds: number): string {
+function toJson(
+  { seedCount, eventCount, counters, last }: SeedsResult,
+  seconds: number,
+  coverage: readonly CoverageCount[],
+): string {
   const violations = last?.violations ?? [];
   return `${JSON.stringify({
     seedCount,
@@ -203,7 +209,7 @@ function toJson({ seedCount, eventCount, counters, last }: SeedsResult, seconds:
     violatingSeed: violations.length > 0 ? last?.seed.toString() : undefined,
     violations,
     counters: Object.fromEntries(counters),
-    coverage: Object.fromEntries(countCoverage(counters).map(({ name, count }) => [name, count])),
+    coverage: Object.fromEntries(coverage.map(({ name, count }) => [name, count])),
   })}\n`;
 }
 
@@ -245,6 +251,7 @@ function argumentsFor(seed: bigint, parsed: SimulateArguments): string {
     ...(parsed.snapshots === undefined ? [] : [`--snapshots ${parsed.snapshots}`]),
     ...(parsed.transactions === undefined ? [] : [`--transactions ${parsed.transactions}`]),
     ...(parsed.cache === undefined ? [] : [`--cache ${parsed.cache}`]),
+    ...(parsed.isForRest ? ["--rest"] : []),
     ...(parsed.hasLane ? ["--lane"] : []),
     ...(parsed.isForWatchers ? ["--watchers"] : []),
     ...(parsed.isForQueue ? ["--queue"] : []),

@@ -138,9 +138,12 @@ export interface CoverageCount extends CoveragePoint {
 }
 
 /** Counts all points in the counters of runs. */
-export function countCoverage(counters: Iterable<readonly [string, number]>): readonly CoverageCount[] {
+export function countCoverage(
+  counters: Iterable<readonly [string, number]>,
+  points: readonly CoveragePoint[] = COVERAGE_POINTS,
+): readonly CoverageCount[] {
   const counts = new Map(counters);
-  return COVERAGE_POINTS.map((point) => {
+  return points.map((point) => {
     const { counters: names = [point.name] } = point;
     return { ...point, count: names.reduce((sum, name) => sum + (counts.get(name) ?? 0), 0) };
   });

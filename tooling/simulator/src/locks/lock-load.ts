@@ -4,6 +4,7 @@
  */
 import { type Clock, HoldfastError, sleep } from "@holdfast/environment";
 import type { NamedLocks } from "@holdfast/member";
+import { pauseMsOf, SPELL_MS } from "../plan/rest-plan.ts";
 import type { ClusterWorld } from "../scenario/cluster.ts";
 import { isVisitor } from "../scenario/fleet.ts";
 import type { SimulatedProcess } from "../world/process.ts";
@@ -48,7 +49,8 @@ export class LockLoad {
 
   /** The lease for the member of a process. */
   leaseOf(process: SimulatedProcess): number | undefined {
-    return this.#world.config.isCalm ? undefined : process.random.fork("lock-lease").pick(LEASES_MS);
+    const { isCalm, silenceMs } = this.#world.config;
+    return isCalm || silenceMs !== undefined ? undefined : process.random.fork("lock-lease").pick(LEASES_MS);
   }
 
   /** Starts the tasks of a member. Call it within its process. */
@@ -78,9 +80,10 @@ export class LockLoad {
     random: RandomStream,
     use: (random: RandomStream) => Promise<void>,
   ): Promise<void> {
-    const { counters, complain } = this.#world;
+    const { config, counters, complain } = this.#world;
     while (locker.process.world.nowMs < this.#endMs) {
-      await sleep(locker.clock, random.range(0, THINK_MAX_MS));
+      const thinkMs = random.range(0, config.silenceMs === undefined ? THINK_MAX_MS : SPELL_MS);
+      await sleep(locker.clock, pauseMsOf(config, locker.process.world.nowMs, thinkMs));
       try {
         await use(random);
       } catch (error) {
@@ -118,9 +121,13 @@ export class LockLoad {
     try {
       if (random.chance(0.2)) await this.#use(locker, random, [...holding, lock]);
       const holdMs = random.range(0, random.chance(LONG_HOLD_PROBABILITY) ? LONG_HOLD_MS : SHORT_HOLD_MS);
-      const untilMs = Math.min(process.world.nowMs + holdMs, this.#endMs);
+      const { nowMs } = process.world;
+      const untilMs = Math.min(nowMs + pauseMsOf(this.#world.config, nowMs, holdMs), this.#endMs);
       while (this.#judge.look(lock) && process.world.nowMs < untilMs)
-        await sleep(clock, Math.min(holdMs, LOOK_MS));
+        await sleep(
+          clock,
+          untilMs - process.world.nowMs > LONG_HOLD_MS ? KEPT_LOOK_MS : Math.min(holdMs, LOOK_MS),
+        );
     } finally {
       await this.#release(lock);
     }

@@ -11,6 +11,7 @@ import { type FaultKind, isLong, isSlowness } from "./fault-kinds.ts";
 import { aroundLongFaults } from "./long-faults-plan.ts";
 import { drawObjects, type ObjectLoadKind } from "./objects-config.ts";
 import { type ConfigWishes, drawConfig, USUAL_MIB, type RunConfig } from "./run-config.ts";
+import { aroundRest } from "./rest-plan.ts";
 import { aroundSlowness } from "./slowness-plan.ts";
 import { aroundSnapshots } from "./snapshots-plan.ts";
 import { drawSnapshots, type SnapshotLoadKind } from "./snapshots-config.ts";
@@ -41,6 +42,8 @@ export interface PlanWishes extends ConfigWishes {
   readonly isForQueue?: boolean | undefined;
   /** True: plain writes take the lane. */
   readonly hasLane?: boolean | undefined;
+  /** True: members rest. Such a run has its own loads. */
+  readonly isForRest?: boolean | undefined;
 }
 
 /** Of so many seeds one has long faults. Such a run costs as much as a few others. */
@@ -73,6 +76,8 @@ const CLIENTS_BESIDE_TRANSACTIONS = 2;
 /** The run of a seed. */
 export function planRun(seed: bigint, wishes: PlanWishes): RunPlan {
   const random = new RandomStream(seed, "plan");
+  if (wishes.isForRest === true)
+    return { seed, ...aroundRest(drawConfig(random.fork("config"), wishes), random.fork("rest"), wishes) };
   const plan = (wishes.hasLane === true ? drawLanePlan : drawPlan)(seed, random, wishes);
   const { cache, faults } = wishes;
   return cache === undefined ? plan : { seed, ...aroundCache(plan, random.fork("cache"), { cache, faults }) };

@@ -37,6 +37,7 @@ import { type Locker, LockLoad } from "../locks/lock-load.ts";
 import { objectOptionsOf } from "../objects/member-options.ts";
 import { hasItems } from "../plan/run-config.ts";
 import { serveRemoteClients } from "../remote/remote-ports.ts";
+import { countQuickGets, restOptionsOf } from "../rest/resting-member.ts";
 import { audit } from "../shadow/audit.ts";
 import { datasetLeftovers } from "../shadow/dataset-audit.ts";
 import { checkDurable, objectLeftovers } from "../shadow/object-audit.ts";
@@ -271,9 +272,11 @@ export class MemberCluster implements Cluster {
     const volume = this.#world?.config.volume;
     this.#judges?.members.watch(process);
     const hasLane = this.#world?.config.hasLane === true;
-    const isNear = hasLane && process.random.fork("sockets").chance(NEAR_SHARE);
+    const resting = this.#world?.config.silenceMs === undefined ? undefined : this.#world;
+    const isNear = resting !== undefined || (hasLane && process.random.fork("sockets").chance(NEAR_SHARE));
     const member = await openMember({
       ...ports,
+      ...(resting && restOptionsOf(resting, ports.clock)),
       ...(isNear ? { sockets: this.#sockets.socketsOf(ports.transport) } : {}),
       ...(volume?.isFenced === true ? { fenceAgent } : {}),
       log: this.#overheard(ports.log, process),
@@ -303,7 +306,9 @@ export class MemberCluster implements Cluster {
     if (this.#world !== undefined && needsSideDataset(this.#world.config))
       this.#sideId ??= await makeSideDataset(member);
     const datasets = { member, clock: ports.clock, sideId: this.#sideId, hasLane };
-    return new SimulatedMember({ datasets, objects }, await member.dataset(), (value) =>
+    const dataset = await member.dataset();
+    const get = resting === undefined ? (key: string) => dataset.get(key) : countQuickGets(dataset, resting);
+    return new SimulatedMember({ datasets, objects, get }, dataset, (value) =>
       this.#acknowledged(member.rid, value),
     );
   }
@@ -422,17 +427,24 @@ function makeJudges(options: JudgesOptions): Judges {
   };
 }
 
+type Get = (key: string) => Promise<Uint8Array | undefined>;
+
 class SimulatedMember implements ClusterMember {
   readonly objects: ObjectMember;
   readonly datasets: DatasetMember;
   readonly #member: Member;
   readonly #dataset: Dataset;
+  readonly #get: Get;
   readonly #onAcknowledged: (value: string) => void;
   /** The last deputy that it has named. */
   #deputy: bigint | undefined;
 
   constructor(
-    { datasets, objects }: { readonly datasets: DatasetMember; readonly objects: ObjectMember },
+    {
+      datasets,
+      objects,
+      get,
+    }: { readonly get: Get; readonly datasets: DatasetMember; readonly objects: ObjectMember },
     dataset: Dataset,
     onAcknowledged: (value: string) => void,
   ) {
@@ -440,6 +452,7 @@ class SimulatedMember implements ClusterMember {
     this.datasets = datasets;
     this.#member = datasets.member;
     this.#dataset = dataset;
+    this.#get = get;
     this.#onAcknowledged = onAcknowledged;
   }
 
@@ -479,7 +492,7 @@ class SimulatedMember implements ClusterMember {
   }
 
   async get(key: string): Promise<string | undefined> {
-    const value = await this.#dataset.get(key);
+    const value = await this.#get(key);
     return value === undefined ? undefined : utf8.decode(value);
   }
 

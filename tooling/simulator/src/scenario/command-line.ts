@@ -35,6 +35,7 @@ export interface SimulateArguments {
   readonly transactions: TransactionLoadKind | undefined;
   readonly cache: CacheMode | undefined;
   readonly hasLane: boolean;
+  readonly isForRest: boolean;
   readonly isForWatchers: boolean;
   readonly isForQueue: boolean;
   readonly hasMixedTimes: boolean;
@@ -83,6 +84,7 @@ export const USAGE: string = `simulate [options]
   --transactions LOAD  none, or little else: mainly, cached, served, split, scans (drawn by the seed; none with --break)
   --cache MODE      one host with a page cache: strict, or relaxed for writes of both kinds (no cache)
   --lane            plain writes and increments take the lane, as those of open do
+  --rest            members rest, as those of open do; pauses and kills strike in long silences
   --watchers        watchers in every run, and little else
   --queue           a queue of jobs in every run, and little else
   --clients N       N clients without the disk in every run, one more that may only read, and little else (0)
@@ -134,6 +136,7 @@ export function parseSimulateArguments(args: readonly string[]): SimulateArgumen
     historyPath: values.history,
     isJson: values.json === true,
     cache: knownLoad("cache", CACHE_MODES, values.cache),
+    isForRest: values.rest === true,
     hasLane: values.lane === true,
     isForWatchers: values.watchers === true,
     isForQueue: values.queue === true,
@@ -176,6 +179,7 @@ interface OptionValues {
   readonly snapshots?: string | undefined;
   readonly transactions?: string | undefined;
   readonly cache?: string | undefined;
+  readonly rest?: boolean | undefined;
   readonly lane?: boolean | undefined;
   readonly clients?: string | undefined;
   readonly chaos?: string | undefined;
@@ -212,6 +216,7 @@ function readOptions(args: readonly string[]): OptionValues {
         snapshots: { type: "string" },
         transactions: { type: "string" },
         cache: { type: "string" },
+        rest: { type: "boolean" },
         lane: { type: "boolean" },
         clients: { type: "string" },
         chaos: { type: "string" },

@@ -43,12 +43,13 @@ export class DatasetLoad {
 
   /** @param entries - The datasets tree of the newest commit. */
   constructor(world: ClusterWorld, entries: () => readonly DatasetItem[]) {
-    const { damage, volume, load } = world.config;
+    const { damage, volume, load, silenceMs } = world.config;
     this.#world = world;
     this.#entries = entries;
     this.#random = world.random.fork("datasets");
     this.#isOn =
       this.#random.chance(SEED_SHARE) &&
+      silenceMs === undefined &&
       damage !== "anything" &&
       volume.sizeMiB === USUAL_MIB &&
       load.clientCount > 0;

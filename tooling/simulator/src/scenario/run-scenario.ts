@@ -23,6 +23,7 @@ import { hasSnapshots } from "../plan/run-config.ts";
 import { planRun, type PlanWishes, type RunPlan } from "../plan/run-plan.ts";
 import { RelaxedLoad } from "../relaxed/relaxed-load.ts";
 import { RemoteLoad } from "../remote/remote-load.ts";
+import { RestJudge } from "../rest/rest-judge.ts";
 import { SnapshotLoad } from "../snapshots/snapshot-load.ts";
 import { TransactionLoad } from "../transactions/transaction-load.ts";
 import { SimulatedDisk } from "../world/disk.ts";
@@ -122,6 +123,7 @@ class Scenario {
   readonly #operator: Operator;
   readonly #duels: DuelJudge;
   readonly #patience: PatienceJudge;
+  readonly #rest: RestJudge | undefined;
   readonly #recorder: Recorder;
   readonly #sessions: SessionLoad;
   readonly #objects: ObjectLoad;
@@ -137,6 +139,7 @@ class Scenario {
     const { cluster, onLog, traceLinesMax } = options;
     const { seed, config } = plan;
     const { hostCount, voterCount, load, device, driftPpmMax } = config;
+    const rests = config.silenceMs !== undefined;
     this.#plan = plan;
     this.#options = options;
     const world = new SimulatedWorld({
@@ -154,6 +157,7 @@ class Scenario {
       isLocal: device.isLocal,
       isBlocking: device.isBlocking,
       isCached: config.cache !== undefined,
+      hasQuickReads: rests,
     });
     const counters = this.#counters;
     const onViolation = (violation: Violation): void => this.#found(violation);
@@ -189,8 +193,9 @@ class Scenario {
     this.#operator = new Operator({ ...base, fleet, cluster, onLog, onViolation });
     this.#duels = new DuelJudge(fleet, onViolation);
     this.#patience = new PatienceJudge({ ...base, fleet, onViolation });
+    this.#rest = rests ? new RestJudge({ ...base, fleet, onViolation }) : undefined;
     this.#recorder = new Recorder(world, `seed ${seed}, ${hostCount} members`);
-    const hasStandstills = config.hasMixedTimes && load.clientCount > 0;
+    const hasStandstills = (config.hasMixedTimes || rests) && load.clientCount > 0;
     const keys = new KeySpace(load, hasStandstills ? [STANDSTILL_KEY, FOLLOWED_KEY] : []);
     this.#workload = new Workload({
       world,
@@ -202,6 +207,7 @@ class Scenario {
       contenderCount: config.contenderCount,
       hasStandstills,
       isCalm: config.isCalm,
+      schedule: config,
       onViolation,
     });
     this.#nemesis = new Nemesis({ ...base, fleet }, this.#duels);
@@ -289,6 +295,7 @@ class Scenario {
     }
     this.#nemesis.start(this.#plan.faults);
     this.#patience.start(this.#plan);
+    void this.#rest?.start();
     this.#workload.start();
     this.#sessions.start();
     this.#objects.start();
@@ -304,6 +311,7 @@ class Scenario {
     this.#world.note("", "healed");
     this.#workload.stop();
     this.#patience.stop();
+    this.#rest?.stop();
     this.#nemesis.heal();
     this.#sessions.stop();
     this.#objects.stop();

@@ -77,6 +77,7 @@ function runOnce(seed: bigint, options: SeedOptions): Promise<ScenarioResult> {
     snapshots,
     transactions,
     cache,
+    isForRest: options.arguments.isForRest,
     hasLane: options.arguments.hasLane,
     chaosMs,
   });

@@ -2,7 +2,9 @@
  * Clients outside the cluster: each calls one operation at a time on a random member, thinks, and goes on. Visitors are
  * programs that open the volume for one operation.
  */
-import type { LoadConfig } from "../plan/run-config.ts";
+import { pauseMsOf, SPELL_MS } from "../plan/rest-plan.ts";
+import type { LoadConfig, RunConfig } from "../plan/run-config.ts";
+import { startRareReaders } from "../rest/rare-readers.ts";
 import type { RandomStream } from "../world/random-stream.ts";
 import { playAbsence } from "./absence.ts";
 import { ClientCalls, type ClientCallsOptions } from "./client-calls.ts";
@@ -21,6 +23,7 @@ export interface WorkloadOptions extends ClientCallsOptions {
   readonly hasStandstills: boolean;
   /** True: visitors neither give up, stand still nor die. */
   readonly isCalm: boolean;
+  readonly schedule: Pick<RunConfig, "silenceMs" | "chaosMs">;
 }
 
 const NOBODY_UP_MS = 50;
@@ -49,6 +52,9 @@ const RUDE_PROBABILITY = 0.3;
 const ABSENCE_PROBABILITY = 0.2;
 
 const STANDSTILL_GAP_MAX_MS = 1000;
+
+/** Each standstill ends the rest of all members, so few chances for one are taken. */
+const RESTING_STANDSTILL_PROBABILITY = 0.15;
 
 /** The number of the client that plays standstills, just below those of visitors. */
 const STANDSTILL_CLIENT = 999;
@@ -88,6 +94,7 @@ export class Workload {
       this.#run(this.#client(client, this.#random.fork(`client-${client}`)));
     for (const client of this.#contention.start(() => this.#isStopping)) this.#run(client);
     if (this.#options.hasStandstills) this.#run(this.#standStill(this.#random.fork("standstills")));
+    if (this.#options.schedule.silenceMs !== undefined) this.#readRarely(this.#random.fork("rare-readers"));
     fleet.visitors.forEach((host, index) =>
       this.#run(this.#visit(host, FIRST_VISITOR + index, this.#random.fork(`visitor-${index}`))),
     );
@@ -125,7 +132,7 @@ export class Workload {
     const favourite = random.pick(fleet.hosts);
     const watched = client % WATCHER_ONE_IN === WATCHER_ONE_IN - 1 ? random.pick(keys.common) : undefined;
     while (true) {
-      await world.sleep(random.range(0, load.thinkMaxMs));
+      await this.#think(random.range(0, load.thinkMaxMs));
       if (this.#isStopping) return;
       const up = fleet.up();
       const isFaithful = watched !== undefined || random.chance(FAITHFUL_PROBABILITY);
@@ -136,13 +143,27 @@ export class Workload {
     }
   }
 
+  #think(ms: number): Promise<void> {
+    const { world, schedule } = this.#options;
+    return world.sleep(pauseMsOf(schedule, world.nowMs, ms));
+  }
+
+  #readRarely(random: RandomStream): void {
+    const newWrite = (key: string): KeyWrite => this.#newWrite(key, random, 0);
+    const options = { ...this.#options, calls: this.#calls, random, newWrite };
+    const think = (ms: number): Promise<boolean> => this.#think(ms).then(() => !this.#isStopping);
+    for (const reader of startRareReaders(options, think)) this.#run(reader);
+  }
+
   async #standStill(random: RandomStream): Promise<void> {
-    const { world, fleet } = this.#options;
+    const { world, fleet, schedule } = this.#options;
+    const rests = schedule.silenceMs !== undefined;
     const newWrite = (key: string): KeyWrite => this.#newWrite(key, random, 0);
     const options = { world, fleet, calls: this.#calls, random, newWrite };
     for (;;) {
-      await world.sleep(random.range(0, STANDSTILL_GAP_MAX_MS));
+      await this.#think(random.range(0, rests ? SPELL_MS : STANDSTILL_GAP_MAX_MS));
       if (this.#isStopping) return;
+      if (rests && !random.chance(RESTING_STANDSTILL_PROBABILITY)) continue;
       await playStandstill(STANDSTILL_CLIENT, options, () => this.#isStopping);
     }
   }

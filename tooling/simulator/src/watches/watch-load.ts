@@ -5,6 +5,7 @@
 import { type Clock, HoldfastError, sleep, utf8 } from "@holdfast/environment";
 import { type Dataset, WatchExpiredError, type WatchEvent } from "@holdfast/item-store";
 import type { Member } from "@holdfast/member";
+import { pauseMsOf, SPELL_MS } from "../plan/rest-plan.ts";
 import type { ClusterWorld } from "../scenario/cluster.ts";
 import { batch } from "../scenario/lane-calls.ts";
 import type { SimulatedProcess } from "../world/process.ts";
@@ -72,6 +73,7 @@ export class WatchLoad {
 
   async #run(seat: Seat): Promise<void> {
     const { member, clock } = seat;
+    const { config, watched } = this.#world;
     if (!(await member.datasets()).includes(DATASET))
       await this.#despiteFaults(member.createDataset(DATASET));
     const items = await member.dataset(DATASET);
@@ -79,7 +81,8 @@ export class WatchLoad {
       const ownRange = this.#random.pick(["a", "b", "c", "d"]) ?? "";
       while (!this.#isOver) {
         await this.#despiteFaults(this.#write(items, ownRange));
-        await sleep(clock, this.#random.range(0, THINK_MS_MAX));
+        const thinkMs = this.#random.range(0, config.silenceMs === undefined ? THINK_MS_MAX : SPELL_MS);
+        await sleep(clock, pauseMsOf(config, watched.world.nowMs, thinkMs));
       }
     };
     const watch = async (): Promise<void> => {

@@ -38,6 +38,7 @@ export class SimulatedDevice implements BlockDevice {
     if (refusal !== undefined) return Promise.reject(refusal);
     const done = deferred<void>();
     const offset = Number(offsetBytes);
+    if (!this.#process.isDead && this.#disk.tryRead(offset, into)) return DONE;
     if (this.#blockedAtMs === this.#disk.world.nowMs && this.#disk.mayBlock(this.#process)) {
       this.#disk.read(offset, into);
       return DONE;

@@ -34,6 +34,8 @@ export interface DiskOptions {
   readonly isBlocking?: boolean;
   /** True: all processes use it through the page cache of one kernel. Default false. */
   readonly isCached?: boolean;
+  /** True: most short reads are over when their calls return, as copies from the page cache are. Default false. */
+  readonly hasQuickReads?: boolean;
 }
 
 /** Probabilities, 0 … 1, that a request fails with an I/O error. */
@@ -57,6 +59,8 @@ const BYTES_PER_MS = 500_000;
 const SLOW_PROBABILITY = 0.01;
 const SLOW_FACTOR = 30;
 const BLOCKING_PROBABILITY = 0.8;
+const QUICK_READ_PROBABILITY = 0.98;
+const QUICK_READ_BYTES_MAX = 8192;
 const LATE_MIN_MS = 1;
 const LATE_MAX_MS = 6000;
 const NO_ERRORS: DiskErrors = { read: 0, write: 0, flush: 0 };
@@ -69,12 +73,16 @@ export class SimulatedDisk {
   readonly isLocal: boolean;
   readonly cache: KernelCache | undefined;
   readonly landings: JudgedLandings = new JudgedLandings();
+  /** The writes that have landed, and the reads of {@link tryRead}. */
+  landedCount = 0;
+  quickReadCount = 0;
   readonly #random: RandomStream;
   readonly #latencyMinMs: number;
   readonly #latencyMaxMs: number;
   readonly #isCacheVolatile: boolean;
   readonly #tearing: Tearing;
   readonly #isBlocking: boolean;
+  readonly #hasQuickReads: boolean;
   readonly #inFlight = new Map<SimulatedProcess, Set<Submission>>();
   readonly #holds = new Map<SimulatedProcess, number>();
   readonly #traps: WriteTraps = new WriteTraps();
@@ -92,6 +100,7 @@ export class SimulatedDisk {
     this.world = world;
     this.sizeBytes = options.sizeBytes;
     this.isLocal = options.isLocal ?? true;
+    this.#hasQuickReads = options.hasQuickReads ?? false;
     this.#isBlocking = options.isBlocking ?? false;
     this.#random = world.random("disk");
     this.#latencyMinMs = options.latencyMinMs ?? 0.03;
@@ -263,6 +272,15 @@ export class SimulatedDisk {
     this.#land(write, write.offset, write.bytes);
   }
 
+  /** Reads within the call, or returns false; for devices only. */
+  tryRead(offset: number, into: Uint8Array): boolean {
+    const mayBeQuick = this.#hasQuickReads && into.length <= QUICK_READ_BYTES_MAX;
+    if (!mayBeQuick || !this.#random.chance(QUICK_READ_PROBABILITY)) return false;
+    this.quickReadCount += 1;
+    this.read(offset, into);
+    return true;
+  }
+
   /** Reads what the device shows; for devices only. */
   read(offset: number, into: Uint8Array): void {
     this.medium.read(offset, into);
@@ -333,6 +351,7 @@ export class SimulatedDisk {
 
   #land(write: PendingWrite, offset: number, bytes: Uint8Array): void {
     if (bytes.length === 0) return;
+    this.landedCount += 1;
     this.medium.write(offset, bytes, this.#isDurable(write));
     this.#judge(write, offset, bytes);
   }

@@ -52,6 +52,9 @@ export class SimulatedProcess {
   hiddenMs = 0;
   /** When the last such stop ended, virtual milliseconds; long ago if there was none. */
   lastHiddenMs: number = Number.NEGATIVE_INFINITY;
+  /** True: what is posted at the end of a pause runs before all that has arrived, as the rest of an interrupted turn does. */
+  finishesTurn = false;
+  #isResuming = false;
   #hiddenSinceMs: number | undefined;
   #state: ProcessState = "running";
   #parked: SimulatedEvent[] = [];
@@ -89,7 +92,8 @@ export class SimulatedProcess {
   /** Runs `action` in this process, as an event of its own, as soon as the process runs. */
   post(kind: EventKind, action: () => void): void {
     if (this.isDead) return;
-    this.world.schedule({ timeMs: this.world.nowMs, tie: this.random.u32(), kind, process: this, action });
+    const tie = this.#isResuming ? 0 : this.random.u32();
+    this.world.schedule({ timeMs: this.world.nowMs, tie, kind, process: this, action });
   }
 
   /** Runs `action` as soon as the process has the processor, which a paused one gets when it resumes; never if it is dead. */
@@ -127,10 +131,12 @@ export class SimulatedProcess {
     this.#parked = [];
     for (const event of parked) {
       event.timeMs = this.world.nowMs;
-      event.tie = event.kind === "timer" ? LAST_TIE : 0;
+      event.tie = event.kind === "timer" ? LAST_TIE : Number(this.finishesTurn);
       this.world.rearm(event);
     }
+    this.#isResuming = this.finishesTurn;
     for (const listener of this.#resumeListeners) listener();
+    this.#isResuming = false;
   }
 
   /** Ends it as SIGKILL does. Idempotent. */
