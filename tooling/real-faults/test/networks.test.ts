@@ -71,8 +71,12 @@ testOnHosts("a server that one member does not reach goes on, and evicts that me
 testOnHosts(
   "a server that most members do not reach is replaced by one of them, and whoever reached both follows",
   async () => {
-    const { crew, server, others } = await startOnHosts(5, 3);
-    const majority = others.slice(1);
+    const { crew, server, others: majority } = await startOnHosts(4, 3);
+    // It does not vote. A voter could win when the first candidates depose the server and then lose to each other.
+    const bridge = crew.add({ url: server.place.url, prefix: net().hosts[4]?.prefix ?? [], listen: "" });
+    await bridge.joined();
+    await crew.load([bridge]);
+    const others = [bridge, ...majority];
 
     await net().separate(hostOf(server), ...majority.map(hostOf));
     const successor = await crew.server(others);
@@ -85,6 +89,17 @@ testOnHosts(
     expect(await crew.verdict()).toEqual([]);
   },
 );
+
+testOnHosts("a voter that reaches both sides does not keep a server that most voters have lost", async () => {
+  const { crew, server, others } = await startOnHosts(5, 3);
+
+  await net().separate(hostOf(server), ...others.slice(1).map(hostOf));
+  const successor = await crew.server(others);
+  await crew.goOn(others);
+  await server.kill();
+
+  expect(await crew.verdict(successor)).toEqual([]);
+});
 
 testOnHosts.each([
   { name: "to", isOutward: true },
