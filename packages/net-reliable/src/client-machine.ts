@@ -25,11 +25,12 @@ import {
   isWelcomeProven,
 } from "./greeting.ts";
 import { firstPartBytes } from "./early-flush.ts";
-import { type Idleness, Liveness, type LivenessVerdict, longerIdleness, SLEEP_OFFER_MS } from "./liveness.ts";
+import { type Idleness, Liveness, type LivenessVerdict } from "./liveness.ts";
 import type { SessionLimits } from "./limits.ts";
 import type { Done } from "./pending-requests.ts";
 import type { SessionEvents } from "./session-events.ts";
 import { Session } from "./session.ts";
+import { type ConnectionTick, tickConnection } from "./tick-connection.ts";
 import type { SessionTiming } from "./timing.ts";
 
 /** The identity and settings of a client. */
@@ -124,6 +125,11 @@ export class ClientMachine {
     return this.#session;
   }
 
+  /** The liveness of the connection, if there is one. */
+  get liveness(): Liveness | undefined {
+    return this.#link?.liveness;
+  }
+
   /** A new connection was made; `nonce` is random and used once. */
   begin(nonce: Uint8Array, now: number): void {
     this.#attempt += 1;
@@ -199,20 +205,21 @@ export class ClientMachine {
   }
 
   /** Returns the action that the open connection needs. Call it every `heartbeatMs`. */
-  tick(now: number, isExcused?: (overdueMs: number) => boolean, idleness?: Idleness): LivenessVerdict {
+  tick(
+    now: number,
+    isExcused?: (overdueMs: number) => boolean,
+    idleness?: Idleness,
+    sleep?: Pick<ConnectionTick, "maySleep" | "pingMs">,
+  ): LivenessVerdict {
     if (this.#link?.step !== "open") return "quiet";
-    return this.#link.liveness.tick(
-      now,
-      this.#config.timing,
-      longerIdleness(this.#session.idleness, idleness),
-      isExcused,
-    );
+    const { maySleep = this.#session.offersSleep, pingMs = (): number => 0 } = sleep ?? {};
+    const tick = { now, pace: this.#config.timing, idleness, isExcused, maySleep, pingMs };
+    return tickConnection(this.#session, this.#link.liveness, tick);
   }
 
   /** The frame to send when {@link tick} wants a heartbeat. The client is as idle as the server, but decides by itself about a sleep. */
   heartbeat(maySleep = false): Uint8Array {
-    const { peerMs } = this.#session.idleness;
-    return this.#session.heartbeat(peerMs > SLEEP_OFFER_MS ? peerMs : maySleep ? SLEEP_OFFER_MS : 0);
+    return this.#session.heartbeat(this.#session.idleness.peerMs, maySleep);
   }
 
   /** Begins a sleep if both sides offer it. Returns the liveness of the connection then, which must be woken before the next {@link tick}. */

@@ -21,9 +21,6 @@ export function longerIdleness(first: Idleness, second: Idleness = NOT_IDLE): Id
 /** The longest delay that a heartbeat can announce, in milliseconds. It bounds how long a dead peer keeps its connection. */
 export const IDLE_MS_MAX = 60_000;
 
-/** Announced as a delay, it offers to go without heartbeats. To a peer that cannot sleep it is a delay that changes nothing. */
-export const SLEEP_OFFER_MS = 1;
-
 /**
  * Decides when to send a heartbeat and when the peer is dead. Call `tick` every `heartbeatMs`.
  *
@@ -39,10 +36,14 @@ export class Liveness {
   #wasLate = false;
   #overdueAt: number | undefined;
   #isAsleep = false;
+  /** Unlike `#heardAt`, only the peer's bytes move it. */
+  #receivedAt: number;
+  #pingAt: number = Number.POSITIVE_INFINITY;
 
   constructor(timing: SessionTiming, now: number) {
     this.#timing = timing;
     this.#heardAt = now;
+    this.#receivedAt = now;
     this.#sentAt = now;
     this.#tickedAt = now;
   }
@@ -52,14 +53,25 @@ export class Liveness {
     return this.#overdueAt !== undefined;
   }
 
-  /** True from {@link sleep} until {@link wake}. No tick is needed meanwhile. */
+  /** True from {@link sleep} until {@link wake}. No tick is needed before {@link pingAt}. */
   get isAsleep(): boolean {
     return this.#isAsleep;
   }
 
-  /** Both sides have agreed to be silent. */
-  sleep(): void {
+  /** When the last bytes came from the peer. */
+  get receivedAt(): number {
+    return this.#receivedAt;
+  }
+
+  /** When a sleeping connection needs its next tick. */
+  get pingAt(): number {
+    return this.#isAsleep ? this.#pingAt : Number.POSITIVE_INFINITY;
+  }
+
+  /** The peer's silence means nothing from now on. */
+  sleep(pingAt: number = Number.POSITIVE_INFINITY): void {
     this.#isAsleep = true;
+    this.#pingAt = pingAt;
   }
 
   /** The peer's time-out begins anew, if the connection was asleep. */
@@ -67,11 +79,14 @@ export class Liveness {
     if (!this.#isAsleep) return;
     this.#isAsleep = false;
     this.#tickedAt = now;
-    this.heard(now);
+    this.#heardAt = now;
+    this.#wasLate = false;
+    this.#overdueAt = undefined;
   }
 
   /** Bytes came from the peer. */
   heard(now: number): void {
+    this.#receivedAt = now;
     this.#heardAt = now;
     this.#wasLate = false;
     this.#overdueAt = undefined;

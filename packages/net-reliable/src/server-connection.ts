@@ -6,7 +6,7 @@ import { SessionError } from "./errors.ts";
 import { type DueFrame, FirstFrame } from "./first-frame.ts";
 import { GREETING_FRAME_BYTES, challengeFrame } from "./greeting.ts";
 import { firstPartBytes } from "./early-flush.ts";
-import { type Liveness, SLEEP_OFFER_MS } from "./liveness.ts";
+import type { Liveness } from "./liveness.ts";
 import type { Session } from "./session.ts";
 import type { StreamGreeting } from "./streams/stream-greeting-layouts.ts";
 import { STREAM_GREETING_FRAME_BYTES } from "./streams/stream-greeting.ts";
@@ -100,6 +100,11 @@ export class ServerConnection {
     return this.#liveness;
   }
 
+  /** True if a sleep must end, because the member has withdrawn its offer or a numbered frame is to be sent. */
+  get mustWake(): boolean {
+    return this.#session !== undefined && (!this.#session.isSleepAgreed || this.#session.unsentBytes > 0);
+  }
+
   /**
    * Takes the connection's next bytes; ignores them once it has ended.
    *
@@ -157,8 +162,7 @@ export class ServerConnection {
   heartbeat(idleMs = 0, maySleep = false): Uint8Array {
     const session = this.#session;
     if (session === undefined) return new Uint8Array(0);
-    const isSleepDue = maySleep && session.idleness.peerMs === SLEEP_OFFER_MS;
-    return session.heartbeat(session.pendingCount > 0 ? 0 : isSleepDue ? SLEEP_OFFER_MS : idleMs);
+    return session.heartbeat(session.pendingCount > 0 ? 0 : idleMs, maySleep);
   }
 
   /** Stops receiving. */

@@ -31,7 +31,7 @@ import {
   SESSIONS_MAX,
   type SessionLimits,
 } from "./limits.ts";
-import { type Idleness, Liveness, type LivenessVerdict, longerIdleness } from "./liveness.ts";
+import { type Idleness, Liveness, type LivenessVerdict } from "./liveness.ts";
 import {
   type MemberGreetingResult,
   type GreetingResult,
@@ -43,6 +43,7 @@ import type { Respond } from "./session-events.ts";
 import { Session } from "./session.ts";
 import { StreamGreeting } from "./streams/stream-greeting-layouts.ts";
 import { judgeStreamGreeting, streamWelcomeFrame } from "./streams/stream-greeting.ts";
+import { tickConnection } from "./tick-connection.ts";
 import { commonPace, type SessionPace, type SessionTiming } from "./timing.ts";
 
 /** The identity and settings of a server. */
@@ -56,6 +57,8 @@ export interface ServerMachineConfig extends RetiredOptions {
   /** Extra milliseconds beyond `greetingTimeoutMs` for a greeting whose beacon is on a slow device. Called each time. */
   readonly greetingSlackMs?: () => number;
   readonly patience?: PeerPatience | undefined;
+  /** See `SleepPolicy.pingMsOf`. */
+  readonly pingMsOf?: (rid: bigint) => number | undefined;
   readonly cryptography: Cryptography;
   readonly sessionsMax?: number;
   readonly greetingConnectionsMax?: number;
@@ -283,8 +286,7 @@ export class ServerMachine {
       } else if (peer.isSilent) {
         // It gets no heartbeats, so a member whose bytes are lost on the way dials again.
         if (now - peer.awaySince >= forgetMs) this.#cutSilent(connection, now);
-      } else if (maySleep && peer.session.isSleepAgreed) connection.liveness.sleep();
-      else if (!this.#exempt.has(connection) && this.#tickPeer(peer, connection, now) === "beat")
+      } else if (!this.#exempt.has(connection) && this.#tickPeer(peer, connection, now, maySleep) === "beat")
         beating.push(connection);
     }
     return beating;
@@ -327,11 +329,17 @@ export class ServerMachine {
     for (const connection of this.#greeting.keys()) this.#end(connection, "forgotten");
   }
 
-  #tickPeer(peer: Peer, connection: ServerConnection, now: number): LivenessVerdict {
-    const { patience } = this.#config;
-    const isExcused = (overdueMs: number): boolean => patience?.isExcused(peer.rid, overdueMs) === true;
-    const idleness = longerIdleness(peer.session.idleness, patience?.idlenessOf?.(peer.rid));
-    const verdict = connection.liveness.tick(now, this.#paceWith(peer.rid), idleness, isExcused);
+  #tickPeer(peer: Peer, connection: ServerConnection, now: number, maySleep: boolean): LivenessVerdict {
+    const { patience, pingMsOf } = this.#config;
+    const { rid, session } = peer;
+    const verdict = tickConnection(session, connection.liveness, {
+      now,
+      pace: this.#paceWith(rid),
+      idleness: patience?.idlenessOf?.(rid),
+      isExcused: (overdueMs) => patience?.isExcused(rid, overdueMs) === true,
+      maySleep,
+      pingMs: () => (session.pendingCount > 0 ? 0 : (pingMsOf?.(rid) ?? Number.POSITIVE_INFINITY)),
+    });
     if (verdict !== "dead") return verdict;
     if (patience === undefined) this.#cutSilent(connection, now);
     else {

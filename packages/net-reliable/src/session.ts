@@ -23,7 +23,7 @@ import { FRAME_FLAG_RESPONSE, FRAME_HEADER_BYTES } from "@holdfast/wire-format/s
 import { checkAnswer, checkAsked, checkRequest } from "./check-request.ts";
 import { CALL_ABORTED, CALL_ANSWER_DROPPED, CALL_MALFORMED, COMMAND_HEARTBEAT } from "./codes.ts";
 import { isPeersFault, outOfRange, overLimit, unexpectedCommand } from "./errors.ts";
-import { heartbeatFrame } from "./heartbeat.ts";
+import { HEARTBEAT_BITS, heartbeatFrame } from "./heartbeat.ts";
 import { Inbox } from "./inbox.ts";
 import {
   ACK_AFTER_BYTES,
@@ -32,7 +32,7 @@ import {
   SMALL_ANSWER_BYTES,
   type SessionLimits,
 } from "./limits.ts";
-import { IDLE_MS_MAX, type Idleness, NOT_IDLE, SLEEP_OFFER_MS } from "./liveness.ts";
+import { IDLE_MS_MAX, type Idleness, NOT_IDLE } from "./liveness.ts";
 import { type Chunk, Outbox } from "./outbox.ts";
 import { type Done, type PendingRequest, PendingRequests } from "./pending-requests.ts";
 import type { Respond, SessionEvents } from "./session-events.ts";
@@ -65,6 +65,9 @@ export class Session {
   #idleness: Idleness = NOT_IDLE;
   /** The numbered frames that had passed in both directions when `#idleness` was announced. */
   #idleFramesCount = 0;
+  #offersSleep = false;
+  #isSleepOffered = false;
+  #isPinged = false;
 
   /** A held session keeps ordinary calls back until {@link release}. */
   constructor(events: SessionEvents, isHeld: boolean, limits?: Partial<SessionLimits>) {
@@ -110,8 +113,21 @@ export class Session {
 
   /** True while both sides offer to go without heartbeats. */
   get isSleepAgreed(): boolean {
-    const { ownMs, peerMs } = this.idleness;
-    return ownMs === SLEEP_OFFER_MS && peerMs === SLEEP_OFFER_MS;
+    return this.#offersSleep && this.#isSleepOffered;
+  }
+
+  /** True if the last heartbeat of this side had that offer. */
+  get offersSleep(): boolean {
+    return this.#offersSleep;
+  }
+
+  /** The shortest time between pings that an unanswered request needs; see `SleepPolicy.pingMsFor`. */
+  pingMs(pingMsFor: (command: number, hasArrived: boolean) => number): number {
+    const hasArrived = this.#outbox.acknowledgedSeq === this.#outbox.lastSeq;
+    let leastMs = Number.POSITIVE_INFINITY;
+    for (const { command } of this.#pending.list())
+      leastMs = Math.min(leastMs, pingMsFor(command, hasArrived));
+    return leastMs;
   }
 
   /** True if {@link drain} would write something. */
@@ -154,12 +170,7 @@ export class Session {
   receive(frame: Frame): void {
     this.#outbox.acknowledge(frame.recvSeq);
     if (!this.#inbox.isEmpty) this.#takeWaiting();
-    if (frame.seq === 0) {
-      if (frame.command !== COMMAND_HEARTBEAT) throw unexpectedCommand(frame.command);
-      // A frame of ours that the peer has not received yet will cancel its announcement.
-      const peerMs = frame.recvSeq === this.#outbox.lastSeq ? Math.min(frame.id, IDLE_MS_MAX) : 0;
-      return this.#announced(this.idleness.ownMs, peerMs);
-    }
+    if (frame.seq === 0) return this.#takeHeartbeat(frame);
     if (frame.seq !== this.#receivedSeq + 1) throw outOfRange("sent", frame.seq, this.#receivedSeq);
     while (this.#inbox.bytes > this.#limits.inboxBytesMax) this.#takeOverdue();
     if (this.#isClosed) return;
@@ -183,6 +194,8 @@ export class Session {
     this.#outbox.acknowledge(peerReceivedSeq);
     this.#outbox.rewind();
     this.#idleness = NOT_IDLE;
+    this.#offersSleep = false;
+    this.#isSleepOffered = false;
     this.#acknowledged();
   }
 
@@ -265,19 +278,37 @@ export class Session {
    * this call also releases spare memory.
    *
    * @param idleMs - How much later than usual the next one is to come.
+   * @param maySleep - True to offer a sleep. If the sleep is already agreed, the frame is a ping.
    */
-  heartbeat(idleMs = 0): Uint8Array {
-    this.#pending.trim();
-    this.#outbox.trim();
-    return this.#acknowledgement(
-      idleMs > 0 && !this.#outbox.hasUnsent ? Math.min(Math.ceil(idleMs), IDLE_MS_MAX) : 0,
-    );
+  heartbeat(idleMs = 0, maySleep = false): Uint8Array {
+    const isPing = maySleep && this.isSleepAgreed;
+    this.#offersSleep = maySleep;
+    this.#trim();
+    const isIdle = idleMs > 0 && !isPing && !this.#outbox.hasUnsent;
+    return this.#acknowledgement(isIdle ? Math.min(Math.ceil(idleMs), IDLE_MS_MAX) : 0, isPing);
   }
 
-  #acknowledgement(idleMs = 0): Uint8Array {
+  #acknowledgement(idleMs = 0, isPing = false): Uint8Array {
     this.#acknowledged();
     this.#announced(idleMs, this.idleness.peerMs);
-    return heartbeatFrame(this.#receivedSeq, idleMs);
+    const bits = (this.#offersSleep ? HEARTBEAT_BITS.sleep : 0) | (isPing ? HEARTBEAT_BITS.ping : 0);
+    return heartbeatFrame(this.#receivedSeq, idleMs, bits);
+  }
+
+  #takeHeartbeat({ command, recvSeq, id, error: bits }: Frame): void {
+    if (command !== COMMAND_HEARTBEAT) throw unexpectedCommand(command);
+    // A frame of ours that the peer has not received yet will cancel its announcement.
+    this.#announced(this.idleness.ownMs, recvSeq === this.#outbox.lastSeq ? Math.min(id, IDLE_MS_MAX) : 0);
+    this.#isSleepOffered = (bits & HEARTBEAT_BITS.sleep) !== 0;
+    if (this.isSleepAgreed) this.#trim();
+    if ((bits & HEARTBEAT_BITS.ping) === 0) return;
+    this.#isPinged = true;
+    if (!this.#outbox.hasUnsent) this.#events.output();
+  }
+
+  #trim(): void {
+    this.#pending.trim();
+    this.#outbox.trim();
   }
 
   #announced(ownMs: number, peerMs: number): void {
@@ -288,6 +319,7 @@ export class Session {
   /** A method, like {@link #isBusy}: a private getter would make V8 call into its runtime once per frame. */
   #isAcknowledgementDue(): boolean {
     return (
+      this.#isPinged ||
       this.#unacknowledgedBytes >= ACK_AFTER_BYTES ||
       this.#receivedSeq - this.#acknowledgingSeq >= ACK_AFTER_FRAMES
     );
@@ -296,6 +328,7 @@ export class Session {
   #acknowledged(): void {
     this.#acknowledgingSeq = this.#receivedSeq;
     this.#unacknowledgedBytes = 0;
+    this.#isPinged = false;
   }
 
   /** True while so much output is unacknowledged that the peer's requests must wait. */

@@ -86,6 +86,8 @@ export type CampaignEvent =
   | { readonly type: "hints-unreadable" }
   /** This voter begins, or ceases, to stand by. */
   | { readonly type: "standby"; readonly isStandingBy: boolean }
+  /** The server's silence means nothing from now on, because this member does not wait for it; or it counts again. */
+  | { readonly type: "trust"; readonly isTrusting: boolean }
   /** This member began, or ceased, to be the server. */
   | { readonly type: "serving"; readonly isServing: boolean }
   /** The attempt is over; `term` is one it found touched, 0 when it did not get that far. */
@@ -175,6 +177,7 @@ export class Campaign {
   /** The time by which a resting server is awake, if it is running. Undefined until such a server is seen in this silence. */
   #awakeAt: number | undefined;
   #isStandingBy = false;
+  #isTrusting = false;
   /** The end of a server, which this voter acts on when it ceases to stand by. */
   #postponed: OverEvent | undefined;
 
@@ -195,6 +198,7 @@ export class Campaign {
     if (this.isStandingBy) return Number.POSITIVE_INFINITY;
     const { electionTimeoutMs } = this.#config.timing;
     let deadline = this.#hintDue;
+    if (this.#isTrusting) return deadline;
     if (this.#saidReaching && this.#role !== "server")
       deadline = Math.min(deadline, this.#heardAt + electionTimeoutMs);
     if (this.#role === "voter" && !this.#isReading) deadline = Math.min(deadline, this.#readDue());
@@ -204,6 +208,11 @@ export class Campaign {
   /** True while this voter does not access the device. An election that it has already begun continues. */
   get isStandingBy(): boolean {
     return this.#isStandingBy && this.#role !== "candidate" && this.#role !== "server";
+  }
+
+  /** True while the server's silence means nothing. */
+  get isTrusting(): boolean {
+    return this.#isTrusting;
   }
 
   /** True if this voter has heard from the latest server, or was that server. */
@@ -262,6 +271,8 @@ export class Campaign {
         return this.#takeEnd(event, now);
       case "standby":
         return this.#standBy(event.isStandingBy, now);
+      case "trust":
+        return this.#trust(event.isTrusting, now);
       case "vacant":
         return this.#takeVacancy(event, now);
       case "surveyed":
@@ -351,6 +362,16 @@ export class Campaign {
     return postponed === undefined ? [] : this.#giveUpServer(postponed, now);
   }
 
+  #trust(isTrusting: boolean, now: number): readonly CampaignEffect[] {
+    if (this.#isTrusting && !isTrusting) {
+      // The member notices a late answer one heartbeat after its request.
+      this.#heardAt = Math.max(this.#heardAt, now - this.#config.timing.heartbeatMs);
+      this.#restartSilence(this.#heardAt);
+    }
+    this.#isTrusting = isTrusting && this.#role === "voter" && !this.#isOver();
+    return [];
+  }
+
   /** Writes a hint and reads the other voters' hints at once. */
   #giveUpServer(
     { term, successor, random }: Omit<OverEvent, "type">,
@@ -360,6 +381,7 @@ export class Campaign {
     if (isKnown || term > this.#config.terms.last || this.#role !== "voter") return [];
     this.#learnServer(term, now);
     this.#overTerm = term;
+    this.#isTrusting = false;
     this.#successor = successor;
     this.#hasOldSightings ||= successor !== undefined;
     this.#heardAt = Number.NEGATIVE_INFINITY;
@@ -399,7 +421,7 @@ export class Campaign {
     this.#crowd.see(1 + this.#sightings.fresh(now).length, now);
     this.#crowdMs = this.crowdMs(now);
     this.#nextReadAt = now + this.#readIntervalMs(now);
-    if (this.#role !== "voter" || this.#isStandingBy) return [];
+    if (this.#role !== "voter" || this.#isStandingBy || this.#isTrusting) return [];
     const servedTerm = this.#sightings.servedTerm({ now, withStale: this.#servedTerm > 0n });
     if (servedTerm > this.#servedTerm) {
       // There is a new server, and no voter has had time to reach it.
@@ -659,11 +681,16 @@ export class Campaign {
 
   #reaches(now: number): boolean {
     // Compare in the same form as `deadline`. A subtraction could round differently, and ticks would then repeat for ever.
-    return this.#role === "server" || now < this.#heardAt + this.#config.timing.electionTimeoutMs;
+    return (
+      this.#role === "server" ||
+      this.#isTrusting ||
+      now < this.#heardAt + this.#config.timing.electionTimeoutMs
+    );
   }
 
   /** Reading starts after half of the timeout, so that the living voters are known when it ends. */
   #readDue(): number {
+    if (this.#isTrusting) return Number.POSITIVE_INFINITY;
     if (this.#isOver()) return this.#nextReadAt;
     return Math.max(this.#nextReadAt, this.#silentSince + this.#config.timing.electionTimeoutMs / 2);
   }

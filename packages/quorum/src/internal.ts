@@ -34,7 +34,6 @@ export * from "./record.ts";
 export * from "./record-search.ts";
 export * from "./region.ts";
 export * from "./renewal.ts";
-export { Stillness, type WatchWrites } from "./driver/stillness.ts";
 export { REST_LOOK_MS } from "./rest.ts";
 export * from "./sightings.ts";
 export * from "./slot.ts";

@@ -2,7 +2,7 @@
  * When a voter may stop writing hints (docs/protocols/election.md). Liveness only, like the hints themselves.
  *
  * Only a process that misses the server or looks for living voters needs hints. Such a process wakes a voter by connecting to it. Some
- * processes cannot connect, so each voter also reads the hints once a second. Those processes wait that long for a server whose hints
+ * processes cannot connect, so the server also looks for new hints once a second. Those processes wait that long for a server whose hints
  * have `mayRest`.
  */
 import type { Hint } from "./hint.ts";
@@ -23,6 +23,7 @@ export interface Look {
 
 /** Decides whether one voter rests. */
 export class Rest {
+  readonly #onWake: () => void;
   #isServing = false;
   #isResting = false;
   #isAllowed = false;
@@ -30,7 +31,8 @@ export class Rest {
   /** When a voter that must not rest was last seen. It may be on another host, where a partition leaves no time to wake other voters. */
   #restlessAt = Number.NEGATIVE_INFINITY;
 
-  constructor(now: number) {
+  constructor(now: number, onWake: () => void) {
+    this.#onWake = onWake;
     this.#wokenAt = now;
   }
 
@@ -50,7 +52,9 @@ export class Rest {
   /** Another process may need this voter's hints. */
   wake(now: number): void {
     this.#wokenAt = now;
+    if (!this.#isResting) return;
     this.#isResting = false;
+    this.#onWake();
   }
 
   /** The voter writes this hint. */
@@ -61,12 +65,11 @@ export class Rest {
 
   /** Takes the result of a look. A rest can begin only here. */
   look({ news, isAllowed }: Look, now: number): void {
-    const voters = news.filter(({ isServing }) => !isServing);
-    const hasRestless = voters.some(({ note }) => note?.mayRest !== true);
+    const hasRestless = news.some(({ isServing, note }) => !isServing && note?.mayRest !== true);
     this.#isAllowed = isAllowed;
     if (hasRestless) this.#restlessAt = now;
     // The server stops writing last, so that other voters cannot overwrite all of its hints.
-    const isNeeded = this.#isServing ? news.length > 0 : voters.some(({ reachesServer }) => !reachesServer);
+    const isNeeded = this.#isServing && news.length > 0;
     if (isNeeded || hasRestless || !this.mayRest(now)) this.wake(now);
     else this.#isResting = now - this.#wokenAt >= AWAKE_MS;
   }

@@ -71,7 +71,7 @@ export interface ServiceContext {
   readonly process: ProcessRecord;
   readonly processes: Processes | undefined;
   readonly clock: Clock;
-  /** Sets the timers of upkeep that a still volume does not need. */
+  /** Sets the timers of upkeep that is needed only after a write. */
   readonly stillness?: Pick<Clock, "at"> | undefined;
   readonly random: Random;
   readonly log: Logger;

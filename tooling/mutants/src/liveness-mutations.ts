@@ -25,24 +25,68 @@ export const LIVENESS_MUTATIONS: readonly Mutation[] = [
     ],
   },
   {
-    rule: "successor-wakes-sleepers",
-    omission: "a new server does not knock at the members that it waits for",
+    rule: "hints-need-heartbeats",
+    omission: "a voter that writes hints does not watch its server",
     edits: [
       {
-        file: "packages/server/src/reign/server-role.ts",
-        text: "stillness === undefined || knock === undefined",
-        replacement: "true",
+        file: "packages/member/src/wiring/resting-connection.ts",
+        text: "parts.reign?.isResting === true && ",
+        replacement: "",
       },
     ],
   },
   {
-    rule: "owners-stay-awake",
-    omission: "connections sleep although something waits for a member",
+    rule: "waiter-pings",
+    omission: "a resting member does not watch the server whose answer it awaits",
+    edits: [
+      {
+        file: "packages/member/src/wiring/resting-connection.ts",
+        text: "memberTimeoutMs : 0",
+        replacement: "memberTimeoutMs : Infinity",
+      },
+    ],
+  },
+  {
+    rule: "waiting-standby-votes",
+    omission: "a standby leaves a paused server to voters that rest",
+    edits: [
+      {
+        file: "packages/member/src/wiring/resting-connection.ts",
+        text: "standby.suspend(true)",
+        replacement: "standby.suspend(false)",
+      },
+    ],
+  },
+  {
+    rule: "watcher-pings",
+    omission: "a member that waits for news does not watch the server",
+    edits: [
+      {
+        file: "packages/member/src/wiring/resting-connection.ts",
+        text: "parts.timing.memberTimeoutMs",
+        replacement: "Infinity",
+      },
+    ],
+  },
+  {
+    rule: "owners-are-pinged",
+    omission: "a resting server does not watch the owners of ephemeral items",
+    edits: [
+      {
+        file: "packages/server/src/reign/resting-connections.ts",
+        text: "if (isWanted(rid))",
+        replacement: "if (false)",
+      },
+    ],
+  },
+  {
+    rule: "successor-knocks",
+    omission: "a new server does not knock at the members that it waits for",
     edits: [
       {
         file: "packages/server/src/reign/server-role.ts",
-        text: "this.#hasLeases || roster.workers().some((rid) => services.isWanted(rid))",
-        replacement: "false",
+        text: "onWake === undefined || knock === undefined",
+        replacement: "true",
       },
     ],
   },

@@ -215,7 +215,7 @@ describe("quorum", async () => {
     quorum,
     calls,
     `
-    Beacons areTermsUsedUp isStillResting readRestingRecord Campaign Check Commit Election FlapHold Patience Stillness RecordSearch Sightings SlotReading
+    Beacons areTermsUsedUp isStillResting readRestingRecord Campaign Check Commit Election FlapHold Patience RecordSearch Sightings SlotReading
     TermRecordReading TermSearch beaconBlocks checkQuorumTiming checkRecordFits countIds
     performRead performWrite runCheck driveToOutcome electionRegion findBeacon firstRecordHalf firstRecords firstTerm
     formatHintsAndSlots formatQuorum formatRecordsBehind halfOf lastTerm

@@ -48,7 +48,6 @@ import {
   type SuperBlock,
   NoSpaceError,
   SPARE_BLOCKS_COMMAND,
-  WatchCommand,
 } from "@holdfast/volume/internal";
 import type { LockClientDriver } from "./locking.ts";
 import { Lease } from "./lease.ts";
@@ -93,7 +92,7 @@ export interface ServerLinkOptions {
   readonly sparedReport?: () => Uint8Array | undefined;
   /** See `LeaseOptions.rests`. */
   readonly rests?: boolean;
-  /** Lets the connection sleep while this member waits for nothing but the news of its watches and queues. */
+  /** Lets the connection go without heartbeats while this member rests. */
   readonly sleep?: SleepPolicy | undefined;
   /** The volume, for the commands that errors suggest. */
   readonly url?: string;
@@ -140,8 +139,6 @@ export class ServerLink {
   #term = 0n;
   #evictGeneration = 0n;
   #cut = 0;
-  /** Requests that the server answers only after a write, which wakes the connection. */
-  #newsRequestsCount = 0;
   #failure: Error | undefined;
   #waiters: { readonly after: bigint; readonly done: Deferred<void> }[] = [];
   #lastOperation = 0n;
@@ -188,10 +185,7 @@ export class ServerLink {
         findBeacon: options.findBeacon,
         isServerExcused: (overdueMs, isGreeting) => options.isServerExcused?.(overdueMs, isGreeting) === true,
         idleMs: () => this.idleMs,
-        sleep: sleep && {
-          maySleep: () => sleep.maySleep() && this.#session.stats().pendingCount === this.#newsRequestsCount,
-          asleep: (wake) => sleep.asleep(wake),
-        },
+        sleep,
         onOtherDevice: options.onOtherDevice,
         handle: options.handle,
         onServer: (contact) => this.#register(contact),
@@ -269,14 +263,10 @@ export class ServerLink {
    */
   async request(command: number, body: Uint8Array, signal?: AbortSignal): Promise<Uint8Array> {
     if (this.#failure !== undefined) throw this.#failure;
-    const isForNews = command === WatchCommand.read || command === Command.awaitWake;
-    if (isForNews) this.#newsRequestsCount += 1;
     try {
       return await this.#session.request(command, body, signal);
     } catch (error) {
       throw this.#translate(command, error);
-    } finally {
-      if (isForNews) this.#newsRequestsCount -= 1;
     }
   }
 
@@ -326,6 +316,11 @@ export class ServerLink {
     this.#session.seek();
   }
 
+  /** Leaves a server of an earlier term than this one. */
+  supersede(term: bigint): void {
+    this.#session.supersede?.(term);
+  }
+
   /** Searches for the next server without long pauses. It grants nothing until the last member has found it. */
   expectServer(): void {
     this.#session.expectServer?.();
@@ -335,8 +330,9 @@ export class ServerLink {
   termAfter(term: bigint): Promise<void> {
     if (this.#failure !== undefined) return Promise.reject(this.#failure);
     if (this.#term > term) return Promise.resolve();
-    // An idle connection would show the silence of the superseded server only seconds later. Any request ends the idleness.
-    if (this.lease.isStandingBy && this.#waiters.length === 0) this.#renew(EMPTY_BODY, () => {});
+    // An idle connection would show the silence of the superseded server late or never. Any request ends the idleness.
+    const mayBeIdle = this.lease.isStandingBy || (this.#options.sleep !== undefined && this.isCountedIn);
+    if (mayBeIdle && this.#waiters.length === 0) this.#renew(EMPTY_BODY, () => {});
     const done = deferred<void>();
     this.#waiters.push({ after: term, done });
     return done.promise;

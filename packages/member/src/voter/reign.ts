@@ -26,6 +26,7 @@ import { WriteGate } from "../leaving/write-gate.ts";
 import { OwnAddressError } from "@holdfast/volume";
 import { ServerRole, type ServerRoleOptions, ServerStoppedError } from "@holdfast/server/internal";
 import { VoterPause } from "./voter-pause.ts";
+import { type WatchWrites, WriteTimers } from "./write-timers.ts";
 import { withinTime } from "../link/within-time.ts";
 
 const REMEDIES: QuorumRemedies = {
@@ -50,6 +51,7 @@ export interface ReignOptions extends Pick<
 > {
   readonly server: Omit<ServerRoleOptions, "onEnded" | "formerQuiet" | "isBehindOutage" | "devicePace">;
   readonly region: QuorumRegion;
+  readonly watchWrites?: WatchWrites | undefined;
   /** Voters that must agree before one campaigns; asked each time. */
   readonly votes: () => number;
   /** Called when this process serves and the newest record names it. */
@@ -68,6 +70,8 @@ export class Reign {
   readonly #addressPause: VoterPause;
   readonly #devicePause: VoterPause;
   readonly #outage: DeviceOutage;
+  readonly #upkeep: WriteTimers;
+  readonly #wakeListeners: Set<() => void> = new Set();
   /** The reigns whose grants are not given back, by term. Each promise resolves when its reign has ended and writes no more. */
   readonly #unreleased: Map<bigint, Promise<void>> = new Map();
   #voter: Voter;
@@ -87,6 +91,7 @@ export class Reign {
     const { clock, checkAddress, timing, device } = options.server;
     const { ownLeaseMs, recoveryMs } = timing;
     this.#outage = new DeviceOutage(device, clock, { slowMs: ownLeaseMs, memoryMs: recoveryMs });
+    this.#upkeep = new WriteTimers(clock, options.watchWrites);
     this.#voter = this.#vote();
     const common = { clock, probeMs: timing.session.greetingTimeoutMs, onOver: () => void this.#voteAgain() };
     this.#addressPause = new VoterPause({
@@ -113,8 +118,8 @@ export class Reign {
   }
 
   /** True while no other process needs this voter's hints. */
-  get isQuiet(): boolean {
-    return this.#isStandingBy || this.#voter.isResting === true;
+  get isResting(): boolean {
+    return this.#voter.isResting === true;
   }
 
   /** True while this process is to answer the probes of other voters. */
@@ -163,8 +168,18 @@ export class Reign {
 
   /** See {@link Voter.wake}. */
   wake(): void {
-    this.#options.server.stillness?.stir();
     this.#voter.wake?.();
+  }
+
+  /** Calls `listener` whenever the voter's rest ends. */
+  onWake(listener: () => void): Cancel {
+    this.#wakeListeners.add(listener);
+    return () => void this.#wakeListeners.delete(listener);
+  }
+
+  /** See {@link Voter.trust}. */
+  trust(isTrusting: boolean): void {
+    this.#voter.trust?.(isTrusting);
   }
 
   /** See {@link Voter.standBy}. It also holds for the voter that follows a pause. */
@@ -257,7 +272,8 @@ export class Reign {
         network,
         holdMs,
         mayRest,
-        upkeep: server.stillness,
+        upkeep: this.#upkeep,
+        onWake: () => this.#wakeListeners.forEach((listener) => listener()),
         knock,
         hasDeputy,
         patience: server.patience,
@@ -292,6 +308,7 @@ export class Reign {
 
   async #end(role: ServerRole): Promise<void> {
     await role.stop();
+    this.#upkeep.stop();
     if (this.#role === role) this.#role = undefined;
   }
 
@@ -336,6 +353,7 @@ export class Reign {
       });
     };
     this.#voter.serving(true);
+    this.#upkeep.start();
     try {
       const formerQuiet = (): Promise<void> => this.#quiet;
       const isBehindOutage = this.#outage.isRecent;
@@ -346,6 +364,8 @@ export class Reign {
         formerQuiet,
         isBehindOutage,
         devicePace: this.#voter,
+        stillness: this.#upkeep,
+        onWake: this.#options.mayRest && ((listener: () => void) => this.onWake(listener)),
         onPeerDown: () => this.wake(),
       };
       role = await ServerRole.start(options, leadership);
@@ -373,6 +393,7 @@ export class Reign {
   #ended(error: unknown, role: ServerRole | undefined): void {
     const { log, rid } = this.#options.server;
     this.#voter.serving(false);
+    this.#upkeep.stop();
     this.#options.onEnded();
     if (role?.successor !== undefined && error instanceof ServerStoppedError) {
       const { term, successor } = role;

@@ -1,8 +1,7 @@
 /*
  * Whether a member stands by: it writes no hints, and renews its lease only while it reads (docs/protocols/election.md).
  *
- * Only a server begins a standby. It ends without one, so no loss of other members leaves this one idle. The voter also stands by while the
- * connection sleeps, because the server's silence then means nothing.
+ * Only a server begins a standby. It ends without one, so no loss of other members leaves this one idle.
  */
 import type { Cancel, Clock } from "@holdfast/environment";
 
@@ -16,9 +15,10 @@ export interface StandbyOptions {
 
 /** The standby of one member. */
 export class Standby {
+  /** True from a late answer at rest until the server is heard. The active voters rest too, and would not notice the silence. */
+  isSuspended = false;
   readonly #options: StandbyOptions;
   #isStandingBy = false;
-  #isAsleep = false;
   #cancelLapse: Cancel | undefined;
 
   constructor(options: StandbyOptions) {
@@ -30,13 +30,13 @@ export class Standby {
     this.close();
     if (isStandingBy === this.#isStandingBy) return;
     this.#isStandingBy = isStandingBy;
-    this.#options.onChange(isStandingBy || this.#isAsleep);
+    this.#options.onChange(isStandingBy && !this.isSuspended);
   }
 
-  /** The connection has fallen asleep, or has woken. */
-  sleep(isAsleep: boolean): void {
-    this.#isAsleep = isAsleep;
-    if (!this.#isStandingBy) this.#options.onChange(isAsleep);
+  /** Sets {@link isSuspended}. */
+  suspend(isSuspended: boolean): void {
+    this.isSuspended = isSuspended;
+    if (this.#isStandingBy) this.#options.onChange(!isSuspended);
   }
 
   /** The connection to the server is gone. */

@@ -1,7 +1,7 @@
 /* What the parts of a member see of each other. */
 import type { BlockDevice } from "@holdfast/environment/internal";
 import type { ItemStore } from "@holdfast/item-store/internal";
-import type { Patience, QuorumRegion, Stillness } from "@holdfast/quorum/internal";
+import type { Patience, QuorumRegion } from "@holdfast/quorum/internal";
 import type { SharedListener } from "@holdfast/server/internal";
 import type { MemberTiming, SuperBlock, VolumeGeometry } from "@holdfast/volume/internal";
 import type { ServerLink } from "../link/server-link.ts";
@@ -20,7 +20,6 @@ export interface PartsContext {
   readonly geometry: VolumeGeometry;
   readonly region: QuorumRegion;
   readonly patience: Patience;
-  readonly stillness: Stillness | undefined;
   /** Where this member listens; undefined when it does not vote. */
   readonly listener: SharedListener | undefined;
   readonly link: ServerLink;

@@ -21,7 +21,7 @@ import type { WithRoom } from "../link/with-room.ts";
 import type { Receipts } from "../receipts/receipts.ts";
 import type { ReceiveLimits } from "../receiving/types.ts";
 import type { GrowthRoom } from "../space/with-growth.ts";
-import type { WatchWrites } from "@holdfast/quorum/internal";
+import type { WatchWrites } from "../voter/write-timers.ts";
 
 /** The part of a program that grows its volume. */
 export interface Grower {
@@ -64,11 +64,11 @@ export interface OpenMemberOptions extends Required<SessionPorts>, RetiredOption
   /** Shared files for the server's feed. Without them, a follower sends a request for each read of the feed; see docs/protocols/served-ranges.md. */
   readonly sharedFiles?: SharedFiles | undefined;
   /**
-   * If true, the member writes hints and renews its lease only while needed; see docs/protocols/election.md. With `sockets`, it rests only while both
+   * If true, the member has a timer only while it waits for something; see docs/protocols/election.md. With `sockets`, it rests only while both
    * its own socket and the server's are visible. Without `sockets`, the caller must ensure that no other process opens the device.
    */
   readonly rests?: boolean;
-  /** With it, a member that rests has neither timers nor heartbeats while no process uses the volume. */
+  /** With it, a server that rests reads the hints only after a write. */
   readonly watchWrites?: WatchWrites | undefined;
   /** The address on which this member listens, so that it can become the server. A member without an address never votes. */
   readonly listenAddress?: string;

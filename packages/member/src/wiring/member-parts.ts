@@ -19,13 +19,7 @@ import {
 } from "@holdfast/environment/internal";
 import type { ItemStore } from "@holdfast/item-store/internal";
 import type { NamedLockClient } from "@holdfast/lock-client";
-import {
-  findBeacon,
-  Patience,
-  type QuorumRegion,
-  RECORD_ADDRESS_BYTES_MAX,
-  Stillness,
-} from "@holdfast/quorum/internal";
+import { findBeacon, Patience, type QuorumRegion, RECORD_ADDRESS_BYTES_MAX } from "@holdfast/quorum/internal";
 import { SharedListener } from "@holdfast/server/internal";
 import {
   ClosedError,
@@ -87,7 +81,7 @@ import { fetchReceipt } from "../receipts/fetch-receipt.ts";
 import { MemberRuns } from "../receiving/member-runs.ts";
 import type { Reign } from "../voter/reign.ts";
 import { Standby } from "../voter/standby.ts";
-import type { SleepPolicy } from "@holdfast/net-reliable";
+import { restingConnection } from "./resting-connection.ts";
 
 /** Idle locks kept before the oldest is given back, one per acquire. A thousand datasets with hexadecimal keys need 18,000. */
 const IDLE_LOCKS_MAX = 32_768;
@@ -173,8 +167,6 @@ export class MemberParts {
   readonly #errors: ErrorMemory;
   readonly longWaits: LongWaitNotices;
   readonly patience: Patience;
-  /** Undefined if this member never sleeps. */
-  readonly stillness: Stillness | undefined;
   readonly stalls: StallWatch;
   readonly standby: Standby;
   readonly manifest: ManifestFollower;
@@ -196,7 +188,6 @@ export class MemberParts {
     const { hintsBlock, hintsCount } = this.region;
     const { heartbeatMs } = timing.quorum;
     this.patience = new Patience({ clock: given.clock, heartbeatMs, processes: given.processes });
-    this.stillness = given.watchWrites && new Stillness(this.patience.clock, given.watchWrites);
     this.stalls = new StallWatch(given.device, {
       clock: this.patience.clock,
       link: () => this.link,
@@ -428,7 +419,7 @@ export class MemberParts {
         },
         timing,
         rests: options.rests ?? false,
-        sleep: this.stillness && this.#sleepPolicy(this.stillness),
+        sleep: restingConnection(this, this.standby, () => search.neededVotes),
         url: device.url,
         beforeJoin: rescueOf(options) && ((ask) => rescue(options, this.growth, ask)),
         // Cached reads never touch the file, so nothing else would tell them that it was deleted or replaced.
@@ -467,29 +458,17 @@ export class MemberParts {
         onHeard: (term) => {
           this.patience.heard(search.serverAt?.rid ?? 0n);
           this.reign?.heard(term);
+          if (this.standby.isSuspended) this.standby.suspend(false);
         },
-        onDisconnected: () => this.standby.disconnected(),
+        onDisconnected: () => {
+          this.reign?.trust(false);
+          this.standby.disconnected();
+        },
         onLost: (error) => this.#lost(error),
       },
       () => this.locks,
       { ...options, transport: search.transportToServers() },
     );
-  }
-
-  #sleepPolicy(stillness: Stillness): SleepPolicy {
-    return {
-      maySleep: () => stillness.isStill && this.reign?.isQuiet === true,
-      asleep: (wake) => {
-        const cancel = stillness.onceStirred(wake);
-        this.standby.sleep(true);
-        return () => {
-          cancel();
-          // The silence counts from now.
-          this.reign?.heard(this.link.term);
-          this.standby.sleep(false);
-        };
-      },
-    };
   }
 
   #lost(error: Error): void {
@@ -502,7 +481,6 @@ export class MemberParts {
     this.search.settle();
     this.standby.close();
     this.stalls.close();
-    this.stillness?.close();
     this.sweeper.stop();
     this.locks.loseAll(error);
     this.namedLocks.fail(error);

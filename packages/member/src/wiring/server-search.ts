@@ -48,6 +48,7 @@ export class ServerSearch {
   #mayBeCopy = false;
   #hasWarnedOfCopy = false;
   #areCachesFilled = false;
+  #isLookingForSuccessor = false;
   readonly #serverWatch: ProcessWatch;
   readonly #unshared: UnsharedDevice;
 
@@ -163,6 +164,22 @@ export class ServerSearch {
     this.#watchServer(record.term, { rid: record.writer, process: server });
     this.serverAt = { address: record.address, rid: record.writer, term: record.term, process: server };
     return record.address;
+  }
+
+  /** Y21: a knock may be that of a new server, while this member is still connected to a paused one. */
+  async lookForSuccessor(): Promise<void> {
+    const { link, reign, region, options } = this.#parts;
+    if (this.#isLookingForSuccessor || !link.isCountedIn || reign?.isServing === true) return;
+    this.#isLookingForSuccessor = true;
+    try {
+      const record = await readNewestRecord(region, options, link.term);
+      if (record !== undefined) link.supersede(record.term);
+    } catch (error) {
+      // The knock has also started the time-out of the server. The search after it warns of a lasting error.
+      options.log.debug({ event: "session.find-failed", err: error }, "the search for the server failed");
+    } finally {
+      this.#isLookingForSuccessor = false;
+    }
   }
 
   /** This device does not show the recorded server's beacon. A copy has no server, so a voter need not wait for a timeout. */

@@ -42,7 +42,7 @@ export class Voting {
 
   /** Starts to vote; undefined if this member does not. */
   start(layout: VolumeLayout, { operationHost, recentErrors, onServing }: ServingParts): Reign | undefined {
-    const { options, listener, link, superBlock, rid, timing, region, patience, stillness } = this.#parts;
+    const { options, listener, link, superBlock, rid, timing, region, patience } = this.#parts;
     if (listener === undefined) return undefined;
     const { device, clock, random, cryptography, log, processes, fenceAgent, sockets } = options;
     const { compactorLimits = DEFAULT_COMPACTOR_LIMITS, name = "", grower, onStanding } = options;
@@ -52,11 +52,15 @@ export class Voting {
     // Containers of one host have names of their own, but one boot.
     const host = own.bootId === "" ? own.hostName : own.bootId;
     listener.answerWith(() => (this.#parts.reign?.isProbing === true ? probeAnswerOf(rid) : undefined));
-    listener.watchArrivals(() => this.#parts.reign?.wake());
+    listener.watchArrivals(() => {
+      this.#parts.reign?.wake();
+      if (options.rests === true) void this.#search.lookForSuccessor();
+    });
     const knock = async (other: bigint): Promise<boolean> =>
       knockAt(options.transport, await sockets?.addressOf(other));
     return Reign.start({
       mayRest: options.rests === true ? () => this.#mayRest() : undefined,
+      watchWrites: options.watchWrites,
       knock: (server) => knock(server.rid),
       isServerHeldUp: (term) => this.#search.isServerHeldUp(term),
       hasDeputy: () => link.lease.deputy !== undefined,
@@ -84,7 +88,6 @@ export class Voting {
         onCompany: onStanding && ((hasCompany) => onStanding(hasCompany ? "needed" : "alone")),
         onLeases: options.onLeases,
         patience,
-        stillness,
         knock,
         recentErrors,
         name,

@@ -123,6 +123,7 @@ describe("a server that rests stays", () => {
     const place = await RestingWorld.of(3);
 
     partition(place.world, place.members, () => false);
+    for (const { member } of place.members) void member.status();
     await place.world.clock.advance(20_000);
 
     expect(place.electionsCount).toBe(1);
@@ -138,7 +139,7 @@ describe("a server that rests stays", () => {
   });
 });
 
-describe("a server that rests is replaced within the usual time", () => {
+describe("a server that rests is replaced within the usual time after a call", () => {
   const FAULTS: readonly (readonly [string, (place: RestingWorld, loop: EventLoop) => void])[] = [
     ["dies", ({ members }) => members[0]?.host.kill()],
     ["stands still", (_, loop) => loop.block()],
@@ -152,6 +153,7 @@ describe("a server that rests is replaced within the usual time", () => {
     const failedMs = world.clock.now();
 
     fail(place, loop);
+    for (const { member } of place.members.slice(1)) void member.status();
     await world.until(() => place.electionsCount === 2);
     const tookMs = world.clock.now() - failedMs;
     await world.clock.advance(CALM_MS);

@@ -102,19 +102,22 @@ export class RestingWorld {
     return { ...this.#counts };
   }
 
+  async knockAtAll(): Promise<void> {
+    const { network } = this.world;
+    await Promise.allSettled(
+      [...this.folder].map(async (rid) => (await network.dial(socketOf(rid))).destroy()),
+    );
+  }
+
   /** The voters that a process finds which only reads the volume and sees the folder. */
   async livingRids(): Promise<ReadonlySet<bigint>> {
-    const { device, clock, network } = this.world;
+    const { device, clock } = this.world;
     const { superBlock } = await readSuper(device, VOLUME_FORMAT_HASH);
     const region = quorumRegionOf(
       superBlock,
       layoutFor(blockOffset(superBlock.blockCount), superBlock.termsMax),
     );
-    const wakeVoters = async (): Promise<void> => {
-      await Promise.allSettled(
-        [...this.folder].map(async (rid) => (await network.dial(socketOf(rid))).destroy()),
-      );
-    };
+    const wakeVoters = (): Promise<void> => this.knockAtAll();
     const voters = await this.world.finish(livingVoters(region, { device, clock, wakeVoters }));
     return new Set(voters.map(({ rid }) => rid));
   }

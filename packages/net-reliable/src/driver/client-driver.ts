@@ -31,7 +31,6 @@ import { AttemptPace } from "./attempt-pace.ts";
 import { type SessionPorts, failLater, randomRid, refuseUnknown, withLog } from "./session-ports.ts";
 import { ClientStreams } from "./stream-client.ts";
 import type { ReceivedStream, StreamRequestOptions } from "./stream-ports.ts";
-import type { SleepPolicy } from "./sleep-policy.ts";
 
 /** Drives one client machine. */
 export class ClientDriver implements ClientSession {
@@ -193,6 +192,12 @@ export class ClientDriver implements ClientSession {
     if (this.#isLooking && !this.#isClosed) this.start();
   }
 
+  supersede(term: bigint): void {
+    if (this.#stream === undefined || !this.isConnected || this.term >= term) return;
+    this.#hangUp(this.#stream);
+    this.seek();
+  }
+
   close(): void {
     if (this.#isClosed) return;
     this.#isClosed = true;
@@ -343,7 +348,6 @@ export class ClientDriver implements ClientSession {
     const now = this.#ports.clock.now();
     // The output for these bytes is flushed at the end of this call, without a microtask.
     this.#isFlushDue = true;
-    if (this.#endSleep !== undefined) this.#wake();
     if (!this.#machine.isOpen) this.#pace.answered();
     try {
       this.#machine.receive(bytes, now);
@@ -358,6 +362,7 @@ export class ClientDriver implements ClientSession {
       this.#warnings.warn(facts, "connection closed: the server violated the protocol");
       return;
     }
+    if (this.#endSleep !== undefined && !this.#machine.session.isSleepAgreed) this.#wake(0);
     if (this.#machine.isOpen) this.#options.onHeard?.(this.#machine.term);
     if (this.#requests.waitingCount > 0) this.#requests.resume();
     this.#flush(false, now);
@@ -462,48 +467,53 @@ export class ClientDriver implements ClientSession {
   readonly #isExcused = (overdueMs: number): boolean =>
     this.#options.isServerExcused?.(overdueMs, false) === true;
 
+  readonly #pingMs = (): number =>
+    this.#machine.session.pingMs((...request) => this.#options.sleep?.pingMsFor?.(...request) ?? 0);
+
   #tick(): void {
-    const stream = this.#stream;
-    if (stream === undefined) return;
+    const [stream, { liveness, session }] = [this.#stream, this.#machine];
+    if (stream === undefined || liveness === undefined) return;
     const { sleep } = this.#options;
+    const [now, wasAsleep] = [this.#ports.clock.now(), liveness.isAsleep];
+    this.#endSleep?.();
     const maySleep = sleep?.maySleep() === true;
-    if (maySleep && this.#fallsAsleep(sleep)) return;
     const idleMs = this.#options.idleMs?.() ?? 0;
-    const verdict = this.#machine.tick(this.#ports.clock.now(), this.#isExcused, {
-      ownMs: idleMs,
-      peerMs: idleMs,
-    });
+    const idleness = { ownMs: idleMs, peerMs: idleMs };
+    const verdict = this.#machine.tick(now, this.#isExcused, idleness, { maySleep, pingMs: this.#pingMs });
+    if (liveness.isAsleep) return this.#sleepUntil(liveness.pingAt);
     if (verdict === "dead") {
       this.#counts.cutSilentCount += 1;
       this.#hangUp(stream);
       return;
     }
+    const isAgreed = maySleep && session.isSleepAgreed;
+    if (!isAgreed || (verdict === "beat" && !wasAsleep)) sleep?.watching?.(isAgreed);
     if (verdict === "beat" && !this.#isBlocked) this.#write(this.#machine.heartbeat(maySleep));
     this.#armTick();
   }
 
-  #fallsAsleep(policy: SleepPolicy): boolean {
-    const liveness = this.#machine.sleep();
-    if (liveness === undefined) return false;
-    const ended = policy.asleep(() => this.#wake());
+  #sleepUntil(pingAt: number): void {
+    const ended = this.#options.sleep?.asleep(() => this.#wake(0));
     this.#endSleep = () => {
       this.#endSleep = undefined;
-      liveness.wake(this.#ports.clock.now());
-      ended();
+      ended?.();
     };
-    return true;
+    if (Number.isFinite(pingAt)) this.#cancelTimer = this.#ports.clock.at(pingAt, () => this.#tick());
   }
 
-  /** The next tick comes at once, so that the server hears of the end of the sleep. */
-  #wake(): void {
+  /** Starts the server's time-out. */
+  #wake(tickInMs: number): void {
     if (this.#endSleep === undefined) return;
     const { clock } = this.#ports;
     this.#endSleep();
-    this.#cancelTimer = clock.at(clock.now(), () => this.#tick());
+    this.#machine.liveness?.wake(clock.now());
+    this.#cancelTimer();
+    this.#cancelTimer = clock.at(clock.now() + tickInMs, () => this.#tick());
   }
 
   #flushSoon(): void {
-    if (this.#endSleep !== undefined) this.#wake();
+    if (this.#endSleep !== undefined && this.#machine.session.unsentBytes > 0)
+      this.#wake(this.#timing.heartbeatMs);
     if (this.#isFlushDue) return;
     this.#isFlushDue = true;
     void Promise.resolve().then(() => this.#flush());

@@ -159,6 +159,8 @@ export interface ClientSession {
   seek(): void;
   /** Keeps the next pauses between searches short, because the server has named a successor. */
   expectServer?(): void;
+  /** Tells the session that a server of this term exists. It leaves a server of an earlier term without waiting for a time-out. */
+  supersede?(term: bigint): void;
   /** Ends the session: every unanswered call is aborted, every stream ends. Idempotent. */
   close(): void;
   /** Counters for tests and metrics. */

@@ -101,6 +101,7 @@ class ServerDriver implements ServerSessions {
   /** Separate limits, so that warnings about unauthenticated peers cannot suppress warnings about members. */
   readonly #refusalWarnings: LogLimit;
   readonly #memberWarnings: LogLimit;
+  readonly #heartbeatMs: number;
   readonly #machine: ServerMachine;
   readonly #streams: ServerStreams;
   readonly #wires: Map<ServerConnection, Wire> = new Map();
@@ -108,7 +109,7 @@ class ServerDriver implements ServerSessions {
   #isFlushDue = false;
   #isClosed = false;
   #listener: Listener | undefined;
-  #tickMs = 0;
+  #tickAt: number = Number.POSITIVE_INFINITY;
   /** When the latest connection was accepted that has ended without a byte. */
   #endedKnockMs = Number.NEGATIVE_INFINITY;
   #cancelTick: Cancel = () => {};
@@ -133,6 +134,7 @@ class ServerDriver implements ServerSessions {
     this.#options = options;
     // The recovery time belongs to the layer above, which calls `checkSessionTiming` with its own value.
     checkSessionTiming(timing, Number.POSITIVE_INFINITY);
+    this.#heartbeatMs = timing.heartbeatMs;
     this.#ports = withLog(ports);
     this.#refusalWarnings = new LogLimit(ports.clock, this.#ports.log);
     this.#memberWarnings = new LogLimit(ports.clock, this.#ports.log);
@@ -149,6 +151,7 @@ class ServerDriver implements ServerSessions {
         paceOf: (rid) => options.paceOf?.(rid),
         greetingSlackMs: () => options.greetingSlackMs?.() ?? 0,
         patience: options.patience,
+        pingMsOf: (rid) => options.sleep?.pingMsOf?.(rid),
         cryptography: ports.cryptography,
         ...(limits === undefined ? {} : { limits }),
       },
@@ -210,9 +213,7 @@ class ServerDriver implements ServerSessions {
   }
 
   reviewPace(rid: bigint): void {
-    if (this.#isClosed || (this.#options.paceOf?.(rid)?.heartbeatMs ?? Infinity) >= this.#tickMs) return;
-    this.#cancelTick();
-    this.#armTick();
+    this.#tickWithin(this.#options.paceOf?.(rid)?.heartbeatMs ?? Infinity);
   }
 
   forget(rid: bigint): void {
@@ -296,10 +297,7 @@ class ServerDriver implements ServerSessions {
     };
     this.#wires.set(connection, wire);
     if (stream.needsNoHeartbeat === true) this.#machine.exempt(connection);
-    if (this.#tickMs > (this.#options.timing ?? DEFAULT_SESSION_TIMING).heartbeatMs) {
-      this.#cancelTick();
-      this.#armTick();
-    }
+    this.#tickWithin(this.#heartbeatMs);
     stream.start({
       data: (bytes) => (wire.inside === undefined ? this.#received(wire, bytes) : wire.inside.data(bytes)),
       closed: (error) => (wire.inside === undefined ? this.#lost(wire) : wire.inside.closed(error)),
@@ -342,7 +340,6 @@ class ServerDriver implements ServerSessions {
     const now = this.#ports.clock.now();
     // The output for these bytes is flushed at the end of this call, without a microtask.
     this.#isFlushDue = true;
-    if (connection.liveness.isAsleep) this.#wake();
     if (connection.liveness.isOverdue) this.#machine.heardAgain(connection);
     try {
       connection.receive(bytes, now);
@@ -366,6 +363,7 @@ class ServerDriver implements ServerSessions {
         this.#ports.log.debug(facts, "connection closed: an unauthenticated peer violated the protocol");
       else this.#memberWarnings.warn(facts, "connection closed: the member violated the protocol");
     }
+    if (connection.liveness.isAsleep) this.#wakeIfNeeded(connection);
     // A dirty wire is drained by the next flush.
     if (!wire.isDirty) this.#drain(wire, now);
     this.#flush(now);
@@ -397,46 +395,50 @@ class ServerDriver implements ServerSessions {
   }
 
   #armTick(): void {
-    const { clock } = this.#ports;
-    this.#tickMs = this.#machine.tickMs;
-    this.#cancelTick = clock.at(clock.now() + this.#tickMs, () => this.#tick());
+    let dueAt = this.#ports.clock.now() + this.#machine.tickMs;
+    for (const { liveness } of this.#wires.keys()) dueAt = Math.min(dueAt, liveness.pingAt);
+    this.#tickBy(dueAt);
+  }
+
+  #tickWithin(ms: number): void {
+    this.#tickBy(this.#ports.clock.now() + ms);
+  }
+
+  #tickBy(dueAt: number): void {
+    if (this.#isClosed || this.#tickAt <= dueAt) return;
+    this.#cancelTick();
+    this.#tickAt = dueAt;
+    this.#cancelTick = this.#ports.clock.at(dueAt, () => this.#tick());
   }
 
   #tick(): void {
     const { sleep } = this.#options;
     const maySleep = sleep?.maySleep() === true;
-    if (!maySleep) this.#wakeConnections();
+    this.#tickAt = Number.POSITIVE_INFINITY;
     for (const connection of this.#machine.tick(this.#ports.clock.now(), maySleep)) {
       const wire = this.#wires.get(connection);
       if (wire !== undefined && !wire.isBlocked)
         wire.write(connection.heartbeat(this.#options.idleMsOf?.(connection.rid), maySleep));
     }
     if (this.#isClosed) return;
-    if (maySleep && [...this.#wires.keys()].some(({ liveness }) => liveness.isAsleep))
-      this.#endSleep ??= sleep.asleep(() => this.#wake());
+    this.#endSleep?.();
+    const hasSleepers = maySleep && [...this.#wires.keys()].some(({ liveness }) => liveness.isAsleep);
+    this.#endSleep = hasSleepers ? sleep.asleep(() => this.#tickWithin(0)) : undefined;
     this.#armTick();
   }
 
-  /** The next tick comes at once, so that a member hears of the end of the sleep. */
-  #wake(): void {
-    if (this.#endSleep === undefined) return;
-    const { clock } = this.#ports;
-    this.#wakeConnections();
-    this.#cancelTick();
-    this.#cancelTick = clock.at(clock.now(), () => this.#tick());
-  }
-
-  #wakeConnections(): void {
-    if (this.#endSleep === undefined) return;
-    this.#endSleep();
-    this.#endSleep = undefined;
-    for (const { liveness } of this.#wires.keys()) liveness.wake(this.#ports.clock.now());
+  /** An answer wakes the connection too, because its request may have changed what the policy needs. */
+  #wakeIfNeeded(connection: ServerConnection): void {
+    if (!connection.mustWake) return;
+    connection.liveness.wake(this.#ports.clock.now());
+    this.#tickWithin(this.#heartbeatMs);
+    this.reviewPace(connection.rid);
   }
 
   #markDirty(connection: ServerConnection): void {
     const wire = this.#wires.get(connection);
+    if (connection.liveness.isAsleep) this.#wakeIfNeeded(connection);
     if (wire === undefined || wire.isDirty) return;
-    if (connection.liveness.isAsleep) this.#wake();
     wire.isDirty = true;
     this.#dirty.push(wire);
     if (this.#isFlushDue) return;

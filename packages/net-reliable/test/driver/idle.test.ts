@@ -1,7 +1,10 @@
 import type { ByteStream } from "@holdfast/environment";
 import { expect, test } from "vitest";
-import { startClientSession, startServerSessions } from "../../src/index.ts";
+import { type RequestHandler, startClientSession, startServerSessions } from "../../src/index.ts";
 import { bytesOf, identity, timing, World } from "./rig.ts";
+
+/** Requests with other commands get no answer. */
+const ECHO = 2;
 
 const IDLE_MS = 2900;
 
@@ -54,7 +57,9 @@ async function idlePair(sleep?: { readonly client?: Sleeper; readonly server?: S
     dial: async (address: string) => tapped(await network.dial(address)),
     listen: network.listen.bind(network),
   };
-  const common = { identity, timing, handle: () => {} };
+  const handle: RequestHandler = (_rid, command, body, respond) =>
+    void (command === ECHO && respond(0, body));
+  const common = { identity, timing, handle };
   const server = await startServerSessions(
     { ...common, listenAddress: "memory:1", idleMsOf: () => (sleep ? 0 : IDLE_MS), sleep: sleep?.server },
     world.ports,
@@ -123,7 +128,7 @@ test("N31: a request that crosses a heartbeat, or ends a long silence, cuts no h
 test("N32: a connection whose sides agree has no heartbeats, and sleeps again after a request", async () => {
   const sleep = { client: new Sleeper(), server: new Sleeper() };
   const { clock, wire, server, client } = await idlePair(sleep);
-  client.call(1, bytesOf("a"), () => {});
+  client.call(ECHO, bytesOf("a"), () => {});
   expect(sleep.client.wake).toBeUndefined();
   await clock.advance(1000);
   wire.messagesCount = 0;
@@ -132,6 +137,28 @@ test("N32: a connection whose sides agree has no heartbeats, and sleeps again af
 
   expect(wire.messagesCount).toBe(0);
   expect([client.isConnected, server.isConnected(client.rid)]).toEqual([true, true]);
+});
+
+test("N32: rare requests bring no heartbeats back", async () => {
+  const { clock, wire, client } = await idlePair({ client: new Sleeper(), server: new Sleeper() });
+  wire.messagesCount = 0;
+
+  for (let count = 0; count < 10; count += 1) {
+    client.call(ECHO, bytesOf("a"), () => {});
+    await clock.advance(1000);
+  }
+
+  expect(wire.messagesCount).toBe(20);
+});
+
+test.each(SIDES)("N32: a %s that waits long for an answer keeps its connection", async (side) => {
+  const { clock, server, client } = await idlePair({ client: new Sleeper(), server: new Sleeper() });
+
+  if (side === "client") client.call(1, bytesOf("a"), () => {});
+  else server.call(client.rid, 1, bytesOf("a"), () => {});
+  await clock.advance(10 * USUAL_MS);
+
+  expect([client.stats().greetedCount, client.isConnected]).toEqual([1, true]);
 });
 
 test.each(SIDES)("N32: heartbeats go on if only the %s can sleep", async (side) => {

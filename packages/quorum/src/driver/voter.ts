@@ -60,7 +60,9 @@ export interface VoterOptions extends RetiredOptions {
    * a server and other processes can trigger {@link Voter.wake}.
    */
   readonly mayRest?: (() => Promise<boolean>) | undefined;
-  /** Sets the timer for the next look of a voter that rests or stands by. It may be late while no process writes. Default: the clock. */
+  /** Called when a rest ends. */
+  readonly onWake?: (() => void) | undefined;
+  /** Sets the timer for the next look of a voter that rests. It may be late while no process writes. Default: the clock. */
   readonly upkeep?: Pick<Clock, "at"> | undefined;
   /**
    * Connects to a server that may be resting, and resolves with true if that woke it. Without it, the voter waits one second longer for the
@@ -112,6 +114,8 @@ export interface Voter {
   wake?(): void;
   /** While true, the voter neither writes nor reads hints, and begins no election. The caller ends that when the server is lost. */
   standBy?(isStandingBy: boolean): void;
+  /** While true, the server's silence means nothing, and a voter that rests has no timer. The caller ends that when it misses an answer. */
+  trust?(isTrusting: boolean): void;
   /** Reports that a frame has arrived from the server of that term. */
   heard(term: bigint): void;
   /**
@@ -166,6 +170,8 @@ class VoterDriver implements Voter {
   readonly #news: HintChanges;
   #cancelTimer: Cancel | undefined;
   #cancelLook: Cancel | undefined;
+  /** True if a look was left out because the voter trusts its server. */
+  #isLookDue = false;
   #armedFor: number | undefined;
   /** When this voter found no term to run for, and has heard no server since. */
   #withoutTermsSinceMs: number | undefined;
@@ -194,7 +200,7 @@ class VoterDriver implements Voter {
         onChange: () => this.#post({ type: "probed" }),
         onError: (error) => this.#waits.probeFailed(error),
       });
-    this.#rest = new Rest(ports.clock.now());
+    this.#rest = new Rest(ports.clock.now(), () => options.onWake?.());
     const terms = { first: firstTerm(region), last: TERM_MAX };
     this.#campaign = new Campaign(
       {
@@ -250,6 +256,12 @@ class VoterDriver implements Voter {
 
   standBy(isStandingBy: boolean): void {
     this.#post({ type: "standby", isStandingBy });
+  }
+
+  trust(isTrusting: boolean): void {
+    if (isTrusting !== this.#campaign.isTrusting) this.#post({ type: "trust", isTrusting });
+    // Most late answers have come by then, and the look is left out again.
+    if (!isTrusting && this.#isLookDue) this.#lookLater(2 * this.#options.timing.heartbeatMs);
   }
 
   heard(term: bigint): void {
@@ -415,19 +427,23 @@ class VoterDriver implements Voter {
     this.#post({ type: "knocked", isReached: (await this.#options.knock?.(server)) ?? false });
   }
 
-  #lookLater(): void {
+  #lookLater(afterMs: number = REST_LOOK_MS): void {
     const { clock } = this.#ports;
     const { mayRest, upkeep = clock } = this.#options;
     if (mayRest === undefined || this.#isStopped) return;
-    const timers = this.#rest.isResting || this.#campaign.isStandingBy ? upkeep : clock;
-    this.#cancelLook = timers.at(clock.now() + REST_LOOK_MS, () => this.#run(this.#look(mayRest)));
+    this.#isLookDue = false;
+    const timers = this.#rest.isResting ? upkeep : clock;
+    this.#cancelLook = timers.at(clock.now() + afterMs, () => this.#run(this.#look(mayRest)));
   }
 
   async #look(mayRest: () => Promise<boolean>): Promise<void> {
-    if (this.#campaign.isStandingBy) return this.#lookLater();
+    const { isTrusting, isStandingBy } = this.#campaign;
+    this.#isLookDue = isTrusting;
+    if (isTrusting) return;
+    if (isStandingBy && this.#rest.isResting) return this.#lookLater();
     const { clock } = this.#ports;
     try {
-      const [all, isAllowed] = await Promise.all([this.#news.read(), mayRest()]);
+      const [all, isAllowed] = await Promise.all([isStandingBy ? [] : this.#news.read(), mayRest()]);
       const news = all.filter(({ rid }) => rid !== this.#options.rid);
       this.#rest.look({ news, isAllowed }, clock.now());
       this.#post({ type: "looked", votersCount: new Set(news.map(({ rid }) => rid)).size });

@@ -12,7 +12,7 @@ import { type MemberTiming, OwnAddressError } from "@holdfast/volume";
 /** The settings and ports of an {@link AddressWatch}. */
 export interface AddressWatchOptions {
   readonly clock: Clock;
-  /** A report is a write, so none comes while the volume is still. */
+  /** Sets timers that wait for a write, as a report is. */
   readonly stillness?: Pick<Clock, "at"> | undefined;
   readonly timing: MemberTiming;
   readonly term: bigint;

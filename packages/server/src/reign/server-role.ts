@@ -13,6 +13,7 @@
 import {
   copyBytes,
   type BlockDevice,
+  type Clock,
   type FenceAgent,
   HoldfastError,
   type MemberSockets,
@@ -32,7 +33,6 @@ import {
   type Leadership,
   LONG_TURN_MS,
   type Patience,
-  type Stillness,
 } from "@holdfast/quorum/internal";
 import {
   Command,
@@ -56,6 +56,7 @@ import type { OperationHost } from "../operations/operation-host.ts";
 import { AddressWatch } from "./address-watch.ts";
 import { loanFor, repay, type Rescue } from "./borrowing.ts";
 import { factsOfServer } from "./former-servers.ts";
+import { RestingConnections, type RestingConnectionsOptions } from "./resting-connections.ts";
 import { ServerParts, type ServerPartsOptions } from "./server-parts.ts";
 import { livesHere } from "../membership/fencing/lives-here.ts";
 import { statusOf } from "../status.ts";
@@ -92,8 +93,10 @@ export interface ServerRoleOptions extends Required<SessionPorts> {
   readonly devicePace?: DevicePace | undefined;
   /** How much longer this server waits for silent members; not at all unless given. */
   readonly patience?: Patience | undefined;
-  /** Lets the upkeep and the connections sleep. The server stirs it with each request. */
-  readonly stillness?: Stillness | undefined;
+  /** Sets the timers of upkeep that is needed only after a write. Default: the clock. */
+  readonly stillness?: Pick<Clock, "at"> | undefined;
+  /** Given if the server may rest. */
+  readonly onWake?: RestingConnectionsOptions["onWake"] | undefined;
   /** Told whether any lease of named locks is recorded, after each change. */
   readonly onLeases?: ((hasLeases: boolean) => void) | undefined;
   /** Connects to a member's socket. True if its process has the connection. */
@@ -142,7 +145,6 @@ export class ServerRole {
   readonly #parts: ServerParts;
   readonly #addressWatch: AddressWatch;
   #isEnded = false;
-  #hasLeases = false;
   #successor: bigint | undefined;
   /** Resolves when a deposed server has signed out of its term. */
   #signedOut: Promise<void> = Promise.resolve();
@@ -159,10 +161,6 @@ export class ServerRole {
       ...options,
       leadership,
       sessions,
-      onLeases: (hasLeases) => {
-        this.#hasLeases = hasLeases;
-        options.onLeases?.(hasLeases);
-      },
       status: () => this.#status(),
       onFatal: (error) => this.#end(error),
     });
@@ -181,7 +179,7 @@ export class ServerRole {
    * @throws when listening or the opening commit fails; the term is lost then.
    */
   static async start(options: ServerRoleOptions, leadership: Leadership): Promise<ServerRole> {
-    const { device, superBlock, listenAddress, timing, rescue, stillness } = options;
+    const { device, superBlock, listenAddress, timing, rescue, onWake } = options;
     const layout = await adoptedLayout(options, leadership);
     const { adopted } = leadership;
     const loan = rescue && (await loanFor({ device, fsid: superBlock.fsid, layout, adopted }, rescue));
@@ -191,6 +189,15 @@ export class ServerRole {
       if (role !== undefined) action(role);
       else waiting.push(() => role !== undefined && action(role));
     };
+    const sleep =
+      onWake &&
+      new RestingConnections({
+        ...options,
+        onWake,
+        isResting: () => options.devicePace?.isResting === true,
+        isWanted: (rid) => role !== undefined && role.#parts.services.isWanted(rid),
+        membersCount: () => (role === undefined ? 0 : role.#parts.roster.connectedMembers().length),
+      });
     const sessions = await startServerSessions(
       {
         identity: sessionIdentityOf(superBlock),
@@ -205,10 +212,7 @@ export class ServerRole {
         },
         paceOf: (rid) => (role === undefined ? undefined : role.#parts.roster.timesOf(rid)),
         idleMsOf: (rid) => (role === undefined ? 0 : role.#idleMsOf(rid)),
-        sleep: stillness && {
-          maySleep: () => stillness.isStill && role !== undefined && !role.#watchesAnybody(),
-          asleep: (wake) => stillness.onceStirred(wake),
-        },
+        sleep,
         // The key and this address do not prove a shared device: every copy of the device has them too.
         leaveBeacon: () =>
           new Promise((resolve, reject) => {
@@ -216,7 +220,7 @@ export class ServerRole {
           }),
         admit: ({ rid }) => (role === undefined ? 0 : role.#admit(rid)),
         handle: (rid, command, body, respond) => {
-          stillness?.stir();
+          if (sleep !== undefined) sleep.hasNewRequest = true;
           const kept = role === undefined ? copyBytes(body) : body;
           whenBuilt((built) => built.#parts.router.receive(rid, command, kept, respond));
         },
@@ -366,16 +370,16 @@ export class ServerRole {
       },
       "this member serves",
     );
-    this.#inBackground(this.#wakeSleepers([...members.keys()]));
+    this.#inBackground(this.#wakeMembers([...members.keys()]));
     this.#parts.router.open();
     this.#parts.terms.open();
     this.#inBackground(this.#settle(evicted));
   }
 
-  /** A member that sleeps on its connection to a stopped server would notice this one too late for its report. */
-  async #wakeSleepers(members: readonly bigint[]): Promise<void> {
-    const { stillness, knock, rid: own } = this.#options;
-    if (stillness === undefined || knock === undefined) return;
+  /** Y21: a member that rests on its connection to a paused server would notice this one too late for its report. */
+  async #wakeMembers(members: readonly bigint[]): Promise<void> {
+    const { onWake, knock, rid: own } = this.#options;
+    if (onWake === undefined || knock === undefined) return;
     const missing = members.filter((rid) => rid !== own && !this.#sessions.isConnected(rid));
     await Promise.all(missing.map((rid) => knock(rid)));
   }
@@ -405,12 +409,6 @@ export class ServerRole {
     const { roster, services } = this.#parts;
     const idleMs = roster.idleMsOf(rid);
     return idleMs > 0 && services.isWanted(rid) ? 0 : idleMs;
-  }
-
-  /** True if a named lock or an ephemeral item must end in time, or anything else waits for a member. That member may be the own one. */
-  #watchesAnybody(): boolean {
-    const { roster, services } = this.#parts;
-    return this.#hasLeases || roster.workers().some((rid) => services.isWanted(rid));
   }
 
   #admit(rid: bigint): number {

@@ -21,7 +21,7 @@ export type DevicePace = Pick<Voter, "slackMs" | "stallMs"> & Partial<Pick<Voter
 /** What a watchdog needs. */
 export interface WatchdogOptions {
   readonly clock: Clock;
-  /** No successor is announced, and no write stalls, while the volume is still. */
+  /** Sets timers that wait for a write. Without one, no successor is announced and no write stalls. */
   readonly stillness?: Pick<Clock, "at"> | undefined;
   readonly timing: Pick<MemberTiming, "watchMs" | "memberTimeoutMs" | "quorum">;
   /** Watches the server's writes other than records. */

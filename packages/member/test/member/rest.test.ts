@@ -1,6 +1,7 @@
 /*
- * Members without timers and heartbeats, while no process uses their volume (docs/protocols/election.md).
+ * Members that have a timer only while they wait for something (docs/protocols/election.md).
  */
+import type { Dataset } from "@holdfast/item-store";
 import { importMutant } from "@holdfast/mutants";
 import { DEFAULT_MEMBER_TIMING } from "@holdfast/volume/internal";
 import { describe, expect, test } from "vitest";
@@ -11,9 +12,12 @@ import { CALM_MS, RestingWorld } from "../world/resting-world.ts";
 
 const { quorum, recoveryMs, memberTimeoutMs, session } = DEFAULT_MEMBER_TIMING;
 
+/** The wait for a paused server in docs/hosts/timing.md. */
+const FAIL_OVER_MS = 600;
+
 type World = typeof RestingWorld;
 
-/** Sleeping members, of which the one at `stopped` has a loop that can be blocked. */
+/** Resting members, of which the one at `stopped` has a loop that can be blocked. */
 async function scene(count: number, stopped: number, Place: World = RestingWorld) {
   const loop = new EventLoop();
   const place = await Place.sleeping(count, (index) => (index === stopped ? { loop } : {}));
@@ -26,6 +30,13 @@ async function scene(count: number, stopped: number, Place: World = RestingWorld
     return world.clock.now() - beganMs;
   };
   return { place, world, members, loop, items, timed };
+}
+
+/** Starts a watch, and returns its next change. */
+async function awaitNews(world: RestingWorld["world"], items: Dataset) {
+  const watcher = items.watch();
+  await world.finish(watcher.ready);
+  return { next: watcher[Symbol.asyncIterator]().next() };
 }
 
 async function mutantWorld(rule: string): Promise<World> {
@@ -43,7 +54,7 @@ describe("a volume that nobody uses", () => {
     expect(done.timers).toBeLessThan(4 * count);
   });
 
-  test("gives current values and the news of a watch at once, and falls asleep again", async () => {
+  test("gives current values and the news of a watch at once, and rests again", async () => {
     const { place, world, items, timed } = await scene(3, 0);
     const [first, second] = [await items(1), await items(2)];
     await world.finish(first.put("key", "old"));
@@ -71,8 +82,8 @@ describe("a volume that nobody uses", () => {
     expect(await place.livingRids()).toEqual(new Set(place.members.map(({ member }) => member.rid)));
   });
 
-  test("stays awake beside a member that cannot sleep", async () => {
-    const place = await RestingWorld.sleeping(2, (index) => (index === 1 ? { watchWrites: undefined } : {}));
+  test("stays awake beside a member that cannot rest", async () => {
+    const place = await RestingWorld.sleeping(2, (index) => (index === 1 ? { rests: false } : {}));
 
     expect((await place.doneIn(10_000)).timers).toBeGreaterThan(100);
     expect(place.electionsCount).toBe(1);
@@ -89,7 +100,121 @@ describe("a volume that nobody uses", () => {
   });
 });
 
-describe("a sleeping server", () => {
+describe("a volume with few calls", () => {
+  test("has no heartbeats between them", async () => {
+    const { place, world, members } = await scene(4, 0);
+    let timersCount = 0;
+
+    for (let second = 0; second < 20; second += 1) {
+      await world.finish(members[1].member.status());
+      timersCount += (await place.doneIn(1000)).timers;
+    }
+
+    // Heartbeats take 40 timers a second.
+    expect(timersCount).toBeLessThan(5 * 20);
+  });
+
+  test("shows a paused member in its status, and keeps that member", async () => {
+    const { world, members, loop } = await scene(3, 2);
+    loop.block();
+
+    await world.finish(members[1].member.status());
+    await world.clock.advance(CALM_MS);
+    const status = await world.finish(members[1].member.status());
+    await loop.unblock();
+    await world.finish(members[2].member.status());
+
+    expect(status.members.filter(({ isAway }) => isAway)).toHaveLength(1);
+  });
+
+  test("takes no long turn of a caller for a pause of the server", async () => {
+    const { place, world, members, loop } = await scene(3, 1);
+
+    const answer = members[1].member.status();
+    loop.block();
+    await world.clock.advance(3000);
+    await loop.unblock();
+    await world.finish(answer);
+    await world.clock.advance(CALM_MS);
+
+    expect(place.electionsCount).toBe(1);
+  });
+});
+
+describe("a paused server is replaced", () => {
+  type Scene = Awaited<ReturnType<typeof scene>>;
+  const callOfLast =
+    async ({ place }: Scene) =>
+    () =>
+      void place.members.at(-1)?.member.status();
+  const CASES = [
+    { by: "Y18: a call", rule: "waiter-pings", count: 3, withinMs: FAIL_OVER_MS, prepare: callOfLast },
+    {
+      by: "Y18: a standby's call",
+      rule: "waiting-standby-votes",
+      count: 7,
+      withinMs: FAIL_OVER_MS,
+      prepare: callOfLast,
+    },
+    {
+      by: "Y17: a voter that was woken",
+      rule: "hints-need-heartbeats",
+      count: 3,
+      withinMs: FAIL_OVER_MS,
+      prepare:
+        async ({ place }: Scene) =>
+        () =>
+          void place.knockAtAll(),
+    },
+    {
+      by: "Y19: a watcher",
+      rule: "watcher-pings",
+      count: 3,
+      withinMs: memberTimeoutMs + FAIL_OVER_MS,
+      prepare: async ({ world, items }: Scene) => (await awaitNews(world, await items(1)), () => {}),
+    },
+  ];
+
+  test.each(CASES)("by $by, but not without $rule", async ({ rule, count, withinMs, prepare }) => {
+    const electionsIn = async (Place: World): Promise<number> => {
+      const made = await scene(count, 0, Place);
+      const wait = await prepare(made);
+      await made.world.clock.advance(CALM_MS);
+      made.loop.block();
+      wait();
+      await made.world.clock.advance(withinMs);
+      return made.place.electionsCount;
+    };
+
+    expect([await electionsIn(RestingWorld), await electionsIn(await mutantWorld(rule))]).toEqual([2, 1]);
+  });
+
+  test("by the claim of a free named lock", async () => {
+    const { place, world, members, loop } = await scene(3, 0);
+    await world.finish(members[1].member.namedLocks.lock("first"));
+    await world.clock.advance(CALM_MS + 10);
+
+    loop.block();
+    void members[1].member.namedLocks.lock("second");
+    await world.clock.advance(FAIL_OVER_MS);
+
+    expect(place.electionsCount).toBe(2);
+  });
+
+  test("by a watcher, who then hears of an expiry", async () => {
+    const { world, loop, items, timed } = await scene(3, 0);
+    const second = await items(1);
+    await world.finish(second.put("reminder", "now", { expiresMs: 3 * CALM_MS }));
+    const { next } = await awaitNews(world, second);
+    await world.clock.advance(3 * CALM_MS - 100);
+
+    loop.block();
+
+    expect(await timed(next)).toBeLessThan(2 * memberTimeoutMs);
+  });
+});
+
+describe("a resting server", () => {
   test.each([0, 250, 500, 750])(
     "stays when a voter comes that cannot reach it, %i ms into a second",
     async (ms) => {
@@ -125,17 +250,17 @@ describe("a sleeping server", () => {
   }
 
   test.each([0, 250, 500, 750])(
-    "that stands still is replaced by the first call, %i ms into a second, and no sleeper delays that",
+    "that stands still is replaced by the first call, %i ms into a second, and no idle member delays that",
     async (ms) => {
       const { electionsCount, tookMs } = await failOver(RestingWorld, ms);
 
       expect(electionsCount).toBe(1);
-      expect(tookMs).toBeLessThan(quorum.electionTimeoutMs + recoveryMs);
+      expect(tookMs).toBeLessThan(FAIL_OVER_MS);
     },
   );
 
-  test("but a sleeper does, if the successor does not wake it", async () => {
-    const Place = await mutantWorld("successor-wakes-sleepers");
+  test("Y21: but an idle member does, if the successor does not wake it", async () => {
+    const Place = await mutantWorld("successor-knocks");
 
     const runs = await Promise.all([0, 250, 500, 750].map((ms) => failOver(Place, ms)));
 
@@ -162,6 +287,7 @@ describe("a member that stands still on an idle volume", () => {
   async function evictionsOfOwner(Place: World, stopped: 0 | 1): Promise<number> {
     const { world, members, loop, items } = await scene(3, stopped, Place);
     await world.finish((await items(stopped)).put("key", "here", { ephemeral: true }));
+    if (stopped === 0) await awaitNews(world, await items(2));
     await world.clock.advance(6 * CALM_MS);
     loop.block();
     await world.clock.advance(CALM_MS);
@@ -175,8 +301,8 @@ describe("a member that stands still on an idle volume", () => {
     },
   );
 
-  test("but not if its server sleeps all the same", async () => {
-    expect(await evictionsOfOwner(await mutantWorld("owners-stay-awake"), 1)).toBe(0);
+  test("Y20: but not if its server sends no pings", async () => {
+    expect(await evictionsOfOwner(await mutantWorld("owners-are-pinged"), 1)).toBe(0);
   });
 
   test("loses a named lock to a member that waits for it, though it serves", async () => {

@@ -1,0 +1,37 @@
+/* When a resting member watches its server: rules Y17 to Y19 of docs/protocols/election.md. */
+import { NAMED_LOCK_COMMANDS } from "@holdfast/lock-protocol/internal";
+import type { SleepPolicy } from "@holdfast/net-reliable";
+import { ClaimCommand } from "@holdfast/on-demand/internal";
+import { Command, WatchCommand } from "@holdfast/volume/internal";
+import type { Standby } from "../voter/standby.ts";
+import type { PartsContext } from "./context.ts";
+
+/** Requests that the server answers only when it has news. */
+const LONG_POLLS: ReadonlySet<number> = new Set([WatchCommand.read, Command.awaitWake, ClaimCommand.offer]);
+
+/** The policy of a member's connection, or undefined if a new server could not wake this member. */
+export function restingConnection(
+  parts: PartsContext,
+  standby: Standby,
+  votes: () => number,
+): SleepPolicy | undefined {
+  if (parts.options.rests !== true || parts.options.sockets === undefined) return undefined;
+  return {
+    // A voter that writes hints must know whether it reaches the server. With several votes, one waiting member could elect nobody.
+    maySleep: () => parts.reign?.isResting === true && votes() <= 1,
+    asleep(wake) {
+      parts.reign?.trust(true);
+      return parts.reign?.onWake(wake) ?? (() => {});
+    },
+    watching(isAgreed) {
+      parts.reign?.trust(false);
+      if (isAgreed) standby.suspend(true);
+    },
+    pingMsFor(command, hasArrived) {
+      // A claim that has reached the server waits for the lock's holder.
+      const isForNews = LONG_POLLS.has(command) || (command === NAMED_LOCK_COMMANDS.claimName && hasArrived);
+      // News may depend on the server alone, as an expiry does. A paused server then delays it as long as a paused member would.
+      return isForNews ? parts.timing.memberTimeoutMs : 0;
+    },
+  };
+}
