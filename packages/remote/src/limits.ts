@@ -115,6 +115,8 @@ export interface StepSize {
 /** The limits in which the two listeners differ. */
 export interface ListenerLimits {
   readonly timing: SessionTiming;
+  /** How long a member keeps the connection of a silent caller. */
+  readonly silenceMs: number;
   /** How long a member keeps the session of a caller that has no connection. */
   readonly absenceMs: number;
   readonly clientsMax: number;
@@ -132,6 +134,7 @@ export interface ListenerLimits {
 /** The limits of clients with a key. */
 export const CLIENT_LIMITS: ListenerLimits = {
   timing: CLIENT_TIMING,
+  silenceMs: CLIENT_TIMING.peerTimeoutMs,
   absenceMs: ABSENCE_MS,
   clientsMax: CLIENTS_MAX,
   clientBytesMax: CLIENT_BYTES_MAX,
@@ -145,6 +148,8 @@ export const CLIENT_LIMITS: ListenerLimits = {
 export const LOCAL_LIMITS: ListenerLimits = {
   // The operating system reports at once when a local process has ended. Silence means that the host is busy, and an import need not break off.
   timing: { ...DEFAULT_SESSION_TIMING, peerTimeoutMs: 10_000 },
+  // A caller may compute for long, as when it parses a large record under a CPU quota, and its session cannot be resumed.
+  silenceMs: 600_000,
   absenceMs: 0,
   clientsMax: Infinity,
   // A longer request cannot be a valid transaction.

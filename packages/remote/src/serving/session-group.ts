@@ -57,6 +57,7 @@ export class SessionGroup {
         identity,
         listenAddress: address,
         timing: limits.timing,
+        paceOf: () => ({ heartbeatMs: limits.timing.heartbeatMs, peerTimeoutMs: limits.silenceMs }),
         limits: {
           inboxBytesMax: limits.clientBytesMax,
           requestBytesMax: limits.unsentBytesMax,
