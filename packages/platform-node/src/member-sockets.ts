@@ -168,8 +168,8 @@ export class NodeMemberSockets implements MemberSockets {
       draftPath: this.#pathOf(nodeRandom.u64()),
       neededPath: this.#volumePath ?? this.#folder,
       accept,
-      // The member need not wait: an entry that a loss of power takes away only proves nothing.
       isLocal: this.#isOnLocalDisk,
+      // The member need not wait: an entry that a loss of power takes away only proves nothing.
       onMade: () => void (this.#isOnLocalDisk && this.#syncFolder()),
       transport: this.#transport,
       log: this.#log,

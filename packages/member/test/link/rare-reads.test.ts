@@ -6,6 +6,17 @@ import { beforeAll, describe, expect, test } from "vitest";
 import { textOf } from "../world/member-world.ts";
 import { atRest, follow, LAPSE_MS, readAlone, readAroundWrite, type Stage, warm } from "./rare-readers.ts";
 
+/** Counts the timers that fire in `one` from now on. */
+function countTimers({ one: { host } }: Stage): { count: number } {
+  const [fired, at] = [{ count: 0 }, host.clock.at.bind(host.clock)];
+  host.clock.at = (deadlineMs, action) =>
+    at(deadlineMs, () => {
+      fired.count += 1;
+      action();
+    });
+  return fired;
+}
+
 async function readEvery(gapMs: number, count: number, { world, one }: Stage): Promise<void> {
   for (let done = 0; done < count; done += 1) {
     const [value] = await Promise.all([one.items.get("key"), world.clock.advance(gapMs)]);
@@ -52,6 +63,32 @@ test("rare reads need no message again after the eviction of another member", as
   await warm(stage, stage.one);
 
   expect(await readAlone(stage, stage.one)).toBe("old");
+});
+
+test.each(["lock", "feed"])("five reads a second from a %s let no timer fire", async (source) => {
+  const stage = await atRest();
+  if (source === "feed") await follow(stage);
+  await readEvery(200, 100, stage);
+  const timers = countTimers(stage);
+
+  await readEvery(200, 100, stage);
+
+  expect(timers.count).toBe(0);
+  expect(stage.one.host.events).not.toContain("follow.ended");
+});
+
+test("frequent reads take a lease, and give it up when they become rare", async () => {
+  const stage = await atRest();
+  const { file } = stage.one;
+  await warm(stage, stage.one);
+  await readEvery(2, 100, stage);
+  file.readsCount = 0;
+
+  await readEvery(2, 800, stage);
+  expect(file.readsCount).toBe(0);
+
+  await readEvery(200, 10, stage);
+  expect(file.readsCount).toBeGreaterThan(0);
 });
 
 test("reads go on under a lease while every check has to wait", async () => {

@@ -148,7 +148,8 @@ test("N32: rare requests bring no heartbeats back", async () => {
     await clock.advance(1000);
   }
 
-  expect(wire.messagesCount).toBe(20);
+  // A request and its answer are each written as a header and a body.
+  expect(wire.messagesCount).toBe(10 * 4);
 });
 
 test.each(SIDES)("N32: a %s that waits long for an answer keeps its connection", async (side) => {

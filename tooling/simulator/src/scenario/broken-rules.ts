@@ -40,6 +40,7 @@ export const BREAKABLE_RULES: readonly BreakableRule[] = [
   { name: "rare-read-checks", aim: ["--rest"] },
   { name: "read-check-ends-first", aim: ["--rest"] },
   { name: "check-sees-evictions", aim: ["--rest"] },
+  { name: "waiter-pings", aim: ["--rest"] },
   { name: "eviction-waits-for-lease", aim: ["--mixed-times", "--faults", "wall-jump", "--chaos", "8000"] },
   { name: "own-lease-is-short", aim: ["--faults", "outlast-lease", "--chaos", "8000"] },
   { name: "timeout-of-the-member", aim: ["--mixed-times", "--faults", "wall-jump", "--chaos", "8000"] },
