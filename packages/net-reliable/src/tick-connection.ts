@@ -24,7 +24,7 @@ export function tickConnection(session: Session, liveness: Liveness, tick: Conne
   const { now, pace, maySleep } = tick;
   const isAgreed = maySleep && session.isSleepAgreed;
   const pingMs = isAgreed && session.unsentBytes === 0 ? tick.pingMs() : 0;
-  const pingAt = pingMs === 0 ? now : nextMultiple(pingMs, liveness.receivedAt);
+  const pingAt = pingMs === 0 ? now : nextPingAt(pingMs, liveness.receivedAt);
   if (now < pingAt) {
     liveness.sleep(pingAt);
     return "quiet";
@@ -39,7 +39,8 @@ export function tickConnection(session: Session, liveness: Liveness, tick: Conne
   return now - liveness.receivedAt < idleness.ownMs + pace.heartbeatMs / 2 ? "quiet" : "beat";
 }
 
-/** Pings fall on multiples of their interval, so that all connections of a thread share one wake. */
-function nextMultiple(intervalMs: number, afterMs: number): number {
-  return (Math.floor(afterMs / intervalMs) + 1) * intervalMs;
+/** Pings fall on multiples of half their interval, so that the connections of a thread share wakes. A peer that is heard often gets none. */
+function nextPingAt(pingMs: number, receivedAt: number): number {
+  const stepMs = pingMs / 2;
+  return (Math.floor(receivedAt / stepMs) + 2) * stepMs;
 }
