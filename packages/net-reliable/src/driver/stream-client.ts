@@ -20,6 +20,9 @@ export interface StreamServer {
   readonly term: bigint;
 }
 
+/** The greetings that one request tries, if each runs out of time. */
+const GREETINGS_MAX = 4;
+
 const EMPTY = new Uint8Array(0);
 
 /** The streams of a member's session. */
@@ -77,10 +80,7 @@ export class ClientStreams {
     options: StreamRequestOptions = {},
   ): Promise<ReceivedStream> {
     const { signal } = options;
-    const connection = await this.#begin(async () => {
-      await this.#ready(signal);
-      return this.#greeted(NO_TICKET, signal);
-    });
+    const connection = await this.#begin(() => this.#connect(signal));
     return this.#exchanges.ask(connection, { command, body }, options);
   }
 
@@ -118,6 +118,21 @@ export class ClientStreams {
       return await connect();
     } finally {
       this.#beginningCount -= 1;
+    }
+  }
+
+  /** A greeting that has timed out beside a working session has met a busy process. Nothing of the request is sent yet, so it may be repeated. */
+  async #connect(signal: AbortSignal | undefined): Promise<StreamConnection> {
+    const { clock } = this.#ports;
+    await this.#ready(signal);
+    for (let count = 1; ; count += 1) {
+      const lateAt = clock.now() + this.#exchanges.timing.greetingTimeoutMs;
+      try {
+        return await this.#greeted(NO_TICKET, signal);
+      } catch (error) {
+        const isCut = error instanceof StreamError && error.code === "ERR_HOLDFAST_STREAM_CUT";
+        if (!isCut || clock.now() < lateAt || !this.#isReady || count === GREETINGS_MAX) throw error;
+      }
     }
   }
 
