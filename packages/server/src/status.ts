@@ -42,6 +42,8 @@ export interface StatusSources {
   readonly served?: StatusReply["served"];
   /** The fence agent's reason for not confirming an owner's death. */
   readonly problemOf: (rid: bigint) => string;
+  /** True if the kernel shows that the process of a connected member is stopped. */
+  readonly isStopped?: (process: MemberProcess["process"]) => boolean;
   /** True if the process of a member or an owner lives on this host. */
   readonly livesHere?: (member: MemberProcess) => Promise<boolean>;
 }
@@ -67,7 +69,7 @@ export async function statusOf(sources: StatusSources): Promise<StatusReply> {
   const rows: MemberStatus[] = [];
   for (const [rid, { number, isVoter, isEvicted, address, name, process }] of listed) {
     const [isConnected, isAway, deputy] = [
-      roster.isConnected(rid),
+      roster.isConnected(rid) && sources.isStopped?.(process) !== true,
       roster.isAway(rid),
       roster.timesOf(rid)?.deputy,
     ];

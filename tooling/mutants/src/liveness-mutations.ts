@@ -85,7 +85,7 @@ export const LIVENESS_MUTATIONS: readonly Mutation[] = [
     edits: [
       {
         file: "packages/server/src/reign/server-role.ts",
-        text: "onWake === undefined || knock === undefined",
+        text: "!this.#mayMembersRest || knock === undefined",
         replacement: "true",
       },
     ],

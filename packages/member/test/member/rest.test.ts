@@ -1,6 +1,7 @@
 /*
  * Members that have a timer only while they wait for something (docs/protocols/election.md).
  */
+import { deviceWith, UNKNOWN_PROCESS } from "@holdfast/environment/internal";
 import type { Dataset } from "@holdfast/item-store";
 import { importMutant } from "@holdfast/mutants";
 import { DEFAULT_MEMBER_TIMING } from "@holdfast/volume/internal";
@@ -125,6 +126,31 @@ describe("a volume with few calls", () => {
     await world.finish(members[2].member.status());
 
     expect(status.members.filter(({ isAway }) => isAway)).toHaveLength(1);
+  });
+
+  test("shows a stopped process in its first status", async () => {
+    const place = await RestingWorld.sleeping(3, (pid) => ({
+      processes: {
+        own: { ...UNKNOWN_PROCESS, bootId: "boot", pid },
+        isGone: async () => false,
+        activityOf: (process) => ({ state: process.pid === 2 ? "stopped" : "waiting", ranMs: 0 }),
+      },
+    }));
+
+    const status = await place.world.finish((place.members[1] as TestMember).member.status());
+
+    expect(status.members.filter(({ isConnected }) => !isConnected)).toHaveLength(1);
+  });
+
+  test("does not show idle members as paused to a command that has replaced its paused server", async () => {
+    const { place, world, members, loop } = await scene(3, 0);
+    loop.block();
+
+    const device = Object.defineProperty(deviceWith(world.device, {}), "isCached", { value: true });
+    const status = await world.finish((await place.open({ rests: false, device })).member.status());
+
+    const connected = status.members.filter(({ isConnected }) => isConnected).map(({ rid }) => rid);
+    expect(connected).toEqual(expect.arrayContaining([members[1].member.rid, members[2].member.rid]));
   });
 
   test("takes no long turn of a caller for a pause of the server", async () => {

@@ -18,6 +18,7 @@ import {
   HoldfastError,
   type MemberSockets,
   type Processes,
+  sleep,
 } from "@holdfast/environment/internal";
 import {
   NOT_IDLE,
@@ -33,6 +34,7 @@ import {
   type Leadership,
   LONG_TURN_MS,
   type Patience,
+  skippedHeartbeats,
 } from "@holdfast/quorum/internal";
 import {
   Command,
@@ -137,6 +139,9 @@ const HAND_OVER_SPARES_MIN = 2;
 /** A greeting takes a member so many turns of its event loop, each of which may be long. The places for greetings are limited anyway. */
 const GREETING_TURNS = 8;
 
+/** A member that a new server has woken connects within so many heartbeats. */
+const REPORT_HEARTBEATS = 4;
+
 /** A running server. */
 export class ServerRole {
   readonly #options: ServerRoleOptions & Pick<ServerPartsOptions, "loan">;
@@ -189,7 +194,7 @@ export class ServerRole {
       if (role !== undefined) action(role);
       else waiting.push(() => role !== undefined && action(role));
     };
-    const sleep =
+    const resting =
       onWake &&
       new RestingConnections({
         ...options,
@@ -212,7 +217,7 @@ export class ServerRole {
         },
         paceOf: (rid) => (role === undefined ? undefined : role.#parts.roster.timesOf(rid)),
         idleMsOf: (rid) => (role === undefined ? 0 : role.#idleMsOf(rid)),
-        sleep,
+        sleep: resting,
         // The key and this address do not prove a shared device: every copy of the device has them too.
         leaveBeacon: () =>
           new Promise((resolve, reject) => {
@@ -220,7 +225,7 @@ export class ServerRole {
           }),
         admit: ({ rid }) => (role === undefined ? 0 : role.#admit(rid)),
         handle: (rid, command, body, respond) => {
-          if (sleep !== undefined) sleep.hasNewRequest = true;
+          if (resting !== undefined) resting.hasNewRequest = true;
           const kept = role === undefined ? copyBytes(body) : body;
           whenBuilt((built) => built.#parts.router.receive(rid, command, kept, respond));
         },
@@ -376,10 +381,15 @@ export class ServerRole {
     this.#inBackground(this.#settle(evicted));
   }
 
+  /** A command does not rest, but may become the server of a folder whose members do. */
+  get #mayMembersRest(): boolean {
+    return this.#options.onWake !== undefined || this.#options.device.isCached === true;
+  }
+
   /** Y21: a member that rests on its connection to a paused server would notice this one too late for its report. */
   async #wakeMembers(members: readonly bigint[]): Promise<void> {
-    const { onWake, knock, rid: own } = this.#options;
-    if (onWake === undefined || knock === undefined) return;
+    const { knock, rid: own } = this.#options;
+    if (!this.#mayMembersRest || knock === undefined) return;
     const missing = members.filter((rid) => rid !== own && !this.#sessions.isConnected(rid));
     await Promise.all(missing.map((rid) => knock(rid)));
   }
@@ -436,7 +446,13 @@ export class ServerRole {
   }
 
   async #status(): Promise<Uint8Array> {
-    const { rid: server } = this.#options;
+    const { rid: server, clock, timing, processes } = this.#options;
+    const { roster } = this.#parts;
+    // Resting members may have heard of this server only a moment ago, and must not be shown as paused.
+    if (this.#mayMembersRest && roster.unreported.size > 0)
+      await sleep(clock, REPORT_HEARTBEATS * timing.session.heartbeatMs);
+    // A question costs a dozen system calls, and a crowd has heartbeats while it is in use.
+    const asksKernel = this.#mayMembersRest && skippedHeartbeats(roster.connectedMembers().length) === 0;
     const status = await statusOf({
       term: this.term,
       terms: this.#leadership.terms,
@@ -445,7 +461,8 @@ export class ServerRole {
       region: this.#parts.region,
       committer: this.#parts.committer,
       compactor: this.#parts.compactor,
-      roster: this.#parts.roster,
+      roster,
+      isStopped: (process) => asksKernel && processes?.activityOf?.(process)?.state === "stopped",
       served: this.#options.operationHost?.server?.servedRanges() ?? [],
       problemOf: (member) => this.#parts.membership.fencing.problemOf(member),
       livesHere: (member) => livesHere(this.#options, member),
