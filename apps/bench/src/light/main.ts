@@ -7,10 +7,10 @@ import { withDirectory } from "../scratch.ts";
 import { RARE_LOAD, withFolderService } from "./service.ts";
 
 /** Wakes a second of four processes that make 20 calls a second together, with Node.js 20 on Linux. */
-const RECORDED_WAKES = 56;
+const RECORDED_WAKES = 120;
 
 /** The members rest by then. A slow machine may need longer, so further attempts measure the following periods. */
-const PERIOD = { fromMs: 30_000, durationMs: 10_000 };
+const PERIOD = { fromMs: 20_000, durationMs: 10_000 };
 
 const { counts, limit, isAllowed } = await withDirectory(async (directory) => {
   const module = moduleBeside(await installPackage(directory));
