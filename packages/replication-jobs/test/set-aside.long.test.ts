@@ -28,3 +28,20 @@ test("pruning keeps the objects of datasets that were promoted and then set asid
   for (const name of [...names, "unnamed"])
     expect(Buffer.from(await kept.read(name)).toString()).toBe("pixels");
 });
+
+test("a run into a promoted main that was emptied by hand deletes none of its objects", async () => {
+  const { source, target, run } = await volumePair();
+  const files = await source.objects("files");
+  await files.put("photo", "pixels");
+  await (await source.dataset("main")).put("key", "value");
+  await run();
+  const main = await target.dataset("main");
+  await main.promote();
+  await main.delete("key");
+  for (const { name } of await main.snapshots()) await main.destroySnapshot(name);
+  await files.delete("photo");
+
+  for (const { isGood } of [await run(), await run({ keep: "last:1" })]) expect(isGood).toBe(true);
+
+  expect(Buffer.from(await (await target.objects("files")).read("photo")).toString()).toBe("pixels");
+});

@@ -38,7 +38,7 @@ export function replicaUpkeep(parts: EndpointParts, root: string): VolumeUpkeepC
   };
 }
 
-/** Removes the marks of the objects that came for a dataset. Abandoned parts keep theirs, so that pruning finds them. No client can call this. */
+/** Removes the marks of the objects that came for a dataset. Abandoned parts keep theirs, so that pruning finds them. */
 export async function adoptObjects(
   parts: EndpointParts,
   dataset: bigint,

@@ -319,6 +319,8 @@ class Endpoint implements VolumeEndpoint {
     await this.#checkReceivable(path, info, signal);
     // An empty `main` that waits for its first stream must not pass for an empty database.
     const isAwaited = COPY_MARK in user && !info.isReceiving && !info.isPlaceholder;
+    // A promotion has removed the mark. The objects that came before it belong to the users.
+    if (isAwaited && !(COPY_MARK in info.user)) await adoptObjects(this.#parts, info.id, signal);
     await dataset.setProperties({ isReadOnly, user, ...(isAwaited && { isPlaceholder: true }) }, { signal });
   }
 
