@@ -7,6 +7,7 @@ import type { HostsSizes } from "./hosts/hosts-suite.ts";
 import type { LargeSizes } from "./large/large-suite.ts";
 import type { LevelSizes } from "./level/level-suite.ts";
 import type { LightSizes } from "./light/light-suite.ts";
+import type { LoadSizes } from "./load/load-suite.ts";
 import type { MixesSizes } from "./mixes/mixes-suite.ts";
 import type { ObjectsSizes } from "./objects/objects-suite.ts";
 import type { OpenSizes } from "./open/open-suite.ts";
@@ -159,6 +160,7 @@ export interface Sizes {
   readonly hosts: HostsSizes;
   readonly start: StartSizes;
   readonly open: OpenSizes;
+  readonly load: LoadSizes;
   readonly mixes: MixesSizes;
   readonly functions: FunctionsSizes;
   readonly light: LightSizes;
@@ -206,6 +208,7 @@ export const FULL_SIZES: Sizes = {
     volumeMiB: 32_768,
   },
   start: { rounds: 41 },
+  load: { megabytes: [100, 1000] },
   open: { rounds: 11, settleMs: 10_000, idleMs: 20_000, hasSqlite: true },
   mixes: {
     rounds: 3,
@@ -264,6 +267,7 @@ export const QUICK_SIZES: Sizes = {
     volumeMiB: 8192,
   },
   start: { rounds: 11 },
+  load: { megabytes: [100] },
   open: { rounds: 5, settleMs: 10_000, idleMs: 5000, hasSqlite: true },
   mixes: {
     rounds: 1,

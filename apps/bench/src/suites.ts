@@ -9,6 +9,7 @@ import { measureLarge } from "./large/large-suite.ts";
 import { measureLevel } from "./level/level-suite.ts";
 import { measureLight, measureRelaxed } from "./light/light-suite.ts";
 import { measureReads } from "./items/reads-suite.ts";
+import { measureLoad } from "./load/load-suite.ts";
 import { measureLocks } from "./locks/locks-suite.ts";
 import { measureMessaging } from "./messaging/messaging-suite.ts";
 import { measureMixes } from "./mixes/mixes-suite.ts";
@@ -46,6 +47,7 @@ export type SuiteName =
   | "hosts"
   | "start"
   | "open"
+  | "load"
   | "mixes"
   | "functions"
   | "light"
@@ -73,6 +75,7 @@ export const SUITES: Readonly<Record<SuiteName, (sizes: Sizes) => Promise<readon
   hosts: ({ hosts }) => measureHosts(hosts),
   start: ({ start }) => measureStart(start),
   open: ({ open }) => measureOpen(open),
+  load: ({ load }) => measureLoad(load),
   mixes: ({ mixes }) => measureMixes(mixes),
   functions: ({ functions }) => measureFunctions(functions),
   light: ({ light }) => measureLight(light),
@@ -103,6 +106,7 @@ export const SUITE_NAMES: readonly SuiteName[] = [
   "hosts",
   "start",
   "open",
+  "load",
   "mixes",
   "functions",
   "light",

@@ -73,6 +73,7 @@ const TINY: Sizes = {
     hasSqlite: false,
     command: inject("command"),
   },
+  load: { megabytes: [1], command: inject("command") },
   mixes: {
     rounds: 1,
     keysCount: 30,
@@ -112,6 +113,7 @@ const PEERS: Readonly<Record<SuiteName, readonly string[]>> = {
   hosts: [],
   start: ["node -e 0"],
   open: ["lmdb"],
+  load: ["classic-level"],
   mixes: ["lmdb"],
   functions: [],
   light: hasRedis() ? ["Redis, fsync always"] : [],
@@ -154,7 +156,7 @@ const LEAST: Readonly<Record<string, number>> = {
 function expectShape(row: Row): void {
   expect(row.row).not.toBe("");
   expect(row.unit).toMatch(
-    /^(µs|ms|\w+\/s|KiB|MiB|ns\/KiB|% of a core|requests|processes|functions|commits\/job)$/,
+    /^(µs|ms|\w+\/s|KiB|MiB|ns\/KiB|% of a core|requests|processes|times|functions|commits\/job)$/,
   );
   expect(row.runs).toBe(1);
   expect(row.spread).toBe(1);

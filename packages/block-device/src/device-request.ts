@@ -13,6 +13,7 @@ import {
   checkBoolean,
   checkFunction,
   checkOptions,
+  checkText,
   codeOf,
   fencedError,
   isDeviceFenced,
@@ -35,6 +36,7 @@ const WRITE_OPTIONS: OptionChecks<WriteOptions> = {
   repeated: checkFunction,
   visible: checkFunction,
   guard: checkFunction,
+  cause: checkText,
 };
 
 /** Refuses what does not say how a write must be completed. */

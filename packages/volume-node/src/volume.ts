@@ -324,7 +324,12 @@ export class Volume implements AsyncDisposable {
     const own = optionsOf(options, GROW_OPTIONS);
     const { url, identity } = this.#device;
     return await growDevice(
-      { url, identity, commit: (blockCount) => member.grow(blockCount, own.signal) },
+      {
+        url,
+        identity,
+        commit: (blockCount) => member.grow(blockCount, own.signal),
+        onAppended: (sizeBytes) => member.monitoring.noteGrowth(sizeBytes),
+      },
       own,
     );
   }

@@ -31,16 +31,31 @@ const durations = message<Durations>("Durations", {
 
 const tally = message<Tally>("Tally", { cachedReadsCount: uint53, ...byCallKind(() => durations) });
 
+/** The bytes that were written to the device for one cause (docs/reference/metrics.md). */
+export interface WrittenBytes {
+  readonly cause: string;
+  readonly sizeBytes: number;
+}
+
+/** Each level of segments has a cause of its own. */
+const WRITE_CAUSES_MAX = 64;
+
+const written = optional(
+  array(message<WrittenBytes>("WrittenBytes", { cause: string(16), sizeBytes: uint53 }), WRITE_CAUSES_MAX),
+);
+
 /** What a member has done since its last report, to whichever server. */
 export interface ActivityReport {
   readonly tally: Tally;
   /** Memory in its caches for reading. */
   readonly cachedBytes: number;
+  readonly written?: readonly WrittenBytes[] | undefined;
 }
 
 export const ActivityReport: MessageCodec<ActivityReport> = message("ActivityReport", {
   tally,
   cachedBytes: uint53,
+  written,
 });
 
 /** The sum of one member's reports to this server. */
@@ -63,6 +78,7 @@ export interface ClusterActivity {
   readonly servedMs: number;
   /** The totals. They include members that have left, so they never decrease within a term. */
   readonly tally: Tally;
+  readonly written?: readonly WrittenBytes[] | undefined;
   readonly members: readonly MemberActivity[];
 }
 
@@ -70,6 +86,7 @@ export const ClusterActivity: MessageCodec<ClusterActivity> = message("ClusterAc
   term: uint64,
   servedMs: uint53,
   tally,
+  written,
   members: array(
     message<MemberActivity>("MemberActivity", {
       rid: uint64,

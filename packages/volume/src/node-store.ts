@@ -79,6 +79,6 @@ export class NodeBatch {
   async #writeRun(start: bigint, blocks: readonly Uint8Array[]): Promise<void> {
     const bytes = new Uint8Array(blocks.length * BLOCK_BYTES);
     blocks.forEach((block, index) => bytes.set(block, index * BLOCK_BYTES));
-    await this.#device.write(blockOffset(start), bytes, { isDurable: true });
+    await this.#device.write(blockOffset(start), bytes, { isDurable: true, cause: "metadata" });
   }
 }

@@ -35,3 +35,10 @@ export function deviceWith(device: BlockDevice, calls: Partial<DeviceCalls>): Bl
     ...calls,
   };
 }
+
+/** `device`, whose writes have this `cause`. */
+export function deviceWithCause(device: BlockDevice, cause: string): BlockDevice {
+  return deviceWith(device, {
+    write: (offsetBytes, bytes, options) => device.write(offsetBytes, bytes, { ...options, cause }),
+  });
+}

@@ -58,6 +58,8 @@ export interface WriteOptions {
    * fail. Writes that pass the same function share its calls.
    */
   readonly guard?: (() => Promise<void>) | undefined;
+  /** The name under which metrics count these bytes, such as "journal". A device ignores it. */
+  readonly cause?: string | undefined;
 }
 
 /**

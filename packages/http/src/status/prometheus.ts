@@ -79,7 +79,7 @@ function* histogramOf(tally: Tally): Generator<Sample> {
   }
 }
 
-function ofSpace({ space, levels, holdings }: Overview): readonly Metric[] {
+function ofSpace({ space, levels, holdings, writtenBytes = {} }: Overview): readonly Metric[] {
   const { datasets = [], stores = [] } = holdings ?? {};
   return [
     ["volume_size_bytes", "Size of the data area.", space.totalBytes],
@@ -104,6 +104,11 @@ function ofSpace({ space, levels, holdings }: Overview): readonly Metric[] {
       "store_used_bytes",
       "Space of an object store.",
       stores.map(({ name, usedBytes }) => [{ store: name }, usedBytes]),
+    ],
+    [
+      "written_bytes_total",
+      "Bytes written to the device, by their cause.",
+      Object.entries(writtenBytes).map(([cause, bytes]) => [{ cause }, bytes]),
     ],
     ["segments", "Segments by level.", levels.map((count, level) => [{ level: String(level) }, count])],
   ];

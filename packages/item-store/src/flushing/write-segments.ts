@@ -5,7 +5,14 @@
  * Extents are used as they come: short ones make more and smaller segments. A write that failed may land later: the
  * blocks of a segment that could not be finished are in doubt, and are given back as such. Those of finished ones are quiet.
  */
-import { BLOCK_BYTES, type BlockDevice, type Clock, DeviceError, invariant } from "@holdfast/environment";
+import {
+  BLOCK_BYTES,
+  type BlockDevice,
+  type Clock,
+  DeviceError,
+  deviceWithCause,
+  invariant,
+} from "@holdfast/environment/internal";
 import {
   type ItemPosition,
   leastSegmentBlocks,
@@ -145,7 +152,7 @@ async function writeLayer(
     if (buffer.length < extent.lengthBlocks * BLOCK_BYTES)
       buffer = new Uint8Array(extent.lengthBlocks * BLOCK_BYTES);
     const writer = new SegmentWriter({
-      device: target.device,
+      device: deviceWithCause(target.device, "flush"),
       fsid: target.fsid,
       writer: target.rid,
       term: target.term(),

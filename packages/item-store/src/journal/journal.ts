@@ -243,7 +243,12 @@ export class Journal {
       if (isDurable) this.#flushedCount = this.#writtenCount;
       return isDurable || durability === "relaxed" ? DONE : this.flush();
     };
-    const written = this.#device.write(blockOffset(address), block, { isDurable, repeated, visible });
+    const written = this.#device.write(blockOffset(address), block, {
+      isDurable,
+      repeated,
+      visible,
+      cause: "journal",
+    });
     return after(written, appended, (cause) => {
       throw new JournalWriteError(epoch, address, { cause });
     });

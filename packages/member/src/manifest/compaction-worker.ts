@@ -20,6 +20,7 @@ import {
   type BlockDevice,
   CancelledError,
   type Clock,
+  deviceWithCause,
   doubledPause,
   HoldfastError,
   type Logger,
@@ -145,7 +146,8 @@ export class CompactionWorker {
   ): Promise<{ readonly result: Uint8Array; readonly doubtful: DoubtfulBlocks }> {
     const { device, fsid, rid, clock, link, log, damage, merges = IN_EVENT_LOOP } = this.#options;
     const { signal } = this.#aborter;
-    const writes = new WriteWatch(device, {
+    const cause = job.isRewrite ? "rewrite" : `merge-${job.upperLevel + 1}`;
+    const writes = new WriteWatch(deviceWithCause(device, cause), {
       startBytes: 0n,
       endBytes: device.sizeBytes,
       grownFromBytes: device.sizeBytes,

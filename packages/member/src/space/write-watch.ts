@@ -30,6 +30,8 @@ export class WriteWatch {
   readonly device: BlockDevice;
   /** The blocks where a write may still land. */
   readonly doubtful: DoubtfulBlocks = new DoubtfulBlocks();
+  /** Written bytes by their cause. Whoever reports them clears the map. */
+  readonly writtenBytes: Map<string, number> = new Map();
   /** Failed writes outside the area. A term's slot is used again once its writer is confirmed dead. */
   readonly #doubtfulSlots: DoubtfulBlocks = new DoubtfulBlocks();
   #inFlightCount = 0;
@@ -43,6 +45,8 @@ export class WriteWatch {
     const { startBytes, endBytes, grownFromBytes = Infinity, isHint = () => false } = watched;
     this.device = deviceWith(device, {
       write: (offsetBytes, bytes, options) => {
+        const { cause = "other" } = options;
+        this.writtenBytes.set(cause, (this.writtenBytes.get(cause) ?? 0) + bytes.length);
         const isWatched =
           (offsetBytes >= startBytes && offsetBytes < endBytes) || offsetBytes >= grownFromBytes;
         if (!isWatched) {

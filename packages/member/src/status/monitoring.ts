@@ -26,6 +26,8 @@ export interface MonitoringParts {
   readonly link: ServerLink;
   readonly directory: ServerDirectory;
   readonly cachedBytes: () => number;
+  /** The bytes that were written since the last report, by their cause. */
+  readonly writtenBytes: Map<string, number>;
   readonly mayRelax: () => boolean;
 }
 
@@ -75,6 +77,12 @@ export class Monitoring {
     this.#hasRelaxed = true;
   }
 
+  /** Counts zeros that were appended to the volume's file. They do not pass the member's device. */
+  noteGrowth(sizeBytes: number): void {
+    const { writtenBytes } = this.#parts;
+    writtenBytes.set("growth", (writtenBytes.get("growth") ?? 0) + sizeBytes);
+  }
+
   /** Notes the server of a term. */
   meet(server: Omit<MetServer, "metMs">): void {
     if (this.#servers[0]?.term === server.term) return;
@@ -91,7 +99,10 @@ export class Monitoring {
     const later = this.meter.read();
     const tally = tallyBetween({ earlier: this.#reported ?? later, later });
     this.#reported = later;
-    return ActivityReport.encode({ tally, cachedBytes: this.#parts.cachedBytes() });
+    const { writtenBytes, cachedBytes } = this.#parts;
+    const written = Array.from(writtenBytes, ([cause, sizeBytes]) => ({ cause, sizeBytes }));
+    writtenBytes.clear();
+    return ActivityReport.encode({ tally, cachedBytes: cachedBytes(), written });
   }
 
   /** Sends the rest before the farewell. Leaving does not depend on the answer. */

@@ -279,6 +279,7 @@ export class MemberParts {
       link,
       directory: this.directory,
       cachedBytes: () => this.store?.stats().cachedBytes ?? 0,
+      writtenBytes: this.#writes.writtenBytes,
       mayRelax: () => this.store?.mayRelax() ?? false,
     });
     this.runs = new MemberRuns({

@@ -121,7 +121,7 @@ export class Member {
   /** Provides the data for a status page. */
   readonly monitoring: Pick<
     Monitoring,
-    "meter" | "servers" | "activity" | "backedUp" | "inventory" | "noteRelaxed"
+    "meter" | "servers" | "activity" | "backedUp" | "inventory" | "noteRelaxed" | "noteGrowth"
   >;
   /** The steps of a repair. */
   readonly damage: Pick<

@@ -27,6 +27,7 @@ export class ActivityService implements Service {
   readonly #sinceMs: number;
   readonly #members: Map<bigint, Omit<MemberActivity, "isCurrent">> = new Map();
   readonly #unanswered: Set<bigint> = new Set();
+  readonly #writtenBytes: Map<string, number> = new Map();
   #tally: Tally = EMPTY_TALLY;
   #round: Promise<Uint8Array> | undefined;
   #isWanted = false;
@@ -57,7 +58,8 @@ export class ActivityService implements Service {
       ...member,
       isCurrent: roster.isConnected(rid) && !this.#unanswered.has(rid),
     }));
-    return ClusterActivity.encode({ term: leadership.term, servedMs, tally: this.#tally, members });
+    const written = Array.from(this.#writtenBytes, ([cause, sizeBytes]) => ({ cause, sizeBytes }));
+    return ClusterActivity.encode({ term: leadership.term, servedMs, tally: this.#tally, written, members });
   }
 
   async #ask(rid: bigint): Promise<void> {
@@ -82,7 +84,9 @@ export class ActivityService implements Service {
     return Promise.resolve(EMPTY_BODY);
   }
 
-  #add(rid: bigint, { tally, cachedBytes }: ActivityReport): void {
+  #add(rid: bigint, { tally, cachedBytes, written = [] }: ActivityReport): void {
+    for (const { cause, sizeBytes } of written)
+      this.#writtenBytes.set(cause, (this.#writtenBytes.get(cause) ?? 0) + sizeBytes);
     this.#tally = addTallies(this.#tally, tally);
     if (!this.#context.roster.isPresent(rid)) return;
     const { readsCount = 0, writesCount = 0, writesMs = 0 } = this.#members.get(rid) ?? {};

@@ -26,6 +26,8 @@ export interface ShortFile {
   readonly path: string;
   /** The descriptor that has its lock, if the zeros must go through that one. */
   readonly locked: number | undefined;
+  /** Called with the length of each piece of zeros. */
+  readonly onAppended?: ((sizeBytes: number) => void) | undefined;
 }
 
 /** Appends zeros until the file has `sizeBytes`. @throws {@link GrowRefusedError}, {@link CancelledError}; what was appended stays. */
@@ -39,7 +41,7 @@ export async function extendFile(file: ShortFile, sizeBytes: number, options: Gr
 }
 
 async function appendZeros(
-  { path, locked }: ShortFile,
+  { path, locked, onAppended }: ShortFile,
   sizeBytes: number,
   { signal, onProgress }: GrowOptions,
 ): Promise<void> {
@@ -56,11 +58,12 @@ async function appendZeros(
     const zeros = new Uint8Array(PIECE_BYTES);
     for (let leftBytes = totalBytes; leftBytes > 0;) {
       checkLive(signal, "growing the volume");
-      await writeSome(
+      const appendedBytes = await writeSome(
         file,
         zeros.subarray(0, leftBytes),
         locked === undefined ? undefined : sizeBytes - leftBytes,
       );
+      onAppended?.(appendedBytes);
       await syncDescriptor(file);
       leftBytes = await missing();
       onProgress?.({ doneBytes: totalBytes - leftBytes, totalBytes });

@@ -19,13 +19,13 @@ import {
 } from "@holdfast/volume/internal";
 import { nodeClock } from "@holdfast/platform-node";
 import { claimFile, type FileClaim } from "../files/file-claim.ts";
-import { extendFile } from "./extend-file.ts";
+import { extendFile, type ShortFile } from "./extend-file.ts";
 import { GROW_OPTIONS, type GrowOptions, type GrowReport } from "./grow-options.ts";
 import { lockOverNetwork } from "./network-lock.ts";
 import { watchPorts } from "../watch-ports.ts";
 
 /** The volume to grow. */
-export interface GrowTarget {
+export interface GrowTarget extends Pick<ShortFile, "onAppended"> {
   readonly url: string;
   /** Of the device that `url` must still lead to. */
   readonly identity: string;
@@ -101,7 +101,7 @@ interface ClaimedTarget extends GrowTarget {
 }
 
 async function growClaimed(target: ClaimedTarget, options: GrowOptions): Promise<GrowReport> {
-  const { device, file, locked, commit } = target;
+  const { device, file, locked, commit, onAppended } = target;
   const ports = watchPorts(device);
   await device.remeasure?.();
   const { superBlock } = await readSuper(device, VOLUME_FORMAT_HASH);
@@ -114,7 +114,7 @@ async function growClaimed(target: ClaimedTarget, options: GrowOptions): Promise
     formerSizeBytes,
     wantedBytes: wholeBlocks(options.sizeBytes ?? device.sizeBytes),
   });
-  if (file !== undefined) await extendFile({ path: file, locked }, sizeBytes, options);
+  if (file !== undefined) await extendFile({ path: file, locked, onAppended }, sizeBytes, options);
   const blockCount = BigInt(sizeBytes / BLOCK_BYTES);
   // Commits even without a gain, to complete a growth that was interrupted after its commit.
   if (blockCount > superBlock.blockCount)

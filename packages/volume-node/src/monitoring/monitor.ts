@@ -115,6 +115,9 @@ export class Monitor {
       space: spaceOf(status),
       levels,
       tally: activity.tally,
+      writtenBytes: Object.fromEntries(
+        (activity.written ?? []).map(({ cause, sizeBytes }) => [cause, sizeBytes]),
+      ),
       rates: this.#rates.rates,
       history: this.#rates.history,
       holdings,

@@ -33,6 +33,8 @@ export interface Overview {
   readonly levels: readonly number[];
   /** The calls of all members. It starts again with each server. */
   readonly tally: Tally;
+  /** The bytes that all members have written, by their cause. They start again with each server. */
+  readonly writtenBytes?: Readonly<Record<string, number>>;
   /** Undefined until there are two samples of one server. */
   readonly rates: Rates | undefined;
   /** The rates of the last five minutes, oldest first. */

@@ -1,0 +1,62 @@
+/* Load: the written bytes, memory and processor time of a process that fills a new folder, beside classic-level. */
+import { fileURLToPath } from "node:url";
+import { installPackage, moduleBeside } from "@holdfast/real-faults";
+import { type Row, rowOf } from "../contest.ts";
+import { startProgram } from "../programs.ts";
+import { withDirectory } from "../scratch.ts";
+import type { Cost, Load } from "./load-process.ts";
+
+/** Work of the suite. */
+export interface LoadSizes {
+  /** The size of each load. */
+  readonly megabytes: readonly number[];
+  /** The command as it is installed, beside the module; by default both are bundled first. */
+  readonly command?: string | undefined;
+}
+
+type Work = Pick<Load, "megabytes" | "order">;
+
+const PEER = "classic-level";
+
+/** Measures the rows. Counts vary little, so each load runs once. */
+export function measureLoad(sizes: LoadSizes): Promise<readonly Row[]> {
+  return withDirectory(async (directory) => {
+    const module = moduleBeside(sizes.command ?? (await installPackage(directory)));
+    const peerModule = fileURLToPath(import.meta.resolve(PEER));
+    const rows: Row[] = [];
+    for (const order of ["random", "sorted"] as const)
+      for (const megabytes of sizes.megabytes) {
+        const work = { order, megabytes };
+        const ours = await costOf({ ...work, kind: "holdfast", module });
+        rows.push(...rowsOf(work, ours, await costOf({ ...work, kind: PEER, module: peerModule })));
+      }
+    return rows;
+  });
+}
+
+function costOf(load: Omit<Load, "folder">): Promise<Cost> {
+  return withDirectory(async (folder) => {
+    const { child, greeting } = await startProgram("load/load-process.js", [
+      JSON.stringify({ ...load, folder }),
+    ]);
+    await child.stop("disconnect");
+    return JSON.parse(greeting) as Cost;
+  });
+}
+
+function rowsOf({ order, megabytes }: Work, ours: Cost, theirs: Cost): readonly Row[] {
+  const title = `${megabytes.toLocaleString("en")} MB, ${order} keys`;
+  const times = (bytes: number): number => bytes / 1e6 / megabytes;
+  const compared = (name: string, unit: string, of: (cost: Cost) => number): Row =>
+    rowOf({ row: `${title}: ${name}`, unit, isLowerBetter: true }, [of(ours)], { [PEER]: [of(theirs)] });
+  const causes = Object.entries(ours.causes).toSorted(([a], [b]) => a.localeCompare(b));
+  const restBytes = causes.reduce((rest, [, bytes]) => rest - bytes, ours.writtenBytes);
+  return [
+    compared("memory", "MiB", ({ peakBytes }) => peakBytes / 2 ** 20),
+    compared("processor time", "ms", ({ processorMs }) => processorMs),
+    compared("written", "times", ({ writtenBytes }) => times(writtenBytes)),
+    ...[...causes, ["creating and closing", restBytes] as const].map(([cause, bytes]) =>
+      rowOf({ row: `${title}: written, ${cause}`, unit: "times", isLowerBetter: true }, [times(bytes)], {}),
+    ),
+  ];
+}
