@@ -30,6 +30,8 @@ import { RUN_END_BLOCKS, runEndBlocksOf, segmentBlocksOf } from "./output-room.t
 export interface CompactionLimits {
   /** Level 0 is compacted while it has more segments than this. */
   readonly level0Segments: number;
+  /** Level 0 may hold this many segments while merging them would copy much of level 1. Default 0. */
+  readonly level0DeferredSegments?: number;
   /** Segments that level 1 may hold. */
   readonly level1Segments: number;
   /** The ratio between the capacity of a level and the capacity of the level above. */
@@ -67,8 +69,11 @@ export function spansOf({ upperLevel, upper, lower, isRewrite }: CompactionPlanI
 /** What {@link spansOf} looks at. */
 export type CompactionPlanInputs = Pick<CompactionPlan, "upperLevel" | "upper" | "lower" | "isRewrite">;
 
-/** Level 0 goes first when it holds so many times its limit, unless level 1 does too. */
+/** Level 0 goes first when it holds so many times its limit beside its deferred segments, unless level 1 does too. */
 const CROWDED_FACTOR = 5;
+
+/** With at most 8 MiB below level 0, no merge is deferred: reads would lose more than writes gain. */
+const SMALL_STORE_BLOCKS = 2048;
 
 /** The oldest segments of level 0 that a plan considers. Gathering them takes more than linear time, and a job takes fewer. */
 const LEVEL_0_LOOK_MAX = 48;
@@ -125,8 +130,10 @@ export function planCompaction(
   const deepestFirst = Array.from({ length: deepest + 1 }, (_, index) => deepest - index);
   const countOn = (level: number): number =>
     (level === 0 ? view.levelZero.sources : view.level(level)).length;
-  const isCrowded = (level: number): boolean => countOn(level) >= CROWDED_FACTOR * levelLimit(level, limits);
-  for (const level of isCrowded(0) && !isCrowded(1) ? [0, ...deepestFirst.slice(0, -1)] : deepestFirst) {
+  const isLevel0First =
+    countOn(0) >= CROWDED_FACTOR * limits.level0Segments + (limits.level0DeferredSegments ?? 0) &&
+    countOn(1) < CROWDED_FACTOR * limits.level1Segments;
+  for (const level of isLevel0First ? [0, ...deepestFirst.slice(0, -1)] : deepestFirst) {
     const hasRun = level === 0 && view.levelZero.runs.length > 0;
     if (!hasRun && countOn(level) - busyCount(view, level, busyIds) <= levelLimit(level, limits)) continue;
     const plan = new LevelPlanner({ view, busyIds, spans }, limits, level).choose(
@@ -209,9 +216,21 @@ class LevelPlanner {
       // Within the limit only those go that may be in the way of a run.
       if (!isOverLimit && runs.every(({ order }) => order < seed.order)) break;
       const plan = this.#planUpper(this.#gatherLevel0(seed), cursor);
-      if (plan !== undefined) return plan;
+      // A later seed would offer only a part of a deferred merge.
+      if (plan !== undefined) return runs.length === 0 && this.#isDeferred(plan) ? undefined : plan;
     }
     return undefined;
+  }
+
+  /** Each flush of random keys overlaps all of level 1. The more flushes one merge takes, the less often level 1 is copied. */
+  #isDeferred({ upper, lower }: CompactionPlan): boolean {
+    const { singles } = this.#view.levelZero;
+    const idleCount = singles.filter(({ id }) => !this.#busyIds.has(id)).length;
+    return (
+      idleCount <= (this.#limits.level0DeferredSegments ?? 0) &&
+      this.#view.blocks - blocksOf(singles) > SMALL_STORE_BLOCKS &&
+      2 * blocksOf(lower) > blocksOf(upper)
+    );
   }
 
   #chooseOfRun(cursor: Key): CompactionPlan | undefined {
@@ -254,7 +273,7 @@ class LevelPlanner {
     return passesRun || this.#isBusyIn(hull);
   }
 
-  /** The seed with all older segments that it must not pass, then newer ones that cost nothing more below. */
+  /** The seed with all older segments that it must not pass, then newer ones that make the merge cheaper for each block. */
   #gatherLevel0(seed: SegmentRef): readonly SegmentRef[] {
     const uppersMax = Math.max(1, Math.floor(this.#limits.inputsMax / 2));
     const oldestFirst = this.#oldestOfLevel0();
@@ -262,32 +281,38 @@ class LevelPlanner {
     if (this.#isMovable(seed)) return [seed];
     let chosen = withOlder([seed], oldestFirst);
     if (chosen.length > uppersMax || this.#mustWait(chosen)) return [];
-    const lowerCount = this.#lowerCount(chosen);
     for (const ref of oldestFirst) {
       if (chosen.includes(ref)) continue;
       if (ref.order > seed.order && this.#isMovable(ref)) break;
       const more = withOlder([...chosen, ref], oldestFirst);
       if (more.length > uppersMax || this.#mustWait(more)) continue;
-      if (this.#lowerCount(more) <= lowerCount) chosen = more;
+      if (this.#isCheaper(more, chosen, this.#limits.inputsMax)) chosen = more;
     }
     return oldestFirst.filter((ref) => chosen.includes(ref)).reverse();
   }
 
-  /** The segment at `index` with those behind it while all together fill one segment and overlap no more below. */
+  /** The segment at `index` with those behind it that share their segments below: small ones, and those that exceed the level's limit. */
   #gatherNeighbours(refs: Level, index: number): readonly SegmentRef[] {
     let upper: readonly SegmentRef[] = refs.slice(index, index + 1);
-    const lowerCount = this.#lowerCount(upper);
+    const excessCount = refs.length - levelLimit(this.#level, this.#limits);
     const uppersMax = Math.max(1, Math.floor(this.#limits.inputsMax / 2));
     for (const next of refs.slice(index + 1, index + uppersMax)) {
       const more = [...upper, next];
-      const isWorthwhile =
-        !this.#isBusyIn(hullOf(more)) &&
-        blocksOf(more) <= (this.#limits.segmentBlocks ?? SEGMENT_BLOCKS) &&
-        this.#lowerCount(more) <= lowerCount;
-      if (!isWorthwhile) break;
+      const isSmall = blocksOf(more) <= (this.#limits.segmentBlocks ?? SEGMENT_BLOCKS);
+      // A segment that overlaps nothing moves unread.
+      const isDue = more.length <= excessCount && [upper, [next]].every((part) => this.#lowerCount(part) > 0);
+      if (!(isSmall || isDue) || this.#isBusyIn(hullOf(more)) || !this.#isCheaper(more, upper, uppersMax))
+        break;
       upper = more;
     }
     return upper;
+  }
+
+  /** True if `more` overlaps no more segments below than `fewer`, or fewer for each of its blocks and fits `inputsMax`. */
+  #isCheaper(more: readonly SegmentRef[], fewer: readonly SegmentRef[], inputsMax: number): boolean {
+    const [moreCount, fewerCount] = [this.#lowerCount(more), this.#lowerCount(fewer)];
+    if (moreCount <= fewerCount) return true;
+    return more.length + moreCount <= inputsMax && moreCount * blocksOf(fewer) < fewerCount * blocksOf(more);
   }
 
   /** The plan for these upper segments, unless a job that runs now is in the way. */

@@ -107,6 +107,39 @@ test("small neighbours go down together, as long as they fill no more than one s
   expect(planned(["", "a-b. c-d. e-f g-h."])).toBe("merge 1: a-b c-d, last");
 });
 
+test("the short piece of a flush does not go down without the flushes that cover it", () => {
+  const limits = { ...LIMITS, level1Segments: 4 };
+
+  expect(planned(["a-c. a-p a-p", "a-c d-f g-p"], undefined, limits)).toBe(
+    "merge 0: a-p a-p a-c with a-c d-f g-p, last",
+  );
+});
+
+test.each([
+  [
+    "neighbours beyond the limit copy a shared segment once",
+    ["", "a-c d-f g-h i-j", "a-d"],
+    "merge 1: a-c d-f with a-d, last",
+  ],
+  ["but those within it stay", ["", "a-c d-f g-h", "a-d"], "merge 1: a-c with a-d, last"],
+  ["and one that can move is not copied", ["", "a-c d-f g-h i-j", "a-c"], "merge 1: a-c with a-c, last"],
+])("%s: %s → %s", (_, lines, plan) => {
+  expect(planned(lines)).toBe(plan);
+});
+
+test.each([
+  ["a few flushes do not copy all of a large level 1", ["a-p a-p a-p", "a-c d-f g-p"], "nothing"],
+  [
+    "enough of them do",
+    ["a-p a-p a-p a-p", "a-c d-f g-p"],
+    "merge 0: a-p a-p a-p a-p with a-c d-f g-p, last",
+  ],
+  ["a small store does not wait", ["a-p a-p", "a-c d-p"], "merge 0: a-p a-p with a-c d-p, last"],
+  ["nor does a merge that copies little", ["a-c a-c", "a-c d-f g-p"], "merge 0: a-c a-c with a-c, last"],
+])("deferred merges: %s: %s → %s", (_, lines, plan) => {
+  expect(planned(lines, undefined, { ...LIMITS, level1Segments: 4, level0DeferredSegments: 3 })).toBe(plan);
+});
+
 test("a segment that overlaps too many goes down in part, up to the first that is left out", () => {
   const { view, busyIds } = picture("", "a-p q-r s-t", "a-b c-d e-f g-h i-j k-l m-n o-p");
 

@@ -60,8 +60,8 @@ const SPARES: Bounds = { least: 4, most: SPARES_MAX, share: 1024n };
 /** 128 blocks hold what the largest single change dirties several times over; 1,024 blocks are 4 MiB. */
 const GRANT_BLOCKS: Bounds = { least: 128, most: 1024, share: 512n };
 
-/** A half of 16 MiB holds a memtable; one of 1 MiB a group of transactions. */
-const JOURNAL_HALF_BLOCKS: Bounds = { least: 256, most: 4096, share: 128n };
+/** A half of 16 MiB holds a memtable; one of 1 MiB a group of transactions. Longer ones save merges, but need a larger reserve. */
+const JOURNAL_HALF_BLOCKS: Bounds = { least: 256, most: 4096, share: 64n };
 
 /** A half whose entries are short. */
 const SPARSE_HALF_BLOCKS: Bounds = { ...JOURNAL_HALF_BLOCKS, share: 16n };
@@ -129,7 +129,7 @@ export function sizesFor(dataCount: bigint): VolumeSizes {
     segmentBlocks,
     valueBytesMax: Math.min(ITEM_VALUE_BYTES_MAX, Math.floor(segmentBlocks * VALUE_SHARE) * BLOCK_BYTES),
     kept: { rewrite, accepted, keptDeletions: merge - (DELETION_CHUNKS / 2) * CHUNK_BLOCKS, merge, data },
-    pool: { lowBlocks: 0, highBlocks: 4 * refillBlocks, refillBlocks },
+    pool: { lowBlocks: 0, highBlocks: Math.max(4 * refillBlocks, 2 * journalHalfBlocks), refillBlocks },
   };
 }
 

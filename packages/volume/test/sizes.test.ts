@@ -6,7 +6,7 @@ import { GIB, MIB_BYTES } from "./areas.ts";
 
 test.each([
   [16n * MIB_BYTES, { grantBlocks: 128, journalHalfBlocks: 256, refillBlocks: 256 }],
-  [GIB, { grantBlocks: 463, journalHalfBlocks: 1854, refillBlocks: 927 }],
+  [GIB, { grantBlocks: 463, journalHalfBlocks: 3709, refillBlocks: 927 }],
   [8n * GIB, { grantBlocks: 1024, journalHalfBlocks: 4096, refillBlocks: 8095 }],
   [1024n * GIB, { grantBlocks: 1024, journalHalfBlocks: 4096, refillBlocks: 16_384 }],
 ])("a volume of %d bytes is cut into %o", (sizeBytes, wanted) => {

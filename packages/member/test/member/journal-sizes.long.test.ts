@@ -34,7 +34,7 @@ test("a journal grows while much is written, and shrinks when its member rests: 
   const before = await freeBlocks();
 
   for (let round = 0; round < 12; round += 1) await write(writer, "k", 30);
-  expect(lengths(writer)).toEqual([2048, 2048]);
+  expect(lengths(writer)).toEqual([4096, 4096]);
 
   await world.clock.advance(REST_MS);
   expect(lengths(writer).slice(2)).toEqual([256, 256]);
@@ -55,10 +55,10 @@ test("a journal grows for a transaction that is longer than it, and a replay fin
 });
 
 test.each([
-  { fate: "whole", count: 170 },
+  { fate: "whole", count: 340 },
   { fate: "torn", count: 0 },
 ])(
-  "a transaction of 10 MB whose entry is $fate when its member dies leaves $count items",
+  "a transaction of 20 MB whose entry is $fate when its member dies leaves $count items",
   async ({ fate, count }) => {
     const writer = await world.open();
     let isWritten = false;
@@ -73,7 +73,7 @@ test.each([
     const data = await writer.member.dataset();
 
     void Promise.allSettled([
-      data.batch(Array.from({ length: 170 }, (_, index) => ({ key: `k${index}`, value: LONG }))),
+      data.batch(Array.from({ length: 340 }, (_, index) => ({ key: `k${index}`, value: LONG }))),
     ]);
     await world.until(() => isWritten);
 
@@ -84,10 +84,10 @@ test.each([
 test("a half that grew beyond its usual length for one transaction is cut back after the flush", async () => {
   const writer = await world.open();
 
-  await write(writer, "k", 170);
+  await write(writer, "k", 340);
 
-  expect(await rows(server)).toHaveLength(170);
-  expect(lengths(writer)).toEqual([2493, 2048]);
+  expect(await rows(server)).toHaveLength(340);
+  expect(lengths(writer)).toEqual([4985, 4096]);
 });
 
 test("a transaction of more than 32 MiB is refused with the limit, before anything is written", async () => {

@@ -35,5 +35,5 @@ export interface CompactorLimits {
   readonly levelZeroMax: number;
 }
 
-/** Two jobs keep a member busy without starving its own work; reads stay bounded by 12 overlapping runs. */
-export const DEFAULT_COMPACTOR_LIMITS: CompactorLimits = { jobsPerMember: 2, levelZeroMax: 12 };
+/** Two jobs keep a member busy without starving its own work; reads stay bounded by 20 overlapping runs. */
+export const DEFAULT_COMPACTOR_LIMITS: CompactorLimits = { jobsPerMember: 2, levelZeroMax: 20 };

@@ -39,7 +39,10 @@ import { KnownBases } from "./known-bases.ts";
 import { Reclaiming } from "./reclaiming.ts";
 
 /** At so many times its limit, level 0 takes no flush of any size while merges run. */
-const OVERFULL_FACTOR = 4;
+const OVERFULL_FACTOR = 2.5;
+
+/** A deferred merge of level 0 starts this many segments before writers would wait for it. */
+const HEADROOM_SEGMENTS = 8;
 
 /** Runs on level 0 at which the next one waits for merges. */
 const RUNS_MAX = 3;
@@ -410,9 +413,15 @@ export class Compactor {
     const spans = this.#jobs.running.flatMap(({ job }) =>
       job.isRewrite || job.upperLevel === 0 ? spansOf(job) : [],
     );
+    const level0DeferredSegments = this.#options.limits.levelZeroMax - HEADROOM_SEGMENTS;
     let outcome: Start = "no-worker";
     for (const inputsMax of INPUTS_MAX) {
-      const limits = { ...DEFAULT_COMPACTION_LIMITS, segmentBlocks: sizes.segmentBlocks, inputsMax };
+      const limits = {
+        ...DEFAULT_COMPACTION_LIMITS,
+        segmentBlocks: sizes.segmentBlocks,
+        inputsMax,
+        level0DeferredSegments,
+      };
       const plan = planCompaction(view, busy, this.#cursors, limits, spans);
       if (plan === undefined) break;
       const neededBlocks = plan.outputBlocks.reduce((sum, blocks) => sum + occupiedBlocks(blocks), 0);
