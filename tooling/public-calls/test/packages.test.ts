@@ -442,7 +442,7 @@ describe("item-store", async () => {
     FrameReader callBytes decodeRequest decodeVerdicts encodeAnswer encodeRequest encodeVerdicts verdictsFor writeByLane
     areSnapshotsAllowed isTemporarySnapshot temporarySnapshotName
     Expectation expectationOf hasHiddenFields isPlain isThenable jsonOf kindOf parseJson placeOf warnOfLoss
-    checkStep incrementTogether callProcedure mayWrite procedureItemsOf textReadsOf
+    checkStep incrementTogether callProcedure mayWrite procedureItemsOf slowdownOf textReadsOf
     plausibleKeysOf openEntry cutsOfEntry keysOfRun runOf familyNameOf familyOf isDeletionType isPermanent shippedBytes isShippable
     Shortage hullOf hasUserKeyAt userKeyAt userKeyLength
     isCopySnapshot isUnreadableJournal

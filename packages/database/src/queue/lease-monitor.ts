@@ -45,7 +45,6 @@ export class LeaseMonitor {
   readonly #parts: MonitorParts;
   readonly #alarm: Alarm = new Alarm();
   #others: Map<string, Watched> = new Map();
-  #slowdown = 1;
   #lookedAtMs = 0;
 
   constructor(parts: MonitorParts) {
@@ -53,10 +52,9 @@ export class LeaseMonitor {
     onAbort(parts.signal, this.#alarm.ring);
   }
 
-  /** Takes the workers that a step has found with jobs, and the factor by which the server is starved. */
-  see(workers: readonly string[], slowdown: number): void {
+  /** Takes the workers that a step has found with jobs. */
+  see(workers: readonly string[]): void {
     const known = this.#others;
-    this.#slowdown = slowdown;
     if (workers.length + known.size === 0) return;
     this.#others = new Map(
       workers.map((worker) => [
@@ -73,7 +71,8 @@ export class LeaseMonitor {
     if (this.#others.size === 0) return await this.#alarm.wait(Infinity);
     await sleep(nodeClock, LOOK_EVERY_MS, this.#parts.signal);
     this.#alarm.reset();
-    const passedMs = Math.min(COUNTED_MS_MAX, nodeClock.now() - this.#lookedAtMs) / this.#slowdown;
+    const { slowdown } = this.#parts.queue;
+    const passedMs = Math.min(COUNTED_MS_MAX, nodeClock.now() - this.#lookedAtMs) / slowdown;
     this.#lookedAtMs = nodeClock.now();
     for (const other of this.#others.values()) other.silentMs += this.#counted(other, passedMs);
     await this.#read();

@@ -1,4 +1,5 @@
 /* The queue of a worker. A worker keeps to the name: after a destruction it goes on with the next queue that has it. */
+import { slowdownOf } from "@holdfast/item-store/internal";
 import { type Ask, QUEUES_DATASET } from "@holdfast/job-queue/internal";
 import { unlessCode } from "@holdfast/platform-node/internal";
 import { Items } from "../items.ts";
@@ -21,6 +22,12 @@ export class WorkedQueue {
 
   get name(): string {
     return this.#parts.identity.name.slice(QUEUES_DATASET.length + 1);
+  }
+
+  /** The factor by which the server is starved now. It is 1 between two memberships. */
+  get slowdown(): number {
+    const dataset = this.#parts.dataset.now?.value;
+    return dataset === undefined ? 1 : slowdownOf(dataset);
   }
 
   /** For a request that stores about this many bytes of the program. */

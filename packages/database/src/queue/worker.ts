@@ -356,7 +356,7 @@ export class Worker<Data, Result> implements QueueWorker<Data, Result> {
     this.#staleAtMs = Infinity;
     const ask = this.#queue.askWith(wish.ended.reduce((sum, { outcome }) => sum + lengthOf(outcome), 0));
     let wasFull = false;
-    const { reply, wasShipped, slowdown } = await this.#fullness
+    const { reply, wasShipped } = await this.#fullness
       .despite((isFull) => {
         wasFull = isFull;
         return ask("step", { ...wish, claimant, isFull }, { waker: this.#waker, signal });
@@ -371,7 +371,7 @@ export class Worker<Data, Result> implements QueueWorker<Data, Result> {
     if (haveCounted) for (const each of finished) this.#announcer.finished(each);
     if (wasFull) this.#reportUnkept(finished);
     this.#attempts.start(taken);
-    this.#leaseMonitor.see(reply.others, slowdown);
+    this.#leaseMonitor.see(reply.others);
     this.#plan(reply);
     if (!wasShipped) this.#staleAtMs = Math.min(this.#staleAtMs, nodeClock.now() + UNWATCHED_MS);
     if (wish.solo === "take" && taken[0] !== undefined) {

@@ -64,7 +64,7 @@ export async function callProcedure(dataset: Dataset, options: ProcedureOptions)
     return (isShippable ? live?.shipCall(call, signal) : undefined) ?? Promise.resolve(undefined);
   };
   const shipped = await (life?.during(ship, signal) ?? ship());
-  const slowdown = live?.slowdown() ?? 1;
+  const slowdown = slowdownOf(dataset);
   if (shipped !== undefined) return { reply: utf8.decode(shipped), wasShipped: true, slowdown };
   for (;;) {
     try {
@@ -82,6 +82,11 @@ export async function callProcedure(dataset: Dataset, options: ProcedureOptions)
       if (!(error instanceof ConflictError)) throw error;
     }
   }
+}
+
+/** The factor by which the server of a dataset is starved now; 1 if it is not. */
+export function slowdownOf(dataset: Dataset): number {
+  return findBinding(dataset)?.live?.slowdown() ?? 1;
 }
 
 /** The reads of a procedure, from a dataset or a transaction. */
