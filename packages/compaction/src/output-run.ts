@@ -1,7 +1,6 @@
 /*
  * Writes the live outputs of a job, and decides which deletions go.
  */
-import { BLOCK_BYTES } from "@holdfast/environment";
 import { type ItemPosition, type SegmentRef, SegmentWriter, leastSegmentBlocks } from "@holdfast/segment";
 import { comparePositions, cutAt, noPosition, sinceAt } from "@holdfast/segment/stable";
 import type { Key } from "@holdfast/wire-format";
@@ -18,7 +17,6 @@ import type { RowBases } from "./versions/row-bases.ts";
 export class OutputRun {
   readonly #job: CompactionJob;
   readonly #ports: CompactionPorts;
-  readonly #buffer: Uint8Array;
   readonly #finished: SegmentRef[] = [];
   /** The key after which items stay on the upper level; undefined when all go down or the split was passed. */
   #split: ItemPosition | undefined;
@@ -34,11 +32,9 @@ export class OutputRun {
   /** @param bases - For a job with a past; the caller keeps them at the row that it adds. */
   constructor(job: CompactionJob, ports: CompactionPorts, bases?: RowBases) {
     this.#bases = bases;
-    const longest = Math.max(0, ...job.outputs.map(({ extent }) => extent.lengthBlocks));
     this.#job = job;
     this.grants = job.outputs.filter(({ isShared }) => isShared !== true);
     this.#ports = ports;
-    this.#buffer = new Uint8Array(longest * BLOCK_BYTES);
     this.#split = job.splitAfter === undefined ? undefined : positionOf(job.splitAfter);
     this.#level = job.isRewrite ? job.upperLevel : job.upperLevel + 1;
     this.#dropTombstones = job.dropTombstones;
@@ -73,7 +69,6 @@ export class OutputRun {
       id: grant.id,
       level: this.#level,
       extent: grant.extent,
-      buffer: this.#buffer,
       hasCuts: this.#bases !== undefined,
     });
     this.add(position);

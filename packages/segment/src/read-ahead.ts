@@ -2,6 +2,7 @@
  * How walks get their data blocks: several by one read.
  */
 import type { DataBlock } from "./data-block.ts";
+import { borrowBuffer, returnBuffer } from "./spare-buffers.ts";
 import { type BlockRun, Scratch, type StoredBlocks } from "./stored-blocks.ts";
 
 /** The first read of a walk: a hundred small items, wherever in a block they begin. */
@@ -13,7 +14,7 @@ const GROWTH = 4;
 /** Bytes that one read of a long walk fetches at most. */
 const READ_AHEAD_BYTES = 262_144;
 
-/** Bytes that one read of a merge fetches. */
+/** Bytes that one read of a merge fetches at most. */
 const STREAM_READ_BYTES = 524_288;
 
 /** Where a cursor gets its data blocks from. A block is valid until the next is asked for. */
@@ -24,6 +25,8 @@ export interface BlockSource {
   peek(number: number): DataBlock | undefined;
   /** Fetches the block; the next ones to `limit` in the direction of the walk may be fetched with it. */
   load(number: number, limit: number): Promise<DataBlock>;
+  /** The walk is over, and needs no block any more. */
+  end?(): void;
 }
 
 /** Blocks through the caches. Reads grow while the walk goes on; from the longest on, the next one is under way while the last is used. */
@@ -82,7 +85,7 @@ export class CachedBlocks implements BlockSource {
 /** Blocks past the caches, forward, by large reads into one buffer that is used again. */
 export class StreamedBlocks implements BlockSource {
   readonly #blocks: StoredBlocks;
-  readonly #scratch: Scratch = new Scratch();
+  #buffer: Uint8Array | undefined;
   #from = 0;
   #read: readonly DataBlock[] = [];
   readonly #fixedCut: number | undefined;
@@ -99,13 +102,21 @@ export class StreamedBlocks implements BlockSource {
 
   async load(number: number, limit: number): Promise<DataBlock> {
     const to = lastWithin(this.#blocks, { number, limit }, STREAM_READ_BYTES);
-    const { bytes } = this.#scratch.take(this.#blocks.sizeOf(number, to));
+    const sizeBytes = this.#blocks.sizeOf(number, to);
+    if (this.#buffer !== undefined && this.#buffer.length < sizeBytes) this.end();
+    const bytes = (this.#buffer ??= borrowBuffer(sizeBytes));
     // The buffer is overwritten from here on, also when the read fails.
     this.#read = [];
     this.#read = await this.#blocks.readFromDevice(number, to, bytes);
     if (this.#fixedCut !== undefined) for (const block of this.#read) block.stamp(this.#fixedCut);
     this.#from = number;
     return this.#read[0] as DataBlock;
+  }
+
+  end(): void {
+    if (this.#buffer !== undefined) returnBuffer(this.#buffer);
+    this.#buffer = undefined;
+    this.#read = [];
   }
 }
 

@@ -64,7 +64,10 @@ export class SegmentCursor implements PositionedCursor {
     while (this.#left === 0) {
       if (this.#source.firstFrom !== undefined)
         this.#nextBlock = this.#source.firstFrom(this.#nextBlock) ?? this.#highest + 1;
-      if (this.#nextBlock < this.#lowest || this.#nextBlock > this.#highest) return false;
+      if (this.#nextBlock < this.#lowest || this.#nextBlock > this.#highest) {
+        this.#source.end?.();
+        return false;
+      }
       const block = this.#source.peek(this.#nextBlock);
       if (block === undefined) return undefined;
       this.#enter(block);

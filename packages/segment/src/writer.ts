@@ -43,6 +43,7 @@ import { IndexBuilder, sharedBytesOf } from "./index-builder.ts";
 import { KeyDigest, summandOf } from "./key-digest.ts";
 import { copyWords, hashKey } from "./key-probe.ts";
 import { earliestEndMs, hasLifetimeAt, readLifetime } from "./lifetime-header.ts";
+import { borrowBuffer, returnBuffer } from "./spare-buffers.ts";
 
 /** Bytes that a write to the device carries at least, the last ones of a segment excepted. */
 export const WRITE_BYTES: number = MIB;
@@ -65,7 +66,7 @@ export interface SegmentWriterOptions {
   readonly level: number;
   /** The writer's own blocks, at least {@link SEGMENT_BLOCKS_MIN}. {@link SegmentWriter.unused} returns the blocks that stay unused. */
   readonly extent: SegmentExtent;
-  /** The memory in which the segment is built, at least as long as the extent. It may be reused once `finish` or `abandon` has settled. */
+  /** The memory in which the segment is built, at least as long as the extent. It may be reused once `finish` or `abandon` has settled. By default, writers reuse each other's memory. */
   readonly buffer?: Uint8Array;
   /** True: each seq is made by {@link seqOfCuts}, and the index and the reference record the cuts. */
   readonly hasCuts?: boolean;
@@ -112,7 +113,7 @@ export class SegmentWriter {
   /** @throws RangeError when the extent or the buffer is too small. */
   constructor(options: SegmentWriterOptions) {
     const sizeBytes = options.extent.lengthBlocks * BLOCK_BYTES;
-    const buffer = options.buffer ?? new Uint8Array(sizeBytes);
+    const buffer = options.buffer ?? borrowBuffer(sizeBytes);
     if (buffer.length < sizeBytes)
       throw new RangeError(`a buffer of ${buffer.length} bytes cannot hold an extent of ${sizeBytes}`);
     this.#options = options;
@@ -184,6 +185,7 @@ export class SegmentWriter {
     const footer = this.#buildTail();
     this.#startWrite((footer.extent.lengthBlocks - 1) * BLOCK_BYTES);
     await this.#settle();
+    if (this.#options.buffer === undefined) returnBuffer(this.#out);
     if (this.#needsFlush) await device.flush();
     const address = extent.start + BigInt(footer.extent.lengthBlocks - 1);
     const block = sealBlock(

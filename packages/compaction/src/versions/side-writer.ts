@@ -4,7 +4,6 @@
  * They are cut from the job's extents one behind the other. Small ones share chunks: a chunk for each would take 256 KiB for every
  * snapshot that has lost one item. All others have their chunks to themselves, so that freeing them gives whole chunks.
  */
-import { BLOCK_BYTES } from "@holdfast/environment";
 import {
   type ItemPosition,
   SEGMENT_BLOCKS_MIN,
@@ -39,7 +38,6 @@ export class SideWriter {
   readonly #whole: SegmentExtent[] = [];
   /** Unused blocks in chunks that hold small segments. */
   readonly #shared: SegmentExtent[];
-  #buffer: Uint8Array = new Uint8Array(0);
   #count = 0;
 
   /** @param grants - The job's extents in which nothing was begun; the writer of its outputs takes from the same list. */
@@ -100,8 +98,6 @@ export class SideWriter {
       throw new CompactionSpaceError(this.#job.id, outputs.length);
     const id = past.firstId + BigInt(this.#count);
     this.#count += 1;
-    const sizeBytes = extent.lengthBlocks * BLOCK_BYTES;
-    if (this.#buffer.length < sizeBytes) this.#buffer = new Uint8Array(sizeBytes);
     return new SegmentWriter({
       device,
       fsid,
@@ -110,7 +106,6 @@ export class SideWriter {
       id,
       level: 0,
       extent,
-      buffer: this.#buffer,
       hasCuts: true,
     });
   }

@@ -140,7 +140,6 @@ async function writeLayer(
 ): Promise<StoreExtent | undefined> {
   const { cursor, hasCuts } = work;
   let { rest, itemsBytes: remainingBytes } = work;
-  let buffer = new Uint8Array(0);
   let hasItem = cursor.nextSync();
   while (hasItem) {
     const isLimit = segments.length === TABLE_SEGMENTS_MAX;
@@ -149,8 +148,6 @@ async function writeLayer(
     if (isLimit)
       throw new SpaceFragmentedError(segments.at(-1)?.extent.lengthBlocks ?? 0, blocksFor(remainingBytes));
     const extent = reused ?? (await takeExtent(target.space, remainingBytes, cursor.position));
-    if (buffer.length < extent.lengthBlocks * BLOCK_BYTES)
-      buffer = new Uint8Array(extent.lengthBlocks * BLOCK_BYTES);
     const writer = new SegmentWriter({
       device: deviceWithCause(target.device, "flush"),
       fsid: target.fsid,
@@ -159,7 +156,6 @@ async function writeLayer(
       id: target.nextSegmentId(),
       level: 0,
       extent,
-      buffer,
       hasCuts,
     });
     let segment: SegmentRef;
