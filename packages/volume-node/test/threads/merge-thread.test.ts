@@ -228,3 +228,16 @@ test("small merges start no thread, and others only when they add up", async () 
   await adding.merges.run(job, ports);
   expect(adding.workers).toHaveLength(1);
 });
+
+test("the thread has a small young generation, and the old generation of any other thread", async () => {
+  const workers = [
+    startWorker(new SharedArrayBuffer(0)),
+    new Worker("setInterval(() => {}, 1000)", { eval: true }),
+  ];
+  onTestFinished(async () => void (await Promise.all(workers.map((worker) => worker.terminate()))));
+  await Promise.all(workers.map((worker) => once(worker, "online")));
+
+  const [own, usual] = workers.map(({ resourceLimits }) => resourceLimits);
+
+  expect(own).toEqual({ ...usual, maxYoungGenerationSizeMb: 3 });
+});

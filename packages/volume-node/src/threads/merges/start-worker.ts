@@ -10,5 +10,7 @@ export function startWorker(memory: SharedArrayBuffer): Worker {
     name: "holdfast merges",
     // Options for the user's program, such as --input-type or --import, do not fit this one.
     execArgv: [],
+    // A merge keeps few objects alive. A full young generation is only collected; a limit on the old one could end the thread.
+    resourceLimits: { maxYoungGenerationSizeMb: 3 },
   });
 }

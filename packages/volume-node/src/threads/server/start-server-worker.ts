@@ -11,5 +11,7 @@ export function startServerWorker(): Worker {
     name: "holdfast server",
     // Options for the user's program, such as --input-type or --import, do not fit this one.
     execArgv: [],
+    // Enough for the objects of a round to die young. A limit on the old generation could end the thread, so there is none.
+    resourceLimits: { maxYoungGenerationSizeMb: 12 },
   });
 }
