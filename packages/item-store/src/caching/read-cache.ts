@@ -1,9 +1,12 @@
 /*
  * A member's cache of committed items: values, keys known to be absent, and lock ranges of which it has every item.
  *
- * The cache is a list of generations, newest first, each an item table. Items that are read go into the newest one. A large flushed
- * memtable becomes a generation without being copied. When the cache exceeds its limit, the oldest generation is dropped; an item that is
- * found there before that moves to the newest (second chance).
+ * The cache is a list of generations, newest first, each an item table. Items that are read go into the newest one. When the cache
+ * exceeds its limit, the oldest generation is dropped; an item that is found there before that moves to the newest (second chance).
+ *
+ * Writes alone do not fill the cache. A flushed row is wanted if it was read, or if the cached value that it replaces was. A memtable with
+ * many wanted rows is taken whole, and a large one becomes a generation without being copied. Of any other, only the wanted rows are taken.
+ * The cached values of its other keys are marked as outdated, and the ranges that it touches are no longer complete.
  *
  * Items are never removed individually. Instead each lock range has a stamp, `validFrom`, and rows with a lower stamp are ignored. A row
  * stores its stamp in place of the `seq`, which a clean item does not need. The rows of an adopted memtable share the stamp of their
@@ -18,7 +21,8 @@
  */
 import { STORED_VALUE_BYTES_MAX } from "@holdfast/segment/internal";
 import { compareBytes, type Key, type KeyRange } from "@holdfast/wire-format/internal";
-import { ItemTable, hashKey } from "../memtable/item-table.ts";
+import { ItemTable, hashKey, ROW_BYTES } from "../memtable/item-table.ts";
+import { RowMark } from "../memtable/row-mark.ts";
 import type { CachedRange, LockRanges } from "../keys/lock-ranges.ts";
 import { textIn } from "../keys/text-key.ts";
 import {
@@ -37,6 +41,18 @@ export const CACHE_GENERATIONS_MAX = 6;
 
 /** The part of the cache that one scan may fill: the rest keeps what single reads asked for. */
 const SCAN_SHARE = 1 / 4;
+
+/** Up to this size the cache takes unread rows too, so that a small database is read from memory from the start. */
+const UNREAD_BYTES_MAX = 8 * 1024 * 1024;
+
+/** A flushed memtable is taken whole if this part of its bytes is wanted. Picking so many rows would hold up the event loop. */
+const WANTED_SHARE = 1 / 8;
+
+/** That part is estimated from this many rows. */
+const SAMPLE_ROWS = 256;
+
+/** Steps of the golden ratio spread a sample evenly, and fall in with no period of the writes. */
+const SAMPLE_STEP = (Math.sqrt(5) - 1) / 2;
 
 /** Rows of a flushed memtable that are copied rather than adopted: so few do not make a generation. */
 const ADOPT_ROWS_MIN = 4096;
@@ -65,6 +81,11 @@ interface Generation {
   readonly stamp: number | undefined;
 }
 
+interface CachedRow {
+  readonly table: ItemTable;
+  readonly row: number;
+}
+
 /** The result of a lookup that has no information about the key. In contrast, undefined means that the key is known to be absent. */
 export const UNKNOWN: unique symbol = Symbol("unknown");
 
@@ -79,6 +100,8 @@ export class ReadCache {
   textHeapBytesMax: number;
   #bytesMax: number;
   #generations: Generation[] = [];
+  /** Includes every range that is complete. */
+  readonly #completed: Set<CachedRange> = new Set();
   #generationCount = 0;
   #stamp = 1;
   /** The same, as rows store it. */
@@ -137,8 +160,9 @@ export class ReadCache {
       const { table, stamp } = this.#generations[index] as Generation;
       const row = table.find(key, hash);
       if (row < 0 || (stamp ?? table.smallSeqAt(row)) < validFrom) continue;
-      const value = table.valueAt(row);
-      if (index > 1 && this.#isLeaving(index)) this.#insert(key, value, hash);
+      if (table.markAt(row) === RowMark.outdated) return UNKNOWN;
+      const value = table.read(row);
+      if (index > 1 && this.#isLeaving(index)) this.#insertRead(key, value, hash);
       return value;
     }
     return this.isComplete(range) ? undefined : UNKNOWN;
@@ -170,10 +194,12 @@ export class ReadCache {
     return this.#textHeapBytes > 0;
   }
 
-  /** `key`, which lies in `range`, is written in this step. */
-  forgetText(key: Key, range: CachedRange): void {
+  /** `key`, which lies in `range`, is written in this step. @param memtable - Has the write as its newest row. */
+  forgetText(key: Key, range: CachedRange, memtable?: ItemTable): void {
     const text = textIn(range, key);
-    if (text !== undefined && range.texts?.delete(text) === true) this.#textHeapBytes -= heapBytesOf(text);
+    if (text === undefined || range.texts?.delete(text) !== true) return;
+    this.#textHeapBytes -= heapBytesOf(text);
+    memtable?.mark(RowMark.read);
   }
 
   /** Others may write `range` from now on. */
@@ -189,7 +215,7 @@ export class ReadCache {
 
   /** Caches the value read for `key`; undefined records that the key is absent. @param stamp - Taken before the read began. */
   add(key: Key, value: Uint8Array | undefined, range: CachedRange, stamp: number): void {
-    if (this.accepts(range, stamp)) this.#insert(key, value);
+    if (this.accepts(range, stamp)) this.#insertRead(key, value);
   }
 
   /** True while the cache is far from its limit. */
@@ -226,8 +252,9 @@ export class ReadCache {
     // A cache that keeps nothing cannot tell what is absent.
     if (this.#bytesMax === 0 || this.isComplete(range) || !this.accepts(range, stamp)) return;
     const from = this.#newest().number;
-    for (const { key, value } of items) this.#insert(key, value);
+    for (const { key, value } of items) this.#insertRead(key, value);
     range.completeFrom = from;
+    this.#completed.add(range);
   }
 
   /** Prevents the results of all reads that have already begun from being cached. */
@@ -235,15 +262,16 @@ export class ReadCache {
     this.#keptFrom = this.nextStamp();
   }
 
-  /** Adds the items of a memtable that has just been committed to the manifest. */
+  /** Brings the cache up to date with a memtable that has just been committed to the manifest. */
   adopt(table: ItemTable): void {
     this.refuseRunningReads();
     const isCopied = this.#isBetterCopied(table);
     this.#flushedFinds = this.findsTotal;
+    if (!this.#takesWhole(table)) return this.#takeWanted(table);
     if (isCopied) {
       for (let row = 0; row < table.rowCount; row += 1) {
         const key = table.keyAt(row);
-        const hash = hashKey(key);
+        const hash = table.hashAt(row);
         if (table.find(key, hash) === row) this.#insert(key, table.valueAt(row), hash);
       }
       return;
@@ -259,7 +287,7 @@ export class ReadCache {
       compareBytes(known.range.start, range.start) === 0 && compareBytes(known.range.end, range.end) === 0;
     if (isLockRange) {
       known.validFrom = this.nextStamp();
-      known.completeFrom = Infinity;
+      this.#endComplete(known);
       this.forgetTexts(known);
     } else {
       this.#floor = this.nextStamp();
@@ -279,6 +307,54 @@ export class ReadCache {
     );
   }
 
+  #takesWhole(table: ItemTable): boolean {
+    if (this.sizeBytes + table.sizeBytes <= Math.min(UNREAD_BYTES_MAX, this.#bytesMax * ROOMY_SHARE))
+      return true;
+    if (table.rowCount < SAMPLE_ROWS) return false;
+    let [wantedBytes, sampledBytes] = [0, 0];
+    for (let step = 0; step < SAMPLE_ROWS; step += 1) {
+      const row = Math.floor(((step * SAMPLE_STEP) % 1) * table.rowCount);
+      const sizeBytes = ROW_BYTES + (table.valueAt(row)?.length ?? 0);
+      sampledBytes += sizeBytes;
+      if (isWanted(table, row, this.#replacedBy(table, row))) wantedBytes += sizeBytes;
+    }
+    return wantedBytes >= sampledBytes * WANTED_SHARE;
+  }
+
+  #takeWanted(table: ItemTable): void {
+    let hasLeftOut = false;
+    for (let row = 0; row < table.rowCount; row += 1) {
+      const replaced = this.#replacedBy(table, row);
+      if (isWanted(table, row, replaced)) {
+        const [key, hash] = [table.keyAt(row), table.hashAt(row)];
+        const newest = table.find(key, hash);
+        if (newest === row) this.#insert(key, table.valueAt(row), hash);
+        else table.mark(RowMark.read, newest);
+      } else {
+        // Still older values leave the cache before this one.
+        replaced?.table.mark(RowMark.outdated, replaced.row);
+        hasLeftOut = true;
+      }
+    }
+    if (hasLeftOut)
+      for (const known of this.#completed) if (table.hasIn(known.range)) this.#endComplete(known);
+  }
+
+  /** The newest cached row with the key of a flushed row. */
+  #replacedBy(flushed: ItemTable, flushedRow: number): CachedRow | undefined {
+    const hash = flushed.hashAt(flushedRow);
+    for (const { table } of this.#generations) {
+      const row = table.mayHave(hash) ? table.find(flushed.keyAt(flushedRow), hash) : -1;
+      if (row >= 0) return { table, row };
+    }
+    return undefined;
+  }
+
+  #endComplete(range: CachedRange): void {
+    range.completeFrom = Infinity;
+    this.#completed.delete(range);
+  }
+
   /** An adoption takes the places of two generations, however small the table is, and each lookup passes them. */
   #isBetterCopied({ rowCount, sizeBytes }: ItemTable): boolean {
     const pushedOut = this.#generations.slice(CACHE_GENERATIONS_MAX - 2);
@@ -288,9 +364,16 @@ export class ReadCache {
     return rowCount < ADOPT_ROWS_MIN || (rowCount <= COPY_ROWS_MAX && isWorthIt);
   }
 
-  #insert(key: Key, value: Uint8Array | undefined, hash?: number): void {
+  /** A key that was found absent does not count as read: many loads ask for each key before they write it. */
+  #insertRead(key: Key, value: Uint8Array | undefined, hash?: number): void {
+    this.#insert(key, value, hash, value === undefined ? RowMark.none : RowMark.read);
+  }
+
+  #insert(key: Key, value: Uint8Array | undefined, hash?: number, mark: number = RowMark.none): void {
     if (this.#bytesMax === 0) return;
-    this.#newest().table.put(key, this.#rowStamp, value, hash);
+    const { table } = this.#newest();
+    table.put(key, this.#rowStamp, value, hash);
+    table.mark(mark);
     this.#grown();
   }
 
@@ -335,7 +418,12 @@ export class ReadCache {
   #dropOldest(): void {
     const { textTable } = this.#generations.pop() as Generation;
     this.#textHeapBytes -= textTable.clear();
+    for (const range of this.#completed) if (!this.isComplete(range)) this.#endComplete(range);
   }
+}
+
+function isWanted(flushed: ItemTable, row: number, replaced: CachedRow | undefined): boolean {
+  return flushed.markAt(row) === RowMark.read || replaced?.table.markAt(replaced.row) === RowMark.read;
 }
 
 function sizeOf({ table, textTable }: Generation): number {

@@ -2,7 +2,7 @@
  * The memtables: the active one takes committed items, and the frozen one is being flushed.
  *
  * An epoch is one memtable and one half of the journal. Freezing ends an epoch; the next one starts with an empty table in the other half.
- * A frozen table stays readable and dirty until its segments are recorded. Only then do the manifest and the read cache have its items, and
+ * A frozen table stays readable and dirty until its segments are recorded. Only then does the manifest have its items, and
  * only then may its journal half be reused. At most one table is frozen, so a transaction that needs room waits for the flush. This is the
  * store's back-pressure.
  *
@@ -166,11 +166,11 @@ export class Memtables {
   /** The newest unrecorded version of `key`, whose hash is `hash`. */
   find(key: Key, hash: number): Lookup {
     const row = this.#active.find(key, hash);
-    if (row >= 0) return this.#active.valueAt(row);
+    if (row >= 0) return this.#active.read(row);
     const frozen = this.#frozen?.table;
     if (frozen === undefined) return UNKNOWN;
     const frozenRow = frozen.find(key, hash);
-    return frozenRow >= 0 ? frozen.valueAt(frozenRow) : UNKNOWN;
+    return frozenRow >= 0 ? frozen.read(frozenRow) : UNKNOWN;
   }
 
   /**
@@ -487,7 +487,7 @@ export class Memtables {
     await this.#leaveDoubtfulHalf(epoch);
     await this.#options.size.cutBack(epoch);
     await this.#options.size.growIfBusy(epoch);
-    // No await from here on: a reader sees the items in the frozen table, or in cache and manifest.
+    // No await from here on: a reader sees the items in the frozen table, or in the manifest.
     invariant(this.#frozen?.table === table, "a memtable stays readable until the manifest has its items");
     cache.adopt(table);
     journal.recorded(epoch);

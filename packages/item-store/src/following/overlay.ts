@@ -63,7 +63,7 @@ export class Overlay implements FeedSink {
   find(key: Key, hash: number): Lookup {
     for (const table of this.tables) {
       const row = table.find(key, hash);
-      if (row >= 0) return table.valueAt(row);
+      if (row >= 0) return table.read(row);
     }
     return UNKNOWN;
   }
@@ -85,9 +85,10 @@ export class Overlay implements FeedSink {
     if (kind === RecordKind.end) return this.#end(key);
     this.itemCount += 1;
     this.hasOwnedRows ||= hasLifetime(value) && readLifetime(value).owner !== undefined;
-    this.#activeTable().put(key, 0n, kind === RecordKind.value ? value : undefined);
+    const table = this.#activeTable();
+    table.put(key, 0n, kind === RecordKind.value ? value : undefined);
     const begun = this.#cache.hasTexts ? this.followed(this.#ranges.of(key)) : undefined;
-    if (begun !== undefined) this.#cache.forgetText(key, begun);
+    if (begun !== undefined) this.#cache.forgetText(key, begun, table);
   }
 
   /** The member's manifest has this version. */

@@ -14,6 +14,7 @@ import { compareKeysAt, type ItemPosition, seqOfCuts } from "@holdfast/segment/i
 import { checkKey, KEY_BYTES, type Key, type KeyRange } from "@holdfast/wire-format/internal";
 import { Arena, offsetOf } from "./arena.ts";
 import { LONG_VALUE, NO_VALUE, packLengths, tailLengthOf, valueLengthOf } from "../keys/item-lengths.ts";
+import { RowMark } from "./row-mark.ts";
 import { ROW_STRIDE_BYTES, RowOrder } from "./row-order.ts";
 import { TableCursor } from "./table-cursor.ts";
 import { inOrderOf, type Layer, TableLayers } from "./table-layers.ts";
@@ -36,6 +37,7 @@ export class ItemTable {
   #rowsView: DataView = new DataView(this.#rows.buffer);
   /** The bits that number the slots hold the newest row + 1; the others hold those of its hash. 0 is free. */
   #slots: Int32Array = new Int32Array(2 * ROWS_FIRST);
+  #marks: Uint8Array = new Uint8Array(ROWS_FIRST);
   readonly #arena: Arena = new Arena();
   #tailBytes = 0;
   #longestValueBytes = 0;
@@ -149,6 +151,37 @@ export class ItemTable {
    */
   find(key: Key, hash: number = hashKey(key)): number {
     return this.#rowIn(this.#slotOf(key, hash));
+  }
+
+  /** False if no key has this hash. It is much cheaper than making a key for {@link find}. */
+  mayHave(hash: number): boolean {
+    const slots = this.#slots;
+    const mask = slots.length - 1;
+    for (let slot = hash & mask; slots[slot] !== 0; slot = (slot + 1) & mask)
+      if ((((slots[slot] as number) ^ hash) & ~mask) === 0) return true;
+    return false;
+  }
+
+  /** The {@link hashKey} of a row's key. */
+  hashAt(row: number): number {
+    return this.#rowsView.getInt32(row * ROW_STRIDE_BYTES + ROW_HASH, true);
+  }
+
+  /** The {@link RowMark} of a row. */
+  markAt(row: number): number {
+    return this.#marks[row] as number;
+  }
+
+  /** Gives a row a {@link RowMark}; by default the newest row. */
+  mark(mark: number, row: number = this.#count - 1): void {
+    this.#marks[row] = mark;
+  }
+
+  /** Like {@link valueAt}, and marks a row that has a value as read. */
+  read(row: number): Uint8Array | undefined {
+    const value = this.valueAt(row);
+    if (value !== undefined) this.#marks[row] = RowMark.read;
+    return value;
   }
 
   /** The key of a row, as a view that stays valid. */
@@ -334,12 +367,15 @@ export class ItemTable {
     rows.set(this.#rows);
     this.#rows = rows;
     this.#rowsView = new DataView(rows.buffer);
+    const marks = new Uint8Array(capacity);
+    marks.set(this.#marks);
+    this.#marks = marks;
     const slots = new Int32Array(2 * capacity);
     const mask = slots.length - 1;
     for (let former = 0; former < capacity; former += 1) {
       const row = this.#rowIn(former);
       if (row < 0) continue;
-      const hash = this.#rowsView.getInt32(row * ROW_STRIDE_BYTES + ROW_HASH, true);
+      const hash = this.hashAt(row);
       let slot = hash & mask;
       while (slots[slot] !== 0) slot = (slot + 1) & mask;
       slots[slot] = (hash & ~mask) | (row + 1);

@@ -2,7 +2,7 @@
  * How one key is read, under a READ or WRITE lock that the caller holds until the value is there.
  *
  * Memtables, then the read cache, then the segments of the manifest. The first two and the manifest are looked at
- * with no await in between: a flush that ends moves items from a memtable to cache and manifest in one step, so
+ * with no await in between: a flush that ends moves items from a memtable to the manifest and updates the cache in one step, so
  * they are seen in one of them. After the await of a segment's read, memory is asked again, since a local commit may
  * have come in between. Before all these come the items that are cached by their text, which no memtable can hide.
  *

@@ -170,7 +170,7 @@ export class StoreParts {
         for (const { items } of group) this.executor.sleepers.committed(items.operations);
       },
       onWritten: (key) => {
-        if (cache.hasTexts) cache.forgetText(key, this.ranges.of(key));
+        if (cache.hasTexts) cache.forgetText(key, this.ranges.of(key), this.memtables.active);
       },
       onLifetime: (stored) => {
         const lifetime = readLifetime(stored);
