@@ -8,17 +8,11 @@
  */
 import { randomFill } from "node:crypto";
 import { monotonicMs, setTimeout, type Timer } from "@holdfast/environment/real-time";
+import { ProbeNaps } from "./probe-naps.ts";
 import { SpareThread } from "./spare-thread.ts";
 
 /** A free thread with a free processor starts a probe within this time. After it the calling thread naps, each time as long as it has waited. */
 const SPIN_MS = 0.06;
-
-/** The wait for a probe during which the event loop stands still. */
-const PROBE_MS = 2;
-
-/** The same for a while after a late probe has come back soon. That shows a lack of processors, and no full pool. */
-const STARVED_PROBE_MS = 16;
-const STARVED_FOR_MS = 1000;
 
 /** The usual size of the pool. A probe behind so many of our own calls waits for a device, so the event loop does not wait for it. */
 const POOL_THREADS = 4;
@@ -47,12 +41,12 @@ interface Watched {
 /** The pool, as one thread sees it. */
 export class ThreadPool {
   readonly spare: SpareThread = new SpareThread(() => this.#dispatch());
+  readonly #naps = new ProbeNaps();
   readonly #watched = new Set<Watched>();
   readonly #waiting: Waiting[] = [];
   /** A probe that did not start in time, until it has come back. */
   #lateProbe: Int32Array | undefined;
   #lateSinceMs = 0;
-  #starvedUntilMs = 0;
   #inPoolCount = 0;
   #lookCount = 0;
   #timer: Timer | undefined;
@@ -119,23 +113,20 @@ export class ThreadPool {
 
   /** True if the pool has a free thread now. */
   #probe(): boolean {
-    const mayNap = this.#inPoolCount < POOL_THREADS;
+    const limitMs = this.#inPoolCount < POOL_THREADS ? this.#naps.limitMs(monotonicMs()) : 0;
     const probe = PROBES.pop()?.fill(0) ?? new Int32Array(new SharedArrayBuffer(8));
     randomFill(probe, () => {
       PROBES.push(probe);
       if (this.#lateProbe !== probe) return;
       // That proves nothing about the present: the application may have filled the pool since.
       this.#lateProbe = undefined;
-      const nowMs = monotonicMs();
-      if (mayNap && nowMs - this.#lateSinceMs < LOOK_MS) this.#starvedUntilMs = nowMs + STARVED_FOR_MS;
+      this.#naps.returned({ beganMs: this.#lateSinceMs, limitMs }, monotonicMs());
       this.#dispatch();
     });
-    const napsMs = monotonicMs() < this.#starvedUntilMs ? STARVED_PROBE_MS : PROBE_MS;
-    const limitMs = mayNap ? napsMs : SPIN_MS;
     let napCount = 0;
     for (const beganMs = monotonicMs(); !hasStarted(probe);) {
       const waitedMs = monotonicMs() - beganMs;
-      if (waitedMs >= limitMs && !hasStarted(probe)) {
+      if (waitedMs >= Math.max(SPIN_MS, limitMs) && !hasStarted(probe)) {
         this.#lateProbe = probe;
         this.#lateSinceMs = beganMs;
         return false;
@@ -145,7 +136,9 @@ export class ThreadPool {
       if (napCount === 0) randomFill(new Uint8Array(1), () => {});
       napCount += 1;
       Atomics.wait(probe, 0, 0, Math.min(waitedMs, limitMs - waitedMs));
+      this.#naps.napped(beganMs + waitedMs, monotonicMs());
     }
+    this.#naps.started();
     return true;
   }
 
