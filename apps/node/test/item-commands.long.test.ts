@@ -2,10 +2,11 @@ import { readFile } from "node:fs/promises";
 import { type Hosting, hostingOf } from "@holdfast/remote/internal";
 import type { AdminServers } from "@holdfast/volume-node/light";
 import { serveCommands } from "@holdfast/volume-node/test/local-stage";
+import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import { errorOf, type Result, useWorkplace } from "@holdfast/workplace";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { itemText, valueOnTerminal } from "../src/cli/output/item-text.ts";
-import { type Dataset, openVolume, type Volume } from "../src/index.ts";
+import type { Dataset, Volume } from "../src/index.ts";
 import { runHere } from "./run-here.ts";
 
 const place = useWorkplace();
@@ -29,7 +30,7 @@ async function serve(hosting: Hosting = hostingOf(volume)): Promise<void> {
 beforeAll(async () => {
   vi.stubEnv("XDG_RUNTIME_DIR", place.directory);
   url = await place.volume("volume.hf");
-  volume = await openVolume(url);
+  volume = await openPatientVolume(url);
   items = await volume.dataset();
   await serve();
 });

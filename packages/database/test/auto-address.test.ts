@@ -4,6 +4,7 @@
 import { execFile, spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { promisify } from "node:util";
+// Without patient times: only checks of arguments use this call.
 import { openVolume } from "@holdfast/volume-node";
 import { chooseAddress, type RouteSources } from "@holdfast/volume-node/light";
 import { useWorkplace } from "@holdfast/workplace";

@@ -4,7 +4,7 @@ import { dirname, join } from "node:path";
 import { newFolder } from "@holdfast/workplace";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { warnOfBuildOutput } from "../src/build-output.ts";
-import { open } from "../src/index.ts";
+import { openPatiently } from "./stage.ts";
 
 /** A project with these empty files, and the warnings from now on. */
 async function projectWith(...files: readonly string[]): Promise<{ root: string; warnings: string[] }> {
@@ -25,7 +25,7 @@ test("new databases inside .next give one warning", async () => {
   const { root, warnings } = await projectWith();
   const folder = join(root, ".next/standalone/data");
 
-  for (const path of [folder, `${folder}-2`]) await (await open(path)).close();
+  for (const path of [folder, `${folder}-2`]) await (await openPatiently(path)).close();
 
   expect(warnings).toEqual([
     expect.stringContaining(`${folder} is inside ${join(root, ".next")}, the output of Next.js`),
@@ -34,10 +34,10 @@ test("new databases inside .next give one warning", async () => {
 
 test("a database that exists gives no warning", async () => {
   const { root, warnings } = await projectWith("package.json");
-  await (await open(join(root, "out/data"))).close();
+  await (await openPatiently(join(root, "out/data"))).close();
   for (const file of ["BUILD_ID", "required-server-files.json"]) await writeFile(join(root, "out", file), "");
 
-  await (await open(join(root, "out/data"))).close();
+  await (await openPatiently(join(root, "out/data"))).close();
 
   expect(warnings).toEqual([]);
 });

@@ -5,7 +5,7 @@ import { statusPage } from "@holdfast/http/internal";
 import { makeVolume } from "@holdfast/volume-node";
 import { keepDefaultTimes, newFolder, Program, useWorkplace } from "@holdfast/workplace";
 import { expect, test } from "vitest";
-import { type Database, open } from "../src/index.ts";
+import type { Database } from "../src/index.ts";
 import { imported } from "./adapters/stage.ts";
 import { evictable, openHere, openPatiently } from "./stage.ts";
 
@@ -310,7 +310,7 @@ test("the status shows that a volume of mkfs does not honour the option", async 
 
 test("a flush resolves in memory and at rest, and fails when it is cancelled or closed", async () => {
   const folder = await newFolder();
-  await (await open(folder)).close();
+  await (await openPatiently(folder)).close();
 
   for (const db of [
     await openPatiently(":memory:", RELAXED),
@@ -329,7 +329,7 @@ test("an unknown durability is refused", async () => {
   const [db, wrong] = [await openHere(":memory:"), { durability: "none" } as object];
 
   for (const call of [
-    () => open(":memory:", wrong),
+    () => openPatiently(":memory:", wrong),
     () => db.dataset("a", wrong),
     () => db.queue("a", wrong),
   ])

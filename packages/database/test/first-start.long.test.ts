@@ -1,6 +1,7 @@
 /* Processes that call `makeVolume` together. */
 import { readFile, stat, writeFile } from "node:fs/promises";
-import { makeVolume, openVolume } from "@holdfast/volume-node";
+import { makeVolume } from "@holdfast/volume-node";
+import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import { HOLDFAST, newFolder, Program } from "@holdfast/workplace";
 import { expect, test } from "vitest";
 
@@ -37,7 +38,7 @@ test("the second maker is told that the volume exists only when it can be opened
   first.child.stdin?.end("\n");
 
   await expect(second).rejects.toMatchObject({ code: "ERR_HOLDFAST_VOLUME_EXISTS" });
-  await (await openVolume(path)).close();
+  await (await openPatientVolume(path)).close();
 });
 
 test("a maker that waits takes the place of one that is killed, also with a smaller size", async () => {
@@ -48,7 +49,7 @@ test("a maker that waits takes the place of one that is killed, also with a smal
   first.child.kill("SIGKILL");
 
   expect([(await second).label, (await stat(path)).size]).toEqual(["second", 16 * MIB]);
-  await (await openVolume(path)).close();
+  await (await openPatientVolume(path)).close();
 });
 
 test("a volume whose maker was killed at its last step is kept", async () => {
@@ -61,5 +62,5 @@ test("a volume whose maker was killed at its last step is kept", async () => {
 
   await expect(makeVolume(whole, { sizeBytes: 16 * MIB })).rejects.toThrow("holds the Holdfast volume");
 
-  await (await openVolume(whole, { fsid })).close();
+  await (await openPatientVolume(whole, { fsid })).close();
 });

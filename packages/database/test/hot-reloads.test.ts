@@ -1,10 +1,11 @@
 /* A development server runs a module again: it opens the folder anew, and starts what it had started before. */
 import { deferred } from "@holdfast/environment/internal";
+import { withTimes } from "@holdfast/volume-node/test/patient-volume";
 import { HOLDFAST, newFolder } from "@holdfast/workplace";
 import { expect, onTestFinished, test } from "vitest";
-import { type DatabaseLock, open } from "../src/index.ts";
+import type { DatabaseLock } from "../src/index.ts";
 import { drained, until } from "./queue/stage.ts";
-import { openHere } from "./stage.ts";
+import { openHere, openPatiently } from "./stage.ts";
 
 const replaces = "app";
 
@@ -16,14 +17,15 @@ test.for(["the same", "another"])(
   "old handlers take no jobs after a reload with %s copy of the package",
   async (copy) => {
     const folder = await newFolder();
-    const openAgain = copy === "another" ? ((await import(HOLDFAST)) as { open: typeof open }).open : open;
+    const openAgain =
+      copy === "another" ? ((await import(HOLDFAST)) as { open: typeof openPatiently }).open : openPatiently;
     const ran: string[] = [];
     const old = await (await openHere(folder)).queue("mail");
     old.work(() => ran.push("old"), { replaces, concurrency: 4 });
     await old.add(0);
     await drained(old);
 
-    const db = await openAgain(folder);
+    const db = await openAgain(folder, { volume: withTimes() });
     onTestFinished(() => db.close());
     const mail = await db.queue("mail");
     mail.work(() => ran.push("new"), { replaces });

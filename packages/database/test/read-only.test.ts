@@ -4,7 +4,6 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { newFolder, Program } from "@holdfast/workplace";
 import { expect, test } from "vitest";
-import { open } from "../src/index.ts";
 import { all, openHere, openPatiently } from "./stage.ts";
 
 const MAY_MOUNT = spawnSync("unshare", ["--map-root-user", "--mount", "true"]).status === 0;
@@ -97,8 +96,12 @@ test("a reader that began at rest can watch", async () => {
 test("a missing database is not made", async () => {
   const folder = await newFolder();
 
-  await expect(open(folder, { readOnly: true })).rejects.toMatchObject({ code: "ERR_HOLDFAST_LOCATION" });
-  await expect(open(folder, { volume: { cacheBytes: "much" as never } })).rejects.toThrow(/cacheBytes/);
+  await expect(openPatiently(folder, { readOnly: true })).rejects.toMatchObject({
+    code: "ERR_HOLDFAST_LOCATION",
+  });
+  await expect(openPatiently(folder, { volume: { cacheBytes: "much" as never } })).rejects.toThrow(
+    /cacheBytes/,
+  );
   expect(existsSync(folder)).toBe(false);
 });
 

@@ -33,7 +33,7 @@ export async function evictable(): Promise<{
   readonly evict: () => Promise<void>;
 }> {
   const folder = await newFolder();
-  await (await open(folder)).close();
+  await (await openPatiently(folder)).close();
   const server = await openPatientVolume(join(folder, "volume.hf"));
   onTestFinished(() => server.close());
   const db = await openHere(folder, { volume: { listen: false, name: "evictable" } });

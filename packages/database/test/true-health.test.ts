@@ -5,8 +5,7 @@ import { SILENT_LOGGER } from "@holdfast/environment";
 import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import { keepDefaultTimes, newFolder, Program, useWorkplace } from "@holdfast/workplace";
 import { expect, test } from "vitest";
-import { open } from "../src/index.ts";
-import { openHere } from "./stage.ts";
+import { openHere, openPatiently } from "./stage.ts";
 
 const place = useWorkplace();
 
@@ -35,7 +34,7 @@ test("a process at a breakpoint is no problem, while others write and when they 
 
 test("a folder without free blocks is full only if it cannot grow", async () => {
   const folder = await newFolder();
-  await (await open(folder)).close();
+  await (await openPatiently(folder)).close();
   // This opening never grows the volume.
   await using volume = await openPatientVolume(join(folder, "volume.hf"));
   const db = await openHere(folder, { maxSizeBytes: volume.sizeBytes });
@@ -57,7 +56,7 @@ test("a folder without free blocks is full only if it cannot grow", async () => 
 test("an opening that lacks votes says so, in the log or else as a warning of the process", async () => {
   keepDefaultTimes();
   const folder = await newFolder();
-  await (await open(folder)).close();
+  await (await openPatiently(folder)).close();
   const lines: object[] = [];
   const log = { ...SILENT_LOGGER, warn: (facts: object) => void lines.push(facts) };
   const giveUp = new AbortController();

@@ -1,13 +1,13 @@
 import { expect, test } from "vitest";
-import { HoldfastLevel, type HoldfastLevelOptions } from "../src/index.ts";
-import { closing, MIB, newFolder, newVolume, puts } from "./rig.ts";
+import type { HoldfastLevelOptions } from "../src/index.ts";
+import { closing, MIB, newFolder, newVolume, patientLevel, puts } from "./rig.ts";
 
 const K = { gte: "k", lt: "l" };
 
 async function opened(options: HoldfastLevelOptions<string, string> = {}) {
   const { url, volume } = await newVolume();
   const dataset = await volume.dataset();
-  const db = closing(new HoldfastLevel(dataset, options));
+  const db = closing(patientLevel(dataset, options));
   await db.open();
   return { url, dataset, db };
 }
@@ -76,7 +76,7 @@ test("a batch beyond the limit of a transaction writes nothing, unless it may be
 
   await expect(db.batch(batch)).rejects.toMatchObject({ code: "ERR_HOLDFAST_TRANSACTION_TOO_LARGE" });
   expect(await db.keys(K).all()).toEqual([]);
-  await closing(new HoldfastLevel(dataset, { splitsLargeBatches: true })).batch(batch);
+  await closing(patientLevel(dataset, { splitsLargeBatches: true })).batch(batch);
   expect(await db.keys(K).all()).toHaveLength(300);
 });
 
@@ -100,7 +100,7 @@ test("iterators take no snapshot of the volume until their before-images exceed 
 
 test("an explicit snapshot holds against another member, whose later writes an iterator shows", async () => {
   const { db, dataset, url } = await opened();
-  const other = closing(new HoldfastLevel(url));
+  const other = closing(patientLevel(url));
   await other.put("k1", "old");
   const [snapshot, iterator] = [db.snapshot(), db.iterator(K)];
   await snapshot.ready();
@@ -116,7 +116,7 @@ test("an explicit snapshot holds against another member, whose later writes an i
 
 test("a read that waits for another member does not see a deletion that was called after it", async () => {
   const { db, url } = await opened();
-  const other = closing(new HoldfastLevel(url));
+  const other = closing(patientLevel(url));
   await Promise.all([other.put("a", "1"), other.put("b", "2")]);
 
   expect(await Promise.all([db.getMany(["a", "b"]), db.del("a")])).toEqual([["1", "2"], undefined]);
@@ -155,15 +155,15 @@ test("a wrong argument is refused by its name", async () => {
   const { db, dataset } = await opened();
 
   for (const location of ["", undefined, {}, 7])
-    expect(() => new HoldfastLevel(location as never)).toThrow("location must be");
-  expect(() => new HoldfastLevel(dataset, { dataset: "other" })).toThrow("options.dataset");
-  expect(() => new HoldfastLevel(dataset, { sizeBytes: "1G" as never })).toThrow("options.sizeBytes");
+    expect(() => patientLevel(location as never)).toThrow("location must be");
+  expect(() => patientLevel(dataset, { dataset: "other" })).toThrow("options.dataset");
+  expect(() => patientLevel(dataset, { sizeBytes: "1G" as never })).toThrow("options.sizeBytes");
   await expect(db.import("./old" as never)).rejects.toThrow("source must be");
 });
 
 test("a relaxed database keeps the order of writes with and without sync, and refuses another durability", async () => {
   const folder = await newFolder();
-  const db = closing(new HoldfastLevel(folder, { durability: "relaxed", sizeBytes: 16 * 2 ** 20 }));
+  const db = closing(patientLevel(folder, { durability: "relaxed", sizeBytes: 16 * 2 ** 20 }));
 
   await Promise.all([
     db.put("a", "1", { sync: true }),
@@ -173,5 +173,5 @@ test("a relaxed database keeps the order of writes with and without sync, and re
   ]);
 
   expect(await db.iterator().all()).toEqual([["a", "2"]]);
-  expect(() => new HoldfastLevel(folder, { durability: "none" } as object)).toThrow(/durability/);
+  expect(() => patientLevel(folder, { durability: "none" } as object)).toThrow(/durability/);
 });

@@ -5,8 +5,7 @@ import { once } from "node:events";
 import { createRequire } from "node:module";
 import type { Readable } from "node:stream";
 import { expect, test } from "vitest";
-import { HoldfastLevel } from "../src/index.ts";
-import { closing, newVolume } from "./rig.ts";
+import { closing, newVolume, patientLevel } from "./rig.ts";
 
 // Neither package declares its types.
 const require = createRequire(import.meta.url);
@@ -15,7 +14,8 @@ test("search-index: one member indexes documents, and another one searches and d
   const { SearchIndex } = require("search-index");
   const { url } = await newVolume();
   const openIndex = async () => {
-    const index = new SearchIndex({ name: url, Level: HoldfastLevel });
+    // `new` gives the object that a function returns.
+    const index = new SearchIndex({ name: url, Level: patientLevel });
     closing(index.INDEX.STORE);
     await once(index.EVENTS, "ready");
     return index;
@@ -41,7 +41,7 @@ test("search-index: one member indexes documents, and another one searches and d
 test("aedes-persistence-level: one member queues messages for an absent client, and another one delivers them in order", async () => {
   const persistence = require("aedes-persistence-level");
   const { url } = await newVolume();
-  const [producer, consumer] = [1, 2].map(() => persistence(closing(new HoldfastLevel(url))));
+  const [producer, consumer] = [1, 2].map(() => persistence(closing(patientLevel(url))));
   await Promise.all([producer.setup({ id: "one" }), consumer.setup({ id: "two" })]);
   const client = { id: "printer" };
   const queued = (store: { outgoingStream(client: object): Readable }) =>

@@ -1,7 +1,7 @@
 import { type Dataset, ScanExpiredError } from "@holdfast/item-store";
 import { expect, test } from "vitest";
-import { HoldfastLevel } from "../src/index.ts";
-import { closing, newVolume } from "./rig.ts";
+import type { HoldfastLevel } from "../src/index.ts";
+import { closing, newVolume, patientLevel } from "./rig.ts";
 
 const KEYS = Array.from(
   { length: 2500 },
@@ -16,7 +16,7 @@ function generation(value: string): { type: "put"; key: string; value: string }[
 async function pair(): Promise<{ db: HoldfastLevel; other: HoldfastLevel; dataset: Dataset }> {
   const { url, volume } = await newVolume();
   const dataset = await volume.dataset();
-  const [db, other] = [closing(new HoldfastLevel(dataset)), closing(new HoldfastLevel(url))];
+  const [db, other] = [closing(patientLevel(dataset)), closing(patientLevel(url))];
   await Promise.all([db.open(), other.batch(generation("old"))]);
   return { db, other, dataset };
 }

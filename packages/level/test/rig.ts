@@ -3,8 +3,9 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { makeVolume, type Volume } from "@holdfast/volume-node";
-import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
+import { openPatientVolume, withTimes } from "@holdfast/volume-node/test/patient-volume";
 import { onTestFinished } from "vitest";
+import { HoldfastLevel, type HoldfastLevelOptions } from "../src/index.ts";
 
 export const MIB = 1024 * 1024;
 
@@ -19,6 +20,15 @@ export async function newFolder(): Promise<string> {
 export function closing<T extends { close(): Promise<void> }>(resource: T): T {
   onTestFinished(() => resource.close());
   return resource;
+}
+
+/** A database with the times of the running test. An open volume or dataset has its times already. */
+export function patientLevel<K = string, V = string>(
+  location: HoldfastLevel["location"],
+  options?: HoldfastLevelOptions<K, V>,
+): HoldfastLevel<K, V> {
+  if (typeof location !== "string") return new HoldfastLevel(location, options);
+  return new HoldfastLevel(location, { ...options, volume: withTimes(options?.volume) });
 }
 
 /** An open volume in memory for one test. */

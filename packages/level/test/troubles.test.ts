@@ -2,17 +2,17 @@
 import { execFile } from "node:child_process";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { open } from "@holdfast/database";
 import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import { expect, test } from "vitest";
-import { HoldfastLevel } from "../src/index.ts";
-import { closing, newFolder, puts } from "./rig.ts";
+import { closing, newFolder, patientLevel, puts } from "./rig.ts";
 
 test("an iterator goes on in its moment after an eviction", async () => {
   const folder = await newFolder();
-  await (await open(folder)).close();
+  const maker = patientLevel(folder);
+  await maker.open();
+  await maker.close();
   const server = closing(await openPatientVolume(join(folder, "volume.hf")));
-  const db = closing(new HoldfastLevel(folder, { volume: { listen: false, name: "evictable" } }));
+  const db = closing(patientLevel(folder, { volume: { listen: false, name: "evictable" } }));
   const before = puts(3000, "old");
   await db.batch(before);
   const iterator = db.iterator();

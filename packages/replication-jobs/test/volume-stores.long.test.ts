@@ -1,6 +1,7 @@
 /* What a replica has beside its snapshots: settings, stores, and the objects that no item names. */
 import { objectReference } from "@holdfast/object-store";
-import { makeVolume, openVolume, type Volume } from "@holdfast/volume-node";
+import { makeVolume, type Volume } from "@holdfast/volume-node";
+import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import { expect, test } from "vitest";
 import { type Adapt, volumePair } from "./volume-pair.ts";
 
@@ -138,7 +139,7 @@ test("a restored source replaces an object that came for another of its datasets
   await putNamed(source, "users", "old");
   await run();
   await makeVolume("memory:replica-restored?size=16M", { isForced: true });
-  await using restored = await openVolume("memory:replica-restored?size=16M");
+  await using restored = await openPatientVolume("memory:replica-restored?size=16M");
   const asSource: Adapt = (endpoint) => (endpoint.nameOf("") === "a.hf" ? restored.endpoint() : endpoint);
   await run({ source: "b.hf", target: "a.hf" }, asSource);
   for (const name of ["main", "users"]) await (await restored.dataset(name)).promote();

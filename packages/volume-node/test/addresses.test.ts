@@ -4,6 +4,7 @@
 import { connect } from "node:net";
 import { useWorkplace } from "@holdfast/workplace";
 import { expect, test } from "vitest";
+// Without patient times: only checks of arguments use this call.
 import { openVolume, type Volume } from "../src/index.ts";
 import { openPatientVolume } from "./patient-volume.ts";
 

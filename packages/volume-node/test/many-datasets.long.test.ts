@@ -1,8 +1,9 @@
 import { hostingOf } from "@holdfast/remote/internal";
 import { useWorkplace } from "@holdfast/workplace";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { connectToMember, openVolume } from "../src/index.ts";
+import { connectToMember } from "../src/index.ts";
 import { serveCommands, withMember } from "./local-stage.ts";
+import { openPatientVolume } from "./patient-volume.ts";
 
 const place = useWorkplace();
 
@@ -10,7 +11,7 @@ test("a running member lists more names than fit one message", async () => {
   vi.stubEnv("XDG_RUNTIME_DIR", place.directory);
   onTestFinished(() => void vi.unstubAllEnvs());
   const url = await place.volume("many.hf");
-  await using volume = await openVolume(url);
+  await using volume = await openPatientVolume(url);
   const main = await (await volume.dataset()).info();
   const names = Array.from({ length: 5000 }, (_, index) => String(index).padStart(255, "0"));
   // Creating so many datasets takes seconds.

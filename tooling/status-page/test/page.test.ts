@@ -2,6 +2,7 @@ import { once } from "node:events";
 import { existsSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
+// Without patient times: each volume is in memory and has one member, which no other can replace.
 import { createStatusHandler, type Lock, makeVolume, open, openVolume, type Volume } from "holdfast";
 import type { Page } from "playwright-core";
 import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
@@ -23,7 +24,7 @@ describe.skipIf(!existsSync(CHROMIUM))("the status page (needs Chromium)", () =>
   beforeAll(async () => {
     const url = "memory:status-page?size=32M";
     await makeVolume(url, { label: MARKUP });
-    volume = await openVolume(url, { name: MARKUP + "w".repeat(80) });
+    volume = await openVolume(url, { name: MARKUP + "w".repeat(80), lockLeaseMs: 600_000 });
     for (const name of [MARKUP, "a".repeat(300), "b", "c"]) locks.push(await volume.lock(name));
     const handler = createStatusHandler(() => (outage === undefined ? volume : undefined), {
       basePath: "/status",

@@ -5,7 +5,7 @@ import { openHere, openPatiently } from "@holdfast/database/test/stage";
 import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import { errorOf, newFolder, useWorkplace } from "@holdfast/workplace";
 import { expect, onTestFinished, test } from "vitest";
-import { open, type OpenOptions } from "../../src/index.ts";
+import type { OpenOptions } from "../../src/index.ts";
 
 const MIB = 2 ** 20;
 const LONG = "x".repeat(3 * MIB);
@@ -77,7 +77,7 @@ test(
 
 test("commands do not grow a database beyond the maxSizeBytes that a program gave last", async () => {
   const { folder, path } = await closedDatabase({ maxSizeBytes: 16 * MIB });
-  await (await open(folder)).close();
+  await (await openPatiently(folder)).close();
   await writeFile(place.path("film.jsonl"), JSON.stringify({ key: "film", value: LONG }));
 
   const refused = [

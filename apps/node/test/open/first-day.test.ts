@@ -2,10 +2,10 @@
 import { execFileSync } from "node:child_process";
 import { chownSync, existsSync, mkdirSync, statSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { all, openHere } from "@holdfast/database/test/stage";
+import { all, openHere, openPatiently } from "@holdfast/database/test/stage";
 import { newFolder } from "@holdfast/workplace";
 import { expect, test } from "vitest";
-import { open, type OpenOptions } from "../../src/index.ts";
+import type { OpenOptions } from "../../src/index.ts";
 import { runHere } from "../run-here.ts";
 
 const MIB = 2 ** 20;
@@ -13,7 +13,7 @@ const NOBODY = 65_534;
 
 async function usedFolder(options?: OpenOptions): Promise<string> {
   const folder = await newFolder();
-  const db = await open(folder, options);
+  const db = await openPatiently(folder, options);
   await db.put("ada", "1815");
   await db.close();
   return folder;
@@ -50,7 +50,7 @@ test("put stores JSON, a string with --string, and anything with --raw", async (
 
 test("put takes any text where programs read text, or have only taken locks", async () => {
   const [text, locks] = [await usedFolder({ encoding: "text" }), await newFolder()];
-  const db = await open(locks);
+  const db = await openPatiently(locks);
   await db.lock("backup");
   await db.close();
 
@@ -60,7 +60,7 @@ test("put takes any text where programs read text, or have only taken locks", as
 
 test("a program that only watches is protected too", async () => {
   const folder = await newFolder();
-  const db = await open(folder);
+  const db = await openPatiently(folder);
   await db.watch().ready;
   await db.close();
 
@@ -136,7 +136,7 @@ test.skipIf(process.getuid?.() !== 0)(
 
     await runHere(["backup", roots, at("of-root")]);
     for (const target of ["file", "deep/folder/"]) await runHere(["restore", at("of-root"), at(target)]);
-    await (await open(at("made"), { maxSizeBytes: 64 * MIB })).close();
+    await (await openPatiently(at("made"), { maxSizeBytes: 64 * MIB })).close();
     await runHere(["backup", at("made"), at("backup")]);
 
     const given = [

@@ -1,7 +1,8 @@
 import { chown, readFile, stat, writeFile } from "node:fs/promises";
+import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import { errorOf, keepDefaultTimes, useWorkplace } from "@holdfast/workplace";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { connect, openVolume } from "../../src/index.ts";
+import { connect } from "../../src/index.ts";
 import { runHere } from "../run-here.ts";
 
 const place = useWorkplace();
@@ -11,7 +12,7 @@ test("commands work with --connect within the rights of their key, until it is r
   const [url, file] = [await place.volume("v.hf"), place.path("clients.yaml")];
   await runHere(["client", "add", file, "shop", "--write", "main", "--write", "store:*", "--read", "prices"]);
   await runHere(["client", "add", file, "jobs", "--write", "lock:*"]);
-  const server = await openVolume(url);
+  const server = await openPatientVolume(url);
   onTestFinished(() => server.close());
   const member = await place.member(url, ["--clients", file, "--clients-listen", "tls://127.0.0.1:0"]);
   const address = String(Reflect.get(await member.started, "clientsAddress"));

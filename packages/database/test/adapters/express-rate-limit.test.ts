@@ -4,7 +4,7 @@ import { type Options, rateLimit } from "express-rate-limit";
 import { describe, expect, onTestFinished, test } from "vitest";
 import DefaultStore, { HoldfastStore } from "../../src/adapters/express-rate-limit.ts";
 import { all, evictable, openHere } from "../stage.ts";
-import { closedLater, imported, serve, startWorker } from "./stage.ts";
+import { closedLater, imported, patientFolder, serve, startWorker } from "./stage.ts";
 
 const HOUR_MS = 3_600_000;
 
@@ -54,7 +54,7 @@ describe("holdfast/express-rate-limit", () => {
   });
 
   test("two limiters with equal settings do not share their counters, and find them again after a restart", async () => {
-    const folder = await newFolder();
+    const folder = await patientFolder();
     const [login, search] = [ready(new HoldfastStore(folder)), ready(new HoldfastStore(openHere(folder)))];
     await login.increment("ada");
     await login.increment("ada");
@@ -63,7 +63,7 @@ describe("holdfast/express-rate-limit", () => {
 
     // Limiters with other settings or on other databases may come before them.
     ready(new HoldfastStore(folder), 1000);
-    ready(new HoldfastStore(await newFolder()));
+    ready(new HoldfastStore(await patientFolder()));
     const again = [ready(new HoldfastStore(folder)), ready(new HoldfastStore(folder))];
 
     expect(await Promise.all(again.map(async (store) => (await store.get("ada"))?.totalHits))).toEqual([

@@ -126,7 +126,7 @@ describe("holdfast/keyv", () => {
       const folder = await newFolder();
       const other = new Program(
         folder,
-        `const cache = ${imported("holdfast/keyv")}.createKeyv(folder, { limitBytes: 50000 });
+        `const cache = ${imported("holdfast/keyv")}.createKeyv(open(folder), { limitBytes: 50000 });
       cache.throwOnErrors = true;
       await cache.setMany(Array.from({ length: 400 }, (_, index) => ({ key: "other" + index, value: 1 })));
       console.log("full");

@@ -63,6 +63,7 @@ test("a request that changes its session does not undo a logout beside it", asyn
 
 test("a cache entry does not survive its deletion, also while its stores open", async () => {
   const folder = await newFolder();
+  // Without patient times: the calls must come while the stores open the folder themselves.
   const [one, other] = [createKeyv(folder), createKeyv(folder)];
   onTestFinished(async () => void (await Promise.all([one.disconnect(), other.disconnect()])));
 
@@ -96,6 +97,7 @@ test("two Keyv with different namespaces on one store are warned of, once", asyn
 
 test("no call of createKeyv overtakes a set that was not awaited", async () => {
   const folder = await newFolder();
+  // Without patient times: the store must open and close the folder itself.
   const cache = createKeyv(folder);
 
   const calls = [

@@ -1,4 +1,4 @@
-/* All adapters take their source in one way. The store for rate limits stands for them. */
+/* All adapters take their source in one way. The store for rate limits stands for them. One that opens its folder itself has the default times. */
 import { once } from "node:events";
 import { rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
@@ -7,8 +7,7 @@ import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import { newFolder, Program } from "@holdfast/workplace";
 import { describe, expect, test } from "vitest";
 import { HoldfastStore } from "../../src/adapters/express-rate-limit.ts";
-import { open } from "../../src/index.ts";
-import { openHere } from "../stage.ts";
+import { openHere, openPatiently } from "../stage.ts";
 import { closedLater, imported } from "./stage.ts";
 
 /** Stores with one prefix share their counters. */
@@ -39,7 +38,7 @@ describe("the source of an adapter", () => {
 
   test("is checked by the constructor", async () => {
     const folder = await newFolder();
-    await (await open(folder)).close();
+    await (await openPatiently(folder)).close();
     const volume = closedLater(await openPatientVolume(join(folder, "volume.hf")));
     const make =
       (...given: readonly unknown[]) =>

@@ -3,6 +3,7 @@ import { readFile } from "node:fs/promises";
 import { ask, enrolled, writeScript } from "@holdfast/fences/test/fence-bench";
 import { digestOf, errorOf, useWorkplace } from "@holdfast/workplace";
 import { expect, test } from "vitest";
+// Without patient times: only checks of arguments use this call.
 import { openVolume } from "../../src/index.ts";
 import { fenceTextOf } from "../../src/fencing/open-fence.ts";
 

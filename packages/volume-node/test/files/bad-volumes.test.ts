@@ -6,7 +6,7 @@ import type { Logger } from "@holdfast/environment";
 import { BlockType, openBlock, sealBlock } from "@holdfast/wire-format";
 import { digestOf, errorOf, useWorkplace } from "@holdfast/workplace";
 import { describe, expect, test } from "vitest";
-import { openVolume } from "../../src/index.ts";
+import { openPatientVolume } from "../patient-volume.ts";
 
 const place = useWorkplace();
 const BLOCK_BYTES = 4096;
@@ -148,7 +148,7 @@ describe.each([
       error: () => {},
     };
 
-    const volume = await openVolume(path, { log });
+    const volume = await openPatientVolume(path, { log });
     await volume.close();
 
     expect(warnings).toContainEqual({ event: "super.damaged", block: BigInt(block) });
@@ -169,7 +169,7 @@ test("another volume than the one that was meant is refused", async () => {
   const path = await place.volume("other.hf", SIZE_BYTES);
   const before = await readFile(path);
 
-  await expect(openVolume(path, { fsid: 0x1234n })).rejects.toMatchObject({
+  await expect(openPatientVolume(path, { fsid: 0x1234n })).rejects.toMatchObject({
     code: "ERR_HOLDFAST_VOLUME_FSID",
     message: expect.stringMatching(/is volume [0-9a-f]{16}, but 0000000000001234 was expected$/),
   });

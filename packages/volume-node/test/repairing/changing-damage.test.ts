@@ -5,8 +5,9 @@ import { useWorkplace } from "@holdfast/workplace";
 import { timeOptions } from "@holdfast/workplace/times";
 import { expect, test } from "vitest";
 import type { Member } from "@holdfast/member";
-import { checkVolume, openVolume } from "../../src/index.ts";
+import { checkVolume } from "../../src/index.ts";
 import { openByPlan, repairVolume } from "../../src/internal.ts";
+import { openPatientVolume } from "../patient-volume.ts";
 
 const place = useWorkplace();
 const KEYS = Array.from({ length: 300 }, (_, index) => `k${100 + index}`);
@@ -25,7 +26,7 @@ test.each([
 ])("a repair discards nothing if reads fail for a while %s", async (what, before, after) => {
   const url = await place.volume(`${what}.hf`, BigInt(32 * MIB));
   {
-    await using writer = await openVolume(url, { ...timeOptions() });
+    await using writer = await openPatientVolume(url);
     await (await writer.dataset()).batch(KEYS.map((key) => ({ key, value: `<${key}>`.padEnd(100) })));
   }
   for (const key of before) await flip(url, key);

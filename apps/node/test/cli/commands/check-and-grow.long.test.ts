@@ -2,9 +2,9 @@
 import { open, readFile, stat, truncate } from "node:fs/promises";
 import { MIB } from "@holdfast/environment/internal";
 import { FileShelf } from "@holdfast/volume-node/light";
+import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import { useWorkplace } from "@holdfast/workplace";
 import { expect, test } from "vitest";
-import { openVolume } from "../../../src/index.ts";
 
 const place = useWorkplace();
 const SMALL = BigInt(16 * MIB);
@@ -12,7 +12,7 @@ const SMALL = BigInt(16 * MIB);
 test("check names a damaged object and key range, shows no control character, and exits with 6", async () => {
   const url = await place.volume("damaged.hf", SMALL);
   {
-    await using volume = await openVolume(url);
+    await using volume = await openPatientVolume(url);
     await (
       await volume.dataset()
     ).batch([
@@ -39,7 +39,7 @@ test("check names a damaged object and key range, shows no control character, an
 
 test("grow gives space to a running program whose write was refused", async () => {
   const url = await place.volume("online.hf", SMALL);
-  await using volume = await openVolume(url);
+  await using volume = await openPatientVolume(url);
   const files = await volume.objects("files");
   await expect(files.put("large", new Uint8Array(17 * MIB))).rejects.toThrow('"holdfast grow"');
 
@@ -74,7 +74,7 @@ test("grow refuses a smaller, barely larger or impossible size, and takes what a
 
 test("a cancelled growth changes no size, and two at once complete it", async () => {
   const url = await place.volume("twice.hf", SMALL);
-  await using volume = await openVolume(url);
+  await using volume = await openPatientVolume(url);
   const ending = new AbortController();
   const sizeBytes = 32 * MIB;
   await expect(

@@ -2,12 +2,13 @@ import { once } from "node:events";
 import { appendFile, mkdir, readdir, readFile, stat, symlink, writeFile } from "node:fs/promises";
 import { Readable } from "node:stream";
 import { buffer } from "node:stream/consumers";
+import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import { errorOf, keepDefaultTimes, MemberProcess, useWorkplace } from "@holdfast/workplace";
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from "vitest";
 import { withByteProgress } from "../../../src/cli/output/byte-progress.ts";
 import { openInput } from "../../../src/cli/input/object-input.ts";
 import { openOutput } from "../../../src/cli/output/object-output.ts";
-import { type ObjectStore, openVolume, type Volume } from "../../../src/index.ts";
+import type { ObjectStore, Volume } from "../../../src/index.ts";
 import { captureOutput, runHere } from "../../run-here.ts";
 
 const place = useWorkplace();
@@ -19,7 +20,7 @@ let files: ObjectStore;
 
 beforeAll(async () => {
   url = await place.volume("objects.hf");
-  volume = await openVolume(url);
+  volume = await openPatientVolume(url);
   files = await volume.objects("files");
   await files.put("large", CONTENT);
   await writeFile(place.path("source"), CONTENT);

@@ -1,8 +1,8 @@
 /* `SEED=7` runs other programs, and `PROGRAMS=10000` more of them. Each program has its own seed, which repeats it with `PROGRAMS=1`. */
-import { newFolder } from "@holdfast/workplace";
 import { expect, test } from "vitest";
 import { createAdapter } from "../../../src/adapters/socket-io.ts";
 import { openHere } from "../../stage.ts";
+import { patientFolder } from "../stage.ts";
 import { programOf } from "./program.ts";
 import { withoutInit } from "./stage.ts";
 import { outcomeOf } from "./world.ts";
@@ -22,7 +22,7 @@ test.for([
   `with %s, clients and calls get what the built-in adapter gives them (seed ${SEED})`,
   options,
   async ([, serversCount, kind, share]) => {
-    const factory = createAdapter(kind === "folder" ? await newFolder() : await openHere(":memory:"));
+    const factory = createAdapter(kind === "folder" ? await patientFolder() : await openHere(":memory:"));
     const adapter = kind === "no-init" ? withoutInit(factory) : factory;
 
     for (let seed = SEED; seed < SEED + PROGRAMS * share; seed += 1) {

@@ -6,11 +6,12 @@ import { Server } from "socket.io";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { createAdapter } from "../../../src/adapters/socket-io.ts";
 import { evictable, openHere } from "../../stage.ts";
+import { patientFolder } from "../stage.ts";
 import { earlierAdapter } from "./earlier-adapter.ts";
 import { ANSWER_MS, connect, countsOf, listen, startWorker, withoutInit } from "./stage.ts";
 
 test("a worker that has just started finds the sockets of all others", async () => {
-  const folder = await newFolder();
+  const folder = await patientFolder();
   const { client } = await startWorker(createAdapter(folder));
 
   const { io } = await listen({ adapter: createAdapter(folder) });
@@ -53,7 +54,7 @@ test("a client connects only when the other servers can reach it", async () => {
 });
 
 test("a worker that starts, sends and closes at once loses no event", async () => {
-  const folder = await newFolder();
+  const folder = await patientFolder();
   const { heard } = await startWorker(createAdapter(folder));
   const { io } = await listen({ adapter: createAdapter(folder) });
   const events = Array.from({ length: 100 }, (_, number) => ["number", number, "x".repeat(5000)] as const);
@@ -144,7 +145,7 @@ test("a server that is alone serves its clients after its handle has closed", as
 });
 
 test("a server that cannot ask the others fails instead of giving its own sockets alone", async () => {
-  const folder = await newFolder();
+  const folder = await patientFolder();
   await startWorker(createAdapter(folder));
   const db = await openHere(folder);
   const { io } = await startWorker(createAdapter(db));
@@ -157,7 +158,7 @@ test("a server that cannot ask the others fails instead of giving its own socket
 });
 
 test("an event is not lost if the handle closes right after it", async () => {
-  const folder = await newFolder();
+  const folder = await patientFolder();
   const { heard } = await startWorker(createAdapter(folder));
   const db = await openHere(folder);
   const { io } = await startWorker(createAdapter(db));
