@@ -194,16 +194,7 @@ export class Growth implements Growing {
 
   async #look(volume: Volume, cause: Cause): Promise<void> {
     const fromBytes = volume.sizeBytes;
-    const { totalBlocks, freeBlocks, availableBlocks } = await volume.statfs();
-    const total = Number(totalBlocks);
-    const lackingBlocks = Math.max(
-      total * FREE_SHARE_MIN - Number(freeBlocks),
-      total * AVAILABLE_SHARE_MIN - Number(availableBlocks),
-    );
-    if (lackingBlocks <= 0) return;
-    // Writers rather wait for the merges that free deleted items. The file never gives back what it has gained.
-    const mayReclaim = cause === "writes" && fromBytes < RECLAIMING_BYTES_MAX;
-    if (mayReclaim && (await deletedBlocksOf(volume)) >= lackingBlocks) return;
+    if (!(await needsGrowth(volume, cause))) return;
     const obstacle = await this.#grow(volume, { fromBytes, leastBytes: fromBytes + FIRST_SIZE_BYTES });
     if (obstacle !== undefined) this.#warn(`the database is nearly full, and cannot grow: ${obstacle}`);
   }
@@ -296,6 +287,22 @@ export class Growth implements Growing {
     this.#isHindered = leastBytes - fromBytes <= (await this.#room());
     return obstacle;
   }
+}
+
+/** Space that comes back by itself is no reason to grow, because the file never gives back what it has gained. */
+async function needsGrowth(volume: Volume, cause: Cause): Promise<boolean> {
+  const { totalBlocks, freeBlocks, availableBlocks } = await volume.statfs();
+  const freeBlocksMin = Number(totalBlocks) * FREE_SHARE_MIN;
+  const unavailableBlocks = Number(totalBlocks) * AVAILABLE_SHARE_MIN - Number(availableBlocks);
+  const lackingBlocks = Math.max(freeBlocksMin - Number(freeBlocks), unavailableBlocks);
+  if (lackingBlocks <= 0) return false;
+  if (cause === "refusal") return true;
+  // Writers rather wait for the merges that free deleted items.
+  if (volume.sizeBytes < RECLAIMING_BYTES_MAX) return (await deletedBlocksOf(volume)) < lackingBlocks;
+  if (unavailableBlocks > 0) return true;
+  // The free share is for merges, so their grants count towards it.
+  const status = await volume.status();
+  return Number(status.freeBlocks + status.grantedBlocks) < freeBlocksMin;
 }
 
 function warnProcess(message: string): void {

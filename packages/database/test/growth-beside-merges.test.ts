@@ -1,0 +1,31 @@
+/* The figures are in MiB, as a folder of 1 GiB reports them while a million jobs are added. */
+import type { Volume } from "@holdfast/volume-node";
+import { expect, test } from "vitest";
+import { Growth } from "../src/growth.ts";
+
+const MIB = 1024 * 1024;
+
+function blocksIn(mib: number): bigint {
+  return BigInt(256 * mib);
+}
+
+test.each([
+  ["does not grow for the space that merges hold", { free: 229, granted: 156, available: 161 }, []],
+  ["grows when its items leave less than a quarter", { free: 229, granted: 16, available: 161 }, [1536]],
+  ["grows when merges leave too little for writers", { free: 51, granted: 316, available: 0 }, [1536]],
+])("a large folder %s", async (_, { free, granted, available }, expected) => {
+  const sizes: number[] = [];
+  const space = { totalBlocks: blocksIn(1022), freeBlocks: blocksIn(free) };
+  const volume = {
+    sizeBytes: 1024 * MIB,
+    statfs: async () => ({ ...space, availableBlocks: blocksIn(available) }),
+    status: async () => ({ ...space, grantedBlocks: blocksIn(granted) }),
+    grow: async ({ sizeBytes }: { sizeBytes: number }) => sizes.push(sizeBytes / MIB),
+  };
+  const growth = new Growth(expect.unreachable);
+
+  growth.wrote(volume as unknown as Volume, MIB);
+  await growth.settled();
+
+  expect(sizes).toEqual(expected);
+});
