@@ -66,6 +66,18 @@ test("keys that are being read stay cached during a load, also if they are rewri
   expect(cache.sizeBytes).toBeLessThan(MIB);
 });
 
+test("the first 64 MiB of a backlog are cached before anything reads them", () => {
+  const { cache, find } = setUp();
+
+  for (let flush = 0; flush < 8; flush += 1) {
+    cache.expectReads();
+    cache.adopt(loaded(`a${flush}`));
+  }
+
+  expect(find("a4/1")).toHaveLength(VALUE.length);
+  expect(cache.sizeBytes).toBeLessThan(65 * MIB);
+});
+
 test("a memtable of which a good part was read is cached whole", () => {
   const { cache, find } = setUp();
   const table = loaded("a");

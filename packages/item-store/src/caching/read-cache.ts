@@ -45,6 +45,9 @@ const SCAN_SHARE = 1 / 4;
 /** Up to this size the cache takes unread rows too, so that a small database is read from memory from the start. */
 const UNREAD_BYTES_MAX = 8 * 1024 * 1024;
 
+/** The same for rows that will probably be read, as the waiting jobs of a queue are. */
+const EXPECTED_BYTES_MAX = 64 * 1024 * 1024;
+
 /** A flushed memtable is taken whole if this part of its bytes is wanted. Picking so many rows would hold up the event loop. */
 const WANTED_SHARE = 1 / 8;
 
@@ -108,6 +111,8 @@ export class ReadCache {
   #rowStamp = 1n;
   /** The lookups until the last flush. */
   #flushedFinds = 0;
+  /** The rows of so many further flushes will probably be read. */
+  #expectedFlushes = 0;
   /** Reads that began at a lower stamp are not kept. */
   #keptFrom = 0;
   /** Rows with a lower stamp are ignored. Raised when a range is dropped that is not a lock range. */
@@ -262,12 +267,19 @@ export class ReadCache {
     this.#keptFrom = this.nextStamp();
   }
 
+  /** What is written now will probably be read. A frozen memtable may be flushed before the one that takes it. */
+  expectReads(): void {
+    this.#expectedFlushes = 2;
+  }
+
   /** Brings the cache up to date with a memtable that has just been committed to the manifest. */
   adopt(table: ItemTable): void {
     this.refuseRunningReads();
     const isCopied = this.#isBetterCopied(table);
     this.#flushedFinds = this.findsTotal;
-    if (!this.#takesWhole(table)) return this.#takeWanted(table);
+    const unreadBytesMax = this.#expectedFlushes > 0 ? EXPECTED_BYTES_MAX : UNREAD_BYTES_MAX;
+    this.#expectedFlushes = Math.max(0, this.#expectedFlushes - 1);
+    if (!this.#takesWhole(table, unreadBytesMax)) return this.#takeWanted(table);
     if (isCopied) {
       for (let row = 0; row < table.rowCount; row += 1) {
         const key = table.keyAt(row);
@@ -307,8 +319,8 @@ export class ReadCache {
     );
   }
 
-  #takesWhole(table: ItemTable): boolean {
-    if (this.sizeBytes + table.sizeBytes <= Math.min(UNREAD_BYTES_MAX, this.#bytesMax * ROOMY_SHARE))
+  #takesWhole(table: ItemTable, unreadBytesMax: number): boolean {
+    if (this.sizeBytes + table.sizeBytes <= Math.min(unreadBytesMax, this.#bytesMax * ROOMY_SHARE))
       return true;
     if (table.rowCount < SAMPLE_ROWS) return false;
     let [wantedBytes, sampledBytes] = [0, 0];

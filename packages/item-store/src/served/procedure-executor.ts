@@ -119,6 +119,7 @@ export class ProcedureExecutor {
   }
 
   async #run(procedure: Procedure, request: Request): Promise<Attempt> {
+    this.#sources.unleased.cache.expectReads();
     const { call, caller, slot } = request;
     const admission = this.#admission;
     const keys = new DatasetKeys(datasetOf(call.key));
