@@ -6,6 +6,7 @@ import { dirname, join } from "node:path";
 import type { Readable } from "node:stream";
 import { type Child, startModule } from "@holdfast/processes";
 import { inject } from "vitest";
+import { changedTiming } from "./times.ts";
 
 /** A call of the command line. */
 export interface Call {
@@ -30,13 +31,13 @@ const END = new RegExp(`${END_MARK}(\\d+)\n$`);
 /** Shared by the test files of a worker. They end when the worker does. */
 const idle: Child[] = [];
 
-/** Runs a command to its end. Its process is in `running` meanwhile. */
+/** Runs a command to its end, with the times of the test. Its process is in `running` meanwhile. */
 export async function runInReusedProcess(call: Call, running: Set<Child>): Promise<Result> {
   const child = idle.pop() ?? start();
   const { connected, stdout, stderr } = child.process;
   if (!connected) throw new Error(`a process ended after its command: ${stderr?.read()}`);
   running.add(child);
-  child.tell({ ...call, endMark: END_MARK });
+  child.tell({ ...call, timing: changedTiming(), endMark: END_MARK });
   const [out, error] = await Promise.all([outputOf(stdout), outputOf(stderr)]);
   const output = { stdout: out.text, stderr: error.text };
   if (out.code === undefined) {

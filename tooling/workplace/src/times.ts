@@ -34,6 +34,11 @@ export function timeOptions(): object | undefined {
   return defaultsCount > 0 ? undefined : PATIENT;
 }
 
+/** The times in which the running test differs from the defaults, in the shape of the option `timing`. */
+export function changedTiming(): object {
+  return defaultsCount > 0 ? {} : PATIENT.timing;
+}
+
 /** The times of the running test, as arguments of `holdfast run`. */
 export function timeArguments(): string[] {
   if (defaultsCount > 0) return [];

@@ -1,7 +1,7 @@
 /*
  * Votes and terms, looked after from the command line.
  */
-import { errorOf, MemberProcess, useWorkplace, withGrowingWait } from "@holdfast/workplace";
+import { errorOf, keepDefaultTimes, MemberProcess, useWorkplace, withGrowingWait } from "@holdfast/workplace";
 import { expect, test } from "vitest";
 
 const place = useWorkplace();
@@ -30,6 +30,7 @@ test("tune elects itself where nobody votes, and through a member it wants as ma
 });
 
 test("a member that is alone where two must agree says so: in its log, and in the error of a command", async () => {
+  keepDefaultTimes();
   await place.succeed(["mkfs", "lonely.hf", "--size", "16M", "--votes", "2"]);
 
   const refused = await withGrowingWait(4, "must agree", (seconds) =>

@@ -4,8 +4,18 @@
 import { execFile } from "node:child_process";
 import { writeFile } from "node:fs/promises";
 import { promisify } from "node:util";
-import { digestOf, errorOf, HOLDFAST, unpackFixture, useWorkplace } from "@holdfast/workplace";
+import {
+  digestOf,
+  errorOf,
+  HOLDFAST,
+  unpackFixture,
+  useDefaultTimes,
+  useWorkplace,
+} from "@holdfast/workplace";
 import { expect, test } from "vitest";
+
+// An opening waits until the times of the members in a fixture have expired.
+useDefaultTimes();
 
 const FIXTURES = new URL("../../../../../packages/member/test/fixtures/", import.meta.url);
 

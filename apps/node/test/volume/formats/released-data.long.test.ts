@@ -6,7 +6,7 @@ import { mkdir, readFile, rename, rm } from "node:fs/promises";
 import { dirname } from "node:path";
 import { fileURLToPath } from "node:url";
 import { SILENT_LOGGER } from "@holdfast/environment";
-import { digestOf, unpackFixture, useWorkplace } from "@holdfast/workplace";
+import { digestOf, unpackFixture, useDefaultTimes, useWorkplace } from "@holdfast/workplace";
 import { describe, expect, test } from "vitest";
 import {
   checkVolume,
@@ -18,6 +18,9 @@ import {
   type Volume,
 } from "../../../src/index.ts";
 import { changesOf, FAR_END_MS, itemsAfter, OBJECTS, ROUNDS, WATCHED } from "../../fixtures/contents.mjs";
+
+// An opening waits until the times of the members in a fixture have expired.
+useDefaultTimes();
 
 /** What the release told its user. */
 interface Facts {

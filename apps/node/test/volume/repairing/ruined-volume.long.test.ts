@@ -1,9 +1,12 @@
 /* A volume that release 0.2.0-dev left without a free block and without a spare. `fixtures/make-ruined.mjs` says what it holds. */
 import { readFile, writeFile } from "node:fs/promises";
-import { digestOf, errorOf, unpackFixture, useWorkplace } from "@holdfast/workplace";
+import { digestOf, errorOf, unpackFixture, useDefaultTimes, useWorkplace } from "@holdfast/workplace";
 import { expect, test } from "vitest";
 import { checkVolume, openVolume } from "../../../src/index.ts";
 import { itemsAfter } from "../../fixtures/contents.mjs";
+
+// An opening waits until the times of the members in a fixture have expired.
+useDefaultTimes();
 
 const place = useWorkplace();
 
