@@ -5,6 +5,7 @@ import { readdir } from "node:fs/promises";
 import { type Hosting, hostingOf } from "@holdfast/remote/internal";
 import type { AdminServers } from "@holdfast/volume-node/light";
 import { serveCommands, withMember } from "@holdfast/volume-node/test/local-stage";
+import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import { collectGarbage, generation, KEYS_COUNT, tally } from "@holdfast/volume-node/test/scan-stage";
 import { errorOf, useWorkplace } from "@holdfast/workplace";
 import { expect, onTestFinished, test, vi } from "vitest";
@@ -14,7 +15,6 @@ import {
   Dataset,
   type Entry,
   makeClientKey,
-  openVolume,
   ScanExpiredError,
   type Volume,
 } from "../src/index.ts";
@@ -56,7 +56,7 @@ async function filled(name: string): Promise<{ url: string; volume: Volume }> {
   vi.stubEnv("XDG_RUNTIME_DIR", place.directory);
   onTestFinished(() => void vi.unstubAllEnvs());
   const url = await place.volume(name);
-  const volume = await openVolume(url);
+  const volume = await openPatientVolume(url);
   onTestFinished(() => volume.close());
   await (await volume.dataset()).batch(generation("old"));
   return { url, volume };

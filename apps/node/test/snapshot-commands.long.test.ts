@@ -3,11 +3,12 @@ import { hostingOf } from "@holdfast/remote/internal";
 import { tableLines } from "@holdfast/text";
 import { CommandAccess, MemberCaller } from "@holdfast/volume-node/light";
 import { serveCommands } from "@holdfast/volume-node/test/local-stage";
+import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import { digestOf, errorOf, type Result, useWorkplace } from "@holdfast/workplace";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { pinnedSource } from "../src/cli/options/find-moments.ts";
 import { PatientCaller } from "../src/cli/reach/patient-caller.ts";
-import { type Dataset, openVolume, type Volume } from "../src/index.ts";
+import type { Dataset, Volume } from "../src/index.ts";
 import { runHere } from "./run-here.ts";
 
 const place = useWorkplace();
@@ -76,7 +77,7 @@ describe("beside a running member", () => {
     url = await place.volume("served.hf");
     vi.stubEnv("XDG_RUNTIME_DIR", place.directory);
     vi.stubEnv("TMPDIR", place.directory);
-    volume = await openVolume(url);
+    volume = await openPatientVolume(url);
     await makePast(await volume.dataset());
     const servers = await serveCommands(url, hostingOf(volume));
     return () => servers.close();
@@ -177,7 +178,7 @@ describe("beside a running member", () => {
 
   test("a rollback that is interrupted leaves the dataset as it was, and writable", async () => {
     const dataset = await makePast(await volume.createDataset("kept"));
-    const [ending, other] = [new AbortController(), await openVolume(url)];
+    const [ending, other] = [new AbortController(), await openPatientVolume(url)];
     const access = new PatientCaller(new MemberCaller(other), 15_000, ending.signal);
     const onProgress = (): void => ending.abort(new Error("SIGINT"));
 

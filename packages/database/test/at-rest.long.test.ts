@@ -1,7 +1,8 @@
 /* A real process that rests is still found by those that must not disturb it. */
 import { copyFile, link, mkdir, stat } from "node:fs/promises";
 import { join } from "node:path";
-import { makeVolume, openVolume } from "@holdfast/volume-node";
+import { makeVolume } from "@holdfast/volume-node";
+import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import { keepDefaultTimes, newFolder } from "@holdfast/workplace";
 import { expect, test } from "vitest";
 import { openHere } from "./stage.ts";
@@ -28,7 +29,7 @@ test("an idle database is not written, and is neither formatted nor read as if i
   await untilQuiet(file);
   await expect(makeVolume(file, { force: true })).rejects.toThrow(/is open: stop the processes/);
   await untilQuiet(file);
-  await expect(openVolume(file, { readOnly: true })).rejects.toMatchObject({ name: "NoRestError" });
+  await expect(openPatientVolume(file, { readOnly: true })).rejects.toMatchObject({ name: "NoRestError" });
 
   expect(await db.get("ada")).toBe(1815);
 });
@@ -47,7 +48,7 @@ test("an idle database is seen to be open through a hard link in another folder,
   await makeVolume(copy, { force: true });
   await expect(makeVolume(linked, { force: true })).rejects.toThrow(/is open: stop the processes/);
   await untilQuiet(file);
-  await expect(openVolume(linked, { readOnly: true })).rejects.toMatchObject({ name: "NoRestError" });
+  await expect(openPatientVolume(linked, { readOnly: true })).rejects.toMatchObject({ name: "NoRestError" });
 
   expect(await db.get("ada")).toBe(1815);
 });

@@ -1,6 +1,7 @@
 /* The calls of a database, in one process. */
 import { newFolder } from "@holdfast/workplace";
 import { describe, expect, test } from "vitest";
+// Without patient times: only checks of arguments use this call.
 import { isHoldfastError, open } from "../src/index.ts";
 import { all, openHere } from "./stage.ts";
 

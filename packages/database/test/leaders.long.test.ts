@@ -2,8 +2,8 @@ import { once } from "node:events";
 import { deferred } from "@holdfast/environment";
 import { keepDefaultTimes, newFolder, Program } from "@holdfast/workplace";
 import { expect, test } from "vitest";
-import { type Database, open } from "../src/index.ts";
-import { openHere } from "./stage.ts";
+import type { Database } from "../src/index.ts";
+import { openHere, openPatiently } from "./stage.ts";
 
 async function twoHandles(): Promise<[Database, Database]> {
   const folder = await newFolder();
@@ -55,7 +55,7 @@ test("a candidate of a closing handle does not begin to lead", async () => {
 
 test("close with an aborted signal does not wait for a leader", async () => {
   const folder = await newFolder();
-  const [first, second] = [await open(folder), await openHere(folder)];
+  const [first, second] = [await openPatiently(folder), await openHere(folder)];
   const [begun, done] = [deferred<void>(), deferred<void>()];
   const leading = first.leader("billing", () => {
     begun.resolve();

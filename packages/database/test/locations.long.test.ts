@@ -4,8 +4,7 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { newFolder, Program } from "@holdfast/workplace";
 import { describe, expect, test } from "vitest";
-import { open } from "../src/index.ts";
-import { openHere } from "./stage.ts";
+import { openHere, openPatiently } from "./stage.ts";
 
 const MIB = 1024 * 1024;
 
@@ -25,7 +24,7 @@ test("what a creator left when it was killed blocks nobody, and is removed", asy
   await mkdir(folder);
   await writeFile(join(folder, ".holdfast-draft-1-killed"), "half a volume");
 
-  await (await open(pathToFileURL(folder))).close();
+  await (await openPatiently(pathToFileURL(folder))).close();
 
   expect((await readdir(folder)).filter((name) => name.includes("draft"))).toEqual([]);
 });
@@ -69,7 +68,7 @@ describe("is refused with the cause", () => {
     const text = "my notes\n".repeat(100_000);
     await writeFile(path, text);
 
-    await expect(open(path)).rejects.toMatchObject({ code: "ERR_HOLDFAST_NOT_A_VOLUME" });
+    await expect(openPatiently(path)).rejects.toMatchObject({ code: "ERR_HOLDFAST_NOT_A_VOLUME" });
 
     expect((await readFile(path, "utf8")) === text).toBe(true);
   });
@@ -78,13 +77,13 @@ describe("is refused with the cause", () => {
     const path = await newFolder();
     await writeFile(path, "");
 
-    await expect(open(join(path, "below"))).rejects.toMatchObject({
+    await expect(openPatiently(join(path, "below"))).rejects.toMatchObject({
       code: "ERR_HOLDFAST_LOCATION",
       message: expect.stringContaining("ENOTDIR"),
     });
   });
 
   test("a missing folder, if it is not to be made", async () => {
-    await expect(open(await newFolder(), { create: false })).rejects.toThrow("does not exist");
+    await expect(openPatiently(await newFolder(), { create: false })).rejects.toThrow("does not exist");
   });
 });

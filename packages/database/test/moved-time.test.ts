@@ -1,6 +1,7 @@
 /* A test moves the time of a database in memory. */
 import { newFolder } from "@holdfast/workplace";
 import { afterEach, expect, test, vi } from "vitest";
+// Without patient times: only checks of arguments use this call.
 import { open } from "../src/index.ts";
 import { openHere } from "./stage.ts";
 

@@ -1,6 +1,7 @@
 /* Calls that are under way when the others give their process up. */
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
+// Without patient times: this member watches a program that is paused.
 import { openVolume } from "@holdfast/volume-node";
 import { newFolder, Program } from "@holdfast/workplace";
 import { expect, test } from "vitest";

@@ -2,8 +2,9 @@
 import { stat, writeFile } from "node:fs/promises";
 import { Worker } from "node:worker_threads";
 import type { Logger } from "@holdfast/environment";
-import { checkVolume, openVolume } from "@holdfast/volume-node";
+import { checkVolume } from "@holdfast/volume-node";
 import { DeputyHost, ServerThread } from "@holdfast/volume-node/internal";
+import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import { newFolder, Program } from "@holdfast/workplace";
 import { expect, onTestFinished, test, vi } from "vitest";
 import type { Database } from "../src/index.ts";
@@ -114,7 +115,7 @@ test("a folder that has no room for the thread's member grows", { tags: "long" }
     const options = { listen: false, timing: ${JSON.stringify(TIMING)} };
     try { for (;;) members.push(await openVolume("${path}", options)); } catch (error) { await members.pop().close(); return error.code; }`;
   expect(await run(fill.replaceAll("\n", ""))).toBe("ERR_HOLDFAST_NO_SPACE");
-  const guest = await openVolume(path, { timing: GUEST_TIMING });
+  const guest = await openPatientVolume(path, { timing: GUEST_TIMING });
   onTestFinished(() => guest.close());
   const { sizeBytes } = guest;
 

@@ -6,13 +6,14 @@ import { Readable } from "node:stream";
 import { promisify } from "node:util";
 import { nodeClock } from "@holdfast/platform-node";
 import { replicate } from "@holdfast/replication";
-import { makeVolume, openVolume, restoreVolume } from "@holdfast/volume-node";
+import { makeVolume, restoreVolume } from "@holdfast/volume-node";
 import { claimFile } from "@holdfast/volume-node/light";
+import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import { HOLDFAST, newFolder, Program } from "@holdfast/workplace";
 import { describe, expect, inject, onTestFinished, test } from "vitest";
 import { Growth } from "../src/growth.ts";
-import { type Database, open } from "../src/index.ts";
-import { all, openHere } from "./stage.ts";
+import type { Database } from "../src/index.ts";
+import { all, openHere, openPatiently } from "./stage.ts";
 
 const MIB = 1024 * 1024;
 const MAIN = inject("command");
@@ -45,7 +46,7 @@ test(
   { tags: "long" },
   async () => {
     const folder = await newFolder();
-    await (await open(folder)).close();
+    await (await openPatiently(folder)).close();
     const come = async (): Promise<unknown> => {
       const volume = await new Growth().open(join(folder, "volume.hf"), {});
       onTestFinished(() => volume.close());
@@ -104,7 +105,7 @@ describe("maxSizeBytes", () => {
 
   test("refuses a process for which there is no room", { tags: "long" }, async () => {
     const folder = await newFolder();
-    await (await open(folder)).close();
+    await (await openPatiently(folder)).close();
     const growth = Object.assign(new Growth(), { maxSizeBytes: 16 * MIB });
     const crowd = async (): Promise<void> => {
       for (;;) {
@@ -176,7 +177,7 @@ test("a short file is called no volume, and stays as it is", async () => {
   const path = await newFolder();
   await writeFile(path, "notes");
 
-  await expect(open(path)).rejects.toMatchObject({ code: "ERR_HOLDFAST_NOT_A_VOLUME" });
+  await expect(openPatiently(path)).rejects.toMatchObject({ code: "ERR_HOLDFAST_NOT_A_VOLUME" });
 
   expect(await readFile(path, "utf8")).toBe("notes");
 });
@@ -186,7 +187,7 @@ test("a folder that began small grows to 100 GiB", { tags: "long" }, async () =>
   const path = join(folder, "volume.hf");
   const db = await openText(folder);
   await db.put("a", "before");
-  await using volume = await openVolume(path);
+  await using volume = await openPatientVolume(path);
 
   await truncate(path, 100 * 1024 * MIB);
   await volume.grow();
@@ -264,12 +265,12 @@ describe("a long value", () => {
       expect(stdout.includes(value)).toBe(true);
     }
     await db.close();
-    await using source = await openVolume(path);
+    await using source = await openPatientVolume(path);
     const [restored, replica] = [`${folder}.restored`, `${folder}.replica`];
 
     await restoreVolume(Readable.from(source.backup()), restored);
     await makeVolume(replica, { sizeBytes: 48 * MIB });
-    await using target = await openVolume(replica, { longValues: true });
+    await using target = await openPatientVolume(replica, { longValues: true });
     await (await source.dataset()).snapshot("first");
     const sides = { source: await source.endpoint(), target: await target.endpoint() };
     const { outcomes } = await replicate({ ...sides, job: "job", clock: nodeClock }).result;
@@ -282,7 +283,7 @@ describe("a long value", () => {
   test("of 16 MiB is not refused by the import of its export, or by put", { tags: "long" }, async () => {
     const [folder, other] = [await newFolder(), await newFolder()];
     const values = { bytes: Buffer.alloc(16 * MIB, "ff00", "hex"), escaped: Buffer.alloc(2 * MIB) };
-    for (const made of [folder, other]) await (await open(made)).close();
+    for (const made of [folder, other]) await (await openPatiently(made)).close();
     for (const [key, value] of Object.entries(values)) {
       const putting = run(process.execPath, [MAIN, "put", folder, key, "-"]);
       putting.child.stdin?.end(value);
@@ -307,8 +308,8 @@ describe("a long value", () => {
     await db.backup(`${folder}.backup`);
     await mkdir(`${folder}.restored`);
     await makeVolume("memory:long-replica?size=256M");
-    await using source = await openVolume(join(folder, "volume.hf"));
-    await using target = await openVolume("memory:long-replica");
+    await using source = await openPatientVolume(join(folder, "volume.hf"));
+    await using target = await openPatientVolume("memory:long-replica");
 
     await run(process.execPath, [MAIN, "restore", `${folder}.backup`, `${folder}.restored`]);
     const sides = { source: await source.endpoint(), target: await target.endpoint() };

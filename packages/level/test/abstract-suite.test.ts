@@ -1,8 +1,9 @@
 import { createRequire } from "node:module";
 import type { Readable } from "node:stream";
-import { HoldfastLevel } from "@holdfast/level";
-import { makeVolume, openVolume } from "@holdfast/volume-node";
+import { makeVolume } from "@holdfast/volume-node";
+import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import { expect, onTestFinished, test } from "vitest";
+import { patientLevel } from "./rig.ts";
 
 // Neither has types.
 const require = createRequire(import.meta.url);
@@ -15,7 +16,7 @@ const tape: { createHarness(): { createStream(): Readable } } = require("tape");
 test("the whole test suite of abstract-level passes", { tags: "long", timeout: 900_000 }, async () => {
   const url = "memory:abstract-suite?size=128M";
   await makeVolume(url);
-  await using volume = await openVolume(url);
+  await using volume = await openPatientVolume(url);
   // Each comparison of tape throws and catches dozens of errors.
   const { stackTraceLimit } = Error;
   Error.stackTraceLimit = 0;
@@ -30,7 +31,7 @@ test("the whole test suite of abstract-level passes", { tags: "long", timeout: 9
       .on("end", resolve);
     suite({
       test: harness,
-      factory: (options) => new HoldfastLevel(volume, { ...options, dataset: `d${count++}` }),
+      factory: (options) => patientLevel(volume, { ...options, dataset: `d${count++}` }),
     });
   });
 

@@ -4,6 +4,7 @@ import { readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
+// Without patient times: these members have their own timing, and one of them is paused.
 import { openVolume } from "@holdfast/volume-node";
 import { expect, onTestFinished, test } from "vitest";
 import { HoldfastLevel } from "../src/index.ts";

@@ -7,6 +7,7 @@ import { deepStrictEqual } from "node:assert";
 import type { AbstractLevel } from "abstract-level";
 import { ClassicLevel } from "classic-level";
 import { expect, test } from "vitest";
+// Without patient times: the class gets an open dataset, which has them already.
 import { HoldfastLevel } from "../src/index.ts";
 import { closing, newFolder, newVolume } from "./rig.ts";
 

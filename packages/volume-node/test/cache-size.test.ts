@@ -2,6 +2,7 @@ import { MIB } from "@holdfast/environment/internal";
 import { parseCacheSize } from "@holdfast/text";
 import { expect, test } from "vitest";
 import { defaultCacheBytes } from "../src/cache-size.ts";
+// Without patient times: only checks of arguments use this call.
 import { openVolume } from "../src/index.ts";
 
 test.each([

@@ -4,8 +4,9 @@ import { join } from "node:path";
 import { removeMemoryDevice } from "@holdfast/block-device";
 import { HoldfastError } from "@holdfast/environment";
 import type { Dataset } from "@holdfast/item-store";
-import { makeVolume, openVolume, type Volume } from "../src/index.ts";
+import { makeVolume, type Volume } from "../src/index.ts";
 import { afterEach, expect, test } from "vitest";
+import { openPatientVolume } from "./patient-volume.ts";
 
 const VALUE = new Uint8Array(16_384).fill(7);
 
@@ -35,7 +36,7 @@ async function inMemory(mebibytes: number): Promise<string> {
 async function members(url: string, memberCount: number): Promise<readonly Dataset[]> {
   const datasets: Dataset[] = [];
   for (let count = 0; count < memberCount; count += 1) {
-    const volume: Volume = await openVolume(url);
+    const volume: Volume = await openPatientVolume(url);
     ends.push(() => volume.close());
     datasets.push(await volume.dataset());
   }

@@ -2,7 +2,8 @@ import { getEventListeners } from "node:events";
 import type { Dataset } from "@holdfast/item-store";
 import { keepDefaultTimes, useWorkplace, VOLUME_BYTES } from "@holdfast/workplace";
 import { expect, test } from "vitest";
-import { makeVolume, openVolume, type Volume } from "../src/index.ts";
+import { makeVolume, type Volume } from "../src/index.ts";
+import { openPatientVolume } from "./patient-volume.ts";
 
 const place = useWorkplace();
 
@@ -15,20 +16,20 @@ test("a volume is closed where its scope ends, and opens again with what was put
   const url = await place.volume("scope.hf");
   let leaked: Volume;
   {
-    await using volume = await openVolume(url);
+    await using volume = await openPatientVolume(url);
     leaked = volume;
     await (await volume.dataset()).put("ada", "1815");
   }
 
   await expect(leaked.status()).rejects.toMatchObject({ code: "ERR_HOLDFAST_CLOSED" });
-  await using again = await openVolume(url);
+  await using again = await openPatientVolume(url);
   expect(await text(await again.dataset(), "ada")).toBe("1815");
 });
 
 test("two members in one process see each other's writes", async () => {
   const url = await place.volume("pair.hf");
-  await using first = await openVolume(url, { name: "first" });
-  await using second = await openVolume(url, { name: "second", listen: false });
+  await using first = await openPatientVolume(url, { name: "first" });
+  await using second = await openPatientVolume(url, { name: "second", listen: false });
   const [one, two] = await Promise.all([first.dataset(), second.dataset()]);
 
   await one.put("counter", "0");
@@ -56,8 +57,8 @@ test("one signal for 200 calls at a time warns of nothing, and keeps no listener
   const warned = (warning: Error): void => void warnings.push(warning);
   process.on("warning", warned);
   const { signal } = new AbortController();
-  await using first = await openVolume(await place.volume("signal.hf"), { signal });
-  await using second = await openVolume(place.path("signal.hf"), { signal });
+  await using first = await openPatientVolume(await place.volume("signal.hf"), { signal });
+  await using second = await openPatientVolume(place.path("signal.hf"), { signal });
   const [one, two] = await Promise.all([first.dataset("main", signal), second.dataset("main", signal)]);
 
   await Promise.all(
@@ -78,8 +79,8 @@ test("one signal for 200 calls at a time warns of nothing, and keeps no listener
 
 test("two volumes in one process have nothing to do with each other", async () => {
   const [left, right] = await Promise.all([place.volume("left.hf"), place.volume("right.hf")]);
-  await using one = await openVolume(left);
-  await using two = await openVolume(right);
+  await using one = await openPatientVolume(left);
+  await using two = await openPatientVolume(right);
 
   await (await one.dataset()).put("key", "left");
   await one.createDataset("only-left");
@@ -91,7 +92,7 @@ test("two volumes in one process have nothing to do with each other", async () =
 
 test("closing settles what is under way: each call returns or fails, and what returned is there afterwards", async () => {
   const url = await place.volume("pending.hf");
-  const volume = await openVolume(url);
+  const volume = await openPatientVolume(url);
   const dataset = await volume.dataset();
   const pending = Array.from({ length: 100 }, (_, index) => dataset.put(`key-${index}`, String(index)));
   const settled = Promise.allSettled(pending);
@@ -100,7 +101,7 @@ test("closing settles what is under way: each call returns or fails, and what re
   const results = await settled;
   await expect(dataset.put("late", "value")).rejects.toMatchObject({ category: "usage" });
 
-  await using again = await openVolume(url);
+  await using again = await openPatientVolume(url);
   const there = await again.dataset();
   const lost: number[] = [];
   for (const [index, { status }] of results.entries())
@@ -110,7 +111,7 @@ test("closing settles what is under way: each call returns or fails, and what re
 });
 
 test("a program that goes on trying while its volume closes does not keep it from closing", async () => {
-  const volume = await openVolume(await place.volume("tries.hf"));
+  const volume = await openPatientVolume(await place.volume("tries.hf"));
   const dataset = await volume.dataset();
   const calls: readonly (() => Promise<unknown>)[] = [
     () => dataset.put("key", "value"),
@@ -134,7 +135,7 @@ test("a wait can be cancelled, and leaves nothing behind", async () => {
   const url = place.path("votes.hf");
   await makeVolume(url, { sizeBytes: VOLUME_BYTES, votes: 2 });
   const giveUp = new AbortController();
-  const opening = openVolume(url, { signal: giveUp.signal });
+  const opening = openPatientVolume(url, { signal: giveUp.signal });
 
   giveUp.abort(new Error("enough"));
 
@@ -142,7 +143,7 @@ test("a wait can be cancelled, and leaves nothing behind", async () => {
     code: "ERR_HOLDFAST_CANCELLED",
     cause: { message: "enough" },
   });
-  const both = await Promise.all([openVolume(url), openVolume(url)]);
+  const both = await Promise.all([openPatientVolume(url), openPatientVolume(url)]);
   const { members } = await both[0].status();
   expect(new Set(members.map(({ rid }) => rid))).toEqual(new Set(both.map(({ rid }) => rid)));
   await Promise.all(both.map((volume) => volume.close()));
@@ -153,7 +154,7 @@ test("a member that was evicted while it stood still is told by onLost, once; ev
   const url = await place.volume("lost.hf");
   const { rid: server } = await (await place.member(url, ["--name", "server"])).started;
   const lost: Error[] = [];
-  const volume = await openVolume(url, { listen: false, onLost: (error) => lost.push(error) });
+  const volume = await openPatientVolume(url, { listen: false, onLost: (error) => lost.push(error) });
   const dataset = await volume.dataset();
   await dataset.put("key", "value");
 
@@ -179,7 +180,7 @@ function membersNow(url: string): readonly string[] {
 test("an empty name is refused: nobody could tell that process from another in the status", async () => {
   const url = await place.volume("nameless.hf");
 
-  await expect(openVolume(url, { name: "" })).rejects.toThrow(
+  await expect(openPatientVolume(url, { name: "" })).rejects.toThrow(
     new RangeError("a name must have 1 to 128 bytes: omit it to use host/process"),
   );
 });

@@ -2,7 +2,8 @@
 import type { RemoteVolume } from "@holdfast/remote";
 import { useWorkplace } from "@holdfast/workplace";
 import { describe, expect, expectTypeOf, onTestFinished, test } from "vitest";
-import { openVolume, type Volume } from "../src/index.ts";
+import type { Volume } from "../src/index.ts";
+import { openPatientVolume } from "./patient-volume.ts";
 import { all, clientOf, serve } from "./remote/stage.ts";
 
 interface User {
@@ -13,7 +14,7 @@ const place = useWorkplace();
 let volumeCount = 0;
 
 async function openMember(): Promise<Volume> {
-  const volume = await openVolume(await place.volume(`${(volumeCount += 1)}.hf`));
+  const volume = await openPatientVolume(await place.volume(`${(volumeCount += 1)}.hf`));
   onTestFinished(() => volume.close());
   return volume;
 }

@@ -10,6 +10,7 @@ export { names } from "./rules/names.ts";
 export { oneHostWords } from "./rules/one-host.ts";
 export { packageParts } from "./rules/package-parts.ts";
 export { links, titles } from "./rules/pages.ts";
+export { patientTimes } from "./rules/patient-times.ts";
 export { projects } from "./rules/projects.ts";
 export { publicFace } from "./rules/public-face.ts";
 export { publishing } from "./rules/publishing.ts";

@@ -23,6 +23,7 @@ const RULES: readonly (readonly [string, tidy.Rule])[] = [
   ["one place listens to signals", tidy.abortListeners],
   ["bytes are copied by copyBytes, never by slice()", tidy.byteCopies],
   ["the library loads no file after its start", tidy.lateImports],
+  ["tests open members with patient times, or say that they do not", tidy.patientTimes],
   ["no folder or file is a drawer", tidy.names],
   ["log messages are fixed sentences without a full stop", tidy.logMessages],
   ["nothing names a place on one machine or a package registry", tidy.workplace],

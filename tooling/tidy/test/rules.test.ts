@@ -384,3 +384,27 @@ describe("catalogues", () => {
     ]);
   });
 });
+
+describe("patient times", () => {
+  const path = "packages/x/test/x.test.ts";
+  const raw = 'import { open } from "../src/index.ts";';
+
+  test.each([
+    ["open", raw],
+    ["openVolume", 'import {\n  makeVolume,\n  openVolume as join,\n} from "../src/index.ts";'],
+    ["HoldfastLevel", 'import { HoldfastLevel } from "../src/index.ts";'],
+  ])("a test that imports %s without a reason is found", (name, text) => {
+    expect(found(tidy.patientTimes, { [path]: text })).toEqual([
+      expect.stringContaining(`${path}:1: ${name} has the default times`),
+    ]);
+  });
+
+  test.each([
+    `${raw}\nuseDefaultTimes();`,
+    `// Without patient times: no member starts.\n${raw}`,
+    'import { open } from "node:fs/promises";',
+    'import { type HoldfastLevel, openOrigin } from "../src/index.ts";',
+  ])("%j passes", (text) => {
+    expect(found(tidy.patientTimes, { [path]: text })).toEqual([]);
+  });
+});

@@ -25,6 +25,7 @@ import {
   type VolumeCaller,
 } from "@holdfast/volume-node/light";
 import { serveCommands, withMember } from "@holdfast/volume-node/test/local-stage";
+import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import { all, KEY, serve } from "@holdfast/volume-node/test/remote/stage";
 import { useWorkplace } from "@holdfast/workplace";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
@@ -35,7 +36,6 @@ import {
   DatasetError,
   HoldfastError,
   MemberGoneError,
-  openVolume,
   RemoteError,
   SnapshotError,
   type Volume,
@@ -48,13 +48,13 @@ async function prepared(): Promise<string> {
   vi.stubEnv("XDG_RUNTIME_DIR", place.directory);
   onTestFinished(() => void vi.unstubAllEnvs());
   const url = await place.volume(`${(volumesCount += 1)}.hf`);
-  await using volume = await openVolume(url);
+  await using volume = await openPatientVolume(url);
   await (await volume.dataset()).put("word", "text");
   return url;
 }
 
 async function member(url: string): Promise<Volume> {
-  const volume = await openVolume(url);
+  const volume = await openPatientVolume(url);
   onTestFinished(() => volume.close());
   return volume;
 }
@@ -69,7 +69,7 @@ async function atRest(url: string): Promise<VolumeCaller> {
   const device = await openBlockDevice(url, { isReadOnly: true });
   const volume = await VolumeAtRest.find((await superOf(url)).superBlock, { device, clock: nodePorts.clock });
   if (volume === undefined) throw new Error("a process has the volume open");
-  const join = async (): Promise<MemberCaller> => new MemberCaller(await openVolume(url));
+  const join = async (): Promise<MemberCaller> => new MemberCaller(await openPatientVolume(url));
   return new RestingCaller({ volume, join, close: () => device.close() });
 }
 

@@ -6,6 +6,7 @@ import { inspect } from "node:util";
 import { whyNoMounts } from "@holdfast/fuse";
 import { MemberProcess, useWorkplace } from "@holdfast/workplace";
 import { beforeAll, expect, onTestFinished, test } from "vitest";
+// Without patient times: only checks of arguments use this call.
 import { connect, makeVolume, openOrigin, openVolume } from "../../src/index.ts";
 
 const place = useWorkplace();

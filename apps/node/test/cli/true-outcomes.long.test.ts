@@ -2,11 +2,11 @@
 import { randomBytes } from "node:crypto";
 import { CancelledError } from "@holdfast/environment";
 import { warningsOf } from "@holdfast/volume-node/light";
+import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import { useWorkplace } from "@holdfast/workplace";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { quarantineLines } from "../../src/cli/commands/fence.ts";
 import { useAndLeave } from "../../src/cli/reach/reach.ts";
-import { openVolume } from "../../src/index.ts";
 
 const place = useWorkplace();
 
@@ -20,7 +20,7 @@ test("a command whose work is done does not fail because it cannot close the vol
 });
 
 test("the error of a range that is deleted in part says so, and keeps its class", async () => {
-  await using volume = await openVolume(await place.volume("range.hf"));
+  await using volume = await openPatientVolume(await place.volume("range.hf"));
   const main = await volume.dataset();
   await main.batch(Array.from({ length: 20_000 }, (_, index) => ({ key: `k${index}`, value: "v" })));
   const stop = new AbortController();
@@ -43,7 +43,7 @@ test("status and df say that a volume is full, and what to do, until it has grow
     await place.succeed(["df", url]),
   ];
   expect((await outputs()).join()).not.toContain("is full");
-  const volume = await openVolume(url);
+  const volume = await openPatientVolume(url);
   const main = await volume.dataset();
   const fill = async (): Promise<never> => {
     for (let count = 0; ; count += 1) await main.put(`k${count}`, randomBytes(16_000));
@@ -66,7 +66,7 @@ test("status and df say that a volume is full, and what to do, until it has grow
 });
 
 test("a slow device is a warning of the status page, and an owner without a name is shown by its process", async () => {
-  await using volume = await openVolume(await place.volume("shown.hf"));
+  await using volume = await openPatientVolume(await place.volume("shown.hf"));
   const [status, locks] = [await volume.status(), await volume.locks()];
   const owner = {
     rid: 7n,
@@ -90,7 +90,7 @@ test("a slow device is a warning of the status page, and an owner without a name
 });
 
 test("a killed program whose server ran in a thread is one row of the quarantine, and a restarted container another", async () => {
-  await using volume = await openVolume(await place.volume("rows.hf"));
+  await using volume = await openPatientVolume(await place.volume("rows.hf"));
   const common = {
     extentCount: 1,
     isMember: false,

@@ -1,11 +1,11 @@
 /* Upkeep works on a dataset that has all the snapshots, bookmarks and holds that it may have. */
 import { join } from "node:path";
-import { all, openHere } from "@holdfast/database/test/stage";
+import { all, openHere, openPatiently } from "@holdfast/database/test/stage";
 import { BOOKMARKS_MAX, HOLDS_MAX, SNAPSHOTS_MAX } from "@holdfast/item-store/internal";
 import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import { newFolder } from "@holdfast/workplace";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { type Dataset, open, type Volume } from "../../src/index.ts";
+import type { Dataset, Volume } from "../../src/index.ts";
 import { runHere } from "../run-here.ts";
 
 const LIMIT = { code: "ERR_HOLDFAST_SNAPSHOT_LIMIT" };
@@ -20,7 +20,7 @@ async function withMain<T>(folder: string, use: (main: Dataset, volume: Volume) 
 /** The key "n" is 1 in the snapshot "n0", 2 in the others, and 3 now. */
 async function folderWith(snapshotsCount: number): Promise<string> {
   const folder = await newFolder();
-  await (await open(folder)).close();
+  await (await openPatiently(folder)).close();
   await succeed("grow", folder, "--size", "48M");
   await withMain(folder, async (main) => {
     const [first = "", ...others] = namesUpTo(snapshotsCount);
@@ -107,7 +107,7 @@ test("clone, rollback and set-aside work with 256 snapshots", { tags: "long" }, 
 
 test("replicate works without room for one more hold or bookmark", { tags: "long" }, async () => {
   const [folder, target] = [await folderWith(1), await newFolder()];
-  await (await open(target)).close();
+  await (await openPatiently(target)).close();
   vi.stubEnv("XDG_STATE_HOME", `${target}.state`);
   onTestFinished(() => void vi.unstubAllEnvs());
   await withMain(folder, async (main) => {

@@ -4,12 +4,12 @@ import { chmodSync, cpSync, readdirSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
-import { all, openHere } from "@holdfast/database/test/stage";
+import { all, openHere, openPatiently } from "@holdfast/database/test/stage";
 import { SeededRandom } from "@holdfast/memory-ports";
 import { type Child, start } from "@holdfast/processes";
+import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import { HOLDFAST, newFolder, Program } from "@holdfast/workplace";
 import { expect, test } from "vitest";
-import { open, openVolume } from "../../src/index.ts";
 import { runHere } from "../run-here.ts";
 
 const SEED = Number(process.env["SEED"] ?? 1);
@@ -24,7 +24,7 @@ const hashOf = (bytes: string | Uint8Array): string => createHash("sha256").upda
 /** A folder with some of everything, which has had much more. */
 async function bloatedFolder(): Promise<string> {
   const folder = await newFolder();
-  const db = await open(folder);
+  const db = await openPatiently(folder);
   await db.batch(Array.from({ length: 500 }, (_, index) => ({ key: `user/${index}`, value: { index } })));
   await db.snapshot("monday");
   await db.batch([
@@ -43,7 +43,7 @@ async function bloatedFolder(): Promise<string> {
   await Promise.all([mail.add("now"), mail.add("later", { delayMs: 3_600_000 })]);
   await mail.schedule("nightly", { cron: "0 3 1 1 *", data: "report" });
   await db.close();
-  await using volume = await openVolume(join(folder, "volume.hf"));
+  await using volume = await openPatientVolume(join(folder, "volume.hf"));
   const main = await volume.dataset();
   await main.hold("monday", "audit");
   await main.bookmark("tuesday", "sent");
@@ -54,7 +54,7 @@ async function bloatedFolder(): Promise<string> {
 
 /** All that a program can read, without the numbers that belong to one file. */
 async function contentOf(folder: string): Promise<unknown> {
-  const volume = await openVolume(join(folder, "volume.hf"));
+  const volume = await openPatientVolume(join(folder, "volume.hf"));
   try {
     const content: unknown[] = [];
     for (const { id: _id, createdMs: _created, ...info } of await volume.datasetInfos()) {
@@ -91,7 +91,7 @@ test("a shrunk folder has its items, snapshots, objects, queues, ids and setting
   const folder = await bloatedFolder();
   chmodSync(join(folder, "volume.hf"), 0o640);
   const [before, formerMib] = [await contentOf(folder), sizeOf(folder)];
-  const first = await open(folder);
+  const first = await openPatiently(folder);
   const { token } = await first.lock("a");
   await first.close();
 
@@ -111,7 +111,7 @@ test("a shrunk folder has its items, snapshots, objects, queues, ids and setting
 
 test("content that does not fit the first size gets a larger file", async () => {
   const folder = await bloatedFolder();
-  const db = await open(folder, { encoding: "bytes" });
+  const db = await openPatiently(folder, { encoding: "bytes" });
   for (const name of ["a", "b", "c"]) {
     await db.put("long", randomBytes(3 * MIB));
     await db.snapshot(name);
@@ -129,7 +129,7 @@ test("content that does not fit the first size gets a larger file", async () => 
 test("a folder in use, and one whose bookmark would be lost, stay as they are", async () => {
   const folder = await bloatedFolder();
   const formerMib = sizeOf(folder);
-  const db = await open(folder);
+  const db = await openPatiently(folder);
 
   const inUse = await runHere(["shrink", folder]);
   await db.destroySnapshot("tuesday");
@@ -165,7 +165,7 @@ test("a write is not lost when its process opens the folder while shrink is paus
   const folder = await bloatedFolder();
   const shrink = await shrinkBeforeRename(folder);
 
-  const db = await open(folder);
+  const db = await openPatiently(folder);
   await db.put("late", true);
   await db.close();
   shrink.child.stdin?.write("\n");

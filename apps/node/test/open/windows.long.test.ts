@@ -19,10 +19,9 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { openHere } from "@holdfast/database/test/stage";
+import { openHere, openPatiently } from "@holdfast/database/test/stage";
 import { bundleProgram } from "@holdfast/dev";
 import { afterAll, beforeAll, describe, expect, inject, test } from "vitest";
-import { open } from "../../src/index.ts";
 
 const { WINDOWS_NODE = "", KILLS = "6", PROGRAMS = "10" } = process.env;
 const HAS_WINE = WINDOWS_NODE !== "" && spawnSync("wineserver", ["--version"]).status === 0;
@@ -88,7 +87,7 @@ describe.skipIf(!HAS_WINE)("under Wine (needs wine, and WINDOWS_NODE)", () => {
   );
 
   test("a folder of Linux opens, also for Level, and terminated threads leak no space", async () => {
-    const db = await open(join(project, "of-linux"));
+    const db = await openPatiently(join(project, "of-linux"));
     await db.put("ada", 1815);
     await db.close();
 

@@ -3,6 +3,7 @@ import { readFile } from "node:fs/promises";
 import { deferred, SILENT_LOGGER } from "@holdfast/environment";
 import { nodeClock } from "@holdfast/platform-node";
 import { claimOwner, SessionOwners } from "@holdfast/remote/internal";
+import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import {
   clientOf,
   codeOf,
@@ -14,12 +15,7 @@ import {
 } from "@holdfast/volume-node/test/remote/stage";
 import { keepDefaultTimes, useWorkplace } from "@holdfast/workplace";
 import { expect, onTestFinished, test } from "vitest";
-import {
-  type ConnectOptions,
-  DEFAULT_MEMBER_TIMING,
-  openVolume,
-  type RemoteDataset,
-} from "../../src/index.ts";
+import { type ConnectOptions, DEFAULT_MEMBER_TIMING, type RemoteDataset } from "../../src/index.ts";
 import { runHere } from "../run-here.ts";
 
 const { url, volume } = await volumeOfFile("remote-coming-back");
@@ -28,7 +24,7 @@ const place = useWorkplace();
 const EPHEMERAL = { ephemeral: true };
 
 async function twoMembers(options: Partial<ConnectOptions> = {}) {
-  const member = await openVolume(url, { listen: false, pollMaxUs: 0 });
+  const member = await openPatientVolume(url, { listen: false, pollMaxUs: 0 });
   onTestFinished(() => member.close());
   const wire = await wireTo(await serve(volume));
   const renewed = deferred<void>();
@@ -128,7 +124,9 @@ test("a paused member that is not evicted for long does not stop the client, whi
   const [path, file] = [await place.volume("v.hf"), place.path("clients.yaml")];
   await runHere(["client", "add", file, "app", "--write", "main"]);
   const key = await readFile(place.path("app.key"), "utf8");
-  const server = await openVolume(path, { timing: { ...DEFAULT_MEMBER_TIMING, memberTimeoutMs: 120_000 } });
+  const server = await openPatientVolume(path, {
+    timing: { ...DEFAULT_MEMBER_TIMING, memberTimeoutMs: 120_000 },
+  });
   onTestFinished(() => server.close());
   const member = await place.member(path, ["--clients", file, "--clients-listen", "tls://127.0.0.1:0"]);
   const address = String(Reflect.get(await member.started, "clientsAddress"));

@@ -7,6 +7,7 @@ import { imported } from "./stage.ts";
 const KILLS_COUNT = 8;
 
 const WORKER = `
+  await open(folder); // The adapters share this patient member.
   const app = ${imported("fastify")}.default();
   await app.register(${imported("@fastify/cookie")}.default);
   const store = new ${imported("holdfast/fastify-session")}.HoldfastStore(folder);

@@ -7,8 +7,9 @@ import { expect, onTestFinished, test, vi } from "vitest";
 import { CommandAccess } from "../../src/access/command-access.ts";
 import { MemberCaller } from "../../src/access/member-caller.ts";
 import { RestingCaller } from "../../src/access/resting-caller.ts";
-import { openVolume, type Volume } from "../../src/index.ts";
+import type { Volume } from "../../src/index.ts";
 import { superOf } from "../../src/files/super-of.ts";
+import { openPatientVolume } from "../patient-volume.ts";
 import { generation, KEYS_COUNT, tally } from "../scan-stage.ts";
 
 const place = useWorkplace();
@@ -29,7 +30,7 @@ const whole = (name: string): Record<string, number> => ({ [name]: KEYS_COUNT + 
 
 async function atRest(name: string, prepare?: (volume: Volume) => Promise<unknown>): Promise<string> {
   const url = await place.volume(name, 128n << 20n);
-  await using volume = await openVolume(url);
+  await using volume = await openPatientVolume(url);
   await write(volume, "old");
   await prepare?.(volume);
   return url;
@@ -37,7 +38,7 @@ async function atRest(name: string, prepare?: (volume: Volume) => Promise<unknow
 
 async function accessTo(
   url: string,
-  join = async () => new MemberCaller(await openVolume(url)),
+  join = async () => new MemberCaller(await openPatientVolume(url)),
 ): Promise<CommandAccess> {
   const device = await openBlockDevice(url, { isReadOnly: true });
   const volume = await VolumeAtRest.find((await superOf(url)).superBlock, { device, clock: nodePorts.clock });
@@ -48,7 +49,7 @@ async function accessTo(
 }
 
 async function writer(url: string): Promise<Volume> {
-  const volume = await openVolume(url);
+  const volume = await openPatientVolume(url);
   onTestFinished(() => volume.close());
   return volume;
 }
@@ -68,7 +69,7 @@ test("a command's scan keeps its moment beside a busy writer that comes while it
       return release;
     }
   }
-  const access = await accessTo(url, async () => new Joined(await openVolume(url)));
+  const access = await accessTo(url, async () => new Joined(await openPatientVolume(url)));
 
   const seen = await tally(access.pages("main", {}), async () => {
     const volume = await writer(url);
@@ -82,7 +83,7 @@ test("a command's scan keeps its moment beside a busy writer that comes while it
 
 test("a read-only scan goes on in its moment when a writer comes, and a new one is refused", async () => {
   const url = await atRest("read-only.hf");
-  await using reader = await openVolume(url, { isReadOnly: true });
+  await using reader = await openPatientVolume(url, { isReadOnly: true });
   const items = await reader.dataset();
 
   const seen = await tally(items.pages(), async () =>

@@ -10,8 +10,8 @@ import { expect, test } from "vitest";
 import { CommandAccess } from "../../src/access/command-access.ts";
 import { MemberCaller } from "../../src/access/member-caller.ts";
 import { RestingCaller } from "../../src/access/resting-caller.ts";
-import { openVolume } from "../../src/index.ts";
 import { superOf } from "../../src/files/super-of.ts";
+import { openPatientVolume } from "../patient-volume.ts";
 
 const place = useWorkplace();
 
@@ -76,7 +76,7 @@ test("a read whose volume was left by a crash says that it recovers it, and who 
 
 test("who may only read is told what to do while a member runs, and reads objects when it has left", async () => {
   const url = await place.volume("in-use.hf");
-  const volume = await openVolume(url);
+  const volume = await openPatientVolume(url);
   await (await volume.objects("files")).put("a", "text");
   const user = await reader(url);
 
@@ -97,7 +97,7 @@ test("a read does not speak of members that did not close the volume cleanly whe
   };
   const log = { debug: look, info: look, warn: look, error: look };
   // Elected, and gone before it was a member.
-  await expect(openVolume(url, { log, signal: giving.signal })).rejects.toThrow("cancelled");
+  await expect(openPatientVolume(url, { log, signal: giving.signal })).rejects.toThrow("cancelled");
 
   expect(await place.succeed(["get", url, "a"])).toBe("1");
 });
@@ -108,21 +108,21 @@ test.each([{ isReverse: false }, { isReverse: true }])(
     const url = await place.volume(`awake-${isReverse}.hf`);
     const keys = Array.from({ length: 3000 }, (_, index) => String(index).padStart(5, "0"));
     {
-      await using volume = await openVolume(url);
+      await using volume = await openPatientVolume(url);
       await (await volume.dataset()).batch(keys.map((key) => ({ key, value: key })));
     }
     const device = await openBlockDevice(url, { isReadOnly: true });
     const { superBlock } = await superOf(url);
     const volume = await VolumeAtRest.find(superBlock, { device, clock: nodePorts.clock });
     if (volume === undefined) throw new Error("somebody has the volume open");
-    const join = async (): Promise<MemberCaller> => new MemberCaller(await openVolume(url));
+    const join = async (): Promise<MemberCaller> => new MemberCaller(await openPatientVolume(url));
     const access = new CommandAccess(new RestingCaller({ volume, join, close: () => device.close() }));
     const found: string[] = [];
-    let other: Awaited<ReturnType<typeof openVolume>> | undefined;
+    let other: Awaited<ReturnType<typeof openPatientVolume>> | undefined;
 
     for await (const page of access.pages("main", { isReverse, limit: 2900 })) {
       for (const { key } of page) found.push(Buffer.from(key).toString());
-      other ??= await openVolume(url);
+      other ??= await openPatientVolume(url);
       await (await other.dataset()).put("99999", "later");
     }
     const { via } = access;

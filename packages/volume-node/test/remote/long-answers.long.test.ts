@@ -1,6 +1,7 @@
 import { removeMemoryDevice } from "@holdfast/block-device";
 import { expect, onTestFinished, test } from "vitest";
-import { makeVolume, openVolume } from "../../src/index.ts";
+import { makeVolume } from "../../src/index.ts";
+import { openPatientVolume } from "../patient-volume.ts";
 import { clientOf, serve } from "./stage.ts";
 
 const VALUE_BYTES = 16 * 1024 * 1024;
@@ -8,7 +9,7 @@ const VALUE_BYTES = 16 * 1024 * 1024;
 test("concurrent reads of the longest values lose no part of an answer", async () => {
   const url = "memory:remote-long-answers?size=512M";
   await makeVolume(url);
-  const volume = await openVolume(url, { pollMaxUs: 0, longValues: true });
+  const volume = await openPatientVolume(url, { pollMaxUs: 0, longValues: true });
   onTestFinished(async () => {
     await volume.close();
     removeMemoryDevice("remote-long-answers");

@@ -4,7 +4,7 @@ import { open, readFile } from "node:fs/promises";
 import { BLOCK_BYTES, MIB } from "@holdfast/environment/internal";
 import { digestOf, errorOf, HOLDFAST, useWorkplace } from "@holdfast/workplace";
 import { expect, test } from "vitest";
-import { openVolume } from "../../src/index.ts";
+import { openPatientVolume } from "../patient-volume.ts";
 
 const place = useWorkplace();
 
@@ -14,7 +14,7 @@ const KEYS = ["a", "b", "c"];
 async function damagedVolume(name: string, key: string, harm: "flipped" | "wiped"): Promise<string> {
   const url = await place.volume(name, BigInt(32 * MIB));
   {
-    await using volume = await openVolume(url);
+    await using volume = await openPatientVolume(url);
     await (await volume.dataset()).batch(KEYS.map((each) => ({ key: each, value: "old" })));
   }
   const script = `
@@ -31,7 +31,7 @@ async function damagedVolume(name: string, key: string, harm: "flipped" | "wiped
 }
 
 async function valuesIn(url: string): Promise<readonly (string | undefined)[]> {
-  await using volume = await openVolume(url);
+  await using volume = await openPatientVolume(url);
   return await (await volume.dataset()).as("text").getMany(KEYS);
 }
 

@@ -1,8 +1,9 @@
 import { mkdir, readFile, symlink, writeFile } from "node:fs/promises";
 import { startTestOrigin, type TestOrigin } from "@holdfast/test-origin";
+import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import { errorOf, MemberProcess, useWorkplace, withGrowingWait } from "@holdfast/workplace";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
-import { openVolume, type Volume } from "../../../src/index.ts";
+import type { Volume } from "../../../src/index.ts";
 import { runHere } from "../../run-here.ts";
 
 const place = useWorkplace();
@@ -11,7 +12,7 @@ let volume: Volume;
 
 beforeAll(async () => {
   url = await place.volume("caches.hf");
-  volume = await openVolume(url);
+  volume = await openPatientVolume(url);
 });
 afterAll(() => volume.close());
 

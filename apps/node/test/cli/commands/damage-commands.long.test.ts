@@ -2,9 +2,9 @@
 import { open, readFile } from "node:fs/promises";
 import { MIB } from "@holdfast/environment/internal";
 import { prometheusText } from "@holdfast/http/internal";
+import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import { useWorkplace } from "@holdfast/workplace";
 import { expect, test } from "vitest";
-import { openVolume } from "../../../src/index.ts";
 
 const place = useWorkplace();
 
@@ -15,7 +15,7 @@ const LONG = 40_000;
 async function damagedVolume(name: string): Promise<string> {
   const url = await place.volume(name, BigInt(32 * MIB));
   for (const value of ["older", "<rot>".padEnd(LONG)]) {
-    await using volume = await openVolume(url);
+    await using volume = await openPatientVolume(url);
     await (
       await volume.dataset()
     ).batch([
@@ -64,7 +64,7 @@ test("the help gives the exit code of a read that meets damage, and the error na
 });
 
 test("V21: the changes since a snapshot have the deletion of a key that a repair gave up", async () => {
-  await using volume = await openVolume(await damagedVolume("replicated.hf"));
+  await using volume = await openPatientVolume(await damagedVolume("replicated.hf"));
   const items = await volume.dataset();
   await items.snapshot("sent");
 
@@ -80,7 +80,7 @@ test("V21: the changes since a snapshot have the deletion of a key that a repair
 
 test("damage that a check of a member finds shows in the status, the warnings and the metrics", async () => {
   const url = await damagedVolume("told.hf");
-  await using volume = await openVolume(url);
+  await using volume = await openPatientVolume(url);
 
   await volume.check();
 
@@ -103,7 +103,7 @@ test("a backup fails at damage; told to skip it, it names what it lacks and exit
   expect([plain.code, skipping.code]).toEqual([1, 6]);
   expect(skipping.stdout).toContain('skipped   object "bad.tar" in store files\nskipped   main: key "b"\n');
   await place.succeed(["restore", file, restored]);
-  await using volume = await openVolume(restored);
+  await using volume = await openPatientVolume(restored);
   expect(await (await volume.dataset()).as("text").getMany(["a", "b", "c"])).toEqual(["1", undefined, "3"]);
   expect((await (await volume.objects("files")).stat("good.tar"))?.size).toBe(5);
 });

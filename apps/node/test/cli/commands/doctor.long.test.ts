@@ -6,9 +6,10 @@ import { randomUUID } from "node:crypto";
 import { once } from "node:events";
 import { readFile, writeFile } from "node:fs/promises";
 import { type AddressInfo, createServer } from "node:net";
+import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import { digestOf, errorOf, type Result, unpackFixture, useWorkplace } from "@holdfast/workplace";
 import { expect, test } from "vitest";
-import { checkVolume, openVolume } from "../../../src/index.ts";
+import { checkVolume } from "../../../src/index.ts";
 
 const place = useWorkplace();
 
@@ -59,7 +60,7 @@ test.runIf(hasNamespaces)(
     const url = await place.volume("used.hf", 16n << 20n);
     // Times under which a busy machine causes no election either.
     await place.member(url, ["--timing", "50"]);
-    await using volume = await openVolume(url, { listen: false });
+    await using volume = await openPatientVolume(url, { listen: false });
     const { term } = await volume.status();
 
     const results = await Promise.all(
@@ -114,7 +115,7 @@ test("a port that another program has, and a fence that cannot run, are problems
 
 test("a member of the volume that has the port answers in the doctor's place", async () => {
   const url = await place.volume("port.hf", 16n << 20n);
-  await using volume = await openVolume(url, { listen: "tls://127.0.0.1:0" });
+  await using volume = await openPatientVolume(url, { listen: "tls://127.0.0.1:0" });
   const address = (await volume.status()).members[0]?.address ?? "";
 
   const result = await place.run(["doctor", url, "--hosts", "1", "--listen", address, "--json"]);

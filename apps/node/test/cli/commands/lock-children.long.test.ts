@@ -4,9 +4,10 @@ import { once } from "node:events";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, dirname } from "node:path";
 import { promisify } from "node:util";
+import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import { useWorkplace } from "@holdfast/workplace";
 import { afterAll, beforeAll, describe, expect, inject, onTestFinished, test } from "vitest";
-import { openVolume, type Volume } from "../../../src/index.ts";
+import type { Volume } from "../../../src/index.ts";
 
 const workplace = useWorkplace();
 const PATIENTLY = { interval: 20 };
@@ -63,7 +64,7 @@ const LEAVING = {
 
 beforeAll(async () => {
   url = await workplace.volume("children.hf");
-  volume = await openVolume(url);
+  volume = await openPatientVolume(url);
   writeFileSync(workplace.path("worker.sh"), WORKER);
   writeFileSync(workplace.path("no-interpreter"), "#!/no/such/shell\n", { mode: 0o755 });
 });

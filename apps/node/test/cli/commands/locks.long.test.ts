@@ -1,7 +1,8 @@
 import { once } from "node:events";
+import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import { errorOf, useWorkplace } from "@holdfast/workplace";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { openVolume, type Volume } from "../../../src/index.ts";
+import type { Volume } from "../../../src/index.ts";
 
 const workplace = useWorkplace();
 let url = "";
@@ -9,7 +10,7 @@ let volume: Volume;
 
 beforeAll(async () => {
   url = await workplace.volume("locks.hf");
-  volume = await openVolume(url, { name: "tester", lockLeaseMs: 600_000 });
+  volume = await openPatientVolume(url, { name: "tester", lockLeaseMs: 600_000 });
 });
 
 afterAll(() => volume.close());

@@ -4,9 +4,10 @@ import { existsSync } from "node:fs";
 import { open, readFile, readlink, rm, stat, symlink, truncate, writeFile } from "node:fs/promises";
 import { setTimeout } from "node:timers/promises";
 import { promisify } from "node:util";
+import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import { digestOf, errorOf, useWorkplace } from "@holdfast/workplace";
 import { describe, expect, test } from "vitest";
-import { makeVolume, openVolume } from "../../../src/index.ts";
+import { makeVolume } from "../../../src/index.ts";
 
 const place = useWorkplace();
 
@@ -120,7 +121,7 @@ test("--force formats whatever is there", async () => {
 
   await place.succeed(["mkfs", path, "--force"]);
 
-  await using volume = await openVolume(path);
+  await using volume = await openPatientVolume(path);
   expect(await volume.datasets()).toEqual(["main"]);
 });
 

@@ -1,9 +1,9 @@
 import { once } from "node:events";
 import { createInterface } from "node:readline";
+import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import { MemberProcess, useWorkplace } from "@holdfast/workplace";
 import { expect, test } from "vitest";
 import { redrawn } from "../../../src/cli/output/screen.ts";
-import { openVolume } from "../../../src/index.ts";
 import { runHere } from "../../run-here.ts";
 
 const workplace = useWorkplace();
@@ -39,7 +39,7 @@ test("run --http answers probes while it waits for a server, and status --watch 
 
 test("status --watch opens with the lines on health, with and without a server, and does not count itself", async () => {
   const url = await workplace.volume("health.hf");
-  const volume = await openVolume(url);
+  const volume = await openPatientVolume(url);
   const watch = workplace.spawn(["status", url, "--watch"]);
   let text = "";
   watch.stdout?.on("data", (bytes: Buffer) => (text += bytes.toString()));
@@ -66,7 +66,7 @@ test("status --watch opens with the lines on health, with and without a server, 
 
 test("status --watch --json does not keep a volume open that its program has closed, and ends with its reader", async () => {
   const url = await workplace.volume("program.hf");
-  const volume = await openVolume(url, { name: "program" });
+  const volume = await openPatientVolume(url, { name: "program" });
   const watch = workplace.spawn(["status", url, "--watch", "--json"]);
   const frames: object[] = [];
   if (watch.stdout !== null)

@@ -4,8 +4,8 @@ import { once } from "node:events";
 import { closeSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { openPatiently } from "@holdfast/database/test/stage";
 import { afterAll, beforeAll, describe, expect, inject, onTestFinished, test } from "vitest";
-import { open } from "../../../src/index.ts";
 
 const { WINDOWS_NODE = "" } = process.env;
 const HAS_WINE = WINDOWS_NODE !== "" && spawnSync("wineserver", ["--version"]).status === 0;
@@ -36,7 +36,7 @@ describe.skipIf(!HAS_WINE)("under Wine (needs wine, and WINDOWS_NODE)", () => {
   beforeAll(async () => {
     prefix = mkdtempSync(join(tmpdir(), "holdfast-wine-"));
     await once(spawn("wine", ["winecfg", "-v", "win10"], { env: env(), stdio: "ignore" }), "exit");
-    const db = await open(onDrive("data"));
+    const db = await openPatiently(onDrive("data"));
     await db.put("ada", 1815);
     await db.close();
   });

@@ -1,9 +1,9 @@
 import { once } from "node:events";
 import { text } from "node:stream/consumers";
+import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import { writeUntilTrimmed } from "@holdfast/volume-node/test/trimmed-log";
 import { errorOf, MemberProcess, useWorkplace } from "@holdfast/workplace";
 import { expect, onTestFinished, test } from "vitest";
-import { openVolume } from "../../../src/index.ts";
 
 const workplace = useWorkplace();
 
@@ -47,7 +47,7 @@ test("the watch of a quiet prefix outlasts its member after more other changes t
   const ended = Promise.all([watch.stdout && text(watch.stdout), once(watch, "exit")]);
   const [begun] = await once(watch.stderr ?? watch, "data");
   const from = String(JSON.parse(String(begun)).watching.position);
-  const volume = await openVolume(url);
+  const volume = await openPatientVolume(url);
   onTestFinished(() => volume.close());
   const items = await volume.dataset();
   await writeUntilTrimmed(items, from);

@@ -8,9 +8,10 @@ import { openLocalSide, serveClients } from "@holdfast/replication-jobs";
 import { readClientsFile } from "@holdfast/replication-jobs/job-files";
 import { readKeyFile } from "@holdfast/replication-jobs/keys";
 import { contentOf } from "@holdfast/replication-jobs/test/volume-pair";
+import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import type { Result } from "@holdfast/workplace";
 import { afterEach, beforeEach, expect, inject, test, vi } from "vitest";
-import { makeVolume, objectReference, openVolume, type Volume } from "../../../src/index.ts";
+import { makeVolume, objectReference, type Volume } from "../../../src/index.ts";
 import { runHere } from "../../run-here.ts";
 
 const sizeBytes = 24n << 20n;
@@ -22,7 +23,7 @@ beforeEach(async () => {
   folder = await mkdtemp(join(tmpdir(), "hf-backup-"));
   vi.stubEnv("XDG_STATE_HOME", folder);
   await makeVolume(join(folder, "data.hf"), { sizeBytes });
-  live = await openVolume(join(folder, "data.hf"));
+  live = await openPatientVolume(join(folder, "data.hf"));
   await (await live.dataset()).put("ada", "1815");
 });
 
@@ -48,7 +49,7 @@ test("a live volume is backed up, lost and restored as the page says", async () 
   await rm(join(folder, "data.hf"));
 
   await succeed(...restore);
-  live = await openVolume(join(folder, "data.hf"));
+  live = await openPatientVolume(join(folder, "data.hf"));
   await (await live.dataset("users")).delete("alan");
   await succeed(...nightly, ...beside);
 
@@ -68,7 +69,7 @@ test("the first call needs no snapshot and no target, and the second says what i
 
 test("with --every the backup follows the source, both are pruned, and it takes writes only after its promotion", async () => {
   await makeVolume(join(folder, "backup.hf"), { sizeBytes });
-  const backup = await openVolume(join(folder, "backup.hf"));
+  const backup = await openPatientVolume(join(folder, "backup.hf"));
   const [main, copy] = [await live.dataset(), await backup.dataset()];
   const running = type(`${BACKUP} --every 1h --keep-source last:1 --keep-target last:2`);
   const arrival = (years: readonly string[]): Promise<void> =>
@@ -124,7 +125,7 @@ test("sides that cannot work are refused before anything is changed", async () =
 test("the remedies of conflicts work as they are printed", async () => {
   await live.createDataset("users");
   await makeVolume(join(folder, "backup.hf"), { sizeBytes });
-  const backup = await openVolume(join(folder, "backup.hf"));
+  const backup = await openPatientVolume(join(folder, "backup.hf"));
   const resolve = async (problem: string, remedy: string): Promise<void> => {
     const { code, stdout } = await type(BACKUP);
     expect({ code, stdout }).toEqual({ code: 1, stdout: expect.stringContaining(problem) });
@@ -201,7 +202,7 @@ test("replicate status is not fine while the backup lacks an object that no item
   const status = "holdfast replicate status nightly";
   await succeed(`${BACKUP} --job nightly`);
   await (await live.objects("photos")).put("wedding", "pixels");
-  await using backup = await openVolume(join(folder, "backup.hf"));
+  await using backup = await openPatientVolume(join(folder, "backup.hf"));
   await (await backup.objects("photos")).put("wedding", "other pixels");
 
   const run = await type(`${BACKUP} --job nightly --quiet`);
@@ -230,7 +231,7 @@ test("a volume is pushed through a program that acts like ssh", async () => {
   await succeed(`holdfast replicate ssh://127.0.0.1${folder}/backup.hf back.hf --ssh ${folder}/ssh`);
 
   expect(await succeed("holdfast get backup.hf ada")).toContain("1815");
-  await using back = await openVolume(join(folder, "back.hf"));
+  await using back = await openPatientVolume(join(folder, "back.hf"));
   expect(await back.objectStores()).toMatchObject([{ isCache: true }, { limitBytes: 4096, objectsCount: 1 }]);
   expect(await (await back.dataset()).info()).toMatchObject({ isReadOnly: true, user: { order: "7" } });
 });

@@ -5,12 +5,14 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Readable } from "node:stream";
 import { buffer } from "node:stream/consumers";
+import { openPatiently } from "@holdfast/database/test/stage";
 import { nodeClock } from "@holdfast/platform-node";
 import { openLocalSide, parseSideAddress, parseTargetAddress, runJob } from "@holdfast/replication-jobs";
 import { jobOf } from "@holdfast/replication-jobs/test/memory-world";
+import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import type { Result } from "@holdfast/workplace";
 import { afterEach, beforeEach, expect, inject, test, vi } from "vitest";
-import { makeVolume, open, openVolume, restoreVolume } from "../../../src/index.ts";
+import { makeVolume, restoreVolume } from "../../../src/index.ts";
 import { runHere } from "../../run-here.ts";
 
 const NIGHTLY = "--snapshot --keep-source last:1 --keep-target last:30 --job nightly".split(" ");
@@ -81,7 +83,7 @@ test.each([
   ["many values", 24, LONG.slice(0, 1_000_000)],
 ])("a target that stays too small for %s names the command that helps", async (_, count, value) => {
   {
-    await using db = await open(data);
+    await using db = await openPatiently(data);
     for (let index = 0; index < count; index += 1) await db.put(`key${index}`, value);
   }
   await makeVolume(backup, { sizeBytes: 16n << 20n });
@@ -118,7 +120,7 @@ test("a disk that is missing is not to be made anew", async () => {
 
 test("a cut backup leaves no folder", async () => {
   await put("ada", "1815");
-  await using volume = await openVolume(join(data, "volume.hf"));
+  await using volume = await openPatientVolume(join(data, "volume.hf"));
   const cut = (await buffer(volume.backup())).subarray(0, -1);
 
   await expect(restoreVolume(Readable.from([cut]), `${disk}/a/b/`)).rejects.toMatchObject({
@@ -128,7 +130,7 @@ test("a cut backup leaves no folder", async () => {
 });
 
 async function put(key: string, value: string): Promise<void> {
-  await using db = await open(data);
+  await using db = await openPatiently(data);
   await db.put(key, value);
 }
 

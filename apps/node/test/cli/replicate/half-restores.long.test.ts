@@ -2,10 +2,11 @@
 import { mkdir, mkdtemp, rm, truncate, writeFile } from "node:fs/promises";
 import { hostname, tmpdir } from "node:os";
 import { join } from "node:path";
+import { openPatiently } from "@holdfast/database/test/stage";
 import { JobStates, stateFolder } from "@holdfast/replication-jobs";
 import type { Result } from "@holdfast/workplace";
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test, vi } from "vitest";
-import { objectReference, open } from "../../../src/index.ts";
+import { objectReference } from "../../../src/index.ts";
 import { runHere } from "../../run-here.ts";
 
 const UNFINISHED = { code: "ERR_HOLDFAST_LOCATION", facts: { problem: "unfinished" } };
@@ -13,7 +14,7 @@ let folder = "";
 
 beforeAll(async () => {
   folder = await mkdtemp(join(tmpdir(), "hf-half-"));
-  await using db = await open(join(folder, "data"), { encoding: "bytes" });
+  await using db = await openPatiently(join(folder, "data"), { encoding: "bytes" });
   const files = await db.objects("files");
   await db.put("logo", objectReference("files", await files.put("logo", "old")));
   await files.put("logo", "new");
@@ -31,11 +32,11 @@ test.for([
   await mkdir(join(folder, command));
   await writeFile(file, `This file is not a Holdfast volume yet. It is being made by process ${2 ** 30}\n`);
   await truncate(file, 64 << 20);
-  await expect(open(join(folder, command))).rejects.toMatchObject(UNFINISHED);
+  await expect(openPatiently(join(folder, command))).rejects.toMatchObject(UNFINISHED);
 
   expect(await type(`${command} ${source} ./${command}`)).toMatchObject({ code: 0 });
 
-  await using db = await open(join(folder, command));
+  await using db = await openPatiently(join(folder, command));
   expect(await db.count()).toBe(1);
 });
 
@@ -46,7 +47,7 @@ test("an unfinished restore is not opened, promoted or backed up, and the advice
   const restore = await type("replicate ./backup.hf ./back/ --initial all");
 
   expect(restore.code).toBe(1);
-  await expect(open(join(folder, "back"))).rejects.toMatchObject(UNFINISHED);
+  await expect(openPatiently(join(folder, "back"))).rejects.toMatchObject(UNFINISHED);
   for (const line of ["promote ./back", "backup ./back ./torn.backup"])
     expect(await type(line)).toMatchObject({
       code: 1,

@@ -7,9 +7,10 @@ import { MemoryDatasets } from "@holdfast/memory-ports";
 import { nodeClock } from "@holdfast/platform-node";
 import { type JobReport, JobStates, recordRun, targetMount } from "@holdfast/replication-jobs";
 import { jobOf } from "@holdfast/replication-jobs/test/memory-world";
+import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import type { Result } from "@holdfast/workplace";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
-import { makeVolume, openVolume, type Volume } from "../../../src/index.ts";
+import { makeVolume, type Volume } from "../../../src/index.ts";
 import { runHere } from "../../run-here.ts";
 
 let folder = "";
@@ -29,7 +30,7 @@ describe("between volumes", () => {
   let live: Volume;
   beforeEach(async () => {
     await makeVolume(at("data.hf"), { sizeBytes: 16 << 20 });
-    live = await openVolume(at("data.hf"));
+    live = await openPatientVolume(at("data.hf"));
   });
   afterEach(() => live.close());
 

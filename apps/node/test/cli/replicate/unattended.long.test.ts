@@ -3,11 +3,13 @@ import { randomBytes } from "node:crypto";
 import { mkdir, mkdtemp, rm, stat, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { openPatiently } from "@holdfast/database/test/stage";
 import { nodeClock } from "@holdfast/platform-node";
 import { openLocalSide, runJob } from "@holdfast/replication-jobs";
 import { jobOf } from "@holdfast/replication-jobs/test/memory-world";
+import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import { afterEach, beforeEach, expect, inject, test, vi } from "vitest";
-import { makeVolume, open, openVolume, restoreVolume } from "../../../src/index.ts";
+import { makeVolume, restoreVolume } from "../../../src/index.ts";
 import { runHere } from "../../run-here.ts";
 
 const MIB = 2 ** 20;
@@ -29,7 +31,7 @@ test.each(["file", "folder", "ssh"])("a target grows beyond the size of its sour
   const source = join(folder, "source.hf");
   const target = kind === "ssh" ? await overSsh(backup) : [kind === "file" ? backup : data];
   await makeVolume(source, { sizeBytes: 32 * MIB });
-  await using volume = await openVolume(source);
+  await using volume = await openPatientVolume(source);
   const [items, files] = [await volume.dataset(), await volume.objects("files")];
 
   for (let day = 0; day < 6; day += 1) {
@@ -44,7 +46,7 @@ test.each(["file", "folder", "ssh"])("a target grows beyond the size of its sour
 });
 
 test("a small folder grows for one restored dataset with long values", async () => {
-  await using db = await open(data);
+  await using db = await openPatiently(data);
   const users = await db.dataset("users");
   for (let key = 0; key < 6; key += 1) await users.put(`k${key}`, "x".repeat(3 * MIB));
   await night();
@@ -57,7 +59,7 @@ test("a small folder grows for one restored dataset with long values", async () 
 });
 
 test("a folder grows for the objects and caches of commands, up to its greatest size", async () => {
-  await (await open(data, { maxSizeBytes: 96 * MIB })).close();
+  await (await openPatiently(data, { maxSizeBytes: 96 * MIB })).close();
   const origin = join(folder, "origin");
   await mkdir(origin);
   await writeFile(join(origin, "model"), randomBytes(20 * MIB));
@@ -67,19 +69,19 @@ test("a folder grows for the objects and caches of commands, up to its greatest 
   await must("cache", "create", data, "models", "--origin", origin);
   await must("cache", "warm", data, "models", "model");
 
-  await using volume = await openVolume(file);
+  await using volume = await openPatientVolume(file);
   expect((await (await volume.objects("models")).usage()).usedBytes).toBeGreaterThanOrEqual(20 * MIB);
   await must("object", "get", data, "models", "huge", join(folder, "huge"));
   expect((await stat(file)).size).toBe(96 * MIB);
 });
 
 test("the snapshots and holds of a job do not keep a program from destroying datasets", async () => {
-  await using db = await open(data);
+  await using db = await openPatiently(data);
   await (await db.dataset("limited", { limitBytes: MIB })).put("k", 1);
   await (await db.queue("mail")).add("hello");
   await db.dataset("held");
   await night();
-  await using volume = await openVolume(file);
+  await using volume = await openPatientVolume(file);
   const held = await volume.dataset("held");
   for (const { name } of await held.snapshots()) await held.hold(name, "holdfast:killed");
 
@@ -90,9 +92,9 @@ test("the snapshots and holds of a job do not keep a program from destroying dat
 });
 
 test("a person's snapshots and holds protect a dataset, and the advice works", async () => {
-  await using db = await open(data);
+  await using db = await openPatiently(data);
   await db.dataset("users", { limitBytes: MIB });
-  await using volume = await openVolume(file);
+  await using volume = await openPatientVolume(file);
   const users = await volume.dataset("users");
   await users.snapshot("holdfast_20261220_030000_000");
   await users.hold("holdfast_20261220_030000_000", "audit");
@@ -109,11 +111,11 @@ test("a person's snapshots and holds protect a dataset, and the advice works", a
 });
 
 test("a backup has the dataset that is destroyed under it", async () => {
-  await using db = await open(data);
+  await using db = await openPatiently(data);
   const users = await db.dataset("users");
   await users.put("long", "x".repeat(4 * MIB));
   await users.put("ada", 1815);
-  await using volume = await openVolume(file);
+  await using volume = await openPatientVolume(file);
   async function* disturbed(): AsyncGenerator<Uint8Array> {
     let count = 0;
     for await (const chunk of volume.backup()) {
@@ -124,13 +126,13 @@ test("a backup has the dataset that is destroyed under it", async () => {
 
   await restoreVolume(disturbed(), backup);
 
-  await using copy = await open(backup);
+  await using copy = await openPatiently(backup);
   expect(await (await copy.dataset("users")).get("ada")).toBe(1815);
 });
 
 test("a recreated queue is backed up over ssh, and a restore has no earlier copy of it", async () => {
   const target = await overSsh(backup);
-  await using db = await open(data);
+  await using db = await openPatiently(data);
   await (await db.queue("mail")).add("old");
   await night(target);
   await db.destroyDataset("queues/mail");
@@ -143,7 +145,7 @@ test("a recreated queue is backed up over ssh, and a restore has no earlier copy
 });
 
 test("a run that ends while it replaces a dataset leaves the last moment restorable", async () => {
-  await using db = await open(data);
+  await using db = await openPatiently(data);
   await (await db.dataset("users")).put("ada", "old");
   await night();
   await db.destroyDataset("users");
@@ -160,7 +162,7 @@ test("a run that ends while it replaces a dataset leaves the last moment restora
   );
 
   expect(await restored()).toEqual(["main", "users"]);
-  await using copy = await open(join(folder, "restored"));
+  await using copy = await openPatiently(join(folder, "restored"));
   expect(await (await copy.dataset("users")).get("ada")).toBe("old");
   await must("replicate", join(folder, "restored"), backup, ...NIGHTLY);
 });
@@ -189,7 +191,7 @@ test("a database that is set aside keeps its objects, and both databases can be 
   const earlier = join(folder, "earlier");
   expect(await must("replicate", backup, earlier, "--snapshots", snapshot)).toContain("not restored");
   await must("promote", earlier);
-  await using db = await open(earlier);
+  await using db = await openPatiently(earlier);
   expect(await db.datasets()).toEqual(["main", "queues", "queues/mail", "queues/old", "users-old"]);
   expect(await db.get("age")).toBe("old");
   await must("object", "get", earlier, "files", "old", join(folder, "object"));
@@ -222,11 +224,11 @@ test("status reports what a killed restore leaves", async () => {
 async function loseDatabase(): Promise<readonly string[][]> {
   for (const age of ["old", "new"]) {
     await rm(data, { recursive: true, force: true });
-    await using db = await open(data);
+    await using db = await openPatiently(data);
     await db.put("age", age);
     await db.dataset(`users-${age}`);
     for (const name of ["mail", age]) await (await db.queue(name)).add(age);
-    await using volume = await openVolume(file);
+    await using volume = await openPatientVolume(file);
     await (await volume.objects("files")).put(age, age);
     if (age === "old") await night();
   }

@@ -6,15 +6,10 @@ import { randomBytes } from "node:crypto";
 import { mkdir, mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { openPatiently } from "@holdfast/database/test/stage";
+import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
-import {
-  makeVolume,
-  objectReference,
-  open,
-  openVolume,
-  type Volume,
-  volumeOrigin,
-} from "../../../src/index.ts";
+import { makeVolume, objectReference, type Volume, volumeOrigin } from "../../../src/index.ts";
 import { runHere } from "../../run-here.ts";
 import { differences, type Inventory, inventoryOf } from "./inventory.ts";
 
@@ -33,7 +28,7 @@ beforeAll(async () => {
   const path = join(folder, "data.hf");
   await makeVolume(path, { sizeBytes: 64n << 20n, label: "shop" });
   await fillAsDatabase(path);
-  live = await openVolume(path);
+  live = await openPatientVolume(path);
   await fillAsVolume(live);
   original = await inventoryOf(live);
 });
@@ -86,7 +81,7 @@ test("a volume that is replicated there and back differs only in what the runs n
 });
 
 async function fillAsDatabase(path: string): Promise<void> {
-  await using db = await open(path);
+  await using db = await openPatiently(path);
   await db.put("ada", { born: 1815 });
   await db.put("long", LONG);
   await db.put(LONG_KEY, 1);
@@ -138,13 +133,13 @@ async function expectCopy(
 ): Promise<void> {
   const path = join(folder, name);
   {
-    await using copy = await openVolume(path);
+    await using copy = await openPatientVolume(path);
     expect(differences(original, await inventoryOf(copy))).toEqual(Object.keys(told).toSorted());
     expect(await (await copy.dataset()).allocateIds(1)).toBeGreaterThan(lastId);
   }
   for (const words of Object.values(told)) expect(said).toMatch(words);
 
-  await using db = await open(path);
+  await using db = await openPatiently(path);
   const pages = await db.dataset("pages");
   await expect(pages.put("large", "x".repeat(4000))).rejects.toMatchObject({
     code: "ERR_HOLDFAST_DATASET_FULL",
