@@ -17,7 +17,7 @@ test.runIf(process.platform === "linux")("the metrics account for the bytes that
       await db.batch(Array.from({ length: 256 }, () => ({ key: crypto.randomUUID(), value: "x".repeat(1024) })));
     console.log(JSON.stringify({ port: server.address().port, kernelBytes: written() - before }));`,
   );
-  const { port, kernelBytes } = JSON.parse(await program.line());
+  const { port, kernelBytes } = JSON.parse(String(await program.line()));
   let causes: Record<string, number> = {};
   const countedBytes = async (): Promise<number> => {
     const text = await (await fetch(`http://127.0.0.1:${port}/metrics`)).text();
