@@ -65,6 +65,7 @@ export const Command = {
   measureDevice: 143,
   grown: 144,
   drained: 160,
+  hurryFlushes: 161,
   checkShortage: 171,
   awaited: 175,
   standBy: 176,

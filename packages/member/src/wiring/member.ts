@@ -450,6 +450,15 @@ export class Member {
     await this.#parts.departure.abandon();
   }
 
+  /** After a load, the merges that hold up a flush may take longer than closing may. */
+  async #writeBack(): Promise<void> {
+    const { link, clock, timing } = this.#parts;
+    const cancel = clock.at(clock.now() + timing.closeMs / 10, () => {
+      if (link.failure === undefined) link.call(Command.hurryFlushes, EMPTY_BODY, () => {});
+    });
+    await this.store.close().finally(cancel);
+  }
+
   async #close(signal: AbortSignal | undefined): Promise<void> {
     const { link, space, sweeper, worker, reign, departure, clock, log, timing } = this.#parts;
     this.#parts.ending.abort(new ClosedError());
@@ -465,7 +474,7 @@ export class Member {
       ...(this.#parts.reapsSegments
         ? [{ name: "ended items", run: async () => await this.store.reaper?.finish() }]
         : []),
-      { name: "write-back", run: () => this.store.close() },
+      { name: "write-back", run: () => this.#writeBack() },
       { name: "objects", run: () => this.#parts.closeObjects() },
       { name: "receives", run: () => this.#parts.runs.close() },
       { name: "old versions", run: async () => await reign?.finishUpkeep(timing.closeMs / 5) },

@@ -1,4 +1,4 @@
-import { DeviceError, MIB } from "@holdfast/environment/internal";
+import { CancelledError, DeviceError, MIB, onAbort } from "@holdfast/environment/internal";
 import { expect, test } from "vitest";
 import type { Member } from "../../src/index.ts";
 import { MemberWorld, textOf } from "../world/member-world.ts";
@@ -36,6 +36,29 @@ test("a long import: level 0 stays bounded, deeper levels fill, and every item i
   const before = await world.finish((members[0] ?? unknown()).member.status());
   await world.close(...members.toReversed());
   expect(before.quarantinedBlocks).toBeLessThan(256n);
+});
+
+test("closing after a load does not time out behind a slow merge", async () => {
+  const world = await MemberWorld.format({ sizeBytes: 128 * MIB });
+  const writer = await world.open({
+    ...SMALL,
+    compactorLimits: { jobsPerMember: 1, levelZeroMax: 6 },
+    merges: {
+      run: (_, { signal }) =>
+        new Promise((_resolve, reject) => onAbort(signal, () => reject(new CancelledError("the merge")))),
+      release: () => {},
+    },
+  });
+  const data = await writer.member.dataset();
+  for (let round = 0; round < 8; round += 1) {
+    await world.finish(data.put(keyOf(0, round), "v".repeat(20_000)));
+    await world.clock.advance(100);
+  }
+  expect((await world.finish(writer.member.status())).levels).toEqual([6]);
+
+  await world.close(writer);
+
+  expect(await count(world, await world.open())).toBe(8);
 });
 
 test("a worker that dies in the middle of a merge costs its blocks until it is confirmed dead, and nothing else", async () => {

@@ -78,6 +78,8 @@ export class Compactor {
   readonly #reclaiming: Reclaiming;
   readonly #options: CompactorOptions;
   readonly #waiting: Deferred<void>[] = [];
+  /** Members that are closing, and have waited long enough for room in level 0. */
+  readonly #hurried: Set<bigint> = new Set();
   #cursors: LevelCursors = new Map();
   #view: ManifestView | undefined;
   #rewrites: Rewrites = new Rewrites();
@@ -135,16 +137,24 @@ export class Compactor {
    *
    * @param blocks - Size of the segments to be recorded.
    */
-  async roomInLevelZero(blocks = 0): Promise<void> {
+  async roomInLevelZero(blocks = 0, rid?: bigint): Promise<void> {
     const { limits, sizes } = this.#options;
-    const waitsForAll = (): boolean =>
-      blocks >= sizes.segmentBlocks / 2 ||
+    const isOverfull = (): boolean =>
       (this.#view?.levelZero.sources.length ?? 0) >= OVERFULL_FACTOR * limits.levelZeroMax;
+    const isFull = (): boolean =>
+      rid !== undefined && this.#hurried.has(rid) ? isOverfull() : this.#isLevelZeroFull;
+    const waitsForAll = (): boolean => blocks >= sizes.segmentBlocks / 2 || isOverfull();
     const isUnderWay = (): boolean =>
       this.#isPlanning ||
       this.#jobs.running.some(({ job }) => !job.isRewrite && (job.upperLevel === 0 || waitsForAll()));
-    while (this.#failure === undefined && this.#isLevelZeroFull && isUnderWay()) await this.#change();
+    while (this.#failure === undefined && isFull() && isUnderWay()) await this.#change();
     if (this.#failure !== undefined) throw this.#failure.error;
+  }
+
+  /** From now on, the flushes of this member wait only while level 0 is far beyond its limit. */
+  hurry(rid: bigint): void {
+    this.#hurried.add(rid);
+    this.#wake();
   }
 
   /** I4: like {@link roomInLevelZero}, for a run. A run starts to wait earlier than writers do. */
@@ -241,6 +251,7 @@ export class Compactor {
 
   /** Forgets the jobs of a former member. */
   memberGone(rid: bigint): void {
+    this.#hurried.delete(rid);
     this.#jobs.memberGone(rid);
   }
 

@@ -34,6 +34,7 @@ export interface ManifestServiceOptions {
 export class ManifestService implements Service {
   readonly commands: ReadonlyMap<number, Handler> = new Map<number, Handler>([
     [Command.recordSegments, (rid, body) => this.record(rid, body)],
+    [Command.hurryFlushes, (rid) => this.#hurryFlushes(rid)],
     [Command.manifest, () => this.root()],
     [Command.compacted, (rid, body) => this.compacted(rid, body)],
   ]);
@@ -60,7 +61,7 @@ export class ManifestService implements Service {
     const request = RecordSegmentsRequest.decode(body);
     const segments = request.segments.map((encoded) => SegmentRef.decode(encoded));
     const { compactor, operations } = this.#options;
-    await compactor.roomInLevelZero(blocksOf(segments));
+    await compactor.roomInLevelZero(blocksOf(segments), rid);
     const result = await operations.once(rid, request, async (trees, record) => {
       if (request.journalEpoch < record.journalEpoch)
         throw new RangeError("a journal's epochs must increase");
@@ -75,6 +76,11 @@ export class ManifestService implements Service {
     });
     compactor.lookForWork();
     return result;
+  }
+
+  async #hurryFlushes(rid: bigint): Promise<Uint8Array> {
+    this.#options.compactor.hurry(rid);
+    return EMPTY_BODY;
   }
 
   /** The version and root of the committed manifest. */
