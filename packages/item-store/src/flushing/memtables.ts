@@ -29,8 +29,8 @@ import { FLUSH_FAILURES_MAX, isShortOfSpace, Shortage } from "./shortage.ts";
 import { blocksForLayers, blocksToWrite, endBlocksFor, itemsBytesOf } from "./write-segments.ts";
 import { writeWithRetries } from "./write-with-retries.ts";
 
-/** The default size at which the active memtable is flushed: 16 MiB of items. */
-export const MEMTABLE_BYTES_MAX: number = 16 * 1024 * 1024;
+/** The default size at which the active memtable is flushed. Several flushed ones wait for the garbage collector. */
+export const MEMTABLE_BYTES_MAX: number = 8 * 1024 * 1024;
 
 /** This many deletions trigger an early flush, because scans must skip them until compaction has dropped them. */
 const DELETIONS_MAX = 1000;
