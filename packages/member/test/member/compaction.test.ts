@@ -38,6 +38,25 @@ test("a long import: level 0 stays bounded, deeper levels fill, and every item i
   expect(before.quarantinedBlocks).toBeLessThan(256n);
 });
 
+test("scans do not pay for the deferred merges of a load that has ended", { tags: "long" }, async () => {
+  const world = await MemberWorld.format({ sizeBytes: 256 * MIB });
+  const { member } = await world.open({ storeLimits: { memtableBytesMax: 512 * 1024 } });
+  const data = await member.dataset();
+  const levelZero = async (): Promise<number> => (await world.finish(member.status())).levels[0] ?? 0;
+  const value = "v".repeat(30_000);
+  for (let round = 0; round < 40 && (await levelZero()) < 8; round += 1) {
+    await world.finish(
+      data.batch(Array.from({ length: 20 }, (_, index) => ({ key: keyOf(0, index * 40 + round), value }))),
+    );
+    await world.clock.advance(1000);
+  }
+  expect(await levelZero()).toBeGreaterThanOrEqual(8);
+
+  await world.clock.advance(5000);
+
+  expect(await levelZero()).toBeLessThanOrEqual(4);
+});
+
 test("closing after a load does not time out behind a slow merge", async () => {
   const world = await MemberWorld.format({ sizeBytes: 128 * MIB });
   const writer = await world.open({

@@ -36,6 +36,7 @@ import type { CompactorOptions } from "./compactor-options.ts";
 import { segmentsReadBy } from "./grant-job.ts";
 import { handDown } from "./hand-down.ts";
 import { KnownBases } from "./known-bases.ts";
+import { LoadWatch } from "./load-watch.ts";
 import { Reclaiming } from "./reclaiming.ts";
 
 /** At so many times its limit, level 0 takes no flush of any size while merges run. */
@@ -76,6 +77,7 @@ export class Compactor {
   readonly damage: KnownDamage;
   readonly #jobs: CompactionJobs;
   readonly #reclaiming: Reclaiming;
+  readonly #load: LoadWatch;
   readonly #options: CompactorOptions;
   readonly #waiting: Deferred<void>[] = [];
   /** Members that are closing, and have waited long enough for room in level 0. */
@@ -99,6 +101,7 @@ export class Compactor {
     this.#options = options;
     this.damage = new KnownDamage(options.clock);
     const lookForWork = (): void => this.lookForWork();
+    this.#load = new LoadWatch(options.clock, lookForWork);
     this.#jobs = new CompactionJobs(options, {
       rewrites: () => this.#rewrites,
       view: () => this.#view,
@@ -136,9 +139,11 @@ export class Compactor {
    * small flush, which a lock or a farewell may depend on, does so only when level 0 is far beyond its limit.
    *
    * @param blocks - Size of the segments to be recorded.
+   * @param rid - The member whose flush they are.
    */
   async roomInLevelZero(blocks = 0, rid?: bigint): Promise<void> {
-    const { limits, sizes } = this.#options;
+    const { clock, limits, sizes } = this.#options;
+    const arrivedAtMs = clock.now();
     const isOverfull = (): boolean =>
       (this.#view?.levelZero.sources.length ?? 0) >= OVERFULL_FACTOR * limits.levelZeroMax;
     const isFull = (): boolean =>
@@ -149,6 +154,7 @@ export class Compactor {
       this.#jobs.running.some(({ job }) => !job.isRewrite && (job.upperLevel === 0 || waitsForAll()));
     while (this.#failure === undefined && isFull() && isUnderWay()) await this.#change();
     if (this.#failure !== undefined) throw this.#failure.error;
+    if (rid !== undefined) this.#load.flushed(blocks, arrivedAtMs);
   }
 
   /** From now on, the flushes of this member wait only while level 0 is far beyond its limit. */
@@ -285,6 +291,7 @@ export class Compactor {
   stop(error: unknown): void {
     this.#failure ??= { error };
     this.#jobs.stop();
+    this.#load.stop();
     this.#lookAgain?.();
     this.#reclaiming.stop(error);
     this.#wake();
@@ -424,7 +431,9 @@ export class Compactor {
     const spans = this.#jobs.running.flatMap(({ job }) =>
       job.isRewrite || job.upperLevel === 0 ? spansOf(job) : [],
     );
-    const level0DeferredSegments = this.#options.limits.levelZeroMax - HEADROOM_SEGMENTS;
+    const level0DeferredSegments = this.#load.isLoading
+      ? this.#options.limits.levelZeroMax - HEADROOM_SEGMENTS
+      : 0;
     let outcome: Start = "no-worker";
     for (const inputsMax of INPUTS_MAX) {
       const limits = {
