@@ -41,6 +41,9 @@ const RECLAIMING_BYTES_MAX = 256 * MIB;
 /** The free space is checked after this many bytes of writes. */
 const LOOK_EVERY_BYTES = MIB;
 
+/** Slower writers check it after this many bytes, at most once a second. Until they do, the server rewrites segments to make room. */
+const SLOW_LOOK = { bytes: 64 * 1024, ms: 1000 } as const;
+
 /** After a growth has failed, only a refused write tries again within this time. */
 const FAILED_PAUSE_MS = 10_000;
 
@@ -85,6 +88,7 @@ export class Growth implements Growing {
   isAllowed: () => boolean = () => true;
   readonly #tell: (message: string) => void;
   #unseenBytes = Infinity;
+  #lookedAtMs = -Infinity;
   #lookNotBeforeMs = -Infinity;
   #hasWarned = false;
   /** The room by the greatest size and the file system. */
@@ -177,13 +181,16 @@ export class Growth implements Growing {
   /** Notes a write of about `sizeBytes`. */
   wrote(volume: Volume, sizeBytes: number): void {
     this.#unseenBytes += sizeBytes;
-    if (sizeBytes > 0 && this.#unseenBytes >= LOOK_EVERY_BYTES) this.#lookSoon(volume, "writes");
+    if (sizeBytes === 0 || this.#unseenBytes < SLOW_LOOK.bytes) return;
+    if (this.#unseenBytes >= LOOK_EVERY_BYTES || nodeClock.now() - this.#lookedAtMs >= SLOW_LOOK.ms)
+      this.#lookSoon(volume, "writes");
   }
 
   /** Grows ahead of need, in the background. Flushes, sweeps and replays that found no room try again by themselves. */
   #lookSoon(volume: Volume, cause: Cause): void {
     if (this.#growing !== undefined || !this.isAllowed()) return;
     this.#unseenBytes = 0;
+    this.#lookedAtMs = nodeClock.now();
     if (volume.sizeBytes + FIRST_SIZE_BYTES > this.maxSizeBytes || nodeClock.now() < this.#lookNotBeforeMs)
       return;
     this.#inTurn(() => this.#look(volume, cause)).catch((error: unknown) => {

@@ -1,6 +1,7 @@
 /* The figures are in MiB, as a folder of 1 GiB reports them while a million jobs are added. */
+import { setTimeout as sleep } from "node:timers/promises";
 import type { Volume } from "@holdfast/volume-node";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { Growth } from "../src/growth.ts";
 
 const MIB = 1024 * 1024;
@@ -28,4 +29,25 @@ test.each([
   await growth.settled();
 
   expect(sizes).toEqual(expected);
+});
+
+test("a slow writer does not leave a folder nearly full until it has written a megabyte", async () => {
+  let freeMib = 500;
+  const grow = vi.fn<() => Promise<void>>(async () => {});
+  const statfs = async (): Promise<object> => ({
+    totalBlocks: blocksIn(1022),
+    freeBlocks: blocksIn(freeMib),
+    availableBlocks: blocksIn(freeMib - 60),
+  });
+  const volume = { sizeBytes: 1024 * MIB, statfs, grow } as unknown as Volume;
+  const growth = new Growth(expect.unreachable);
+  growth.wrote(volume, 1);
+  await growth.settled();
+  freeMib = 60;
+  await sleep(1100);
+
+  growth.wrote(volume, 100_000);
+  await growth.settled();
+
+  expect(grow).toHaveBeenCalledOnce();
 });
