@@ -1,5 +1,6 @@
 import { UsageError } from "@holdfast/text";
 import { DEFAULT_MEMBER_TIMING } from "@holdfast/volume/internal";
+import { keepDefaultTimes } from "@holdfast/workplace";
 import { expect, test } from "vitest";
 import { timingOf } from "../../../src/cli/commands/run-times.ts";
 import { ExitCode } from "../../../src/cli/exit-codes.ts";
@@ -19,6 +20,7 @@ test("a factor applies to all times but those that are named, wherever it stands
 });
 
 test("run refuses times that do not fit before it looks for the volume", async () => {
+  keepDefaultTimes();
   const { code, stderr } = await runHere(["run", "missing.hf", "--timing", "2,leaseMs=5000"]);
 
   expect([code, stderr]).toEqual([ExitCode.usage, expect.stringContaining("broken after 2000 ms")]);
