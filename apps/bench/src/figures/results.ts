@@ -9,6 +9,7 @@ export const RUNS: ReadonlyMap<string, string> = new Map([
   ["mixes", "mixes --rounds 1"],
   ["light", "light --quick"],
   ["open", "open --quick"],
+  ["load", "load"],
   ["queue", "queue"],
   ["kept", "kept"],
   ["large", "large --quick"],
