@@ -12,7 +12,7 @@ import type { Announcer } from "./announcer.ts";
 import { jobOf } from "./job.ts";
 import { RENEWALS_PER_LEASE } from "./lease.ts";
 import type { Presence } from "./presence.ts";
-import type { Fullness } from "./requests.ts";
+import type { Fullness } from "./fullness.ts";
 import type { WorkedQueue } from "./worked-queue.ts";
 
 /** The interval of looks at the processes of other workers, while they have jobs. */

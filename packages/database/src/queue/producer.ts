@@ -24,7 +24,8 @@ import { SHORTAGES } from "../errors.ts";
 import { WriteLanes } from "../order/call-line.ts";
 import type { ItemsParts } from "../transaction-types.ts";
 import { keysOfJob } from "./job-keys.ts";
-import { askOf, itemsWithinCall } from "./requests.ts";
+import { askOf } from "./requests.ts";
+import { itemsWithinCall } from "./within-call.ts";
 
 /** As JSON, a batch should stay below the 256 KiB that the server takes from another process. A larger job goes alone. */
 const BATCH_BYTES_MAX = 128 * KIB;

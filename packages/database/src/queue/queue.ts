@@ -83,7 +83,8 @@ import {
 } from "./options.ts";
 import { Producer } from "./producer.ts";
 import { keysOfJob } from "./job-keys.ts";
-import { askOf, itemsWithinCall } from "./requests.ts";
+import { askOf } from "./requests.ts";
+import { itemsWithinCall } from "./within-call.ts";
 import { timingOf } from "./timing.ts";
 import { changeWithin } from "./within-transaction.ts";
 import { type QueueWorker, Worker } from "./worker.ts";

@@ -35,7 +35,7 @@ import { LeaseMonitor } from "./lease-monitor.ts";
 import type { WorkOptions } from "./options.ts";
 import { lengthOf } from "./outcomes.ts";
 import { Presence, randomName } from "./presence.ts";
-import { Fullness } from "./requests.ts";
+import { Fullness } from "./fullness.ts";
 import { Ticker } from "./ticker.ts";
 import { WorkedQueue } from "./worked-queue.ts";
 
