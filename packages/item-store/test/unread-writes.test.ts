@@ -66,6 +66,20 @@ test("keys that are being read stay cached during a load, also if they are rewri
   expect(cache.sizeBytes).toBeLessThan(MIB);
 });
 
+test("the end of a long flush lets gets run, and leaves no old value in the cache", () => {
+  const { cache, ranges, find } = setUp(16 * MIB);
+  const range = ranges.of(key("a"));
+  const before = cache.stamp;
+  for (const name of ["a/0", "a/2499"]) cache.add(key(name), text("old"), range, before);
+
+  const steps = cache.adoptInSteps(loaded("a"));
+  let pauses = 0;
+  for (; steps.next().done !== true; pauses += 1) cache.add(key("a/1"), text("old"), range, before);
+
+  expect(pauses).toBe(2);
+  expect(["a/0", "a/1", "a/2499"].map(find)).toEqual([VALUE, UNKNOWN, VALUE]);
+});
+
 test("the first 64 MiB of a backlog are cached before anything reads them", () => {
   const { cache, find } = setUp();
 

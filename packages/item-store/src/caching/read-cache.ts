@@ -48,7 +48,7 @@ const UNREAD_BYTES_MAX = 8 * 1024 * 1024;
 /** The same for rows that will probably be read, as the waiting jobs of a queue are. */
 const EXPECTED_BYTES_MAX = 64 * 1024 * 1024;
 
-/** A flushed memtable is taken whole if this part of its bytes is wanted. Picking so many rows would hold up the event loop. */
+/** A flushed memtable is taken whole if this part of its bytes is wanted. Copying so many rows would cost more than it saves. */
 const WANTED_SHARE = 1 / 8;
 
 /** That part is estimated from this many rows. */
@@ -65,6 +65,9 @@ const COPY_ROWS_MAX = 32_768;
 
 /** They are also copied if there were so many lookups for each: these would lose more time in two further generations. */
 const FINDS_PER_COPY = 3;
+
+/** Rows of a flushed memtable that are copied in one step, which takes about a millisecond. */
+const ROWS_PER_STEP = 1024;
 
 /** Up to this part, further items push nothing out. */
 const ROOMY_SHARE = 1 / 2;
@@ -274,22 +277,32 @@ export class ReadCache {
 
   /** Brings the cache up to date with a memtable that has just been committed to the manifest. */
   adopt(table: ItemTable): void {
+    const steps = this.adoptInSteps(table);
+    while (steps.next().done !== true);
+  }
+
+  /** The same, with pauses for other events. Until the last step has ended, readers must look in `table` before they ask the cache. */
+  *adoptInSteps(table: ItemTable): Generator<void, void, void> {
     this.refuseRunningReads();
     const isCopied = this.#isBetterCopied(table);
     this.#flushedFinds = this.findsTotal;
     const unreadBytesMax = this.#expectedFlushes > 0 ? EXPECTED_BYTES_MAX : UNREAD_BYTES_MAX;
     this.#expectedFlushes = Math.max(0, this.#expectedFlushes - 1);
-    if (!this.#takesWhole(table, unreadBytesMax)) return this.#takeWanted(table);
-    if (isCopied) {
-      for (let row = 0; row < table.rowCount; row += 1) {
-        const key = table.keyAt(row);
-        const hash = table.hashAt(row);
-        if (table.find(key, hash) === row) this.#insert(key, table.valueAt(row), hash);
-      }
+    const takesWhole = this.#takesWhole(table, unreadBytesMax);
+    if (takesWhole && !isCopied) {
+      this.#add(table, this.#stamp);
+      this.#begin();
       return;
     }
-    this.#add(table, this.#stamp);
-    this.#begin();
+    let hasLeftOut = false;
+    for (let from = 0; from < table.rowCount; from += ROWS_PER_STEP) {
+      if (from > 0) yield;
+      const to = Math.min(from + ROWS_PER_STEP, table.rowCount);
+      if (takesWhole) this.#copy(table, from, to);
+      else if (!this.#copyWanted(table, from, to)) hasLeftOut = true;
+    }
+    if (hasLeftOut)
+      for (const known of this.#completed) if (table.hasIn(known.range)) this.#endComplete(known);
   }
 
   /** Drops a lock range from the cache. Any other range empties the whole cache. */
@@ -333,9 +346,18 @@ export class ReadCache {
     return wantedBytes >= sampledBytes * WANTED_SHARE;
   }
 
-  #takeWanted(table: ItemTable): void {
+  #copy(table: ItemTable, from: number, to: number): void {
+    for (let row = from; row < to; row += 1) {
+      const key = table.keyAt(row);
+      const hash = table.hashAt(row);
+      if (table.find(key, hash) === row) this.#insert(key, table.valueAt(row), hash);
+    }
+  }
+
+  /** Returns true if all of these rows were wanted. */
+  #copyWanted(table: ItemTable, from: number, to: number): boolean {
     let hasLeftOut = false;
-    for (let row = 0; row < table.rowCount; row += 1) {
+    for (let row = from; row < to; row += 1) {
       const replaced = this.#replacedBy(table, row);
       if (isWanted(table, row, replaced)) {
         const [key, hash] = [table.keyAt(row), table.hashAt(row)];
@@ -348,8 +370,7 @@ export class ReadCache {
         hasLeftOut = true;
       }
     }
-    if (hasLeftOut)
-      for (const known of this.#completed) if (table.hasIn(known.range)) this.#endComplete(known);
+    return !hasLeftOut;
   }
 
   /** The newest cached row with the key of a flushed row. */

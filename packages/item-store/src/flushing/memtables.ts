@@ -487,9 +487,10 @@ export class Memtables {
     await this.#leaveDoubtfulHalf(epoch);
     await this.#options.size.cutBack(epoch);
     await this.#options.size.growIfBusy(epoch);
+    const adoption = cache.adoptInSteps(table);
+    while (adoption.next().done !== true) await ports.clock.yield();
     // No await from here on: a reader sees the items in the frozen table, or in the manifest.
     invariant(this.#frozen?.table === table, "a memtable stays readable until the manifest has its items");
-    cache.adopt(table);
     journal.recorded(epoch);
     this.#frozen = undefined;
     this.#options.renewal.flushed();
