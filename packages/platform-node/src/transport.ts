@@ -140,10 +140,7 @@ class SocketTransport implements NodeTransport {
   async dial(address: string, signal?: AbortSignal): Promise<ByteStream> {
     checkText("address", address);
     checkSignal("signal", signal);
-    const target = parseAddress(address);
-    if (target === undefined || (target.type !== "unix" && target.port === 0))
-      throw transportError("ERR_HOLDFAST_DIAL", address, malformed(address));
-    if (target.type === "tcp" && !isLoopback(target.host)) throw insecure(address, target);
+    const target = dialTargetOf(address);
     if (signal?.aborted === true) throw cancelledDial(address, signal);
     const dialling =
       target.type === "tls"
@@ -156,6 +153,10 @@ class SocketTransport implements NodeTransport {
           )
         : dialPlain(address, target, this.#polling, signal);
     return this.#adopted(await dialling);
+  }
+
+  checkAddress(address: string): void {
+    if (dialTargetOf(address).type === "tls") this.#requirePsk(address);
   }
 
   async listen(address: string, accept: (stream: ByteStream) => void): Promise<NodeListener> {
@@ -323,4 +324,12 @@ function peerOf(
   // A Unix socket's dialler has no address; a TCP one that is gone already has none any more.
   if (remoteAddress === undefined || remotePort === undefined) return `a dialler of ${listenAddress}`;
   return formatHostAddress({ type, host: remoteAddress, port: remotePort });
+}
+
+function dialTargetOf(address: string): StreamAddress {
+  const target = parseAddress(address);
+  if (target === undefined || (target.type !== "unix" && target.port === 0))
+    throw transportError("ERR_HOLDFAST_DIAL", address, malformed(address));
+  if (target.type === "tcp" && !isLoopback(target.host)) throw insecure(address, target);
+  return target;
 }

@@ -16,7 +16,8 @@ export function parseSize(text: string): bigint {
     throw new UsageError(`"${text}" is not a size: write 256M, 4G or a number of bytes`);
   }
   const bytes = BigInt(match[1]) * unit;
-  return bytes - (bytes % 4096n);
+  // Less than a block stays as it was typed, so that its refusal names it.
+  return bytes < 4096n ? bytes : bytes - (bytes % 4096n);
 }
 
 /** The value of `--cache`. */

@@ -70,7 +70,7 @@ export class VolumeTooSmallError extends HoldfastError<
     super(
       "ERR_HOLDFAST_VOLUME_TOO_SMALL",
       "usage",
-      `a volume needs at least ${VOLUME_BYTES_MIN} bytes, the device has ${sizeBytes}`,
+      `a volume needs at least ${VOLUME_BYTES_MIN} bytes (${VOLUME_BYTES_MIN >> 20n} MiB), not ${sizeBytes}`,
       { sizeBytes, minimumBytes: VOLUME_BYTES_MIN },
     );
   }

@@ -1,12 +1,12 @@
 import { MessageChannel } from "node:worker_threads";
-import { afterAll, describe } from "vitest";
+import { afterAll, describe, expect, test } from "vitest";
 import * as allocExtent from "@holdfast/alloc-extent/internal";
 import * as blockDevice from "@holdfast/block-device/internal";
 import * as btree from "@holdfast/btree/internal";
 import * as datasetEndpoints from "@holdfast/dataset-endpoints/internal";
 import * as fuse from "@holdfast/fuse/internal";
 import * as itemStore from "@holdfast/item-store/internal";
-import { LockClient, NamedLockClient } from "@holdfast/lock-client";
+import { connectLocks, LockClient, NamedLockClient } from "@holdfast/lock-client";
 import { LockRange } from "@holdfast/lock-protocol";
 import { LockServer, NamedLockServer } from "@holdfast/lock-server";
 import { openMember } from "@holdfast/member";
@@ -486,4 +486,14 @@ describe("wire-format", () => {
     xxhash32
   `,
   );
+});
+
+test.each([
+  ["localhost:7700", "is not of the form"],
+  ["tcp://127.0.0.1:0", "is not of the form"],
+  ["tls://127.0.0.1:7700", "TLS needs the key"],
+])("connectLocks refuses the address %s, and does not wait", (address, cause) => {
+  expect(() =>
+    connectLocks({ identity: { key: new Uint8Array(32) }, address }, platformNode.nodePorts),
+  ).toThrow(cause);
 });

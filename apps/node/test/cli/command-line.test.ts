@@ -212,3 +212,7 @@ test("a volume that may only be read is refused and stays as it is", async () =>
   expect(result.stderr).toContain("(ERR_HOLDFAST_DEVICE_OPEN)");
   expect(await digestOf(url)).toBe(before);
 });
+
+test("mkfs names the size that is too small as it was given", async () => {
+  expect((await place.run(["mkfs", "tiny.hf", "--size", "1K"])).stderr).toContain("(16 MiB), not 1024");
+});

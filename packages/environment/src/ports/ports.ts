@@ -196,6 +196,8 @@ export interface Transport {
    * @throws {@link TransportError} `ERR_HOLDFAST_DIAL` when the address does not answer or is malformed.
    */
   dial(address: string, signal?: AbortSignal): Promise<ByteStream>;
+  /** Throws the error of `dial` for an address that can never be dialled, such as a malformed one. */
+  checkAddress?(address: string): void;
   /**
    * Accepts streams at an address; port 0 picks a free one.
    *

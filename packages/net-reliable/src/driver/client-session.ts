@@ -41,6 +41,7 @@ const OPTIONS: OptionChecks<ClientSessionOptions> = {
  * Opens a member's session; it runs until it is closed or refused.
  *
  * @throws TypeError unless exactly one of `address` and `findServer` is given; RangeError when the key is too short.
+ * @throws `TransportError` for an `address` that can never be dialled.
  * @example
  * const session = startClientSession({ identity: { key }, address: "tls://10.0.0.7:7700" }, ports);
  * const answer = await session.request(1, body, AbortSignal.timeout(10_000));
@@ -49,6 +50,7 @@ export function startClientSession(options: ClientSessionOptions, ports: Session
   checkOptions<ClientSessionOptions>("options", options, OPTIONS);
   OPTIONS.identity("identity", options.identity);
   checkPorts(ports);
+  if (options.address !== undefined) ports.transport.checkAddress?.(options.address);
   const session = new ClientDriver(options, ports);
   session.start();
   return session;

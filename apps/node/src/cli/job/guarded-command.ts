@@ -9,6 +9,7 @@ import { isatty } from "node:tty";
 import { codeOf, HoldfastError, onAbort } from "@holdfast/environment/internal";
 import { Job } from "./job.ts";
 import { hasProcessTable } from "./process-table.ts";
+import { explainMissing } from "./runnable.ts";
 
 /** A command, and when to stop it. */
 export interface GuardedCommand {
@@ -31,9 +32,9 @@ export class CommandStartError extends HoldfastError<
 > {
   static override readonly name: string = "CommandStartError";
 
-  constructor(program: string, cause: unknown) {
+  constructor(program: string, env: NodeJS.ProcessEnv, cause: unknown) {
     const isMissing = codeOf(cause) === "ENOENT";
-    const message = `cannot run ${program}: ${isMissing ? "there is no such program" : `it cannot be executed (${codeOf(cause) ?? String(cause)})`}`;
+    const message = `cannot run ${program}: ${isMissing ? explainMissing(program, env) : `it cannot be executed (${codeOf(cause) ?? String(cause)})`}`;
     super("ERR_HOLDFAST_COMMAND_START", "usage", message, { exitCode: isMissing ? 127 : 126 }, { cause });
   }
 }
@@ -75,7 +76,7 @@ export async function runGuarded(command: GuardedCommand): Promise<number> {
   });
   try {
     const code = await job.run().catch((error: unknown) => {
-      throw new CommandStartError(words[0] ?? "", error);
+      throw new CommandStartError(words[0] ?? "", env, error);
     });
     if (leavesChildren && !signal.aborted) return code;
     timers.push(setTimeout(() => warn(noticeOf(job)), NOTICE_MS));

@@ -7,12 +7,29 @@ import { codeOf } from "@holdfast/environment/internal";
 const FIRST_LINE_BYTES = 512;
 
 /** True if the program is found, and it and its interpreter may be executed. */
-export function isRunnable(program: string, { PATH = "/usr/bin:/bin" }: NodeJS.ProcessEnv): boolean {
+export function isRunnable(program: string, env: NodeJS.ProcessEnv): boolean {
+  const path = findProgram(program, env);
+  return path !== undefined && badInterpreterOf(path) === undefined;
+}
+
+/** Explains `ENOENT` from the start of a program. The system also reports a missing interpreter or loader that way. */
+export function explainMissing(program: string, env: NodeJS.ProcessEnv): string {
+  const path = findProgram(program, env);
+  if (path === undefined) return "there is no such program";
+  const interpreter = badInterpreterOf(path);
+  if (interpreter === undefined) return "its loader is missing: it may have been built for another system";
+  const hint = interpreter.endsWith("\r") ? ": the script has the line ends of Windows" : "";
+  return `its interpreter ${JSON.stringify(interpreter)} does not exist${hint}`;
+}
+
+function findProgram(program: string, { PATH = "/usr/bin:/bin" }: NodeJS.ProcessEnv): string | undefined {
   const folders = program.includes("/") ? [""] : PATH.split(delimiter);
-  const path = folders.map((folder) => resolve(folder, program)).find(isExecutable);
-  if (path === undefined) return false;
+  return folders.map((folder) => resolve(folder, program)).find(isExecutable);
+}
+
+function badInterpreterOf(path: string): string | undefined {
   const interpreter = permits(path, constants.R_OK) ? interpreterOf(path) : undefined;
-  return interpreter === undefined || isExecutable(interpreter);
+  return interpreter === undefined || isExecutable(interpreter) ? undefined : interpreter;
 }
 
 function isExecutable(path: string): boolean {

@@ -246,14 +246,14 @@ describe.each([
   });
 
   test.each([
-    ["no-such-program", 127],
-    ["./no-interpreter", 127],
-    ["./worker.sh", 126],
-    ["/", 126],
-  ])("%s is refused with the code %i", async (program, code) => {
+    ["no-such-program", 127, "there is no such program"],
+    ["./no-interpreter", 127, 'its interpreter "/no/such/shell" does not exist'],
+    ["./worker.sh", 126, "it cannot be executed"],
+    ["/", 126, "it cannot be executed"],
+  ])("%s is refused with the code %i and the cause", async (program, code, cause) => {
     await expect(lock([program])).rejects.toMatchObject({
       code,
-      stderr: expect.stringContaining(`cannot run ${program}`),
+      stderr: expect.stringContaining(`cannot run ${program}: ${cause}`),
     });
   });
 });

@@ -129,7 +129,7 @@ test.each([
   {
     args: ["small.hf", "--size", "1M"],
     code: 2,
-    message: "a volume needs at least 16777216 bytes, the device has 1048576",
+    message: "a volume needs at least 16777216 bytes (16 MiB), not 1048576",
   },
   {
     args: ["absent.hf"],
