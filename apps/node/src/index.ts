@@ -24,6 +24,7 @@ export {
   type DurabilityOptions,
   type ErrorCode,
   type FailedJob,
+  type CleanJobsOptions,
   type FailedJobsOptions,
   isHoldfastError,
   type ItemChange,

@@ -38,6 +38,7 @@ export type { ActiveJob, ActiveJobHandler, Job, JobHandler } from "./queue/job.t
 export type { AddedJob } from "./queue/new-job.ts";
 export type {
   AddJobOptions,
+  CleanJobsOptions,
   FailedJobsOptions,
   JobEventsOptions,
   JobOptions,

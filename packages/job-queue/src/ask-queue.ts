@@ -1,6 +1,7 @@
 /* Sends the requests of a queue. */
 import { callProcedure, type Dataset, type ProcedureAnswer, type Waker } from "@holdfast/item-store/internal";
 import type { Change } from "./changes.ts";
+import type { Cleaning } from "./clean.ts";
 import { HEAD_KEY } from "./records.ts";
 import { executeQueueRequest, type QueueRequests, type QueueVerb, UNINDEXED } from "./requests.ts";
 
@@ -52,6 +53,16 @@ export async function changeJobs(
     if (reply !== UNINDEXED) return Array.from(reply, (digit) => digit === "1");
     await indexQueue(ask, signal);
   }
+}
+
+/** Deletes completed or failed jobs, and resolves with their number. `signal` stops it between two commits. */
+export async function cleanQueue(ask: Ask, cleaning: Cleaning, signal?: AbortSignal): Promise<number> {
+  let [count, from] = [0, cleaning.from];
+  do {
+    const { reply } = await ask("clean", { ...cleaning, from });
+    [count, from] = [count + reply.count, reply.from];
+  } while (from !== undefined && signal?.aborted !== true);
+  return count;
 }
 
 /** Gives all jobs of format 3 their pointers. */

@@ -34,7 +34,7 @@ import type { Head, States } from "./states.ts";
 
 /** How an attempt has ended. A result is JSON. */
 export type Outcome =
-  | { readonly type: "done"; readonly result?: string | undefined }
+  | { readonly type: "done"; readonly result?: string | undefined; readonly isResultLost?: true | undefined }
   | { readonly type: "delayed"; readonly delayMs: number; readonly holdsQueue?: boolean | undefined }
   | { readonly type: "threw"; readonly reason: Reason; readonly isFinal?: boolean | undefined }
   | { readonly type: "crashed"; readonly reason: Reason }
@@ -83,7 +83,7 @@ export class Endings {
     const isLast = startsCount >= ticket.attempts;
     switch (outcome.type) {
       case "done":
-        return await this.#complete(started, outcome.result);
+        return await this.#complete(started, outcome);
       case "delayed":
         return await this.#delay({ key, ticket }, outcome);
       case "threw":
@@ -112,14 +112,24 @@ export class Endings {
     events?.tell({ type: "progress", id: ticket.id, atMs: items.nowMs, progress });
   }
 
-  async #complete(job: Placed, given: string | undefined): Promise<void> {
+  async #complete(
+    job: Placed,
+    { result: given, isResultLost }: Extract<Outcome, { type: "done" }>,
+  ): Promise<void> {
     const { items, head, retention, events, isFull } = this.#parts;
     const { id, keepIdMs, keepCompleted, hasSuccessor } = job.ticket;
     const isKept = keepCompleted !== undefined && !isFull;
     const result = isKept ? given : undefined;
     head.doneCount += 1;
     this.hasGrown ||= isKept;
-    events?.tell({ type: "completed", id, atMs: items.nowMs, isKept, result, runsAgain: hasSuccessor });
+    events?.tell({
+      type: "completed",
+      id,
+      atMs: items.nowMs,
+      isKept: isKept && isResultLost !== true,
+      result,
+      runsAgain: hasSuccessor,
+    });
     if (hasSuccessor === true) return await this.#succeed(job);
     items.delete(job.key);
     items.delete(pointerKey(id));
@@ -136,6 +146,7 @@ export class Endings {
       finishedAtMs: items.nowMs,
       number,
       resultLength: result?.length,
+      isResultLost,
     };
     items.put(completedKey(id), JSON.stringify(completion));
     if (result !== undefined) items.put(resultKey(id), result);

@@ -69,7 +69,7 @@ export async function outcomeEventOf(items: TextReads, ending: Ending): Promise<
   const { id } = ending.ticket;
   if ("failedAtMs" in ending) return { type: "failed", id, atMs: ending.failedAtMs, ...reasonOf(ending) };
   const [result] = ending.resultLength === undefined ? [] : await items.getMany([resultKey(id)]);
-  return { type: "completed", id, atMs: ending.finishedAtMs, isKept: true, result };
+  return { type: "completed", id, atMs: ending.finishedAtMs, isKept: ending.isResultLost !== true, result };
 }
 
 /** An event as programs get it. Each gets its own copy of the values. */

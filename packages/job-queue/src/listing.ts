@@ -51,6 +51,8 @@ export interface JobInfo<Data = unknown, Result = unknown> {
   readonly failedAtMs?: number;
   /** For a completed job: the return value of its handler. */
   readonly result?: Result;
+  /** For a completed job: true if the database had no space for its result. */
+  readonly isResultLost?: true;
   /** For a completed job: the time of its end, in milliseconds since 1970. */
   readonly finishedAtMs?: number;
 }
@@ -289,7 +291,7 @@ function infoOf<Data, Result>(
     ...(ending !== undefined &&
       ("failedAtMs" in ending
         ? { failedAtMs: ending.failedAtMs, ...reasonOf(ending) }
-        : { finishedAtMs: ending.finishedAtMs })),
+        : { finishedAtMs: ending.finishedAtMs, ...(ending.isResultLost && { isResultLost: true }) })),
     ...(result !== undefined && { result: parsed<Result>(result) }),
   };
 }

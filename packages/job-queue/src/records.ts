@@ -81,6 +81,8 @@ export interface Completion {
   readonly number: number;
   /** Characters of its result; absent if it has none. */
   readonly resultLength?: number | undefined;
+  /** True if the database had no space for its result. */
+  readonly isResultLost?: true | undefined;
 }
 
 /** The record of a job that has ended. */

@@ -1,6 +1,7 @@
 /* The procedure of queues: a table of requests, which travel as JSON. */
 import type { ProcedureItems, ProcedureResult } from "@holdfast/item-store/internal";
 import { type Change, Changes, chosenIdOf, lacksIndex, textOf } from "./changes.ts";
+import { clean, type Cleaned, type Cleaning } from "./clean.ts";
 import { follow, type Sightings } from "./follow.ts";
 import { indexJobs } from "./index-jobs.ts";
 import { type LimitChange, setLimits } from "./limits.ts";
@@ -23,6 +24,7 @@ export interface QueueRequests {
   readonly step: readonly [StepRequest, Step];
   readonly renew: readonly [Omit<Reclaim, "error">, null];
   readonly reclaim: readonly [Reclaim, readonly TakenJob[]];
+  readonly clean: readonly [Cleaning, Cleaned];
   readonly pause: readonly [boolean, null];
   readonly limit: readonly [LimitChange, null];
   readonly follow: readonly [readonly string[], Sightings];
@@ -51,6 +53,7 @@ const HANDLERS: Handlers = {
   step,
   renew,
   reclaim,
+  clean,
   pause,
   limit: setLimits,
   follow,

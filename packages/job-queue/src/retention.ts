@@ -37,7 +37,8 @@ const COPIED_LENGTH_MAX = 256_000;
 
 const GAUGES: readonly Gauge[] = ["completed", "failed", "time"];
 
-type EndState = Exclude<Gauge, "time">;
+/** The state of a job that has ended. */
+export type EndState = Exclude<Gauge, "time">;
 
 /** The kept jobs within one run. */
 export class Retention {
@@ -160,6 +161,11 @@ export function isOverAge(ending: Ending | undefined, nowMs: number): boolean {
   if (ending === undefined) return false;
   const { atMs, rule } = factsOf(ending);
   return atMs + (rule?.ageMs ?? Infinity) <= nowMs;
+}
+
+/** When a job has completed or failed. */
+export function endedAtMsOf(ending: Ending): number {
+  return factsOf(ending).atMs;
 }
 
 function factsOf(ending: Ending): { state: EndState; atMs: number; rule: KeepRule | undefined } {

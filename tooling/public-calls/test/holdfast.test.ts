@@ -393,6 +393,7 @@ const keepRules = ["keepCompleted", "keepFailed"].map((rule) => argument(rule, {
 
 testRefusals({
   "Queue.waitUntilFinished": { call: queue.waitUntilFinished.bind(queue), arguments: [jobId, options] },
+  "Queue.clean": { call: queue.clean.bind(queue), arguments: [argument("state", "failed"), options] },
   "Queue.promote": { call: queue.promote.bind(queue), arguments: [jobId, options] },
   "Queue.updateData": {
     call: (id: string, given: object) => queue.updateData(id, 1, given),

@@ -7,7 +7,7 @@ const REASONS = {
   unknown:
     "is unknown: it was never added, its transaction has not committed, it was removed, or it has ended and is not kept (see the option keepCompleted)",
   removed: "was removed",
-  "not-kept": "has no stored result: it lacks the option keepCompleted, or the database was full at its end",
+  "not-kept": "has no stored result: it lacks the option keepCompleted, or the database had no space for it",
 } as const;
 
 /** A job has failed, and is not tried again. The cause has the message and the stack of its handler's error. */

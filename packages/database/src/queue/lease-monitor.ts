@@ -12,7 +12,7 @@ import type { Announcer } from "./announcer.ts";
 import { jobOf } from "./job.ts";
 import { RENEWALS_PER_LEASE } from "./lease.ts";
 import type { Presence } from "./presence.ts";
-import type { Fullness } from "./fullness.ts";
+import type { SpaceFallback } from "./space-fallback.ts";
 import type { WorkedQueue } from "./worked-queue.ts";
 
 /** The interval of looks at the processes of other workers, while they have jobs. */
@@ -28,7 +28,7 @@ const COUNTED_MS_MAX = 1000;
 export interface MonitorParts {
   readonly queue: WorkedQueue;
   readonly announcer: Announcer;
-  readonly fullness: Fullness;
+  readonly fallback: SpaceFallback;
   readonly presence: Presence;
   readonly signal: AbortSignal;
 }
@@ -91,8 +91,8 @@ export class LeaseMonitor {
     readonly beat: number;
     readonly error: string;
   }): Promise<void> {
-    const { queue, fullness, announcer, signal } = this.#parts;
-    const { reply } = await fullness.despite((isFull) =>
+    const { queue, fallback, announcer, signal } = this.#parts;
+    const { reply } = await fallback.send([], ({ isFull }) =>
       queue.ask("reclaim", { ...request, isFull }, { signal }),
     );
     const outcome = { type: "crashed", reason: { error: request.error } } as const;

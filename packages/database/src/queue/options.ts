@@ -97,6 +97,12 @@ export interface FailedJobsOptions extends SignalOptions {
   readonly limit?: number | undefined;
 }
 
+/** Which jobs to delete. */
+export interface CleanJobsOptions extends SignalOptions {
+  /** Only jobs that have ended at least this many milliseconds ago. Default 0. */
+  readonly olderThanMs?: number | undefined;
+}
+
 /** Which jobs to list. */
 export interface ListJobsOptions extends SignalOptions {
   /** The `cursor` of the previous page. */
@@ -173,6 +179,12 @@ export function checkJobState(name: string, value: unknown): asserts value is Jo
   checkText(name, value);
   if (!JOB_STATES.some((state) => state === value))
     throw outOfRange(name, '"waiting", "delayed", "active", "failed" or "completed"', value);
+}
+
+/** Accepts the state of a job that has ended. */
+export function checkEndState(name: string, value: unknown): void {
+  checkText(name, value);
+  if (value !== "completed" && value !== "failed") throw outOfRange(name, '"completed" or "failed"', value);
 }
 
 /** Accepts the time for which a job waits. */
@@ -256,6 +268,9 @@ export const FAILED_OPTIONS: OptionChecks<FailedJobsOptions> = {
   limit: integerIn(0, Infinity),
   signal: checkSignal,
 };
+
+/** The checks of {@link CleanJobsOptions}. */
+export const CLEAN_OPTIONS: OptionChecks<CleanJobsOptions> = { olderThanMs: checkDelay, signal: checkSignal };
 
 /** The checks of {@link ListJobsOptions}. */
 export const LIST_OPTIONS: OptionChecks<ListJobsOptions> = {

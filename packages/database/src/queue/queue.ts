@@ -14,6 +14,7 @@ import {
 import { type Durability, type TextReads, textReadsOf } from "@holdfast/item-store/internal";
 import {
   type Ask,
+  cleanQueue,
   countsOf,
   cursorOf,
   dataKey,
@@ -59,11 +60,14 @@ import { type AddedJob, addOptionsOf, newJob, NO_NAME, rulesOf } from "./new-job
 import {
   ADD_OPTIONS,
   type AddJobOptions,
+  checkEndState,
   checkJobId,
   checkJobsLimit,
   checkJobState,
   checkQueueName,
   checkScheduleName,
+  CLEAN_OPTIONS,
+  type CleanJobsOptions,
   EVENTS_OPTIONS,
   FAILED_OPTIONS,
   type FailedJobsOptions,
@@ -228,6 +232,13 @@ export class Queue<Data = unknown, Result = unknown> {
   async remove(id: string, options?: SignalOptions): Promise<boolean> {
     checkJobId("id", id);
     return await this.#producer.change({ remove: id }, onlySignal(options));
+  }
+
+  /** Deletes the completed or the failed jobs in several commits, and resolves with their number. It also works on a full database. */
+  async clean(state: "completed" | "failed", options?: CleanJobsOptions): Promise<number> {
+    checkEndState("state", state);
+    const { olderThanMs = 0, signal } = strictOptionsOf<CleanJobsOptions>(options, CLEAN_OPTIONS);
+    return await this.#write(ALL_KEYS, (ask) => cleanQueue(ask, { state, olderThanMs }, signal), signal);
   }
 
   /** Gives new data to a job that waits, is delayed or has failed, and changes nothing else. Returns false for any other job. */

@@ -35,7 +35,7 @@ import { LeaseMonitor } from "./lease-monitor.ts";
 import type { WorkOptions } from "./options.ts";
 import { lengthOf } from "./outcomes.ts";
 import { Presence, randomName } from "./presence.ts";
-import { Fullness } from "./fullness.ts";
+import { SpaceFallback } from "./space-fallback.ts";
 import { Ticker } from "./ticker.ts";
 import { WorkedQueue } from "./worked-queue.ts";
 
@@ -91,7 +91,7 @@ export class Worker<Data, Result> implements QueueWorker<Data, Result> {
   readonly #concurrency: number;
   readonly #announcer: Announcer;
   readonly #queue: WorkedQueue;
-  readonly #fullness: Fullness = new Fullness();
+  readonly #fallback: SpaceFallback = new SpaceFallback();
   readonly #alarm: Alarm = new Alarm();
   readonly #lease: JobLease;
   readonly #attempts: Attempts<Data>;
@@ -140,7 +140,7 @@ export class Worker<Data, Result> implements QueueWorker<Data, Result> {
     this.#leaseMonitor = new LeaseMonitor({
       queue,
       announcer: this.#announcer,
-      fullness: this.#fullness,
+      fallback: this.#fallback,
       presence: this.#presence,
       signal,
     });
@@ -354,12 +354,12 @@ export class Worker<Data, Result> implements QueueWorker<Data, Result> {
     this.#unanswered = wish;
     this.#isTaking = wish.wantedCount > 0;
     this.#staleAtMs = Infinity;
-    const ask = this.#queue.askWith(wish.ended.reduce((sum, { outcome }) => sum + lengthOf(outcome), 0));
-    let wasFull = false;
-    const { reply, wasShipped } = await this.#fullness
-      .despite((isFull) => {
-        wasFull = isFull;
-        return ask("step", { ...wish, claimant, isFull }, { waker: this.#waker, signal });
+    let sent = wish.ended;
+    const { reply, wasShipped } = await this.#fallback
+      .send(wish.ended, (fitted) => {
+        sent = fitted.ended;
+        const ask = this.#queue.askWith(sent.reduce((sum, { outcome }) => sum + lengthOf(outcome), 0));
+        return ask("step", { ...wish, ...fitted, claimant }, { waker: this.#waker, signal });
       })
       .finally(() => (this.#isTaking = false));
     const { taken } = reply;
@@ -369,7 +369,7 @@ export class Worker<Data, Result> implements QueueWorker<Data, Result> {
     if (reply.isRenewed) this.#lease.renewed({ ...own, sentAtMs });
     const finished = this.#attempts.confirm(wish.ended.length, reply.lost);
     if (haveCounted) for (const each of finished) this.#announcer.finished(each);
-    if (wasFull) this.#reportUnkept(finished);
+    if (sent !== wish.ended) this.#reportUnkept(finished, sent);
     this.#attempts.start(taken);
     this.#leaseMonitor.see(reply.others);
     this.#plan(reply);
@@ -396,13 +396,12 @@ export class Worker<Data, Result> implements QueueWorker<Data, Result> {
   }
 
   /** One error stands for all results that one refusal costs. */
-  #reportUnkept(finished: readonly Finished<Data>[]): void {
-    const cause = this.#fullness.refusal;
-    const first = finished.find(
-      ({ taken, outcome }) => outcome.type === "done" && taken.keepsResult === true,
-    );
+  #reportUnkept(finished: readonly Finished<Data>[], sent: Wish["ended"]): void {
+    const cause = this.#fallback.refusal;
+    const lost = sent.filter(({ outcome }) => "isResultLost" in outcome).map(({ key }) => key);
+    const first = finished.find(({ taken }) => taken.keepsResult === true && lost.includes(taken.key));
     if (cause === undefined || first === undefined) return;
-    this.#fullness.refusal = undefined;
+    this.#fallback.refusal = undefined;
     this.#announcer.error(
       new JobUnavailableError({ queue: this.#queue.name, id: first.taken.id }, "not-kept", { cause }),
     );

@@ -144,6 +144,7 @@ export function singleQueueCall(): fc.Arbitrary<Call> {
     { weight: 5, arbitrary: fc.constantFrom(...QUEUE_READS) },
     { weight: 4, arbitrary: fc.constantFrom(...RESETS, ...SETTINGS) },
     anyId.map(remove),
+    fc.constantFrom(clean("completed"), clean("failed")),
     anyId.map((id) => requeue("retry", id)),
     anyId.map((id) => requeue("promote", id)),
     fc.tuple(anyId, anyTask).map(([id, task]) => updateData(id, task)),
@@ -231,6 +232,14 @@ function remove(id: string): Call {
     `remove(${id})`,
     ({ queue }, options) => queue.remove(id, options),
     (model) => takeOut(model, id) !== undefined,
+  );
+}
+
+function clean(state: "completed" | "failed"): Call {
+  return write(
+    `clean(${state})`,
+    ({ queue }, options) => queue.clean(state, options),
+    (model) => jobsIn(model, state).map(({ id }) => takeOut(model, id)).length,
   );
 }
 

@@ -170,3 +170,38 @@ test("a new queue is not refused for lack of space while the database can grow",
     expect(await (await db.queue(`mail-${count}`)).counts()).toEqual(NO_JOBS);
   }
 });
+
+test("a result that finds no space costs neither the next results nor its own id", async () => {
+  const mail = await (await smallDatabase()).queue<number>("mail", { keepCompleted: { count: 100 } });
+  const errors: Error[] = [];
+  mail.work(({ data }) => randomBytes(data).toString("hex"), { onError: (error) => errors.push(error) });
+  const run = async (id: string, sizeBytes: number) =>
+    mail.waitUntilFinished((await mail.add(sizeBytes, { id })).id);
+  let count = 0;
+
+  await expect(async () => {
+    for (; ; count += 1) await run(`large-${count}`, 500_000);
+  }).rejects.toMatchObject({ facts: { reason: "not-kept" } });
+
+  const id = `large-${count}`;
+  expect(await run("small", 1)).toHaveLength(2);
+  expect(await run("medium", 2000)).toHaveLength(4000);
+  expect(await mail.get(id)).toMatchObject({ state: "completed", isResultLost: true });
+  expect((await mail.add(1, { id })).isNew).toBe(false);
+  await expect(mail.waitUntilFinished(id)).rejects.toMatchObject({ facts: { reason: "not-kept" } });
+  expect(errors).toMatchObject([{ facts: { id } }]);
+});
+
+test("clean frees the space of kept jobs on a full database", async () => {
+  const db = await smallDatabase();
+  const mail = await db.queue("mail", { keepCompleted: { count: 1000 } });
+  await Promise.all(Array.from({ length: 300 }, () => mail.add(randomBytes(2000).toString("hex"))));
+  const worker = mail.work(() => {}, { concurrency: 16 });
+  await drained(mail);
+  await worker.close();
+  await fillUp(db);
+
+  expect(await mail.clean("completed")).toBe(300);
+
+  await expect.poll(() => mail.add("x".repeat(40_000))).toMatchObject({ isNew: true });
+});
