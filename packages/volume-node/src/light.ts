@@ -50,7 +50,14 @@ export { countSnapshots, LEFT_BEHIND, LEFT_BEHIND_NOTE } from "./left-behind.ts"
 export { isUnfinishedFile } from "./files/unfinished-file.ts";
 export { makeVolumeBy } from "./make-volume.ts";
 export { durabilityOf, durabilityText } from "./monitoring/durability.ts";
-export { CALL_TITLES, counted, formatLatency, formatRate, formatShare } from "./monitoring/figures.ts";
+export {
+  ageText,
+  CALL_TITLES,
+  counted,
+  formatLatency,
+  formatRate,
+  formatShare,
+} from "./monitoring/figures.ts";
 export { fullnessWarnings } from "./monitoring/fullness.ts";
 export { healthOf } from "./monitoring/health.ts";
 export {

@@ -96,6 +96,24 @@ describe.skipIf(!existsSync(CHROMIUM))("the status page (needs Chromium)", () =>
     await expect.poll(state, PATIENT).toContain("is served");
   });
 
+  test("shows a failed job while a burst is still running", { tags: "long" }, async () => {
+    const db = await open(":memory:");
+    onTestFinished(() => db.close());
+    const mail = await db.queue<number>("mail", { attempts: 1 });
+    const server = createServer(createStatusHandler(db));
+    await once(server.listen(0, "127.0.0.1"), "listening");
+    onTestFinished(() => void server.close());
+    await page.goto(`http://127.0.0.1:${(server.address() as AddressInfo).port}/`);
+    await Promise.all(Array.from({ length: 500 }, (_, index) => mail.add(index)));
+
+    const worker = mail.work(({ data }) =>
+      data === 100 ? Promise.reject(new Error("bounced")) : mail.add(0),
+    );
+    worker.on("failed", () => {});
+
+    await expect.poll(textOf("#queues"), PATIENT).toMatch(/1 failed job[^]*49\d waiting[^]*\d{3} done/);
+  });
+
   test(
     "leads to the jobs of a queue, follows them, keeps their values as text, and has no findings",
     { tags: "long" },

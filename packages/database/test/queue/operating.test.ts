@@ -4,7 +4,7 @@ import { prometheusText, statusPage } from "@holdfast/http/internal";
 import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import { errorOf, newFolder, Program, useWorkplace } from "@holdfast/workplace";
 import { expect, onTestFinished, test } from "vitest";
-import type { Database, Queue } from "../../src/index.ts";
+import { type Database, type Queue, RateLimitError } from "../../src/index.ts";
 import { openHere } from "../stage.ts";
 import { drained, NO_JOBS, queueIn, until } from "./stage.ts";
 
@@ -23,6 +23,13 @@ async function troubled(): Promise<{ folder: string; db: Database; mail: Queue }
   const addedAtMs = Date.now();
   await until(() => Date.now() > addedAtMs);
   return { folder, db, mail };
+}
+
+async function overviewOf(folder: string) {
+  const volume = await openPatientVolume(join(folder, "volume.hf"));
+  onTestFinished(() => volume.close());
+  await until(async () => (await volume.overview()).queues !== undefined);
+  return await volume.overview();
 }
 
 test.each(["runs", "is at rest"])(
@@ -87,11 +94,8 @@ test.each([
 
 test("status, page and metrics have the failed jobs and the age of the oldest waiting one", async () => {
   const { folder, db } = await troubled();
-  const volume = await openPatientVolume(join(folder, "volume.hf"));
-  onTestFinished(() => volume.close());
-  await until(async () => (await volume.overview()).holdings !== undefined);
 
-  const [overview, { queues }] = [await volume.overview(), await db.status()];
+  const [overview, { queues }] = [await overviewOf(folder), await db.status()];
 
   const age = expect.toSatisfy((ms: number) => ms > 0);
   expect(queues).toEqual([
@@ -190,4 +194,43 @@ test("a queue whose records were overwritten is a problem in the status, and hid
     problems: [expect.stringContaining("The queue broken cannot be read")],
     queues: [{ name: "mail" }],
   });
+});
+
+test("the commands, the page and the metrics show the hold of a RateLimitError", async () => {
+  const { folder, db, mail } = await troubled();
+  const worker = mail.work(() => Promise.reject(new RateLimitError({ delayMs: Date.now() })));
+  await until(async () => (await mail.limits()).heldUntilMs !== undefined);
+  await worker.close();
+  const overview = await overviewOf(folder);
+
+  expect((await place.run(["queue", "list", folder])).stdout).toMatch(
+    /mail \(held\)[^]*of mail: no starts until/,
+  );
+  expect((await place.run(["status", folder])).stdout).toMatch(/queues +1 \(1 held\)/);
+  expect((await db.status()).problems).toEqual([expect.stringContaining("removeGlobalRateLimit")]);
+  expect(statusPage(overview)).toContain("no starts until");
+  expect(prometheusText(undefined, overview)).toMatch(/queue_held_seconds\{queue="mail"\} \d{10}/);
+});
+
+test("figures that are old say their age", async () => {
+  const now = await overviewOf((await troubled()).folder);
+
+  const later = { ...now, timeMs: (now.queues?.timeMs ?? 0) + 40_000 };
+
+  expect(statusPage(later)).toMatch(/its queue\. These figures are 40.* old/);
+  expect(prometheusText(undefined, later)).toContain('holdfast_figures_age_seconds{of="queues"} 40');
+});
+
+test("clean and the command remove the jobs of one state, and free their ids", async () => {
+  const { folder, mail } = await troubled();
+  await mail.add(1, { id: "kept", keepCompleted: { count: 9 } });
+  mail.work(() => {});
+  await mail.waitUntilFinished("kept");
+
+  expect(await mail.clean("failed", { olderThanMs: 3_600_000 })).toBe(0);
+  expect(await mail.clean("failed")).toBe(2);
+  expect(await place.succeed(["queue", "remove", folder, "mail", "--completed"])).toBe("removed 1 job\n");
+
+  expect(await mail.counts()).toMatchObject({ failed: 0, completed: 0, delayed: 1 });
+  expect((await mail.add(1, { id: "a" })).isNew).toBe(true);
 });

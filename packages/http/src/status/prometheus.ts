@@ -11,7 +11,7 @@ export function prometheusText(fsid: string | undefined, overview: Overview | un
     ["up", "1 if this member got an answer from a server.", overview === undefined ? 0 : 1],
     ...(overview === undefined
       ? []
-      : [ofCluster, ofCalls, ofSpace, ofCopies, ofCaches, ofQueues].flatMap((of) => of(overview))),
+      : [ofCluster, ofCalls, ofSpace, ofCopies, ofCaches, ofQueues, ofAges].flatMap((of) => of(overview))),
   ];
   return metricsText(metrics, fsid === undefined ? {} : { volume: fsid });
 }
@@ -147,8 +147,15 @@ function ofCaches({ holdings }: Overview): readonly Metric[] {
   ];
 }
 
-function ofQueues({ holdings }: Overview): readonly Metric[] {
-  const { queues = [] } = holdings ?? {};
+function ofAges({ timeMs, holdings, queues }: Overview): readonly Metric[] {
+  const ages = Object.entries({ datasets: holdings, queues }).flatMap(([of, counted]): Sample[] =>
+    counted === undefined ? [] : [[{ of }, Math.max(0, timeMs - counted.timeMs) / 1000]],
+  );
+  return [["figures_age_seconds", "Time since the datasets or the queues were counted.", ages]];
+}
+
+function ofQueues(overview: Overview): readonly Metric[] {
+  const queues = overview.queues?.listed ?? [];
   const each = (valueOf: (queue: (typeof queues)[number]) => number): readonly Sample[] =>
     queues.map((queue) => [{ queue: queue.name }, valueOf(queue)]);
   return [
@@ -166,5 +173,10 @@ function ofQueues({ holdings }: Overview): readonly Metric[] {
       each(({ oldestWaitingMs }) => oldestWaitingMs / 1000),
     ],
     ["queue_paused", "1 while a queue is paused.", each(({ isPaused }) => Number(isPaused))],
+    [
+      "queue_held_seconds",
+      "Time until the hold of a RateLimitError ends.",
+      each(({ limits }) => Math.max(0, (limits?.heldUntilMs ?? 0) - overview.timeMs) / 1000),
+    ],
   ];
 }

@@ -1,5 +1,9 @@
 /* Rates and latencies for people, on the page and in the terminal. A dash stands for a figure that was not measured. */
 import type { CallKind } from "@holdfast/item-store";
+import { formatDuration } from "@holdfast/text";
+
+/** Older figures say their age. */
+const CURRENT_MS_MAX = 5000;
 
 /** The display name of each kind of call. */
 export const CALL_TITLES: Readonly<Record<CallKind, string>> = {
@@ -34,4 +38,10 @@ export function formatShare(share: number | undefined): string {
 /** `1 member`, `2 members`. */
 export function counted(count: number, noun: string): string {
   return `${count} ${noun}${count === 1 ? "" : "s"}`;
+}
+
+/** A sentence on the age of figures; none while they are current. */
+export function ageText({ timeMs }: { readonly timeMs: number }, nowMs: number): readonly string[] {
+  const ageMs = nowMs - timeMs;
+  return ageMs > CURRENT_MS_MAX ? [`These figures are ${formatDuration(ageMs)} old.`] : [];
 }

@@ -1,14 +1,13 @@
-/* Counts datasets, stores, caches and queues: the part of an overview whose cost grows with the volume. */
+/* Counts datasets, stores and caches: the part of an overview whose cost grows with the volume. */
 import { wallClockMs } from "@holdfast/environment/real-time";
 import type { Member } from "@holdfast/member";
 import { INVENTORY_ROWS_MAX } from "@holdfast/volume/internal";
 import { isMissingStore } from "../objects/missing-store.ts";
 import { readCursorName } from "../cursor-name.ts";
 import type { CacheOverview, Holdings } from "./overview.ts";
-import type { QueueStatus } from "./queues.ts";
 
 /** Asks the server. No origin is contacted. */
-export async function countHoldings(member: Member, queues: readonly QueueStatus[]): Promise<Holdings> {
+export async function countHoldings(member: Member): Promise<Holdings> {
   const [inventory, all] = await Promise.all([member.monitoring.inventory(), member.objectStores()]);
   const stores = all.toSorted((a, b) => b.usedBytes - a.usedBytes);
   const caches: CacheOverview[] = [];
@@ -36,7 +35,5 @@ export async function countHoldings(member: Member, queues: readonly QueueStatus
     stores: stores.slice(0, INVENTORY_ROWS_MAX).map(({ name, usedBytes }) => ({ name, usedBytes })),
     storesCount: stores.length,
     caches,
-    queues: queues.slice(0, INVENTORY_ROWS_MAX),
-    queuesCount: queues.length,
   };
 }

@@ -1,20 +1,13 @@
 /* Makes the overviews of one member. It has no timer, so the cluster is queried only on request. */
 import { resolve, sep } from "node:path";
 import { devicePath } from "@holdfast/block-device/internal";
-import {
-  BLOCK_BYTES,
-  cancellable,
-  checkLive,
-  hexId,
-  HoldfastError,
-  sleep,
-} from "@holdfast/environment/internal";
+import { BLOCK_BYTES, cancellable, checkLive, hexId, sleep } from "@holdfast/environment/internal";
 import { wallClockMs } from "@holdfast/environment/real-time";
 import type { ListedLock, LockList } from "@holdfast/lock-protocol";
 import type { Member } from "@holdfast/member";
 import type { ClusterActivity, MemberStatus, StatusReply } from "@holdfast/volume";
 import { backgroundClock } from "@holdfast/platform-node/internal";
-import { FOLDER_LABEL } from "@holdfast/volume/internal";
+import { FOLDER_LABEL, INVENTORY_ROWS_MAX } from "@holdfast/volume/internal";
 import { durabilityOf } from "./durability.ts";
 import { countHoldings } from "./holdings.ts";
 import type {
@@ -24,21 +17,25 @@ import type {
   LocksOverview,
   MemberOverview,
   Overview,
+  QueuesOverview,
   SpaceOverview,
 } from "./overview.ts";
 import { readQueues, sourceOfMember } from "./queues.ts";
 import { RateHistory } from "./rates.ts";
+import { type Counted, type CountPause, Recount } from "./recount.ts";
 import { reused } from "./reused.ts";
 import { warningsOf } from "./warnings.ts";
 import { givenLabel } from "../files/volume-in-folder.ts";
 
 const OVERVIEW_REST_MS = 250;
 
-/** An overview waits this long for a new count of the holdings, then shows the last one. */
-const HOLDINGS_WAIT_MS = 500;
+/** An overview waits this long for new counts, then shows the last ones. */
+const COUNT_WAIT_MS = 500;
 
-/** Counting takes a fiftieth of the time, within these bounds. */
-const HOLDINGS_REST = { factor: 50, minMs: 2000, maxMs: 120_000 };
+const HOLDINGS_PAUSE: CountPause = { factor: 50, minMs: 2000, maxMs: 120_000 };
+
+/** An operator watches the queues during an incident, when each count is slow. */
+const QUEUES_PAUSE: CountPause = { factor: 10, minMs: 500, maxMs: 10_000 };
 
 const LOCKS_LISTED_MAX = 100;
 
@@ -51,11 +48,11 @@ export class Monitor {
   readonly #member: Member;
   readonly #location: string | undefined;
   readonly #rates = new RateHistory();
-  readonly #recount = reused(
-    () => this.#count(),
-    (tookMs) => Math.min(HOLDINGS_REST.maxMs, Math.max(HOLDINGS_REST.minMs, HOLDINGS_REST.factor * tookMs)),
-  );
-  #counted: { readonly holdings?: Holdings; readonly warnings?: readonly string[] } = {};
+  readonly #holdings = new Recount<Holdings>("Datasets and stores", HOLDINGS_PAUSE, async () => ({
+    figures: await countHoldings(this.#member),
+    warnings: [],
+  }));
+  readonly #queues = new Recount("Queues", QUEUES_PAUSE, () => countQueues(this.#member));
   #elections: readonly Election[] = [];
 
   /** @param url - Of the member's device. The page asks for no credentials, so it shows only the end of a path. */
@@ -79,7 +76,10 @@ export class Monitor {
     const [status, locks] = await Promise.all([
       member.status(),
       member.namedLocks.locks(),
-      Promise.race([this.#recount(), sleep(backgroundClock, HOLDINGS_WAIT_MS)]),
+      Promise.race([
+        Promise.all([this.#queues.refresh(), this.#holdings.refresh()]),
+        sleep(backgroundClock, COUNT_WAIT_MS),
+      ]),
     ]);
     if (status.term !== activity.term) return await this.#look();
     this.#rates.add(activity, timeMs);
@@ -88,7 +88,7 @@ export class Monitor {
     this.#noteElections(names);
     const { release, votes, termsUsed, termsMax, levels } = status;
     const { segmentsCount = 0, objectsCount = 0, lostItemsCount = 0 } = status.damage ?? {};
-    const { holdings, warnings = [] } = this.#counted;
+    const [holdings, queues] = [this.#holdings.latest, this.#queues.latest];
     return {
       timeMs,
       fsid: hexId(member.fsid),
@@ -97,7 +97,7 @@ export class Monitor {
       location: this.#location,
       lastBackupMs: status.lastBackupMs,
       recentErrors: status.recentErrors ?? [],
-      warnings: warningsOf(status, locks).concat(warnings),
+      warnings: warningsOf(status, locks).concat(holdings.warnings, queues.warnings),
       ...(status.damage && { damage: { segmentsCount, objectsCount, lostItemsCount } }),
       server: {
         name: names.get(status.server) ?? hexId(status.server),
@@ -120,21 +120,13 @@ export class Monitor {
       ),
       rates: this.#rates.rates,
       history: this.#rates.history,
-      holdings,
+      holdings: holdings.figures && {
+        ...holdings.figures,
+        queues: queues.figures?.listed ?? [],
+        queuesCount: queues.figures?.count ?? 0,
+      },
+      queues: queues.figures,
     };
-  }
-
-  async #count(): Promise<void> {
-    try {
-      const { queues, problems } = await readQueues(sourceOfMember(this.#member));
-      this.#counted = { holdings: await countHoldings(this.#member, queues), warnings: problems };
-    } catch (error) {
-      if (!(error instanceof HoldfastError)) throw error;
-      // A damaged segment must not hide the members and the locks.
-      this.#counted = {
-        warnings: [`Datasets and stores cannot be counted (${error.code}): see the server's log.`],
-      };
-    }
   }
 
   #noteElections(names: ReadonlyMap<bigint, string>): void {
@@ -169,6 +161,13 @@ export class Monitor {
         };
       });
   }
+}
+
+async function countQueues(member: Member): Promise<Counted<QueuesOverview>> {
+  const timeMs = wallClockMs();
+  const { queues, problems } = await readQueues(sourceOfMember(member), timeMs);
+  const listed = queues.slice(0, INVENTORY_ROWS_MAX);
+  return { figures: { timeMs, count: queues.length, listed }, warnings: problems };
 }
 
 function absenceOf({ isEvicted, isAway, isConnected }: MemberStatus): MemberOverview["state"] | undefined {

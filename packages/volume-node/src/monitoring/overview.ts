@@ -41,6 +41,17 @@ export interface Overview {
   readonly history: readonly Rates[];
   /** Undefined until they are counted, and while they cannot be. */
   readonly holdings: Holdings | undefined;
+  /** Undefined until they are counted, and while they cannot be. */
+  readonly queues?: QueuesOverview | undefined;
+}
+
+/** The queues of jobs. They are counted more often than the holdings. */
+export interface QueuesOverview {
+  /** When they were counted. */
+  readonly timeMs: number;
+  readonly count: number;
+  /** At most 100: those with the most failed jobs first, and then those with the oldest waiting one. */
+  readonly listed: readonly QueueStatus[];
 }
 
 /** The current server. */
@@ -151,7 +162,7 @@ export interface Holdings extends Inventory {
   readonly stores: readonly { readonly name: string; readonly usedBytes: number }[];
   readonly storesCount: number;
   readonly caches: readonly CacheOverview[];
-  /** Those with the most failed jobs first, and then those with the oldest waiting one. */
+  /** The same as `listed` in the overview's `queues`. */
   readonly queues?: readonly QueueStatus[];
   readonly queuesCount?: number;
 }

@@ -15,7 +15,7 @@ export function limitTexts({ limits }: QueueSummary): readonly string[] {
   return [
     concurrency !== undefined && `at most ${counted(concurrency, "job")} at once`,
     rateLimit !== undefined && `at most ${counted(rateLimit.max, "start")} in ${rateLimit.durationMs} ms`,
-    heldUntilMs !== undefined && `no starts until ${timeText(heldUntilMs)}`,
+    heldUntilMs !== undefined && `no starts until ${timeText(heldUntilMs)} after a RateLimitError`,
   ].filter((text) => text !== false);
 }
 

@@ -28,7 +28,7 @@ export interface QueueStatus extends QueueSummary {
 export interface QueuesStatus {
   /** Those with the most failed jobs first, and then those with the oldest waiting one. */
   readonly queues: readonly QueueStatus[];
-  /** A sentence for each queue that cannot be read, and one for those whose schedules are overdue. */
+  /** A sentence for each queue that cannot be read, one for overdue schedules, and one for very long holds. */
   readonly problems: readonly string[];
 }
 
@@ -43,6 +43,9 @@ const CONCURRENT_MAX = 16;
 
 /** Even a busy worker adds the job of a tick at once. A deploy may leave a queue without workers for this long. */
 const OVERDUE_MS_MAX = 60_000;
+
+/** The quota of a provider starts again within a month. A longer hold is probably a date that was passed as a delay. */
+const HOLD_MS_MAX = 32 * 86_400_000;
 
 /** The way through a member. */
 export function sourceOfMember(
@@ -90,7 +93,10 @@ export async function readQueues(source: QueueSource, nowMs: number = wallClockM
   queues.sort(
     (a, b) => b.failed - a.failed || b.oldestWaitingMs - a.oldestWaitingMs || (a.name < b.name ? -1 : 1),
   );
-  return { queues, problems: problems.toSorted().concat(overdueProblems(overdue)) };
+  return {
+    queues,
+    problems: problems.toSorted().concat(overdueProblems(overdue), holdProblems(queues, nowMs)),
+  };
 }
 
 /** Reads a few items of one queue. */
@@ -125,6 +131,15 @@ function overdueProblems(queues: readonly QueueStatus[]): readonly string[] {
   return [
     `A schedule of the queue ${first.name} has been overdue since ${since}, because no worker has added its job: start a worker, or use "holdfast queue unschedule".${others}`,
   ];
+}
+
+function holdProblems(queues: readonly QueueStatus[], nowMs: number): readonly string[] {
+  for (const { name, limits: { heldUntilMs = nowMs } = {} } of queues)
+    if (heldUntilMs - nowMs > HOLD_MS_MAX)
+      return [
+        `A RateLimitError holds the queue ${name} until ${timeText(heldUntilMs)}: check its delayMs, and end the hold with queue.removeGlobalRateLimit().`,
+      ];
+  return [];
 }
 
 /** Damage, or an item that no queue has written, must not hide the rest of a status. */

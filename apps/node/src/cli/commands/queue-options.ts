@@ -7,8 +7,8 @@ import { common, type CommonOptions, reachOf } from "../options/common-options.t
 const QUEUE_TEXT = "the name of a queue";
 
 const CHANGES = [
-  ["retry", "let failed jobs wait again, with all their attempts"],
-  ["remove", "delete jobs that are not running"],
+  ["retry", "let failed jobs wait again, with all their attempts", ["failed"]],
+  ["remove", "delete jobs that are not running", ["failed", "completed"]],
 ] as const;
 
 const PAUSES = [
@@ -45,17 +45,24 @@ export function addQueueCommands(program: Command): void {
     .action(async (url: string, name: string, id: string, flags: CommonOptions) =>
       (await load()).runQueueShow({ url, name, reach: reachOf(flags) }, id),
     );
-  for (const [verb, description] of CHANGES)
-    common(queue.command(verb).description(description))
+  for (const [verb, description, states] of CHANGES) {
+    const command = common(queue.command(verb).description(description))
       .argument("<queue>", QUEUE_TEXT)
-      .argument("[ids...]", "the ids of jobs")
-      .option("--failed", "all failed jobs, in place of ids")
-      .action(async (url: string, name: string, ids: string[], flags: CommonOptions & { failed?: boolean }) =>
+      .argument("[ids...]", "the ids of jobs");
+    for (const state of states) command.option(`--${state}`, `all ${state} jobs, in place of ids`);
+    command.action(
+      async (
+        url: string,
+        name: string,
+        ids: string[],
+        flags: CommonOptions & Partial<Record<JobState, true>>,
+      ) =>
         (await load()).runQueueChange(
           { url, name, reach: reachOf(flags) },
-          { verb, ids, isAllFailed: flags.failed === true },
+          { verb, ids, states: states.filter((state) => flags[state]) },
         ),
-      );
+    );
+  }
   common(queue.command("schedules").description("list the schedules of a queue"))
     .argument("<queue>", QUEUE_TEXT)
     .action(async (url: string, name: string, flags: CommonOptions) =>

@@ -21,7 +21,7 @@ import { NotFoundError, rawByteIn, tableOr, UsageError } from "@holdfast/text";
 import { type CommandAccess, counted, limitTexts, readQueues } from "@holdfast/volume-node/light";
 import { jobLines, jobTable, scheduleTable } from "../output/job-text.ts";
 import { print, printWarning } from "../output/output.ts";
-import { QUEUE_HEAD, queueRow } from "../output/queue-text.ts";
+import { limitLines, QUEUE_HEAD, queueRow } from "../output/queue-text.ts";
 import { sourceOfAccess } from "../reach/queue-source.ts";
 import { type ReachOptions, withAccess, withReadAccess } from "../reach/reach.ts";
 
@@ -43,7 +43,8 @@ export interface JobListing {
 export interface JobChoice {
   readonly verb: "retry" | "remove";
   readonly ids: readonly string[];
-  readonly isAllFailed: boolean;
+  /** All jobs in these states, in place of ids. */
+  readonly states: readonly JobState[];
 }
 
 /** Lists all queues, or the jobs of one. */
@@ -59,7 +60,7 @@ export function runQueueList(
       for (const problem of problems) printWarning(reach.isJson, problem);
       const sorted = queues.toSorted((a, b) => (a.name < b.name ? -1 : 1));
       const lines = tableOr("no queues", QUEUE_HEAD, sorted.map(queueRow));
-      return await print(reach.isJson, { queues: sorted }, lines);
+      return await print(reach.isJson, { queues: sorted }, [...lines, ...limitLines(sorted)]);
     }
     const items = await readsOf(access, name);
     const pages: (JobPage & { readonly state: JobState })[] = [];
@@ -73,8 +74,9 @@ export function runQueueList(
     const cursors = Object.fromEntries(unfinished.map((page) => [page.state, page.cursor]));
     const isOverview = state === undefined && !reach.isJson;
     const schedules = isOverview ? await listSchedules(items) : [];
-    const limits = isOverview ? limitTexts(await summaryOf(items, wallClockMs())) : [];
-    await print(reach.isJson, { queue: name, jobs, cursors }, [
+    const summary = await summaryOf(items, wallClockMs());
+    const limits = [...(summary.isPaused ? ["paused"] : []), ...limitTexts(summary)];
+    await print(reach.isJson, { queue: name, jobs, cursors, limits: summary.limits }, [
       ...jobTable(jobs),
       ...unfinished.map((page) => `more jobs: --state ${page.state} --cursor ${page.cursor}`),
       ...(schedules.length === 0 ? [] : ["", ...scheduleTable(schedules)]),
@@ -100,14 +102,18 @@ export function runQueueShow({ url, name, reach }: QueueTarget, id: string): Pro
 /** Retries or removes jobs. It fails after the others if a job that was named is not there. */
 export function runQueueChange(
   { url, name, reach }: QueueTarget,
-  { verb, ids, isAllFailed }: JobChoice,
+  { verb, ids, states }: JobChoice,
 ): Promise<void> {
-  if (isAllFailed === ids.length > 0) throw new UsageError("name the ids of jobs, or give --failed");
+  const isByState = states.length > 0;
+  if (isByState === ids.length > 0)
+    throw new UsageError(
+      `name the ids of jobs, or give --failed${verb === "remove" ? " or --completed" : ""}`,
+    );
   checkIds(ids);
   return withAccess(url, reach, async (access) => {
     const items = await readsOf(access, name);
     const [changed, missing]: [string[], string[]] = [[], []];
-    for await (const some of isAllFailed ? failedIds(items) : portionsOf([...new Set(ids)])) {
+    for await (const some of isByState ? idsIn(items, states) : portionsOf([...new Set(ids)])) {
       const request = { dataset: { name: datasetOf(name) }, ids: some, isRemoval: verb === "remove" };
       const { outcomes } = await access.call(changeQueue, request);
       for (const [index, id] of some.entries()) (outcomes[index] === true ? changed : missing).push(id);
@@ -116,7 +122,7 @@ export function runQueueChange(
     await print(reach.isJson, { queue: name, [past]: changed }, [
       `${past} ${counted(changed.length, "job")}`,
     ]);
-    if (isAllFailed || missing.length === 0) return;
+    if (isByState || missing.length === 0) return;
     const kind = verb === "retry" ? "failed" : "waiting, delayed, completed or failed";
     throw new NotFoundError(
       `the queue "${name}" has no ${kind} job ${missing.map((id) => JSON.stringify(id)).join(", ")}`,
@@ -186,17 +192,29 @@ async function findUnindexed(items: TextReads, id: string): Promise<JobInfo | un
   return undefined;
 }
 
-async function* pagesOf(items: TextReads, state: JobState): AsyncGenerator<readonly JobInfo[]> {
+/** @param lengthMax - Longer data and results are not read. */
+async function* pagesOf(
+  items: TextReads,
+  state: JobState,
+  lengthMax: number = Infinity,
+): AsyncGenerator<readonly JobInfo[]> {
   let cursor: string | undefined;
   do {
-    const page = await listJobs(items, { state, cursor, limit: QUEUE_IDS_MAX, nowMs: wallClockMs() });
+    const page = await listJobs(items, {
+      state,
+      cursor,
+      limit: QUEUE_IDS_MAX,
+      lengthMax,
+      nowMs: wallClockMs(),
+    });
     ({ cursor } = page);
     yield page.jobs;
   } while (cursor !== undefined);
 }
 
-async function* failedIds(items: TextReads): AsyncGenerator<readonly string[]> {
-  for await (const jobs of pagesOf(items, "failed")) if (jobs.length > 0) yield jobs.map(({ id }) => id);
+async function* idsIn(items: TextReads, states: readonly JobState[]): AsyncGenerator<readonly string[]> {
+  for (const state of states)
+    for await (const jobs of pagesOf(items, state, 0)) if (jobs.length > 0) yield jobs.map(({ id }) => id);
 }
 
 function* portionsOf(ids: readonly string[]): Generator<readonly string[]> {

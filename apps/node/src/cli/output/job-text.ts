@@ -31,7 +31,7 @@ export function jobLines(job: JobInfo): readonly string[] {
     job.stack?.split("\n").map((line) => `  ${line}`) ?? [],
     causes.flatMap((cause) => field("cause", cause)),
     field("progress", JSON.stringify(job.progress)),
-    field("result", JSON.stringify(job.result)),
+    field("result", job.isResultLost ? "not stored, for lack of space" : JSON.stringify(job.result)),
     field("data", JSON.stringify(job.data)),
   ].flat();
 }

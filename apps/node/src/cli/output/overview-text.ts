@@ -2,7 +2,14 @@
 import { CALL_KINDS } from "@holdfast/item-store";
 import { formatDuration, formatSize, tableLines } from "@holdfast/text";
 import type { Overview } from "@holdfast/volume-node";
-import { CALL_TITLES, type Claimant, counted, formatLatency, formatRate } from "@holdfast/volume-node/light";
+import {
+  ageText,
+  CALL_TITLES,
+  type Claimant,
+  counted,
+  formatLatency,
+  formatRate,
+} from "@holdfast/volume-node/light";
 import { QUEUE_HEAD, queueRow } from "./queue-text.ts";
 
 type Row = readonly string[];
@@ -64,10 +71,11 @@ function memberRows({ members }: Overview): readonly Row[] {
   ]);
 }
 
-function holdingLines({ holdings, timeMs }: Overview): readonly string[] {
-  const { marks = [], caches = [], datasets = [], stores = [], queues = [] } = holdings ?? {};
+function holdingLines({ holdings, queues, timeMs }: Overview): readonly string[] {
+  const { marks = [], caches = [], datasets = [], stores = [] } = holdings ?? {};
   return [
-    ...table(QUEUE_HEAD, queues.map(queueRow)),
+    ...table(QUEUE_HEAD, queues?.listed.map(queueRow) ?? []),
+    ...(queues?.count ? ageText(queues, timeMs) : []),
     ...table(
       ["COPY OF", "JOB", "LAG"],
       marks.map(({ dataset, job = "(received here)", target, createdMs }) => [
@@ -93,6 +101,7 @@ function holdingLines({ holdings, timeMs }: Overview): readonly string[] {
       ["STORE", "USED"],
       stores.map(({ name, usedBytes }) => [name, formatSize(usedBytes)]),
     ),
+    ...(holdings === undefined ? [] : ageText(holdings, timeMs)),
   ];
 }
 

@@ -1,6 +1,7 @@
 /* Queues as lines of text. */
 import { formatDuration } from "@holdfast/text";
 import type { QueueStatus } from "@holdfast/volume-node";
+import { limitTexts } from "@holdfast/volume-node/light";
 
 /** The head of a table of queues. */
 export const QUEUE_HEAD: readonly string[] = [
@@ -13,12 +14,26 @@ export const QUEUE_HEAD: readonly string[] = [
   "DONE",
 ];
 
+/** Why the jobs of a queue do not start. */
+const NOTES: readonly (readonly [word: string, applies: (queue: QueueStatus) => boolean])[] = [
+  ["paused", ({ isPaused }) => isPaused],
+  ["held", ({ limits }) => limits?.heldUntilMs !== undefined],
+];
+
 /** The row of a queue in that table. */
 export function queueRow(queue: QueueStatus): readonly string[] {
-  const { name, isPaused, waiting, oldestWaitingMs, delayed, active, failed, done } = queue;
+  const { name, waiting, oldestWaitingMs, delayed, active, failed, done } = queue;
   const oldest = oldestWaitingMs === 0 ? "-" : formatDuration(oldestWaitingMs);
-  const note = isPaused ? " (paused)" : queue.overdueSinceMs === undefined ? "" : " (overdue)";
-  return [name + note, waiting, oldest, delayed, active, failed, done].map(String);
+  const notes = NOTES.filter(([, applies]) => applies(queue)).map(([word]) => word);
+  if (queue.overdueSinceMs !== undefined) notes.push("overdue");
+  return [name + inBrackets(notes), waiting, oldest, delayed, active, failed, done].map(String);
+}
+
+/** A paragraph with the limits of these queues; no line if they have none. */
+export function limitLines(queues: readonly QueueStatus[]): readonly string[] {
+  const limited = queues.filter(({ limits }) => limits !== undefined);
+  const lines = limited.map((queue) => `limits of ${queue.name}: ${limitTexts(queue).join(", ")}`);
+  return lines.length === 0 ? [] : ["", ...lines];
 }
 
 /** The line of a status that sums all queues up; none without a queue. */
@@ -27,8 +42,15 @@ export function queuesLines(queues: readonly QueueStatus[]): readonly string[] {
   const sum = (field: "waiting" | "failed"): number =>
     queues.reduce((total, queue) => total + queue[field], 0);
   const oldestMs = queues.reduce((most, { oldestWaitingMs }) => Math.max(most, oldestWaitingMs), 0);
-  const pausedCount = queues.filter(({ isPaused }) => isPaused).length;
-  const paused = pausedCount === 0 ? "" : ` (${pausedCount} paused)`;
+  const notes = NOTES.filter(([, applies]) => queues.some(applies)).map(
+    ([word, applies]) => `${queues.filter(applies).length} ${word}`,
+  );
   const oldest = oldestMs === 0 ? "" : `, the oldest for ${formatDuration(oldestMs)}`;
-  return [`queues    ${queues.length}${paused}: ${sum("failed")} failed, ${sum("waiting")} waiting${oldest}`];
+  return [
+    `queues    ${queues.length}${inBrackets(notes)}: ${sum("failed")} failed, ${sum("waiting")} waiting${oldest}`,
+  ];
+}
+
+function inBrackets(notes: readonly string[]): string {
+  return notes.length === 0 ? "" : ` (${notes.join(", ")})`;
 }

@@ -1,7 +1,7 @@
 /* Space, levels, copies and caches. */
 import { formatDuration, formatSize } from "@holdfast/text";
 import type { Overview } from "@holdfast/volume-node";
-import { counted, type SpaceOverview } from "@holdfast/volume-node/light";
+import { ageText, counted, type SpaceOverview } from "@holdfast/volume-node/light";
 import { type Markup, markup } from "./markup.ts";
 import { bar, barRow, list } from "./pictures.ts";
 
@@ -38,7 +38,7 @@ export function spaceSection({
 }
 
 /** Datasets and stores by size. */
-export function ownersSection({ holdings }: Overview): Markup | undefined {
+export function ownersSection({ holdings, timeMs }: Overview): Markup | undefined {
   if (holdings === undefined) return undefined;
   const owners = [
     ...holdings.datasets.map(({ name, usedBytes }) => ({ name, usedBytes, note: "dataset" })),
@@ -47,7 +47,7 @@ export function ownersSection({ holdings }: Overview): Markup | undefined {
   const rows = owners.map(({ name, note, usedBytes }) =>
     barRow({ name, note, figure: formatSize(usedBytes), share: usedBytes / (owners[0]?.usedBytes ?? 0) }),
   );
-  return markup`<p class="note">${counted(holdings.datasetsCount, "dataset")} and ${counted(holdings.storesCount, "store")}, without the writes that are still in journals.</p>
+  return markup`<p class="note">${counted(holdings.datasetsCount, "dataset")} and ${counted(holdings.storesCount, "store")}, without the writes that are still in journals. ${ageText(holdings, timeMs)}</p>
     ${list(rows, { of: "datasets and stores" })}`;
 }
 
@@ -77,11 +77,11 @@ export function replicationSection({ holdings, timeMs }: Overview): Markup | und
       share: (timeMs - createdMs) / longestMs,
     }),
   );
-  return markup`<p class="note">The age of each copy's newest snapshot.</p>${list(rows, { of: "replicated datasets" })}`;
+  return markup`<p class="note">The age of each copy's newest snapshot. ${ageText(holdings, timeMs)}</p>${list(rows, { of: "replicated datasets" })}`;
 }
 
 /** The caches of objects. */
-export function cachesSection({ holdings, members, space }: Overview): Markup | undefined {
+export function cachesSection({ holdings, members, space, timeMs }: Overview): Markup | undefined {
   if (holdings === undefined || holdings.caches.length === 0) return undefined;
   const rows = holdings.caches.map(
     ({ name, usedBytes, limitBytes, ...counts }) => markup`<li>
@@ -92,5 +92,5 @@ export function cachesSection({ holdings, members, space }: Overview): Markup | 
     </li>`,
   );
   const memoryBytes = members.reduce((sum, { cachedBytes }) => sum + cachedBytes, 0);
-  return markup`<p class="note">Members keep ${formatSize(memoryBytes)} in memory for reading.</p>${list(rows, { of: "caches of objects" })}`;
+  return markup`<p class="note">Members keep ${formatSize(memoryBytes)} in memory for reading. ${ageText(holdings, timeMs)}</p>${list(rows, { of: "caches of objects" })}`;
 }
