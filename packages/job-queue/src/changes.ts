@@ -15,6 +15,7 @@ import {
   parsed,
   pointerKey,
   recordText,
+  required,
   type Rules,
   successorKeys,
   type Ticket,
@@ -131,10 +132,9 @@ export class Changes {
     if (job.isNamed === true && (await this.#isTaken(id)) && !(await this.#freeIfOverAge(id))) {
       if (!replaces && !runsAgain) return false;
       const [former, state] = await this.#find(id);
-      const mustFollow = state === "active" || (!replaces && former?.ticket.hasSuccessor === true);
-      if (former !== undefined && mustFollow) return runsAgain && this.#follow(former, entry, text);
+      if (former !== undefined && state === "active") return runsAgain && this.#follow(former, entry, text);
       if (former !== undefined && !replaces && former.ending === undefined)
-        return this.#renew(former, rules, text);
+        return await this.#renew(former, rules, text);
       if (former !== undefined) await this.#takeOut(former, state);
     }
     this.#items.put(dataKey(id), text);
@@ -170,6 +170,8 @@ export class Changes {
   async #promote(id: string): Promise<boolean> {
     const [job, state] = await this.#find(id);
     if (job === undefined || state !== "delayed") return false;
+    // A job that is due has its place already, ahead of those that were added since.
+    if (job.ticket.dueAtMs <= this.#items.nowMs) return true;
     await this.#leaveLine(job.key, state);
     this.#unplaced.push({ ticket: { ...job.ticket, dueAtMs: this.#items.nowMs }, isDelayed: false });
     return true;
@@ -180,7 +182,16 @@ export class Changes {
     if (job === undefined || state === "completed") return false;
     if (holder === undefined ? state === "active" : !(await this.#isHeld(job, holder))) return false;
     this.#rewrite(job, text);
+    // The further run must not bring older data back. A handler's own data concerns only its run.
+    const next = holder === undefined ? await this.#successorOf(job.ticket) : undefined;
+    if (next !== undefined)
+      this.#follow(job, { ...next, ticket: { ...next.ticket, dataLength: text.length } }, text);
     return true;
+  }
+
+  async #successorOf({ id, hasSuccessor }: Ticket): Promise<Successor | undefined> {
+    const [key] = successorKeys(id);
+    return hasSuccessor && required<Successor>(key, (await this.#items.getMany([key]))[0]);
   }
 
   async #isHeld({ key, ticket }: Located, holder: NonNullable<DataUpdate["holder"]>): Promise<boolean> {
@@ -219,9 +230,17 @@ export class Changes {
   }
 
   /** The job has yet to start, so it is the further run, with attempts of its own. It keeps its place, and nothing is added. */
-  #renew({ key, ticket }: Located, rules: Rules, text: string): false {
-    const { attempts, keepCompleted = ticket.keepCompleted, keepFailed = ticket.keepFailed } = rules;
-    this.#rewrite({ key, ticket: { ...ticket, ...FRESH, attempts, keepCompleted, keepFailed } }, text);
+  async #renew({ key, ticket }: Located, rules: Rules, text: string): Promise<false> {
+    const next = (await this.#successorOf(ticket))?.ticket;
+    if (next !== undefined) for (const other of successorKeys(ticket.id)) this.#items.delete(other);
+    // Callers may wait for the outcome of either run.
+    const {
+      attempts,
+      keepCompleted = next?.keepCompleted ?? ticket.keepCompleted,
+      keepFailed = next?.keepFailed ?? ticket.keepFailed,
+    } = rules;
+    const renewed = { ...ticket, ...FRESH, attempts, keepCompleted, keepFailed, hasSuccessor: undefined };
+    this.#rewrite({ key, ticket: renewed }, text);
     return false;
   }
 

@@ -30,6 +30,7 @@ import {
   type Ticket,
 } from "./records.ts";
 import { releaseId, type Retention } from "./retention.ts";
+import { insertReturned, type Returned, returnedOf } from "./returned.ts";
 import type { Head, States } from "./states.ts";
 
 /** How an attempt has ended. A result is JSON. */
@@ -153,15 +154,18 @@ export class Endings {
     await retention.keep(completion);
   }
 
-  /** The attempt does not count. */
+  /** The attempt does not count. If the whole queue waits, the job keeps its place. */
   #delay(
     { key, ticket }: Placed,
     { delayMs, holdsQueue }: Extract<Outcome, { type: "delayed" }>,
   ): Promise<void> {
     const { items, lines, throttle, events } = this.#parts;
     const dueAtMs = Math.ceil(items.nowMs + delayMs);
-    if (holdsQueue === true) throttle.hold(delayMs);
     events?.tell({ type: "delayed", id: ticket.id, atMs: items.nowMs, dueAtMs });
+    if (holdsQueue === true) {
+      throttle.hold(delayMs);
+      return this.#return({ key, ticket: { ...ticket, isSolo: false } }, { isHeld: true });
+    }
     items.delete(key);
     return lines.postpone({ ...ticket, dueAtMs, isSolo: false });
   }
@@ -205,10 +209,10 @@ export class Endings {
     return record;
   }
 
-  async #return({ key, ticket }: Placed): Promise<void> {
+  async #return({ key, ticket }: Placed, kind?: Pick<Returned, "isHeld">): Promise<void> {
     const { items, states, head } = this.#parts;
     items.put(key, recordText(key, ticket));
-    head.returned.push({ key, isSolo: ticket.isSolo });
+    insertReturned(head.returned, { ...returnedOf({ key, ticket }), ...kind });
     await states.wakeWorkers();
   }
 

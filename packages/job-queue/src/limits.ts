@@ -2,7 +2,8 @@
  * The limits on starting jobs, across all workers (Q26 to Q28 in docs/protocols/queues.md). They are a part of the head.
  *
  * A handler begins some time after its job was taken, and after a change of the server that may be seconds. So a job holds its place in
- * the rate limit from when it is taken, and its window starts only when its worker has reported the beginning.
+ * the rate limit from when it is taken, and its window starts when its worker has reported the beginning. A handler may block that
+ * report, so the window starts at the latest with the end of the time in which the worker has promised to begin.
  */
 import type { ProcedureItems } from "@holdfast/item-store/internal";
 import { type Head, type Limits, type Rate, type RateLimit, States } from "./states.ts";
@@ -62,14 +63,14 @@ export class Throttle {
   readonly #head: Head;
   readonly #states: States;
   readonly #nowMs: number;
-  readonly #wasShut: boolean;
+  readonly #formerOpensAtMs: number;
 
   constructor(head: Head, states: States, nowMs: number) {
     this.#head = head;
     this.#states = states;
     this.#nowMs = nowMs;
     if (head.limits !== undefined) this.#passTime(head.limits);
-    this.#wasShut = this.opensAtMs === Infinity;
+    this.#formerOpensAtMs = this.opensAtMs;
   }
 
   /** The number of jobs that may be taken now. */
@@ -90,9 +91,9 @@ export class Throttle {
     return Math.max(hold?.untilMs ?? -Infinity, rate === undefined ? -Infinity : rateOpensAtMs(rate));
   }
 
-  /** True if the other workers have no time to wait for, and would not learn of the room that this run leaves. */
+  /** True if the other workers wait for a later time or for none, and would not learn of the room that this run leaves. */
   get hasOpened(): boolean {
-    return this.#wasShut && this.opensAtMs !== Infinity;
+    return this.opensAtMs < this.#formerOpensAtMs;
   }
 
   /** The jobs of a worker that hold a place in the rate limit, and whose windows have not started. */
@@ -100,21 +101,32 @@ export class Throttle {
     return this.#head.limits?.rate?.unbegun[worker] ?? 0;
   }
 
-  /** A worker has taken jobs. */
-  took(worker: string, count: number): void {
+  /** A worker has taken jobs. It begins those, and its other unbegun ones, within this time. */
+  took(
+    worker: string,
+    { count, withinMs }: { readonly count: number; readonly withinMs: number | undefined },
+  ): void {
     const rate = this.#head.limits?.rate;
-    if (rate !== undefined && count > 0) rate.unbegun[worker] = this.unbegunCountOf(worker) + count;
+    if (rate === undefined || this.unbegunCountOf(worker) + count === 0) return;
+    rate.unbegun[worker] = this.unbegunCountOf(worker) + count;
+    const beginByMs = (rate.beginByMs ??= {});
+    // The worker keeps to its former promise until it has the answer.
+    if (withinMs !== undefined) beginByMs[worker] = Math.max(beginByMs[worker] ?? 0, this.#nowMs + withinMs);
+    this.#states.changed("head");
   }
 
-  /** All but `leftCount` jobs of a worker have begun, or never will. */
-  begun(worker: string, leftCount: number): void {
+  /** All but `leftCount` jobs of a worker have begun, or never will. False if those have lost their places to other jobs. */
+  begun(worker: string, leftCount: number): boolean {
     const rate = this.#head.limits?.rate;
     const count = this.unbegunCountOf(worker) - leftCount;
-    if (rate === undefined || count <= 0) return;
+    if (rate === undefined || count === 0) return true;
+    if (count < 0 && usedCountOf(rate) - count > rate.max) return false;
+    const atMs = Math.min(this.#nowMs, rate.beginByMs?.[worker] ?? Infinity);
+    if (count > 0) rate.starts = sliced(startsWith(rate, [[atMs, count]]), rate.durationMs);
     if (leftCount > 0) rate.unbegun[worker] = leftCount;
-    else Reflect.deleteProperty(rate.unbegun, worker);
-    rate.starts = sliced([...rate.starts, [this.#nowMs, count]], rate.durationMs);
+    else forget(rate, worker);
     this.#states.changed("head");
+    return true;
   }
 
   /** No job is taken for this long. */
@@ -133,10 +145,20 @@ export class Throttle {
     else if (hold !== undefined && hold.sinceMs > nowMs)
       limits.hold = { sinceMs: nowMs, untilMs: nowMs + hold.untilMs - hold.sinceMs };
     if (rate === undefined) return;
+    for (const [worker, atMs = Infinity] of Object.entries(rate.beginByMs ?? {}))
+      if (windowEndMs(rate, atMs) <= nowMs) forget(rate, worker);
     rate.starts = rate.starts
       .filter(([atMs]) => windowEndMs(rate, atMs) > nowMs)
       .map(([atMs, count]) => [Math.min(atMs, nowMs), count]);
   }
+}
+
+function forget({ unbegun, beginByMs = {} }: Rate, worker: string): void {
+  for (const record of [unbegun, beginByMs]) Reflect.deleteProperty(record, worker);
+}
+
+function startsWith({ starts }: Rate, more: Rate["starts"]): Rate["starts"] {
+  return [...starts, ...more].sort(([oneMs], [otherMs]) => oneMs - otherMs);
 }
 
 /** The clock drops the fraction of a millisecond. */
@@ -151,7 +173,10 @@ function usedCountOf({ starts, unbegun }: Rate): number {
 function rateOpensAtMs(rate: Rate): number {
   let usedCount = usedCountOf(rate);
   if (usedCount < rate.max) return -Infinity;
-  for (const [atMs, count] of rate.starts) {
+  const promised = Object.entries(rate.unbegun).map(
+    ([worker, count]) => [rate.beginByMs?.[worker] ?? Infinity, count] as const,
+  );
+  for (const [atMs, count] of startsWith(rate, promised)) {
     usedCount -= count;
     if (usedCount < rate.max) return windowEndMs(rate, atMs);
   }

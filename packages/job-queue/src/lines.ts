@@ -13,10 +13,12 @@ import {
   readyKey,
   readyPrefix,
   recordText,
+  required,
   sortable,
   type Ticket,
   wokenKey,
 } from "./records.ts";
+import { heldKeysOf } from "./returned.ts";
 import type { Head, Later, States } from "./states.ts";
 
 /** The lines of a queue within one run. */
@@ -54,7 +56,10 @@ export class Lines {
   async take(count: number): Promise<readonly Placed[]> {
     const { head, tail, later } = await this.#states.read("head", "tail", "later");
     const taken: Placed[] = [];
-    for (const priority of prioritiesOf(tail, later.from)) {
+    const held = heldKeysOf(head.returned);
+    for (const priority of prioritiesOf({ ...tail, ...held }, later.from)) {
+      const heldKeys = held[priority]?.slice(0, count - taken.length) ?? [];
+      if (heldKeys.length > 0) for (const job of await this.takeReturned(head, heldKeys)) taken.push(job);
       const wantedCount = count - taken.length;
       if (wantedCount === 0) break;
       const end = tail[priority] ?? 0;
@@ -73,6 +78,15 @@ export class Lines {
       if (isDue) this.#beginDelayedAt(later, priority, delayed[0]);
     }
     return taken;
+  }
+
+  /** Takes these of the returned jobs. */
+  async takeReturned(head: Head, keys: readonly string[]): Promise<readonly Placed[]> {
+    if (keys.length === 0) return [];
+    head.returned = head.returned.filter(({ key }) => !keys.includes(key));
+    this.#states.changed("head");
+    const texts = await this.#items.getMany(keys);
+    return keys.map((key, index) => ({ key, ticket: required<Ticket>(key, texts[index]) }));
   }
 
   #put(placed: Placed, hasPointer: boolean): void {

@@ -25,6 +25,7 @@ import {
   type Ticket,
 } from "./records.ts";
 import { isOverAge } from "./retention.ts";
+import { heldKeysOf } from "./returned.ts";
 import { headOf, laterOf, tailOf } from "./states.ts";
 
 /** A job in a queue. */
@@ -87,7 +88,7 @@ export interface PageRequest {
   readonly lengthMax?: number | undefined;
 }
 
-/** Some jobs in the order of their keys. A list goes through its sections by falling rank. */
+/** Some jobs in their order. A list goes through its sections by falling rank. */
 interface Section {
   readonly rank: number;
   /** The first jobs from this key on. */
@@ -194,7 +195,10 @@ export function waitingSections(
   [headText, tailText, laterText]: readonly (string | undefined)[],
 ): Readonly<Record<"waiting" | "delayed", readonly Section[]>> {
   const [head, tail, later] = [headOf(headText), tailOf(tailText), laterOf(laterText)];
-  const returned = head.returned.map(({ key }) => key);
+  const returned = head.returned.filter(({ isHeld }) => isHeld !== true).map(({ key }) => key);
+  const held = Object.entries(heldKeysOf(head.returned)).map(([priority, keys]) =>
+    inOrder(items, Number(priority) + 0.5, keys),
+  );
   const ready = prioritiesOf(tail)
     .filter((priority) => (head.next[priority] ?? 0) < (tail[priority] ?? 0))
     .map((priority) =>
@@ -203,7 +207,8 @@ export function waitingSections(
   const delayed = prioritiesOf(later.from).map((priority) =>
     scanned(items, priority, laterPrefix(priority), later.from[priority] ?? laterPrefix(priority)),
   );
-  return { waiting: [listed(items, RETURNED_RANK, returned), ...ready], delayed };
+  const waiting = [inOrder(items, RETURNED_RANK, returned), ...held, ...ready];
+  return { waiting: waiting.sort((one, other) => other.rank - one.rank), delayed };
 }
 
 async function sectionsOf(items: TextReads, state: JobState): Promise<readonly Section[]> {
@@ -212,13 +217,8 @@ async function sectionsOf(items: TextReads, state: JobState): Promise<readonly S
   const states = await items.getMany([HEAD_KEY, TAIL_KEY, LATER_KEY]);
   if (state !== "active") return waitingSections(items, states)[state];
   const claims = await items.getMany(headOf(states[0]).workers.map(claimKey));
-  return [
-    listed(
-      items,
-      0,
-      claims.flatMap((text) => parsed<Claim>(text)?.keys ?? []),
-    ),
-  ];
+  const keys = claims.flatMap((text) => parsed<Claim>(text)?.keys ?? []).sort();
+  return [listed(items, 0, (from) => keys.filter((key) => key >= from))];
 }
 
 /** @param first - No ticket of the section has a lower key. */
@@ -233,11 +233,16 @@ function scanned(items: TextReads, rank: number, prefix: string, first: string):
   };
 }
 
-function listed(items: TextReads, rank: number, all: readonly string[]): Section {
+/** If the job of a cursor has started, those before it have too. */
+function inOrder(items: TextReads, rank: number, keys: readonly string[]): Section {
+  return listed(items, rank, (from) => keys.slice(Math.max(0, keys.indexOf(from))));
+}
+
+function listed(items: TextReads, rank: number, keysFrom: (key: string) => string[]): Section {
   return {
     rank,
     async read(from, limit) {
-      const keys = all.filter((key) => key >= from).sort();
+      const keys = keysFrom(from);
       const jobs: Located[] = [];
       // A job that has ended meanwhile must not make the list seem to be over.
       while (keys.length > 0 && jobs.length < limit) {
@@ -297,7 +302,7 @@ function infoOf<Data, Result>(
 }
 
 function placeOf(cursor: string, state: JobState): readonly [rank: number, key: string] {
-  const [, of, rank, key = ""] = /^([a-z]+):(-?\d+):(q%2F.*)$/.exec(cursor) ?? [];
+  const [, of, rank, key = ""] = /^([a-z]+):(-?\d+(?:\.5)?):(q%2F.*)$/.exec(cursor) ?? [];
   const refusal = `cursor must come from a list of ${state} jobs`;
   if (of !== state) throw new RangeError(refusal);
   try {

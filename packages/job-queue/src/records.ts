@@ -108,6 +108,9 @@ export interface Claimant {
   readonly process: StoredProcess;
   /** Names the socket that shows the end of its process. Absent in format 3, where each worker had its own. */
   readonly socket?: string | undefined;
+  /** The id of its volume, and the inode of that volume's file. They tell a claim that has come with a copy. Absent in earlier releases. */
+  readonly volume?: string | undefined;
+  readonly inode?: string | undefined;
   readonly leaseMs: number;
   /** Differs in each write of this worker. */
   readonly beat: number;
@@ -119,6 +122,8 @@ export interface Claim extends Claimant {
   readonly step?: number | undefined;
   /** True if the outcomes of that step came too late. */
   readonly isDisowned?: true | undefined;
+  /** The last tick that each schedule has skipped for one of these jobs since the worker's last step. */
+  readonly skipped?: Readonly<Record<string, number>> | undefined;
   /** The keys of the tickets. */
   readonly keys: readonly string[];
 }

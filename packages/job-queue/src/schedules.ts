@@ -12,6 +12,8 @@ import { Changes } from "./changes.ts";
 import { indexJobs } from "./index-jobs.ts";
 import { locate } from "./locate.ts";
 import {
+  type Claim,
+  claimKey,
   endOf,
   numberIn,
   parsed,
@@ -131,6 +133,34 @@ export async function tick(items: ProcedureItems, { seen, timesMs, nextAtMs, sin
   return null;
 }
 
+/** Judges again the ticks that were skipped for the jobs of a worker that has turned out to be dead. */
+export async function makeUpTicks(
+  items: ProcedureItems,
+  states: States,
+  { skipped = {} }: Claim,
+): Promise<void> {
+  for (const [name, atMs] of Object.entries(skipped)) {
+    const schedule = await scheduleNamed(items, name);
+    if (schedule === undefined || (schedule.lastAtMs ?? Infinity) >= atMs) continue;
+    items.put(scheduleKey(name), JSON.stringify(await addJobs(items, states, { schedule, timesMs: [atMs] })));
+  }
+}
+
+/** A job may only seem to be active. Its claim keeps the tick until the worker shows that it lives. */
+async function noteSkipped(
+  items: ProcedureItems,
+  states: States,
+  { key, name, atMs }: { readonly key: string; readonly name: string; readonly atMs: number },
+): Promise<void> {
+  const keys = (await states.read("head")).head.workers.map(claimKey);
+  const texts = await items.getMany(keys);
+  for (const [index, each] of keys.entries()) {
+    const claim = parsed<Claim>(texts[index]);
+    if (claim?.keys.includes(key) === true)
+      items.put(each, JSON.stringify({ ...claim, skipped: { ...claim.skipped, [name]: atMs } }));
+  }
+}
+
 /** Gives the schedule with its last job. */
 async function addJobs(
   items: ProcedureItems,
@@ -140,9 +170,12 @@ async function addJobs(
   const { name, rules, text, skipIfUnfinished = false, lastAtMs } = schedule;
   const last =
     skipIfUnfinished && lastAtMs !== undefined ? await locate(items, jobIdOf(name, lastAtMs)) : undefined;
-  if (last !== undefined && last.ending === undefined) return schedule;
   // A clock that was set back comes to the last tick again.
   const addedMs = timesMs.filter((atMs) => atMs !== lastAtMs).slice(0, skipIfUnfinished ? 1 : undefined);
+  if (last !== undefined && last.ending === undefined) {
+    for (const atMs of addedMs) await noteSkipped(items, states, { key: last.key, name, atMs });
+    return schedule;
+  }
   const changes = new Changes(items, states);
   for (const dueAtMs of addedMs)
     await changes.make({

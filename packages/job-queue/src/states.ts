@@ -1,6 +1,7 @@
 /* The small records that sum a queue up. Format 3 has them for the priority 0 only, and they are converted when they are read. */
 import type { ProcedureItems } from "@holdfast/item-store/internal";
 import { type Gauge, HEAD_KEY, INDEX_KEY, LATER_KEY, parsed, TAIL_KEY, TICKS_KEY } from "./records.ts";
+import type { Returned } from "./returned.ts";
 
 /** A number for each priority that has one. */
 export type ByPriority = Record<string, number>;
@@ -16,8 +17,8 @@ export interface Head {
   failedCount: number;
   /** The workers that have a claim. */
   workers: string[];
-  /** Jobs that were taken from their worker. They go first. */
-  returned: { readonly key: string; readonly isSolo: boolean }[];
+  /** In the order in which they start. */
+  returned: Returned[];
   isPaused?: true | undefined;
   /** True if steps write their events. */
   isFollowed?: true | undefined;
@@ -47,6 +48,8 @@ export interface Rate extends RateLimit {
   starts: readonly (readonly [atMs: number, count: number])[];
   /** For each worker, the jobs that it has taken and not yet reported as begun. */
   readonly unbegun: Record<string, number>;
+  /** For each of those workers, the time after which it begins none of them. A worker of an earlier release names none. */
+  beginByMs?: Record<string, number | undefined>;
 }
 
 /** The limits on taking jobs. */

@@ -21,7 +21,7 @@ import {
   type Ticket,
 } from "./records.ts";
 import { Retention } from "./retention.ts";
-import { firstTickMs } from "./schedules.ts";
+import { firstTickMs, makeUpTicks } from "./schedules.ts";
 import { type Head, States, waitingCountOf } from "./states.ts";
 
 /** A job whose attempt is over. */
@@ -47,6 +47,8 @@ export interface StepRequest {
   readonly running: readonly string[];
   /** How many of those have not begun. Absent: 0. */
   readonly unbegunCount?: number | undefined;
+  /** Under a rate limit, it begins no handler later than this after it has sent the step. Absent: it promises nothing. */
+  readonly beginWithinMs?: number | undefined;
   /** Of running and of ended jobs. */
   readonly progress?: readonly Progress[] | undefined;
   readonly wantedCount: number;
@@ -79,6 +81,8 @@ export interface Step {
   readonly isDisowned?: true | undefined;
   /** True if the rate limit needs a step as soon as the worker's jobs have begun. */
   readonly isStartAwaited?: true | undefined;
+  /** True if its unbegun jobs have lost their places in the rate limit. It must give them back. */
+  readonly isStartRefused?: true | undefined;
   /** True if a job waits to be isolated. */
   readonly hasSolo: boolean;
   /** The other workers that have a claim. */
@@ -106,7 +110,7 @@ const STATES = ["head", "tail", "later", "ticks"] as const;
 
 /** Makes a step. */
 export async function step(items: ProcedureItems, request: StepRequest): Promise<Step> {
-  const { worker, number, claimant, isRenewalDue, unbegunCount = 0 } = request;
+  const { worker, number, claimant, unbegunCount = 0 } = request;
   const work = await ClaimWork.begin(items, request);
   const { throttle } = work;
   const { head, tail, later, ticks } = await work.states.read(...STATES);
@@ -120,8 +124,11 @@ export async function step(items: ProcedureItems, request: StepRequest): Promise
   const lost = request.running.filter((key) => !held.has(key));
   const kept = request.running.filter((key) => held.delete(key));
   const unstarted = await work.tickets([...held]);
-  throttle.begun(worker, Math.min(unbegunCount, kept.length) + unstarted.length);
-  const taken = [...unstarted, ...(await work.take(request, request.wantedCount - unstarted.length))];
+  const mayBegin = throttle.begun(worker, Math.min(unbegunCount, kept.length) + unstarted.length);
+  const fresh = mayBegin ? await work.take(request, request.wantedCount - unstarted.length) : [];
+  throttle.took(worker, { count: fresh.length, withinMs: request.beginWithinMs });
+  const taken = [...unstarted, ...fresh];
+  const isRenewalDue = request.isRenewalDue || work.claim?.skipped !== undefined;
   const isRenewed = (isRenewalDue && kept.length > 0) || progress.length + ended.length + taken.length > 0;
   const keys = [...kept, ...taken.map(({ key }) => key)];
   if (isRenewed) work.setClaim({ ...claimant, step: number, isDisowned, keys });
@@ -139,6 +146,7 @@ export async function step(items: ProcedureItems, request: StepRequest): Promise
     isRenewed,
     isDisowned,
     isStartAwaited: throttle.unbegunCountOf(worker) > 0 || undefined,
+    isStartRefused: !mayBegin || undefined,
     hasSolo: isOpen && hasRoom && head.returned.some(({ isSolo }) => isSolo),
     others: head.workers.filter((other) => other !== worker),
     dueInMs: until(Math.max(isHeldBack ? -Infinity : dueAtMs, throttle.opensAtMs)),
@@ -165,6 +173,7 @@ export async function reclaim(items: ProcedureItems, request: Reclaim): Promise<
   await work.end(claim.keys.map((key) => ({ key, outcome })));
   work.throttle.begun(request.worker, 0);
   work.setClaim({ ...claim, keys: [] });
+  if (claim.skipped !== undefined && request.isFull !== true) await work.makeUpTicks(claim);
   // Their steps delete the kept jobs that these failures displace.
   await work.states.wakeWorkers();
   await work.save();
@@ -235,21 +244,25 @@ class ClaimWork {
       await this.#endings.end({ key, ticket: required<Ticket>(key, texts[index]) }, outcome);
   }
 
-  /** Returned jobs go first. */
+  async makeUpTicks(claim: Claim): Promise<void> {
+    this.#endings.hasGrown = true;
+    await makeUpTicks(this.#items, this.states, claim);
+  }
+
+  /** The jobs that a worker has lost or given back go first. */
   async take({ solo }: StepRequest, wantedCount: number): Promise<readonly Placed[]> {
     const head = this.#head;
     const count = Math.min(wantedCount, this.throttle.roomCount);
     const isSolo = solo !== "pass" && head.returned.some((job) => job.isSolo);
     if (count <= 0 || head.isPaused === true || (isSolo && solo === "wait")) return [];
     const keys = head.returned
-      .filter((job) => job.isSolo === isSolo)
+      .filter((job) => job.isSolo === isSolo && job.isHeld !== true)
       .slice(0, isSolo ? 1 : count)
       .map(({ key }) => key);
-    if (keys.length > 0) head.returned = head.returned.filter(({ key }) => !keys.includes(key));
+    const returned = await this.#lines.takeReturned(head, keys);
     const others = solo === "take" ? [] : await this.#lines.take(count - keys.length);
-    const taken = [...(await this.tickets(keys)), ...others];
+    const taken = [...returned, ...others];
     head.activeCount += taken.length;
-    this.throttle.took(this.#worker, taken.length);
     for (const { ticket } of taken)
       this.#events?.tell({
         type: "active",

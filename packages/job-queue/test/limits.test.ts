@@ -86,3 +86,34 @@ test("the head does not grow with the starts in a window", async () => {
 
   expect(queue.rows.get(HEAD_KEY)?.length).toBeLessThan(1000);
 });
+
+test("a handler that blocks the report of its start does not hold back other workers", async () => {
+  const queue = await limited(TWO_A_SECOND);
+
+  await queue.step({ wantedCount: 9, beginWithinMs: 100 });
+
+  expect(await queue.step(OTHER)).toMatchObject({ taken: [], dueInMs: 1101 });
+  queue.nowMs += 1101;
+  expect((await queue.step(OTHER)).taken).toHaveLength(2);
+});
+
+test.each([
+  [1, undefined],
+  [2, true],
+])(
+  "a job that is late for its start needs a place again (others have taken %i of 2)",
+  async (wantedCount, isRefused) => {
+    const queue = await limited(TWO_A_SECOND);
+    const { taken } = await queue.step({ wantedCount: 9, beginWithinMs: 100 });
+    queue.nowMs += 5000;
+    await queue.step({ ...OTHER, wantedCount });
+
+    const late = await queue.step({
+      running: taken.map(({ key }) => key),
+      unbegunCount: 1,
+      beginWithinMs: 100,
+    });
+
+    expect([late.isStartRefused, late.taken]).toEqual([isRefused, []]);
+  },
+);

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { listSchedules, type Schedule, summaryOf } from "../src/internal.ts";
+import { listJobs, listSchedules, type Schedule, summaryOf } from "../src/internal.ts";
 import { endedAs, MemoryQueue, RULES } from "./memory-queue.ts";
 
 const SWEEP: Schedule = { name: "sweep", timing: { everyMs: 1000 }, nextAtMs: 2000, rules: RULES, text: "0" };
@@ -71,3 +71,26 @@ test("skipIfUnfinished adds no job while the last one waits or runs, also after 
 
   expect(counts).toEqual([1, 1, 0, 1]);
 });
+
+test.each([
+  { death: "before", attempts: 1, ticks: ["03"] },
+  { death: "before", attempts: 2, ticks: ["02"] },
+  { death: "after", attempts: 1, ticks: [] },
+])(
+  "a tick is not skipped for a job that has died (death $death the tick, $attempts attempts)",
+  async ({ death, attempts, ticks }) => {
+    const queue = new MemoryQueue();
+    await queue.ask("schedule", { ...SWEEP, rules: { ...RULES, attempts }, skipIfUnfinished: true });
+    await passSecond(queue);
+    let last = queue.stepOf({});
+    const { taken } = (await queue.ask("step", last)).reply;
+    await passSecond(queue);
+    if (death === "after")
+      await queue.ask("step", (last = queue.stepOf({ running: taken.map(({ key }) => key) })));
+
+    await queue.ask("reclaim", { worker: "w", beat: last.claimant.beat, error: "dead" });
+
+    const { jobs } = await listJobs(queue.items, { state: "waiting", limit: 9 });
+    expect(jobs.map(({ id }) => id)).toEqual(ticks.map((second) => `sweep@1970-01-01T00:00:${second}.000Z`));
+  },
+);

@@ -85,7 +85,8 @@ export const WORKER_TRIALS: Trials = {
     async holdfast(queue) {
       for (const id of ["a", "b"]) await queue.add(1, { id });
       closedLater(queue.work(() => Promise.reject(new RateLimitError({ delayMs: HOUR_MS }))));
-      await staysAt(() => queue.counts(), { delayed: 1, waiting: 1 });
+      await expect.poll(() => queue.limits()).toHaveProperty("heldUntilMs");
+      await staysAt(() => queue.counts(), { waiting: 2 });
       expect(await queue.get("a")).toMatchObject({ attempts: 0 });
     },
   },

@@ -30,8 +30,8 @@ export interface AttemptsParts<Data> {
   readonly timeoutMs: number | undefined;
   /** How long handlers may begin within one turn of the event loop. */
   readonly turnMs: number;
-  /** True if no other worker can have taken the claimed jobs. */
-  isClaimCertain(): boolean;
+  /** True if no other worker can have taken the claimed jobs, or their places in the rate limit. */
+  mayBegin(): boolean;
   /** A handler has ended, or one cannot begin before the next step. */
   onChange(): void;
   /** A handler is about to begin. */
@@ -164,9 +164,10 @@ export class Attempts<Data> {
     }
   }
 
-  /** Gives all running jobs back, without waiting for their handlers. */
-  giveBack(): void {
+  /** Gives running jobs back, without waiting for their handlers. */
+  giveBack(which: "all" | "unbegun" = "all"): void {
     for (const [key, attempt] of this.#running) {
+      if (which === "unbegun" && attempt.state !== "claimed") continue;
       this.#ended.push(finishedOf(attempt, { type: "given-back", hasBegun: attempt.state === "begun" }));
       this.#drop(key, "the worker has closed without waiting for the job");
     }
@@ -206,7 +207,7 @@ export class Attempts<Data> {
       if (attempt.state !== "claimed") return;
       if (this.#begunCount > begunCount && nodeClock.now() - sinceMs > this.#parts.turnMs)
         this.#beginSoon(attempt);
-      else if (this.#parts.isClaimCertain()) void this.#run(attempt);
+      else if (this.#parts.mayBegin()) void this.#run(attempt);
       else if (this.#postponed.push(attempt) === 1) this.#parts.onChange();
     });
   }

@@ -30,7 +30,7 @@ export class DelayedError extends HoldfastError<"ERR_HOLDFAST_JOB_DELAYED", { re
   }
 }
 
-/** Like `DelayedError`, but no job of the queue starts during the delay, in any process. */
+/** Like `DelayedError`, but no job of the queue starts during the delay, in any process, and the job keeps its place. */
 export class RateLimitError extends HoldfastError<"ERR_HOLDFAST_RATE_LIMIT", { readonly delayMs: number }> {
   static override readonly name: string = "RateLimitError";
 

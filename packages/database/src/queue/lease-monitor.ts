@@ -134,6 +134,7 @@ export class LeaseMonitor {
     const { process, leaseMs } = claim;
     const name = `the process of the job's worker (${process.hostName}/${process.pid})`;
     if (await this.#parts.presence.isGone(claim)) return `${name} has ended`;
+    if (this.#parts.presence.isOfOtherVolume(claim)) return `${name} works on the original of this database`;
     // Its pause may have begun just before a renewal.
     const isOver = silentMs > leaseMs + leaseMs / RENEWALS_PER_LEASE;
     return isOver ? `${name} was silent for more than ${leaseMs} ms` : undefined;

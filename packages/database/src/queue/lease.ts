@@ -63,6 +63,7 @@ export class JobLease {
   }
 }
 
-function elapsedMs(): number {
+/** A monotonic time that goes on while the machine is suspended. */
+export function elapsedMs(): number {
   return nodeClock.elapsed?.() ?? nodeClock.now();
 }

@@ -3,6 +3,7 @@
  * containers. The workers of a thread share a socket of their own, since that of their member ends with an eviction.
  */
 import { randomBytes } from "node:crypto";
+import { devicePath } from "@holdfast/block-device/internal";
 import {
   type Cancel,
   hexId,
@@ -12,7 +13,7 @@ import {
 } from "@holdfast/environment/internal";
 import type { Claimant, StoredProcess } from "@holdfast/job-queue/internal";
 import { backgroundClock, createNodeTransport, nodeProcesses } from "@holdfast/platform-node/internal";
-import { type HostEvidence, hostEvidence } from "@holdfast/volume-node/light";
+import { type HostEvidence, hostEvidence, statOf } from "@holdfast/volume-node/light";
 import type { SharedVolume } from "../shared-volume.ts";
 
 /** After this time the workers of a new process have seen the sockets of the dead, which can then be removed. */
@@ -31,7 +32,7 @@ const presences: WeakMap<SharedVolume, Presence> = new WeakMap();
 /** Shows that the workers of this thread are alive, and checks whether others are. */
 export class Presence {
   /** What their claims say of them. */
-  readonly own: Pick<Claimant, "process" | "socket"> = { process: OWN_PROCESS, socket: randomName() };
+  own: Omit<Claimant, "leaseMs" | "beat"> = { process: OWN_PROCESS, socket: randomName() };
   readonly #shared: SharedVolume;
   #opening: Promise<void> | undefined;
   #evidence: HostEvidence | undefined;
@@ -62,6 +63,11 @@ export class Presence {
     if (!this.isOpen) await (this.#opening ??= this.#open(fsid).finally(() => (this.#opening = undefined)));
   }
 
+  /** True if the claim has come with a backup or a replica. Its worker cannot write to this volume. */
+  isOfOtherVolume({ volume }: Claimant): boolean {
+    return volume !== undefined && this.isOpen && volume !== this.own.volume;
+  }
+
   /** False if that process lives, or if nothing is known of it. */
   isGone({ process, socket }: Claimant): Promise<boolean> {
     const processes = this.#evidence?.processes ?? nodeProcesses;
@@ -69,7 +75,9 @@ export class Presence {
   }
 
   /** True if the kernel shows that process, and it is not stopped: a handler may compute, or block in a call such as `execSync`. */
-  isBusy({ process }: Claimant): boolean {
+  isBusy({ process, inode = this.own.inode }: Claimant): boolean {
+    // It works on the original of a copied file.
+    if (inode !== this.own.inode) return false;
     const state = nodeProcesses.activityOf?.(identityOf(process))?.state;
     return state !== undefined && state !== "stopped";
   }
@@ -87,6 +95,13 @@ export class Presence {
 
   async #open(fsid: bigint): Promise<void> {
     const { found, member } = this.#shared;
+    const path = devicePath(found.url);
+    const facts = path === undefined ? undefined : await statOf(path);
+    this.own = {
+      ...this.own,
+      volume: hexId(fsid),
+      inode: facts?.isFile() === true ? `${facts.dev}:${facts.ino}` : undefined,
+    };
     const evidence = await hostEvidence(
       // The opening of the volume has refused `oneHost` for a device that is not local.
       { url: found.url, identity: hexId(fsid), isLocal: true },

@@ -36,6 +36,7 @@ import type { WorkOptions } from "./options.ts";
 import { lengthOf } from "./outcomes.ts";
 import { Presence, randomName } from "./presence.ts";
 import { SpaceFallback } from "./space-fallback.ts";
+import { StartPermit } from "./start-permit.ts";
 import { Ticker } from "./ticker.ts";
 import { WorkedQueue } from "./worked-queue.ts";
 
@@ -94,6 +95,7 @@ export class Worker<Data, Result> implements QueueWorker<Data, Result> {
   readonly #fallback: SpaceFallback = new SpaceFallback();
   readonly #alarm: Alarm = new Alarm();
   readonly #lease: JobLease;
+  readonly #permit: StartPermit = new StartPermit();
   readonly #attempts: Attempts<Data>;
   readonly #presence: Presence;
   readonly #leaseMonitor: LeaseMonitor;
@@ -131,7 +133,7 @@ export class Worker<Data, Result> implements QueueWorker<Data, Result> {
       handler,
       timeoutMs,
       turnMs: TURN_SHARE * leaseMs,
-      isClaimCertain: () => this.#lease.isCertain,
+      mayBegin: () => this.#lease.isCertain && this.#permit.use(),
       onChange: () => this.#changed(),
       onBegin: () => this.#isStartAwaited && this.#outdate(),
       onProgress: this.#alarm.ring,
@@ -331,7 +333,7 @@ export class Worker<Data, Result> implements QueueWorker<Data, Result> {
     const { allowance, restUntilMs } = this.#isolation;
     const nowMs = nodeClock.now();
     const wantedCount = Math.min(this.#freeCount, { any: TAKEN_MAX, solo: 1, none: 0 }[allowance]);
-    const isRenewalDue = this.#attempts.hasJobs && this.#lease.dueInMs <= 0;
+    const isRenewalDue = this.#attempts.hasJobs && (this.#lease.dueInMs <= 0 || this.#permit.isMissed);
     const isStale = this.#state === "working" && nowMs >= this.#staleAtMs;
     const hasNews = this.#attempts.endedCount > 0 || nowMs >= this.#attempts.progressAtMs;
     if (wantedCount === 0 && !hasNews && !isRenewalDue && !isStale) return undefined;
@@ -351,6 +353,7 @@ export class Worker<Data, Result> implements QueueWorker<Data, Result> {
     const isRepeated = this.#unanswered !== undefined;
     const { sentAtMs, ...own } = this.#lease.send();
     const claimant = { ...this.#presence.own, ...own };
+    const beginWithinMs = this.#permit.lengthMs;
     this.#unanswered = wish;
     this.#isTaking = wish.wantedCount > 0;
     this.#staleAtMs = Infinity;
@@ -359,7 +362,7 @@ export class Worker<Data, Result> implements QueueWorker<Data, Result> {
       .send(wish.ended, (fitted) => {
         sent = fitted.ended;
         const ask = this.#queue.askWith(sent.reduce((sum, { outcome }) => sum + lengthOf(outcome), 0));
-        return ask("step", { ...wish, ...fitted, claimant }, { waker: this.#waker, signal });
+        return ask("step", { ...wish, ...fitted, claimant, beginWithinMs }, { waker: this.#waker, signal });
       })
       .finally(() => (this.#isTaking = false));
     const { taken } = reply;
@@ -371,6 +374,8 @@ export class Worker<Data, Result> implements QueueWorker<Data, Result> {
     if (haveCounted) for (const each of finished) this.#announcer.finished(each);
     if (sent !== wish.ended) this.#reportUnkept(finished, sent);
     this.#attempts.start(taken);
+    this.#permit.renew(reply.isStartAwaited && { sentAtMs, beginWithinMs });
+    if (reply.isStartRefused === true) this.#attempts.giveBack("unbegun");
     this.#leaseMonitor.see(reply.others);
     this.#plan(reply);
     if (!wasShipped) this.#staleAtMs = Math.min(this.#staleAtMs, nodeClock.now() + UNWATCHED_MS);

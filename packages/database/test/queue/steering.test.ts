@@ -113,13 +113,14 @@ describe("limits", () => {
     const { mail } = await queueIn(":memory:", { attempts: 1 });
     await Promise.all(["a", "b"].map((id) => mail.add(0, { id })));
 
-    mail.work(({ id }) => id === "a" && Promise.reject(new RateLimitError({ delayMs: HOUR_MS })));
+    const starts: string[] = [];
+    mail.work(({ id }) => starts.push(id) === 1 && Promise.reject(new RateLimitError({ delayMs: HOUR_MS })));
     await until(async () => (await mail.limits()).heldUntilMs !== undefined);
 
-    expect(await mail.counts()).toEqual({ ...NO_JOBS, waiting: 1, delayed: 1 });
+    expect(await mail.counts()).toEqual({ ...NO_JOBS, waiting: 2 });
     await mail.removeGlobalRateLimit();
-    await until(async () => (await mail.counts()).done === 1);
-    expect(await mail.get("a")).toMatchObject({ state: "delayed", attempts: 0 });
+    expect(await drained(mail)).toEqual({ ...NO_JOBS, done: 2 });
+    expect(starts).toEqual(["a", "a", "b"]);
   });
 });
 
