@@ -11,7 +11,7 @@ export { RELEASE } from "./release.ts";
 export const RELEASE_BYTES_MAX = 30;
 
 /** The format version that this code writes. */
-export const FORMAT_VERSION = 5;
+export const FORMAT_VERSION = 6;
 
 /** The first format version: its volumes name neither a version in their state nor a release. */
 export const FIRST_FORMAT_VERSION = 1;
@@ -36,3 +36,6 @@ export const THIRD_FORMAT_HASH = 0xd119_3d61_de7a_2fdfn;
 
 /** The format version whose folders bypass the page cache on Linux, and whose journals have only durable entries. */
 export const FOURTH_FORMAT_VERSION = 4;
+
+/** The format version whose jobs record neither the name and code of an error, nor the loss of a result. */
+export const FIFTH_FORMAT_VERSION = 5;

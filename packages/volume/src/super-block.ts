@@ -33,6 +33,7 @@ import {
 } from "@holdfast/wire-format/internal";
 import { layoutFor, SUPER_BLOCK, VolumeTooSmallError } from "./layout.ts";
 import {
+  FIFTH_FORMAT_VERSION,
   FIRST_FORMAT_HASH,
   FIRST_FORMAT_VERSION,
   FIRST_RELEASE,
@@ -144,6 +145,7 @@ const EARLIER_FORMAT_HASHES: ReadonlyMap<number, bigint> = new Map([
   [SECOND_FORMAT_VERSION, SECOND_FORMAT_HASH],
   [THIRD_FORMAT_VERSION, THIRD_FORMAT_HASH],
   [FOURTH_FORMAT_VERSION, THIRD_FORMAT_HASH],
+  [FIFTH_FORMAT_VERSION, THIRD_FORMAT_HASH],
 ]);
 
 /** A super block, and which of its copies were damaged. */
