@@ -18,6 +18,7 @@ import { type Objects, type ObjectsOptions, openObjects } from "./objects.ts";
 import { MAIN, openItems } from "./open-dataset.ts";
 import { ITEMS_OPTIONS, type ItemsOptions, onlySignal } from "./options.ts";
 import { CallLine } from "./order/call-line.ts";
+import type { ReplacingOptions } from "./replacing.ts";
 import type { Scope } from "./scope.ts";
 import type { DatabaseEvents } from "./shared-volume.ts";
 import type { ItemsParts } from "./transaction-types.ts";
@@ -177,26 +178,35 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
   }
 
   /** Adds a listener for the event "lost" or "rejoined". */
-  on<Event extends keyof DatabaseEvents>(event: Event, listener: DatabaseListener<Event>): this {
-    this.#events.change((emitter) => emitter.on(eventOf(event), listener));
+  on<Event extends keyof DatabaseEvents>(
+    event: Event,
+    listener: DatabaseListener<Event>,
+    options?: ReplacingOptions,
+  ): this {
+    this.#events.add("on", { event, listener }, options);
     return this;
   }
 
   /** Adds a listener that is called at most once. */
-  once<Event extends keyof DatabaseEvents>(event: Event, listener: DatabaseListener<Event>): this {
-    this.#events.change((emitter) => emitter.once(eventOf(event), listener));
+  once<Event extends keyof DatabaseEvents>(
+    event: Event,
+    listener: DatabaseListener<Event>,
+    options?: ReplacingOptions,
+  ): this {
+    this.#events.add("once", { event, listener }, options);
     return this;
   }
 
   /** Stops listening. */
   off<Event extends keyof DatabaseEvents>(event: Event, listener: DatabaseListener<Event>): this {
-    this.#events.change((emitter) => emitter.off(event, listener));
+    this.#events.remove({ event, listener });
     return this;
   }
 
   /**
    * Waits for running calls, jobs and leader functions, and ends this handle's locks, watches and ephemeral items.
    * It makes earlier relaxed writes durable. A process may also exit without calling it.
+   * If `signal` aborts, the running jobs return to their queues, and the call rejects.
    */
   async close(options?: SignalOptions): Promise<void> {
     const signal = onlySignal(options);
@@ -209,11 +219,4 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
   }
-}
-
-/** "error" is never emitted, but programs listen to it by habit. Any other name is a typo. */
-function eventOf(event: string): string {
-  if (!["lost", "rejoined", "error"].includes(event))
-    throw new RangeError(`a database has the events "lost" and "rejoined", not ${JSON.stringify(event)}`);
-  return event;
 }

@@ -1,37 +1,53 @@
 /* The events of one handle. The membership refers to it only while it has a listener, so a dropped handle without one is freed. */
-import { EventEmitter } from "node:events";
-import type { Cancel } from "@holdfast/environment";
+import { type Cancel, checkFunction, strictOptionsOf } from "@holdfast/environment/internal";
+import { checkReplaces, replacePredecessor, type ReplacingOptions } from "./replacing.ts";
 import type { Scope } from "./scope.ts";
+
+interface Listening {
+  readonly event: string;
+  readonly listener: (...facts: never) => void;
+}
 
 /** Passes the events of a membership on to the listeners of one handle, until that closes. */
 export class HandleEvents {
   readonly #scope: Scope;
-  readonly #emitter: EventEmitter = new EventEmitter();
-  #unsubscribe: Cancel | undefined;
+  readonly #stops: Map<Listening, Cancel> = new Map();
 
   constructor(scope: Scope) {
     this.#scope = scope;
   }
 
-  /** Runs something that may add or remove listeners. */
-  change(work: (emitter: EventEmitter) => unknown): void {
-    work(this.#emitter);
-    const hasListeners = this.#emitter.listenerCount("lost") + this.#emitter.listenerCount("rejoined") > 0;
-    if (!hasListeners) this.#unsubscribe?.();
-    else if (!this.#scope.isClosed) this.#unsubscribe ??= this.#subscribe();
+  add(verb: "on" | "once", listening: Listening, options: ReplacingOptions | undefined): void {
+    const [scope, { event, listener }] = [this.#scope, listening];
+    checkFunction("listener", listener);
+    const { replaces } = strictOptionsOf<ReplacingOptions>(options, { replaces: checkReplaces });
+    // It is never emitted, but programs listen to it by habit. Any other name is a typo.
+    if (event === "error") return;
+    if (event !== "lost" && event !== "rejoined")
+      throw new RangeError(`a database has the events "lost" and "rejoined", not ${JSON.stringify(event)}`);
+    if (scope.isClosed) return;
+    const hear = (...facts: readonly unknown[]): void => {
+      if (verb === "once") stop();
+      Reflect.apply(listener, undefined, facts);
+    };
+    const stop = (): void => {
+      scope.shared.events.off(event, hear);
+      this.#stops.delete(listening);
+      for (const cancel of cancels) cancel();
+    };
+    const cancels = [
+      scope.addHolding(stop),
+      replacePredecessor(scope, { role: ["listener", event], name: replaces, stop }),
+    ];
+    this.#stops.set(listening, stop);
+    scope.shared.events.on(event, hear);
   }
 
-  #subscribe(): Cancel {
-    const { events } = this.#scope.shared;
-    const onLost = (error: Error): void => this.change((emitter) => emitter.emit("lost", error));
-    const onRejoined = (): void => this.change((emitter) => emitter.emit("rejoined"));
-    const unsubscribe = (): void => {
-      events.off("lost", onLost).off("rejoined", onRejoined);
-      forget();
-      this.#unsubscribe = undefined;
-    };
-    const forget = this.#scope.addHolding(unsubscribe);
-    events.on("lost", onLost).on("rejoined", onRejoined);
-    return unsubscribe;
+  /** As in Node.js, a listener that was added twice must be removed twice. */
+  remove({ event, listener }: Listening): void {
+    checkFunction("listener", listener);
+    const [, stop] =
+      [...this.#stops].findLast(([each]) => each.event === event && each.listener === listener) ?? [];
+    stop?.();
   }
 }

@@ -11,13 +11,11 @@ import {
 } from "@holdfast/environment/internal";
 import { LockReleasedError } from "@holdfast/lock-protocol";
 import { backgroundClock } from "@holdfast/platform-node/internal";
+import { isCalledFrom } from "./call-stack.ts";
 import type { DatabaseLock, Lead } from "./database-lock.ts";
 
 /** The time in which a function must end after its signal. A container is killed 10 s after it was told to stop. */
 const WIND_DOWN_MS = 8000;
-
-/** Frames between a leader's function and its call of `close` that are searched. */
-const FRAMES_MAX = 200;
 
 let lastNumber = 0;
 
@@ -78,18 +76,9 @@ export class Leadership {
     this.#over.resolve();
   }
 
-  /**
-   * True if the function is the present caller, or awaits it. `AsyncLocalStorage` would tell that too, but slows every promise of the
-   * process for as long as it leads. Where a runtime omits awaiting frames, the function's time runs out instead.
-   */
+  /** True if the function is the present caller, or awaits it. */
   get isCaller(): boolean {
-    const { stackTraceLimit } = Error;
-    Reflect.set(Error, "stackTraceLimit", FRAMES_MAX);
-    try {
-      return String(new Error("the caller of close").stack).includes(this.#frame);
-    } finally {
-      Reflect.set(Error, "stackTraceLimit", stackTraceLimit);
-    }
+    return isCalledFrom(this.#frame);
   }
 
   /** The lock as the function sees it: it ends when the function is told to stop. */

@@ -1,5 +1,5 @@
 /*
- * The option `replaces`: a worker, a watch or a leader stops its predecessor of the same name.
+ * The option `replaces`: a worker, a watch, a stream of events, a listener or a leader stops its predecessor of the same name.
  *
  * A development server runs an edited module again, and tells the old one nothing. It may load this package anew as well, so the register
  * belongs to the global object. Other releases share it: its keys and values must keep their form.
@@ -9,12 +9,12 @@ import type { Scope } from "./scope.ts";
 
 /** The option of calls that outlast a hot reload. */
 export interface ReplacingOptions {
-  /** A name of your choice, for hot reloads. The call ends an earlier call of this thread with the same name on the same queue, dataset or lock. */
+  /** A name of your choice, for hot reloads. The call ends an earlier call of this thread with the same name on the same queue, dataset, event or lock. */
   readonly replaces?: string | undefined;
 }
 
-/** What a call does, and the name of the queue, dataset or lock on which it does that. */
-export type Role = readonly [kind: "worker" | "watch" | "leader", subject: string];
+/** What a call does, and the name of the queue, dataset, event or lock on which it does that. */
+export type Role = readonly [kind: "worker" | "watch" | "events" | "listener" | "leader", subject: string];
 
 const REGISTER: unique symbol = Symbol.for("holdfast.replaceable");
 

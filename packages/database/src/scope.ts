@@ -4,12 +4,14 @@ import {
   cancellable,
   deferred,
   type Deferred,
+  onAbort,
   withAnySignal,
 } from "@holdfast/environment/internal";
 import { type CloseOptions, ReadOnlyError } from "@holdfast/member";
 import type { ItemOwner } from "@holdfast/item-store";
 import { ClosedError } from "@holdfast/volume";
 import type { Caller, Membership } from "@holdfast/volume-node/light";
+import { Shutdown } from "./queue/shutdown.ts";
 import type { SharedVolume } from "./shared-volume.ts";
 
 /** Closes a resource of a handle. */
@@ -22,12 +24,12 @@ export type LeaderStopper = (impatience: AbortSignal) => Promise<void>;
 export class Scope implements Caller {
   readonly shared: SharedVolume;
   readonly isReadOnly: boolean;
-  readonly #users: Set<Closer> = new Set();
   readonly #leaders: Set<LeaderStopper> = new Set();
   readonly #watches: Set<Closer> = new Set();
   readonly #holdings: Set<Closer> = new Set();
   readonly #waits: AbortController = new AbortController();
   #owner: { readonly value: ItemOwner; readonly membership: Membership } | undefined;
+  #shutdown: Shutdown | undefined;
   #isClosing = false;
   #isClosed = false;
   #callsCount = 0;
@@ -96,13 +98,12 @@ export class Scope implements Caller {
     );
   }
 
-  /** Registers something that makes calls, such as a worker. It is closed first, while calls are still taken. */
-  addUser(close: Closer): Cancel {
-    this.#users.add(close);
-    return () => void this.#users.delete(close);
+  /** Closes the workers and followers of queues. It runs first, while calls are still taken. */
+  get shutdown(): Shutdown {
+    return (this.#shutdown ??= new Shutdown());
   }
 
-  /** Registers a leader's function. It is stopped together with the users, and its calls are taken until it has ended. */
+  /** Registers a leader's function. It is stopped together with the workers, and its calls are taken until it has ended. */
   addLeader(stop: LeaderStopper): Cancel {
     this.#leaders.add(stop);
     return () => void this.#leaders.delete(stop);
@@ -127,9 +128,11 @@ export class Scope implements Caller {
     return this.#owner.value;
   }
 
-  /** Idempotent. When `signal` aborts, nothing more is waited for. */
+  /** Idempotent. When `signal` aborts, running jobs return to their queues. After that of the first call, nothing else is waited for. */
   close(options: CloseOptions): Promise<void> {
-    return (this.#closing ??= this.#close(options));
+    this.#shutdown?.listeners.excuseCaller();
+    if (this.#closing === undefined) return (this.#closing = this.#close(options));
+    return this.#closing.finally(onAbort(options.signal, () => void this.#shutdown?.giveBack()));
   }
 
   async #close(options: CloseOptions): Promise<void> {
@@ -140,6 +143,7 @@ export class Scope implements Caller {
       const finished = this.#leaders.size > 0 ? Promise.resolve().then(() => this.#finish()) : this.#finish();
       await cancellable(finished, options.signal, "closing");
     } finally {
+      if (this.#shutdown?.isNeeded === true) await this.#shutdown.giveBack();
       this.#refuseCalls();
       await this.shared.release(options).finally(release);
     }
@@ -147,12 +151,13 @@ export class Scope implements Caller {
 
   #refuseCalls(): void {
     this.#isClosed = true;
+    this.#shutdown?.interruptAll();
     this.#waits.abort(new ClosedError());
   }
 
   async #finish(): Promise<void> {
     const leaders = Array.from(this.#leaders, (stop) => stop(this.#waits.signal));
-    if (this.#users.size > 0) await closeAll(this.#users);
+    if (this.#shutdown?.isNeeded === true) await this.#shutdown.run();
     if (leaders.length > 0) await Promise.all([closeAll(this.#watches), ...leaders]);
     this.#refuseCalls();
     if (this.#callsCount > 0) await (this.#drained = deferred()).promise;

@@ -5,7 +5,7 @@ import { HOLDFAST, newFolder } from "@holdfast/workplace";
 import { expect, onTestFinished, test } from "vitest";
 import type { DatabaseLock } from "../src/index.ts";
 import { drained, until } from "./queue/stage.ts";
-import { openHere, openPatiently } from "./stage.ts";
+import { evictable, openHere, openPatiently } from "./stage.ts";
 
 const replaces = "app";
 
@@ -88,6 +88,33 @@ test("the loop of a replaced watch ends without an error", async () => {
   expect((await watcher.next()).value).toMatchObject({ key: "ada" });
 });
 
+test.for([{}, { id: "a" }])("reloads do not multiply streams of events (%j)", async (options) => {
+  const db = await openHere(":memory:");
+  const mail = await db.queue("mail");
+  await mail.add(0, { id: "a" });
+  const old = mail.events({ ...options, replaces }).next();
+
+  const events = (await db.queue("mail")).events({ ...options, replaces });
+  mail.work(() => {}, { replaces });
+
+  expect([await old, await events.next()]).toMatchObject([{ done: true }, { value: { type: "active" } }]);
+});
+
+test("reloads do not multiply the listeners of a database", async () => {
+  const { db, folder, evict } = await evictable();
+  const heard: string[] = [];
+  for (const load of ["old", "new"])
+    (await openHere(folder))
+      .on("lost", () => heard.push(`${load} lost`), { replaces })
+      .once("rejoined", () => heard.push(`${load} rejoined`), { replaces });
+
+  await evict();
+  await db.put("ada", 1815);
+  await until(() => heard.includes("new rejoined"));
+
+  expect(heard).toEqual(["new lost", "new rejoined"]);
+});
+
 test("the new code leads once the old leader has ended, and no earlier candidate does", async () => {
   const db = await openHere(":memory:");
   const story: string[] = [];
@@ -124,8 +151,12 @@ test("the names of calls that have ended take no memory", async () => {
   const [watcher, lock] = [db.watch({ replaces }), await db.leader("cron", { replaces })];
   await db.leader("once", () => {}, { replaces });
   await expect(db.leader("cron", { replaces: "late", timeoutMs: 0 })).rejects.toThrow(/cron/);
-  expect(registeredCount()).toBe(before + 3);
+  const events = (await db.queue("mail")).events({ replaces });
+  db.on("lost", registeredCount, { replaces });
+  expect(registeredCount()).toBe(before + 5);
 
+  db.off("lost", registeredCount);
+  events.close();
   watcher.close();
   await Promise.all([worker.close(), lock.release()]);
 

@@ -44,6 +44,10 @@ export interface JobInfo<Data = unknown, Result = unknown> {
   readonly progress?: unknown;
   /** The message of its last error, or how its process ended. A completed job has none. */
   readonly error?: string;
+  /** The `name` of that error, unless it is "Error". */
+  readonly errorName?: string;
+  /** The `code` of that error. */
+  readonly errorCode?: string | number;
   /** The stack of that error. */
   readonly stack?: string;
   /** The messages of the errors behind that error: its `cause`, and the members of an `AggregateError`. */

@@ -60,6 +60,10 @@ export interface Placed {
 /** Why an attempt has failed. */
 export interface Reason {
   readonly error: string;
+  /** The `name` of the error, unless it is "Error". */
+  readonly errorName?: string;
+  /** The `code` of the error. */
+  readonly errorCode?: string | number;
   readonly stack?: string;
   /** The messages of the errors behind it. */
   readonly causes?: readonly string[];

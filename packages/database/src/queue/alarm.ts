@@ -1,4 +1,4 @@
-/* The wait of one of a worker's loops. */
+/* The wait of a loop of a worker or a follower. */
 import { type Deferred, deferred } from "@holdfast/environment";
 import { nodeClock } from "@holdfast/platform-node";
 
@@ -21,6 +21,12 @@ export class Alarm {
     const cancel = deadlineMs === Infinity ? undefined : nodeClock.at(deadlineMs, this.ring);
     await this.#rung.promise;
     cancel?.();
+  }
+
+  /** Resolves at the next ring. Several callers may wait. */
+  next(): Promise<void> {
+    if (this.hasRung) this.reset();
+    return this.#rung.promise;
   }
 
   reset(): void {

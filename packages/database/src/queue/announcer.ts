@@ -6,6 +6,7 @@ import { INTERRUPTED, type Outcome, type Reason, type TakenJob } from "@holdfast
 import { nodeClock } from "@holdfast/platform-node";
 import type { Job } from "./job.ts";
 import { JobFailedError } from "./job-errors.ts";
+import type { ListenerCalls } from "./listener-calls.ts";
 import { errorOf } from "./outcomes.ts";
 
 /** The events of a worker, with the arguments of their listeners. An event of a job comes after its commit. */
@@ -36,12 +37,14 @@ const WARNING_EVERY_MS = 60_000;
 export class Announcer {
   readonly #emitter: EventEmitter = new EventEmitter();
   readonly #queue: string;
+  readonly #calls: ListenerCalls;
   readonly #onError: ((error: Error) => void) | undefined;
   #unheard: { readonly count: number; readonly id: string; readonly reason: Reason } | undefined;
   #cancelPause: Cancel | undefined;
 
-  constructor(queue: string, onError: ((error: Error) => void) | undefined) {
+  constructor(queue: string, calls: ListenerCalls, onError: ((error: Error) => void) | undefined) {
     this.#queue = queue;
+    this.#calls = calls;
     this.#onError = onError;
   }
 
@@ -72,7 +75,7 @@ export class Announcer {
 
   error(error: Error): void {
     const onError = this.#onError;
-    if (onError !== undefined) queueMicrotask(() => onError(error));
+    if (onError !== undefined) queueMicrotask(() => this.#calls.callHoldfastListener(() => onError(error)));
     this.#emit("error", [error], onError === undefined ? () => process.emitWarning(error) : undefined);
   }
 
@@ -87,7 +90,8 @@ export class Announcer {
     if (this.#emitter.listenerCount(event) === 0) return onUnheard?.();
     queueMicrotask(() => {
       if (this.#emitter.listenerCount(event) === 0) onUnheard?.();
-      else this.#emitter.emit(event, ...values);
+      for (const listener of this.#emitter.rawListeners(event))
+        this.#calls.callHoldfastListener(() => Reflect.apply(listener, this.#emitter, values));
     });
   }
 

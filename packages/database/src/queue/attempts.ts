@@ -19,6 +19,7 @@ import { nodeClock } from "@holdfast/platform-node";
 import type { Finished } from "./announcer.ts";
 import { type ActiveJob, type ActiveJobHandler, jobOf } from "./job.ts";
 import { lengthOf, outcomeOf, resultTextOf } from "./outcomes.ts";
+import { ProgressReports } from "./progress-reports.ts";
 import type { WorkedQueue } from "./worked-queue.ts";
 
 /** What attempts work with. */
@@ -36,8 +37,10 @@ export interface AttemptsParts<Data> {
   onChange(): void;
   /** A handler is about to begin. */
   onBegin(): void;
-  /** {@link Attempts.progressAtMs} has become finite. */
+  /** {@link Attempts.progressAtMs} has become earlier. */
   onProgress(): void;
+  /** True if a shutdown may have caused what a handler has thrown. */
+  isInterruption(thrown: unknown): boolean;
 }
 
 interface Attempt<Data> {
@@ -51,13 +54,12 @@ interface Attempt<Data> {
   given: ActiveJob<Data> | undefined;
   /** Keeps its updates of the data in order, and its outcome behind them. */
   updating: Mutex | undefined;
+  /** When it was about to begin, or went on after its last report of progress. */
+  silentSinceMs: number;
 }
 
 /** The characters of outcomes and progress in one step, so that the server takes it. A longer result goes alone. */
 const REPORT_LENGTH_MAX = 64_000;
-
-/** The least time between two writes of the progress of running jobs. */
-const PROGRESS_EVERY_MS = 100;
 
 /** Runs handlers, and gathers their outcomes. */
 export class Attempts<Data> {
@@ -67,15 +69,14 @@ export class Attempts<Data> {
   /** Those among them that wait for a renewal of the claim. */
   #postponed: Attempt<Data>[] = [];
   #ended: Finished<Data>[] = [];
-  /** The progress that no step has had, by the keys of the jobs. The oldest is first. */
-  readonly #progress: Map<string, string> = new Map();
-  #progressedAtMs = -Infinity;
+  readonly #progress: ProgressReports;
   #unbegunCount = 0;
   #placesCount = 0;
   #begunCount = 0;
 
   constructor(parts: AttemptsParts<Data>) {
     this.#parts = parts;
+    this.#progress = new ProgressReports(() => parts.onProgress());
   }
 
   /** The claimed jobs that have not begun, and the handlers that have neither returned nor timed out, those of lost jobs too. */
@@ -97,7 +98,15 @@ export class Attempts<Data> {
 
   /** When a step should write progress. */
   get progressAtMs(): number {
-    return this.#progress.size === 0 ? Infinity : this.#progressedAtMs + PROGRESS_EVERY_MS;
+    return this.#progress.dueAtMs;
+  }
+
+  /** True from the claim of the job with this id until its outcome is committed. */
+  has(id: string): boolean {
+    return (
+      [...this.#running.values()].some(({ job }) => job.id === id) ||
+      this.#ended.some(({ taken }) => taken.id === id)
+    );
   }
 
   isRunning(key: string): boolean {
@@ -109,9 +118,9 @@ export class Attempts<Data> {
     const [ended, progress]: [Ended[], Progress[]] = [[], []];
     let length = 0;
     const tellProgress = (key: string): void => {
-      const text = this.#progress.get(key);
+      const text = this.#progress.texts.get(key);
       if (text === undefined) return;
-      this.#progress.delete(key);
+      this.#progress.texts.delete(key);
       progress.push({ key, text });
       length += key.length + text.length;
     };
@@ -121,9 +130,9 @@ export class Attempts<Data> {
       ended.push({ key: taken.key, outcome });
       tellProgress(taken.key);
     }
-    if (this.#progress.size > 0 && length <= REPORT_LENGTH_MAX && nodeClock.now() >= this.progressAtMs) {
-      this.#progressedAtMs = nodeClock.now();
-      for (const key of this.#progress.keys()) if (length <= REPORT_LENGTH_MAX) tellProgress(key);
+    if (length <= REPORT_LENGTH_MAX && nodeClock.now() >= this.#progress.dueAtMs) {
+      for (const key of this.#progress.texts.keys()) if (length <= REPORT_LENGTH_MAX) tellProgress(key);
+      this.#progress.sent();
     }
     return {
       ended,
@@ -137,7 +146,8 @@ export class Attempts<Data> {
   confirm(endedCount: number, lost: readonly string[]): readonly Finished<Data>[] {
     const finished = this.#ended.slice(0, endedCount);
     this.#ended = this.#ended.slice(endedCount).filter(({ taken }) => !lost.includes(taken.key));
-    for (const key of lost) this.#progress.delete(key);
+    for (const key of lost) this.#progress.texts.delete(key);
+    this.#progress.confirm();
     for (const key of lost) this.#drop(key, "the job was taken from this worker because its lease expired");
     const postponed = this.#postponed;
     this.#postponed = [];
@@ -155,6 +165,7 @@ export class Attempts<Data> {
         cancelTimeout: undefined,
         given: undefined,
         updating: undefined,
+        silentSinceMs: 0,
       };
       this.#running.set(job.key, attempt);
       this.#placesCount += 1;
@@ -203,6 +214,7 @@ export class Attempts<Data> {
 
   #beginSoon(attempt: Attempt<Data>): void {
     const [sinceMs, begunCount] = [nodeClock.now(), this.#begunCount];
+    attempt.silentSinceMs = sinceMs;
     setImmediate(() => {
       if (attempt.state !== "claimed") return;
       if (this.#begunCount > begunCount && nodeClock.now() - sinceMs > this.#parts.turnMs)
@@ -234,18 +246,25 @@ export class Attempts<Data> {
       value = await handler(attempt.given);
       outcome = { type: "done", result: attempt.job.keepsResult && resultTextOf(value) };
     } catch (error) {
-      [outcome, value] = [outcomeOf(error), error];
+      [outcome, value] = [this.#outcomeOf(attempt.job, error), error];
     }
     attempt.cancelTimeout?.();
     if (attempt.updating !== undefined) await attempt.updating.run(() => Promise.resolve());
     this.#end(attempt, outcome, value);
   }
 
-  #noteProgress(attempt: Attempt<Data>, progress: string): void {
-    if (!this.#holds(attempt)) return;
-    const isFirst = this.#progress.size === 0;
-    this.#progress.set(attempt.job.key, progress);
-    if (isFirst) this.#parts.onProgress();
+  /** A job with a single attempt never starts twice, so it fails with its own error. */
+  #outcomeOf({ attempt, isLast }: TakenJob, thrown: unknown): Outcome {
+    const outcome = outcomeOf(thrown);
+    const mayReturn =
+      outcome.type === "threw" && outcome.isFinal !== true && (attempt > 1 || isLast !== true);
+    return mayReturn && this.#parts.isInterruption(thrown) ? { type: "given-back", hasBegun: true } : outcome;
+  }
+
+  async #noteProgress(attempt: Attempt<Data>, text: string): Promise<void> {
+    if (!this.#holds(attempt)) return await nodeClock.yield();
+    await this.#progress.add({ key: attempt.job.key, text }, nodeClock.now() - attempt.silentSinceMs);
+    attempt.silentSinceMs = nodeClock.now();
   }
 
   async #store(attempt: Attempt<Data>, text: string): Promise<boolean> {
@@ -261,7 +280,7 @@ export class Attempts<Data> {
 
   #timeOut(attempt: Attempt<Data>, timeoutMs: number): void {
     const error = new DOMException(`the attempt has timed out after ${timeoutMs} ms`, "TimeoutError");
-    this.#end(attempt, { type: "threw", reason: { error: error.message } }, error);
+    this.#end(attempt, { type: "threw", reason: { error: error.message, errorName: error.name } }, error);
     abort(attempt, error);
   }
 

@@ -1,7 +1,8 @@
 /*
- * Brings the events of single jobs to all who follow them through one handle (Q25 in docs/protocols/queues.md).
+ * Brings the events of jobs to all who follow them through one handle (Q25 in docs/protocols/queues.md).
  *
- * They share one watch, and those that begin together share a request. So an event costs the same among thousands of waiters.
+ * They share one watch, and those that begin together share a request. So an event costs the same among thousands of waiters. The
+ * watch waits for no subscriber, because the log of a small database keeps less than one burst of jobs.
  */
 import { type Cancel, hasCode } from "@holdfast/environment/internal";
 import type { Watcher, WatchEvent } from "@holdfast/item-store";
@@ -10,21 +11,24 @@ import {
   EVENTS_KEY,
   parsed,
   type Sighting,
+  type Sightings,
   type StoredEvent,
 } from "@holdfast/job-queue/internal";
 import { nodeClock } from "@holdfast/platform-node";
-import { ClosedError } from "@holdfast/volume";
+import { unlessCode } from "@holdfast/platform-node/internal";
 import { Items } from "../items.ts";
 import { WriteLanes } from "../order/call-line.ts";
 import type { ItemsParts } from "../transaction-types.ts";
+import { Alarm } from "./alarm.ts";
 import { keysOfJob } from "./job-keys.ts";
 import { askOf } from "./requests.ts";
+import type { ClosingFollower } from "./shutdown.ts";
 
-/** Takes the events of one job. */
-export interface Subscriber {
+/** Takes the events of one job, or of all. */
+export interface Subscriber extends ClosingFollower {
   receive(serial: number, event: StoredEvent): void;
-  /** Events may have been lost. Further ones come only after a new {@link Feed.sight}. */
-  miss(): void;
+  /** Events may have been lost. Further ones come only after a new {@link Feed.sight} or {@link Feed.position}. */
+  miss(expiry?: unknown): void;
   fail(error: unknown): void;
 }
 
@@ -41,20 +45,27 @@ const SIGHTED_MAX = 256;
 /** The watch outlasts its last subscriber, because the next one often comes soon. It keeps the process alive meanwhile. */
 const LINGER_MS = 100;
 
-/** Watches the item that has the events of a queue. */
-export function watchEvents(parts: ItemsParts<string>, signal?: AbortSignal): EventWatcher {
-  return new Items(parts.identity.name, parts).watch({ prefix: EVENTS_KEY, signal });
-}
+/** While all watches of the database are in use, subscribers take a new sight this often, and a watch is tried again this often. */
+const POLL_MS = 500;
+const UNWATCHED_MS = 30_000;
+
+const TOO_MANY = "ERR_HOLDFAST_DATASET_LIMIT";
 
 /** The feed of one handle. */
 export class Feed {
   readonly #parts: ItemsParts<string>;
-  readonly #subscribers: Map<string, Set<Subscriber>> = new Map();
+  /** By the ids of their jobs. */
+  readonly #subscribers: Map<string | undefined, Set<Subscriber>> = new Map();
   readonly #sighting: WriteLanes<string> = new WriteLanes(
     { commit: (ids) => this.#sightAll(ids), maySplit: () => false, bytesMax: SIGHTED_MAX },
     "one",
   );
+  readonly #delivered: Alarm = new Alarm();
   #watcher: EventWatcher | undefined;
+  /** How far that watch has come. */
+  #serial: number | undefined;
+  #catchingUp: Promise<void> | undefined;
+  #unwatchedUntilMs = -Infinity;
   #cancelLinger: Cancel | undefined;
 
   constructor(parts: ItemsParts<string>) {
@@ -62,11 +73,11 @@ export class Feed {
   }
 
   /** The subscriber gets all events behind its next sight, and perhaps earlier ones. */
-  subscribe(id: string, subscriber: Subscriber): Cancel {
+  subscribe(subscriber: Subscriber): Cancel {
     const { scope } = this.#parts;
-    // A closing handle waits for handlers, and those may wait for a job that no worker will take any more.
-    if (scope.isClosing) throw new ClosedError();
-    const forget = scope.addUser(() => subscriber.fail(new ClosedError()));
+    const id = subscriber.job?.id;
+    scope.check();
+    const forget = scope.shutdown.addFollower(subscriber);
     const others = this.#subscribers.get(id) ?? new Set();
     this.#subscribers.set(id, others.add(subscriber));
     this.#reviewLinger();
@@ -91,32 +102,75 @@ export class Feed {
     );
   }
 
+  /** The serial number behind which all events arrive. It has its place among all calls on the queue. */
+  position(signal: AbortSignal | undefined): Promise<number> {
+    const { scope, line } = this.#parts;
+    return scope.call(() => line.alone({}, async () => (await this.#follow([])).serial, { signal }));
+  }
+
+  /** Resolves when the subscribers have received the events up to now, or have missed them. */
+  catchUp(): Promise<void> {
+    return (this.#catchingUp ??= this.#catchUp().finally(() => (this.#catchingUp = undefined)));
+  }
+
+  async #catchUp(): Promise<void> {
+    const serial = await this.position(undefined);
+    while ((this.#serial ?? Infinity) < serial) await this.#delivered.next();
+  }
+
   async #sightAll(ids: readonly string[]): Promise<readonly Sight[]> {
-    await (this.#watcher ?? this.#watch()).ready;
-    const { serial, jobs } = (await askOf(this.#parts, 0)("follow", ids)).reply;
+    const mayWatch = this.#watcher !== undefined || nodeClock.now() >= this.#unwatchedUntilMs;
+    const followed = mayWatch ? await unlessCode(this.#follow(ids), TOO_MANY) : undefined;
+    const { serial, jobs } = followed ?? (await this.#poll(ids));
     return jobs.map((job) => ({ ...job, serial }));
   }
 
+  async #follow(ids: readonly string[]): Promise<Sightings> {
+    const watcher = this.#watcher ?? this.#watch();
+    await watcher.ready;
+    const { reply } = await askOf(this.#parts, 0)("follow", ids);
+    if (this.#watcher === watcher) this.#serial ??= reply.serial;
+    return reply;
+  }
+
+  async #poll(ids: readonly string[]): Promise<Sightings> {
+    const { reply } = await askOf(this.#parts, 0)("follow", ids);
+    const polling = [...new Set(ids.slice(0, reply.jobs.length))].flatMap((id) =>
+      Array.from(this.#subscribers.get(id) ?? []),
+    );
+    nodeClock.at(nodeClock.now() + POLL_MS, () => polling.forEach((subscriber) => subscriber.miss()));
+    return reply;
+  }
+
   #watch(): EventWatcher {
-    const watcher = watchEvents(this.#parts);
+    const watcher = new Items(this.#parts.identity.name, this.#parts).watch({ prefix: EVENTS_KEY });
     this.#watcher = watcher;
     this.#reviewLinger();
     this.#deliver(watcher).catch((error: unknown) => {
       if (this.#watcher !== watcher) return;
       this.#stop();
-      for (const subscribers of this.#subscribers.values())
-        for (const subscriber of subscribers)
-          if (hasCode(error, "ERR_HOLDFAST_WATCH_EXPIRED")) subscriber.miss();
-          else subscriber.fail(error);
+      // The sights that have waited for this watch deal with its refusal.
+      if (hasCode(error, TOO_MANY)) this.#unwatchedUntilMs = nodeClock.now() + UNWATCHED_MS;
+      else this.#lose(error);
     });
     return watcher;
+  }
+
+  #lose(error: unknown): void {
+    for (const subscribers of this.#subscribers.values())
+      for (const subscriber of subscribers)
+        if (hasCode(error, "ERR_HOLDFAST_WATCH_EXPIRED")) subscriber.miss(error);
+        else subscriber.fail(error);
   }
 
   async #deliver(watcher: EventWatcher): Promise<void> {
     for await (const { value } of watcher) {
       const [serial, events] = parsed<EventBatch>(value) ?? [0, []];
       for (const event of events)
-        for (const subscriber of this.#subscribers.get(event.id) ?? []) subscriber.receive(serial, event);
+        for (const id of [event.id, undefined])
+          for (const subscriber of this.#subscribers.get(id) ?? []) subscriber.receive(serial, event);
+      this.#serial = serial;
+      this.#delivered.ring();
     }
   }
 
@@ -128,6 +182,7 @@ export class Feed {
 
   #stop(): void {
     this.#watcher?.close();
-    this.#watcher = undefined;
+    [this.#watcher, this.#serial] = [undefined, undefined];
+    this.#delivered.ring();
   }
 }

@@ -1,17 +1,21 @@
 /* Follows one job from where it stands to its end, for a stream of its events or a wait for its result. */
-import { type Cancel, CancelledError, checkLive, onAbort } from "@holdfast/environment/internal";
+import { checkLive } from "@holdfast/environment/internal";
 import { decodedEvent, type JobEvent, parsed, type StoredEvent } from "@holdfast/job-queue/internal";
-import { Alarm } from "./alarm.ts";
+import { ClosedError } from "@holdfast/volume";
+import type { Scope } from "../scope.ts";
 import type { Feed, Sight, Subscriber } from "./feed.ts";
-import { JobFailedError, JobUnavailableError } from "./job-errors.ts";
+import { Inbox } from "./inbox.ts";
+import { JobFailedError, type JobName, JobUnavailableError } from "./job-errors.ts";
 import { errorOf } from "./outcomes.ts";
 
 /** What a follower works with. */
 export interface FollowerParts {
+  readonly scope: Scope;
   readonly feed: Feed;
-  readonly job: { readonly queue: string; readonly id: string };
+  readonly job: JobName;
   readonly signal: AbortSignal | undefined;
-  wallMs(): number;
+  /** True if the job is known to have existed, although it may have left no trace. */
+  readonly wasAdded: () => boolean;
 }
 
 /** The events that wait for a slow loop. Beyond these it misses them, and goes on from the present. */
@@ -21,48 +25,52 @@ const WHAT = "the wait for the job";
 
 /** Begins when it is made. Call either {@link Follower.events} or {@link Follower.result}. */
 export class Follower implements Subscriber {
-  readonly firstSight: Promise<Sight>;
+  readonly job: JobName;
+  readonly begun: Promise<Sight>;
+  readonly inbox: Inbox<readonly [serial: number, event: StoredEvent]>;
   readonly #parts: FollowerParts;
-  readonly #alarm: Alarm = new Alarm();
-  readonly #cancels: readonly Cancel[];
-  #unread: (readonly [serial: number, event: StoredEvent])[] = [];
-  #failure: { readonly error: unknown } | undefined;
-  #isClosed = false;
+  /** True from a miss until the next sight, which makes up for further misses too. */
+  #hasMissed = false;
 
   constructor(parts: FollowerParts) {
-    const { feed, job, signal } = parts;
+    const { scope, feed, job, signal, wasAdded } = parts;
     checkLive(signal, WHAT);
+    this.job = job;
     this.#parts = parts;
-    this.#cancels = [
-      feed.subscribe(job.id, this),
-      onAbort(signal, () => this.fail(new CancelledError(WHAT, { cause: signal?.reason }))),
-    ];
-    this.firstSight = this.#sight();
-    this.firstSight.catch((error: unknown) => this.fail(error));
+    this.inbox = new Inbox(scope, signal, WHAT);
+    this.inbox.open(feed.subscribe(this));
+    this.begun = this.#sight().then((sight) => {
+      if (!sight.isKnown && !wasAdded()) throw new JobUnavailableError(job, "unknown");
+      return sight;
+    });
+    this.begun.catch((error: unknown) => this.fail(error));
   }
 
   receive(serial: number, event: StoredEvent): void {
-    if (this.#unread.length >= UNREAD_MAX) {
-      this.#unread = [];
+    if (this.inbox.count >= UNREAD_MAX) {
+      this.inbox.clear();
+      this.#hasMissed = false;
       this.miss();
     }
-    this.#unread.push([serial, event]);
-    this.#alarm.ring();
+    this.inbox.push([serial, event]);
   }
 
   miss(): void {
-    this.receive(Infinity, { type: "missed", id: this.#parts.job.id, atMs: this.#parts.wallMs() });
+    if (!this.#hasMissed) this.inbox.push([Infinity, this.#missed()]);
+    this.#hasMissed = true;
   }
 
   fail(error: unknown): void {
-    this.#failure ??= { error };
-    this.#leave();
+    this.inbox.fail(error);
   }
 
-  /** Ends the events without an error. */
-  close(): void {
-    this.#isClosed = true;
-    this.#leave();
+  async catchUp(): Promise<void> {
+    await this.#parts.feed.catchUp();
+    await this.inbox.drained();
+  }
+
+  interrupt(): void {
+    this.fail(new ClosedError());
   }
 
   async *events<Result>(): AsyncGenerator<JobEvent<Result>, void, void> {
@@ -73,20 +81,23 @@ export class Follower implements Subscriber {
   async result<Result>(): Promise<Result> {
     const { job } = this.#parts;
     let last: StoredEvent | undefined;
-    if ((await this.firstSight).isKept === true) for await (const event of this.#untilEnd()) last = event;
-    else this.close();
+    const { isKnown, isKept } = await this.begun;
+    if (isKept === true) for await (const event of this.#untilEnd()) last = event;
+    else this.inbox.close();
     // A handler that returns nothing has `undefined` in the type of its result.
     if (last?.type === "completed" && last.isKept) return parsed<Result>(last.result) as Result;
     if (last?.type === "failed") throw new JobFailedError(job, errorOf(last));
+    if (!isKnown || last?.type === "missed") throw new JobUnavailableError(job, "unknown");
     throw new JobUnavailableError(job, last?.type === "removed" ? "removed" : "not-kept");
   }
 
   async *#untilEnd(): AsyncGenerator<StoredEvent, void, void> {
     try {
-      let { serial, hasSuccessor, event } = await this.firstSight;
-      for (;;) {
+      let { serial, isKnown, hasSuccessor, event } = await this.begun;
+      if (!isKnown && !this.inbox.isClosed) yield this.#missed();
+      while (isKnown) {
         event ??= await this.#next(serial);
-        if (event === undefined || this.#isClosed) return;
+        if (event === undefined || this.inbox.isClosed) return;
         yield event;
         if (event.type === "removed") return;
         if (event.type === "completed" || event.type === "failed") {
@@ -94,37 +105,28 @@ export class Follower implements Subscriber {
           if (hasSuccessor !== true || event.runsAgain !== true) return;
           hasSuccessor = undefined;
         }
-        if (event.type === "missed") ({ serial, hasSuccessor, event } = await this.#sight());
+        if (event.type === "missed") ({ serial, isKnown, hasSuccessor, event } = await this.#sight());
         else event = undefined;
       }
     } finally {
-      this.close();
+      this.inbox.close();
     }
   }
 
   /** Undefined once it is closed. */
   async #next(afterSerial: number): Promise<StoredEvent | undefined> {
-    while (!this.#isClosed) {
-      checkLive(this.#parts.signal, WHAT);
-      const [serial = 0, event] = this.#unread.shift() ?? [];
+    for (;;) {
+      const [serial = Infinity, event] = (await this.inbox.next()) ?? [];
       if (serial > afterSerial) return event;
-      if (event !== undefined) continue;
-      if (this.#failure !== undefined) throw this.#failure.error;
-      this.#alarm.reset();
-      await this.#alarm.wait(Infinity);
     }
-    return undefined;
   }
 
-  async #sight(): Promise<Sight> {
-    const { feed, job, signal } = this.#parts;
-    const sight = await feed.sight(job.id, signal);
-    if (!sight.isKnown) throw new JobUnavailableError(job, "unknown");
-    return sight;
+  #sight(): Promise<Sight> {
+    this.#hasMissed = false;
+    return this.#parts.feed.sight(this.job.id, this.#parts.signal);
   }
 
-  #leave(): void {
-    for (const cancel of this.#cancels) cancel();
-    this.#alarm.ring();
+  #missed(): StoredEvent {
+    return { type: "missed", id: this.job.id, atMs: this.#parts.scope.shared.wallMs() };
   }
 }

@@ -1,7 +1,8 @@
 /* Why a wait for a job gives no result. */
 import { HoldfastError } from "@holdfast/environment";
 
-type JobName = { readonly queue: string; readonly id: string };
+/** Names a job. */
+export type JobName = { readonly queue: string; readonly id: string };
 
 const REASONS = {
   unknown:
@@ -10,7 +11,7 @@ const REASONS = {
   "not-kept": "has no stored result: it lacks the option keepCompleted, or the database had no space for it",
 } as const;
 
-/** A job has failed, and is not tried again. The cause has the message and the stack of its handler's error. */
+/** A job has failed, and is not tried again. The cause has the name, the code, the message and the stack of its handler's error. */
 export class JobFailedError extends HoldfastError<
   "ERR_HOLDFAST_JOB_FAILED",
   JobName & { readonly error: string }

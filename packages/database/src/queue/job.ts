@@ -19,8 +19,8 @@ export interface Job<Data = unknown> {
 /** A job as a worker passes it to its handler. */
 export interface ActiveJob<Data = unknown> extends Job<Data> {
   /**
-   * Reports progress, as JSON of up to 8 KiB. Reports within 100 ms are merged into the last of them. The promise waits only for a turn
-   * of the event loop, and never rejects. @throws TypeError or RangeError for a value that cannot be stored.
+   * Reports progress, as JSON of up to 8 KiB. Frequent reports are merged into the last of them. The promise waits for the write of any
+   * other report, and never rejects. @throws TypeError or RangeError for a value that cannot be stored.
    */
   updateProgress(this: void, progress: unknown): Promise<void>;
   /** Stores new data for this attempt and the later ones. It rejects if the attempt has ended, or the worker has lost the job. */
@@ -38,7 +38,7 @@ export type ActiveJobHandler<Data = unknown, Result = unknown> = (
 /** What a job does to its attempt. Values are JSON. */
 export interface AttemptCalls {
   signal(): AbortSignal;
-  report(progress: string): void;
+  report(progress: string): Promise<void>;
   /** False if the attempt no longer has the job. */
   store(data: string): Promise<boolean>;
 }
@@ -46,7 +46,7 @@ export interface AttemptCalls {
 /** For an attempt that is over. */
 const OVER: AttemptCalls = {
   signal: () => AbortSignal.abort(),
-  report: () => {},
+  report: () => nodeClock.yield(),
   store: () => Promise.resolve(false),
 };
 
@@ -64,11 +64,7 @@ export function jobOf<Data>(
     get signal() {
       return calls.signal();
     },
-    updateProgress: (progress: unknown) => {
-      calls.report(progressTextOf(progress));
-      // A handler that only computes would otherwise keep the report from leaving.
-      return nodeClock.yield();
-    },
+    updateProgress: (progress: unknown) => calls.report(progressTextOf(progress)),
     updateData: async (data: Data) => {
       const next = jsonTextOf(data, "data");
       if (!(await calls.store(next)))

@@ -1,8 +1,8 @@
 /* Makes a job of the arguments of `add`. */
-import { randomUUID } from "node:crypto";
 import { isTypeError, type OptionChecks, strictOptionsOf } from "@holdfast/environment/internal";
 import type { KeepRule, NewJob, Rules } from "@holdfast/job-queue/internal";
 import { jsonTextOf } from "../json-text.ts";
+import { randomId } from "./job-ids.ts";
 import type { JobOptions, JobRules } from "./options.ts";
 
 /** The result of `add`. */
@@ -71,10 +71,4 @@ export function rulesOf(own: JobRules, defaults: JobRules): Rules {
 /** The program may change its object after the check. */
 function copyOf(rule: KeepRule | undefined): KeepRule | undefined {
   return rule && { ageMs: rule.ageMs, count: rule.count };
-}
-
-/** The time, and 80 random bits. Node.js draws the bytes of many UUIDs at once. */
-function randomId(nowMs: number): string {
-  const uuid = randomUUID();
-  return `${nowMs.toString(36)}-${uuid.slice(0, 8)}${uuid.slice(-12)}`;
 }

@@ -84,7 +84,7 @@ export interface WorkOptions extends ReplacingOptions, SignalOptions {
 }
 
 /** Which events to follow. */
-export interface JobEventsOptions extends SignalOptions {
+export interface JobEventsOptions extends SignalOptions, ReplacingOptions {
   /** Only this job, from its present progress or outcome until its end. */
   readonly id?: string | undefined;
 }
@@ -260,7 +260,11 @@ export const WORK_OPTIONS: OptionChecks<WorkOptions> = {
 };
 
 /** The checks of {@link JobEventsOptions}. */
-export const EVENTS_OPTIONS: OptionChecks<JobEventsOptions> = { id: checkJobId, signal: checkSignal };
+export const EVENTS_OPTIONS: OptionChecks<JobEventsOptions> = {
+  id: checkJobId,
+  replaces: checkReplaces,
+  signal: checkSignal,
+};
 
 /** The checks of {@link FailedJobsOptions}. */
 export const FAILED_OPTIONS: OptionChecks<FailedJobsOptions> = {

@@ -14,6 +14,9 @@ const PROGRESS_BYTES_MAX = 8 * KIB;
 /** The most characters that are kept of a message, of a stack, and of all causes. */
 const REASON_LENGTH_MAX = 2000;
 
+/** The most characters that are kept of a name and of a code. */
+const NAME_LENGTH_MAX = 100;
+
 const CAUSES_MAX = 8;
 
 /** @throws {@link UnrecoverableError} if it cannot be stored: the job has had its effect, so it must not run again. */
@@ -39,11 +42,14 @@ export function outcomeOf(thrown: unknown): Outcome {
   if (holdsQueue || thrown instanceof DelayedError)
     return { type: "delayed", delayMs: thrown.facts.delayMs, holdsQueue };
   const { stack, name, code, cause } = fieldsOf(thrown);
-  const causes = causesOf(thrown);
+  const causes = causesOf(thrown).map((each) => textOf(each).slice(0, REASON_LENGTH_MAX / CAUSES_MAX));
   return {
     type: "threw",
     reason: {
       error: summaryOf(thrown).slice(0, REASON_LENGTH_MAX),
+      ...(typeof name === "string" && name !== "Error" && { errorName: name.slice(0, NAME_LENGTH_MAX) }),
+      ...(typeof code === "string" && { errorCode: code.slice(0, NAME_LENGTH_MAX) }),
+      ...(typeof code === "number" && Number.isFinite(code) && { errorCode: code }),
       ...(typeof stack === "string" && { stack: stackWith(stack, cause) }),
       ...(causes.length > 0 && { causes }),
     },
@@ -51,17 +57,32 @@ export function outcomeOf(thrown: unknown): Outcome {
   };
 }
 
+/** True if a closed handle has caused an error. */
+export function comesFromClose(thrown: unknown): boolean {
+  return [thrown, ...causesOf(thrown)].some((error) => fieldsOf(error)["code"] === "ERR_HOLDFAST_CLOSED");
+}
+
 /** The characters that an outcome adds to a request, roughly. */
 export function lengthOf(outcome: Outcome): number {
   if (outcome.type === "done") return outcome.result?.length ?? 0;
-  if (!("reason" in outcome)) return 0;
-  const { error, stack = "", causes = [] } = outcome.reason;
-  return error.length + stack.length + causes.join().length;
+  return "reason" in outcome ? JSON.stringify(outcome.reason).length : 0;
 }
 
 /** An error that stands for a stored one. */
-export function errorOf({ error, stack = `Error: ${error}`, causes }: Reason): Error {
-  return Object.assign(new Error(error), { stack }, causes && { causes });
+export function errorOf({
+  error,
+  errorName: name,
+  errorCode: code,
+  stack = `${name ?? "Error"}: ${error}`,
+  causes,
+}: Reason): Error {
+  return Object.assign(
+    new Error(error),
+    { stack },
+    name !== undefined && { name },
+    code !== undefined && { code },
+    causes && { causes },
+  );
 }
 
 function boundedTextOf(value: unknown, name: string, bytesMax: number): string {
@@ -79,12 +100,12 @@ function summaryOf(thrown: unknown): string {
 }
 
 /** The nearest first. Causes may form a cycle. */
-function causesOf(thrown: unknown): readonly string[] {
+function causesOf(thrown: unknown): readonly unknown[] {
   const found = new Set([thrown]);
   for (const error of found)
     for (const next of [fieldsOf(error)["cause"], ...membersOf(error)])
       if (next !== undefined && found.size <= CAUSES_MAX) found.add(next);
-  return [...found].slice(1).map((cause) => textOf(cause).slice(0, REASON_LENGTH_MAX / CAUSES_MAX));
+  return [...found].slice(1);
 }
 
 function membersOf(thrown: unknown): readonly unknown[] {

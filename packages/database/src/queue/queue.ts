@@ -52,7 +52,7 @@ import { onlySignal } from "../options.ts";
 import type { CallKeys } from "../order/call-line.ts";
 import type { Scope } from "../scope.ts";
 import { type ItemsParts, JOIN, type Joinable, type Joining } from "../transaction-types.ts";
-import { eventsOfJob, eventsOfQueue, type JobEvents } from "./event-streams.ts";
+import { type JobEvents, streamOf } from "./event-streams.ts";
 import { Feed } from "./feed.ts";
 import { Follower } from "./follower.ts";
 import type { ActiveJobHandler } from "./job.ts";
@@ -86,6 +86,8 @@ import {
   type WorkOptions,
 } from "./options.ts";
 import { Producer } from "./producer.ts";
+import { QueueFollower } from "./queue-follower.ts";
+import { RecentIds } from "./job-ids.ts";
 import { keysOfJob } from "./job-keys.ts";
 import { askOf } from "./requests.ts";
 import { itemsWithinCall } from "./within-call.ts";
@@ -109,6 +111,10 @@ export interface FailedJob<Data = unknown> {
   readonly attempts: number;
   /** The message of its last error, or how its process ended. */
   readonly error: string;
+  /** The `name` of that error, unless it is "Error". */
+  readonly errorName?: string;
+  /** The `code` of that error. */
+  readonly errorCode?: string | number;
   /** The stack of that error. */
   readonly stack?: string;
   /** The messages of the errors behind that error. */
@@ -131,6 +137,7 @@ export class Queue<Data = unknown, Result = unknown> {
   readonly #defaults: JobRules;
   readonly #producer: Producer;
   readonly #feed: Feed;
+  readonly #recentIds: RecentIds = new RecentIds();
   #itemsWithinCall: Items<string> | undefined;
 
   /** @internal */
@@ -170,8 +177,10 @@ export class Queue<Data = unknown, Result = unknown> {
 
   /** Tells what happens to the jobs of this queue in all processes, from this call on. */
   events(options?: JobEventsOptions): JobEvents<Result> {
-    const { id, signal } = strictOptionsOf<JobEventsOptions>(options, EVENTS_OPTIONS);
-    return id === undefined ? eventsOfQueue(this.#parts, signal) : eventsOfJob(this.#follow(id, signal));
+    const { id, signal, replaces } = strictOptionsOf<JobEventsOptions>(options, EVENTS_OPTIONS);
+    const follower =
+      id === undefined ? new QueueFollower(this.#parts, this.#feed, signal) : this.#follow(id, signal);
+    return streamOf(this.#parts, follower, replaces);
   }
 
   /** Counts the jobs. Its cost does not depend on their number. */
@@ -211,15 +220,19 @@ export class Queue<Data = unknown, Result = unknown> {
     const { after, limit = Infinity, signal } = strictOptionsOf<FailedJobsOptions>(options, FAILED_OPTIONS);
     const cursor = after === undefined ? undefined : cursorOf("failed", 0, `${failedKey(after)}\0`);
     const { jobs } = await this.#list({ state: "failed", cursor, limit }, signal);
-    return jobs.map(({ id, data, attempts, failedAtMs = 0, error = "", stack, causes }) => ({
-      id,
-      data,
-      attempts,
-      failedAtMs,
-      error,
-      ...(stack !== undefined && { stack }),
-      ...(causes !== undefined && { causes }),
-    }));
+    return jobs.map(
+      ({ id, data, attempts, failedAtMs = 0, error = "", errorName, errorCode, stack, causes }) => ({
+        id,
+        data,
+        attempts,
+        failedAtMs,
+        error,
+        ...(errorName !== undefined && { errorName }),
+        ...(errorCode !== undefined && { errorCode }),
+        ...(stack !== undefined && { stack }),
+        ...(causes !== undefined && { causes }),
+      }),
+    );
   }
 
   /** Queues a failed job again and resets its attempts. Returns false if there is no failed job with this id. */
@@ -352,6 +365,7 @@ export class Queue<Data = unknown, Result = unknown> {
   }
 
   #newJob(data: Data, options: JobOptions): NewJob {
+    if (options.id !== undefined) this.#recentIds.add(options.id);
     return newJob(data, options, { defaults: this.#defaults, nowMs: this.#items.wallMs() });
   }
 
@@ -361,10 +375,11 @@ export class Queue<Data = unknown, Result = unknown> {
 
   #follow(id: string, signal: AbortSignal | undefined): Follower {
     return new Follower({
+      scope: this.#parts.scope,
       feed: this.#feed,
       job: { queue: this.name, id },
       signal,
-      wallMs: () => this.#items.wallMs(),
+      wasAdded: () => this.#recentIds.has(id, this.#items.wallMs()),
     });
   }
 

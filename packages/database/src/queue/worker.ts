@@ -33,7 +33,7 @@ import { JobUnavailableError } from "./job-errors.ts";
 import { JobLease } from "./lease.ts";
 import { LeaseMonitor } from "./lease-monitor.ts";
 import type { WorkOptions } from "./options.ts";
-import { lengthOf } from "./outcomes.ts";
+import { comesFromClose, lengthOf } from "./outcomes.ts";
 import { Presence, randomName } from "./presence.ts";
 import { SpaceFallback } from "./space-fallback.ts";
 import { StartPermit } from "./start-permit.ts";
@@ -125,7 +125,7 @@ export class Worker<Data, Result> implements QueueWorker<Data, Result> {
     const queue = new WorkedQueue(parts);
     this.#queue = queue;
     this.#concurrency = concurrency;
-    this.#announcer = new Announcer(queue.name, options.onError);
+    this.#announcer = new Announcer(queue.name, scope.shutdown.listeners, options.onError);
     this.#lease = new JobLease(leaseMs);
     this.#attempts = new Attempts({
       queue,
@@ -136,6 +136,8 @@ export class Worker<Data, Result> implements QueueWorker<Data, Result> {
       mayBegin: () => this.#lease.isCertain && this.#permit.use(),
       onChange: () => this.#changed(),
       onBegin: () => this.#isStartAwaited && this.#outdate(),
+      isInterruption: (thrown) =>
+        this.#state !== "working" && (scope.shutdown.hasInterrupted || comesFromClose(thrown)),
       onProgress: this.#alarm.ring,
     });
     this.#presence = Presence.join(scope.shared);
@@ -161,7 +163,10 @@ export class Worker<Data, Result> implements QueueWorker<Data, Result> {
     const stop = (): void => this.#stop("closing");
     const cancels: readonly Cancel[] = [
       scope.shared.lasting.hold(),
-      scope.addUser(() => this.close()),
+      scope.shutdown.addWorker({
+        close: (impatience) => this.close({ signal: impatience }),
+        hasJob: (job) => job.queue === queue.name && this.#attempts.has(job.id),
+      }),
       onAbort(options.signal, stop),
       replacePredecessor(scope, { role: ["worker", identity.name], name: options.replaces, stop }),
     ];

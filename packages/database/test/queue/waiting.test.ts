@@ -1,6 +1,7 @@
 /* Results, progress and events, as those see them who wait for jobs. */
 import { deferred } from "@holdfast/environment";
 import type { JobEvent } from "@holdfast/job-queue";
+import { newFolder } from "@holdfast/workplace";
 import { describe, expect, test } from "vitest";
 import type { Database, Queue } from "../../src/index.ts";
 import { drained, queueIn, until } from "./stage.ts";
@@ -106,17 +107,43 @@ describe("waiting for a job", () => {
     expect(await error).toMatchObject(expected);
   });
 
-  test("in a handler does not keep the database from closing", async () => {
-    const { db, mail } = await queueIn(":memory:", KEPT);
-    await Promise.all([mail.add(0), mail.add(0, { id: "next" })]);
-    let error: Promise<unknown> | undefined;
-    mail.work(() => (error = errorOf(mail.waitUntilFinished("next"))).then(() => {}));
-    await until(() => error !== undefined);
+  test.for(["E_CARD", 402])("tells the name of the error and its code %s", async (code) => {
+    const { mail } = await queueIn(":memory:", { ...KEPT, attempts: 1 });
+    const { id } = await mail.add(0);
+    const early = errorOf(mail.waitUntilFinished(id));
 
-    await db.close();
+    mail.work(() => Promise.reject(Object.assign(new RangeError("no"), { code }))).on("failed", () => {});
 
-    expect(await error).toMatchObject({ code: "ERR_HOLDFAST_CLOSED" });
+    const error = { cause: { name: "RangeError", code } };
+    expect([await early, await errorOf(mail.waitUntilFinished(id))]).toMatchObject([error, error]);
+    expect(await mail.failed()).toMatchObject([{ errorName: "RangeError", errorCode: code }]);
   });
+
+  test(
+    "in more queues than can be watched gives each result, and leaves room for watches",
+    { tags: "long" },
+    async () => {
+      const { db, mail } = await queueIn();
+      const events = mail.events();
+      const waits = [];
+      for (let index = 0; index < 258; index += 1) {
+        const queue = await db.queue(`customer-${index}`, KEPT);
+        await queue.add(0, { id: "a" });
+        waits.push({ queue, result: queue.waitUntilFinished("a") });
+        await queue.get("a");
+      }
+
+      await db.watch().ready;
+      for (const { queue, result } of waits.toReversed()) {
+        await using _worker = queue.work(() => queue.name);
+        expect(await result).toBe(queue.name);
+      }
+      await (await db.queue("late")).events().ready;
+
+      await mail.remove((await mail.add(0)).id);
+      expect((await events.next()).value).toMatchObject({ type: "removed" });
+    },
+  );
 
   test("gives the run that was asked for, when an id is used again", async () => {
     const { mail } = await queueIn(":memory:", KEPT);
@@ -168,6 +195,64 @@ describe("results", () => {
 });
 
 describe("events", () => {
+  test.for([{}, { id: "a" }])(
+    "those of a quick job that has left end without an error (%j)",
+    async (options) => {
+      const { mail } = await queueIn();
+      const { id } = await mail.add(0, options);
+      mail.work(() => {});
+      await drained(mail);
+
+      expect(await allOf(mail.events({ id }))).toMatchObject([{ type: "missed", id }]);
+      await expect(allOf(mail.events({ id: "typo" }))).rejects.toThrow("is unknown");
+    },
+  );
+
+  test("a slow loop outlasts a burst that is larger than the log of its folder", async () => {
+    const { mail } = await queueIn(await newFolder());
+    const events = mail.events();
+    await events.ready;
+
+    mail.work(() => {}, { concurrency: 16 });
+    await Promise.all(Array.from({ length: 100 }, () => mail.add("x".repeat(20_000))));
+    await drained(mail);
+
+    let count = 0;
+    for await (const { type } of events) if (type === "completed" && (count += 1) === 100) break;
+    expect(count).toBe(100);
+  });
+
+  test(
+    "a loop that is too far behind gets the events that were kept, and then an error",
+    { tags: "long" },
+    async () => {
+      const { mail } = await queueIn(await newFolder(), { keepCompleted: { count: 0 } });
+      const events = mail.events();
+      mail.work(() => "x".repeat(250_000));
+
+      for (let count = 0; count < 280; count += 1) await mail.waitUntilFinished((await mail.add(0)).id);
+
+      for (let count = 0; count < 500; count += 1) await events.next();
+      await expect(allOf(events)).rejects.toMatchObject({ code: "ERR_HOLDFAST_WATCH_EXPIRED" });
+    },
+  );
+
+  test("progress that was awaited before a computation is not lost", async () => {
+    const { mail } = await queueIn(await newFolder());
+    const events = mail.events({ id: (await mail.add(0)).id });
+
+    mail.work(async ({ updateProgress }) => {
+      for (const progress of [1, 2, 3, 4, 5]) {
+        await updateProgress(progress);
+        if (progress > 1) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 110);
+      }
+    });
+
+    expect(
+      (await allOf(events)).flatMap((event) => (event.type === "progress" ? [event.progress] : [])),
+    ).toEqual([1, 2, 3, 4, 5]);
+  });
+
   test("those of one job begin with its progress, merge frequent reports, and end with it", async () => {
     const { mail } = await queueIn(":memory:", KEPT);
     const gate = deferred<void>();

@@ -37,6 +37,8 @@ const UNUSED_MS = RETENTION_MS + USE_LAG_MS + REVIEW_MS;
 /** One log in one reign. */
 export class ChangeLog {
   readonly tail: LogTail;
+  /** True if a watcher has asked for it since the last roll call. */
+  wasAsked = true;
   readonly #context: LogContext;
   readonly #dataset: bigint;
   /** Held for each change of the record. */
@@ -61,9 +63,15 @@ export class ChangeLog {
     return this.#record === NO_RECORD && this.#openingCount === 0;
   }
 
+  /** True while writes are logged. */
+  get isOn(): boolean {
+    return this.#context.committer.watched.has(this.#dataset);
+  }
+
   /** Answers with the head, after starting the log if need be. */
   async open(): Promise<LogAnswer> {
     this.#usedMs = this.#nowMs();
+    this.wasAsked = true;
     this.#openingCount += 1;
     try {
       const problem = await this.#turn.run(() => this.#start());
@@ -89,10 +97,16 @@ export class ChangeLog {
   async read(after: LogPosition): Promise<LogAnswer> {
     const { tail } = this;
     const { news } = tail;
+    this.wasAsked = true;
     await this.#reach(after);
     if (this.#problemAt(after) !== undefined) return this.#answer(after, []);
     if (after.place >= tail.head) await news.then(() => this.#reach(after));
     return this.#answer(after, after.place < tail.head ? await tail.pageAfter(after.place) : []);
+  }
+
+  /** Ends the logging, whoever watches. */
+  end(): Promise<void> {
+    return this.#turn.run(() => this.#endIf(() => true));
   }
 
   /** Deletes what is no longer kept: at last the whole log. One call at a time. */
@@ -104,10 +118,6 @@ export class ChangeLog {
       await this.#context.rows.erase({ dataset: this.#dataset, after: this.#erased, last: floor });
     this.#erased = floor;
     if (ended !== undefined) await this.#turn.run(() => this.#forget(ended));
-  }
-
-  get #isOn(): boolean {
-    return this.#context.committer.watched.has(this.#dataset);
   }
 
   async #reach(position: LogPosition): Promise<void> {
@@ -124,7 +134,7 @@ export class ChangeLog {
   }
 
   #problemAt({ log, place }: LogPosition): LogProblem | undefined {
-    if (!this.#isOn || log !== this.#record.log) return "ended";
+    if (!this.isOn || log !== this.#record.log) return "ended";
     return place < this.#record.floor ? "trimmed" : undefined;
   }
 
@@ -135,7 +145,7 @@ export class ChangeLog {
   async #start(): Promise<LogProblem | undefined> {
     const { committer, datasets, random, log } = this.#context;
     const dataset = this.#dataset;
-    if (this.#isOn) return undefined;
+    if (this.isOn) return undefined;
     const start = async (trees: VolumeTrees): Promise<LogProblem | undefined> => {
       if ((await trees.datasets.get(dataset)) === undefined) return "destroyed";
       if ((await trees.datasets.watched.count()) >= WATCHED_DATASETS_MAX) return "too-many";
@@ -153,9 +163,9 @@ export class ChangeLog {
   /** Commits what is kept. Resolves with the record if the log has ended. */
   async #review(): Promise<LogRecord | undefined> {
     const { committer, device } = this.#context;
-    await this.#endIfUnused();
+    await this.#endIf(() => distanceMs(this.#nowMs(), this.#usedMs) >= UNUSED_MS);
     // Read first: only a log that had ended before has no rows behind the head.
-    const isOn = this.#isOn;
+    const isOn = this.isOn;
     await this.tail.catchUp();
     const isFull = await committer.read(async (trees) => !trees.hasSpareBlocks);
     const keptBytes = keptBytesOf({ sizeBytes: device.sizeBytes, logCount: committer.watched.size, isFull });
@@ -171,12 +181,11 @@ export class ChangeLog {
     return isOn ? undefined : this.#record;
   }
 
-  async #endIfUnused(): Promise<void> {
+  async #endIf(isDue: () => boolean): Promise<void> {
     const { committer, datasets } = this.#context;
-    const isUnused = (): boolean => distanceMs(this.#nowMs(), this.#usedMs) >= UNUSED_MS;
-    if (!this.#isOn || !isUnused()) return;
+    if (!this.isOn || !isDue()) return;
     await datasets.bar(this.#dataset, async () => {
-      if (isUnused()) await committer.mutate((trees) => endLogging(trees, this.#dataset));
+      if (isDue()) await committer.mutate((trees) => endLogging(trees, this.#dataset));
     });
     this.tail.wake();
   }

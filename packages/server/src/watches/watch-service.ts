@@ -4,6 +4,7 @@ import type { LogAnswer } from "@holdfast/item-store";
 import { LogRecord, LogReply, LogRequest, WatchCommand } from "@holdfast/volume/internal";
 import type { Handler, Service, ServiceContext } from "../service.ts";
 import { ChangeLog, type LogContext, refusal } from "./change-log.ts";
+import { LogPlaces } from "./log-places.ts";
 import { endLogging } from "./logging.ts";
 import { OwnRows } from "./own-rows.ts";
 import { REVIEW_MS } from "./retention.ts";
@@ -16,6 +17,7 @@ export class WatchService implements Service {
   ]);
   readonly #context: LogContext;
   readonly #logs: Map<bigint, ChangeLog> = new Map();
+  readonly #places: LogPlaces;
   readonly #loaded: Deferred<void> = deferred();
   readonly #due: Set<bigint> = new Set();
   readonly #tidying: Map<bigint, Promise<void>> = new Map();
@@ -24,6 +26,7 @@ export class WatchService implements Service {
 
   constructor(context: ServiceContext) {
     this.#context = { ...context, rows: new OwnRows(context, (dataset) => this.#wake(dataset)) };
+    this.#places = new LogPlaces(context, this.#logs);
   }
 
   opened(): void {
@@ -72,9 +75,15 @@ export class WatchService implements Service {
   }
 
   #open({ dataset, after }: LogRequest): Promise<LogAnswer> | undefined {
-    const known = this.#logs.get(dataset);
-    if (after !== undefined) return known?.check(after).finally(() => this.#tidySoon(dataset));
-    const log = known ?? new ChangeLog(this.#context, dataset);
+    if (after === undefined) return this.#places.open(dataset, () => this.#start(dataset));
+    return this.#logs
+      .get(dataset)
+      ?.check(after)
+      .finally(() => this.#tidySoon(dataset));
+  }
+
+  #start(dataset: bigint): Promise<LogAnswer> {
+    const log = this.#logs.get(dataset) ?? new ChangeLog(this.#context, dataset);
     this.#logs.set(dataset, log);
     return log.open().finally(() => this.#tidySoon(dataset));
   }

@@ -1,0 +1,18 @@
+/*
+ * Tells where a call comes from. `AsyncLocalStorage` would tell that too, but slows every promise of the process. A runtime may omit the
+ * frames that await a call, so the caller needs a time limit as well.
+ */
+
+/** The frames that are searched. */
+const FRAMES_MAX = 200;
+
+/** True if a function with this text in its name makes the present call, or awaits it. */
+export function isCalledFrom(frame: string): boolean {
+  const { stackTraceLimit } = Error;
+  Reflect.set(Error, "stackTraceLimit", FRAMES_MAX);
+  try {
+    return String(new Error("the caller").stack).includes(frame);
+  } finally {
+    Reflect.set(Error, "stackTraceLimit", stackTraceLimit);
+  }
+}

@@ -1,0 +1,93 @@
+/* Follows all jobs of a queue. It never leaves out an event: serial numbers show whether an expired watch has lost one. */
+import { cancellable, MIB } from "@holdfast/environment/internal";
+import { WatchExpiredError } from "@holdfast/item-store";
+import { decodedEvent, type JobEvent, type StoredEvent } from "@holdfast/job-queue/internal";
+import type { DatasetParts } from "../transaction-types.ts";
+import type { Feed, Subscriber } from "./feed.ts";
+import { Inbox } from "./inbox.ts";
+
+/** An event, or the place at which a new watch has begun. */
+type Entry =
+  | { readonly serial: number; readonly event: StoredEvent; readonly sizeBytes: number }
+  | { readonly resumed: Promise<number>; readonly expiry: unknown };
+
+/** The events that wait for a slow loop. The log of the largest database keeps as much. */
+const UNREAD_BYTES_MAX = 64 * MIB;
+
+/** The approximate size of an event in memory, without its texts. */
+const EVENT_BYTES = 128;
+
+const WHAT = "the stream of events";
+
+/** Begins when it is made, at its place among the calls on the queue. */
+export class QueueFollower implements Subscriber {
+  readonly begun: Promise<number>;
+  readonly inbox: Inbox<Entry>;
+  readonly #feed: Feed;
+  readonly #dataset: string;
+  readonly #signal: AbortSignal | undefined;
+  #unreadBytes = 0;
+
+  constructor({ scope, identity }: DatasetParts, feed: Feed, signal: AbortSignal | undefined) {
+    this.#feed = feed;
+    this.#dataset = identity.name;
+    this.#signal = signal;
+    this.inbox = new Inbox(scope, signal, WHAT);
+    this.inbox.open(feed.subscribe(this));
+    this.begun = this.#position();
+  }
+
+  receive(serial: number, event: StoredEvent): void {
+    const sizeBytes = EVENT_BYTES + Object.values(event).join().length;
+    this.#unreadBytes += sizeBytes;
+    if (this.#unreadBytes > UNREAD_BYTES_MAX) this.fail(new WatchExpiredError(this.#dataset, "trimmed"));
+    else this.inbox.push({ serial, event, sizeBytes });
+  }
+
+  miss(expiry: unknown): void {
+    this.inbox.push({ resumed: this.#position(), expiry });
+  }
+
+  fail(error: unknown): void {
+    this.inbox.fail(error);
+  }
+
+  async catchUp(): Promise<void> {
+    await this.#feed.catchUp();
+    await this.inbox.drained();
+  }
+
+  interrupt(): void {
+    this.inbox.close();
+  }
+
+  async *events<Result>(): AsyncGenerator<JobEvent<Result>, void, void> {
+    const { inbox } = this;
+    try {
+      let formerSerial = await this.begun;
+      let lastSerial = formerSerial;
+      for (let entry = await inbox.next(); entry !== undefined; entry = await inbox.next()) {
+        if ("resumed" in entry) {
+          formerSerial = await entry.resumed;
+          if (formerSerial !== lastSerial) throw entry.expiry;
+          continue;
+        }
+        this.#unreadBytes -= entry.sizeBytes;
+        if (entry.serial <= formerSerial) continue;
+        lastSerial = entry.serial;
+        yield decodedEvent<Result>(entry.event);
+      }
+    } catch (error) {
+      // A stream that was closed ends without an error, even if it had not begun.
+      if (!inbox.isClosed) throw error;
+    } finally {
+      inbox.close();
+    }
+  }
+
+  #position(): Promise<number> {
+    const position = cancellable(this.#feed.position(this.#signal), this.#signal, WHAT);
+    position.catch((error: unknown) => this.fail(error));
+    return position;
+  }
+}
