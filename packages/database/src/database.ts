@@ -7,6 +7,7 @@ import { isLedgerName } from "./limits/ledger-name.ts";
 import type { QueueOptions } from "./queue/options.ts";
 import { openQueue, type Queue } from "./queue/queue.ts";
 import { saveBackup, type SavedBackup, type SaveOptions } from "./backup.ts";
+import { CallReporter, reportCalls } from "./calls/call-reporter.ts";
 import type { DatabaseLock, Lead } from "./database-lock.ts";
 import { destroyWithLedger } from "./destroy-dataset.ts";
 import { flush } from "./flush.ts";
@@ -32,9 +33,28 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
   readonly #locks: DatabaseLocks;
   readonly #events: HandleEvents;
 
+  static {
+    reportCalls<Database>(this.prototype, (db) => new CallReporter(db.#scope.shared, {}), {
+      other: [
+        "dataset",
+        "queue",
+        "datasets",
+        "destroyDataset",
+        "objects",
+        "backup",
+        "flush",
+        "status",
+        "lock",
+        "tryLock",
+        "leader",
+        "close",
+      ],
+    });
+  }
+
   /** @internal */
   constructor(parts: ItemsParts<T>) {
-    super(MAIN, parts);
+    super(MAIN, parts, new CallReporter(parts.scope.shared, { collection: MAIN }));
     this.#scope = parts.scope;
     this.#locks = new DatabaseLocks(this.#scope);
     this.#events = new HandleEvents(this.#scope);
@@ -47,7 +67,8 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
   async dataset<Value>(name: string, options?: ItemsOptions<Value>): Promise<Items<Value>> {
     checkText("name", name);
     const own = strictOptionsOf<ItemsOptions<Value>>(options, ITEMS_OPTIONS);
-    return new Items(name, await openItems(this.#scope, name, { durability: this.durability, ...own }));
+    const parts = await openItems(this.#scope, name, { durability: this.durability, ...own });
+    return new Items(name, parts, new CallReporter(this.#scope.shared, { collection: name }));
   }
 
   /** Opens a job queue, and creates it if it does not exist. */

@@ -40,6 +40,8 @@ import {
   keysOf,
   setOptionsOf,
 } from "./arguments.ts";
+import { streamOfCall } from "./calls/call-errors.ts";
+import { type CallReporter, reportCalls } from "./calls/call-reporter.ts";
 import {
   type CountOptions,
   type KeyRangeOptions,
@@ -90,13 +92,35 @@ export class Items<T = unknown> {
   readonly #view: EncodedReads<T>;
   readonly #writes: Writes<T>;
   readonly #codec: Codec<T>;
+  readonly #reporter: CallReporter | undefined;
+
+  static {
+    reportCalls<Items>(this.prototype, (items) => items.#reporter, {
+      write: ["put", "delete", "batch", "deleteRange"],
+      transaction: ["transaction", "compareAndSet", "increment", "setLifetime", "update"],
+      other: [
+        "getMany",
+        "has",
+        "lifetime",
+        "page",
+        "count",
+        "allocateIds",
+        "usage",
+        "snapshot",
+        "snapshots",
+        "rollback",
+        "destroySnapshot",
+      ],
+    });
+  }
 
   /** @internal */
-  constructor(name: string, parts: ItemsParts<T>) {
+  constructor(name: string, parts: ItemsParts<T>, reporter?: CallReporter) {
+    this.#reporter = reporter;
     this.name = name;
     this.#parts = parts;
     this.#codec = codecOf(parts.encoding);
-    this.#view = readingView(new ItemReads(parts), this.#codec);
+    this.#view = readingView(new ItemReads(parts, reporter), this.#codec);
     this.#writes = new Writes(parts);
   }
 
@@ -113,7 +137,8 @@ export class Items<T = unknown> {
     try {
       return this.#view.get(keyOf(key), onlySignal(options));
     } catch (error) {
-      return Promise.reject(error);
+      const refusal = Promise.reject(error);
+      return this.#reporter?.run("get", "other", () => refusal) ?? refusal;
     }
   }
 
@@ -129,7 +154,7 @@ export class Items<T = unknown> {
 
   /** True if the key has a value. */
   async has(key: string, options?: SignalOptions): Promise<boolean> {
-    return (await this.lifetime(key, options)) !== undefined;
+    return (await this.#view.lifetime(keyOf(key), onlySignal(options))) !== undefined;
   }
 
   /** Returns the remaining lifetime of an item, or undefined if the key does not exist. */
@@ -232,14 +257,17 @@ export class Items<T = unknown> {
   scan<_ extends T = T>(options?: KeyRangeOptions): AsyncGenerator<EncodedEntry<T>, void, void>;
   scan(options?: KeyRangeOptions): AsyncGenerator<EncodedEntry<T>, void, void> {
     this.#parts.onDecodedUse?.();
-    return scanOf(this.#view, options);
+    const scan = scanOf(this.#view, options);
+    // Each item would pay for a generator, so a scan names its errors itself.
+    return this.#reporter?.isTraced === true ? this.#reporter.steps("scan", scan) : scan;
   }
 
   /** The items of a scan as an array. For the next page, pass the last key as `after`, or as `before` with `reverse`. */
   page<Value extends T = T>(options: PageOptions): NoInfer<Promise<EncodedEntry<Value>[]>>;
   page<_ extends T = T>(options: PageOptions): Promise<EncodedEntry<T>[]>;
   page(options: PageOptions): Promise<EncodedEntry<T>[]> {
-    return pageOf(this, options);
+    this.#parts.onDecodedUse?.();
+    return pageOf({ scan: (range) => scanOf(this.#view, range) }, options);
   }
 
   /** The number of items that a scan would find. It takes as long as that scan. */
@@ -271,7 +299,8 @@ export class Items<T = unknown> {
   watch<_ extends T = T>(options?: KeyWatchOptions): Watcher<WatchEvent<string, T>>;
   watch(options?: KeyWatchOptions): Watcher<WatchEvent<string, T>> {
     this.#parts.onDecodedUse?.();
-    return this.#view.watch(strictOptionsOf(options, WATCH_OPTIONS));
+    const watcher = this.#view.watch(strictOptionsOf(options, WATCH_OPTIONS));
+    return this.#reporter === undefined ? watcher : streamOfCall("watch", watcher);
   }
 
   /** The limit of this dataset and how much of it is used; undefined if it has none. */
@@ -300,7 +329,7 @@ export class Items<T = unknown> {
 
   /** A handle for reading a snapshot. */
   at(snapshot: string): PastItems<T> {
-    return new PastItems(this.#parts, snapshot);
+    return new PastItems(this.#parts, snapshot, this.#reporter);
   }
 
   /** Atomically replaces the content of the dataset with that of a snapshot. Writes by other processes fail during the rollback. */

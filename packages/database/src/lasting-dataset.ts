@@ -13,6 +13,7 @@ import {
 import {
   type Change,
   type Dataset,
+  type DatasetIdentity,
   type DatasetScanOptions as ScanOptions,
   type Durability,
   type Entry,
@@ -23,6 +24,7 @@ import {
 } from "@holdfast/item-store/internal";
 import type { OpenVolumeOptions, Volume } from "@holdfast/volume-node";
 import { FIRST_SIZE_BYTES, type Lasting } from "@holdfast/volume-node/light";
+import { CallReporter } from "./calls/call-reporter.ts";
 import { lastingWays } from "./lasting-scan.ts";
 import { openWithRoom } from "./opening-room.ts";
 import { type FoundVolume, MEMORY } from "./location.ts";
@@ -57,6 +59,8 @@ export interface LastingDataset {
   write<R>(work: (dataset: Dataset) => Promise<R>, sizeBytes: number, durability?: Durability): Promise<R>;
   /** Like {@link write} with `dataset.batch(changes)`, on a shorter way. The changes have no fields but `key` and `value`, and must stay unchanged. */
   batch(changes: readonly Change[], sizeBytes: number, durability?: Durability): Promise<void>;
+  /** For an adapter whose calls share commits: counts and traces one such call. From then on, `write` and `batch` are not counted themselves. */
+  reportWrite<R>(call: string, work: () => Promise<R>): Promise<R>;
   /** It does not wait for calls under way. If it fails, the handle stays open. */
   close(): Promise<void>;
 }
@@ -128,7 +132,8 @@ class Handle implements LastingDataset {
   readonly #take: () => Share;
   readonly #writing: Mutex = new Mutex();
   #share: Share;
-  #id: bigint | undefined;
+  #identity: DatasetIdentity | undefined;
+  #sharesCommits = false;
   #closing: Promise<void> | undefined;
 
   constructor(take: () => Share) {
@@ -141,19 +146,23 @@ class Handle implements LastingDataset {
   }
 
   get line(): CallLine {
-    return new CallLine(this.#share.shared.line, this.#id);
+    return new CallLine(this.#share.shared.line, this.#identity?.id);
   }
 
   async open(signal: AbortSignal | undefined): Promise<void> {
-    this.#id = await this.#share.dataset.repeat((dataset) => Promise.resolve(identityOf(dataset).id), signal);
+    this.#identity = await this.#share.dataset.repeat(
+      (dataset) => Promise.resolve(identityOf(dataset)),
+      signal,
+    );
   }
 
   read<R>(work: (dataset: Dataset) => Promise<R>): Promise<R> {
-    return this.#share.dataset.repeat(work, undefined);
+    return this.#reporter.run("read", "other", () => this.#share.dataset.repeat(work, undefined));
   }
 
   pages(options: ScanOptions): AsyncGenerator<readonly Entry[], void, void> {
-    return pagesOf(lastingWays(undefined, this.#share.dataset, options));
+    const pages = pagesOf(lastingWays(undefined, this.#share.dataset, options));
+    return this.#reporter.isTraced ? this.#reporter.steps("scan", pages) : pages;
   }
 
   write<R>(work: (dataset: Dataset) => Promise<R>, sizeBytes: number, durability?: Durability): Promise<R> {
@@ -162,7 +171,13 @@ class Handle implements LastingDataset {
     const dataset = durability === "relaxed" ? (share.relaxed ??= relaxedOf(share)) : share.dataset;
     const changing = { kind: "write", growth: shared.growth, sizeBytes, signal: undefined } as const;
     // The keys of the work are unknown, so each write follows the one before.
-    return this.#writing.run(() => change(dataset, work, changing));
+    const write = (): Promise<R> => this.#writing.run(() => change(dataset, work, changing));
+    return this.#sharesCommits ? write() : this.#reporter.run("write", "write", write);
+  }
+
+  reportWrite<R>(call: string, work: () => Promise<R>): Promise<R> {
+    this.#sharesCommits = true;
+    return this.#reporter.run(call, "write", work);
   }
 
   batch(changes: readonly Change[], sizeBytes: number, durability?: Durability): Promise<void> {
@@ -185,5 +200,9 @@ class Handle implements LastingDataset {
     const { shared, listener } = this.#share;
     shared.events.off("lost", listener);
     return shared.release();
+  }
+
+  get #reporter(): CallReporter {
+    return new CallReporter(this.#share.shared, { collection: this.#identity?.name });
   }
 }

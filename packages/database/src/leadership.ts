@@ -12,6 +12,7 @@ import {
 import { LockReleasedError } from "@holdfast/lock-protocol";
 import { backgroundClock } from "@holdfast/platform-node/internal";
 import { isCalledFrom } from "./call-stack.ts";
+import { noteThrownByProgram } from "./calls/call-errors.ts";
 import type { DatabaseLock, Lead } from "./database-lock.ts";
 
 /** The time in which a function must end after its signal. A container is killed 10 s after it was told to stop. */
@@ -47,8 +48,9 @@ export class Leadership {
       return this.isLeading;
     } catch (error) {
       // Work that has passed the lock's signal on fails when the leadership ends.
-      if (this.isLeading) throw error;
-      return false;
+      if (!this.isLeading) return false;
+      noteThrownByProgram(error);
+      throw error;
     } finally {
       await this.release();
     }

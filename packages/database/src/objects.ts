@@ -11,6 +11,7 @@ import {
 } from "@holdfast/environment/internal";
 import type { AppendOptions, ObjectStore, OpenObject, PutOptions } from "@holdfast/object-store";
 import { lastingStore, openStores } from "@holdfast/volume-node/light";
+import { CallReporter, reportCalls } from "./calls/call-reporter.ts";
 import { closerOf, closeWithScope, steps } from "./dropped.ts";
 import { ObjectWrites } from "./object-writes.ts";
 import { checkedLater } from "./options.ts";
@@ -76,9 +77,10 @@ export async function openObjects(
   );
   const store = lastingStore(stores, name);
   const writes = new ObjectWrites(scope.shared, stores);
-  const stepsOf = <T>(begin: () => AsyncIterator<T>): AsyncGenerator<T, void, void> =>
-    steps(scope, keepOutcome(begin));
-  return {
+  const reporter = new CallReporter(scope.shared, { collection: name });
+  const stepsOf = <T>(call: string, begin: () => AsyncIterator<T>): AsyncGenerator<T, void, void> =>
+    reporter.steps(call, steps(scope, keepOutcome(begin)));
+  const objects: Objects = {
     name,
     put: (object, source, options) =>
       scope.write(() => writes.put(object, source, strictOptionsOf(options, PUT))),
@@ -88,17 +90,23 @@ export async function openObjects(
     stat: (object, options) => scope.call(() => store.stat(object, strictOptionsOf(options, FETCH))),
     read: (object, options) => scope.call(() => store.read(object, strictOptionsOf(options, READ))),
     usage: (options) => scope.call(() => store.usage(strictOptionsOf(options, SIGNAL_OPTIONS))),
-    list: (options) => stepsOf(() => store.list(strictOptionsOf(options, LIST))),
+    list: (options) => stepsOf("list", () => store.list(strictOptionsOf(options, LIST))),
     listFolder: (prefix, options) =>
-      stepsOf(() => store.listFolder(prefix, strictOptionsOf(options, FOLDER))),
-    stream: (object, options) => stepsOf(() => store.stream(object, strictOptionsOf(options, READ))),
+      stepsOf("listFolder", () => store.listFolder(prefix, strictOptionsOf(options, FOLDER))),
+    stream: (object, options) =>
+      stepsOf("stream", () => store.stream(object, strictOptionsOf(options, READ))),
     open: (object, options) =>
-      scope.call(async () => owned(scope, await store.open(object, strictOptionsOf(options, OPEN)))),
+      scope.call(async () =>
+        owned(scope, reporter, await store.open(object, strictOptionsOf(options, OPEN))),
+      ),
   };
+  return reportCalls(objects, () => reporter, {
+    other: ["put", "append", "delete", "stat", "read", "usage", "open"],
+  });
 }
 
 /** The same object, which closes with its handle, or when the program has dropped it with its methods and streams. */
-function owned(scope: Scope, object: OpenObject): OpenObject {
+function owned(scope: Scope, reporter: CallReporter, object: OpenObject): OpenObject {
   const reads = new Set<Promise<unknown>>();
   const end = closerOf(scope, object);
   // All methods and all reads under way refer to `reads`, and the scope does not.
@@ -115,12 +123,17 @@ function owned(scope: Scope, object: OpenObject): OpenObject {
   return {
     ...object,
     read: (offset, into, options) =>
-      reading(() => object.read(offset, into, strictOptionsOf(options, FETCH))),
+      reporter.run("read", "other", () =>
+        reading(() => object.read(offset, into, strictOptionsOf(options, FETCH))),
+      ),
     stream: (options) =>
-      steps(
-        scope,
-        keepOutcome(() => object.stream(strictOptionsOf(options, RANGE))),
-        reading,
+      reporter.steps(
+        "stream",
+        steps(
+          scope,
+          keepOutcome(() => object.stream(strictOptionsOf(options, RANGE))),
+          reading,
+        ),
       ),
     close,
     [Symbol.asyncDispose]: close,

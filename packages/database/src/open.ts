@@ -7,6 +7,7 @@ import {
   recordCap,
   VOLUME_OPTIONS,
 } from "@holdfast/volume-node/light";
+import { outcomeOfCall } from "./calls/call-errors.ts";
 import { Database } from "./database.ts";
 import { LocationError } from "./errors.ts";
 import { type FoundVolume, MEMORY } from "./location.ts";
@@ -37,7 +38,14 @@ export function open(
   options: OpenOptions & { readonly encoding: "text" },
 ): Promise<Database<string>>;
 export function open<T = unknown>(location: string | URL, options?: OpenOptions<T>): Promise<Database<T>>;
-export async function open<T>(location: string | URL, given?: OpenOptions<T>): Promise<Database<T>> {
+export function open<T>(location: string | URL, given?: OpenOptions<T>): Promise<Database<T>> {
+  return outcomeOfCall("open", openLocation(location, given));
+}
+
+async function openLocation<T>(
+  location: string | URL,
+  given: OpenOptions<T> | undefined,
+): Promise<Database<T>> {
   const options = strictOptionsOf<OpenOptions<T>>(given, OPEN_OPTIONS);
   const { readOnly = false, create = !readOnly, signal, maxSizeBytes, clock, volume: member } = options;
   if (readOnly && (create || location === MEMORY))

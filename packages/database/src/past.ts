@@ -10,10 +10,11 @@ import {
   snapshotView,
 } from "@holdfast/item-store/internal";
 import { keyOf, keysOf } from "./arguments.ts";
+import { type CallReporter, reportCalls } from "./calls/call-reporter.ts";
 import { lastingPastScan } from "./lasting-scan.ts";
 import { type KeyRangeOptions, onlySignal, type PageOptions, rangeOf } from "./options.ts";
 import { change } from "./remedies.ts";
-import { pageOf } from "./scan-of.ts";
+import { pageOf, scanOf } from "./scan-of.ts";
 import type { DatasetParts, ItemsParts } from "./transaction-types.ts";
 
 /** Takes a snapshot, which is a read of all keys. */
@@ -64,9 +65,17 @@ export function destroySnapshot(
 /** The items of a snapshot. */
 export class PastItems<T = unknown> {
   readonly #view: EncodedSnapshot<T>;
+  readonly #reporter: CallReporter | undefined;
+
+  static {
+    reportCalls<PastItems>(this.prototype, (items) => items.#reporter, {
+      other: ["get", "getMany", "page", "count"],
+    });
+  }
 
   /** @internal */
-  constructor({ scope, dataset, encoding }: ItemsParts<T>, name: string) {
+  constructor({ scope, dataset, encoding }: ItemsParts<T>, name: string, reporter?: CallReporter) {
+    this.#reporter = reporter;
     checkText("snapshot", name);
     let guid: string | undefined;
     // The name may mean another snapshot under the next membership.
@@ -111,15 +120,16 @@ export class PastItems<T = unknown> {
     options?: KeyRangeOptions,
   ): NoInfer<AsyncGenerator<EncodedEntry<Value>, void, void>>;
   scan<_ extends T = T>(options?: KeyRangeOptions): AsyncGenerator<EncodedEntry<T>, void, void>;
-  async *scan(options?: KeyRangeOptions): AsyncGenerator<EncodedEntry<T>, void, void> {
-    yield* this.#view.scan(rangeOf(options));
+  scan(options?: KeyRangeOptions): AsyncGenerator<EncodedEntry<T>, void, void> {
+    const scan = scanOf(this.#view, options);
+    return this.#reporter?.steps("scan", scan) ?? scan;
   }
 
   /** The items of a scan as an array. */
   page<Value extends T = T>(options: PageOptions): NoInfer<Promise<EncodedEntry<Value>[]>>;
   page<_ extends T = T>(options: PageOptions): Promise<EncodedEntry<T>[]>;
   page(options: PageOptions): Promise<EncodedEntry<T>[]> {
-    return pageOf(this, options);
+    return pageOf({ scan: (range) => scanOf(this.#view, range) }, options);
   }
 
   /** The number of items that a scan would find. */

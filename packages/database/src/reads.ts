@@ -18,6 +18,8 @@ import {
   type WatchOptions,
 } from "@holdfast/item-store/internal";
 import type { BoundHandle, Work } from "@holdfast/volume-node/light";
+import { errorOfCall } from "./calls/call-errors.ts";
+import type { CallReporter } from "./calls/call-reporter.ts";
 import { entriesOf, lastingWays } from "./lasting-scan.ts";
 import { lastingWatch } from "./lasting-watch.ts";
 import type { ReplacingOptions } from "./replacing.ts";
@@ -28,8 +30,11 @@ import type { DatasetParts } from "./transaction-types.ts";
 /** Expects arguments that are already checked, and that the caller cannot change. */
 export class ItemReads implements ByteReads {
   readonly #parts: DatasetParts;
+  readonly #reporter: CallReporter | undefined;
 
-  constructor(parts: DatasetParts) {
+  /** @param reporter - Gets the calls of {@link view}, so that a read from memory needs no further promise. */
+  constructor(parts: DatasetParts, reporter?: CallReporter) {
+    this.#reporter = reporter;
     this.#parts = parts;
   }
 
@@ -42,7 +47,7 @@ export class ItemReads implements ByteReads {
     const { now } = dataset;
     const signal = signalOf(options);
     if (now === undefined || scope.isClosed || !line.isKeyReadable(key))
-      return this.inTurn([key], (items) => items.view(key, read, signal), signal);
+      return this.#reported(this.inTurn([key], (items) => items.view(key, read, signal), signal));
     // Most reads complete synchronously here, so they need no place in the line, and nothing needs to keep the process alive.
     let outcome: T | Promise<T>;
     try {
@@ -50,9 +55,14 @@ export class ItemReads implements ByteReads {
     } catch (error) {
       outcome = Promise.reject(error);
     }
-    if (!(outcome instanceof Promise)) return Promise.resolve(outcome);
+    if (!(outcome instanceof Promise)) {
+      this.#reporter?.answered("get");
+      return Promise.resolve(outcome);
+    }
     const first = { value: outcome, membership: now.membership };
-    return this.#finish(key, first, () => dataset.repeat((items) => items.view(key, read, signal), signal));
+    return this.#reported(
+      this.#finish(key, first, () => dataset.repeat((items) => items.view(key, read, signal), signal)),
+    );
   }
 
   getMany(keys: readonly Bytes[], options?: Cancellation): Promise<(Uint8Array | undefined)[]> {
@@ -103,6 +113,10 @@ export class ItemReads implements ByteReads {
     return scope.call(() => line.read(keys, () => dataset.repeat(work, signal), { signal }));
   }
 
+  #reported<R>(read: Promise<R>): Promise<R> {
+    return this.#reporter?.run("get", "other", () => read) ?? read;
+  }
+
   /** Ends a read whose first attempt has begun. */
   async #finish<R>(key: Bytes, first: BoundHandle<Promise<R>>, again: () => Promise<R>): Promise<R> {
     const { scope, dataset, line } = this.#parts;
@@ -141,12 +155,17 @@ function inOrder(ways: ScanWays, line: CallLine, options: ScanOptions): ScanWays
       return entries;
     } catch (error) {
       turn.end();
-      throw error;
+      throw errorOfCall("scan", error);
     }
   };
   return {
     tryAll() {
-      const attempt = ways.tryAll();
+      let attempt: ReturnType<ScanWays["tryAll"]>;
+      try {
+        attempt = ways.tryAll();
+      } catch (error) {
+        throw errorOfCall("scan", error);
+      }
       if (isWaiting(attempt)) return finish(attempt);
       if (attempt === undefined || !line.places.hasWrites) return attempt;
       return line.isReadable(reachedBy(attempt, options)) ? attempt : undefined;
@@ -165,6 +184,8 @@ function inOrder(ways: ScanWays, line: CallLine, options: ScanOptions): ScanWays
         if (first.done === true || rest === undefined) return;
         yield first.value;
         yield* rest;
+      } catch (error) {
+        throw errorOfCall("scan", error);
       } finally {
         turn.end();
         await rest?.return();

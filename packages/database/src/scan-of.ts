@@ -1,5 +1,6 @@
 /* Begins a scan of a database without a generator around it, which each item would have to pass. */
 import type { EncodedDataset, EncodedEntry } from "@holdfast/item-store";
+import { errorOfCall } from "./calls/call-errors.ts";
 import { type KeyRangeOptions, type PageOptions, rangeOf } from "./options.ts";
 
 /** The scan of a view. A wrong option is reported at its first step. */
@@ -10,7 +11,7 @@ export function scanOf<T>(
   try {
     return view.scan(rangeOf(options));
   } catch (error) {
-    return failing(error);
+    return failing(errorOfCall("scan", error));
   }
 }
 

@@ -3,11 +3,22 @@ import { EventEmitter } from "node:events";
 import { isDeepStrictEqual } from "node:util";
 import { hasCode, SILENT_LOGGER } from "@holdfast/environment/internal";
 import { queueMicrotask } from "@holdfast/environment/real-time";
+import type { CallMeter } from "@holdfast/item-store/internal";
 import { type CloseOptions, Receipts } from "@holdfast/member";
 import { nodeClock } from "@holdfast/platform-node";
 import type { Volume } from "@holdfast/volume-node";
-import { noteRelaxed, openByPlan, ServerThread } from "@holdfast/volume-node/internal";
+import {
+  CallTelemetry,
+  findTelemetry,
+  labelOf,
+  meterOf,
+  noteRelaxed,
+  openByPlan,
+  ServerThread,
+  type TelemetryApi,
+} from "@holdfast/volume-node/internal";
 import { type Lasting, LastingVolume, type OpeningPlan, type Work } from "@holdfast/volume-node/light";
+import type { Instruments } from "./calls/call-reporter.ts";
 import { ExitWatch } from "./exit.ts";
 import { flushForOthers, flushIfMember } from "./flush.ts";
 import { Growth } from "./growth.ts";
@@ -39,7 +50,7 @@ const PATIENCE_MS = 10_000;
 const inUse: Set<SharedVolume> = new Set();
 
 /** A volume with the handles that use it. */
-export class SharedVolume {
+export class SharedVolume implements Instruments {
   readonly found: FoundVolume;
   readonly lasting: LastingVolume;
   readonly events: EventEmitter<DatabaseEvents> = new EventEmitter<DatabaseEvents>().setMaxListeners(0);
@@ -47,6 +58,8 @@ export class SharedVolume {
   readonly receipts: Receipts = new Receipts();
   /** The order of all calls of this thread on the location, also under another membership. */
   readonly line: CallLine;
+  meter: CallMeter | undefined;
+  telemetry: CallTelemetry | undefined;
   readonly #exit: ExitWatch;
   readonly #file: VolumeFile;
   readonly #thread: ServerThread = new ServerThread();
@@ -72,8 +85,11 @@ export class SharedVolume {
         grown: async () => await this.#growth?.settled(),
       },
     };
+    let api: TelemetryApi | undefined;
     this.lasting = new LastingVolume({
       open: async (opening) => {
+        // The opening looks too, and logs a failure.
+        if (member.usesTelemetry !== false) api ??= await findTelemetry(SILENT_LOGGER);
         this.#file.check();
         const options = {
           longValues: true,
@@ -112,7 +128,10 @@ export class SharedVolume {
         queueMicrotask(() => this.events.emit("lost", error));
       },
       onJoined: ({ volume }) => {
+        this.telemetry ??= api && new CallTelemetry(api, { label: labelOf(volume), fsid: volume.fsid });
         if (volume.isReadOnly) return;
+        this.meter = meterOf(volume);
+        this.meter.delegate();
         if (this.#hasJoined) queueMicrotask(() => this.events.emit("rejoined"));
         this.#hasJoined = true;
         if (this.#hasRelaxed) noteRelaxed(volume);

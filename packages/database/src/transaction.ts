@@ -14,6 +14,7 @@ import {
 import type { Membership, BoundHandle } from "@holdfast/volume-node/light";
 import { TallyLanes, Tally } from "./limits/tally.ts";
 import { countOptionsOf, keyOf, keysOf, setOptionsOf } from "./arguments.ts";
+import { noteThrownByProgram } from "./calls/call-errors.ts";
 import { SHORTAGES } from "./errors.ts";
 import { LaterWork } from "./later-work.ts";
 import { onlySignal, rangeOf } from "./options.ts";
@@ -110,6 +111,7 @@ export function transactWithin<R>(
       try {
         result = await (order === undefined ? runBody() : order.trace.run(inner, runBody));
       } catch (error) {
+        if (order !== undefined) noteThrownByProgram(error);
         throw (ofBody = error);
       }
       if (run.tally !== undefined) {

@@ -217,44 +217,44 @@ test.each([
     (): Worker => {
       throw new Error("no threads here");
     },
+    false,
   ],
-  ["lacks its program, as in a bundle", (): Worker => new Worker("/no/such/program.js")],
-])(
-  "a thread that %s is told once in the log, and is tried again while the member serves",
-  async (_, start) => {
-    const events: unknown[] = [];
-    const note = (facts: object): void => void events.push(Reflect.get(facts, "event"));
-    const record = (call: string) => (): Promise<boolean> => Promise.resolve(events.push(call) > 0);
-    let startsCount = 0;
-    const thread = new ServerThread(
-      new DeputyHost(() => {
-        startsCount += 1;
-        return start();
-      }),
-    );
-    onTestFinished(() => thread.close(undefined));
-    const { onStanding } = thread.prepare();
-    const member = {
-      appoint: record("appoint"),
-      handOver: record("handOver"),
-      ending: new AbortController().signal,
-    };
-    const settings = {
-      url: "",
-      identity: "",
-      fsid: 1n,
-      usesPageCache: true,
-      fenceAgent: undefined,
-      fenceScope: undefined,
-      grower: undefined,
-      member: {},
-    };
-    const log = { debug: note, info: note, warn: note, error: note };
-    thread.attach({ member, settings, log, withRoom: (open) => open() }, undefined);
+  ["lacks its program, as in a bundle", (): Worker => new Worker("/no/such/program.js"), true],
+])("a thread that %s is logged, and is tried again while the member serves", async (_, start, dies) => {
+  const events: unknown[] = [];
+  const note = (facts: object): void => void events.push(Reflect.get(facts, "event"));
+  const record = (call: string) => (): Promise<boolean> => Promise.resolve(events.push(call) > 0);
+  let startsCount = 0;
+  const thread = new ServerThread(
+    new DeputyHost(() => {
+      startsCount += 1;
+      return start();
+    }),
+  );
+  onTestFinished(() => thread.close(undefined));
+  const { onStanding } = thread.prepare();
+  const member = {
+    appoint: record("appoint"),
+    handOver: record("handOver"),
+    ending: new AbortController().signal,
+  };
+  const settings = {
+    url: "",
+    identity: "",
+    fsid: 1n,
+    usesPageCache: true,
+    fenceAgent: undefined,
+    fenceScope: undefined,
+    grower: undefined,
+    member: {},
+  };
+  const log = { debug: note, info: note, warn: note, error: note };
+  thread.attach({ member, settings, log, withRoom: (open) => open() }, undefined);
 
-    onStanding?.("needed");
+  onStanding?.("needed");
 
-    await vi.waitFor(() => expect(startsCount).toBeGreaterThanOrEqual(3), 60_000);
-    expect(events).toEqual(["server.no-thread"]);
-  },
-);
+  await vi.waitFor(() => expect(startsCount).toBeGreaterThanOrEqual(3), 60_000);
+  expect([...new Set(events)]).toEqual(["server.no-thread"]);
+  // A refusal is logged once, and a death each time.
+  expect(events.length > 1).toBe(dies);
+});

@@ -62,11 +62,9 @@ export class Calls {
     return this.#counted(this.#line.read(keys, work));
   }
 
-  write(write: Write): Promise<unknown> {
-    return this.#write(
-      write.changes.map(({ key }) => key),
-      write,
-    );
+  write(call: string, write: Write): Promise<unknown> {
+    const keys = write.changes.map(({ key }) => key);
+    return this.connection.reportWrite(call, () => this.#write(keys, write));
   }
 
   /** Runs work that deletes keys of the range through the function that it is given. */
@@ -76,7 +74,9 @@ export class Calls {
   ): Promise<void> {
     const remove = (changes: readonly Change[]): Promise<unknown> =>
       this.#write([], { changes, isAtomic: false, isSync });
-    return this.#counted(this.#line.alone(boundsOf(range), () => run(remove)));
+    return this.connection.reportWrite("clear", () =>
+      this.#counted(this.#line.alone(boundsOf(range), () => run(remove))),
+    );
   }
 
   view(range: Range): View {

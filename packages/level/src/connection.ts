@@ -26,6 +26,8 @@ export interface Connection {
   pages(options: ScanOptions): AsyncGenerator<readonly Entry[], void, void>;
   /** With `isSync` the write is durable, whatever the database has chosen. */
   write(changes: readonly Change[], isSync: boolean): Promise<void>;
+  /** Counts and traces one call that writes. */
+  reportWrite<T>(call: string, work: () => Promise<T>): Promise<T>;
   close(): Promise<void>;
 }
 
@@ -37,6 +39,7 @@ export function borrowed(dataset: Dataset): Connection {
     read: (work) => work(dataset),
     pages: (scan) => dataset.pages(scan),
     write: (changes) => dataset.batch(changes),
+    reportWrite: (_, work) => work(),
     close: () => Promise.resolve(),
   };
 }
@@ -72,6 +75,7 @@ export async function lasting(location: string, options: HoldfastLevelOptions): 
     pages: (scan) => handle.pages(scan),
     write: (changes, isSync) =>
       handle.batch(changes, sizeOf(changes), isSync ? "strict" : options.durability).catch(throwOfWrite),
+    reportWrite: (call, work) => handle.reportWrite(call, work),
     close: () => handle.close(),
   };
 }

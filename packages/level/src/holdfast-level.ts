@@ -87,7 +87,7 @@ export class HoldfastLevel<K = string, V = string> extends AbstractLevel<Buffer 
     await this.open();
     return await importEntries(
       source,
-      (changes) => this.#calls.write({ changes, isAtomic: false, isSync: false }),
+      (changes) => this.#calls.write("import", { changes, isAtomic: false, isSync: false }),
       options,
     );
   }
@@ -133,23 +133,27 @@ export class HoldfastLevel<K = string, V = string> extends AbstractLevel<Buffer 
 
   /** @internal */
   _put(key: Bytes, value: Bytes, options: SyncOptions): Promise<unknown> {
-    return this._batch([{ type: "put", key, value }], options);
+    return this.#write("put", [{ type: "put", key, value }], options);
   }
 
   /** @internal */
   _del(key: Bytes, options: SyncOptions): Promise<unknown> {
-    return this._batch([{ type: "del", key }], options);
+    return this.#write("del", [{ type: "del", key }], options);
   }
 
   /** @internal */
   _batch(operations: readonly Operation[], options: SyncOptions): Promise<unknown> {
+    return this.#write("batch", operations, options);
+  }
+
+  #write(call: string, operations: readonly Operation[], options: SyncOptions): Promise<unknown> {
     const changes: Change[] = [];
     for (const operation of operations) {
       const key = storedKey(operation.key);
       if (operation.type === "put") changes.push({ key, value: Buffer.from(operation.value) });
       else if (canExist(key)) changes.push({ key });
     }
-    return this.#calls.write({ changes, isAtomic: this.#isAtomic, isSync: Boolean(options.sync) });
+    return this.#calls.write(call, { changes, isAtomic: this.#isAtomic, isSync: Boolean(options.sync) });
   }
 
   /** @internal */

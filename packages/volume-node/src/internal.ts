@@ -1,11 +1,13 @@
 export { type ExamineOptions, examineVolume } from "./doctor/examine-volume.ts";
 export type { Finding } from "./doctor/finding.ts";
+export { type CallTarget, CallTelemetry, type TelemetryApi } from "./monitoring/call-telemetry.ts";
+export { findTelemetry } from "./monitoring/find-telemetry.ts";
 export { type LastingObjects, openLastingObjects } from "./objects/lasting-objects.ts";
 export { openByPlan } from "./open-volume.ts";
 export { type RepairParts, repairVolume } from "./repairing/repair-volume.ts";
 export { shrinkFolder } from "./shrinking/shrink-folder.ts";
 export { DeputyHost } from "./threads/server/deputy-host.ts";
 export { ServerThread } from "./threads/server/server-thread.ts";
-export { deletedBlocksOf, noteRelaxed } from "./volume.ts";
+export { deletedBlocksOf, labelOf, meterOf, noteRelaxed } from "./volume.ts";
 export { makerPorts } from "./maker-ports.ts";
 export { isCachedFolder } from "./node-member.ts";

@@ -13,6 +13,7 @@ import {
   suggestedCommand,
   withoutSecrets,
 } from "@holdfast/environment/internal";
+import { isThreadDeath } from "./threads/thread-deaths.ts";
 
 /** The notice for the facts of a log line. Undefined for other events. */
 export function noticeOf(url: string, facts: object): string | undefined {
@@ -22,6 +23,8 @@ export function noticeOf(url: string, facts: object): string | undefined {
       `${mibOf(blocks)} MiB of ${withoutSecrets(url)} are kept for members whose end is not confirmed, and ${mibOf(roomBlocks)} MiB are left for data: ` +
       `see ${suggestedCommand(["holdfast", "fence", pathOperand(withoutSecrets(url))])}, and docs/hosts/fencing.md for ways that need no operator`
     );
+  if (isThreadDeath(facts))
+    return `a thread of Holdfast for ${withoutSecrets(url)} has died, and calls may be slower until a new one runs: ${messageOf(err)}`;
   if (event === "member.awaited") return awaitedText(url, facts);
   if (event === "member.left-journal")
     return `all acknowledged writes are durable, but some stay in a journal, and others may have to wait for them until there is room: ${messageOf(err)}`;
@@ -33,10 +36,13 @@ export function noticeOf(url: string, facts: object): string | undefined {
 
 /** A log that reports these events, and drops all others. */
 export function noticeLog(url: string, tell: (message: string, event: string) => void): Logger {
+  let lastDeath: string | undefined;
   return {
     ...SILENT_LOGGER,
     warn(facts) {
       const notice = mountNoticeOf(url, facts) ?? noticeOf(url, facts);
+      if (notice === lastDeath) return;
+      if (isThreadDeath(facts)) lastDeath = notice;
       if (notice !== undefined && "event" in facts) tell(notice, String(facts.event));
     },
   };

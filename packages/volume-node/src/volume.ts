@@ -62,6 +62,12 @@ export let noteRelaxed: (volume: Volume) => void;
 /** Estimates the blocks of deleted items, which the next merges free. It is no method, because only `open` needs it. */
 export let deletedBlocksOf: (volume: Volume) => Promise<number>;
 
+/** The meter of a member. It is no method, because only `open` needs it. */
+export let meterOf: (volume: Volume) => Member["monitoring"]["meter"];
+
+/** The label of a volume, without a request. */
+export let labelOf: (volume: Volume) => string;
+
 /** An open volume. */
 export class Volume implements AsyncDisposable {
   readonly #member: MemberCalls;
@@ -137,6 +143,8 @@ export class Volume implements AsyncDisposable {
   }
 
   static {
+    labelOf = (volume) => volume.#member.label;
+    meterOf = (volume) => volume.#joined().monitoring.meter;
     noteRelaxed = (volume) => volume.#joined().monitoring.noteRelaxed();
     deletedBlocksOf = (volume) => volume.#joined().deletedBlocks();
   }

@@ -10,6 +10,7 @@ import {
   unlessAborted,
 } from "@holdfast/environment/internal";
 import { type Bytes, type Dataset, identityOf, storeOf } from "@holdfast/item-store/internal";
+import { optionalToAwait } from "../calls/call-errors.ts";
 import { Bodies } from "./bodies.ts";
 import { endingOf, type Extent, extentOf, type KeyBounds } from "./extents.ts";
 import { Places, READING, type Use } from "./places.ts";
@@ -125,10 +126,7 @@ export class CallLine {
    */
   refusal(keys: CallKeys): Promise<never> | undefined {
     const error = this.bodies.calling?.refusalOf(this.extentOf(keys));
-    if (error === undefined) return undefined;
-    const refused = Promise.reject(error);
-    void Promise.allSettled([refused]);
-    return refused;
+    return error && optionalToAwait(Promise.reject(error));
   }
 
   /** True if no earlier write stands in the way of a read. A read that completes at once then needs no place. */

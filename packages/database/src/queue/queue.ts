@@ -45,6 +45,9 @@ import {
   TAIL_KEY,
   type NewJob,
 } from "@holdfast/job-queue/internal";
+import { inBackground } from "../calls/background.ts";
+import { optionalToAwait, streamOfCall } from "../calls/call-errors.ts";
+import { CallReporter, reportCalls } from "../calls/call-reporter.ts";
 import { Items } from "../items.ts";
 import { jsonTextOf } from "../json-text.ts";
 import { openItems } from "../open-dataset.ts";
@@ -92,6 +95,7 @@ import { keysOfJob } from "./job-keys.ts";
 import { askOf } from "./requests.ts";
 import { itemsWithinCall } from "./within-call.ts";
 import { timingOf } from "./timing.ts";
+import { tracedHandler } from "./traced-handler.ts";
 import { changeWithin } from "./within-transaction.ts";
 import { type QueueWorker, Worker } from "./worker.ts";
 
@@ -140,6 +144,32 @@ export class Queue<Data = unknown, Result = unknown> {
   readonly #recentIds: RecentIds = new RecentIds();
   #itemsWithinCall: Items<string> | undefined;
 
+  static {
+    reportCalls<Queue>(
+      this.prototype,
+      (queue) => new CallReporter(queue.#parts.scope.shared, { queue: queue.name }),
+      {
+        transaction: [
+          "add",
+          "retry",
+          "remove",
+          "clean",
+          "updateData",
+          "promote",
+          "pause",
+          "resume",
+          "schedule",
+          "unschedule",
+          "setGlobalConcurrency",
+          "removeGlobalConcurrency",
+          "setGlobalRateLimit",
+          "removeGlobalRateLimit",
+        ],
+        other: ["waitUntilFinished", "counts", "get", "list", "failed", "limits", "isPaused", "schedules"],
+      },
+    );
+  }
+
   /** @internal */
   constructor(name: string, parts: ItemsParts<string>, defaults: JobRules) {
     this.name = name;
@@ -163,7 +193,11 @@ export class Queue<Data = unknown, Result = unknown> {
     checkFunction("handler", handler);
     const own = strictOptionsOf<WorkOptions>(options, WORK_OPTIONS);
     this.#parts.scope.check();
-    return new Worker(this.#parts, handler, own);
+    const { shared } = this.#parts.scope;
+    return inBackground(
+      shared,
+      () => new Worker<Data, Result>(this.#parts, tracedHandler(shared, this.name, handler), own),
+    );
   }
 
   /**
@@ -180,7 +214,7 @@ export class Queue<Data = unknown, Result = unknown> {
     const { id, signal, replaces } = strictOptionsOf<JobEventsOptions>(options, EVENTS_OPTIONS);
     const follower =
       id === undefined ? new QueueFollower(this.#parts, this.#feed, signal) : this.#follow(id, signal);
-    return streamOf(this.#parts, follower, replaces);
+    return streamOfCall("events", streamOf<Result>(this.#parts, follower, replaces));
   }
 
   /** Counts the jobs. Its cost does not depend on their number. */
@@ -346,8 +380,7 @@ export class Queue<Data = unknown, Result = unknown> {
         const job = this.#newJob(data, addOptionsOf(data, options, JOB_OPTIONS));
         const added = changeWithin(within, { add: job }).then((isNew) => ({ id: job.id, isNew }));
         // The body need not wait for it: the transaction fails with the same error.
-        void Promise.allSettled([added]);
-        return added;
+        return optionalToAwait(added);
       },
       remove: (id) => {
         checkJobId("id", id);

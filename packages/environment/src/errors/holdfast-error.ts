@@ -33,6 +33,8 @@ export abstract class HoldfastError<Code extends string = string, F extends Fact
   readonly category: ErrorCategory;
   /** The details of this occurrence, such as block numbers, terms and members. */
   readonly facts: F;
+  /** The method that has failed, such as "put". Only `open` and its handles set it. */
+  declare readonly call?: string;
 
   constructor(code: Code, category: ErrorCategory, message: string, facts: F, options?: ErrorOptions) {
     const shown = withoutSecretAddresses(message, facts);
@@ -41,6 +43,14 @@ export abstract class HoldfastError<Code extends string = string, F extends Fact
     this.code = code;
     this.category = category;
     this.facts = shown.facts;
+  }
+
+  /** The message and the fields, for `JSON.stringify`. A bigint becomes a decimal string. */
+  toJSON(): Record<string, unknown> {
+    const fields = { message: this.message, call: this.call, ...Object.fromEntries(Object.entries(this)) };
+    return JSON.parse(
+      JSON.stringify(fields, (_, value: unknown) => (typeof value === "bigint" ? String(value) : value)),
+    );
   }
 
   /** @internal */

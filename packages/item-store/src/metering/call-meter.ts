@@ -18,6 +18,7 @@ export class CallMeter {
   readonly #clock: Clock;
   readonly #calls = byCallKind((kind) => ({ ...EMPTY_TALLY[kind], buckets: [...EMPTY_TALLY[kind].buckets] }));
   #isStarted = false;
+  #countsCommits = true;
   #observer: ((call: EndedCall) => void) | undefined;
 
   constructor(clock: Clock) {
@@ -38,6 +39,17 @@ export class CallMeter {
   /** The time at which a call begins; undefined if it is not timed. */
   begin(): number | undefined {
     return this.#isStarted ? this.#clock.now() : undefined;
+  }
+
+  /** Like {@link begin}, for a write or a transaction of the store. */
+  beginCommit(): number | undefined {
+    return this.#isStarted && this.#countsCommits ? this.#clock.now() : undefined;
+  }
+
+  /** For a layer whose calls share commits. It times its writes and transactions itself, and takes the place of the observer. */
+  delegate(): void {
+    this.#countsCommits = false;
+    this.#observer = undefined;
   }
 
   /** Records when `call` settles. Returns the same promise, so the order of events does not change; the caller must await it. */

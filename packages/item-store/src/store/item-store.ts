@@ -311,7 +311,7 @@ export class ItemStore implements LiveStore {
       return committed;
     };
     if (this.#ports.server === undefined) return acquireAll(this.#ports.locks, wanted, signal).then(commit);
-    const beganMs = this.#parts.meter.begin();
+    const beganMs = this.#parts.meter.beginCommit();
     const call = { wanted, shipment: { reads: [], writes: operations }, itemsBytes, signal };
     const written = this.#parts.order.write(call, commit);
     // The meter handles a rejection, so the caller gets a promise of its own: an error that it ignores is still reported.
@@ -328,7 +328,7 @@ export class ItemStore implements LiveStore {
     const { lane, meter, valueBytesMax } = this.#parts;
     for (const { value } of call.writes)
       if (value !== undefined && value.length > valueBytesMax) return undefined;
-    const beganMs = meter.begin();
+    const beganMs = meter.beginCommit();
     const verdict = lane?.tryCall(call);
     if (verdict === undefined || beganMs === undefined) return verdict;
     const executed = verdict.then((found) => found && [found]);
@@ -344,14 +344,14 @@ export class ItemStore implements LiveStore {
   /** Asks the server to increment a counter; for {@link Dataset}. Resolves with the previous live item, or undefined if nothing was written. */
   shipIncrement(increment: Operation, signal: AbortSignal | undefined): Promise<Operation | undefined> {
     const shipped = this.#parts.router.increment(increment, this.#parts.ranges.of(increment.key), signal);
-    return this.#parts.meter.time("transaction", this.#parts.meter.begin(), shipped);
+    return this.#parts.meter.time("transaction", this.#parts.meter.beginCommit(), shipped);
   }
 
   /** Asks the server to run the procedure; for {@link Dataset}. Resolves with the reply, or undefined if nothing was written. */
   shipCall(call: ProcedureCall, signal: AbortSignal | undefined): Promise<Uint8Array | undefined> {
     if (this.#isOver) return this.#refuse();
     const shipped = this.#parts.router.call(call, this.#parts.ranges.of(call.key), signal);
-    return this.#parts.meter.time("transaction", this.#parts.meter.begin(), shipped);
+    return this.#parts.meter.time("transaction", this.#parts.meter.beginCommit(), shipped);
   }
 
   /** The factor by which the server is starved; for {@link Dataset}. */
@@ -385,7 +385,7 @@ export class ItemStore implements LiveStore {
     this.#warmReadCount += 1;
     if (this.#warmReadCount % WARM_READS_PER_TURN === 0) await this.#ports.clock.yield();
     const sources = this.#sourcesWith(signal, "the transaction");
-    const beganMs = this.#parts.meter.begin();
+    const beganMs = this.#parts.meter.beginCommit();
     const running = runTransaction(
       sources,
       (transaction) => run(guardedTransaction(transaction, this.#parts.valueBytesMax)),

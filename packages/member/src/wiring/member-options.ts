@@ -12,7 +12,7 @@ import type { ItemStoreOptions, JournalDamagedError } from "@holdfast/item-store
 import type { SessionPorts } from "@holdfast/net-reliable";
 import type { ObjectLimits } from "@holdfast/object-store";
 import type { CompactorLimits } from "@holdfast/server";
-import type { JournalRequest, MemberTiming, ProcessRecord } from "@holdfast/volume";
+import type { JournalRequest, MemberTiming, ProcessRecord, StatusReply } from "@holdfast/volume";
 import type { Awaited } from "../status/awaited-server.ts";
 import type { MergeRunner } from "../manifest/compaction-worker.ts";
 import type { EndedMembers } from "../leaving/ended-members.ts";
@@ -57,6 +57,8 @@ export interface OpenMemberOptions extends Required<SessionPorts>, RetiredOption
   readonly replayInTurn?: (<T>(replay: () => Promise<T>) => Promise<T>) | undefined;
   /** Does merges outside the event loop. */
   readonly merges?: MergeRunner;
+  /** Adds what only this process knows to each status that it gets from the server. */
+  readonly completeStatus?: (status: StatusReply) => StatusReply;
   /** Sockets next to the volume. Members try these sockets first, and fall back to their listening addresses. */
   readonly sockets?: MemberSockets;
   /** Items that expire by a step of the wall clock are deleted within this time, in milliseconds. Default 10,000. */

@@ -370,7 +370,8 @@ export class Member {
     const signal = signalOf(options);
     const status = StatusReply.decode(await this.#parts.link.request(Command.status, EMPTY_BODY, signal));
     const named = await withDatasetNames(status, this.#parts.directory, this.#parts.clock);
-    return await withGrowth(named, this.#parts.options.growthRoom);
+    const { completeStatus, growthRoom } = this.#parts.options;
+    return await withGrowth(completeStatus?.(named) ?? named, growthRoom);
   }
 
   /**

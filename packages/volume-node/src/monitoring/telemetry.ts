@@ -1,48 +1,19 @@
-/* Reports the calls of this process to OpenTelemetry, by its conventions for database clients. Keys and values never go there. */
-import { hexId, HoldfastError, isError } from "@holdfast/environment/internal";
+/* Reports a member to OpenTelemetry: its gauges, and the calls that its meter times. */
 import { monotonicMs } from "@holdfast/environment/real-time";
-import { BUCKET_BOUNDS_MS, byCallKind } from "@holdfast/item-store/internal";
 import type { Member } from "@holdfast/member";
 import { RELEASE } from "@holdfast/volume/release";
 import type * as Api from "@opentelemetry/api";
-import { givenLabel } from "../files/volume-in-folder.ts";
-
-/** The package `@opentelemetry/api`. */
-export type TelemetryApi = typeof Api;
+import { CallTelemetry, type TelemetryApi } from "./call-telemetry.ts";
 
 /** Reports on a member until the returned function is called. */
 export function startTelemetry(api: TelemetryApi, member: Member): () => void {
-  const meter = api.metrics.getMeter("holdfast", RELEASE);
-  const tracer = api.trace.getTracer("holdfast", RELEASE);
-  const namespace = givenLabel(member.label) || hexId(member.fsid);
-  const common = { "db.system.name": "holdfast", "db.namespace": namespace };
-  const ofKind = byCallKind((kind) => ({ ...common, "db.operation.name": kind }));
-  const durations = meter.createHistogram("db.client.operation.duration", {
-    unit: "s",
-    description: "Duration of calls, except reads from memory.",
-    advice: { explicitBucketBoundaries: BUCKET_BOUNDS_MS.map((ms) => ms / 1000) },
-  });
+  const calls = new CallTelemetry(api, member);
   member.monitoring.meter.observe(({ kind, durationMs, failure }) => {
-    const attributes =
-      failure === undefined ? ofKind[kind] : { ...ofKind[kind], "error.type": typeOf(failure.error) };
-    try {
-      durations.record(durationMs / 1000, attributes);
-      // A trace of its own for each write of an import would flood the exporter.
-      if (api.trace.getActiveSpan()?.isRecording() !== true) return;
-      const endMs = monotonicMs();
-      const span = tracer.startSpan(`${kind} ${namespace}`, {
-        kind: api.SpanKind.CLIENT,
-        attributes,
-        startTime: endMs - durationMs,
-      });
-      if (failure !== undefined) span.setStatus({ code: api.SpanStatusCode.ERROR });
-      span.end(endMs);
-    } catch (error) {
-      // A faulty processor of the program must not fail a call.
-      api.diag.error("holdfast: a call could not be reported", error);
-    }
+    const call = calls.begin(kind, {}, monotonicMs() - durationMs);
+    if (failure === undefined) call.succeed();
+    else call.fail(failure.error);
   });
-  return observeMember(meter, member, common);
+  return observeMember(api.metrics.getMeter("holdfast", RELEASE), member, calls.common);
 }
 
 function observeMember(meter: Api.Meter, member: Member, attributes: Api.Attributes): () => void {
@@ -86,9 +57,4 @@ function observeMember(meter: Api.Meter, member: Member, attributes: Api.Attribu
     addReads();
     meter.removeBatchObservableCallback(collect, [...readings.keys()]);
   };
-}
-
-function typeOf(error: unknown): string {
-  if (error instanceof HoldfastError) return error.code;
-  return isError(error) ? error.name : "_OTHER";
 }

@@ -2,6 +2,7 @@
 import { describeCycle, type LockList } from "@holdfast/lock-protocol/internal";
 import { BLOCK_BYTES, pathOperand, suggestedCommand, withoutSecrets } from "@holdfast/environment/internal";
 import { type StatusReply, unconfirmedBlocks } from "@holdfast/volume/internal";
+import { doThreadsKeepDying } from "../threads/thread-deaths.ts";
 import { fullnessWarnings } from "./fullness.ts";
 
 /** The warnings of one overview. */
@@ -51,6 +52,10 @@ export function problemsOf(status: StatusReply, url?: string): readonly string[]
       // Most of the free space may be reserved while a volume is small.
       growthBytes === 0 && 10n * (freeBlocks - reservedBlocks) < totalBlocks && 4n * freeBlocks < totalBlocks,
       "Less than a tenth of the volume is left for new data.",
+    ],
+    [
+      doThreadsKeepDying(status),
+      "The threads of this process keep dying: its log or its warnings have the cause.",
     ],
     [status.isQuarantineAlarming || isQuarantineLarge, 'Much space is in quarantine: see "holdfast fence".'],
     [

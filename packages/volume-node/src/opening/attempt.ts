@@ -17,6 +17,7 @@ import { expectDevice } from "../files/expect-device.ts";
 import { recordedGrowthRoom } from "../growing/growth-room.ts";
 import { checkListenAddress, DEFAULT_LISTEN_ADDRESS } from "../listen-address.ts";
 import { findTelemetry } from "../monitoring/find-telemetry.ts";
+import { startTelemetry } from "../monitoring/telemetry.ts";
 import { findKnownDamage, openNodeMember } from "../node-member.ts";
 import { noticeLog } from "../notices.ts";
 import { originOpeners } from "../origins/origin-at.ts";
@@ -24,6 +25,7 @@ import { restingPorts } from "../resting-ports.ts";
 import { cacheLimitsFor } from "../shared-caches.ts";
 import { deputySettingsOf } from "../threads/server/deputy-settings.ts";
 import { type Principal, ServerThread } from "../threads/server/server-thread.ts";
+import { ThreadDeaths } from "../threads/thread-deaths.ts";
 import { Volume } from "../volume.ts";
 import { withWaitNotices } from "../wait-notice.ts";
 import type { Opening } from "./plan.ts";
@@ -40,12 +42,13 @@ export async function attempt(
   const { listen = DEFAULT_LISTEN_ADDRESS, fsid, signal, onLost } = options;
   checkLive(signal, "opening the volume");
   opening.awaits("its device");
-  const log = options.log ?? withWaitNotices(noticeLog(url, warnProcess), warnProcess);
+  const deaths = new ThreadDeaths(options.log ?? withWaitNotices(noticeLog(url, warnProcess), warnProcess));
+  const { log } = deaths;
   if (options.name === "")
     throw new RangeError("a name must have 1 to 128 bytes: omit it to use host/process");
   if (listen !== false) checkListenAddress(listen);
   if (options.isReadOnly !== true && !url.startsWith("memory:")) checkMayFlush(url);
-  const startTelemetry = options.usesTelemetry === false ? undefined : await findTelemetry(log);
+  const telemetry = options.usesTelemetry === false ? undefined : await findTelemetry(log);
   const open = async (): Promise<OpenedBlockDevice> => {
     const opened = await openBlockDevice(url, {
       ...(options.log === undefined ? {} : { log: options.log }),
@@ -94,6 +97,7 @@ export async function attempt(
         clockCheckMs: MOVED_CLOCK_CHECK_MS,
       }),
       receipts: plan.receipts,
+      completeStatus: (status) => deaths.addTo(status),
       grower: plan.grower,
       growthRoom: plan.growthRoom ?? recordedGrowthRoom(url, superBlock),
       onAwaiting: opening.awaits,
@@ -112,9 +116,9 @@ export async function attempt(
       throw error;
     });
     plan.onMember?.(member);
-    if (settings === undefined || thread === undefined)
-      return new Volume(member, device, startTelemetry?.(member));
-    const volume = new Volume(member, device, startTelemetry?.(member), (closing) => {
+    const stopTelemetry = telemetry && startTelemetry(telemetry, member);
+    if (settings === undefined || thread === undefined) return new Volume(member, device, stopTelemetry);
+    const volume = new Volume(member, device, stopTelemetry, (closing) => {
       if (threadKeeper === undefined || !member.ending.aborted)
         return thread.close(closing.signal, () => member.close(closing));
       thread.detach();

@@ -217,6 +217,23 @@ test("merges get their thread after a time without a free file descriptor", asyn
   expect(warnings).toEqual(["compaction.no-thread"]);
 });
 
+test("a thread that was told to end has not died, also if its exit comes at once, as under Deno", async () => {
+  const { merges, warnings } = watched((memory) => {
+    const worker = startWorker(memory);
+    const terminate = worker.terminate.bind(worker);
+    worker.terminate = () => {
+      worker.emit("exit", 1);
+      return terminate();
+    };
+    return worker;
+  });
+  await merges.run(job, ports);
+
+  merges.release();
+
+  expect(warnings).toEqual([]);
+});
+
 test("small merges start no thread, and others only when they add up", async () => {
   const small = watched(startDying, { ...AT_ONCE, jobBlocksMin: 1000 });
   const adding = watched(startDying, { ...AT_ONCE, startBlocks: 700 });

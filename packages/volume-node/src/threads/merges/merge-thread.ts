@@ -17,6 +17,7 @@ import {
   onAbort,
   Semaphore,
 } from "@holdfast/environment/internal";
+import { onThreadExit } from "../thread-deaths.ts";
 import {
   bytesOf,
   type DeviceRequest,
@@ -51,14 +52,10 @@ export class MergeThread {
 
   /** @param onExit - Called once when the thread has ended; {@link run} must not be called afterwards. */
   constructor(start: StartWorker, onExit: (cause: unknown) => void) {
-    let cause: unknown;
     this.#worker = start(this.#memory);
     this.#worker.on("message", (message: FromThread) => this.#receive(message));
-    this.#worker.on("error", (error) => {
-      cause = error;
-    });
-    this.#worker.on("exit", (code) => {
-      onExit(cause ?? new Error(`the thread ended with exit code ${code}`));
+    onThreadExit(this.#worker, (cause) => {
+      onExit(cause);
       for (const number of this.#merges.keys()) this.#end(number, undefined);
     });
   }

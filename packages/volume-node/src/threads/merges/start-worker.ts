@@ -1,5 +1,6 @@
 import { Worker } from "node:worker_threads";
 import { checkRoomForThread } from "@holdfast/block-device/internal";
+import { withoutProgramOptions } from "../thread-options.ts";
 
 /** Starts the merge thread's program. @throws Error where this process may not, or should not, have another thread. */
 export function startWorker(memory: SharedArrayBuffer): Worker {
@@ -8,8 +9,7 @@ export function startWorker(memory: SharedArrayBuffer): Worker {
   return new Worker(new URL("./thread-main.js", import.meta.url), {
     workerData: memory,
     name: "holdfast merges",
-    // Options for the user's program, such as --input-type or --import, do not fit this one.
-    execArgv: [],
+    ...withoutProgramOptions(),
     // A merge keeps few objects alive. A full young generation is only collected; a limit on the old one could end the thread.
     resourceLimits: { maxYoungGenerationSizeMb: 3 },
   });

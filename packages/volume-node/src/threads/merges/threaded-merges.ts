@@ -12,6 +12,7 @@ import {
 import type { Logger } from "@holdfast/environment";
 import { clearTimeout, monotonicMs, setTimeout, type Timer } from "@holdfast/environment/real-time";
 import type { MergeRunner } from "@holdfast/member";
+import { failureFacts } from "../thread-deaths.ts";
 import { MergeThread, type StartWorker } from "./merge-thread.ts";
 import { startWorker } from "./start-worker.ts";
 
@@ -61,8 +62,10 @@ export class ThreadedMerges implements MergeRunner {
 
   release(): void {
     clearTimeout(this.#idleTimer);
-    void this.#thread?.stop();
+    const thread = this.#thread;
+    // Deno reports the exit within `stop`, and that must not count as a death.
     this.#thread = undefined;
+    void thread?.stop();
   }
 
   async #runIn(
@@ -107,7 +110,7 @@ export class ThreadedMerges implements MergeRunner {
     this.#deathCount += 1;
     if (!thread.hasStarted || this.#deathCount >= DEATHS_MAX) return this.#giveUp(cause);
     this.#log.warn(
-      { event: "compaction.thread-died", err: cause },
+      { event: "compaction.thread-died", ...failureFacts(cause) },
       "the thread for merges died; its merges are done again",
     );
   }
@@ -115,9 +118,9 @@ export class ThreadedMerges implements MergeRunner {
   #giveUp(cause: unknown): void {
     const hasWarned = this.#retryAtMs !== undefined;
     this.#retryAtMs = monotonicMs() + this.#limits.retryMs;
-    if (hasWarned) return;
+    if (hasWarned && !failureFacts(cause).hasDied) return;
     this.#log.warn(
-      { event: "compaction.no-thread", err: cause },
+      { event: "compaction.no-thread", ...failureFacts(cause) },
       "no thread is available for merges; they run in the event loop",
     );
   }

@@ -1,6 +1,7 @@
 /* The one server's thread that the deputies of all volumes share. It lives from the first deputy until the last one has ended. */
 import { MessageChannel, type MessagePort, type Worker } from "node:worker_threads";
 import { type InTurn, turnsOf } from "../../turns.ts";
+import { onThreadExit } from "../thread-deaths.ts";
 import { startServerWorker } from "./start-server-worker.ts";
 
 /** The place of one deputy in the thread. */
@@ -65,11 +66,8 @@ export class DeputyHost {
 
   #start(): Thread {
     const thread: Thread = { worker: this.#startWorker(), tenants: new Set() };
-    let cause: unknown;
-    thread.worker.on("error", (error) => (cause = error));
-    thread.worker.on("exit", (code) => {
+    onThreadExit(thread.worker, (cause) => {
       if (this.#thread === thread) this.#thread = undefined;
-      cause ??= new Error(`the thread ended with exit code ${code}`);
       for (const { onThreadEnded } of thread.tenants) onThreadEnded(cause);
     });
     thread.worker.unref();

@@ -11,6 +11,7 @@ import { clearTimeout, monotonicMs, setTimeout, type Timer } from "@holdfast/env
 import type { Member, OpenMemberOptions, Standing } from "@holdfast/member";
 import { backgroundClock, nodeRandom } from "@holdfast/platform-node/internal";
 import { lackOfDescriptors } from "../../descriptor-room.ts";
+import { failureFacts } from "../thread-deaths.ts";
 import { Deputy } from "./deputy.ts";
 import { DeputyHost } from "./deputy-host.ts";
 import type { DeputySettings } from "./messages.ts";
@@ -108,7 +109,7 @@ export class ServerThread {
     const beganMs = monotonicMs();
     const failed = (err: unknown): void =>
       log.warn(
-        { event: "server.thread-failed", err },
+        { event: "server.thread-failed", ...failureFacts(err) },
         "the server's thread has failed; another voter serves",
       );
     const thread = await this.#load(log);
@@ -152,12 +153,12 @@ export class ServerThread {
     return lack === undefined;
   }
 
-  /** The cause may pass, as a lack of file descriptors does. So the next attempt follows, but in silence. */
+  /** The cause may pass, as a lack of file descriptors does. So the next attempt follows, and is logged only if its thread dies. */
   #warnOfNoThread(log: Logger, cause: unknown): void {
-    if (this.#hasWarnedOfNoThread) return;
+    if (this.#hasWarnedOfNoThread && !failureFacts(cause).hasDied) return;
     this.#hasWarnedOfNoThread = true;
     log.warn(
-      { event: "server.no-thread", err: cause },
+      { event: "server.no-thread", ...failureFacts(cause) },
       "no thread is available; the server runs in the event loop",
     );
   }

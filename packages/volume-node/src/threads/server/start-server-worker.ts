@@ -1,5 +1,6 @@
 import { Worker } from "node:worker_threads";
 import { checkRoomForThread } from "@holdfast/block-device/internal";
+import { withoutProgramOptions } from "../thread-options.ts";
 
 /** Starts the program of the server's thread. @throws Error where this process may not, or should not, have another thread. */
 export function startServerWorker(): Worker {
@@ -9,8 +10,7 @@ export function startServerWorker(): Worker {
   // Bundlers that support threads look for this very expression.
   return new Worker(new URL("./server-main.js", import.meta.url), {
     name: "holdfast server",
-    // Options for the user's program, such as --input-type or --import, do not fit this one.
-    execArgv: [],
+    ...withoutProgramOptions(),
     // Enough for the objects of a round to die young. A limit on the old generation could end the thread, so there is none.
     resourceLimits: { maxYoungGenerationSizeMb: 12 },
   });

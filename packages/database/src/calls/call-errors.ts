@@ -1,0 +1,91 @@
+/*
+ * Ties an error to the call that it ends.
+ *
+ * Most errors are made in a shared commit, a timer or another process, so their stacks lack the caller. While a rejection is handled, V8
+ * knows the functions that await it. Their frames are added then, and a call that succeeds captures no stack.
+ */
+import {
+  CancelledError,
+  HoldfastError,
+  isError,
+  isRangeError,
+  isTypeError,
+} from "@holdfast/environment/internal";
+
+/** The errors that have ended a call, as they were before. */
+const originals: WeakMap<Error, { readonly message: string; readonly stack: string }> = new WeakMap();
+
+const thrownByProgram: WeakSet<Error> = new WeakSet();
+const optional: WeakSet<Promise<unknown>> = new WeakSet();
+
+/** An inner step, such as "the commit". A subject with a name or an explanation does not match, and is kept. */
+const CANCELLED_STEP = /^[a-z ]+(?= was cancelled)/;
+
+/** Notes that a function of the program has thrown this, so the call around that function must pass it on. */
+export function noteThrownByProgram(error: unknown): void {
+  if (isError(error)) thrownByProgram.add(error);
+}
+
+/** Marks a promise that its caller need not await, because the error also arrives in another way. */
+export function optionalToAwait<R>(promise: Promise<R>): Promise<R> {
+  optional.add(promise);
+  void Promise.allSettled([promise]);
+  return promise;
+}
+
+/** The same outcome, with the error of this call. */
+export function outcomeOfCall<R>(call: string, inner: Promise<R>): Promise<R> {
+  const outer: Promise<R> = inner.catch((error: unknown) => {
+    const own = errorOfCall(call, error);
+    // Not earlier: V8 finds the callers only of a promise that has a single handler.
+    if (optional.has(inner)) void Promise.allSettled([outer]);
+    throw own;
+  });
+  return outer;
+}
+
+/** Gives the errors of this call to the loop and to `ready` of a watch or a stream of events. */
+export function streamOfCall<S extends AsyncIterator<unknown> & { readonly ready: Promise<unknown> }>(
+  call: string,
+  stream: S,
+): S {
+  const next = stream.next.bind(stream);
+  return Object.defineProperties(stream, {
+    next: { value: () => outcomeOfCall(call, next()), writable: true, configurable: true },
+    ready: { value: outcomeOfCall(call, optionalToAwait(stream.ready)) },
+  });
+}
+
+/** Adds the name of the call and the frames of its callers. If one error ends several calls, the later ones get copies. */
+export function errorOfCall(call: string, error: unknown): unknown {
+  const isOperating = error instanceof HoldfastError;
+  if (!isOperating && !isTypeError(error) && !isRangeError(error)) return error;
+  const earlier = originals.get(error);
+  const isPassedOn = thrownByProgram.delete(error);
+  if (earlier === undefined ? isPassedOn && !isOperating : isPassedOn || !isOperating) return error;
+  const original = earlier ?? { message: error.message, stack: String(error.stack) };
+  const own = earlier === undefined ? error : copyOf(error);
+  originals.set(own, original);
+  const message =
+    own instanceof CancelledError ? original.message.replace(CANCELLED_STEP, `${call}()`) : original.message;
+  const lines = original.stack.replace(original.message, () => message).split("\n");
+  const here = { stack: "" };
+  Error.captureStackTrace(here, errorOfCall);
+  // A program's `Error.prepareStackTrace` may return anything.
+  const callers = typeof here.stack === "string" ? here.stack.split("\n").slice(2) : [];
+  const stack = [
+    ...lines.filter((line) => !callers.includes(line)),
+    `    at holdfast.${call} (<anonymous>)`,
+    ...callers,
+  ].join("\n");
+  // They are not enumerable, so errors that were deeply equal stay so. A frozen error is left as it is.
+  for (const [name, value] of Object.entries({ call, message, stack }))
+    Reflect.defineProperty(own, name, { value, writable: true, configurable: true });
+  return own;
+}
+
+function copyOf(error: Error): Error {
+  const { stack: _stack, ...fields } = Object.getOwnPropertyDescriptors(error);
+  const copy = Object.defineProperties(new Error(error.message), fields);
+  return Object.setPrototypeOf(copy, Object.getPrototypeOf(error));
+}

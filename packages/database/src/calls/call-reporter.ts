@@ -1,0 +1,96 @@
+/*
+ * The boundary between a program and its handles, where a call is counted and traced, and gets its error.
+ *
+ * Below it, calls share commits and are repeated, and the caller's context is lost. The handles that Holdfast uses itself have no reporter.
+ */
+import type { CallKind, CallMeter } from "@holdfast/item-store/internal";
+import type { CallTarget, CallTelemetry } from "@holdfast/volume-node/internal";
+import { errorOfCall, outcomeOfCall } from "./call-errors.ts";
+
+/** Where the calls on a location are reported. */
+export interface Instruments {
+  /** That of the latest membership. */
+  readonly meter: CallMeter | undefined;
+  /** Undefined unless the program uses OpenTelemetry. */
+  readonly telemetry: CallTelemetry | undefined;
+}
+
+/** How the meter counts a call. The store itself counts reads, scans and locks, which share nothing. */
+export type Counting = Extract<CallKind, "write" | "transaction"> | "other";
+
+const COUNTINGS: readonly Counting[] = ["write", "transaction", "other"];
+
+type AsyncMethodName<Handle> = {
+  [Name in keyof Handle & string]: Handle[Name] extends (...given: never[]) => Promise<unknown>
+    ? Name
+    : never;
+}[keyof Handle & string];
+
+/** Reports the calls of one handle. */
+export class CallReporter {
+  readonly #instruments: Instruments;
+  readonly #target: CallTarget;
+
+  constructor(instruments: Instruments, target: CallTarget) {
+    this.#instruments = instruments;
+    this.#target = target;
+  }
+
+  get isTraced(): boolean {
+    return this.#instruments.telemetry !== undefined;
+  }
+
+  /** Makes a call. It throws if `work` does. */
+  run<R>(call: string, counting: Counting, work: () => Promise<R>): Promise<R> {
+    const { meter, telemetry } = this.#instruments;
+    const beganMs = counting === "other" ? undefined : meter?.begin();
+    const traced = telemetry?.begin(call, this.#target);
+    try {
+      const outcome = work();
+      if (beganMs !== undefined && counting !== "other") void meter?.time(counting, beganMs, outcome);
+      if (traced !== undefined) outcome.then(traced.succeed, traced.fail);
+      return outcomeOfCall(call, outcome);
+    } catch (error) {
+      traced?.fail(error);
+      throw errorOfCall(call, error);
+    }
+  }
+
+  /** Reports a call that was answered from memory. */
+  answered(call: string): void {
+    this.#instruments.telemetry?.mark(call, this.#target);
+  }
+
+  /** Reports an iteration as one call, from its first step to its last one. */
+  async *steps<T>(call: string, steps: AsyncIterable<T, void, void>): AsyncGenerator<T, void, void> {
+    const traced = this.#instruments.telemetry?.begin(call, this.#target);
+    try {
+      yield* steps;
+    } catch (error) {
+      traced?.fail(error);
+      throw errorOfCall(call, error);
+    } finally {
+      traced?.succeed();
+    }
+  }
+}
+
+/** Makes these methods of a handle, or of a prototype, pass the handle's reporter. They must not call each other. */
+export function reportCalls<Handle extends object>(
+  methods: Handle,
+  reporterOf: (handle: Handle) => CallReporter | undefined,
+  names: Partial<Record<Counting, readonly AsyncMethodName<Handle>[]>>,
+): Handle {
+  for (const counting of COUNTINGS)
+    for (const name of names[counting] ?? []) {
+      // The type of `names` admits only such methods.
+      const method = methods[name] as (this: Handle, ...given: unknown[]) => Promise<unknown>;
+      const reported: typeof method = function (...given) {
+        const work = (): Promise<unknown> => method.apply(this, given);
+        return reporterOf(this)?.run(name, counting, work) ?? work();
+      };
+      Object.defineProperties(reported, { name: { value: name }, length: { value: method.length } });
+      Reflect.set(methods, name, reported);
+    }
+  return methods;
+}
