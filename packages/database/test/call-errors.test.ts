@@ -61,7 +61,7 @@ test("every method that returns a promise names itself in its errors", async () 
       let result: unknown;
       const error = await checkoutRoute(() => (result = Reflect.get(handle, name).call(handle, "a")));
       if (!(result instanceof Promise)) continue;
-      expect(error, name).toMatchObject(ofCall(name));
+      expect(error).toMatchObject(ofCall(name));
     }
 });
 
