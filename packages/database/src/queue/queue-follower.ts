@@ -2,6 +2,7 @@
 import { cancellable, MIB } from "@holdfast/environment/internal";
 import { WatchExpiredError } from "@holdfast/item-store";
 import { decodedEvent, type JobEvent, type StoredEvent } from "@holdfast/job-queue/internal";
+import { nodeClock } from "@holdfast/platform-node";
 import type { DatasetParts } from "../transaction-types.ts";
 import type { Feed, Subscriber } from "./feed.ts";
 import { Inbox } from "./inbox.ts";
@@ -16,6 +17,9 @@ const UNREAD_BYTES_MAX = 64 * MIB;
 
 /** The approximate size of an event in memory, without its texts. */
 const EVENT_BYTES = 128;
+
+/** A loop that only computes lets the event loop run this often, so that the feed keeps reading. */
+const TURN_MS = 10;
 
 const WHAT = "the stream of events";
 
@@ -65,7 +69,7 @@ export class QueueFollower implements Subscriber {
     const { inbox } = this;
     try {
       let formerSerial = await this.begun;
-      let lastSerial = formerSerial;
+      let [lastSerial, turnAtMs] = [formerSerial, nodeClock.now()];
       for (let entry = await inbox.next(); entry !== undefined; entry = await inbox.next()) {
         if ("resumed" in entry) {
           formerSerial = await entry.resumed;
@@ -76,6 +80,9 @@ export class QueueFollower implements Subscriber {
         if (entry.serial <= formerSerial) continue;
         lastSerial = entry.serial;
         yield decodedEvent<Result>(entry.event);
+        if (nodeClock.now() - turnAtMs < TURN_MS) continue;
+        await nodeClock.yield();
+        turnAtMs = nodeClock.now();
       }
     } catch (error) {
       // A stream that was closed ends without an error, even if it had not begun.

@@ -237,6 +237,21 @@ describe("events", () => {
     },
   );
 
+  test("a loop that computes through a backlog does not stall its process", async () => {
+    const { mail } = await queueIn();
+    await using events = mail.events();
+    await Promise.all([mail.add(0), mail.add(1)]);
+    mail.work(() => {}, { concurrency: 2 });
+    await events.next();
+    let hasTurned = false;
+
+    setImmediate(() => (hasTurned = true));
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 20);
+    await events.next();
+
+    expect(hasTurned).toBe(true);
+  });
+
   test("progress that was awaited before a computation is not lost", async () => {
     const { mail } = await queueIn(await newFolder());
     const events = mail.events({ id: (await mail.add(0)).id });
