@@ -6,7 +6,7 @@ import { Alarm } from "./alarm.ts";
 
 /** The inbox of one follower. */
 export class Inbox<Entry> {
-  readonly #scope: Scope;
+  readonly #scope: Pick<Scope, "isClosing">;
   readonly #signal: AbortSignal | undefined;
   readonly #what: string;
   readonly #arrived: Alarm = new Alarm();
@@ -20,7 +20,7 @@ export class Inbox<Entry> {
   /** True while the loop works on an entry that it has got from a closing handle. With an earlier one it may be waiting for `close`. */
   #isAwaited = false;
 
-  constructor(scope: Scope, signal: AbortSignal | undefined, what: string) {
+  constructor(scope: Pick<Scope, "isClosing">, signal: AbortSignal | undefined, what: string) {
     this.#scope = scope;
     this.#signal = signal;
     this.#what = what;

@@ -3,9 +3,17 @@ import { cancellable, MIB } from "@holdfast/environment/internal";
 import { WatchExpiredError } from "@holdfast/item-store";
 import { decodedEvent, type JobEvent, type StoredEvent } from "@holdfast/job-queue/internal";
 import { nodeClock } from "@holdfast/platform-node";
-import type { DatasetParts } from "../transaction-types.ts";
+import type { Scope } from "../scope.ts";
 import type { Feed, Subscriber } from "./feed.ts";
 import { Inbox } from "./inbox.ts";
+
+/** What it works with. */
+export interface QueueFollowerParts {
+  readonly scope: Pick<Scope, "isClosing">;
+  readonly identity: { readonly name: string };
+}
+
+type EventSource = Pick<Feed, "subscribe" | "position" | "catchUp">;
 
 /** An event, or the place at which a new watch has begun. */
 type Entry =
@@ -27,12 +35,12 @@ const WHAT = "the stream of events";
 export class QueueFollower implements Subscriber {
   readonly begun: Promise<number>;
   readonly inbox: Inbox<Entry>;
-  readonly #feed: Feed;
+  readonly #feed: EventSource;
   readonly #dataset: string;
   readonly #signal: AbortSignal | undefined;
   #unreadBytes = 0;
 
-  constructor({ scope, identity }: DatasetParts, feed: Feed, signal: AbortSignal | undefined) {
+  constructor({ scope, identity }: QueueFollowerParts, feed: EventSource, signal: AbortSignal | undefined) {
     this.#feed = feed;
     this.#dataset = identity.name;
     this.#signal = signal;

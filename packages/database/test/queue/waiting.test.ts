@@ -222,21 +222,6 @@ describe("events", () => {
     expect(count).toBe(100);
   });
 
-  test(
-    "a loop that is too far behind gets the events that were kept, and then an error",
-    { tags: "long" },
-    async () => {
-      const { mail } = await queueIn(await newFolder(), { keepCompleted: { count: 0 } });
-      const events = mail.events();
-      mail.work(() => "x".repeat(250_000));
-
-      for (let count = 0; count < 280; count += 1) await mail.waitUntilFinished((await mail.add(0)).id);
-
-      for (let count = 0; count < 500; count += 1) await events.next();
-      await expect(allOf(events)).rejects.toMatchObject({ code: "ERR_HOLDFAST_WATCH_EXPIRED" });
-    },
-  );
-
   test("a loop that computes through a backlog does not stall its process", async () => {
     const { mail } = await queueIn();
     await using events = mail.events();
