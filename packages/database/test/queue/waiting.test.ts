@@ -222,6 +222,17 @@ describe("events", () => {
     expect(count).toBe(100);
   });
 
+  test("quiet queues that are followed do not make a slow watcher expire", async () => {
+    const { db } = await queueIn(await newFolder());
+    for (let index = 0; index < 7; index += 1) await (await db.queue(`quiet-${index}`)).events().ready;
+    const watcher = db.watch();
+    await watcher.ready;
+
+    for (let index = 0; index < 15; index += 1) await db.put(`key ${index}`, "x".repeat(20_000));
+
+    expect((await watcher.next()).value).toMatchObject({ key: "key 0" });
+  });
+
   test("a loop that computes through a backlog does not stall its process", async () => {
     const { mail } = await queueIn();
     await using events = mail.events();

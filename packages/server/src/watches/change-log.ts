@@ -24,6 +24,8 @@ import { distanceMs, keptBytesOf, recordedPlace, retained, RETENTION_MS, REVIEW_
 /** What a log works with. */
 export interface LogContext extends ServiceContext {
   readonly rows: OwnRows;
+  /** All logs of the reign. */
+  readonly logs: ReadonlyMap<bigint, ChangeLog>;
 }
 
 const NO_RECORD: LogRecord = { log: 0n, floor: 0n, usedMs: 0, stretches: [] };
@@ -46,6 +48,8 @@ export class ChangeLog {
   #record: LogRecord;
   /** The part of the tail's bytes that the record accounts for. */
   #recordedBytes = 0;
+  /** The size of its stretches at the last review. */
+  #sizeBytes = 0;
   #erased = 0n;
   #usedMs: number;
   #openingCount = 0;
@@ -168,7 +172,14 @@ export class ChangeLog {
     const isOn = this.isOn;
     await this.tail.catchUp();
     const isFull = await committer.read(async (trees) => !trees.hasSpareBlocks);
-    const keptBytes = keptBytesOf({ sizeBytes: device.sizeBytes, logCount: committer.watched.size, isFull });
+    let othersBytes = -this.#sizeBytes;
+    for (const log of this.#context.logs.values()) othersBytes += log.#sizeBytes;
+    const keptBytes = keptBytesOf({
+      sizeBytes: device.sizeBytes,
+      logCount: committer.watched.size,
+      othersBytes,
+      isFull,
+    });
     const { head, passedBytes } = this.tail;
     const state = { head, looseBytes: passedBytes - this.#recordedBytes, nowMs: this.#nowMs() };
     const kept = retained(this.#record, { ...state, keptBytes: isOn ? keptBytes : 0 });
@@ -178,6 +189,7 @@ export class ChangeLog {
       this.#record = record;
       if (recordedPlace(record) === head) this.#recordedBytes = passedBytes;
     }
+    this.#sizeBytes = kept.stretches.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
     return isOn ? undefined : this.#record;
   }
 

@@ -28,13 +28,15 @@ export interface LogState {
   readonly nowMs: number;
 }
 
-/** Bytes that one log keeps. */
+/** Bytes that one log keeps: an equal part, or all that the others leave unused. */
 export function keptBytesOf(volume: {
   readonly sizeBytes: bigint;
   readonly logCount: number;
+  readonly othersBytes: number;
   readonly isFull: boolean;
 }): number {
-  const shareBytes = Number(volume.sizeBytes) / VOLUME_SHARE / Math.max(1, volume.logCount);
+  const totalBytes = Number(volume.sizeBytes) / VOLUME_SHARE;
+  const shareBytes = Math.max(totalBytes / Math.max(1, volume.logCount), totalBytes - volume.othersBytes);
   return Math.min(shareBytes, volume.isFull ? SCARCE_BYTES : LOG_BYTES_MAX);
 }
 

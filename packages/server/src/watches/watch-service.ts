@@ -25,7 +25,11 @@ export class WatchService implements Service {
   #isClosed = false;
 
   constructor(context: ServiceContext) {
-    this.#context = { ...context, rows: new OwnRows(context, (dataset) => this.#wake(dataset)) };
+    this.#context = {
+      ...context,
+      logs: this.#logs,
+      rows: new OwnRows(context, (dataset) => this.#wake(dataset)),
+    };
     this.#places = new LogPlaces(context, this.#logs);
   }
 
