@@ -23,3 +23,4 @@ export * from "./data/source-reader.ts";
 export * from "./errors.ts";
 export * from "./names.ts";
 export * from "./reference.ts";
+export { utf8Text } from "./protocol/utf8-text.ts";

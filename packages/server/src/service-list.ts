@@ -1,4 +1,5 @@
 import { AccountService } from "./accounting/account-service.ts";
+import { ContinuousBackupService } from "./backup/continuous-backup-service.ts";
 import { RangeLockService } from "./locks/range-lock-service.ts";
 import { ClaimService } from "./claims/claim-service.ts";
 import { DamageService } from "./damage/damage-service.ts";
@@ -47,6 +48,7 @@ const SERVICES: readonly (new (context: ServiceContext) => Service)[] = [
   ManifestService,
   DamageService,
   SnapshotService,
+  ContinuousBackupService,
   ReceiveService,
   OperationService,
   ReceiptService,

@@ -15,6 +15,7 @@ import {
 import type { ServerSessions } from "@holdfast/net-reliable";
 import type { Leadership, Patience } from "@holdfast/quorum/internal";
 import {
+  type ContinuousBackupStatus,
   type MemberTiming,
   type ProcessRecord,
   Refusal,
@@ -136,6 +137,8 @@ export interface Service extends Partial<ServiceHooks> {
   putsOffHandOver?(): boolean;
   /** Undefined unless this member has chosen relaxed durability. */
   relaxedOf?(rid: bigint): RelaxedNotice | undefined;
+  /** Undefined if the volume has no continuous backup. */
+  backupStatus?(): ContinuousBackupStatus | undefined;
   /** The reign is over. */
   close?(error: unknown): void;
 }
@@ -233,6 +236,10 @@ export class Services implements Service, ServiceHooks {
 
   relaxedOf(rid: bigint): RelaxedNotice | undefined {
     return this.#services.flatMap((service) => service.relaxedOf?.(rid) ?? [])[0];
+  }
+
+  backupStatus(): ContinuousBackupStatus | undefined {
+    return this.#services.flatMap((service) => service.backupStatus?.() ?? [])[0];
   }
 
   tidied(): Promise<unknown> | undefined {

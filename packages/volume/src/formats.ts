@@ -66,6 +66,8 @@ import { TicketMark } from "./renewal-ticket.ts";
 import { SNAPSHOT_MESSAGE_FORMATS } from "./snapshot-messages.ts";
 import { SPARED_BLOCKS_FORMATS } from "./spared-blocks-messages.ts";
 import { STALL_MESSAGE_FORMATS } from "./stall-messages.ts";
+import { BACKUP_MESSAGE_FORMATS } from "./backup-messages.ts";
+import { BackupRecord } from "./datasets/backup-table.ts";
 import { SuperBlock } from "./super-block.ts";
 import { VolumeState } from "./volume-state.ts";
 import { SpacePart, SpaceRequest, VolumeSpace } from "./volume-space.ts";
@@ -101,6 +103,7 @@ export const VOLUME_FORMATS: readonly Format[] = [
   LogRow,
   JournalEntryHeader,
   JournalRegion,
+  BackupRecord,
 ];
 
 /** The formats of messages between members, and between commands and members. */
@@ -117,6 +120,7 @@ export const MESSAGE_FORMATS: readonly Format[] = [
   ...CLAIM_MESSAGES,
   ...RECEIVE_MESSAGE_FORMATS,
   ...SNAPSHOT_MESSAGE_FORMATS,
+  ...BACKUP_MESSAGE_FORMATS,
   OperateRequest,
   OperateReply,
   WakeRequest,

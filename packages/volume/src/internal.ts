@@ -3,6 +3,8 @@ export * from "./datasets/dataset-messages.ts";
 export * from "./datasets/dataset-pages.ts";
 export * from "./datasets/dataset-problems.ts";
 export * from "./datasets/sweep-messages.ts";
+export * from "./backup-messages.ts";
+export * from "./datasets/backup-table.ts";
 export * from "./datasets/base-table.ts";
 export * from "./datasets/dataset-records.ts";
 export * from "./datasets/dataset-tree.ts";

@@ -24,6 +24,7 @@ import {
   uint53,
   uint64,
 } from "@holdfast/wire-format/internal";
+import { ContinuousBackupStatus } from "./backup-messages.ts";
 import { DamageStatus } from "./damage-messages.ts";
 import { RECENT_ERRORS_MAX, RecentError } from "./recent-error.ts";
 import { WATCHED_DATASETS_MAX } from "@holdfast/item-store/internal";
@@ -550,6 +551,8 @@ export interface StatusReply {
   readonly commits: number;
   /** The lock ranges in which several members write. */
   readonly served: readonly ServedRangeStatus[];
+  /** Absent if the volume has no continuous backup. */
+  readonly backup?: ContinuousBackupStatus | undefined;
   /** Format version of the volume. */
   readonly formatVersion: number;
   /** Release of the server. */
@@ -587,6 +590,7 @@ export const StatusReply: MessageCodec<StatusReply> = message("StatusReply", {
   hungMembers: optional(array(uint64, MEMBERS_MAX)),
   fenceFailure: optional(string(255)),
   lastBackupMs: optional(uint53),
+  backup: optional(ContinuousBackupStatus),
   recentErrors: optional(array(RecentError, RECENT_ERRORS_MAX)),
   commits: uint,
   served: array(ServedRangeStatus, SERVED_RANGES_MAX),

@@ -219,6 +219,8 @@ export interface StorePorts extends RetiredOptions {
   sparseHalfBlocks?(): number;
   /** Commits level-0 segments and the epoch that they hold, exactly once; afterwards {@link manifest} has them. */
   recordSegments(segments: readonly SegmentRef[], journalEpoch: bigint): Promise<void>;
+  /** Called for each key that is written under a cut above 0, before its write is answered. */
+  noteWrite?(key: Uint8Array, cut: number): void;
   /** Reports that a segment differs from the data that was written. The segment is damaged if the newest manifest still lists it. */
   reportDamage?(segment: bigint): void;
   /** Returns the id for a new segment. Ids increase. */

@@ -169,7 +169,8 @@ export class StoreParts {
         this.publisher.committed(group);
         for (const { items } of group) this.executor.sleepers.committed(items.operations);
       },
-      onWritten: (key) => {
+      onWritten: (key, takenCut) => {
+        if (takenCut > 0) ports.noteWrite?.(key, takenCut);
         if (cache.hasTexts) cache.forgetText(key, this.ranges.of(key), this.memtables.active);
       },
       onLifetime: (stored) => {

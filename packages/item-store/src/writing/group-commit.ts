@@ -86,7 +86,7 @@ export interface GroupCommitOptions {
   /** Told of each group after its check, before anybody can learn of it. It may end the store. */
   publish?(group: readonly { readonly items: Items }[]): void;
   /** Told of each key in the step that puts it into the memtable. */
-  onWritten?(key: Operation["key"]): void;
+  onWritten?(key: Operation["key"], cut: number): void;
   /** Told of each item with a lifetime that enters the memtable. */
   onLifetime(stored: Uint8Array): void;
   /** Told once when a group failed. */
@@ -390,7 +390,7 @@ export class GroupCommit {
     for (const { items } of group)
       items.operations.forEach(({ key, value }, index) => {
         memtables.active.put(key, items.seqs[index] ?? 0n, value);
-        this.#options.onWritten?.(key);
+        this.#options.onWritten?.(key, cut);
         if (hasLifetime(value)) this.#options.onLifetime(value);
       });
     this.#group = [];

@@ -6,6 +6,7 @@ import type { ServerDirectory } from "../items/server-directory.ts";
 import type { EndpointMember } from "../endpoint/endpoint-member.ts";
 import type { VolumeEndpoint } from "../endpoint/endpoint-options.ts";
 import type { MemberObjects } from "../stores/member-objects.ts";
+import type { BackupLink } from "./backup-link.ts";
 
 /** What a backup uses of its member. */
 export interface BackupMember extends EndpointMember {
@@ -23,5 +24,6 @@ export interface BackupParts<Member extends BackupMember = BackupMember> {
   readonly member: Member;
   readonly objects: MemberObjects;
   readonly directory: Pick<ServerDirectory, "promote">;
+  readonly continuous: BackupLink;
   readonly log: Logger;
 }

@@ -1,5 +1,5 @@
 /* The public types of backups. */
-import { HoldfastError } from "@holdfast/environment";
+import { type ErrorCategory, HoldfastError } from "@holdfast/environment";
 import type { LostItems } from "@holdfast/item-store";
 import type { ObjectProgress } from "@holdfast/object-store";
 
@@ -35,14 +35,35 @@ export interface BackupOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** "DAMAGED": the bytes are not a complete, intact backup. "DISTURBED": data that a running backup needed was removed from the volume. */
-export type BackupErrorCode = "ERR_HOLDFAST_BACKUP_DAMAGED" | "ERR_HOLDFAST_BACKUP_DISTURBED";
+/** The codes of {@link BackupError}. */
+export type BackupErrorCode =
+  /** The bytes are not a complete, intact backup. */
+  | "ERR_HOLDFAST_BACKUP_DAMAGED"
+  /** Data that a running backup needed was removed from the volume. */
+  | "ERR_HOLDFAST_BACKUP_DISTURBED"
+  /** The address of a continuous backup has no such moment. */
+  | "ERR_HOLDFAST_BACKUP_MISSING"
+  /** The address cannot be reached at present. */
+  | "ERR_HOLDFAST_BACKUP_UNAVAILABLE"
+  /** The address, the credentials or the rights are wrong, or the SDK is missing. */
+  | "ERR_HOLDFAST_BACKUP_REFUSED"
+  /** Another database, or a copy of this one, uses the address. */
+  | "ERR_HOLDFAST_BACKUP_CONFLICT";
+
+const CATEGORIES: Readonly<Record<BackupErrorCode, ErrorCategory>> = {
+  ERR_HOLDFAST_BACKUP_DAMAGED: "corruption",
+  ERR_HOLDFAST_BACKUP_DISTURBED: "conflict",
+  ERR_HOLDFAST_BACKUP_MISSING: "usage",
+  ERR_HOLDFAST_BACKUP_UNAVAILABLE: "io",
+  ERR_HOLDFAST_BACKUP_REFUSED: "usage",
+  ERR_HOLDFAST_BACKUP_CONFLICT: "conflict",
+};
 
 /** A backup could not be read, or not be completed. */
 export class BackupError extends HoldfastError<BackupErrorCode> {
   static override readonly name: string = "BackupError";
 
   constructor(code: BackupErrorCode, message: string, options?: ErrorOptions) {
-    super(code, code === "ERR_HOLDFAST_BACKUP_DAMAGED" ? "corruption" : "conflict", message, {}, options);
+    super(code, CATEGORIES[code], message, {}, options);
   }
 }

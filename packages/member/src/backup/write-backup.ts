@@ -11,8 +11,10 @@ import {
   type OptionChecks,
   optionsOf,
 } from "@holdfast/environment/internal";
+import type { DatasetInfo } from "@holdfast/item-store";
+import type { KeptObject } from "@holdfast/object-store";
 import { GONE } from "../endpoint/endpoint-parts.ts";
-import { changesOf, ITEM_HEADER_BYTES, sendItems } from "../endpoint/item-stream.ts";
+import { changesOf, ITEM_HEADER_BYTES, type ItemSource, sendItems } from "../endpoint/item-stream.ts";
 import { ObjectDescription, ObjectsBegin } from "../endpoint/object-stream.ts";
 import { isUnfinished } from "../endpoint/received-mark.ts";
 import { epochProperties } from "../endpoint/sent-epoch.ts";
@@ -51,6 +53,26 @@ export interface BackupSource {
   readonly measure: (
     signal: AbortSignal | undefined,
   ) => Promise<Readonly<Record<"sizeBytes" | "unusedBytes", number>>>;
+}
+
+/** What a backup holds. */
+export interface BackupContent extends Pick<VolumeContent, "keep"> {
+  /** Parents first. */
+  readonly datasets: readonly {
+    readonly dataset: ItemSource;
+    readonly info: DatasetInfo;
+    readonly snapshot: { readonly name: string; readonly guid: string };
+  }[];
+  readonly stores: readonly { readonly state: SavedStore; readonly objects: readonly KeptObject[] }[];
+  readonly tokenEpoch: bigint;
+}
+
+/** The size of a volume that holds the data of one with this size and this unused space. */
+export function restoreBytesOf({
+  sizeBytes,
+  unusedBytes,
+}: Readonly<Record<"sizeBytes" | "unusedBytes", number>>): number {
+  return Math.max(sizeBytes, Math.ceil((HEADROOM * (sizeBytes - unusedBytes)) / MIB) * MIB);
 }
 
 /** See `Member.backup`. */
@@ -96,7 +118,7 @@ export async function* writeMoment(
     onBegin?.(info);
     const totalBytes = onProgress === undefined ? 0 : await estimatedBytes(content, { onDamage, signal });
     let doneBytes = 0;
-    for await (const piece of framesOf(info, { ...content, tokenEpoch }, { onDamage, signal })) {
+    for await (const piece of backupFrames(info, { ...content, tokenEpoch }, { onDamage, signal })) {
       doneBytes += piece.length;
       onProgress?.({ doneBytes, totalBytes: Math.max(totalBytes, doneBytes) });
       yield copyBytes(piece);
@@ -145,7 +167,7 @@ async function infoOf(
     fsid: member.fsid,
     label: member.label,
     sizeBytes,
-    restoreBytes: Math.max(sizeBytes, Math.ceil((HEADROOM * (sizeBytes - spareBytes)) / MIB) * MIB),
+    restoreBytes: restoreBytesOf({ sizeBytes, unusedBytes: spareBytes }),
     votes: (await member.status(signal)).votes,
     datasetsCount: datasets.length,
     storesCount: stores.length,
@@ -170,10 +192,10 @@ async function estimatedBytes(
   return bytes;
 }
 
-/** Objects come first, because their keep does not outlast a change of the server. */
-async function* framesOf(
+/** The bytes of a backup. A piece is valid until the next one is requested. Objects come first, because their keep does not outlast a change of the server. */
+export async function* backupFrames(
   info: BackupInfo,
-  content: VolumeContent & { readonly tokenEpoch: bigint },
+  content: BackupContent,
   { onDamage, signal }: BackupOptions,
 ): AsyncGenerator<Uint8Array> {
   const frames = new FrameWriter();
@@ -200,7 +222,7 @@ async function* framesOf(
 
 async function* objectStream(
   { fsid }: BackupInfo,
-  { stores, keep }: VolumeContent,
+  { stores, keep }: BackupContent,
   signal: AbortSignal | undefined,
 ): AsyncGenerator<Uint8Array> {
   const frames = new FrameWriter();

@@ -111,15 +111,24 @@ export async function* sendItems(
     nextId,
     properties: [...properties, ...epoch],
   };
+  yield* writeItems(begin, dataset.changePages({ ...changesOf(step, signal), onDamage }), frameBytes);
+}
+
+/** Writes a stream of these items, whose keys must rise. A piece is valid until the next one is requested. */
+export async function* writeItems(
+  begin: ItemsBegin,
+  pages: AsyncIterable<readonly ChangedEntry[]>,
+  frameBytes: number,
+): AsyncGenerator<Uint8Array> {
   const frames = new FrameWriter();
   const header = frameSpace(new Uint8Array(ITEM_HEADER_BYTES));
   const end = frameSpace(new Uint8Array(END_BYTES));
   yield streamPreamble();
   yield frames.add(ItemsBegin.encode(begin)).seal(FrameType.itemsBegin);
-  for await (const page of dataset.changePages({ ...changesOf(step, signal), onDamage }))
+  for await (const page of pages)
     for (const entry of page) {
       // Z8: the owner of an ephemeral item is no member of the other volume. The key may have an older value there.
-      if (entry.ephemeral === true && step.from === undefined) continue;
+      if (entry.ephemeral === true && begin.fromGuid === undefined) continue;
       const { key, value, expiresAtMs }: ChangedEntry =
         entry.ephemeral === true ? { key: entry.key, value: undefined } : entry;
       const isLong = value !== undefined && value.length > ITEM_VALUE_BYTES_MAX;

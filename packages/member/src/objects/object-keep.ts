@@ -42,7 +42,7 @@ export class ObjectKeep {
     const { count: earlyCount } = await client.readKeep({ keep, bound: Number.MAX_SAFE_INTEGER }, { signal });
     const { stores } = await client.stores({}, { signal });
     const found = new Map<number, Map<string, KeptObject>>();
-    for (const state of stores) found.set(state.id, await this.#listed(state, signal));
+    for (const state of stores) found.set(state.id, await this.listStore(state, signal));
     const log = await this.#log(signal);
     if (log === undefined || this.#before.some(({ id }) => !found.has(id))) return undefined;
     // The first change behind the moment tells what the name had. An earlier one counts only if the name is gone.
@@ -62,7 +62,7 @@ export class ObjectKeep {
   async listUnchanging(signal: AbortSignal | undefined): Promise<readonly KeptStore[]> {
     const kept: KeptStore[] = [];
     for (const state of (await this.#parts.client.stores({}, { signal })).stores)
-      kept.push({ state, objects: [...(await this.#listed(state, signal)).values()] });
+      kept.push({ state, objects: [...(await this.listStore(state, signal)).values()] });
     return kept;
   }
 
@@ -83,7 +83,8 @@ export class ObjectKeep {
     return this.#parts.client.changeKeep(ObjectCommand.narrowKeep, { keep: this.number, bound: 0 });
   }
 
-  async #listed(state: StoreState, signal: AbortSignal | undefined): Promise<Map<string, KeptObject>> {
+  /** The objects that a store has during the call, by name. */
+  async listStore(state: StoreState, signal: AbortSignal | undefined): Promise<Map<string, KeptObject>> {
     const objects = new Map<string, KeptObject>();
     if (storeInfo(state, 0).isCache) return objects;
     for await (const page of new PlainStore(state, this.#parts).pages({ isFolded: false, signal }))

@@ -15,9 +15,15 @@ import { formatFilled } from "./format-filled.ts";
 /** A received stream brings a snapshot. It is destroyed at once, or it would keep every value that is overwritten later. */
 const SNAPSHOT = "restored";
 
+/** A backup to restore. */
+export interface RestoredBackup extends OpenBackup {
+  /** For a moment of a continuous backup: the state with which the new volume goes on. */
+  readonly senderState?: string | undefined;
+}
+
 /** Formats `ports.device` and fills it. Everything on it is lost. */
 export async function restoreBackup(
-  backup: OpenBackup,
+  backup: RestoredBackup,
   format: FormatOptions,
   ports: OpenMemberOptions,
 ): Promise<SuperBlock> {
@@ -32,7 +38,10 @@ export async function restoreBackup(
   );
 }
 
-async function fill({ member, objects }: BackupParts<Member>, backup: OpenBackup): Promise<void> {
+async function fill(
+  { member, objects, continuous }: BackupParts<Member>,
+  backup: RestoredBackup,
+): Promise<void> {
   const { signal } = backup;
   const saved: SavedStore[] = [];
   let stores: Promise<ReadonlyMap<string, PlainStore>> | undefined;
@@ -52,6 +61,7 @@ async function fill({ member, objects }: BackupParts<Member>, backup: OpenBackup
     dataset: (dataset, items) => restoreDataset(member, { ...dataset, items }, signal),
   });
   for (const { name, settings } of saved) await objects.putStore(name, settings, { signal });
+  if (backup.senderState !== undefined) await continuous.reset(backup.senderState, signal);
 }
 
 async function restoreDataset(

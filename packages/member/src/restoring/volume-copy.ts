@@ -19,6 +19,8 @@ export interface CopySettings {
   readonly label: string;
   readonly votes: number;
   readonly tokenEpoch: bigint;
+  /** The state of the continuous backup, if there is one. */
+  readonly senderState: string | undefined;
 }
 
 interface History extends FixedDataset {
@@ -74,7 +76,11 @@ export class VolumeCopy {
     // K11: tokens of locks go on rising.
     const nowMs = BigInt(content.datasets[0]?.snapshot.createdMs ?? 0);
     const tokenEpoch = epoch < nowMs ? nowMs : epoch + 1n;
-    return new VolumeCopy({ label: member.label, votes, tokenEpoch }, { moment, content, histories, signal });
+    const senderState = (await source.continuous.record(signal))?.state;
+    return new VolumeCopy(
+      { label: member.label, votes, tokenEpoch, senderState },
+      { moment, content, histories, signal },
+    );
   }
 
   /** About the bytes of the present items and objects. Snapshots come on top. */
@@ -93,6 +99,8 @@ export class VolumeCopy {
   async into(target: BackupParts<Member>, run: StepRunner): Promise<void> {
     await this.#copyObjects(target, run);
     for (const history of this.#histories) await this.#copyDataset(history, target, run);
+    const { senderState } = this.settings;
+    if (senderState !== undefined) await run(() => target.continuous.reset(senderState, this.#signal));
   }
 
   /** Gives the moment up. It also ends with its member. */

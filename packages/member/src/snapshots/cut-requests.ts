@@ -12,10 +12,12 @@ import {
   SnapshotCommand,
 } from "@holdfast/volume/internal";
 import type { ServerLink } from "../link/server-link.ts";
+import type { WriteNotices } from "./write-notices.ts";
 
 /** What the answers need. A member without a store has written nothing. */
 export interface CutParts {
   readonly link: Pick<ServerLink, "learnCut">;
+  readonly notices: WriteNotices;
   readonly store: ItemStore | undefined;
 }
 
@@ -26,7 +28,7 @@ export function isCutCommand(command: number): boolean {
 
 /** Answers `enterCut` or `flushCut`. */
 export function answerCut(
-  { link, store }: CutParts,
+  { link, store, notices }: CutParts,
   request: { readonly command: number; readonly body: Uint8Array },
   respond: Respond,
 ): void {
@@ -34,7 +36,10 @@ export function answerCut(
   if (cut === undefined) return respond(Refusal.malformed, EMPTY_BODY);
   link.learnCut(cut);
   if (store === undefined) return respond(0, EMPTY_BODY);
-  const work = request.command === SnapshotCommand.enterCut ? store.enterCut() : store.flushBefore(cut);
+  const work =
+    request.command === SnapshotCommand.enterCut
+      ? store.enterCut().then(() => notices.arrived())
+      : store.flushBefore(cut);
   work.then(
     () => respond(0, EMPTY_BODY),
     (error: unknown) => {

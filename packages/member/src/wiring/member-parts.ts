@@ -53,6 +53,8 @@ import { withLossWatch } from "../guards/loss-watch.ts";
 import { ManifestFollower } from "../manifest/manifest-follower.ts";
 import { MemberGrowth } from "../space/member-growth.ts";
 import { MemberSpace } from "../space/member-space.ts";
+import { BackupLink } from "../backup/backup-link.ts";
+import { WriteNotices } from "../snapshots/write-notices.ts";
 import { Monitoring } from "../status/monitoring.ts";
 import { OperationLink } from "../items/operation-link.ts";
 import { ServerDirectory } from "../items/server-directory.ts";
@@ -151,6 +153,8 @@ export class MemberParts {
   readonly worker: CompactionWorker;
   readonly directory: ServerDirectory;
   readonly monitoring: Monitoring;
+  readonly notices: WriteNotices;
+  readonly backup: BackupLink;
   readonly damage: DamageLink;
   readonly runs: MemberRuns;
   readonly sweeper: DatasetSweeper;
@@ -274,6 +278,8 @@ export class MemberParts {
       invariant(this.store !== undefined, "datasets are used through a store");
       return this.store;
     });
+    this.notices = new WriteNotices(link, clock);
+    this.backup = new BackupLink(link, this.notices);
     this.monitoring = new Monitoring({
       clock,
       link,
@@ -452,6 +458,7 @@ export class MemberParts {
           search.settle();
           this.namedLocks.meet(term);
           this.damage.meet();
+          this.backup.meet();
           this.monitoring.meet({ term, rid: search.serverAt?.rid ?? 0n });
         },
         onContact: (ask) => this.departure.metServer(ask),

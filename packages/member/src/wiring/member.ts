@@ -317,8 +317,8 @@ export class Member {
 
   /** Returns the internals that the code for writing and restoring backups needs. */
   async backupParts(): Promise<BackupParts<Member>> {
-    const { directory, log } = this.#parts;
-    return { member: this, objects: await this.#parts.objects(), directory, log };
+    const { directory, log, backup } = this.#parts;
+    return { member: this, objects: await this.#parts.objects(), directory, log, continuous: backup };
   }
 
   /** Estimates how many blocks hold deleted items and will be freed by the next merges. */

@@ -2,6 +2,7 @@
 import type { Respond } from "@holdfast/net-reliable";
 import { ObjectCommand, PinReport } from "@holdfast/object-store/internal";
 import {
+  BackupCommand,
   Command,
   EMPTY_BODY,
   LongWait,
@@ -22,6 +23,8 @@ import type { TermStatusReader } from "../guards/term-status-reader.ts";
 import type { LockClientDriver } from "../link/locking.ts";
 import type { MemberObjects } from "../stores/member-objects.ts";
 import type { Standby } from "../voter/standby.ts";
+import type { BackupLink } from "../backup/backup-link.ts";
+import type { WriteNotices } from "../snapshots/write-notices.ts";
 import type { PartsContext } from "./context.ts";
 import type { Voting } from "./voting.ts";
 
@@ -30,6 +33,8 @@ export interface AnsweringParts extends PartsContext {
   readonly locks: LockClientDriver;
   readonly worker: CompactionWorker;
   readonly monitoring: Monitoring;
+  readonly notices: WriteNotices;
+  readonly backup: BackupLink;
   readonly growth: MemberGrowth;
   readonly longWaits: LongWaitNotices;
   readonly standby: Standby;
@@ -50,7 +55,7 @@ export class ServerRequests {
   }
 
   handle(command: number, body: Uint8Array, respond: Respond): void {
-    const { locks, worker, store, monitoring, growth, link } = this.#parts;
+    const { locks, worker, store, monitoring, growth, link, notices, backup } = this.#parts;
     if (command === Command.invalidate) locks.handleInvalidate(body, respond);
     else if (command === Command.compact) worker.accept(body, respond);
     else if (command === Command.makeRoom) this.#makeRoom(respond);
@@ -64,7 +69,8 @@ export class ServerRequests {
     else if (command === Command.pace) this.#takePace(body, respond);
     else if (command === Command.rollCall) void this.#answerRollCall(respond);
     else if (command === ObjectCommand.reportPins) void this.#reportPins(respond);
-    else if (isCutCommand(command)) answerCut({ link, store }, { command, body }, respond);
+    else if (isCutCommand(command)) answerCut({ link, store, notices }, { command, body }, respond);
+    else if (command === BackupCommand.send) backup.answer(body, respond);
     else respond(Refusal.unknownCommand, EMPTY_BODY);
   }
 

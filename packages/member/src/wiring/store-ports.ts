@@ -41,6 +41,7 @@ import type { OpenMemberOptions } from "./member-options.ts";
 import type { Receipts } from "../receipts/receipts.ts";
 import type { MemberRuns } from "../receiving/member-runs.ts";
 import { SnapshotClient } from "../snapshots/snapshot-client.ts";
+import type { WriteNotices } from "../snapshots/write-notices.ts";
 import type { PartsContext } from "./context.ts";
 
 /** So many of the longest values may wait for the journal. The usual queue would refuse the fifth. */
@@ -59,6 +60,7 @@ export interface StoreNeeds extends PartsContext {
   readonly runs: MemberRuns;
   readonly itemOwners: ItemOwners;
   readonly monitoring: Monitoring;
+  readonly notices: WriteNotices;
   readonly damage: DamageLink;
   readonly termStatus: TermStatusReader;
   readonly reapsSegments: boolean;
@@ -122,6 +124,7 @@ export class MemberStorePorts {
         cut: () => link.cut,
         manifest: () => manifest.current,
         refreshManifest: () => manifest.refresh(),
+        noteWrite: (key, cut) => parts.notices.note(key, cut),
         reportDamage: (segment) => parts.damage.report(segment),
         spareBlocks: (extents) => parts.spared.replace(extents),
         checkCommitted: this.makeCheck(),
@@ -209,6 +212,7 @@ export class MemberStorePorts {
 
   async #recordSegments(segments: readonly SegmentRef[], journalEpoch: bigint): Promise<void> {
     const encoded = segments.map((segment) => SegmentRef.encode(segment));
+    await this.#parts.notices.arrived();
     await this.#parts.link.operation(Command.recordSegments, (operation) =>
       RecordSegmentsRequest.encode({ ...operation, segments: encoded, journalEpoch }),
     );

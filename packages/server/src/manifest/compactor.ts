@@ -35,7 +35,7 @@ import { type Alongside, CompactionJobs, occupiedBlocksOf, type Start } from "./
 import type { CompactorOptions } from "./compactor-options.ts";
 import { segmentsReadBy } from "./grant-job.ts";
 import { handDown } from "./hand-down.ts";
-import { KnownBases } from "./known-bases.ts";
+import { type AssumedSnapshot, KnownBases } from "./known-bases.ts";
 import { LoadWatch } from "./load-watch.ts";
 import { Reclaiming } from "./reclaiming.ts";
 
@@ -189,6 +189,11 @@ export class Compactor {
     )
       await this.#change();
     cancel();
+  }
+
+  /** V5: makes later merges keep the versions of a snapshot that has no records yet. Call it within the change that raises the cut. */
+  assumeSnapshot(snapshot: AssumedSnapshot | undefined): void {
+    this.#bases.assumed = snapshot;
   }
 
   /** The current manifest with the bases of its datasets. */

@@ -5,9 +5,18 @@ import type { DatasetBases, VolumeBases } from "@holdfast/compaction";
 import type { BaseRecord } from "@holdfast/volume";
 import type { VolumeTrees } from "../commits/volume-trees.ts";
 
+/** A snapshot whose datasets are not known yet. It may cover `datasets`, and any dataset that has a base. */
+export interface AssumedSnapshot {
+  readonly cut: number;
+  readonly datasets: ReadonlySet<bigint>;
+}
+
 /** Follows the bases of one reign. */
 export class KnownBases {
+  /** It counts from the next {@link follow} on. */
+  assumed: AssumedSnapshot | undefined;
   readonly #onLoss: () => void;
+  #current: VolumeBases = new Map();
   #bases: VolumeBases | undefined;
 
   /** @param onLoss - Called when a base is found to be gone. */
@@ -17,14 +26,20 @@ export class KnownBases {
 
   /** The bases as of the last {@link follow}. V5: snapshots that are still being cut are among them. */
   get current(): VolumeBases {
-    return this.#bases ?? new Map();
+    return this.#current;
   }
 
   /** Reads what has changed. No change may be under way, since it could still be undone. */
-  async follow({ datasets }: VolumeTrees): Promise<void> {
+  async follow(trees: VolumeTrees): Promise<void> {
+    const { assumed } = this;
+    const recorded = await this.#read(trees);
+    this.#current = assumed === undefined ? recorded : withSnapshot(recorded, assumed);
+  }
+
+  async #read({ datasets }: VolumeTrees): Promise<VolumeBases> {
     const changed = datasets.bases.takeChanged();
     const before = this.#bases;
-    if (before !== undefined && changed.length === 0) return;
+    if (before !== undefined && changed.length === 0) return before;
     const bases = new Map(before);
     for (const dataset of changed) bases.delete(dataset);
     const scans =
@@ -36,7 +51,19 @@ export class KnownBases {
       return before?.get(dataset)?.[list].some((cut) => !left.has(cut)) ?? false;
     };
     if (changed.some((dataset) => hasLost(dataset, "snapshots") || hasLost(dataset, "all"))) this.#onLoss();
+    return bases;
   }
+}
+
+function withSnapshot(recorded: VolumeBases, { cut, datasets }: AssumedSnapshot): VolumeBases {
+  const withCut = (cuts: readonly number[] = []): readonly number[] =>
+    cuts.includes(cut) ? cuts : [...cuts, cut].sort((a, b) => a - b);
+  const bases = new Map<bigint, DatasetBases>();
+  for (const dataset of [...recorded.keys(), ...datasets]) {
+    const { snapshots, all } = recorded.get(dataset) ?? {};
+    bases.set(dataset, { dataset, snapshots: withCut(snapshots), all: withCut(all) });
+  }
+  return bases;
 }
 
 async function* byDataset(scan: AsyncIterable<BaseRecord>): AsyncGenerator<DatasetBases, void, void> {

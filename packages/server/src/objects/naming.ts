@@ -38,7 +38,13 @@ export async function publishObject(change: ObjectChange, request: Publication):
   const old = await change.tree.find(store.id, name);
   if (request.ifAbsent && old !== undefined) throw new RefusedError(ObjectRefusal.exists, "the name exists");
   checkVersion(old, request.ifVersion);
+  await change.noteForBackup(store, name, old);
   if (request.formerName !== undefined) {
+    await change.noteForBackup(
+      store,
+      request.formerName,
+      await change.tree.find(store.id, request.formerName),
+    );
     const renamed = await formerWithAttributes(change.tree, request.formerName, request);
     if (request.formerName === name) {
       await change.tree.putHead(renamed);
@@ -63,10 +69,11 @@ export async function deleteObject(
   change: ObjectChange,
   { store, name, ifVersion }: DeleteObjectRequest,
 ): Promise<boolean> {
-  await knownStore(change.tree, store);
+  const state = await knownStore(change.tree, store);
   const head = await change.tree.find(store, name);
   checkVersion(head, ifVersion);
   if (head === undefined) return false;
+  await change.noteForBackup(state, name, head);
   await change.unname(head, name);
   return true;
 }

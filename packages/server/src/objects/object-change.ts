@@ -1,5 +1,5 @@
 /* One change of the objects tree, with what has to follow its commit. If the change is undone, this is discarded with it. */
-import type { ObjectExtent, ObjectHead } from "@holdfast/object-store";
+import type { ObjectExtent, ObjectHead, StoreState } from "@holdfast/object-store/internal";
 import type { VolumeTrees } from "../commits/volume-trees.ts";
 import type { Keeps } from "./keeps.ts";
 import type { ObjectTree } from "./tree/object-tree.ts";
@@ -52,6 +52,16 @@ export class ObjectChange {
   takeStep(): boolean {
     this.#stepCount += 1;
     return this.#stepCount === 1 || (this.#stepCount <= STEPS_PER_CHANGE && !this.trees.isCrowded);
+  }
+
+  /** Tells a continuous backup that a name is about to change. Caches are restored empty, so their objects do not count. */
+  async noteForBackup(
+    { id: store, settings }: StoreState,
+    name: string,
+    before: ObjectHead | undefined,
+  ): Promise<void> {
+    if (settings.origin === undefined && settings.note === undefined)
+      await this.trees.datasets.backup.note({ type: "object", store, name, before });
   }
 
   /** Drops a named object. */

@@ -19,7 +19,7 @@ export async function knownStore(tree: ObjectTree, id: number): Promise<StoreSta
 
 /** Creates a store or changes its settings, as far as the request allows. */
 export async function putStore(
-  { tree, news }: ObjectChange,
+  { trees, tree, news }: ObjectChange,
   request: PutStoreRequest,
 ): Promise<StoreOutcome> {
   const { name, settings } = request;
@@ -31,15 +31,17 @@ export async function putStore(
   if (known === undefined && (await tree.stores.list()).length >= OBJECT_STORES_MAX)
     throw new RefusedError(ObjectRefusal.tooManyStores, `a volume has at most ${OBJECT_STORES_MAX} stores`);
   const id = known?.id ?? (await tree.ledger.nextId());
+  await trees.datasets.backup.note({ type: "store", id });
   await tree.stores.put(name, { id, settings });
   news.push((listener) => listener.onStoreChanged?.(id));
   return { store: id, isCreated: known === undefined };
 }
 
 /** Removes a store, and leaves its objects to the reaper. */
-export async function dropStore({ tree, news }: ObjectChange, name: string): Promise<StoreOutcome> {
+export async function dropStore({ trees, tree, news }: ObjectChange, name: string): Promise<StoreOutcome> {
   const store = await tree.stores.named(name);
   if (store === undefined) return { store: 0, isCreated: false };
+  await trees.datasets.backup.note({ type: "store", id: store.id });
   await tree.stores.remove(store);
   await tree.droppedStores.add(store.id);
   news.push((listener) => listener.onStoreDropped?.(store.id));

@@ -478,6 +478,7 @@ export class ServerRole {
         relaxed: this.#parts.services.relaxedOf(member.rid),
       })),
       longWait,
+      backup: this.#parts.services.backupStatus(),
       hungMembers: hung.length === 0 ? undefined : hung,
       slowDeviceMs: this.#options.devicePace?.slowMs,
       fenceFailure: status.quarantine.find(({ rid }) => this.#parts.membership.fencing.hasFailed(rid))

@@ -10,14 +10,15 @@ import {
   isTemporarySnapshot,
   SNAPSHOTS_MAX,
 } from "@holdfast/item-store/internal";
-import type {
-  BaseAddress,
-  BaseEntry,
-  BaseRecord,
-  DatasetBases,
-  DatasetTree,
-  LabelBaseRequest,
-  NamedDataset,
+import {
+  type BaseAddress,
+  type BaseEntry,
+  type BaseRecord,
+  type DatasetBases,
+  type DatasetTree,
+  isBackupBase,
+  type LabelBaseRequest,
+  type NamedDataset,
 } from "@holdfast/volume/internal";
 import type { VolumeTrees } from "../commits/volume-trees.ts";
 import { ProblemError } from "./problems.ts";
@@ -78,10 +79,10 @@ export async function listBases(datasets: DatasetTree, id: bigint): Promise<Data
 /** Enters a snapshot or a bookmark under a free name. */
 export async function addBase(trees: VolumeTrees, { dataset, base }: FoundBase): Promise<void> {
   const { bases } = trees.datasets;
-  if ((await bases.get(base)) !== undefined) throw new ProblemError("exists", dataset);
+  if (isBackupBase(base) || (await bases.get(base)) !== undefined) throw new ProblemError("exists", dataset);
   const countMax = base.kind === "snapshot" ? SNAPSHOTS_MAX : BOOKMARKS_MAX;
   const names = [...(await bases.of(dataset.id)), base].flatMap(({ kind, name }) =>
-    kind === base.kind ? [name] : [],
+    kind === base.kind && !isBackupBase({ name }) ? [name] : [],
   );
   if (base.kind === "snapshot" ? !areSnapshotsAllowed(names) : names.length > countMax)
     throw new ProblemError(

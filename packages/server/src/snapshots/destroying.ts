@@ -5,7 +5,12 @@
  * A large subtree takes several commits. Its top goes last, with the result of the operation, so the next server completes a repeated
  * request.
  */
-import { type DatasetTree, type DestroyBaseRequest, EMPTY_BODY } from "@holdfast/volume/internal";
+import {
+  type DatasetTree,
+  type DestroyBaseRequest,
+  EMPTY_BODY,
+  isBackupBase,
+} from "@holdfast/volume/internal";
 import { livingMember } from "../commits/operations.ts";
 import type { VolumeTrees } from "../commits/volume-trees.ts";
 import type { ServiceContext } from "../service.ts";
@@ -41,6 +46,8 @@ async function select(
   datasets: DatasetTree,
   { base: address, isRecursive }: DestroyBaseRequest,
 ): Promise<readonly FoundBase[]> {
+  if (isBackupBase(address))
+    throw new ProblemError("unknown", await existingDataset(datasets, address.dataset));
   if (!isRecursive) return [await existingBase(datasets, address)];
   if (address.guid !== undefined) await existingBase(datasets, address);
   const top = await existingDataset(datasets, address.dataset);

@@ -66,7 +66,7 @@ export class Writers {
    *
    * @throws {@link NoSpaceError} when a member cannot flush; the error that ended the reign.
    */
-  async ask(command: number, datasets: ReadonlySet<bigint>, request: CutRequest): Promise<void> {
+  async ask(command: number, datasets: ReadonlySet<bigint> | "all", request: CutRequest): Promise<void> {
     await this.known();
     if (this.#failure !== undefined) throw this.#failure.error;
     const question: Question = {
@@ -76,7 +76,7 @@ export class Writers {
       done: deferred(),
     };
     const holders = command === SnapshotCommand.flushCut ? this.#recentHolders(request) : this.#holders();
-    for (const dataset of datasets)
+    for (const dataset of datasets === "all" ? holders.keys() : datasets)
       for (const rid of holders.get(dataset) ?? []) question.awaited.set(rid, undefined);
     if (question.awaited.size === 0) return;
     this.#questions.add(question);

@@ -2,6 +2,7 @@
  * The snapshots and bookmarks of datasets, and the holds on snapshots. The table stores them; its callers enforce the rules.
  */
 import type { BTree } from "@holdfast/btree";
+import { isBackupBase } from "./backup-table.ts";
 import { BaseRecord } from "./dataset-records.ts";
 import { DatasetSection, type SectionKey, TreeSection } from "./tree-section.ts";
 
@@ -57,10 +58,11 @@ export class BaseTable {
     }
   }
 
-  /** Like {@link of}, without the snapshots that are not decided. */
+  /** Like {@link of}, without the snapshots that are not decided, and the bases of a continuous backup. */
   async decidedOf(dataset: bigint): Promise<readonly BaseRecord[]> {
     const bases: BaseRecord[] = [];
-    for (const base of await this.of(dataset)) if (await this.#isDecided(base)) bases.push(base);
+    for (const base of await this.of(dataset))
+      if (!isBackupBase(base) && (await this.#isDecided(base))) bases.push(base);
     return bases;
   }
 

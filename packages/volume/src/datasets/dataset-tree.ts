@@ -8,6 +8,7 @@ import type { BTree } from "@holdfast/btree";
 import { utf8 } from "@holdfast/environment";
 import { MAIN_DATASET, MAIN_DATASET_NAME, writeBanOf } from "@holdfast/item-store/internal";
 import { crc32c } from "@holdfast/wire-format/internal";
+import { BackupTable } from "./backup-table.ts";
 import { BaseTable } from "./base-table.ts";
 import { DatasetLedger, DatasetRecord, NO_PARENT, PLAIN_DATASET } from "./dataset-records.ts";
 import { DatasetSection, type SectionKey, TreeSection } from "./tree-section.ts";
@@ -33,6 +34,7 @@ const FIRST_LEDGER: DatasetLedger = { nextDataset: MAIN_DATASET + 1n, nextCreati
 /** The datasets of a volume, and the other sections of their tree. */
 export class DatasetTree {
   readonly bases: BaseTable;
+  readonly backup: BackupTable;
   /** The datasets that accept no writes. */
   readonly bans: DatasetMarks;
   /** The datasets whose writes are logged. */
@@ -50,6 +52,7 @@ export class DatasetTree {
   constructor(tree: BTree) {
     this.#tree = tree;
     this.bases = new BaseTable(tree);
+    this.backup = new BackupTable(this.section(DatasetSection.backup));
     this.bans = new DatasetMarks(this.section(DatasetSection.unwritable));
     this.watched = new DatasetMarks(this.section(DatasetSection.watched));
     this.logs = this.section(DatasetSection.log);
@@ -142,6 +145,7 @@ export class DatasetTree {
 
   /** Changes the properties of a dataset. A change that bans writes is made while the dataset is barred (X7). */
   async put(record: DatasetRecord): Promise<void> {
+    await this.backup.note({ type: "dataset", id: record.id });
     await this.#records.put([record.id], DatasetRecord.encode(record));
     if (writeBanOf(record) === undefined) await this.bans.delete(record.id);
     else await this.bans.add(record.id);
@@ -156,6 +160,7 @@ export class DatasetTree {
   /** Destroys a dataset and its descendants. Their gates are closed during the change (X1). */
   async destroy(record: DatasetRecord): Promise<void> {
     await this.#unlink(record);
+    await this.backup.note({ type: "dataset", id: record.id });
     await this.#records.delete([record.id]);
     await this.#destroyed.put([record.id]);
   }

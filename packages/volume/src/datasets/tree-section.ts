@@ -23,6 +23,7 @@ export const DatasetSection = {
   head: 18,
   watched: 20,
   log: 21,
+  backup: 22,
 } as const;
 
 /** The words of a key, optionally with a string as the last part. */

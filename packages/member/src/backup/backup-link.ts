@@ -1,0 +1,73 @@
+/* A member's part in a continuous backup: its offer to send, and its requests (docs/protocols/continuous-backup.md). */
+import { cancellable } from "@holdfast/environment/internal";
+import {
+  BackupCommand,
+  BackupOffer,
+  BackupOutcome,
+  type BackupRecord,
+  EMPTY_BODY,
+  FlushBackupRequest,
+  Refusal,
+  type Respond,
+  SendOrder,
+  StoredBackup,
+} from "@holdfast/volume/internal";
+import type { ServerLink } from "../link/server-link.ts";
+import type { WriteNotices } from "../snapshots/write-notices.ts";
+
+/** Sends moments to one target. */
+export interface BackupSender {
+  readonly offer: BackupOffer;
+  /** It reports a failure in its outcome, and never rejects. */
+  send(order: SendOrder): Promise<BackupOutcome>;
+}
+
+/** The connection between a sender and its servers. */
+export class BackupLink {
+  /** For the requests within an order. */
+  readonly server: Pick<ServerLink, "request" | "call" | "failure" | "withRoom">;
+  readonly #notices: WriteNotices;
+  #sender: BackupSender | undefined;
+
+  constructor(server: BackupLink["server"], notices: WriteNotices) {
+    this.server = server;
+    this.#notices = notices;
+  }
+
+  /** Offers a sender to this and each later server, or withdraws it. */
+  setSender(sender: BackupSender | undefined): void {
+    this.#sender = sender;
+    this.meet();
+  }
+
+  /** Repeats the offer for a new server. The status shows if a server has no offer, and each flush repeats it too. */
+  meet(): void {
+    if (this.#sender !== undefined && this.server.failure === undefined)
+      this.server.call(BackupCommand.offer, BackupOffer.encode(this.#sender.offer), () => {});
+  }
+
+  /** Executes the server's order to send. */
+  answer(body: Uint8Array, respond: Respond): void {
+    if (this.#sender === undefined) return respond(Refusal.unknownCommand, EMPTY_BODY);
+    void this.#sender
+      .send(SendOrder.decode(body))
+      .then((outcome) => respond(0, BackupOutcome.encode(outcome)));
+  }
+
+  /** Waits until the earlier writes of this member, or of all members, are sent or have failed to be sent. */
+  async flush(whose: "own" | "all", signal: AbortSignal | undefined): Promise<BackupOutcome> {
+    await cancellable(this.#notices.arrived(), signal, "the wait for the backup");
+    const request = FlushBackupRequest.encode({ offer: this.#sender?.offer, isOwnOnly: whose === "own" });
+    return BackupOutcome.decode(await this.server.request(BackupCommand.flush, request, signal));
+  }
+
+  async record(signal: AbortSignal | undefined): Promise<BackupRecord | undefined> {
+    return StoredBackup.decode(await this.server.request(BackupCommand.read, EMPTY_BODY, signal)).record;
+  }
+
+  /** Forgets the progress and the bookmarks. The next sender finds `state`, and sends everything. */
+  async reset(state: string | undefined, signal: AbortSignal | undefined): Promise<void> {
+    const record = state === undefined ? undefined : { target: "", everyMs: 0, cut: 0, state };
+    await this.server.request(BackupCommand.reset, StoredBackup.encode({ record }), signal);
+  }
+}

@@ -1,0 +1,112 @@
+/* Decides when a continuous backup sends, and answers the members that wait for it. It has a timer only while changes are unsent. */
+import { type Cancel, doublingPause } from "@holdfast/environment/internal";
+import type { BackupOutcome, BackupProblem } from "@holdfast/volume/internal";
+import type { ServiceContext } from "../service.ts";
+import type { Sender } from "./senders.ts";
+
+/** The result of one order. A sender may report a problem although it has sent. */
+export interface RoundResult extends BackupOutcome {
+  readonly isSent: boolean;
+}
+
+/** The backup that is scheduled. */
+export interface ScheduledBackup {
+  hasUnsent(): boolean;
+  candidates(): readonly Sender[];
+  send(sender: Sender): Promise<RoundResult>;
+}
+
+interface Waiter {
+  /** Undefined: any target will do. */
+  readonly target: string | undefined;
+  readonly answer: (outcome: BackupOutcome) => void;
+}
+
+const RETRY_MS_MIN = 100;
+const RETRY_MS_MAX = 5000;
+
+const NO_SENDER: BackupProblem = {
+  code: "ERR_HOLDFAST_BACKUP_UNAVAILABLE",
+  message: "no process sends a backup of this database: pass the option backup to open",
+};
+
+const OTHER_TARGET: BackupProblem = {
+  code: "ERR_HOLDFAST_BACKUP_CONFLICT",
+  message:
+    "another process sends the backup of this database to another address: give all processes the same one",
+};
+
+/** The rounds of one server. */
+export class BackupSchedule {
+  /** The problem that the last round has reported. */
+  problem: BackupProblem | undefined;
+  readonly #context: Pick<ServiceContext, "clock" | "onFatal">;
+  readonly #backup: ScheduledBackup;
+  readonly #waiters: Waiter[] = [];
+  #state: "idle" | "sending" | "closed" = "idle";
+  #cancelTimer: Cancel | undefined;
+  #beganMs = -Infinity;
+  #endedMs = -Infinity;
+  #failuresCount = 0;
+
+  constructor(context: Pick<ServiceContext, "clock" | "onFatal">, backup: ScheduledBackup) {
+    this.#context = context;
+    this.#backup = backup;
+  }
+
+  /** Resolves with the outcome of a round that begins after this call. */
+  flush(target: string | undefined): Promise<BackupOutcome> {
+    return new Promise((answer) => {
+      this.#waiters.push({ target, answer });
+      this.review();
+    });
+  }
+
+  /** Call it when there are new changes, or other candidates. */
+  review(): void {
+    if (this.#state !== "idle") return;
+    this.#cancelTimer?.();
+    const [sender] = this.#backup.candidates();
+    if (sender === undefined) {
+      for (const { answer } of this.#waiters.splice(0)) answer({ problem: NO_SENDER });
+      return;
+    }
+    const { clock, onFatal } = this.#context;
+    const dueMs = Math.max(clock.now(), this.#dueMs(sender));
+    if (dueMs !== Infinity) this.#cancelTimer = clock.at(dueMs, () => void this.#run(sender).catch(onFatal));
+  }
+
+  /** The requests of the waiters go to the next server. */
+  close(): void {
+    this.#state = "closed";
+    this.#cancelTimer?.();
+  }
+
+  #dueMs({ offer: { everyMs } }: Sender): number {
+    const hasFailed = this.#failuresCount > 0;
+    if (this.#waiters.length > 0) return this.#endedMs + (hasFailed ? RETRY_MS_MIN : 0);
+    if (everyMs === 0 || !this.#backup.hasUnsent()) return Infinity;
+    return hasFailed
+      ? this.#endedMs + doublingPause(this.#failuresCount, RETRY_MS_MIN, RETRY_MS_MAX)
+      : this.#beganMs + everyMs;
+  }
+
+  async #run(sender: Sender): Promise<void> {
+    const { clock } = this.#context;
+    const waitersCount = this.#waiters.length;
+    [this.#state, this.#beganMs] = ["sending", clock.now()];
+    const { isSent, problem } = await this.#backup.send(sender);
+    if (this.#state !== "sending") return;
+    [this.#state, this.#endedMs] = ["idle", clock.now()];
+    this.#failuresCount = isSent ? 0 : this.#failuresCount + 1;
+    // A failure may be that of one process, so a second one tries before it counts.
+    const hasFailed =
+      problem !== undefined && this.#failuresCount >= Math.min(2, this.#backup.candidates().length);
+    if (isSent || hasFailed) {
+      this.problem = problem;
+      for (const { target = sender.offer.target, answer } of this.#waiters.splice(0, waitersCount))
+        answer({ problem: target === sender.offer.target ? problem : OTHER_TARGET });
+    }
+    this.review();
+  }
+}

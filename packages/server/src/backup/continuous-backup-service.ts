@@ -1,0 +1,249 @@
+/* The server's part of a continuous backup: it collects the changes, orders a member to send them, and records the progress. */
+import { Mutex } from "@holdfast/environment";
+import {
+  BackupCommand,
+  BackupMoment,
+  BackupOffer,
+  BackupOutcome,
+  type BackupRecord,
+  BeginMomentRequest,
+  CHANGES_PER_PAGE,
+  ChangesPage,
+  ChangesRequest,
+  type ContinuousBackupStatus,
+  EMPTY_BODY,
+  FlushBackupRequest,
+  NoSpaceError,
+  Refusal,
+  SaveBackupRequest,
+  StoredBackup,
+  wallTime,
+  WriteNotice,
+} from "@holdfast/volume/internal";
+import type { VolumeTrees } from "../commits/volume-trees.ts";
+import { RefusedError } from "../refusals.ts";
+import type { Handler, Removal, Service, ServiceContext } from "../service.ts";
+import { Writers } from "../snapshots/writers.ts";
+import { baseRemovals, commitEdits } from "./backup-bases.ts";
+import { BackupSchedule, type RoundResult } from "./backup-schedule.ts";
+import { Moments, type TakenMoment } from "./moments.ts";
+import { type Sender, Senders } from "./senders.ts";
+import { UnsentChanges } from "./unsent-changes.ts";
+
+/** A backup is late when its lag exceeds its interval by this much. A restart of all processes takes less. */
+const LATE_MS = 30_000;
+
+/** The continuous backup at one server. */
+export class ContinuousBackupService implements Service {
+  readonly commands: ReadonlyMap<number, Handler> = new Map<number, Handler>([
+    [BackupCommand.written, (_rid, body) => this.#noteWrite(WriteNotice.decode(body))],
+    [BackupCommand.offer, (rid, body) => this.#offer(rid, BackupOffer.decode(body))],
+    [BackupCommand.flush, (rid, body) => this.#flush(rid, FlushBackupRequest.decode(body))],
+    [BackupCommand.read, async () => StoredBackup.encode({ record: await this.#readRecord() })],
+    [BackupCommand.reset, (_rid, body) => this.#reset(StoredBackup.decode(body))],
+    [BackupCommand.begin, (_rid, body) => this.#begin(BeginMomentRequest.decode(body))],
+    [BackupCommand.changes, (_rid, body) => this.#listChanges(ChangesRequest.decode(body))],
+    [BackupCommand.save, (_rid, body) => this.#save(SaveBackupRequest.decode(body))],
+  ]);
+  readonly #context: ServiceContext;
+  readonly #unsent: UnsentChanges = new UnsentChanges();
+  readonly #writers: Writers;
+  readonly #moments: Moments;
+  readonly #senders: Senders;
+  readonly #schedule: BackupSchedule;
+  /** Guards the moment and the record. The request of a replaced sender may still be running. */
+  readonly #mutex: Mutex = new Mutex();
+  #loaded: Promise<void> | undefined;
+  /** As of the end of the last round. */
+  #record: BackupRecord | undefined;
+
+  constructor(context: ServiceContext) {
+    this.#context = context;
+    this.#writers = new Writers(context);
+    this.#moments = new Moments(context, this.#writers, this.#unsent);
+    this.#senders = new Senders(context);
+    this.#schedule = new BackupSchedule(context, {
+      hasUnsent: () => this.#hasUnsent(),
+      candidates: () => this.#senders.candidates(this.#record),
+      send: (sender) => this.#send(sender),
+    });
+  }
+
+  opened(members: readonly bigint[]): void {
+    this.#writers.expect(members);
+    this.#loaded = this.#mutex.run(async () => {
+      await this.#context.committer.read((trees) => this.#load(trees));
+      if (this.#record !== undefined) await this.#tidy(() => this.#moments.release());
+    });
+    this.#loaded.catch(this.#context.onFatal);
+  }
+
+  memberEntered(rid: bigint): void {
+    this.#writers.reported(rid);
+  }
+
+  memberGone(rid: bigint): void {
+    this.#senders.remove(rid);
+    this.#schedule.review();
+  }
+
+  memberRemoved(rid: bigint, how: Removal): void {
+    this.#writers.removed(rid, how);
+    this.memberGone(rid);
+    if (how === "left") return;
+    // The member may have died between a write and its notice.
+    this.#unsent.noteUnknownWrites(this.#context.committer.committed.cut);
+    this.#changed();
+  }
+
+  isWanted(rid: bigint): boolean {
+    return this.#writers.isAwaited(rid);
+  }
+
+  backupStatus(): ContinuousBackupStatus | undefined {
+    const [sender] = this.#senders.candidates(this.#record);
+    const { target = "", everyMs = 0 } = sender?.offer ?? this.#record ?? {};
+    if (target === "") return undefined;
+    const lagMs = Math.max(0, this.#wallMs() - (this.#unsent.sinceMs ?? Infinity));
+    const isLate = everyMs > 0 && lagMs > everyMs + LATE_MS;
+    return { lagMs, isLate, hasSender: sender !== undefined, problem: this.#schedule.problem };
+  }
+
+  close(error: unknown): void {
+    this.#schedule.close();
+    this.#senders.cancel();
+    this.#writers.close(error);
+  }
+
+  /** The lists of the former server are lost. */
+  async #load(trees: VolumeTrees): Promise<void> {
+    const [{ backup }, unsent] = [trees.datasets, this.#unsent];
+    this.#record = await backup.read();
+    unsent.noteUnknownWrites(trees.state.cut);
+    unsent.earlier.isIncomplete = await backup.hasChanges();
+    unsent.sinceMs = this.#record?.unsentSinceMs ?? this.#wallMs();
+    backup.onChange = (change) => {
+      unsent.later.add(change);
+      // A rollback, a clone and a receive change the record of their dataset together with its items.
+      if (change.type === "dataset") unsent.noteWrite(change.id, trees.state.cut);
+      this.#changed();
+    };
+  }
+
+  #changed(): void {
+    if (this.#unsent.sinceMs !== undefined) return;
+    this.#unsent.sinceMs = this.#wallMs();
+    this.#schedule.review();
+  }
+
+  #hasUnsent(): boolean {
+    const [sender] = this.#senders.candidates(this.#record);
+    return this.#unsent.sinceMs !== undefined || sender?.offer.target !== this.#record?.target;
+  }
+
+  async #noteWrite({ dataset, cut }: WriteNotice): Promise<Uint8Array> {
+    this.#unsent.noteWrite(dataset, cut);
+    this.#changed();
+    return EMPTY_BODY;
+  }
+
+  async #offer(rid: bigint, offer: BackupOffer): Promise<Uint8Array> {
+    await this.#loaded;
+    if (this.#context.roster.isPresent(rid)) this.#senders.add({ rid, offer });
+    this.#schedule.review();
+    return EMPTY_BODY;
+  }
+
+  async #flush(rid: bigint, { offer, isOwnOnly }: FlushBackupRequest): Promise<Uint8Array> {
+    await (offer === undefined ? this.#loaded : this.#offer(rid, offer));
+    return BackupOutcome.encode(
+      isOwnOnly && !this.#hasUnsent() ? {} : await this.#schedule.flush(offer?.target),
+    );
+  }
+
+  /** The record goes first, so an interruption leaves only bookmarks that do not count. */
+  #reset({ record }: StoredBackup): Promise<Uint8Array> {
+    const { committer, compactor } = this.#context;
+    return this.#mutex.run(async () => {
+      await committer.mutate(({ datasets }) => datasets.backup.write(record));
+      this.#record = record;
+      this.#senders.cancel();
+      this.#schedule.problem = undefined;
+      await commitEdits(committer, await committer.read(baseRemovals));
+      compactor.lookForWork();
+      this.#changed();
+      return EMPTY_BODY;
+    });
+  }
+
+  async #send(sender: Sender): Promise<RoundResult> {
+    const before = this.#record;
+    const outcome = await this.#senders.order(sender, before);
+    let isSent = false;
+    await this.#mutex.run(() =>
+      this.#tidy(async () => {
+        const record = (this.#record = await this.#readRecord());
+        isSent = (record?.cut ?? 0) > (before?.cut ?? 0);
+        await this.#moments.release();
+        if (isSent) return;
+        this.#senders.demote(sender);
+        this.#changed();
+        // A restart during an outage must not hide the lag.
+        if (record !== undefined && record.unsentSinceMs === undefined)
+          await this.#amend({ unsentSinceMs: this.#unsent.sinceMs });
+      }),
+    );
+    return { ...outcome, isSent };
+  }
+
+  #begin({ order, isWhole }: BeginMomentRequest): Promise<Uint8Array> {
+    return this.#mutex.run(async () =>
+      BackupMoment.encode(await this.#moments.take({ ...this.#senders.holderOf(order), isWhole })),
+    );
+  }
+
+  async #listChanges({ order, isLater, from }: ChangesRequest): Promise<Uint8Array> {
+    const [moment, { later }] = [this.#momentOf(order), this.#unsent];
+    if (isLater && later.isIncomplete) throw new RefusedError(Refusal.busy, "too many objects have changed");
+    const changes = isLater ? Array.from(later.objects.values(), (object) => ({ object })) : moment.changes;
+    return ChangesPage.encode({ changes: changes.slice(from, from + CHANGES_PER_PAGE) });
+  }
+
+  #save({ order, state, isSent }: SaveBackupRequest): Promise<Uint8Array> {
+    return this.#mutex.run(async () => {
+      const moment = this.#momentOf(order);
+      await (isSent ? this.#moments.confirm(moment, state) : this.#amend({ state }));
+      return EMPTY_BODY;
+    });
+  }
+
+  #momentOf(order: bigint): TakenMoment {
+    this.#senders.holderOf(order);
+    if (this.#moments.current === undefined) throw new RefusedError(Refusal.notYours, "no moment is taken");
+    return this.#moments.current;
+  }
+
+  #readRecord(): Promise<BackupRecord | undefined> {
+    return this.#context.committer.readCommitted(({ datasets }) => datasets.backup.read());
+  }
+
+  #amend(change: Partial<BackupRecord>): Promise<void> {
+    return this.#context.committer.mutate(async ({ datasets: { backup } }) => {
+      const record = await backup.read();
+      await backup.write(record && { ...record, ...change });
+    });
+  }
+
+  /** The next round, or the next server, repeats this work if it finds no space or the reign ends. */
+  async #tidy(work: () => Promise<void>): Promise<void> {
+    try {
+      await work();
+    } catch (error) {
+      if (!(error instanceof NoSpaceError) && !this.#context.committer.isStopped) throw error;
+    }
+  }
+
+  #wallMs(): number {
+    return Number(wallTime(this.#context.clock.wallMs()));
+  }
+}

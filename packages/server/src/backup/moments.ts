@@ -1,0 +1,219 @@
+/*
+ * Takes the moments of a continuous backup (docs/protocols/continuous-backup.md). The caller makes one call at a time.
+ *
+ *   1. A commit raises the cut. Datasets, stores and objects are read within that change, and dropped objects are kept from then on.
+ *   2. All writers enter the cut. Only then is it known which datasets were written before it.
+ *   3. Those datasets get a snapshot. Until then, merges assume that every dataset has one.
+ */
+import { BLOCK_BYTES } from "@holdfast/environment";
+import {
+  BACKUP_SNAPSHOT,
+  type BackupChange,
+  backupGuid,
+  type BackupMoment,
+  type BackupOffer,
+  type BaseRecord,
+  Refusal,
+  SnapshotCommand,
+  userPropertiesOf,
+  wallTime,
+} from "@holdfast/volume/internal";
+import type { VolumeTrees } from "../commits/volume-trees.ts";
+import { RefusedError } from "../refusals.ts";
+import type { ServiceContext } from "../service.ts";
+import type { Writers } from "../snapshots/writers.ts";
+import {
+  addBookmark,
+  baseCutOf,
+  commitEdits,
+  type Edit,
+  keepOnlyBookmark,
+  snapshotRemovals,
+} from "./backup-bases.ts";
+import type { MetadataChanges, UnsentChanges } from "./unsent-changes.ts";
+
+/** The sender, and what it asks for. */
+export interface MomentRequest {
+  readonly rid: bigint;
+  readonly offer: BackupOffer;
+  readonly isWhole: boolean;
+}
+
+/** A moment that is being sent. */
+export interface TakenMoment extends BackupMoment {
+  readonly changes: BackupChange[];
+}
+
+/** A moment after step 1. */
+interface Cut extends TakenMoment {
+  readonly creation: number;
+  readonly namesVersion: number;
+  /** The cut of the moment that the changes count from; 0 if there is none. */
+  readonly sentCut: number;
+  /** The datasets that were known to be written. Those without a bookmark are among them. */
+  readonly written: ReadonlySet<bigint>;
+}
+
+/** Members number their own keeps of objects from 1. */
+const KEEP = 0;
+
+/** The moments of one server. */
+export class Moments {
+  /** Undefined unless a moment is taken, and neither confirmed nor released. */
+  current: TakenMoment | undefined;
+  readonly #context: ServiceContext;
+  readonly #writers: Writers;
+  readonly #unsent: UnsentChanges;
+  #keeper: bigint | undefined;
+
+  constructor(context: ServiceContext, writers: Writers, unsent: UnsentChanges) {
+    this.#context = context;
+    this.#writers = writers;
+    this.#unsent = unsent;
+  }
+
+  /** @throws {@link RefusedError} if an eviction or the destruction of a dataset has made the cut void. */
+  async take(request: MomentRequest): Promise<BackupMoment> {
+    const { committer, compactor } = this.#context;
+    await this.release();
+    await this.#writers.known();
+    const { evictionCount } = this.#writers;
+    try {
+      const cut = await committer.mutate((trees) => this.#raise(trees, request));
+      await this.#writers.ask(SnapshotCommand.enterCut, "all", cut);
+      // U3: the last entry of a replayed journal does not say on which side of the cut it lies.
+      if (this.#writers.evictionCount !== evictionCount)
+        throw new RefusedError(Refusal.busy, "a member was evicted");
+      const written = new Set([...cut.written, ...this.#unsent.written.keys()]);
+      await this.#writers.ask(SnapshotCommand.flushCut, written, cut);
+      await commitEdits(
+        committer,
+        Array.from(written, (id) => addSnapshot(id, cut, request.rid)),
+      );
+      return (this.current = cut);
+    } finally {
+      compactor.assumeSnapshot(undefined);
+    }
+  }
+
+  /** Makes the moment the base of the next changes. The record decides which bookmarks count, so it changes while old and new ones exist. */
+  async confirm(moment: TakenMoment, state: string): Promise<void> {
+    const { cut, createdMs, changes } = moment;
+    const written = changes.flatMap(({ items }) => items?.id ?? []);
+    const saveRecord: Edit = async (trees) => {
+      const { backup } = trees.datasets;
+      const record = await backup.read();
+      await backup.write(record && { ...record, cut, state, unsentSinceMs: undefined });
+      if (this.#unsent.later.isEmpty) await backup.clearChanges();
+      trees.amend({ lastBackupMs: Math.max(1, createdMs) });
+    };
+    // If only some of the commits succeed, the lists may no longer count from the recorded moment.
+    this.#unsent.earlier.isIncomplete = true;
+    await commitEdits(this.#context.committer, [
+      ...written.map(addBookmark),
+      saveRecord,
+      ...written.map((id) => keepOnlyBookmark(id, cut)),
+    ]);
+    this.#unsent.sent(moment);
+    this.current = undefined;
+  }
+
+  /** Frees the old items and objects that a moment has kept, also a moment of a former server. */
+  async release(): Promise<void> {
+    const { committer, compactor, objects } = this.#context;
+    const keeper = this.#keeper;
+    [this.current, this.#keeper] = [undefined, undefined];
+    if (keeper !== undefined) {
+      objects.commits.keeps.narrow(keeper, { keep: KEEP, bound: 0 });
+      objects.reaper.sweep();
+    }
+    const removals = await committer.read(snapshotRemovals);
+    await commitEdits(committer, removals);
+    if (keeper !== undefined || removals.length > 0) compactor.lookForWork();
+  }
+
+  /** Step 1. */
+  async #raise(trees: VolumeTrees, { rid, offer, isWhole }: MomentRequest): Promise<Cut> {
+    const [{ compactor, objects, clock, geometry, sizes }, unsent] = [this.#context, this.#unsent];
+    const { datasets, state } = trees;
+    const former = await datasets.backup.read();
+    // Another target may lack the last moment.
+    const record = { state: "", ...former, ...offer, cut: former?.target === offer.target ? former.cut : 0 };
+    await datasets.backup.write(record);
+    const [cut, sentCut] = [state.cut + 1, isWhole ? 0 : record.cut];
+    // U8: a member learns the cut with the manifest, before it uses a later grant.
+    trees.amend({ cut, manifestVersion: state.manifestVersion + 1n });
+    unsent.beginMoment();
+    const listsAll = sentCut === 0 || unsent.earlier.isIncomplete;
+    const written = new Set<bigint>();
+    if (listsAll || unsent.areWritesUnknown) for await (const { id } of datasets.all()) written.add(id);
+    for (const id of unsent.written.keys())
+      if ((await datasets.get(id)) === undefined) unsent.written.delete(id);
+      else written.add(id);
+    compactor.assumeSnapshot({ cut, datasets: written });
+    this.#keeper = rid;
+    objects.commits.keeps.begin(rid, { keep: KEEP, bound: 0 });
+    objects.commits.keeps.narrow(rid, { keep: KEEP, bound: (await trees.objects.ledger.totals()).lastId });
+    const stores = new Set(listsAll ? (await trees.objects.stores.list()).map(({ id }) => id) : []);
+    return {
+      cut,
+      sentCut,
+      listsAll,
+      written,
+      changes: await readMetadata(
+        trees,
+        listsAll ? { datasets: written, stores, objects: new Map() } : unsent.earlier,
+      ),
+      createdMs: Number(wallTime(clock.wallMs())),
+      creation: await datasets.takeCreation(),
+      namesVersion: (await datasets.ledger()).namesVersion,
+      tokenEpoch: state.tokenEpoch ?? 0n,
+      votes: state.votes,
+      sizeBytes: Number(geometry.layout.blockCount) * BLOCK_BYTES,
+      unusedBytes: Math.max(0, trees.free.freeBlocks - sizes.kept.data) * BLOCK_BYTES,
+    };
+  }
+}
+
+async function readMetadata(
+  { datasets, objects }: VolumeTrees,
+  changed: Pick<MetadataChanges, "datasets" | "stores" | "objects">,
+): Promise<BackupChange[]> {
+  const changes: BackupChange[] = [];
+  for (const id of changed.datasets)
+    changes.push({
+      dataset: { id, record: await datasets.get(id), user: await userPropertiesOf(datasets, id) },
+    });
+  for (const id of changed.stores) changes.push({ store: { id, state: await objects.stores.get(id) } });
+  for (const object of changed.objects.values())
+    changes.push({ object: { ...object, after: await objects.find(object.store, object.name) } });
+  return changes;
+}
+
+/** Step 3 for one dataset. */
+function addSnapshot(id: bigint, moment: Cut, owner: bigint): Edit {
+  const { cut, creation, createdMs } = moment;
+  return async ({ datasets }) => {
+    const dataset = await datasets.get(id);
+    if (dataset === undefined) {
+      if ((await datasets.ledger()).namesVersion === moment.namesVersion) return;
+      throw new RefusedError(Refusal.busy, "a written dataset may have been destroyed after the cut");
+    }
+    const baseCut = await baseCutOf(datasets, id, moment.sentCut);
+    const isYoungerThanCut = baseCut === undefined && !moment.written.has(id);
+    if (isYoungerThanCut) return;
+    const base: BaseRecord = {
+      dataset: id,
+      kind: "snapshot",
+      name: BACKUP_SNAPSHOT,
+      guid: backupGuid(cut),
+      cut,
+      creation,
+      createdMs,
+      state: "whole",
+    };
+    await datasets.bases.put(base);
+    await datasets.bases.setOwner(base, owner);
+    moment.changes.push({ items: { id, name: dataset.name, baseCut } });
+  };
+}

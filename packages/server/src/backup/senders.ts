@@ -1,0 +1,115 @@
+/*
+ * Chooses the sender of a continuous backup, and gives it one order at a time. Safety does not depend on the choice: a replaced sender
+ * can only add a correct piece to the target. So an idle sender needs neither a lock nor a timer.
+ */
+import type { Cancel } from "@holdfast/environment";
+import {
+  BackupCommand,
+  type BackupOffer,
+  BackupOutcome,
+  type BackupRecord,
+  decodeIfValid,
+  Refusal,
+  SendOrder,
+} from "@holdfast/volume/internal";
+import { RefusedError } from "../refusals.ts";
+import type { ServiceContext } from "../service.ts";
+
+/** A member that has offered to send. */
+export interface Sender {
+  readonly rid: bigint;
+  readonly offer: BackupOffer;
+}
+
+interface Order extends Sender {
+  readonly number: bigint;
+  readonly end: (outcome?: BackupOutcome) => void;
+}
+
+/** A sender that is found silent twice, this far apart, is replaced. The time doubles with each replacement, so that a long transfer ends. */
+const SILENCE_MS = 1000;
+
+/** The senders at one server. */
+export class Senders {
+  readonly #context: Pick<ServiceContext, "sessions" | "roster" | "clock" | "random">;
+  /** The first one is preferred. */
+  readonly #offers: Map<bigint, BackupOffer> = new Map();
+  #order: Order | undefined;
+  #silenceMs = SILENCE_MS;
+
+  constructor(context: Pick<ServiceContext, "sessions" | "roster" | "clock" | "random">) {
+    this.#context = context;
+  }
+
+  add({ rid, offer }: Sender): void {
+    this.#offers.set(rid, offer);
+  }
+
+  remove(rid: bigint): void {
+    this.#offers.delete(rid);
+    if (this.#order?.rid === rid) this.cancel();
+  }
+
+  /** The members that may send, best first. The recorded target stays for as long as a member offers it. */
+  candidates(record: BackupRecord | undefined): readonly Sender[] {
+    const all = Array.from(this.#offers, ([rid, offer]) => ({ rid, offer }));
+    const same = all.filter(({ offer }) => offer.target === record?.target);
+    return same.length > 0 ? same : all;
+  }
+
+  /** Lets the other members go first. */
+  demote({ rid, offer }: Sender): void {
+    if (this.#offers.delete(rid)) this.#offers.set(rid, offer);
+  }
+
+  /** The holder of an order. @throws {@link RefusedError} if the order is over. */
+  holderOf(number: bigint): Sender {
+    if (this.#order?.number !== number) throw new RefusedError(Refusal.notYours, "the order is over");
+    return this.#order;
+  }
+
+  /** Resolves with the sender's answer, or with undefined if the order has ended without one. */
+  order(sender: Sender, record: BackupRecord | undefined): Promise<BackupOutcome | undefined> {
+    const { sessions, random } = this.#context;
+    return new Promise((resolve) => {
+      const number = (BigInt(random.u32()) << 32n) | BigInt(random.u32());
+      const stopWatching = this.#watch(sender, record);
+      const end: Order["end"] = (outcome) => {
+        if (this.#order?.number !== number) return;
+        this.#order = undefined;
+        stopWatching();
+        if (outcome !== undefined) this.#silenceMs = SILENCE_MS;
+        resolve(outcome);
+      };
+      this.#order = { ...sender, number, end };
+      sessions.call(
+        sender.rid,
+        BackupCommand.send,
+        SendOrder.encode({ order: number, record }),
+        (refusal, body) => {
+          if (refusal === Refusal.unknownCommand) this.remove(sender.rid);
+          end(refusal === 0 ? decodeIfValid(BackupOutcome, body) : undefined);
+        },
+      );
+    });
+  }
+
+  /** Ends the current order, if there is one. */
+  cancel(): void {
+    this.#order?.end();
+  }
+
+  #watch(sender: Sender, record: BackupRecord | undefined): Cancel {
+    const { roster, clock } = this.#context;
+    const lookLater = (wasSilent: boolean): Cancel =>
+      clock.at(clock.now() + this.#silenceMs, () => {
+        const isSilent = !roster.isConnected(sender.rid);
+        if (wasSilent && isSilent && this.candidates(record).some(({ rid }) => roster.isConnected(rid))) {
+          this.#silenceMs *= 2;
+          this.cancel();
+        } else cancel = lookLater(isSilent);
+      });
+    let cancel = lookLater(false);
+    return () => cancel();
+  }
+}

@@ -1,0 +1,284 @@
+/* The messages of the continuous backup (docs/protocols/continuous-backup.md). */
+import {
+  DATASET_NAME_LENGTH_MAX,
+  PROPERTY_NAME_LENGTH_MAX,
+  PROPERTY_VALUE_BYTES_MAX,
+  USER_PROPERTIES_MAX,
+} from "@holdfast/item-store/internal";
+import { OBJECT_NAME_BYTES_MAX, ObjectHead, StoreState, utf8Text } from "@holdfast/object-store/internal";
+import {
+  array,
+  bool,
+  type Format,
+  message,
+  type MessageCodec,
+  optional,
+  string,
+  uint,
+  uint53,
+  uint64,
+} from "@holdfast/wire-format/internal";
+import { BACKUP_STATE_BYTES_MAX, BACKUP_TARGET_LENGTH, BackupRecord } from "./datasets/backup-table.ts";
+import { DatasetRecord } from "./datasets/dataset-records.ts";
+
+/** The server sends `send`. A sender uses `begin` to `save` while it executes that order. */
+export const BackupCommand = {
+  written: 260,
+  offer: 261,
+  flush: 262,
+  read: 263,
+  reset: 264,
+  send: 265,
+  begin: 266,
+  changes: 267,
+  save: 268,
+} as const;
+
+/** Entries in one {@link ChangesPage}. A dataset with its properties may take 40 KiB. */
+export const CHANGES_PER_PAGE = 24;
+
+/** The longest message of a {@link BackupProblem}, in characters. */
+export const BACKUP_PROBLEM_LENGTH_MAX = 1000;
+
+/** A member has made its first write to a dataset under this cut. */
+export interface WriteNotice {
+  readonly dataset: bigint;
+  readonly cut: number;
+}
+
+export const WriteNotice: MessageCodec<WriteNotice> = message("WriteNotice", { dataset: uint64, cut: uint });
+
+/** A member is ready to be the sender. */
+export type BackupOffer = Pick<BackupRecord, "target" | "everyMs">;
+
+export const BackupOffer: MessageCodec<BackupOffer> = message("BackupOffer", {
+  target: string(BACKUP_TARGET_LENGTH),
+  everyMs: uint53,
+});
+
+/** Waits until earlier writes are sent. The answer is a {@link BackupOutcome}. */
+export interface FlushBackupRequest {
+  /** The request may reach a new server before the member's offer does. */
+  readonly offer: BackupOffer | undefined;
+  /** True: only the writes that the server has been told of count. Those include the member's own. */
+  readonly isOwnOnly: boolean;
+}
+
+export const FlushBackupRequest: MessageCodec<FlushBackupRequest> = message("FlushBackupRequest", {
+  offer: optional(BackupOffer),
+  isOwnOnly: bool,
+});
+
+/** Why a restore would lack recent writes. */
+export interface BackupProblem {
+  readonly code: string;
+  readonly message: string;
+}
+
+const BackupProblem = message<BackupProblem>("BackupProblem", {
+  code: string(64),
+  message: utf8Text(3 * BACKUP_PROBLEM_LENGTH_MAX),
+});
+
+/** The answer to `send` and to `flush`. */
+export interface BackupOutcome {
+  readonly problem?: BackupProblem | undefined;
+}
+
+export const BackupOutcome: MessageCodec<BackupOutcome> = message<BackupOutcome>("BackupOutcome", {
+  problem: optional(BackupProblem),
+});
+
+/** The answer to `read`, and the body of `reset`. */
+export interface StoredBackup {
+  readonly record: BackupRecord | undefined;
+}
+
+export const StoredBackup: MessageCodec<StoredBackup> = message("StoredBackup", {
+  record: optional(BackupRecord),
+});
+
+/** Tells a sender to send one moment. Its requests repeat the random number `order`, so a replaced sender is refused. */
+export interface SendOrder extends StoredBackup {
+  readonly order: bigint;
+}
+
+export const SendOrder: MessageCodec<SendOrder> = message("SendOrder", {
+  order: uint64,
+  record: optional(BackupRecord),
+});
+
+/** Takes a moment, in place of an earlier one of the same order. The answer is a {@link BackupMoment}. */
+export interface BeginMomentRequest {
+  readonly order: bigint;
+  /** True: everything counts as changed. */
+  readonly isWhole: boolean;
+}
+
+export const BeginMomentRequest: MessageCodec<BeginMomentRequest> = message("BeginMomentRequest", {
+  order: uint64,
+  isWhole: bool,
+});
+
+/** One moment of the whole volume. */
+export interface BackupMoment {
+  readonly cut: number;
+  readonly createdMs: number;
+  /** True if the server does not know which metadata has changed. It then lists all datasets and stores, and the sender lists the objects. */
+  readonly listsAll: boolean;
+  readonly tokenEpoch: bigint;
+  readonly votes: number;
+  readonly sizeBytes: number;
+  readonly unusedBytes: number;
+}
+
+export const BackupMoment: MessageCodec<BackupMoment> = message("BackupMoment", {
+  cut: uint,
+  createdMs: uint53,
+  listsAll: bool,
+  tokenEpoch: uint64,
+  votes: uint,
+  sizeBytes: uint53,
+  unusedBytes: uint53,
+});
+
+/** A dataset whose name or properties have changed. It has no record if it was destroyed. */
+export interface ChangedDataset {
+  readonly id: bigint;
+  readonly record: DatasetRecord | undefined;
+  readonly user: readonly { readonly name: string; readonly value?: string | undefined }[];
+}
+
+export const ChangedDataset: MessageCodec<ChangedDataset> = message<ChangedDataset>("ChangedDataset", {
+  id: uint64,
+  record: optional(DatasetRecord),
+  user: array(
+    message<ChangedDataset["user"][number]>("ChangedProperty", {
+      name: string(PROPERTY_NAME_LENGTH_MAX),
+      value: optional(utf8Text(PROPERTY_VALUE_BYTES_MAX)),
+    }),
+    USER_PROPERTIES_MAX,
+  ),
+});
+
+/** A dataset whose items may have changed. It has no `baseCut` if all its items must be sent. */
+export interface WrittenDataset {
+  readonly id: bigint;
+  readonly name: string;
+  readonly baseCut: number | undefined;
+}
+
+/** A store whose settings have changed. It has no state if it was dropped. */
+export interface ChangedStore {
+  readonly id: number;
+  readonly state: StoreState | undefined;
+}
+
+/** A name in a store, with its object before and after the change. */
+export interface ChangedObject {
+  readonly store: number;
+  readonly name: string;
+  readonly before: ObjectHead | undefined;
+  readonly after?: ObjectHead | undefined;
+}
+
+/** One difference between a moment and the last one that was sent. It has one of the fields. */
+export interface BackupChange {
+  readonly dataset?: ChangedDataset | undefined;
+  readonly items?: WrittenDataset | undefined;
+  readonly store?: ChangedStore | undefined;
+  readonly object?: ChangedObject | undefined;
+}
+
+const BackupChange = message<BackupChange>("BackupChange", {
+  dataset: optional(ChangedDataset),
+  items: optional(
+    message<WrittenDataset>("WrittenDataset", {
+      id: uint64,
+      name: string(DATASET_NAME_LENGTH_MAX),
+      baseCut: optional(uint),
+    }),
+  ),
+  store: optional(message<ChangedStore>("ChangedStore", { id: uint53, state: optional(StoreState) })),
+  object: optional(
+    message<ChangedObject>("ChangedObject", {
+      store: uint53,
+      name: utf8Text(OBJECT_NAME_BYTES_MAX),
+      before: optional(ObjectHead),
+      after: optional(ObjectHead),
+    }),
+  ),
+});
+
+/** Asks for a {@link ChangesPage}. */
+export interface ChangesRequest {
+  readonly order: bigint;
+  /** True: the objects that have changed since the moment, with which the sender corrects its listing. */
+  readonly isLater: boolean;
+  readonly from: number;
+}
+
+export const ChangesRequest: MessageCodec<ChangesRequest> = message("ChangesRequest", {
+  order: uint64,
+  isLater: bool,
+  from: uint,
+});
+
+/** The last page has fewer than {@link CHANGES_PER_PAGE} entries. */
+export interface ChangesPage {
+  readonly changes: readonly BackupChange[];
+}
+
+export const ChangesPage: MessageCodec<ChangesPage> = message("ChangesPage", {
+  changes: array(BackupChange, CHANGES_PER_PAGE),
+});
+
+/** Stores the sender's state. */
+export interface SaveBackupRequest {
+  readonly order: bigint;
+  readonly state: string;
+  /** True: the target has the moment, so the next changes count from it. */
+  readonly isSent: boolean;
+}
+
+export const SaveBackupRequest: MessageCodec<SaveBackupRequest> = message("SaveBackupRequest", {
+  order: uint64,
+  state: utf8Text(BACKUP_STATE_BYTES_MAX),
+  isSent: bool,
+});
+
+/** The state of a continuous backup. */
+export interface ContinuousBackupStatus {
+  /** The age of the oldest write that the backup may lack, in milliseconds; 0 if it has all. */
+  readonly lagMs: number;
+  /** True if the lag is far longer than the interval. */
+  readonly isLate: boolean;
+  /** True if a process is ready to send. */
+  readonly hasSender: boolean;
+  /** What the last attempt to send has reported. */
+  readonly problem?: BackupProblem | undefined;
+}
+
+export const ContinuousBackupStatus: MessageCodec<ContinuousBackupStatus> = message<ContinuousBackupStatus>(
+  "ContinuousBackupStatus",
+  {
+    lagMs: uint53,
+    isLate: bool,
+    hasSender: bool,
+    problem: optional(BackupProblem),
+  },
+);
+
+/** The formats of these messages. */
+export const BACKUP_MESSAGE_FORMATS: readonly Format[] = [
+  WriteNotice,
+  FlushBackupRequest,
+  BackupOutcome,
+  StoredBackup,
+  SendOrder,
+  BeginMomentRequest,
+  BackupMoment,
+  ChangesRequest,
+  ChangesPage,
+  SaveBackupRequest,
+];

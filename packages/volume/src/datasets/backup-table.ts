@@ -1,0 +1,106 @@
+/* What the datasets tree records of a continuous backup (docs/formats/continuous-backup.md). */
+import { temporarySnapshotName } from "@holdfast/item-store/internal";
+import { type ObjectHead, utf8Text } from "@holdfast/object-store/internal";
+import { message, type MessageCodec, optional, string, uint, uint53 } from "@holdfast/wire-format/internal";
+import type { TreeSection } from "./tree-section.ts";
+
+/** Characters in the hash of a target's address. */
+export const BACKUP_TARGET_LENGTH = 16;
+
+/** The record must fit one value of the tree. */
+export const BACKUP_STATE_BYTES_MAX = 900;
+
+/** The snapshot of a moment that is being sent. */
+export const BACKUP_SNAPSHOT: string = temporarySnapshotName("continuous", 0n, 0);
+
+const BOOKMARK_PREFIX = "holdfast-continuous:";
+
+/** The progress of a continuous backup. */
+export interface BackupRecord {
+  /** A hash of the address. It is empty until a sender has begun, as in a restored volume. */
+  readonly target: string;
+  /** The interval between two moments; 0 if the sender sends once. */
+  readonly everyMs: number;
+  /** The cut of the last moment that the target has; 0 if it has none. */
+  readonly cut: number;
+  /** After a failure: the time of the oldest write that was not sent. */
+  readonly unsentSinceMs?: number | undefined;
+  /** Only senders interpret it. */
+  readonly state: string;
+}
+
+export const BackupRecord: MessageCodec<BackupRecord> = message<BackupRecord>("BackupRecord", {
+  target: string(BACKUP_TARGET_LENGTH),
+  everyMs: uint53,
+  cut: uint,
+  unsentSinceMs: optional(uint53),
+  state: utf8Text(BACKUP_STATE_BYTES_MAX),
+});
+
+/** A change that is not a write of items. */
+export type MetadataChange =
+  | { readonly type: "dataset"; readonly id: bigint }
+  | { readonly type: "store"; readonly id: number }
+  | {
+      readonly type: "object";
+      readonly store: number;
+      readonly name: string;
+      readonly before: ObjectHead | undefined;
+    };
+
+const RECORD = [0];
+
+/** This entry exists while changes of metadata are unsent. Without it, a new server need not have all objects compared. */
+const CHANGED = [1];
+
+/** The record of the backup, and the mark of unsent metadata. */
+export class BackupTable {
+  /** Called within each change of metadata, which may still be undone. */
+  onChange: ((change: MetadataChange) => void) | undefined;
+  readonly #section: TreeSection;
+
+  constructor(section: TreeSection) {
+    this.#section = section;
+  }
+
+  async read(): Promise<BackupRecord | undefined> {
+    const value = await this.#section.get(RECORD);
+    return value && BackupRecord.decode(value);
+  }
+
+  async write(record: BackupRecord | undefined): Promise<void> {
+    await (record === undefined
+      ? this.#section.delete(RECORD)
+      : this.#section.put(RECORD, BackupRecord.encode(record)));
+  }
+
+  /** Does nothing on a volume without a continuous backup. */
+  async note(change: MetadataChange): Promise<void> {
+    if (!(await this.read())?.target) return;
+    this.onChange?.(change);
+    if (!(await this.hasChanges())) await this.#section.put(CHANGED);
+  }
+
+  async hasChanges(): Promise<boolean> {
+    return (await this.#section.get(CHANGED)) !== undefined;
+  }
+
+  async clearChanges(): Promise<void> {
+    await this.#section.delete(CHANGED);
+  }
+}
+
+/** The name of the bookmark from which the next changes of a dataset are read. */
+export function backupBookmarkName(cut: number): string {
+  return BOOKMARK_PREFIX + cut;
+}
+
+/** The GUID of the backup's snapshots and bookmarks at a cut. */
+export function backupGuid(cut: number): string {
+  return cut.toString(16).padStart(32, "0");
+}
+
+/** True for the snapshots and bookmarks of the backup. Users neither see nor destroy them. */
+export function isBackupBase({ name }: { readonly name: string }): boolean {
+  return name === BACKUP_SNAPSHOT || name.startsWith(BOOKMARK_PREFIX);
+}
