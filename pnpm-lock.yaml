@@ -445,6 +445,9 @@ importers:
         specifier: 'catalog:'
         version: 2.9.1
     devDependencies:
+      '@holdfast/backup':
+        specifier: workspace:*
+        version: link:../../packages/backup
       '@holdfast/database':
         specifier: workspace:*
         version: link:../../packages/database
@@ -571,6 +574,58 @@ importers:
         specifier: 'catalog:'
         version: 4.1.12(@opentelemetry/api@1.9.1)(@types/node@20.19.43)(@vitest/coverage-v8@4.1.12)(vite@8.3.8(@types/node@20.19.43)(jiti@2.7.0)(yaml@2.9.1))
     publishDirectory: node_modules/.staged
+
+  packages/backup:
+    dependencies:
+      '@holdfast/block-device':
+        specifier: workspace:*
+        version: link:../block-device
+      '@holdfast/environment':
+        specifier: workspace:*
+        version: link:../environment
+      '@holdfast/host':
+        specifier: workspace:*
+        version: link:../host
+      '@holdfast/item-store':
+        specifier: workspace:*
+        version: link:../item-store
+      '@holdfast/member':
+        specifier: workspace:*
+        version: link:../member
+      '@holdfast/object-store':
+        specifier: workspace:*
+        version: link:../object-store
+      '@holdfast/origins':
+        specifier: workspace:*
+        version: link:../origins
+      '@holdfast/platform-node':
+        specifier: workspace:*
+        version: link:../platform-node
+      '@holdfast/text':
+        specifier: workspace:*
+        version: link:../text
+      '@holdfast/volume':
+        specifier: workspace:*
+        version: link:../volume
+      '@holdfast/volume-node':
+        specifier: workspace:*
+        version: link:../volume-node
+      '@holdfast/wire-format':
+        specifier: workspace:*
+        version: link:../wire-format
+    devDependencies:
+      '@holdfast/tsconfig':
+        specifier: workspace:*
+        version: link:../../tooling/tsconfig
+      '@types/node':
+        specifier: 'catalog:'
+        version: 20.19.43
+      typescript:
+        specifier: 'catalog:'
+        version: 7.0.2
+      vitest:
+        specifier: 'catalog:'
+        version: 4.1.12(@opentelemetry/api@1.9.1)(@types/node@20.19.43)(@vitest/coverage-v8@4.1.12)(vite@8.3.8(@types/node@20.19.43)(jiti@2.7.0)(yaml@2.9.1))
 
   packages/block-device:
     dependencies:
@@ -726,6 +781,9 @@ importers:
       '@holdfast/alloc-extent':
         specifier: workspace:*
         version: link:../alloc-extent
+      '@holdfast/backup':
+        specifier: workspace:*
+        version: link:../backup
       '@holdfast/block-device':
         specifier: workspace:*
         version: link:../block-device

@@ -25,6 +25,7 @@ export {
   type ErrorCode,
   type FailedJob,
   type CleanJobsOptions,
+  type ContinuousBackupOptions,
   type FailedJobsOptions,
   isHoldfastError,
   type ItemChange,

@@ -1,6 +1,7 @@
 /* The handle that `open` returns: the dataset "main", and the calls on the whole location. */
 import { unlessCode } from "@holdfast/platform-node/internal";
 import type { DatabaseStatus, Volume } from "@holdfast/volume-node";
+import { flushBackup } from "@holdfast/volume-node/internal";
 import { healthOf, readQueues, sourceOfMember } from "@holdfast/volume-node/light";
 import { cancellable, checkText, type SignalOptions, strictOptionsOf } from "@holdfast/environment/internal";
 import { isLedgerName } from "./limits/ledger-name.ts";
@@ -43,6 +44,7 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
         "objects",
         "backup",
         "flush",
+        "flushBackup",
         "status",
         "lock",
         "tryLock",
@@ -137,6 +139,19 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
     const signal = onlySignal(options);
     const { line, lasting } = this.#scope.shared;
     await this.#scope.call(() => line.afterWrites(() => flush(lasting, signal), signal));
+  }
+
+  /**
+   * Resolves when the continuous backup has all writes that any process has acknowledged, and the earlier ones of this thread that were not awaited.
+   *
+   * @throws {@link BackupError} with the cause if they cannot be sent now, or if no process has the option `backup`.
+   */
+  async flushBackup(options?: SignalOptions): Promise<void> {
+    const signal = onlySignal(options);
+    const { line, lasting } = this.#scope.shared;
+    await this.#scope.write(() =>
+      line.afterWrites(() => lasting.repeat((volume) => flushBackup(volume, "all", signal), signal), signal),
+    );
   }
 
   /** Health, size, processes, last backup, recent errors and queues, as `holdfast status` shows them. */

@@ -4,9 +4,10 @@
  * A new volume is made as a draft with a unique name, and then linked to its final name. link(2) replaces nothing, so one of several
  * processes wins, and no process sees half a volume. Waiting for another process's draft is only an optimisation.
  */
-import { statfs, writeFile } from "node:fs/promises";
+import { statfs, utimes, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { hasCode, sleep, VOLUME_MODE } from "@holdfast/environment/internal";
+import { clearInterval, setInterval } from "@holdfast/environment/real-time";
 import { link, rename, rm } from "@holdfast/host/internal";
 import { nodeClock } from "@holdfast/platform-node";
 import { formatSize } from "@holdfast/text";
@@ -23,6 +24,7 @@ import {
   VOLUME_NAME,
 } from "@holdfast/volume-node/light";
 import { FOLDER_LABEL } from "@holdfast/volume/internal";
+import type { BackupOption } from "./backup-option.ts";
 import { warnOfBuildOutput } from "./build-output.ts";
 import { LocationError } from "./errors.ts";
 
@@ -43,6 +45,8 @@ export interface Creation {
   readonly maxSizeBytes?: number | undefined;
   /** Of a volume in memory. */
   readonly clock?: (() => number) | undefined;
+  /** A missing volume is restored from it, if it has one. */
+  readonly backup?: BackupOption | undefined;
   readonly signal: AbortSignal | undefined;
 }
 
@@ -56,6 +60,7 @@ export async function prepareFolder(path: string, creation: Creation): Promise<b
     await makeFolder(path);
     isNew = await create(file, creation);
     if (isNew) warnOfBuildOutput(path);
+    if (isNew) creation.backup?.reportRestore();
   }
   // Each process does this, because the creator may have been killed first.
   if (creation.readOnly !== true) await syncFolder(path);
@@ -63,21 +68,24 @@ export async function prepareFolder(path: string, creation: Creation): Promise<b
 }
 
 /** False if another process was faster. */
-async function create(file: string, { sizeBytes, signal }: Creation): Promise<boolean> {
+async function create(file: string, { sizeBytes, backup, signal }: Creation): Promise<boolean> {
   const draft = newDraftPath(dirname(file));
   // Sets the final mode at once: a later change does not affect descriptors that are already open.
   await writeFile(draft, "", { mode: VOLUME_MODE });
+  // A restore may wait long for its bucket. A failed touch only lets another process begin too.
+  const touching = backup && setInterval(() => void Promise.allSettled([touch(draft)]), DRAFT_SILENCE_MS / 6);
   try {
     await handOver(draft);
     for (let ms = POLL_MS_MIN; await isBehindAnother(draft); ms = Math.min(POLL_MS_MAX, 1.5 * ms))
       await sleep(nodeClock, ms, signal);
     if ((await statOf(file)) !== undefined) return false;
     await checkRoom(dirname(file), sizeBytes);
-    await makeVolumeBy(
-      draft,
-      { sizeBytes, label: FOLDER_LABEL, ...(signal === undefined ? {} : { signal }) },
-      { isDraft: true },
-    );
+    if ((await backup?.restoreInto(draft, signal)) !== true)
+      await makeVolumeBy(
+        draft,
+        { sizeBytes, label: FOLDER_LABEL, ...(signal === undefined ? {} : { signal }) },
+        { isDraft: true },
+      );
     await ignoreForGit(file);
     return await isNamed(draft, file);
   } catch (error) {
@@ -85,6 +93,7 @@ async function create(file: string, { sizeBytes, signal }: Creation): Promise<bo
     if ((await statOf(file)) !== undefined) return false;
     throw error;
   } finally {
+    clearInterval(touching);
     await rm(draft, { force: true });
   }
 }
@@ -115,4 +124,9 @@ async function isBehindAnother(own: string): Promise<boolean> {
   const all = await Promise.all(earlier.map(statOf));
   const nowMs = nodeClock.wallMs();
   return all.some((facts) => facts !== undefined && Math.abs(nowMs - facts.mtimeMs) < DRAFT_SILENCE_MS);
+}
+
+function touch(path: string): Promise<void> {
+  const seconds = nodeClock.wallMs() / 1000;
+  return utimes(path, seconds, seconds);
 }

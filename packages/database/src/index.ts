@@ -53,3 +53,4 @@ export type { QueueWorker } from "./queue/worker.ts";
 export type { DatabaseEvents } from "./shared-volume.ts";
 export type { DatasetUsage, Joinable, Transaction } from "./transaction-types.ts";
 export type { TimedCount } from "./writes.ts";
+export type { ContinuousBackupOptions } from "./backup-option.ts";

@@ -7,6 +7,7 @@ import {
   recordCap,
   VOLUME_OPTIONS,
 } from "@holdfast/volume-node/light";
+import { BackupOption } from "./backup-option.ts";
 import { outcomeOfCall } from "./calls/call-errors.ts";
 import { Database } from "./database.ts";
 import { LocationError } from "./errors.ts";
@@ -54,15 +55,19 @@ async function openLocation<T>(
     );
   if (clock !== undefined && location !== MEMORY)
     throw new TypeError(`clock needs "${MEMORY}": other processes that open a folder use the real clock`);
+  if (options.backup !== undefined && (readOnly || location === MEMORY))
+    throw new TypeError(`backup cannot be combined with readOnly or "${MEMORY}"`);
   // A mistake must not leave a new folder behind.
   if (member !== undefined) optionsOf(member, VOLUME_OPTIONS);
-  const creation = { create, readOnly, sizeBytes: FIRST_SIZE_BYTES, maxSizeBytes, clock, signal };
+  const backup =
+    options.backup === undefined ? undefined : await BackupOption.load(options.backup, member?.log);
+  const creation = { create, readOnly, sizeBytes: FIRST_SIZE_BYTES, maxSizeBytes, clock, backup, signal };
   for (let attempt = 1; ; attempt += 1) {
     let isFound = false;
     try {
       return await openWithRoom(location, { ...creation, create: create && attempt === 1 }, (found) => {
         isFound = true;
-        return openFound(found, options);
+        return openFound(found, options, backup);
       });
     } catch (error) {
       const isReplaced = isFound && hasCode(error, "ERR_HOLDFAST_LOCATION", "ERR_HOLDFAST_DEVICE_REPLACED");
@@ -72,7 +77,11 @@ async function openLocation<T>(
   }
 }
 
-async function openFound<T>(found: FoundVolume, options: OpenOptions<T>): Promise<Database<T>> {
+async function openFound<T>(
+  found: FoundVolume,
+  options: OpenOptions<T>,
+  backup: BackupOption | undefined,
+): Promise<Database<T>> {
   const { readOnly = false, signal, maxSizeBytes, volume: member } = options;
   const shared = SharedVolume.take(found, { member, maxSizeBytes, readOnly });
   const scope = new Scope(shared, { readOnly });
@@ -83,7 +92,9 @@ async function openFound<T>(found: FoundVolume, options: OpenOptions<T>): Promis
     if (shared.lasting.now?.value.isReadOnly === true)
       await shared.lasting.repeat((volume) => volume.statfs(), signal);
     if (!found.isNew) await refuseUnfinished(shared, signal);
-    return new Database(await openItems(scope, MAIN, options));
+    const main = await openItems(scope, MAIN, options);
+    if (backup !== undefined) await shared.startBackup(backup.backupOf(found.url), signal);
+    return new Database(main);
   } catch (error) {
     // The first error is more useful than one from closing.
     await Promise.allSettled([scope.close({})]);

@@ -20,6 +20,7 @@ import {
 import { type Codec, type Durability, type Encoding, parseJson } from "@holdfast/item-store/internal";
 import type { OpenVolumeOptions } from "@holdfast/volume-node";
 import { FIRST_SIZE_BYTES } from "@holdfast/volume-node/light";
+import type { ContinuousBackupOptions } from "./backup-option.ts";
 import { type IncludedBounds, includedBounds } from "./key-bounds.ts";
 import { jsonTextOf } from "./json-text.ts";
 import { MARK, STRUCTURED } from "./structured/codec.ts";
@@ -71,6 +72,10 @@ export interface OpenOptions<T = unknown> extends ItemsOptions<T> {
   readonly readOnly?: boolean | undefined;
   /** Returns the time in milliseconds since 1970; only for tests on ":memory:". The default is `Date.now`, so fake timers work. */
   readonly clock?: (() => number) | undefined;
+  /**
+   * Sends all writes to `s3://BUCKET/PREFIX` or to a folder, once a second. If the database is missing, `open` first restores it from there.
+   */
+  readonly backup?: string | URL | ContinuousBackupOptions | undefined;
   /** Options for several hosts, logging and timeouts. All handles that a process opens on one location share these options. */
   readonly volume?: MemberOptions | undefined;
 }
@@ -155,6 +160,7 @@ export const OPEN_OPTIONS: OptionChecks<OpenOptions> = {
   maxSizeBytes: numberIn(FIRST_SIZE_BYTES, Infinity),
   readOnly: checkBoolean,
   clock: checkFunction,
+  backup: checkedLater,
   volume(name, value) {
     objectWith()(name, value);
     const own = OWN_NAMES.find((field) => Reflect.get(Object(value), field) !== undefined);

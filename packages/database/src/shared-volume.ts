@@ -1,6 +1,7 @@
 /* The one membership that all handles of this thread on one location share. */
 import { EventEmitter } from "node:events";
 import { isDeepStrictEqual } from "node:util";
+import type { ContinuousBackup } from "@holdfast/backup";
 import { hasCode, SILENT_LOGGER } from "@holdfast/environment/internal";
 import { queueMicrotask } from "@holdfast/environment/real-time";
 import type { CallMeter } from "@holdfast/item-store/internal";
@@ -64,6 +65,7 @@ export class SharedVolume implements Instruments {
   readonly #file: VolumeFile;
   readonly #thread: ServerThread = new ServerThread();
   #growth: Growth | undefined;
+  #backup: ContinuousBackup | undefined;
   #isOfOpen = false;
   /** It never falls. */
   #need: Need = "reading";
@@ -118,6 +120,11 @@ export class SharedVolume implements Instruments {
           throw isOther ? this.#file.overwritten() : error;
         }
       },
+      close: async (membership, options) => {
+        if (this.#backup !== undefined) await this.#backup.sendRest(options?.signal);
+        this.#backup?.stop();
+        await membership.close(options);
+      },
       receipts,
       rejoining: { role: "program", outlastsEvictions: true, log: member.log ?? SILENT_LOGGER },
       patienceMs: PATIENCE_MS,
@@ -134,6 +141,8 @@ export class SharedVolume implements Instruments {
         this.meter.delegate();
         if (this.#hasJoined) queueMicrotask(() => this.events.emit("rejoined"));
         this.#hasJoined = true;
+        // It fails only if this membership is over already.
+        void Promise.allSettled([this.#backup?.start(volume)]);
         if (this.#hasRelaxed) noteRelaxed(volume);
         else this.#exit.flushAtExit(this.#file, "strict");
         // The moment of a scan passes from member to member, but not to a volume at rest.
@@ -211,6 +220,18 @@ export class SharedVolume implements Instruments {
     if (volume?.isReadOnly === false) noteRelaxed(volume);
   }
 
+  /** Lets this and each later membership send a continuous backup. The first handle's settings count. @throws TypeError for a second address. */
+  async startBackup(wanted: ContinuousBackup, signal: AbortSignal | undefined): Promise<void> {
+    if (this.#backup === undefined)
+      await this.lasting.repeat((volume) => wanted.checkAddress(volume, signal), signal);
+    const backup = (this.#backup ??= wanted);
+    if (backup.bucket.address !== wanted.bucket.address)
+      throw new TypeError(
+        `this process already backs the database up to ${backup.bucket.address}: a database has one address`,
+      );
+    await this.lasting.repeat((volume) => backup.start(volume), signal);
+  }
+
   /** The size that the volume has, or may grow to. */
   async capacityBytes(): Promise<number> {
     if (this.#growth !== undefined) return this.#growth.maxSizeBytes;
@@ -242,6 +263,7 @@ export class SharedVolume implements Instruments {
         await (this.#hasRelaxed ? flushIfMember : flushForOthers)(now, options?.signal).finally(
           this.lasting.hold(),
         );
+      if (this.#handlesCount > 1 && this.#backup !== undefined) await this.#backup.sendRest(options?.signal);
     } finally {
       await this.#countDown(options);
     }
@@ -257,6 +279,7 @@ export class SharedVolume implements Instruments {
     } finally {
       // It is still there if the last membership was lost.
       await this.#thread.close(options?.signal);
+      this.#backup?.bucket.close();
       this.#exit.close();
       this.found.free?.();
     }

@@ -37,7 +37,24 @@ export async function restoreVolume(
   checkSource(source);
   checkText("url", url);
   const options = makeOptionsOf(given);
-  const bytes = guarded(source);
+  return await restoreVolumeBy({ bytes: guarded(source) }, url, options);
+}
+
+/** The bytes of a backup, and how a continuous backup restores them. */
+export interface RestoreSource {
+  readonly bytes: AsyncIterable<Uint8Array>;
+  /** The state with which the new volume continues its backup. */
+  readonly senderState?: string | undefined;
+  /** True if `url` is an empty file that no other process uses. */
+  readonly isDraft?: boolean | undefined;
+}
+
+/** Like {@link restoreVolume}, with checked arguments. */
+export async function restoreVolumeBy(
+  { bytes, senderState, isDraft = false }: RestoreSource,
+  url: string,
+  options: RestoreVolumeOptions,
+): Promise<BackupInfo> {
   return await readBackup(bytes, options.signal, async (backup) => {
     const { label = backup.info.label, votes = backup.info.votes } = options;
     const madeFolders = await missingFolders(url);
@@ -46,7 +63,11 @@ export async function restoreVolume(
     await makeVolumeBy(
       target,
       { ...options, label, votes, ...(sizeBytes !== undefined && { sizeBytes }) },
-      { format: (device, format) => restoreBackup(backup, format, makerPorts(device)), mode: OWNER_MODE },
+      {
+        format: (device, format) => restoreBackup({ ...backup, senderState }, format, makerPorts(device)),
+        mode: OWNER_MODE,
+        isDraft,
+      },
     ).catch(async (error: unknown) => {
       // A folder that another process has filled meanwhile stays.
       for (const folder of madeFolders) await Promise.allSettled([rmdir(folder)]);

@@ -68,6 +68,9 @@ export let meterOf: (volume: Volume) => Member["monitoring"]["meter"];
 /** The label of a volume, without a request. */
 export let labelOf: (volume: Volume) => string;
 
+/** The parts of a member that a continuous backup needs. It is no method, because they are internal. */
+export let backupPartsOf: (volume: Volume) => ReturnType<Member["backupParts"]>;
+
 /** An open volume. */
 export class Volume implements AsyncDisposable {
   readonly #member: MemberCalls;
@@ -146,6 +149,7 @@ export class Volume implements AsyncDisposable {
     labelOf = (volume) => volume.#member.label;
     meterOf = (volume) => volume.#joined().monitoring.meter;
     noteRelaxed = (volume) => volume.#joined().monitoring.noteRelaxed();
+    backupPartsOf = (volume) => volume.#joined().backupParts();
     deletedBlocksOf = (volume) => volume.#joined().deletedBlocks();
   }
 

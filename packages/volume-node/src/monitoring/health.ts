@@ -1,6 +1,6 @@
 /* The health of a database, as `db.status()` and `holdfast status` report it. */
 import { BLOCK_BYTES, withoutSecrets } from "@holdfast/environment";
-import type { RecentError, StatusReply } from "@holdfast/volume";
+import type { ContinuousBackupStatus, RecentError, StatusReply } from "@holdfast/volume/internal";
 import { locationOf } from "../files/volume-in-folder.ts";
 import { durabilityOf, type ProcessDurability } from "./durability.ts";
 import type { QueuesStatus, QueueStatus } from "./queues.ts";
@@ -22,6 +22,8 @@ export interface DatabaseStatus {
   readonly processes: readonly ProcessStatus[];
   /** When the last backup was completed; absent if none is recorded. */
   readonly lastBackupMs?: number;
+  /** The continuous backup; absent if the database has none. */
+  readonly backup?: ContinuousBackupStatus;
   /** The warnings and errors of the serving process in the last day, newest first. */
   readonly recentErrors: readonly RecentError[];
   /** Its queues of jobs, those with the most failed ones first; absent if it has none. */
@@ -57,6 +59,7 @@ export function healthOf(status: StatusReply, url: string, jobs?: QueuesStatus):
       ...durabilityOf(member),
     })),
     ...(lastBackupMs === undefined ? {} : { lastBackupMs }),
+    ...(status.backup && { backup: status.backup }),
     recentErrors,
     ...(jobs !== undefined && jobs.queues.length > 0 && { queues: jobs.queues }),
   };

@@ -1,7 +1,16 @@
 /* The app assembles packages, and no package knows of it. */
 import { type Finding, lineAt, type SourceFile, withoutComments } from "../tree.ts";
 
-const PRIVATE_PACKAGES = ["database", "fences", "http", "records", "replication-jobs", "text", "volume-node"];
+const PRIVATE_PACKAGES = [
+  "backup",
+  "database",
+  "fences",
+  "http",
+  "records",
+  "replication-jobs",
+  "text",
+  "volume-node",
+];
 
 /** The sources of the app, and of the packages that only its bundle contains. */
 export const ASSEMBLY: readonly string[] = [

@@ -11,6 +11,8 @@ const EXCEPTIONS: ReadonlySet<string> = new Set([
   // A static import of an optional package would fail for everyone who lacks it.
   "packages/volume-node/src/monitoring/find-telemetry.ts",
   "packages/origins/src/s3/sdk.ts",
+  // It imports during `open`, and the installed package has that code in memory.
+  "packages/database/src/backup-option.ts",
   // Only the command reads text in other encodings.
   "packages/records/src/source-text.ts",
   // It imports at its start, by a call because of a circle.

@@ -1,0 +1,39 @@
+/* The storage of a continuous backup. */
+
+/** A stored file. Its key has ASCII letters, digits and `/._-`. */
+export interface BucketEntry {
+  readonly key: string;
+  readonly sizeBytes: number;
+}
+
+/**
+ * Files under keys, below one address. It needs no conditional write, because a key never gets other content.
+ *
+ * Each call ends in a bounded time without progress. It throws a `BackupError` that names the address and the cause:
+ * `ERR_HOLDFAST_BACKUP_REFUSED` if a person must change the address or the rights, and otherwise `ERR_HOLDFAST_BACKUP_UNAVAILABLE`.
+ * An unreachable bucket never looks empty.
+ */
+export interface Bucket {
+  /** The same for all spellings of one place. It has no secret. */
+  readonly address: string;
+  /** Creates the place of a new backup, if that is a folder whose parent exists. No other call creates it. */
+  prepare(): Promise<void>;
+  /** Stores a file, whole and durably or not at all, with bounded memory. Resolves with its size. An error of `bytes` passes unchanged. */
+  put(key: string, bytes: AsyncIterable<Uint8Array>, signal: AbortSignal): Promise<number>;
+  /** Reads a range that begins within a file. The result is shorter at the end of the file, and undefined if there is no such file. */
+  read(
+    key: string,
+    range: { readonly start: number; readonly length: number },
+    signal: AbortSignal,
+  ): Promise<Uint8Array | undefined>;
+  /** The files below `folder`, which ends with a slash, in the order of their keys. With `after`, only greater keys. */
+  list(
+    folder: string,
+    options: { readonly after?: string | undefined; readonly signal: AbortSignal },
+  ): AsyncIterable<BucketEntry>;
+  /** The names of the folders directly below `folder` that have a file at any depth, in order. */
+  folders(folder: string, signal: AbortSignal): Promise<readonly string[]>;
+  /** Deletes a file, if it exists. */
+  delete(key: string, signal: AbortSignal): Promise<void>;
+  close(): void;
+}

@@ -1,0 +1,152 @@
+/* The continuous backup of one volume in one thread. It outlasts memberships. */
+import { cancellable, hasCode, type Logger, signalWithin, utf8 } from "@holdfast/environment/internal";
+import { Readable } from "node:stream";
+import type { BackupParts, Member } from "@holdfast/member/internal";
+import type { Volume } from "@holdfast/volume-node";
+import { backupPartsOf, flushBackup } from "@holdfast/volume-node/internal";
+import { BACKUP_TARGET_LENGTH, type BackupOffer } from "@holdfast/volume/internal";
+import type { Bucket } from "./buckets/bucket.ts";
+import { shortHash } from "./format/names.ts";
+import type { BucketAccess } from "./format/piece-file.ts";
+import { listHistories, mainHistory, newestMoment } from "./history/lineage.ts";
+import { parseState, type SenderState } from "./history/sender-state.ts";
+import { findPosition } from "./sending/position.ts";
+import { Sender } from "./sending/sender.ts";
+
+/** How a volume is backed up. */
+export interface BackupSettings extends Pick<BucketAccess, "onBytes"> {
+  /** The path or URL of the volume. */
+  readonly url: string;
+  /** The interval between two moments while there are writes. With 0, only a flush sends one. */
+  readonly everyMs?: number | undefined;
+  /** Each moment of this past time can be restored. */
+  readonly keepMs?: number | undefined;
+  /** The limit for sending the rest before a member leaves. */
+  readonly closeTimeoutMs?: number | undefined;
+  readonly log: Logger;
+}
+
+const EVERY_MS = 1000;
+
+/** A mistake of Friday evening can be undone on Monday. */
+const KEEP_MS = 3 * 86_400_000;
+
+/** Docker kills a process 10 s after asking it to stop. */
+const CLOSE_TIMEOUT_MS = 5000;
+
+/** An outage delays the first start with an address by at most this time. */
+const CHECK_TIMEOUT_MS = 5000;
+
+/** Writing this file shows that the credentials may write. */
+const SIGN = {
+  key: "holdfast-backup.txt",
+  text: 'This is a backup of a Holdfast database. The command "holdfast restore" reads it.\n',
+};
+
+/** Offers each membership of a volume as the sender to one bucket. */
+export class ContinuousBackup {
+  readonly bucket: Bucket;
+  readonly #settings: BackupSettings;
+  readonly #offer: BackupOffer;
+  #active:
+    | {
+        readonly volume: Volume;
+        readonly parts: BackupParts<Member>;
+        readonly sender: Sender;
+        readonly stop: AbortController;
+      }
+    | undefined;
+
+  constructor(bucket: Bucket, settings: BackupSettings) {
+    this.bucket = bucket;
+    this.#settings = settings;
+    this.#offer = {
+      target: shortHash(bucket.address, BACKUP_TARGET_LENGTH),
+      everyMs: Math.ceil(settings.everyMs ?? EVERY_MS),
+    };
+  }
+
+  /**
+   * Tries an address that the volume has not sent to yet. An outage is no error here: the sender reports it.
+   *
+   * @throws `ERR_HOLDFAST_BACKUP_REFUSED` or `ERR_HOLDFAST_BACKUP_CONFLICT`
+   */
+  async checkAddress(volume: Volume, signal: AbortSignal | undefined): Promise<void> {
+    const [{ continuous }, { bucket }] = [await backupPartsOf(volume), this];
+    const record = await continuous.record(signal);
+    if (record?.target === this.#offer.target) return;
+    const access = { bucket, signal: signalWithin(CHECK_TIMEOUT_MS, signal) };
+    const check = async (): Promise<void> => {
+      await bucket.prepare();
+      await findPosition(access, parseState(record?.state), this.#settings.url);
+      await bucket.put(SIGN.key, Readable.from([utf8.encode(SIGN.text)]), access.signal);
+    };
+    try {
+      await cancellable(check(), access.signal, "checking the address of the backup");
+    } catch (error) {
+      const isOutage = access.signal.aborted
+        ? signal?.aborted !== true
+        : hasCode(error, "ERR_HOLDFAST_BACKUP_UNAVAILABLE");
+      // Another process of this database may have begun the history that looked foreign.
+      if (!isOutage && (await continuous.record(signal))?.target !== this.#offer.target) throw error;
+    }
+  }
+
+  /** Makes the next sender begin a history that restores prefer to all earlier ones. Those stay in the bucket. */
+  async takeOver(volume: Volume, signal: AbortSignal): Promise<void> {
+    const access = { bucket: this.bucket, signal };
+    await this.bucket.prepare();
+    const main = await mainHistory(access, await listHistories(access));
+    const state: SenderState = {
+      link: main && {
+        kind: "replaces",
+        parent: main.id,
+        after: (await newestMoment(access, main))?.number ?? 0,
+      },
+    };
+    await (await backupPartsOf(volume)).continuous.reset(JSON.stringify(state), signal);
+  }
+
+  /** Offers this membership as the sender. Idempotent. */
+  async start(volume: Volume): Promise<void> {
+    const parts = await backupPartsOf(volume);
+    if (this.#active?.volume === volume) return;
+    this.stop();
+    const [{ url, keepMs = KEEP_MS, log, onBytes }, stop] = [this.#settings, new AbortController()];
+    const sender = new Sender({
+      parts,
+      url,
+      keepMs,
+      log,
+      offer: this.#offer,
+      access: { bucket: this.bucket, signal: stop.signal, onBytes },
+    });
+    this.#active = { volume, parts, sender, stop };
+    parts.continuous.setSender(sender);
+  }
+
+  /** Sends the writes of this member, and lets a running merge end, within the time limit. A failure is only a warning: the volume has the writes. */
+  async sendRest(signal: AbortSignal | undefined): Promise<void> {
+    if (this.#active === undefined || this.#active.volume.hasEnded) return;
+    const [{ volume, sender }, { closeTimeoutMs = CLOSE_TIMEOUT_MS, log }] = [this.#active, this.#settings];
+    const limit = signalWithin(closeTimeoutMs, signal);
+    try {
+      await flushBackup(volume, "own", limit);
+    } catch (error) {
+      const facts = limit.aborted ? { closeTimeoutMs } : { err: error };
+      return log.warn(
+        { event: "backup.rest-unsent", ...facts },
+        "the backup lacks the last writes until a process sends them",
+      );
+    }
+    // The next sender repeats a merge that is cut short.
+    await Promise.allSettled([cancellable(Promise.resolve(sender.upkeep.running), limit, "merging")]);
+  }
+
+  /** Withdraws the offer, and cancels all transfers. */
+  stop(): void {
+    this.#active?.parts.continuous.setSender(undefined);
+    this.#active?.stop.abort();
+    this.#active = undefined;
+  }
+}

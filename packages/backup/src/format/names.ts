@@ -1,0 +1,154 @@
+/*
+ * The keys in a bucket (docs/formats/continuous-backup.md). A listing alone tells which moments exist and which pieces lead to them.
+ *
+ * Each history and each moment has a random part in its name, so two writers never give one key different content.
+ */
+import { createHash, randomBytes } from "node:crypto";
+import { nodeClock } from "@holdfast/platform-node";
+import type { BucketEntry } from "../buckets/bucket.ts";
+
+/** A state of the whole volume. Moments are ordered by their numbers, because clocks may go back. */
+export interface Moment {
+  readonly number: number;
+  readonly timeMs: number;
+  readonly name: string;
+}
+
+/** A file that leads from one moment to a later one. A base leads there from nothing. */
+export interface Piece extends BucketEntry {
+  readonly level: Level;
+  readonly from: Moment | undefined;
+  readonly to: Moment;
+}
+
+/** A sender writes steps of level 0. Each further level merges steps of the level before it. */
+export const STEP_LEVELS = ["0", "1", "2", "3"] as const;
+
+/** The folder of a piece. */
+export type Level = "base" | (typeof STEP_LEVELS)[number];
+
+/** How a history relates to an earlier one. */
+export interface Link {
+  /** "follows": its volume was restored or moved. "copies": the original is still in use. "replaces": a person has said so. */
+  readonly kind: "follows" | "copies" | "replaces";
+  readonly parent: string;
+  /** The parent had no moment with a higher number. */
+  readonly after: number;
+}
+
+/** The moments of one volume file. */
+export interface History {
+  readonly name: string;
+  /** Rises with each new history of a bucket. */
+  readonly number: number;
+  readonly createdMs: number;
+  readonly id: string;
+  readonly link: Link | undefined;
+}
+
+/** The folder of all histories. */
+export const HISTORIES = "histories/";
+
+const NUMBER_DIGITS = 12;
+
+/** A folder has the pieces of at most 1,000 moments. */
+const FOLDER_DIGITS = 9;
+
+const MOMENT = /^(\d{12})-(\d{1,15})-[\da-f]{8}$/;
+const HISTORY =
+  /^(\d{6,9})-(\d{1,15})-([\da-f]{12})(?:\.(follows|copies|replaces)\.([\da-f]{12})\.(\d{1,12}))?$/;
+
+/** A moment with a new name. */
+export function newMoment({ number, timeMs }: Omit<Moment, "name">): Moment {
+  return { number, timeMs, name: `${padded(number)}-${timeMs}-${randomBytes(4).toString("hex")}` };
+}
+
+/** Undefined for any other text. */
+export function parseMoment(name: string = ""): Moment | undefined {
+  const [, number, timeMs] = MOMENT.exec(name) ?? [];
+  return number === undefined ? undefined : { number: Number(number), timeMs: Number(timeMs), name };
+}
+
+/** A history that is younger than `others`. */
+export function newHistory(others: readonly History[], link: Link | undefined): History {
+  const [number, createdMs, id] = [
+    (others.at(-1)?.number ?? 0) + 1,
+    Math.floor(nodeClock.wallMs()),
+    randomBytes(6).toString("hex"),
+  ];
+  const suffix = link === undefined ? "" : `.${link.kind}.${link.parent}.${link.after}`;
+  return {
+    name: `${String(number).padStart(6, "0")}-${createdMs}-${id}${suffix}`,
+    number,
+    createdMs,
+    id,
+    link,
+  };
+}
+
+/** Undefined for any other text. */
+export function parseHistory(name: string = ""): History | undefined {
+  const [, number, createdMs, id, kind, parent, after] = HISTORY.exec(name) ?? [];
+  if (id === undefined) return undefined;
+  // The pattern allows no other kind.
+  const link =
+    parent === undefined ? undefined : { kind: kind as Link["kind"], parent, after: Number(after) };
+  return { name, number: Number(number), createdMs: Number(createdMs), id, link };
+}
+
+/** The folder with the pieces of one level. */
+export function levelFolder(history: History, level: Level): string {
+  return `${HISTORIES}${history.name}/${level}/`;
+}
+
+/** The key of a piece. */
+export function pieceKey(history: History, { level, from, to }: Omit<Piece, keyof BucketEntry>): string {
+  return `${levelFolder(history, level)}${to.name.slice(0, FOLDER_DIGITS)}/${to.name}${from === undefined ? "" : `_${from.name}`}`;
+}
+
+/** The pieces of this level that lead to moments above `number` have greater keys, and no others. */
+export function keyAfter(history: History, level: Level, number: number): string {
+  const next = padded(number + 1);
+  return `${levelFolder(history, level)}${next.slice(0, FOLDER_DIGITS)}/${next}`;
+}
+
+/** Undefined for a file that is not a piece of this level. */
+export function parsePiece({ key, sizeBytes }: BucketEntry, level: Level): Piece | undefined {
+  const moments = key
+    .slice(key.lastIndexOf("/") + 1)
+    .split("_")
+    .map(parseMoment);
+  const [to, from] = moments;
+  if (to === undefined || moments.includes(undefined) || moments.length !== (level === "base" ? 1 : 2))
+    return undefined;
+  return (from?.number ?? 0) < to.number ? { key, sizeBytes, level, from, to } : undefined;
+}
+
+/** The folder with the data of large objects. It lies apart, so that a history exists only once it has a base. */
+export function blobFolder({ id }: History): string {
+  return `objects/${id}/`;
+}
+
+/** The key of a blob that is sent for a moment. */
+export function blobKey(history: History, moment: Moment, object: number): string {
+  return `${blobFolder(history)}${moment.name.slice(0, FOLDER_DIGITS)}/${moment.name}_${object}`;
+}
+
+/** True for a key of {@link blobKey}. */
+export function isBlobKey(key: string): boolean {
+  return /^objects\/[\da-f]{12}\/\d+\/[\da-f-]+_\d+$/.test(key);
+}
+
+/** The moment for which a piece or a blob was sent. */
+export function momentOfKey(key: string): Moment | undefined {
+  return parseMoment(key.slice(key.lastIndexOf("/") + 1).split("_")[0]);
+}
+
+/** The start of a text's SHA-256, in hexadecimal digits. */
+export function shortHash(text: string, length: number): string {
+  return createHash("sha256").update(text).digest("hex").slice(0, length);
+}
+
+function padded(number: number): string {
+  return String(number).padStart(NUMBER_DIGITS, "0");
+}

@@ -1,0 +1,113 @@
+/*
+ * Finds the pieces that lead to a moment. Any path from a base is right, so a piece that arrived late or twice does no harm, and a damaged
+ * merged piece can be passed by.
+ */
+import {
+  type History,
+  keyAfter,
+  type Level,
+  levelFolder,
+  type Moment,
+  parsePiece,
+  type Piece,
+  STEP_LEVELS,
+} from "../format/names.ts";
+import type { BucketAccess } from "../format/piece-file.ts";
+
+/** The longest pieces first. */
+const LEVELS: readonly Level[] = ["base", ...STEP_LEVELS.toReversed()];
+
+/** The pieces of one level that lead to moments above the number `after`, oldest first. */
+export async function* listLevel(
+  { bucket, signal }: BucketAccess,
+  history: History,
+  { level, after = 0 }: { readonly level: Level; readonly after?: number },
+): AsyncGenerator<Piece, void, void> {
+  for await (const entry of bucket.list(levelFolder(history, level), {
+    after: keyAfter(history, level, after),
+    signal,
+  })) {
+    const piece = parsePiece(entry, level);
+    if (piece !== undefined) yield piece;
+  }
+}
+
+/** All pieces of a history, up to the moment with the number `last`. */
+export async function listAll(
+  access: BucketAccess,
+  history: History,
+  last: number = Infinity,
+): Promise<readonly Piece[]> {
+  const pieces: Piece[] = [];
+  for (const level of LEVELS)
+    for await (const piece of listLevel(access, history, { level })) {
+      if (piece.to.number > last) break;
+      pieces.push(piece);
+    }
+  return pieces;
+}
+
+/**
+ * The bases up to a time, and of each level only the pieces behind those of the level above. In an intact history they lead to the last
+ * moment before that time. The first later piece of each level is included, because its name tells of a moment whose own piece may be lost.
+ */
+export async function listTail(
+  access: BucketAccess,
+  history: History,
+  untilMs: number = Infinity,
+): Promise<readonly Piece[]> {
+  const pieces: Piece[] = [];
+  let after = 0;
+  for (const level of LEVELS)
+    for await (const piece of listLevel(access, history, { level, after })) {
+      pieces.push(piece);
+      if (piece.to.timeMs > untilMs) break;
+      after = piece.to.number;
+    }
+  return pieces;
+}
+
+/** The moments that these pieces name, oldest first. */
+export function momentsOf(pieces: readonly Piece[]): readonly Moment[] {
+  const named = pieces.flatMap(({ from, to }) => (from === undefined ? [to] : [from, to]));
+  return [...new Map(named.map((moment) => [moment.name, moment])).values()].sort(
+    (a, b) => a.number - b.number || a.timeMs - b.timeMs,
+  );
+}
+
+/** The shortest paths from a base to each moment. */
+export class Chains {
+  readonly #last: Map<string, { readonly piece: Piece; readonly length: number }> = new Map();
+
+  constructor(pieces: readonly Piece[]) {
+    for (const piece of pieces.toSorted((a, b) => a.to.number - b.to.number)) {
+      const length = piece.from === undefined ? 1 : 1 + this.#lengthTo(piece.from);
+      if (length < this.#lengthTo(piece.to)) this.#last.set(piece.to.name, { piece, length });
+    }
+  }
+
+  reaches({ name }: Moment): boolean {
+    return this.#last.has(name);
+  }
+
+  /** The base first. Empty if no path leads to the moment. */
+  to(moment: Moment | undefined): readonly Piece[] {
+    const chain: Piece[] = [];
+    for (
+      let last = moment && this.#last.get(moment.name);
+      last !== undefined;
+      last = this.#last.get(last.piece.from?.name ?? "")
+    )
+      chain.push(last.piece);
+    return chain.reverse();
+  }
+
+  #lengthTo({ name }: Moment): number {
+    return this.#last.get(name)?.length ?? Infinity;
+  }
+}
+
+/** The sum of the sizes of some files. */
+export function bytesOf(files: readonly Pick<Piece, "sizeBytes">[]): number {
+  return files.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
+}

@@ -1,0 +1,2 @@
+/* For the packages of this repository: the documented names and all others. Any release may change the others. */
+export * from "./index.ts";

@@ -1,0 +1,94 @@
+/* Turns a chain of pieces into the bytes of an ordinary backup file, which the usual restore reads. */
+import { copyBytes } from "@holdfast/environment/internal";
+import { backupFrames, type BackupInfo, restoreBytesOf } from "@holdfast/member/internal";
+import type { KeptObject } from "@holdfast/object-store";
+import { catalogOf, readCatalogEntries } from "../format/catalog.ts";
+import { ChainCursor } from "../format/chain-cursor.ts";
+import { type BackupEntry, keyOf, ObjectData, Section, tailOf, wordOf } from "../format/entries.ts";
+import { type Piece, shortHash } from "../format/names.ts";
+import { type BucketAccess, DamagedFileError, readEntries } from "../format/piece-file.ts";
+
+/** A chain that is being read. */
+interface Reading extends BucketAccess {
+  readonly cursor: ChainCursor;
+  /** The last piece. It takes the blame if intact pieces do not fit together. */
+  readonly last: Piece;
+}
+
+/** The backup of the moment that a chain leads to. @throws {@link DamagedFileError} */
+export async function* backupStream(
+  access: BucketAccess,
+  chain: readonly Piece[],
+): AsyncGenerator<Uint8Array, void, void> {
+  const [cursor, last] = [new ChainCursor(access, chain), chain.at(-1)];
+  if (last === undefined) throw new RangeError("a chain needs a base");
+  try {
+    const { volume, ...catalog } = catalogOf(await readCatalogEntries(cursor));
+    if (volume === undefined) throw new DamagedFileError(last.key, "does not describe its volume");
+    const stores = [...catalog.stores.values()];
+    const datasets = Array.from(catalog.datasets, ([id, info]) => ({
+      info,
+      snapshot: { name: "moment", guid: shortHash(`${last.to.name} ${id}`, 32) },
+      dataset: { info: () => Promise.resolve(info), changePages: () => itemsOf(cursor, id) },
+    }));
+    const info: BackupInfo = {
+      ...volume,
+      createdMs: last.to.timeMs,
+      restoreBytes: restoreBytesOf(volume),
+      datasetsCount: datasets.length,
+      storesCount: stores.length,
+      objectsCount: stores.reduce((sum, { objects }) => sum + objects.length, 0),
+    };
+    const keep = {
+      stream: (_store: string, object: KeptObject) => bytesOf({ ...access, cursor, last }, object),
+      end: () => Promise.resolve(),
+    };
+    for await (const frame of backupFrames(
+      info,
+      { datasets, stores, keep, tokenEpoch: volume.tokenEpoch },
+      access,
+    ))
+      yield copyBytes(frame);
+  } finally {
+    await cursor.close();
+  }
+}
+
+async function* itemsOf(
+  cursor: ChainCursor,
+  dataset: bigint,
+): AsyncGenerator<readonly BackupEntry[], void, void> {
+  for await (const page of cursor.under(keyOf(Section.item, [dataset])))
+    yield page
+      .filter(({ value }) => value !== undefined)
+      .map(({ key, value, expiresAtMs }) => ({ key: tailOf(key), value, expiresAtMs }));
+}
+
+/** An object that got another name was sent again, so its ranges may overlap. */
+async function* bytesOf(reading: Reading, object: KeptObject): AsyncGenerator<Uint8Array> {
+  let doneBytes = 0;
+  for await (const { offset, bytes } of rangesOf(reading, object)) {
+    if (offset > doneBytes) break;
+    const fresh = bytes.subarray(doneBytes - offset);
+    doneBytes += fresh.length;
+    if (fresh.length > 0) yield fresh;
+  }
+  if (doneBytes !== object.head.attributes.size)
+    throw new DamagedFileError(reading.last.key, `lacks data of the object ${JSON.stringify(object.name)}`);
+}
+
+async function* rangesOf(
+  reading: Reading,
+  { head }: KeptObject,
+): AsyncGenerator<{ readonly offset: number; readonly bytes: Uint8Array }> {
+  for await (const page of reading.cursor.under(keyOf(Section.data, [head.store, head.id])))
+    for (const entry of page) {
+      const { bytes, blob } = entry.value === undefined ? {} : ObjectData.decode(entry.value);
+      if (bytes !== undefined) yield { offset: Number(wordOf(entry.key, 2)), bytes };
+      if (blob === undefined) continue;
+      for await (const chunks of readEntries(reading, blob))
+        for (const { key, value } of chunks)
+          if (key[0] === Section.blob && value !== undefined)
+            yield { offset: Number(wordOf(key, 0)), bytes: value };
+    }
+}

@@ -1,0 +1,86 @@
+/*
+ * Keeps the chain to the newest moment short, so that a restore is quick. Merges read the bucket and not the volume: steps go on meanwhile,
+ * and each piece is read back once.
+ */
+import { invariant, MIB } from "@holdfast/environment/internal";
+import { ObjectHead } from "@holdfast/object-store/internal";
+import { catalogOf, isLive, readCatalogEntries } from "../format/catalog.ts";
+import { ChainCursor } from "../format/chain-cursor.ts";
+import { type BackupEntry, keyOf, type Pages, Section, wordOf } from "../format/entries.ts";
+import { type History, type Level, type Piece, pieceKey, STEP_LEVELS } from "../format/names.ts";
+import { type BucketAccess, writeEntries } from "../format/piece-file.ts";
+import { bytesOf } from "../history/chains.ts";
+
+/** Consecutive pieces, and the level of the piece that replaces them in a chain. */
+export interface Merge {
+  readonly inputs: readonly Piece[];
+  readonly level: Level;
+}
+
+/** At one step a second, the levels have pieces of half a minute, 17 minutes and 9 hours. */
+const MERGED_COUNT = 32;
+
+/** Fewer bytes of steps are not worth a new base. */
+const STEPS_BYTES_MIN = MIB;
+
+/** The merge that a chain needs, if any. Small merges go first, because a short process may never finish a base. */
+export function dueMerge(chain: readonly Piece[], keepMs: number): Merge | undefined {
+  const [base, ...steps] = chain;
+  const last = steps.at(-1);
+  if (base === undefined || last === undefined) return undefined;
+  let count = 0;
+  for (const [index, piece] of steps.entries()) {
+    count = piece.level === steps[index - 1]?.level ? count + 1 : 1;
+    if (count < MERGED_COUNT) continue;
+    const level = STEP_LEVELS[Number(piece.level) + 1];
+    return level === undefined
+      ? { inputs: chain, level: "base" }
+      : { inputs: steps.slice(index + 1 - count, index + 1), level };
+  }
+  const isOutweighed = bytesOf(steps) > Math.max(base.sizeBytes, STEPS_BYTES_MIN);
+  // Old moments are pruned only behind a base.
+  return isOutweighed || last.to.timeMs - base.to.timeMs > keepMs
+    ? { inputs: chain, level: "base" }
+    : undefined;
+}
+
+/** Writes the merged piece. Its inputs stay, because each is a moment that can be restored. */
+export async function writeMerged(
+  access: BucketAccess,
+  history: History,
+  { inputs, level }: Merge,
+): Promise<Piece> {
+  const [from, to] = [inputs[0]?.from, inputs.at(-1)?.to];
+  invariant(to !== undefined, "a merge has inputs");
+  const cursor = new ChainCursor(access, inputs);
+  try {
+    const pages = neededEntries(cursor, level === "base" ? to.timeMs : undefined);
+    return {
+      level,
+      from,
+      to,
+      ...(await writeEntries(access, pieceKey(history, { level, from, to }), pages)),
+    };
+  } finally {
+    await cursor.close();
+  }
+}
+
+/** @param baseMs - The time of a base, which needs neither deletions nor the items that have expired by then. */
+async function* neededEntries(cursor: ChainCursor, baseMs: number | undefined): Pages {
+  const entries = await readCatalogEntries(cursor);
+  const catalog = catalogOf(entries);
+  const isNeeded = (entry: BackupEntry): boolean =>
+    baseMs === undefined || (isLive(catalog, entry) && (entry.expiresAtMs ?? Infinity) > baseMs);
+  const needed = entries.filter(isNeeded);
+  yield needed;
+  // A piece with data of an object also has its head, so data without one belongs to a replaced object.
+  const objects = new Set(
+    needed.flatMap(({ key, value }) =>
+      key[0] === Section.object && value ? ObjectHead.decode(value).id : [],
+    ),
+  );
+  for await (const page of cursor.under(keyOf(Section.data)))
+    yield page.filter(({ key }) => objects.has(Number(wordOf(key, 1))));
+  for await (const page of cursor.under(keyOf(Section.item))) yield page.filter(isNeeded);
+}

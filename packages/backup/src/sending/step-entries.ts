@@ -1,0 +1,127 @@
+/* Turns the changes of a moment into the entries of a piece. */
+import { isUnfinished, SavedStore } from "@holdfast/member/internal";
+import { type KeptObject, ObjectHead } from "@holdfast/object-store/internal";
+import { type BackupChange, ChangedDataset } from "@holdfast/volume/internal";
+import { compareBytes } from "@holdfast/wire-format/internal";
+import type { BucketEntry } from "../buckets/bucket.ts";
+import {
+  type BackupEntry,
+  INLINE_BYTES_MAX,
+  keyOf,
+  ObjectData,
+  type Pages,
+  Section,
+  VolumeFacts,
+} from "../format/entries.ts";
+import type { SourceMoment } from "./source-moment.ts";
+
+/** The bytes of an object from `start` on, which the bucket lacks. An append leaves the earlier bytes as they are. */
+export interface NewData extends KeptObject {
+  readonly start: number;
+}
+
+/** Stores the entries of a blob. */
+export type PutBlob = (data: NewData, pages: Pages) => Promise<BucketEntry>;
+
+/** The entries of one piece, which can be read once. */
+export class StepEntries {
+  readonly #source: SourceMoment;
+  readonly #catalog: BackupEntry[] = [];
+  readonly #data: NewData[] = [];
+  readonly #items: AsyncGenerator<readonly BackupEntry[], void, void>;
+  #firstItems: readonly BackupEntry[] | undefined;
+
+  /** @param sent - If the source lists everything: the catalog of the moment that the piece builds on. Otherwise it is empty. */
+  constructor(source: SourceMoment, sent: readonly BackupEntry[]) {
+    this.#source = source;
+    this.#items = itemPages(source);
+    const unmatched = new Map(sent.map((entry) => [idOf(entry), entry]));
+    for (const change of source.changes) {
+      const entry = catalogEntryOf(change);
+      if (entry === undefined) continue;
+      const former = unmatched.get(idOf(entry))?.value;
+      unmatched.delete(idOf(entry));
+      if (former !== undefined && entry.value !== undefined && compareBytes(former, entry.value) === 0)
+        continue;
+      this.#catalog.push(entry);
+      if (change.object?.after === undefined || entry.value === undefined) continue;
+      const { name, after: head, before = former && ObjectHead.decode(former) } = change.object;
+      const start = before?.id === head.id ? before.attributes.size : 0;
+      if (start < head.attributes.size) this.#data.push({ name, head, start });
+    }
+    for (const { key, value } of unmatched.values())
+      if (key[0] !== Section.volume && value !== undefined) this.#catalog.push({ key, value: undefined });
+    this.#catalog.sort((a, b) => compareBytes(a.key, b.key));
+    this.#data.sort((a, b) => a.head.store - b.head.store || a.head.id - b.head.id);
+  }
+
+  /** True if the moment equals the one before it. */
+  async isEmpty(): Promise<boolean> {
+    if (this.#catalog.length > 0) return false;
+    this.#firstItems ??= (await this.#items.next()).value ?? [];
+    return this.#firstItems.length === 0;
+  }
+
+  async *pages(putBlob: PutBlob): Pages {
+    yield [{ key: keyOf(Section.volume), value: VolumeFacts.encode(this.#source.facts) }];
+    yield this.#catalog;
+    for (const data of this.#data) {
+      const { head, start } = data;
+      const bytes = this.#source.bytes(data, start);
+      const isLong = head.attributes.size - start > INLINE_BYTES_MAX;
+      const value = ObjectData.encode(
+        isLong ? { blob: await putBlob(data, blobPages(bytes, start)) } : { bytes: await joined(bytes) },
+      );
+      yield [{ key: keyOf(Section.data, [head.store, head.id, start]), value }];
+    }
+    yield this.#firstItems ?? [];
+    yield* this.#items;
+  }
+}
+
+function catalogEntryOf({ dataset, store, object }: BackupChange): BackupEntry | undefined {
+  if (dataset !== undefined)
+    return {
+      key: keyOf(Section.dataset, [dataset.id]),
+      value: dataset.record && ChangedDataset.encode(dataset),
+    };
+  if (store !== undefined)
+    return { key: keyOf(Section.store, [store.id]), value: store.state && SavedStore.encode(store.state) };
+  if (object === undefined) return undefined;
+  const { name, after: head } = object;
+  const value = head === undefined || isUnfinished({ name, head }) ? undefined : ObjectHead.encode(head);
+  return { key: keyOf(Section.object, [object.store], name), value };
+}
+
+async function* itemPages(source: SourceMoment): AsyncGenerator<readonly BackupEntry[], void, void> {
+  for (const dataset of source.changes
+    .flatMap(({ items }) => items ?? [])
+    .sort((a, b) => Number(a.id - b.id))) {
+    const prefix = keyOf(Section.item, [dataset.id]);
+    for await (const page of source.items(dataset))
+      // Z8: an ephemeral item ends with its owner, but the key may have had a lasting value before.
+      yield page.map(({ key, value, expiresAtMs, ephemeral }) => ({
+        key: Buffer.concat([prefix, key]),
+        value: ephemeral === true ? undefined : value,
+        expiresAtMs,
+      }));
+  }
+}
+
+async function* blobPages(chunks: AsyncIterable<Uint8Array>, start: number): Pages {
+  let offset = start;
+  for await (const value of chunks) {
+    yield [{ key: keyOf(Section.blob, [offset]), value }];
+    offset += value.length;
+  }
+}
+
+async function joined(chunks: AsyncIterable<Uint8Array>): Promise<Uint8Array> {
+  const all: Uint8Array[] = [];
+  for await (const chunk of chunks) all.push(chunk);
+  return Buffer.concat(all);
+}
+
+function idOf({ key }: BackupEntry): string {
+  return Buffer.from(key).toString("latin1");
+}

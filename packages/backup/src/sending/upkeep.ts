@@ -1,0 +1,75 @@
+/* Merges and prunes in the background, after steps. An idle database causes no upkeep. */
+import { nodeClock } from "@holdfast/platform-node";
+import type { BucketAccess } from "../format/piece-file.ts";
+import { Chains } from "../history/chains.ts";
+import { dueMerge, writeMerged } from "./merging.ts";
+import type { Position } from "./position.ts";
+import { pruneAncestors, pruneOwn } from "./pruning.ts";
+
+/** What upkeep needs of its sender. */
+export interface UpkeepParts {
+  readonly access: BucketAccess;
+  readonly keepMs: number;
+  /** Undefined after a failed step. */
+  readonly position: () => Position | undefined;
+  readonly onError: (error: unknown) => void;
+}
+
+/** A failed merge may have transferred much, so the next one waits this long. */
+const RETRY_MS = 30_000;
+
+/** The interval of the looks at earlier histories. */
+const ANCESTORS_EVERY_MS = 86_400_000;
+
+/** The upkeep of one sender. */
+export class Upkeep {
+  /** Undefined while nothing runs. It never rejects. */
+  running: Promise<void> | undefined;
+  readonly #parts: UpkeepParts;
+  #notBeforeMs = -Infinity;
+  #ancestorsAtMs = -Infinity;
+
+  constructor(parts: UpkeepParts) {
+    this.#parts = parts;
+  }
+
+  /** Starts the work that is due, unless some is running. */
+  start(): void {
+    if (nodeClock.now() < this.#notBeforeMs) return;
+    this.running ??= this.#run()
+      .catch((error: unknown) => {
+        this.#notBeforeMs = nodeClock.now() + RETRY_MS;
+        if (!this.#parts.access.signal.aborted) this.#parts.onError(error);
+      })
+      .finally(() => (this.running = undefined));
+  }
+
+  async #run(): Promise<void> {
+    const { access, keepMs } = this.#parts;
+    // Under a heavy load, a further base would always be due before the pruning.
+    for (let level: string | undefined = "0"; level !== undefined && level !== "base";)
+      level = await this.#merge();
+    const position = this.#parts.position();
+    const nowMs = position?.chain.at(-1)?.to.timeMs;
+    if (position === undefined || nowMs === undefined) return;
+    await pruneOwn(access, position, nowMs - keepMs);
+    if (nowMs < this.#ancestorsAtMs) return;
+    this.#ancestorsAtMs = nowMs + ANCESTORS_EVERY_MS;
+    await pruneAncestors(access, position, { nowMs, keepMs });
+  }
+
+  /** Resolves with the level of the new piece; undefined if no merge is due. */
+  async #merge(): Promise<string | undefined> {
+    const { access, keepMs, position } = this.#parts;
+    const before = position();
+    const merge = before && dueMerge(before.chain, keepMs);
+    if (before === undefined || merge === undefined) return undefined;
+    const piece = await writeMerged(access, before.history, merge);
+    const now = position();
+    if (now?.history.id !== before.history.id) return undefined;
+    now.chain = new Chains([...now.chain, piece]).to(now.chain.at(-1)?.to);
+    if (piece.level === "base" && (now.bases.at(-1)?.to.number ?? 0) < piece.to.number)
+      now.bases = [...now.bases, piece];
+    return piece.level;
+  }
+}

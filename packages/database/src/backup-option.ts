@@ -1,0 +1,110 @@
+/* The option `backup` of `open`. The code of the backup is loaded only for a program that passes it. */
+import { truncate } from "node:fs/promises";
+import { fileURLToPath } from "node:url";
+import type * as backupCode from "@holdfast/backup";
+import type { Bucket, ContinuousBackup } from "@holdfast/backup";
+import {
+  type Logger,
+  numberIn,
+  type OptionChecks,
+  strictOptionsOf,
+  wrongType,
+} from "@holdfast/environment/internal";
+import { processWarnings } from "@holdfast/platform-node/internal";
+import { restoreVolumeBy } from "@holdfast/volume-node/internal";
+import { FOLDER_LABEL } from "@holdfast/volume/internal";
+
+/** The settings of a continuous backup. */
+export interface ContinuousBackupOptions {
+  /** `s3://BUCKET/PREFIX`, or the path of a folder. */
+  readonly address: string | URL;
+  /** While there are writes, they are sent at this interval in milliseconds. Default 1,000. */
+  readonly everyMs?: number | undefined;
+  /** Each moment of this many past milliseconds can be restored. The default is 3 days. */
+  readonly keepMs?: number | undefined;
+  /** `close` spends at most this many milliseconds on sending the last writes. Default 5,000. */
+  readonly closeTimeoutMs?: number | undefined;
+}
+
+type BackupCode = typeof backupCode;
+
+const DAY_MS = 86_400_000;
+
+const CHECKS: OptionChecks<ContinuousBackupOptions> = {
+  address: (name, value) => void addressOf(name, value),
+  everyMs: numberIn(10, DAY_MS),
+  keepMs: numberIn(0, Infinity),
+  closeTimeoutMs: numberIn(0, Infinity),
+};
+
+/** The backup that one call of `open` asks for. Its bucket holds no connection before its first request. */
+export class BackupOption {
+  readonly bucket: Bucket;
+  readonly #code: BackupCode;
+  readonly #options: ContinuousBackupOptions & { readonly log: Logger };
+  #restoredMs: number | undefined;
+
+  private constructor(
+    code: BackupCode,
+    bucket: Bucket,
+    options: ContinuousBackupOptions & { readonly log: Logger },
+  ) {
+    this.#code = code;
+    this.bucket = bucket;
+    this.#options = options;
+  }
+
+  /** @throws TypeError or RangeError; `BackupError` for a malformed address or a missing SDK. */
+  static async load(
+    given: string | URL | ContinuousBackupOptions,
+    log: Logger = processWarnings,
+  ): Promise<BackupOption> {
+    const isAddress = typeof given !== "object" || given === null || "href" in given;
+    const options = isAddress ? { address: given } : strictOptionsOf<ContinuousBackupOptions>(given, CHECKS);
+    const address = addressOf(isAddress ? "backup" : "backup.address", options.address);
+    const code: BackupCode = await import("@holdfast/backup");
+    return new BackupOption(code, await code.openBucket(address), { ...options, address, log });
+  }
+
+  /** Restores the newest moment into the empty draft of a folder's volume. False if the bucket holds no backup. */
+  async restoreInto(draft: string, signal: AbortSignal = new AbortController().signal): Promise<boolean> {
+    const { bucket } = this;
+    await bucket.prepare();
+    this.#restoredMs = await this.#code.withMoment(
+      { bucket, signal, log: this.#options.log },
+      {},
+      async ({ read, senderState, timeMs }) => {
+        await truncate(draft);
+        await restoreVolumeBy({ bytes: read(), senderState, isDraft: true }, draft, {
+          label: FOLDER_LABEL,
+          signal,
+        });
+        return timeMs;
+      },
+    );
+    return this.#restoredMs !== undefined;
+  }
+
+  /** Warns if the volume that this call has created was restored. */
+  reportRestore(): void {
+    if (this.#restoredMs === undefined) return;
+    const facts = {
+      event: "backup.restored",
+      address: this.bucket.address,
+      moment: new Date(this.#restoredMs).toISOString(),
+    };
+    this.#options.log.warn(facts, "the database was missing, and has been restored from its backup");
+  }
+
+  /** The backup of the volume at `url`. */
+  backupOf(url: string): ContinuousBackup {
+    return new this.#code.ContinuousBackup(this.bucket, { ...this.#options, url });
+  }
+}
+
+function addressOf(name: string, value: unknown): string {
+  const address: unknown = typeof value === "object" ? Reflect.get(Object(value), "href") : value;
+  if (typeof address !== "string" || address === "")
+    throw wrongType(name, "s3://BUCKET/PREFIX or the path of a folder", value);
+  return address.startsWith("file:") ? fileURLToPath(address) : address;
+}

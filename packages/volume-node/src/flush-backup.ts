@@ -1,0 +1,19 @@
+import { BackupError } from "@holdfast/member";
+import { backupPartsOf, type Volume } from "./volume.ts";
+
+/** The problems that a person must solve. All others may pass. */
+const LASTING_CODES = ["ERR_HOLDFAST_BACKUP_REFUSED", "ERR_HOLDFAST_BACKUP_CONFLICT"] as const;
+
+/** Waits until the continuous backup has the earlier writes of this member, or of all. Any member may be the sender. @throws {@link BackupError} */
+export async function flushBackup(
+  volume: Volume,
+  whose: "own" | "all",
+  signal: AbortSignal | undefined,
+): Promise<void> {
+  const { problem } = await (await backupPartsOf(volume)).continuous.flush(whose, signal);
+  if (problem === undefined) return;
+  throw new BackupError(
+    LASTING_CODES.find((code) => code === problem.code) ?? "ERR_HOLDFAST_BACKUP_UNAVAILABLE",
+    problem.message,
+  );
+}
