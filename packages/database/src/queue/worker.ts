@@ -408,8 +408,8 @@ export class Worker<Data, Result> implements QueueWorker<Data, Result> {
   /** One error stands for all results that one refusal costs. */
   #reportUnkept(finished: readonly Finished<Data>[], sent: Wish["ended"]): void {
     const cause = this.#fallback.refusal;
-    const lost = sent.filter(({ outcome }) => "isResultLost" in outcome).map(({ key }) => key);
-    const first = finished.find(({ taken }) => taken.keepsResult === true && lost.includes(taken.key));
+    const lost = new Set(sent.filter(({ outcome }) => "isResultLost" in outcome).map(({ key }) => key));
+    const first = finished.find(({ taken }) => taken.keepsResult === true && lost.has(taken.key));
     if (cause === undefined || first === undefined) return;
     this.#fallback.refusal = undefined;
     this.#announcer.error(
