@@ -49,3 +49,4 @@ export { describeLoss } from "./damage/describe-loss.ts";
 export { KnownBases } from "./manifest/known-bases.ts";
 export { streamPair } from "./stream-pair.ts";
 export { ownerProcesses, withLivingOwners } from "./membership/fencing/quarantine-status.ts";
+export { backupStatusAtRest } from "./backup/backup-status.ts";

@@ -49,6 +49,7 @@ export type { Caller, Lasting, BoundHandle, Work } from "./lasting/lasting.ts";
 export { countSnapshots, LEFT_BEHIND, LEFT_BEHIND_NOTE } from "./left-behind.ts";
 export { isUnfinishedFile } from "./files/unfinished-file.ts";
 export { makeVolumeBy } from "./make-volume.ts";
+export { backupStateText } from "./monitoring/backup-health.ts";
 export { durabilityOf, durabilityText } from "./monitoring/durability.ts";
 export {
   ageText,

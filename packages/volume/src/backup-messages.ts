@@ -71,7 +71,9 @@ export const FlushBackupRequest: MessageCodec<FlushBackupRequest> = message("Flu
 
 /** Why a restore would lack recent writes. */
 export interface BackupProblem {
+  /** The code of the error, such as `ERR_HOLDFAST_BACKUP_UNAVAILABLE`. */
   readonly code: string;
+  /** The message of the error. It may name the address. */
   readonly message: string;
 }
 
@@ -249,6 +251,8 @@ export const SaveBackupRequest: MessageCodec<SaveBackupRequest> = message("SaveB
 
 /** The state of a continuous backup. */
 export interface ContinuousBackupStatus {
+  /** The interval in milliseconds; 0 if single commands send the backup. */
+  readonly everyMs: number;
   /** The age of the oldest write that the backup may lack, in milliseconds; 0 if it has all. */
   readonly lagMs: number;
   /** True if the lag is far longer than the interval. */
@@ -262,6 +266,7 @@ export interface ContinuousBackupStatus {
 export const ContinuousBackupStatus: MessageCodec<ContinuousBackupStatus> = message<ContinuousBackupStatus>(
   "ContinuousBackupStatus",
   {
+    everyMs: uint53,
     lagMs: uint53,
     isLate: bool,
     hasSender: bool,

@@ -117,7 +117,10 @@ test("the command shows results, progress, limits, and the causes of an error be
   for (const id of ["good", "bad"]) await mail.add(1, { id });
   mail.work(async (job) => {
     await job.updateProgress({ sent: 3 });
-    if (job.id === "bad") throw new Error("fetch failed", { cause: new Error("refused\u001b[2J") });
+    if (job.id === "bad")
+      throw Object.assign(new TypeError("fetch failed", { cause: new Error("refused\u001b[2J") }), {
+        code: "E_MAIL",
+      });
     return false;
   });
   await expect.poll(() => mail.counts()).toMatchObject({ completed: 1, delayed: 1 });
@@ -126,7 +129,9 @@ test("the command shows results, progress, limits, and the causes of an error be
     /RESULT OR PROGRESS\nbad +delayed .* fetch failed +\{"sent":3\}\ngood +completed .* false\n\nlimits: at most 2 jobs at once\n$/,
   );
   expect(await queue("show", "good")).toMatch(/\ncompleted \d.*\nprogress +\{"sent":3\}\nresult +false\n/);
-  expect(await queue("show", "bad")).toMatch(/\nerror +fetch failed\n[^]*\ncause +.*refused\\u\{1b\}\[2J\n/);
+  expect(await queue("show", "bad")).toMatch(
+    /\nerror +fetch failed\nname +TypeError\ncode +E_MAIL\n[^]*\ncause +.*refused\\u\{1b\}\[2J\n/,
+  );
   expect(JSON.parse(await queue("list", "--state", "completed", "--json")).jobs).toEqual([
     await mail.get("good"),
   ]);

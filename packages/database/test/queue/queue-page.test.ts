@@ -26,7 +26,11 @@ test("data, results and stacks are on the page only if the program allows it", a
   const worker = mail.work(async (job) => {
     await job.updateProgress("halfway");
     if (job.id === "good") return "secret-result";
-    throw Object.assign(new Error("no mailbox", { cause: new Error("refused") }), { stack: "secret-stack" });
+    throw Object.assign(new Error("no mailbox", { cause: new Error("refused") }), {
+      stack: "secret-stack",
+      name: "MailError",
+      code: "E_MAIL",
+    });
   });
   worker.on("failed", () => {});
   await drained(mail);
@@ -34,7 +38,9 @@ test("data, results and stacks are on the page only if the program allows it", a
   const hidden = await (await serve(db))("?queue=mail&showJobData=true");
   const shown = await (await serve(db, { showJobData: true }))("?queue=mail");
 
-  expect(hidden.text).toMatch(/>bad<[^]*no mailbox[^]*refused[^]*halfway[^]*>good<[^]*@yearly/);
+  expect(hidden.text).toMatch(
+    />bad<[^]*no mailbox[^]*MailError[^]*E_MAIL[^]*refused[^]*halfway[^]*>good<[^]*@yearly/,
+  );
   expect(hidden.text).not.toContain("secret");
   expect(shown.text.match(/(?<=secret-)\w+/g)).toEqual(["bad", "stack", "good", "result", "schedule"]);
   // @ts-expect-error -- as from a variable of the environment

@@ -11,7 +11,9 @@ export function prometheusText(fsid: string | undefined, overview: Overview | un
     ["up", "1 if this member got an answer from a server.", overview === undefined ? 0 : 1],
     ...(overview === undefined
       ? []
-      : [ofCluster, ofCalls, ofSpace, ofCopies, ofCaches, ofQueues, ofAges].flatMap((of) => of(overview))),
+      : [ofCluster, ofCalls, ofSpace, ofBackup, ofCopies, ofCaches, ofQueues, ofAges].flatMap((of) =>
+          of(overview),
+        )),
   ];
   return metricsText(metrics, fsid === undefined ? {} : { volume: fsid });
 }
@@ -111,6 +113,26 @@ function ofSpace({ space, levels, holdings, writtenBytes = {} }: Overview): read
       Object.entries(writtenBytes).map(([cause, bytes]) => [{ cause }, bytes]),
     ],
     ["segments", "Segments by level.", levels.map((count, level) => [{ level: String(level) }, count])],
+  ];
+}
+
+function ofBackup({ backup, lastBackupMs }: Overview): readonly Metric[] {
+  return [
+    [
+      "backup_timestamp_seconds",
+      "When the last backup of any kind was made.",
+      lastBackupMs === undefined ? [] : lastBackupMs / 1000,
+    ],
+    [
+      "backup_lag_seconds",
+      "Age of the oldest write that the continuous backup may lack.",
+      backup === undefined ? [] : backup.lagMs / 1000,
+    ],
+    [
+      "backup_failing",
+      "1 while the continuous backup reports a problem.",
+      backup === undefined ? [] : Number(backup.problem !== undefined),
+    ],
   ];
 }
 

@@ -63,6 +63,7 @@ import {
 import {
   accountFor,
   ownerProcesses,
+  backupStatusAtRest,
   volumeStatusOf,
   VolumeTrees,
   withLivingOwners,
@@ -274,8 +275,10 @@ export class VolumeAtRest {
     const view = await this.#read(() => trees.manifest.view());
     const stored = await this.#read(() => volumeStatusOf({ trees, view }, this.#state, place));
     const processes = await this.#read(() => ownerProcesses(trees));
-    const { livesHere = async () => false } = this.#ports;
+    const { livesHere = async () => false, clock } = this.#ports;
+    const backup = await this.#read(() => backupStatusAtRest(trees, clock.wallMs()));
     const status = {
+      ...(backup && { backup }),
       ...(await withLivingOwners(stored, processes, livesHere)),
       server: 0n,
       commits: 0,

@@ -26,12 +26,10 @@ import type { Handler, Removal, Service, ServiceContext } from "../service.ts";
 import { Writers } from "../snapshots/writers.ts";
 import { baseRemovals, commitEdits } from "./backup-bases.ts";
 import { BackupSchedule, type RoundResult } from "./backup-schedule.ts";
+import { lagOf } from "./backup-status.ts";
 import { Moments, type TakenMoment } from "./moments.ts";
 import { type Sender, Senders } from "./senders.ts";
 import { UnsentChanges } from "./unsent-changes.ts";
-
-/** A backup is late when its lag exceeds its interval by this much. A restart of all processes takes less. */
-const LATE_MS = 30_000;
 
 /** The continuous backup at one server. */
 export class ContinuousBackupService implements Service {
@@ -104,9 +102,8 @@ export class ContinuousBackupService implements Service {
     const [sender] = this.#senders.candidates(this.#record);
     const { target = "", everyMs = 0 } = sender?.offer ?? this.#record ?? {};
     if (target === "") return undefined;
-    const lagMs = Math.max(0, this.#wallMs() - (this.#unsent.sinceMs ?? Infinity));
-    const isLate = everyMs > 0 && lagMs > everyMs + LATE_MS;
-    return { lagMs, isLate, hasSender: sender !== undefined, problem: this.#schedule.problem };
+    const lag = lagOf({ everyMs, sinceMs: this.#unsent.sinceMs }, this.#wallMs());
+    return { ...lag, hasSender: sender !== undefined, problem: this.#schedule.problem };
   }
 
   close(error: unknown): void {
@@ -127,6 +124,7 @@ export class ContinuousBackupService implements Service {
       // A rollback, a clone and a receive change the record of their dataset together with its items.
       if (change.type === "dataset") unsent.noteWrite(change.id, trees.state.cut);
       this.#changed();
+      this.#recordLagWithoutSender();
     };
   }
 
@@ -134,6 +132,20 @@ export class ContinuousBackupService implements Service {
     if (this.#unsent.sinceMs !== undefined) return;
     this.#unsent.sinceMs = this.#wallMs();
     this.#schedule.review();
+  }
+
+  /** A restart must not hide the lag, and a volume at rest shows it too. */
+  async #recordLag(): Promise<void> {
+    if (this.#record === undefined || this.#record.unsentSinceMs !== undefined) return;
+    const change = { unsentSinceMs: this.#unsent.sinceMs };
+    await this.#amend(change);
+    this.#record = { ...this.#record, ...change };
+  }
+
+  #recordLagWithoutSender(): void {
+    const record = this.#record;
+    if (record?.target && record.unsentSinceMs === undefined && this.#senders.candidates(record).length === 0)
+      this.#mutex.run(() => this.#tidy(() => this.#recordLag())).catch(this.#context.onFatal);
   }
 
   #hasUnsent(): boolean {
@@ -144,6 +156,7 @@ export class ContinuousBackupService implements Service {
   async #noteWrite({ dataset, cut }: WriteNotice): Promise<Uint8Array> {
     this.#unsent.noteWrite(dataset, cut);
     this.#changed();
+    this.#recordLagWithoutSender();
     return EMPTY_BODY;
   }
 
@@ -188,9 +201,7 @@ export class ContinuousBackupService implements Service {
         if (isSent) return;
         this.#senders.demote(sender);
         this.#changed();
-        // A restart during an outage must not hide the lag.
-        if (record !== undefined && record.unsentSinceMs === undefined)
-          await this.#amend({ unsentSinceMs: this.#unsent.sinceMs });
+        await this.#recordLag();
       }),
     );
     return { ...outcome, isSent };

@@ -8,6 +8,7 @@ import type { Member } from "@holdfast/member";
 import type { ClusterActivity, MemberStatus, StatusReply } from "@holdfast/volume";
 import { backgroundClock } from "@holdfast/platform-node/internal";
 import { FOLDER_LABEL, INVENTORY_ROWS_MAX } from "@holdfast/volume/internal";
+import { backupOverviewOf } from "./backup-health.ts";
 import { durabilityOf } from "./durability.ts";
 import { countHoldings } from "./holdings.ts";
 import type {
@@ -96,6 +97,7 @@ export class Monitor {
       ...(member.label === FOLDER_LABEL && { isFolder: true }),
       location: this.#location,
       lastBackupMs: status.lastBackupMs,
+      ...(status.backup && { backup: backupOverviewOf(status.backup) }),
       recentErrors: status.recentErrors ?? [],
       warnings: warningsOf(status, locks).concat(holdings.warnings, queues.warnings),
       ...(status.damage && { damage: { segmentsCount, objectsCount, lostItemsCount } }),

@@ -1,6 +1,6 @@
 /* An overview of a cluster. It is plain JSON: identities are 16 hexadecimal digits, and times are milliseconds since 1970. */
 import type { CallKind, Tally } from "@holdfast/item-store";
-import type { Inventory, RecentError } from "@holdfast/volume";
+import type { ContinuousBackupStatus, Inventory, RecentError } from "@holdfast/volume/internal";
 import type { CacheStatus } from "@holdfast/object-store";
 import type { ProcessDurability } from "./durability.ts";
 import type { QueueStatus } from "./queues.ts";
@@ -16,6 +16,8 @@ export interface Overview {
   readonly location?: string | undefined;
   /** When the last backup was completed; absent if none is recorded. */
   readonly lastBackupMs?: number | undefined;
+  /** The continuous backup; absent if the volume has none. */
+  readonly backup?: BackupOverview | undefined;
   /** The recent errors of the server's process, newest first. */
   readonly recentErrors?: readonly RecentError[];
   /** Problems that need an operator, in sentences. */
@@ -170,4 +172,9 @@ export interface Holdings extends Inventory {
 /** A cache of objects. Its origin and its messages are left out, since they may name private addresses. */
 export interface CacheOverview extends Omit<CacheStatus, "origin" | "maxAgeMs" | "troubles"> {
   readonly name: string;
+}
+
+/** The status of a continuous backup, with only the code of its problem. */
+export interface BackupOverview extends Omit<ContinuousBackupStatus, "problem"> {
+  readonly problem?: { readonly code: string } | undefined;
 }

@@ -3,6 +3,7 @@ import { describeCycle, type LockList } from "@holdfast/lock-protocol/internal";
 import { BLOCK_BYTES, pathOperand, suggestedCommand, withoutSecrets } from "@holdfast/environment/internal";
 import { type StatusReply, unconfirmedBlocks } from "@holdfast/volume/internal";
 import { doThreadsKeepDying } from "../threads/thread-deaths.ts";
+import { backupWarnings } from "./backup-health.ts";
 import { fullnessWarnings } from "./fullness.ts";
 
 /** The warnings of one overview. */
@@ -72,6 +73,7 @@ export function problemsOf(status: StatusReply, url?: string): readonly string[]
     ...new Set(status.damage?.summaries),
     ...fullnessWarnings(status, url),
     ...fenceWarnings(status, url),
+    ...backupWarnings(status, url),
     ...hungWarnings(status),
     ...rules.filter(([applies]) => applies).map(([, text]) => text),
   ];

@@ -23,7 +23,7 @@ export interface BackupRecord {
   readonly everyMs: number;
   /** The cut of the last moment that the target has; 0 if it has none. */
   readonly cut: number;
-  /** After a failure: the time of the oldest write that was not sent. */
+  /** After a failure, or without a sender: the time of the oldest write that was not sent. */
   readonly unsentSinceMs?: number | undefined;
   /** Only senders interpret it. */
   readonly state: string;

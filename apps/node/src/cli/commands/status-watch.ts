@@ -147,7 +147,7 @@ function linesOf(frame: Frame, options: Pick<WatchSettings, "showsDetails">): re
   }
 }
 
-function healthIn({ warnings, space, members, lastBackupMs, recentErrors = [] }: Overview): Health {
+function healthIn({ warnings, space, members, lastBackupMs, backup, recentErrors = [] }: Overview): Health {
   return {
     problems: warnings,
     sizeBytes: space.totalBytes,
@@ -157,6 +157,7 @@ function healthIn({ warnings, space, members, lastBackupMs, recentErrors = [] }:
       isConnected: state === "connected" || state === "slow",
     })),
     lastBackupMs,
+    backup,
     recentErrors,
   };
 }

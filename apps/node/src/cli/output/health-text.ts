@@ -1,7 +1,7 @@
 /* The first lines of a status. Scripts find the later lines by their first words, so these lines begin with different words. */
 import { formatDuration, formatSize, timeText } from "@holdfast/text";
-import type { DatabaseStatus, ProcessDurability, ProcessStatus } from "@holdfast/volume-node";
-import { durabilityText } from "@holdfast/volume-node/light";
+import type { DatabaseStatus, Overview, ProcessDurability, ProcessStatus } from "@holdfast/volume-node";
+import { backupStateText, durabilityText } from "@holdfast/volume-node/light";
 import { queuesLines } from "./queue-text.ts";
 
 /** The parts of a {@link DatabaseStatus} that the lines show. */
@@ -11,11 +11,12 @@ export interface Health extends Pick<
 > {
   readonly processes: readonly (Pick<ProcessStatus, "isConnected"> & Partial<ProcessDurability>)[];
   readonly lastBackupMs?: number | undefined;
+  readonly backup?: Overview["backup"];
 }
 
 /** Health, size, processes, queues, backup and errors. */
 export function healthLines(health: Health, nowMs: number): readonly string[] {
-  const { problems, sizeBytes, usedBytes, processes, lastBackupMs, recentErrors } = health;
+  const { problems, sizeBytes, usedBytes, processes, lastBackupMs, backup, recentErrors } = health;
   const ago = (timeMs: number): string => `${formatDuration(Math.max(0, nowMs - timeMs))} ago`;
   const missingCount = processes.filter(({ isConnected }) => !isConnected).length;
   return [
@@ -25,7 +26,7 @@ export function healthLines(health: Health, nowMs: number): readonly string[] {
     `processes ${processes.length || "none"}${missingCount === 0 ? "" : `, ${missingCount} not connected`}`,
     ...durabilityLines(processes),
     ...queuesLines(health.queues ?? []),
-    `backup    ${lastBackupMs === undefined ? "none recorded" : `${ago(lastBackupMs)}, at ${timeText(lastBackupMs)}`}`,
+    `backup    ${lastBackupMs === undefined ? "none recorded" : `${ago(lastBackupMs)}, at ${timeText(lastBackupMs)}`}${backup === undefined ? "" : `; ${backupStateText(backup)}`}`,
     `errors    ${recentErrors.reduce((sum, { count }) => sum + count, 0) || "none"} recently`,
     ...recentErrors.map(
       ({ timeMs, event, message, count }) =>

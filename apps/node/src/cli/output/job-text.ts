@@ -28,6 +28,8 @@ export function jobLines(job: JobInfo): readonly string[] {
     field("completed", finishedAtMs && timeText(finishedAtMs)),
     field("failed", failedAtMs && timeText(failedAtMs)),
     field("error", job.error),
+    field("name", job.errorName),
+    field("code", job.errorCode),
     job.stack?.split("\n").map((line) => `  ${line}`) ?? [],
     causes.flatMap((cause) => field("cause", cause)),
     field("progress", JSON.stringify(job.progress)),

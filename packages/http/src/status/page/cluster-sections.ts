@@ -2,6 +2,7 @@
 import { formatDuration, formatSize, timeText } from "@holdfast/text";
 import type { Overview } from "@holdfast/volume-node";
 import {
+  backupStateText,
   type Claimant,
   counted,
   durabilityText,
@@ -25,18 +26,20 @@ export function summary({
   members,
   space,
   lastBackupMs,
+  backup,
   recentErrors = [],
   timeMs,
 }: Overview): Markup {
   const connected = members.filter(({ state }) => state === "connected" || state === "slow").length;
   const [newest] = recentErrors;
+  const backupState = backup && backupStateText(backup);
   const tiles: readonly (readonly [string, string, string])[] = [
     ["Health", warnings.length === 0 ? "Healthy" : "Not healthy", counted(warnings.length, "problem")],
     ["Size", formatSize(space.totalBytes - space.freeBytes), `used of ${formatSize(space.totalBytes)}`],
     ["Processes", `${connected} of ${members.length}`, `connected; ${server.name} serves`],
     lastBackupMs === undefined
-      ? ["Last backup", "None", "recorded"]
-      : ["Last backup", ago(lastBackupMs, timeMs), timeText(lastBackupMs)],
+      ? ["Last backup", "None", backupState ?? "recorded"]
+      : ["Last backup", ago(lastBackupMs, timeMs), backupState ?? timeText(lastBackupMs)],
     [
       "Recent errors",
       `${recentErrors.reduce((sum, { count }) => sum + count, 0)}`,

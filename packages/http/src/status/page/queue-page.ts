@@ -73,7 +73,7 @@ function jobsCard({ state, jobs, cursor }: QueueView["pages"][number], view: Que
 }
 
 function jobRow(job: JobInfo, { showJobData }: QueueView): Markup {
-  const { id, state, attempts, priority, error, causes = [], stack } = job;
+  const { id, state, attempts, priority, error, errorName, errorCode, causes = [], stack } = job;
   const endedAtMs = job.finishedAtMs ?? job.failedAtMs;
   const open = [
     error !== undefined &&
@@ -81,6 +81,8 @@ function jobRow(job: JobInfo, { showJobData }: QueueView): Markup {
         state === "failed" ? "Error" : "Last error",
         markup`<span class="failures">${lines(error)}</span>`,
       ),
+    errorName !== undefined && field("Error name", lines(errorName)),
+    errorCode !== undefined && field("Error code", lines(String(errorCode))),
     causes.map((cause) => field("Cause", lines(cause))),
     jsonField("Progress", JSON.stringify(job.progress)),
   ];

@@ -1,0 +1,24 @@
+/* The status of a continuous backup. */
+import type { ContinuousBackupStatus } from "@holdfast/volume/internal";
+import type { VolumeTrees } from "../commits/volume-trees.ts";
+
+/** A backup is late when its lag exceeds its interval by this much. A restart of all processes takes less. */
+const LATE_MS = 30_000;
+
+/** The lag of a backup whose oldest unsent write has the time `sinceMs`. */
+export function lagOf(
+  { everyMs, sinceMs = Infinity }: { readonly everyMs: number; readonly sinceMs: number | undefined },
+  nowMs: number,
+): Pick<ContinuousBackupStatus, "everyMs" | "lagMs" | "isLate"> {
+  const lagMs = Math.max(0, Math.floor(nowMs - sinceMs));
+  return { everyMs, lagMs, isLate: everyMs > 0 && lagMs > everyMs + LATE_MS };
+}
+
+/** The status that a volume without a server has recorded; undefined if it has no continuous backup. */
+export async function backupStatusAtRest(
+  { datasets }: VolumeTrees,
+  nowMs: number,
+): Promise<ContinuousBackupStatus | undefined> {
+  const { target = "", everyMs = 0, unsentSinceMs: sinceMs } = (await datasets.backup.read()) ?? {};
+  return target === "" ? undefined : { ...lagOf({ everyMs, sinceMs }, nowMs), hasSender: false };
+}

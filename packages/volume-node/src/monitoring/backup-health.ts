@@ -1,0 +1,46 @@
+/* A continuous backup in the health and in an overview. The message of a problem may name the address, so an overview has only its code. */
+import { pathOperand, suggestedCommand, withoutSecrets } from "@holdfast/environment/internal";
+import { formatDuration } from "@holdfast/text";
+import type { ContinuousBackupStatus, StatusReply } from "@holdfast/volume/internal";
+import { locationOf } from "../files/volume-in-folder.ts";
+import type { BackupOverview } from "./overview.ts";
+
+/** The status without the message of its problem. */
+export function backupOverviewOf({ problem, ...status }: ContinuousBackupStatus): BackupOverview {
+  return { ...status, ...(problem && { problem: { code: problem.code } }) };
+}
+
+/** The state in a few words, such as "continuous, 2 min behind, failing". */
+export function backupStateText({ everyMs, lagMs, hasSender, problem }: BackupOverview): string {
+  return [
+    everyMs === 0 ? "sent on demand" : "continuous",
+    ...(lagMs >= 1000 ? [`${formatDuration(lagMs)} behind`] : []),
+    ...(problem === undefined ? [] : ["failing"]),
+    ...(hasSender || everyMs === 0 ? [] : ["no sender"]),
+  ].join(", ");
+}
+
+/** At most one warning. Without `url`, it has no path and no address. */
+export function backupWarnings({ backup, server }: StatusReply, url?: string): readonly string[] {
+  if (backup === undefined) return [];
+  const { everyMs, isLate, hasSender, problem } = backup;
+  if (!hasSender && everyMs > 0 && (server !== 0n || isLate)) {
+    const command = suggestedCommand([
+      "holdfast",
+      "backup",
+      url === undefined ? "URL" : pathOperand(withoutSecrets(locationOf(url))),
+    ]);
+    return [
+      `No process sends the continuous backup: pass the option backup to open, or run "${command} ADDRESS --every 1s". To end it for good, run "${command} --forget".`,
+    ];
+  }
+  if (problem !== undefined)
+    return [
+      `The continuous backup fails: ${url === undefined ? '"holdfast status" shows the cause' : problem.message} (${problem.code}).`,
+    ];
+  return isLate
+    ? [
+        "The continuous backup is late: check the connection to its address, and the load of the process that sends.",
+      ]
+    : [];
+}
