@@ -1,7 +1,7 @@
 /* The continuous backup of one volume in one thread. It outlasts memberships. */
 import { cancellable, hasCode, type Logger, signalWithin, utf8 } from "@holdfast/environment/internal";
 import { Readable } from "node:stream";
-import type { BackupParts, Member } from "@holdfast/member/internal";
+import { BackupError, type BackupParts, type Member } from "@holdfast/member/internal";
 import type { Volume } from "@holdfast/volume-node";
 import { backupPartsOf, flushBackup } from "@holdfast/volume-node/internal";
 import { BACKUP_TARGET_LENGTH, type BackupOffer } from "@holdfast/volume/internal";
@@ -94,7 +94,14 @@ export class ContinuousBackup {
 
   /** Makes the next sender begin a history that restores prefer to all earlier ones. Those stay in the bucket. */
   async takeOver(volume: Volume, signal: AbortSignal): Promise<void> {
-    const access = { bucket: this.bucket, signal };
+    const [access, { continuous }] = [{ bucket: this.bucket, signal }, await backupPartsOf(volume)];
+    const target = (await continuous.record(signal))?.target;
+    // That sender would lose its own history.
+    if (target && target !== this.#offer.target && (await volume.status(signal)).backup?.hasSender === true)
+      throw new BackupError(
+        "ERR_HOLDFAST_BACKUP_CONFLICT",
+        "another process sends the backup of this database, which last went to another address: stop that process first",
+      );
     await this.bucket.prepare();
     const main = await mainHistory(access, await listHistories(access));
     const state: SenderState = {
@@ -104,7 +111,7 @@ export class ContinuousBackup {
         after: (await newestMoment(access, main))?.number ?? 0,
       },
     };
-    await (await backupPartsOf(volume)).continuous.reset(JSON.stringify(state), signal);
+    await continuous.reset(JSON.stringify(state), signal);
   }
 
   /** Offers this membership as the sender. Idempotent. */
@@ -125,6 +132,17 @@ export class ContinuousBackup {
     parts.continuous.setSender(sender);
   }
 
+  /** Offers this membership until the bucket has the writes of all members, and merges and pruning are done. @throws {@link BackupError} */
+  async sendOnce(volume: Volume, signal: AbortSignal): Promise<void> {
+    await this.start(volume);
+    try {
+      await flushBackup(volume, "all", signal);
+      await cancellable(Promise.resolve(this.#active?.sender.upkeep.running), signal, "merging");
+    } finally {
+      this.stop();
+    }
+  }
+
   /** Sends the writes of this member, and lets a running merge end, within the time limit. A failure is only a warning: the volume has the writes. */
   async sendRest(signal: AbortSignal | undefined): Promise<void> {
     if (this.#active === undefined || this.#active.volume.hasEnded) return;
@@ -136,7 +154,7 @@ export class ContinuousBackup {
       const facts = limit.aborted ? { closeTimeoutMs } : { err: error };
       return log.warn(
         { event: "backup.rest-unsent", ...facts },
-        "the backup lacks the last writes until a process sends them",
+        "the last writes could not be sent before closing, so the backup lacks them until another process sends them",
       );
     }
     // The next sender repeats a merge that is cut short.

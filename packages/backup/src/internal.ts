@@ -1,2 +1,5 @@
 /* For the packages of this repository: the documented names and all others. Any release may change the others. */
 export * from "./index.ts";
+export { isoTime, type MomentChoice } from "./restoring/choose-history.ts";
+export { type HistoryMoments, listMoments, newestRestorableMs } from "./restoring/list-moments.ts";
+export { verifyMoments } from "./restoring/verify-moments.ts";

@@ -2,8 +2,9 @@
 import { realpath } from "node:fs/promises";
 import { devicePath } from "@holdfast/block-device/internal";
 import { FileError } from "@holdfast/text";
-import { openVolume, type OpenVolumeOptions, type Volume } from "@holdfast/volume-node";
-import { capPathOf, isOfFolder, readCap, statOf } from "@holdfast/volume-node/light";
+import type { OpenVolumeOptions, Volume } from "@holdfast/volume-node";
+import { openByPlan } from "@holdfast/volume-node/internal";
+import { capPathOf, isOfFolder, type OpeningPlan, readCap, statOf } from "@holdfast/volume-node/light";
 import { Growth } from "./growth.ts";
 
 /** How a command grows a volume. */
@@ -12,23 +13,24 @@ export interface CommandGrowth {
   readonly tell?: (warning: string) => void;
   /** While this is true, a file grows although it was not made for a folder. */
   readonly growsAnyFile?: () => boolean;
+  readonly plan?: OpeningPlan;
 }
 
 /** Like `openVolume`, but the volume of a folder grows as needed. */
 export async function openGrowing(
   url: string,
   options: OpenVolumeOptions,
-  { tell, growsAnyFile }: CommandGrowth = {},
+  { tell, growsAnyFile, plan = {} }: CommandGrowth = {},
 ): Promise<Volume> {
   const path = devicePath(url);
-  if (path === undefined || options.isReadOnly === true) return await openVolume(url, options);
+  if (path === undefined || options.isReadOnly === true) return await openByPlan(url, options, plan);
   const isAllowed = (await isOfFolder(url)) ? () => true : growsAnyFile;
   if (isAllowed === undefined || (await statOf(path))?.isFile() !== true)
-    return await openVolume(url, options);
+    return await openByPlan(url, options, plan);
   const growth = new Growth(tell);
   growth.isAllowed = isAllowed;
   await obeyCap(growth, path);
-  return await growth.join(url, options);
+  return await growth.join(url, options, plan);
 }
 
 /** Gives a growth the recorded limit of its volume. */

@@ -88,6 +88,7 @@ const MISTAKES: ReadonlySet<string> = new Set([
 
 const MISSING: ReadonlySet<string> = new Set([
   "ERR_HOLDFAST_NOT_FOUND",
+  "ERR_HOLDFAST_BACKUP_MISSING",
   "ERR_HOLDFAST_DATASET_UNKNOWN",
   "ERR_HOLDFAST_DATASET_DESTROYED",
   "ERR_HOLDFAST_SNAPSHOT_UNKNOWN",
@@ -105,6 +106,7 @@ export function exitCodeFor(error: unknown): number {
   if (error instanceof RangeError) return ExitCode.usage;
   if (!(error instanceof HoldfastError)) return ExitCode.failure;
   if (error.code === "ERR_HOLDFAST_CONDITION_UNMET") return ExitCode.conditionUnmet;
+  if (error.code === "ERR_HOLDFAST_BACKUP_UNAVAILABLE") return ExitCode.unavailable;
   if (MISSING.has(error.code)) return ExitCode.notFound;
   if (error.code === "ERR_HOLDFAST_INTERRUPTED")
     return error.facts["signal"] === "SIGTERM" ? ExitCode.terminated : ExitCode.interrupted;

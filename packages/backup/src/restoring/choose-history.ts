@@ -52,7 +52,7 @@ export async function chooseHistory(
     if (otherMs > timeMs - SIDE_BY_SIDE_MS)
       log.warn(
         { event: "backup.copy-left-out", history: other.id },
-        "a copy of the database has sent to this address too, and is not restored",
+        "a copy of the database has sent to the backup's address too, and its writes are not restored",
       );
   }
   return { lineage, link: { kind: "follows", parent: main.id, after: number } };

@@ -52,7 +52,7 @@ export async function withMoment<T>(
       for (const err of damage)
         access.log.warn(
           { event: "backup.file-bypassed", err },
-          "other files of the backup gave the same moment",
+          "a file of the backup cannot be read, but other files gave the same moment",
         );
       return result;
     } catch (error) {

@@ -216,7 +216,10 @@ export class Sender implements BackupSender {
   #report(error: unknown): BackupOutcome {
     const code = error instanceof HoldfastError ? error.code : "ERR_HOLDFAST_BACKUP_UNAVAILABLE";
     if (code !== this.#warnedOf)
-      this.#parts.log.warn({ event: "backup.failed", err: error }, "a restore would lack the recent writes");
+      this.#parts.log.warn(
+        { event: "backup.failed", err: error },
+        "the backup fails, so a restore would lack the latest writes",
+      );
     this.#warnedOf = code;
     return {
       problem: {

@@ -28,7 +28,7 @@ export async function backedUp(settings: Partial<ContinuousBackupOptions> = {}, 
     warnings,
     reopen,
     /** The paths of the files whose path has this folder, in order. */
-    async files(level = "") {
+    files: async (level = "") => {
       const entries = await readdir(address, { recursive: true, withFileTypes: true });
       const paths = entries
         .filter((entry) => entry.isFile())

@@ -1,62 +1,61 @@
 /* `holdfast restore`. */
 import { statSync } from "node:fs";
-import { extname } from "node:path";
+import { extname, resolve } from "node:path";
 import { devicePath, openBlockDevice } from "@holdfast/block-device/internal";
 import {
   DeviceError,
   hasCode,
-  MIB,
   modeText,
   pathOperand,
   suggestedCommand,
 } from "@holdfast/environment/internal";
 import { type BackupInfo, NoRestError } from "@holdfast/member";
 import { FileError, UsageError } from "@holdfast/text";
+import { openVolume, type RestoreVolumeOptions, verifyBackup, type Volume } from "@holdfast/volume-node";
+import { restoreVolumeBy } from "@holdfast/volume-node/internal";
 import {
-  openVolume,
-  restoreVolume,
-  type RestoreVolumeOptions,
-  verifyBackup,
-  type Volume,
-} from "@holdfast/volume-node";
-import { ENCODING_PROPERTY, LEFT_BEHIND, LEFT_BEHIND_NOTE, superOf } from "@holdfast/volume-node/light";
+  ENCODING_PROPERTY,
+  LEFT_BEHIND,
+  LEFT_BEHIND_NOTE,
+  locationOf,
+  superOf,
+} from "@holdfast/volume-node/light";
 import { DEFAULT_LISTEN_ADDRESS, factsOfPath } from "@holdfast/volume-node/locations";
 import { FOLDER_LABEL, FORMAT_VERSION, VolumeError } from "@holdfast/volume/internal";
 import { type ProgressStyle, type Transfer, withByteProgress } from "../output/byte-progress.ts";
 import { interruptible } from "../ending.ts";
-import { type FileInput, openFileInput } from "../input/file-input.ts";
+import { type BackupBytes, type BackupSource, openBackupInput } from "../input/backup-input.ts";
 import { print, printWarning } from "../output/output.ts";
 import { joinVolume, useAndLeave } from "../reach/reach.ts";
 import { backupText, checkDistinct } from "./backup.ts";
-
-/** The backup to read. */
-export interface RestoreSource extends ProgressStyle {
-  readonly path: string;
-}
 
 /** As long as other commands wait for a server by default. */
 const WAIT_MS = 15_000;
 
 /** Reads a backup to its end. */
-export async function runVerify(source: RestoreSource): Promise<void> {
+export async function runVerify(source: BackupSource): Promise<void> {
   const { path, isJson } = source;
-  const input = await openFileInput(path, MIB);
-  const [info, transfer] = await interruptible((signal) => verify(input, source, signal));
+  const input = await openBackupInput(source);
+  const [info, transfer] = await interruptible((signal) =>
+    input.read(signal, (backup) => verify(backup, source, signal)),
+  );
   await print(isJson, { path, ...info, ...transfer, leftBehind: LEFT_BEHIND, isDryRun: true }, [
-    `the backup is whole: ${backupText(info, transfer)}`,
+    `the ${source.moment === undefined ? "backup" : "moment"} is whole: ${backupText(info, transfer)}`,
     LEFT_BEHIND_NOTE,
   ]);
 }
 
 /** Makes the volume. */
 export async function runRestore(
-  source: RestoreSource,
+  source: BackupSource,
   url: string,
   given: RestoreVolumeOptions,
 ): Promise<void> {
   const { path, isJson } = source;
-  const input = await openFileInput(path, MIB);
-  checkDistinct({ path, url });
+  const input = await openBackupInput(source);
+  if (source.moment === undefined) checkDistinct({ path, url });
+  else if (resolve(path) === resolve(locationOf(url)))
+    throw new UsageError(`${path} cannot be both the backup and the database`);
   if (given.isForced === true && !input.isRepeatable)
     throw new UsageError(
       `a pipe cannot be verified before --force destroys ${url}: save the backup to a file, or empty the volume with "holdfast mkfs --force"`,
@@ -64,15 +63,17 @@ export async function runRestore(
   const formerMode = modeAt(url);
   const [info, transfer] = await interruptible(async (signal) => {
     const empty = given.isForced === true ? undefined : await emptyVolumeAt(url, source, signal);
-    if (given.isForced === true) {
-      const [, { bytes }] = await verify(input, source, signal);
-      // A volume needs more space than its backup. This check keeps a restore that must fail from destroying the existing data.
-      if (bytes > (given.sizeBytes ?? (await deviceBytesAt(url)))) throw tooSmall(url);
-    }
-    const options = { ...empty, ...given, ...(empty && { isForced: true }), signal };
-    return await withByteProgress("restore", source, (report) =>
-      restoreVolume(input.chunks(signal, report), url, options),
-    );
+    return await input.read(signal, async (backup) => {
+      if (given.isForced === true) {
+        const [, , bytes] = await verify(backup, source, signal);
+        // A volume needs more space than its backup. This check keeps a restore that must fail from destroying the existing data.
+        if (bytes > (given.sizeBytes ?? (await deviceBytesAt(url)))) throw tooSmall(url);
+      }
+      const options = { ...empty, ...given, ...(empty && { isForced: true }), signal };
+      return await withByteProgress("restore", source, (report) =>
+        restoreVolumeBy({ bytes: backup.chunks(report), senderState: backup.senderState }, url, options),
+      );
+    });
   }).catch((error: unknown) => {
     throw hasCode(error, "ERR_HOLDFAST_NO_SPACE") ? tooSmall(url) : error;
   });
@@ -125,14 +126,22 @@ async function deviceBytesAt(url: string): Promise<bigint | number> {
   return device.sizeBytes;
 }
 
-function verify(
-  input: FileInput,
+async function verify(
+  backup: BackupBytes,
   style: ProgressStyle,
   signal: AbortSignal,
-): Promise<readonly [BackupInfo, Transfer]> {
-  return withByteProgress("verify", style, (report) =>
-    verifyBackup(input.chunks(signal, report), { signal }),
+): Promise<readonly [info: BackupInfo, transfer: Transfer, unpackedBytes: number]> {
+  let unpackedBytes = 0;
+  async function* measured(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+    for await (const chunk of chunks) {
+      unpackedBytes += chunk.length;
+      yield chunk;
+    }
+  }
+  const verified = await withByteProgress("verify", style, (report) =>
+    verifyBackup(measured(backup.chunks(report)), { signal }),
   );
+  return [...verified, unpackedBytes];
 }
 
 /** The settings of a volume that was made for this restore. Undefined if there is no volume. @throws {@link VolumeError} if it has data. */

@@ -39,7 +39,7 @@ const SYNONYMS: readonly (readonly string[])[] = [
   ["create", "mkfs", "format"],
   ["status", "info", "stat", "stats", "show"],
   ["rename", "mv", "move"],
-  ["check", "fsck", "verify"],
+  ["check", "fsck"],
   ["run", "start"],
 ];
 

@@ -48,6 +48,12 @@ export async function withByteProgress<T>(
   }
 }
 
+/** Reports the sum of the lengths that it is given. */
+export function byteCounter(report: (progress: ObjectProgress) => void): (sizeBytes: number) => void {
+  let doneBytes = 0;
+  return (sizeBytes) => report({ doneBytes: (doneBytes += sizeBytes), totalBytes: undefined });
+}
+
 /** `1.5 GiB in 3.0 s, 512 MiB/s`; only the size if the time is too short for a rate. */
 export function transferText({ bytes, seconds, bytesPerSecond }: Transfer): string {
   const size = formatSize(bytes);

@@ -1,0 +1,169 @@
+/* `holdfast backup` with the address of a continuous backup. The command offers itself as a sender; the server may choose another process. */
+import { ContinuousBackup } from "@holdfast/backup";
+import { LocationError } from "@holdfast/database";
+import { openGrowing } from "@holdfast/database/internal";
+import { hasCode, signalWithin, unlessAborted } from "@holdfast/environment/internal";
+import { BackupError } from "@holdfast/member";
+import { formatDuration } from "@holdfast/text";
+import type { Volume } from "@holdfast/volume-node";
+import { backupPartsOf, flushBackup } from "@holdfast/volume-node/internal";
+import { isUnfinishedCopy, LastingVolume, locationOf } from "@holdfast/volume-node/light";
+import { withEnding } from "../ending.ts";
+import { byteCounter, transferText, withByteProgress } from "../output/byte-progress.ts";
+import { makeLog } from "../output/make-log.ts";
+import { print, printWarning } from "../output/output.ts";
+import { joinWith, type ReachOptions, superForCommand, useAndLeave, withOwnVolume } from "../reach/reach.ts";
+import { backupWarnings, withBucket } from "../reach/with-bucket.ts";
+
+/** What to send, and where to. */
+export interface SendCommand extends ReachOptions {
+  readonly url: string;
+  readonly address: string;
+  readonly keepMs: number | undefined;
+  readonly takesOver: boolean;
+  readonly isQuiet: boolean;
+}
+
+/** Sends the changes since the last moment, and then merges and prunes. */
+export function runSendOnce(command: SendCommand): Promise<void> {
+  const { url, keepMs, isJson } = command;
+  return withBucket(command.address, async (bucket) => {
+    const [, transfer] = await withGrowingVolume(url, command, (volume, signal) =>
+      withByteProgress("backup", command, async (report) => {
+        const backup = new ContinuousBackup(bucket, {
+          url,
+          everyMs: 0,
+          keepMs,
+          log: backupWarnings(isJson),
+          onBytes: byteCounter(report),
+        });
+        await prepare(backup, volume, { ...command, signal });
+        await backup.sendOnce(volume, signal);
+      }),
+    );
+    await print(isJson, { url, address: bucket.address, ...transfer }, [
+      `${bucket.address} has all writes of ${locationOf(url)}; this command transferred ${transferText(transfer)}`,
+    ]);
+  });
+}
+
+/** Sends until SIGINT or SIGTERM, and then sends the rest. It joins again after an eviction. */
+export function runSendEvery(command: SendCommand, everyMs: number): Promise<void> {
+  const { url, keepMs, isJson } = command;
+  return withBucket(command.address, (bucket) =>
+    withEnding(async (signal) => {
+      let count: ((sizeBytes: number) => void) | undefined;
+      const log = makeLog(command.isQuiet ? "warn" : "info");
+      const backup = new ContinuousBackup(bucket, {
+        url,
+        everyMs,
+        keepMs,
+        log,
+        onBytes: (sizeBytes) => count?.(sizeBytes),
+      });
+      const found = await superForCommand(url, command);
+      let isPrepared = false;
+      const lasting = new LastingVolume({
+        open(opening) {
+          const open: typeof openGrowing = (path, options) =>
+            openGrowing(
+              path,
+              { ...options, log, pollMaxUs: 0, onLost: opening.onLost },
+              { plan: { rest: { isPrivate: false } } },
+            );
+          // Only the first opening has a time limit.
+          return opening.fsid === undefined
+            ? joinWith(open, { ...command, found, purpose: "any" }, signal)
+            : open(url, { ...opening, listen: command.listen });
+        },
+        close(membership, options) {
+          backup.stop();
+          return membership.close(options);
+        },
+        rejoining: { role: "service", outlastsEvictions: true, log },
+        // It fails only if this membership is over already.
+        onJoined: ({ volume }) => void Promise.allSettled(isPrepared ? [backup.start(volume)] : []),
+      });
+      await useAndLeave(lasting, isJson, async () => {
+        await lasting.repeat((volume) => prepare(backup, volume, { ...command, signal }), signal);
+        isPrepared = true;
+        await lasting.repeat((volume) => backup.start(volume), signal);
+        try {
+          await withByteProgress("backup", command, (report) => {
+            count = byteCounter(report);
+            return sendFirst(lasting, signal);
+          });
+          await print(isJson, { url, address: bucket.address, everyMs }, [
+            `sending the writes of ${locationOf(url)} to ${bucket.address} every ${formatDuration(everyMs)}`,
+          ]);
+          await unlessAborted(lasting.ended, signal, () => signal.reason);
+        } catch (error) {
+          if (!signal.aborted) throw error;
+        }
+        await sendRest(lasting, command);
+      });
+    }),
+  );
+}
+
+/** Removes the backup's record and bookmarks from the volume. */
+export async function runForget(url: string, reach: ReachOptions): Promise<void> {
+  const isForgotten = await withGrowingVolume(url, reach, async (volume, signal) => {
+    const { backup } = await volume.status(signal);
+    if (backup?.hasSender === true)
+      throw new BackupError(
+        "ERR_HOLDFAST_BACKUP_CONFLICT",
+        `a process still sends the backup of ${locationOf(url)}: stop it, or restart it without the option backup`,
+      );
+    await (await backupPartsOf(volume)).continuous.reset(undefined, signal);
+    return backup !== undefined;
+  });
+  await print(reach.isJson, { url, isForgotten }, [
+    isForgotten
+      ? `ended the continuous backup of ${locationOf(url)}; its files stay, and can be restored`
+      : `${locationOf(url)} has no continuous backup`,
+  ]);
+}
+
+function withGrowingVolume<T>(
+  url: string,
+  reach: ReachOptions,
+  use: (volume: Volume, signal: AbortSignal) => Promise<T>,
+): Promise<T> {
+  const tell = (warning: string): void => printWarning(reach.isJson, warning);
+  return withOwnVolume(url, { ...reach, open: (path, options) => openGrowing(path, options, { tell }) }, use);
+}
+
+async function prepare(
+  backup: ContinuousBackup,
+  volume: Volume,
+  { url, takesOver, signal }: SendCommand & { readonly signal: AbortSignal },
+): Promise<void> {
+  const main = await volume.dataset(undefined, signal);
+  if (isUnfinishedCopy(await main.info({ signal }))) throw new LocationError(url, "unfinished");
+  if (takesOver) await backup.takeOver(volume, signal);
+  await backup.checkAddress(volume, signal);
+}
+
+/** A mistake in the set-up ends the command. An outage does not: the sender logs it, and tries again. */
+async function sendFirst(lasting: LastingVolume, signal: AbortSignal): Promise<void> {
+  try {
+    await lasting.repeat((volume) => flushBackup(volume, "all", signal), signal);
+  } catch (error) {
+    if (!hasCode(error, "ERR_HOLDFAST_BACKUP_UNAVAILABLE")) throw error;
+  }
+}
+
+async function sendRest(lasting: LastingVolume, { waitMs }: SendCommand): Promise<void> {
+  const limit = signalWithin(waitMs);
+  try {
+    await lasting.repeat((volume) => flushBackup(volume, "all", limit), limit);
+  } catch (cause) {
+    if (!limit.aborted) throw cause;
+    throw new BackupError(
+      "ERR_HOLDFAST_BACKUP_UNAVAILABLE",
+      `the last writes were not sent within ${formatDuration(waitMs)}: run the command again without --every`,
+      { cause },
+    );
+  }
+}

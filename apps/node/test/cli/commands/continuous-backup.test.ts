@@ -1,0 +1,282 @@
+import { randomBytes } from "node:crypto";
+import { existsSync } from "node:fs";
+import { rename, rm, truncate } from "node:fs/promises";
+import { basename, dirname, join } from "node:path";
+import { backedUp } from "@holdfast/database/test/backup/stage";
+import { openHere } from "@holdfast/database/test/stage";
+import { SILENT_LOGGER } from "@holdfast/environment";
+import { listenHttp } from "@holdfast/http/internal";
+import { errorOf, keepDefaultTimes, MemberProcess, newFolder, useWorkplace } from "@holdfast/workplace";
+import { expect, onTestFinished, test } from "vitest";
+import { parseTime } from "../../../src/cli/options/parse-time.ts";
+import { createStatusHandler } from "../../../src/index.ts";
+import { runHere } from "../../run-here.ts";
+
+const WALL_CLOCK = join(import.meta.dirname, "../../fixtures/wall-clock.cjs");
+const AN_HOUR_AGO = {
+  isNewProcess: true,
+  env: { NODE_OPTIONS: `--require ${JSON.stringify(WALL_CLOCK)}`, CLOCK_BEHIND_MS: "3600000" },
+} as const;
+
+const place = useWorkplace();
+
+async function json(...args: string[]) {
+  const { code, stdout, stderr } = await runHere([...args, "--json"]);
+  if (code !== 0) throw new Error(`exit code ${code}: ${stderr}`);
+  return JSON.parse(stdout);
+}
+
+async function failure(...args: string[]) {
+  const result = await runHere([...args, "--json"]);
+  return { exit: result.code, ...errorOf(result) };
+}
+
+/** The value of "n" after a restore. */
+async function restored(address: string, ...flags: string[]) {
+  const target = await newFolder();
+  await json("restore", address, `${target}/`, ...flags);
+  return Number((await runHere(["get", target, "n"])).stdout);
+}
+
+/** A backup with a base, and one step for each of n = 1, 2, 3. */
+async function threeSteps() {
+  const stage = await backedUp();
+  for (const n of [1, 2, 3]) {
+    await stage.db.put("n", n);
+    await stage.db.flushBackup();
+  }
+  return stage;
+}
+
+async function withoutOption(n: number) {
+  const folder = await newFolder();
+  const db = await openHere(folder);
+  await db.put("n", n);
+  return { db, folder, address: join(dirname(folder), "copies/") };
+}
+
+test("each run beside a program adds a moment that a restore finds by its millisecond", async () => {
+  const { db, folder, address } = await withoutOption(1);
+  expect((await json("backup", folder, address)).bytes).toBeGreaterThan(0);
+  await db.put("n", 2);
+  await json("backup", folder, address.slice(0, -1));
+
+  const { histories, newestMs } = await json("moments", address);
+
+  expect(histories).toMatchObject([{ role: "main", ranges: [{ momentsCount: 2, lastMs: newestMs }] }]);
+  expect(await restored(address)).toBe(2);
+  expect(await restored(address, "--at", new Date(newestMs - 1).toISOString())).toBe(1);
+  expect(await failure("restore", address, "--dry-run", "--at", "1d")).toMatchObject({ exit: 3 });
+  expect(await json("verify", address)).toMatchObject({ isWhole: true, newestMs });
+  expect(await db.status()).toMatchObject({ isHealthy: true, backup: { everyMs: 0 } });
+});
+
+test("a restore destroys data only when forced and the moment is whole, and its advice works", async () => {
+  const { db, folder, address, files, reopen } = await threeSteps();
+  await db.close();
+  const [, second = ""] = await files("0");
+  await truncate(second, 20);
+
+  expect((await failure("restore", address, folder)).message).toContain("has items");
+  const { message } = await failure("restore", address, folder, "--force");
+  expect((await runHere(["get", folder, "n"])).stdout.trim()).toBe("3");
+  const advice = message.slice(message.indexOf("--at "));
+  const { code, stdout } = await runHere(["verify", address]);
+  expect(code).toBe(6);
+  for (const text of [basename(second), advice, "2 moments  cannot be restored"])
+    expect(stdout).toContain(text);
+
+  await json("restore", address, folder, "--force", ...advice.split(" "));
+  await (await reopen()).flushBackup();
+  expect(await restored(address)).toBe(1);
+});
+
+test("a restore that meets a damaged object leaves no folder", async () => {
+  const { db, address, files } = await backedUp();
+  await (await db.objects("files")).put("film", randomBytes(100_000));
+  await db.flushBackup();
+  for (const blob of await files("objects")) await rm(blob);
+  const target = await newFolder();
+
+  expect(await failure("restore", address, `${target}/`)).toMatchObject({
+    exit: 1,
+    code: "ERR_HOLDFAST_BACKUP_DAMAGED",
+  });
+  expect(existsSync(target)).toBe(false);
+});
+
+test("another database gets the address only by the command that the refusal prints", async () => {
+  const { db, address } = await threeSteps();
+  await db.close();
+  const { folder } = await withoutOption(7);
+
+  const { message } = await failure("backup", folder, address);
+  await json(...message.slice(message.lastIndexOf("holdfast backup ")).split(" ").slice(1));
+
+  expect(await restored(address)).toBe(7);
+  expect(await restored(address, "--history", (await json("moments", address)).histories[0].id)).toBe(3);
+});
+
+test(
+  "both choices between an original and its later copy work, and a running copy can take over",
+  { tags: "long" },
+  async () => {
+    const { db, folder: original, address } = await withoutOption(3);
+    await db.close();
+    const folder = await newFolder();
+    await place.succeed(["backup", original, address], AN_HOUR_AGO);
+    await json("restore", address, `${folder}/`);
+    await json("put", original, "n", "4");
+    await place.succeed(["backup", original, address], AN_HOUR_AGO);
+    const copy = await openHere(folder, { backup: address, volume: { log: SILENT_LOGGER } });
+    await copy.put("n", 9);
+    const refusal = await copy.flushBackup().then(String, String);
+
+    const { message } = await failure("restore", address, "--dry-run");
+    const values = [];
+    for (const [choice] of message.matchAll(/--history \w+/g))
+      values.push(await restored(address, ...choice.split(" ")));
+    expect(values).toEqual([4, 9]);
+
+    await json(...refusal.slice(refusal.lastIndexOf("holdfast backup ")).split(" ").slice(1));
+    await copy.flushBackup();
+    expect(await restored(address)).toBe(9);
+  },
+);
+
+test("beside a program that sends, the command flushes, and cannot redirect or end the backup", async () => {
+  const { db, folder, address } = await backedUp();
+  for (const args of [[`${address}2/`], [`${address}2/`, "--take-over"], ["--forget"]])
+    expect(await failure("backup", folder, ...args)).toMatchObject({ code: "ERR_HOLDFAST_BACKUP_CONFLICT" });
+  await db.put("n", 5);
+
+  await json("backup", folder, address);
+
+  expect(await restored(address)).toBe(5);
+});
+
+test("a backup without a sender is a problem until it is forgotten, and its lag shows at rest", async () => {
+  const { db, folder } = await backedUp();
+  await db.close();
+  expect(await json("status", folder)).toMatchObject({ isHealthy: true, backup: { lagMs: 0 } });
+  const plain = await openHere(folder);
+  await plain.put("n", 1);
+  expect((await plain.status()).problems).toEqual([expect.stringContaining(`${folder} --forget`)]);
+  await plain.close();
+  expect((await json("status", folder)).backup.lagMs).toBeGreaterThan(0);
+  expect((await runHere(["status", folder])).stdout).toMatch(/^backup .*; continuous.*no sender$/m);
+
+  expect(await json("backup", folder, "--forget")).toMatchObject({ isForgotten: true });
+
+  expect(await (await openHere(folder)).status()).not.toHaveProperty("backup");
+});
+
+test("an outage shows in the status, and without its address on the page and in the metrics", async () => {
+  const { db, folder, address } = await backedUp();
+  const site = await listenHttp({ host: "127.0.0.1", port: 0 }, createStatusHandler(db), SILENT_LOGGER);
+  onTestFinished(() => site.close(0));
+  await rename(address, `${address}.away`);
+  await db.put("n", 1);
+
+  expect(await failure("backup", folder, `${address}/`)).toMatchObject({ exit: 4 });
+
+  expect((await db.status()).problems).toEqual([expect.stringContaining(address)]);
+  const texts = await Promise.all(
+    ["/", "/status.json", "/metrics"].map(
+      async (path) => await (await fetch(new URL(path, site.url))).text(),
+    ),
+  );
+  expect(texts[0]).toContain("ERR_HOLDFAST_BACKUP_UNAVAILABLE");
+  expect(texts[2]).toMatch(/^holdfast_backup_failing\S* 1$/m);
+  expect(texts[2]).toMatch(/^holdfast_backup_timestamp_seconds[^]*^holdfast_backup_lag_seconds/m);
+  expect(texts.join()).not.toContain(address);
+});
+
+test("a write that has been unsent for an hour is a problem also at rest", { tags: "long" }, async () => {
+  const { db, folder } = await backedUp({ everyMs: 1000 });
+  await db.close();
+
+  await place.succeed(["put", folder, "n", "1"], AN_HOUR_AGO);
+
+  expect(await json("status", folder)).toMatchObject({ isHealthy: false, backup: { isLate: true } });
+});
+
+test(
+  "a run ends only after it has deleted the moments that are older than --keep",
+  { tags: "long" },
+  async () => {
+    const { db, folder, address } = await withoutOption(1);
+    await db.close();
+    await place.succeed(["backup", folder, address], AN_HOUR_AGO);
+    await json("put", folder, "n", "2");
+    await place.succeed(["backup", folder, address, "--keep", "10m"], {
+      ...AN_HOUR_AGO,
+      env: { ...AN_HOUR_AGO.env, CLOCK_BEHIND_MS: "1800000" },
+    });
+    await json("put", folder, "n", "3");
+
+    await json("backup", folder, address, "--keep", "10m");
+
+    expect(await restored(address, "--at", "10m")).toBe(2);
+    expect(await failure("restore", address, "--dry-run", "--at", "45m")).toMatchObject({ exit: 3 });
+  },
+);
+
+test("--every sends the rest at a signal", async () => {
+  const { db, folder, address } = await withoutOption(1);
+  const sender = new MemberProcess(place.spawn(["backup", folder, address, "--every", "1h", "--json"]));
+  await sender.started;
+  await db.put("n", 2);
+
+  expect(await sender.end("SIGTERM")).toMatchObject({ code: 0 });
+  expect(await restored(address)).toBe(2);
+});
+
+test("--every outlasts an eviction and an outage", { tags: "long" }, async () => {
+  keepDefaultTimes();
+  const [folder, address] = [await newFolder(), place.path("copies")];
+  await json("init", folder);
+  const sender = new MemberProcess(place.spawn(["backup", folder, `${address}/`, "--every", "1s", "--json"]));
+  await sender.started;
+  sender.child.kill("SIGSTOP");
+  await rename(address, `${address}.away`);
+  const db = await openHere(folder);
+  await db.put("n", 2);
+  await expect.poll(async () => (await db.status()).processes).toHaveLength(1);
+
+  sender.child.kill("SIGCONT");
+  await sender.logged("backup.failed");
+  await rename(`${address}.away`, address);
+  await sender.logged("backup.resumed");
+
+  expect(await restored(address)).toBe(2);
+});
+
+test("mistakes are refused before anything is written", async () => {
+  const { folder, address } = await withoutOption(1);
+  const file = address.slice(0, -1);
+  for (const args of [
+    ["backup", folder],
+    ["backup", folder, folder],
+    ["backup", folder, file, "--every", "1s"],
+    ["backup", folder, address, "--skip-damage"],
+    ["backup", folder, address, "--keep", "soon"],
+    ["backup", folder, address, "--forget"],
+    ["restore", folder, address],
+    ["restore", address, address],
+    ["restore", file, "--dry-run", "--at", "10m"],
+    ["verify", file],
+  ])
+    expect([args, (await failure(...args)).exit]).toEqual([args, 2]);
+  expect(existsSync(address)).toBe(false);
+  expect(await failure("moments", address)).toMatchObject({ exit: 4 });
+  expect(await failure("verify", dirname(folder))).toMatchObject({ exit: 3 });
+});
+
+test("a time has a zone, or is an age", () => {
+  const noonMs = Date.UTC(2027, 2, 1, 12);
+  for (const text of ["2027-03-01T12:00Z", "2027-03-01 13:00:00+01", "2027-03-01T06:30:00,000-0530", "10m"])
+    expect(parseTime(text, noonMs + 600_000)).toBe(noonMs);
+  for (const text of ["2027-03-01T12:00", "2027-03-01", "2027-02-30T12:00Z", "2027-03-01T25:00Z", "10", ""])
+    expect(() => parseTime(text, noonMs)).toThrow("neither a time with its zone nor an age");
+});

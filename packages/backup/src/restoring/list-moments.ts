@@ -1,0 +1,104 @@
+/* Tells which moments of a bucket can be restored. A sender may add and prune files meanwhile, so a loss counts only if two listings show it. */
+import type { History, Link, Moment, Piece } from "../format/names.ts";
+import type { BucketAccess } from "../format/piece-file.ts";
+import { Chains, listAll, momentsOf } from "../history/chains.ts";
+import { lineageOf, listHistories, mainHistory } from "../history/lineage.ts";
+import { isoTime } from "./choose-history.ts";
+
+/** Consecutive moments, of which all or none can be restored. */
+export interface MomentRange {
+  readonly isRestorable: boolean;
+  /** Oldest first, and never empty. */
+  readonly timesMs: number[];
+}
+
+/** The moments of one history. */
+export interface HistoryMoments {
+  readonly id: string;
+  /** A restore reads the "main" history, an "ancestor" for earlier times, and any "other" only on request. */
+  readonly role: "main" | "ancestor" | "other";
+  readonly link: Link | undefined;
+  readonly ranges: readonly MomentRange[];
+  /** A message for each missing or damaged file. */
+  readonly problems: readonly string[];
+}
+
+/** What reading has shown about the pieces of one listing. */
+export interface Findings {
+  readonly intact: readonly Piece[];
+  readonly problems: readonly string[];
+  readonly lacksObjects: (moment: Moment) => boolean;
+}
+
+/** Examines a listing of one history. */
+export type Examine = (pieces: readonly Piece[]) => Promise<Findings>;
+
+/** The histories of a bucket, oldest first. By default it reads no file, and takes each listed piece as intact. */
+export async function listMoments(
+  access: BucketAccess,
+  examine: Examine = (intact) => Promise.resolve({ intact, problems: [], lacksObjects: () => false }),
+): Promise<readonly HistoryMoments[]> {
+  const histories = await listHistories(access);
+  const main = await mainHistory(access, histories);
+  if (main === undefined) return [];
+  const lineage = lineageOf(main, histories);
+  const listed: HistoryMoments[] = [];
+  for (const history of histories) {
+    const role = history === main ? "main" : lineage.includes(history) ? "ancestor" : "other";
+    listed.push({ id: history.id, role, link: history.link, ...(await survey(access, history, examine)) });
+  }
+  return listed;
+}
+
+/** The time of the newest moment that a restore can give without the choice of a history. */
+export function newestRestorableMs(histories: readonly HistoryMoments[]): number | undefined {
+  const ranges = histories.flatMap((history) => (history.role === "other" ? [] : history.ranges));
+  return ranges.findLast(({ isRestorable }) => isRestorable)?.timesMs.at(-1);
+}
+
+async function survey(
+  access: BucketAccess,
+  history: History,
+  examine: Examine,
+): Promise<Pick<HistoryMoments, "ranges" | "problems">> {
+  const first = await look(await listAll(access, history), examine);
+  const final = first.problems.size === 0 ? first : await look(await listAll(access, history), examine);
+  const ranges: MomentRange[] = [];
+  for (const moment of final.moments) {
+    const [isRestorable, last] = [final.gives(moment), ranges.at(-1)];
+    const isBeingPruned = !isRestorable && first.gives(moment);
+    if (isBeingPruned) continue;
+    if (last?.isRestorable === isRestorable && (!isRestorable || final.hasStepTo(moment)))
+      last.timesMs.push(moment.timeMs);
+    else ranges.push({ isRestorable, timesMs: [moment.timeMs] });
+  }
+  return { ranges, problems: [...final.problems].filter((problem) => first.problems.has(problem)) };
+}
+
+/** One listing of a history. */
+interface Look {
+  readonly moments: readonly Moment[];
+  readonly problems: ReadonlySet<string>;
+  gives(moment: Moment): boolean;
+  /** If only a base leads to a moment, earlier moments may be gone without a trace. */
+  hasStepTo(moment: Moment): boolean;
+}
+
+async function look(pieces: readonly Piece[], examine: Examine): Promise<Look> {
+  const { intact, problems, lacksObjects } = await examine(pieces);
+  const [moments, chains] = [momentsOf(pieces), new Chains(intact)];
+  const stored = new Set(pieces.map(({ to }) => to.name));
+  const stepped = new Set(pieces.filter(({ level }) => level === "0").map(({ to }) => to.name));
+  const missing = moments
+    .filter(({ name }) => !stored.has(name))
+    .map(
+      ({ name, timeMs }) =>
+        `the file of the moment ${isoTime(timeMs)} is missing; its name begins with ${name}`,
+    );
+  return {
+    moments,
+    problems: new Set([...problems, ...missing]),
+    gives: (moment) => chains.reaches(moment) && !lacksObjects(moment),
+    hasStepTo: ({ name }) => stepped.has(name),
+  };
+}
