@@ -248,6 +248,9 @@ importers:
 
   apps/bench:
     dependencies:
+      '@holdfast/backup':
+        specifier: workspace:*
+        version: link:../../packages/backup
       '@holdfast/block-device':
         specifier: workspace:*
         version: link:../../packages/block-device
@@ -614,6 +617,9 @@ importers:
         specifier: workspace:*
         version: link:../wire-format
     devDependencies:
+      '@holdfast/test-origin':
+        specifier: workspace:*
+        version: link:../../tooling/test-origin
       '@holdfast/tsconfig':
         specifier: workspace:*
         version: link:../../tooling/tsconfig
@@ -2656,6 +2662,10 @@ importers:
         version: 4.1.12(@opentelemetry/api@1.9.1)(@types/node@20.19.43)(@vitest/coverage-v8@4.1.12)(vite@8.3.8(@types/node@20.19.43)(jiti@2.7.0)(yaml@2.9.1))
 
   tooling/test-origin:
+    dependencies:
+      '@holdfast/processes':
+        specifier: workspace:*
+        version: link:../processes
     devDependencies:
       '@holdfast/tsconfig':
         specifier: workspace:*

@@ -57,13 +57,18 @@ export class BackupOption {
   /** @throws TypeError or RangeError; `BackupError` for a malformed address or a missing SDK. */
   static async load(
     given: string | URL | ContinuousBackupOptions,
+    location: string | URL,
     log: Logger = processWarnings,
   ): Promise<BackupOption> {
     const isAddress = typeof given !== "object" || given === null || "href" in given;
     const options = isAddress ? { address: given } : strictOptionsOf<ContinuousBackupOptions>(given, CHECKS);
     const address = addressOf(isAddress ? "backup" : "backup.address", options.address);
     const code: BackupCode = await import("@holdfast/backup");
-    return new BackupOption(code, await code.openBucket(address), { ...options, address, log });
+    return new BackupOption(code, await code.openBucket(address, { database: String(location) }), {
+      ...options,
+      address,
+      log,
+    });
   }
 
   /** Restores the newest moment into the empty draft of a folder's volume. False if the bucket holds no backup. */

@@ -60,7 +60,7 @@ async function openLocation<T>(
   // A mistake must not leave a new folder behind.
   if (member !== undefined) optionsOf(member, VOLUME_OPTIONS);
   const backup =
-    options.backup === undefined ? undefined : await BackupOption.load(options.backup, member?.log);
+    options.backup === undefined ? undefined : await BackupOption.load(options.backup, location, member?.log);
   const creation = { create, readOnly, sizeBytes: FIRST_SIZE_BYTES, maxSizeBytes, clock, backup, signal };
   for (let attempt = 1; ; attempt += 1) {
     let isFound = false;

@@ -26,38 +26,48 @@ export class TunnelError extends Error {
   }
 }
 
+interface Subject {
+  readonly origin: string;
+  readonly name: string;
+  /** The words before the cause, for a call that does not fetch for a cache. */
+  readonly lead?: string;
+}
+
 /** Makes the errors of one call, which all name its origin and its object. */
 export class Failures {
   readonly #origin: string;
   readonly #name: string;
+  readonly #lead: string | undefined;
 
-  constructor({ origin, name }: { readonly origin: string; readonly name: string }) {
+  constructor({ origin, name, lead }: Subject) {
     this.#origin = origin;
     this.#name = name;
+    this.#lead = lead;
   }
 
   unavailable(why: string, facts?: OriginFacts): OriginError {
-    return this.#error("ERR_HOLDFAST_ORIGIN_UNAVAILABLE", `is unavailable: ${why}`, facts);
+    return this.#error("ERR_HOLDFAST_ORIGIN_UNAVAILABLE", { what: "is unavailable", why }, facts);
   }
 
   notFound(why: string, facts?: OriginFacts): OriginError {
-    return this.#error("ERR_HOLDFAST_ORIGIN_NOT_FOUND", `was not found: ${why}`, facts);
+    return this.#error("ERR_HOLDFAST_ORIGIN_NOT_FOUND", { what: "was not found", why }, facts);
   }
 
   /** A cache discards all that it has of the version. */
   changed(why?: string): OriginError {
-    return this.#error(
-      "ERR_HOLDFAST_ORIGIN_CHANGED",
-      `has changed since it was opened${why === undefined ? "" : `: ${why}`}`,
-    );
+    return this.#error("ERR_HOLDFAST_ORIGIN_CHANGED", { what: "has changed since it was opened", why });
   }
 
   denied(why: string, facts?: OriginFacts): OriginError {
-    return this.#error("ERR_HOLDFAST_ORIGIN_DENIED", `cannot be fetched by this process: ${why}`, facts);
+    return this.#error(
+      "ERR_HOLDFAST_ORIGIN_DENIED",
+      { what: "cannot be fetched by this process", why },
+      facts,
+    );
   }
 
   invalid(why: string, facts?: OriginFacts): OriginError {
-    return this.#error("ERR_HOLDFAST_ORIGIN_INVALID", `cannot be fetched: ${why}`, facts);
+    return this.#error("ERR_HOLDFAST_ORIGIN_INVALID", { what: "cannot be fetched", why }, facts);
   }
 
   /** The error for an HTTP status. The server's own words are left out, since they may repeat a secret. */
@@ -100,9 +110,14 @@ export class Failures {
     return this.unavailable(code === "ECONNRESET" ? "the connection was cut" : why);
   }
 
-  #error(code: OriginErrorCode, what: string, facts?: OriginFacts): OriginError {
+  #error(
+    code: OriginErrorCode,
+    { what, why }: { readonly what: string; readonly why: string | undefined },
+    facts?: OriginFacts,
+  ): OriginError {
     const [origin, name] = [this.#origin, this.#name];
-    return new OriginError(code, `${JSON.stringify(name)} at ${origin} ${what}`, { origin, name, ...facts });
+    const lead = this.#lead ?? `${JSON.stringify(name)} at ${origin} ${what}`;
+    return new OriginError(code, why === undefined ? lead : `${lead}: ${why}`, { origin, name, ...facts });
   }
 }
 

@@ -1,7 +1,10 @@
 /* For the packages of this repository: the documented names and all others. Any release may change the others. */
+export { type Call, contentOf, discard, isPartial, partOf } from "./body.ts";
 export { cacheDirectives } from "./cache-directives.ts";
+export { Failures } from "./failures.ts";
 export { hubName, withWholeRevision } from "./hub.ts";
 export { lazyOrigin } from "./lazy-origin.ts";
+export { staysInside } from "./names.ts";
 export {
   directoryOrigin,
   type DirectoryOriginOptions,
@@ -10,4 +13,13 @@ export {
   type HttpOriginOptions,
   s3Origin,
   type S3OriginOptions,
+  s3SettingsOf,
 } from "./origins.ts";
+export { pause } from "./pause.ts";
+export { ask, type Sending } from "./s3/ask.ts";
+export { ForeignDocumentError } from "./s3/documents.ts";
+export { entriesOf, type Folder, pagesOf } from "./s3/listing.ts";
+export type { S3Settings } from "./s3/s3-driver.ts";
+export { isWebPage } from "./s3/s3-failures.ts";
+export { listsInOrder, openClient, type S3Client, type SdkError } from "./s3/sdk.ts";
+export { type Payload, withTransfer } from "./s3/transfer.ts";

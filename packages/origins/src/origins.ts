@@ -20,7 +20,7 @@ import {
 import { lazyOrigin } from "./lazy-origin.ts";
 import { openHttpDriver } from "./http/http-driver.ts";
 import { DirectoryDriver } from "./directory/directory-driver.ts";
-import { openS3Driver } from "./s3/s3-driver.ts";
+import { openS3Driver, type S3Settings } from "./s3/s3-driver.ts";
 
 /** Settings of {@link httpOrigin}. None of them is stored on the volume. */
 export interface HttpOriginOptions {
@@ -138,6 +138,14 @@ export function s3Origin(url: string, given?: S3OriginOptions): Origin {
     silenceMs: checkSilence,
     proxy: checkProxy,
   });
+  const settings = s3SettingsOf(url, options);
+  return lazyOrigin(settings.address, async () => {
+    return await openS3Driver(settings);
+  });
+}
+
+/** Parses the address of a folder in a bucket. @throws RangeError */
+export function s3SettingsOf(url: string, options: S3OriginOptions): S3Settings {
   const [, bucket, folder = "", search] = /^s3:\/\/(\w[\w.-]*)(?:\/([^?]*))?(\?.*)?$/i.exec(url) ?? [];
   const query = new URLSearchParams(search);
   if (bucket === undefined || [...query.keys()].some((key) => key !== "endpoint" && key !== "region"))
@@ -148,10 +156,7 @@ export function s3Origin(url: string, given?: S3OriginOptions): Origin {
   if (region !== undefined && !/^[\w-]+$/.test(region)) throw outOfRange("region", "a name", region);
   const shown = [endpoint && `endpoint=${endpoint}`, region && `region=${region}`].filter(Boolean).join("&");
   const address = `s3://${bucket}/${prefix}${shown && `?${shown}`}`;
-  const settings = { ...options, address, bucket, prefix, endpoint, region };
-  return lazyOrigin(address, async () => {
-    return await openS3Driver(settings);
-  });
+  return { ...options, address, bucket, prefix, endpoint, region };
 }
 
 function httpUrl(name: string, value: unknown): URL {

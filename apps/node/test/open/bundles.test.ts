@@ -3,9 +3,10 @@ import { cp, mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { bundleProgram } from "@holdfast/dev";
+import { AWS_SETTINGS, startTestOrigin } from "@holdfast/test-origin";
 import { newFolder, Program } from "@holdfast/workplace";
 import { timeOptions } from "@holdfast/workplace/times";
-import { afterAll, beforeAll, expect, inject, test } from "vitest";
+import { afterAll, beforeAll, expect, inject, onTestFinished, test } from "vitest";
 
 let project: string;
 
@@ -69,4 +70,17 @@ test("a bundle is built without an optional package, and finds it beside itself"
   );
 
   expect(await program.line()).toBe("loaded");
+});
+
+test("a backup to S3 without the SDK is refused, and the error names the package", async () => {
+  const folder = await newFolder();
+  const server = await startTestOrigin();
+  onTestFinished(() => server.close());
+  const program = new Program(
+    folder,
+    `await open(folder, { backup: "s3://bucket/app?endpoint=${server.url}" }).catch(({ code, message }) => console.log(code, message));`,
+    { module: await bundleBeside(folder), env: { ...AWS_SETTINGS, NODE_PATH: "" } },
+  );
+
+  expect(await program.line()).toMatch(/^ERR_HOLDFAST_BACKUP_REFUSED .*npm install @aws-sdk\/client-s3$/);
 });

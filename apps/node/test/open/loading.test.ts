@@ -72,3 +72,22 @@ test("a stack trace leads to the line in the installed file", async () => {
 
   expect(said).toContain("readOnly needs a database that exists");
 });
+
+test("the code of the backup is compiled only for its option, and the SDK is not loaded for a folder", async () => {
+  const said = await run(`
+    const vm = require("node:vm");
+    const sources = [];
+    vm.Script = new Proxy(vm.Script, { construct: (Script, given) => sources.push(given[0]) && new Script(...given) });
+    const report = () => console.log(...["HFPIECE", "s3:PutObject"].map((mark) => sources.some((source) => source.includes(mark))));
+    const { open } = require("holdfast");
+    const db = await open(folder);
+    await db.put("ada", 1815);
+    await db.status();
+    await db.close();
+    report();
+    await open(folder, { backup: folder + "/copies" }).catch(({ code }) => console.log(code));
+    report();
+    console.log(Object.keys(require.cache).some((path) => path.includes("aws-sdk")));`);
+
+  expect(said).toBe("false false\nERR_HOLDFAST_BACKUP_REFUSED\ntrue true\nfalse\n");
+});

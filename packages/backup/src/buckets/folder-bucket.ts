@@ -1,69 +1,67 @@
 /* A folder in the place of a bucket. A missing folder is an outage, because its disk may not be mounted. */
-import { randomUUID } from "node:crypto";
-import type { Dirent } from "node:fs";
-import { mkdir, open, readdir, rmdir, stat } from "node:fs/promises";
-import { dirname, join, resolve, sep } from "node:path";
-import { checkLive, hasCode, HoldfastError, messageOf, OWNER_MODE } from "@holdfast/environment/internal";
-import { rename, rm, syncFile } from "@holdfast/host/internal";
-import { BackupError } from "@holdfast/member";
+import { type FileHandle, open, readdir, realpath, rmdir, stat } from "node:fs/promises";
+import { basename, dirname, join, resolve, sep } from "node:path";
+import { devicePath } from "@holdfast/block-device/internal";
+import { monotonicMs } from "@holdfast/environment/real-time";
+import { rm } from "@holdfast/host/internal";
 import { unlessCode } from "@holdfast/platform-node/internal";
-import { makeFolder, syncFolder } from "@holdfast/volume-node/light";
+import { locationOf, makeFolder } from "@holdfast/volume-node/light";
 import type { Bucket, BucketEntry } from "./bucket.ts";
+import { type FolderCall, onDisk } from "./folder-calls.ts";
+import { ABANDONED_MS, removeAbandonedParts, writeThroughPart } from "./folder-parts.ts";
+
+type Range = Parameters<Bucket["read"]>[1];
+
+/** A sleeping disk must have time to spin up. */
+const SILENCE_MS = 30_000;
+
+/** A hanging mount delays each `open` by this time. */
+const LINKS_MS = 2000;
 
 /** The files below one folder. */
 export class FolderBucket implements Bucket {
   readonly address: string;
+  readonly #silenceMs: number;
+  #sweepAtMs = -Infinity;
 
-  constructor(path: string) {
+  constructor(path: string, silenceMs: number = SILENCE_MS) {
     this.address = join(resolve(path), sep);
+    this.#silenceMs = silenceMs;
+  }
+
+  /** True if this is the folder of a database or lies below it, also by way of links. Neither needs to exist. */
+  async liesWithin(database: string): Promise<boolean> {
+    const path = devicePath(locationOf(database));
+    if (path === undefined) return false;
+    const folder = join(resolve(path), sep);
+    const compare = async (): Promise<boolean> =>
+      (await withoutLinks(this.address)).startsWith(await withoutLinks(folder));
+    // An outage must not fail `open`. The first use of the folder reports it.
+    return (
+      this.address.startsWith(folder) ||
+      (await onDisk({ ...this.#call(undefined), silenceMs: LINKS_MS }, compare).catch(() => false))
+    );
   }
 
   prepare(): Promise<void> {
-    return this.#attempt(async () => {
-      await unlessCode(
-        mkdir(this.address).then(() => syncFolder(dirname(this.address))),
-        "EEXIST",
-      );
+    return onDisk(this.#call(undefined), async () => {
+      await stat(dirname(this.address));
+      await makeFolder(resolve(this.address));
     });
   }
 
-  put(key: string, bytes: AsyncIterable<Uint8Array>, signal: AbortSignal): Promise<number> {
-    const [path, part] = [join(this.address, key), join(this.address, `.${randomUUID()}.part`)];
-    return this.#attempt(async () => {
-      let sizeBytes = 0;
-      const file = await open(part, "wx", OWNER_MODE);
-      try {
-        for await (const chunk of bytes) {
-          checkLive(signal, "the backup");
-          await file.writeFile(chunk);
-          sizeBytes += chunk.length;
-        }
-        await syncFile(file);
-        await file.close();
-        await makeFolder(dirname(path));
-        await rename(part, path);
-      } catch (error) {
-        await Promise.allSettled([file.close().then(() => rm(part, { force: true }))]);
-        throw error;
-      }
-      await syncFolder(dirname(path));
-      return sizeBytes;
-    });
+  async put(key: string, bytes: AsyncIterable<Uint8Array>, signal: AbortSignal): Promise<number> {
+    if (monotonicMs() >= this.#sweepAtMs) {
+      await onDisk(this.#call(signal), () => removeAbandonedParts(this.address));
+      this.#sweepAtMs = monotonicMs() + ABANDONED_MS;
+    }
+    return await writeThroughPart(this.#call(signal), key, bytes);
   }
 
-  read(
-    key: string,
-    { start, length }: Parameters<Bucket["read"]>[1],
-    signal: AbortSignal,
-  ): Promise<Uint8Array | undefined> {
-    return this.#attempt(async () => {
-      checkLive(signal, "reading the backup");
-      const file = await this.#unlessMissing(open(join(this.address, key)));
-      if (file === undefined) return undefined;
-      const { buffer, bytesRead } = await file
-        .read(Buffer.allocUnsafe(length), 0, length, start)
-        .finally(() => file.close());
-      return buffer.subarray(0, bytesRead);
+  read(key: string, range: Range, signal: AbortSignal): Promise<Uint8Array | undefined> {
+    return this.#unlessMissing(signal, async () => {
+      const file = await open(join(this.address, key));
+      return await readRange(file, range).finally(() => file.close());
     });
   }
 
@@ -71,15 +69,11 @@ export class FolderBucket implements Bucket {
     folder: string,
     { after = "", signal }: Parameters<Bucket["list"]>[1],
   ): AsyncGenerator<BucketEntry> {
-    const keys = (await this.#entriesOf(folder)).map(
-      (entry) => folder + entry.name + (entry.isDirectory() ? "/" : ""),
-    );
-    for (const key of keys.sort()) {
-      checkLive(signal, "listing the backup");
+    for (const key of await this.#keysIn(folder, signal)) {
       if (key.endsWith("/")) {
         if (key > after || after.startsWith(key)) yield* this.list(key, { after, signal });
       } else if (key > after) {
-        const facts = await this.#attempt(() => this.#unlessMissing(stat(join(this.address, key))));
+        const facts = await this.#unlessMissing(signal, () => stat(join(this.address, key)));
         if (facts !== undefined) yield { key, sizeBytes: facts.size };
       }
     }
@@ -87,20 +81,16 @@ export class FolderBucket implements Bucket {
 
   async folders(folder: string, signal: AbortSignal): Promise<readonly string[]> {
     const names: string[] = [];
-    for (const entry of await this.#entriesOf(folder))
-      if (
-        entry.isDirectory() &&
-        (await this.list(`${folder}${entry.name}/`, { signal }).next()).done !== true
-      )
-        names.push(entry.name);
+    for (const key of await this.#keysIn(folder, signal))
+      if (key.endsWith("/") && (await this.list(key, { signal }).next()).done !== true)
+        names.push(key.slice(folder.length, -1));
     return names.sort();
   }
 
   delete(key: string, signal: AbortSignal): Promise<void> {
-    return this.#attempt(async () => {
-      checkLive(signal, "pruning the backup");
+    return this.#unlessMissing(signal, async () => {
       await rm(join(this.address, key), { force: true });
-      await unlessCode(this.#removeFoldersAbove(key), "ENOTEMPTY", "EEXIST", "ENOENT");
+      await unlessCode(this.#removeFoldersAbove(key), "ENOTEMPTY", "EEXIST", "ENOTDIR", "EBUSY");
     });
   }
 
@@ -111,28 +101,46 @@ export class FolderBucket implements Bucket {
       await rmdir(join(this.address, folder));
   }
 
-  async #entriesOf(folder: string): Promise<readonly Dirent[]> {
-    const entries = await this.#attempt(() =>
-      this.#unlessMissing(readdir(join(this.address, folder), { withFileTypes: true })),
-    );
-    return entries?.filter(({ name }) => !name.startsWith(".")) ?? [];
+  /** In order. The key of a folder, or of a link to one, ends with a slash. */
+  async #keysIn(folder: string, signal: AbortSignal): Promise<readonly string[]> {
+    const path = join(this.address, folder);
+    const keys: string[] = [];
+    for (const entry of (await this.#unlessMissing(signal, () => readdir(path, { withFileTypes: true }))) ??
+      []) {
+      if (entry.name.startsWith(".")) continue;
+      const facts = entry.isSymbolicLink()
+        ? await onDisk(this.#call(signal), () => stat(join(path, entry.name)))
+        : entry;
+      keys.push(folder + entry.name + (facts.isDirectory() ? "/" : ""));
+    }
+    return keys.sort();
   }
 
   /** Undefined if a file is missing although the folder of the backup is there. */
-  async #unlessMissing<T>(work: Promise<T>): Promise<T | undefined> {
-    return (await unlessCode(work, "ENOENT")) ?? void (await stat(this.address));
+  #unlessMissing<T>(signal: AbortSignal, work: () => Promise<T>): Promise<T | undefined> {
+    return onDisk(
+      this.#call(signal),
+      async () => (await unlessCode(work(), "ENOENT")) ?? void (await stat(this.address)),
+    );
   }
 
-  async #attempt<T>(work: () => Promise<T>): Promise<T> {
-    try {
-      return await work();
-    } catch (cause) {
-      if (cause instanceof HoldfastError || !Reflect.has(Object(cause), "syscall")) throw cause;
-      const code = hasCode(cause, "EACCES", "EPERM", "ENOTDIR")
-        ? "ERR_HOLDFAST_BACKUP_REFUSED"
-        : "ERR_HOLDFAST_BACKUP_UNAVAILABLE";
-      const reason = hasCode(cause, "ENOENT") ? "it does not exist; is its disk mounted?" : messageOf(cause);
-      throw new BackupError(code, `cannot use the backup folder ${this.address}: ${reason}`, { cause });
-    }
+  #call(signal: AbortSignal | undefined): FolderCall {
+    return { address: this.address, silenceMs: this.#silenceMs, signal };
   }
+}
+
+/** A network file system may give less than was asked for. */
+async function readRange(file: FileHandle, { start, length }: Range): Promise<Uint8Array> {
+  const bytes = Buffer.allocUnsafe(length);
+  for (let offset = 0; ;) {
+    const { bytesRead } = await file.read(bytes, offset, length - offset, start + offset);
+    offset += bytesRead;
+    if (bytesRead === 0 || offset === length) return bytes.subarray(0, offset);
+  }
+}
+
+/** The real path of a folder that may not exist yet. It ends with a separator. */
+async function withoutLinks(path: string): Promise<string> {
+  const real = dirname(path) === path ? path : await unlessCode(realpath(path), "ENOENT");
+  return join(real ?? join(await withoutLinks(dirname(path)), basename(path)), sep);
 }

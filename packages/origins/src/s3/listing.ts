@@ -28,6 +28,8 @@ export interface Folder {
   readonly page: (token: string | undefined) => Promise<S3Page>;
   /** True if the server promises the order of names. */
   readonly isOrdered: boolean;
+  /** True if the pages were requested without a delimiter, to get the keys of inner folders too. */
+  readonly isRecursive?: boolean;
 }
 
 /** Yields each entry once, including those that are left out. */
@@ -58,7 +60,8 @@ export async function* entriesOf(source: Folder): AsyncIterable<OriginEntry> {
   yield* inByteOrder(held);
 }
 
-async function* pagesOf(source: Folder): AsyncIterable<OriginEntry[]> {
+/** Yields the entries of each page, in the order of the server. */
+export async function* pagesOf(source: Folder): AsyncIterable<OriginEntry[]> {
   const { failures } = source;
   const tokens = new Set<string>();
   let token: string | undefined;
@@ -79,7 +82,7 @@ async function* pagesOf(source: Folder): AsyncIterable<OriginEntry[]> {
   } while (token !== undefined);
 }
 
-function entriesIn(page: S3Page, { prefix, folder, failures }: Folder): OriginEntry[] {
+function entriesIn(page: S3Page, { prefix, folder, failures, isRecursive = false }: Folder): OriginEntry[] {
   const { Contents = [], CommonPrefixes = [] } = page;
   const rows: typeof Contents = [...CommonPrefixes.map(({ Prefix = "" }) => ({ Key: Prefix })), ...Contents];
   return rows.flatMap(({ Key = "", Size = -1, LastModified }): OriginEntry[] => {
@@ -90,7 +93,7 @@ function entriesIn(page: S3Page, { prefix, folder, failures }: Folder): OriginEn
     // Consoles mark a folder with an empty object of the folder's own name.
     if (path === folder) return [];
     // A server that ignores the delimiter lists the keys of inner folders too.
-    const name = path.slice(0, path.indexOf("/", folder.length) + 1) || path;
+    const name = isRecursive ? path : path.slice(0, path.indexOf("/", folder.length) + 1) || path;
     if (!staysInside(name)) return [leftOut(name, UNSAFE_NAME)];
     if (name.endsWith("/")) return [{ type: "folder", name }];
     if (!Number.isSafeInteger(Size) || Size < 0)

@@ -4,31 +4,24 @@
  */
 import {
   integerIn,
-  onAbort,
   type Origin,
   type OriginEntry,
   OriginError,
   type OriginListOptions,
   type OriginObject,
-  unlessAborted,
 } from "@holdfast/environment/internal";
-import { clearTimeout, setTimeout } from "@holdfast/environment/real-time";
-import { type Call, DEFAULT_SILENCE_MS, discard, isUnplaced, partOf, silence } from "../body.ts";
+import { type Call, DEFAULT_SILENCE_MS, discard, isUnplaced, partOf } from "../body.ts";
 import { Failures } from "../failures.ts";
 import { freshness, mediaType, reuseOf, statedDigest } from "../header-fields.ts";
 import { checkName, isLeftOut, staysInside } from "../names.ts";
 import type { S3OriginOptions } from "../origins.ts";
+import { ask } from "./ask.ts";
 import { entriesOf } from "./listing.ts";
-import { failureOf, isWebPage } from "./s3-failures.ts";
-import { openClient, ownEndpoint, type S3Client, type SdkError } from "./sdk.ts";
+import { isWebPage } from "./s3-failures.ts";
+import { listsInOrder, openClient, type S3Client, type SdkError } from "./sdk.ts";
 
 /** These have several reasons, and only the body of an answer to GET names one. */
 const VAGUE_FOR_HEAD: ReadonlySet<number | undefined> = new Set([400, 403, 404]);
-
-/** A smaller correction of the clock cannot be the cure for a refusal. */
-const SKEW_MS_MIN = 60_000;
-
-type Send<T> = (options: { abortSignal: AbortSignal }) => Promise<T>;
 
 /** A folder in a bucket, and how to reach it. */
 export interface S3Settings extends S3OriginOptions {
@@ -55,7 +48,7 @@ class S3Driver implements Origin {
   async describe(name: string, signal: AbortSignal): Promise<OriginObject> {
     const call = this.#call(name, signal);
     const place = this.#place(name, call);
-    const head = await this.#ask(call, (options) =>
+    const head = await ask(this.#client, call, (options) =>
       this.#client
         .headObject({ ...place, ChecksumMode: "ENABLED" }, options)
         .catch(async (error: SdkError) => {
@@ -106,7 +99,7 @@ class S3Driver implements Origin {
         ...condition,
         ...(trustsRanges ? { Range: `bytes=${offset}-${end - 1}` } : {}),
       };
-      const answer = await this.#ask(call, (options) => this.#client.getObject(input, options));
+      const answer = await ask(this.#client, call, (options) => this.#client.getObject(input, options));
       const { Body } = answer;
       if (Body === undefined) throw call.failures.invalid("the answer has no body");
       try {
@@ -133,10 +126,10 @@ class S3Driver implements Origin {
       prefix,
       folder,
       failures: call.failures,
-      isOrdered: ownEndpoint(this.#settings) === undefined && !bucket.endsWith("--x-s3"),
+      isOrdered: listsInOrder(this.#settings),
       page: async (token) => {
         const input = { ...query, ContinuationToken: token };
-        const page = await this.#ask(call, (options) => this.#client.listObjectsV2(input, options));
+        const page = await ask(this.#client, call, (options) => this.#client.listObjectsV2(input, options));
         onProgress?.();
         return page;
       },
@@ -153,23 +146,11 @@ class S3Driver implements Origin {
     const { bucket, prefix } = this.#settings;
     const input = { Bucket: bucket, Prefix: prefix + name, MaxKeys: 1 };
     try {
-      await this.#ask(call, (options) => this.#client.listObjectsV2(input, options));
+      await ask(this.#client, call, (options) => this.#client.listObjectsV2(input, options));
     } catch (error) {
       // The permission to read does not include the one to list.
       if (!(error instanceof OriginError && error.facts.status === 403)) throw error;
     }
-  }
-
-  /** The SDK takes the server's time from each answer. A request that was signed by a wrong clock is therefore sent once more. */
-  #ask<T>(call: Call, send: Send<T>): Promise<T> {
-    const { config } = this.#client;
-    const offsetMs = config.systemClockOffset;
-    return ask(call, (options) =>
-      send(options).catch((error: unknown) => {
-        if (Math.abs(config.systemClockOffset - offsetMs) >= SKEW_MS_MIN) return send(options);
-        throw error;
-      }),
-    );
   }
 
   #call(name: string, signal: AbortSignal): Call {
@@ -181,25 +162,6 @@ class S3Driver implements Origin {
     checkName(name, failures);
     if (name.endsWith("/")) throw failures.notFound("the name is that of a folder");
     return { Bucket: this.#settings.bucket, Key: this.#settings.prefix + name };
-  }
-}
-
-/** Runs one request up to its answer. The SDK does not watch the signal while it looks for credentials. */
-async function ask<T>(call: Call, send: Send<T>): Promise<T> {
-  const request = new AbortController();
-  const timer = setTimeout(() => request.abort(silence(call)), call.silenceMs);
-  const unwatch = onAbort(call.signal, () => request.abort());
-  try {
-    return await unlessAborted(
-      send({ abortSignal: request.signal }),
-      request.signal,
-      () => request.signal.reason,
-    );
-  } catch (error) {
-    throw failureOf(error as SdkError, call.failures);
-  } finally {
-    clearTimeout(timer);
-    unwatch();
   }
 }
 

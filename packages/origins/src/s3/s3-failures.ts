@@ -2,13 +2,13 @@
 import { wallClockMs } from "@holdfast/environment/real-time";
 import type { Failures } from "../failures.ts";
 import { timeOf } from "../header-fields.ts";
-import { ForeignDocumentError } from "./listing-document.ts";
+import { ForeignDocumentError } from "./documents.ts";
 import type { SdkError } from "./sdk.ts";
 
 const NO_S3 =
   "the server answers with a web page or another document that is not an S3 response; check the endpoint";
 
-/** The error that a cache gets for one of the SDK. */
+/** The error that a caller gets for one of the SDK. */
 export function failureOf(error: SdkError, failures: Failures): Error {
   if (error instanceof ForeignDocumentError) return failures.invalid(NO_S3);
   if (error.name.endsWith("ProviderError")) return failures.denied("it has no AWS credentials");
@@ -20,6 +20,12 @@ export function failureOf(error: SdkError, failures: Failures): Error {
   if (error.name === "InvalidObjectState")
     return failures.invalid("it is archived; restore it in the bucket first", facts);
   if (error.name === "RequestTimeTooSkewed") return failures.denied(skewText(headers["date"]), facts);
+  if (
+    /^(?:BadDigest|IncompleteBody|NoSuchUpload|OperationAborted|XAmzContentSHA256Mismatch)$/.test(error.name)
+  )
+    return failures.unavailable(`the upload was disturbed (${error.name})`, facts);
+  if (/^(?:EntityToo(?:Large|Small)|InvalidPart)$/.test(error.name))
+    return failures.invalid(`the server refuses the parts of the upload (${error.name})`, facts);
   if (/KeyTooLong|InvalidObjectName|InvalidURI/.test(error.name))
     return failures.notFound("the server allows no such key", facts);
   if (

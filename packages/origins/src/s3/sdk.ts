@@ -1,30 +1,19 @@
 /*
- * Loads the AWS SDK, an optional peer dependency: it is larger than all of Holdfast. The few calls that the driver makes are declared
+ * Loads the AWS SDK, an optional peer dependency: it is larger than all of Holdfast. The few calls that Holdfast makes are declared
  * here, so that Holdfast compiles without it.
  */
 import type { IncomingMessage } from "node:http";
-import type { Readable } from "node:stream";
 import { OriginError } from "@holdfast/environment";
 import { DEFAULT_SILENCE_MS } from "../body.ts";
 import { codeOf } from "../failures.ts";
 import type { S3OriginOptions } from "../origins.ts";
 import { proxyAgent } from "../proxy/proxy-agent.ts";
-import { checkedListing } from "./listing-document.ts";
+import { type Middleware, moveBodies, stateDigest } from "./transfer.ts";
 
 const SDK_PACKAGE: string = "@aws-sdk/client-s3";
 
 /** What the SDK gives its own agents. */
 const POOL = { keepAlive: true, maxSockets: 50 };
-
-/** An answer before the SDK has read it. */
-interface RawAnswer {
-  readonly response: { readonly statusCode: number; body: Readable };
-}
-
-type Middleware = (
-  next: (request: unknown) => Promise<RawAnswer>,
-  context: { readonly commandName: string },
-) => (request: unknown) => Promise<RawAnswer>;
 
 /** A page of a listing. */
 export interface S3Page {
@@ -37,7 +26,7 @@ export interface S3Page {
 
 type Operation<Output> = (input: object, options: { abortSignal: AbortSignal }) => Promise<Partial<Output>>;
 
-/** The part of the SDK's class `S3` that the driver uses. */
+/** The part of the SDK's class `S3` that origins and backups use. */
 export interface S3Client {
   readonly config: { region(): Promise<string>; readonly systemClockOffset: number };
   readonly middlewareStack: { add(middleware: Middleware, place: object): void };
@@ -54,6 +43,12 @@ export interface S3Client {
   }>;
   readonly getObject: Operation<{ ETag: string; LastModified: Date; Body: IncomingMessage }>;
   readonly listObjectsV2: Operation<S3Page>;
+  readonly putObject: Operation<{ ETag: string }>;
+  readonly deleteObject: Operation<object>;
+  readonly createMultipartUpload: Operation<{ UploadId: string }>;
+  readonly uploadPart: Operation<{ ETag: string }>;
+  readonly completeMultipartUpload: Operation<{ ETag: string }>;
+  readonly abortMultipartUpload: Operation<object>;
   destroy(): void;
 }
 
@@ -64,28 +59,18 @@ export interface SdkError extends Error {
   readonly Region?: string;
 }
 
-/** The server that is named in place of Amazon's, if any. */
-export function ownEndpoint({ endpoint }: S3OriginOptions): string | undefined {
-  return (endpoint ?? process.env["AWS_ENDPOINT_URL_S3"] ?? process.env["AWS_ENDPOINT_URL"]) || undefined;
+/** True for Amazon's general buckets. No others promise the order of a listing. */
+export function listsInOrder(options: S3OriginOptions & { readonly bucket: string }): boolean {
+  return ownEndpoint(options) === undefined && !options.bucket.endsWith("--x-s3");
 }
 
 /** Makes a client that tries each request once. */
 export async function openClient(options: S3OriginOptions): Promise<S3Client> {
   const client = await newClient(options);
-  client.middlewareStack.add(checkListings, { step: "deserialize", priority: "low" });
+  client.middlewareStack.add(stateDigest, { step: "build" });
+  client.middlewareStack.add(moveBodies, { step: "deserialize", priority: "low" });
   return client;
 }
-
-/** The SDK takes any document for a listing, and a web page for an empty one. */
-const checkListings: Middleware =
-  (next, { commandName }) =>
-  async (request) => {
-    const answer = await next(request);
-    const { response } = answer;
-    if (commandName === "ListObjectsV2Command" && response.statusCode < 300)
-      response.body = await checkedListing(response.body);
-    return answer;
-  };
 
 async function newClient(options: S3OriginOptions): Promise<S3Client> {
   const { endpoint, region, credentials, proxy, silenceMs = DEFAULT_SILENCE_MS } = options;
@@ -94,7 +79,7 @@ async function newClient(options: S3OriginOptions): Promise<S3Client> {
   ).catch((cause: unknown) => {
     // The CommonJS build requires it, and gets the code without its prefix.
     if (!codeOf(cause).endsWith("MODULE_NOT_FOUND")) throw cause;
-    const message = `S3 origins need one more package beside holdfast: npm install ${SDK_PACKAGE}`;
+    const message = `S3 needs one more package beside holdfast: npm install ${SDK_PACKAGE}`;
     throw new OriginError("ERR_HOLDFAST_ORIGIN_DENIED", message, {}, { cause });
   })) as { S3: new (config: object) => S3Client };
   const agentFor = (protocol: string): Promise<object | undefined> =>
@@ -107,7 +92,9 @@ async function newClient(options: S3OriginOptions): Promise<S3Client> {
     forcePathStyle: ownEndpoint(options) !== undefined,
     followRegionRedirects: true,
     maxAttempts: 1,
-    // The cache verifies the digest of the whole object.
+    // Several other servers refuse the checksums that the SDK would add.
+    requestChecksumCalculation: "WHEN_REQUIRED",
+    // Caches and backups verify whole files.
     responseChecksumValidation: "WHEN_REQUIRED",
   };
   const client = new S3(region === undefined ? config : { ...config, region });
@@ -119,4 +106,9 @@ async function newClient(options: S3OriginOptions): Promise<S3Client> {
     client.destroy();
     return new S3({ ...config, region: "us-east-1" });
   }
+}
+
+/** The server that is named in place of Amazon's, if any. */
+function ownEndpoint({ endpoint }: S3OriginOptions): string | undefined {
+  return (endpoint ?? process.env["AWS_ENDPOINT_URL_S3"] ?? process.env["AWS_ENDPOINT_URL"]) || undefined;
 }

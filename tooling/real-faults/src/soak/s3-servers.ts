@@ -4,29 +4,26 @@
  */
 import { createHash, randomBytes } from "node:crypto";
 import { once } from "node:events";
-import { rmSync } from "node:fs";
 import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
 import { devNull, tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { gzipSync } from "node:zlib";
 import { type Child, freePort, start } from "@holdfast/processes";
+import { AWS_SETTINGS, startSeaweed, untilAccepted } from "@holdfast/test-origin";
 import { httpOrigin, makeVolume, type ObjectStore, openVolume, type Origin, s3Origin } from "holdfast";
 
 const MIB = 1 << 20;
-const START_MS = 120_000;
 const AT_ONCE = 16;
 const LARGE = "weights.bin";
 const ARCHIVE = "src.tar.gz";
 
-/** SeaweedFS is told to accept them, and rclone accepts any. They keep the SDK from looking for real ones. */
-const credentials = { accessKeyId: "made-up", secretAccessKey: "made-up" };
-Object.assign(process.env, {
-  AWS_EC2_METADATA_DISABLED: "true",
-  AWS_CONFIG_FILE: devNull,
-  AWS_SHARED_CREDENTIALS_FILE: devNull,
-});
+/** rclone accepts any. */
+const credentials = {
+  accessKeyId: AWS_SETTINGS.AWS_ACCESS_KEY_ID,
+  secretAccessKey: AWS_SETTINGS.AWS_SECRET_ACCESS_KEY,
+};
+Object.assign(process.env, AWS_SETTINGS);
 
 /** Each starts a server whose bucket "models" has the files, and resolves with its endpoint. */
 const SERVERS: Readonly<Record<string, (folder: string) => Promise<string>>> = { rclone, seaweedfs };
@@ -129,36 +126,8 @@ async function rclone(folder: string): Promise<string> {
 }
 
 async function seaweedfs(folder: string): Promise<string> {
-  const ports = [];
-  for (const part of ["master", "volume", "filer", "s3"])
-    ports.push(`-${part}.port=${await freePort()}`, `-${part}.port.grpc=${await freePort()}`);
-  const endpoint = `http://127.0.0.1:${ports.at(-2)?.split("=")[1]}`;
-  const local = ["-ip=127.0.0.1", "-ip.bind=127.0.0.1", "-master.telemetry=false", "-s3.port.iceberg=0"];
-  const actions = ["Admin", "Read", "Write", "List"];
-  const keys = [{ accessKey: credentials.accessKeyId, secretKey: credentials.secretAccessKey }];
-  const identities = [
-    { name: "anonymous", actions },
-    { name: "cache", actions, credentials: keys },
-  ];
-  await writeFile(join(folder, "s3.json"), JSON.stringify({ identities }));
-  // A killed server leaves its sockets, whose folder cannot be chosen.
-  const sockets = ports.map((flag) =>
-    flag.replace(
-      /^-(\w+)\.port(\.grpc)?=/,
-      (_, part: string, grpc?: string) => `${part}${grpc === undefined ? "" : "-grpc"}-`,
-    ),
-  );
-  process.on("exit", () => sockets.forEach((name) => rmSync(`/tmp/seaweedfs-${name}.sock`, { force: true })));
-  await launch(folder, "weed", [
-    "server",
-    "-s3",
-    "-s3.config=s3.json",
-    "-dir=.",
-    "-master.volumeSizeLimitMB=2048",
-    ...local,
-    ...ports,
-  ]);
-  await untilAccepted(`${endpoint}/models`, { method: "PUT" });
+  const { endpoint, child } = await startSeaweed({ folder, bucket: "models" });
+  children.push(child);
   await forEachFile((name, body) =>
     untilAccepted(`${endpoint}/models/${name.split("/").map(encodeURIComponent).join("/")}`, {
       method: "PUT",
@@ -178,19 +147,6 @@ async function launch(folder: string, program: string, words: readonly string[])
   });
   await once(child.process, "spawn");
   children.push(child);
-}
-
-/** Repeats a request while the server is starting. */
-async function untilAccepted(url: string, request: RequestInit): Promise<void> {
-  for (const endMs = Date.now() + START_MS; ; await sleep(200)) {
-    const outcome = await fetch(url, request).then(async (answer) => {
-      await answer.arrayBuffer();
-      return answer.status;
-    }, String);
-    if (outcome === 200) return;
-    const isRefused = typeof outcome === "number" && outcome < 500;
-    if (isRefused || Date.now() > endMs) throw new Error(`${request.method} ${url} gave ${outcome}`);
-  }
 }
 
 async function forEachFile(work: (name: string, bytes: Buffer) => Promise<void>): Promise<void> {

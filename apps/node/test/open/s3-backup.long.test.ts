@@ -1,0 +1,53 @@
+/* The continuous backup of the installed package, on a real S3 server. */
+import { randomUUID } from "node:crypto";
+import { existsSync } from "node:fs";
+import { mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { pathToFileURL } from "node:url";
+import { AWS_SETTINGS, hasSeaweed, startSeaweed } from "@holdfast/test-origin";
+import { newFolder, Program } from "@holdfast/workplace";
+import { beforeAll, describe, expect, inject, test } from "vitest";
+
+describe.skipIf(!hasSeaweed())("on SeaweedFS (needs weed on the PATH)", () => {
+  let endpoint: string;
+  const newAddress = (): string => `s3://copies/${randomUUID()}?endpoint=${endpoint}`;
+
+  beforeAll(async () => {
+    const folder = await mkdtemp(join(tmpdir(), "holdfast-seaweed-"));
+    const server = await startSeaweed({ folder, bucket: "copies" });
+    endpoint = server.endpoint;
+    return () => server.child.stop("SIGKILL").then(() => rm(folder, { recursive: true }));
+  });
+
+  test("a deleted folder returns at each start, in both builds, and no connection keeps the program alive", async () => {
+    const folder = await newFolder();
+    const text = `const db = await open(folder, { backup: "${newAddress()}" });
+      const files = await db.objects("files");
+      await db.flushBackup();
+      const starts = await db.increment("starts");
+      if (starts === 1) await files.put("large", (await import("node:crypto")).randomBytes(17_000_000));
+      await db.flushBackup();
+      console.log(starts, (await files.stat("large")).size);`;
+
+    for (const [index, build] of ["module", "commonjs", "module"].entries()) {
+      const module = pathToFileURL(join(inject("packages"), `holdfast/dist/${build}/index.js`)).href;
+      const program = new Program(folder, text, { module, env: { ...AWS_SETTINGS, NODE_NO_WARNINGS: "1" } });
+
+      expect([await program.line(), await program.exit()]).toEqual([`${index + 1} 17000000`, 0]);
+      await rm(folder, { recursive: true });
+    }
+  });
+
+  test("wrong credentials create no empty database", async () => {
+    const folder = await newFolder();
+    const program = new Program(
+      folder,
+      `await open(folder, { backup: "${newAddress()}" }).catch(({ code }) => console.log(code));`,
+      { env: { ...AWS_SETTINGS, AWS_SECRET_ACCESS_KEY: "wrong" } },
+    );
+
+    expect([await program.line(), await program.exit()]).toEqual(["ERR_HOLDFAST_BACKUP_REFUSED", 0]);
+    expect(existsSync(join(folder, "volume.hf"))).toBe(false);
+  });
+});

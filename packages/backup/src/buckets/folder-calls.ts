@@ -1,0 +1,60 @@
+/*
+ * Calls to the file system of a backup folder. A call to a hanging mount cannot be cancelled, and keeps one of the four threads in the pool
+ * of Node.js. The database needs that pool too. So such a call keeps its turn after its caller has given up.
+ */
+import {
+  checkLive,
+  hasCode,
+  HoldfastError,
+  messageOf,
+  onAbort,
+  Semaphore,
+  unlessAborted,
+} from "@holdfast/environment/internal";
+import { clearTimeout, setTimeout } from "@holdfast/environment/real-time";
+import { BackupError } from "@holdfast/member";
+
+/** One call of a bucket. */
+export interface FolderCall {
+  readonly address: string;
+  readonly silenceMs: number;
+  readonly signal: AbortSignal | undefined;
+}
+
+/** For all folders together, because many databases may have theirs on one mount. */
+const turns = new Semaphore(2);
+
+/** Runs `work`, which makes one system call at a time. Its signal aborts when the caller no longer waits. */
+export async function onDisk<T>(
+  { address, silenceMs, signal }: FolderCall,
+  work: (signal: AbortSignal) => Promise<T>,
+): Promise<T> {
+  const wait = new AbortController();
+  const timer = setTimeout(() => wait.abort(), silenceMs);
+  const unwatch = onAbort(signal, () => wait.abort());
+  const lead = `cannot use the backup folder ${address}`;
+  try {
+    wait.signal.throwIfAborted();
+    return await unlessAborted(
+      turns.run(() => work(wait.signal), wait.signal),
+      wait.signal,
+      () => wait.signal.reason,
+    );
+  } catch (cause) {
+    checkLive(signal, "the call to the backup folder");
+    if (wait.signal.aborted)
+      throw new BackupError(
+        "ERR_HOLDFAST_BACKUP_UNAVAILABLE",
+        `${lead}: the disk was silent for ${silenceMs} ms`,
+      );
+    if (cause instanceof HoldfastError || !Reflect.has(Object(cause), "syscall")) throw cause;
+    const code = hasCode(cause, "EACCES", "EPERM", "EROFS", "ENOTDIR", "ELOOP", "ENAMETOOLONG")
+      ? "ERR_HOLDFAST_BACKUP_REFUSED"
+      : "ERR_HOLDFAST_BACKUP_UNAVAILABLE";
+    const reason = hasCode(cause, "ENOENT") ? "it does not exist; is its disk mounted?" : messageOf(cause);
+    throw new BackupError(code, `${lead}: ${reason}`, { cause });
+  } finally {
+    clearTimeout(timer);
+    unwatch();
+  }
+}

@@ -1,0 +1,111 @@
+/*
+ * Writes a file of a backup folder as a hidden part, and names it when it is whole and durable. No descriptor stays open between two turns
+ * on the disk, because a hanging mount could not close it.
+ */
+import { randomUUID } from "node:crypto";
+import { constants } from "node:fs";
+import { open, readdir, stat } from "node:fs/promises";
+import { dirname, join } from "node:path";
+import { copyBytes, hasCode, MIB, OWNER_MODE, VOLUME_MODE } from "@holdfast/environment/internal";
+import { wallClockMs } from "@holdfast/environment/real-time";
+import { rename, rm, syncFile } from "@holdfast/host/internal";
+import { unlessCode } from "@holdfast/platform-node/internal";
+import { handOver, makeFolder, statOf, syncFolder } from "@holdfast/volume-node/light";
+import { type FolderCall, onDisk } from "./folder-calls.ts";
+
+/** A part that has not grown for so long was left by a killed process. If its writer lives after all, that put fails. */
+export const ABANDONED_MS = 600_000;
+
+/** Each batch is synced, so that a slow disk shows progress. */
+const BATCH_BYTES = 4 * MIB;
+
+/** A failed put waits at most this long for the removal of its part. */
+const REMOVAL_MS = 2000;
+
+/** Each delete may remove the empty folder that a put has just made. */
+const RENAMES_MAX = 20;
+
+/** A folder with the bit set-group-ID that its group may write to is meant to be shared. */
+const SHARED_FOLDER = 0o2020;
+
+const PART = /^\.[\da-f-]{36}\.part$/;
+
+/** The part of a piece rests while the piece's large objects are written. */
+const ownParts = new Set<string>();
+
+/** Resolves with the size of the file. */
+export async function writeThroughPart(
+  call: FolderCall,
+  key: string,
+  bytes: AsyncIterable<Uint8Array>,
+): Promise<number> {
+  const part = join(call.address, `.${randomUUID()}.part`);
+  const batch: Uint8Array[] = [];
+  let [sizeBytes, writtenBytes] = [0, 0];
+  const write = async (signal: AbortSignal): Promise<void> => {
+    await append(part, Buffer.concat(batch.splice(0)), writtenBytes);
+    writtenBytes = sizeBytes;
+    // The caller may have removed the part before it existed.
+    if (signal.aborted) await rm(part, { force: true });
+  };
+  ownParts.add(part);
+  try {
+    for await (const chunk of bytes) {
+      batch.push(copyBytes(chunk));
+      sizeBytes += chunk.length;
+      if (sizeBytes - writtenBytes >= BATCH_BYTES || call.signal?.aborted === true) await onDisk(call, write);
+    }
+    await onDisk(call, write);
+    await onDisk(call, () => giveName({ part, path: join(call.address, key) }));
+    return sizeBytes;
+  } catch (error) {
+    // The first error is the cause. A part that stays is removed as abandoned.
+    await Promise.allSettled([
+      onDisk({ ...call, signal: undefined, silenceMs: REMOVAL_MS }, () => rm(part, { force: true })),
+    ]);
+    throw error;
+  } finally {
+    ownParts.delete(part);
+  }
+}
+
+/** Removes the parts of killed processes, except those that only another user may remove. */
+export async function removeAbandonedParts(folder: string): Promise<void> {
+  for (const name of await readdir(folder)) {
+    const part = join(folder, name);
+    const facts = PART.test(name) && !ownParts.has(part) ? await statOf(part) : undefined;
+    if (facts?.isFile() === true && wallClockMs() - facts.mtimeMs > ABANDONED_MS)
+      await unlessCode(rm(part, { force: true }), "EPERM", "EACCES");
+  }
+}
+
+/** Only the first batch creates the file, so a part that was removed cannot return without its start. */
+async function append(part: string, bytes: Uint8Array, offset: number): Promise<void> {
+  const file = await (offset === 0
+    ? open(part, "wx", await modeIn(dirname(part)))
+    : open(part, constants.O_WRONLY | constants.O_APPEND | constants.O_NOFOLLOW));
+  try {
+    if (offset === 0) await handOver(part);
+    await file.writeFile(bytes);
+    await syncFile(file);
+  } finally {
+    await file.close();
+  }
+}
+
+async function modeIn(folder: string): Promise<number> {
+  return ((await stat(folder)).mode & SHARED_FOLDER) === SHARED_FOLDER ? VOLUME_MODE : OWNER_MODE;
+}
+
+async function giveName({ part, path }: Readonly<Record<"part" | "path", string>>): Promise<void> {
+  for (let attempt = 1; ; attempt += 1)
+    try {
+      if (attempt > 1) await makeFolder(dirname(path));
+      await rename(part, path);
+      return await syncFolder(dirname(path));
+    } catch (error) {
+      // Without the part, the backup's own folder may be gone, and must not be made again.
+      if (!hasCode(error, "ENOENT") || attempt === RENAMES_MAX || (await statOf(part)) === undefined)
+        throw error;
+    }
+}

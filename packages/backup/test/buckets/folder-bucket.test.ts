@@ -1,0 +1,159 @@
+import { execFileSync } from "node:child_process";
+import { randomUUID } from "node:crypto";
+import { closeSync, existsSync, openSync } from "node:fs";
+import {
+  chmod,
+  chown,
+  mkdir,
+  mkdtemp,
+  readdir,
+  rename,
+  rm,
+  stat,
+  symlink,
+  utimes,
+  writeFile,
+} from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { pathToFileURL } from "node:url";
+import { describe, expect, onTestFinished, test } from "vitest";
+import { type Bucket, openBucket } from "../../src/index.ts";
+import { testContract } from "./contract.ts";
+import {
+  bucketAt,
+  expectAllToFail,
+  interrupted,
+  keysOf,
+  MIB,
+  put,
+  refused,
+  signal,
+  textOf,
+  unavailable,
+} from "./rig.ts";
+
+const largeBytes = 4.5 * MIB;
+
+async function scratch(): Promise<string> {
+  const folder = await mkdtemp(join(tmpdir(), "holdfast-bucket-"));
+  onTestFinished(() => rm(folder, { recursive: true, force: true }));
+  return folder;
+}
+
+const newBucket = async (): Promise<Bucket> => await bucketAt(await scratch());
+const leftOversOf = async ({ address }: Bucket): Promise<string[]> =>
+  (await readdir(address)).filter((name) => name.endsWith(".part")).sort();
+
+testContract({ newBucket, largeBytes, leftOversOf });
+
+test("a folder that vanishes is an outage, and no call makes it again", async () => {
+  const bucket = await newBucket();
+  const bytes = interrupted(largeBytes, () => rm(bucket.address, { recursive: true }));
+
+  await expect(bucket.put("a/1", bytes, signal)).rejects.toMatchObject(unavailable("mounted"));
+  await expectAllToFail(bucket, unavailable("mounted"));
+  await expect((await bucketAt(join(bucket.address, "below"))).prepare()).rejects.toMatchObject(
+    unavailable("mounted"),
+  );
+
+  expect(existsSync(bucket.address)).toBe(false);
+});
+
+test("the part of a killed process is removed, but no recent part and no foreign file", async () => {
+  const bucket = await newBucket();
+  const [old, recent, foreign] = [`.${randomUUID()}.part`, `.${randomUUID()}.part`, ".movie.part"];
+  for (const name of [old, recent, foreign]) await writeFile(join(bucket.address, name), "");
+  for (const name of [old, foreign]) await utimes(join(bucket.address, name), 0, 0);
+
+  await put(bucket, "a/1");
+
+  expect(await leftOversOf(bucket)).toEqual([recent, foreign]);
+});
+
+test("a put whose part was removed fails, and stores no file without its start", async () => {
+  const bucket = await newBucket();
+  const bytes = interrupted(
+    largeBytes,
+    async () => await rm(join(bucket.address, ...(await leftOversOf(bucket)))),
+  );
+
+  await expect(bucket.put("a/1", bytes, signal)).rejects.toMatchObject(unavailable());
+
+  expect(await readdir(bucket.address)).toEqual([]);
+});
+
+describe.skipIf(process.platform === "win32")("with links, modes and pipes", () => {
+  test("the folder of the database and those within it are refused, under any name", async () => {
+    const root = await scratch();
+    const data = join(root, "data");
+    await symlink(root, join(root, "link"));
+
+    for (const database of [data, join(data, "volume.hf"), pathToFileURL(data).href]) {
+      for (const name of ["data", "data/copies/", "link/data/copies"])
+        await expect(openBucket(join(root, name), { database })).rejects.toMatchObject(
+          refused("would be lost"),
+        );
+      expect((await openBucket(`${data}-copies`, { database })).address).toBe(`${data}-copies/`);
+    }
+  });
+
+  test("a file in the place of the folder is refused", async () => {
+    const path = join(await scratch(), "file");
+    await writeFile(path, "");
+
+    await expectAllToFail(await bucketAt(path), refused("ENOTDIR"));
+  });
+
+  test("a history behind a link does not look missing", async () => {
+    const bucket = await newBucket();
+    await put(bucket, "h/1/x");
+    await rename(join(bucket.address, "h/1"), join(bucket.address, "moved"));
+    await symlink("../moved", join(bucket.address, "h/1"));
+
+    expect([await bucket.folders("h/", signal), await keysOf(bucket, "h/")]).toEqual([["1"], ["h/1/x"]]);
+  });
+
+  test.each([
+    ["755", 0],
+    ["2775", 0o060],
+  ])("in a folder of mode %s, files have the rights %i beside their owner's", async (mode, rights) => {
+    const bucket = await newBucket();
+    await chmod(bucket.address, mode);
+
+    await put(bucket, "a/1");
+
+    const allowedByUmask = (await stat(join(bucket.address, "a"))).mode;
+    expect((await stat(join(bucket.address, "a/1"))).mode & 0o077).toBe(rights & allowedByUmask);
+  });
+
+  test.skipIf(process.geteuid?.() !== 0)(
+    "what root writes into a user's folder belongs to that user",
+    async () => {
+      const home = join(await scratch(), "home");
+      await mkdir(home);
+      await chown(home, 1234, 1234);
+      const bucket = await bucketAt(join(home, "copies"));
+
+      await bucket.prepare();
+      await put(bucket, "a/1");
+
+      for (const name of ["", "a", "a/1"]) expect((await stat(join(bucket.address, name))).uid).toBe(1234);
+    },
+  );
+
+  test("calls to a hanging disk fail, and leave threads for the files of the database", async () => {
+    const folder = await scratch();
+    const hasty = await bucketAt(folder, 20);
+    // Opening a pipe hangs until it has a writer.
+    execFileSync("mkfifo", [join(folder, "pipe")]);
+
+    for (let count = 0; count < 8; count += 1)
+      await expect(textOf(hasty, "pipe")).rejects.toMatchObject(unavailable("silent"));
+    await writeFile(join(folder, "file"), "text");
+
+    const writer = openSync(join(folder, "pipe"), "r+");
+    onTestFinished(() => closeSync(writer));
+    expect(await textOf(await bucketAt(folder), "file")).toBe("text");
+  });
+});

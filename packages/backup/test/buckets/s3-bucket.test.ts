@@ -1,0 +1,196 @@
+/* The S3 bucket on a server that misbehaves. */
+import { createHash } from "node:crypto";
+import { inspect } from "node:util";
+import { AWS_SETTINGS, type Behaviour, startTestOrigin, type TestOrigin } from "@holdfast/test-origin";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { partBytesOf, PARTS_MAX } from "../../src/buckets/s3-parts.ts";
+import { openBucket } from "../../src/index.ts";
+import {
+  bucketAt,
+  expectAllToFail,
+  keysOf,
+  MIB,
+  put,
+  refused,
+  textOf,
+  unavailable,
+  useOwnAwsSettings,
+} from "./rig.ts";
+
+useOwnAwsSettings();
+
+const STORED = { status: 200, headers: { etag: '"tag"' } };
+const PAGE = {
+  body: "<!DOCTYPE html><html></html>",
+  headers: { "content-type": "text/html", etag: '"page"' },
+};
+const ENDPOINT = "endpoint=http://127.0.0.1:1";
+
+const failure = (status: number, code: string): Behaviour => ({
+  status,
+  body: `<Error><Code>${code}</Code><Message>${AWS_SETTINGS.AWS_ACCESS_KEY_ID}</Message></Error>`,
+});
+const listing = (keys: readonly string[], more = ""): Behaviour => ({
+  status: 200,
+  body: `<ListBucketResult>${keys.map((key) => `<Contents><Key>app/${key}</Key><Size>1</Size></Contents>`).join("")}${more}</ListBucketResult>`,
+});
+
+async function served(behave: TestOrigin["behave"], silenceMs?: number) {
+  const server = Object.assign(await startTestOrigin({ "bucket/app/a/1": "0123456789" }), { behave });
+  onTestFinished(() => server.close());
+  return { server, bucket: await bucketAt(`s3://bucket/app?endpoint=${server.url}`, silenceMs) };
+}
+
+test.each([
+  [`s3://key:hid/den@bucket/app?${ENDPOINT}`, "no credentials"],
+  [`s3://bucket/app?${ENDPOINT}&secretAccessKey=hid`, "no credentials"],
+  ["s3://bucket/app?endpoint=http://key:hid@127.0.0.1:1", "no credentials"],
+  [`s3:/bucket/app?${ENDPOINT}`, "s3://BUCKET"],
+  [`s3//bucket/app?${ENDPOINT}`, "s3://BUCKET"],
+  [`s3://bucket/a/../b?${ENDPOINT}`, "prefix"],
+  [`s3://bucket/a//b?${ENDPOINT}`, "prefix"],
+  ["http://key:hid@127.0.0.1:1/bucket", "s3://BUCKET"],
+])("the address %s is refused, and not repeated", async (address, text) => {
+  const error = await openBucket(address).catch((cause: unknown) => cause);
+
+  expect(error).toMatchObject(refused(text));
+  expect(inspect(error)).not.toMatch(/[:=]hid/);
+});
+
+test("a small file is one signed request, without the checksums that other servers refuse", async () => {
+  const { bucket, server } = await served(() => STORED);
+
+  await put(bucket, "a/2", "text");
+
+  const headers = {
+    "content-length": "4",
+    "content-md5": createHash("md5").update("text").digest("base64"),
+    "x-amz-content-sha256": createHash("sha256").update("text").digest("hex"),
+  };
+  expect(server.requests).toMatchObject([{ method: "PUT", name: "bucket/app/a/2", headers }]);
+  expect(Object.keys(server.requests[0]?.headers ?? {}).join()).not.toMatch(/checksum|trailer|expect/);
+});
+
+test.each<[string, Behaviour, string]>([
+  ["a web page", { ...PAGE, status: 200 }, "check the endpoint"],
+  ["a missing web page", { ...PAGE, status: 404 }, "check the endpoint"],
+  ["a bare 404", { status: 404 }, "404"],
+  ["a missing bucket", failure(404, "NoSuchBucket"), "no such bucket"],
+  ["a missing right", failure(403, "AccessDenied"), "needs s3:"],
+])("%s refuses each call at the first attempt", async (_, behaviour, text) => {
+  const { bucket, server } = await served(() => behaviour);
+
+  await expectAllToFail(bucket, refused(text));
+
+  expect(server.requests).toHaveLength(5);
+  expect(inspect(await put(bucket, "a/1").catch((error: unknown) => error), { depth: 9 })).not.toContain(
+    "made-up",
+  );
+});
+
+test("a bare 200 confirms no write", async () => {
+  const { bucket } = await served(() => ({ status: 200 }));
+
+  await expect(put(bucket, "a/1")).rejects.toMatchObject(refused("not an S3 response"));
+});
+
+test("missing credentials are named", async () => {
+  vi.stubEnv("AWS_ACCESS_KEY_ID", "");
+
+  await expectAllToFail((await served(() => STORED)).bucket, refused("no AWS credentials"));
+});
+
+test("brief failures are retried, also under fake timers", async () => {
+  const answers = [failure(503, "SlowDown"), failure(400, "BadDigest"), STORED, { cutsAfterBytes: 3 }];
+  const { bucket } = await served(() => answers.shift());
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+
+  expect([await put(bucket, "a/2"), await textOf(bucket, "a/1"), answers]).toEqual([4, "0123456789", []]);
+});
+
+test(
+  "a lasting failure is an outage after four attempts, and so is a refused connection",
+  { tags: "long" },
+  async () => {
+    const { bucket, server } = await served(() => failure(500, "InternalError"));
+
+    await expectAllToFail(bucket, unavailable("500"));
+    expect(server.requests).toHaveLength(5 * 4);
+
+    await server.close();
+    await expectAllToFail(bucket, unavailable("ECONNREFUSED"));
+  },
+);
+
+test.each<Behaviour>([{ hangs: true }, { hangsAfterBytes: 2 }])(
+  "silence ends a call without another attempt: %o",
+  async (behaviour) => {
+    const { bucket, server } = await served(() => behaviour, 100);
+    server.put("bucket/", "<ListBucketResult>");
+
+    await expectAllToFail(bucket, unavailable("silent"));
+
+    expect(server.requests.length).toBeLessThanOrEqual(5);
+    await expect.poll(() => server.requests.filter(({ isOpen }) => isOpen)).toEqual([]);
+  },
+);
+
+test.each<Behaviour>([
+  { ignoresRange: true },
+  { rangeBytesMax: 2 },
+  { headers: { "content-range": "bytes 4-7/10" } },
+])("other bytes than those of the range are refused: %o", async (behaviour) => {
+  const { bucket } = await served(() => behaviour);
+
+  await expect(textOf(bucket, "a/1", { start: 3, length: 4 })).rejects.toMatchObject(refused("asked for"));
+});
+
+test("a server that ignores the start and the order of a listing gives the right keys", async () => {
+  const pages = [
+    listing(["a/4", "a/1"], "<NextContinuationToken>t</NextContinuationToken>"),
+    listing(["a/3/x", "a/2", "a/5/"]),
+  ];
+  const { bucket } = await served(() => pages.shift());
+
+  expect(await keysOf(bucket, "a/", "a/2")).toEqual(["a/3/x", "a/4"]);
+});
+
+test.each([
+  ["<NextContinuationToken>same</NextContinuationToken>", "does not advance"],
+  ["<IsTruncated>true</IsTruncated>", "truncated"],
+])("a listing with %s on each page is refused", async (more, text) => {
+  const { bucket } = await served(() => listing(["a/1"], more));
+
+  await expect(keysOf(bucket, "a/")).rejects.toMatchObject(refused(text));
+});
+
+test.each([failure(200, "InternalError"), { status: 200, body: "<CompleteMultipartUploadResult/>" }])(
+  "an upload that fails behind the status 200 is aborted: $body",
+  { tags: "long" },
+  async (ending) => {
+    const begun = {
+      status: 200,
+      body: "<InitiateMultipartUploadResult><UploadId>id</UploadId></InitiateMultipartUploadResult>",
+    };
+    const answers = [begun, STORED, STORED];
+    const { bucket, server } = await served(
+      ({ method }) => answers.shift() ?? (method === "POST" ? ending : { status: 204 }),
+    );
+
+    await expect(put(bucket, "a/2", Buffer.alloc(16 * MIB + 1))).rejects.toMatchObject(unavailable());
+
+    expect(server.requests.at(-1)).toMatchObject({
+      method: "DELETE",
+      target: expect.stringContaining("uploadId=id"),
+    });
+  },
+);
+
+test("parts are equal for more than 100 GB, and hold 1 TiB within the limits of S3", () => {
+  const sizes = Array.from({ length: PARTS_MAX }, (_, index) => partBytesOf(index + 1));
+
+  expect(sizes.lastIndexOf(partBytesOf(1)) * partBytesOf(1)).toBeGreaterThan(100e9);
+  expect(sizes.reduce((sum, size) => sum + size)).toBeGreaterThan(MIB * MIB);
+  expect(sizes.filter((size) => size < 5 * MIB || size > 5120 * MIB)).toEqual([]);
+});
