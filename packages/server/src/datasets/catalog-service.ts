@@ -147,7 +147,7 @@ export class CatalogService implements Service {
       return await this.#once(rid, request, async (trees) => {
         const dataset = await livingDataset(trees.datasets, request);
         // Replication replaces a placeholder without asking.
-        if (isPlaceholder === true && (hasItems || (await trees.datasets.bases.of(id)).length > 0))
+        if (isPlaceholder === true && (hasItems || (await trees.datasets.bases.hasAny([id]))))
           throw new Objection("used", dataset.name);
         await setProperties(trees, dataset, request);
       });
@@ -189,8 +189,9 @@ export class CatalogService implements Service {
   /** Assumes that each deletion hides one item of the average size. Snapshots may keep those, so with them nothing is promised. */
   async #deletedBlocks(): Promise<Uint8Array> {
     const { view, bases } = await this.#context.compactor.lookWithBases();
+    const hasSnapshots = [...bases.values()].some(({ snapshots }) => snapshots.length > 0);
     let [blocks, items, deletions] = [0, 0, 0];
-    for (const { extent, itemCount, tombstoneCount } of bases.size === 0 ? view.levels.flat() : []) {
+    for (const { extent, itemCount, tombstoneCount } of hasSnapshots ? [] : view.levels.flat()) {
       blocks += extent.lengthBlocks;
       items += itemCount - tombstoneCount;
       deletions += tombstoneCount;

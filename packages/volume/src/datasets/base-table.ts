@@ -133,9 +133,10 @@ export class BaseTable {
     return this.#holds.delete([dataset, creation, tag]);
   }
 
-  /** True if one of the datasets has a base, in any state. */
+  /** True if one of the datasets has a base, in any state. Those of a continuous backup do not count: they keep no value for long. */
   async hasAny(datasets: readonly bigint[]): Promise<boolean> {
-    for (const dataset of datasets) if ((await this.#bases.first([dataset])) !== undefined) return true;
+    for (const dataset of datasets)
+      for await (const base of this.between(dataset, dataset)) if (!isBackupBase(base)) return true;
     return false;
   }
 
