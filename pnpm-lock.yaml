@@ -2277,6 +2277,9 @@ importers:
 
   tooling/fuzz:
     dependencies:
+      '@holdfast/backup':
+        specifier: workspace:*
+        version: link:../../packages/backup
       '@holdfast/block-device':
         specifier: workspace:^
         version: link:../../packages/block-device

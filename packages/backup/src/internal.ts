@@ -3,3 +3,7 @@ export * from "./index.ts";
 export { isoTime, type MomentChoice } from "./restoring/choose-history.ts";
 export { type HistoryMoments, listMoments, newestRestorableMs } from "./restoring/list-moments.ts";
 export { verifyMoments } from "./restoring/verify-moments.ts";
+export * from "./format/entries.ts";
+export * from "./format/names.ts";
+export * from "./format/piece-file.ts";
+export * from "./restoring/backup-stream.ts";

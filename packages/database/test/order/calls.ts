@@ -222,6 +222,12 @@ function transaction(
   };
 }
 
+/** Only for a folder with a backup. */
+export function flushBackup(): Call {
+  const make: Call["make"] = ({ db }, { signal }) => db.flushBackup({ signal });
+  return { ...onStore("main", ["flushBackup()", false], make, () => undefined), isCancellable: true };
+}
+
 function flush(): Call {
   const make: Call["make"] = ({ db }, { signal }) => db.flush({ signal });
   return { ...onStore("main", ["flush()", false], make, () => undefined), isCancellable: true };

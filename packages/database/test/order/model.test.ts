@@ -2,7 +2,7 @@
 import { useWorkplace } from "@holdfast/workplace";
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
-import { anyCall } from "./calls.ts";
+import { anyCall, flushBackup } from "./calls.ts";
 import { tryChangingFolders } from "./changing/programs.ts";
 import { anyContendedCall } from "./contended-calls.ts";
 import { tryPrograms } from "./model.ts";
@@ -42,6 +42,21 @@ test(`all calls on a queue take effect in their order (seed ${SEED})`, options, 
   const trial = { seed: SEED, programsCount: Math.ceil(PROGRAMS * 0.25), weights: { calm: 1 }, shrinks };
 
   await expect(tryPrograms(subject, { ...trial, calls: anyQueueCall() })).resolves.toBeUndefined();
+});
+
+test(`a backup has the effect of all calls before its flush (seed ${SEED})`, options, async () => {
+  const trial = {
+    seed: SEED,
+    programsCount: Math.ceil(PROGRAMS * 0.02),
+    weights: { "backed up": 1 },
+    shrinks,
+  };
+  const calls = fc.oneof(
+    { weight: 8, arbitrary: anyCall([100, 5000, 1_500_000]) },
+    fc.constant(flushBackup()),
+  );
+
+  await expect(tryPrograms(subject, { ...trial, calls })).resolves.toBeUndefined();
 });
 
 test(`contended transactions commit, whatever their bodies wait for (seed ${SEED})`, options, async () => {

@@ -4,15 +4,17 @@
  * A cancelled write may or may not take effect, so the judge follows all states that are possible. A write that a full volume has refused
  * has no effect. Any other error fails the program.
  */
+import { join } from "node:path";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { inspect, isDeepStrictEqual } from "node:util";
+import { timeOptions } from "@holdfast/workplace/times";
 import * as fc from "fast-check";
 import type { Call, Model } from "./call.ts";
 import { anyCall, clear, LAST_CALLS } from "./calls.ts";
 import { MIB, newWorld, type Subject, type World } from "./world.ts";
 
-/** "calm" programs share a folder. The others get a new one, which grows, or is full at 32 MiB. */
-export type Climate = "calm" | "growing" | "full";
+/** "calm" programs share a folder. The others get a new one, which grows, is full at 32 MiB, or is restored from its backup at the end. */
+export type Climate = "calm" | "growing" | "full" | "backed up";
 
 type Step =
   | {
@@ -38,6 +40,7 @@ interface Made {
 
 const LENGTHS: Readonly<Record<Climate, readonly number[]>> = {
   calm: [100, 5000, 150_000],
+  "backed up": [100, 5000],
   growing: [300_000, 1_500_000, 3_000_000],
   full: [100_000, 1_000_000, 5_000_000],
 };
@@ -71,7 +74,11 @@ export async function tryPrograms(
   const play = async ({ climate, steps }: Program): Promise<void> => {
     count += 1;
     if (climate !== "calm") {
-      const world = await newWorld(holdfast, climate === "full" ? 32 * MIB : Infinity);
+      const world = await newWorld(
+        holdfast,
+        climate === "full" ? 32 * MIB : Infinity,
+        climate === "backed up" ? "copies" : undefined,
+      );
       return await run(world, { climate, steps }, "").finally(() => world.end());
     }
     calm ??= await newWorld(holdfast);
@@ -139,6 +146,36 @@ async function run(world: World, { climate, steps }: Program, tag: string): Prom
   await settle();
   for (const call of LAST_CALLS) void make(call, 0);
   await judge(made, climate);
+  if (climate === "backed up") await compareWithRestored(world);
+}
+
+async function compareWithRestored({ folder, handles: [{ holdfast, db }] }: World): Promise<void> {
+  await db.flushBackup();
+  await (
+    await holdfast.open(`${folder}-restored`, {
+      encoding: "text",
+      backup: join(folder, "../copies"),
+      volume: timeOptions(),
+    })
+  ).close();
+  const [original, restored] = [
+    await itemsIn(holdfast, folder),
+    await itemsIn(holdfast, `${folder}-restored`),
+  ];
+  if (!isDeepStrictEqual(original, restored))
+    throw new Error(`the backup has ${inspect(restored)} in place of ${inspect(original)}`);
+}
+
+async function itemsIn(holdfast: Subject, folder: string): Promise<readonly unknown[]> {
+  const volume = await holdfast.openVolume(join(folder, "volume.hf"), { ...timeOptions(), longValues: true });
+  const items: unknown[] = [];
+  try {
+    for (const name of await volume.datasets())
+      for await (const item of (await volume.dataset(name)).scan()) items.push({ name, ...item });
+  } finally {
+    await volume.close();
+  }
+  return items;
 }
 
 /** Writes more than the folder takes. */

@@ -36,14 +36,24 @@ export interface World {
   end(): Promise<void>;
 }
 
-export async function newWorld(holdfast: Subject, maxSizeBytes: number = Infinity): Promise<World> {
+export async function newWorld(
+  holdfast: Subject,
+  maxSizeBytes: number = Infinity,
+  backup?: string,
+): Promise<World> {
   const parent = await mkdtemp(join(tmpdir(), "holdfast-order-"));
   const folder = join(parent, "data");
   await (await holdfast.open(folder)).close();
   const other = await holdfast.openVolume(join(folder, "volume.hf"), { ...timeOptions(), longValues: true });
   const openHandles = async (durability: Durability): Promise<Handles> => {
     const volume = { ...timeOptions(), listen: false, name: "program" } as const;
-    const db = await holdfast.open(folder, { encoding: "text", volume, maxSizeBytes, durability });
+    const db = await holdfast.open(folder, {
+      encoding: "text",
+      volume,
+      maxSizeBytes,
+      durability,
+      backup: backup && join(parent, backup),
+    });
     const named = await db.dataset("named", { encoding: "text" });
     const limited = await db.dataset("limited", { encoding: "text", limitBytes: 64 * MIB });
     const source = db as Database;

@@ -3,6 +3,7 @@ import type { FuzzTarget } from "../target.ts";
 import { backupTargets } from "./backups.ts";
 import { blockTargets } from "./blocks.ts";
 import { clientTargets } from "./client-calls.ts";
+import { continuousBackupTargets } from "./continuous-backups.ts";
 import { datasetTargets } from "./datasets.ts";
 import { family } from "./family.ts";
 import { journalTargets } from "./journals.ts";
@@ -31,6 +32,7 @@ export async function makeTargets(): Promise<readonly FuzzTarget[]> {
     ...datasetTargets(),
     ...(await replicaStreamTargets()),
     ...(await backupTargets()),
+    ...(await continuousBackupTargets()),
     ...objectTargets(),
     ...(await extentTargets()),
     ...(await clientTargets()),

@@ -1,0 +1,112 @@
+/* The moments of a continuous backup, with a sender that applies them to a map. */
+import { MIB } from "@holdfast/environment/internal";
+import {
+  BACKUP_SNAPSHOT,
+  backupBookmarkName,
+  BackupCommand,
+  BeginMomentRequest,
+  ChangesPage,
+  ChangesRequest,
+  SaveBackupRequest,
+} from "@holdfast/volume/internal";
+import { expect, test } from "vitest";
+import { type Contender, gather } from "../served/crowd.ts";
+import { textOf } from "../world/member-world.ts";
+
+async function sendFrom({ member }: Contender) {
+  const { continuous, log } = await member.backupParts();
+  const moments: { datasets: string[]; items: Record<string, string | undefined> }[] = [];
+  const sendMoment = async (order: bigint): Promise<void> => {
+    const { server } = continuous;
+    await server.request(BackupCommand.begin, BeginMomentRequest.encode({ order, isWhole: false }));
+    const page = await server.request(
+      BackupCommand.changes,
+      ChangesRequest.encode({ order, isLater: false, from: 0 }),
+    );
+    const written = ChangesPage.decode(page).changes.flatMap(({ items }) => items ?? []);
+    const items = { ...moments.at(-1)?.items };
+    for (const dataset of written) {
+      const from = dataset.baseCut === undefined ? undefined : `#${backupBookmarkName(dataset.baseCut)}`;
+      for await (const { key, value } of member.store.past
+        ?.of(dataset, log)
+        .changes({ from, to: BACKUP_SNAPSHOT })
+        .entries() ?? [])
+        items[`${dataset.name}/${textOf(key)}`] = textOf(value);
+    }
+    moments.push({ datasets: written.map(({ name }) => name), items });
+    await server.request(BackupCommand.save, SaveBackupRequest.encode({ order, state: "", isSent: true }));
+  };
+  // The server repeats a round that was not confirmed.
+  continuous.setSender({
+    offer: { target: "map", everyMs: 0 },
+    send: ({ order }) => Promise.allSettled([sendMoment(order)]).then(() => ({})),
+  });
+  const flush = () => continuous.flush("all", undefined).then(() => moments.at(-1));
+  await flush();
+  return { moments, flush };
+}
+
+test("a moment covers only the written datasets, and an idle backup causes no commit", async () => {
+  const { crowd, server, one, other } = await gather(3, 32 * MIB);
+  await crowd.finish(one.member.createDataset("still").then((still) => still.put("a", "1")));
+  const { flush } = await crowd.finish(sendFrom(other));
+
+  await crowd.finish(one.items.put("x", "1"));
+
+  expect(await crowd.finish(flush())).toEqual({
+    datasets: ["main"],
+    items: { "still/a": "1", "main/x": "1" },
+  });
+  await crowd.finish(crowd.sleep(5000));
+  const { commits } = await crowd.finish(server.member.status());
+  await crowd.finish(crowd.sleep(5000));
+  expect(await crowd.finish(server.member.status())).toMatchObject({ commits, backup: { lagMs: 0 } });
+});
+
+test("merges keep the versions of a moment while a slow writer delays its snapshots", async () => {
+  const { crowd, server, one, other } = await gather(3, 32 * MIB);
+  const { flush } = await crowd.finish(sendFrom(server));
+  await crowd.finish(Promise.all([one.items.put("x", "old"), other.items.put("y", "old")]));
+  one.journal.hold = crowd.sleep(350);
+  const slow = one.items.put("x", "slow");
+
+  const sent = flush();
+  await crowd.finish(crowd.sleep(30));
+  await crowd.finish(
+    crowd.repeat(280, () => other.items.put("y", "new").then(() => other.member.store.flush())),
+  );
+
+  expect((await crowd.finish(sent))?.items).toMatchObject({ "main/y": "old" });
+  await crowd.finish(slow);
+});
+
+test("the write of a member that dies before it can report it is in the next moment", async () => {
+  const { crowd, server, one } = await gather(3, 32 * MIB);
+  const { flush } = await crowd.finish(sendFrom(server));
+  one.journal.after = () => one.host.kill();
+
+  void one.items.put("x", "unreported");
+  await crowd.world.until(() => one.host.isDead);
+
+  expect((await crowd.finish(flush()))?.items).toEqual({ "main/x": "unreported" });
+});
+
+test("no moment has a write without the one before it in another dataset, also when the server dies", async () => {
+  const { crowd, server, one, other } = await gather(3, 32 * MIB);
+  const names = ["a", "b", "c", "d", "e", "f", "g"];
+  const datasets = await crowd.finish(
+    Promise.all(names.map((name, index) => (index % 2 === 0 ? one : other).member.createDataset(name))),
+  );
+  const { flush, moments } = await crowd.finish(sendFrom(other));
+  void crowd.sleep(200).then(() => server.host.kill());
+
+  const write = async (index: number) => await datasets[index % names.length]?.put(`k${index}`, "");
+  const [count] = await crowd.finish(
+    Promise.all([crowd.repeat(2500, write, 7), crowd.repeat(2500, flush, 11)]),
+  );
+  await crowd.finish(flush());
+
+  const numbers = moments.map(({ items }) => Object.keys(items).map((key) => Number(key.slice(3))));
+  expect(numbers.filter((some) => Math.max(-1, ...some) !== some.length - 1)).toEqual([]);
+  expect([moments.length > 10, numbers.at(-1)?.length]).toEqual([true, count]);
+});
