@@ -2,6 +2,7 @@
  * A moment is one sorted map, and a piece holds the entries in which two moments differ (docs/formats/continuous-backup.md). So one merge
  * serves restores and the merging of pieces. Keys have the ids of datasets and stores, so a rename changes one entry.
  */
+import { isUtf8 } from "node:buffer";
 import { utf8 } from "@holdfast/environment";
 import type { ChangedEntry } from "@holdfast/item-store";
 import { SavedStore } from "@holdfast/member/internal";
@@ -103,6 +104,8 @@ export function checkEntry({ key, value }: BackupEntry): void {
   const shape = SHAPES[key[0] ?? SHAPES.length];
   if (shape === undefined || key.length < 1 + WORD_BYTES * shape.wordsCount)
     throw new RangeError("it has an unknown key");
+  if (key[0] === Section.object && !isUtf8(tailOf(key)))
+    throw new RangeError("the name of an object is not text");
   if (value !== undefined) shape.codec?.decode(value);
 }
 
