@@ -36,7 +36,7 @@ export async function backedUp(settings: Partial<ContinuousBackupOptions> = {}, 
       return paths.filter((path) => path.slice(address.length).includes(level && `/${level}/`)).sort();
     },
     /** A restored database that sends nothing. */
-    async restored(choice: Parameters<typeof withMoment>[1] = {}) {
+    restored: async (choice: Parameters<typeof withMoment>[1] = {}) => {
       const target = await newFolder();
       const access = { bucket: await openBucket(address), signal: new AbortController().signal, log };
       await withMoment(access, choice, ({ read }) => restoreVolumeBy({ bytes: read() }, `${target}/`, {}));
