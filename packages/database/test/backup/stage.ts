@@ -51,6 +51,6 @@ export async function contentOf(db: Database): Promise<object> {
   for (const name of await db.datasets()) content[name] = await all((await db.dataset(name)).scan());
   const files = await db.objects("files");
   for await (const { name, ...info } of files.list())
-    content[`object ${name}`] = [info, (await buffer(await files.stream(name))).toString("base64")];
+    content[`object ${name}`] = [info, (await buffer(files.stream(name))).toString("base64")];
   return content;
 }
