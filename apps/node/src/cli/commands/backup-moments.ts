@@ -28,7 +28,7 @@ const ROLE_TEXTS: Readonly<Record<HistoryMoments["role"], string>> = {
 
 /** Lists the moments by the names of their files. */
 export function runMoments(address: string, style: MomentsStyle): Promise<void> {
-  return withBucket(address, async (bucket) => {
+  return withBucket({ address }, async (bucket) => {
     const histories = await interruptible((signal) => listMoments({ bucket, signal }));
     if (histories.length === 0) throw noBackupIn(bucket);
     await print(
@@ -41,7 +41,7 @@ export function runMoments(address: string, style: MomentsStyle): Promise<void> 
 
 /** Reads all files, and returns the exit code. */
 export function runVerifyMoments(address: string, style: ProgressStyle): Promise<number> {
-  return withBucket(address, async (bucket) => {
+  return withBucket({ address }, async (bucket) => {
     const [histories, transfer] = await interruptible((signal) =>
       withByteProgress("verify", style, (report) =>
         verifyMoments({ bucket, signal, onBytes: byteCounter(report) }),

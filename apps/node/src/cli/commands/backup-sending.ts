@@ -27,7 +27,7 @@ export interface SendCommand extends ReachOptions {
 /** Sends the changes since the last moment, and then merges and prunes. */
 export function runSendOnce(command: SendCommand): Promise<void> {
   const { url, keepMs, isJson } = command;
-  return withBucket(command.address, async (bucket) => {
+  return withBucket(command, async (bucket) => {
     const [, transfer] = await withGrowingVolume(url, command, (volume, signal) =>
       withByteProgress("backup", command, async (report) => {
         const backup = new ContinuousBackup(bucket, {
@@ -50,7 +50,7 @@ export function runSendOnce(command: SendCommand): Promise<void> {
 /** Sends until SIGINT or SIGTERM, and then sends the rest. It joins again after an eviction. */
 export function runSendEvery(command: SendCommand, everyMs: number): Promise<void> {
   const { url, keepMs, isJson } = command;
-  return withBucket(command.address, (bucket) =>
+  return withBucket(command, (bucket) =>
     withEnding(async (signal) => {
       let count: ((sizeBytes: number) => void) | undefined;
       const log = makeLog(command.isQuiet ? "warn" : "info");

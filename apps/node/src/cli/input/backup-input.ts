@@ -37,7 +37,7 @@ export async function openBackupInput({ path, moment, isJson }: BackupSource): P
   const { withMoment } = await import("@holdfast/backup");
   const { backupWarnings, noBackupIn, withBucket } = await import("../reach/with-bucket.ts");
   const read: BackupInput["read"] = (signal, use) =>
-    withBucket(path, async (bucket) => {
+    withBucket({ address: path }, async (bucket) => {
       let count: ((sizeBytes: number) => void) | undefined;
       const access = {
         bucket,

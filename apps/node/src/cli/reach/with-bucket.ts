@@ -5,16 +5,19 @@ import { type Bucket, openBucket } from "@holdfast/backup";
 import { type Logger, messageOf, SILENT_LOGGER } from "@holdfast/environment/internal";
 import { BackupError } from "@holdfast/member";
 import { UsageError } from "@holdfast/text";
-import { VOLUME_NAME } from "@holdfast/volume-node/light";
+import { locationOf, VOLUME_NAME } from "@holdfast/volume-node/light";
 import { printWarning } from "../output/output.ts";
 
-/** Runs `use` with the bucket, and closes it. */
-export async function withBucket<T>(address: string, use: (bucket: Bucket) => Promise<T>): Promise<T> {
+/** Runs `use` with the bucket, and closes it. `url` is the volume that is sent there. */
+export async function withBucket<T>(
+  { address, url }: { readonly address: string; readonly url?: string },
+  use: (bucket: Bucket) => Promise<T>,
+): Promise<T> {
   if (existsSync(join(address, VOLUME_NAME)))
     throw new UsageError(
       `${address} is the folder of a database, and not of a backup: see the order of the arguments; "holdfast check" verifies a database`,
     );
-  const bucket = await openBucket(address);
+  const bucket = await openBucket(address, { database: url && locationOf(url) });
   return await use(bucket).finally(() => bucket.close());
 }
 

@@ -268,6 +268,7 @@ test("mistakes are refused before anything is written", async () => {
     ["verify", file],
   ])
     expect([args, (await failure(...args)).exit]).toEqual([args, 2]);
+  expect((await failure("backup", folder, `${folder}/copies/`)).message).toContain("would be lost with");
   expect(existsSync(address)).toBe(false);
   expect(await failure("moments", address)).toMatchObject({ exit: 4 });
   expect(await failure("verify", dirname(folder))).toMatchObject({ exit: 3 });
