@@ -1,6 +1,7 @@
 /*
  * How much each suite does.
  */
+import type { BackupSizes } from "./backup/backup-suite.ts";
 import type { CacheSizes } from "./cache/cache-suite.ts";
 import type { FunctionsSizes } from "./functions/functions-suite.ts";
 import type { HostsSizes } from "./hosts/hosts-suite.ts";
@@ -164,6 +165,7 @@ export interface Sizes {
   readonly mixes: MixesSizes;
   readonly functions: FunctionsSizes;
   readonly light: LightSizes;
+  readonly backup: BackupSizes;
   readonly relaxed: LightSizes;
   readonly replication: ReplicationSizes;
 }
@@ -226,6 +228,19 @@ export const FULL_SIZES: Sizes = {
     hasSqlite: true,
     rare: { fromsMs: [75_000], durationMs: 20_000 },
   },
+  backup: {
+    contents: [
+      { keysCount: 100_000 },
+      { keysCount: 1_000_000 },
+      { keysCount: 100_000, datasetsCount: 200, objectsCount: 5000 },
+    ],
+    earlierStepsCount: 20,
+    warmUpMs: 2000,
+    durationMs: 16_000,
+    idleMs: 8000,
+    // A day, and the most steps that can wait for a merge.
+    day: { keysCount: 100_000, stepsCount: 86_400 + 31, changesCount: 10, runs: 3 },
+  },
   relaxed: { rounds: 3, keysCount: 20_000, fromsMs: [3000, 20_000], durationMs: 8000, hasSqlite: true },
 };
 
@@ -284,6 +299,14 @@ export const QUICK_SIZES: Sizes = {
     durationMs: 8000,
     hasSqlite: true,
     rare: { fromsMs: [75_000], durationMs: 20_000 },
+  },
+  backup: {
+    contents: [{ keysCount: 20_000 }, { keysCount: 20_000, datasetsCount: 50, objectsCount: 500 }],
+    earlierStepsCount: 1,
+    warmUpMs: 1000,
+    durationMs: 5000,
+    idleMs: 4000,
+    day: { keysCount: 20_000, stepsCount: 3600, changesCount: 10, runs: 1 },
   },
   relaxed: { rounds: 1, keysCount: 20_000, fromsMs: [3000], durationMs: 8000, hasSqlite: true },
 };

@@ -1,3 +1,4 @@
+import { measureBackup } from "./backup/backup-suite.ts";
 import { measureCache } from "./cache/cache-suite.ts";
 import { measureContention } from "./contention/contention-suite.ts";
 import type { Row } from "./contest.ts";
@@ -52,6 +53,7 @@ export type SuiteName =
   | "functions"
   | "light"
   | "relaxed"
+  | "backup"
   | "cache"
   | "replication";
 
@@ -80,6 +82,7 @@ export const SUITES: Readonly<Record<SuiteName, (sizes: Sizes) => Promise<readon
   functions: ({ functions }) => measureFunctions(functions),
   light: ({ light }) => measureLight(light),
   relaxed: ({ relaxed }) => measureRelaxed(relaxed),
+  backup: ({ backup }) => measureBackup(backup),
   cache: ({ cache }) => measureCache(cache),
   segments: ({ segments, runs }) => measureSegments(segments, runs),
   replication: ({ replication }) => measureReplication(replication),
@@ -111,6 +114,7 @@ export const SUITE_NAMES: readonly SuiteName[] = [
   "functions",
   "light",
   "relaxed",
+  "backup",
   "cache",
   "replication",
 ];

@@ -87,6 +87,15 @@ const TINY: Sizes = {
   },
   functions: { shortTurns: 1, longTurns: 5, keysCount: 100, settleMs: 0, writes: ["put", "job"] },
   light: { ...TINY_SERVICE, rare: { fromsMs: [0], durationMs: 500 } },
+  backup: {
+    contents: [{ keysCount: 30, datasetsCount: 1, objectsCount: 1 }],
+    earlierStepsCount: 1,
+    warmUpMs: 0,
+    durationMs: 500,
+    idleMs: 100,
+    day: { keysCount: 30, stepsCount: 34, changesCount: 2, runs: 1 },
+    command: inject("command"),
+  },
   relaxed: TINY_SERVICE,
   // ZFS takes its time here, and its rows come about in the same way.
   replication: { fileSystems: ["btrfs"], datasets: 2, rounds: 1, largeBytes: 4 << 20 },
@@ -116,6 +125,7 @@ const PEERS: Readonly<Record<SuiteName, readonly string[]>> = {
   load: ["classic-level"],
   mixes: ["lmdb"],
   functions: [],
+  backup: ["no backup", "a backup file"],
   light: hasRedis() ? ["Redis, fsync always"] : [],
   relaxed: hasRedis() ? ["Redis, fsync everysec"] : [],
   contention: ["separate prefixes", ...(hasRedis() ? ["Redis WATCH, fsync always"] : [])],
@@ -156,7 +166,7 @@ const LEAST: Readonly<Record<string, number>> = {
 function expectShape(row: Row): void {
   expect(row.row).not.toBe("");
   expect(row.unit).toMatch(
-    /^(µs|ms|\w+\/s|KiB|MiB|ns\/KiB|% of a core|requests|processes|times|functions|commits\/job)$/,
+    /^(µs|ms|\w+\/s|bytes|KiB|MiB|ns\/KiB|% of a core|requests|processes|times|functions|commits\/job)$/,
   );
   expect(row.runs).toBe(1);
   expect(row.spread).toBe(1);

@@ -7,3 +7,6 @@ export * from "./format/entries.ts";
 export * from "./format/names.ts";
 export * from "./format/piece-file.ts";
 export * from "./restoring/backup-stream.ts";
+export { Chains, listTail } from "./history/chains.ts";
+export { listHistories } from "./history/lineage.ts";
+export { dueMerge, MERGED_COUNT, writeMerged } from "./sending/merging.ts";

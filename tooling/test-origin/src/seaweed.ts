@@ -10,7 +10,7 @@ import { type Child, freePort, start } from "@holdfast/processes";
 const START_MS = 120_000;
 
 /** An environment with credentials that the server accepts. It keeps the SDK from the user's files and from the host's role. */
-export const AWS_SETTINGS = {
+export const AWS_SETTINGS: Readonly<Record<string, string> & Record<"AWS_ACCESS_KEY_ID" | "AWS_SECRET_ACCESS_KEY", string>> = {
   AWS_ACCESS_KEY_ID: "made-up-writer",
   AWS_SECRET_ACCESS_KEY: "made-up-secret",
   AWS_SESSION_TOKEN: "",
@@ -19,8 +19,8 @@ export const AWS_SETTINGS = {
   AWS_CONTAINER_CREDENTIALS_FULL_URI: "",
   AWS_CONTAINER_CREDENTIALS_RELATIVE_URI: "",
   AWS_WEB_IDENTITY_TOKEN_FILE: "",
-  AWS_CONFIG_FILE: devNull as string,
-  AWS_SHARED_CREDENTIALS_FILE: devNull as string,
+  AWS_CONFIG_FILE: devNull,
+  AWS_SHARED_CREDENTIALS_FILE: devNull,
   no_proxy: "*",
 };
 
@@ -51,7 +51,8 @@ export async function startSeaweed({
   const log = { path: join(folder, "server.log") };
   const child = start(["weed", "server", "-s3", "-s3.config=s3.json", ...storage, ...local, ...flags], {
     cwd: folder,
-    env: { PATH: process.env["PATH"], HOME: folder, TMPDIR: folder },
+    // A new server would pause for 20 s before it adds a second volume, and hold writes back meanwhile.
+    env: { PATH: process.env["PATH"], HOME: folder, TMPDIR: folder, WEED_MASTER_VOLUME_GROWTH_COPY_1: "1" },
     stdio: ["ignore", log, log],
   });
   await once(child.process, "spawn");

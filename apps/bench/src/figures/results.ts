@@ -14,6 +14,7 @@ export const RUNS: ReadonlyMap<string, string> = new Map([
   ["kept", "kept"],
   ["large", "large --quick"],
   ["relaxed", "relaxed --quick"],
+  ["backup", "backup"],
   ["start", "start --quick"],
 ]);
 

@@ -18,7 +18,7 @@ export interface Merge {
 }
 
 /** At one step a second, the levels have pieces of half a minute, 17 minutes and 9 hours. */
-const MERGED_COUNT = 32;
+export const MERGED_COUNT = 32;
 
 /** Fewer bytes of steps are not worth a new base. */
 const STEPS_BYTES_MIN = MIB;

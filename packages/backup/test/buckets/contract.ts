@@ -44,7 +44,7 @@ export function testContract({ newBucket, largeBytes, leftOversOf }: Subject): v
     const bucket = await holding([...keys, "ab/1", "b/1"]);
 
     for (const after of ["", "a/0/0", "a/0/2", "a/0/2-x", "a/1/4", "a/2/0", "a/4/0", "b"])
-      expect(await keysOf(bucket, "a/", after), after).toEqual(keys.filter((key) => key > after));
+      expect(await keysOf(bucket, "a/", after)).toEqual(keys.filter((key) => key > after));
     expect(await keysOf(bucket, "none/")).toEqual([]);
   });
 

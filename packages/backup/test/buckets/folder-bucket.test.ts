@@ -103,6 +103,7 @@ describe.skipIf(process.platform === "win32")("with links, modes and pipes", () 
     await writeFile(path, "");
 
     await expectAllToFail(await bucketAt(path), refused("ENOTDIR"));
+    expect((await stat(path)).size).toBe(0);
   });
 
   test("a history behind a link does not look missing", async () => {

@@ -96,8 +96,11 @@ test("a bare 200 confirms no write", async () => {
 
 test("missing credentials are named", async () => {
   vi.stubEnv("AWS_ACCESS_KEY_ID", "");
+  const { bucket, server } = await served(() => STORED);
 
-  await expectAllToFail((await served(() => STORED)).bucket, refused("no AWS credentials"));
+  await expectAllToFail(bucket, refused("no AWS credentials"));
+
+  expect(server.requests).toEqual([]);
 });
 
 test("brief failures are retried, also under fake timers", async () => {

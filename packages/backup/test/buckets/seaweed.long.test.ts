@@ -33,6 +33,7 @@ describe.skipIf(!hasSeaweed())("on SeaweedFS (needs weed on the PATH)", () => {
     vi.stubEnv(name, "wrong");
 
     await expectAllToFail(await newBucket(), refused("credentials"));
+    await expect(put(await newBucket(), "a/1")).rejects.not.toThrow(/wrong|made-up/);
   });
 
   test("a missing right is named", async () => {
