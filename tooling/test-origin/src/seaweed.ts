@@ -10,7 +10,9 @@ import { type Child, freePort, start } from "@holdfast/processes";
 const START_MS = 120_000;
 
 /** An environment with credentials that the server accepts. It keeps the SDK from the user's files and from the host's role. */
-export const AWS_SETTINGS: Readonly<Record<string, string> & Record<"AWS_ACCESS_KEY_ID" | "AWS_SECRET_ACCESS_KEY", string>> = {
+export const AWS_SETTINGS: Readonly<
+  Record<string, string> & Record<"AWS_ACCESS_KEY_ID" | "AWS_SECRET_ACCESS_KEY", string>
+> = {
   AWS_ACCESS_KEY_ID: "made-up-writer",
   AWS_SECRET_ACCESS_KEY: "made-up-secret",
   AWS_SESSION_TOKEN: "",
@@ -51,8 +53,7 @@ export async function startSeaweed({
   const log = { path: join(folder, "server.log") };
   const child = start(["weed", "server", "-s3", "-s3.config=s3.json", ...storage, ...local, ...flags], {
     cwd: folder,
-    // A new server would pause for 20 s before it adds a second volume, and hold writes back meanwhile.
-    env: { PATH: process.env["PATH"], HOME: folder, TMPDIR: folder, WEED_MASTER_VOLUME_GROWTH_COPY_1: "1" },
+    env: { PATH: process.env["PATH"], HOME: folder, TMPDIR: folder },
     stdio: ["ignore", log, log],
   });
   await once(child.process, "spawn");
@@ -67,8 +68,9 @@ export async function startSeaweed({
   child.process.once("exit", end);
   try {
     await untilAccepted(`${endpoint}/${bucket}`, { method: "PUT" });
-    // The server has buckets before it has room for their data.
-    await untilAccepted(`${endpoint}/${bucket}/probe`, { method: "PUT", body: "probe" });
+    // A new server may hold its second write back for 20 s.
+    for (const body of ["first", "second", "third"])
+      await untilAccepted(`${endpoint}/${bucket}/probe`, { method: "PUT", body });
     await fetch(`${endpoint}/${bucket}/probe`, { method: "DELETE" });
   } catch (error) {
     end();

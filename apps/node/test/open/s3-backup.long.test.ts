@@ -1,10 +1,12 @@
 /* The continuous backup of the installed package, on a real S3 server. */
+import { execFile } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { existsSync } from "node:fs";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
+import { promisify } from "node:util";
 import { AWS_SETTINGS, hasSeaweed, startSeaweed } from "@holdfast/test-origin";
 import { newFolder, Program } from "@holdfast/workplace";
 import { beforeAll, describe, expect, inject, test } from "vitest";
@@ -37,6 +39,19 @@ describe.skipIf(!hasSeaweed())("on SeaweedFS (needs weed on the PATH)", () => {
       expect([await program.line(), await program.exit()]).toEqual([`${index + 1} 17000000`, 0]);
       await rm(folder, { recursive: true });
     }
+  });
+
+  test("the command sends a database, and restores it", async () => {
+    const [source, target, address] = [await newFolder(), await newFolder(), newAddress()];
+    const env = { ...process.env, ...AWS_SETTINGS };
+    const run = (...words: string[]) =>
+      promisify(execFile)(process.execPath, [inject("command"), ...words], { env });
+    await new Program(source, 'await (await open(folder)).put("ada", 1815);').exit();
+
+    await run("backup", source, address);
+    await run("restore", address, `${target}/`);
+
+    expect((await run("get", target, "ada")).stdout.trim()).toBe("1815");
   });
 
   test("wrong credentials create no empty database", async () => {
