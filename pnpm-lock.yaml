@@ -2470,6 +2470,9 @@ importers:
 
   tooling/real-faults:
     dependencies:
+      '@holdfast/backup':
+        specifier: workspace:*
+        version: link:../../packages/backup
       '@holdfast/dataset-endpoints':
         specifier: workspace:*
         version: link:../../packages/dataset-endpoints

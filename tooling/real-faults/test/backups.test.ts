@@ -14,3 +14,11 @@ test(`after weeks of backups under kills, each restore gives one moment (from se
 
   expect(printed).toContain("4 passed, 0 failed");
 }, 600_000);
+
+test(`a continuous backup under kills and outages restores one moment with all flushed writes (from seed ${seed})`, async () => {
+  const drill = fileURLToPath(new URL("../dist/soak/backups/continuous/main.js", import.meta.url));
+
+  const printed = await start([process.execPath, drill, "--seed", seed, "--count", "2"], { stdio: "pipe" }).printed();
+
+  expect(printed).toContain("2 passed, 0 failed");
+}, 600_000);

@@ -28,11 +28,11 @@ export const ownUrls: Plugin = {
 };
 
 /** Writes the program of a run's processes into `directory`, and returns its path. */
-export async function bundleActor(directory: string): Promise<string> {
+export async function bundleActor(directory: string, program: string = PROGRAM): Promise<string> {
   // Loaded on demand: the other runs of this package need no bundler.
   const { build } = await import("rolldown");
   const { output } = await build({
-    input: PROGRAM,
+    input: program,
     platform: "node",
     external: /^@aws-sdk\//,
     plugins: [ownUrls],

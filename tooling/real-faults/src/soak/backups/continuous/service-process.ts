@@ -1,0 +1,80 @@
+/* A process of the service. Its calls of the bucket go to the drill. */
+import { rm } from "node:fs/promises";
+import { buffer } from "node:stream/consumers";
+import { type Bucket, openBucket, withMoment } from "@holdfast/backup";
+import { cancellable, messageOf, SILENT_LOGGER } from "@holdfast/environment/internal";
+import { BackupError, type ContinuousBackupOptions, type Database, open, restoreVolume } from "holdfast";
+import { Calls, type Message } from "./calls.ts";
+import type { BucketCalls } from "./faulty-bucket.ts";
+import { execute, type Facts, factsOf, type Write } from "./writes.ts";
+
+/** What the drill asks of a process. */
+export interface ServiceCalls {
+  open(folder: string, backup: ContinuousBackupOptions): Promise<void>;
+  write(write: Write): Promise<void>;
+  flush(): Promise<void>;
+  isServer(): Promise<boolean>;
+  facts(): Promise<Facts>;
+  close(): Promise<void>;
+  /** Restores into `folder`, reads it, and deletes it. */
+  restore(folder: string, choice: Parameters<typeof withMoment>[1]): Promise<{ facts: Facts; timeMs: number }>;
+}
+
+/** A kill is noticed at once. These times keep a busy machine from adding evictions. */
+const timing = {
+  recoveryMs: 4000,
+  session: { peerTimeoutMs: 4000, greetingTimeoutMs: 3000 },
+  quorum: { electionTimeoutMs: 4000, deviceStallMs: 30_000 },
+};
+const volume = { usesServerThread: false, log: SILENT_LOGGER, timing, name: String(process.pid) };
+
+let db: Database;
+
+const service: ServiceCalls = {
+  async open(folder, backup) {
+    await divertBuckets();
+    db = await open(folder, { backup, volume });
+  },
+  write: async (write) => void (await execute(db, write)),
+  flush: () => db.flushBackup(),
+  isServer: async () => (await db.status()).processes.some(({ name, isServer }) => isServer && name === volume.name),
+  facts: () => factsOf(db),
+  close: () => db.close(),
+  async restore(folder, choice) {
+    const access = { bucket: await divertBuckets(), signal: new AbortController().signal, log: SILENT_LOGGER };
+    const info = await withMoment(access, choice, ({ read }) => restoreVolume(read(), `${folder}/`));
+    if (info === undefined) throw new Error("the bucket looks empty");
+    const restored = await open(folder, { create: false, volume });
+    const facts = await factsOf(restored).finally(() => restored.close());
+    await rm(folder, { recursive: true });
+    return { facts, timeMs: info.createdMs };
+  },
+};
+
+const drill = new Calls<BucketCalls>(service, (message) => process.send?.(message));
+process.on("message", (message: Message) => void drill.hear(message));
+process.on("disconnect", () => process.exit());
+
+const diverted: Pick<Bucket, keyof BucketCalls> = {
+  put: async (key, bytes, signal) => await answerOf(drill.call("put", key, await buffer(bytes)), signal),
+  read: (key, range, signal) => answerOf(drill.call("read", key, range), signal),
+  async *list(folder, { after, signal }) {
+    yield* await answerOf(drill.call("list", folder, after), signal);
+  },
+  folders: (folder, signal) => answerOf(drill.call("folders", folder), signal),
+  delete: (key, signal) => answerOf(drill.call("delete", key), signal),
+};
+
+/** `open` takes an address and no bucket, so this changes the class of all buckets in folders. */
+async function divertBuckets(): Promise<Bucket> {
+  const bucket = await openBucket("bucket");
+  Object.assign(Object.getPrototypeOf(bucket), diverted);
+  return bucket;
+}
+
+function answerOf<T>(request: Promise<T>, signal: AbortSignal): Promise<T> {
+  const answer = request.catch((cause: unknown) => {
+    throw new BackupError("ERR_HOLDFAST_BACKUP_UNAVAILABLE", messageOf(cause), { cause });
+  });
+  return cancellable(answer, signal, "a request to the bucket");
+}
