@@ -18,7 +18,9 @@ test(`after weeks of backups under kills, each restore gives one moment (from se
 test(`a continuous backup under kills and outages restores one moment with all flushed writes (from seed ${seed})`, async () => {
   const drill = fileURLToPath(new URL("../dist/soak/backups/continuous/main.js", import.meta.url));
 
-  const printed = await start([process.execPath, drill, "--seed", seed, "--count", "2"], { stdio: "pipe" }).printed();
+  const printed = await start([process.execPath, drill, "--seed", seed, "--count", "2"], {
+    stdio: "pipe",
+  }).printed();
 
   expect(printed).toContain("2 passed, 0 failed");
 }, 600_000);

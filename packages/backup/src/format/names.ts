@@ -41,6 +41,7 @@ export interface History {
   readonly name: string;
   /** Rises with each new history of a bucket. */
   readonly number: number;
+  /** For a restored volume, the start of its restore. */
   readonly createdMs: number;
   readonly id: string;
   readonly link: Link | undefined;
@@ -70,10 +71,14 @@ export function parseMoment(name: string = ""): Moment | undefined {
 }
 
 /** A history that is younger than `others`. */
-export function newHistory(others: readonly History[], link: Link | undefined): History {
+export function newHistory(
+  others: readonly History[],
+  link: Link | undefined,
+  sinceMs: number = nodeClock.wallMs(),
+): History {
   const [number, createdMs, id] = [
     (others.at(-1)?.number ?? 0) + 1,
-    Math.floor(nodeClock.wallMs()),
+    Math.floor(sinceMs),
     randomBytes(6).toString("hex"),
   ];
   const suffix = link === undefined ? "" : `.${link.kind}.${link.parent}.${link.after}`;

@@ -24,7 +24,7 @@ export async function listHistories({ bucket, signal }: BucketAccess): Promise<r
 /**
  * The history that a restore takes; undefined if there is none.
  *
- * @param own - For a sender: only the links from and to this history are checked in the bucket.
+ * @param own - For a sender: its next moment outdates its children, and only the link to its parent is checked in the bucket.
  */
 export async function mainHistory(
   access: BucketAccess,
@@ -36,11 +36,11 @@ export async function mainHistory(
     history.link?.kind === "replaces" ||
     (history.link?.kind === "follows" && parentOf(history, histories) === undefined);
   let main = histories.findLast(isRoot) ?? histories[0];
-  while (main !== undefined) {
+  while (main !== undefined && main.id !== own?.id) {
     const heir = heirOf(main, histories);
-    if (heir?.link === undefined) break;
-    const isChecked = own === undefined || own.id === main.id || own.id === heir.id;
-    if (isChecked && (await hasMomentAfter(access, main, heir.link.after))) break;
+    if (heir === undefined) break;
+    const isChecked = own === undefined || own.id === heir.id;
+    if (isChecked && (await hasOutlived(access, main, heir))) break;
     main = heir;
   }
   return main;
@@ -74,8 +74,11 @@ function heirOf(parent: History, histories: readonly History[]): History | undef
   return followers.sort((a, b) => (b.link?.after ?? 0) - (a.link?.after ?? 0))[0];
 }
 
-async function hasMomentAfter(access: BucketAccess, history: History, after: number): Promise<boolean> {
+/** The last PUT of a lost machine may land after the restore. That piece is older than the heir, and no step builds on it. */
+async function hasOutlived(access: BucketAccess, parent: History, heir: History): Promise<boolean> {
+  const after = heir.link?.after ?? 0;
   for (const level of ["0", "base"] as const)
-    for await (const _ of listLevel(access, history, { level, after })) return true;
+    for await (const { from, to } of listLevel(access, parent, { level, after }))
+      if (to.timeMs >= heir.createdMs || (from?.number ?? 0) > after) return true;
   return false;
 }

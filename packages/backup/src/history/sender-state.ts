@@ -16,9 +16,11 @@ export interface SenderState extends FileIdentity {
   /** The name of its history. Until it has one, `link` says how that history will relate to the others. */
   readonly history?: string | undefined;
   readonly link?: Link | undefined;
+  /** When the restore that has given `link` began. */
+  readonly restoredMs?: number | undefined;
   /** The name of the last moment that is known to have arrived. */
   readonly moment?: string | undefined;
-  /** The highest number that this volume has given to a moment. It is stored before that moment is sent. */
+  /** The highest number that this volume has given to a moment of its history. It is stored before that moment is sent. */
   readonly lastNumber?: number | undefined;
 }
 

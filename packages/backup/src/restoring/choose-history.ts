@@ -44,7 +44,9 @@ export async function chooseHistory(
   const { number = 0, timeMs = 0 } = (await newestMoment(access, main)) ?? {};
   for (const other of id === undefined ? histories.filter((history) => !lineage.includes(history)) : []) {
     const otherMs = (await newestMoment(access, other))?.timeMs ?? 0;
-    if (Math.min(otherMs, atMs) > timeMs + SIDE_BY_SIDE_MS)
+    // It began after the main history fell silent, so the first base of a lost machine may have landed late and taken its place.
+    const mayBeHeir = other.link?.kind !== "copies" && other.createdMs > timeMs;
+    if (Math.min(otherMs, atMs) > timeMs + (mayBeHeir ? 0 : SIDE_BY_SIDE_MS))
       throw new BackupError(
         "ERR_HOLDFAST_BACKUP_CONFLICT",
         `two copies of the database have sent to ${address}: choose one with "holdfast restore" and --history ${main.id} (the original, until ${isoTime(timeMs)}) or --history ${other.id} (the copy, until ${isoTime(otherMs)})`,

@@ -1,9 +1,10 @@
 /* Reads the moment that was asked for, or fails and names the newest earlier one that can be read. It never gives another moment. */
 import type { Logger } from "@holdfast/environment";
 import { BackupError } from "@holdfast/member";
+import { nodeClock } from "@holdfast/platform-node";
 import { type History, isBlobKey, type Moment, momentOfKey, type Piece } from "../format/names.ts";
 import { type BucketAccess, DamagedFileError } from "../format/piece-file.ts";
-import { bytesOf, Chains, listAll, listTail, momentsOf } from "../history/chains.ts";
+import { bytesOf, Chains, listAll, listLevel, listTail, momentsOf } from "../history/chains.ts";
 import type { SenderState } from "../history/sender-state.ts";
 import { backupStream } from "./backup-stream.ts";
 import { chooseHistory, isoTime, type MomentChoice } from "./choose-history.ts";
@@ -19,8 +20,14 @@ export interface FoundMoment {
   readonly senderState: string;
 }
 
+/** A sender with a very short `keepMs` may prune each moment before it is read. */
+const ATTEMPTS_MAX = 8;
+
+const PRUNED = Symbol("pruned");
+
 /**
- * Runs `use` with a moment. If a file turns out to be damaged and other pieces lead to the same moment, `use` runs again.
+ * Runs `use` with a moment. If a file turns out to be damaged and other pieces lead to the same moment, `use` runs again. It also does if
+ * the newest moment is pruned meanwhile.
  *
  * @returns Undefined if the bucket holds no backup.
  * @throws {@link BackupError} `ERR_HOLDFAST_BACKUP_DAMAGED`, or `ERR_HOLDFAST_BACKUP_MISSING` if no moment is that old.
@@ -30,13 +37,29 @@ export async function withMoment<T>(
   choice: MomentChoice,
   use: (moment: FoundMoment) => Promise<T>,
 ): Promise<T | undefined> {
+  for (let attempt = 1; attempt <= ATTEMPTS_MAX; attempt += 1) {
+    const result = await attemptMoment(access, choice, use);
+    if (result !== PRUNED) return result;
+  }
+  throw new BackupError(
+    "ERR_HOLDFAST_BACKUP_UNAVAILABLE",
+    `the moments of ${access.bucket.address} are pruned faster than they can be read: stop the sender, or raise its keepMs`,
+  );
+}
+
+async function attemptMoment<T>(
+  access: BucketAccess & { readonly log: Logger },
+  choice: MomentChoice,
+  use: (moment: FoundMoment) => Promise<T>,
+): Promise<T | undefined | typeof PRUNED> {
+  const restoredMs = nodeClock.wallMs();
   const chosen = await chooseHistory(access, choice, access.log);
   if (chosen === undefined) return undefined;
   const { lineage, link } = chosen;
   const { history, moment, tail } = await findMoment(access, lineage, choice.atMs);
   // The history may have grown since it was chosen.
   const after = history.id === link.parent ? Math.max(link.after, moment.number) : link.after;
-  const senderState = JSON.stringify({ link: { ...link, after } } satisfies SenderState);
+  const senderState = JSON.stringify({ link: { ...link, after }, restoredMs } satisfies SenderState);
   const damage: DamagedFileError[] = [];
   for (let chain = new Chains(tail).to(moment); ; chain = []) {
     if (chain.length === 0)
@@ -60,6 +83,7 @@ export async function withMoment<T>(
       damage.push(error);
     }
   }
+  if (await isPruned(access, history, { moment, atMs: choice.atMs ?? Infinity })) return PRUNED;
   const [cause] = damage;
   const earlier = await newestReadable(access, lineage.slice(lineage.indexOf(history)), {
     before: moment.number,
@@ -86,12 +110,14 @@ async function findMoment(
   let oldest: Moment | undefined;
   for (const history of lineage) {
     const tail = await listTail(access, history, atMs);
-    const moments = momentsOf(tail);
+    // Steps before the first base are being pruned, or have landed late.
+    const first = tail.find(({ level }) => level === "base")?.to.number ?? 0;
+    const moments = momentsOf(tail).filter(({ number }) => number >= first);
     const moment = moments.findLast(({ timeMs }) => timeMs <= atMs);
     if (moment !== undefined) return { history, moment, tail };
     oldest = moments[0];
     // The history had begun by then, so that time is pruned, and the parent's last moment is not its state.
-    if (oldest === undefined || (history.createdMs <= atMs && !isFirstMoment(history, oldest))) break;
+    if (oldest === undefined || (history.createdMs <= atMs && oldest.number > 1)) break;
   }
   const { address } = access.bucket;
   if (oldest === undefined)
@@ -105,9 +131,18 @@ async function findMoment(
   );
 }
 
-/** A restored volume numbers its moments from 1, and a moved one goes on with the numbers of its parent. */
-function isFirstMoment({ link }: History, { number }: Moment): boolean {
-  return number === 1 || number - 1 === link?.after;
+/** True if a later base has appeared since the listing, and is the first one or a better answer. */
+async function isPruned(
+  access: BucketAccess,
+  history: History,
+  { moment, atMs }: { readonly moment: Moment; readonly atMs: number },
+): Promise<boolean> {
+  let isFirst = true;
+  for await (const { to } of listLevel(access, history, { level: "base" })) {
+    if (to.number > moment.number) return isFirst || to.timeMs <= atMs;
+    isFirst = false;
+  }
+  return false;
 }
 
 /** Reads the moment that it names, so that the advice works. */

@@ -47,16 +47,18 @@ export async function findPosition(access: BucketAccess, state: SenderState, url
       throw conflictError(`${access.bucket.address} holds the backup of another database`, access, url);
     // The base of an earlier attempt may still arrive.
     return await positionIn(
-      own !== undefined && isSameFile ? own : newHistory(listed, listed.length > 0 ? link : undefined),
+      own !== undefined && isSameFile
+        ? own
+        : newHistory(listed, listed.length > 0 ? link : undefined, own?.createdMs ?? state.restoredMs),
     );
   }
   const after = state.lastNumber ?? 0;
   const fork = (kind: Link["kind"]): Promise<Position> =>
     positionIn(newHistory(listed, { kind, parent: own.id, after }));
-  if (!isSameFile) return await fork((await isInPlace(state)) ? "copies" : "follows");
   const tail = await listTail(access, own);
-  // A clone of the disk has the same inode, and so has a file that was overwritten with an old copy.
+  // This also finds copies with the same inode: a clone of the disk, or a file that was overwritten with an old copy.
   if (tail.some(({ to }) => to.number > after)) return await fork("copies");
+  if (!isSameFile) return await fork((await isInPlace(state)) ? "copies" : "follows");
   const isIntact = new Chains(tail).to(parseMoment(state.moment)).length > 0;
   return await positionIn(own, isIntact ? tail : await listAll(access, own));
 }

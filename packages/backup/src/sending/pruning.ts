@@ -13,22 +13,17 @@ const ANCESTOR_KEEP_MS = 30 * 86_400_000;
 /** Deletions that run side by side. */
 const DELETIONS_MAX = 8;
 
-/** Deletes the moments of the own history that are not needed to restore the time `sinceMs` or a later one. */
-export async function pruneOwn(access: BucketAccess, position: Position, sinceMs: number): Promise<void> {
-  const { history, bases } = position;
+/** The oldest base that is needed to restore the time `sinceMs` or a later one; undefined if all bases are younger. */
+export function floorOf({ bases }: Position, sinceMs: number): Piece | undefined {
   const young = bases.findIndex(({ to }) => to.timeMs > sinceMs);
-  const old = bases.slice(0, young < 0 ? undefined : young);
-  const floor = old.at(-1);
-  if (floor === undefined || old.length === 1) return;
-  // If it is damaged, the next base takes its place.
-  position.bases = bases.filter((base) => base !== floor);
-  const unused = await verifyBase(access, history, floor);
-  await deletePieces(
-    access,
-    (await listAll(access, history, floor.to.number)).filter(({ key }) => key !== floor.key),
-  );
-  await deleteAll(access, unused);
-  position.bases = [floor, ...position.bases.filter(({ to }) => to.number > floor.to.number)];
+  return bases.slice(0, young < 0 ? undefined : young).at(-1);
+}
+
+/** Deletes the moments before a base, and the rest of an interrupted pruning. @throws {@link DamagedFileError} */
+export async function pruneBefore(access: BucketAccess, history: History, floor: Piece): Promise<void> {
+  const pieces = (await listAll(access, history, floor.to.number)).filter(({ key }) => key !== floor.key);
+  if (pieces.length > 0)
+    await deleteMoments(access, { pieces, blobs: await verifyBase(access, history, floor) });
 }
 
 /** Deletes the histories that this one has succeeded long ago. One with several children stays, because it shows which of them is its heir. */
@@ -51,8 +46,8 @@ export async function pruneAncestors(
     // A history that was replaced may still be in use.
     if (nowMs - ((await newestMoment(access, ancestor))?.timeMs ?? 0) <= Math.max(keepMs, ANCESTOR_KEEP_MS))
       continue;
-    await deleteAll(access, [...(await listBlobs(access, ancestor)).values()]);
-    await deletePieces(access, await listAll(access, ancestor));
+    const blobs = [...(await listBlobs(access, ancestor)).values()];
+    await deleteMoments(access, { pieces: await listAll(access, ancestor), blobs });
   }
 }
 
@@ -70,17 +65,17 @@ async function verifyBase(
   return [...stored.values()].filter(({ key }) => (momentOfKey(key)?.number ?? Infinity) <= base.to.number);
 }
 
-/** The newest go first, so that an interruption leaves moments that can be restored, and a base that starts the next pruning. */
-async function deletePieces(access: BucketAccess, pieces: readonly Piece[]): Promise<void> {
-  const newestFirst = pieces.toSorted((a, b) => b.to.number - a.to.number);
-  await deleteAll(
-    access,
-    newestFirst.filter(({ level }) => level !== "base"),
-  );
-  await deleteAll(
-    access,
-    newestFirst.filter(({ level }) => level === "base"),
-  );
+/**
+ * The bases go first: a restore would take a base without its steps for the state of a later time. The steps go last, so that the next
+ * pruning sees an interruption.
+ */
+async function deleteMoments(
+  access: BucketAccess,
+  { pieces, blobs }: { readonly pieces: readonly Piece[]; readonly blobs: readonly BucketEntry[] },
+): Promise<void> {
+  const bases = pieces.filter(({ level }) => level === "base");
+  const steps = pieces.filter(({ level }) => level !== "base");
+  for (const files of [bases, blobs, steps]) await deleteAll(access, files);
 }
 
 async function deleteAll({ bucket, signal }: BucketAccess, files: readonly BucketEntry[]): Promise<void> {

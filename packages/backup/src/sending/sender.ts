@@ -164,7 +164,8 @@ export class Sender implements BackupSender {
   ): Promise<void> {
     const { history, file } = position;
     const from = position.chain.at(-1)?.to;
-    const to = newMoment({ number: (round.state.lastNumber ?? 0) + 1, timeMs: source.facts.createdMs });
+    const { lastNumber = 0 } = round.state.history === history.name ? round.state : {};
+    const to = newMoment({ number: lastNumber + 1, timeMs: source.facts.createdMs });
     // After the attempt to send a base, only a base may follow: pruning takes each base for a moment that later steps build on.
     const state = { ...file, history: history.name, moment: from?.name, lastNumber: to.number };
     await source.save(state, "sending");

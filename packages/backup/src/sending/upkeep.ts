@@ -1,10 +1,10 @@
 /* Merges and prunes in the background, after steps. An idle database causes no upkeep. */
 import { nodeClock } from "@holdfast/platform-node";
-import type { BucketAccess } from "../format/piece-file.ts";
+import { type BucketAccess, DamagedFileError } from "../format/piece-file.ts";
 import { Chains } from "../history/chains.ts";
 import { dueMerge, writeMerged } from "./merging.ts";
 import type { Position } from "./position.ts";
-import { pruneAncestors, pruneOwn } from "./pruning.ts";
+import { floorOf, pruneAncestors, pruneBefore } from "./pruning.ts";
 
 /** What upkeep needs of its sender. */
 export interface UpkeepParts {
@@ -28,6 +28,8 @@ export class Upkeep {
   readonly #parts: UpkeepParts;
   #notBeforeMs = -Infinity;
   #ancestorsAtMs = -Infinity;
+  /** The key of the last base that pruning is done with. */
+  #floorKey: string | undefined;
 
   constructor(parts: UpkeepParts) {
     this.#parts = parts;
@@ -52,10 +54,23 @@ export class Upkeep {
     const position = this.#parts.position();
     const nowMs = position?.chain.at(-1)?.to.timeMs;
     if (position === undefined || nowMs === undefined) return;
-    await pruneOwn(access, position, nowMs - keepMs);
+    await this.#prune(position, nowMs - keepMs);
     if (nowMs < this.#ancestorsAtMs) return;
     this.#ancestorsAtMs = nowMs + ANCESTORS_EVERY_MS;
     await pruneAncestors(access, position, { nowMs, keepMs });
+  }
+
+  async #prune(position: Position, sinceMs: number): Promise<void> {
+    const floor = floorOf(position, sinceMs);
+    if (floor === undefined || floor.key === this.#floorKey) return;
+    try {
+      await pruneBefore(this.#parts.access, position.history, floor);
+      this.#floorKey = floor.key;
+    } catch (error) {
+      // Each finding of damage costs a whole new base, which becomes the floor only after `keepMs`.
+      if (error instanceof DamagedFileError) this.#floorKey = floor.key;
+      throw error;
+    }
   }
 
   /** Resolves with the level of the new piece; undefined if no merge is due. */

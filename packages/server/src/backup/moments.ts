@@ -44,7 +44,7 @@ export interface TakenMoment extends BackupMoment {
   readonly changes: BackupChange[];
 }
 
-/** A moment after step 1. */
+/** A moment after step 2. */
 interface Cut extends TakenMoment {
   readonly creation: number;
   readonly namesVersion: number;
@@ -74,13 +74,15 @@ export class Moments {
 
   /** @throws {@link RefusedError} if an eviction or the destruction of a dataset has made the cut void. */
   async take(request: MomentRequest): Promise<BackupMoment> {
-    const { committer, compactor } = this.#context;
+    const { committer, compactor, clock } = this.#context;
     await this.release();
     await this.#writers.known();
     const { evictionCount } = this.#writers;
     try {
-      const cut = await committer.mutate((trees) => this.#raise(trees, request));
-      await this.#writers.ask(SnapshotCommand.enterCut, "all", cut);
+      const raised = await committer.mutate((trees) => this.#raise(trees, request));
+      await this.#writers.ask(SnapshotCommand.enterCut, "all", raised);
+      // Until now, a new write could still fall before the cut. A restore of an earlier time must not have it.
+      const cut = { ...raised, createdMs: Number(wallTime(clock.wallMs())) };
       // U3: the last entry of a replayed journal does not say on which side of the cut it lies.
       if (this.#writers.evictionCount !== evictionCount)
         throw new RefusedError(Refusal.busy, "a member was evicted");
@@ -133,8 +135,8 @@ export class Moments {
   }
 
   /** Step 1. */
-  async #raise(trees: VolumeTrees, { rid, offer, isWhole }: MomentRequest): Promise<Cut> {
-    const [{ compactor, objects, clock, geometry, sizes }, unsent] = [this.#context, this.#unsent];
+  async #raise(trees: VolumeTrees, { rid, offer, isWhole }: MomentRequest): Promise<Omit<Cut, "createdMs">> {
+    const [{ compactor, objects, geometry, sizes }, unsent] = [this.#context, this.#unsent];
     const { datasets, state } = trees;
     const former = await datasets.backup.read();
     // Another target may lack the last moment.
@@ -164,7 +166,6 @@ export class Moments {
         trees,
         listsAll ? { datasets: written, stores, objects: new Map() } : unsent.earlier,
       ),
-      createdMs: Number(wallTime(clock.wallMs())),
       creation: await datasets.takeCreation(),
       namesVersion: (await datasets.ledger()).namesVersion,
       tokenEpoch: state.tokenEpoch ?? 0n,

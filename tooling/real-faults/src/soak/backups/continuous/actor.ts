@@ -5,9 +5,6 @@ import { Calls, type Message } from "./calls.ts";
 import type { BucketCalls } from "./faulty-bucket.ts";
 import type { ServiceCalls } from "./service-process.ts";
 
-/** Most processes are killed before optimised code would pay. */
-const FLAGS = ["--single-threaded-gc"];
-
 /** A process as the drill sees it. It serves one seed after the other, because a start costs more than most faults. */
 export class Actor {
   isKilled = false;
@@ -17,9 +14,11 @@ export class Actor {
   readonly #ended: AbortController = new AbortController();
 
   constructor(program: string) {
-    this.#child = startModule(program, [], { serialization: "advanced", flags: FLAGS });
+    this.#child = startModule(program, [], { serialization: "advanced" });
     this.#child.process.on("message", (message: Message) => void this.#calls.hear(message));
-    void this.#child.ended.then((ending) => this.#ended.abort(new Error(`the process has ended with ${ending}`)));
+    void this.#child.ended.then((ending) =>
+      this.#ended.abort(new Error(`the process has ended with ${ending}`)),
+    );
   }
 
   connect(bucket: BucketCalls): void {

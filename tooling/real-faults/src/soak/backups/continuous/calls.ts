@@ -19,7 +19,10 @@ export class Calls<Other extends Record<keyof Other, (...values: never[]) => Pro
     this.#send = send;
   }
 
-  call<Name extends keyof Other & string>(name: Name, ...values: Parameters<Other[Name]>): ReturnType<Other[Name]> {
+  call<Name extends keyof Other & string>(
+    name: Name,
+    ...values: Parameters<Other[Name]>
+  ): ReturnType<Other[Name]> {
     const [id, wait] = [(this.#lastId += 1), deferred<unknown>()];
     this.#waits.set(id, wait);
     this.#send({ id, type: "call", name, values });
@@ -33,7 +36,11 @@ export class Calls<Other extends Record<keyof Other, (...values: never[]) => Pro
     if (message.type === "error")
       return this.#waits.get(id)?.reject(Object.assign(new Error(message.text), { code: message.code }));
     try {
-      this.#send({ id, type: "result", value: await Reflect.get(this.#own, message.name)(...message.values) });
+      this.#send({
+        id,
+        type: "result",
+        value: await Reflect.get(this.#own, message.name)(...message.values),
+      });
     } catch (error) {
       this.#send({ id, type: "error", code: codeOf(error), text: `${message.name}: ${messageOf(error)}` });
     }

@@ -54,7 +54,11 @@ export class Drill {
     const dice = (this.#dice = new Dice(options.seed));
     this.#options = options;
     this.#step = STEPS[options.seed % STEPS.length] ?? STEPS[0];
-    this.#backup = { address: options.folderBucket.address, everyMs: dice.pick([50, 1000]), keepMs: dice.pick<number>(this.#step.keepMs) };
+    this.#backup = {
+      address: options.folderBucket.address,
+      everyMs: dice.pick([50, 1000]),
+      keepMs: dice.pick<number>(this.#step.keepMs),
+    };
     this.#bucket = new FaultyBucket(options.folderBucket, options.note);
     this.#service = new Service({ ...options, dice, backup: this.#backup, bucket: this.#bucket });
   }
@@ -64,7 +68,12 @@ export class Drill {
     await this.#kill();
     await this.#work();
     await this.#restore();
-    const others = [() => this.#outage(), () => this.#badAnswers(), () => this.#copy(), () => this.#slowRestore()];
+    const others = [
+      () => this.#outage(),
+      () => this.#badAnswers(),
+      () => this.#copy(),
+      () => this.#slowRestore(),
+    ];
     const faults = [1, 2].flatMap(() => others.splice(this.#dice.below(others.length), 1));
     for (const fault of faults.toSpliced(this.#dice.below(3), 0, () => this.#loseFolder())) await fault();
     await this.#service.close();
@@ -86,7 +95,10 @@ export class Drill {
     for (let round = 0; this.#bucket.trap !== undefined; round += 1) {
       if (round === ROUNDS_MAX) throw new Error(`no request has matched ${pattern}`);
       const kind = pattern.test(" put objects") ? "blob" : "any";
-      await all([service.write(1, kind, service.writers.slice(0, round < 4 ? undefined : 1)), service.tryFlush()]);
+      await all([
+        service.write(1, kind, service.writers.slice(0, round < 4 ? undefined : 1)),
+        service.tryFlush(),
+      ]);
     }
     await this.#bucket.settled();
   }
@@ -96,13 +108,19 @@ export class Drill {
     const isRunning = name !== "the first base";
     if (isRunning) await this.#work();
     // After a failure, another member sends.
-    if (isRunning && dice.oneIn(2)) await this.#provoke(STEPS[0].pattern, () => Promise.reject(new Error("the request is lost")));
+    if (isRunning && dice.oneIn(2))
+      await this.#provoke(STEPS[0].pattern, () => Promise.reject(new Error("the request is lost")));
     const server = isRunning ? await service.server() : undefined;
-    const [isOfServer, delayMs, when] = [dice.oneIn(4), dice.below(15), dice.pick(["before", "late", "after", "answered"])];
+    const [isOfServer, delayMs, when] = [
+      dice.oneIn(4),
+      dice.below(15),
+      dice.pick(["before", "late", "after", "answered"]),
+    ];
     const kill = (sender: string): Promise<void> => {
       const victim = (isOfServer ? server : undefined) ?? sender;
       this.#options.count(`kills at ${name}`);
-      if (victim === server) this.#options.count(`kills of a server that ${victim === sender ? "sends" : "does not send"}`);
+      if (victim === server)
+        this.#options.count(`kills of a server that ${victim === sender ? "sends" : "does not send"}`);
       return service.actor(victim).kill();
     };
     if (pattern === undefined) {
@@ -169,13 +187,16 @@ export class Drill {
     }
     await guest.call("close");
     for (const [history, authors] of this.#bucket.authors)
-      if (authors.has(GUEST) && authors.size > 1) throw new Error(`the copy and the original have both changed the history ${history}`);
+      if (authors.has(GUEST) && authors.size > 1)
+        throw new Error(`the copy and the original have both changed the history ${history}`);
     await this.#restore();
   }
 
   /** The service sends, merges and prunes while one request of a restore waits. */
   async #slowRestore(): Promise<void> {
-    this.#options.count(this.#backup.keepMs === DAY_MS ? "restores during rounds" : "restores during pruning");
+    this.#options.count(
+      this.#backup.keepMs === DAY_MS ? "restores during rounds" : "restores during pruning",
+    );
     const pattern = this.#dice.pick([/^guest read/, /^guest list .*\/0\//]);
     this.#bucket.trap = {
       pattern,
@@ -201,7 +222,9 @@ export class Drill {
     await rm(service.folder, { recursive: true });
     this.#bucket.outage = undefined;
     const lostMs = Date.now();
-    for (const facts of await all(MEMBERS.map((name) => service.withMember(name, (actor) => actor.call("facts"))))) {
+    for (const facts of await all(
+      MEMBERS.map((name) => service.withMember(name, (actor) => actor.call("facts"))),
+    )) {
       checkMoment(facts, service.writers, { fromMs: service.safeMs(), untilMs: lostMs });
       for (const writer of service.writers) writer.returnTo(facts, lostMs);
     }
@@ -226,7 +249,9 @@ export class Drill {
     const service = this.#service;
     const fromMs = service.safeMs(atMs);
     this.#options.note(`restoring ${atMs ?? "the newest moment"}`);
-    const { facts, timeMs } = await service.actor(GUEST).call("restore", join(this.#options.directory, "restored"), { atMs });
+    const { facts, timeMs } = await service
+      .actor(GUEST)
+      .call("restore", join(this.#options.directory, "restored"), { atMs });
     this.#options.count(atMs === undefined ? "restores" : "restores with a time");
     checkMoment(facts, service.writers, { fromMs, untilMs: Math.min(timeMs, atMs ?? Infinity) });
   }

@@ -42,7 +42,8 @@ export class FaultyBucket {
     return {
       put: (key, bytes) => run(`put ${key}`, () => folder.put(key, Readable.from([bytes]), signal)),
       read: (key, range) => run(`read ${key}`, () => folder.read(key, range, signal)),
-      list: (key, after) => run(`list ${key}`, () => Readable.from(folder.list(key, { after, signal })).toArray()),
+      list: (key, after) =>
+        run(`list ${key}`, () => Readable.from(folder.list(key, { after, signal })).toArray()),
       folders: (key) => run(`folders ${key}`, () => folder.folders(key, signal)),
       delete: (key) => run(`delete ${key}`, () => folder.delete(key, signal)),
     };
@@ -52,7 +53,10 @@ export class FaultyBucket {
     await Promise.allSettled(this.#running);
   }
 
-  async #run<T>({ caller, call }: Readonly<Record<"caller" | "call", string>>, execute: () => Promise<T>): Promise<T> {
+  async #run<T>(
+    { caller, call }: Readonly<Record<"caller" | "call", string>>,
+    execute: () => Promise<T>,
+  ): Promise<T> {
     const [request, { trap }] = [`${caller} ${call}`, this];
     if (this.outage?.test(request) === true) throw new Error("the bucket is down");
     const history = /^(?:put|delete) (?:objects\/|histories\/\d+-\d+-)(\w+)/.exec(call)?.[1];

@@ -17,7 +17,8 @@ const { values } = parseArgs({
   options: { seed: { type: "string", default: "1" }, count: { type: "string", default: "200" } },
 });
 const [firstSeed, seedsCount] = [Number(values.seed), Number(values.count)];
-if (!(Number.isInteger(firstSeed) && seedsCount >= 1)) throw new Error("--seed and --count take positive numbers");
+if (!(Number.isInteger(firstSeed) && seedsCount >= 1))
+  throw new Error("--seed and --count take positive numbers");
 
 const root = await mkdtemp(join(tmpdir(), "holdfast-drill-"));
 const program = await bundleActor(root, fileURLToPath(new URL("service-process.js", import.meta.url)));

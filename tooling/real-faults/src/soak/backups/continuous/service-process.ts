@@ -17,7 +17,10 @@ export interface ServiceCalls {
   facts(): Promise<Facts>;
   close(): Promise<void>;
   /** Restores into `folder`, reads it, and deletes it. */
-  restore(folder: string, choice: Parameters<typeof withMoment>[1]): Promise<{ facts: Facts; timeMs: number }>;
+  restore(
+    folder: string,
+    choice: Parameters<typeof withMoment>[1],
+  ): Promise<{ facts: Facts; timeMs: number }>;
 }
 
 /** A kill is noticed at once. These times keep a busy machine from adding evictions. */
@@ -37,11 +40,16 @@ const service: ServiceCalls = {
   },
   write: async (write) => void (await execute(db, write)),
   flush: () => db.flushBackup(),
-  isServer: async () => (await db.status()).processes.some(({ name, isServer }) => isServer && name === volume.name),
+  isServer: async () =>
+    (await db.status()).processes.some(({ name, isServer }) => isServer && name === volume.name),
   facts: () => factsOf(db),
   close: () => db.close(),
   async restore(folder, choice) {
-    const access = { bucket: await divertBuckets(), signal: new AbortController().signal, log: SILENT_LOGGER };
+    const access = {
+      bucket: await divertBuckets(),
+      signal: new AbortController().signal,
+      log: SILENT_LOGGER,
+    };
     const info = await withMoment(access, choice, ({ read }) => restoreVolume(read(), `${folder}/`));
     if (info === undefined) throw new Error("the bucket looks empty");
     const restored = await open(folder, { create: false, volume });

@@ -51,7 +51,8 @@ export class Service {
     for (;;) {
       const actor = this.actor(name);
       try {
-        if (!this.#openings.has(actor)) this.#openings.set(actor, actor.call("open", this.folder, this.#options.backup));
+        if (!this.#openings.has(actor))
+          this.#openings.set(actor, actor.call("open", this.folder, this.#options.backup));
         await this.#openings.get(actor);
         return await use(actor);
       } catch (error) {
@@ -61,11 +62,18 @@ export class Service {
   }
 
   /** Each member makes `count` writes, all members at once. */
-  async write(count: number, kind: Parameters<Writer["write"]>[1] = "any", writers: readonly Writer[] = this.writers): Promise<void> {
+  async write(
+    count: number,
+    kind: Parameters<Writer["write"]>[1] = "any",
+    writers: readonly Writer[] = this.writers,
+  ): Promise<void> {
     await all(
       writers.map(async (writer) => {
         for (let left = count; left > 0; left -= 1)
-          await writer.write((write) => this.withMember(writer.name, (actor) => actor.call("write", write)), kind);
+          await writer.write(
+            (write) => this.withMember(writer.name, (actor) => actor.call("write", write)),
+            kind,
+          );
       }),
     );
   }
@@ -91,13 +99,16 @@ export class Service {
   }
 
   async server(): Promise<string | undefined> {
-    for (const name of MEMBERS) if (await this.withMember(name, (actor) => actor.call("isServer"))) return name;
+    for (const name of MEMBERS)
+      if (await this.withMember(name, (actor) => actor.call("isServer"))) return name;
     return undefined;
   }
 
   /** The next use of a member opens the database again. */
   async close(): Promise<void> {
-    await all([...this.#openings.keys()].filter(({ isKilled }) => !isKilled).map((actor) => actor.call("close")));
+    await all(
+      [...this.#openings.keys()].filter(({ isKilled }) => !isKilled).map((actor) => actor.call("close")),
+    );
     this.#openings.clear();
   }
 }

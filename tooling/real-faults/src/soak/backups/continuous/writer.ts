@@ -30,7 +30,8 @@ export class Writer {
 
   /** Makes a random write, or one of the kind that a fault waits for. */
   async write(execute: (write: Write) => Promise<void>, kind: "any" | "blob" | "transaction"): Promise<void> {
-    const write = kind === "any" ? this.#choose() : kind === "blob" ? this.#upload(BLOB_BYTES) : this.#order();
+    const write =
+      kind === "any" ? this.#choose() : kind === "blob" ? this.#upload(BLOB_BYTES) : this.#order();
     const former = this.#begin(factsAfter(this.#last.facts, write), Date.now());
     await execute(write);
     former.untilMs = Date.now();
@@ -63,8 +64,13 @@ export class Writer {
 
   #upload(length: number): Write {
     const name = this.#anyName();
-    const [old, text] = [this.#last.facts.get(`object ${name}`), textOf(`${name} ${this.states.length}`, length)];
-    return old !== undefined && this.#dice.oneIn(2) ? { type: "append", name, text: old + text } : { type: "put", name, text };
+    const [old, text] = [
+      this.#last.facts.get(`object ${name}`),
+      textOf(`${name} ${this.states.length}`, length),
+    ];
+    return old !== undefined && this.#dice.oneIn(2)
+      ? { type: "append", name, text: old + text }
+      : { type: "put", name, text };
   }
 
   /** Its values refer to the present content of an object. */
@@ -77,7 +83,8 @@ export class Writer {
       { dataset: first, key, value },
       ...others.map((dataset) => ({ dataset, key, value: dice.oneIn(3) ? undefined : value })),
     ];
-    if (dice.oneIn(3)) edits.push({ dataset: JOBS, key, value: facts.has(`${JOBS} ${key}`) ? undefined : value });
+    if (dice.oneIn(3))
+      edits.push({ dataset: JOBS, key, value: facts.has(`${JOBS} ${key}`) ? undefined : value });
     return { type: "transaction", edits };
   }
 

@@ -66,7 +66,8 @@ export async function factsOf(db: Database): Promise<Facts> {
   const facts = new Map<string, string>();
   for (const name of (await db.datasets()).filter((each) => !each.startsWith("queues"))) {
     if (name !== "main") facts.set(`dataset ${name}`, "");
-    for await (const { key, value } of (await db.dataset<string>(name)).scan()) facts.set(`${name} ${key}`, value);
+    for await (const { key, value } of (await db.dataset<string>(name)).scan())
+      facts.set(`${name} ${key}`, value);
   }
   for (const { id, data } of (await (await db.queue<string>("mail")).list("waiting")).jobs)
     facts.set(`${JOBS} ${id}`, data);
@@ -78,17 +79,23 @@ export async function factsOf(db: Database): Promise<Facts> {
 
 /** Text that differs with `label` at every offset. */
 export function textOf(label: string, length: number): string {
-  return createHash("shake128", { outputLength: length >> 1 }).update(label).digest("hex");
+  return createHash("shake128", { outputLength: length >> 1 })
+    .update(label)
+    .digest("hex");
 }
 
 async function transact(db: Database, edits: readonly Edit[]): Promise<void> {
   const queue = await db.queue("mail");
-  const datasets = await Promise.all(edits.map(async ({ dataset }) => (dataset === JOBS ? undefined : await db.dataset(dataset))));
+  const datasets = await Promise.all(
+    edits.map(async ({ dataset }) => (dataset === JOBS ? undefined : await db.dataset(dataset))),
+  );
   await db.transaction(async (transaction) => {
     for (const [index, { key, value }] of edits.entries()) {
       const dataset = datasets[index];
       if (dataset === undefined)
-        await (value === undefined ? transaction.in(queue).remove(key) : transaction.in(queue).add(value, { id: key }));
+        await (value === undefined
+          ? transaction.in(queue).remove(key)
+          : transaction.in(queue).add(value, { id: key }));
       else if (value === undefined) transaction.in(dataset).delete(key);
       else transaction.in(dataset).put(key, value);
     }

@@ -1,0 +1,141 @@
+/* Restores beside late PUTs, pruning and writes. */
+import { randomBytes } from "node:crypto";
+import { mkdir, readFile, rm, writeFile } from "node:fs/promises";
+import { basename, dirname } from "node:path";
+import { buffer } from "node:stream/consumers";
+import { openBucket, withMoment } from "@holdfast/backup";
+import { SILENT_LOGGER } from "@holdfast/environment";
+import { newFolder } from "@holdfast/workplace";
+import { expect, test } from "vitest";
+import type { Database } from "../../src/index.ts";
+import { backedUp } from "./stage.ts";
+
+const PRUNING = { keepMs: 0, closeTimeoutMs: Infinity };
+
+const MISSING = { code: "ERR_HOLDFAST_BACKUP_MISSING" };
+
+/** Sends one step, and lets its upkeep end. */
+async function finishWith(db: Database, value: string): Promise<void> {
+  await db.flushBackup();
+  await db.put("who", value);
+  await db.flushBackup();
+  await db.close();
+}
+
+/** Takes a file out of the bucket. The result lets it land. */
+async function delay(path = ""): Promise<() => Promise<void>> {
+  const bytes = await readFile(path);
+  await rm(path);
+  return async () => {
+    await mkdir(dirname(path), { recursive: true });
+    await writeFile(path, bytes);
+  };
+}
+
+function timeOf(path = ""): number {
+  return Number(basename(path).split("-")[1]);
+}
+
+test("the last step of a lost machine lands late, and does not displace the restored database", async () => {
+  const { db, files, reopen, restored } = await backedUp();
+  await finishWith(db, "lost");
+  const land = await delay((await files("0")).at(-1));
+  await finishWith(await reopen(await newFolder()), "restored");
+
+  await land();
+
+  expect(await (await restored()).get("who")).toBe("restored");
+});
+
+test("the first base of a lost machine lands late, and a restore does not silently prefer it", async () => {
+  const { db, files, reopen, restored } = await backedUp();
+  await db.close();
+  const land = await delay((await files("base"))[0]);
+  await finishWith(await reopen(await newFolder()), "next");
+
+  await land();
+
+  const history = await restored().then(
+    () => undefined,
+    ({ message }) => /or --history (\w+)/.exec(message)?.[1],
+  );
+  expect(await (await restored({ history })).get("who")).toBe("next");
+});
+
+test("an original that restarts beside a restored copy reports no conflict", async () => {
+  const { db, reopen, restored } = await backedUp();
+  await db.close();
+  await finishWith(await reopen(await newFolder()), "copy");
+
+  await finishWith(await reopen(), "original");
+
+  expect(await (await restored()).get("who")).toBe("original");
+});
+
+test.each([
+  [1, "restored"],
+  [Infinity, expect.stringContaining("raise its keepMs")],
+])(
+  "a restore whose moment is pruned %d times reports no damage",
+  { tags: "long" },
+  async (count, outcome) => {
+    const { db, address, reopen } = await backedUp(PRUNING);
+    await db.close();
+    const access = {
+      bucket: await openBucket(address),
+      signal: new AbortController().signal,
+      log: SILENT_LOGGER,
+    };
+    let attempt = 0;
+
+    const result = withMoment(access, {}, async ({ read }) => {
+      if ((attempt += 1) <= count) await finishWith(await reopen(), `attempt ${attempt}`);
+      await buffer(read());
+      return "restored";
+    });
+
+    expect(await result.catch(String)).toEqual(outcome);
+  },
+);
+
+test("steps that an interrupted pruning has left are not taken for damage", async () => {
+  const { db, files, restored } = await backedUp({ closeTimeoutMs: Infinity });
+  await db.put("who", "early");
+  await db.flushBackup();
+  // These outweigh the first base.
+  await Promise.all(
+    [1, 2, 3, 4, 5, 6].map((key) => db.put(`${key}`, randomBytes(200_000).toString("base64"))),
+  );
+  await db.close();
+  const [first = "", second] = await files("base");
+
+  await rm(first);
+
+  await expect(restored({ atMs: timeOf(second) - 1 })).rejects.toThrow(
+    `the next one is ${new Date(timeOf(second)).toISOString()}`,
+  );
+});
+
+test("a pruned time of a restored database does not give the last moment of its parent", async () => {
+  const { db, files, reopen, restored } = await backedUp(PRUNING);
+  await db.close();
+  const folder = await newFolder();
+  await (await reopen(folder)).close();
+
+  await finishWith(await reopen(folder), "child");
+
+  await expect(restored({ atMs: timeOf((await files("base")).at(-1)) - 1 })).rejects.toMatchObject(MISSING);
+});
+
+test("a restore of a time has no write that began after it", async () => {
+  const { db, files, restored } = await backedUp({}, { durability: "relaxed" });
+  const sent = new AbortController();
+  await db.put("beganMs", Date.now());
+
+  const flushed = db.flushBackup().finally(() => sent.abort());
+  while (!sent.signal.aborted) await db.put("beganMs", Date.now());
+  await flushed;
+
+  const atMs = timeOf((await files("0"))[0]);
+  expect(await (await restored({ atMs })).get("beganMs")).toBeLessThanOrEqual(atMs);
+});
