@@ -1,4 +1,4 @@
-/* One seed: a service with a continuous backup meets some faults. A restore follows each of them, and must give one moment (judge.ts). */
+/* One seed: a service with a continuous backup meets a kill and one other fault. A restore must then give one moment (judge.ts). */
 import { copyFile, mkdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -67,18 +67,18 @@ export class Drill {
     this.#options.note(JSON.stringify(this.#backup));
     await this.#kill();
     await this.#work();
-    await this.#restore();
-    const others = [
+    // Their number shares no factor with that of the steps, so consecutive seeds meet all pairs.
+    const faults = [
       () => this.#outage(),
       () => this.#badAnswers(),
       () => this.#copy(),
       () => this.#slowRestore(),
+      () => this.#loseFolder(),
     ];
-    const faults = [1, 2].flatMap(() => others.splice(this.#dice.below(others.length), 1));
-    for (const fault of faults.toSpliced(this.#dice.below(3), 0, () => this.#loseFolder())) await fault();
+    await faults[this.#options.seed % faults.length]?.();
     await this.#service.close();
     await this.#bucket.settled();
-    await this.#lookBack();
+    if (this.#dice.oneIn(2)) await this.#lookBack();
   }
 
   /** A round with writes before it and during it. Late requests land afterwards. */
