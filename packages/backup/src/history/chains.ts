@@ -75,6 +75,11 @@ export function momentsOf(pieces: readonly Piece[]): readonly Moment[] {
   );
 }
 
+/** The number of the first base in a listing. Earlier steps are being pruned, or have landed late. */
+export function firstKeptNumber(pieces: readonly Piece[]): number {
+  return pieces.find(({ level }) => level === "base")?.to.number ?? 0;
+}
+
 /** The shortest paths from a base to each moment. */
 export class Chains {
   readonly #last: Map<string, { readonly piece: Piece; readonly length: number }> = new Map();

@@ -1,7 +1,7 @@
 /* Tells which moments of a bucket can be restored. A sender may add and prune files meanwhile, so a loss counts only if two listings show it. */
 import type { History, Link, Moment, Piece } from "../format/names.ts";
 import type { BucketAccess } from "../format/piece-file.ts";
-import { Chains, listAll, momentsOf } from "../history/chains.ts";
+import { Chains, firstKeptNumber, listAll, momentsOf } from "../history/chains.ts";
 import { lineageOf, listHistories, mainHistory } from "../history/lineage.ts";
 import { isoTime } from "./choose-history.ts";
 
@@ -84,7 +84,9 @@ interface Look {
   hasStepTo(moment: Moment): boolean;
 }
 
-async function look(pieces: readonly Piece[], examine: Examine): Promise<Look> {
+async function look(listed: readonly Piece[], examine: Examine): Promise<Look> {
+  const first = firstKeptNumber(listed);
+  const pieces = listed.filter(({ from, to }) => (from ?? to).number >= first);
   const { intact, problems, lacksObjects } = await examine(pieces);
   const [moments, chains] = [momentsOf(pieces), new Chains(intact)];
   const stored = new Set(pieces.map(({ to }) => to.name));

@@ -4,7 +4,15 @@ import { BackupError } from "@holdfast/member";
 import { nodeClock } from "@holdfast/platform-node";
 import { type History, isBlobKey, type Moment, momentOfKey, type Piece } from "../format/names.ts";
 import { type BucketAccess, DamagedFileError } from "../format/piece-file.ts";
-import { bytesOf, Chains, listAll, listLevel, listTail, momentsOf } from "../history/chains.ts";
+import {
+  bytesOf,
+  Chains,
+  firstKeptNumber,
+  listAll,
+  listLevel,
+  listTail,
+  momentsOf,
+} from "../history/chains.ts";
 import type { SenderState } from "../history/sender-state.ts";
 import { backupStream } from "./backup-stream.ts";
 import { chooseHistory, isoTime, type MomentChoice } from "./choose-history.ts";
@@ -110,8 +118,7 @@ async function findMoment(
   let oldest: Moment | undefined;
   for (const history of lineage) {
     const tail = await listTail(access, history, atMs);
-    // Steps before the first base are being pruned, or have landed late.
-    const first = tail.find(({ level }) => level === "base")?.to.number ?? 0;
+    const first = firstKeptNumber(tail);
     const moments = momentsOf(tail).filter(({ number }) => number >= first);
     const moment = moments.findLast(({ timeMs }) => timeMs <= atMs);
     if (moment !== undefined) return { history, moment, tail };

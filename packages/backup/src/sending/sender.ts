@@ -81,6 +81,7 @@ export class Sender implements BackupSender {
     this.offer = parts.offer;
     this.upkeep = new Upkeep({
       ...parts,
+      clock: nodeClock,
       position: () => this.#position,
       onError: (error) => {
         this.#needsBase ||= error instanceof DamagedFileError;

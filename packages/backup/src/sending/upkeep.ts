@@ -1,5 +1,5 @@
 /* Merges and prunes in the background, after steps. An idle database causes no upkeep. */
-import { nodeClock } from "@holdfast/platform-node";
+import type { Clock } from "@holdfast/environment";
 import { type BucketAccess, DamagedFileError } from "../format/piece-file.ts";
 import { Chains } from "../history/chains.ts";
 import { dueMerge, writeMerged } from "./merging.ts";
@@ -9,6 +9,7 @@ import { floorOf, pruneAncestors, pruneBefore } from "./pruning.ts";
 /** What upkeep needs of its sender. */
 export interface UpkeepParts {
   readonly access: BucketAccess;
+  readonly clock: Pick<Clock, "now">;
   readonly keepMs: number;
   /** Undefined after a failed step. */
   readonly position: () => Position | undefined;
@@ -37,10 +38,10 @@ export class Upkeep {
 
   /** Starts the work that is due, unless some is running. */
   start(): void {
-    if (nodeClock.now() < this.#notBeforeMs) return;
+    if (this.#parts.clock.now() < this.#notBeforeMs) return;
     this.running ??= this.#run()
       .catch((error: unknown) => {
-        this.#notBeforeMs = nodeClock.now() + RETRY_MS;
+        this.#notBeforeMs = this.#parts.clock.now() + RETRY_MS;
         if (!this.#parts.access.signal.aborted) this.#parts.onError(error);
       })
       .finally(() => (this.running = undefined));

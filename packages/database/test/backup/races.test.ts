@@ -3,7 +3,7 @@ import { randomBytes } from "node:crypto";
 import { mkdir, readFile, rm, writeFile } from "node:fs/promises";
 import { basename, dirname } from "node:path";
 import { buffer } from "node:stream/consumers";
-import { openBucket, withMoment } from "@holdfast/backup";
+import { openBucket, verifyMoments, withMoment } from "@holdfast/backup/internal";
 import { SILENT_LOGGER } from "@holdfast/environment";
 import { newFolder } from "@holdfast/workplace";
 import { expect, test } from "vitest";
@@ -99,7 +99,7 @@ test.each([
 );
 
 test("steps that an interrupted pruning has left are not taken for damage", async () => {
-  const { db, files, restored } = await backedUp({ closeTimeoutMs: Infinity });
+  const { db, address, files, restored } = await backedUp({ closeTimeoutMs: Infinity });
   await db.put("who", "early");
   await db.flushBackup();
   // These outweigh the first base.
@@ -111,6 +111,8 @@ test("steps that an interrupted pruning has left are not taken for damage", asyn
 
   await rm(first);
 
+  const access = { bucket: await openBucket(address), signal: new AbortController().signal };
+  expect(await verifyMoments(access)).toMatchObject([{ problems: [] }]);
   await expect(restored({ atMs: timeOf(second) - 1 })).rejects.toThrow(
     `the next one is ${new Date(timeOf(second)).toISOString()}`,
   );
