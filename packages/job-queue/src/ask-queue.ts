@@ -5,7 +5,7 @@ import type { Cleaning } from "./clean.ts";
 import { HEAD_KEY } from "./records.ts";
 import { executeQueueRequest, type QueueRequests, type QueueVerb, UNINDEXED } from "./requests.ts";
 
-/** The datasets of queues are the children of this one. */
+/** The name of the parent dataset. Each queue is stored in a child of it. */
 export const QUEUES_DATASET = "queues";
 
 /** The reply to a request, with details of how the request was executed. */
@@ -37,7 +37,7 @@ export function askQueue(dataset: Dataset): Ask {
       waker: options?.waker,
       signal: options?.signal,
     });
-    // The verb tells the type.
+    // The verb determines the type of the reply.
     return { reply: JSON.parse(reply) as QueueRequests[Verb][1], wasShipped, slowdown };
   };
 }
@@ -65,7 +65,7 @@ export async function cleanQueue(ask: Ask, cleaning: Cleaning, signal?: AbortSig
   return count;
 }
 
-/** Gives all jobs of format 3 their pointers. */
+/** Upgrades a queue of format 3 by indexing all its jobs by id, one page per request. */
 export async function indexQueue(ask: Ask, signal?: AbortSignal): Promise<void> {
   for (let isWhole = false; !isWhole;) isWhole = (await ask("index", null, { signal })).reply;
 }

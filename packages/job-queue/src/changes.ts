@@ -45,7 +45,10 @@ export interface DataUpdate {
   readonly update: string;
   /** The data, as JSON. */
   readonly text: string;
-  /** The attempt that asks for it. Only that may change an active job, and it may change no other. */
+  /**
+   * The attempt that requests the update, if any. An active job can be updated only by its current attempt, and an
+   * attempt can update no other job.
+   */
   readonly holder?: { readonly worker: string; readonly attempt: number } | undefined;
 }
 
@@ -57,7 +60,7 @@ export type Change =
   | { readonly promote: string }
   | DataUpdate;
 
-/** A job that is to follow another one with its id. */
+/** A job that is enqueued when the current job with the same id has ended. */
 export interface Successor {
   readonly ticket: Ticket;
   readonly isDelayed: boolean;
@@ -71,18 +74,21 @@ export function idOf(change: Change): string {
   return "remove" in change ? change.remove : change.retry;
 }
 
-/** The id of a change, unless it is new and random. */
+/** The job id of a change as a one-element list. The list is empty for a new job with a generated id. */
 export function chosenIdOf(change: Change): readonly string[] {
   return "add" in change && change.add.isNamed !== true ? [] : [idOf(change)];
 }
 
-/** The data that a change stores. A change without any needs no room. */
+/** The job data that a change stores. A change without data needs no extra space. */
 export function textOf(change: Change): string | undefined {
   if ("add" in change) return change.add.text;
   return "update" in change ? change.text : undefined;
 }
 
-/** True if a change may have to find a job that has no pointer. Failed jobs need none, so a full volume lets them go. */
+/**
+ * True if the changes may need the index by id, and that index is incomplete. Failed jobs are found without it, so they
+ * can be removed even from a full volume.
+ */
 export async function lacksIndex(items: TextReads, changes: readonly Change[]): Promise<boolean> {
   const seeking = changes.filter((each) =>
     "add" in each ? each.add.replaces === true || each.add.runsAgain === true : !("retry" in each),
@@ -92,14 +98,14 @@ export async function lacksIndex(items: TextReads, changes: readonly Change[]): 
   return failures.includes(undefined) || new Set(changes.flatMap(chosenIdOf)).size < changes.length;
 }
 
-/** The changes of one run. Each resolves with true if it has changed something. {@link Changes.finish} must follow. */
+/** Applies changes within one transaction. Each resolves with true if it had an effect. Call {@link Changes.finish} afterwards. */
 export class Changes {
   readonly #items: ProcedureItems;
   readonly #states: States;
   readonly #lines: Lines;
   readonly #retention: Retention;
   readonly #events: Events;
-  /** New jobs join their lines last, because all producers conflict on the tail. */
+  /** Jobs that are yet to be enqueued. That is done last, because all producers conflict on the tail record. */
   #unplaced: Successor[] = [];
 
   constructor(items: ProcedureItems, states: States = new States(items)) {
@@ -110,7 +116,7 @@ export class Changes {
     this.#events = new Events(items);
   }
 
-  /** The caller has asked {@link lacksIndex}. */
+  /** Applies one change. The caller must have checked {@link lacksIndex}. */
   make(change: Change): Promise<boolean> {
     if ("add" in change) return this.#add(change.add);
     if ("update" in change) return this.#update(change);
@@ -118,7 +124,7 @@ export class Changes {
     return "remove" in change ? this.#remove(change.remove) : this.#retry(change.retry);
   }
 
-  /** Writes what is left. It may be called again after further changes. */
+  /** Writes the pending jobs, events and state records. It may be called again after further changes. */
   async finish(): Promise<void> {
     await this.#place();
     await this.#events.save();
@@ -150,7 +156,7 @@ export class Changes {
       this.#items.delete(dataKey(id));
       this.#items.delete(pointerKey(id));
     } else await this.#retention.discard(job.ending);
-    // The outcome of an earlier job with this id must not pass for that of this one.
+    // The stored outcome of an earlier job with this id must not be mistaken for this job's outcome.
     if ((await this.#items.getMany([goneKey(id)]))[0] !== undefined) this.#items.delete(goneKey(id));
     this.#events.tell({ type: "removed", id, atMs: this.#items.nowMs });
     return true;
@@ -170,7 +176,7 @@ export class Changes {
   async #promote(id: string): Promise<boolean> {
     const [job, state] = await this.#find(id);
     if (job === undefined || state !== "delayed") return false;
-    // A job that is due has its place already, ahead of those that were added since.
+    // A job that is already due keeps its position, ahead of the jobs that were added since.
     if (job.ticket.dueAtMs <= this.#items.nowMs) return true;
     await this.#leaveLine(job.key, state);
     this.#unplaced.push({ ticket: { ...job.ticket, dueAtMs: this.#items.nowMs }, isDelayed: false });
@@ -182,7 +188,8 @@ export class Changes {
     if (job === undefined || state === "completed") return false;
     if (holder === undefined ? state === "active" : !(await this.#isHeld(job, holder))) return false;
     this.#rewrite(job, text);
-    // The further run must not bring older data back. A handler's own data concerns only its run.
+    // The successor is updated too, or it would restore older data. An update by the handler applies only to the
+    // current job.
     const next = holder === undefined ? await this.#successorOf(job.ticket) : undefined;
     if (next !== undefined)
       this.#follow(job, { ...next, ticket: { ...next.ticket, dataLength: text.length } }, text);
@@ -199,7 +206,7 @@ export class Changes {
     return claim?.keys.includes(key) === true && ticket.startsCount + 1 === holder.attempt;
   }
 
-  /** A kept job must not hold its id for longer because the queue has no worker. */
+  /** Deletes an ended job whose retention has expired, in case no worker is running to do so. True if the id is now free. */
   async #freeIfOverAge(id: string): Promise<boolean> {
     const [failed, completed] = await this.#items.getMany([failedKey(id), completedKey(id)]);
     const ending = parsed<Ending>(failed ?? completed);
@@ -212,7 +219,7 @@ export class Changes {
     return (await this.#items.getMany([dataKey(id)]))[0] !== undefined;
   }
 
-  /** Nothing if the id is only kept after its job, or that job is too old. */
+  /** Finds a job and its state. The result is empty if only the id is still reserved, or if the job's retention has expired. */
   async #find(id: string): Promise<readonly [Located?, JobState?]> {
     await this.#place();
     const job = await locate(this.#items, id);
@@ -229,7 +236,10 @@ export class Changes {
     return true;
   }
 
-  /** The job has yet to start, so it is the further run, with attempts of its own. It keeps its place, and nothing is added. */
+  /**
+   * Handles `runAgain` for a job that has not started: the job gets the new data and fresh attempts, and keeps its
+   * position. No job is added.
+   */
   async #renew({ key, ticket }: Located, rules: Rules, text: string): Promise<false> {
     const next = (await this.#successorOf(ticket))?.ticket;
     if (next !== undefined) for (const other of successorKeys(ticket.id)) this.#items.delete(other);

@@ -1,4 +1,4 @@
-/* Deletes completed or failed jobs in bulk. It adds no record, so a full database lets it pass. */
+/* Deletes completed or failed jobs in bulk. It adds no record, so it also works on a full database. */
 import type { ProcedureItems } from "@holdfast/item-store/internal";
 import { Events } from "./events.ts";
 import { COMPLETED_PREFIX, type Ending, endOf, FAILED_PREFIX, goneKey, parsed } from "./records.ts";
@@ -23,20 +23,20 @@ export interface Cleaned {
 /** One request examines this many jobs. Workers take their steps between two requests. */
 const JOBS_PER_REQUEST = 128;
 
-/** Deletes some of the jobs, as `remove` would. */
+/** Deletes one page of the matching jobs, as `remove` would. */
 export async function clean(items: ProcedureItems, { state, olderThanMs, from }: Cleaning): Promise<Cleaned> {
   const prefix = state === "failed" ? FAILED_PREFIX : COMPLETED_PREFIX;
   const [states, events] = [new States(items), new Events(items)];
   const retention = new Retention(items, states);
   const rows = await items.scan({ from: from ?? prefix, to: endOf(prefix), limit: JOBS_PER_REQUEST + 1 });
-  // The server validates reads of keys, but not scans.
+  // The keys are read again, because the server detects conflicts on point reads but not on scans.
   const texts = await items.getMany(rows.slice(0, JOBS_PER_REQUEST).map(({ key }) => key));
   let count = 0;
   for (const ending of texts.flatMap((text) => parsed<Ending>(text) ?? [])) {
     if (Math.max(0, items.nowMs - endedAtMsOf(ending)) < olderThanMs) continue;
     await retention.discard(ending);
     items.delete(goneKey(ending.ticket.id));
-    // Programs have stopped seeing such a job already.
+    // An expired job is already invisible to programs, so it is neither counted nor reported.
     if (isOverAge(ending, items.nowMs)) continue;
     events.tell({ type: "removed", id: ending.ticket.id, atMs: items.nowMs });
     count += 1;

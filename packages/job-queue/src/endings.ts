@@ -1,8 +1,8 @@
 /*
- * What becomes of a job when its attempt ends.
+ * Completes, retries, delays or fails a job when its attempt ends.
  *
  * A claim is durable before its handler starts, and counts as an attempt. So a job starts at most `attempts` times, also if it crashes its
- * process. After a crash its last attempt is isolated, so that the jobs beside it do not fail with it.
+ * process. After a crash its last attempt is isolated, so that other jobs in the same process do not fail with it.
  */
 import { doublingPause } from "@holdfast/environment/internal";
 import type { ProcedureItems } from "@holdfast/item-store/internal";
@@ -44,13 +44,16 @@ export type Outcome =
 /** The longest pause between two attempts, unless the first one is longer. */
 export const BACKOFF_MS_MAX: number = 3_600_000;
 
-/** After this many crashes a job is isolated, even with attempts to spare: each crash costs the jobs beside it an attempt too. */
+/**
+ * After this many crashes a job runs in isolation even if it has attempts left, because each crash also costs the other
+ * jobs of the process an attempt.
+ */
 const SHARED_CRASHES_MAX = 2;
 
-/** Why a job fails that was given back, and must not start twice. */
+/** The failure reason for a job that was interrupted and must not start twice. */
 export const INTERRUPTED: Reason = { error: "its worker was closed during its only attempt" };
 
-/** What endings work with. */
+/** The dependencies of {@link Endings}. */
 export interface EndingParts {
   readonly items: ProcedureItems;
   readonly states: States;
@@ -58,13 +61,13 @@ export interface EndingParts {
   readonly lines: Lines;
   readonly retention: Retention;
   readonly throttle: Throttle;
-  /** Undefined if the queue is not followed. */
+  /** Undefined if no program has subscribed to the queue's events. */
   readonly events: Events | undefined;
-  /** True if the database is full: no job then takes more room than before. */
+  /** True if the database is full. No job's record may then grow. */
   readonly isFull: boolean;
 }
 
-/** The attempts that end in one run. */
+/** Records the outcomes of attempts within one transaction. */
 export class Endings {
   /** True if a record has become larger. */
   hasGrown = false;
@@ -134,10 +137,10 @@ export class Endings {
     if (hasSuccessor === true) return await this.#succeed(job);
     items.delete(job.key);
     items.delete(pointerKey(id));
-    // It counts on a full database too, so that older jobs leave.
+    // The job is counted even if a full database cannot keep it, so that older kept jobs are still deleted.
     const number = keepCompleted === undefined ? 0 : await retention.count("completed");
     if (!isKept) {
-      // The outcome of an earlier job with this id must not pass for that of this one.
+      // The stored outcome of an earlier job with this id must not be mistaken for this job's outcome.
       if (head.kept !== undefined) items.delete(goneKey(id));
       return releaseId(items, id, keepIdMs);
     }
@@ -154,7 +157,7 @@ export class Endings {
     await retention.keep(completion);
   }
 
-  /** The attempt does not count. If the whole queue waits, the job keeps its place. */
+  /** Delays a job without using up an attempt. If the delay holds the whole queue, the job keeps its position. */
   #delay(
     { key, ticket }: Placed,
     { delayMs, holdsQueue }: Extract<Outcome, { type: "delayed" }>,
@@ -170,7 +173,7 @@ export class Endings {
     return lines.postpone({ ...ticket, dueAtMs, isSolo: false });
   }
 
-  /** The successor takes the place of a job that has ended. */
+  /** Replaces a job that has ended with its successor, which was added with `runAgain`. */
   async #succeed({ key, ticket: { id } }: Placed): Promise<void> {
     const { items, lines } = this.#parts;
     const keys = successorKeys(id);
@@ -184,7 +187,7 @@ export class Endings {
   #retry({ key, ticket }: Placed, reason: Reason): Promise<void> {
     const { items, lines } = this.#parts;
     const { backoffMs, startsCount, crashesCount } = ticket;
-    // Zero times a power that has overflowed is NaN.
+    // A backoff of 0 is tested first, because 0 times an overflowed power (Infinity) is NaN.
     const pauseMs =
       backoffMs && doublingPause(startsCount - crashesCount, backoffMs, Math.max(backoffMs, BACKOFF_MS_MAX));
     items.delete(key);
@@ -201,7 +204,7 @@ export class Endings {
     });
   }
 
-  /** The ticket for the attempt after one that has failed. */
+  /** Emits the "retried" event, and returns the ticket for the next attempt. */
   #retried(job: Placed, whole: Reason): Ticket {
     const { items, events } = this.#parts;
     const [record, stored] = this.#fitted(job, whole, (ticket, reason) => ({ ...ticket, reason }));
@@ -235,7 +238,10 @@ export class Endings {
     if (number !== undefined) await retention.keep(failure);
   }
 
-  /** A record with a reason. On a full database it has only the start of the message, and gives up its progress for that. */
+  /**
+   * Builds a record that includes the failure reason. If it would grow on a full database, the progress is dropped and
+   * the message is truncated to fit.
+   */
   #fitted<Stored extends Ticket | Failure>(
     { key, ticket }: Placed,
     whole: Reason,
@@ -252,7 +258,7 @@ export class Endings {
   }
 }
 
-/** As much of a text as takes this many bytes in JSON. */
+/** The longest prefix of `text` that fits into `roomBytes` when encoded as JSON. */
 function startOf(text: string, roomBytes: number): string {
   let [start, spareBytes] = ["", roomBytes];
   for (const character of text) {

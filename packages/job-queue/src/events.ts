@@ -1,5 +1,5 @@
 /*
- * What has happened to jobs, for those who follow a queue (Q25 in docs/protocols/queues.md).
+ * Job events for the subscribers (followers) of a queue (Q25 in docs/protocols/queues.md).
  *
  * Each commit overwrites one item with its events and the next serial number. So the log of a watch is their only history, and a queue
  * that nobody has ever followed has no such item.
@@ -33,7 +33,7 @@ export type StoredEvent = JobEvent<string>;
 /** The events of one commit. */
 export type EventBatch = readonly [serial: number, events: readonly StoredEvent[]];
 
-/** The events of one run. */
+/** Collects the events of one transaction. */
 export class Events {
   readonly #items: ProcedureItems;
   readonly #told: StoredEvent[] = [];
@@ -48,7 +48,7 @@ export class Events {
     this.#told.push(event);
   }
 
-  /** Writes them if the queue is followed. It may be called again after further events. */
+  /** Writes the collected events, if the queue has ever had a subscriber. It may be called again after further events. */
   async save(): Promise<void> {
     if (this.#told.length === this.#savedCount) return;
     this.#savedCount = this.#told.length;
@@ -58,13 +58,13 @@ export class Events {
   }
 }
 
-/** Undefined if the queue was never followed. */
+/** The serial number of the latest batch of events. Undefined if the queue has never had a subscriber. */
 export async function lastSerialOf(items: TextReads): Promise<number | undefined> {
   const [text] = await items.getMany([EVENTS_KEY]);
   return text === undefined ? undefined : Number(text.slice(1, text.indexOf(",")));
 }
 
-/** The event with which a kept job has ended. */
+/** Rebuilds the "completed" or "failed" event of a kept job from its record. */
 export async function outcomeEventOf(items: TextReads, ending: Ending): Promise<StoredEvent> {
   const { id } = ending.ticket;
   if ("failedAtMs" in ending) return { type: "failed", id, atMs: ending.failedAtMs, ...reasonOf(ending) };
@@ -72,7 +72,7 @@ export async function outcomeEventOf(items: TextReads, ending: Ending): Promise<
   return { type: "completed", id, atMs: ending.finishedAtMs, isKept: ending.isResultLost !== true, result };
 }
 
-/** An event as programs get it. Each gets its own copy of the values. */
+/** Parses the JSON values of a stored event. Each call returns a separate copy of them. */
 export function decodedEvent<Result>(event: StoredEvent): JobEvent<Result> {
   if (event.type === "progress") return { ...event, progress: JSON.parse(String(event.progress)) };
   if (event.type !== "completed") return { ...event };

@@ -1,6 +1,7 @@
 /*
- * Tells a follower where jobs stand, and which events that includes (Q25 in docs/protocols/queues.md). The follower's watch has begun
- * before, so each end of a job is either in the reply or in a later event.
+ * Reports the status of jobs to a subscriber (follower), with the serial number of the last events that this status reflects (Q25 in
+ * docs/protocols/queues.md). The subscriber starts its watch first, so the end of each job is either in the reply or in a later
+ * event.
  */
 import type { ProcedureItems } from "@holdfast/item-store/internal";
 import type { Successor } from "./changes.ts";
@@ -10,28 +11,28 @@ import { locate } from "./locate.ts";
 import { EVENTS_KEY, goneKey, parsed, required, successorKeys } from "./records.ts";
 import { States } from "./states.ts";
 
-/** Where a job stands. */
+/** The current status of a job. */
 export interface Sighting {
   readonly isKnown: boolean;
-  /** True if its result is or will be stored. With a successor, this concerns the successor. */
+  /** True if the job's result is or will be stored. If the job has a successor, this describes the successor. */
   readonly isKept?: boolean | undefined;
   readonly hasSuccessor?: true | undefined;
-  /** Its outcome, or else its latest progress. */
+  /** The job's outcome if it has ended, otherwise its latest progress. */
   readonly event?: StoredEvent | undefined;
 }
 
 /** The reply to a follower. */
 export interface Sightings {
-  /** The events up to this number have happened before. */
+  /** The reply reflects all events up to this serial number. */
   readonly serial: number;
-  /** For the first ids, perhaps for none. The follower asks again for the others. */
+  /** The statuses for a prefix of the requested ids, which may be empty. The follower asks again for the rest. */
   readonly jobs: readonly Sighting[];
 }
 
 /** A reply takes no further job once it has this many characters. */
 const REPLY_LENGTH_MAX = 48_000;
 
-/** From this request on, the queue writes its events. */
+/** Returns the status of the given jobs. The first such request makes the queue start recording events. */
 export async function follow(items: ProcedureItems, ids: readonly string[]): Promise<Sightings> {
   const serial = (await lastSerialOf(items)) ?? (await beginEvents(items));
   if (ids.length > 0 && !(await indexJobs(items))) return { serial, jobs: [] };

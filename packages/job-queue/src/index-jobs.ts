@@ -21,7 +21,7 @@ export async function indexJobs(items: ProcedureItems): Promise<boolean> {
   const [text] = await items.getMany([INDEX_KEY]);
   const { from } = parsed<Index>(text) ?? WAITING_KEYS;
   if (from === undefined) return true;
-  // No ticket moves without a change of one of these.
+  // Every move of a ticket changes one of these records, so reading them detects conflicts with the scan below.
   await new States(items).read("head", "tail", "later");
   const rows = await items.scan({ from, to: WAITING_KEYS.to, limit: PAGE_JOBS + 1 });
   for (const { key, value } of rows.slice(0, PAGE_JOBS)) {

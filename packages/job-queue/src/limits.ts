@@ -1,9 +1,9 @@
 /*
  * The limits on starting jobs, across all workers (Q26 to Q28 in docs/protocols/queues.md). They are a part of the head.
  *
- * A handler begins some time after its job was taken, and after a change of the server that may be seconds. So a job holds its place in
- * the rate limit from when it is taken, and its window starts when its worker has reported the beginning. A handler may block that
- * report, so the window starts at the latest with the end of the time in which the worker has promised to begin.
+ * A handler begins some time after its job was taken, and after a change of the server that may be seconds. So a job occupies a slot of
+ * the rate limit as soon as it is taken, but its window starts only when the worker reports that the handler has begun. A blocking
+ * handler can delay that report, so the window starts no later than the worker's deadline for beginning the job.
  */
 import type { ProcedureItems } from "@holdfast/item-store/internal";
 import { type Head, type Limits, type Rate, type RateLimit, States } from "./states.ts";
@@ -17,13 +17,16 @@ export interface QueueLimits {
   readonly heldUntilMs?: number;
 }
 
-/** `null` removes a limit. An absent one stays as it is. */
+/** A change of limits. `null` removes a limit, and an omitted limit is unchanged. */
 export interface LimitChange {
   readonly concurrency?: number | null;
   readonly rateLimit?: RateLimit | null;
 }
 
-/** The starts within this part of a window count from the last of them. That bounds the head, and costs up to 3% of the rate. */
+/**
+ * Job starts are grouped into this many buckets per window, each dated by its latest start. That bounds the size of the
+ * head record, and costs up to 3% of the rate.
+ */
 const SLICES_PER_WINDOW = 32;
 
 /** Sets or removes limits. A changed rate limit still counts the earlier starts. */
@@ -58,7 +61,7 @@ export function limitsOf({ limits: { concurrency, rate, hold } = {} }: Head, now
   };
 }
 
-/** The limits within one run. */
+/** Enforces the queue's limits within one transaction. */
 export class Throttle {
   readonly #head: Head;
   readonly #states: States;
@@ -91,17 +94,17 @@ export class Throttle {
     return Math.max(hold?.untilMs ?? -Infinity, rate === undefined ? -Infinity : rateOpensAtMs(rate));
   }
 
-  /** True if the other workers wait for a later time or for none, and would not learn of the room that this run leaves. */
+  /** True if this transaction lets jobs start earlier than the other workers expect, so they must be woken. */
   get hasOpened(): boolean {
     return this.opensAtMs < this.#formerOpensAtMs;
   }
 
-  /** The jobs of a worker that hold a place in the rate limit, and whose windows have not started. */
+  /** The number of a worker's jobs that occupy a slot of the rate limit, but are not yet reported as begun. */
   unbegunCountOf(worker: string): number {
     return this.#head.limits?.rate?.unbegun[worker] ?? 0;
   }
 
-  /** A worker has taken jobs. It begins those, and its other unbegun ones, within this time. */
+  /** Records that a worker has taken `count` jobs. `withinMs` is its deadline for beginning all its unbegun jobs. */
   took(
     worker: string,
     { count, withinMs }: { readonly count: number; readonly withinMs: number | undefined },
@@ -110,12 +113,15 @@ export class Throttle {
     if (rate === undefined || this.unbegunCountOf(worker) + count === 0) return;
     rate.unbegun[worker] = this.unbegunCountOf(worker) + count;
     const beginByMs = (rate.beginByMs ??= {});
-    // The worker keeps to its former promise until it has the answer.
+    // The deadline never moves back, because the worker uses the previous one until it receives the reply.
     if (withinMs !== undefined) beginByMs[worker] = Math.max(beginByMs[worker] ?? 0, this.#nowMs + withinMs);
     this.#states.changed("head");
   }
 
-  /** All but `leftCount` jobs of a worker have begun, or never will. False if those have lost their places to other jobs. */
+  /**
+   * Records that only `leftCount` jobs of a worker are still to begin. Returns false if those jobs have lost their
+   * slots in the rate limit to other jobs.
+   */
   begun(worker: string, leftCount: number): boolean {
     const rate = this.#head.limits?.rate;
     const count = this.unbegunCountOf(worker) - leftCount;
@@ -129,7 +135,7 @@ export class Throttle {
     return true;
   }
 
-  /** No job is taken for this long. */
+  /** Stops all workers from taking jobs for `delayMs`. */
   hold(delayMs: number): void {
     const limits = (this.#head.limits ??= {});
     const untilMs = Math.max(limits.hold?.untilMs ?? 0, Math.ceil(this.#nowMs + delayMs));
@@ -137,7 +143,7 @@ export class Throttle {
     this.#states.changed("head");
   }
 
-  /** Forgets what is over, which needs no write. If the clock has gone back, each wait begins again now. */
+  /** Drops expired holds and windows, which needs no write. If the clock has gone back, each of them restarts now. */
   #passTime(limits: Limits): void {
     const [{ rate, hold }, nowMs] = [limits, this.#nowMs];
     if (Math.max(hold?.sinceMs ?? 0, rate?.starts.at(-1)?.[0] ?? 0) > nowMs) this.#states.changed("head");
@@ -161,7 +167,7 @@ function startsWith({ starts }: Rate, more: Rate["starts"]): Rate["starts"] {
   return [...starts, ...more].sort(([oneMs], [otherMs]) => oneMs - otherMs);
 }
 
-/** The clock drops the fraction of a millisecond. */
+/** The extra millisecond compensates for the clock, which rounds down to whole milliseconds. */
 function windowEndMs({ durationMs }: Rate, atMs: number): number {
   return atMs + durationMs + 1;
 }

@@ -1,4 +1,4 @@
-/* The jobs that wait: for each priority a line of ready ones, and one of delayed ones in the order of their times. */
+/* The waiting jobs. Each priority has two lists (lines): ready jobs in FIFO order, and delayed jobs by due time. */
 import type { ProcedureItems } from "@holdfast/item-store/internal";
 import {
   endOf,
@@ -21,7 +21,7 @@ import {
 import { heldKeysOf } from "./returned.ts";
 import type { Head, Later, States } from "./states.ts";
 
-/** The lines of a queue within one run. */
+/** Enqueues and dequeues jobs within one transaction. */
 export class Lines {
   readonly #items: ProcedureItems;
   readonly #states: States;
@@ -66,7 +66,7 @@ export class Lines {
       const hasReady = (head.next[priority] ?? 0) < end;
       const isDue = dueFromMs(later, priority) <= this.#items.nowMs;
       const ready = hasReady ? await this.#firstReady(head, priority, { end, count: wantedCount }) : [];
-      // One more ticket shows when the next job is due afterwards.
+      // The extra ticket gives the due time of the first job that remains.
       const delayed = isDue ? await this.#firstDelayed(later, priority, wantedCount + 1) : [];
       while (taken.length < count) {
         const dueAtMs = delayed[0]?.ticket.dueAtMs ?? Infinity;
@@ -80,7 +80,7 @@ export class Lines {
     return taken;
   }
 
-  /** Takes these of the returned jobs. */
+  /** Removes the jobs with these keys from the list of returned jobs, and reads their tickets. */
   async takeReturned(head: Head, keys: readonly string[]): Promise<readonly Placed[]> {
     if (keys.length === 0) return [];
     head.returned = head.returned.filter(({ key }) => !keys.includes(key));
@@ -95,7 +95,7 @@ export class Lines {
     if (hasPointer) this.#items.put(pointerKey(ticket.id), pointerText(pointerTo(placed)));
   }
 
-  /** The numbers have no gaps unless jobs were removed. Only then does it need a scan. */
+  /** Reads the first ready jobs by their consecutive numbers. Falls back to a scan if removed jobs have left gaps. */
   async #firstReady(
     head: Head,
     priority: number,
@@ -156,13 +156,13 @@ export class Lines {
   }
 }
 
-/** No delayed job of this priority is due earlier. */
+/** A lower bound for the due times of the delayed jobs of this priority. */
 function dueFromMs({ from }: Later, priority: number): number {
   const key = from[priority];
   return key === undefined ? Infinity : numberIn(key);
 }
 
-/** The priorities that any of these records has, highest first. */
+/** The priorities that occur as keys in any of these records, highest first. */
 export function prioritiesOf(...records: readonly object[]): readonly number[] {
   return Array.from(new Set(records.flatMap((record) => Object.keys(record))), Number).sort((a, b) => b - a);
 }

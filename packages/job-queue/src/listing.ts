@@ -1,4 +1,7 @@
-/* Looks at jobs. These calls only read, so they also work on a volume at rest. A job that changes meanwhile may be left out of a list. */
+/*
+ * Finds and lists jobs. These calls only read, so they also work on a volume that no process has open. A job that
+ * changes meanwhile may be left out of a list.
+ */
 import type { TextReads } from "@holdfast/item-store/internal";
 import { prioritiesOf } from "./lines.ts";
 import { type JobState, type Located, locate, stateByHead, stateByKey } from "./locate.ts";
@@ -86,29 +89,32 @@ export interface PageRequest {
   readonly state: JobState;
   readonly cursor?: string | undefined;
   readonly limit: number;
-  /** Leaves out the jobs that are kept only until this time or less. */
+  /** The current time. Ended jobs whose retention has expired by then are omitted. */
   readonly nowMs?: number | undefined;
-  /** Data and results of more characters are left undefined. They are not read, unless the job is of format 3. */
+  /**
+   * Data and results longer than this many characters are returned as undefined. They are not even read, except for
+   * jobs of format 3.
+   */
   readonly lengthMax?: number | undefined;
 }
 
-/** Some jobs in their order. A list goes through its sections by falling rank. */
+/** An ordered part of a job list. A list consists of its sections in descending order of rank. */
 interface Section {
   readonly rank: number;
-  /** The first jobs from this key on. */
+  /** Reads up to `limit` jobs, starting at the key `from`. */
   read(from: string, limit: number): Promise<readonly Located[]>;
 }
 
-/** Above every priority. */
+/** Returned jobs are listed first, so their rank is above every priority. */
 const RETURNED_RANK = 1000;
 
-/** Among jobs that are too old, a list reads up to this many more at once than it needs. */
+/** The maximum number of extra jobs that a list reads ahead while it skips expired jobs. */
 const AHEAD_MAX = 1000;
 
-/** A job that keeps moving is looked for so often. */
+/** The maximum number of attempts to read a job whose state keeps changing between reads. */
 const LOOKS_MAX = 8;
 
-/** The job with this id. The queue has a whole index, or the job has failed. */
+/** Finds a job by id. The queue's index must be complete, unless the job has failed. */
 export async function findJob<Data, Result = unknown>(
   items: TextReads,
   id: string,
@@ -125,7 +131,7 @@ export async function findJob<Data, Result = unknown>(
     const [text] = texts;
     if (job !== undefined && state !== undefined && text === before && !texts.includes(undefined))
       return infoOf(job, state, texts);
-    // The id of a job that is done is kept with this value.
+    // The value "null" only reserves the id of a completed job (`keepIdMs`).
     if (job === undefined && text === "null" && count > 0) return undefined;
   }
   return undefined;
@@ -193,7 +199,7 @@ export function scheduleInfoOf<Data>({
   };
 }
 
-/** The tickets that wait or are delayed, each line from its first one on. */
+/** The sections of the waiting and of the delayed jobs. Each starts at the first ticket that has not been taken. */
 export function waitingSections(
   items: TextReads,
   [headText, tailText, laterText]: readonly (string | undefined)[],
@@ -225,7 +231,10 @@ async function sectionsOf(items: TextReads, state: JobState): Promise<readonly S
   return [listed(items, 0, (from) => keys.filter((key) => key >= from))];
 }
 
-/** @param first - No ticket of the section has a lower key. */
+/**
+ * A section that scans a key prefix.
+ * @param first - A lower bound for the keys of the section's tickets.
+ */
 function scanned(items: TextReads, rank: number, prefix: string, first: string): Section {
   return {
     rank,
@@ -237,7 +246,7 @@ function scanned(items: TextReads, rank: number, prefix: string, first: string):
   };
 }
 
-/** If the job of a cursor has started, those before it have too. */
+/** A section with the given order. If the cursor's job has started, so have all before it, and reading restarts at the front. */
 function inOrder(items: TextReads, rank: number, keys: readonly string[]): Section {
   return listed(items, rank, (from) => keys.slice(Math.max(0, keys.indexOf(from))));
 }
@@ -248,7 +257,8 @@ function listed(items: TextReads, rank: number, keysFrom: (key: string) => strin
     async read(from, limit) {
       const keys = keysFrom(from);
       const jobs: Located[] = [];
-      // A job that has ended meanwhile must not make the list seem to be over.
+      // Jobs that have ended meanwhile are replaced by further ones, because a short page would signal the end of the
+      // list.
       while (keys.length > 0 && jobs.length < limit) {
         const some = keys.splice(0, limit - jobs.length);
         const texts = await items.getMany(some);
@@ -289,7 +299,7 @@ function infoOf<Data, Result>(
   return {
     id,
     state,
-    // It is missing only for a caller that has given a `lengthMax`.
+    // The data is missing only for a caller that has given a `lengthMax`.
     data: parsed<Data>(data) as Data,
     priority,
     attempts,

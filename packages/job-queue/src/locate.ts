@@ -18,7 +18,7 @@ import type { Head } from "./states.ts";
 /** The longest id of a job, in characters. At three bytes for each character, an id still fits a key. */
 export const ID_LENGTH_MAX = 256;
 
-/** The longest name of a schedule, in characters. With the time of a tick it makes an id. */
+/** The longest name of a schedule, in characters. The name plus the time of a tick must fit into a job id. */
 export const SCHEDULE_NAME_LENGTH_MAX = 200;
 
 /** The states of a job. */
@@ -32,7 +32,10 @@ export interface Located extends Placed {
   readonly ending?: Ending | undefined;
 }
 
-/** Undefined if there is no such job, or it lacks its pointer. Outside of a transaction also if it has moved between two reads. */
+/**
+ * Finds a job's record by id. Returns undefined if the job does not exist or is not indexed. Outside a transaction, it
+ * also does so if the job moves between two reads.
+ */
 export async function locate(items: TextReads, id: string): Promise<Located | undefined> {
   const keys = [failedKey(id), completedKey(id), wokenKey(id), pointerKey(id)] as const;
   const [failed, completed, woken, pointer] = await items.getMany(keys);
@@ -45,13 +48,13 @@ export async function locate(items: TextReads, id: string): Promise<Located | un
   return text === undefined ? undefined : { key, ticket: parsed(text) };
 }
 
-/** The state of a job if its key tells it. Otherwise it is waiting or active. */
+/** Derives a job's state from its key. Returns undefined for a waiting or active job. */
 export function stateByKey({ key, ending }: Located): "failed" | "completed" | "delayed" | undefined {
   if (ending !== undefined) return "failedAtMs" in ending ? "failed" : "completed";
   return key.startsWith("q/later") ? "delayed" : undefined;
 }
 
-/** The state of a job whose key does not tell it. */
+/** Uses the head record to distinguish a waiting job from an active one, which the key alone cannot do. */
 export function stateByHead({ key, ticket }: Placed, { next, returned }: Head): "waiting" | "active" {
   const isInLine = isReadyKey(key) && numberIn(key) >= (next[ticket.priority ?? 0] ?? 0);
   return isInLine || returned.some((job) => job.key === key) ? "waiting" : "active";

@@ -1,17 +1,18 @@
 /*
  * The items of a queue's dataset (docs/formats/queues.md). All values are JSON, and all keys share their first byte, and so one lock.
  *
- * The states say where the next tickets are, for each priority. So no request passes the keys of finished jobs, however many there were.
+ * The state records point to the next tickets of each priority. So no request scans over the deleted keys of finished jobs.
  *
- * A ticket is padded to the size of a failure with a short message. So a job never grows on its way, and a full database lets it move.
+ * A ticket is padded to the size of a failure with a short message. So a job's record never grows, and the job can change its state even
+ * on a full database.
  */
 import { utf8 } from "@holdfast/environment";
 
-/** How long a job is kept after its end. It leaves as soon as one of the two limits is reached. */
+/** How long a job is kept after its end. It is deleted as soon as one of the two limits is reached. */
 export interface KeepRule {
-  /** The job leaves this many milliseconds after its end. */
+  /** The job is deleted this many milliseconds after its end. */
   readonly ageMs?: number | undefined;
-  /** The job leaves when this many later jobs with such a rule have ended in the same state. */
+  /** The job is deleted when this many later jobs with such a rule have ended in the same state. */
   readonly count?: number | undefined;
 }
 
@@ -20,12 +21,12 @@ export interface Rules {
   readonly attempts: number;
   readonly backoffMs: number;
   readonly keepIdMs: number;
-  /** Absent: 0. */
+  /** The default is 0. */
   readonly priority?: number | undefined;
   readonly timeoutMs?: number | undefined;
-  /** Absent: a completed job is deleted. */
+  /** If absent, a completed job is deleted at once. */
   readonly keepCompleted?: KeepRule | undefined;
-  /** Absent: a failed job stays. */
+  /** If absent, a failed job is kept indefinitely. */
   readonly keepFailed?: KeepRule | undefined;
 }
 
@@ -33,17 +34,17 @@ export interface Rules {
 export interface Ticket extends Rules {
   readonly id: string;
   readonly dueAtMs: number;
-  /** Attempts that are over. A claim stands for one more. */
+  /** The number of finished attempts. The running attempt of a claimed job is not included. */
   readonly startsCount: number;
-  /** Those among them that ended with their process. */
+  /** The number of finished attempts that ended in a crash of the process. */
   readonly crashesCount: number;
   /** True if the next attempt is isolated in its process. */
   readonly isSolo: boolean;
-  /** Characters of its data; absent in format 3. */
+  /** The length of the job's data in characters. Absent in format 3. */
   readonly dataLength?: number | undefined;
-  /** The name of the schedule that has added it. */
+  /** The name of the schedule that added the job. */
   readonly schedule?: string | undefined;
-  /** True if another job with this id follows its end. */
+  /** True if another job with the same id is enqueued when this one ends. */
   readonly hasSuccessor?: true | undefined;
   /** Why its last attempt has failed. */
   readonly reason?: Reason | undefined;
@@ -51,7 +52,7 @@ export interface Ticket extends Rules {
   readonly progress?: string | undefined;
 }
 
-/** A ticket and where it is. */
+/** A ticket with the key under which it is stored. */
 export interface Placed {
   readonly key: string;
   readonly ticket: Ticket;
@@ -65,7 +66,7 @@ export interface Reason {
   /** The `code` of the error. */
   readonly errorCode?: string | number;
   readonly stack?: string;
-  /** The messages of the errors behind it. */
+  /** The messages of the errors that caused this error. */
   readonly causes?: readonly string[];
 }
 
@@ -73,7 +74,7 @@ export interface Reason {
 export interface Failure extends Reason {
   readonly ticket: Ticket;
   readonly failedAtMs: number;
-  /** Its place among the failed jobs with a {@link KeepRule}. */
+  /** The job's sequence number among the failed jobs with a {@link KeepRule}. */
   readonly number?: number | undefined;
 }
 
@@ -81,9 +82,9 @@ export interface Failure extends Reason {
 export interface Completion {
   readonly ticket: Ticket;
   readonly finishedAtMs: number;
-  /** Its place among the completed jobs with a {@link KeepRule}. */
+  /** The job's sequence number among the completed jobs with a {@link KeepRule}. */
   readonly number: number;
-  /** Characters of its result; absent if it has none. */
+  /** The length of the result in characters. Absent if there is no result. */
   readonly resultLength?: number | undefined;
   /** True if the database had no space for its result. */
   readonly isResultLost?: true | undefined;
@@ -92,13 +93,16 @@ export interface Completion {
 /** The record of a job that has ended. */
 export type Ending = Failure | Completion;
 
-/** What makes kept jobs leave: the time, or the number of jobs that have ended in one state. */
+/** A rising value by which kept jobs expire: the time, or the number of jobs that have completed or failed. */
 export type Gauge = "time" | "completed" | "failed";
 
-/** Where a job has last begun to wait: its priority, and its number among the ready jobs or its due time. */
+/**
+ * An entry of the index by id. It says where the job was last enqueued: its priority, and its sequence number (ready)
+ * or due time (delayed).
+ */
 export type Pointer = readonly [priority: number, kind: "ready" | "later", place: number];
 
-/** A `ProcessIdentity` as JSON can hold it. */
+/** A `ProcessIdentity` in a form that JSON can represent. */
 export interface StoredProcess {
   readonly hostName: string;
   readonly bootId: string;
@@ -107,26 +111,35 @@ export interface StoredProcess {
   readonly startTime: string;
 }
 
-/** What a worker says of itself. */
+/** The identity and lease of a worker, as stored in its claim. */
 export interface Claimant {
   readonly process: StoredProcess;
-  /** Names the socket that shows the end of its process. Absent in format 3, where each worker had its own. */
+  /**
+   * The name of the socket by which other workers detect that this process has ended. Absent in format 3, where each
+   * worker had its own socket.
+   */
   readonly socket?: string | undefined;
-  /** The id of its volume, and the inode of that volume's file. They tell a claim that has come with a copy. Absent in earlier releases. */
+  /**
+   * The id of the worker's volume, and the inode of the volume's file. They reveal a claim that was copied from another
+   * database. Absent in earlier releases.
+   */
   readonly volume?: string | undefined;
   readonly inode?: string | undefined;
   readonly leaseMs: number;
-  /** Differs in each write of this worker. */
+  /** A heartbeat counter, which changes with each write of this worker. */
   readonly beat: number;
 }
 
-/** The jobs of one worker. It is an ordinary item, so it outlasts an eviction. */
+/** The record of the jobs that one worker holds. It is an ordinary item, so it survives the eviction of the worker's member. */
 export interface Claim extends Claimant {
-  /** The number of the step that has written it. */
+  /** The number of the worker's step that wrote this claim. */
   readonly step?: number | undefined;
-  /** True if the outcomes of that step came too late. */
+  /** True if that step reported outcomes of jobs that the worker no longer held. */
   readonly isDisowned?: true | undefined;
-  /** The last tick that each schedule has skipped for one of these jobs since the worker's last step. */
+  /**
+   * For each schedule, the last tick that was skipped because one of these jobs was unfinished. The worker's next step
+   * clears it.
+   */
   readonly skipped?: Readonly<Record<string, number>> | undefined;
   /** The keys of the tickets. */
   readonly keys: readonly string[];
@@ -145,58 +158,61 @@ export interface Schedule {
   /** The data of its jobs, as JSON. */
   readonly text: string;
   readonly skipIfUnfinished?: true | undefined;
-  /** The clock by which the next tick was worked out. Absent before format 5. */
+  /** The clock reading from which `nextAtMs` was computed. Absent before format 5. */
   readonly sinceMs?: number | undefined;
-  /** The last tick that has got a job. */
+  /** The time of the last tick for which a job was added. */
   readonly lastAtMs?: number | undefined;
 }
 
-/** The beginning of the keys of the states. */
+/** The key prefix of the state records. */
 export const STATE_PREFIX: string = "q/state/";
 
-/** The state that workers change. */
+/** The key of the head: the state record that workers update. */
 export const HEAD_KEY: string = `${STATE_PREFIX}head`;
 
-/** The state of the ready jobs that producers change. */
+/** The key of the tail: the state record that producers update when they add ready jobs. */
 export const TAIL_KEY: string = `${STATE_PREFIX}tail`;
 
-/** The state of the delayed jobs. */
+/** The key of the state record of the delayed jobs. */
 export const LATER_KEY: string = `${STATE_PREFIX}later`;
 
-/** The state of the schedules. Every worker is woken when it is written. */
+/** The key of the state record of the schedules. Every worker is woken when it is written. */
 export const TICKS_KEY: string = `${STATE_PREFIX}ticks`;
 
-/** Absent in format 3, whose jobs have no pointers. */
+/** The key of the state record of the index by id. The record is absent in format 3, which has no index. */
 export const INDEX_KEY: string = `${STATE_PREFIX}index`;
 
-/** The events of the last commit that had any. */
+/** The key that holds the latest batch of events. */
 export const EVENTS_KEY: string = "q/events";
 
-/** The beginning of the keys of completed jobs. */
+/** The key prefix of completed jobs. */
 export const COMPLETED_PREFIX: string = "q/completed/";
 
-/** The beginning of the keys of failed jobs. */
+/** The key prefix of failed jobs. */
 export const FAILED_PREFIX: string = "q/failed/";
 
-/** The beginning of the keys of schedules. */
+/** The key prefix of schedules. */
 export const SCHEDULE_PREFIX: string = "q/schedule/";
 
-/** The beginning of the keys that order the schedules by their next ticks. */
+/** The prefix of the keys that order the schedules by their next ticks. */
 export const TICK_PREFIX: string = "q/tick/";
 
 /** The keys of all ready and delayed tickets lie between these two, and no others do. */
 export const WAITING_KEYS: { readonly from: string; readonly to: string } = { from: "q/later", to: "q/s" };
 
-/** Enough for the times of the next 30,000 years, and for all jobs of that time. */
+/** The width of numbers in keys. It suffices for the timestamps and job numbers of the next 30,000 years. */
 const NUMBER_DIGITS = 15;
 
-/** The size of a job's record with its key, without twice its id. It leaves about 100 bytes for the message of a failure. */
+/**
+ * The padded size of a job's record and key, excluding the id, which may occur in both. It leaves about 100 bytes for
+ * the message of a failure.
+ */
 const RECORD_BYTES = 300;
 
-/** The further size of a record for each {@link KeepRule}. */
+/** The extra bytes that a record reserves for each {@link KeepRule}. */
 const KEEP_RULE_BYTES = 72;
 
-/** The size of a mark with its key, without the id. */
+/** The size of an expiry mark (see retention.ts) and its key, excluding the job id. */
 const MARK_BYTES = 40;
 
 /** The size of the longest pointer. */
@@ -208,19 +224,19 @@ export function recordText(key: string, record: Ticket | Failure): string {
   return text + " ".repeat(Math.max(0, spareBytesOf(key, record, text)));
 }
 
-/** Below zero if the record is larger than the job was before. */
+/** The bytes of padding that a record needs to reach the job's reserved size. Negative if the record exceeds that size. */
 export function spareBytesOf(
   key: string,
   record: Ticket | Failure,
   text: string = JSON.stringify(record),
 ): number {
   const { id, dataLength, keepCompleted, keepFailed } = "ticket" in record ? record.ticket : record;
-  // Format 3 has neither that field nor the room for it.
+  // Records of format 3 have no `dataLength`, and reserved no space for it.
   const recordBytes = dataLength === undefined ? RECORD_BYTES - 20 : RECORD_BYTES;
   const idBytes = bytesIn(JSON.stringify(id));
   const rulesBytes =
     KEEP_RULE_BYTES * (Number(keepCompleted !== undefined) + Number(keepFailed !== undefined));
-  // A ticket holds the room for the marks of its failure.
+  // A ticket also reserves space for the two expiry marks that are written if the job fails.
   const marksBytes = keepFailed === undefined || "ticket" in record ? 0 : 2 * (MARK_BYTES + idBytes);
   return recordBytes + 2 * idBytes + rulesBytes + marksBytes - bytesIn(key + text);
 }
@@ -260,12 +276,12 @@ export function pointerKey(id: string): string {
   return `q/at/${id}`;
 }
 
-/** The keys of the ticket and the data of the job that follows the one with this id. */
+/** The keys of the ticket and the data of a job's successor, which was added with `runAgain`. */
 export function successorKeys(id: string): readonly [ticket: string, data: string] {
   return [`q/again/ticket/${id}`, `q/again/data/${id}`];
 }
 
-/** The beginning of the keys of the ready jobs of one priority. */
+/** The key prefix of the ready jobs of one priority. */
 export function readyPrefix(priority: number): string {
   return priority === 0 ? "q/ready/" : `q/ready:${priority}/`;
 }
@@ -280,7 +296,7 @@ export function isReadyKey(key: string): boolean {
   return key.startsWith("q/ready");
 }
 
-/** The beginning of the keys of the delayed jobs of one priority. */
+/** The key prefix of the delayed jobs of one priority. */
 export function laterPrefix(priority: number): string {
   return priority === 0 ? "q/later/" : `q/later:${priority}/`;
 }
@@ -290,7 +306,7 @@ export function laterKey({ id, priority = 0, dueAtMs }: Pick<Ticket, "id" | "pri
   return `${laterPrefix(priority)}${sortable(dueAtMs)}/${id}`;
 }
 
-/** The key of a delayed job that was taken. */
+/** The key to which a delayed job moves when a worker takes it. */
 export function wokenKey(id: string): string {
   return `q/woken/${id}`;
 }
@@ -310,12 +326,12 @@ export function resultKey(id: string): string {
   return `q/value/${id}`;
 }
 
-/** The key of the outcome of a job that has left soon after its end. */
+/** The key that briefly preserves the outcome of a job that was deleted soon after it ended. */
 export function goneKey(id: string): string {
   return `q/gone/${id}`;
 }
 
-/** The beginning of the keys that order kept jobs by when they leave. */
+/** The key prefix of the marks, which order kept jobs by when they expire. */
 export function markPrefix(gauge: Gauge): string {
   return `q/kept-${gauge}/`;
 }
@@ -341,7 +357,7 @@ export function numberIn(key: string): number {
   return Number(key.slice(start, start + NUMBER_DIGITS));
 }
 
-/** A number as it stands in keys. */
+/** Pads a number with zeros, so that keys sort numerically. */
 export function sortable(number: number): string {
   return String(number).padStart(NUMBER_DIGITS, "0");
 }
@@ -351,14 +367,17 @@ export function endOf(prefix: string): string {
   return `${prefix.slice(0, -1)}0`;
 }
 
-/** The record in a value. Only the queue writes to its dataset, so the key tells the type. */
+/** Parses a stored record. Only the queue writes to its dataset, so the key determines the type. */
 export function parsed<T>(text: string): T;
 export function parsed<T>(text: string | undefined): T | undefined;
 export function parsed<T>(text: string | undefined): T | undefined {
   return text === undefined ? undefined : (JSON.parse(text) as T);
 }
 
-/** The record in a value that the states promise. It is missing only in a run that has read outdated states, and will not commit. */
+/**
+ * Parses a record that must exist according to the state records. It can be missing only in a transaction that has read
+ * stale state, and so will not commit.
+ */
 export function required<T>(key: string, text: string | undefined): T {
   if (text === undefined) throw new RangeError(`the dataset of the queue lacks the item "${key}"`);
   return parsed<T>(text);

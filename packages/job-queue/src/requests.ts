@@ -1,4 +1,4 @@
-/* The procedure of queues: a table of requests, which travel as JSON. */
+/* The stored procedure of queues. It dispatches each JSON request to its handler. */
 import type { ProcedureItems, ProcedureResult } from "@holdfast/item-store/internal";
 import { type Change, Changes, chosenIdOf, lacksIndex, textOf } from "./changes.ts";
 import { clean, type Cleaned, type Cleaning } from "./clean.ts";
@@ -75,7 +75,7 @@ export const REPEATABLE_VERBS: ReadonlySet<QueueVerb> = new Set([
   "index",
 ]);
 
-/** The keys that wake a worker without room, and one with room. */
+/** The keys whose writes wake a worker: the first list for a fully busy worker, the second for one with free slots. */
 const WAKING_ALL = [TICKS_KEY];
 const WAKING_IDLE = [TICKS_KEY, TAIL_KEY, LATER_KEY];
 
@@ -94,14 +94,15 @@ export async function executeQueueRequest(items: ProcedureItems, text: string): 
 /** Makes all changes or none. The reply is {@link UNINDEXED} if one of them needs the index first. */
 async function change(items: ProcedureItems, changes: readonly Change[]): Promise<string> {
   const ids = changes.flatMap(chosenIdOf);
-  // They are fetched together, and the run knows them afterwards.
+  // Prefetches the keys in one call. The transaction caches them for the reads below.
   if (ids.length > 1) await items.getMany(ids.map(dataKey));
   if (await lacksIndex(items, changes)) return UNINDEXED;
   const run = new Changes(items);
   let reply = "";
   for (const each of changes) reply += Number(await run.make(each));
   await run.finish();
-  // A ticket is no larger than a failure.
+  // Changes without data may use the reserved space: even a retry only replaces a failure with a ticket that is no
+  // larger.
   if (changes.every((each) => textOf(each) === undefined)) items.useReserve();
   return reply;
 }

@@ -1,9 +1,10 @@
 /*
- * The jobs that are kept after their end, and when they leave (Q21 to Q23 in docs/protocols/queues.md).
+ * Retention of completed and failed jobs (Q21 to Q23 in docs/protocols/queues.md).
  *
- * There are three gauges: the time, and the numbers of completed and of failed jobs that had a rule. A kept job has a mark on each gauge
- * that its rule names, and leaves when one gauge reaches its mark. So no job's rule affects another job, and the head has a bound below
- * the first mark of each gauge: the cost of a job does not depend on how many are kept.
+ * Jobs expire by three rising values, called gauges: the time, and the numbers of completed and of failed jobs that had a keep rule. For
+ * each gauge in its rule, a kept job has a mark: an index entry with the value at which the job is deleted. So no job's rule affects
+ * another job. The head record has a lower bound for the first mark of each gauge, so the cost of a job does not depend on how many are
+ * kept.
  */
 import type { ProcedureItems } from "@holdfast/item-store/internal";
 import { outcomeEventOf } from "./events.ts";
@@ -26,10 +27,13 @@ import {
 } from "./records.ts";
 import type { Kept, States } from "./states.ts";
 
-/** A caller that waits right after `add` finds the outcome for this long, whatever the rule. A change of the server takes less. */
+/**
+ * An outcome stays readable for at least this long under any keep rule, so that a caller who waits right after `add`
+ * finds it. A failover of the server takes less time.
+ */
 const OUTCOME_MS_MIN = 30_000;
 
-/** A step deletes this many jobs more than it ends, so a backlog shrinks. */
+/** A step may delete this many expired jobs, plus one for each job that it ends, so a backlog shrinks. */
 const TRIMMED_MAX = 128;
 
 /** A step deletes no further job once it has copied this many characters of outcomes. */
@@ -40,7 +44,7 @@ const GAUGES: readonly Gauge[] = ["completed", "failed", "time"];
 /** The state of a job that has ended. */
 export type EndState = Exclude<Gauge, "time">;
 
-/** The kept jobs within one run. */
+/** Keeps and deletes ended jobs within one transaction. */
 export class Retention {
   readonly #items: ProcedureItems;
   readonly #states: States;
@@ -52,13 +56,13 @@ export class Retention {
     this.#states = states;
   }
 
-  /** Counts the end of a job that has a rule, and gives its number. */
+  /** Counts an ended job that has a keep rule, and returns its sequence number. */
   async count(state: EndState): Promise<number> {
     this.#trimsLeftCount += 1;
     return ((await this.#change()).numbers[state] += 1);
   }
 
-  /** Sets the marks of a job that was counted. */
+  /** Writes the expiry marks of a job. Call {@link Retention.count} first. */
   async keep(ending: Ending): Promise<void> {
     const kept = await this.#change();
     const { state } = factsOf(ending);
@@ -67,7 +71,7 @@ export class Retention {
       this.#items.put(key, JSON.stringify(state));
       if (numberIn(key) > firstMarkOf(kept, gauge)) continue;
       kept.from[gauge] = markPrefix(gauge) + sortable(numberIn(key));
-      // This worker may be closed by then.
+      // All workers must learn the earlier expiry time, because this worker may be closed by then.
       if (gauge === "time") await this.#states.wakeWorkers();
     }
   }
@@ -94,7 +98,7 @@ export class Retention {
     releaseId(this.#items, id, "failedAtMs" in ending ? 0 : keepIdMs - this.#ageMsOf(ending));
   }
 
-  /** Deletes some of the jobs that must leave. Gives the time until there may be more; undefined if time alone brings none. */
+  /** Deletes a batch of expired jobs. Returns the milliseconds until more may expire, or undefined if none expires by age. */
   async trim(kept: Kept): Promise<number | undefined> {
     const { nowMs } = this.#items;
     for (const gauge of GAUGES) {
@@ -108,7 +112,7 @@ export class Retention {
     return kept.from.time === undefined ? undefined : numberIn(kept.from.time) - nowMs;
   }
 
-  /** Gives the new bound below its marks. */
+  /** Deletes jobs whose marks are at or below `level`. Returns the new lower bound for the gauge's marks. */
   async #trimGauge(gauge: Gauge, from: string, level: number): Promise<string | undefined> {
     const prefix = markPrefix(gauge);
     const to = prefix + sortable(level + 1);
@@ -138,7 +142,7 @@ export class Retention {
     await this.discard(ending);
   }
 
-  /** The clock may have gone back. */
+  /** The age is clamped to 0, because the clock may have gone back. */
   #ageMsOf(ending: Ending): number {
     return Math.max(0, Math.floor(this.#items.nowMs - factsOf(ending).atMs));
   }
@@ -156,7 +160,7 @@ export function releaseId(items: ProcedureItems, id: string, afterMs: number): v
   else items.delete(dataKey(id));
 }
 
-/** True if a job is only still there because no worker has deleted it yet. */
+/** True if a kept job has exceeded its maximum age, and only awaits deletion by a worker. */
 export function isOverAge(ending: Ending | undefined, nowMs: number): boolean {
   if (ending === undefined) return false;
   const { atMs, rule } = factsOf(ending);

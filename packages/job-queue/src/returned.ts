@@ -1,7 +1,7 @@
 /* The jobs that wait again after a worker has taken them. Their tickets stay where they are, and the head lists them in their order. */
 import { isReadyKey, type Placed } from "./records.ts";
 
-/** An entry of that list. Those of earlier releases have neither a priority nor a time. */
+/** An entry in the head's list of returned jobs. Entries written by earlier releases have no priority and no due time. */
 export interface Returned {
   readonly key: string;
   readonly isSolo: boolean;
@@ -11,17 +11,17 @@ export interface Returned {
   readonly isHeld?: true | undefined;
 }
 
-/** The entry of a job. */
+/** Builds a job's entry for the list of returned jobs. */
 export function returnedOf({ key, ticket: { isSolo, priority, dueAtMs } }: Placed): Returned {
   return { key, isSolo, priority, dueAtMs };
 }
 
-/** Gives a job its former place among the others, whichever of them has come back first. */
+/** Inserts a job at its original position in the queue's order, regardless of the order in which jobs were returned. */
 export function insertReturned(list: Returned[], job: Returned): void {
   list.splice(list.findLastIndex((other) => compare(other, job) < 0) + 1, 0, job);
 }
 
-/** The keys of the held jobs, for each priority that has any. */
+/** The keys of the jobs that were returned by a `RateLimitError`, grouped by priority. */
 export function heldKeysOf(list: readonly Returned[]): Readonly<Record<string, readonly string[]>> {
   const keys: Record<string, string[]> = {};
   for (const { key, priority = 0, isHeld } of list) if (isHeld === true) (keys[priority] ??= []).push(key);

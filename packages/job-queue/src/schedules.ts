@@ -1,11 +1,11 @@
 /*
- * Schedules. A worker works out the times of the ticks that are due, so the server needs no calendar.
+ * Schedules. A worker computes the times of the ticks that are due, so the server needs no calendar.
  *
- * The jobs of these ticks and the time of the next one are one commit, which counts only if the schedule is still as the worker saw it. So
- * each tick gives one job, however many workers try.
+ * The jobs of these ticks and the time of the next one are one commit, which applies only if the schedule is still as the worker saw it.
+ * So each tick gives one job, however many workers try.
  *
- * A schedule knows the clock by which its next tick was worked out. When the clock falls far behind the latest of those, a review goes
- * through all schedules once, and hands the affected ones to a worker as if they were due.
+ * Each schedule stores the clock reading from which its next tick was computed. When the clock falls far behind the latest such reading, a
+ * review scans all schedules once, and hands the affected ones to a worker as if they were due.
  */
 import type { ProcedureItems } from "@holdfast/item-store/internal";
 import { Changes } from "./changes.ts";
@@ -27,7 +27,7 @@ import {
 } from "./records.ts";
 import { States, type Ticks } from "./states.ts";
 
-/** A schedule, as far as its ticks depend on it. */
+/** The fields of a schedule that are needed to compute its ticks. */
 export type DueSchedule = Pick<Schedule, "name" | "timing" | "nextAtMs" | "sinceMs">;
 
 /** The schedules whose next tick has come. */
@@ -35,28 +35,31 @@ export interface DueSchedules {
   readonly due: readonly DueSchedule[];
   /** The server's clock. */
   readonly nowMs: number;
-  /** Until the first of the others ticks. */
+  /** The time until the earliest tick of any schedule. */
   readonly tickInMs?: number | undefined;
 }
 
-/** Moves a schedule on. */
+/** A request to add the jobs of a schedule's due ticks, and to advance it to its next tick. */
 export interface Tick {
   readonly seen: DueSchedule;
   /** The ticks that get a job. */
   readonly timesMs: readonly number[];
-  /** Absent if it never ticks again. */
+  /** Absent if the schedule never ticks again. */
   readonly nextAtMs?: number | undefined;
-  /** The clock by which that was worked out. Absent: the present one. */
+  /** The clock reading from which `nextAtMs` was computed. The default is the current time. */
   readonly sinceMs?: number | undefined;
 }
 
-/** The schedules in one answer. */
+/** The maximum number of schedules in one reply. */
 const DUE_MAX = 64;
 
-/** A clock that goes back by no more than this repeats no tick. One that goes back further was wrong. */
+/** If the clock goes back by at most this much, no tick is repeated. After a larger jump, the earlier time is considered wrong. */
 export const SETBACK_MS_MAX: number = 60_000;
 
-/** Makes a schedule, or changes it. With the same timing it keeps its next tick. With another, a tick that is due gets its job now. */
+/**
+ * Creates or updates a schedule. If the timing is unchanged, so is the next tick. Otherwise a tick that is already due
+ * gets its job now.
+ */
 export async function setSchedule(items: ProcedureItems, given: Schedule): Promise<null> {
   const { nowMs } = items;
   const [text] = await items.getMany([scheduleKey(given.name)]);
@@ -74,12 +77,12 @@ export async function setSchedule(items: ProcedureItems, given: Schedule): Promi
   return null;
 }
 
-/** No worker need ask for the schedules before this time. */
+/** The earliest time at which a worker needs to ask for due schedules. */
 export function firstTickMs(ticks: Ticks, nowMs: number): number {
   return needsReview(ticks, nowMs) ? nowMs : (ticks.fromMs ?? Infinity);
 }
 
-/** False if there is no such schedule. Its jobs stay. */
+/** Removes a schedule, but not its jobs. Returns false if there is no such schedule. */
 export async function removeSchedule(items: ProcedureItems, name: string): Promise<boolean> {
   const former = await scheduleNamed(items, name);
   if (former === undefined) return false;
@@ -90,7 +93,7 @@ export async function removeSchedule(items: ProcedureItems, name: string): Promi
   return true;
 }
 
-/** A paused queue has none. */
+/** Returns the schedules whose next tick is due. A paused queue has none. */
 export async function dueSchedules(items: ProcedureItems): Promise<DueSchedules> {
   const { nowMs } = items;
   const states = new States(items);
@@ -118,9 +121,9 @@ export async function dueSchedules(items: ProcedureItems): Promise<DueSchedules>
 export async function tick(items: ProcedureItems, { seen, timesMs, nextAtMs, sinceMs }: Tick): Promise<null> {
   const schedule = await scheduleNamed(items, seen.name);
   if (schedule?.nextAtMs !== seen.nextAtMs || !hasSameTiming(schedule, seen)) return null;
-  // After a review, a schedule may come to the same tick again.
+  // After the clock was set back, the same `nextAtMs` can recur, so `sinceMs` must match too.
   if (seen.sinceMs !== undefined && seen.sinceMs !== schedule.sinceMs) return null;
-  // The last job is found by its pointer. The worker asks again until there is one.
+  // Finding the schedule's last job needs the index by id. The worker retries until the index is complete.
   if (schedule.skipIfUnfinished === true && !(await indexJobs(items))) return null;
   const states = new States(items);
   const ticked = await addJobs(items, states, { schedule, timesMs });
@@ -133,7 +136,7 @@ export async function tick(items: ProcedureItems, { seen, timesMs, nextAtMs, sin
   return null;
 }
 
-/** Judges again the ticks that were skipped for the jobs of a worker that has turned out to be dead. */
+/** Re-evaluates the ticks that were skipped because a job seemed active, when its worker has turned out to be dead. */
 export async function makeUpTicks(
   items: ProcedureItems,
   states: States,
@@ -146,7 +149,7 @@ export async function makeUpTicks(
   }
 }
 
-/** A job may only seem to be active. Its claim keeps the tick until the worker shows that it lives. */
+/** Records a skipped tick in the claim that holds the unfinished job. If that worker proves dead, the tick is re-evaluated. */
 async function noteSkipped(
   items: ProcedureItems,
   states: States,
@@ -161,7 +164,7 @@ async function noteSkipped(
   }
 }
 
-/** Gives the schedule with its last job. */
+/** Adds the jobs for these ticks, and returns the schedule with `lastAtMs` updated. */
 async function addJobs(
   items: ProcedureItems,
   states: States,
@@ -170,7 +173,7 @@ async function addJobs(
   const { name, rules, text, skipIfUnfinished = false, lastAtMs } = schedule;
   const last =
     skipIfUnfinished && lastAtMs !== undefined ? await locate(items, jobIdOf(name, lastAtMs)) : undefined;
-  // A clock that was set back comes to the last tick again.
+  // A clock that was set back can reach the last tick again, which must not get a second job.
   const addedMs = timesMs.filter((atMs) => atMs !== lastAtMs).slice(0, skipIfUnfinished ? 1 : undefined);
   if (last !== undefined && last.ending === undefined) {
     for (const atMs of addedMs) await noteSkipped(items, states, { key: last.key, name, atMs });
@@ -190,7 +193,7 @@ function jobIdOf(name: string, tickMs: number): string {
   return `${name}@${new Date(tickMs).toISOString()}`;
 }
 
-/** An unknown clock may have been. */
+/** True if `sinceMs` came from a clock that was far ahead. An unknown reading is treated as ahead. */
 function isAhead(sinceMs: number | undefined, nowMs: number): boolean {
   return sinceMs === undefined || sinceMs > nowMs + SETBACK_MS_MAX;
 }
@@ -199,7 +202,10 @@ function needsReview({ fromMs, sinceMs, reviewFrom }: Ticks, nowMs: number): boo
   return fromMs !== undefined && (reviewFrom !== undefined || isAhead(sinceMs, nowMs));
 }
 
-/** One page of a review. It passes a schedule only after a worker has corrected it. */
+/**
+ * Scans one page of schedules for ticks computed by a clock that was ahead. The scan moves past such a schedule only
+ * after a worker has corrected it.
+ */
 async function review(items: ProcedureItems, states: States): Promise<readonly DueSchedule[]> {
   const { nowMs } = items;
   const { ticks } = await states.read("ticks");

@@ -1,26 +1,29 @@
-/* The small records that sum a queue up. Format 3 has them for the priority 0 only, and they are converted when they are read. */
+/*
+ * The state records, which hold a queue's counters and positions. Format 3 has them for the priority 0 only, and they
+ * are converted when they are read.
+ */
 import type { ProcedureItems } from "@holdfast/item-store/internal";
 import { type Gauge, HEAD_KEY, INDEX_KEY, LATER_KEY, parsed, TAIL_KEY, TICKS_KEY } from "./records.ts";
 import type { Returned } from "./returned.ts";
 
-/** A number for each priority that has one. */
+/** A map from priority to a number. */
 export type ByPriority = Record<string, number>;
 
 /** The state that workers change. */
 export interface Head {
-  /** The number of the first ready job that no worker has taken. It may have been removed. */
+  /** For each priority, the sequence number of the first ready job that no worker has taken. That job may have been removed. */
   readonly next: ByPriority;
-  /** The ready jobs that were ever taken or removed. */
+  /** The number of ready jobs that were ever taken or removed. */
   goneCount: number;
   activeCount: number;
   doneCount: number;
   failedCount: number;
   /** The workers that have a claim. */
   workers: string[];
-  /** In the order in which they start. */
+  /** The jobs that were taken and now wait again, in the order in which they will start. */
   returned: Returned[];
   isPaused?: true | undefined;
-  /** True if steps write their events. */
+  /** True once a program has subscribed to the queue. Steps record events only then. */
   isFollowed?: true | undefined;
   kept?: Kept | undefined;
   limits?: Limits | undefined;
@@ -28,11 +31,11 @@ export interface Head {
 
 /** The state of the jobs that are kept by a rule. */
 export interface Kept {
-  /** The completed jobs that are kept now. */
+  /** The number of completed jobs that are kept now. */
   completedCount: number;
-  /** The jobs with a rule that have ever ended in each state. */
+  /** For each state, the number of jobs with a keep rule that have ever ended in it. */
   readonly numbers: Record<"completed" | "failed", number>;
-  /** No mark of that gauge has a lower key. */
+  /** For each gauge, a lower bound for the keys of its expiry marks. */
   readonly from: { [Name in Gauge]?: string | undefined };
 }
 
@@ -44,11 +47,11 @@ export interface RateLimit {
 
 /** A rate limit, and the jobs that count against it. */
 export interface Rate extends RateLimit {
-  /** Oldest first. */
+  /** The times and counts of recent job starts, oldest first. */
   starts: readonly (readonly [atMs: number, count: number])[];
   /** For each worker, the jobs that it has taken and not yet reported as begun. */
   readonly unbegun: Record<string, number>;
-  /** For each of those workers, the time after which it begins none of them. A worker of an earlier release names none. */
+  /** For each worker in `unbegun`, its deadline for beginning those jobs. Workers of earlier releases have no deadline. */
   beginByMs?: Record<string, number | undefined>;
 }
 
@@ -56,16 +59,16 @@ export interface Rate extends RateLimit {
 export interface Limits {
   readonly concurrency?: number | undefined;
   readonly rate?: Rate | undefined;
-  /** The wait that a handler has asked for. */
+  /** The pause of the whole queue that a handler has requested with a `RateLimitError`. */
   hold?: { readonly sinceMs: number; readonly untilMs: number } | undefined;
 }
 
 /** The state of the delayed jobs. */
 export interface Later {
-  /** Rises with each change, since the server does not validate a scan. */
+  /** Incremented by each change, so that concurrent transactions conflict here. The server detects no conflicts on scans. */
   version: number;
   count: number;
-  /** No delayed job of that priority has a lower key. */
+  /** For each priority, a lower bound for the keys of its delayed jobs. */
   readonly from: Record<string, string>;
 }
 
@@ -74,15 +77,18 @@ export interface Ticks {
   version: number;
   /** No schedule ticks before this time. Absent if there is none. */
   fromMs?: number | undefined;
-  /** No schedule has a later `sinceMs`, except those that a review has yet to reach. Absent before format 5. */
+  /** An upper bound for the `sinceMs` of all schedules, except those from `reviewFrom` on. Absent before format 5. */
   sinceMs?: number | undefined;
-  /** The schedules from this key on may have their next tick from a clock that was ahead. */
+  /**
+   * The key at which the review continues. The remaining schedules may have computed their next tick from a clock that
+   * was ahead.
+   */
   reviewFrom?: string | undefined;
 }
 
-/** Present once jobs get pointers. */
+/** The state of the index by id. The record exists once indexing has begun. */
 export interface Index {
-  /** The tickets from this key on may still lack theirs. */
+  /** The tickets from this key on may not be indexed yet. Absent when the index is complete. */
   readonly from?: string | undefined;
 }
 
@@ -99,10 +105,10 @@ export interface JobCounts {
   readonly completed?: number;
 }
 
-/** The states by their keys. */
+/** All state records by name. */
 interface AllStates {
   readonly head: Head;
-  /** The number of the next job that becomes ready. */
+  /** For each priority, the sequence number that the next ready job gets. */
   readonly tail: ByPriority;
   readonly later: Later;
   readonly ticks: Ticks;
@@ -117,7 +123,7 @@ const READERS: { readonly [Name in keyof AllStates]: (text: string | undefined) 
   ticks: (text) => parsed<Ticks>(text) ?? { version: 0 },
 };
 
-/** The head in a value; that of a new queue if there is none. */
+/** Parses the head record. A missing record gives the head of a new queue. */
 export function headOf(text: string | undefined): Head {
   const head = parsed<Head | (Omit<Head, "next" | "goneCount"> & { readonly next: number })>(text);
   if (head === undefined)
@@ -133,30 +139,30 @@ export function headOf(text: string | undefined): Head {
   return "goneCount" in head ? head : { ...head, next: { 0: head.next }, goneCount: head.next };
 }
 
-/** The same for the tail. */
+/** Parses the tail record. A missing record gives an empty tail. */
 export function tailOf(text: string | undefined): ByPriority {
   const tail = parsed<ByPriority | number>(text) ?? {};
   return typeof tail === "number" ? { 0: tail } : tail;
 }
 
-/** The same for the delayed jobs. */
+/** Parses the state record of the delayed jobs. A missing record gives an empty state. */
 export function laterOf(text: string | undefined): Later {
   const later = parsed<Later | { readonly count: number; readonly first?: string }>(text) ?? { count: 0 };
   if ("version" in later) return later;
   return { version: 0, count: later.count, from: later.first === undefined ? {} : { 0: later.first } };
 }
 
-/** True if the value of the index says that every job has its pointer. */
+/** True if this stored {@link Index} record says that all jobs are indexed. */
 export function isWholeIndex(text: string | undefined): boolean {
   return text !== undefined && parsed<Index>(text).from === undefined;
 }
 
-/** The ready and the returned jobs. */
+/** The number of waiting jobs: ready jobs plus returned jobs. */
 export function waitingCountOf({ goneCount, returned }: Head, tail: ByPriority): number {
   return Object.values(tail).reduce((sum, count) => sum + count, 0) - goneCount + returned.length;
 }
 
-/** The counts in the values of head, tail and later. */
+/** Computes the job counts from the stored records head, tail and later. */
 export function countsOf([headText, tail, later]: readonly (string | undefined)[]): JobCounts {
   const head = headOf(headText);
   return {
@@ -170,7 +176,10 @@ export function countsOf([headText, tail, later]: readonly (string | undefined)[
   };
 }
 
-/** The states within one run. Each is read when it is first needed, because a transaction conflicts with all who write what it has read. */
+/**
+ * Caches the state records within one transaction. Each is read lazily, because reading a record makes the transaction
+ * conflict with its writers.
+ */
 export class States {
   readonly #items: ProcedureItems;
   readonly #read: { -readonly [Name in keyof AllStates]?: AllStates[Name] } = {};
@@ -181,7 +190,7 @@ export class States {
     this.#items = items;
   }
 
-  /** Reads states. Whoever changes one calls {@link States.changed}. */
+  /** Reads state records. A caller that modifies one must call {@link States.changed}. */
   async read<Name extends keyof AllStates>(...names: readonly Name[]): Promise<Pick<AllStates, Name>> {
     const missing = names.filter((name) => this.#read[name] === undefined);
     const texts = missing.length === 0 ? [] : await this.#items.getMany(missing.map((name) => KEYS[name]));
@@ -194,13 +203,13 @@ export class States {
     for (const name of names) this.#changed.add(name);
   }
 
-  /** Makes all workers take a step, also those without room. */
+  /** Makes all workers take a step, including those with no free slot. */
   async wakeWorkers(): Promise<void> {
     await this.read("ticks");
     this.changed("ticks");
   }
 
-  /** True if a job that begins to wait gets a pointer. A queue that never had a job has them from the start. */
+  /** True if enqueued jobs must be added to the index by id. A new queue is indexed from its first job on. */
   async hasPointers(): Promise<boolean> {
     if (this.#hasPointers !== undefined) return this.#hasPointers;
     const [index] = await this.#items.getMany([INDEX_KEY]);

@@ -2,7 +2,7 @@
  * The requests of workers. A step ends the attempts that are over, takes new jobs and renews the worker's claim.
  *
  * An outcome counts only if the claim still has its job. A step may be executed twice, because the claim has its number: the second
- * execution tells of the jobs that the first one has taken.
+ * execution returns the jobs that the first one has taken.
  */
 import type { ProcedureItems } from "@holdfast/item-store/internal";
 import { Endings, type Outcome } from "./endings.ts";
@@ -39,20 +39,26 @@ export interface Progress {
 /** The input of a step. */
 export interface StepRequest {
   readonly worker: string;
-  /** Differs in each step of this worker. */
+  /** Identifies the step among those of this worker, so that a repeated execution is detected. */
   readonly number: number;
   readonly claimant: Claimant;
   readonly ended: readonly Ended[];
-  /** The keys of its other jobs. */
+  /** The keys of the worker's jobs that have not ended. */
   readonly running: readonly string[];
-  /** How many of those have not begun. Absent: 0. */
+  /** The number of jobs in `running` whose handlers have not begun. The default is 0. */
   readonly unbegunCount?: number | undefined;
-  /** Under a rate limit, it begins no handler later than this after it has sent the step. Absent: it promises nothing. */
+  /**
+   * Under a rate limit, the worker begins handlers only within this time after sending the step. If absent, there is no
+   * deadline.
+   */
   readonly beginWithinMs?: number | undefined;
-  /** Of running and of ended jobs. */
+  /** Progress reports of both running and ended jobs. */
   readonly progress?: readonly Progress[] | undefined;
   readonly wantedCount: number;
-  /** If a job waits to be isolated: take only that one; take none, to make room for it; or take the others. */
+  /**
+   * Applies if a waiting job must run in isolation: "take" takes only that job, "wait" takes none so that the worker
+   * drains, and "pass" takes the other jobs.
+   */
   readonly solo: "take" | "wait" | "pass";
   readonly isRenewalDue: boolean;
   readonly isFull?: boolean | undefined;
@@ -73,29 +79,32 @@ export interface TakenJob extends Pick<Ticket, "id" | "timeoutMs" | "schedule"> 
 
 /** The result of a step. Its durations count from the server's clock. */
 export interface Step {
-  /** The running jobs that are no longer its own. */
+  /** The keys of running jobs that the worker's claim no longer holds. */
   readonly lost: readonly string[];
   readonly taken: readonly TakenJob[];
   readonly isRenewed: boolean;
-  /** True if the claim lacked the ended jobs: they were taken from the worker, or an earlier execution has ended them and left no claim. */
+  /**
+   * True if the claim no longer held all ended jobs. Either they were reclaimed, or an earlier execution of this step
+   * ended them and deleted the claim.
+   */
   readonly isDisowned?: true | undefined;
-  /** True if the rate limit needs a step as soon as the worker's jobs have begun. */
+  /** True if the worker must send another step as soon as its jobs have begun, to start their windows in the rate limit. */
   readonly isStartAwaited?: true | undefined;
-  /** True if its unbegun jobs have lost their places in the rate limit. It must give them back. */
+  /** True if the worker's unbegun jobs have lost their slots in the rate limit. The worker must give them back. */
   readonly isStartRefused?: true | undefined;
   /** True if a job waits to be isolated. */
   readonly hasSolo: boolean;
   /** The other workers that have a claim. */
   readonly others: readonly string[];
-  /** Until a delayed job may be due, or a limit lets a job start. */
+  /** The time until a delayed job may be due, or a limit lets a job start. */
   readonly dueInMs?: number | undefined;
-  /** Until a schedule may tick. */
+  /** The time until a schedule may tick. */
   readonly tickInMs?: number | undefined;
-  /** Until a kept job may have to leave. */
+  /** The time until a kept job may expire. */
   readonly trimInMs?: number | undefined;
 }
 
-/** Returns the jobs of a worker that has ended or is silent, unless it has written its claim again. */
+/** A request to take back the jobs of a dead or silent worker. It has no effect if the claim's `beat` has changed. */
 export interface Reclaim {
   readonly worker: string;
   readonly beat: number;
@@ -103,12 +112,12 @@ export interface Reclaim {
   readonly isFull?: boolean | undefined;
 }
 
-/** The data that an answer carries. With quotes and in UTF-8 it takes up to three times as many bytes. */
+/** The maximum number of characters of job data in one reply. Escaped and in UTF-8, they take up to three times as many bytes. */
 const CARRIED_LENGTH_MAX = 48_000;
 
 const STATES = ["head", "tail", "later", "ticks"] as const;
 
-/** Makes a step. */
+/** Executes a worker's step: records outcomes, takes new jobs and renews the claim. */
 export async function step(items: ProcedureItems, request: StepRequest): Promise<Step> {
   const { worker, number, claimant, unbegunCount = 0 } = request;
   const work = await ClaimWork.begin(items, request);
@@ -155,7 +164,7 @@ export async function step(items: ProcedureItems, request: StepRequest): Promise
   };
 }
 
-/** Shows that a worker lives, also while its step is under way. */
+/** Updates the heartbeat in a worker's claim. A worker may send this while its step is in flight. */
 export async function renew(items: ProcedureItems, { worker, beat }: Omit<Reclaim, "error">): Promise<null> {
   const claim = parsed<Claim>((await items.getMany([claimKey(worker)]))[0]);
   if (claim !== undefined) items.put(claimKey(worker), JSON.stringify({ ...claim, beat }));
@@ -163,7 +172,7 @@ export async function renew(items: ProcedureItems, { worker, beat }: Omit<Reclai
   return null;
 }
 
-/** Executes a {@link Reclaim}. It tells of the attempts that it has ended. */
+/** Executes a {@link Reclaim}. Returns the attempts that it has ended. */
 export async function reclaim(items: ProcedureItems, request: Reclaim): Promise<readonly TakenJob[]> {
   const work = await ClaimWork.begin(items, request);
   const { claim } = work;
@@ -174,13 +183,13 @@ export async function reclaim(items: ProcedureItems, request: Reclaim): Promise<
   work.throttle.begun(request.worker, 0);
   work.setClaim({ ...claim, keys: [] });
   if (claim.skipped !== undefined && request.isFull !== true) await work.makeUpTicks(claim);
-  // Their steps delete the kept jobs that these failures displace.
+  // These failures may push kept jobs over their count limit, and only the steps of workers delete such jobs.
   await work.states.wakeWorkers();
   await work.save();
   return jobs;
 }
 
-/** One run on the claim of a worker. */
+/** Updates a worker's claim and its jobs within one transaction. */
 class ClaimWork {
   readonly states: States;
   readonly claim: Claim | undefined;
@@ -249,7 +258,7 @@ class ClaimWork {
     await makeUpTicks(this.#items, this.states, claim);
   }
 
-  /** The jobs that a worker has lost or given back go first. */
+  /** Takes jobs for the worker. Jobs that any worker has lost or given back go first. */
   async take({ solo }: StepRequest, wantedCount: number): Promise<readonly Placed[]> {
     const head = this.#head;
     const count = Math.min(wantedCount, this.throttle.roomCount);
@@ -289,7 +298,7 @@ class ClaimWork {
     if (this.throttle.hasOpened) await this.states.wakeWorkers();
     if (this.#events !== undefined) await this.#events.save();
     this.states.save();
-    // Claims, events and the head grow only with the jobs that run at once.
+    // The reserved space suffices, because claims, events and the head grow only with the number of concurrent jobs.
     if (!this.#endings.hasGrown) this.#items.useReserve();
   }
 }

@@ -1,4 +1,4 @@
-/* Sums a queue up for those who operate it. */
+/* Summarizes a queue for operators. */
 import type { TextReads } from "@holdfast/item-store/internal";
 import { limitsOf, type QueueLimits } from "./limits.ts";
 import { waitingSections } from "./listing.ts";
@@ -10,16 +10,16 @@ export interface QueueSummary extends JobCounts {
   readonly isPaused: boolean;
   /** How long the oldest due job has been waiting, in milliseconds; 0 if no job is due. */
   readonly oldestWaitingMs: number;
-  /** Absent if the queue has none. */
+  /** Absent if the queue has no limits. */
   readonly limits?: QueueLimits;
 }
 
-/** The returned jobs that are looked at. They have no order by time. */
+/** The maximum number of returned jobs that are read to find the oldest, since they are not sorted by time. */
 const RETURNED_LOOKS_MAX = 100;
 
-/** Its cost grows with the number of priorities, and not with that of the jobs. */
+/** Summarizes a queue. The cost grows with the number of priorities, not with the number of jobs. */
 export async function summaryOf(items: TextReads, nowMs: number): Promise<QueueSummary> {
-  // A scan has one moment, also outside of a transaction.
+  // One scan reads the records from a consistent snapshot, even outside a transaction.
   const rows = await items.scan({ from: STATE_PREFIX, to: endOf(STATE_PREFIX), limit: 16 });
   const states = [HEAD_KEY, TAIL_KEY, LATER_KEY].map((key) => rows.find((row) => row.key === key)?.value);
   const { waiting, delayed } = waitingSections(items, states);
