@@ -61,7 +61,7 @@ export class LockTable {
     return reports;
   }
 
-  /** What there is. Walks all of it. */
+  /** Counts the locks, their users and their waiters. It iterates over the whole table. */
   counts(): LockClientCounts {
     let userCount = 0;
     let waiterCount = 0;

@@ -127,7 +127,7 @@ export interface Service extends Partial<ServiceHooks> {
   memberGone?(rid: bigint): void;
   /** A member's locks may now be granted to other members. This hook may be called several times for one member. */
   memberRemoved?(rid: bigint, how: Removal): void;
-  /** May take a new connection that is no session, by its first bytes. */
+  /** May take over a new connection whose first bytes show that it is not a session. */
   divert?(stream: ByteStream, first: Uint8Array): ByteStreamHandlers | undefined;
   /** A change of the number of votes is committed. */
   votesChanged?(): void;

@@ -48,7 +48,7 @@ export interface StatusSources {
   readonly livesHere?: (member: MemberProcess) => Promise<boolean>;
 }
 
-/** The status now; members and levels may be ahead of the last commit by what is being committed. A principal stands for its deputy. */
+/** The current status. Members and levels may include changes that are still being committed. A principal is listed in place of its deputy. */
 export async function statusOf(sources: StatusSources): Promise<StatusReply> {
   const { term, terms, server, layout, region, committer, compactor, roster, problemOf } = sources;
   await compactor.loadManifest();
@@ -101,7 +101,7 @@ export async function volumeStatusOf(
     problemOf,
     joinBlocks = 0,
   }: Pick<StatusSources, "term" | "terms" | "layout" | "region" | "problemOf"> & {
-    /** What a writer would first need for its journal. */
+    /** The blocks that a new writer would need for its journal. */
     readonly joinBlocks?: number;
   },
 ): Promise<Omit<StatusReply, "server" | "commits" | "served" | "members">> {

@@ -1,9 +1,9 @@
-/*
- * A connection within one process.
+/**
+ * * A connection within one process.
  *
- * A write copies its bytes, so the two ends share no memory. The bytes arrive in a later turn of the event loop, as a socket's do: no
- * handler runs inside a call of the other end, and a busy pair cannot starve timers or other connections. After a slow turn, a few deliveries
- * wait only for the running code. Otherwise a request and its answer would each wait for a slice of a process that computes.
+ * A write copies its bytes, so the two ends share no memory. The bytes arrive in a later iteration of the event loop, as a socket's do:
+ * no handler runs inside a call of the other end, and a busy pair cannot starve timers or other connections. After a slow iteration, a
+ * few deliveries run as microtasks. Otherwise, in a busy process, a request and its answer would each wait for a long iteration.
  */
 import {
   type ByteStream,
@@ -17,13 +17,13 @@ import {
 /** A writer is told to stop when more than this is undelivered; sockets have the same limit. */
 const QUEUE_HIGH_BYTES = MIB;
 
-/** A turn that takes so long, in milliseconds, is slow. */
+/** An event loop iteration of this many milliseconds counts as slow. */
 const SLOW_TURN_MS = 100;
 
-/** The deliveries in each direction that need no turn after a slow one. */
+/** After a slow iteration, this many deliveries in each direction run as microtasks. */
 const HURRIED_MAX = 4;
 
-/** What both ends say of themselves. */
+/** The properties that both ends have. */
 export type PairOptions = Pick<ByteStream, "needsNoHeartbeat">;
 
 /** Returns the two ends of a new connection. */
@@ -114,7 +114,7 @@ class PairedStream implements ByteStream {
     this.#inboxBytes = 0;
     for (const bytes of this.#inbox.splice(0)) if (this.#state !== "closing") handlers.data(bytes);
     if (this.#state === "open") return this.other.#resume();
-    // If a handler has closed an end just now, the next turn reports that.
+    // If a handler has closed an end just now, the next delivery reports that.
     if (this.#isScheduled) return;
     this.#state = "closed";
     handlers.closed();

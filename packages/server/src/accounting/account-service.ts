@@ -27,7 +27,7 @@ export class AccountService implements Service {
     [Command.dropSpace, (rid) => this.#drop(rid)],
   ]);
   readonly #context: ServiceContext;
-  /** Turns bound the memory. Exact accounts have their own, because they can take minutes. */
+  /** Accounts run one at a time, to bound memory. Exact accounts have their own mutex, because they can take minutes. */
   readonly #turns = { quick: new Mutex(), exact: new Mutex() };
   readonly #orders: Map<bigint, Order> = new Map();
   /** Members of an earlier server whose locks are not known yet. */
@@ -99,7 +99,10 @@ export class AccountService implements Service {
   }
 }
 
-/** An error of the device would end the reign, and the repeated request would end each later one at the same bad sector. */
+/**
+ * Wraps a device error so that it fails only the request. Unwrapped, it would end the reign, and the retried request would end each later
+ * reign at the same bad sector.
+ */
 export function failRequestOnly(error: unknown): never {
   throw error instanceof DeviceError
     ? new Error("the account of space cannot be read", { cause: error })

@@ -23,7 +23,7 @@ export interface Holder extends Named {
   readonly snapshots: readonly BaseRecord[];
 }
 
-/** Datasets and snapshots that are read while commits wait. */
+/** The number of datasets and snapshots that are read in one batch. Commits wait during a batch. */
 const RECORDS_PER_TURN = 256;
 
 /** How to make an account. */
@@ -35,7 +35,7 @@ export interface AccountOptions {
   readonly unrecorded?: readonly Named[] | undefined;
 }
 
-/** Gives each byte of a volume to one holder. */
+/** Attributes each byte of a volume to exactly one holder. */
 export async function accountFor(
   sources: AccountSources,
   { isExact, isBehind, unrecorded }: AccountOptions,
@@ -107,7 +107,7 @@ async function holdersAfter(after: bigint | undefined, tree: DatasetTree): Promi
   return holders;
 }
 
-/** Without the groups of destroyed snapshots. */
+/** Groups a dataset's segments into strata, leaving out the groups of destroyed snapshots. */
 function strataOf({ id, snapshots }: Holder, census: Census): readonly Stratum[] {
   const cuts = snapshots.map(({ cut }) => cut);
   return [...(census.pieces.get(id) ?? [])]
@@ -115,7 +115,7 @@ function strataOf({ id, snapshots }: Holder, census: Census): readonly Stratum[]
     .map(([group, pieces]) => ({ dataset: id, cuts, group, pieces }));
 }
 
-/** What the segments of a dataset and of its snapshots take. */
+/** The bytes that the segments of a dataset and of its snapshots occupy. */
 export function bytesOf(dataset: bigint, { pieces }: Census): number {
   return sumOf([...(pieces.get(dataset)?.values() ?? [])].flat(), ({ bytes }) => bytes);
 }

@@ -21,7 +21,7 @@ export interface AccountSources {
   readonly pause: () => Promise<void>;
 }
 
-/** One moment of a volume. */
+/** The space usage of a volume at one point in time. */
 export interface Census {
   readonly view: ManifestView;
   readonly totals: Omit<VolumeSpace, "datasets" | "datasetBytes" | "freeingBytes" | "otherBytes">;
@@ -32,7 +32,7 @@ export interface Census {
 /** About a millisecond of work. */
 const SEGMENTS_PER_TURN = 1024;
 
-/** Counts. If a segment is replaced before it is read, it starts again, and keeps what it has learnt of the others. */
+/** Takes the census. If a segment is replaced before it is read, the census restarts and reuses its results for the other segments. */
 export async function takeCensus(sources: AccountSources, segments: SegmentRows): Promise<Census> {
   const divided = new Map<bigint, ReadonlyMap<bigint, number>>();
   const ownersOf = async (ref: SegmentRef): Promise<Iterable<readonly [bigint, number]>> => {
@@ -59,7 +59,10 @@ export async function takeCensus(sources: AccountSources, segments: SegmentRows)
   }
 }
 
-/** The present manifest. @throws `error` if that still has the segment, which is damaged then. */
+/**
+ * Returns the current manifest.
+ * @throws `error` if the manifest still lists the segment, which means that the segment is damaged.
+ */
 export async function viewAfter({ read }: AccountSources, error: StaleSegmentError): Promise<ManifestView> {
   const view = await read((trees) => trees.manifest.view());
   if (segmentsOf(view).some(({ id }) => id === error.facts.segment)) throw error;

@@ -15,11 +15,11 @@ import type { Key } from "@holdfast/wire-format";
 export interface Row {
   readonly key: Key;
   readonly cut: number;
-  /** What it takes in its block. */
+  /** The row's size in its block. */
   readonly bytes: number;
 }
 
-/** More than the sources of one key. */
+/** The most segment readers that stay open. A lookup of one key needs fewer. */
 const READERS_MAX = 64;
 
 const CACHE_BYTES = 2 << 20;
@@ -34,7 +34,7 @@ export class SegmentRows {
   readonly #device: BlockDevice;
   readonly #fsid: bigint;
   readonly #cache: BlockCache = new BlockCache(CACHE_BYTES);
-  /** The one that was used last is last. */
+  /** The open readers, least recently used first. */
   readonly #readers: Map<SegmentRef, SegmentReader> = new Map();
 
   constructor({ device, fsid }: { readonly device: BlockDevice; readonly fsid: bigint }) {

@@ -1,6 +1,7 @@
-/*
- * Divides the bytes of a dataset among spans of moments. A write does not look at the version that it replaces, so no counter can follow
- * the spans. Where the manifest does not tell them, rows are read: all within a budget, otherwise a sample at even distances.
+/**
+ * Divides the bytes of a dataset by the span of snapshots that can see them (spans.ts). A write does not read the version that it
+ * replaces, so counters cannot track these spans. Where the manifest does not determine them, rows are read: all rows within a budget,
+ * otherwise an evenly spaced sample.
  */
 import type { ManifestView } from "@holdfast/compaction";
 import { BLOCK_BYTES, KIB } from "@holdfast/environment/internal";
@@ -20,14 +21,14 @@ export interface Piece {
 /** The live segments of a dataset, or one of its groups. */
 export interface Stratum {
   readonly dataset: bigint;
-  /** Of the dataset's snapshots, rising. */
+  /** The cuts of the dataset's snapshots, in ascending order. */
   readonly cuts: readonly number[];
   /** The cut of the group; Infinity for live segments. */
   readonly group: number;
   readonly pieces: readonly Piece[];
 }
 
-/** The bytes that a span of moments reads. */
+/** The bytes that are visible to exactly one span of moments. */
 export interface Share extends Span {
   readonly bytes: number;
 }
@@ -40,21 +41,21 @@ export interface Division {
 
 /** What a divider needs. */
 export interface DividerOptions {
-  /** Lifts the budget. */
+  /** If true, all rows are read, regardless of the budget. */
   readonly isExact: boolean;
   readonly view: ManifestView;
   readonly segments: SegmentRows;
   /** Bytes of all strata that may be sampled. */
   readonly totalBytes: number;
   readonly pause: () => Promise<void>;
-  /** The present manifest. It throws the error if that still has the segment. */
+  /** Returns the current manifest, or throws `error` if the manifest still lists the segment. */
   readonly viewAfter: (error: StaleSegmentError) => Promise<ManifestView>;
 }
 
 /** Rows plus KiB that one account reads without sampling: some tenths of a second. */
 const BUDGET = 65_536;
 
-/** A stratum of this cost is counted beyond the budget, since its sample would cost as much. */
+/** A stratum up to this cost is counted exactly even beyond the budget, since sampling would cost as much. */
 const TRIFLE = 256;
 
 /** More than the moments of a dataset, so that a span fits one number. */
@@ -66,7 +67,7 @@ const SAMPLES = 1024;
 /** Samples of a stratum, however small it is beside the others. */
 const SAMPLES_MIN = 32;
 
-/** Its multiples spread evenly, and fall in step with no pattern of keys. */
+/** Multiples of this ratio spread evenly, so samples do not align with any periodic pattern of keys. */
 const GOLDEN_RATIO = (Math.sqrt(5) - 1) / 2;
 
 /** Amounts by packed span. */

@@ -18,7 +18,7 @@ export interface Span {
 export interface Place {
   readonly ref: SegmentRef;
   readonly view: ManifestView;
-  /** Of the dataset's snapshots, rising. */
+  /** The cuts of the dataset's snapshots, in ascending order. */
   readonly cuts: readonly number[];
   /** The cut of the segment's group; Infinity for a live one. */
   readonly group: number;

@@ -1,12 +1,12 @@
-/*
- * Has writers record their journals before an account, which sees only segments. A figure is not worth an eviction or a stall of writers, so
- * a member may be left out.
+/**
+ * Makes writers flush their journals before an account, which sees only segments. A statistic does not justify evicting or stalling a
+ * writer, so a member may be skipped.
  */
 import { datasetOfItemLock, partOfLock } from "@holdfast/item-store/internal";
 import { Command, EMPTY_BODY } from "@holdfast/volume/internal";
 import type { ServiceContext } from "../service.ts";
 
-/** Each answer may add a segment to level 0. A quick account asks so many members; an exact one asks all, so many at a time. */
+/** The number of members that are asked at once, since each may add a segment to level 0. A quick account asks only one such batch. */
 const WIDTH = 4;
 
 const PATIENCE_MS = { quick: 2000, exact: 15_000 };

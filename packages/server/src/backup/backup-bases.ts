@@ -56,7 +56,7 @@ export async function snapshotRemovals({ datasets }: VolumeTrees): Promise<reado
   return edits;
 }
 
-/** The edits that remove its snapshots and its bookmarks. */
+/** The edits that remove the backup's snapshots and bookmarks. */
 export async function baseRemovals({ datasets }: VolumeTrees): Promise<readonly Edit[]> {
   const edits: Edit[] = [];
   for await (const base of datasets.bases.between()) if (isBackupBase(base)) edits.push(removal(base));

@@ -99,7 +99,7 @@ export class BackupSchedule {
     if (this.#state !== "sending") return;
     [this.#state, this.#endedMs] = ["idle", clock.now()];
     this.#failuresCount = isSent ? 0 : this.#failuresCount + 1;
-    // A failure may be that of one process, so a second one tries before it counts.
+    // A failure may be specific to one process, so it is reported only after a second sender has tried.
     const hasFailed =
       problem !== undefined && this.#failuresCount >= Math.min(2, this.#backup.candidates().length);
     if (isSent || hasFailed) {

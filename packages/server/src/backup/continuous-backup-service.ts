@@ -112,7 +112,7 @@ export class ContinuousBackupService implements Service {
     this.#writers.close(error);
   }
 
-  /** The lists of the former server are lost. */
+  /** Loads the backup's record. The former server's lists of changes were in its memory, so all datasets count as written. */
   async #load(trees: VolumeTrees): Promise<void> {
     const [{ backup }, unsent] = [trees.datasets, this.#unsent];
     this.#record = await backup.read();
@@ -134,7 +134,7 @@ export class ContinuousBackupService implements Service {
     this.#schedule.review();
   }
 
-  /** A restart must not hide the lag, and a volume at rest shows it too. */
+  /** Stores the time of the oldest unsent change, so that the lag survives a restart and shows on a volume at rest. */
   async #recordLag(): Promise<void> {
     if (this.#record === undefined || this.#record.unsentSinceMs !== undefined) return;
     const change = { unsentSinceMs: this.#unsent.sinceMs };
@@ -174,7 +174,7 @@ export class ContinuousBackupService implements Service {
     );
   }
 
-  /** The record goes first, so an interruption leaves only bookmarks that do not count. */
+  /** Resets the backup. The record is written first, so an interruption leaves only bookmarks that are ignored. */
   #reset({ record }: StoredBackup): Promise<Uint8Array> {
     const { committer, compactor } = this.#context;
     return this.#mutex.run(async () => {

@@ -32,7 +32,7 @@ const SILENCE_MS = 1000;
 /** The senders at one server. */
 export class Senders {
   readonly #context: Pick<ServiceContext, "sessions" | "roster" | "clock" | "random">;
-  /** The first one is preferred. */
+  /** The members' offers, in order of preference. */
   readonly #offers: Map<bigint, BackupOffer> = new Map();
   #order: Order | undefined;
   #silenceMs = SILENCE_MS;

@@ -15,7 +15,7 @@ export async function commitChange<T>(objects: Objects, apply: Apply<T>): Promis
   return value;
 }
 
-/** For upkeep that can wait for a later occasion: undefined if the volume has no room even for this change. */
+/** Awaits a change that can be postponed. Resolves with undefined if the volume has no room for it. */
 export async function unlessFull<T>(change: Promise<T>): Promise<T | undefined> {
   try {
     return await change;
@@ -25,7 +25,7 @@ export async function unlessFull<T>(change: Promise<T>): Promise<T | undefined> 
   }
 }
 
-/** Enters what the origin says about a name. P6: another version, size or digest makes another object. */
+/** Records the origin's description of a name. P6: a different version, size or digest makes a new object. */
 export async function enterDescription(
   change: ObjectChange,
   place: { readonly store: number; readonly name: string },
@@ -47,7 +47,7 @@ export async function enterDescription(
   });
 }
 
-/** Enters that the origin lacks a name, for later servers. A volume that is nearly full goes without it, and so does a dropped cache. */
+/** Records for later servers that the origin lacks a name. Does nothing if the volume is nearly full or the cache was dropped. */
 export async function enterMissing(
   change: ObjectChange,
   { store, name, failure }: { readonly store: number; readonly name: string; readonly failure: FetchFailure },
@@ -62,7 +62,7 @@ export async function enterMissing(
   await tree.missing.put(store, name, { notedMs: nowMs, headers });
 }
 
-/** Takes names that the origin has after all out of the missing ones. Returns those that have to wait for another change. */
+/** Removes names that the origin now has from the table of missing names. Returns the names that did not fit into this change. */
 export async function forgetMissing(
   change: ObjectChange,
   store: number,
@@ -75,13 +75,16 @@ export async function forgetMissing(
   return [];
 }
 
-/** Takes its name from a cached object, if it still has one. The next reader asks the origin. */
+/** Removes the name of a cached object, if it still has one. The next reader asks the origin. */
 export async function discard(change: ObjectChange, head: ObjectHead | undefined): Promise<void> {
   const name = head && (await change.tree.cachedName(head));
   if (head !== undefined && name !== undefined) await change.unname(head, name);
 }
 
-/** Makes a hole of an extent. The bytes that fill it later have not been compared with the digest. */
+/**
+ * Frees an extent, leaving a hole. The object becomes unverified, because the bytes that refill the hole are not yet checked against the
+ * digest.
+ */
 export async function punch(change: ObjectChange, place: ExtentPlace): Promise<boolean> {
   if (!(await forgetExtent(change, place))) return false;
   await noteVerified(change, { object: place.object, isVerified: false });

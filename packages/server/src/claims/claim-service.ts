@@ -1,6 +1,6 @@
-/*
- * The claims service: fills caches on demand (docs/protocols/objects.md). A new server starts without claims. The unanswered waits and
- * offers of members reach it by themselves.
+/**
+ * * The claims service: fills caches on demand (docs/protocols/objects.md). A new server starts without claims. Members resend their
+ * pending waits and offers to it.
  */
 import { ObjectRefusal } from "@holdfast/object-store/internal";
 import {
@@ -148,7 +148,7 @@ export class ClaimService implements Service {
     return EMPTY_BODY;
   }
 
-  /** P5: each server counts claims from 1, so a claim of another term is none of ours. */
+  /** P5: each server numbers its claims from 1, so a claim of another term must be ignored. */
   #grantor({ store, term }: ClaimId): ServedCache | undefined {
     return term === this.#context.leadership.term ? this.#caches.get(store) : undefined;
   }

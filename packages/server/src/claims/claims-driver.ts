@@ -174,7 +174,10 @@ export class ClaimsDriver {
     for (const { rid } of held) send(this.#peer(rid));
   }
 
-  /** A lost fetcher's last record may still be on its way. A successor that ran into it would drop its own bytes, and fetch them again. */
+  /**
+   * Waits for pending commits, which may include a lost fetcher's last extents. The next fetcher would otherwise collide with those
+   * extents, drop its own bytes and fetch them again.
+   */
   async #awaitRecords(): Promise<void> {
     const { committer, clock } = this.#options;
     try {
@@ -182,7 +185,7 @@ export class ClaimsDriver {
     } catch (error) {
       if (!this.#isStopped && !committer.isStopped) throw error;
     }
-    // The machine hears of a record just after its commit.
+    // The state machine is notified of recorded extents just after their commit.
     await clock.yield();
   }
 }

@@ -18,7 +18,7 @@ const NAMES_MIN = 256;
 /** A name without data is not evicted for bytes during this time, because its reader is about to open it. */
 const NEW_NAME_MS = 10_000;
 
-/** Victims of one commit. */
+/** The most victims that one commit evicts. */
 const VICTIMS_MAX = 128;
 
 /** What the evictor needs. */
@@ -29,7 +29,7 @@ export interface EvictorOptions extends Pick<ServiceContext, "objects" | "commit
   readonly onEvicted: (store: number, bytes: number) => void;
 }
 
-/** What has to go. */
+/** The amount that has to be evicted. */
 interface Demand {
   bytes: number;
   namesCount: number;
@@ -132,7 +132,7 @@ export class Evictor {
     return victims;
   }
 
-  /** Lowers the demand by what it yields. */
+  /** Yields the victims within one object, and subtracts each from `demand`. */
   async *#victimsIn({ tree, nowMs }: ObjectChange, head: ObjectHead, demand: Demand): AsyncGenerator<Victim> {
     const { objects, isRecent } = this.#options;
     const isOpen = objects.isPinned(head.id);
@@ -155,7 +155,7 @@ export class Evictor {
     yield { head };
   }
 
-  /** The objects of several caches in one order of use. Those without a name come last: the origin may not have them any more. */
+  /** Merges the objects of several caches in LRU order. Unnamed objects come last, because the origin may no longer have them. */
   async *#byUse(tree: ObjectTree, caches: readonly StoreState[]): AsyncGenerator<number> {
     const fronts: { readonly head: ObjectHead; readonly rest: AsyncIterator<number> }[] = [];
     const advance = async (rest: AsyncIterator<number>): Promise<void> => {

@@ -1,6 +1,7 @@
-/*
- * What an origin has said that it lacks: by "not found", or by leaving a name out of a whole listing. A recent "not found" spares the
- * origin a question. All else counts only while the origin is down. For later servers, each "not found" is also in the objects tree.
+/**
+ * A negative cache: the names for which an origin has answered "not found", or which a complete listing has left out. A recent "not
+ * found" saves a request to the origin. All other entries are used only while the origin is down. Each "not found" is also stored in the
+ * objects tree, for later servers.
  */
 import type { FetchFailure, OriginPage } from "@holdfast/on-demand";
 
@@ -39,7 +40,7 @@ export class MissingNames {
     for (const folder of this.#foldersWithout(name)) this.#forget(folder);
   }
 
-  /** Takes a page of a listing. Only pages that follow each other from the beginning make a whole one. */
+  /** Adds a page of a listing. A listing is complete only if its pages were added consecutively from the first. */
   addPage(
     { folder, after }: { readonly folder: string; readonly after: string },
     { entries, hasMore }: OriginPage,
@@ -74,19 +75,19 @@ export class MissingNames {
       : undefined;
   }
 
-  /** The origin's last word, of any age, if that was that it has no such object. */
+  /** Returns "not found" if the origin's latest answer, however old, said that the object does not exist. */
   lastWord(name: string): FetchFailure | undefined {
     return this.#names.get(name)?.failure ?? (this.#foldersWithout(name).length > 0 ? UNLISTED : undefined);
   }
 
-  /** True if the origin's last word was that nothing lies in this folder. */
+  /** True if the origin's latest answer showed this folder as empty or missing. */
   lacksFolder(folder: string): boolean {
     const own = this.#listings.get(folder);
     if (own !== undefined) return own.names.size === 0;
     return this.#foldersWithout(folder).length > 0;
   }
 
-  /** The folders around a name whose whole listings lack the way to it. */
+  /** The ancestor folders of a name whose complete listings lack the next part of its path. */
   #foldersWithout(name: string): readonly string[] {
     const folders: string[] = [];
     for (let start = 0, end = -1; end !== 0; start = end) {

@@ -1,8 +1,9 @@
-/*
- * One cache at the server: compares the wishes of readers with the tree, and commits what fetchers report.
+/**
+ * One cache at the server: checks the requests of readers against the tree, and commits the reports of fetchers.
  *
- * P7: a wish is compared with the tree and given to the claims while no change can happen. So a record either shows in the tree, or
- * reaches the claims after the wish, and no reader misses its answer. That answer needs no check: it only tells the reader to look again.
+ * P7: a request is checked against the tree and posted to the claims machine while no change can happen. So a recorded extent is either
+ * in the tree already, or reaches the machine after the request, and no reader misses its answer. That answer needs no check of the
+ * reign: it only tells the reader to retry.
  */
 import { BLOCK_BYTES, MIB } from "@holdfast/environment/internal";
 import {
@@ -52,7 +53,7 @@ import { RecentExtents } from "./recent-extents.ts";
 /** How often the room on the volume is measured. */
 const MEASURE_MS = 1000;
 
-/** Describers that are remembered. The first read follows a description at once. */
+/** The most entries in `#describers`. Few are needed, because the first read follows a description at once. */
 const DESCRIBERS_MAX = 256;
 
 /** An answer that comes later. The wrapper keeps the caller from waiting for it while changes are held up. */
@@ -69,7 +70,7 @@ export class ServedCache {
   readonly #evictor: Evictor;
   readonly #store: number;
   readonly #missing: MissingNames = new MissingNames();
-  /** For objects without ranges, by name. */
+  /** The member that fetched each description, by name. Kept only for objects whose origin serves no ranges. */
   readonly #describers: Map<string, bigint> = new Map();
   #settings: StoreSettings;
   #room = { bytes: 0, untilMs: -Infinity, dataBlocks: 0 };
@@ -187,11 +188,11 @@ export class ServedCache {
       });
     }
     this.recent.fit(this.#capacityBytes);
-    // No room was made for the bytes of a claim that had ended.
+    // These bytes may belong to a claim that had already ended, so no room was made for them.
     this.trim().catch(this.#context.onFatal);
   }
 
-  /** Keeps the limit. Callers share a run that has not begun yet. */
+  /** Evicts until the cache is within its limit. Callers share a run that has not begun yet. */
   async trim(): Promise<void> {
     if ((this.#settings.limitBytes ?? this.#defaultLimitBytes) === undefined) return;
     const comingBytes = (): number => {
@@ -211,7 +212,10 @@ export class ServedCache {
     if (this.#describers.size > DESCRIBERS_MAX) this.#describers.delete(oldest);
   }
 
-  /** A folder of which nothing is known has no fallback: to call it empty would fail readers that only have to wait. */
+  /**
+   * True if the cache can list this folder without the origin. Reporting an unknown folder as empty would fail readers that only have to
+   * wait.
+   */
   async #knowsFolder(tree: ObjectTree, prefix: string): Promise<boolean> {
     if (this.#missing.lacksFolder(prefix)) return true;
     const first = await listObjects(tree, {
@@ -232,7 +236,7 @@ export class ServedCache {
     return failure === undefined ? { cause: reply.outage } : { failure };
   }
 
-  /** The origin's last word to this server or an earlier one, if that was that it has no such object. */
+  /** Returns "not found" if that was the origin's latest answer to this server or to an earlier one. */
   async #lastWord(tree: ObjectTree, name: string): Promise<FetchFailure | undefined> {
     const heard = this.#missing.lastWord(name);
     if (heard !== undefined) return heard;
@@ -262,7 +266,7 @@ export class ServedCache {
 
   async #waitForRange(tree: ObjectTree, asker: Asker, wish: RangeWish): Promise<Later<WaitReply>> {
     const head = await tree.head(wish.object);
-    // The reader learns from its next look that the object is gone.
+    // The reader learns from its next lookup that the object is gone.
     if (head === undefined) return { answer: {} };
     const { size, version, sha256 } = head.attributes;
     if (head.store !== this.#store || wish.start >= size)

@@ -7,13 +7,16 @@
 import { type Extent, extentCovers, extentEnd, type MetadataGrant } from "@holdfast/alloc-extent/internal";
 import { CHUNK_BLOCKS } from "@holdfast/segment/internal";
 
-/** Grants from which the fullest is retired: two thirds of what a record holds. */
+/** At this number of grants, the fullest one is retired. It is two thirds of the number that a record can list. */
 const LISTED_GRANTS_MAX = 32;
 
 /** Unused blocks are a surplus when they exceed 1/n of all granted ones. */
 const UNUSED_SHARE = 4;
 
-/** A part of one grant without which `keptBlocks` stay available, or which has none; undefined if all grants are worth keeping. */
+/**
+ * Chooses all or part of one grant to retire. The choice either leaves `keptBlocks` available or has no available blocks itself. Returns
+ * undefined if all grants are worth keeping.
+ */
 export function surplusGrant(metadata: MetadataGrant, keptBlocks: number): Extent | undefined {
   const { availableBlocks, grantedBlocks } = metadata;
   const grants = metadata.grants();

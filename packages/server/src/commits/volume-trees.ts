@@ -95,7 +95,7 @@ const NODE_CACHE_COUNT = 4096;
 /** Nodes that taking the next grant may change, beside those that have changed already. */
 const GRANT_AHEAD_NODES = 8;
 
-/** With more than 2/n of the volume free, 1/n is assumed to be splinters, and whole chunks are not counted. */
+/** With more than 2/n of the volume free, 1/n is assumed to be fragments smaller than a chunk, and whole chunks are not counted. */
 const PLENTY_SHARE = 8;
 
 /** Blocks reserved for a server's last commit: more than returning its extents can dirty. */
@@ -325,7 +325,7 @@ export class VolumeTrees {
    */
   async takeForSlots({ leastBlocks, mostBlocks }: ExtentWish): Promise<Extent> {
     if (this.#newSlots !== undefined) return this.#newSlots;
-    // The blocks never come back, so they must not be those that a full volume needs to become emptier.
+    // Term slots are never freed, so they must not use the reserves that a full volume needs for deleting data.
     const extent = await this.takeFor("data", mostBlocks, "term slots");
     if (extent.lengthBlocks < leastBlocks || this.#grants.length >= METADATA_GRANTS_MAX)
       throw this.noSpace(leastBlocks, "term slots");
@@ -345,7 +345,7 @@ export class VolumeTrees {
     const { freeBlocks } = this.free;
     const keptBlocks = this.#options.sizes.kept[use];
     const plenty = this.#data.lengthBlocks / PLENTY_SHARE;
-    // Small objects can leave any share of a volume in splinters. A free extent has at most two.
+    // Small objects can fragment any share of a volume into splinters (partial chunks). A free extent has at most two splinters.
     const hasFewSplinters =
       !hasObjects(this.#state) || 2 * CHUNK_BLOCKS * this.free.counters.extentCount < plenty;
     // Counting whole chunks reads much of a large tree once, which a new server need not wait for.
@@ -377,12 +377,12 @@ export class VolumeTrees {
       : "ERR_HOLDFAST_SPACE_QUARANTINED";
   }
 
-  /** True if more blocks are free, in pieces of any length, than new data must leave. */
+  /** True if the free blocks, counting fragments of any length, exceed the reserve that new data may not use. */
   get hasSpareBlocks(): boolean {
     return this.free.freeBlocks > this.#options.sizes.kept.data;
   }
 
-  /** The free blocks, in pieces of any length, beyond those that new data must leave. */
+  /** The free blocks above the reserve that new data may not use, counting fragments of any length. */
   get spareBlocks(): number {
     return Math.max(0, this.free.freeBlocks - this.#options.sizes.kept.data);
   }
@@ -653,7 +653,10 @@ export class VolumeTrees {
     return Object.values(this.#trees).reduce((sum, tree) => sum + tree.dirtyNodeCount, 0);
   }
 
-  /** Makes a grant retained, for a sweep to free what no tree reaches. No write to it is in flight between two commits. */
+  /**
+   * Marks a surplus grant as retained, so that a sweep frees its unreachable blocks. No write to the grant is in flight between two
+   * commits.
+   */
   async #retireSurplus(): Promise<void> {
     if (this.#dirtyNodes + 2 * GRANT_AHEAD_NODES > this.#metadata.availableBlocks) return;
     const surplus = surplusGrant(this.#metadata, this.#dirtyNodes + this.#options.sizes.grantBlocks);

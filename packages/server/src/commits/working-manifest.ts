@@ -25,9 +25,9 @@ export interface PendingChanges {
   view?: ManifestView;
 }
 
-/** A manifest whose view costs only what has changed. */
+/** A manifest whose in-memory view is updated incrementally. */
 export class WorkingManifest {
-  /** Called when segments whose items end by themselves are read or added, and again when members can see them. */
+  /** Called when segments with expiring items are read or added, and again when members can see them. */
   onLifetimes: () => void = () => {};
   readonly #stored: Manifest;
   readonly #reader: NodeReader;
@@ -165,7 +165,7 @@ export class WorkingManifest {
         this.#base = missed.reduce((older, change) => older.changed(change), view);
         for (const level of view.levels) this.#notice(level);
       } catch (error) {
-        // Only a later version can have freed a node of this one.
+        // A read can meet a freed node only if the manifest has changed meanwhile. Otherwise the error is real.
         if (!(error instanceof BlockError) || missed.length === 0) throw error;
       } finally {
         this.#missed = undefined;

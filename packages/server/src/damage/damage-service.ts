@@ -1,5 +1,5 @@
-/*
- * Examines the segments that members report, and has them written anew (docs/protocols/damage.md).
+/**
+ * * Examines the segments that members report, and has them rewritten (docs/protocols/damage.md).
  *
  * V19: the server does so by itself only if no dataset and no snapshot needs a lost row. Any other loss waits for an operator, and is
  * examined again from time to time, since its keys may have been replaced.
@@ -22,14 +22,14 @@ import type { Handler, Service, ServiceContext } from "../service.ts";
 import { endLogging } from "../watches/logging.ts";
 import { type DescribedLoss, describeLoss, lossText } from "./describe-loss.ts";
 
-/** The least pause between two reviews, and the share of the time that they take at most. */
+/** The shortest pause between two reviews. Reviews also take at most 1/`REVIEW_SHARE` of the time. */
 const REVIEW_MS = 5000;
 const REVIEW_SHARE = 20;
 
-/** Writers record their journals at one review in so many. Each time adds segments to level 0. */
+/** Writers flush their journals only at every n-th review, because each flush adds segments to level 0. */
 const WRITE_OUT_REVIEWS = 6;
 
-/** Reports that wait for their examination. Members report again when they meet the others. */
+/** The most reports that may be pending. Further ones are dropped; members report again when they next hit the damage. */
 const REPORTS_MAX = 1024;
 
 /** A job may lose its worker, or its segment may move down meanwhile. */
@@ -40,7 +40,7 @@ interface Finding {
   readonly loss: DescribedLoss;
 }
 
-/** The damage of one reign. Without any it has no timer. */
+/** Handles damage reports during one reign. It has no timer while no damage is known. */
 export class DamageService implements Service {
   readonly commands: ReadonlyMap<number, Handler> = new Map<number, Handler>([
     [DamageCommand.report, (_rid, body) => this.#report(DamageRequest.decode(body))],
@@ -52,7 +52,7 @@ export class DamageService implements Service {
     [DamageCommand.repair, (_rid, body) => this.#giveUp(DamageRequest.decode(body)).catch(failRequestOnly)],
   ]);
   readonly #context: ServiceContext;
-  /** One segment at a time is in memory. */
+  /** Serialises examinations, so that only one segment is in memory at a time. */
   readonly #turns: Mutex = new Mutex();
   readonly #reported: Set<bigint> = new Set();
   readonly #listings: Map<bigint, { readonly segment: bigint; readonly bytes: Uint8Array }> = new Map();
@@ -175,7 +175,7 @@ export class DamageService implements Service {
     }
   }
 
-  /** Also enters the result into the known damage. */
+  /** Examines a segment, and updates the known damage with the result. */
   async #examine(segment: bigint): Promise<Finding | undefined> {
     const { compactor, log } = this.#context;
     const { segments } = compactor.damage;
@@ -205,7 +205,7 @@ export class DamageService implements Service {
     );
   }
 
-  /** Gives the reason if the segment stays. */
+  /** Rewrites a damaged segment. Returns the reason if it could not be replaced. */
   async #repair({ assessment, loss }: Finding): Promise<string | undefined> {
     const { compactor, hooks, log } = this.#context;
     const segment = assessment.salvage.ref.id;

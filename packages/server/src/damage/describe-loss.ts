@@ -1,4 +1,4 @@
-/* Says whose items the damage of a segment has cost. Rows of destroyed datasets and of logs cost none. */
+/** Determines which datasets and snapshots have lost items in a damaged segment. Rows of destroyed datasets and of logs do not count. */
 import type { Assessment, Readers } from "@holdfast/compaction";
 import { U64_MAX } from "@holdfast/environment/internal";
 import {
@@ -17,7 +17,7 @@ import { type Key, rangesOverlap } from "@holdfast/wire-format/internal";
 import type { VolumeTrees } from "../commits/volume-trees.ts";
 import type { DamageText } from "./known-damage.ts";
 
-/** A loss with what follows from it. */
+/** A loss, with its consequences for watches. */
 export interface DescribedLoss extends SegmentLoss {
   /** V20: the datasets whose watchers would miss a change after a repair. */
   readonly unwatched: readonly bigint[];
@@ -29,7 +29,7 @@ interface Owner {
   readonly snapshots: readonly BaseRecord[];
 }
 
-/** Datasets, and snapshots of each, that a sentence names. */
+/** The most datasets, and snapshots of each, that one message names. */
 const NAMED_MAX = 3;
 
 /** The losses of the datasets that `trees` have. */
@@ -84,7 +84,7 @@ function holdersText({ dataset, isLive, snapshots }: DatasetLoss): string {
   return names.slice(0, NAMED_MAX).join(", ") + (names.length > NAMED_MAX ? " and more snapshots" : "");
 }
 
-/** None if no reader needs these rows. */
+/** The loss of one dataset in a gap. Empty if no reader needs these rows. */
 function lossOf(
   owner: Owner,
   { bounds }: Gap,

@@ -5,7 +5,7 @@ import type { SegmentRef } from "@holdfast/segment";
 import { DAMAGE_MESSAGES_MAX, type DamagedObjectReport, type DamageStatus } from "@holdfast/volume/internal";
 import type { Committer } from "../commits/committer.ts";
 
-/** A sentence without keys and names of objects, for pages and logs, and one with them. */
+/** Two descriptions of damage. `summary` omits keys and object names, for pages and logs; `detail` includes them. */
 export interface DamageText {
   readonly summary: string;
   readonly detail: string;
@@ -20,7 +20,7 @@ interface DamagedSegment extends DamageText {
 /** A status waits so long for the examination of a fresh report. */
 const PATIENCE_MS = 2000;
 
-/** For one reign. */
+/** The damaged segments and objects that were found during one reign. */
 export class KnownDamage {
   readonly segments: Map<bigint, DamagedSegment> = new Map();
   readonly objects: Map<number, DamagedObjectReport> = new Map();
@@ -32,7 +32,10 @@ export class KnownDamage {
     this.#clock = clock;
   }
 
-  /** Undefined if there is none. A member that has met damage finds it in its next status. */
+  /**
+   * The known damage, or undefined. Waits briefly for pending examinations, so that a member's next status shows the damage that it
+   * reported.
+   */
   async status(committer: Committer): Promise<DamageStatus | undefined> {
     if (this.examining !== undefined) {
       const late = deferred<void>();

@@ -33,10 +33,10 @@ import { Objection } from "./objection.ts";
 import { occupiedRanges } from "./occupied-ranges.ts";
 import { allocateIds, livingDataset, promote, setProperties } from "./properties.ts";
 
-/** Undoes a destruction that has found a dataset whose gate is not shut. */
+/** Thrown to undo a destruction that has found a dataset whose gate is still open. */
 const GATE_OPEN = new Error("the destruction needs further gates");
 
-/** Times that a destruction shuts gates, while members keep creating and using datasets in its subtree. */
+/** The most attempts of a destruction to shut all gates, while members keep creating and using datasets in its subtree. */
 const DESTROY_ATTEMPTS_MAX = 16;
 
 /** The datasets tree at one server. */
@@ -85,7 +85,8 @@ export class CatalogService implements Service {
         return await withSpace(compactor, false, () => make(rid, request));
       } catch (error) {
         if (!(error instanceof Objection)) throw error;
-        // An objection may rest on uncommitted changes, on the tree of a deposed server, or on this very operation at a former one.
+        // An objection may be caused by uncommitted changes, by the stale tree of a deposed server, or by this same operation at a former
+        // server.
         const known = await committer.readCommitted(({ members }) => members.result(rid, request.operation));
         return known ?? DatasetOutcome.encode({ value: 0n, problem: error.problem, name: error.dataset });
       }
@@ -186,7 +187,10 @@ export class CatalogService implements Service {
     );
   }
 
-  /** Assumes that each deletion hides one item of the average size. Snapshots may keep those, so with them nothing is promised. */
+  /**
+   * Estimates the blocks that deletions will free, assuming that each hides one item of average size. With snapshots, which may keep
+   * those items, the estimate is 0.
+   */
   async #deletedBlocks(): Promise<Uint8Array> {
     const { view, bases } = await this.#context.compactor.lookWithBases();
     const hasSnapshots = [...bases.values()].some(({ snapshots }) => snapshots.length > 0);

@@ -58,7 +58,7 @@ export class DatasetService implements Service {
 
   async #confirmReign(body: Uint8Array): Promise<Uint8Array> {
     checkSweepTerm(this.#context.leadership, ConfirmReignRequest.decode(body).term);
-    // The asker wants locks next. A request for one would shorten the time that absent members have to come back.
+    // Wait for recovery: the caller requests locks next, and a lock request would shorten the time that absent members have to return.
     await this.#recovered.promise;
     await this.#context.leadership.check();
     return EMPTY_BODY;

@@ -1,6 +1,4 @@
-/*
- * What the services of a server share about datasets.
- */
+/** Operations on datasets that several services of a server share. */
 import { itemLockOf } from "@holdfast/item-store/internal";
 import type { LockServerDriver } from "../locks/lock-server-driver.ts";
 

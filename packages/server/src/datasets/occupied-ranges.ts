@@ -1,6 +1,4 @@
-/*
- * Finds where the segments hold items of a dataset, without locks. The caller knows that no member has others.
- */
+/** * Finds where the segments hold items of a dataset, without locks. The caller knows that no member has unflushed items. */
 import {
   datasetRange,
   itemLockOf,

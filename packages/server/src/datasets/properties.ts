@@ -68,7 +68,7 @@ export async function promote(
   });
 }
 
-/** Takes ids, and gives the first. A replica has none to give: its source gives the same ones. */
+/** Allocates a range of ids, and returns the first. A replica refuses, because its source allocates the same ids. */
 export async function allocateIds(tree: DatasetTree, request: AllocateIdsRequest): Promise<bigint> {
   const dataset = await livingDataset(tree, request);
   const ban = writeBanOf(dataset);

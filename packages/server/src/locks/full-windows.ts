@@ -17,7 +17,7 @@ export const PAUSE_MIN_MS = 5;
 /** The longest pause, in milliseconds: the most that a retry delays a request for the lock. */
 export const PAUSE_MAX_MS = 160;
 
-/** Largest batch of retries. It keeps a turn of the event loop short when a member has a hundred thousand locks. */
+/** Largest batch of retries. It keeps an iteration of the event loop short when a member has a hundred thousand locks. */
 export const AGAIN_MAX = 1024;
 
 interface FullWindow {

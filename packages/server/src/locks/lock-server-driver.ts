@@ -1,9 +1,9 @@
-/*
- * The driver of the lock server: decodes requests, keeps their responders, and performs effects.
+/**
+ * * The driver of the lock server: decodes requests, keeps their responders, and performs effects.
  *
  * An effect is performed only after passing a gate, a check that began after the effect arose. A server that was deposed in the meantime
- * therefore sends nothing. Effects keep their order, and those of one turn of the event loop share a gate. A failed gate means that the
- * server is deposed: the driver stops permanently.
+ * therefore sends nothing. Effects keep their order, and those of one iteration of the event loop share a gate. A failed gate means that
+ * the server is deposed: the driver stops permanently.
  */
 import { type Cancel, type Clock, invariant, type Logger } from "@holdfast/environment";
 import { datasetOfItemLock, partOfLock, placeOfLock } from "@holdfast/item-store/internal";
@@ -34,7 +34,7 @@ import { isSeizure, Seizures } from "./seizures.ts";
 /** Most locks in one server's table: about 300 bytes each. */
 export const LOCKS_MAX: number = 1 << 20;
 
-/** What a lock server needs of the world. */
+/** The ports and settings of a lock server. */
 export interface LockServerOptions {
   readonly term: bigint;
   /** Command number of INVALIDATE. */
@@ -58,7 +58,7 @@ export interface LockServerOptions {
   onAwaited?(): void;
   /** True if no member may get WRITE for items of this dataset. */
   isBanned?(dataset: bigint): boolean;
-  /** Pauses before a member with a full window is asked again. */
+  /** Times the retries to members whose window is full. */
   readonly clock: Clock;
   readonly log: Logger;
 }
@@ -225,12 +225,12 @@ class RunningLockServer implements LockServerDriver {
   #startGate(): void {
     if (this.#isGateBusy || this.#isStopped || this.#effects.length === 0) return;
     this.#isGateBusy = true;
-    // It rejects only with a broken invariant, and that ends the process.
+    // `#pass` rejects only if an invariant is broken, and that ends the process.
     void this.#pass();
   }
 
   async #pass(): Promise<void> {
-    // The rest of this turn's effects join before the gate begins.
+    // Let the remaining effects of this event loop iteration queue up, so that they share the gate.
     await Promise.resolve();
     const count = this.#effects.length;
     if (!(await this.#mayLeave())) return;
@@ -315,7 +315,7 @@ class RunningLockServer implements LockServerDriver {
   }
 }
 
-/** A correct client never does this: it asks for a higher mode, or returns the lock. */
+/** True if a client requests a mode that it already holds. A correct client only asks for a higher mode, or returns the lock. */
 function asksForWhatItHolds({ mode, held }: LockRequest): boolean {
   return mode !== "null" && covers(held, mode);
 }

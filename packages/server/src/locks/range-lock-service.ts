@@ -6,7 +6,7 @@ import type { LockServerDriver } from "./lock-server-driver.ts";
 /** Passes requests and changes of the membership to the lock table. */
 export class RangeLockService implements Service {
   readonly commands: ReadonlyMap<number, Handler> = new Map();
-  /** A grant must be sent before the invalidation that follows it in the same turn. */
+  /** A grant must be sent before the invalidation that follows it in the same iteration of the event loop. */
   readonly directCommands: ReadonlyMap<number, DirectHandler> = new Map<number, DirectHandler>([
     [Command.lock, (rid, body, respond) => this.#locks.handleRequest(rid, body, respond)],
   ]);

@@ -37,7 +37,7 @@ export class Seizures {
     }
   }
 
-  /** Performs an effect if it concerns a seizure. It leaves no process, so it needs no check of the reign. */
+  /** Performs an effect if it concerns a seizure. Such an effect stays within this process, so it needs no check of the reign. */
   perform(effect: LockServerEffect): boolean {
     if (effect.type === "finish-recovery" || !isSeizure(effect.rid)) return false;
     if (effect.type === "grant") this.#waits.get(effect.rid)?.resolve();

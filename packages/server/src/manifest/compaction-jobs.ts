@@ -1,12 +1,12 @@
-/*
- * Assigns compactions to members in turn, and takes their results.
+/**
+ * * Assigns compactions to members in turn, and takes their results.
  *
  * Jobs exist only in the server's memory. The durable part of a job is the grant of its output blocks to its worker. When the result is
- * accepted, the blocks belong to segments. Otherwise the worker returns them, since only it knows whether a write may still land there; if
- * it dies, its eviction recovers them. Blocks are taken back only from a job that never reached its worker. So no block leaks.
+ * accepted, the blocks belong to segments. Otherwise the worker returns them, since only it knows whether a write may still land there;
+ * if it dies, its eviction recovers them. Blocks are taken back only from a job that never reached its worker. So no block leaks.
  *
- * A result is applied only if its job is known and the manifest still holds its inputs. The inputs of a failed job rest for a while,
- * because an immediate retry would most likely fail in a tight loop.
+ * A result is applied only if its job is known and the manifest still holds its inputs. The inputs of a failed job are excluded from
+ * plans for a while, because an immediate retry would most likely fail in a tight loop.
  */
 import {
   applyResult,
@@ -34,18 +34,18 @@ import { grantJob, type JobOrder } from "./grant-job.ts";
 /** How long the inputs of a failed job are excluded from plans. */
 const REST_MS = 5000;
 
-/** A merge of 4 MiB takes long enough to profit from practice. */
+/** A merge of 4 MiB takes long enough to benefit from a warmed-up worker. */
 const LARGE_MERGE_BLOCKS = 1024;
 
-/** A job that a member has. */
+/** A job that is assigned to a member. */
 export interface RunningJob {
   readonly job: CompactionJob;
   readonly worker: bigint;
-  /** The memory of rewrites when it was planned. */
+  /** The rewrite history that was current when the job was planned. */
   readonly rewrites: Rewrites;
   /** Further changes for the commit of its result. */
   readonly alongside: Alongside | undefined;
-  /** Its result, once the commit in progress contains it. */
+  /** The job's result, once the commit in progress contains it. */
   result?: CompactionResult;
 }
 
@@ -80,7 +80,7 @@ export class CompactionJobs {
   /** Segments of jobs that failed. */
   readonly #failed: Map<bigint, SegmentRef> = new Map();
   #turn = 0;
-  /** The member that has first finished a large merge. It has a thread and compiled code for the next one, which others would have to start. */
+  /** The first member that finished a large merge. It is preferred, because it already has a thread and JIT-compiled code for merges. */
   #practised: bigint | undefined;
   #isStopped = false;
 
@@ -172,7 +172,7 @@ export class CompactionJobs {
     this.#planner.lookForWork();
   }
 
-  /** Reports a failed job. Its inputs may be planned again after a rest. */
+  /** Reports a failed job. Its inputs may be planned again after a delay. */
   failed(rid: bigint, id: bigint): void {
     const running = this.#running.get(id);
     if (running?.worker === rid) this.#rest(running.job);

@@ -39,19 +39,19 @@ import { type AssumedSnapshot, KnownBases } from "./known-bases.ts";
 import { LoadWatch } from "./load-watch.ts";
 import { Reclaiming } from "./reclaiming.ts";
 
-/** At so many times its limit, level 0 takes no flush of any size while merges run. */
+/** When level 0 reaches this multiple of its limit, even small flushes wait for running merges. */
 const OVERFULL_FACTOR = 2.5;
 
 /** A deferred merge of level 0 starts this many segments before writers would wait for it. */
 const HEADROOM_SEGMENTS = 8;
 
-/** Runs on level 0 at which the next one waits for merges. */
+/** With this many runs on level 0, the next run waits for merges. */
 const RUNS_MAX = 3;
 
 /** Limits on the inputs of a merge, tried in order until its outputs fit. */
 const INPUTS_MAX = [DEFAULT_COMPACTION_LIMITS.inputsMax, 16, 8, 4, 2];
 
-/** Piles of old versions for a job that has no room for more. */
+/** The fallback limit on a job's piles of old versions, when there is no room for more. */
 const PILES_MIN = 16;
 
 /** Plans of upkeep that are tried before it waits for space. */
@@ -87,7 +87,7 @@ export class Compactor {
   #rewrites: Rewrites = new Rewrites();
   readonly #upkeep: Upkeep = new Upkeep();
   readonly #bases: KnownBases = new KnownBases(() => {
-    // What could not be freed before may have been kept for that base.
+    // Earlier rewrites may have freed nothing only because the removed base kept the items.
     this.#rewrites = new Rewrites();
     this.#reclaiming.forgetFutility();
   });
@@ -110,7 +110,7 @@ export class Compactor {
     });
     this.#reclaiming = new Reclaiming(options, {
       lookForWork,
-      // The inputs of a killed worker are resting, and may be the only segments with space to gain.
+      // The inputs of a killed worker are waiting for a retry, and may be the only segments with space to gain.
       mayGain: () => this.#isAtWork || this.#jobs.resting.some(({ isRepeated }) => !isRepeated),
       change: () => this.#change(),
       wake: () => this.#wake(),
@@ -209,7 +209,7 @@ export class Compactor {
     const worker = this.#jobs.nextWorker() ?? workers()[0];
     if (worker === undefined) return "no member is there to write it anew";
     const plan = { ...planRepair(assessment, sizes.segmentBlocks), lostCount, lostMark: mark };
-    // Its deletions need cuts once there are snapshots, even if its rows have none.
+    // Once there are snapshots, the deletions that a repair writes need cuts, even if the segment's rows have none.
     const upper = committer.committed.cut === 0 ? [ref] : [{ cuts: { max: 0, isFixed: true }, ...ref }];
     const past = planPast({ ...plan, upper }, this.#bases.current, { ...sizes, pilesMax: PILES_MIN });
     let start = await this.#jobs.give(plan, { worker, use: "merge", past }, alongside);
@@ -357,7 +357,7 @@ export class Compactor {
   async #keepUp(): Promise<Start | undefined> {
     const { committer, sizes, workers } = this.#options;
     if (committer.committed.cut === 0) return undefined;
-    // Taken before the view: a job that ends in between is then in one of them.
+    // Read the jobs before the view, so that a job that ends in between shows in at least one of the two.
     const spans = this.#jobs.spans();
     const busy = this.#busy();
     const view = await this.#look();
@@ -396,7 +396,7 @@ export class Compactor {
 
   /** Moves segments of runs that need no merge; undefined if there are none. */
   async #sink(): Promise<Start | undefined> {
-    // Taken before the view: a job that ends in between is then in one of them.
+    // Read the jobs before the view, so that a job that ends in between shows in at least one of the two.
     const spans = this.#jobs.spans();
     const busy = this.#busy();
     const moves = planSinking(await this.#look(), { busy, spans });
@@ -463,7 +463,7 @@ export class Compactor {
   async #rewrite(view: ManifestView, worker: bigint): Promise<Start> {
     const { committer, sizes } = this.#options;
     const { forData, forRewrite } = await committer.read(async (trees) => ({
-      // Hidden items should make room before a scan loses its blocks.
+      // Spared blocks count as used, so that rewrites free space before a running scan loses its blocks.
       forData: (await trees.roomFor("data")) - trees.free.sparedBlocks,
       forRewrite: await trees.roomFor("rewrite"),
     }));

@@ -70,7 +70,7 @@ export function segmentsReadBy(work: CompactionPlan | CompactionJob): readonly S
   return [...work.upper, ...work.lower, ...work.newer];
 }
 
-/** The longest free run in the chunks of recent small segments of old versions. Without it each job would begin a chunk. */
+/** The longest free run in the chunks that hold recent small segments of old versions. Reusing it saves each job from starting a new chunk. */
 async function takeSharedRest({ manifest, free }: VolumeTrees): Promise<SegmentExtent | undefined> {
   const small = (await manifest.view()).groups.recentSmall;
   const starts = new Set(small.map(({ extent }) => extent.start - (extent.start % BigInt(CHUNK_BLOCKS))));

@@ -13,7 +13,7 @@ export interface AssumedSnapshot {
 
 /** Follows the bases of one reign. */
 export class KnownBases {
-  /** It counts from the next {@link follow} on. */
+  /** A change of this field takes effect at the next {@link follow}. */
   assumed: AssumedSnapshot | undefined;
   readonly #onLoss: () => void;
   #current: VolumeBases = new Map();

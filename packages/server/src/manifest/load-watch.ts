@@ -24,7 +24,10 @@ export class LoadWatch {
     return this.#cancelEnd !== undefined;
   }
 
-  /** A flush that arrived at `arrivedAtMs` may be recorded now. Its wait for merges was no pause of the writer. */
+  /**
+   * Notes a flush that arrived at `arrivedAtMs` and may now be recorded. The time that it waited for merges does not count as a pause of
+   * the writer.
+   */
   flushed(blocks: number, arrivedAtMs: number): void {
     if (blocks < LARGE_FLUSH_BLOCKS) return;
     const isSoon = arrivedAtMs - this.#flushedAtMs < PAUSE_MS_MAX;

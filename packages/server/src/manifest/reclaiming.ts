@@ -57,7 +57,7 @@ export class Reclaiming {
     this.#gainCount += 1;
   }
 
-  /** The next round may gain what the last one could not. */
+  /** Forgets that the last round freed nothing, because the next one may succeed. */
   forgetFutility(): void {
     this.#futileRound = undefined;
   }
@@ -104,7 +104,7 @@ export class Reclaiming {
     return isGain;
   }
 
-  /** True if a whole round has brought nothing a moment ago, and nothing has come free since. */
+  /** True if a recent round freed nothing, and no block has been freed since. */
   get isFutile(): boolean {
     if (this.#futileRound === undefined) return false;
     const { gainCount, untilMs } = this.#futileRound;

@@ -2,7 +2,7 @@
 import type { ProcessRecord } from "@holdfast/volume";
 import type { Handler, Service, ServiceContext } from "../service.ts";
 
-/** The company of one reign. */
+/** Tracks, for one reign, whether members of other threads or processes are present. */
 export class CompanyService implements Service {
   readonly commands: ReadonlyMap<number, Handler> = new Map();
   readonly #context: ServiceContext;

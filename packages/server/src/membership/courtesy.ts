@@ -46,7 +46,7 @@ export class Courtesy {
     this.#ages = new Deadlines(options.clock, (rid) => this.end(rid, "age"));
   }
 
-  /** Takes the notes of former servers. */
+  /** Loads the members that former servers have noted as away. */
   open(noted: readonly bigint[]): void {
     for (const rid of noted) this.#notes.set(rid, Symbol());
   }
@@ -88,7 +88,10 @@ export class Courtesy {
     if (this.#notes.get(rid) === note) this.#notes.delete(rid);
   }
 
-  /** A request waits for the end of the grace period, so members that were away under a former server are in its way. */
+  /**
+   * Called when a request waits for the end of the grace period. Evicts the members that were away under a former server, since they
+   * block it.
+   */
   requestWaits(): void {
     if (this.#hasWaitingRequest) return;
     this.#hasWaitingRequest = true;

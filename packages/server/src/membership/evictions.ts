@@ -70,7 +70,10 @@ export interface EvictionsOptions {
   readonly onStalled?: (rid: bigint) => void;
   /** True if fencing would release nothing, since the owners of the quarantine live on this host. */
   readonly isQuarantineOfLiving?: () => boolean;
-  /** Runs each replay of a journal, which holds that journal in memory. A process with many volumes lets them take turns. */
+  /**
+   * Runs each replay of a journal, which holds that journal in memory. A process with many volumes uses this callback to queue their
+   * replays.
+   */
   readonly inTurn?: (<T>(replay: () => Promise<T>) => Promise<T>) | undefined;
   /** Called each time that a replay finds no space. */
   readonly onShortage?: (() => void) | undefined;
@@ -84,7 +87,7 @@ export interface EvictionsOptions {
 /** Delay before an eviction that lacked space is retried. */
 const RETRY_MS = 1000;
 
-/** Replays at a time. Each holds a journal in memory, and a whole crowd may be evicted at once. */
+/** The most concurrent replays. Each holds a journal in memory, and many members may be evicted at once. */
 export const REPLAYS_MAX = 8;
 
 /** Members that one line of the log names. */
@@ -115,9 +118,9 @@ export class Evictions {
   readonly #retries: Deadlines;
   /** Resolves when the server's own member is present, or evictions are to go on without it. */
   readonly #mayBegin: Deferred<void> = deferred();
-  /** Evictions that wait for that member, because they have items to write. */
+  /** Evictions that wait for the server's own member, because they have items to write. */
   readonly #needingOwn: Set<bigint> = new Set();
-  /** Lets one journal at a time be read without it. */
+  /** Serialises the journal reads that happen before the server's own member is present. */
   readonly #looking: Mutex = new Mutex();
   /** The marks of the losses that an operator has accepted, by member. */
   readonly #accepted: Map<bigint, number> = new Map();
@@ -365,7 +368,7 @@ export class Evictions {
     const { committer, rid } = this.#options;
     const what = "the replay of a journal";
     return committer.mutate(async (trees) => {
-      // A late write may have filled a journal that was empty at the first look.
+      // A late write may have filled a journal that was empty when it was first read.
       if (!this.#hasOwn) throw new NoSpaceError(blocks, what);
       let extent: StoredExtent;
       if (length === "whole") extent = await trees.takeRun(blocks, what);
@@ -403,7 +406,10 @@ export class Evictions {
     }
   }
 
-  /** The socket of a member proves the exit of its process only while the member is recorded. Later a living process closes it too. */
+  /**
+   * True if the member wants a receipt and its process may still live. A closed socket proves an exit only while the member is recorded;
+   * afterwards a living process closes its socket too.
+   */
   async #isReceiptAwaited(
     { members }: VolumeTrees,
     rid: bigint,

@@ -60,7 +60,7 @@ export interface FarewellsOptions {
   readonly committer: Pick<Committer, "read" | "committed">;
   /** True if a member is away. It cannot take part in an election then. */
   readonly isAway: (rid: bigint) => boolean;
-  /** True if another voter of its process stands for a member. */
+  /** True if the member has a deputy, which votes for both. */
   readonly hasDeputy?: (rid: bigint) => boolean;
   /** A member has to wait before it may go. */
   readonly onHeld: (rid: bigint, request: FarewellRequest) => void;
@@ -98,7 +98,7 @@ export class Farewells {
   /**
    * Resolves when the member's record is gone.
    *
-   * @throws what its removal failed with, or what {@link close} was given.
+   * @throws the error of the removal, or the error passed to {@link close}.
    */
   farewell(rid: bigint, request: FarewellRequest): Promise<void> {
     if (this.#failure !== undefined) return Promise.reject(this.#failure.error);

@@ -36,7 +36,10 @@ export class FormerServer {
     this.#adoptedMs = options.clock.now();
   }
 
-  /** Starts the wait. `ownLeaseMs` is the length of the former server's lease: an upper bound on the time that remains of it. The same goes for its principal. */
+  /**
+   * Starts the wait. `ownLeaseMs` is the length of the former server's lease: an upper bound on the time that remains of it.
+   * `principalLeaseMs` is the same bound for its principal.
+   */
   await(ownLeaseMs: number = this.#options.ownLeaseMs, principalLeaseMs = 0): void {
     const overMs = this.#adoptedMs + leaseIsOverMs(Math.max(ownLeaseMs, principalLeaseMs));
     this.#cancelTimer = this.#options.clock.at(overMs, () => {

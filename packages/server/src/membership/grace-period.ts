@@ -14,7 +14,7 @@ import { Deadlines, type Extension } from "./deadlines.ts";
 /** Share of `recoveryMs` that remains at least after a report. Prompt reports thus do not prolong the wait for a dead member. */
 const EXTENSION_SHARE = 0.5;
 
-/** Share of `recoveryMs` by which each missing member adds to that. */
+/** Each missing member lengthens that remaining time by this share of `recoveryMs`. */
 const MEMBER_SHARE = 0.01;
 
 /** Options of {@link GracePeriod}. */
@@ -33,7 +33,7 @@ export interface GracePeriodOptions {
 export class GracePeriod {
   readonly #options: GracePeriodOptions;
   readonly #extensionMs: number;
-  /** The missing members whose time is over, and for which patience may still wait. */
+  /** The missing members whose deadline has passed. `extensionMs` may still extend their wait. */
   readonly #overdue: Deadlines;
   #missing: Set<bigint> = new Set();
   #beganMs = 0;
@@ -105,7 +105,7 @@ export class GracePeriod {
       const now = clock.now();
       // A late timer shows that this process stood still. Reports may be waiting unread.
       if (now - dueMs > this.#extensionMs / 2) this.#heardMs = now;
-      // In steps, because the end comes nearer when fewer members are missing.
+      // Wait in steps, because the deadline moves closer as fewer members are missing.
       if (this.#endMs > dueMs) return this.#lookAt(Math.min(this.#endMs, now + this.#extensionMs));
       for (const rid of this.#missing) if (this.#ownEndMs(rid) <= dueMs) this.#overdue.arm(rid, 0);
       const later = [...this.#missing].filter((rid) => !this.#overdue.isArmed(rid));

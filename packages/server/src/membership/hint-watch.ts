@@ -1,17 +1,17 @@
-/*
- * An input of the server's patience: the missing members that run on its own host (Y9 in docs/protocols/recovery.md).
+/**
+ * * An input of the server's patience: the missing members that run on its own host (Y9 in docs/protocols/recovery.md).
  *
- * No network lies between them and a server that listens on that host only. If their hints go on, they are on their way, and only a
- * busy processor holds them up. A paused or dead member writes no hints, so it is given up as early as ever.
+ * No network lies between them and a server that listens on that host only. If they keep writing hints, they are running, and only a busy
+ * processor delays their report. A paused or dead member writes no hints, so its deadline is not extended.
  */
 import { type BlockDevice, type Cancel, type Clock, DeviceError } from "@holdfast/environment";
 import type { Hint, QuorumRegion } from "@holdfast/quorum";
 import { type MemberTiming, readNewestHints } from "@holdfast/volume/internal";
 
-/** Readings of the hints in each `recoveryMs`. The first comes after most recoveries are over. */
+/** The hints are read this many times per `recoveryMs`. Most recoveries end before the first read. */
 const READINGS = 5;
 
-/** A member that runs for so many times `recoveryMs` without reporting has another obstacle than the processor. */
+/** The watch ends after this multiple of `recoveryMs`. A running member that has not reported by then is not merely short of processor time. */
 const RECOVERIES_MAX = 10;
 
 /** Options of {@link HintWatch}. */
@@ -24,7 +24,7 @@ export interface HintWatchOptions {
   readonly host: string;
   /** The members that the grace period waits for. */
   readonly missing: () => ReadonlySet<bigint>;
-  /** Called for a missing member that has written a new hint, with the time until which that excuses it. */
+  /** Called for a missing member that has written a new hint, with the time until which the server should wait for it. */
   readonly onRunning: (rid: bigint, untilMs: number) => void;
   /** Called after each reading. */
   readonly onRead: () => void;

@@ -59,7 +59,7 @@ export class ItemOwnerService implements Service {
     this.#host?.onOwnerEnded?.();
   }
 
-  /** Z7: courtesy would keep the address of a dead service listed for an hour. */
+  /** Z7: a member with open scopes gets no courtesy, which would keep its ephemeral items, such as a dead service's address, for an hour. */
   isWanted(rid: bigint): boolean {
     return (this.#members.get(rid)?.open.size ?? 0) > 0;
   }

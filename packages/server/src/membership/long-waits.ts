@@ -1,13 +1,13 @@
-/*
- * Tells the connected members while the server waits long for a silent one, so that their errors can say why they got no lock.
+/**
+ * Notifies the connected members during a long wait for a silent member, so that their errors can explain why they got no lock.
  *
- * The default times give no such wait, and so no message.
+ * With the default timeouts no wait is that long, so no notice is sent.
  */
 import type { Cancel, Clock } from "@holdfast/environment";
 import type { LongWait } from "@holdfast/volume";
 import type { Roster } from "./roster.ts";
 
-/** A wait is long if so much of it has remained at some moment, in milliseconds. */
+/** A wait counts as long once its remaining time has been at least this many milliseconds. */
 const LONG_MS = 5000;
 
 /** Pause between two notices, in milliseconds. */

@@ -188,7 +188,7 @@ export class MemberService implements Service {
     return result;
   }
 
-  /** Records other times for a member (G5). The member relies on longer ones only after the answer. */
+  /** Records new timeouts for a member (G5). The member relies on longer timeouts only after the answer. */
   async #restate(rid: bigint, body: Uint8Array): Promise<Uint8Array> {
     const times = MemberTimes.decode(body);
     const { committer, onTimes, log } = this.#options;
@@ -252,8 +252,8 @@ export class MemberService implements Service {
   }
 
   /**
-   * Membership and generation of one moment, confirmed by a check that began later: an eviction of `rid` is either
-   * seen here, or raises the generation beyond what is answered.
+   * Reads the membership and the eviction generation atomically, then checks the reign. So an eviction of `rid` is either seen here, or
+   * raises the generation above the returned value.
    */
   async #membership(rid: bigint): Promise<Membership> {
     const { committer, leadership, beforeLease } = this.#options;
@@ -267,7 +267,7 @@ export class MemberService implements Service {
   }
 }
 
-/** Frees what a member held, as much as one change should touch, and removes its record with the last of it. */
+/** Frees one batch of a member's blocks. The last batch also removes the member's record. */
 async function forgetSome(
   trees: VolumeTrees,
   rid: bigint,

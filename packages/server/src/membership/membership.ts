@@ -64,7 +64,10 @@ export interface MembershipOptions
 export class Membership implements Service {
   /** The requests of present members. Joins, reports and farewells have methods of their own. */
   readonly commands: ReadonlyMap<number, Handler>;
-  /** A full volume may have no room for the journal of the process that comes to release blocks. A damaged journal must be given up before its replay. */
+  /**
+   * Commands that need no membership. A full volume may have no room for the journal of a process that wants to fence, and a damaged
+   * journal must be given up before its replay.
+   */
   readonly openCommands: ReadonlySet<number> = new Set([Command.fence, DamageCommand.giveUpJournal]);
   readonly roster: Roster;
   readonly fencing: FencingService;
@@ -82,10 +85,10 @@ export class Membership implements Service {
   /** Resolves when the server's own member is present. */
   readonly #ownMember: Deferred<void> = deferred();
   #hasOwnArrived = false;
-  /** Resolves when that member lacks room to join, or fences before it joins. */
+  /** Resolves when the server's own member lacks room to join, or fences before it joins. */
   readonly #alone: Deferred<void> = deferred();
   #isSettled = false;
-  /** True once all former work is begun that needs no own member, and no more blocks are expected. */
+  /** True once all recovery work that does not need the server's own member has started, and no more blocks are expected to be freed. */
   #isSettledAlone = false;
   /** Evictions whose mark is being committed. */
   #markingCount = 0;
@@ -252,7 +255,7 @@ export class Membership implements Service {
     services.opened([...members.keys()]);
     this.roster.expect([...members.keys()].filter((rid) => !this.roster.isBarred(rid)));
     this.#hintWatch?.begin();
-    // A server that has handed over ran a moment ago, and may only be busy.
+    // A server that resigned was running a moment ago, so its member may only be busy.
     const hasResigned = leadership.adopted.address === "";
     if (this.roster.isAwaited(former) && !isBehindOutage && !hasResigned) {
       const principal = this.roster.principalOf(former);
@@ -433,7 +436,7 @@ export class Membership implements Service {
     return await this.fencing.fence(request);
   }
 
-  /** It evicts no member that may still come back: that one saves its writes from its memory. */
+  /** Accepts the loss of a damaged journal. A member that may still return is not evicted, because it can save its writes from memory. */
   async #giveUpJournal({ rid, mark }: JournalRequest): Promise<Uint8Array> {
     const isRecorded = (await this.#options.committer.read((trees) => trees.members.get(rid))) !== undefined;
     const isConnected = this.roster.isConnected(rid) && !this.roster.isBarred(rid);

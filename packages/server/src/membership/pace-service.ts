@@ -1,13 +1,14 @@
-/*
- * Y14: upkeep yields while this server is short of processor time (docs/protocols/patience.md).
+/**
+ * Y14: heartbeats and lease renewals slow down while this server is starved of processor time (docs/protocols/patience.md).
  *
- * Heartbeats and renewals would take half of what a starved server gets. A side expects heartbeats less often before the other one sends them so.
+ * They would otherwise take half of the time that the server gets. The receiver lengthens its timeout before the sender lengthens its
+ * interval.
  */
 import type { Cancel } from "@holdfast/environment";
 import { Command, PaceOrder } from "@holdfast/volume/internal";
 import type { Handler, Service, ServiceContext } from "../service.ts";
 
-/** A member that may report to a new server so many milliseconds later than the own one puts a hand-over off. */
+/** A hand-over is postponed if a member's `recoveryMs` exceeds that of the server's own member by more than this. */
 const LATE_REPORT_MS = 4000;
 
 /** The interval of the reviews, in milliseconds. */
@@ -17,7 +18,7 @@ const REVIEW_MS = 1000;
 export class PaceService implements Service {
   readonly commands: ReadonlyMap<number, Handler> = new Map();
   readonly #context: ServiceContext;
-  /** The last order to each member that has had one. */
+  /** The latest pace that was sent to each member. */
   readonly #orders: Map<bigint, PaceOrder> = new Map();
   #cancelReview: Cancel | undefined;
 
@@ -37,7 +38,7 @@ export class PaceService implements Service {
     this.#orders.delete(rid);
   }
 
-  /** A member whose turns are much longer than this server's would make all others wait for its report to the successor. */
+  /** A member whose event loop iterations are much longer than this server's would make all others wait for its report to the successor. */
   putsOffHandOver(): boolean {
     const { roster, timing } = this.#context;
     const recoveryMsOf = (rid: bigint): number => roster.timesOf(rid)?.recoveryMs ?? timing.recoveryMs;

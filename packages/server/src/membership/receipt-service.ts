@@ -52,7 +52,7 @@ export class ReceiptService implements Service {
   /** W13: the answer waits for the member's removal, and for the commit of that. */
   async #read({ rid, operation }: ReceiptRequest): Promise<Uint8Array> {
     const { committer, roster } = this.#context;
-    // The wait begins within the look, so that no removal falls between the two.
+    // Register the waiter inside the read, so that no removal can happen between the lookup and the wait.
     const removal = await committer.read(async ({ members }) => {
       if ((await members.get(rid)) === undefined) return undefined;
       const awaited = this.#removals.get(rid) ?? deferred<void>();
@@ -78,7 +78,7 @@ export class ReceiptService implements Service {
     return EMPTY_BODY;
   }
 
-  /** Members that go during one round share the next one. */
+  /** Schedules the removal of stale receipts. All calls during one round share the next round. */
   #tidySoon(): void {
     if (this.#isTidyDue) return;
     this.#isTidyDue = true;

@@ -23,7 +23,7 @@ import { GracePeriod } from "./grace-period.ts";
 /** See {@link Roster.slowdown}. */
 const SLOWDOWNS = { none: 1, mild: 3, severe: 9 } as const;
 
-/** Exchanges through the device that a member needs to find a server and to greet it, with one greeting that fails. */
+/** The round trips through the device that a member needs to find and greet a server, allowing for one failed greeting. */
 export const RETURN_SLACKS = 8;
 
 /** What a roster needs. */
@@ -32,7 +32,7 @@ export interface RosterOptions {
   /** The server's own member. It is never awaited, since it ends with the server. */
   readonly own: bigint;
   readonly timing: Pick<MemberTiming, "memberTimeoutMs" | "recoveryMs" | "recoveryMaxMs">;
-  /** It only lengthens waits. */
+  /** May extend the waits for members, but never shortens them. */
   readonly patience?: Patience | undefined;
   /** @deprecated Give `patience`. The time that a slow device adds to one exchange through it, in milliseconds. */
   readonly slackMs?: () => number;
@@ -364,7 +364,10 @@ export class Roster {
     if (rid !== this.#options.own && !this.#away.has(rid)) this.#await(rid, this.#timeoutMsOf(rid));
   }
 
-  /** A member that has not reported has no lease of this server, and the grace period outlasts an earlier one. */
+  /**
+   * The time until the member's lease has surely expired. An unreported member has only an earlier server's lease, which the grace period
+   * outlasts.
+   */
   #leaseEndsInMs(rid: bigint): number {
     const timeoutMs = this.#timeoutMsOf(rid);
     if (!this.unreported.has(rid)) return timeoutMs;

@@ -1,8 +1,8 @@
-/*
- * Keeps a few voters active, and has all other members stand by (docs/protocols/election.md).
+/**
+ * * Keeps a few voters active, and has all other members stand by (docs/protocols/election.md).
  *
- * Liveness only, and not even that depends on the choice: a standby that loses its connection votes again by itself. The choice only
- * makes it likely that enough active voters outlive the server, so that no election waits for standbys.
+ * Neither safety nor liveness depends on which voters are chosen: a standby that loses its connection votes again by itself. The choice
+ * only makes it likely that enough active voters outlive the server, so that no election waits for standbys.
  */
 import type { Cancel } from "@holdfast/environment";
 import { Command, EMPTY_BODY, type MemberRecord } from "@holdfast/volume/internal";
@@ -11,15 +11,15 @@ import type { Handler, Service, ServiceContext } from "../service.ts";
 /** Up to this many members, none stands by. */
 const FEW_MEMBERS = 5;
 
-/** What the choice knows of a member. */
+/** The properties of a member that decide whether it stays an active voter. */
 interface Traits {
   readonly isVoter: boolean;
   readonly host: string;
-  /** True if other hosts may be able to dial it. */
+  /** True if other hosts may be able to dial the member. */
   readonly isRouted: boolean;
 }
 
-/** An order that a member got. It is not current after a loss of the connection, which may have ended a standby. */
+/** The last order sent to a member. A lost connection makes it stale, because the member may then have stopped standing by. */
 interface Order {
   readonly isStandBy: boolean;
   isCurrent: boolean;
@@ -67,7 +67,7 @@ export class StandbyService implements Service {
     this.#cancelReview?.();
   }
 
-  /** One review serves all changes of a heartbeat, so a crowd that arrives does not cause one each. */
+  /** Schedules a review after one heartbeat interval, so that many members that join together share one review. */
   #reviewSoon(): void {
     const { clock, timing, roster, onFatal } = this.#context;
     if (this.#isClosed || this.#cancelReview !== undefined) return;
@@ -95,8 +95,9 @@ export class StandbyService implements Service {
   }
 
   /**
-   * Hosts take turns, that of the server last. Half of the choice has the votes, so the loss of one of two hosts leaves enough. Voters that
-   * can serve all hosts come first, and among equals the earliest.
+   * Chooses the voters that stay active, round-robin across hosts with the server's host last. Half of the chosen voters suffice for an
+   * election, so enough remain if one of two hosts is lost. Voters that other hosts can dial come first, and ties go to the earliest
+   * member.
    */
   #activeAmong(members: readonly bigint[]): readonly bigint[] {
     const { committer, process } = this.#context;
@@ -137,7 +138,7 @@ function traitsOf({ isVoter, address, process }: MemberRecord): Traits {
   return { isVoter, host: hostOf(process), isRouted: address.startsWith("tls:") };
 }
 
-/** Containers of one host have names of their own, but one boot. */
+/** Identifies a host by its boot id if known, because containers on one host have different host names. */
 function hostOf({ bootId, hostName }: MemberRecord["process"]): string {
   return bootId === "" ? hostName : bootId;
 }

@@ -1,6 +1,6 @@
-/*
- * Sums up the calls of all members. They are asked only once a member wants the sum. A figure is not worth an eviction or a long wait: a
- * silent member is left out, and has at most one question waiting.
+/**
+ * Sums the call statistics of all members. Collection starts with the first request for the sum. A statistic does not justify an eviction
+ * or a long wait, so a silent member is skipped, and has at most one query pending.
  */
 import { deferred } from "@holdfast/environment";
 import { addTallies, callsIn, EMPTY_TALLY, type Tally } from "@holdfast/item-store/internal";
@@ -70,7 +70,7 @@ export class ActivityService implements Service {
     sessions.call(rid, Command.reportActivity, EMPTY_BODY, (error, body) => {
       this.#unanswered.delete(rid);
       answered.resolve();
-      // Its session has ended.
+      // The member's session has ended.
       if (error !== 0) return;
       const report = decodeIfValid(ActivityReport, body);
       if (report === undefined) roster.expel(rid, "its report of activity is malformed");

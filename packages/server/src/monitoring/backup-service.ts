@@ -2,7 +2,7 @@
 import { Command, EMPTY_BODY } from "@holdfast/volume/internal";
 import type { Handler, Service, ServiceContext } from "../service.ts";
 
-/** A repeated request only moves the time by the length of a fail-over. */
+/** Records the time of a backup. A retry after a fail-over is harmless: it only shifts the time by the length of the fail-over. */
 export class BackupService implements Service {
   readonly commands: ReadonlyMap<number, Handler> = new Map<number, Handler>([
     [Command.backedUp, () => this.#record()],

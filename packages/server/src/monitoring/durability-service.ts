@@ -2,7 +2,7 @@
 import { Command, EMPTY_BODY, RelaxedNotice } from "@holdfast/volume/internal";
 import type { Handler, Service } from "../service.ts";
 
-/** The notices of one reign. */
+/** Keeps the members' notices of relaxed durability during one reign. */
 export class DurabilityService implements Service {
   readonly commands: ReadonlyMap<number, Handler> = new Map<number, Handler>([
     [Command.relaxed, (rid, body) => this.#note(rid, body)],

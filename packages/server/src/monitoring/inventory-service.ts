@@ -1,6 +1,6 @@
-/*
- * The sizes of datasets and the state of their copies. It is asked for again and again, so unlike an account of space it has no member write
- * its journal out, and does not divide a dataset among its snapshots.
+/**
+ * Reports the sizes of datasets and the state of their replicas. The inventory is polled, so unlike an account of space it makes no
+ * member flush its journal, and does not divide a dataset among its snapshots.
  */
 import {
   Command,

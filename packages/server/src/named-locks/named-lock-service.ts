@@ -23,7 +23,7 @@ import { ProcessWatch } from "../membership/fencing/process-watch.ts";
 import { lengthenLeases } from "./newcomer.ts";
 import type { DirectHandler, Handler, Removal, Service, ServiceContext } from "../service.ts";
 
-/** Holders that come and go put a hand-over off for at most this long, in milliseconds. */
+/** Late lock holders postpone a hand-over by at most this many milliseconds in total. */
 const PUT_OFF_MS_MAX = 10_000;
 
 /** The named locks of one reign. */
@@ -86,7 +86,7 @@ export class NamedLockService implements Service {
     else this.memberGone(rid);
   }
 
-  /** K14: a late holder first gets the time to stretch its lease. */
+  /** K14: the hand-over waits until a holder whose renewals are late has had time to lengthen its lease. */
   putsOffHandOver(): boolean {
     if (this.#server?.hasLateLessee !== true) return false;
     const nowMs = this.#context.clock.now();
@@ -167,7 +167,7 @@ export class NamedLockService implements Service {
   }
 }
 
-/** K7: for its named locks, a process lives on in its guard. */
+/** K7: for named locks, a process counts as alive while its guard process runs. */
 function withGuards(processes: Processes): Processes {
   return {
     own: processes.own,

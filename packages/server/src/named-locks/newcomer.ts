@@ -1,8 +1,9 @@
-/*
- * K13: what a server that was no member does about leases that a former server may still confirm (docs/protocols/named-locks.md).
+/**
+ * * K13: how a newcomer, a server that was not a member before, handles leases that a former server may still confirm
+ * (docs/protocols/named-locks.md).
  *
- * A server whose device stalls confirms leases by a roll call of the voters that it knows. It cannot ask a newcomer. So the newcomer makes
- * each recorded voter stop that, by a knock at its socket, or else waits for as long as a roll call can keep a lease alive.
+ * A server whose device stalls confirms leases by a roll call of the voters that it knows. It cannot ask a newcomer. So the newcomer
+ * makes each recorded voter stop that, by connecting to its socket, or else waits for as long as a roll call can keep a lease alive.
  */
 import { NoSpaceError } from "@holdfast/volume/internal";
 import type { VolumeTrees } from "../commits/volume-trees.ts";
@@ -26,7 +27,7 @@ export async function lengthenLeases(context: Context): Promise<number> {
         if (lease.leaseMs < leastMs) await trees.members.putLease(rid, { ...lease, leaseMs: leastMs });
     });
   } catch (error) {
-    // A volume without room for this has none for a join either.
+    // A volume that has no room for this change cannot admit a member either.
     if (!(error instanceof NoSpaceError)) throw error;
   }
   return leastMs;

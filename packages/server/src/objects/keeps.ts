@@ -1,6 +1,6 @@
-/*
- * O12: snapshots do not cover objects, so a backup has a keep. The keep pins each object that loses its name. While the backup lists the
- * objects, it also logs their former versions. Keeps are in memory, and end with their member or this server.
+/**
+ * * O12: snapshots do not cover objects, so a backup holds a "keep", which pins each object that loses its name. While the backup lists
+ * the objects, it also logs their former versions. Keeps are in memory, and end with their member or this server.
  */
 import {
   type KeepPage,
@@ -17,7 +17,7 @@ interface Keep {
   readonly number: number;
   readonly objects: Set<number>;
   lastObject: number;
-  /** Undefined once it is not needed, or too long. */
+  /** The former versions of changed objects. Undefined once the log is no longer needed, or has grown too long. */
   log: KeptObject[] | undefined;
 }
 

@@ -78,7 +78,7 @@ export async function deleteObject(
   return true;
 }
 
-/** Makes a name stand for a version of its origin. Another version is another object. An object that was put is never displaced. */
+/** Binds a name to a version from its origin. A different version becomes a new object. An object that a user has put is never replaced. */
 export async function nameCached(
   change: ObjectChange,
   { store, name, attributes }: Described,

@@ -4,7 +4,7 @@ import type { VolumeTrees } from "../commits/volume-trees.ts";
 import type { Keeps } from "./keeps.ts";
 import type { ObjectTree } from "./tree/object-tree.ts";
 
-/** What other services hear about objects, each time after the commit. */
+/** Callbacks that notify other services of changes to objects, each after the commit. */
 export interface ObjectListener {
   /** Holes of a cached object were filled by the member `rid`. */
   onRecorded?(head: ObjectHead, extents: readonly ObjectExtent[], rid: bigint): void;
@@ -16,7 +16,7 @@ export interface ObjectListener {
   onDropped?(object: number): void;
   onStoreChanged?(store: number): void;
   onStoreDropped?(store: number): void;
-  /** The volume lacks so many blocks. Resolves with true if something was evicted. It must not wait for space itself. */
+  /** Asks for the eviction of this many blocks. Resolves with true if something was evicted. It must not wait for space itself. */
   shrink?(blocks: number): Promise<boolean>;
 }
 

@@ -35,7 +35,7 @@ export interface CommitsContext extends Pick<
 /** Undoes a change that has to wait for a sweep. */
 const POSTPONED = new Error("the change waits for a sweep of retained nodes");
 
-/** The way of all changes into the objects tree. */
+/** Commits all changes of the objects tree. */
 export class ObjectCommits {
   readonly listeners: ObjectListener[] = [];
   readonly keeps: Keeps = new Keeps();
@@ -70,7 +70,10 @@ export class ObjectCommits {
     }
   }
 
-  /** A listener's failure ends the reign. As a refusal, it would tell a member that it still holds blocks that are recorded. */
+  /**
+   * Notifies the listeners. An exception ends the reign: sent as a refusal, it would make a member believe that it still holds blocks
+   * that are already recorded.
+   */
   tell(news: (listener: ObjectListener) => void): void {
     try {
       for (const listener of this.listeners) news(listener);

@@ -1,9 +1,9 @@
-/*
- * The part of a volume that objects may take.
+/**
+ * * The part of a volume that objects may take.
  *
  * O10: objects leave a margin of whole chunks above all reserves, so items can be written on a volume that is full of objects. Their data
  * stops at the margin. Their tree may use half of it, so that data which was written can still be named. Small objects share chunks with
- * each other only: one in the rest of a segment's chunk would keep compaction from gaining that chunk.
+ * each other only: an object in the unused part of a segment's chunk would keep compaction from freeing that chunk.
  */
 import { type Extent, MEMBER_GRANT_BLOCKS_MAX } from "@holdfast/alloc-extent";
 import { HoldfastError } from "@holdfast/environment";
@@ -98,7 +98,10 @@ export class ObjectSpace {
     return false;
   }
 
-  /** Below `scarceBlocks` compaction would rewrite segments in vain. The tree grows by whole grants. */
+  /**
+   * The margin that objects leave free. It includes `scarceBlocks`, below which compaction would rewrite in vain, and one grant for the
+   * tree's growth.
+   */
   get #marginBlocks(): number {
     const { compactor, sizes } = this.#context;
     return Math.ceil(compactor.scarceBlocks) + sizes.pool.refillBlocks + sizes.grantBlocks;

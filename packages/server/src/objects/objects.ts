@@ -83,7 +83,7 @@ export class Objects {
     return value;
   }
 
-  /** The same for an operation that needs space. It waits while space is being made. */
+  /** Like {@link operate}, for an operation that needs space. It waits while space is being made. */
   async grow(
     rid: bigint,
     operation: Operation & { readonly mayGrow?: boolean | undefined },

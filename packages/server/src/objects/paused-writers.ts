@@ -9,10 +9,10 @@ import { NO_PROCESS, type ProcessRecord, willSeeEnd } from "@holdfast/volume/int
 import type { VolumeTrees } from "../commits/volume-trees.ts";
 import type { ServiceContext } from "../service.ts";
 
-/** The pause between two looks at the processes. */
+/** The interval at which the writers' processes are checked. */
 const LOOK_MS = 1000;
 
-/** So long the drafts of a process on another host stay. It may as well be dead. */
+/** How long the drafts of a process on another host are kept. This server cannot tell whether that process is alive. */
 const UNSEEN_MS_MAX = 600_000;
 
 /** What {@link PausedWriters} needs. */

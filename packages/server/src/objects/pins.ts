@@ -12,7 +12,10 @@ export class Pins {
   readonly #members: Map<bigint, Map<number, number>> = new Map();
   /** For each object, the number of its pins. */
   readonly #objects: Map<number, number> = new Map();
-  /** Members whose report is due, each with the pins that it has given up: such a request may overtake the report. */
+  /**
+   * The members that have not reported their pins, each with the pins that it has released meanwhile. A release may arrive before the
+   * report.
+   */
   readonly #unreported: Map<bigint, Set<number>> = new Map();
 
   /** True once all pins are known. */

@@ -124,7 +124,7 @@ export class ObjectReaderService implements Service {
     return EMPTY_BODY;
   }
 
-  /** No change is half made while a keep begins. */
+  /** Starts a keep inside a read, so that no change is in progress. */
   #beginKeep(rid: bigint, request: KeepRequest): Promise<Uint8Array> {
     return this.#objects.read(async () => {
       this.#objects.checkPresent(rid);

@@ -54,7 +54,7 @@ export class ObjectReaper {
     if (objects.length > 0) await this.#run(() => this.#free(objects));
   }
 
-  /** Frees the dropped ones of some objects that have lost their last pin. */
+  /** Called with objects that have lost their last pin. Frees each one that was dropped. */
   released(objects: readonly number[]): Promise<void> {
     return this.free(objects.filter((object) => this.#waiting.has(object)));
   }
@@ -79,7 +79,7 @@ export class ObjectReaper {
     });
   }
 
-  /** The same if drafts are kept for evicted members, whose receipts may have changed. */
+  /** Sweeps only if drafts are kept for evicted members, whose receipts may have changed. */
   sweepPaused(): void {
     if (!this.#paused.isEmpty) this.sweep();
   }
@@ -174,7 +174,7 @@ export class ObjectReaper {
       this.#failed(error);
     }
     this.#runningCount -= 1;
-    // Requests that wait for space look again.
+    // Make the requests that wait for space retry.
     if (!this.#isClosed) this.#context.compactor.lookForWork();
   }
 

@@ -22,7 +22,7 @@ import type { ObjectTree } from "./tree/object-tree.ts";
 export interface ExtentPlace {
   readonly object: number;
   readonly offset: number;
-  /** Its first block, which tells it from an extent that has replaced it. */
+  /** The extent's first block, which distinguishes it from a replacement at the same offset. */
   readonly start: bigint;
 }
 
@@ -43,7 +43,7 @@ export async function recordExtents(
   if (known?.isCached === true) return await fillHoles(change, known, { rid, extents });
   const draft = await draftOf(tree, rid, { store, draft: object });
   const head = await addExtents(change, draft, { rid, extents });
-  // The draft may replace all that the store holds, so only its own size is certain to count.
+  // The draft may replace the store's whole content, so only the draft's own size is checked against the limit.
   checkLimit(await knownStore(tree, store), head.filledBytes);
   await tree.putHead(head);
   if (object === 0) await tree.drafts.add(rid, head.id);
@@ -132,7 +132,7 @@ async function fillHoles(
   return { object: before.id, taken: written.extents.map((extent) => added.includes(extent)) };
 }
 
-/** Adds and returns the extents of which the object has no byte yet. */
+/** Adds and returns the extents that overlap none of the object's extents. */
 async function addMissing(
   { trees, tree }: ObjectChange,
   head: ObjectHead,

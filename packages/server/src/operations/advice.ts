@@ -28,13 +28,13 @@ import type { ServiceContext } from "../service.ts";
 import { type HandOver, HandOvers, NO_HAND_OVER } from "./hand-overs.ts";
 import { RangePolicy, type RangeUse, type Serving } from "./range-policy.ts";
 
-/** Writes to a watched dataset that follow each other within this time get their ranges served. Rarer ones leave readers their caches. */
+/** If a watched dataset is written twice within this time, the written ranges become served. With rarer writes, readers keep their caches. */
 const LOGGED_PAUSE_MS = 300;
 
-/** While a member keeps writing to a served range by the lane, the policy sees one of its writes in this time. */
+/** A member's lane writes to one served range are sampled: the policy sees one write per interval of this length. */
 const SAMPLE_MS = 10;
 
-/** The advice of one reign. */
+/** Decides during one reign which ranges are served. */
 export class Advice {
   readonly #context: ServiceContext;
   readonly #policy: RangePolicy;
@@ -56,7 +56,7 @@ export class Advice {
       (range, change) => {
         this.#handOvers.forget(range);
         this.#samples.clear();
-        // Each would cost one more hand-over before the server gets the lock.
+        // Refuse the waiting lock requests. Each would cost one more hand-over before the server gets the lock.
         if (change.state === "served")
           for (const rid of this.#waiting.get(range.id) ?? []) locks.dismiss(rid, range);
         log.debug({ event: "range.changed", ...nameOf(range), ...change }, "a range changed its state");
@@ -72,7 +72,10 @@ export class Advice {
     return serving !== undefined && serving.parts === undefined;
   }
 
-  /** The served ranges, and the split ones as the lock table has them: parts outlive advice. */
+  /**
+   * The served and the split ranges. Split ranges come from the lock table, because members hold their parts longer than the policy
+   * remembers them.
+   */
   status(): readonly ServedRangeStatus[] {
     const now = this.#context.clock.now();
     const ranges = new Map<string, ServedRangeStatus>();
@@ -137,7 +140,7 @@ export class Advice {
     const uses = this.#usesOf(shipment, now);
     for (const use of uses) {
       if ((shipment.failureCount ?? 0) >= STARVING_FAILURES) this.#policy.serve(use.range, "starving", now);
-      // Only the server can end a turn, so such an operation fits no part.
+      // Only the server can end a reservation, so such an operation counts as using the whole range and fits no part.
       this.#policy.used(rid, shipment.turn === undefined ? use : { ...use, keys: use.range }, now);
     }
     const isLogged = this.#considerLogs(uses, now);
@@ -151,7 +154,7 @@ export class Advice {
       };
     for (const { range, isWrite } of uses) {
       if (this.#policy.find(range, now)?.parts !== undefined) this.#policy.serve(range, "crossed", now);
-      // A delegated range that often goes with a served one thus becomes served too.
+      // A delegated range that is often written together with a served one thus becomes served too.
       else if (isWrite) this.#takes(-rid, range)?.end(now);
     }
     return {
@@ -161,7 +164,7 @@ export class Advice {
     };
   }
 
-  /** The same for one write of the lane. True if the server should execute it. */
+  /** Like {@link consider}, for one write of the lane. True if the server should execute it. */
   welcomes(rid: bigint, key: Key): boolean {
     const now = this.#context.clock.now();
     const { range } = this.#ranges.of(key);
@@ -198,7 +201,10 @@ export class Advice {
     return { isLogged: false, served: this.isServed(range) ? [range.start] : [], parts: [] };
   }
 
-  /** True if a watched dataset is written. Even its only writer would otherwise take a lock from the server for each read. */
+  /**
+   * True if a watched dataset is written. Frequently written ranges become served; otherwise even a sole writer would have to take the
+   * lock back after each read by the server.
+   */
   #considerLogs(uses: readonly RangeUse[], now: number): boolean {
     const { watched } = this.#context.committer;
     if (watched.size === 0) return false;
@@ -253,7 +259,7 @@ export class Advice {
       });
     };
     const addRange = (read: KeyRange): void => {
-      // Reading a delegated range counts for nothing, unless the transaction starves.
+      // Reading a delegated range does not affect the policy, unless the transaction starves.
       const isNarrow = read.start[LOCK_PREFIX_BYTES - 1] === read.end[LOCK_PREFIX_BYTES - 1];
       const locks =
         isNarrow || failureCount >= STARVING_FAILURES

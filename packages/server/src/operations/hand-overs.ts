@@ -8,19 +8,22 @@ import { LOCK_PREFIX_BYTES } from "@holdfast/item-store/internal";
 import type { LockRange } from "@holdfast/lock-protocol";
 import { SILENCE_MS } from "./range-policy.ts";
 
-/** So many hand-overs in a row, each to another member than the last, are contention. */
+/** This many consecutive hand-overs, each to a different member than the last, count as contention. */
 const STREAK_MIN = 4;
 
 /** A pause of this length between two hand-overs ends a streak. A hand-over itself may take any time. */
 const PAUSE_MS = 300;
 
-/** On a slow device a pause must also last as long as so many hand-overs: transactions wait for their other locks in between. */
+/**
+ * On a slow device, a pause ends a streak only if it also lasts as long as this many hand-overs. Transactions wait for their other locks
+ * in between.
+ */
 const PAUSE_HAND_OVERS = 4;
 
 /** If the server writes a range for two members within this time, their reads should not take the lock from it. */
 const SHIPPED_PAUSE_MS = 5000;
 
-/** So many times a writer takes back a range that others have read, without a longer pause than ends serving. */
+/** A range counts as contended after writers have taken locks back from readers this many times, each within `SILENCE_MS` of the last. */
 const RETURNS_MIN = 3;
 
 /** Ranges whose writer is remembered. Beyond this all are forgotten, which only delays a decision. */
@@ -29,7 +32,7 @@ const WRITERS_MAX = 65_536;
 interface Writer {
   readonly rid: bigint;
   readonly atMs: number;
-  /** The last other member that has asked to read since. */
+  /** The last other member that has requested READ since this write request. */
   reader?: bigint;
 }
 
@@ -37,7 +40,7 @@ interface Streak {
   taker: bigint | undefined;
   count: number;
   pendingCount: number;
-  /** When it ends, unless a hand-over is under way. */
+  /** When the streak ends, unless a hand-over is under way. */
   untilMs: number;
 }
 
@@ -54,7 +57,7 @@ export const NO_HAND_OVER: HandOver = { isContended: false, end: () => {} };
 export class HandOvers {
   readonly #isPresent: (rid: bigint) => boolean;
   readonly #writers: Map<string, Writer> = new Map();
-  /** By family. */
+  /** How often writers have taken locks back from readers, by the key prefix of the dataset. */
   readonly #returns: Map<string, { readonly count: number; readonly atMs: number }> = new Map();
   readonly #streaks: Map<string, Streak> = new Map();
 
@@ -112,7 +115,10 @@ export class HandOvers {
     this.#writers.delete(id);
   }
 
-  /** Each return costs the writer a flush and the readers their caches, so even rare ones count. */
+  /**
+   * Counts that a writer takes a lock back from readers. Each time costs the writer a flush and the readers their caches, so even rare
+   * cases count.
+   */
   #countReturn(family: string, now: number): number {
     const last = this.#returns.get(family);
     const count = last !== undefined && now - last.atMs < SILENCE_MS ? last.count + 1 : 1;

@@ -24,7 +24,7 @@ export interface LanesOptions extends Pick<ServiceContext, "random" | "log"> {
 
 interface Lane {
   readonly rid: bigint;
-  /** The secrets for its next socket: the member's as text, and the server's. */
+  /** The secrets for the lane's next socket: the member's as text, and the server's. */
   ticket?: { readonly name: string; readonly reply: Uint8Array } | undefined;
   stream?: ByteStream | undefined;
   sequence: bigint;
@@ -45,7 +45,7 @@ export class Lanes {
     this.#options = options;
   }
 
-  /** D47: the two secrets for one socket of a member, which its session carries. */
+  /** D47: creates the two secrets that authenticate a member's next lane socket. They are sent through the member's session. */
   ticketFor(rid: bigint): Uint8Array {
     const lane = this.#laneOf(rid);
     const secrets = this.#options.random.bytes(2 * LANE_SECRET_BYTES);
@@ -67,7 +67,7 @@ export class Lanes {
     lane.stream = stream;
     const { rid } = lane;
     const reader = new FrameReader((frame) => {
-      // The member then asks by its session, which tells it why.
+      // The member then retries through its session, where it gets the reason.
       if (lane.stream !== stream || !this.#options.isPresent(rid)) return stream.destroy();
       const request = decodeRequest(frame);
       const answer = (verdicts: Uint8Array): void => {

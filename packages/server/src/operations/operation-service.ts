@@ -39,7 +39,10 @@ import { Advice } from "./advice.ts";
 import { Lanes } from "./lanes.ts";
 import type { NearServer, OperationHost } from "./operation-host.ts";
 
-/** A wait ends after this time, so that a member whose callers have all gone has no request left. Each end wakes a still volume. */
+/**
+ * A long poll times out, so that no request remains of a member whose callers have all gone. The time is long, because each timeout wakes
+ * an idle volume.
+ */
 const WAKE_WAIT_MS_MAX = 600_000;
 
 /** The operations of one reign. */
@@ -92,7 +95,7 @@ export class OperationService implements Service, NearServer {
   readonly #members: Set<bigint> = new Set();
   /** The owners of the slots that the present sweep leaves alone. */
   #spared: Set<bigint> | undefined;
-  /** Ends each member's wait for writes. */
+  /** For each member, the function that ends its long poll for writes. */
   readonly #waits: Map<bigint, Cancel> = new Map();
   #executor: OperationExecutor | undefined;
   /** Undefined until this reign has written a slot. */
@@ -128,7 +131,7 @@ export class OperationService implements Service, NearServer {
     this.#spared?.add(rid);
   }
 
-  /** D9: what the member has not got into the journal's queue by now is dropped. */
+  /** D9: the member's operations that have not reached the journal's queue yet are dropped. */
   memberGone(rid: bigint): void {
     this.#feed?.unfollow(rid);
     this.#executor?.sleepers?.forget(rid);
@@ -171,13 +174,13 @@ export class OperationService implements Service, NearServer {
   execute(rid: bigint, shipment: Shipment, slot?: OperateRequest): Promise<OperateReply> {
     if (!this.#canServe) return emptyReply(OperateOutcome.declined);
     const { served, parts, isLogged } = this.#advice.consider(rid, shipment);
-    // Old advice must not take a lock away from a member that uses it alone.
+    // A member that acts on stale advice must not take the lock from a member that uses the range alone.
     if (served.length === 0 && !isLogged && shipment.call === undefined)
       return emptyReply(OperateOutcome.delegated, parts);
     return this.#run(this.#callerOf(rid), shipment, slot).then(
       ({ outcome, items, turn }) => ({ outcome, items, turn, served, parts }),
       (error: unknown) => {
-        // D10: an unknown outcome is no answer. The end of the reign leaves the request to the next server.
+        // D10: a write with an unknown outcome must not be answered. The end of the reign leaves the request to the next server.
         if (mayWrite(shipment) || this.#executor === undefined) this.#context.onFatal(error);
         throw error;
       },
@@ -188,7 +191,7 @@ export class OperationService implements Service, NearServer {
     return this.#host !== undefined && this.#executor?.isOpen !== false;
   }
 
-  /** Only a reign that has executed an operation has one. */
+  /** The feed of writes. It exists only after this reign has executed an operation. */
   get #feed(): OperationExecutor["feed"] {
     return this.#isClosed ? undefined : this.#executor?.feed;
   }
@@ -204,13 +207,13 @@ export class OperationService implements Service, NearServer {
     }
   }
 
-  /** D28. */
+  /** D28: a long poll that resolves with the datasets whose sleepers in this member must be woken. */
   async #awaitWake(rid: bigint, request: WakeRequest): Promise<WakeReply> {
     const { leadership, clock } = this.#context;
     const { term } = leadership;
     if (request.term !== term) return { term, datasets: [] };
     if (this.#executor === undefined && this.#host !== undefined) await this.#awaitExecutor(term);
-    // The store outlives reigns, and a later one may have its sleepers by now.
+    // The store outlives reigns, so its sleepers may belong to a later reign by now.
     if (this.#isClosed) return { term, datasets: [] };
     const sleepers = this.#executor?.sleepers;
     const over = deferred<void>();
@@ -230,13 +233,16 @@ export class OperationService implements Service, NearServer {
     return this.execute(rid, request, request);
   }
 
-  /** The lane waits for no executor: the general way of the declined calls does. */
+  /**
+   * Executes the calls of a lane request. Without an executor it declines them, and the member resends them by the general route, which
+   * waits for one.
+   */
   #executeCalls(rid: bigint, request: LaneRequest): Promise<Uint8Array> {
     const lane = this.#isClosed ? undefined : this.#executor?.lane;
     if (lane === undefined) return Promise.resolve(new Uint8Array(request.calls.length));
     if (this.#sweeping === undefined) this.#sweepSoon();
     const executed = lane.execute(request, this.#callerOf(rid));
-    // D10.
+    // D10: the outcome of the writes is unknown, so the reign must end.
     executed.catch(this.#context.onFatal);
     return executed;
   }
@@ -277,7 +283,7 @@ export class OperationService implements Service, NearServer {
     return caller;
   }
 
-  /** D8. Members that go during a sweep share the next one. */
+  /** D8: schedules a sweep of the slots of former members. All calls during one sweep share the next. */
   #sweepSoon(): void {
     if (this.#isSweepDue) return;
     this.#isSweepDue = true;
@@ -294,7 +300,7 @@ export class OperationService implements Service, NearServer {
     if (this.#isClosed || this.#host === undefined || this.#executor?.isOpen !== true) return;
     const spared = new Set(this.#members);
     this.#spared = spared;
-    // W14. A member that is missing above is removed, so its receipt is recorded by now.
+    // W14: a member that is not in `spared` has been removed, so its receipt is already recorded.
     const receipts = await this.#context.committer.readCommitted(({ members }) => members.receipts());
     for (const rid of receipts.keys()) spared.add(rid);
     if (!this.#isClosed) await this.#executor.sweep(spared, this.#callerOf(this.#host.rid));

@@ -22,13 +22,13 @@ const FOLLOWED_OPERATIONS_MIN = 32;
 /** How long members must keep to separate keys before a range is split. */
 const APART_MS_MIN = 500;
 
-/** Both times double, up to this, whenever a change is undone within this time. */
+/** Each of the two waiting times above doubles, up to this limit, whenever its change of state is undone within this time. */
 const MEMORY_MS = 60_000;
 
 /** A range without a shipped write for this long is forgotten. Members keep the parts that they hold. */
 export const SILENCE_MS = 10_000;
 
-/** Ranges with a history. Beyond this all are forgotten. */
+/** The most ranges with a history. Beyond this number, all histories are cleared. */
 const HISTORIES_MAX = 65_536;
 
 /** A range that is served or split. */
@@ -38,7 +38,7 @@ export interface Serving {
   readonly history: History;
   operationCount: number;
   writtenMs: number;
-  /** The last writer, and what it has done since another one used the range. */
+  /** The last writer, with its writes since another member used the range. */
   alone: { readonly rid: bigint; readonly sinceMs: number; writeCount: number } | undefined;
   spans: UsedKeyBounds;
   /** The part of each member while the range is split. */
@@ -48,7 +48,7 @@ export interface Serving {
 /** What an operation does in one range. */
 export interface RangeUse {
   readonly range: LockRange;
-  /** Its least and greatest key there. */
+  /** The least and the greatest key that the operation uses in the range. */
   readonly keys: KeyRange;
   readonly isWrite: boolean;
 }
@@ -62,7 +62,7 @@ export type RangeChange =
   | { readonly state: "delegated"; readonly reason: "one-writer" | "silence" };
 
 interface History {
-  /** The operations that a decision needs. */
+  /** The number of operations that must be seen before the state changes. */
   evidenceCount: number;
   patienceMs: number;
   delegatedMs: number;
@@ -144,7 +144,7 @@ export class RangePolicy {
     this.#onChange(range, { state: "served", reason });
   }
 
-  /** A procedure works on this range. Such ranges take at most half of the places, because there may be any number of them. */
+  /** Notes a procedure call on this range. Such ranges may take only half of `SERVED_RANGES_MAX`, because their number is unbounded. */
   called(range: LockRange, now: number): void {
     const serving = this.find(range, now);
     if (serving !== undefined && serving.parts === undefined) {
@@ -154,7 +154,7 @@ export class RangePolicy {
       serving.spans = new UsedKeyBounds(now);
       return;
     }
-    // Silent ranges are forgotten only when they are looked at.
+    // Idle ranges expire lazily, and listing them triggers that.
     if (this.#servings.size >= SERVED_RANGES_MAX / 2 && now - this.#listedMs >= SILENCE_MS) {
       this.#listedMs = now;
       this.list(now);

@@ -21,7 +21,7 @@ export class UsedKeyBounds {
     this.sinceMs = sinceMs;
   }
 
-  /** True once there is enough to judge by, and at least so many operations. */
+  /** True once enough operations were seen to decide on a split, and at least `countMin`. */
   isConclusive(countMin: number): boolean {
     const partsCount = Math.min(this.#spans.size, PARTS_MAX);
     return this.#operationCount >= Math.max(countMin, OPERATIONS_PER_PART_MIN * partsCount);

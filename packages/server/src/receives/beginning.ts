@@ -1,6 +1,4 @@
-/*
- * The changes that begin a receive. Where they ban writes to a dataset that took them, the caller has barred it.
- */
+/** * The changes that begin a receive. If a change bans writes to a writable dataset, the caller must have barred that dataset. */
 import { MAIN_DATASET } from "@holdfast/item-store/internal";
 import {
   type BeginRestoreRequest,
@@ -12,7 +10,7 @@ import {
 } from "@holdfast/volume/internal";
 import { checkReceive, existing, freePlace, refused } from "./conditions.ts";
 
-/** What the server knows beside a request for a stream. */
+/** The inputs for beginning a stream that come from the server, not from the request. */
 export interface StreamFacts {
   readonly nowMs: number;
   /** A dataset that is barred and has no items. */

@@ -1,6 +1,4 @@
-/*
- * What must hold for a receive. It is checked at the beginning, with each stage, and in the commit of the acceptance.
- */
+/** * The preconditions of a receive. They are checked at the beginning, with each stage, and in the commit of the acceptance. */
 import {
   areSnapshotsAllowed,
   checkDatasetName,
@@ -57,7 +55,10 @@ export async function existing(datasets: DatasetTree, id: bigint): Promise<Named
   return dataset;
 }
 
-/** Where a new dataset of this name stands. @throws {@link RefusedError} */
+/**
+ * The parent and the last name part for a new dataset of this name.
+ * @throws {@link RefusedError}
+ */
 export async function freePlace(datasets: DatasetTree, name: string): Promise<DatasetPlace> {
   checkDatasetName("name", name);
   const slash = name.lastIndexOf("/");

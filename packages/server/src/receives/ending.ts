@@ -1,6 +1,4 @@
-/*
- * The two ends of a receive. Each changes a few entries, however long the run is (I3).
- */
+/** * Accepting and discarding a receive. Each changes a few entries, however long the run is (I3). */
 import { MAIN_DATASET } from "@holdfast/item-store/internal";
 import { type DatasetTree, PLAIN_DATASET, type ReceiveRecord, ReceiveTable } from "@holdfast/volume/internal";
 import type { VolumeTrees } from "../commits/volume-trees.ts";
@@ -27,7 +25,7 @@ export async function acceptReceive(
   trees.amend({ manifestVersion: trees.state.manifestVersion + 1n });
   // K11: the epoch that a promotion takes is above those of the source.
   if (tokenEpoch > (trees.state.tokenEpoch ?? 0n)) trees.amend({ tokenEpoch });
-  // J6: no log has the changes of a run.
+  // J6: the changes of a run are not logged, so the dataset's log must end.
   await endLogging(trees, id);
   await table.remove(id);
   const source = await existing(datasets, restore?.source ?? id);
@@ -66,7 +64,7 @@ export async function discardReceive(
     });
 }
 
-/** I5: no member has items of the dataset, so none has to answer this cut. */
+/** Records the received snapshot. I5: no member has unflushed items of the dataset, so no member has to acknowledge this cut. */
 async function addSnapshot(
   trees: VolumeTrees,
   { dataset, snapshot: name, guid, createdMs }: ReceiveRecord,

@@ -112,7 +112,10 @@ export class ReceiveService implements Service {
     );
   }
 
-  /** The last staged key is too long for the result of an operation. Only the new session can change it. */
+  /**
+   * Reads the state of a receive that has begun. The last staged key is too long to store as an operation's result. Reading it separately
+   * is safe, because only the new session can change it.
+   */
   async #begun(result: Uint8Array): Promise<Uint8Array> {
     const { dataset, session } = ReceiveSession.decode(result);
     // The new run may need the space of the one that it replaces.

@@ -10,7 +10,7 @@ export async function sinkRuns(committer: Committer, moves: readonly Sinking[]):
   try {
     await committer.mutate(async (trees) => {
       for (const { ref, level } of moves) {
-        // A destroyed dataset may have taken the segment along.
+        // The segment may have been removed with a destroyed dataset.
         if (await trees.manifest.remove(ref)) await trees.manifest.add({ ...ref, level, order: 0n });
         if (trees.isCrowded) break;
       }

@@ -12,14 +12,14 @@ import { type MemberTiming, OwnAddressError } from "@holdfast/volume";
 /** The settings and ports of an {@link AddressWatch}. */
 export interface AddressWatchOptions {
   readonly clock: Clock;
-  /** Sets timers that wait for a write, as a report is. */
+  /** Sets timers that are suspended until the volume is written. A voter's report is such a write. */
   readonly stillness?: Pick<Clock, "at"> | undefined;
   readonly timing: MemberTiming;
   readonly term: bigint;
   readonly address: string;
   /** Reads the newest hint of each voter, by rid. */
   readonly readHints: () => Promise<ReadonlyMap<bigint, Hint>>;
-  /** While the voter rests, it has seen no report. */
+  /** A resting voter has seen no report, so the hints need not be read. */
   readonly devicePace?: Pick<Voter, "isResting"> | undefined;
   /** Resolves if the address leads to this server. */
   readonly checkAddress: (signal: AbortSignal) => Promise<void>;

@@ -26,7 +26,7 @@ import {
 } from "@holdfast/volume/internal";
 import type { VolumeTrees } from "../commits/volume-trees.ts";
 
-/** What an operator's process brings to a volume that has no spare. */
+/** The facts that let a server start on a volume that has no spare. */
 export interface Rescue {
   /** Processes that can never write again, by the operator's word. */
   readonly fenced: ReadonlySet<bigint>;
@@ -48,7 +48,7 @@ export interface AdoptedVolume {
 /** Fewest blocks that hold a server's second commit. */
 const LOAN_BLOCKS_MIN = 64;
 
-/** Extents of one loan. Each becomes an orphan if the server dies. */
+/** The most extents in one loan. Each becomes an orphan if the server dies. */
 const LOAN_EXTENTS_MAX = 8;
 
 /** The blocks for the opening commit. Empty if there is a spare, or if too few are unused. */

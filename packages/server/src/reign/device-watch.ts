@@ -26,7 +26,7 @@ export class DeviceWatch {
     });
   }
 
-  /** Some time has passed in which this process was awake. */
+  /** Counts one interval in which this process was running. */
   tick(): void {
     this.#tick += 1;
   }

@@ -1,13 +1,13 @@
-/* When a resting server watches its members: rules Y17 and Y20 of docs/protocols/election.md. */
+/** Decides when a resting server pings its members (Y17 and Y20 in docs/protocols/election.md). */
 import type { Cancel, Clock } from "@holdfast/environment";
 import type { SleepPolicy } from "@holdfast/net-reliable";
 import { skippedHeartbeats } from "@holdfast/quorum/internal";
 import type { MemberTiming } from "@holdfast/volume";
 
-/** The pings in each `memberTimeoutMs` to a member that something waits for. Their interval adds to the time until its eviction. */
+/** A member that blocks something is pinged this many times per `memberTimeoutMs`. The interval adds to the time until its eviction. */
 const WANTED_PINGS = 4;
 
-/** A server in use pings every member so often, in milliseconds. So the status shows a paused member, and it gets no compaction. */
+/** A server in use pings every member at this interval, so that a paused member shows in the status and gets no compaction. */
 const SURVEY_MS = 5000;
 
 /** What {@link RestingConnections} needs. */
@@ -24,7 +24,7 @@ export interface RestingConnectionsOptions {
 
 /** The policy of one server's connections. */
 export class RestingConnections implements SleepPolicy {
-  /** Set it at each request. */
+  /** The caller sets this flag at each request. */
   hasNewRequest = false;
   readonly #options: RestingConnectionsOptions;
   #usedUntilMs = Number.NEGATIVE_INFINITY;
@@ -35,7 +35,7 @@ export class RestingConnections implements SleepPolicy {
 
   maySleep(): boolean {
     const { isResting, membersCount } = this.#options;
-    // In a busy crowd, all standbys would miss a paused server at once, and their hints would delay the election.
+    // With many members in use, all standbys would notice a paused server at once, and their hints would delay the election.
     const isBusyCrowd = this.#isInUse() && skippedHeartbeats(membersCount()) > 0;
     return isResting() && !isBusyCrowd;
   }

@@ -35,7 +35,7 @@ export interface ServerPartsOptions extends Omit<ServerRoleOptions, "onEnded"> {
   readonly loan?: readonly BlockExtent[] | undefined;
   /** Answers `status`. */
   readonly status: () => Promise<Uint8Array>;
-  /** The reign cannot go on. */
+  /** Ends the reign after a failure. */
   readonly onFatal: (error: unknown) => void;
 }
 
@@ -51,7 +51,7 @@ export class ServerParts {
   readonly locks: LockServerDriver;
   readonly membership: Membership;
   readonly router: RequestRouter;
-  /** Where elections take place. */
+  /** The region of the device that elections use. */
   readonly region: QuorumRegion;
   readonly terms: TermSupply;
   readonly watchdog: Watchdog;

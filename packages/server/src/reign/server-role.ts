@@ -136,7 +136,10 @@ export class ServerStoppedError extends HoldfastError<
 /** A hand-over uses a spare, and must leave one for a fail-over. */
 const HAND_OVER_SPARES_MIN = 2;
 
-/** A greeting takes a member so many turns of its event loop, each of which may be long. The places for greetings are limited anyway. */
+/**
+ * A greeting takes a member this many event loop iterations, each of which may be long. Waiting is safe, because concurrent greetings are
+ * limited.
+ */
 const GREETING_TURNS = 8;
 
 /** A member that a new server has woken connects within so many heartbeats. */
@@ -313,7 +316,7 @@ export class ServerRole {
     membership.stopFencing();
     try {
       await terms.finish();
-      // Requests behind the last commit must go to the successor, and not be refused.
+      // Requests that arrive after the last commit must go to the successor, and not be refused.
       router.close();
       await committer.resign(stopped);
       this.#end(stopped);
@@ -322,7 +325,7 @@ export class ServerRole {
     }
   }
 
-  /** The voter that this server has named. */
+  /** The voter that this server has named as its successor. */
   get successor(): bigint | undefined {
     return this.#successor;
   }
@@ -381,12 +384,15 @@ export class ServerRole {
     this.#inBackground(this.#settle(evicted));
   }
 
-  /** A command does not rest, but may become the server of a folder whose members do. */
+  /** True if members may be resting. A CLI command never rests, but may become the server of a folder whose members do. */
   get #mayMembersRest(): boolean {
     return this.#options.onWake !== undefined || this.#options.device.isCached === true;
   }
 
-  /** Y21: a member that rests on its connection to a paused server would notice this one too late for its report. */
+  /**
+   * Y21: wakes the members that are not connected. A member that rests on its connection to a paused server would otherwise report too
+   * late.
+   */
   async #wakeMembers(members: readonly bigint[]): Promise<void> {
     const { knock, rid: own } = this.#options;
     if (!this.#mayMembersRest || knock === undefined) return;
@@ -451,7 +457,8 @@ export class ServerRole {
     // Resting members may have heard of this server only a moment ago, and must not be shown as paused.
     if (this.#mayMembersRest && roster.unreported.size > 0)
       await sleep(clock, REPORT_HEARTBEATS * timing.session.heartbeatMs);
-    // A question costs a dozen system calls, and a crowd has heartbeats while it is in use.
+    // Asking the kernel costs a dozen system calls per member. With many members it is unnecessary, since they send heartbeats while in
+    // use.
     const asksKernel = this.#mayMembersRest && skippedHeartbeats(roster.connectedMembers().length) === 0;
     const status = await statusOf({
       term: this.term,

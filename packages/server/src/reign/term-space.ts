@@ -9,7 +9,7 @@ import type { Leadership, TermSpace } from "@holdfast/quorum/internal";
 import { NoSpaceError } from "@holdfast/volume";
 import type { Committer } from "../commits/committer.ts";
 
-/** What extents for terms are taken with. */
+/** Options of {@link termSpace}. */
 export interface TermSpaceOptions {
   readonly committer: Committer;
   readonly leadership: Pick<Leadership, "term" | "limit">;
@@ -35,7 +35,7 @@ export function termSpace({ committer, leadership, log }: TermSpaceOptions): Ter
     async keep(terms) {
       await committer.mutate(async (trees) => {
         await trees.keepForSlots();
-        // A change that fails is undone, but limits are not.
+        // Check first: a failed change is undone, but a call of `limit` is not.
         trees.checkFits();
         leadership.limit(terms);
       });

@@ -1,8 +1,8 @@
-/*
- * Keeps terms from running out while this server serves.
+/**
+ * * Keeps terms from running out while this server serves.
  *
- * A server that stays does it in the background. Commands that open the volume for one write come and go: each leaves it to the next, until
- * half of the bank is used; from then on each does a share of it before it leaves.
+ * A long-lived server prepares term slots in the background. Short-lived servers, such as commands that make one write, skip this work
+ * until half of the bank is used. From then on, each prepares one batch before it leaves.
  */
 import type { BlockDevice, Cancel, Clock, Logger } from "@holdfast/environment";
 import { isRunningShort, type Leadership, type QuorumRegion, TermKeeper } from "@holdfast/quorum/internal";
@@ -20,7 +20,7 @@ export interface TermSupplyOptions {
   readonly committer: Committer;
   readonly device: BlockDevice;
   readonly clock: Clock;
-  /** Slots could not be written, and may be at any later time: the reign is over. */
+  /** Ends the reign after a write to the slots has failed, since that write may still land at any time. */
   readonly onFatal: (error: unknown) => void;
   readonly log: Logger;
 }
@@ -31,7 +31,7 @@ const BACKGROUND_AFTER_MS = 1000;
 /** Milliseconds until the next attempt when no bank can be prepared. */
 const LOOK_AGAIN_MS = 10_000;
 
-/** The terms to come, at one server. */
+/** Prepares the slots of future terms at one server. */
 export class TermSupply {
   readonly #options: TermSupplyOptions;
   readonly #keeper: TermKeeper;
@@ -73,7 +73,7 @@ export class TermSupply {
   /**
    * The server is about to leave in order. Resolves when nothing is being written to slots any more.
    *
-   * @throws what ended the work: this server must not sign out.
+   * @throws the error that stopped the work. In that case this server must not sign out.
    */
   async finish(): Promise<void> {
     this.#isLeaving = true;
@@ -117,7 +117,7 @@ export class TermSupply {
     if (!this.#isStopped && !this.#isLeaving) this.#arm(LOOK_AGAIN_MS);
   }
 
-  /** A volume without room for a commit has some later. Everything else ends the reign, if it is not over anyway. */
+  /** Runs `work`, and retries later if the volume has no room for a commit. Any other error ends the reign, unless it has already ended. */
   async #guard(work: () => Promise<void>): Promise<void> {
     try {
       await work();

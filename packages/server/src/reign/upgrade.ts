@@ -25,7 +25,7 @@ import type { Committer } from "../commits/committer.ts";
 /** What an upgrade needs. */
 export interface UpgradeOptions {
   readonly device: BlockDevice;
-  /** Has recorded this server's opening. */
+  /** The committer, after this server's opening is recorded. */
   readonly committer: Committer;
   readonly leadership: Pick<Leadership, "term" | "limit">;
   readonly region: QuorumRegion;

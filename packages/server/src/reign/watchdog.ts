@@ -15,13 +15,13 @@ import { OwnAddressError, type MemberTiming } from "@holdfast/volume";
 import { RETURN_SLACKS } from "../membership/roster.ts";
 import type { DeviceWatch } from "./device-watch.ts";
 
-/** What the voter has measured of the device, as of the moment of asking. */
+/** The voter's current measurements of the device's latency. */
 export type DevicePace = Pick<Voter, "slackMs" | "stallMs"> & Partial<Pick<Voter, "slowMs" | "isResting">>;
 
 /** What a watchdog needs. */
 export interface WatchdogOptions {
   readonly clock: Clock;
-  /** Sets timers that wait for a write. Without one, no successor is announced and no write stalls. */
+  /** Sets timers that are suspended until the volume is written. Without a write, no successor is announced and nothing can stall. */
   readonly stillness?: Pick<Clock, "at"> | undefined;
   readonly timing: Pick<MemberTiming, "watchMs" | "memberTimeoutMs" | "quorum">;
   /** Watches the server's writes other than records. */
@@ -30,11 +30,11 @@ export interface WatchdogOptions {
   /** Called while a write is late. Returns a longer limit for it, in milliseconds. */
   readonly onStalling?: () => number;
   readonly leadership: Pick<Leadership, "term" | "check">;
-  /** Where members, this server's own one too, dial it. */
+  /** The address that members dial, including the server's own member. */
   readonly address: string;
   /** True while its own member is expected and has no connection. */
   readonly isOwnMissing: () => boolean;
-  /** The reign is over. */
+  /** Ends the reign. */
   readonly onEnd: (error: unknown) => void;
 }
 
@@ -65,7 +65,7 @@ export class Watchdog {
   #arm(): void {
     if (this.#isStopped) return;
     const { clock, timing, devicePace, watch, stillness = clock } = this.#options;
-    // No voter campaigns without waking this one.
+    // Checks can be rare while this voter rests, because any voter that campaigns wakes it.
     const isCalm = devicePace?.isResting === true && watch.waitingTicks === 0 && this.#missingTicks === 0;
     const dueMs = clock.now() + Math.max(timing.watchMs, isCalm ? REST_LOOK_MS : 0);
     this.#cancel = (isCalm ? stillness : clock).at(dueMs, () => this.#look());

@@ -1,5 +1,5 @@
-/*
- * The rules for single snapshots, bookmarks and holds. A snapshot that is not decided yet takes its name, and is otherwise unknown.
+/**
+ * * The rules for single snapshots, bookmarks and holds. An undecided snapshot reserves its name, but is otherwise invisible.
  *
  * Each function throws a {@link ProblemError} where a rule forbids its work.
  */
@@ -57,14 +57,14 @@ export async function existingBase(datasets: DatasetTree, address: BaseAddress):
   return { dataset, base };
 }
 
-/** A base as answers show it. */
+/** Converts a base's record to its form in replies. */
 export async function entryOf({ bases }: DatasetTree, base: BaseRecord): Promise<BaseEntry> {
   const isBookmark = base.kind === "bookmark";
   if (isBookmark) return { ...base, isBookmark, holds: [] };
   return { ...base, isBookmark, holds: await bases.holds(base), isEphemeral: await bases.isEphemeral(base) };
 }
 
-/** All bases of a dataset. If they fill the answer, it lacks the temporary snapshots, which their makers know by name. */
+/** Lists the bases of a dataset. If they exceed one reply, temporary snapshots are omitted; their creators know them by name. */
 export async function listBases(datasets: DatasetTree, id: bigint): Promise<DatasetBases> {
   const { name } = await existingDataset(datasets, id);
   const bases: BaseEntry[] = [];

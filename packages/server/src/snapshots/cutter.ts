@@ -35,7 +35,7 @@ import type { Writers } from "./writers.ts";
 /** Pause before records are concluded again after no commit had room for them. */
 const RETRY_MS = 1000;
 
-/** A round that receives have overtaken leaves them this many times as many numbers as they took. */
+/** If receives have used up a round's cut number, the next round skips this many times as many numbers as they took. */
 const LEAD_FACTOR = 4;
 
 /** What a {@link Cutter} needs of its server. */
@@ -49,7 +49,7 @@ interface Waiting {
   readonly done: Deferred<SnapshotMoment>;
 }
 
-/** A request in step 1 or behind it. One that a former server has decided has no targets. */
+/** A request that has reached step 1. It has no targets if a former server has already decided it. */
 interface Staged extends Waiting {
   readonly moment: SnapshotMoment;
   readonly targets: readonly NamedDataset[];
@@ -167,7 +167,7 @@ export class Cutter {
     return false;
   }
 
-  /** False if an acceptance has taken the number meanwhile (I5): merges may have met it without all the records. */
+  /** Raises the cut. False if an accepted receive has taken this number meanwhile (I5): merges may have seen it before all records existed. */
   #raise(trees: VolumeTrees, cut: number): boolean {
     const isOvertaken = trees.state.cut >= cut;
     this.#lead = isOvertaken ? LEAD_FACTOR * (trees.state.cut - cut + this.#lead) : 1;

@@ -29,7 +29,10 @@ export interface SnapshotOrder extends TakeSnapshotRequest {
   readonly rid: bigint;
 }
 
-/** A receiving dataset gets only ephemeral snapshots. Its next stream passes over those, and must find the sender's snapshot newest. */
+/**
+ * True if the dataset gets the snapshot. A receiving dataset gets only ephemeral ones: its next stream ignores those, and requires the
+ * sender's snapshot to be the newest.
+ */
 export function isTarget({ isReceiving }: NamedDataset, { isEphemeral }: SnapshotOrder): boolean {
   return !isReceiving || isEphemeral === true;
 }
@@ -73,7 +76,7 @@ export function cuttingRecord(
   return { ...moment, dataset, kind: "snapshot", name, guid, state: "cutting" };
 }
 
-/** Lets all records of a request count. */
+/** Makes all snapshot records of a request valid at once. */
 export function decide(datasets: DatasetTree, { creation }: SnapshotMoment): Promise<void> {
   return datasets.section(DatasetSection.decided).put([creation]);
 }
@@ -130,7 +133,7 @@ async function coveredBy(datasets: DatasetTree, order: SnapshotOrder): Promise<r
   return [...covered.values()];
 }
 
-/** In the order of a list of datasets. The tree has children in the order of a checksum. */
+/** Sorts datasets by name, as listings do. The tree orders children by a checksum. */
 async function byName(datasets: AsyncIterable<NamedDataset>): Promise<readonly NamedDataset[]> {
   const keyed: { readonly key: string; readonly dataset: NamedDataset }[] = [];
   for await (const dataset of datasets) keyed.push({ key: dataset.name.replaceAll("/", " "), dataset });

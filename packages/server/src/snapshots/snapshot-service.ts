@@ -127,7 +127,7 @@ export class SnapshotService implements Service {
     });
   }
 
-  /** The room for a record may be with a running merge, or in the pool of a member. */
+  /** Retries a change after reclaiming space, which a running merge or a member's pool may hold. */
   #withSpace<T>(change: () => Promise<T>): Promise<T> {
     return withSpace(this.#context.compactor, false, change);
   }
@@ -167,7 +167,7 @@ export class SnapshotService implements Service {
     const { dataset, base, entry, manifestVersion } = await this.#context.committer.readCommitted(
       async ({ datasets, state }) => {
         const found = await existingBase(datasets, address);
-        // Of the same moment as the record: a later manifest may follow its destruction.
+        // Read the version together with the record: a later manifest may date from after the snapshot's destruction.
         return {
           ...found,
           manifestVersion: state.manifestVersion,
@@ -186,7 +186,7 @@ export class SnapshotService implements Service {
     return await this.#open(address, guid);
   }
 
-  /** U9: readers of a snapshot see only segments. */
+  /** Makes the writers flush the snapshot's items, because its readers see only segments (U9). */
   async #makeWhole(base: BaseRecord): Promise<void> {
     const { committer } = this.#context;
     await this.#writers.ask(SnapshotCommand.flushCut, new Set([base.dataset]), base);
@@ -195,7 +195,7 @@ export class SnapshotService implements Service {
         if ((await bases.get(base))?.creation === base.creation) await bases.put({ ...base, state: "whole" });
       });
     } catch (error) {
-      // The state only spares the next reader the question to the writers.
+      // The state "whole" is only an optimisation: without it, the next reader asks the writers again.
       if (!(error instanceof NoSpaceError) || committer.isStopped) throw error;
     }
   }

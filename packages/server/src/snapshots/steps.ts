@@ -3,7 +3,7 @@
  */
 import type { VolumeTrees } from "../commits/volume-trees.ts";
 
-/** Datasets of one step: other requests wait for it. */
+/** The most datasets in one step. Other requests wait during a step. */
 export const STEP_DATASETS_MAX = 256;
 
 /** Applies `change` to the first of `items`, as many as one commit holds and at least one. Returns the others. */

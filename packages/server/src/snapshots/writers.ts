@@ -10,10 +10,13 @@ import { CutRequest, NoSpaceError, Refusal, SnapshotCommand } from "@holdfast/vo
 import { unpackKey } from "@holdfast/wire-format/internal";
 import type { Removal, ServiceContext } from "../service.ts";
 
-/** Pause before a member is asked again whose window was full, or whose store has ended. */
+/** The delay before a retry to a member whose window was full, or whose store has ended. */
 const ASK_AGAIN_MS = 250;
 
-/** How long one pass over the lock table serves first reads. Later it would name members that have long stopped writing. */
+/**
+ * How long the list of lock holders is cached for first reads of snapshots. An older list would name members that have long stopped
+ * writing.
+ */
 const HOLDERS_MS = 500;
 
 /** The members with a WRITE lock, by dataset. */
@@ -128,7 +131,10 @@ export class Writers {
     return holders;
   }
 
-  /** A pass for each dataset of a subtree would take quadratic time. A later holder has no items below a cut that is taken (U8). */
+  /**
+   * The lock holders, cached: scanning the table for each dataset of a subtree would take quadratic time. The cache is safe, because a
+   * later holder has no items below a cut that is already taken (U8).
+   */
   #recentHolders({ cut }: CutRequest): Holders {
     const nowMs = this.#context.clock.now();
     if (this.#recent === undefined || this.#recent.cut < cut || this.#recent.untilMs <= nowMs)

@@ -17,7 +17,7 @@ import {
 } from "@holdfast/volume/internal";
 import type { Handler, Service, ServiceContext } from "../service.ts";
 
-/** A silent member does not hold a growth up. It measures its device when it meets a new block. */
+/** The timeout for a member's answer. A silent member does not block a growth; it measures its device when it first meets a new block. */
 const PATIENCE_MS = 2000;
 
 /** The growth of a volume at one server. */
@@ -54,12 +54,12 @@ export class GrowthService implements Service {
       if (shortMember !== undefined) return { addedBlocks, shortMember };
       await this.#commit(wanted);
     }
-    // Also without a gain: the server that committed it may have died before this.
+    // Write it even if nothing was added now: the server that committed the growth may have died before this write.
     if (committer.committed.addedBlocks > 0n) await this.#writeSignpost();
     return { addedBlocks: committer.committed.addedBlocks };
   }
 
-  /** A2: on a shared disk, each host learns of the new size by itself. */
+  /** Names a member whose device is too short for the growth. A2: each host of a shared disk learns the new size separately. */
   async #findShortMember(wanted: Growth): Promise<string | undefined> {
     const { device, geometry, committer } = this.#context;
     const isShortHere =
@@ -89,14 +89,17 @@ export class GrowthService implements Service {
     await this.#askAll(Command.grown, wanted);
   }
 
-  /** A3: only the commit reserves the last block for good, so that this write may land at any time. */
+  /**
+   * Copies the super block to the last block. A3: this follows the commit, which reserves that block permanently, so a late write is
+   * harmless.
+   */
   async #writeSignpost(): Promise<void> {
     const { device, geometry, superBlock } = this.#context;
     const last = geometry.layout.blockCount - 1n;
     await device.write(blockOffset(last), sealSuperAt(superBlock, last), { isDurable: true });
   }
 
-  /** The members that call their device too short. */
+  /** Asks all present members, and returns those that report their device as too short. */
   async #askAll(command: number, growth: Growth): Promise<readonly bigint[]> {
     const { committer, roster } = this.#context;
     const recorded = await committer.read(({ members }) => members.list());

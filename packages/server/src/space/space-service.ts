@@ -96,7 +96,7 @@ export class SpaceService implements Service {
     }
   }
 
-  /** Refuses at once for a request of this member that waits for space. That request goes on. */
+  /** Throws the `NoSpaceError` of a request of this member that is waiting for space, if there is one. That request keeps waiting. */
   async #checkShortage(rid: bigint): Promise<Uint8Array> {
     for (const waiting of this.#waiting.values()) if (waiting.rid === rid) throw waiting.shortage;
     return EMPTY_BODY;

@@ -20,8 +20,8 @@ export interface UsedRun {
 }
 
 /**
- * Every run of blocks that members and the server may write to, in no order; `mkfsNode` is the one node that belongs to no server. The
- * rest that is not free are segments, objects and the quarantine.
+ * Every run of blocks that members and the server may write to, in no order; `mkfsNode` is the one node that belongs to no server. All
+ * other used blocks belong to segments, objects and the quarantine.
  */
 export async function* grantedRuns(
   trees: VolumeTrees,

@@ -14,7 +14,7 @@ export class SparingService implements Service {
   readonly commands: ReadonlyMap<number, Handler> = new Map<number, Handler>([
     [SPARE_BLOCKS_COMMAND, (rid, body) => this.#note(rid, SpareBlocksRequest.decode(body))],
   ]);
-  /** A member names its blocks to a new server before its locks, so it is not present yet. */
+  /** A member reports its spared blocks to a new server before its locks, so it is not present yet. */
   readonly openCommands: ReadonlySet<number> = new Set([SPARE_BLOCKS_COMMAND]);
   readonly #context: Context;
   /** The last request of each member. */
@@ -30,7 +30,7 @@ export class SparingService implements Service {
     for (const rid of members) this.#members.set(rid, undefined);
     if (members.every((rid) => rid === leadership.adopted.writer)) return;
     this.#change((free) => free.awaitSpared(true));
-    // A member that is away would make this last for an hour.
+    // Limit the wait, because a member that is away could delay the end of recovery for an hour.
     this.#cancelWait = clock.at(clock.now() + timing.recoveryMs, () => this.recovered());
   }
 

@@ -1,8 +1,8 @@
-/*
- * Evicts a member whose device alone hangs, when something waits for it (Y12 in docs/protocols/patience.md).
+/**
+ * * Evicts a member whose device alone hangs, when something waits for it (Y12 in docs/protocols/patience.md).
  *
- * Such a member goes on sending heartbeats, but cannot give up a lock or finish a job. Its stall is its own if it goes on long after this
- * server has completed a commit.
+ * Such a member goes on sending heartbeats, but cannot give up a lock or finish a job. A stall counts as specific to the member if it
+ * continues long after this server has completed a commit.
  */
 import { Command, EMPTY_BODY, StallNotice } from "@holdfast/volume/internal";
 import type { Handler, Service, ServiceContext } from "../service.ts";

@@ -1,8 +1,8 @@
-/*
- * What a server learns from its members while its own device does not answer (docs/protocols/patience.md).
+/**
+ * A roll call queries the members while the server's own device does not answer (docs/protocols/patience.md).
  *
- * If the device stands still for all, no successor would do better, so the server stays. It passes no check then, and the answers of all
- * voters confirm the leases of named locks instead (K12).
+ * If the device stalls for all members, no successor would do better, so the server stays. It cannot check its reign then, so the answers
+ * of all voters confirm the leases of named locks instead (K12).
  */
 import { type Clock, type Deferred, deferred } from "@holdfast/environment";
 import type { ServerSessions } from "@holdfast/net-reliable";
@@ -10,19 +10,22 @@ import type { Leadership } from "@holdfast/quorum";
 import { Command, EMPTY_BODY, RollCallReply } from "@holdfast/volume/internal";
 import type { Roster } from "../membership/roster.ts";
 
-/** A server outlasts a stall for so long, in milliseconds. No lease that it confirms ends later than this after its last check. */
+/** The longest common stall that a server waits out, in milliseconds. No lease that it confirms ends later than this after its last check. */
 export const COMMON_STALL_MS = 30_000;
 
 /** The shortest time between two roll calls, in milliseconds. */
 const ROLL_CALLS_APART_MS = 400;
 
-/** A stall is over if no request has waited for so long, in milliseconds. */
+/** A stall is over when no request has been late for this many milliseconds. */
 const STALL_OVER_MS = 1500;
 
 /** A stall with so many roll calls is an outage. */
 const OUTAGE_CALLS = 3;
 
-/** So many answers in a row show a working device. After a common stall, one member may be answered just before the server. */
+/**
+ * This many consecutive answers of a member show that its device works. One is not enough: after a common stall, a member's device may
+ * recover just before the server's.
+ */
 const WORKING_ANSWERS = 2;
 
 /** Options of {@link RollCall}. */
@@ -36,12 +39,12 @@ export interface RollCallOptions {
 /** What one member has answered during a stall. */
 interface Answers {
   isAsked: boolean;
-  /** The latest roll call to which it has answered that it has won no later term. */
+  /** The latest roll call in which the member confirmed that it has won no later term. */
   vouchedCall: number;
   workingCount: number;
 }
 
-/** A moment on both clocks. */
+/** A point in time, by `clock.now()` and by `clock.elapsed()`. */
 interface Moment {
   readonly nowMs: number;
   readonly elapsedMs: number;
@@ -49,7 +52,7 @@ interface Moment {
 
 /** The renewal of a lease, waiting for a check or a roll call. */
 interface Renewal {
-  /** The roll calls that had begun when it arrived. */
+  /** The number of roll calls that had begun when the renewal arrived. */
   readonly callsCount: number;
   /** When that lease would end, on the clock that includes suspensions. */
   readonly endMs: number;
@@ -65,14 +68,14 @@ export class RollCall {
   /** The roll calls before the latest stall. */
   #earlierCallsCount = 0;
   #calledMs = Number.NEGATIVE_INFINITY;
-  /** A moment before the beginning of a check that has passed. */
+  /** A time just before the start of the latest successful check. */
   #checked: Moment | undefined;
 
   constructor(options: RollCallOptions) {
     this.#options = options;
   }
 
-  /** True during a stall of more than a second, and just after it. A pause of the process is none. */
+  /** True during a stall of more than a second, and just after it. A pause of the process does not count. */
   get isInOutage(): boolean {
     const isRecent = this.#options.clock.now() - this.#calledMs <= STALL_OVER_MS;
     return isRecent && this.#callsCount - this.#earlierCallsCount >= OUTAGE_CALLS;
@@ -134,7 +137,7 @@ export class RollCall {
   #confirmRenewals(): void {
     const { roster, sessions } = this.#options;
     const checked = this.#checked;
-    // A successor knocks only at recorded voters, so a server that is none confirms nothing.
+    // A successor knocks only at recorded voters, so a server that is not recorded as one must not confirm leases.
     if (this.#renewals.size === 0 || checked === undefined || !roster.isPresent(roster.own)) return;
     const vouchedCall = this.#others(roster.voters).reduce(
       (least, rid) => Math.min(least, this.#answers.get(rid)?.vouchedCall ?? 0),

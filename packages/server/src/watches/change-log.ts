@@ -1,8 +1,8 @@
-/*
- * The log of one dataset at the server: answers watchers, trims the log, and ends it (docs/protocols/watches.md).
+/**
+ * * The log of one dataset at the server: answers watchers, trims the log, and ends it (docs/protocols/watches.md).
  *
  * J5: a position is checked after its rows were read. J7: a floor is committed before the rows below it are deleted.
- * J9: a watch begins only at a place that this log has. A copy of the volume that was put back lacks the places of the lost history.
+ * J9: a watch begins only at a place that this log has. A restored copy of the volume lacks the places of the lost history.
  */
 import { Mutex } from "@holdfast/environment";
 import {
@@ -30,16 +30,16 @@ export interface LogContext extends ServiceContext {
 
 const NO_RECORD: LogRecord = { log: 0n, floor: 0n, usedMs: 0, stretches: [] };
 
-/** `usedMs` is written anew at this age, so an idle watch costs few commits. */
+/** The stored `usedMs` is updated only at this age, so an idle watch costs few commits. */
 const USE_LAG_MS = 2 * REVIEW_MS;
 
-/** A log ends at this age of `usedMs`. A watcher may have waited for a whole review since. */
+/** A log ends when `usedMs` reaches this age. It allows for a watcher whose request has been pending for a whole review interval. */
 const UNUSED_MS = RETENTION_MS + USE_LAG_MS + REVIEW_MS;
 
 /** One log in one reign. */
 export class ChangeLog {
   readonly tail: LogTail;
-  /** True if a watcher has asked for it since the last roll call. */
+  /** True if a watcher has asked for this log since the last roll call. */
   wasAsked = true;
   readonly #context: LogContext;
   readonly #dataset: bigint;
@@ -48,7 +48,7 @@ export class ChangeLog {
   #record: LogRecord;
   /** The part of the tail's bytes that the record accounts for. */
   #recordedBytes = 0;
-  /** The size of its stretches at the last review. */
+  /** The size of the log's stretches at the last review. */
   #sizeBytes = 0;
   #erased = 0n;
   #usedMs: number;
@@ -62,7 +62,7 @@ export class ChangeLog {
     this.tail = new LogTail(recordedPlace(record), (span) => context.rows.read({ ...span, dataset }));
   }
 
-  /** True if nothing of it is on the volume, and no watcher is starting it. */
+  /** True if no part of the log is on the volume, and no watcher is starting it. */
   get isGone(): boolean {
     return this.#record === NO_RECORD && this.#openingCount === 0;
   }
@@ -97,7 +97,7 @@ export class ChangeLog {
     return isKnown || answer.problem !== undefined ? answer : refusal("ended");
   }
 
-  /** The rows behind a position. At the head it waits until the tail is woken, so there may be none. */
+  /** Returns the rows after a position. At the head of the log it waits for the next wake-up, and may then return no rows. */
   async read(after: LogPosition): Promise<LogAnswer> {
     const { tail } = this;
     const { news } = tail;
@@ -108,12 +108,12 @@ export class ChangeLog {
     return this.#answer(after, after.place < tail.head ? await tail.pageAfter(after.place) : []);
   }
 
-  /** Ends the logging, whoever watches. */
+  /** Ends the logging, even if there are watchers. */
   end(): Promise<void> {
     return this.#turn.run(() => this.#endIf(() => true));
   }
 
-  /** Deletes what is no longer kept: at last the whole log. One call at a time. */
+  /** Deletes the rows that are past retention, and the whole log once it has ended. Calls must not overlap. */
   async tidy(): Promise<void> {
     if (this.#record === NO_RECORD) return;
     const ended = await this.#turn.run(() => this.#review());
@@ -154,7 +154,8 @@ export class ChangeLog {
       if ((await trees.datasets.get(dataset)) === undefined) return "destroyed";
       if ((await trees.datasets.watched.count()) >= WATCHED_DATASETS_MAX) return "too-many";
       await startLogging(trees, dataset);
-      // Before the commit, so that the former log's positions never count in the new one. Random, because copies repeat every counter.
+      // Change the log's id before the commit, so that positions of the former log are never valid in the new one. The id is random,
+      // because a copy of the volume would repeat a counter.
       this.#record = { ...this.#record, log: random.u64(), usedMs: this.#usedMs };
       await trees.datasets.logs.put([dataset], LogRecord.encode(this.#record));
       return undefined;
@@ -164,11 +165,11 @@ export class ChangeLog {
     return problem;
   }
 
-  /** Commits what is kept. Resolves with the record if the log has ended. */
+  /** Applies the retention rules and commits the result. Resolves with the record if the log has ended. */
   async #review(): Promise<LogRecord | undefined> {
     const { committer, device } = this.#context;
     await this.#endIf(() => distanceMs(this.#nowMs(), this.#usedMs) >= UNUSED_MS);
-    // Read first: only a log that had ended before has no rows behind the head.
+    // Read this before catching up: only a log that had already ended is sure to have no rows after the head.
     const isOn = this.isOn;
     await this.tail.catchUp();
     const isFull = await committer.read(async (trees) => !trees.hasSpareBlocks);
@@ -217,7 +218,7 @@ export class ChangeLog {
   }
 }
 
-/** The answer that tells a problem. */
+/** Builds the answer that reports a problem. */
 export function refusal(problem: LogProblem): LogAnswer {
   return { problem, head: { log: 0n, place: 0n }, rows: [] };
 }

@@ -1,8 +1,9 @@
-/*
- * J10: when the most datasets are watched, the log of a job queue gives up its place. The followers of jobs keep no position, and can do
- * without a log.
+/**
+ * * J10: at the limit of watched datasets, the log of a job queue is ended to make room. The followers of jobs keep no position, and can
+ * do without a log.
  *
- * A server does not learn that a watcher has ended. So it makes a roll call: it answers the waiting requests, and sees which come again.
+ * A server does not learn that a watcher has ended. So it makes a roll call: it answers the waiting requests, and sees which are sent
+ * again.
  */
 import { Mutex, sleep } from "@holdfast/environment/internal";
 import type { LogAnswer } from "@holdfast/item-store";
@@ -15,7 +16,7 @@ const QUEUES_PREFIX = "queues/";
 /** The time in which members must ask again. */
 const ROLL_CALL_MS = 1000;
 
-/** Finds places for the logs of one reign. */
+/** Makes room for new logs at the limit of watched datasets. */
 export class LogPlaces {
   readonly #context: ServiceContext;
   readonly #logs: ReadonlyMap<bigint, ChangeLog>;
@@ -29,7 +30,7 @@ export class LogPlaces {
     this.#logs = logs;
   }
 
-  /** Calls `open`, and again as long as it finds no place and a log can give up its own. */
+  /** Calls `open`, and retries while the limit is reached and another log can be ended. */
   async open(dataset: bigint, open: () => Promise<LogAnswer>): Promise<LogAnswer> {
     for (;;) {
       const answer = await open();
@@ -61,7 +62,7 @@ export class LogPlaces {
       log.wasAsked = false;
       log.tail.wake();
     }
-    // Their answers leave only after this.
+    // The waiting requests are answered only after the tails have caught up.
     await Promise.all(called.map(({ tail }) => tail.catchUp()));
     if (called.length > 0) await sleep(this.#context.clock, ROLL_CALL_MS);
     this.#called = called;

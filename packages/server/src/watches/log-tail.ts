@@ -11,14 +11,14 @@ type ReadRows = (span: Omit<LogSpan, "dataset">) => AsyncIterable<readonly Place
 export class LogTail {
   /** The last place of a whole transaction. */
   head: bigint;
-  /** Bytes of the rows by which the head has moved. */
+  /** The total size of the rows that the head has passed. */
   passedBytes = 0;
   readonly #read: ReadRows;
   readonly #turn: Mutex = new Mutex();
   readonly #pages: Map<bigint, Promise<readonly PlacedRow[]>> = new Map();
   #news: Deferred<void> = deferred();
   #wakeCount = 1;
-  /** The count at which the last complete read began. */
+  /** The value of `#wakeCount` when the last complete read began. */
   #readCount = 0;
 
   constructor(head: bigint, read: ReadRows) {
@@ -38,7 +38,7 @@ export class LogTail {
     this.#news = deferred();
   }
 
-  /** Moves the head behind all writes that were answered before the call. */
+  /** Moves the head past all writes that were answered before the call. */
   catchUp(): Promise<void> {
     const wantedCount = this.#wakeCount;
     return this.#turn.run(async () => {

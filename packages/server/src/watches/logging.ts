@@ -10,7 +10,7 @@ export async function startLogging(trees: VolumeTrees, dataset: bigint): Promise
   raiseVersion(trees);
 }
 
-/** All positions in the dataset expire. */
+/** Stops logging the dataset's writes, which invalidates all positions in its log. */
 export async function endLogging(trees: VolumeTrees, dataset: bigint): Promise<void> {
   if (await trees.datasets.watched.delete(dataset)) raiseVersion(trees);
 }

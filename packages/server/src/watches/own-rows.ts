@@ -5,7 +5,7 @@ import { Refusal } from "@holdfast/volume/internal";
 import { RefusedError } from "../refusals.ts";
 import type { ServiceContext } from "../service.ts";
 
-/** The rows in one reign. */
+/** Reads and deletes the rows of logs during one reign. */
 export class OwnRows {
   readonly #context: ServiceContext;
   readonly #onChange: (dataset: bigint) => void;

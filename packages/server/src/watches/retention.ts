@@ -22,7 +22,7 @@ const STRETCHES_PER_LOG = 8;
 /** The state of a log beside its record. */
 export interface LogState {
   readonly head: bigint;
-  /** Bytes of the rows behind the last stretch. */
+  /** Bytes of the rows after the last stretch. */
   readonly looseBytes: number;
   readonly keptBytes: number;
   readonly nowMs: number;
@@ -40,7 +40,10 @@ export function keptBytesOf(volume: {
   return Math.min(shareBytes, volume.isFull ? SCARCE_BYTES : LOG_BYTES_MAX);
 }
 
-/** An age. A time far in the future counts as old, or one wrong clock could keep a log for years. */
+/**
+ * The distance between two times, used as an age. A time far in the future counts as old; otherwise one wrong clock could keep a log for
+ * years.
+ */
 export function distanceMs(oneMs: number, otherMs: number): number {
   return Math.abs(oneMs - otherMs);
 }

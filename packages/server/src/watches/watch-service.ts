@@ -45,7 +45,7 @@ export class WatchService implements Service {
       .then(() => this.#loaded.resolve(), this.#context.onFatal);
   }
 
-  /** Not earlier: a request for a lock shortens the time that absent members have to come back. */
+  /** Reviews start only after recovery, because their lock requests would shorten the time that absent members have to return. */
   recovered(): void {
     void this.#loaded.promise.then(() => this.#review());
   }
@@ -63,7 +63,7 @@ export class WatchService implements Service {
     this.#cancelReview?.();
   }
 
-  /** @param ask - Gives nothing if there is no such log. */
+  /** @param ask - Returns undefined if there is no such log. */
   #handler(ask: (request: LogRequest) => Promise<LogAnswer> | undefined): Handler {
     return async (_rid, body) => {
       const request = LogRequest.decode(body);
@@ -99,7 +99,7 @@ export class WatchService implements Service {
     this.#wake(dataset);
   }
 
-  /** Also answers the waiting requests. Only members that still have watchers ask again. */
+  /** Reviews all logs, and answers the pending requests. Only members that still have watchers ask again. */
   #review(): void {
     for (const dataset of this.#logs.keys()) this.#wake(dataset);
   }

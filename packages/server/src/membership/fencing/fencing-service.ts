@@ -107,7 +107,7 @@ export class FencingService {
     this.#operator.stalled(rid);
   }
 
-  /** Takes a process's notice that writes of its own have ended. */
+  /** Handles a process's notice that its former writes are no longer in flight. */
   drained(body: Uint8Array): Promise<Uint8Array> {
     return this.#selfRelease.take(body);
   }
@@ -142,7 +142,7 @@ export class FencingService {
     return this.#fencing.problemOf(rid);
   }
 
-  /** True if that reason is a failure of the agent. */
+  /** True if {@link problemOf} reports a failure of the agent. */
   hasFailed(rid: bigint): boolean {
     return this.#fencing.hasFailed(rid);
   }

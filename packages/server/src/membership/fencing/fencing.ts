@@ -52,11 +52,11 @@ export interface FencingOptions {
   readonly sockets: MemberSockets | undefined;
   readonly clock: Clock;
   readonly committer: Committer;
-  /** Tells which members live. Without it only the server does. */
+  /** Tells which members are alive. Without a roster, only the server counts as alive. */
   readonly roster?: NonNullable<HostMatesOptions["roster"]>;
   /** Called after each attempt to release an owner's blocks, or nodes of the objects tree. */
   readonly onLooked: () => void;
-  /** Called when no evidence was found of an owner, unless its process lives on this host. */
+  /** Called when no evidence was found of an owner's death, unless its process lives on this host. */
   readonly onUnconfirmed?: () => void;
   /** Called when background work fails. */
   readonly onFatal: (error: unknown) => void;
@@ -84,7 +84,7 @@ const INHABITED_PROBLEM = "not run, because a member lives on that host";
 /** Agents that run at a time: each is a process of its own, for half a minute at worst. */
 const AGENTS_MAX = 4;
 
-/** Nodes dropped elsewhere after which a sweep is worth its walk through the branches of the trees. */
+/** A sweep walks the branches of all trees, so it waits until this many nodes outside the server's grants were dropped. */
 const SWEEP_AFTER_NODES = 64;
 
 /** The walk takes longer in large trees, so a sweep also waits until 1/n of the retained nodes are dropped. */
@@ -110,7 +110,7 @@ export class Fencing {
   readonly #agents: Set<Fence> = new Set();
   #isClosed = false;
   #sweeping: Promise<void> | undefined;
-  /** Releases that run or wait for their turn. */
+  /** The number of releases that are running or queued. */
   #releaseCount = 0;
   /** Drain notices whose blocks are being released. */
   #noticeCount = 0;
@@ -191,11 +191,11 @@ export class Fencing {
   /** The agent's latest reason for not confirming an owner's death. Empty if it confirmed or was not asked. */
   problemOf(rid: bigint): string {
     const text = this.#problems.get(rid)?.text ?? "";
-    // A status cannot hold half a character.
+    // Truncation may split a surrogate pair, which a status cannot encode.
     return text.slice(0, PROBLEM_LENGTH_MAX).replaceAll(/\p{Surrogate}/gu, "\uFFFD");
   }
 
-  /** True if that reason is a failure of the agent, and not a living host that is spared. */
+  /** True if {@link problemOf} reports a failure of the agent, rather than a living host that was spared. */
   hasFailed(rid: bigint): boolean {
     return this.#problems.get(rid)?.isFailure === true;
   }
@@ -311,7 +311,7 @@ export class Fencing {
     (lives ? this.#unconfirmed : this.#living).delete(rid);
     (lives ? this.#living : this.#unconfirmed).add(rid);
     if (!lives) this.#options.onUnconfirmed?.();
-    // Then only an operator can tell.
+    // Without an agent or a visible process, only an operator can confirm the death.
     if (agent === undefined && !canLook) return;
     const attempts = this.#attempts.get(rid) ?? 0;
     this.#attempts.set(rid, attempts + 1);
@@ -344,7 +344,7 @@ export class Fencing {
     const { rid, belowTerm } = drained;
     await this.#releaseWith(rid, async (trees, step) => {
       const member = await trees.members.get(rid);
-      // An eviction puts blocks in quarantine that a member which goes on may still write to.
+      // An eviction quarantines blocks that the member may still write to, so a notice about its former reigns must not release them.
       const isCovered = belowTerm === undefined ? member === undefined : member?.isEvicted === false;
       return isCovered ? await releaseSome(trees, { ...step, drained }) : undefined;
     });
@@ -374,7 +374,7 @@ export class Fencing {
       .finally(() => {
         this.#releaseCount -= 1;
       });
-    // It lists all members, so a crowd of releases shares one.
+    // Tidying lists all members, so only the last of the queued releases does it.
     if (this.#releaseCount > 0) return;
     await this.#refillSpares();
     await this.#tidy();
@@ -405,7 +405,7 @@ export class Fencing {
     return droppedNodes >= Math.max(SWEEP_AFTER_NODES, retained.blocks / SWEEP_AFTER_SHARE);
   }
 
-  /** Makes one round, and starts the next if no later commit may come to do so. */
+  /** Runs one round of the sweep. If work remains, it starts the next round itself, because there may be no later commit to trigger one. */
   async #sweep(): Promise<void> {
     let hasMore = false;
     const round = this.#releasing.run(async () => {

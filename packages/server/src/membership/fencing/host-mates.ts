@@ -1,4 +1,4 @@
-/* B11: what the members of a dead member's host mean for the fence agent. */
+/** B11: decides whether the fence agent may run, given the other members on a dead member's host. */
 import type { FenceAgent, FenceTarget } from "@holdfast/environment";
 import {
   currentBootOf,
@@ -11,7 +11,7 @@ import {
 } from "@holdfast/volume/internal";
 import type { Roster } from "../roster.ts";
 
-/** What a server knows of who lives. */
+/** The server's knowledge of which members are alive. */
 export interface HostMatesOptions {
   readonly agent: FenceAgent;
   /** The server's own member and process. */

@@ -14,7 +14,7 @@ export interface HostView {
   readonly sockets?: MemberSockets | undefined;
 }
 
-/** Also true for a moment after an end that this host sees by itself. */
+/** True if the member's process is alive on this host. It also stays true briefly after an exit that this host will detect by itself. */
 export async function livesHere(host: HostView, { rid, process }: MemberProcess): Promise<boolean> {
   const { process: own, processes, sockets } = host;
   if (processes === undefined) return false;

@@ -17,7 +17,7 @@ const SPARSE_CHUNKS_MAX = 3;
 const SPARSE_NODES = CHUNK_BLOCKS / 2;
 const SPARSE_NODES_WHEN_FULL = CHUNK_BLOCKS - 2;
 
-/** Nodes that one round moves, and one change of it. Other changes wait while a change reads its nodes. */
+/** The most nodes that are moved in one round, and in one change. Other changes wait while a change reads its nodes. */
 const NODES_PER_ROUND = 4096;
 const NODES_PER_CHANGE = 128;
 

@@ -16,10 +16,10 @@ const LOOKS_APART_MAX_MS = 160;
 /** Pause between two checks of a member that is away: no request waits for it. */
 const AWAY_LOOKS_APART_MS = 1000;
 
-/** Watches that run at full speed. */
+/** Up to this many watches run without an added delay. */
 const PROMPT_WATCHES_MAX = 16;
 
-/** Delay of each check for each further watch. A new server watches all members, and must keep its time for their reports. */
+/** Each watch beyond that number delays every check by this much. A new server watches all members, and needs its time for their reports. */
 const CROWD_DELAY_MS = 4;
 
 /** What a watch needs. */
@@ -53,7 +53,7 @@ export class ProcessWatch {
   /**
    * Watches a member for as long as it is awaited or away.
    *
-   * @throws what reading its record throws.
+   * @throws the error of reading the member's record.
    */
   async watch(rid: bigint): Promise<void> {
     this.#pauses.get(rid)?.();

@@ -2,7 +2,7 @@
 import { isQuarantineAlarming, type QuarantineTotals } from "@holdfast/alloc-extent/internal";
 import type { Logger } from "@holdfast/environment";
 
-/** A quarantine that lasts is told from 1/n of the space that new data would have without it. */
+/** A lasting quarantine is reported once it takes 1/n of the space that new data would otherwise have. */
 const LASTING_SHARE = 10;
 
 /** The alarm of one server. */
@@ -11,14 +11,14 @@ export class QuarantineAlarm {
   #isRaised = false;
   #hasUnconfirmed = false;
   #weight = { blocks: 0, roomBlocks: 0 };
-  /** The quarantine at the last warning that it lasts. */
+  /** The size of the quarantine at the last `quarantine.lasts` warning. */
   #toldBlocks = 0;
 
   constructor(log: Logger) {
     this.#log = log;
   }
 
-  /** The end of an owner will not be confirmed by this host. */
+  /** Notes that this host cannot confirm the death of some owner. */
   unconfirmed(): void {
     this.#hasUnconfirmed = true;
     this.#warnIfLasting();

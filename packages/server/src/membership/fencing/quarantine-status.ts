@@ -19,7 +19,7 @@ import { NOBODY, type VolumeTrees } from "../../commits/volume-trees.ts";
 /** Cache of the totals by owner. The key is the quarantine's overall totals, which every change replaces with a new object. */
 const known: WeakMap<QuarantineTotals, ReadonlyMap<bigint, QuarantineTotals>> = new WeakMap();
 
-/** The owners with the most blocks, the greatest first; `problemOf` tells what the fence agent said of one. */
+/** The owners with the most blocks, largest first. `problemOf` returns the fence agent's message about an owner. */
 export async function quarantineStatus(
   trees: VolumeTrees,
   problemOf: (rid: bigint) => string,

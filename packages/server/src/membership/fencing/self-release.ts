@@ -73,7 +73,7 @@ export class SelfRelease {
 
   async #remove(rid: bigint): Promise<void> {
     const { committer, remove } = this.#options;
-    // The wait begins within the look, so that no removal falls between the two.
+    // Register the waiter inside the read, so that no removal can happen between the lookup and the wait.
     const removal = await committer.read(async (trees) => {
       if ((await trees.members.get(rid)) === undefined) return undefined;
       const awaited = this.#removals.get(rid) ?? deferred<void>();

@@ -1,7 +1,7 @@
-/*
- * The counters of the objects tree: ids, blocks, and the chunks of which objects own only a part.
+/**
+ * * The counters of the objects tree: ids, blocks, and the chunks of which objects own only a part.
  *
- * Items need whole chunks, so the rest of such a chunk is of use to other objects only. The ledger finds these rests again.
+ * Items need whole chunks, so the remainder of such a chunk is of use to other objects only. The ledger finds these remainders.
  */
 import { type Extent, extentEnd } from "@holdfast/alloc-extent/internal";
 import type { BTree } from "@holdfast/btree";

@@ -24,7 +24,7 @@ export class MissingTable {
     return value && MissingEntry.decode(value);
   }
 
-  /** Those of some names that have an entry. */
+  /** Returns the names that have an entry. */
   async among(store: number, names: readonly string[]): Promise<string[]> {
     const found: string[] = [];
     if ((await this.#first(store)) === undefined) return found;

@@ -81,7 +81,7 @@ export class ObjectTree {
     return named;
   }
 
-  /** Takes its name from an object, and marks it as dropped. */
+  /** Removes the name of an object, and marks it as dropped. */
   async unname(head: ObjectHead, name: string): Promise<void> {
     await this.names.set(head.store, utf8.encode(name), 0);
     await this.putHead({ ...head, isNamed: false });
