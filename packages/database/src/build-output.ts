@@ -3,7 +3,7 @@ import { existsSync, realpathSync } from "node:fs";
 import { basename, dirname, sep } from "node:path";
 import { warnProgrammer } from "@holdfast/environment/internal";
 
-/** Folders that a tool empties at each build, and that nobody else names so. */
+/** Folder names that are unique to a build tool, which empties the folder at each build. */
 const NAMES: ReadonlyMap<string, string> = new Map([
   [".next", "Next.js"],
   [".nuxt", "Nuxt"],
@@ -11,7 +11,7 @@ const NAMES: ReadonlyMap<string, string> = new Map([
   [".svelte-kit", "SvelteKit"],
 ]);
 
-/** Output under any other name, such as "build" or "dist", has all these files. */
+/** Files that together identify a tool's output in a folder with a generic name, such as "build" or "dist". */
 const MARKERS: ReadonlyMap<string, readonly string[]> = new Map([
   ["Next.js", ["BUILD_ID", "required-server-files.json"]],
   ["Nitro", ["nitro.json", "server"]],
@@ -22,10 +22,10 @@ const MARKERS: ReadonlyMap<string, readonly string[]> = new Map([
   ["Vite", [".vite/manifest.json"]],
 ]);
 
-/** A program with a database for each customer is told once. */
+/** The output folders that were already warned of, so that a program with many databases gets one warning. */
 const told: Set<string> = new Set();
 
-/** Call it for the folder of a database that was just created. */
+/** Warns if the folder of a newly created database is inside a build's output. */
 export function warnOfBuildOutput(folder: string): void {
   // A build deletes a link, and not the folder that it leads to.
   const path = realpathSync(folder);

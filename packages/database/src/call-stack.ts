@@ -1,9 +1,9 @@
 /*
- * Tells where a call comes from. `AsyncLocalStorage` would tell that too, but slows every promise of the process. A runtime may omit the
- * frames that await a call, so the caller needs a time limit as well.
+ * Identifies a caller by its stack trace. `AsyncLocalStorage` could do that too, but slows every promise of the process. A runtime may
+ * omit the frames that await a call, so the caller needs a time limit as well.
  */
 
-/** The frames that are searched. */
+/** The maximum number of stack frames that are searched. */
 const FRAMES_MAX = 200;
 
 /** True if a function with this text in its name makes the present call, or awaits it. */

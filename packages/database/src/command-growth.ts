@@ -11,7 +11,7 @@ import { Growth } from "./growth.ts";
 export interface CommandGrowth {
   /** Receives the warning that the volume cannot grow. */
   readonly tell?: (warning: string) => void;
-  /** While this is true, a file grows although it was not made for a folder. */
+  /** While this returns true, any volume file may grow, not only one that `open` has created in a folder. */
   readonly growsAnyFile?: () => boolean;
   readonly plan?: OpeningPlan;
 }
@@ -33,7 +33,7 @@ export async function openGrowing(
   return await growth.join(url, options, plan);
 }
 
-/** Gives a growth the recorded limit of its volume. */
+/** Applies the `maxSizeBytes` that is recorded beside the volume to `growth`. */
 export async function obeyCap(growth: Growth, volumePath: string): Promise<void> {
   const path = capPathOf(await realpath(volumePath));
   growth.maxSizeBytes = await readCap(path).catch((error: unknown) => {

@@ -1,4 +1,4 @@
-/* What the holder of a named lock has. */
+/* The public types of named locks. */
 
 /** A lock that was granted. */
 export interface DatabaseLock extends AsyncDisposable {

@@ -103,7 +103,7 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
       const listing = volume.datasetInfos({ under: name, signal });
       const infos = (await unlessCode(listing, "ERR_HOLDFAST_DATASET_UNKNOWN")) ?? [];
       const [found] = infos;
-      // The former membership may have done it, and a later dataset of that name must stay.
+      // On a retry, the earlier attempt may have destroyed the dataset already. A new dataset with that name must stay.
       if (id !== undefined && found?.id !== id) return;
       id = found?.id;
       // Calls that were made before this one must not find their dataset gone.
@@ -168,7 +168,7 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
     return found.free === undefined ? health : { ...health, location: MEMORY };
   }
 
-  /** The same for all handles of one location. @internal */
+  /** The URL of the volume, which is equal for all handles of one location. @internal */
   get volumeUrl(): string {
     return this.#scope.shared.found.url;
   }
@@ -180,7 +180,8 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
     shared.needMembership();
     const { now } = shared.lasting;
     if (now?.value.isReadOnly === false) return now.value;
-    // A failure shows as an outage on the page, and the next request tries again. At rest, a read finds out whether it can join by now.
+    // Rejoins in the background. A failure shows as an outage on the page, and the next request retries. On a volume at
+    // rest, the read detects whether joining is possible now.
     void Promise.allSettled([shared.lasting.repeat((volume) => volume.statfs(), undefined)]);
     return undefined;
   }

@@ -1,4 +1,7 @@
-/* `destroyDataset` of a database takes the ledger of a limit along. It has no option `recursive`, so its refusals name commands. */
+/*
+ * Destroys a dataset together with the ledger of its size limit. `destroyDataset` has no option `recursive`, so its
+ * errors suggest commands instead.
+ */
 import { hasCode, pathOperand, suggestedCommand } from "@holdfast/environment/internal";
 import { type DatasetInfo, DatasetStateError, isCopySnapshot } from "@holdfast/item-store/internal";
 import type { Volume } from "@holdfast/volume-node";

@@ -1,4 +1,4 @@
-/* Closes what a program has dropped without closing it, as Node.js does with a file handle. */
+/* Closes resources that are garbage-collected while still open, as Node.js does with a file handle. */
 import type { Cancel } from "@holdfast/environment";
 import type { Scope } from "./scope.ts";
 
@@ -8,7 +8,10 @@ const registry = new FinalizationRegistry<Close>((close) => {
   close().catch((error: Error) => process.emitWarning(error));
 });
 
-/** Calls `close` when the scope closes or `resource` is collected, until the result is called. `close` must not refer to `resource`. */
+/**
+ * Calls `close` when the scope closes or `resource` is collected. The returned function cancels that. `close` must not
+ * refer to `resource`.
+ */
 export function closeWithScope(scope: Scope, resource: object, close: Close): Cancel {
   const remove = scope.addHolding(close);
   const forget = (): void => {
@@ -23,12 +26,15 @@ export function closeWithScope(scope: Scope, resource: object, close: Close): Ca
   return forget;
 }
 
-/** A function of its own, because closures of one function keep each other's variables alive. */
+/** Creates the close callback in a separate function, because closures of one function keep each other's variables alive. */
 export function closerOf(scope: Scope, closable: { close(): Promise<unknown> }): () => Promise<void> {
   return async () => void (await closable.close().finally(scope.shared.lasting.hold()));
 }
 
-/** The steps of an iterator that ends with its handle, or when it is dropped. Only a step under way counts as a call: a loop may be left without `return`. */
+/**
+ * Wraps an iterator so that it closes with its handle, or when it is garbage-collected. Only a pending `next` counts as
+ * a call, because a loop may be abandoned without `return`.
+ */
 export async function* steps<T>(
   scope: Scope,
   begin: () => AsyncIterator<T>,
@@ -38,7 +44,7 @@ export async function* steps<T>(
   const iterator = begin();
   const next = (): Promise<IteratorResult<T>> => call(() => iterator.next().finally(lasting.hold()));
   const end = closerOf(scope, closableOf(iterator));
-  // Only this generator refers to `next`.
+  // Only this generator refers to `next`, so `next` is collected when the generator is dropped.
   const forget = closeWithScope(scope, next, end);
   try {
     for (let step = await next(); step.done !== true; step = await next()) yield step.value;

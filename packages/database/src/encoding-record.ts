@@ -8,7 +8,7 @@ import { ENCODING_PROPERTY, type RecordedEncoding } from "@holdfast/volume-node/
 import type { ValueEncoding } from "./options.ts";
 import type { DatasetParts } from "./transaction-types.ts";
 
-/** A function to call at each such use. Only its first call does anything. */
+/** Returns a function to call at each write, scan or watch. Only its first call does anything. */
 export function encodingRecorder<T>(parts: DatasetParts, encoding: ValueEncoding<T> = "json"): () => void {
   const { scope } = parts;
   const name = encoding === "structured" ? "json" : encoding;
@@ -32,7 +32,7 @@ async function record({ scope, dataset }: DatasetParts, encoding: RecordedEncodi
     await scope.call(() => dataset.repeat(recordIfNew, undefined));
   } catch (error) {
     if (!(error instanceof HoldfastError)) throw error;
-    // The program's own call does not depend on it, and the next handle tries again.
+    // The program's own call does not depend on the record, and the next handle tries again.
     const facts = { event: "dataset.encoding-unrecorded", err: error };
     scope.shared.member.log?.info(facts, "commands do not know the encoding of this dataset yet");
   }

@@ -50,7 +50,7 @@ export class TooManyDatabasesError extends HoldfastError<
   }
 }
 
-/** The refusals of a volume that lacks blocks. Nothing was written. */
+/** The error codes for a lack of space on the volume. Nothing was written after such an error. */
 export const SHORTAGES: readonly string[] = [
   "ERR_HOLDFAST_NO_SPACE",
   "ERR_HOLDFAST_SPACE_FRAGMENTED",
@@ -58,8 +58,8 @@ export const SHORTAGES: readonly string[] = [
 ];
 
 /**
- * A database has refused a write or a process, and cannot grow for it. The refusal is the cause, and gives its code. But a write that is
- * too long only for the present size lacks space too.
+ * The database has no space for a write or a new process, and cannot grow. The original error is the `cause`, and supplies the code. A
+ * write that is too long only for the current size gets `ERR_HOLDFAST_NO_SPACE`.
  */
 export class FullError extends HoldfastError<string, Facts & { readonly sizeBytes: number }> {
   static override readonly name: string = "FullError";

@@ -34,12 +34,12 @@ export class ExitWatch {
     else this.#keeper.unref();
   }
 
-  /** True if the process is a member that no call uses. */
+  /** True if the process is a member of the volume, and has no call in flight. */
   get isIdleMember(): boolean {
     return !this.#volume.isBusy && this.#volume.now !== undefined;
   }
 
-  /** Leaves, unless an earlier listener of `beforeExit` has begun a call. The event then comes again. */
+  /** Leaves the volume, unless an earlier listener of `beforeExit` has begun a call. The event then comes again. */
   leaveIfIdle(): void {
     if (!this.isIdleMember) return;
     const release = this.#volume.hold();
@@ -69,7 +69,8 @@ function flushAll(): void {
       file.flushSync();
     } catch (error) {
       if (!isError(error)) throw error;
-      // The other files and listeners still get their turn. `emitWarning` would wait for a tick that never comes.
+      // Warns instead of throwing, so that the other files are flushed and other listeners run. `emitWarning` would
+      // wait for a tick that never comes.
       process.emit("warning", error);
       if (durability === "relaxed") process.exitCode ||= 1;
     }

@@ -6,7 +6,7 @@ import { flushWrites } from "@holdfast/item-store/internal";
 import type { Volume } from "@holdfast/volume-node";
 import type { Lasting, BoundHandle } from "@holdfast/volume-node/light";
 
-/** Flushes, under the next membership if the present one ends. */
+/** Flushes the volume. If the membership ends meanwhile, the flush is retried after rejoining. */
 export async function flush(volume: Lasting<Volume>, signal: AbortSignal | undefined): Promise<void> {
   checkLive(signal, "the flush");
   const release = volume.hold();
@@ -18,7 +18,10 @@ export async function flush(volume: Lasting<Volume>, signal: AbortSignal | undef
   }
 }
 
-/** For a thread that has made only strict writes. The first flush may report an old failure of another process, so it is repeated, as a strict write is. */
+/**
+ * Flushes the relaxed writes of others, from a thread that has made only strict writes. The first flush may report an
+ * old failure of another process, so it is retried, as a strict write is.
+ */
 export async function flushForOthers(
   volume: BoundHandle<Volume>,
   signal: AbortSignal | undefined,
@@ -31,7 +34,7 @@ export async function flushForOthers(
   }
 }
 
-/** False if the membership has ended for another reason than this flush. */
+/** Flushes the volume. Returns false if the membership has ended for another reason than this flush. */
 export async function flushIfMember(
   { value, membership }: BoundHandle<Volume>,
   signal: AbortSignal | undefined,

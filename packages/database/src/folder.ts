@@ -1,5 +1,5 @@
 /*
- * The volume in a folder, which is made if there is none.
+ * Creates the volume in a folder, if the folder has none.
  *
  * A new volume is made as a draft with a unique name, and then linked to its final name. link(2) replaces nothing, so one of several
  * processes wins, and no process sees half a volume. Waiting for another process's draft is only an optimisation.
@@ -28,7 +28,7 @@ import type { BackupOption } from "./backup-option.ts";
 import { warnOfBuildOutput } from "./build-output.ts";
 import { LocationError } from "./errors.ts";
 
-/** A draft that was not written for this long is not waited for. */
+/** Another process's draft counts as abandoned when it has not been modified for this long. */
 const DRAFT_SILENCE_MS = 3000;
 
 /** Bounds of the growing pause between polls. Many processes that poll often would take the processor from the one that writes. */
@@ -37,15 +37,15 @@ const POLL_MS_MAX = 500;
 
 /** How a missing volume is made. */
 export interface Creation {
-  /** False: it is not made. */
+  /** If false, a missing volume is not created. */
   readonly create: boolean;
   readonly readOnly?: boolean;
   readonly sizeBytes: number;
-  /** Of a volume in memory. */
+  /** The size limit of an in-memory volume. */
   readonly maxSizeBytes?: number | undefined;
-  /** Of a volume in memory. */
+  /** The clock of an in-memory volume. */
   readonly clock?: (() => number) | undefined;
-  /** A missing volume is restored from it, if it has one. */
+  /** A missing volume is restored from this backup, if the backup has data. */
   readonly backup?: BackupOption | undefined;
   readonly signal: AbortSignal | undefined;
 }
@@ -62,17 +62,18 @@ export async function prepareFolder(path: string, creation: Creation): Promise<b
     if (isNew) warnOfBuildOutput(path);
     if (isNew) creation.backup?.reportRestore();
   }
-  // Each process does this, because the creator may have been killed first.
+  // Every process syncs the folder, because the creator may have been killed before doing so.
   if (creation.readOnly !== true) await syncFolder(path);
   return isNew;
 }
 
-/** False if another process was faster. */
+/** Creates the volume file. Returns false if another process created it first. */
 async function create(file: string, { sizeBytes, backup, signal }: Creation): Promise<boolean> {
   const draft = newDraftPath(dirname(file));
   // Sets the final mode at once: a later change does not affect descriptors that are already open.
   await writeFile(draft, "", { mode: VOLUME_MODE });
-  // A restore may wait long for its bucket. A failed touch only lets another process begin too.
+  // Touches the draft so that it does not look abandoned while a restore waits for its bucket. If that fails, another
+  // process merely starts a draft too.
   const touching = backup && setInterval(() => void Promise.allSettled([touch(draft)]), DRAFT_SILENCE_MS / 6);
   try {
     await handOver(draft);
@@ -98,7 +99,10 @@ async function create(file: string, { sizeBytes, backup, signal }: Creation): Pr
   }
 }
 
-/** Without hard links, as on exFAT, it is renamed. That replaces no acknowledged write, because a member first removes all drafts. */
+/**
+ * Gives the draft its final name. Without hard links, as on exFAT, it uses rename. That overwrites no acknowledged
+ * write, because a process removes all drafts before it joins.
+ */
 async function isNamed(draft: string, file: string): Promise<boolean> {
   try {
     await link(draft, file);
@@ -110,7 +114,7 @@ async function isNamed(draft: string, file: string): Promise<boolean> {
   return true;
 }
 
-/** The refusal of `makeVolume` would name the draft, and advise a smaller size. */
+/** Checks the free disk space in advance, because the error of `makeVolume` would name the draft and advise a smaller size. */
 async function checkRoom(folder: string, sizeBytes: number): Promise<void> {
   const { bavail, bsize, blocks } = await statfs(folder);
   // Some file systems report no size.

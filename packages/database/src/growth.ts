@@ -1,5 +1,5 @@
 /*
- * The sizes of a folder's volume, which grows with its content and its members. remedies.ts makes a refused write again.
+ * The sizes of a folder's volume, which grows with its content and its members. remedies.ts retries a refused write.
  *
  * Sizes come from one fixed series. A process that is refused asks for the next size above the current one. Processes that are refused
  * at the same time therefore ask for the same size, and the volume grows once.
@@ -26,13 +26,13 @@ import {
 import { FullError, SHORTAGES } from "./errors.ts";
 import { type Growing, withRoom } from "./remedies.ts";
 
-/** The greatest step of the series: a refused write may have to wait for its zeros. */
+/** The largest growth step. It is limited because a refused write may have to wait while the new space is zeroed. */
 const STEP_BYTES_MAX = 1024 * MIB;
 
 /** Below this share of free space, merges become slow. */
 const FREE_SHARE_MIN = 1 / 4;
 
-/** The same without the reserves, which take much of a small volume. */
+/** The minimum share of free space excluding the reserves, which take much of a small volume. */
 const AVAILABLE_SHARE_MIN = 1 / 16;
 
 /** A larger volume does not count its deleted items as free: its merges take too long for writers to wait for them. */
@@ -41,25 +41,34 @@ const RECLAIMING_BYTES_MAX = 256 * MIB;
 /** The free space is checked after this many bytes of writes. */
 const LOOK_EVERY_BYTES = MIB;
 
-/** Slower writers check it after this many bytes, at most once a second. Until they do, the server rewrites segments to make room. */
+/**
+ * Slower writers check the free space after this many bytes, at most once a second. Until they do, the server rewrites
+ * segments to make room.
+ */
 const SLOW_LOOK = { bytes: 64 * 1024, ms: 1000 } as const;
 
 /** After a growth has failed, only a refused write tries again within this time. */
 const FAILED_PAUSE_MS = 10_000;
 
-/** The most growths for one opening. A refusal that persists after them has another cause. */
+/** The maximum number of growths for one opening. A refusal that persists after them has another cause. */
 const STEPS_MAX = 10;
 
-/** A value or a transaction may take an eighth of a volume's data blocks. One more share covers its other blocks. */
+/**
+ * The volume must be this many times larger than a value or a transaction: 8 for the limit of an eighth of the data
+ * blocks, and 1 for the other blocks.
+ */
 export const LONGEST_SHARE: number = 9;
 
-/** Several servers in a row have died or were deposed. The server of a growth needs no spare, and makes new ones. */
+/**
+ * The spare extents for new servers are used up, because several servers in a row have died or were deposed. A server
+ * that grows the volume needs no spare, and creates new ones.
+ */
 const NO_SPARE = "ERR_HOLDFAST_NO_SPARE";
 
-/** A volume of this size has as many spares as the largest. */
+/** From this size on, a volume has the maximum number of spare extents. */
 const ALL_SPARES_BYTES = 64 * MIB;
 
-/** The errors for an excessive length, each with the limit of a large volume. */
+/** The error codes for a write that is too long, each with the limit that applies even on a large volume. */
 const LENGTHS_MAX: ReadonlyMap<string, number> = new Map([
   ["ERR_HOLDFAST_VALUE_TOO_LONG", LONG_VALUE_BYTES_MAX],
   ["ERR_HOLDFAST_TRANSACTION_TOO_LARGE", JOURNAL_ENTRY_BYTES_MAX],
@@ -74,15 +83,15 @@ interface Need {
   readonly fromBytes: number;
   /** The smallest size that may be enough. */
   readonly leastBytes: number;
-  /** Steps of the series beyond that. */
+  /** The number of further growth steps beyond `leastBytes`. */
   readonly extraSteps?: number;
 }
 
 /** The growth of one volume. */
 export class Growth implements Growing {
-  /** The volume never grows beyond it. */
+  /** The volume never grows beyond this size. */
   maxSizeBytes: number = Infinity;
-  /** The advice in a refusal at that size. */
+  /** The advice in the error message when `maxSizeBytes` is reached. */
   capRemedy: string = "raise maxSizeBytes";
   /** The volume keeps its size while this is false. */
   isAllowed: () => boolean = () => true;
@@ -91,9 +100,9 @@ export class Growth implements Growing {
   #lookedAtMs = -Infinity;
   #lookNotBeforeMs = -Infinity;
   #hasWarned = false;
-  /** The room by the greatest size and the file system. */
+  /** Returns the bytes by which the volume can still grow, given `maxSizeBytes` and the free disk space. */
   #room: () => Promise<number> = async () => 0;
-  /** True if the last growth was refused in spite of that room, for example by a quota. */
+  /** True if the last growth failed although `#room` allowed it, for example because of a quota. */
   #isHindered = false;
   /** The growth under way in this process. It never rejects. */
   #growing: Promise<unknown> | undefined;
@@ -113,7 +122,7 @@ export class Growth implements Growing {
     return this.join(path, options, { ...plan, rest: { isPrivate: false }, takesTurn: true });
   }
 
-  /** The same for a member that neither rests nor takes turns, unless its plan says so. */
+  /** Like {@link open}, but by default the member keeps its timers running while idle, and does not wait for a permit to open. */
   async join(path: string, options: OpenVolumeOptions, plan: OpeningPlan = {}): Promise<Volume> {
     let volume: Volume | undefined;
     this.#room = () => growthRoomOf(path, this.maxSizeBytes);
@@ -139,7 +148,7 @@ export class Growth implements Growing {
     let stepCount = 0;
     return {
       async prepare(opening) {
-        // The size counts that the attempt finds, and a turn may take long.
+        // The size is read after the wait for the permit to open, because the volume may grow during that wait.
         await opening.enter();
         // The attempt reports any problem with the path.
         triedBytes = (await stat(devicePath(opening.url) ?? opening.url).catch(() => undefined))?.size;
@@ -163,7 +172,10 @@ export class Growth implements Growing {
     };
   }
 
-  /** The growth that may let a refused write succeed; undefined if no size would. The growth throws {@link FullError}. */
+  /**
+   * Returns a function that grows the volume enough to retry a refused write, or undefined if no size would help. That
+   * function throws {@link FullError}.
+   */
   remedyFor(
     error: unknown,
     refused: { readonly fromBytes: number; readonly writeBytes: number },
@@ -232,9 +244,10 @@ export class Growth implements Growing {
         volume.grow({ sizeBytes, onProgress, signal: ended.signal }),
       );
     } catch (error) {
-      // Another process has grown it meanwhile, to less than a step below the size that this one wanted.
+      // Another process has grown the volume meanwhile, to less than one growth step below the requested size.
       if (hasGrown()) return undefined;
-      // The caller must see the end of the membership, and not the cancellation that it has caused.
+      // `statfs` throws the error that ended the membership. The caller needs that error, not the resulting
+      // cancellation.
       if (ended.signal.aborted) await volume.statfs();
       throw error;
     }
@@ -251,7 +264,7 @@ export class Growth implements Growing {
     if (fromBytes > triedBytes) return undefined;
     let wanted: bigint | undefined;
     const commit = async (blockCount: bigint): Promise<void> => void (wanted = blockCount);
-    // Many processes start together, and each refusal costs each of them an opening.
+    // Grows by extra steps, because many processes may start together, and each refusal makes all of them open again.
     const leastBytes = fromBytes + FIRST_SIZE_BYTES;
     const need =
       refusal.code === NO_SPARE
@@ -296,7 +309,10 @@ export class Growth implements Growing {
   }
 }
 
-/** Space that comes back by itself is no reason to grow, because the file never gives back what it has gained. */
+/**
+ * True if the volume is low on space. Space that will be freed anyway is no reason to grow, because the file never
+ * shrinks by itself.
+ */
 async function needsGrowth(volume: Volume, cause: Cause): Promise<boolean> {
   const { totalBlocks, freeBlocks, availableBlocks } = await volume.statfs();
   const freeBlocksMin = Number(totalBlocks) * FREE_SHARE_MIN;
@@ -304,10 +320,10 @@ async function needsGrowth(volume: Volume, cause: Cause): Promise<boolean> {
   const lackingBlocks = Math.max(freeBlocksMin - Number(freeBlocks), unavailableBlocks);
   if (lackingBlocks <= 0) return false;
   if (cause === "refusal") return true;
-  // Writers rather wait for the merges that free deleted items.
+  // On a small volume, writers wait for compaction to free deleted items, if that frees enough.
   if (volume.sizeBytes < RECLAIMING_BYTES_MAX) return (await deletedBlocksOf(volume)) < lackingBlocks;
   if (unavailableBlocks > 0) return true;
-  // The free share is for merges, so their grants count towards it.
+  // The free share exists for merges, so blocks already granted to them count as free.
   const status = await volume.status();
   return Number(status.freeBlocks + status.grantedBlocks) < freeBlocksMin;
 }
@@ -332,10 +348,10 @@ function sizeAfter(
       Math.min(fromBytes + inSteps(writeBytes), Math.floor(maxBytes)),
     );
   const lengthBytes = Number(refusal.facts["lengthBytes"]);
-  // The limit of a transaction ends a few bytes before that of its entry.
+  // The margin is needed because the size limit of a transaction is a few bytes below that of its journal entry.
   const isAtLimit = Number(refusal.facts["maxBytes"]) > lengthMax - 1024;
   if (lengthBytes > lengthMax || isAtLimit || writeBytes > JOURNAL_ENTRY_BYTES_MAX) return undefined;
-  // This volume takes that length already, so the limit is another one.
+  // The volume is already large enough for that length, so another limit was hit and growing would not help.
   if (fromBytes > 2 * LONGEST_SHARE * lengthBytes) return undefined;
   return Math.max(fromBytes + FIRST_SIZE_BYTES, inSteps(lengthBytes * LONGEST_SHARE));
 }

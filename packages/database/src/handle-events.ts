@@ -21,7 +21,7 @@ export class HandleEvents {
     const [scope, { event, listener }] = [this.#scope, listening];
     checkFunction("listener", listener);
     const { replaces } = strictOptionsOf<ReplacingOptions>(options, { replaces: checkReplaces });
-    // It is never emitted, but programs listen to it by habit. Any other name is a typo.
+    // "error" is never emitted, but programs listen to it by habit. Any other name is a typo.
     if (event === "error") return;
     if (event !== "lost" && event !== "rejoined")
       throw new RangeError(`a database has the events "lost" and "rejoined", not ${JSON.stringify(event)}`);

@@ -1,8 +1,8 @@
 /*
  * One dataset of a database, with text keys and decoded values.
  *
- * Each read takes an optional type, as in `get<User>(key)`, and has a second overload that no call selects. That lets a program implement
- * the read without generics, as a test's fake does. The fake's parameters get their types only if both overloads have equal type parameters.
+ * Each read takes an optional type, as in `get<User>(key)`, and has a second, unreachable overload. That lets a program implement the read
+ * without generics, as a test's fake does. The fake's parameters get their types only if both overloads have equal type parameters.
  */
 import {
   checkSignal,
@@ -133,7 +133,7 @@ export class Items<T = unknown> {
   get<Value extends T = T>(key: string, options?: SignalOptions): NoInfer<Promise<Value | undefined>>;
   get<_ extends T = T>(key: string, options?: SignalOptions): Promise<T | undefined>;
   get(key: string, options?: SignalOptions): Promise<T | undefined> {
-    // An async function would cost a warm read a tenth of its time.
+    // Not an async function, which would slow a cached read by a tenth.
     try {
       return this.#view.get(keyOf(key), onlySignal(options));
     } catch (error) {
@@ -226,7 +226,7 @@ export class Items<T = unknown> {
     });
   }
 
-  /** The time by which the items end, in milliseconds since 1970. @internal */
+  /** The current time of the clock by which items expire, in milliseconds since 1970. @internal */
   wallMs(): number {
     return this.#parts.scope.shared.wallMs();
   }
@@ -243,7 +243,7 @@ export class Items<T = unknown> {
   async allocateIds(count: number, options?: AllocateIdsOptions): Promise<bigint> {
     checkIdCount(count);
     const own = strictOptionsOf(options, IDS_OPTIONS);
-    // A repetition under the next membership only leaves a gap.
+    // A retry after rejoining is safe: it only leaves a gap in the ids.
     const { scope, dataset } = this.#parts;
     return await scope.write(() =>
       scope.shared.change(dataset, (items) => items.allocateIds(count, own), own.signal),
@@ -258,7 +258,8 @@ export class Items<T = unknown> {
   scan(options?: KeyRangeOptions): AsyncGenerator<EncodedEntry<T>, void, void> {
     this.#parts.onDecodedUse?.();
     const scan = scanOf(this.#view, options);
-    // Each item would pay for a generator, so a scan names its errors itself.
+    // A wrapping generator costs time for each item, so it is used only for tracing. The scan annotates its errors
+    // itself.
     return this.#reporter?.isTraced === true ? this.#reporter.steps("scan", scan) : scan;
   }
 

@@ -3,7 +3,10 @@ import { types } from "node:util";
 import { wrongType } from "@holdfast/environment/internal";
 import { checkAwaited, jsonOf } from "@holdfast/item-store/internal";
 
-/** @throws TypeError, which calls the value `name`, if JSON cannot hold it. */
+/**
+ * Serializes a value as JSON. `name` identifies it in error messages.
+ * @throws TypeError if JSON cannot represent the value.
+ */
 export function jsonTextOf(value: unknown, name: string): string {
   checkAwaited(name, value);
   // JSON would turn these into null or {}.

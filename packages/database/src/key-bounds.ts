@@ -1,4 +1,7 @@
-/* Bounds that exclude their key. The store takes only bounds that include it, and keys have a greatest length, so each key has two neighbours. */
+/*
+ * Converts exclusive bounds to the inclusive bounds that the store takes. Keys have a maximum length, so each key has
+ * an exact predecessor and successor.
+ */
 import { Buffer } from "node:buffer";
 import { ownBytes } from "@holdfast/environment/internal";
 import { type Bytes, KeyTooLongError, USER_KEY_BYTES_MAX } from "@holdfast/item-store/internal";
@@ -11,7 +14,7 @@ export interface KeyLimits {
   readonly before?: Bytes | undefined;
 }
 
-/** Two bounds that include their keys. */
+/** The inclusive bounds of a range. */
 export interface IncludedBounds {
   readonly from?: Bytes;
   readonly to?: Bytes;

@@ -35,7 +35,7 @@ import { SharedVolume } from "./shared-volume.ts";
 
 /** How to open a {@link LastingDataset}. */
 export interface LastingDatasetOptions {
-  /** False: a missing volume is not made. Default true. */
+  /** If false, a missing volume is not created. Default true. */
   readonly create?: boolean | undefined;
   /** The first size of a volume that is made in a folder. */
   readonly sizeBytes?: number | undefined;
@@ -49,19 +49,22 @@ export interface LastingDatasetOptions {
 export interface LastingDataset {
   /** Undefined while this process is not a member. */
   readonly dataset: Dataset | undefined;
-  /** The order that all handles of this dataset share. The calls below take no place in it by themselves. */
+  /** The call order that all handles of this dataset share. The methods below do not enter it; the caller must do so. */
   readonly line: CallLine;
-  /** Runs work that may be done twice. */
+  /** Runs an idempotent read, and retries it if the membership is lost. */
   read<R>(work: (dataset: Dataset) => Promise<R>): Promise<R>;
   /** A scan that continues at the same point in time under the next membership. Its values are views of caches: do not write to them. */
   pages(options: ScanOptions): AsyncGenerator<readonly Entry[], void, void>;
   /** Runs work that makes one write of about `sizeBytes`, after the earlier writes of this handle. The volume of a folder grows for it. It is strict by default. */
   write<R>(work: (dataset: Dataset) => Promise<R>, sizeBytes: number, durability?: Durability): Promise<R>;
-  /** Like {@link write} with `dataset.batch(changes)`, on a shorter way. The changes have no fields but `key` and `value`, and must stay unchanged. */
+  /**
+   * Like {@link write} with `dataset.batch(changes)`, but on the fast path. The changes have no fields but `key` and
+   * `value`, and must stay unchanged.
+   */
   batch(changes: readonly Change[], sizeBytes: number, durability?: Durability): Promise<void>;
   /** For an adapter whose calls share commits: counts and traces one such call. From then on, `write` and `batch` are not counted themselves. */
   reportWrite<R>(call: string, work: () => Promise<R>): Promise<R>;
-  /** It does not wait for calls under way. If it fails, the handle stays open. */
+  /** Closes the handle without waiting for calls in flight. If closing fails, the handle stays open. */
   close(): Promise<void>;
 }
 
@@ -119,7 +122,7 @@ interface Share {
   readonly shared: SharedVolume;
   readonly listener: (error: Error) => void;
   readonly dataset: Lasting<Dataset>;
-  /** The same dataset, from the first relaxed write on. */
+  /** A handle of the same dataset with relaxed durability. It is created at the first relaxed write. */
   relaxed?: Lasting<Dataset>;
 }
 
@@ -170,7 +173,7 @@ class Handle implements LastingDataset {
     const { shared } = share;
     const dataset = durability === "relaxed" ? (share.relaxed ??= relaxedOf(share)) : share.dataset;
     const changing = { kind: "write", growth: shared.growth, sizeBytes, signal: undefined } as const;
-    // The keys of the work are unknown, so each write follows the one before.
+    // The keys that `work` writes are unknown, so all writes are serialized.
     const write = (): Promise<R> => this.#writing.run(() => change(dataset, work, changing));
     return this.#sharesCommits ? write() : this.#reporter.run("write", "write", write);
   }

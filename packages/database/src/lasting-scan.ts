@@ -1,4 +1,4 @@
-/* Scans of a database. Under the next membership a scan continues after its last item, at the same point in time. */
+/* Scans of a database. After a rejoin, a scan continues after its last item, at the same point in time. */
 import { copyBytes } from "@holdfast/environment/internal";
 import {
   type Dataset,
@@ -21,7 +21,7 @@ import type { Scope } from "./scope.ts";
 
 type Pages = AsyncGenerator<readonly Entry[], void, void>;
 
-/** The two ways of a scan of a dataset. The values are lent. */
+/** The two strategies for a scan: all items in one pass, or page by page. The values are borrowed views, not copies. */
 export function lastingWays(
   scope: Scope | undefined,
   dataset: Lasting<Dataset>,
@@ -34,7 +34,7 @@ export function lastingWays(
       const { now } = dataset;
       const attempt = now && scan.tryAll(now.value);
       if (now === undefined || !isWaiting(attempt)) return attempt;
-      // Under a later membership the scan begins again, in the usual way.
+      // After a rejoin the single pass is abandoned, and the scan restarts page by page.
       const wait: Work<Dataset, typeof attempt> = (_, membership) =>
         membership === now.membership ? attempt : Promise.resolve(undefined);
       return dataset.repeat(wait, options.signal, scope);
@@ -67,7 +67,10 @@ async function* pagesAtRestOrNot(
   }
 }
 
-/** No other opening can read its moment, so it keeps its own open, while the other calls go on to the next. */
+/**
+ * Scans a volume at rest. Only the opening on which the scan began can read its snapshot, so the scan keeps that
+ * opening alive while other calls move on to a newer one.
+ */
 async function* pagesAtRest(
   dataset: Lasting<Dataset>,
   own: BoundHandle<Dataset>,
@@ -92,7 +95,7 @@ async function* pagesAtRest(
       },
     });
   } catch (error) {
-    // A count that begins again needs the newer state.
+    // Forces a reopening, because a `count` that retries needs the volume's newer state.
     if (error instanceof ScanExpiredError) own.membership.outdateIfResting();
     throw error;
   } finally {
@@ -110,7 +113,7 @@ export function lastingPastScan(
   let missingCount = options.limit ?? Infinity;
   let last: Uint8Array | undefined;
   async function* rest(items: Snapshot): Pages {
-    // Bounds are included, so the last key comes again, unless its item has ended since.
+    // Bounds are inclusive, so the resumed scan repeats the last key, unless that item has expired meanwhile.
     const left = last === undefined ? options : { ...options, [bound]: last, limit: missingCount + 1 };
     for await (const all of items.pages(left)) {
       const isAgain = last !== undefined && all[0] !== undefined && equalBytes(all[0].key, last);
@@ -125,7 +128,7 @@ export function lastingPastScan(
   return entriesOf(snapshot.resume(rest, options.signal, scope));
 }
 
-/** The items of pages, each value in memory of its own. */
+/** Flattens pages into items, and gives each value its own memory. */
 export function entriesOf(pages: Pages): AsyncGenerator<Entry, void, void> {
   return itemsOf(pages, ownEntryOf);
 }

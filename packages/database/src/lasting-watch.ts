@@ -1,4 +1,4 @@
-/* A watch of a database. Under the next membership it continues from its position. It keeps the process alive until it ends. */
+/* A watch of a database. After a rejoin, it continues from its position. It keeps the process alive until it ends. */
 import { type Cancel, invariant, onAbort, withoutSecrets } from "@holdfast/environment/internal";
 import {
   type Dataset,
@@ -32,7 +32,7 @@ export function lastingWatch(
   };
   const begin = async (wish: WatchWish): Promise<WatchSource> => {
     cancels.push(onAbort(wish.signal, end));
-    // Only now, so that a call with a wrong option leaves its predecessor running.
+    // The predecessor is stopped only after the options were validated, so that an invalid call leaves it running.
     cancels.push(replacePredecessor(scope, { role: ["watch", identity.name], name: replaces, stop }));
     const start = await scope.wait(wish.signal, (signal) => source.begin(wish, signal));
     return { start, next: () => source.next(), passed: () => source.passed, stop: end };
@@ -50,7 +50,7 @@ class Source {
   #pages: AsyncGenerator<WatchPage, void, void> | undefined;
   /** The watcher under the present membership. */
   #watcher: PagedWatcher | undefined;
-  /** Where that watcher began. */
+  /** The position at which `#watcher` began. */
   #position = "";
   #release: Cancel | undefined;
 
@@ -98,7 +98,10 @@ class Source {
   }
 }
 
-/** Why a handle that needs a member is still at rest. Its read fails instead, and so leads to a membership, if a writer has come since. */
+/**
+ * The error for a watch on a volume that this process could not join. If a writer has opened the volume since, `statfs`
+ * throws instead, which triggers a join.
+ */
 async function refusalAtRest(volume: Volume, url: string): Promise<Error> {
   await volume.statfs();
   if (!(await hasEarlierFormat(url))) return new ReadOnlyError();

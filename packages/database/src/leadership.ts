@@ -1,6 +1,6 @@
 /*
  * One run of a leader's function. To stop it, its signal aborts first, and the lock is released when the function has ended. So the next
- * leader never works beside it. Only a function that waits for `close` itself, or overruns its time, loses the lock earlier.
+ * leader never overlaps with it. Only a function that waits for `close` itself, or overruns its time, loses the lock earlier.
  */
 import {
   type Cancel,
@@ -20,12 +20,12 @@ const WIND_DOWN_MS = 8000;
 
 let lastNumber = 0;
 
-/** One run. */
+/** One invocation of a leader's function, with its lock. */
 export class Leadership {
   readonly #lock: DatabaseLock;
   readonly #stopping: AbortController = new AbortController();
   readonly #over: Deferred<void> = deferred();
-  /** Names the frame below the function in stack traces. */
+  /** The unique name of a wrapper function, by which this leader is recognized in stack traces. */
   readonly #frame: string = `holdfast_leader_${(lastNumber += 1)}_`;
   #cancelTimer: Cancel | undefined;
 
@@ -34,7 +34,7 @@ export class Leadership {
     onAbort(lock.signal, () => this.#stopping.abort(lock.signal.reason));
   }
 
-  /** True until it is stopped, or the lock is released or lost. */
+  /** True until the leader is stopped, or the lock is released or lost. */
   get isLeading(): boolean {
     return this.#lock.isHeld && !this.#stopping.signal.aborted;
   }
@@ -47,7 +47,8 @@ export class Leadership {
       await frames[this.#frame]?.();
       return this.isLeading;
     } catch (error) {
-      // Work that has passed the lock's signal on fails when the leadership ends.
+      // An error after the leadership has ended is ignored, because work that uses the lock's signal is expected to
+      // fail then.
       if (!this.isLeading) return false;
       noteThrownByProgram(error);
       throw error;
@@ -78,7 +79,7 @@ export class Leadership {
     this.#over.resolve();
   }
 
-  /** True if the function is the present caller, or awaits it. */
+  /** True if the current call comes from the leader's function, according to the async stack trace. */
   get isCaller(): boolean {
     return isCalledFrom(this.#frame);
   }

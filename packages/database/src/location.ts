@@ -26,10 +26,16 @@ import { ProgramClock } from "./program-clock.ts";
 /** The location of a database that is private to its handle. */
 export const MEMORY = ":memory:";
 
-/** A memory device cannot grow. Pages that were never written take no memory. */
+/**
+ * The size of an in-memory volume. It is large because a memory device cannot grow. Pages that were never written take
+ * no memory.
+ */
 const MEMORY_BYTES = 1024 ** 3;
 
-/** Its only process needs a term for each eviction, and terms are reused. The usual number would take 96 MiB. */
+/**
+ * The number of term slots of an in-memory volume. Its only process needs a new term only after an eviction, and slots
+ * are reused. The usual number would take 96 MiB.
+ */
 const MEMORY_TERMS = 16;
 
 const VOLUME_URL = /^(?:memory:|[a-z][a-z0-9+]*:\/\/)/;
@@ -42,7 +48,7 @@ export interface FoundVolume {
   readonly isNew: boolean;
   /** False for a volume of `mkfs`, whose size its owner has chosen. */
   readonly grows: boolean;
-  /** Present if the program may move its time. */
+  /** Present for an in-memory volume, whose clock a test may fake. */
   readonly clock?: ProgramClock;
   /** Frees a volume that is private to its handle. */
   readonly free?: () => void;
@@ -80,7 +86,8 @@ async function findAt(path: string, creation: Creation): Promise<FoundVolume> {
   const isFolder = (await statOf(path))?.isDirectory() ?? true;
   const isNew = isFolder && (await prepareFolder(path, creation));
   const url = await realpath(isFolder ? join(path, VOLUME_NAME) : path);
-  // The join would be too late: by then a `shrink` may have replaced the file that this process is about to open.
+  // Drafts are removed before the file is opened. At the join it would be too late: a `shrink` may have replaced the
+  // file by then.
   if (creation.readOnly !== true) await removeDraftsBeside(url);
   const facts = await stat(url);
   if (isFolder && !isNew && (await isUnfinishedFile(url))) throw new LocationError(path, "unfinished");

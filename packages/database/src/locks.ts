@@ -1,4 +1,4 @@
-/* The named locks of a database. A wait continues under the next membership. A held lock is lost, and its signal aborts. */
+/* The named locks of a database. A wait continues after a rejoin. A held lock is lost, and its signal aborts. */
 import {
   type Cancel,
   checkFunction,
@@ -45,10 +45,13 @@ const LEAD_OPTIONS: OptionChecks<LeadOptions> = { ...WAIT_OPTIONS, replaces: che
 
 const LOCK_OPTIONS: OptionChecks<TakeLockOptions> = { ...WAIT_OPTIONS, mode: oneOf("exclusive", "shared") };
 
-/** A new member must get a lease before its first lock. That must not fail because the pause has left little of a call's time. */
+/**
+ * The minimum timeout after a rejoin. A new member must get a lease before its first lock, even if the pause has used
+ * up most of the call's timeout.
+ */
 const REJOINED_WAIT_MS_MIN = 2000;
 
-/** A token has 104 bits. */
+/** The number of decimal digits that holds a token of 104 bits. */
 const TOKEN_DIGITS = 32;
 
 /** The locks of one handle. They are released when it closes. */
@@ -106,7 +109,7 @@ export class DatabaseLocks {
     }
   }
 
-  /** A leader's function that closes the handle would wait for itself. */
+  /** Releases the lock of a leader whose own function has called `close`, which would otherwise deadlock. */
   releaseCaller(): void {
     for (const leadership of this.#leaderships) if (leadership.isCaller) void leadership.release();
   }
@@ -167,7 +170,8 @@ export class DatabaseLocks {
       this.#forget(lock);
       return lock.release().finally(lasting.hold());
     };
-    // Nobody has to release a lost lock. All locks are lost together, so the lost ones are the oldest.
+    // Forgets lost locks, since programs need not release them. All locks are lost together, so the lost ones are the
+    // oldest.
     for (const old of this.#held.keys()) {
       if (old.isHeld) break;
       this.#forget(old);

@@ -1,34 +1,37 @@
 /*
  * The source of an object that can be read only once.
  *
- * It keeps a copy of the bytes that the server has not recorded yet, so that the next membership can write them again. A write that is
- * refused for lack of space cannot be repeated, so room is made ahead of the bytes.
+ * The stream keeps a copy of the bytes that the server has not recorded yet, so that the next membership can write them again. A write
+ * that is refused for lack of space cannot be retried, so the volume grows in advance.
  */
 import { KIB, MIB } from "@holdfast/environment/internal";
 import { type ObjectSource, SourceReader } from "@holdfast/object-store";
 import { nodeClock } from "@holdfast/platform-node";
 
-/** Room is made for as much as the stream has had so far, within these bounds. */
+/** The volume grows in advance by as many bytes as the stream has delivered so far, within these bounds. */
 const AHEAD_BYTES_MIN = 256 * KIB;
 const AHEAD_BYTES_MAX = 16 * MIB;
 
-/** Earlier chunks may still wait for their blocks, and other processes need some too. */
+/**
+ * A safety factor for the space made in advance. Earlier chunks may still await their blocks, and other processes need
+ * space too.
+ */
 const MARGIN = 3;
 
 /** The copy is kept in pages, so that tiny chunks cost no more memory than large ones. */
 const PAGE_BYTES = 64 * KIB;
 
-/** The streams that this process is reading. They all share the free space that each of them sees. */
+/** The streams that this process is reading. They compete for the same free space, so room is made for all together. */
 const begun: Set<ObjectStream> = new Set();
 
 /** An iterable source, from the call until {@link close}. */
 export class ObjectStream {
   readonly #closing: AbortController = new AbortController();
   readonly #reader: SourceReader;
-  /** By their numbers. */
+  /** The buffered pages, by page number. */
   readonly #pages: Map<number, Uint8Array> = new Map();
   #readBytes = 0;
-  /** The read under way, which may have begun under a former membership. A failed one stays. */
+  /** The read in flight, which may have begun under a former membership. A failed read is kept, so later calls fail too. */
   #reading: Promise<boolean> | undefined;
   #aheadBytes = AHEAD_BYTES_MIN;
 
@@ -36,7 +39,7 @@ export class ObjectStream {
     this.#reader = new SourceReader(source, nodeClock, this.#closing.signal);
   }
 
-  /** The bytes from `offset` on, each after `makeRoom` has covered it. */
+  /** Yields the bytes from `offset` on. Calls `makeRoom` ahead of them, so that each chunk has space. */
   async *chunks(
     offset: number,
     makeRoom: (sizeBytes: number) => Promise<void>,

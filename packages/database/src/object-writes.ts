@@ -52,7 +52,7 @@ export class ObjectWrites {
     let before: ObjectInfo | undefined;
     return this.#stores.repeat(async (store) => {
       const now = await store.stat(name, { signal });
-      // The former membership may have done it, and a later object must stay.
+      // On a retry, the earlier attempt may have deleted the object already. A newer object with that name must stay.
       const isDone = before !== undefined && now?.version !== before.version;
       if (isDone && (ifVersion === undefined || now === undefined)) return true;
       if (ifVersion === undefined || ifVersion === now?.version) before = now;
@@ -103,7 +103,7 @@ export class ObjectWrites {
   }
 }
 
-/** The write may have to wait, and the caller may change its array meanwhile. */
+/** Copies bytes, because the caller may change its array while the write waits. An iterable is wrapped in a stream. */
 function contentOf(source: ObjectSource): Uint8Array | ObjectStream {
   if (typeof source === "string" || ArrayBuffer.isView(source)) return ownBytes("source", source);
   if (

@@ -105,11 +105,11 @@ export async function openObjects(
   });
 }
 
-/** The same object, which closes with its handle, or when the program has dropped it with its methods and streams. */
+/** Wraps an open object so that it closes with its handle, or when it and all its methods and streams are garbage-collected. */
 function owned(scope: Scope, reporter: CallReporter, object: OpenObject): OpenObject {
   const reads = new Set<Promise<unknown>>();
   const end = closerOf(scope, object);
-  // All methods and all reads under way refer to `reads`, and the scope does not.
+  // `reads` serves to detect garbage collection: all methods and pending reads refer to it, and the scope does not.
   const forget = closeWithScope(scope, reads, end);
   const close = (): Promise<void> => {
     forget();

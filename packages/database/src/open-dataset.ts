@@ -1,4 +1,7 @@
-/* Opens a dataset of a database, and makes it if it is missing. Under each later membership its handle keeps to that very dataset. */
+/*
+ * Opens a dataset of a database, and creates it if it is missing. After a rejoin, the handle finds the dataset by
+ * identity, not by name.
+ */
 import { cancellable } from "@holdfast/environment/internal";
 import {
   type Dataset,
@@ -32,7 +35,7 @@ export async function openItems<T>(
   if (request !== undefined) scope.checkWritable();
   return await scope.call(async () => {
     const parts = await openParts(scope, name, scope.isReadOnly ? { ...options, create: false } : options);
-    // A ledger is read in transactions.
+    // Reading the ledger needs transactions, which a read-only handle cannot run.
     const limit = scope.isReadOnly
       ? undefined
       : await openLimit({ name, parts, openParts }, request, options.signal);

@@ -18,7 +18,7 @@ import { OPEN_OPTIONS, type OpenOptions } from "./options.ts";
 import { Scope } from "./scope.ts";
 import { SharedVolume } from "./shared-volume.ts";
 
-/** A file is replaced seldom, so a second failure has another cause. */
+/** An opening is retried once if the file was replaced meanwhile. That is rare, so a second failure has another cause. */
 const ATTEMPTS_MAX = 2;
 
 /**
@@ -57,7 +57,7 @@ async function openLocation<T>(
     throw new TypeError(`clock needs "${MEMORY}": other processes that open a folder use the real clock`);
   if (options.backup !== undefined && (readOnly || location === MEMORY))
     throw new TypeError(`backup cannot be combined with readOnly or "${MEMORY}"`);
-  // A mistake must not leave a new folder behind.
+  // Validates the options first, so that an invalid one leaves no new folder behind.
   if (member !== undefined) optionsOf(member, VOLUME_OPTIONS);
   const backup =
     options.backup === undefined ? undefined : await BackupOption.load(options.backup, location, member?.log);
@@ -71,7 +71,8 @@ async function openLocation<T>(
       });
     } catch (error) {
       const isReplaced = isFound && hasCode(error, "ERR_HOLDFAST_LOCATION", "ERR_HOLDFAST_DEVICE_REPLACED");
-      // `shrink` or a restore may have replaced the file meanwhile. No handle has shown the old one yet.
+      // `shrink` or a restore may have replaced the file meanwhile. A retry is safe, because the caller has not seen
+      // the old data.
       if (!isReplaced || attempt === ATTEMPTS_MAX) throw error;
     }
   }
@@ -88,7 +89,7 @@ async function openFound<T>(
   try {
     if (found.grows && !readOnly && maxSizeBytes !== undefined)
       await recordCap(capPathOf(found.url), await shared.capacityBytes());
-    // An earlier handle may be at rest on a volume that was overwritten, which only a read shows.
+    // An earlier read-only handle may still refer to a volume that was overwritten. Only a read detects that.
     if (shared.lasting.now?.value.isReadOnly === true)
       await shared.lasting.repeat((volume) => volume.statfs(), signal);
     if (!found.isNew) await refuseUnfinished(shared, signal);
@@ -102,7 +103,10 @@ async function openFound<T>(
   }
 }
 
-/** Half a restore would read as a database that has lost data, and the program would create the missing datasets. */
+/**
+ * Refuses an incomplete restore. It would look like a database that has lost data, and the program would create the
+ * missing datasets.
+ */
 async function refuseUnfinished(shared: SharedVolume, signal: AbortSignal | undefined): Promise<void> {
   const main = await shared.lasting.repeat(
     async (volume) => await (await volume.dataset()).info({ signal }),

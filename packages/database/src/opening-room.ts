@@ -1,4 +1,4 @@
-/* Refuses an opening if this process has no room for another database. */
+/* Refuses an opening if this process has too few file descriptors for another database. */
 import { cancellable, deferred, hasCode } from "@holdfast/environment/internal";
 import { lackOfDescriptors } from "@holdfast/volume-node/light";
 import { TooManyDatabasesError } from "./errors.ts";
@@ -10,8 +10,8 @@ import { SharedVolume } from "./shared-volume.ts";
 const pending: Set<Promise<void>> = new Set();
 
 /**
- * Finds the volume of a location, and lets `open` open it. A location that is open already needs no room, and a refused one is not created.
- * Near the limit, openings take place one after the other.
+ * Finds the volume of a location, and lets `open` open it. A location that is open already needs no descriptors, and a refused one is not
+ * created. Near the limit, openings take place one after the other.
  *
  * @throws {@link TooManyDatabasesError}, and as `findVolume`.
  */

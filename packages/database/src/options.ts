@@ -1,4 +1,7 @@
-/* The options of `open` and of its calls. Unknown ones are refused. The values of those that the store knows are checked there. */
+/*
+ * The options of `open` and of its calls. Unknown ones are refused. Options that are passed on to the store are
+ * validated there.
+ */
 import { types } from "node:util";
 import {
   type Check,
@@ -194,7 +197,7 @@ const RANGE_OPTIONS: OptionChecks<KeyRangeOptions> = {
   signal: checkSignal,
 };
 
-/** An empty cursor would end a list that begins with the newest item, and nobody would notice. */
+/** Rejects an empty bound. As a cursor with `reverse`, it would silently give an empty page instead of the first one. */
 function checkBound(name: string, key: unknown): void {
   checkText(name, key);
   if (key === "") throw new RangeError(`${name} is empty: leave it out to get the first page`);
@@ -216,7 +219,7 @@ export function rangeOf(given: KeyRangeOptions | AbortSignal | undefined): Store
 
 type StoreRange = Omit<Defined<KeyRangeOptions>, "from" | "to" | "after" | "before"> & IncludedBounds;
 
-/** The same fields, which are absent where they have no value. */
+/** Makes the fields of `T` optional, and excludes `undefined` from their values. */
 export type Defined<T> = { readonly [Name in keyof T]?: Exclude<T[Name], undefined> };
 
 /** A time in milliseconds since 1970. */

@@ -1,4 +1,4 @@
-/* The snapshots of a database's dataset. A change that is repeated under the next membership may already have been made. */
+/* The snapshots of a database's dataset. A change that is retried after a rejoin may already have been made. */
 import { checkText, type SignalOptions } from "@holdfast/environment/internal";
 import {
   type Dataset,
@@ -17,7 +17,7 @@ import { change } from "./remedies.ts";
 import { pageOf, scanOf } from "./scan-of.ts";
 import type { DatasetParts, ItemsParts } from "./transaction-types.ts";
 
-/** Takes a snapshot, which is a read of all keys. */
+/** Takes a snapshot, which is ordered as a read of all keys. */
 export function takeSnapshot(
   { scope, dataset: lasting, line }: DatasetParts,
   name: string,
@@ -35,7 +35,7 @@ export function takeSnapshot(
   return scope.write(() => line.read({}, () => scope.shared.change(lasting, take, signal), { signal }));
 }
 
-/** Rolls a dataset back. That is a write, and happens once. */
+/** Rolls a dataset back. Like any write, it is retried only if it is known to have had no effect. */
 export function rollBack(
   { scope, dataset }: DatasetParts,
   name: string,
@@ -54,7 +54,7 @@ export function destroySnapshot(
   let guid: string | undefined;
   const destroy = async (dataset: Dataset): Promise<void> => {
     const found = (await dataset.snapshots({ signal })).find((snapshot) => snapshot.name === name);
-    // A later snapshot of that name must stay.
+    // On a retry, a newer snapshot with the same name must not be destroyed.
     if (guid !== undefined && found?.guid !== guid) return;
     guid = found?.guid;
     await dataset.destroySnapshot(name, { signal });
@@ -78,7 +78,7 @@ export class PastItems<T = unknown> {
     this.#reporter = reporter;
     checkText("snapshot", name);
     let guid: string | undefined;
-    // The name may mean another snapshot under the next membership.
+    // Pins the snapshot by its GUID, because after a rejoin the name may refer to another snapshot.
     const past = dataset.derive(async (current) => {
       const snapshot = current.at(name, guid === undefined ? {} : { guid });
       guid ??= (await snapshot.info()).guid;

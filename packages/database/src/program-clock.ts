@@ -1,14 +1,15 @@
 /*
- * The wall clock of a database in memory. No other process judges its times, so a test may move it.
+ * The wall clock of a database in memory. No other process depends on it, so a test may move it.
  *
- * Timers stay real: heartbeats and leases must go on while a test's timers stand still. So a wait for a due time looks for jumps of the clock.
+ * Timers stay real: heartbeats and leases must go on while a test's timers stand still. So a wait for a due time polls for jumps of the
+ * clock.
  */
 import { type Cancel, wrongType } from "@holdfast/environment/internal";
 import { clearInterval, monotonicMs, setInterval } from "@holdfast/environment/real-time";
 
 const LOOK_EVERY_MS = 10;
 
-/** A clock that gains more on real time between two looks was moved. */
+/** The clock counts as moved if it gains more than this on real time between two polls. */
 const JUMP_MS = 2;
 
 /** The time as the program sees it. */

@@ -1,4 +1,4 @@
-/* The reads of one dataset, in bytes. Each takes its turn among the calls on its keys, and goes on under the next membership. */
+/* The reads of one dataset, in bytes. Each is ordered with the other calls on its keys, and is retried after a rejoin. */
 import { type Cancellation, signalOf } from "@holdfast/environment";
 import {
   type ByteReads,
@@ -32,7 +32,7 @@ export class ItemReads implements ByteReads {
   readonly #parts: DatasetParts;
   readonly #reporter: CallReporter | undefined;
 
-  /** @param reporter - Gets the calls of {@link view}, so that a read from memory needs no further promise. */
+  /** @param reporter - Reports the calls of {@link view} directly, so that a read from memory needs no further promise. */
   constructor(parts: DatasetParts, reporter?: CallReporter) {
     this.#reporter = reporter;
     this.#parts = parts;
@@ -48,7 +48,8 @@ export class ItemReads implements ByteReads {
     const signal = signalOf(options);
     if (now === undefined || scope.isClosed || !line.isKeyReadable(key))
       return this.#reported(this.inTurn([key], (items) => items.view(key, read, signal), signal));
-    // Most reads complete synchronously here, so they need no place in the line, and nothing needs to keep the process alive.
+    // Most reads complete synchronously here, so they need no place in the call order, and nothing needs to keep the
+    // process alive.
     let outcome: T | Promise<T>;
     try {
       outcome = viewSoon(now.value, key, read, signal);
@@ -84,7 +85,7 @@ export class ItemReads implements ByteReads {
         try {
           return await countRange({ pages }, options);
         } catch (error) {
-          // The volume has needed the space of its moment while this process was paused. Any moment will do for a count.
+          // The scan's snapshot was reclaimed while this process was paused. A count can simply restart on a newer one.
           if (!(error instanceof ScanExpiredError) || membership?.isOver === false) throw error;
         }
       }
@@ -97,7 +98,7 @@ export class ItemReads implements ByteReads {
     return entriesOf(this.pages(options));
   }
 
-  /** The values are lent, as in {@link view}. */
+  /** The values are borrowed views and not copies, as in {@link view}. */
   pages(options: ScanOptions = {}): AsyncGenerator<readonly Entry[], void, void> {
     const { scope, dataset, line } = this.#parts;
     return pagesOf(inOrder(lastingWays(scope, dataset, options), line, options));
@@ -107,7 +108,7 @@ export class ItemReads implements ByteReads {
     return lastingWatch(this.#parts, options);
   }
 
-  /** Runs work that reads these keys and may be done twice. */
+  /** Runs an idempotent read of these keys in call order, and retries it after a rejoin. */
   inTurn<R>(keys: CallKeys, work: Work<Dataset, Promise<R>>, signal: AbortSignal | undefined): Promise<R> {
     const { scope, dataset, line } = this.#parts;
     return scope.call(() => line.read(keys, () => dataset.repeat(work, signal), { signal }));
@@ -117,7 +118,7 @@ export class ItemReads implements ByteReads {
     return this.#reporter?.run("get", "other", () => read) ?? read;
   }
 
-  /** Ends a read whose first attempt has begun. */
+  /** Awaits a read that could not complete synchronously, and retries it if the membership was lost. */
   async #finish<R>(key: Bytes, first: BoundHandle<Promise<R>>, again: () => Promise<R>): Promise<R> {
     const { scope, dataset, line } = this.#parts;
     scope.begin();
@@ -136,11 +137,11 @@ export class ItemReads implements ByteReads {
 }
 
 /**
- * The same scan, which sees the writes that were called before its first step, and none of the later ones. These wait only until it has its
- * first page.
+ * Orders a scan, so that it sees the writes called before its first step and none called later. Later writes wait only until the scan has
+ * its first page.
  *
- * A scan with a limit reaches few of the keys within its bounds. So it first tries its one pass, which counts if no earlier write lies
- * among the keys that it has reached.
+ * A scan with a limit reads few of the keys within its bounds. So it first tries a single optimistic pass, which is valid if no earlier
+ * pending write touches the range that it has read.
  */
 function inOrder(ways: ScanWays, line: CallLine, options: ScanOptions): ScanWays {
   let turn: ReadTurn | undefined;
@@ -175,7 +176,8 @@ function inOrder(ways: ScanWays, line: CallLine, options: ScanOptions): ScanWays
       let rest: ReturnType<ScanWays["pages"]> | undefined;
       try {
         if (turn.ready !== undefined) await readyUnlessAborted(turn, options);
-        // The scans before it have fetched the locks, so one that has waited tries its one pass again.
+        // A scan that must queue here retries the single pass, because the scans ahead of it will have fetched the
+        // locks.
         const isCrowded = line.firstPages.waitersCount > 0;
         const begin = (): Promise<IteratorResult<readonly Entry[]>> =>
           (rest = isCrowded ? pagesOf(ways) : ways.pages()).next();

@@ -1,14 +1,14 @@
 /*
- * The one loop under `open` that makes a change again.
+ * The only retry loop for the writes of `open`.
  *
  * `remedyFor` alone decides that a failed attempt has written nothing, and what lets the next one succeed: another membership, a larger
- * volume, or room within the limit of a dataset. The caller keeps its place in the line meanwhile.
+ * volume, or room within the limit of a dataset. The caller keeps its place in the call order meanwhile.
  */
 import type { Cancel } from "@holdfast/environment";
 import type { Volume } from "@holdfast/volume-node";
 import { Membership, type Lasting, type BoundHandle, type Work } from "@holdfast/volume-node/light";
 
-/** What a change needs of `Growth`. */
+/** The methods of `Growth` that the retry loop uses. */
 export interface Growing {
   wrote(volume: Volume, sizeBytes: number): void;
   remedyFor(
@@ -20,23 +20,24 @@ export interface Growing {
 /** Describes a change. */
 export interface Changing {
   /**
-   * "write": it makes one write of items, and no step that can fail follows that (docs/protocols/recovery.md). "repeatable": it may be done
-   * twice. "bound": it belongs to one membership.
+   * Decides whether the change is retried after a rejoin. A "write" is retried if it is known to be unwritten; it must make one write of
+   * items, with no fallible step after it (docs/protocols/recovery.md). A "repeatable" change is idempotent, and always retried. A "bound"
+   * change never is.
    */
   readonly kind: "write" | "repeatable" | "bound";
   /** Undefined if the volume does not grow. */
   readonly growth: Growing | undefined;
-  /** About how much it writes. */
+  /** The approximate size of the write. */
   readonly sizeBytes?: number | undefined;
   readonly signal: AbortSignal | undefined;
-  /** True for an error that tells nothing about this volume's space, although it has such a code. */
+  /** True for an out-of-space error that does not come from this change, so that growing would not help. */
   readonly isForeign?: (error: unknown) => boolean;
 }
 
 /** Makes room for a transaction that has lacked it `shortagesCount` times. Rejects if no room can be made. */
 export type MakeRoom = (shortagesCount: number, signal: AbortSignal | undefined) => Promise<void>;
 
-/** Ends a run whose writes do not fit the limit of their dataset. */
+/** Aborts an attempt of a transaction whose writes do not fit the limit of their dataset. */
 export class NoRoomSignal extends Error {
   readonly makeRoom: MakeRoom;
 
@@ -46,7 +47,7 @@ export class NoRoomSignal extends Error {
   }
 }
 
-/** The most growths for one change. A refusal that persists after them has another cause. */
+/** The maximum number of growths for one change. A refusal that persists after them has another cause. */
 const GROWTHS_MAX = 10;
 
 /** The attempts of one change so far. */
@@ -62,7 +63,10 @@ interface Failure {
   readonly fromBytes: number;
 }
 
-/** Makes a change. @throws {@link FullError} */
+/**
+ * Runs a change, and retries it as long as a remedy applies.
+ * @throws {@link FullError} if the volume cannot grow.
+ */
 export async function change<T, R>(
   handle: Pick<Lasting<T>, "now" | "current" | "hold">,
   work: Work<T, Promise<R>>,
@@ -120,6 +124,6 @@ async function remedyFor(
   const mayRepeat = await (kind === "write"
     ? membership.isUnwrittenWith(error)
     : membership.isLostWith(error));
-  // The loop waits for the next membership.
+  // No action is needed, because the retry loop itself waits for the next membership.
   return mayRepeat ? () => Promise.resolve() : undefined;
 }

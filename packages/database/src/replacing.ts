@@ -1,8 +1,8 @@
 /*
  * The option `replaces`: a worker, a watch, a stream of events, a listener or a leader stops its predecessor of the same name.
  *
- * A development server runs an edited module again, and tells the old one nothing. It may load this package anew as well, so the register
- * belongs to the global object. Other releases share it: its keys and values must keep their form.
+ * A development server runs an edited module again, and tells the old one nothing. It may load this package anew as well, so the registry
+ * is stored on the global object. Other releases share it: its keys and values must keep their form.
  */
 import { type Cancel, type Check, checkText } from "@holdfast/environment/internal";
 import type { Scope } from "./scope.ts";
@@ -13,7 +13,7 @@ export interface ReplacingOptions {
   readonly replaces?: string | undefined;
 }
 
-/** What a call does, and the name of the queue, dataset, event or lock on which it does that. */
+/** The kind of a call, and the name of the queue, dataset, event or lock that it concerns. */
 export type Role = readonly [kind: "worker" | "watch" | "events" | "listener" | "leader", subject: string];
 
 const REGISTER: unique symbol = Symbol.for("holdfast.replaceable");
@@ -26,7 +26,7 @@ export const checkReplaces: Check = (name, value) => {
   if (value === "") throw new RangeError(`${name} is empty: give a name, or leave it out`);
 };
 
-/** Stops the predecessor, and lets a successor call `stop`. The caller calls the result when it has ended. */
+/** Stops the earlier call with this name, and registers `stop` for a later one. Returns a function that unregisters it. */
 export function replacePredecessor(
   scope: Scope,
   { role, name, stop }: { readonly role: Role; readonly name: string | undefined; readonly stop: () => void },

@@ -1,8 +1,8 @@
 /*
- * Opens the volume of a location in the way that its handles need: at rest, or as a member.
+ * Opens the volume of a location in the way that its handles need: read-only without joining (at rest), or as a member.
  *
  * Handles that only read must leave a volume to the release that writes it. Joining a volume of an earlier format would upgrade it, and a
- * member keeps the processes of another release out. So they never join such a format, and try to rest again after each wait.
+ * member keeps the processes of another release out. So they never join such a format, and retry the opening at rest after each wait.
  */
 import { hasCode, isError } from "@holdfast/environment/internal";
 import { openForCopies } from "@holdfast/member/internal";
@@ -18,14 +18,14 @@ import {
   OtherReleaseWait,
 } from "@holdfast/volume-node/light";
 
-/** What the handles of a location need. A watch needs a membership, although it only reads. */
+/** The access that the handles of a location need. A watch needs a membership, although it only reads. */
 export type Need = "reading" | "membership" | "writing";
 
 /** One opening of a location. */
 export interface RestOrJoin {
   readonly url: string;
   readonly options: OpenVolumeOptions;
-  /** Further handles may raise it during the opening. */
+  /** Returns the current need, which further handles may raise during the opening. */
   readonly need: () => Need;
   /** True if this process has been a member, which proves that the format is the present one. */
   readonly hasJoined: boolean;
@@ -54,7 +54,7 @@ export async function restOrJoin({ url, options, need, hasJoined, join }: RestOr
         await others.after(`a server of another release to end (${error.message})`);
         continue;
       }
-      // A reader that may not write loses only the call that needs a member.
+      // Without write permission, a read-only handle stays at rest. Only the call that needs a membership fails.
       const isBarred = need() === "membership" && !hasJoined && isWriteBarred(error);
       const instead = isBarred ? await openAtRest(url, options) : undefined;
       if (instead !== undefined && need() !== "writing") return instead;
@@ -64,19 +64,19 @@ export async function restOrJoin({ url, options, need, hasJoined, join }: RestOr
   }
 }
 
-/** Undefined if a process has the volume open. */
+/** Opens the volume read-only without joining it. Returns undefined if a process has the volume open. */
 function openAtRest(url: string, options: OpenVolumeOptions): Promise<Volume | undefined> {
   const opened = openByPlan(url, { ...options, isReadOnly: true }, { read: openForCopies });
   return unlessCode(opened, "ERR_HOLDFAST_NO_REST");
 }
 
-/** False for a failure that may pass, such as a lack of descriptors. */
+/** True if the opening failed for lack of write permission. False for a transient failure, such as a lack of descriptors. */
 function isWriteBarred(error: unknown): boolean {
   if (!isError(error) || !hasCode(error, "ERR_HOLDFAST_DEVICE_OPEN")) return false;
   return hasCode(error.cause, "EROFS", "EACCES", "EPERM", "ERR_ACCESS_DENIED");
 }
 
-/** False if the volume cannot be read: the opening then reports the reason. */
+/** True if the volume has an earlier format. False if the volume cannot be read: the opening then reports the reason. */
 async function isKnownAsEarlier(url: string, signal: AbortSignal | undefined): Promise<boolean> {
   const [answer] = await Promise.allSettled([hasEarlierFormat(url, signal)]);
   return answer.status === "fulfilled" && answer.value;

@@ -1,4 +1,4 @@
-/* Begins a scan of a database without a generator around it, which each item would have to pass. */
+/* Starts a scan without wrapping it in a generator, which would cost time for each item. */
 import type { EncodedDataset, EncodedEntry } from "@holdfast/item-store";
 import { errorOfCall } from "./calls/call-errors.ts";
 import { type KeyRangeOptions, type PageOptions, rangeOf } from "./options.ts";

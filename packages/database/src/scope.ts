@@ -76,13 +76,16 @@ export class Scope implements Caller {
     return this.isReadOnly ? Promise.reject(new ReadOnlyError()) : this.call(work);
   }
 
-  /** The first half of {@link call}, for reads that cannot afford its promise. @throws {@link ClosedError} */
+  /**
+   * Counts the start of a call, for hot paths that avoid the extra promise of {@link call}.
+   * @throws {@link ClosedError}
+   */
   begin(): void {
     this.check();
     this.#callsCount += 1;
   }
 
-  /** The second half. */
+  /** Counts the end of a call that {@link begin} has started. */
   end(): void {
     this.#callsCount -= 1;
     if (this.#callsCount === 0) this.#drained?.resolve();
@@ -98,18 +101,18 @@ export class Scope implements Caller {
     );
   }
 
-  /** Closes the workers and followers of queues. It runs first, while calls are still taken. */
+  /** Closes the workers and followers of queues. It runs first, while calls are still accepted. */
   get shutdown(): Shutdown {
     return (this.#shutdown ??= new Shutdown());
   }
 
-  /** Registers a leader's function. It is stopped together with the workers, and its calls are taken until it has ended. */
+  /** Registers a leader's function. It is stopped together with the workers, and its calls are accepted until it has ended. */
   addLeader(stop: LeaderStopper): Cancel {
     this.#leaders.add(stop);
     return () => void this.#leaders.delete(stop);
   }
 
-  /** Registers a watch. It is closed like a holding, but before a leader is waited for: the leader may be in its loop. */
+  /** Registers a watch. It is closed before `close` waits for leaders, because a leader may be iterating over it. */
   addWatch(close: Closer): Cancel {
     this.#watches.add(close);
     return () => void this.#watches.delete(close);
@@ -128,7 +131,10 @@ export class Scope implements Caller {
     return this.#owner.value;
   }
 
-  /** Idempotent. When `signal` aborts, running jobs return to their queues. After that of the first call, nothing else is waited for. */
+  /**
+   * Closes the handle. Idempotent. When `signal` aborts, running jobs return to their queues. If it is the first call's
+   * signal, closing also stops waiting for anything else.
+   */
   close(options: CloseOptions): Promise<void> {
     this.#shutdown?.listeners.excuseCaller();
     if (this.#closing === undefined) return (this.#closing = this.#close(options));
@@ -139,7 +145,7 @@ export class Scope implements Caller {
     const release = this.shared.lasting.hold();
     this.#isClosing = true;
     try {
-      // An abort listener of a leader may call `close` again, which must find this call under way.
+      // Deferred by a microtask, so that `#closing` is set if a leader's abort listener calls `close` again.
       const finished = this.#leaders.size > 0 ? Promise.resolve().then(() => this.#finish()) : this.#finish();
       await cancellable(finished, options.signal, "closing");
     } finally {

@@ -67,7 +67,7 @@ export class SharedVolume implements Instruments {
   #growth: Growth | undefined;
   #backup: ContinuousBackup | undefined;
   #isOfOpen = false;
-  /** It never falls. */
+  /** The highest access that any handle has needed. It is never lowered. */
   #need: Need = "reading";
   #handlesCount = 0;
   #hasJoined = false;
@@ -90,7 +90,7 @@ export class SharedVolume implements Instruments {
     let api: TelemetryApi | undefined;
     this.lasting = new LastingVolume({
       open: async (opening) => {
-        // The opening looks too, and logs a failure.
+        // The logger is silent, because opening the volume repeats this lookup and logs any failure.
         if (member.usesTelemetry !== false) api ??= await findTelemetry(SILENT_LOGGER);
         this.#file.check();
         const options = {
@@ -141,18 +141,22 @@ export class SharedVolume implements Instruments {
         this.meter.delegate();
         if (this.#hasJoined) queueMicrotask(() => this.events.emit("rejoined"));
         this.#hasJoined = true;
-        // It fails only if this membership is over already.
+        // Starting the backup fails only if this membership is over already.
         void Promise.allSettled([this.#backup?.start(volume)]);
         if (this.#hasRelaxed) noteRelaxed(volume);
         else this.#exit.flushAtExit(this.#file, "strict");
-        // The moment of a scan passes from member to member, but not to a volume at rest.
+        // Once joined, the process always rejoins, because a scan can resume under a new membership but not on a volume
+        // at rest.
         this.needMembership();
       },
     });
     this.#exit = new ExitWatch(this.lasting);
   }
 
-  /** Counts one more handle of `open`. They all share one membership. @throws TypeError if it wants other options than that has. */
+  /**
+   * Counts one more handle of `open`. They all share one membership. @throws TypeError if the handle's options differ
+   * from those of that membership.
+   */
   static take(
     found: FoundVolume,
     { member, maxSizeBytes = Infinity, readOnly }: HandleOptions,
@@ -173,7 +177,7 @@ export class SharedVolume implements Instruments {
     return shared;
   }
 
-  /** Counts one more handle of the membership with just these options. */
+  /** Adds a handle to the membership that has exactly these options, which is created if needed. */
   static takeEqual(
     found: FoundVolume,
     member: MemberOptions,
@@ -189,7 +193,7 @@ export class SharedVolume implements Instruments {
     return shared;
   }
 
-  /** The memberships of this thread. */
+  /** The number of memberships of this thread. */
   static get count(): number {
     return inUse.size;
   }
@@ -199,15 +203,21 @@ export class SharedVolume implements Instruments {
     return SharedVolume.#at(found).length > 0;
   }
 
-  /** A folder that was deleted and made again has another volume under the same name. */
+  /**
+   * The memberships on this location. Those whose file was deleted or replaced are skipped, since the path now names
+   * another volume.
+   */
   static #at({ url }: FoundVolume): readonly SharedVolume[] {
     return [...inUse].filter((shared) => shared.found.url === url && shared.#file.isInPlace());
   }
 
-  /** The time by which items end and jobs are due, in milliseconds since 1970. */
+  /** The time by which items expire and jobs are due, in milliseconds since 1970. */
   readonly wallMs = (): number => (this.found.clock ?? nodeClock).wallMs();
 
-  /** From now on this process is a member, also if its handles only read. They stay at rest on a volume of an earlier format. */
+  /**
+   * Makes this process join the volume, even if its handles only read. Such handles still do not join a volume of an
+   * earlier format.
+   */
   needMembership(): void {
     if (this.#need === "reading") this.#raise("membership");
   }
@@ -244,12 +254,12 @@ export class SharedVolume implements Instruments {
     return this.#growth;
   }
 
-  /** Makes a change that may be done twice, on a larger volume if it finds no room. */
+  /** Runs an idempotent change. It is retried after a rejoin, or after growing the volume if space runs out. */
   change<T, R>(handle: Lasting<T>, work: Work<T, Promise<R>>, signal: AbortSignal | undefined): Promise<R> {
     return change(handle, work, { kind: "repeatable", growth: this.#growth, signal });
   }
 
-  /** Runs work of one membership that needs about `sizeBytes`, and again on a larger volume if it finds no room. */
+  /** Runs work that needs about `sizeBytes` within one membership. If space runs out, grows the volume and retries. */
   withRoom<R>(volume: Volume, sizeBytes: number, work: () => Promise<R>): Promise<R> {
     return withRoom(volume, work, { growth: this.#growth, sizeBytes, signal: undefined });
   }
@@ -258,7 +268,8 @@ export class SharedVolume implements Instruments {
   async release(options?: CloseOptions): Promise<void> {
     const { now } = this.lasting;
     try {
-      // The commit of a farewell or of an eviction flushes the file too.
+      // The last handle and an evicted process need no flush, because the commit that ends a membership flushes the
+      // file.
       if (this.#handlesCount > 1 && now !== undefined)
         await (this.#hasRelaxed ? flushIfMember : flushForOthers)(now, options?.signal).finally(
           this.lasting.hold(),
@@ -277,7 +288,7 @@ export class SharedVolume implements Instruments {
     try {
       await this.lasting.close(options);
     } finally {
-      // It is still there if the last membership was lost.
+      // The server thread is still running if the last membership was lost.
       await this.#thread.close(options?.signal);
       this.#backup?.bucket.close();
       this.#exit.close();
@@ -291,7 +302,10 @@ export class SharedVolume implements Instruments {
   }
 }
 
-/** A framework may run the user's module once for each of its bundles, and each run makes a logger of its own. The first one gets the events. */
+/**
+ * Compares options, and treats all loggers as equal. A framework may run the user's module once for each of its
+ * bundles, and each run makes a logger of its own. The first one gets the events.
+ */
 function isAlike(one: MemberOptions, other: MemberOptions): boolean {
   return isDeepStrictEqual(
     { ...one, log: one.log === undefined },

@@ -1,8 +1,8 @@
 /*
- * Where a user's transaction stands among the calls of its thread.
+ * Orders a user's transaction relative to the calls of its thread.
  *
- * It has no place in the line, because its body is the user's code and may wait for any later call. Instead, each call of the body waits
- * for the calls on the same keys that were made before the transaction.
+ * A transaction takes no place in the call order, because its body is the user's code and may wait for any later call. Instead, each
+ * call of the body waits for the calls on the same keys that were made before the transaction.
  */
 import { settling } from "@holdfast/environment/internal";
 import type { VolumeTransaction } from "@holdfast/item-store";
@@ -23,10 +23,10 @@ export class TransactionOrder {
     this.trace = new BodyTrace(line.bodies);
   }
 
-  /** The same calls of a run, in the dataset of `line`. */
+  /** Wraps the calls of one attempt, so that each waits for conflicting calls made before the transaction. */
   keep<T>(calls: Transaction<T>, line: CallLine, run: VolumeTransaction): Transaction<T> {
     const { trace } = this;
-    // The ledger of a limit has a line of its own.
+    // The ledger of a size limit has its own call order, so its calls are not wrapped.
     if (line.bodies !== trace.bodies) return calls;
     const touch = (keys: CallKeys, access: Access): Transaction<T> => {
       const extent = line.extentOf(keys);

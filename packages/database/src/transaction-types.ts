@@ -48,7 +48,7 @@ export interface DatasetParts {
   readonly dataset: Lasting<Dataset>;
   readonly identity: DatasetIdentity;
   readonly line: CallLine;
-  /** That of `dataset`. */
+  /** The durability with which `dataset` writes. */
   readonly durability: Durability;
 }
 
@@ -60,7 +60,7 @@ export interface ItemsParts<T> extends DatasetParts {
   readonly onDecodedUse?: (() => void) | undefined;
 }
 
-/** Gives a run's calls in a dataset. */
+/** Returns the view of the current transaction for a dataset. */
 export type Within = <T>(parts: ItemsParts<T>) => Transaction<T>;
 
 /** A dataset's limit, and how much of it is used. */
@@ -75,9 +75,12 @@ export interface DatasetUsage {
 export interface Limit {
   /** The same dataset with values as bytes, for reading. */
   readonly items: ItemsParts<Uint8Array>;
-  /** Chooses the lane of a transaction: another one if it may have conflicted with a writer in the last one. */
+  /** Returns the lane (counter shard) for a transaction. "other" picks a new one, after a possible conflict on the last. */
   lane(choice: "same" | "other"): number;
-  /** @throws `NoRoomSignal` */
+  /**
+   * Charges the written keys to the limit.
+   * @throws `NoRoomSignal` if they do not fit.
+   */
   count(within: Within, keys: readonly string[], lane: number): Promise<void>;
   /** Counts all items afresh. */
   recount(signal: AbortSignal | undefined): Promise<void>;

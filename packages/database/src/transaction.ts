@@ -37,11 +37,11 @@ export interface Transacting {
   /** The approximate size of the writes. */
   readonly sizeBytes?: number;
   readonly signal: AbortSignal | undefined;
-  /** Absent for a transaction that is part of a call which has its place. */
+  /** Absent for an internal transaction, whose surrounding call is already ordered. */
   readonly order?: TransactionOrder;
-  /** The body of another transaction, which may have a turn, and which waits for this one. */
+  /** The enclosing transaction's body, which waits for this transaction and may hold a reservation of keys. */
   readonly outer?: BodyTrace | undefined;
-  /** True if it stands for several calls, each of which a watch must report. */
+  /** True if the transaction combines several calls, each of which a watch must report. */
   readonly keepsEachWrite?: boolean;
 }
 
@@ -57,7 +57,7 @@ interface OwnTransaction<T> extends Transaction<T> {
   readonly [USE_RESERVE]?: (() => void) | undefined;
 }
 
-/** Lets a run commit on a full database, as deletions do. Its writes must not make the data larger. */
+/** Lets a transaction commit on a full database, as deletions do. Its writes must not make the data larger. */
 export function useReserve(transaction: OwnTransaction<unknown>): void {
   transaction[USE_RESERVE]?.();
 }
@@ -88,7 +88,10 @@ export async function transact<T, R>(
   }
 }
 
-/** Runs a transaction whose body has the parts of its datasets. The caller counts it as a call of its handle. */
+/**
+ * Runs a transaction whose body reaches datasets through `within`. The caller must register it with its scope, so that
+ * `close` waits for it.
+ */
 export function transactWithin<R>(
   home: DatasetParts,
   body: (within: Within) => R | Promise<R>,
@@ -98,7 +101,7 @@ export function transactWithin<R>(
   let ofBody: unknown;
   const rids: bigint[] = [];
   const attempt = (value: Dataset, membership: Membership): Promise<R> => {
-    // A body that computes for long, while others need its locks, causes an eviction in each run.
+    // Limits the rejoins: a body that blocks for long while others need its locks would be evicted in every attempt.
     const { rid } = membership.volume;
     if (rids.at(-1) !== rid && rids.push(rid) > TRANSACTION_ATTEMPTS_MAX)
       return Promise.reject(new ConflictError(TRANSACTION_ATTEMPTS_MAX));
@@ -115,14 +118,14 @@ export function transactWithin<R>(
         throw (ofBody = error);
       }
       if (run.tally !== undefined) {
-        // Deletions must not be refused for the counters that they change.
+        // A transaction that only deletes must succeed on a full volume, although it also writes the ledger's counters.
         if (!run.hasPut) inner.useReserve?.();
         await run.tally.count((lanes ??= new TallyLanes(outer === undefined ? "same" : "other")));
       }
       return result;
     }, signal);
   };
-  // Only a commit needs space. A body has that error from another call, or from another database.
+  // Only the commit needs space. If the body throws an out-of-space error, that comes from another call or database.
   const isForeign = (error: unknown): boolean => error === ofBody && hasCode(error, ...SHORTAGES);
   const { growth } = home.scope.shared;
   return change(home.dataset, attempt, { kind: "write", growth, sizeBytes, signal, isForeign });
@@ -136,7 +139,7 @@ interface RunOptions {
   readonly order: TransactionOrder | undefined;
 }
 
-/** One run of a body. */
+/** One attempt of a transaction's body. */
 class Run {
   readonly within: Within = (parts) => this.in(parts);
   readonly later: LaterWork = new LaterWork();

@@ -18,10 +18,10 @@ export class VolumeFile {
   }
 
   /**
-   * True if the path still leads to it, or the volume is not a regular file.
+   * True if the path still leads to the same file, or the volume is not a regular file.
    *
-   * A deleted file's inode goes to a new file once it is closed, so a file that comes back must have its time of birth too. That time is
-   * not compared before, because some file systems change it.
+   * Inode numbers are reused, so a file that was missing once must also have the same birth time. Otherwise the birth time is not
+   * compared, because some file systems change it.
    */
   isInPlace(): boolean {
     if (this.#isOverwritten) return false;
@@ -37,12 +37,12 @@ export class VolumeFile {
     return new LocationError(this.#url, "replaced");
   }
 
-  /** Notes that a member has found it deleted or replaced. */
+  /** Notes that a member has found the file deleted or replaced. */
   lost(): void {
     this.#wasAway = true;
   }
 
-  /** Writes its pages in the kernel's cache to the disk, and blocks meanwhile. */
+  /** Synchronously flushes the file's dirty pages to the disk. */
   flushSync(): void {
     if (this.#found === undefined || !this.isInPlace()) return;
     const descriptor = openSync(this.#url, "r+");
@@ -53,7 +53,7 @@ export class VolumeFile {
     }
   }
 
-  /** @throws {@link LocationError} unless it is in place. */
+  /** @throws {@link LocationError} if the file was deleted or replaced. */
   check(): void {
     if (!this.isInPlace()) throw new LocationError(this.#url, "replaced");
   }

@@ -1,11 +1,12 @@
 /*
- * The writes of one dataset. Each takes its place in the line, and keeps it until its outcome is final.
+ * The writes of one dataset. Each takes its place in the call order, and keeps it until its outcome is final.
  *
- * Writes that wait at one key share a commit. Puts and deletions share a batch, and other writes that read first a transaction; a watch still
- * sees each of them. Increments share an operation. Puts or deletions that begin together under one lock share a batch too. In
- * a dataset with a limit, each write is a transaction with the ledger, so all writes of a handle share one.
+ * Writes that wait at one key share a commit. Puts and deletions share a batch, and other writes that must read first share a transaction;
+ * a watch still sees each of them. Increments share an operation. Puts or deletions that begin together under one lock share a batch too.
+ * In a dataset with a limit, each write is a transaction with the ledger, so all writes of a handle share one.
  *
- * A write from the body of a transaction that runs again shares nothing, because the others may wait for the turn of that transaction.
+ * A write from the body of a transaction that is being retried shares nothing, because the others may wait for the keys that this
+ * transaction has reserved.
  */
 import { isUtf8 } from "node:buffer";
 import {
@@ -61,22 +62,22 @@ export interface TimedCount extends ItemLifetime {
   readonly value: number;
 }
 
-/** One write in a gatherer. */
+/** One write that is queued for a shared commit. */
 interface Step {
   readonly parts: DatasetParts;
   readonly sizeBytes: number;
-  /** True if a full volume takes it. */
+  /** True if the write only deletes, so that a full volume accepts it. */
   readonly isDeletion: boolean;
   /** True for an increment. A watch sees only the last of those that share a commit. */
   readonly isCounting?: boolean;
-  /** Makes it within a transaction. */
+  /** Applies the write within a transaction. */
   readonly apply: (within: Within) => unknown;
 }
 
 /** A write that reads nothing. */
 interface BlindStep extends Step {
   readonly changes: readonly Change[];
-  /** Makes it by its own call, so that an error names the arguments of that. */
+  /** Executes the write by its original call, such as `put`, so that an error names that call's arguments. */
   readonly alone: Work<Dataset, Promise<void>>;
 }
 
@@ -93,13 +94,13 @@ interface CountingStep extends Pick<Step, "parts" | "sizeBytes" | "isDeletion"> 
 const ITEM_BYTES = 64;
 const COUNTED_ITEM_BYTES = 512;
 
-/** Writes share a commit up to this size. The server executes none that is much larger for its members. */
+/** Writes share a commit up to this size. The server would not execute a much larger one on behalf of a member. */
 const SHARED_BYTES_MAX = 128 * KIB;
 
-/** Stands for a stored value of unknown size. A commit then holds few copies of a long one. */
+/** A placeholder for estimating the size of a stored value. It limits how many possibly long values share a commit. */
 const ASSUMED_VALUE: Bytes = " ".repeat(4 * KIB);
 
-/** The most bytes that may wait in the line, as many as may wait for the journal. */
+/** The maximum size of pending writes. It equals the limit of the journal's queue. */
 const WAITING_BYTES_MAX = 1024 * MIB;
 
 /** The values are encoded and copied already. */
@@ -109,7 +110,7 @@ const BATCHES: Gathering<BlindStep> = gatheringOf(commitBatch);
 const INCREMENTS: Gathering<CountingStep> = gatheringOf(commitIncrements);
 const TRANSACTIONS: Gathering<Step> = gatheringOf(commitTransaction);
 
-/** What the handles of one membership share. */
+/** The write queues that all handles of one membership share. */
 class SharedLanes {
   readonly batches: WriteLanes<BlindStep> = new WriteLanes(BATCHES, "by-key");
   readonly increments: WriteLanes<CountingStep> = new WriteLanes(INCREMENTS, "by-key");
@@ -119,12 +120,15 @@ class SharedLanes {
 
 const lanesOfVolumes: WeakMap<object, SharedLanes> = new WeakMap();
 
-/** Expects checked arguments. A call may throw where its promise would reject. */
+/**
+ * Executes the writes of one handle. Arguments must be validated already. A method may throw synchronously instead of
+ * rejecting.
+ */
 export class Writes<T> {
   readonly #parts: ItemsParts<T>;
   readonly #encoded: ItemsParts<Bytes>;
   readonly #shared: SharedLanes;
-  /** The one gatherer of a dataset with a limit. */
+  /** In a dataset with a size limit, all writes go through this one queue. */
   readonly #counted: WriteLanes<Step> | undefined;
   readonly #itemBytes: number;
   readonly #obstacle: () => string | undefined;
@@ -142,7 +146,7 @@ export class Writes<T> {
 
   put(key: string, encoded: Bytes, options: PutOptions | undefined): Promise<void> {
     const value = ownValueOf(encoded);
-    // Taking options apart is slow, and most puts have none.
+    // Destructuring options is slow, and most puts have none.
     if (options === undefined)
       return this.#blind([{ key, value }], undefined, (dataset) => dataset.put(key, value));
     const { signal, ...life } = options;
@@ -199,7 +203,7 @@ export class Writes<T> {
       return this.#count({ key, by: by === undefined ? 1 : by, life, isTimed: true }, signal);
     const count = async (items: Transaction<T>): Promise<TimedCount> => {
       const value = await items.increment(key, by, lifeOf(life));
-      // A counter that is created with an end in the past has ended already.
+      // A counter that is created with an expiry in the past has already expired.
       const ended = { expiresMs: 0, expiresAtMs: life.expiresAtMs, ephemeral: false };
       return { value, ...((await items.lifetime(key)) ?? ended) };
     };
@@ -228,7 +232,10 @@ export class Writes<T> {
     return this.#enter([key], this.#forced ?? this.#shared.transactions, { ...step, isCounting }, signal);
   }
 
-  /** It is many writes, and each has a known outcome. So it goes on under the next membership with its exact count. */
+  /**
+   * Deletes a range in many batches. Each has a known outcome, so the call continues after a rejoin and still returns
+   * an exact count.
+   */
   deleteRange(given: ItemRangeOptions): Promise<number> {
     const options = deletedRangeOf(given);
     const { dataset } = this.#parts;
@@ -239,14 +246,17 @@ export class Writes<T> {
     return this.alone(options, () => deleteRange({ pages, batch }, options), options.signal);
   }
 
-  /** Runs a write that shares its keys with no other call. */
+  /** Runs a write with exclusive access to its keys. */
   alone<R>(keys: CallKeys, work: () => Promise<R>, signal: AbortSignal | undefined): Promise<R> {
     const { scope, line } = this.#parts;
     const cancelling = { signal, obstacle: this.#obstacle, settled: () => this.#settled() };
     return this.#refusal(keys) ?? scope.call(() => line.alone(keys, work, cancelling));
   }
 
-  /** The lanes of the present call, if it must be a transaction whatever it writes. */
+  /**
+   * The queue to use if the current write must run as a transaction: in a dataset with a limit, or from a retried
+   * transaction's body.
+   */
   get #forced(): WriteLanes<Step> | undefined {
     const outer = this.#parts.line.bodies.calling;
     if (outer === undefined) return this.#counted;
@@ -254,7 +264,7 @@ export class Writes<T> {
     return new WriteLanes(nested, "by-key");
   }
 
-  /** In a gatherer, a step that does nothing ends after all earlier ones. */
+  /** Resolves when earlier writes have settled. With a size limit it queues an empty step, which ends after all earlier ones. */
   #settled(): Promise<unknown> {
     if (this.#counted === undefined) return settled(this.#parts);
     const step = this.#stepOf(0, true, () => undefined);
@@ -279,12 +289,15 @@ export class Writes<T> {
     const step = this.#blindStepOf(changes, alone);
     const forced = this.#forced;
     if (forced !== undefined) return this.#enter(keys, forced, step, signal);
-    // A write that can be cancelled stays alone, so that the store can still withdraw it.
+    // A write that can be cancelled is not batched with writes to other keys, so that the store can still withdraw it.
     const affinity = signal === undefined ? affinityOf(keys, step) : undefined;
     return this.#enter(keys, this.#shared.batches, step, signal, affinity);
   }
 
-  /** It reads the stored bytes first, and may write them again. Their size is unknown, so it shares a commit only where it must. */
+  /**
+   * Runs a write that reads the stored value and may write it back. That value's size is unknown, so the write shares a
+   * commit only if it must.
+   */
   #conditional<R>(
     key: string,
     { value, signal }: { readonly value: Bytes | undefined; readonly signal: AbortSignal | undefined },
@@ -298,7 +311,7 @@ export class Writes<T> {
     return this.alone([key], async () => (await commitTransaction([step], signal))[0] as R, signal);
   }
 
-  /** Its range is taken already. */
+  /** Deletes one page of `deleteRange`. The caller already holds the range in the call order. */
   async #deletePage(page: readonly Change[], signal: AbortSignal | undefined): Promise<void> {
     const lanes = this.#forced;
     // A transaction takes only keys that are text.
@@ -368,16 +381,19 @@ export class Writes<T> {
 
 /** Describes an update. */
 export interface Updating {
-  /** About how long a value it writes. */
+  /** The approximate size of the written value. */
   readonly sizeBytes?: number;
-  /** True if it only deletes. */
+  /** True if the update only deletes. */
   readonly isDeletion?: boolean;
-  /** True if it only counts. A watch then sees only the last of the updates that share a commit. */
+  /** True if the update only changes a counter. A watch then sees only the last of the updates that share a commit. */
   readonly isCounting?: boolean;
   readonly signal?: AbortSignal | undefined;
 }
 
-/** The first character of a key decides its lock. A deletion must not wait for space with a put. */
+/**
+ * Groups single-key writes by their first character, which determines their lock. Deletions are grouped separately, so
+ * that they never wait for space with a put.
+ */
 function affinityOf(keys: readonly string[], { isDeletion }: Step): number | undefined {
   const first = keys.length === 1 ? keys[0]?.codePointAt(0) : undefined;
   return first === undefined ? undefined : 2 * first + Number(isDeletion);
@@ -392,7 +408,7 @@ function commitBatch(steps: readonly BlindStep[], signal: AbortSignal | undefine
       for (const each of changes) all.push(owned(parts.scope, membership, each));
     const otherwise = (): Promise<void> =>
       steps.length === 1 ? first.alone(dataset, membership) : dataset.batch(all, signal);
-    // The store can withdraw a write only on the general way.
+    // A cancellable write avoids the fast path (lane), from which the store cannot withdraw it.
     return signal === undefined ? writeByLane(dataset, all, otherwise) : otherwise();
   };
   if (steps.length === 1) return commitWrite(first, write, signal);
@@ -424,7 +440,7 @@ async function commitTransaction(
   });
 }
 
-/** The steps of a gatherer have one key. */
+/** Commits several increments, which all have the same key. */
 async function commitIncrements(
   steps: readonly CountingStep[],
   signal: AbortSignal | undefined,
@@ -450,7 +466,7 @@ async function commitIncrements(
   });
 }
 
-/** A counter that is created with an end in the past has no time left. */
+/** A counter that is created with an expiry in the past has no time left. */
 function timedCountOf(value: number, lifetime: Counted["lifetime"], nowMs: number): TimedCount {
   const { endMs = Infinity, owner } = lifetime ?? {};
   const ephemeral = owner !== undefined;
@@ -472,7 +488,7 @@ function commitWrite<R>(
   return change(parts.dataset, work, { kind: "write", growth, sizeBytes, signal });
 }
 
-/** The store may still make a write that was cancelled, so its gatherer goes on only when the outcome is final. */
+/** The store may still commit a write that was cancelled, so the next batch starts only when the outcome is final. */
 function gatheringOf<S extends Pick<Step, "parts" | "isDeletion">>(
   commit: Gathering<S>["commit"],
 ): Gathering<S> {
@@ -488,14 +504,15 @@ function gatheringOf<S extends Pick<Step, "parts" | "isDeletion">>(
   };
 }
 
-/** The next membership begins after the writes of a former one. */
+/** Waits until the writes in flight have settled. Between memberships there is no need: the next begins only after that. */
 async function settled({ dataset: { now } }: DatasetParts): Promise<void> {
   if (now !== undefined) await writesSettled(now.value);
 }
 
 function maySplit(error: unknown, steps: readonly Pick<Step, "isDeletion">[]): boolean {
   if (!(error instanceof HoldfastError)) return isTypeError(error) || isRangeError(error);
-  // Each refusal for space takes long, and only a deletion would fare better alone.
+  // An out-of-space error is slow, so the batch is split only if it mixes deletions, which could succeed alone, with
+  // other writes.
   if (hasCode(error, ...SHORTAGES)) return new Set(steps.map(({ isDeletion }) => isDeletion)).size > 1;
   return !(error instanceof CancelledError) && ["usage", "conflict"].includes(error.category);
 }
@@ -521,7 +538,7 @@ function bytesOf(value: Bytes): Uint8Array {
   return typeof value === "string" ? ownBytes("value", value) : value;
 }
 
-/** The write begins later, and a codec may use its array again. */
+/** Copies bytes, because the write begins later and a codec may reuse its array. */
 function ownValueOf(value: Bytes): Bytes {
   return typeof value === "string" ? value : ownBytes("value", value);
 }

@@ -13,7 +13,7 @@ export interface Watching {
   readonly onBegun?: () => Promise<void>;
 }
 
-/** Passes each change to a listener, until {@link AdapterWatch.close} or the end of its database. */
+/** Passes each change to a listener, until {@link AdapterWatch.close} or until its database closes. */
 export class AdapterWatch<T> {
   readonly #ending: AbortController = new AbortController();
   readonly #begun: Deferred<void> = deferred();
@@ -46,7 +46,8 @@ export class AdapterWatch<T> {
           await watcher.ready;
           await onBegun?.();
           this.#begun.resolve();
-          // An exception of the listener is one of the program, and no failure of the watch.
+          // The listener runs detached, so its exception is an unhandled rejection of the program and does not fail the
+          // watch.
           for await (const event of watcher) void Promise.resolve(event).then(listener);
         } finally {
           watcher.close();
@@ -56,7 +57,7 @@ export class AdapterWatch<T> {
         this.#begun.resolve();
         if (signal.aborted || hasCode(error, "ERR_HOLDFAST_CLOSED")) return;
         process.emitWarning(isError(error) ? error : String(error));
-        // A watch that has fallen behind can begin again at once, and would miss more in a pause.
+        // A watch that has fallen behind restarts at once, because a pause would make it miss even more.
         if (!hasCode(error, "ERR_HOLDFAST_WATCH_EXPIRED"))
           await Promise.allSettled([sleep(nodeClock, PAUSE_MS, signal)]);
       }

@@ -1,8 +1,8 @@
 /*
- * The prefixes of rate limiters that were given none. All processes must find the same one for a limiter, and no other limiter may have it.
+ * Default key prefixes for rate limiters. All processes must derive the same prefix for a limiter, and it must be unique.
  *
- * It is made of the limiter's settings, so other limiters may come and go with a deploy. Only equal limiters on one database are numbered,
- * in the order in which the program makes them.
+ * The prefix is built from the limiter's settings, so other limiters may come and go with a deploy. Only equal limiters on one database are
+ * numbered, in the order in which the program creates them.
  */
 import type { Cancel } from "@holdfast/environment";
 import { mayBeSame, type Source } from "./source.ts";

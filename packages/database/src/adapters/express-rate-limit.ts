@@ -1,7 +1,8 @@
 /*
- * A store for express-rate-limit: one counter for each client, which ends with its window.
+ * A store for express-rate-limit: one counter for each client, which expires with its window.
  *
- * An update reads the count and the end together, so both are of one window. Hits that wait at one key share a commit.
+ * An update reads the count and the expiry atomically, so both belong to the same window. Hits that wait at one key
+ * share a commit.
  */
 import { type Cancel, checkText, numberIn, type OptionChecks } from "@holdfast/environment/internal";
 import type { Transaction } from "../transaction-types.ts";
@@ -36,7 +37,7 @@ type Step = 1 | -1;
 
 const OPTIONS: OptionChecks<HoldfastStoreOptions> = { ...SOURCE_OPTIONS, prefix: checkText };
 
-/** A century: a `Date` can hold the end. */
+/** A century, so that the end of a window always fits into a `Date`. */
 const WINDOW_MS_MAX = 100 * 365 * 86_400_000;
 
 /**
@@ -72,7 +73,7 @@ export class HoldfastStore {
     });
   }
 
-  /** The limiter calls it. */
+  /** Called by express-rate-limit with the limiter's options. */
   init({ windowMs, limit }: LimiterOptions): void {
     numberIn(1, WINDOW_MS_MAX)("windowMs", windowMs);
     this.#windowMs = windowMs;
@@ -84,7 +85,7 @@ export class HoldfastStore {
     this.#releasePrefix = release;
   }
 
-  /** Undefined if the client has no window. */
+  /** Returns a client's hits, or undefined if the client has no current window. */
   async get(key: string): Promise<ClientHits | undefined> {
     const itemKey = this.#itemKeyOf(key);
     return await this.#items.use((items) => items.update(itemKey, (item) => hitsOf(item, itemKey)));
@@ -123,7 +124,10 @@ export class HoldfastStore {
     return this.close();
   }
 
-  /** A key generator may give a user's number, or nothing for a missing header. The built-in store counts those too. */
+  /**
+   * Converts any key to a string, as the built-in store does. A key generator may return a numeric user id, or
+   * undefined for a missing header.
+   */
   #itemKeyOf(key: unknown): string {
     return new KeySpace(this.prefix).itemKeyOf(String(key));
   }
@@ -143,7 +147,7 @@ export class HoldfastStore {
         step === 1
           ? await items.increment(key, 1, { expiresMs: Math.ceil(windowMs), withLifetime: true })
           : undefined;
-      // A counter without an end is not of this store, and gets a window like a new one.
+      // A counter without an expiry was not written by this store. The update below restarts it with a new window.
       if (hit?.expiresAtMs !== undefined)
         return { totalHits: hit.value, resetTime: new Date(hit.expiresAtMs) };
       return await items.update(key, (item) => count(item, items.wallMs()), { isCounting: true });

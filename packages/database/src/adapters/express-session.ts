@@ -1,5 +1,5 @@
 /*
- * A store for express-session: one item for each session, which ends with its cookie.
+ * A store for express-session: one item for each session, which expires with its cookie.
  *
  * The copy of a session that a request holds is as old as that request. So `touch` never writes its data, which would undo the changes of
  * other requests. And `set` writes a copy only while the session still exists, or it would revive a login that was destroyed.
@@ -71,7 +71,7 @@ export class HoldfastStore extends Store {
   readonly #touchAfterMs: number | undefined;
   /** The settings that each request's cookie had when its session was read. */
   readonly #readSettings: WeakMap<object, Settings> = new WeakMap();
-  /** The id under which each copy of a session has been in this store. */
+  /** Maps each session object to the id under which it was loaded or saved. */
   readonly #storedIds: WeakMap<object, string> = new WeakMap();
   readonly #requests: RunningRequests = new RunningRequests();
 
@@ -180,7 +180,7 @@ export class HoldfastStore extends Store {
     return this.#items.close();
   }
 
-  /** The middleware calls it with the result of `get`. */
+  /** Called by the middleware with the result of `get`. */
   override createSession(...given: Parameters<Store["createSession"]>): ReturnType<Store["createSession"]> {
     const [request, data] = given;
     const session = super.createSession(...given);
@@ -220,17 +220,20 @@ export class HoldfastStore extends Store {
 /** @alias */
 export default HoldfastStore;
 
-/** A cookie without its expiry. The middleware's object and its JSON give the same text. */
+/** Serializes the settings of a cookie, without its expiry. The middleware's object and its JSON give the same text. */
 function settingsOf({ cookie }: Partial<SessionData>): Settings {
   const text = JSON.stringify(cookie ?? {}, (name, value: unknown) =>
     name === "expires" || name === "originalMaxAge" ? undefined : value,
   );
   const maxAgeMs = cookie?.originalMaxAge;
-  // A cookie without an age is not one of the age 0, which ends the session.
+  // The flag distinguishes a cookie without `maxAge` from one with `maxAge` 0, which ends the session.
   return { text: `${typeof maxAgeMs === "number"} ${text}`, maxAgeMs: maxAgeMs ?? 0 };
 }
 
-/** The middleware computes the age anew from two readings of the clock, so it shrinks by itself. A cookie only counts seconds. */
+/**
+ * Tolerates a drift of under a second, the resolution of cookies. The middleware recomputes the age from two clock
+ * readings, so it shrinks slightly.
+ */
 function areSame(one: Settings, other: Settings | undefined): boolean {
   return one.text === other?.text && Math.abs(one.maxAgeMs - other.maxAgeMs) < 1000;
 }

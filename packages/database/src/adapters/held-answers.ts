@@ -1,20 +1,20 @@
 /*
- * Holds the answer to a request back until the change of its session is durable.
+ * Delays an HTTP response until the change of its session is durable.
  *
- * express-session sends the head of an answer while it saves, and a browser follows a redirect as soon as it has the head. The next request
- * may reach another process or host, whose read cannot know of a write that is still on its way.
+ * express-session sends the response headers while it is still saving, and a browser follows a redirect as soon as it has them. The next
+ * request may reach another process or host, whose read would miss a write that is still in flight.
  */
 import type { ServerResponse } from "node:http";
 import type { Socket } from "node:net";
 
-/** What is used of a request. Only Express gives it `res`, and `Store.load` makes one without a socket. */
+/** The fields of a request that this file uses. Only Express gives it `res`, and `Store.load` makes one without a socket. */
 export interface SessionRequest {
   readonly socket?: Partial<Pick<Socket, "cork" | "uncork">> | undefined;
   readonly res?: ServerResponse | undefined;
   readonly session?: unknown;
 }
 
-/** Runs `change`. No byte of the request's answer leaves before it has ended. */
+/** Runs `change`, and holds back the responses to these requests until it has ended. */
 export async function holdingAnswers<R>(
   requests: readonly SessionRequest[],
   change: () => Promise<R>,
@@ -31,7 +31,7 @@ export async function holdingAnswers<R>(
 export class RunningRequests {
   readonly #byId: Map<string, Set<SessionRequest>> = new Map();
 
-  /** Keeps a request until its answer has ended. */
+  /** Tracks a request until its response has closed. */
   add(id: string, request: SessionRequest): void {
     const requests = this.#byId.get(id) ?? new Set();
     if (request.res?.closed !== false || requests.has(request)) return;
@@ -42,7 +42,7 @@ export class RunningRequests {
     });
   }
 
-  /** Those that have given this session up. */
+  /** The running requests with this session id that have unset their `session`, as a logout does. */
   leaving(id: string): readonly SessionRequest[] {
     return Array.from(this.#byId.get(id) ?? []).filter(({ session }) => (session ?? undefined) === undefined);
   }
@@ -57,11 +57,14 @@ function hold({ socket, res }: SessionRequest): () => void {
   };
 }
 
-/** A program that does not wait for `save` or `destroy` ends its answer at once, which would uncork the socket. */
+/**
+ * Defers `response.end` until the returned function is called. A program that does not wait for `save` or `destroy`
+ * ends its response at once, which would uncork the socket.
+ */
 function putEndOff(response: ServerResponse): () => void {
   const end: unknown = Reflect.get(response, "end");
   const endNow = (given: unknown[]): ServerResponse => {
-    // It was a function a moment ago.
+    // The caller has checked that `end` is a function.
     Reflect.apply(end as () => unknown, response, given);
     return response;
   };

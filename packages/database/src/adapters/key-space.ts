@@ -1,8 +1,8 @@
 /*
- * The keys of one store among those of others in a dataset.
+ * Maps a framework's keys to item keys, so that several stores can share a dataset.
  *
- * A framework's key may be any string, such as a long URL. One that cannot be a key of an item is stored as its start, a NUL and its hash.
- * Keys with a NUL are hashed too, so no key can pose as another one.
+ * A framework's key may be any string, such as a long URL. A string that is not a valid item key is stored as its start, a NUL and its
+ * hash. Keys with a NUL are hashed too, so no key can pose as another one.
  */
 import { Buffer } from "node:buffer";
 import { createHash } from "node:crypto";
@@ -20,14 +20,14 @@ const LONE_SURROGATES = /\p{Surrogate}/gu;
 
 /** The keys under one name. */
 export class KeySpace {
-  /** No key of another name begins with it. */
+  /** The prefix of all item keys under this name. No key under another name begins with it. */
   readonly prefix: string;
 
   constructor(name: string) {
     this.prefix = `${fitted(name.replaceAll("%", "%25").replaceAll("/", "%2F"), NAME_BYTES_MAX)}/`;
   }
 
-  /** The key of the item. */
+  /** Converts a framework's key to an item key. */
   itemKeyOf(key: string): string {
     if (typeof key !== "string") throw wrongType("key", "a string", key);
     return this.prefix + fitted(key, KEY_BYTES_MAX);

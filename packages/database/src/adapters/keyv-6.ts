@@ -1,5 +1,5 @@
 /*
- * Gives a Keyv of version 6 what `createKeyv` promises under version 5.
+ * Makes Keyv 6 keep the order of calls, as `createKeyv` guarantees with Keyv 5.
  *
  * Version 6 awaits hooks and its serializer before a call reaches the store, for a different number of microtasks in each call. So a call
  * waits here for the earlier calls on its keys, unless all of them only read.
@@ -27,7 +27,10 @@ interface Call {
   readonly ended: Promise<unknown>;
 }
 
-/** A view of the same Keyv. Its own methods call each other without it, so none of them waits for its caller. */
+/**
+ * Wraps a Keyv in a proxy that orders its calls. Calls between Keyv's own methods bypass the proxy, so they cannot
+ * deadlock on their caller.
+ */
 export function likeKeyv5<Keyv extends object>(keyv: Keyv): Keyv {
   const order = new KeyvCallOrder();
   const call = (name: string, words: unknown[]): Promise<unknown> =>
@@ -36,7 +39,8 @@ export function likeKeyv5<Keyv extends object>(keyv: Keyv): Keyv {
   const run = (name: string, words: unknown[]): Promise<unknown> => {
     const [first, second] = words;
     if (name === "set") checkAwaited("value", second);
-    // cache-manager asks for the stored form in the way of version 5. Without an answer, `wrap` would cache nothing.
+    // cache-manager requests raw entries with the option `raw` of Keyv 5. Without this translation, its `wrap` would
+    // cache nothing.
     const wantsRaw = name === "get" && Reflect.get(Object(second), "raw") === true;
     return wantsRaw ? call(Array.isArray(first) ? "getManyRaw" : "getRaw", [first]) : call(name, words);
   };
@@ -51,7 +55,7 @@ export function likeKeyv5<Keyv extends object>(keyv: Keyv): Keyv {
   });
 }
 
-/** The first step of an iterator fixes its moment, so that step is a read of all keys. */
+/** The first step of an iterator takes its snapshot, so that step is a read of all keys. */
 async function* entriesOf(keyv: object, order: KeyvCallOrder): AsyncGenerator<unknown, void> {
   // Each Keyv of this version has the method.
   const entries = (keyv as { iterator(): AsyncGenerator<unknown, void> }).iterator();
@@ -73,7 +77,7 @@ function keysOf(first: unknown): Call["keys"] {
 }
 
 class KeyvCallOrder {
-  /** The calls under way by their keys, and under undefined those on all keys. */
+  /** The pending calls by key. Calls on all keys are listed under `undefined`. */
   readonly #calls: Map<unknown, Set<Call>> = new Map();
 
   run<R>(keys: Call["keys"], isWrite: boolean, work: () => Promise<R>): Promise<R> {
@@ -89,7 +93,7 @@ class KeyvCallOrder {
       isWrite,
       ended: Promise.allSettled([result]).then(() => this.#forget(call, places)),
     };
-    // A write stands for all calls before it.
+    // A write replaces the earlier calls on its key: it waits for them, so later calls need only wait for the write.
     for (const key of places)
       this.#calls.set(key, ((isWrite ? undefined : this.#calls.get(key)) ?? new Set<Call>()).add(call));
     return result;

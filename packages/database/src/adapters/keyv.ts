@@ -1,7 +1,8 @@
 /*
  * A store for Keyv: a cache that drops its oldest entries when it is full.
  *
- * It has the form of Keyv 5. Keyv 6 wraps such a store and passes it relative times too, as long as it declares no `capabilities`.
+ * The store implements the interface of Keyv 5. Keyv 6 wraps such a store and passes it relative times too, as long as it declares
+ * no `capabilities`.
  */
 import { EventEmitter } from "node:events";
 import { checkText, MIB, numberIn, type OptionChecks } from "@holdfast/environment/internal";
@@ -40,7 +41,7 @@ export interface KeyvHoldfastEntry {
 }
 
 interface Stored {
-  /** Only if the item's key has its hash. */
+  /** The original key. It is stored only if the item key had to be hashed. */
   readonly key?: string;
   readonly value: unknown;
 }
@@ -58,7 +59,7 @@ const LIMIT_BYTES = 128 * MIB;
 /** A cache takes several times its limit on the volume, until dropped entries are merged away. */
 const VOLUME_SHARE = 1 / 8;
 
-/** A longer life, such as `Infinity`, has no end. */
+/** An entry with a longer TTL, such as `Infinity`, never expires. */
 const TTL_MS_MAX = 1000 * 365 * 86_400_000;
 
 const SHARED_STORE =
@@ -100,7 +101,7 @@ export class KeyvHoldfast extends EventEmitter {
     return undefined;
   }
 
-  /** Keyv assigns it. */
+  /** The namespace, which Keyv assigns. */
   get namespace(): string | undefined {
     return this.#namespace;
   }
@@ -108,7 +109,8 @@ export class KeyvHoldfast extends EventEmitter {
   set namespace(namespace: string | undefined) {
     const isChanged = this.#namespace !== undefined && namespace !== this.#namespace;
     this.#namespace = namespace;
-    // Each Keyv listens to its store before it assigns the namespace. One Keyv may change its own.
+    // Each Keyv adds an error listener before it assigns the namespace, so two listeners mean a shared store. A single
+    // Keyv may change its namespace.
     if (!isChanged || this.listenerCount("error") < 2 || this.#hasWarned) return;
     this.#hasWarned = true;
     process.emitWarning(SHARED_STORE, { type: "HoldfastWarning" });
@@ -170,7 +172,7 @@ export class KeyvHoldfast extends EventEmitter {
   async deleteMany(keys: readonly string[]): Promise<boolean> {
     const itemKeys = this.#itemKeysOf(keys);
     const existed = await this.#items.use((items) => Promise.all(itemKeys.map((key) => take(items, key))));
-    // The declared type is that of Keyv 5, whose store this is for the compiler.
+    // The cast is needed because the class declares the store interface of Keyv 5.
     return this.#isOfKeyv6 ? (existed as unknown as boolean) : existed.every(Boolean);
   }
 
@@ -233,7 +235,7 @@ const IS_KEYV_5 = "generateIterator" in Keyv.prototype;
 class OrderedStore extends KeyvHoldfast {
   constructor(source: Source, options: OtherOptions<KeyvHoldfastOptions>) {
     super(source, options);
-    // Keyv passes `setMany` on later still. For a store without it, Keyv calls its own `set`.
+    // Hides `setMany`, which Keyv would forward even later than `set`. Keyv then falls back to its own `set`.
     Object.assign(this, { setMany: undefined });
   }
 
@@ -291,14 +293,14 @@ export function createKeyv(
     ...(ttl === undefined ? {} : { ttl }),
   });
   if (!IS_KEYV_5) return likeKeyv5(keyv);
-  // The store gets only the text, in which a promise is {} already.
+  // A forgotten `await` must be detected before serialization, which turns a promise into {}.
   const { serialize } = keyv;
   if (serialize !== undefined)
     keyv.serialize = (entry) => {
       checkAwaited("value", entry.value);
       return serialize(entry);
     };
-  // Keyv 5 offers it only to the stores that it knows by name.
+  // Keyv 5 provides `iterator` only for the stores that it knows by name.
   keyv.iterator ??= keyv.generateIterator((name?: string) => store.iterator(name));
   return keyv;
 }

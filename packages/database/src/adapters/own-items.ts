@@ -1,7 +1,8 @@
 /*
  * The dataset of an adapter. Frameworks make their stores synchronously, so it opens in the background and calls wait.
  *
- * Those calls have no place in the line yet. So they begin in their order, together with later calls of other adapters of that dataset.
+ * Waiting calls are not yet ordered by the database. So this class starts them in call order, also relative to the calls of other
+ * adapters on that dataset.
  *
  * No failure is final: the calls that waited for a failed opening get its error, and the next call tries again.
  */
@@ -57,7 +58,10 @@ export class OwnItems<T> {
     }
   }
 
-  /** Waits for the calls under way, makes their writes durable, and closes the database if this has opened it. Idempotent. */
+  /**
+   * Waits for the calls in flight, makes their writes durable, and closes the database if the adapter has opened it.
+   * Idempotent.
+   */
   close(): Promise<void> {
     return (this.#closing ??= this.#close());
   }
@@ -81,10 +85,10 @@ export class OwnItems<T> {
 
   async #later<R>(work: (items: Items<T>) => Promise<R>, earlier: readonly Promise<unknown>[]): Promise<R> {
     const opening = this.#opened();
-    // Each of the earlier calls has its own error.
+    // Errors of earlier calls are ignored here, because their own callers receive them.
     const begun = Promise.allSettled([opening, ...earlier]).then(async () => {
       const call = work((await opening).items);
-      // It is awaited below, after it has let the next call begin.
+      // Prevents an unhandled rejection. The call is awaited below, after the next call has been allowed to begin.
       void Promise.allSettled([call]);
       return { call };
     });

@@ -1,4 +1,4 @@
-/* What the stores for express-session and @fastify/session share: one item for each session, which ends with its cookie. */
+/* Code shared by the stores for express-session and @fastify/session. Each session is one item, which expires with its cookie. */
 import { callbackify } from "node:util";
 import { type Check, numberIn } from "@holdfast/environment/internal";
 import { jsonTextOf } from "../json-text.ts";
@@ -15,10 +15,10 @@ export interface StoredSession {
   readonly cookie?: { readonly expires?: Date | string | false | null | undefined } | undefined;
 }
 
-/** The life of a session whose cookie has no end: one day. */
+/** The TTL of a session whose cookie has no expiry: one day. */
 export const DEFAULT_TTL_MS = 86_400_000;
 
-/** Checks that life. A `Date` can hold the end of a century. */
+/** Checks a session's TTL. The maximum is a century, so that the expiry fits into a `Date`. */
 export const checkTtl: Check = numberIn(1, 100 * 365 * DEFAULT_TTL_MS);
 
 /** Where @fastify/session keeps the generation of a session. */
@@ -29,7 +29,7 @@ export function recordTextOf(id: string, session: StoredSession): string {
   return `{"id":${JSON.stringify(id)},"session":${jsonTextOf(session, "session")}}`;
 }
 
-/** The reverse. */
+/** Parses the value of a session's item. */
 export function recordOf<Session>(text: string): { readonly id: string; readonly session: Session } {
   // Only these stores write to their datasets.
   return JSON.parse(text) as { id: string; session: Session };
@@ -44,7 +44,7 @@ export function lifeOf(
   return Number.isNaN(endMs) ? { expiresMs: ttlMs } : { expiresAtMs: Math.max(0, endMs) };
 }
 
-/** A session to store in place of one generation of it. */
+/** The arguments of `compareAndSet`: the new session, and the generation that the stored one must have. */
 export interface Replacement {
   readonly id: string;
   readonly generation: string;
@@ -72,7 +72,10 @@ export async function replaceGeneration(
     throw Object.assign(new Error("the session has ended, or was regenerated"), { code: "ENOENT" });
 }
 
-/** A callback runs outside the promise, so its exceptions are not taken for a failure of the store. */
+/**
+ * Delivers the result of `work` to the callback, or else as a promise. A callback runs outside the promise, so its
+ * exceptions are not taken for a failure of the store.
+ */
 export function answer<T>(
   callback: StoreCallback<T> | undefined,
   work: () => Promise<T>,

@@ -25,7 +25,7 @@ export function createAdapter(
   const { source, dataset = "socket.io", durability } = argumentsOf([first, second], SOURCE_OPTIONS);
   // Several servers may be given the same factory.
   const channels: WeakMap<object, Channel> = new WeakMap();
-  // Socket.IO calls it with `new`, which an arrow function refuses.
+  // Socket.IO calls the factory with `new`, so it cannot be an arrow function.
   return function makeAdapter(given) {
     // The parameter has no type, so that the declarations do not need the package `socket.io`.
     const namespace = given as Namespace;

@@ -61,7 +61,10 @@ export function isLocation(value: unknown): value is string | URL {
   return typeof value === "string" ? value !== "" : typeof Reflect.get(Object(value), "href") === "string";
 }
 
-/** An adapter is made before its database is open. Only two locations or two handles can be told apart by then. */
+/**
+ * False only if two sources are known to be different databases. The databases may not be open yet, so only two
+ * locations or two handles can be compared.
+ */
 export function mayBeSame(one: Source, other: Source): boolean {
   if (isLocation(one) && isLocation(other)) return pathOf(one) === pathOf(other);
   const [oneUrl, otherUrl]: unknown[] = [one, other].map((source) =>

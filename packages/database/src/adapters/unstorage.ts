@@ -43,7 +43,7 @@ export interface HoldfastDriver {
 }
 
 interface Stored {
-  /** Only if the item's key has its hash. */
+  /** The original key. It is stored only if the item key had to be hashed. */
   readonly key?: string;
   readonly value: unknown;
 }
@@ -57,7 +57,7 @@ const OPTIONS: OptionChecks<HoldfastDriverOptions> = {
   driver: checkText,
 };
 
-/** A longer life, such as `Infinity`, has no end. */
+/** An item with a longer TTL, such as `Infinity`, never expires. */
 const TTL_MAX = 1000 * 365 * 86_400;
 
 /**
@@ -145,8 +145,8 @@ function lifeOf(ttl: number): ItemLifetimeOptions {
   return ttl === 0 || ttl > TTL_MAX ? {} : { expiresMs: Math.ceil(ttl * 1000) };
 }
 
-/** unstorage parses text, also that of bytes which were set raw. It passes any other value on as it is. */
+/** Decodes UTF-8 bytes that were stored raw, so that unstorage can parse them. Any other value is returned unchanged. */
 function textOf(value: unknown): string | null {
-  // The type of a driver has no other values, but the memory driver returns them too.
+  // The driver interface allows only strings and null, but unstorage's own memory driver returns other values too.
   return (isBytes(value) && isUtf8(value) ? utf8.decode(value) : value) as string | null;
 }

@@ -1,5 +1,5 @@
 /*
- * Ties an error to the call that it ends.
+ * Adds the name and the stack of a public call to the error with which it fails.
  *
  * Most errors are made in a shared commit, a timer or another process, so their stacks lack the caller. While a rejection is handled, V8
  * knows the functions that await it. Their frames are added then, and a call that succeeds captures no stack.
@@ -12,16 +12,19 @@ import {
   isTypeError,
 } from "@holdfast/environment/internal";
 
-/** The errors that have ended a call, as they were before. */
+/** The original message and stack of each error that has been annotated. */
 const originals: WeakMap<Error, { readonly message: string; readonly stack: string }> = new WeakMap();
 
 const thrownByProgram: WeakSet<Error> = new WeakSet();
 const optional: WeakSet<Promise<unknown>> = new WeakSet();
 
-/** An inner step, such as "the commit". A subject with a name or an explanation does not match, and is kept. */
+/**
+ * Matches the internal step in a cancellation message, such as "the commit", so that the call's name can replace it. A
+ * more specific subject does not match, and is kept.
+ */
 const CANCELLED_STEP = /^[a-z ]+(?= was cancelled)/;
 
-/** Notes that a function of the program has thrown this, so the call around that function must pass it on. */
+/** Marks an error as thrown by a user's callback, so that the surrounding call passes it on. */
 export function noteThrownByProgram(error: unknown): void {
   if (isError(error)) thrownByProgram.add(error);
 }
@@ -33,18 +36,18 @@ export function optionalToAwait<R>(promise: Promise<R>): Promise<R> {
   return promise;
 }
 
-/** The same outcome, with the error of this call. */
+/** Returns a promise that settles like `inner`, but whose error is annotated with this call. */
 export function outcomeOfCall<R>(call: string, inner: Promise<R>): Promise<R> {
   const outer: Promise<R> = inner.catch((error: unknown) => {
     const own = errorOfCall(call, error);
-    // Not earlier: V8 finds the callers only of a promise that has a single handler.
+    // This handler is attached only now, because V8 builds an async stack only for a promise with a single handler.
     if (optional.has(inner)) void Promise.allSettled([outer]);
     throw own;
   });
   return outer;
 }
 
-/** Gives the errors of this call to the loop and to `ready` of a watch or a stream of events. */
+/** Annotates the errors of a watch or an event stream with this call, both in `next` and in `ready`. */
 export function streamOfCall<S extends AsyncIterator<unknown> & { readonly ready: Promise<unknown> }>(
   call: string,
   stream: S,
@@ -78,7 +81,7 @@ export function errorOfCall(call: string, error: unknown): unknown {
     `    at holdfast.${call} (<anonymous>)`,
     ...callers,
   ].join("\n");
-  // They are not enumerable, so errors that were deeply equal stay so. A frozen error is left as it is.
+  // The properties are not enumerable, so errors that were deeply equal stay so. A frozen error is left as it is.
   for (const [name, value] of Object.entries({ call, message, stack }))
     Reflect.defineProperty(own, name, { value, writable: true, configurable: true });
   return own;

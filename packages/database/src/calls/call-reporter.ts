@@ -1,7 +1,7 @@
 /*
- * The boundary between a program and its handles, where a call is counted and traced, and gets its error.
+ * The boundary between a program and its handles, where a call is counted and traced, and its error is annotated.
  *
- * Below it, calls share commits and are repeated, and the caller's context is lost. The handles that Holdfast uses itself have no reporter.
+ * Below it, calls share commits and are retried, and the caller's context is lost. The handles that Holdfast uses itself have no reporter.
  */
 import type { CallKind, CallMeter } from "@holdfast/item-store/internal";
 import type { CallTarget, CallTelemetry } from "@holdfast/volume-node/internal";
@@ -9,13 +9,13 @@ import { errorOfCall, outcomeOfCall } from "./call-errors.ts";
 
 /** Where the calls on a location are reported. */
 export interface Instruments {
-  /** That of the latest membership. */
+  /** The meter of the latest membership. */
   readonly meter: CallMeter | undefined;
   /** Undefined unless the program uses OpenTelemetry. */
   readonly telemetry: CallTelemetry | undefined;
 }
 
-/** How the meter counts a call. The store itself counts reads, scans and locks, which share nothing. */
+/** How the meter counts a call. The store itself counts reads, scans and locks, since those are not merged with other calls. */
 export type Counting = Extract<CallKind, "write" | "transaction"> | "other";
 
 const COUNTINGS: readonly Counting[] = ["write", "transaction", "other"];
@@ -40,7 +40,7 @@ export class CallReporter {
     return this.#instruments.telemetry !== undefined;
   }
 
-  /** Makes a call. It throws if `work` does. */
+  /** Runs `work` as a counted and traced call. Throws synchronously if `work` does. */
   run<R>(call: string, counting: Counting, work: () => Promise<R>): Promise<R> {
     const { meter, telemetry } = this.#instruments;
     const beganMs = counting === "other" ? undefined : meter?.begin();
@@ -75,7 +75,7 @@ export class CallReporter {
   }
 }
 
-/** Makes these methods of a handle, or of a prototype, pass the handle's reporter. They must not call each other. */
+/** Wraps these methods of a handle or prototype, so that the handle's reporter sees each call. They must not call each other. */
 export function reportCalls<Handle extends object>(
   methods: Handle,
   reporterOf: (handle: Handle) => CallReporter | undefined,

@@ -17,21 +17,24 @@ export interface LimitRequest {
   readonly whenFull: WhenFull;
 }
 
-/** A full dataset frees this much beyond the need, so that the next writes find room. */
+/** A full dataset frees this share of its limit beyond what is needed, so that the next writes find room. */
 const SPARE_SHARE = 1 / 32;
 const SPARE_BYTES_MAX = 256 * 1024;
 
 /**
- * Writers that compete for the room of a small dataset would drop and conflict at each write. They free room for this many writes, up
- * to a share of the limit.
+ * Under contention, a writer frees room for this many writes, up to a share of the limit. Otherwise the writers of a small dataset
+ * would evict items and conflict at each write.
  */
 const CROWDED_WRITES = 32;
 const CROWDED_SHARE = 1 / 4;
 
-/** A handle assumes contention for this long after others have taken or made its room. */
+/** A handle assumes contention for this long after another writer has used up the room that it freed, or has freed room first. */
 const CROWDED_FOR_MS = 10_000;
 
-/** Under contention, items are compared with their entries only at this interval: a comparison takes longer than the room lasts. */
+/**
+ * Under contention, items are checked against the ledger only at this interval, because other writers use up the freed
+ * room faster than a check completes.
+ */
 const CROWDED_PATROL_EVERY_MS = 5000;
 
 /** Others may take the room that was made for a write. The write is refused after this has happened this many times. */
@@ -43,7 +46,7 @@ export class DatasetLimit implements Limit {
   readonly #name: string;
   readonly #ledger: ItemLedger;
   readonly #sweeper: Sweeper;
-  /** Writers that lack room at once would all free the same items. */
+  /** Serializes the freeing of room, because concurrent writers would all free the same items. */
   readonly #sweeping: Mutex = new Mutex();
   #lane: number = randomInt(LANES_COUNT);
   #crowdedUntilMs = -Infinity;
@@ -118,12 +121,12 @@ export class DatasetLimit implements Limit {
     }, signal);
   }
 
-  /** A dataset that refuses writes may stay beyond its limit. */
+  /** Shrinks the dataset to its limit. With `whenFull: "refuse"` no live item is dropped, so it may stay above the limit. */
   async #trim(signal: AbortSignal | undefined): Promise<void> {
     await this.#sweeping.run(() => this.#makeRoom({ grownBytes: 0 }, signal));
   }
 
-  /** False if there is no room for `grownBytes`, and none may be made. */
+  /** Frees room for `grownBytes`. Returns false if that would need to drop items and the dataset does not allow it. */
   async #makeRoom(
     { grownBytes }: Pick<Overdraft, "grownBytes">,
     signal: AbortSignal | undefined,
@@ -135,13 +138,13 @@ export class DatasetLimit implements Limit {
     missingBytes -= await this.#sweeper.reclaimEnded(missingBytes + spareBytes, signal);
     if (missingBytes > 0) missingBytes -= await this.#sweeper.patrol(signal);
     if (missingBytes <= 0) return true;
-    // Another process may have been first to reclaim the items that have ended.
+    // Checks again, because another process may have reclaimed the expired items first.
     if (pool.whenFull === "refuse") return freeBytesOf(await this.#total(signal)) >= grownBytes;
     await this.#dropOldest({ wantedBytes: missingBytes + spareBytes, enoughBytes: grownBytes }, signal);
     return true;
   }
 
-  /** The same in few round trips, for a dataset that drops. */
+  /** A variant of `#makeRoom` with fewer round trips, for a "drop-oldest" dataset under contention. */
   async #makeRoomInCrowd(
     { pool, missingBytes, grownBytes }: Overdraft,
     signal: AbortSignal | undefined,

@@ -20,10 +20,10 @@ export interface Entry extends Measure {
   readonly stamp: number;
 }
 
-/** Its rows have the keys of all items, in the order of their writes. */
+/** The prefix of the index that lists all items in the order of their writes. */
 export const BY_AGE = "/age/";
 
-/** Its rows have the keys of the items that expire, in the order of their ends. */
+/** The prefix of the index that lists expiring items by their expiry time. */
 export const BY_END = "/end/";
 
 /** Counted for each item in addition to its key and value, so that tiny items are not free. */
@@ -31,10 +31,10 @@ const ITEM_OVERHEAD_BYTES = 128;
 
 const ENTRY_PREFIX = "/key/";
 
-/** 132 bits. */
+/** The characters of a key's hash in base64url, which hold 132 bits. */
 const HASH_LENGTH = 22;
 
-/** Enough for every safe integer. */
+/** The number of hexadecimal digits that holds every safe integer. */
 const NUMBER_DIGITS = 14;
 
 /** The entries of a ledger, within one transaction. */

@@ -1,4 +1,4 @@
-/* A ledger is a child of its dataset, so renames, backups and recursive replication take it along. */
+/* A ledger is a child of its dataset, so renames, backups and recursive replication include it. */
 
 const SUFFIX = "/holdfast.limit";
 

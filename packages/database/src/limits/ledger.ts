@@ -1,8 +1,8 @@
 /*
  * The ledger of one limited dataset, for one handle. Each change of the ledger shares a transaction with the affected items.
  *
- * Its calls are parts of calls that have their place in the line, and that a closing handle waits for. So they have a line of their own, and
- * a scope that never closes.
+ * Ledger operations run inside public calls, which are already ordered and which `close` already waits for. So the ledger has its own
+ * `CallLine`, and a scope that never closes.
  */
 import { hasCode } from "@holdfast/environment/internal";
 import { nodeClock } from "@holdfast/platform-node";
@@ -14,7 +14,7 @@ import { freeBytesOf, Room, type Shortage } from "./room.ts";
 /** A ledger and its dataset. */
 export interface LedgerParts {
   readonly rows: ItemsParts<unknown>;
-  /** Writes to these are not counted by themselves. */
+  /** Direct access to the dataset's items. Writes through it do not update the ledger. */
   readonly items: ItemsParts<Uint8Array>;
 }
 
@@ -24,7 +24,7 @@ export interface IndexRow {
   readonly key: string;
 }
 
-/** Writes that do not fit. */
+/** Describes writes that would exceed the limit. */
 export interface Overdraft extends Shortage {
   /** The total size of the items as written. */
   readonly writtenBytes: number;
@@ -44,7 +44,7 @@ interface LedgerView {
   readonly room: Room;
 }
 
-/** Reads under way for one transaction. */
+/** The maximum number of concurrent reads in one transaction. */
 const READS_MAX = 32;
 
 let lastStamp = 0;
@@ -57,7 +57,7 @@ export class ItemLedger {
     this.parts = parts;
   }
 
-  /** Counts the keys that a transaction has written. If they do not fit, the transaction must be given up. */
+  /** Counts the keys that a transaction has written. If they do not fit, the transaction must be aborted. */
   async count(within: Within, keys: readonly string[], lane: number): Promise<Overdraft | undefined> {
     const { items, entries, room } = this.#viewOf(within);
     const former = await entries.getMany(keys);
@@ -77,7 +77,7 @@ export class ItemLedger {
     try {
       return await this.#correct(keys, signal);
     } catch (error) {
-      // Among many items, another one may be written or end during each run.
+      // With many keys, every attempt may conflict with some write or expiry, so the keys are retried in halves.
       if (keys.length === 1 || !hasCode(error, "ERR_HOLDFAST_CONFLICT")) throw error;
       const half = Math.ceil(keys.length / 2);
       return (
@@ -103,8 +103,8 @@ export class ItemLedger {
   }
 
   /**
-   * Deletes items in this order until `wantedBytes` are free, but none that was written again since its row was read. Undefined if the pool
-   * has enough by now: writers that lack room at once must not each drop their share.
+   * Deletes items in this order until `wantedBytes` are free, but none that was written again since its row was read. Returns undefined if
+   * enough is free by now, so that concurrent writers do not all evict items.
    */
   async drop(
     oldest: readonly IndexRow[],
@@ -120,7 +120,7 @@ export class ItemLedger {
       let grownBytes = 0;
       for (const [index, { key, row }] of oldest.entries()) {
         if (-grownBytes >= wantedBytes) break;
-        // Each entry that is read may conflict with a writer.
+        // Entries are read in small batches, because each one read may conflict with a writer.
         if (index === former.length)
           former.push(
             ...(await entries.getMany(oldest.slice(index, index + READS_MAX).map((next) => next.key))),
@@ -172,7 +172,7 @@ export class ItemLedger {
   }
 }
 
-/** The stamps of one process keep their order within a millisecond, and if its clock is set back. */
+/** Adds a timestamp that strictly increases in this process, even within a millisecond or if the clock is set back. */
 function stamped(measured: Measure | undefined): Entry | undefined {
   if (measured === undefined) return undefined;
   lastStamp = Math.max(lastStamp + 1, Math.floor(nodeClock.wallMs()) * 1000);

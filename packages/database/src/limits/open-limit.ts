@@ -16,7 +16,7 @@ export interface LimitedDataset {
   readonly openParts: (scope: Scope, name: string, options: ItemsOptions) => Promise<DatasetParts>;
 }
 
-/** Counted writes have copied their values. */
+/** A codec that copies nothing, because the writes that the ledger counts have already copied their values. */
 const AS_STORED: Codec<Uint8Array> = { encode: (bytes) => bytes, decode: (bytes) => bytes };
 
 /** The limit that the options request. @throws TypeError for `whenFull` without a limit. */

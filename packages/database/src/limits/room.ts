@@ -1,8 +1,7 @@
 /*
- * The room of a limited dataset, counted so that writers rarely conflict.
- *
- * Room is taken from one pool into lanes, and writes are paid from a lane. Each writer keeps to a lane of its own, so most transactions read no
- * counter that another one writes. All of it happens within the transaction of the write, and this holds at each commit:
+ * Accounts for the space of a limited dataset with sharded counters, so that writers rarely conflict. Each shard (lane) takes credit from
+ * one pool, and writes are charged to a lane. Each writer uses a lane of its own, so most transactions read no counter that another one
+ * writes. All of it happens within the transaction of the write, and this holds at each commit:
  *
  *   bytes of all counted items = taken from the pool − credit of all lanes
  *
@@ -22,7 +21,7 @@ export interface Pool {
   readonly isCounted: boolean;
 }
 
-/** A payment that does not fit. */
+/** Describes a charge that would exceed the limit. */
 export interface Shortage {
   readonly pool: Pool;
   /** The bytes that must be freed first. */
@@ -32,12 +31,12 @@ export interface Shortage {
 /** The key of the pool. All keys of a ledger begin with one byte, so they share one lock. */
 const POOL_KEY = "/pool";
 
-/** Two of 4 busy writers share a lane once in ten draws. They draw again after a conflict. */
+/** With 4 busy writers, the chance that two pick the same lane is about 10%. A writer picks again after a conflict. */
 export const LANES_COUNT = 64;
 
 const LANE_PREFIX = "/lane/";
 
-/** A lane takes this share of the free room beyond its need. */
+/** On a refill, a lane takes this share of the remaining free room as extra credit. */
 const SHARE = 1 / 4;
 
 const NEW_POOL: Pool = { whenFull: "refuse", takenBytes: 0, isCounted: false };
@@ -50,7 +49,7 @@ export class Room {
     this.#rows = rows;
   }
 
-  /** Pays for items from a lane; a negative number gives room back. After a shortage the transaction must be given up. */
+  /** Charges `bytes` to a lane; a negative number is a refund. If a shortage is returned, the transaction must be aborted. */
   async pay(lane: number, bytes: number): Promise<Shortage | undefined> {
     if (bytes === 0) return undefined;
     const key = `${LANE_PREFIX}${lane}`;
@@ -62,14 +61,14 @@ export class Room {
     return undefined;
   }
 
-  /** Counts items that are there already, or gone. It may exceed the limit. */
+  /** Adjusts the total for items that were already written or deleted. The result may exceed the limit. */
   async correct(bytes: number): Promise<void> {
     if (bytes === 0) return;
     const pool = await (bytes > 0 ? this.gather() : this.pool());
     this.set({ ...pool, takenBytes: pool.takenBytes + bytes });
   }
 
-  /** Empties all lanes. The caller must `set` the returned pool. */
+  /** Returns the credit of all lanes to the pool. The caller must `set` the returned pool. */
   async gather(): Promise<Pool> {
     const { pool, laneKeys } = await this.total();
     for (const key of laneKeys) this.#rows.put(key, 0);
@@ -112,7 +111,7 @@ export class Room {
   }
 }
 
-/** Below zero for a dataset that is beyond its limit. */
+/** The bytes left in the pool. Negative if the dataset exceeds its limit. */
 export function freeBytesOf({ limitBytes = Infinity, takenBytes }: Pool): number {
   return limitBytes - takenBytes;
 }

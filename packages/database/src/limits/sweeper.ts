@@ -9,13 +9,13 @@ import { ItemReads } from "../reads.ts";
 import { agree, BY_AGE, BY_END, endRowAfter, entriesOf, type Measure, sizeBytesOf } from "./entries.ts";
 import type { IndexRow, ItemLedger, Need } from "./ledger.ts";
 
-/** Items in one transaction, which a write may have to wait for. */
+/** The number of items per transaction. It is small, because a write may have to wait for that transaction. */
 const PAGE_ITEMS = 128;
 
 /** A page of items ends after this many bytes. */
 const PAGE_BYTES = 1024 * 1024;
 
-/** Items that one step of the patrol compares in each direction. */
+/** The number of items, and of ledger entries, that one call of `patrol` checks. */
 const PATROL_ITEMS = 32;
 
 /**
@@ -30,7 +30,7 @@ interface Place {
   ageRow: string | undefined;
 }
 
-/** The walks of one handle. */
+/** Scans the ledger for one handle, and remembers where each scan stopped. */
 export class Sweeper {
   readonly #ledger: ItemLedger;
   readonly #rows: EncodedReads<unknown>;
@@ -55,7 +55,7 @@ export class Sweeper {
       const page = await this.#page({ prefix: BY_END, after: this.#endRow, to, signal });
       if (page.length === 0) break;
       freedBytes += await this.#ledger.correct(keysOf(page), signal);
-      // The patrol finds a row that arrives before this place.
+      // A row that is later inserted before this position is skipped here, but found by `patrol`.
       this.#endRow = page.at(-1)?.row;
     }
     return freedBytes;

@@ -1,24 +1,24 @@
 /*
  * The keys that a transaction writes in datasets with a limit. They are counted after the body, within the same transaction.
  *
- * If they do not fit, the run is given up with a `NoRoomSignal`. Room is made outside of the transaction, and the body runs again.
+ * If they do not fit, the run is aborted with a `NoRoomSignal`. Room is made outside of the transaction, and the body runs again.
  */
 import type { KeyRangeOptions } from "../options.ts";
 import type { Limit, Transaction, Within } from "../transaction-types.ts";
 
-/** The lanes of one transaction, through all its runs. */
+/** Chooses the lane (counter shard) for each attempt of one transaction. */
 export class TallyLanes {
   readonly #chosen: Map<Limit, { readonly lane: number; readonly isFinal: boolean }> = new Map();
   readonly #first: "same" | "other";
 
-  /** @param first - "other" for a transaction that must not meet the one which has chosen last. */
+  /** @param first - "other" makes the first attempt pick a new lane, to avoid a conflict with the transaction that chose last. */
   constructor(first: "same" | "other") {
     this.#first = first;
   }
 
   /**
-   * The second run takes another lane. Later runs stay there, because transactions take turns only at a key on which they conflict
-   * repeatedly.
+   * The second attempt picks another lane. Later attempts keep it, because a transaction reserves a key only after repeated
+   * conflicts on that key.
    */
   next(limit: Limit): number {
     const last = this.#chosen.get(limit);
@@ -29,18 +29,18 @@ export class TallyLanes {
   }
 }
 
-/** The writes of one run. */
+/** Tracks the keys that one attempt of a transaction writes. */
 export class Tally {
   readonly #within: Within;
   readonly #written: Map<Limit, Set<string>> = new Map();
-  /** A body need not wait for its writes. */
+  /** The asynchronous writes, which the body may not have awaited. */
   readonly #underWay: Promise<unknown>[] = [];
 
   constructor(within: Within) {
     this.#within = within;
   }
 
-  /** The same calls, which note the keys that they write. */
+  /** Wraps a transaction so that the keys which it writes are recorded. */
   noting<T>(calls: Transaction<T>, limit: Limit): Transaction<T> {
     const keys = this.#written.get(limit) ?? new Set();
     this.#written.set(limit, keys);
@@ -70,7 +70,10 @@ export class Tally {
     };
   }
 
-  /** @throws `NoRoomSignal` */
+  /**
+   * Charges the written keys to their limits.
+   * @throws `NoRoomSignal` if they do not fit.
+   */
   async count(lanes: TallyLanes): Promise<void> {
     // The body gets the errors of these calls.
     if (this.#underWay.length > 0) await Promise.allSettled(this.#underWay);

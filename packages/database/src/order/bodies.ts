@@ -1,9 +1,8 @@
 /*
- * Tells which calls a transaction's body makes through the database instead of the transaction.
+ * Detects which calls a transaction's body makes through the database instead of the transaction.
  *
- * That matters once the body runs again. The server may then hold other writes back until the transaction commits, so the body's calls
- * must not wait for those (W21 in docs/protocols/order.md). And a write to a key that the body has read would make it run again for
- * ever.
+ * That matters once the body is retried. The server may then hold other writes back until the transaction commits, so the body's calls
+ * must not wait for those (W21 in docs/protocols/order.md). And a write to a key that the body has read would make it retry forever.
  *
  * `AsyncLocalStorage` can tell where a call comes from, but on Node.js 20 it slows every promise of the process. So a first run is never
  * traced, and a later one only if this thread has made other calls meanwhile.
@@ -23,41 +22,47 @@ let tracedCount = 0;
 /** The transactions of one location. */
 export class Bodies {
   readonly places: Places;
-  /** The transactions that were called. Each has the count before it as its number. */
+  /** The number of transactions started so far. Each is numbered with the count at its start. */
   calledCount = 0;
-  /** The greatest number of those that have committed. */
+  /** The highest number of a committed transaction. */
   lastCommitted = -1;
 
   constructor(places: Places) {
     this.places = places;
   }
 
-  /** The traced body that makes the present call. A call that comes after the end of its run is an ordinary one. */
+  /**
+   * The transaction body from which the current call is made, if it is traced. A call after that attempt has ended does
+   * not count.
+   */
   get calling(): BodyTrace | undefined {
     const body = tracedCount === 0 ? undefined : traced.getStore();
     return body?.bodies === this && body.isTraced ? body : undefined;
   }
 }
 
-/** The runs of one transaction's body. */
+/** Tracks one transaction's body across its attempts. */
 export class BodyTrace {
   readonly bodies: Bodies;
-  /** The stamp of the first call after that of the transaction. */
+  /** The transaction's position in the call order: calls with a lower stamp were made before it. */
   readonly stamp: number;
   /** The body in which this transaction was called, if that is known. */
   readonly outer: BodyTrace | undefined;
-  /** What its calls have in common. Undefined until a run is traced. */
+  /** Groups the calls that this body makes through the database. Undefined until an attempt is traced. */
   origin: Origin | undefined;
   isTraced = false;
-  /** The present run in the store. The writes that the body makes through the database run within its turns. */
+  /**
+   * The store's transaction of the current attempt. Writes that the body makes through the database run within its key
+   * reservations.
+   */
   attempt: VolumeTransaction | undefined;
   readonly #number: number;
-  /** What all runs so far have read: a run may write a key before it reads it. */
+  /** The keys that any attempt has read so far. They accumulate, because an attempt may write a key before it reads it. */
   readonly #names: Set<string> = new Set();
   readonly #spans: Span[] = [];
   /** The stamp of the first call after the last run that was not traced. */
   #knownFrom: number | undefined;
-  /** True if another transaction was called and has committed during one run. */
+  /** True if another transaction began and committed during the last untraced attempt, so it may be nested in this one. */
   #mayNest = false;
   #refusal: TypeError | undefined;
 
@@ -74,7 +79,10 @@ export class BodyTrace {
     else for (const name of extent) this.#names.add(name);
   }
 
-  /** One run. @throws TypeError if it has written through the wrong handle, even if it has caught that error. */
+  /**
+   * Runs one attempt.
+   * @throws TypeError if the body wrote through the database to a key that it has read, even if it caught that error.
+   */
   async run<R>(attempt: VolumeTransaction, body: () => Promise<R>): Promise<R> {
     this.attempt = attempt;
     const { places, calledCount } = this.bodies;
@@ -94,7 +102,7 @@ export class BodyTrace {
     this.bodies.lastCommitted = Math.max(this.bodies.lastCommitted, this.#number);
   }
 
-  /** The error for a write from within the body, if it must not be made. */
+  /** Returns an error if the body has read any of these keys, and so must not write them through the database. */
   refusalOf(extent: Extent): TypeError | undefined {
     if (!this.isTraced || !this.#hasRead(extent)) return undefined;
     return (this.#refusal ??= new TypeError(WRONG_HANDLE));

@@ -1,4 +1,4 @@
-/* The way of a dataset's calls into the order of their location. places.ts has the rule. */
+/* Enters a dataset's calls into the call order of their database. places.ts describes the ordering rule. */
 import {
   CancelledError,
   type Cancel,
@@ -18,12 +18,12 @@ import { Places, READING, type Use } from "./places.ts";
 /** The keys of a call: a list, or all within bounds. */
 export type CallKeys = readonly Bytes[] | KeyBounds;
 
-/** How a call may be given up. */
+/** How a call may be cancelled. */
 export interface Cancelling {
   readonly signal?: AbortSignal | undefined;
   /** Tells why the call has waited, for the error of a cancelled one. */
   readonly obstacle?: (() => string | undefined) | undefined;
-  /** Resolves when a write that was given up has taken effect or never will. It never rejects. */
+  /** Resolves when a write that was cancelled has taken effect or never will. It never rejects. */
   readonly settled?: (() => Promise<unknown>) | undefined;
 }
 
@@ -31,13 +31,16 @@ export interface Cancelling {
 export interface LaneWrite<Step> extends Cancelling {
   readonly step: Step;
   readonly sizeBytes: number;
-  /** Writes with equal numbers wait for the same things. Those that begin together may share a commit, whatever their keys. @internal */
+  /**
+   * Writes with the same affinity wait for the same lock and resources. If they begin together, they may share a commit
+   * even on different keys. @internal
+   */
   readonly affinity?: number | undefined;
   /** Called once, when the caller has its result or its error. @internal */
   readonly onAnswered?: (() => void) | undefined;
 }
 
-/** A read that tells by itself when it has its moment. */
+/** The place of a read in the call order. The reader ends it once later writes can no longer affect its result. */
 export interface ReadTurn {
   /** Resolves when the earlier writes have ended; undefined if there were none. */
   readonly ready: Promise<void> | undefined;
@@ -49,10 +52,13 @@ export interface ReadTurn {
 export class WriteLanes<Step> {
   readonly #gathering: Gathering<Step>;
   readonly #only: Gatherer<Step> | undefined;
-  /** The latest gatherer of each affinity, while it has work. */
+  /** For each affinity, the newest gatherer (queue of writes that share commits), until it is idle. */
   readonly #latest: Map<string, Gatherer<Step>> = new Map();
 
-  /** @param width - "one": all writes share one commit at a time. "by-key": only those that meet at a key do, and others run beside them. */
+  /**
+   * @param width - With "one", all writes share one commit at a time. With "by-key", only writes to the same key do,
+   * and others run concurrently.
+   */
   constructor(gathering: Gathering<Step>, width: "one" | "by-key") {
     this.#gathering = gathering;
     this.#only = width === "one" ? new Gatherer(gathering) : undefined;
@@ -77,10 +83,13 @@ export class WriteLanes<Step> {
   }
 }
 
-/** Scans that fetch their first page at once. Each needs some KiB meanwhile, and thousands would keep the garbage collector busy. */
+/**
+ * The maximum number of scans that fetch their first page concurrently. Each needs some KiB meanwhile, and thousands
+ * would keep the garbage collector busy.
+ */
 const FIRST_PAGES_MAX = 256;
 
-/** Datasets of volumes that the program has opened itself have the order of their member. */
+/** The call order of each store, for volumes that the program has opened with `openVolume`. */
 const ofStores: WeakMap<object, CallLine> = new WeakMap();
 
 /** Keeps the calls on each key of a dataset in the order in which they are made. For adapters; programs get this order from `open`. */
@@ -89,7 +98,7 @@ export class CallLine {
   readonly places: Places;
   /** @internal */
   readonly bodies: Bodies;
-  /** A scan holds a slot from its turn until it has its first page. @internal */
+  /** Limits concurrent scans. A scan holds a slot from when it may begin until it has its first page. @internal */
   readonly firstPages: Semaphore;
   readonly #dataset: string;
 
@@ -114,13 +123,14 @@ export class CallLine {
     return extentOf(this.#dataset, keys);
   }
 
-  /** The use of these keys by the present caller. @internal */
+  /** Describes how the current call accesses these keys. @internal */
   useOf(keys: CallKeys, kind: Use["kind"]): Use {
     return { extent: this.extentOf(keys), kind, origin: this.bodies.calling?.origin };
   }
 
   /**
-   * Refuses a write through the wrong handle. Its transaction fails with the same error, so the body need not await the write.
+   * Rejects a write that a transaction's body makes through the database to keys that it has read. The transaction fails with
+   * the same error, so the body need not await the write.
    *
    * @internal
    */
@@ -129,19 +139,19 @@ export class CallLine {
     return error && optionalToAwait(Promise.reject(error));
   }
 
-  /** True if no earlier write stands in the way of a read. A read that completes at once then needs no place. */
+  /** True if no earlier write to these keys is pending. A read that completes synchronously then need not enter the call order. */
   isReadable(keys: CallKeys): boolean {
     return !this.places.hasWrites || this.places.isReadable(this.extentOf(keys));
   }
 
-  /** The same for one key. @internal */
+  /** Like {@link isReadable}, with a fast path for one key. @internal */
   isKeyReadable(key: Bytes): boolean {
     if (!this.places.hasWrites) return true;
     const ending = typeof key === "string" ? endingOf(key) : undefined;
     return (ending !== undefined && this.places.isUnused(ending)) || this.isReadable([key]);
   }
 
-  /** Takes the place of a read. The caller must end it. */
+  /** Enters a read into the call order. The caller must call `end` on the result. */
   turn(keys: CallKeys): ReadTurn {
     return this.#turn(this.useOf(keys, READING));
   }
@@ -151,7 +161,7 @@ export class CallLine {
     return run(this.turn(keys), work, cancelling, "the read");
   }
 
-  /** Runs work after the earlier writes to all keys. It holds up no later call. @internal */
+  /** Runs work after the earlier writes to all keys. It delays no later call. @internal */
   async afterWrites<R>(work: () => Promise<R>, signal: AbortSignal | undefined): Promise<R> {
     const earlier = this.places.before(this.places.stamp, this.useOf({}, READING));
     if (earlier !== undefined) await unlessCancelled(earlier, { signal }, "the wait for earlier writes");
@@ -190,7 +200,7 @@ export class CallLine {
         },
       };
       const begin = (followed: object | undefined): object => {
-        // A write follows only those of its own kind.
+        // The cast is safe, because a write only joins the gatherer of writes with the same `lanes`.
         gatherer =
           (followed as Gatherer<Step> | undefined) ??
           (origin === undefined ? lanes.next(this.#dataset, write) : lanes.apart());
@@ -219,7 +229,7 @@ export class CallLine {
   }
 }
 
-/** The wait of a turn, which `signal` ends. */
+/** Waits until a read may begin, or rejects when `signal` aborts. Returns undefined if it need not wait. */
 export function readyUnlessAborted({ ready }: ReadTurn, cancelling: Cancelling): Promise<void> | undefined {
   return ready && unlessCancelled(ready, cancelling, "the read");
 }

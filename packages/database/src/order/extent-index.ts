@@ -2,17 +2,17 @@
  * Finds the latest of many calls that overlaps an extent, in logarithmic time.
  *
  * Most calls end before anybody searches, so a new one only joins a set. A search that finds too many there moves them into an interval
- * tree: a treap in the order of names, whose nodes know the highest name and the stamps below them.
+ * tree: a treap in the order of names, whose nodes store the highest name and the range of stamps in their subtree.
  */
 import { type Extent, isSpan, overlaps, type Span } from "./extents.ts";
 
-/** A call. No two have the same stamp. */
+/** A call with its keys and its unique sequence number (stamp). */
 export interface Stamped {
   readonly stamp: number;
   readonly extent: Extent;
 }
 
-/** A search compares so many names and spans one by one, which is quicker than sorting them. */
+/** Up to this many names and spans are searched linearly, which is faster than building the tree. */
 const UNSORTED_MAX = 32;
 
 /** One name or span of a call. */
@@ -94,7 +94,7 @@ function find<T extends Stamped>(node: Node<T> | undefined, span: Span, search: 
   const { call, left, right } = node;
   if (node.high > span.low && call.stamp < search.beforeStamp && call.stamp > (search.found?.stamp ?? -1))
     search.found = call;
-  // The later side comes first, so that the other is mostly skipped.
+  // The subtree with the later stamps is searched first, so that the other can usually be skipped.
   const isLeftLater = (left?.finalStamp ?? -1) > (right?.finalStamp ?? -1);
   find(isLeftLater ? left : right, span, search);
   find(isLeftLater ? right : left, span, search);
@@ -139,7 +139,7 @@ function isBefore(low: string, call: Stamped, node: Node<Stamped>): boolean {
   return low === node.low ? call.stamp < node.call.stamp : low < node.low;
 }
 
-/** Renews what a node knows of those below it. */
+/** Recomputes a node's summary of its subtree. */
 function summed<T extends Stamped>(node: Node<T>): Node<T> {
   const { left = node, right = node } = node;
   node.highest = node.high;

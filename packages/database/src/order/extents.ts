@@ -7,7 +7,7 @@
 import { Buffer } from "node:buffer";
 import type { Bytes } from "@holdfast/item-store";
 
-/** The names from `low` up to but without `high`. */
+/** The names from `low` (inclusive) to `high` (exclusive). */
 export interface Span {
   readonly low: string;
   readonly high: string;
@@ -39,7 +39,10 @@ export function nameOf(dataset: string, key: Bytes): string {
 /** The number of different results of {@link endingOf}. */
 export const ENDINGS_COUNT = 1024;
 
-/** A number from the last two characters of a text, if they are ASCII. A key that has one shares it with its name. */
+/**
+ * A cheap hash of the last two characters, or undefined unless both are ASCII. A key with such a hash has the same one
+ * as its name.
+ */
 export function endingOf(text: string): number | undefined {
   const last = text.charCodeAt(text.length - 1);
   const before = text.charCodeAt(text.length - 2);
@@ -58,7 +61,7 @@ export function isSpan(extent: Extent): extent is Span {
   return !isList(extent);
 }
 
-/** True if a name is in both. */
+/** True if the two extents have a name in common. */
 export function overlaps(one: Extent, other: Extent): boolean {
   if (!isSpan(one)) {
     if (isSpan(other)) return one.some((name) => name >= other.low && name < other.high);

@@ -1,17 +1,17 @@
 /*
- * The calls of one thread on one location that have not ended, in the order in which they were made (W16 in docs/protocols/order.md).
+ * The pending calls of one thread on one location, in the order in which they were made (W16 in docs/protocols/order.md).
  *
  * A call begins when each earlier call that shares a key with it has ended. There are two exceptions. Reads do not wait for reads. And a
- * write may follow earlier writes into their gatherer, which commits them in order. A call keeps its place while it waits for a membership,
- * for growth or for room, so nothing below this class has to keep an order.
+ * write may join the gatherer of earlier writes, which commits them in order. A call keeps its place while it waits for a membership, for
+ * growth or for room, so nothing below this class has to keep an order.
  *
- * A call joins the queues of all its keys at once, and waits only for earlier calls. So no two calls wait for each other. Spans, and
- * the calls of a transaction's body, join no queue: indexes find them, and the calls that they wait for.
+ * A call joins the queues of all its keys at once, and waits only for earlier calls. So no two calls wait for each other. Calls on key
+ * ranges (spans), and the calls of a transaction's body, join no queue: their conflicts are found through interval indexes.
  */
 import { ExtentIndex } from "./extent-index.ts";
 import { endingOf, ENDINGS_COUNT, type Extent, isSpan } from "./extents.ts";
 
-/** The kind of all reads. Any other object is a kind of writes that may share a gatherer. */
+/** The `kind` of every read. Any other object as `kind` identifies writes that may share a gatherer. */
 export const READING: object = {};
 
 /** Beyond this many writes in its range, a short scan waits for all of them instead of comparing them with the keys that it reaches. */
@@ -20,18 +20,18 @@ const LISTED_WRITES_MAX = 64;
 /** The keys of a call, and how it uses them. */
 export interface Use {
   readonly extent: Extent;
-  /** Undefined for a write that shares its keys with no other call. */
+  /** {@link READING} for a read, an object for writes that may share a commit, or undefined for an exclusive write. */
   readonly kind: object | undefined;
-  /** Present for a call from the body of a transaction that runs again. */
+  /** Present for a call from the body of a transaction that is being retried. */
   readonly origin?: Origin | undefined;
 }
 
-/** What a call asks for. */
+/** A call's request for a place in the order. */
 export interface Claim extends Use {
   /**
-   * Called in its turn, which may be before `enter` returns. It must not call the user's code.
+   * Called when the call may begin, which may be before `enter` returns. It must not call the user's code.
    *
-   * @param gatherer - The gatherer of the earlier writes that this call follows, if any are under way.
+   * @param gatherer - The gatherer of the earlier writes that this call follows, if any are in flight.
    * @returns The gatherer that a write has gone into.
    */
   begin(gatherer: object | undefined): object | void;
@@ -45,7 +45,7 @@ export interface Place {
   readonly stamp: number;
   state: "waiting" | "begun" | "left";
   gatherer: object | undefined;
-  /** The queues that have not admitted it, and one more while it waits for a call that an index has found. */
+  /** The number of key queues in which the call still waits, plus one while it waits for a call found through an index. */
   blockedCount: number;
   onLeft: (() => void)[] | undefined;
 }
@@ -58,7 +58,7 @@ interface Queue {
   waiting: Set<Place> | undefined;
 }
 
-/** Calls that can be searched. */
+/** A set of calls, indexed by their keys. */
 export class Calls {
   readonly reads: ExtentIndex<Place> = new ExtentIndex();
   readonly writes: ExtentIndex<Place> = new ExtentIndex();
@@ -67,7 +67,10 @@ export class Calls {
     return kind === READING ? this.reads : this.writes;
   }
 
-  /** One that conflicts with a use, and was made before this stamp. It is a late one, which the others seldom outlast. */
+  /**
+   * Finds a conflicting call that was made before `stamp`. It prefers a recent call, since the others have usually
+   * ended when that one does.
+   */
   conflicting({ extent, kind }: Use, stamp: number): Place | undefined {
     return (
       this.writes.latest(extent, stamp) ?? (kind === READING ? undefined : this.reads.latest(extent, stamp))
@@ -75,7 +78,10 @@ export class Calls {
   }
 }
 
-/** W21: the calls of one body. They wait for each other, and for other calls only if those were made before `stamp`. */
+/**
+ * W21: the calls of one transaction's body. They wait for each other, and for other calls only if those were made
+ * before `stamp`.
+ */
 export class Origin {
   readonly stamp: number;
   readonly calls: Calls = new Calls();
@@ -85,12 +91,12 @@ export class Origin {
   }
 }
 
-/** The order of one location. */
+/** The call order of one location. */
 export class Places {
   readonly #queued: Calls = new Calls();
   readonly #unqueued: Calls = new Calls();
   readonly #queues: Map<string, Queue> = new Map();
-  /** The number of queues for each ending of their names. */
+  /** The number of queues for each hash from `endingOf`. It serves as a counting filter. */
   readonly #endings: Uint32Array = new Uint32Array(ENDINGS_COUNT);
   /** The places that may begin. A loop works through them, because each may let further ones begin. */
   readonly #due: Place[] = [];
@@ -107,7 +113,7 @@ export class Places {
     return this.#writesCount > 0;
   }
 
-  /** Adds a call at the end. It must {@link leave}. */
+  /** Appends a call to the order. The caller must call {@link leave} for it later. */
   enter(claim: Claim): Place {
     const { extent, origin } = claim;
     const place: Place = {
@@ -129,7 +135,7 @@ export class Places {
     return place;
   }
 
-  /** The call has ended, or will have no effect. Idempotent. */
+  /** Removes a call that has ended or will have no effect. Idempotent. */
   leave(place: Place): void {
     if (place.state === "left") return;
     const { claim } = place;
@@ -143,7 +149,7 @@ export class Places {
     this.#beginDue();
   }
 
-  /** True if no write has a key with this ending. That is far quicker to tell than whether one has the key. */
+  /** True only if no pending write has a key with this hash from `endingOf`. That is much faster than looking up the key. */
   isUnused(ending: number): boolean {
     return this.#unqueued.writes.size === 0 && this.#endings[ending] === 0;
   }
@@ -164,7 +170,10 @@ export class Places {
     return extents;
   }
 
-  /** Resolves when the calls before `stamp` that conflict with a use have left; undefined if there is none. It holds up no later call. */
+  /**
+   * Resolves when the calls before `stamp` that conflict with a use have left; undefined if there is none. It delays no
+   * later call.
+   */
   before(stamp: number, use: Use): Promise<void> | undefined {
     const earlier = this.#conflicting(use, stamp);
     if (earlier === undefined) return undefined;
@@ -212,7 +221,10 @@ export class Places {
     }
   }
 
-  /** A place waits for one such call at a time, and then looks again. So memory does not grow with the pairs of calls. */
+  /**
+   * Waits for the conflicting calls that the key queues do not cover. It waits for one at a time and then searches
+   * again, so memory does not grow quadratically.
+   */
   #passUnqueued(place: Place): void {
     if (place.state === "left") return;
     const { claim, stamp } = place;
@@ -266,7 +278,7 @@ export class Places {
   }
 }
 
-/** True if a place need not wait for the end of the one that its queue has admitted last. */
+/** True if `place` may begin while `last` is still running: both are reads, or writes that can share a gatherer. */
 function mayFollow(place: Place, last: Place): boolean {
   const { kind } = place.claim;
   if (kind === undefined || kind !== last.claim.kind) return false;
@@ -278,7 +290,7 @@ function mayFollow(place: Place, last: Place): boolean {
   );
 }
 
-/** Undefined for a call that joins no queue. */
+/** The names of the key queues that a call joins. Undefined for a range, and for a call from a transaction's body. */
 function queuedNamesOf({ extent, origin }: Use): readonly string[] | undefined {
   return origin !== undefined || isSpan(extent) ? undefined : extent;
 }

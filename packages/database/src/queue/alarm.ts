@@ -1,11 +1,11 @@
-/* The wait of a loop of a worker or a follower. */
+/* The wake-up signal for the loop of a worker or a follower. */
 import { type Deferred, deferred } from "@holdfast/environment";
 import { nodeClock } from "@holdfast/platform-node";
 
 /** Timers stop while a machine sleeps, but due times pass. So a wait for such a time lasts at most this long. */
 export const DUE_WAIT_MS_MAX: number = 60_000;
 
-/** A ring is never lost: one that comes between two waits ends the next. */
+/** Wakes a waiting loop. No wake-up is lost: a `ring` between two waits ends the next wait at once. */
 export class Alarm {
   /** True if it has rung since the last reset. */
   hasRung = false;

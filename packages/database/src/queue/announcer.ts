@@ -1,4 +1,4 @@
-/* Tells a program what has become of the attempts of its worker. A failure that no listener hears of becomes a warning. */
+/* Emits a worker's events to the program. A failure without a listener becomes a process warning. */
 import { EventEmitter } from "node:events";
 import { type Cancel, isError, outOfRange, visible } from "@holdfast/environment/internal";
 import { queueMicrotask } from "@holdfast/environment/real-time";
@@ -26,11 +26,11 @@ export interface Finished<Data> {
   readonly taken: TakenJob;
   readonly job: Job<Data>;
   readonly outcome: Outcome;
-  /** What its handler has returned or thrown. */
+  /** The value that the handler returned or threw. */
   readonly value?: unknown;
 }
 
-/** An outage may fail thousands of jobs. Those within this time of a warning share the next. */
+/** The minimum interval between warnings, since an outage may fail thousands of jobs. Failures in between are combined. */
 const WARNING_EVERY_MS = 60_000;
 
 /** The listeners of one worker. */
@@ -48,7 +48,7 @@ export class Announcer {
     this.#onError = onError;
   }
 
-  /** @throws RangeError for an event that would never come. */
+  /** @throws RangeError for an unknown event name. */
   listen(verb: "on" | "once" | "off", event: string, listener: Parameters<EventEmitter["on"]>[1]): void {
     if (!["completed", "retried", "failed", "error"].includes(event))
       throw outOfRange(
@@ -79,7 +79,7 @@ export class Announcer {
     this.#emit("error", [error], onError === undefined ? () => process.emitWarning(error) : undefined);
   }
 
-  /** Warns of the failures that are left. */
+  /** Emits the warning for any failures that have not been reported yet. */
   close(): void {
     this.#warn();
     this.#cancelPause?.();

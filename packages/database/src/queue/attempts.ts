@@ -1,8 +1,8 @@
 /*
  * The jobs of one worker, from their claim until their outcome is committed.
  *
- * Each handler begins in a callback of its own, and only while the claim is certain to hold. Handlers that compute may take long together,
- * so after a part of the lease the others wait for the next turn of the event loop, in which the claim can be renewed.
+ * Each handler begins in a callback of its own, and only while the claim is certain to hold. CPU-bound handlers may block for long in
+ * total, so after a part of the lease the others wait for the next iteration of the event loop, in which the claim can be renewed.
  */
 import { type Cancel, Mutex } from "@holdfast/environment";
 import { setImmediate } from "@holdfast/environment/real-time";
@@ -22,22 +22,22 @@ import { lengthOf, outcomeOf, resultTextOf } from "./outcomes.ts";
 import { ProgressReports } from "./progress-reports.ts";
 import type { WorkedQueue } from "./worked-queue.ts";
 
-/** What attempts work with. */
+/** The dependencies of {@link Attempts}. */
 export interface AttemptsParts<Data> {
   readonly queue: WorkedQueue;
   readonly worker: string;
   readonly handler: ActiveJobHandler<Data>;
-  /** For the jobs that have none. */
+  /** The timeout for jobs that have no `timeoutMs` of their own. */
   readonly timeoutMs: number | undefined;
-  /** How long handlers may begin within one turn of the event loop. */
+  /** The time slice in which handlers may begin within one iteration of the event loop. */
   readonly turnMs: number;
   /** True if no other worker can have taken the claimed jobs, or their places in the rate limit. */
   mayBegin(): boolean;
-  /** A handler has ended, or one cannot begin before the next step. */
+  /** Called when a handler has ended, or cannot begin before the next step. */
   onChange(): void;
-  /** A handler is about to begin. */
+  /** Called just before a handler begins. */
   onBegin(): void;
-  /** {@link Attempts.progressAtMs} has become earlier. */
+  /** Called when {@link Attempts.progressAtMs} has moved earlier. */
   onProgress(): void;
   /** True if a shutdown may have caused what a handler has thrown. */
   isInterruption(thrown: unknown): boolean;
@@ -47,18 +47,21 @@ interface Attempt<Data> {
   readonly job: TakenJob;
   text: string | undefined;
   state: "claimed" | "begun" | "ended";
-  /** Made when it is needed: that costs more than the rest of a short job. */
+  /** Created lazily, because an AbortController costs more than the rest of a short job. */
   aborter: AbortController | undefined;
   cancelTimeout: Cancel | undefined;
-  /** What its handler has got. */
+  /** The job object that was passed to the handler. */
   given: ActiveJob<Data> | undefined;
-  /** Keeps its updates of the data in order, and its outcome behind them. */
+  /** Serializes the `updateData` calls of the attempt. Its outcome is recorded after them. */
   updating: Mutex | undefined;
-  /** When it was about to begin, or went on after its last report of progress. */
+  /** The time at which the handler was scheduled, or resumed after its last progress report. */
   silentSinceMs: number;
 }
 
-/** The characters of outcomes and progress in one step, so that the server takes it. A longer result goes alone. */
+/**
+ * The maximum characters of outcomes and progress in one step, to stay within the server's request limit. A longer
+ * result is sent alone.
+ */
 const REPORT_LENGTH_MAX = 64_000;
 
 /** Runs handlers, and gathers their outcomes. */
@@ -66,7 +69,7 @@ export class Attempts<Data> {
   readonly #parts: AttemptsParts<Data>;
   /** The claimed jobs without an outcome, by their keys. */
   readonly #running: Map<string, Attempt<Data>> = new Map();
-  /** Those among them that wait for a renewal of the claim. */
+  /** The claimed jobs that cannot begin until the claim is renewed. */
   #postponed: Attempt<Data>[] = [];
   #ended: Finished<Data>[] = [];
   readonly #progress: ProgressReports;
@@ -79,7 +82,10 @@ export class Attempts<Data> {
     this.#progress = new ProgressReports(() => parts.onProgress());
   }
 
-  /** The claimed jobs that have not begun, and the handlers that have neither returned nor timed out, those of lost jobs too. */
+  /**
+   * The concurrency slots in use: claimed jobs that have not begun, plus handlers that have neither returned nor timed
+   * out, even if their job was lost.
+   */
   get placesCount(): number {
     return this.#placesCount;
   }
@@ -113,7 +119,7 @@ export class Attempts<Data> {
     return this.#running.has(key);
   }
 
-  /** What the next step tells. Progress is told once, so that step must be sent until it has an answer. */
+  /** Builds the report for the next step. Progress is included only once, so that step must be retried until it is answered. */
   report(): Pick<StepRequest, "ended" | "running" | "progress" | "unbegunCount"> {
     const [ended, progress]: [Ended[], Progress[]] = [[], []];
     let length = 0;
@@ -142,7 +148,7 @@ export class Attempts<Data> {
     };
   }
 
-  /** Hands over the outcomes that a step has had, and forgets the jobs that its claim did not have. */
+  /** Handles the reply to a step: returns the outcomes that it carried, and drops the jobs that the claim no longer holds. */
   confirm(endedCount: number, lost: readonly string[]): readonly Finished<Data>[] {
     const finished = this.#ended.slice(0, endedCount);
     this.#ended = this.#ended.slice(endedCount).filter(({ taken }) => !lost.includes(taken.key));
@@ -253,7 +259,10 @@ export class Attempts<Data> {
     this.#end(attempt, outcome, value);
   }
 
-  /** A job with a single attempt never starts twice, so it fails with its own error. */
+  /**
+   * Converts a thrown value to an outcome. A job interrupted by a shutdown is given back, except that a job with a
+   * single attempt must not start twice, and so fails with its own error.
+   */
   #outcomeOf({ attempt, isLast }: TakenJob, thrown: unknown): Outcome {
     const outcome = outcomeOf(thrown);
     const mayReturn =

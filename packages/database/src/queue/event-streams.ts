@@ -8,13 +8,16 @@ import type { QueueFollower } from "./queue-follower.ts";
 /** Events of jobs, in the order in which they have happened. The stream keeps the process alive until it ends. */
 export interface JobEvents<Result = unknown>
   extends AsyncIterableIterator<JobEvent<Result>>, AsyncDisposable {
-  /** Resolves when the stream has begun, so that it has the effects of all later calls of other processes too. */
+  /** Resolves when the stream has begun. It then reports the effects of all later calls, including those of other processes. */
   readonly ready: Promise<void>;
   /** Ends the loop without an error. */
   close(): void;
 }
 
-/** A generator alone would neither end during a wait, nor clean up before its first step. */
+/**
+ * Wraps a follower as a stream. A plain generator could not be closed during a wait, and would not clean up if closed
+ * before its first step.
+ */
 export function streamOf<Result>(
   { scope, identity }: DatasetParts,
   follower: Follower | QueueFollower,
@@ -36,7 +39,7 @@ export function streamOf<Result>(
     [Symbol.asyncIterator]: () => stream,
     [Symbol.asyncDispose]: async () => void (await end()),
   };
-  // The loop gets the error too, and its owner need not await both.
+  // Prevents an unhandled rejection. The loop gets the same error, so the program need not await `ready`.
   void Promise.allSettled([stream.ready]);
   return stream;
 }

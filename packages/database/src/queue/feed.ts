@@ -1,8 +1,8 @@
 /*
- * Brings the events of jobs to all who follow them through one handle (Q25 in docs/protocols/queues.md).
+ * Delivers job events to all subscribers of one handle (Q25 in docs/protocols/queues.md).
  *
- * They share one watch, and those that begin together share a request. So an event costs the same among thousands of waiters. The
- * watch waits for no subscriber, because the log of a small database keeps less than one burst of jobs.
+ * Subscribers share one watch, and those that begin together share a request. So an event costs the same even with thousands of
+ * waiters. The watch waits for no subscriber, because the log of a small database keeps less than one burst of jobs.
  */
 import { type Cancel, hasCode } from "@holdfast/environment/internal";
 import type { Watcher, WatchEvent } from "@holdfast/item-store";
@@ -24,28 +24,28 @@ import { keysOfJob } from "./job-keys.ts";
 import { askOf } from "./requests.ts";
 import type { ClosingFollower } from "./shutdown.ts";
 
-/** Takes the events of one job, or of all. */
+/** Receives the events of one job, or of all jobs. */
 export interface Subscriber extends ClosingFollower {
   receive(serial: number, event: StoredEvent): void;
-  /** Events may have been lost. Further ones come only after a new {@link Feed.sight} or {@link Feed.position}. */
+  /** Called when events may have been lost. Further ones come only after a new {@link Feed.sight} or {@link Feed.position}. */
   miss(expiry?: unknown): void;
   fail(error: unknown): void;
 }
 
-/** Where a job stood after the events up to `serial`. */
+/** The status of a job after the events up to `serial`. */
 export interface Sight extends Sighting {
   readonly serial: number;
 }
 
 type EventWatcher = Watcher<WatchEvent<string, string>>;
 
-/** The longest ids still fit one request. */
+/** The maximum number of jobs in one status request, chosen so that even the longest ids fit. */
 const SIGHTED_MAX = 256;
 
 /** The watch outlasts its last subscriber, because the next one often comes soon. It keeps the process alive meanwhile. */
 const LINGER_MS = 100;
 
-/** While all watches of the database are in use, subscribers take a new sight this often, and a watch is tried again this often. */
+/** When the database has no free watch, subscribers poll every `POLL_MS`, and a watch is retried every `UNWATCHED_MS`. */
 const POLL_MS = 500;
 const UNWATCHED_MS = 30_000;
 
@@ -54,7 +54,7 @@ const TOO_MANY = "ERR_HOLDFAST_DATASET_LIMIT";
 /** The feed of one handle. */
 export class Feed {
   readonly #parts: ItemsParts<string>;
-  /** By the ids of their jobs. */
+  /** The subscribers by job id. Subscribers to all jobs are listed under `undefined`. */
   readonly #subscribers: Map<string | undefined, Set<Subscriber>> = new Map();
   readonly #sighting: WriteLanes<string> = new WriteLanes(
     { commit: (ids) => this.#sightAll(ids), maySplit: () => false, bytesMax: SIGHTED_MAX },
@@ -62,7 +62,7 @@ export class Feed {
   );
   readonly #delivered: Alarm = new Alarm();
   #watcher: EventWatcher | undefined;
-  /** How far that watch has come. */
+  /** The serial number of the last events that the watch has delivered. */
   #serial: number | undefined;
   #catchingUp: Promise<void> | undefined;
   #unwatchedUntilMs = -Infinity;
@@ -72,7 +72,7 @@ export class Feed {
     this.#parts = parts;
   }
 
-  /** The subscriber gets all events behind its next sight, and perhaps earlier ones. */
+  /** Adds a subscriber. It gets all events after its next {@link Feed.sight}, and possibly earlier ones. */
   subscribe(subscriber: Subscriber): Cancel {
     const { scope } = this.#parts;
     const id = subscriber.job?.id;
@@ -88,10 +88,10 @@ export class Feed {
     };
   }
 
-  /** It has its place among the calls on that job, and before a worker that starts later. */
+  /** Fetches a job's status. The request is ordered with the other calls on that job, and before any worker that starts later. */
   sight(id: string, signal: AbortSignal | undefined): Promise<Sight> {
     const { scope, line } = this.#parts;
-    // The results are those of the commit.
+    // The cast is safe, because the result comes from `#sightAll`.
     return scope.call(
       () =>
         line.write([...keysOfJob(id), EVENTS_KEY], this.#sighting, {
@@ -102,7 +102,7 @@ export class Feed {
     );
   }
 
-  /** The serial number behind which all events arrive. It has its place among all calls on the queue. */
+  /** Fetches the serial number after which all events will be delivered. The request is ordered with all calls on the queue. */
   position(signal: AbortSignal | undefined): Promise<number> {
     const { scope, line } = this.#parts;
     return scope.call(() => line.alone({}, async () => (await this.#follow([])).serial, { signal }));
@@ -149,7 +149,7 @@ export class Feed {
     this.#deliver(watcher).catch((error: unknown) => {
       if (this.#watcher !== watcher) return;
       this.#stop();
-      // The sights that have waited for this watch deal with its refusal.
+      // If no watch is free, the status requests that waited for this one handle the error themselves.
       if (hasCode(error, TOO_MANY)) this.#unwatchedUntilMs = nodeClock.now() + UNWATCHED_MS;
       else this.#lose(error);
     });

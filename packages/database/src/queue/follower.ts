@@ -1,4 +1,4 @@
-/* Follows one job from where it stands to its end, for a stream of its events or a wait for its result. */
+/* Follows one job from its current status to its end, for a stream of its events or a wait for its result. */
 import { checkLive } from "@holdfast/environment/internal";
 import { decodedEvent, type JobEvent, parsed, type StoredEvent } from "@holdfast/job-queue/internal";
 import { ClosedError } from "@holdfast/volume";
@@ -8,7 +8,7 @@ import { Inbox } from "./inbox.ts";
 import { JobFailedError, type JobName, JobUnavailableError } from "./job-errors.ts";
 import { errorOf } from "./outcomes.ts";
 
-/** What a follower works with. */
+/** The dependencies of a {@link Follower}. */
 export interface FollowerParts {
   readonly scope: Scope;
   readonly feed: Feed;
@@ -18,18 +18,21 @@ export interface FollowerParts {
   readonly wasAdded: () => boolean;
 }
 
-/** The events that wait for a slow loop. Beyond these it misses them, and goes on from the present. */
+/**
+ * The maximum number of events buffered for a slow consumer. Beyond it they are dropped, and the consumer continues
+ * from the current status.
+ */
 const UNREAD_MAX = 1000;
 
 const WHAT = "the wait for the job";
 
-/** Begins when it is made. Call either {@link Follower.events} or {@link Follower.result}. */
+/** Subscribes to one job on construction. Call either {@link Follower.events} or {@link Follower.result}. */
 export class Follower implements Subscriber {
   readonly job: JobName;
   readonly begun: Promise<Sight>;
   readonly inbox: Inbox<readonly [serial: number, event: StoredEvent]>;
   readonly #parts: FollowerParts;
-  /** True from a miss until the next sight, which makes up for further misses too. */
+  /** True from a loss of events until the status is fetched again, which also covers further losses. */
   #hasMissed = false;
 
   constructor(parts: FollowerParts) {
@@ -77,7 +80,10 @@ export class Follower implements Subscriber {
     for await (const event of this.#untilEnd()) yield decodedEvent<Result>(event);
   }
 
-  /** A job that will not be kept is refused at once. Otherwise the call would work only while the job is slow enough. */
+  /**
+   * Waits for the job's result. A job without `keepCompleted` is rejected at once; otherwise success would depend on a
+   * race with the job.
+   */
   async result<Result>(): Promise<Result> {
     const { job } = this.#parts;
     let last: StoredEvent | undefined;
@@ -101,7 +107,7 @@ export class Follower implements Subscriber {
         yield event;
         if (event.type === "removed") return;
         if (event.type === "completed" || event.type === "failed") {
-          // A caller that has asked for a further run means that one.
+          // If the job had a successor (`runAgain`) when the wait began, the caller wants the successor's outcome.
           if (hasSuccessor !== true || event.runsAgain !== true) return;
           hasSuccessor = undefined;
         }
@@ -113,7 +119,7 @@ export class Follower implements Subscriber {
     }
   }
 
-  /** Undefined once it is closed. */
+  /** The next event after this serial number, or undefined once the inbox is closed. */
   async #next(afterSerial: number): Promise<StoredEvent | undefined> {
     for (;;) {
       const [serial = Infinity, event] = (await this.inbox.next()) ?? [];

@@ -1,4 +1,4 @@
-/* What a follower has received and its loop has not yet read, and how that loop ends. */
+/* Buffers the events of a follower until its consumer reads them, and ends the consumer's loop. */
 import { type Cancel, CancelledError, checkLive, onAbort } from "@holdfast/environment/internal";
 import { nodeClock } from "@holdfast/platform-node";
 import type { Scope } from "../scope.ts";
@@ -12,12 +12,15 @@ export class Inbox<Entry> {
   readonly #arrived: Alarm = new Alarm();
   readonly #idled: Alarm = new Alarm();
   readonly #cancels: Cancel[] = [];
-  /** The oldest is last. `shift` would copy a long array each time. */
+  /** A FIFO queue made of two stacks, because `shift` would copy a long array each time. The oldest entry is last in `#older`. */
   #older: Entry[] = [];
   #newer: Entry[] = [];
   #failure: { readonly error: unknown } | undefined;
   #isClosed = false;
-  /** True while the loop works on an entry that it has got from a closing handle. With an earlier one it may be waiting for `close`. */
+  /**
+   * True while the consumer processes an entry that it received after `close` was called. `close` does not wait for an
+   * earlier entry, whose consumer may itself be awaiting `close`.
+   */
   #isAwaited = false;
 
   constructor(scope: Pick<Scope, "isClosing">, signal: AbortSignal | undefined, what: string) {
@@ -34,7 +37,7 @@ export class Inbox<Entry> {
     return this.#isClosed;
   }
 
-  /** Begins to heed the signal. `unsubscribe` is called at the end. */
+  /** Starts listening to the abort signal. `unsubscribe` is called when the inbox ends. */
   open(unsubscribe: Cancel): void {
     const signal = this.#signal;
     this.#cancels.push(
@@ -56,7 +59,7 @@ export class Inbox<Entry> {
     [this.#older, this.#newer] = [[], []];
   }
 
-  /** The loop gets the error after the entries. */
+  /** Ends the inbox with an error, which the consumer gets after the buffered entries. */
   fail(error: unknown): void {
     this.#failure ??= { error };
     this.#end();
@@ -69,7 +72,7 @@ export class Inbox<Entry> {
     this.#end();
   }
 
-  /** Undefined once it is closed. */
+  /** Waits for the next entry. Returns undefined once the inbox is closed. */
   async next(): Promise<Entry | undefined> {
     while (!this.#isClosed) {
       checkLive(this.#signal, this.#what);
@@ -84,7 +87,7 @@ export class Inbox<Entry> {
     return undefined;
   }
 
-  /** For a closing handle: resolves when the loop has worked off its entries. */
+  /** For a closing handle: resolves when the consumer has processed all entries. */
   async drained(): Promise<void> {
     await nodeClock.yield();
     while (this.#isAwaited && !this.#isClosed) await this.#idled.next();

@@ -1,20 +1,20 @@
 /*
  * Lets a job that may have crashed a process begin alone. All workers of this thread take part, whatever their queue.
  *
- * The others stand back for a short time only: a job may have ended with its process for any reason, and may run for hours or wait for
- * another queue. Afterwards they work for at least as long as they have waited.
+ * The other workers pause for a short time only: a job may have ended with its process for any reason, and may run for hours or wait
+ * for another queue. Afterwards they work for at least as long as they have waited.
  */
 import type { Cancel } from "@holdfast/environment";
 import { nodeClock } from "@holdfast/platform-node";
 
 /** A worker, as the others see it. */
 export interface Neighbour {
-  /** True if it has no job and is not taking one. */
+  /** True if the worker has no job and is not taking one. */
   isQuiet(): boolean;
   wake(): void;
 }
 
-/** The longest wait for the running jobs. No second isolated job begins after it. */
+/** The maximum wait for running jobs to finish. After this time, no second isolated job begins. */
 const DRAIN_MS_MAX = 2000;
 
 /** The longest time in which the other workers take no jobs. */
@@ -33,7 +33,7 @@ let reservation: Reservation | undefined;
 
 let restUntilMs = -Infinity;
 
-/** The part of one worker. */
+/** One worker's access to the isolation state that the thread shares. */
 export class Isolation {
   readonly #self: Neighbour;
 
@@ -42,7 +42,7 @@ export class Isolation {
     neighbours.add(self);
   }
 
-  /** "any": it may take jobs. "solo": it may take one that is isolated. */
+  /** Which jobs this worker may take now: any, only one isolated job ("solo"), or none. */
   get allowance(): "any" | "solo" | "none" {
     if (reservation === undefined) return "any";
     if (reservation.holder !== this.#self) return "none";
@@ -55,7 +55,7 @@ export class Isolation {
     return restUntilMs;
   }
 
-  /** Keeps all workers from taking jobs, unless another one does so already or has just done so. */
+  /** Stops all workers from taking jobs, unless an isolation is already in progress or has just ended. */
   reserve(): void {
     const sinceMs = nodeClock.now();
     if (reservation !== undefined || sinceMs < restUntilMs) return;
@@ -68,12 +68,15 @@ export class Isolation {
     holder.wake();
   }
 
-  /** This worker has taken an isolated job. */
+  /** Records that this worker has taken an isolated job. */
   begun(): void {
     if (reservation?.holder === this.#self) reservation.hasBegun = true;
   }
 
-  /** Ends this worker's reservation if it has no further use for it. Otherwise it tells the holder that this worker may be quiet now. */
+  /**
+   * Ends this worker's isolation if it is no longer needed. If another worker is isolating a job, wakes that worker
+   * once this one is idle.
+   */
   review({ isRunning, wantsMore }: { readonly isRunning: boolean; readonly wantsMore: boolean }): void {
     if (reservation === undefined) return;
     if (reservation.holder !== this.#self) {

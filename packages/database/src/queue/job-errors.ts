@@ -1,4 +1,4 @@
-/* Why a wait for a job gives no result. */
+/* The errors of a wait for a job's result. */
 import { HoldfastError } from "@holdfast/environment";
 
 /** Names a job. */
@@ -29,7 +29,7 @@ export class JobFailedError extends HoldfastError<
   }
 }
 
-/** The outcome of a job cannot be told. */
+/** The outcome of a job is not available. */
 export class JobUnavailableError extends HoldfastError<
   "ERR_HOLDFAST_JOB_UNAVAILABLE",
   JobName & { readonly reason: keyof typeof REASONS }

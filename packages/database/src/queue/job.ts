@@ -19,8 +19,8 @@ export interface Job<Data = unknown> {
 /** A job as a worker passes it to its handler. */
 export interface ActiveJob<Data = unknown> extends Job<Data> {
   /**
-   * Reports progress, as JSON of up to 8 KiB. Frequent reports are merged into the last of them. The promise waits for the write of any
-   * other report, and never rejects. @throws TypeError or RangeError for a value that cannot be stored.
+   * Reports progress, as JSON of up to 8 KiB. Frequent reports are merged into the last of them. Unless the report is merged, the
+   * promise waits until it is written. It never rejects. @throws TypeError or RangeError for a value that cannot be stored.
    */
   updateProgress(this: void, progress: unknown): Promise<void>;
   /** Stores new data for this attempt and the later ones. It rejects if the attempt has ended, or the worker has lost the job. */
@@ -35,7 +35,7 @@ export type ActiveJobHandler<Data = unknown, Result = unknown> = (
   job: ActiveJob<Data>,
 ) => Result | PromiseLike<Result>;
 
-/** What a job does to its attempt. Values are JSON. */
+/** The callbacks through which a job object reaches its attempt. Values are JSON text. */
 export interface AttemptCalls {
   signal(): AbortSignal;
   report(progress: string): Promise<void>;
@@ -43,14 +43,17 @@ export interface AttemptCalls {
   store(data: string): Promise<boolean>;
 }
 
-/** For an attempt that is over. */
+/** The callbacks for an attempt that has already ended. */
 const OVER: AttemptCalls = {
   signal: () => AbortSignal.abort(),
   report: () => nodeClock.yield(),
   store: () => Promise.resolve(false),
 };
 
-/** @param text - Its data. Only a listener may get a job whose data could not be read. */
+/**
+ * Builds the job object for handlers and listeners.
+ * @param text - The job's data as JSON. If it could not be read, the job may be passed only to listeners.
+ */
 export function jobOf<Data>(
   { id, attempt, schedule }: TakenJob,
   text: string = "null",
@@ -75,7 +78,7 @@ export function jobOf<Data>(
       job.data = parsed<Data>(next);
     },
   };
-  // Programs send jobs to other threads, which takes no functions.
+  // The methods are not enumerable, so that programs can post a job to another thread. Functions cannot be cloned.
   return Object.defineProperties(job, HIDDEN);
 }
 

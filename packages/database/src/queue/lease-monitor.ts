@@ -1,8 +1,8 @@
 /*
- * Returns the jobs of other workers: at once when their process has ended, and after their lease when it is only silent.
+ * Reclaims the jobs of other workers: at once when their process has ended, and after their lease when it is only silent.
  *
- * Membership is no evidence here, because a busy process may be evicted and still live. Silence is measured by the looks of this process, so
- * a pause of the whole machine or of the database ends no lease, and clocks need not agree.
+ * Membership is no evidence here, because a busy process may be evicted and still live. Silence is measured by the polls of this process,
+ * so a pause of the whole machine or of the database ends no lease, and clocks need not agree.
  */
 import { onAbort, sleep } from "@holdfast/environment/internal";
 import { type Claim, claimKey, dataKey, parsed } from "@holdfast/job-queue/internal";
@@ -15,16 +15,16 @@ import type { Presence } from "./presence.ts";
 import type { SpaceFallback } from "./space-fallback.ts";
 import type { WorkedQueue } from "./worked-queue.ts";
 
-/** The interval of looks at the processes of other workers, while they have jobs. */
+/** The interval at which the processes of other workers are polled, while they have jobs. */
 const LOOK_EVERY_MS = 200;
 
-/** A claim is read again so often within its lease. */
+/** The number of times that another worker's claim is read within its lease. */
 const READS_PER_LEASE = 20;
 
-/** A longer time between two looks was a pause of this process, or of the database. */
+/** At most this much time between two polls counts as silence. A longer gap means that this process or the database was paused. */
 const COUNTED_MS_MAX = 1000;
 
-/** What a monitor works with. */
+/** The dependencies of a {@link LeaseMonitor}. */
 export interface MonitorParts {
   readonly queue: WorkedQueue;
   readonly announcer: Announcer;
@@ -33,7 +33,7 @@ export interface MonitorParts {
   readonly signal: AbortSignal;
 }
 
-/** Another worker. */
+/** The monitored state of another worker. */
 interface Watched {
   claim: Claim | undefined;
   readAtMs: number;
@@ -52,7 +52,7 @@ export class LeaseMonitor {
     onAbort(parts.signal, this.#alarm.ring);
   }
 
-  /** Takes the workers that a step has found with jobs. */
+  /** Sets the workers to monitor: those that had jobs at the last step. */
   see(workers: readonly string[]): void {
     const known = this.#others;
     if (workers.length + known.size === 0) return;
@@ -65,7 +65,7 @@ export class LeaseMonitor {
     this.#alarm.ring();
   }
 
-  /** Waits until a look is due, and looks. */
+  /** Waits for the next poll, and then reclaims the jobs of dead or silent workers. */
   async next(): Promise<void> {
     this.#alarm.reset();
     if (this.#others.size === 0) return await this.#alarm.wait(Infinity);
@@ -85,7 +85,7 @@ export class LeaseMonitor {
     }
   }
 
-  /** The other worker cannot tell of these attempts, so this one does. */
+  /** Reclaims a worker's jobs, and emits their events here, since that worker no longer can. */
   async #reclaim(request: {
     readonly worker: string;
     readonly beat: number;
@@ -102,7 +102,10 @@ export class LeaseMonitor {
     }
   }
 
-  /** The handlers of a worker may block one after the other, without a turn of the event loop. So each of its jobs has a whole lease. */
+  /**
+   * The part of `passedMs` that counts as silence. A busy worker gets a whole lease per job, because its handlers may
+   * block one after another within one iteration of the event loop.
+   */
   #counted({ claim, silentMs }: Watched, passedMs: number): number {
     if (claim === undefined) return 0;
     const isLate = silentMs > claim.leaseMs / RENEWALS_PER_LEASE;
@@ -124,7 +127,7 @@ export class LeaseMonitor {
       const claim = parsed<Claim>(texts[index]);
       if (claim?.beat !== other.claim?.beat) other.silentMs = 0;
       Object.assign(other, { claim, readAtMs: nowMs });
-      // If a step has told of the worker meanwhile, its claim may be newer than this read.
+      // If a step has reported the worker meanwhile, its claim may be newer than this read.
       if (claim === undefined && !this.#alarm.hasRung) this.#others.delete(worker);
     }
   }
@@ -135,7 +138,7 @@ export class LeaseMonitor {
     const name = `the process of the job's worker (${process.hostName}/${process.pid})`;
     if (await this.#parts.presence.isGone(claim)) return `${name} has ended`;
     if (this.#parts.presence.isOfOtherVolume(claim)) return `${name} works on the original of this database`;
-    // Its pause may have begun just before a renewal.
+    // One renewal interval is added, because the worker's pause may have begun just before a renewal was due.
     const isOver = silentMs > leaseMs + leaseMs / RENEWALS_PER_LEASE;
     return isOver ? `${name} was silent for more than ${leaseMs} ms` : undefined;
   }

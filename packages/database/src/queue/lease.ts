@@ -17,7 +17,7 @@ export interface Renewal extends Pick<Claimant, "leaseMs" | "beat"> {
   readonly sentAtMs: number;
 }
 
-/** Its times include those in which the machine was suspended. */
+/** Tracks a worker's lease. Its clock keeps running while the machine is suspended. */
 export class JobLease {
   readonly #leastMs: number;
   #lengthMs: number;
@@ -46,7 +46,7 @@ export class JobLease {
     return elapsedMs() - this.#sentAtMs >= this.#leastMs / RENEWALS_PER_LEASE;
   }
 
-  /** A request leaves. Its lease may be shorter than the last one. */
+  /** Records that a request is being sent. Its lease may be shorter than the previous one, which shortens the safe period. */
   send(): Renewal {
     this.#beat += 1;
     this.#sentAtMs = elapsedMs();
@@ -54,7 +54,7 @@ export class JobLease {
     return { leaseMs: this.#lengthMs, beat: this.#beat, sentAtMs: this.#sentAtMs };
   }
 
-  /** A step has written the claim. */
+  /** Records that a step has renewed the claim, and adapts the lease to the time that the step took. */
   renewed({ leaseMs, sentAtMs }: Renewal): void {
     const neededMs = Math.ceil(RENEWALS_PER_LEASE * (elapsedMs() - sentAtMs));
     this.#renewedAtMs = sentAtMs;

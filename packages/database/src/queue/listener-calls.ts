@@ -1,8 +1,11 @@
-/* The calls of workers' listeners that have not ended. A closing handle waits for them, except for those that wait for it. */
+/*
+ * Tracks the pending calls of workers' listeners. `close` waits for them, except for listeners that have called `close`
+ * themselves.
+ */
 import { isCalledFrom } from "../call-stack.ts";
 import { Alarm } from "./alarm.ts";
 
-/** Part of the names of the two methods that stand below a listener in stack traces. */
+/** The common part of two method names below, by which a listener is recognized in a stack trace. */
 const FRAME = "HoldfastListener";
 
 /** The calls of one handle. */
@@ -22,7 +25,7 @@ export class ListenerCalls {
       void this.awaitHoldfastListener(result);
   }
 
-  /** Not private, because minifiers rename such methods. */
+  /** Not private, because its name must appear in stack traces, and minifiers rename private methods. */
   async awaitHoldfastListener(result: unknown): Promise<void> {
     this.#pendingCount += 1;
     try {
@@ -33,7 +36,7 @@ export class ListenerCalls {
     }
   }
 
-  /** Call it within each call of `close`. */
+  /** If the current caller is a listener, `close` will not wait for it. Each call of `close` must call this. */
   excuseCaller(): void {
     if (!isCalledFrom(FRAME)) return;
     this.#closingCount += 1;

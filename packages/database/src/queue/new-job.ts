@@ -1,4 +1,4 @@
-/* Makes a job of the arguments of `add`. */
+/* Builds a job from the arguments of `add`. */
 import { isTypeError, type OptionChecks, strictOptionsOf } from "@holdfast/environment/internal";
 import type { KeepRule, NewJob, Rules } from "@holdfast/job-queue/internal";
 import { jsonTextOf } from "../json-text.ts";
@@ -16,10 +16,13 @@ const DEFAULT_ATTEMPTS = 3;
 
 const DEFAULT_BACKOFF_MS = 1000;
 
-/** For a call that is written as in BullMQ. */
+/** The error message for a call with BullMQ's signature. */
 export const NO_NAME: string = "add takes (data, options), not (name, data, options): a job has no name";
 
-/** Checks the options of `add`. After a text, wrong ones may have been meant as the data. */
+/**
+ * Checks the options of `add`. If `data` is a string, invalid options suggest BullMQ's `add(name, data)`, so the error
+ * gets a hint.
+ */
 export function addOptionsOf<T extends JobOptions>(
   data: unknown,
   options: T | undefined,
@@ -47,7 +50,7 @@ export function newJob(
     rules: rulesOf(options, defaults),
     dueAtMs: Math.ceil(nowMs + delayMs),
     text: jsonTextOf(data, "data"),
-    // What is false need not travel.
+    // False flags are omitted, to keep the request small.
     isDelayed: delayMs > 0 || undefined,
     isNamed: id !== undefined || undefined,
     replaces: replace || undefined,
@@ -68,7 +71,7 @@ export function rulesOf(own: JobRules, defaults: JobRules): Rules {
   };
 }
 
-/** The program may change its object after the check. */
+/** Copies a rule, because the program may change its object after validation. */
 function copyOf(rule: KeepRule | undefined): KeepRule | undefined {
   return rule && { ageMs: rule.ageMs, count: rule.count };
 }

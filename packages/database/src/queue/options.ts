@@ -125,26 +125,26 @@ export interface ScheduleOptions<Data = unknown> extends JobRules, SignalOptions
   readonly data?: Data | undefined;
 }
 
-/** The states of a queue have an entry for each priority that was ever used. */
+/** Priorities are limited, because the state records of a queue have an entry for each priority that was ever used. */
 const PRIORITY_MAX = 100;
 
-/** A tick costs a commit. */
+/** The shortest interval of a schedule. Each tick costs a commit. */
 const EVERY_MS_MIN = 100;
 
 const CRON_LENGTH_MAX = 1000;
 
 const PAGE_JOBS_MAX = 10_000;
 
-/** A century. Due times then keep the width that their keys have. */
+/** A century, so that due times fit the fixed number of digits in keys. */
 const DURATION_MS_MAX = 100 * 365 * 24 * 3_600_000;
 
-/** A worker's claim lists its jobs, and is written at each step. */
+/** Concurrency is limited, because a worker's claim lists its jobs, and is written at each step. */
 const CONCURRENCY_MAX = 1000;
 
-/** A shorter lease would end during a change of the server. */
+/** A shorter lease would expire during a failover of the server. */
 const LEASE_MS_MIN = 1000;
 
-/** Sums with such a count keep the width that their keys have. */
+/** Small enough that a job's sequence number plus this count fits the fixed number of digits in keys. */
 const COUNT_MAX = 1e12;
 
 const NAME = /^[a-z\d][\w.-]{0,199}$/i;

@@ -5,10 +5,10 @@ import type { Outcome, Reason } from "@holdfast/job-queue/internal";
 import { jsonTextOf } from "../json-text.ts";
 import { DelayedError, RateLimitError, UnrecoverableError } from "./handler-errors.ts";
 
-/** A result travels with a step, and to every process that follows the queue. */
+/** Results are limited, because each is sent in a step and then to every process that follows the queue. */
 const RESULT_BYTES_MAX = MIB;
 
-/** Progress is a part of the job's ticket. */
+/** Progress is limited, because it is stored inside the job's ticket. */
 const PROGRESS_BYTES_MAX = 8 * KIB;
 
 /** The most characters that are kept of a message, of a stack, and of all causes. */
@@ -19,7 +19,10 @@ const NAME_LENGTH_MAX = 100;
 
 const CAUSES_MAX = 8;
 
-/** @throws {@link UnrecoverableError} if it cannot be stored: the job has had its effect, so it must not run again. */
+/**
+ * Serializes a handler's result. @throws {@link UnrecoverableError} if it cannot be stored: the job has had its effect,
+ * so it must not run again.
+ */
 export function resultTextOf(result: unknown): string | undefined {
   try {
     return result === undefined ? undefined : boundedTextOf(result, "result", RESULT_BYTES_MAX);
@@ -31,12 +34,18 @@ export function resultTextOf(result: unknown): string | undefined {
   }
 }
 
-/** @throws TypeError or RangeError if it cannot be stored. */
+/**
+ * Serializes a progress report.
+ * @throws TypeError or RangeError if it cannot be stored.
+ */
 export function progressTextOf(progress: unknown): string {
   return boundedTextOf(progress, "progress", PROGRESS_BYTES_MAX);
 }
 
-/** A handler may throw anything, also an error of another realm or of another copy of this package. */
+/**
+ * Converts a thrown value to an outcome. A handler may throw anything, including an error of another realm or of
+ * another copy of this package.
+ */
 export function outcomeOf(thrown: unknown): Outcome {
   const holdsQueue = thrown instanceof RateLimitError;
   if (holdsQueue || thrown instanceof DelayedError)
@@ -68,7 +77,7 @@ export function lengthOf(outcome: Outcome): number {
   return "reason" in outcome ? JSON.stringify(outcome.reason).length : 0;
 }
 
-/** An error that stands for a stored one. */
+/** Rebuilds an Error from a stored failure reason. */
 export function errorOf({
   error,
   errorName: name,
@@ -93,13 +102,16 @@ function boundedTextOf(value: unknown, name: string, bytesMax: number): string {
   return text;
 }
 
-/** A refused connection to a name with two addresses is an `AggregateError` without a message. */
+/**
+ * The message to store. An `AggregateError` without a message, as from a refused connection to a host with two
+ * addresses, gets the messages of its members.
+ */
 function summaryOf(thrown: unknown): string {
   const members = fieldsOf(thrown)["message"] === "" ? membersOf(thrown) : [];
   return members.length === 0 ? textOf(thrown) : members.map(textOf).join("; ");
 }
 
-/** The nearest first. Causes may form a cycle. */
+/** Collects the causes of an error, nearest first. Causes may form a cycle. */
 function causesOf(thrown: unknown): readonly unknown[] {
   const found = new Set([thrown]);
   for (const error of found)
@@ -123,7 +135,10 @@ function fieldsOf(thrown: unknown): Readonly<Record<string, unknown>> {
   return Object(thrown);
 }
 
-/** The message of a failed `fetch` says nothing without its cause. Each gets half of the room. */
+/**
+ * Appends the cause to the stack, since an error such as a failed `fetch` is useless without it. Each gets half of the
+ * length limit.
+ */
 function stackWith(stack: string, cause: unknown): string {
   const whole =
     cause === undefined ? stack : `${stack.slice(0, REASON_LENGTH_MAX / 2)}\ncause: ${inspect(cause)}`;

@@ -1,6 +1,6 @@
 /*
- * Tells whether the process of a worker has ended, by the evidence that members use: /proc, and a socket beside the volume for other
- * containers. The workers of a thread share a socket of their own, since that of their member ends with an eviction.
+ * Detects whether the process of a worker has ended, by the evidence that members use: /proc, and a socket beside the volume for
+ * other containers. The workers of a thread share a socket of their own, since their member's socket closes on an eviction.
  */
 import { randomBytes } from "node:crypto";
 import { devicePath } from "@holdfast/block-device/internal";
@@ -16,7 +16,7 @@ import { backgroundClock, createNodeTransport, nodeProcesses } from "@holdfast/p
 import { type HostEvidence, hostEvidence, statOf } from "@holdfast/volume-node/light";
 import type { SharedVolume } from "../shared-volume.ts";
 
-/** After this time the workers of a new process have seen the sockets of the dead, which can then be removed. */
+/** The delay before the sockets of dead processes are removed. By then the workers of a new process have checked them. */
 const TIDY_AFTER_MS = 60_000;
 
 const { own } = nodeProcesses;
@@ -31,7 +31,7 @@ const presences: WeakMap<SharedVolume, Presence> = new WeakMap();
 
 /** Shows that the workers of this thread are alive, and checks whether others are. */
 export class Presence {
-  /** What their claims say of them. */
+  /** The identity that the workers of this thread write into their claims. */
   own: Omit<Claimant, "leaseMs" | "beat"> = { process: OWN_PROCESS, socket: randomName() };
   readonly #shared: SharedVolume;
   #opening: Promise<void> | undefined;
@@ -68,7 +68,7 @@ export class Presence {
     return volume !== undefined && this.isOpen && volume !== this.own.volume;
   }
 
-  /** False if that process lives, or if nothing is known of it. */
+  /** True only if the claimant's process is known to have ended. */
   isGone({ process, socket }: Claimant): Promise<boolean> {
     const processes = this.#evidence?.processes ?? nodeProcesses;
     return processes.isGone(identityOf(process), socket === undefined ? undefined : BigInt(`0x${socket}`));
@@ -76,13 +76,17 @@ export class Presence {
 
   /** True if the kernel shows that process, and it is not stopped: a handler may compute, or block in a call such as `execSync`. */
   isBusy({ process, inode = this.own.inode }: Claimant): boolean {
-    // It works on the original of a copied file.
+    // A different inode means that this file is a copy, and the claimant works on the original.
     if (inode !== this.own.inode) return false;
     const state = nodeProcesses.activityOf?.(identityOf(process))?.state;
     return state !== undefined && state !== "stopped";
   }
 
-  /** @param mayHaveClaim - True if the socket must still show the end of this process. */
+  /**
+   * Unregisters a worker.
+   * @param mayHaveClaim - True if its claim may remain, so that others still need the socket to detect the end of this
+   * process.
+   */
   async leave(mayHaveClaim: boolean): Promise<void> {
     this.#isNeededLater ||= mayHaveClaim;
     this.#workersCount -= 1;
@@ -103,7 +107,7 @@ export class Presence {
       inode: facts?.isFile() === true ? `${facts.dev}:${facts.ino}` : undefined,
     };
     const evidence = await hostEvidence(
-      // The opening of the volume has refused `oneHost` for a device that is not local.
+      // `isLocal` can be assumed, because opening the volume has already rejected `oneHost` for a remote device.
       { url: found.url, identity: hexId(fsid), isLocal: true },
       {
         ...member,
@@ -115,7 +119,7 @@ export class Presence {
     );
     const { sockets } = evidence;
     this.#socket = await sockets?.listen(BigInt(`0x${this.own.socket}`), (stream) => stream.destroy());
-    // It logs its own failures.
+    // `sockets.tidy` logs its own failures.
     const tidy = (): void => void sockets?.tidy(() => false);
     this.#cancelTidy = backgroundClock.at(backgroundClock.now() + TIDY_AFTER_MS, tidy);
     this.#evidence = evidence;

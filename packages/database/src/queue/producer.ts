@@ -1,7 +1,8 @@
 /*
- * Adds and changes jobs outside of transactions. The changes that gather during one request share the next, so they keep their order.
+ * Adds and changes jobs outside of transactions. Changes made while a request is in flight are batched into the next one, so they keep
+ * their order.
  *
- * A write that waits for space holds up the queue until it is refused. If a program kept adding to a full database, the workers would get
+ * A write that waits for space blocks the queue until it is refused. If a program kept adding to a full database, the workers would get
  * one step between two refusals, although only they make room. So after a refusal the producer backs off while they have jobs.
  */
 import { checkLive, type Gathering, hasCode, KIB, sleep } from "@holdfast/environment/internal";
@@ -47,7 +48,7 @@ const LOOK_EVERY_MS = 100;
 export class Producer {
   readonly #parts: ItemsParts<string>;
   readonly #adding: WriteLanes<Change> = lanesOf((changes, signal) => this.#commitAdded(changes, signal));
-  /** A full database takes these, so they must not share a request with new jobs. */
+  /** Changes that store no data. A full database accepts them, so they must not share a request with new jobs. */
   readonly #others: WriteLanes<Change> = lanesOf((changes) => this.#commit(changes));
   readonly #scheduling: WriteLanes<Schedule> = lanesOf((schedules) => this.#commitSchedules(schedules));
   #awayUntilMs = -Infinity;
@@ -72,14 +73,14 @@ export class Producer {
     return this.#enter(textOf(change) === undefined ? this.#others : this.#adding, keys, change, signal);
   }
 
-  /** It stands at the tail too, because a change of the timing adds the job of a tick that is due. */
+  /** Stores a schedule. The call is also ordered on the tail key, because a change of timing may add the job of a due tick. */
   schedule(step: Schedule, signal: AbortSignal | undefined): Promise<unknown> {
     const { scope, line } = this.#parts;
     const write = { step, sizeBytes: TICKET_BYTES + step.text.length, signal };
     return scope.call(() => line.write([TAIL_KEY, scheduleKey(step.name)], this.#scheduling, write));
   }
 
-  /** Sends schedules side by side, up to the first name that repeats. Each has its own outcome. */
+  /** Sends schedules concurrently, up to the first name that repeats. Each has its own outcome. */
   async #commitSchedules(schedules: readonly Schedule[]): Promise<readonly unknown[]> {
     const answers = new Map<string, Promise<unknown>>();
     for (const schedule of schedules) {
@@ -97,7 +98,7 @@ export class Producer {
     signal: AbortSignal | undefined,
   ): Promise<boolean> {
     const { scope, line } = this.#parts;
-    // The results are those of the commit.
+    // The cast is safe, because the result comes from `#commit`.
     return scope.call(
       () => line.write(keys, lanes, { step, sizeBytes: sizeOf(step), signal }) as Promise<boolean>,
     );
@@ -112,7 +113,7 @@ export class Producer {
     changes: readonly Change[],
     signal: AbortSignal | undefined,
   ): Promise<readonly boolean[]> {
-    // The write meets the same error, and passes it on.
+    // An error during the back-off is ignored, because the write below hits the same error and reports it.
     if (nodeClock.now() < this.#awayUntilMs) await Promise.allSettled([this.#stayAway()]);
     checkLive(signal, "adding the job");
     const begunAtMs = nodeClock.now();
@@ -134,7 +135,7 @@ export class Producer {
   }
 }
 
-/** Handlers and requests run in callbacks of their own. Those of one turn share a commit. */
+/** Waits for one iteration of the event loop, so that changes from separate callbacks share a commit. */
 function gather(): Promise<void> {
   return nodeClock.yield();
 }

@@ -8,34 +8,34 @@ import { type Deferred, deferred } from "@holdfast/environment";
 import type { Progress } from "@holdfast/job-queue/internal";
 import { nodeClock } from "@holdfast/platform-node";
 
-/** The pause between two writes, on average. */
+/** The average interval between two writes of progress. */
 const EVERY_MS = 100;
 
-/** Writes that may follow the first without a pause, as when one stage ends and the next begins. */
+/** The number of writes that may follow the first without a pause, as when one stage ends and the next begins. */
 const BURST_COUNT = 3;
 
 /** A job that has reported nothing for this long gets a write, however often the other jobs report. */
 const SILENCE_MS = 250;
 
-/** A handler goes on after this time, also while the database does not answer. */
+/** The maximum time that a handler waits for its report to be written, even if the database does not answer. */
 const WAIT_MS_MAX = 2000;
 
 /** The reports of one worker. */
 export class ProgressReports {
-  /** Those that no step has had, by the keys of the jobs. The oldest is first. */
+  /** The reports that have not been sent yet, by job key, oldest first. */
   readonly texts: Map<string, string> = new Map();
   readonly #onDue: () => void;
   #pauseEndMs = -Infinity;
-  /** Handlers wait for the next write with it. */
+  /** Present while handlers wait for the next write. It resolves when that write is done. */
   #awaited: Deferred<void> | undefined;
   #writing: { readonly sinceMs: number; readonly awaited: Deferred<void> | undefined } | undefined;
 
-  /** @param onDue - {@link ProgressReports.dueAtMs} has become earlier. */
+  /** @param onDue - Called when {@link ProgressReports.dueAtMs} has moved earlier. */
   constructor(onDue: () => void) {
     this.#onDue = onDue;
   }
 
-  /** When a step should write them. */
+  /** The time at which a step should write the pending reports. */
   get dueAtMs(): number {
     if (this.#awaited !== undefined) return -Infinity;
     return this.texts.size === 0 ? Infinity : this.#pauseEndMs;
@@ -47,18 +47,18 @@ export class ProgressReports {
     this.texts.set(key, text);
     if (nowMs >= this.#pauseEndMs || silentMs >= SILENCE_MS) this.#awaited ??= limitedWait();
     if (this.dueAtMs < dueAtMs) this.#onDue();
-    // A handler that only computes would otherwise keep the step from leaving.
+    // Always yields to the event loop, or a CPU-bound handler would prevent the step from being sent.
     await Promise.all([this.#awaited?.promise, nodeClock.yield()]);
   }
 
-  /** A step has taken those that fit it. The handlers wait for the rest too. */
+  /** Records that a step carries reports. If some did not fit, the handlers keep waiting until those are written too. */
   sent(): void {
     const awaited = this.texts.size === 0 ? this.#awaited : undefined;
     if (awaited !== undefined) this.#awaited = undefined;
     this.#writing = { sinceMs: nodeClock.now(), awaited };
   }
 
-  /** A step has its answer. The time that it took is no part of the pause. */
+  /** Records that the step was answered. Its duration does not count towards the interval between writes. */
   confirm(): void {
     if (this.#writing === undefined) return;
     const { sinceMs, awaited } = this.#writing;
@@ -68,7 +68,7 @@ export class ProgressReports {
     awaited?.resolve();
   }
 
-  /** No step will store them. */
+  /** Discards all reports, and releases the waiting handlers. */
   clear(): void {
     this.texts.clear();
     this.#awaited?.resolve();

@@ -7,7 +7,7 @@ import type { Scope } from "../scope.ts";
 import type { Feed, Subscriber } from "./feed.ts";
 import { Inbox } from "./inbox.ts";
 
-/** What it works with. */
+/** The dependencies of a {@link QueueFollower}. */
 export interface QueueFollowerParts {
   readonly scope: Pick<Scope, "isClosing">;
   readonly identity: { readonly name: string };
@@ -20,18 +20,18 @@ type Entry =
   | { readonly serial: number; readonly event: StoredEvent; readonly sizeBytes: number }
   | { readonly resumed: Promise<number>; readonly expiry: unknown };
 
-/** The events that wait for a slow loop. The log of the largest database keeps as much. */
+/** The maximum size of the events buffered for a slow consumer. It equals the change log of the largest database. */
 const UNREAD_BYTES_MAX = 64 * MIB;
 
 /** The approximate size of an event in memory, without its texts. */
 const EVENT_BYTES = 128;
 
-/** A loop that only computes lets the event loop run this often, so that the feed keeps reading. */
+/** A CPU-bound consumer yields to the event loop at this interval, so that the feed keeps reading. */
 const TURN_MS = 10;
 
 const WHAT = "the stream of events";
 
-/** Begins when it is made, at its place among the calls on the queue. */
+/** Subscribes to all jobs on construction. The start is ordered with the other calls on the queue. */
 export class QueueFollower implements Subscriber {
   readonly begun: Promise<number>;
   readonly inbox: Inbox<Entry>;

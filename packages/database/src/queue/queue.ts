@@ -1,8 +1,8 @@
 /*
  * The handle of a job queue. A queue is a dataset below "queues"; the package job-queue has its records and their changes.
  *
- * Each call takes one place in the line of its thread for all its reads and writes. A call on one job stands at the key of its data, each
- * change of jobs also at a state, and a call on the whole queue at all keys.
+ * Each call takes one place in its thread's call order for all its reads and writes. A call on one job is ordered by the key of the job's
+ * data, a change also by the key of a state record, and a call on the whole queue by all keys.
  */
 import {
   cancellable,
@@ -183,7 +183,7 @@ export class Queue<Data = unknown, Result = unknown> {
   /** Adds a job, and resolves when it is durable, unless the handle is relaxed. @throws TypeError for data that JSON cannot hold. */
   add(data: Data, options?: AddJobOptions): Promise<AddedJob> {
     if (arguments.length > 2) return Promise.reject(new TypeError(NO_NAME));
-    // In a transaction an error is thrown into the body, which may not wait for the result.
+    // In a transaction errors are thrown synchronously, because the body may not await the result.
     if (options?.transaction !== undefined) return this.#add(data, options);
     return new Promise((resolve) => resolve(this.#add(data, options)));
   }
@@ -209,7 +209,7 @@ export class Queue<Data = unknown, Result = unknown> {
     return await this.#follow(id, onlySignal(options)).result<Result>();
   }
 
-  /** Tells what happens to the jobs of this queue in all processes, from this call on. */
+  /** Reports what happens to the jobs of this queue in all processes, from this call on. */
   events(options?: JobEventsOptions): JobEvents<Result> {
     const { id, signal, replaces } = strictOptionsOf<JobEventsOptions>(options, EVENTS_OPTIONS);
     const follower =
@@ -379,7 +379,7 @@ export class Queue<Data = unknown, Result = unknown> {
         if (more.length > 0) throw new TypeError(NO_NAME);
         const job = this.#newJob(data, addOptionsOf(data, options, JOB_OPTIONS));
         const added = changeWithin(within, { add: job }).then((isNew) => ({ id: job.id, isNew }));
-        // The body need not wait for it: the transaction fails with the same error.
+        // The body need not await the result: the transaction fails with the same error.
         return optionalToAwait(added);
       },
       remove: (id) => {
@@ -441,7 +441,7 @@ export class Queue<Data = unknown, Result = unknown> {
     return scope.call(() => line.read(keys, () => read(items), { signal }));
   }
 
-  /** A request that was cancelled keeps its place until it has ended. */
+  /** Runs a write in call order. If it is cancelled, later calls still wait until its request has ended. */
   #write<R>(keys: CallKeys, send: (ask: Ask) => Promise<R>, signal: AbortSignal | undefined): Promise<R> {
     const { scope, line } = this.#parts;
     checkLive(signal, "the call on the queue");
@@ -473,6 +473,6 @@ export async function openQueue<Data, Result>(
     durability,
     signal,
   });
-  // Its records are not values of the program.
+  // No encoding is recorded for the dataset, because it holds internal records and not the program's values.
   return new Queue(name, { ...parts, onDecodedUse: undefined }, rulesOf(defaults, {}));
 }

@@ -1,4 +1,4 @@
-/* The requests of a queue under `open`. They go on under the next membership, and on a larger volume. */
+/* Sends the requests of a queue for `open`. They are retried after a rejoin, or after the volume has grown. */
 import { type Ask, askQueue, REPEATABLE_VERBS } from "@holdfast/job-queue/internal";
 import { change } from "../remedies.ts";
 import type { DatasetParts } from "../transaction-types.ts";
@@ -6,7 +6,7 @@ import type { DatasetParts } from "../transaction-types.ts";
 /** The assumed size of the writes of a request. */
 export const USUAL_BYTES: number = 4096;
 
-/** The caller counts each request as a call of its handle. */
+/** Returns the function that sends requests. The caller must register each request with its scope, so that `close` waits for it. */
 export function askOf({ scope, dataset }: DatasetParts, sizeBytes: number = USUAL_BYTES): Ask {
   return (verb, input, options) =>
     change(dataset, (items) => askQueue(items)(verb, input, options), {

@@ -1,6 +1,6 @@
 /*
- * Closes the workers and followers of a handle, while that still takes calls. First the running jobs end. Then listeners and followers
- * get their outcomes.
+ * Closes the workers and followers of a handle, while the handle still accepts calls. First the running jobs end. Then listeners and
+ * followers get their outcomes.
  *
  * A handler may wait for a job that no worker will take any more. So after a grace period, only the waits for the handle's own running
  * jobs go on. A job whose handler fails then returns to its queue.
@@ -11,24 +11,27 @@ import { ClosedError } from "@holdfast/volume";
 import type { JobName } from "./job-errors.ts";
 import { ListenerCalls } from "./listener-calls.ts";
 
-/** A worker, as its handle closes it. */
+/** The methods of a worker that the shutdown needs. */
 export interface ClosingWorker {
-  /** When `signal` aborts, it gives its jobs back. */
+  /** Closes the worker. When `signal` aborts, the worker returns its running jobs to the queue. */
   close(signal: AbortSignal): Promise<void>;
   hasJob(job: JobName): boolean;
 }
 
-/** A wait for a job or a stream of events, as its handle closes it. */
+/** The methods that the shutdown needs of a wait for a job, or of an event stream. */
 export interface ClosingFollower {
   /** Absent for a stream of all jobs. */
   readonly job?: JobName;
-  /** Resolves when the program has had the events up to now. */
+  /** Resolves when the program has received all events so far. */
   catchUp(): Promise<void>;
-  /** Ends it, because its handle closes. */
+  /** Ends the wait or the stream, because its handle is closing. */
   interrupt(): void;
 }
 
-/** For waits, and then again for listeners. Both fit the 10 s after which a container is killed. */
+/**
+ * The grace period, applied once to waits for jobs and once to listeners. Both together fit into the 10 s after which a
+ * container is killed.
+ */
 const GRACE_MS = 4000;
 
 /** How long a cancelled `close` waits for the commit that returns the jobs. Without it, their lease has to run out. */
@@ -46,7 +49,7 @@ export class Shutdown {
     return this.#workers.size + this.#followers.size > 0 || !this.listeners.isIdle;
   }
 
-  /** True once it has ended a wait for a job, which may be why a handler fails. */
+  /** True once the shutdown has interrupted a wait for a job, which may be why a handler fails. */
   get hasInterrupted(): boolean {
     return this.#hasInterrupted;
   }
@@ -56,7 +59,10 @@ export class Shutdown {
     return () => void this.#workers.delete(worker);
   }
 
-  /** @throws {@link ClosedError} after an interruption, or each further wait would get a grace period. */
+  /**
+   * @throws {@link ClosedError} once waits were interrupted. Otherwise each new wait would delay closing by another
+   * grace period.
+   */
   addFollower(follower: ClosingFollower): Cancel {
     if (this.#hasInterrupted) throw new ClosedError();
     this.#followers.add(follower);
@@ -96,7 +102,7 @@ export class Shutdown {
     const others = [...this.#followers].filter(
       ({ job }) => job !== undefined && !workers.some((worker) => worker.hasJob(job)),
     );
-    // Their jobs may just have ended.
+    // Delivers pending events first, because the awaited jobs may have just ended.
     await settleWithin(
       others.map((follower) => follower.catchUp()),
       GRACE_MS,

@@ -13,19 +13,19 @@ export interface Fitted {
   readonly isFull: boolean;
 }
 
-/** A refusal takes half a second or more, so it is remembered for this long. */
+/** A refusal for lack of space takes half a second or more, so it is remembered for this long. */
 const REMEMBERED_MS = 10_000;
 
 /** A database that refuses results of this many characters counts as full. */
 const SHORT_LENGTH = 1024;
 
-/** The limit of results on a full database. */
+/** The value of `lengthMax` for a full database, which accepts no result at all. */
 const FULL = -1;
 
 /** A small volume that cannot grow refuses a long result with one of these. */
 const TOO_LONG = ["ERR_HOLDFAST_VALUE_TOO_LONG", "ERR_HOLDFAST_TRANSACTION_TOO_LARGE"];
 
-/** The refusals that one worker has met. */
+/** Retries one worker's requests with less data, and remembers recent refusals. */
 export class SpaceFallback {
   /** The last refusal, until the worker has reported the loss of a result. */
   refusal: unknown;

@@ -7,7 +7,7 @@ import { elapsedMs } from "./lease.ts";
 /** A handler that blocks keeps its place in the rate limit for this much longer than the window. */
 const LENGTH_MS_MIN = 100;
 
-/** A step as it has left. */
+/** When a step was sent, and the deadline that it promised for beginning handlers. */
 export interface PermitRequest {
   readonly sentAtMs: number;
   readonly beginWithinMs: number;
@@ -15,9 +15,9 @@ export interface PermitRequest {
 
 /** The time in which the handlers of one worker may begin. */
 export class StartPermit {
-  /** What the next step asks for. It follows the time that a start takes, so that a slow machine starts jobs too. */
+  /** The `beginWithinMs` of the next step. It adapts to the measured delay of starts, so that a slow machine can start jobs too. */
   lengthMs: number = LENGTH_MS_MIN;
-  /** True if a handler waits for the next step. */
+  /** True if a handler has missed the deadline, and must wait for the next step. */
   isMissed = false;
   #granted: PermitRequest | undefined;
   #isFresh = false;
@@ -34,7 +34,7 @@ export class StartPermit {
     if (this.#granted === undefined) return true;
     const { sentAtMs, beginWithinMs } = this.#granted;
     const passedMs = Math.ceil(elapsedMs() - sentAtMs);
-    // The later handlers of a step have also waited for the earlier ones.
+    // Only the first handler of a step is measured, because later ones have also waited for earlier handlers.
     if (this.#isFresh) this.lengthMs = Math.max(LENGTH_MS_MIN, 2 * Math.min(passedMs, beginWithinMs));
     this.#isFresh = false;
     this.isMissed = passedMs >= beginWithinMs;

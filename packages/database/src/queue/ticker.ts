@@ -1,4 +1,4 @@
-/* The part of a worker that adds the jobs of schedules. It does so also while the worker has no room for them. */
+/* The part of a worker that adds the jobs of schedules. It does so even while the worker has no free slot to run them. */
 import { onAbort } from "@holdfast/environment/internal";
 import type { Ask } from "@holdfast/job-queue/internal";
 import { nodeClock } from "@holdfast/platform-node";
@@ -18,7 +18,7 @@ export class Ticker {
     onAbort(signal, this.#alarm.ring);
   }
 
-  /** A schedule may tick after this time. Answers may overtake each other, so only an earlier time counts. */
+  /** Sets the time until a schedule may tick. Replies can arrive out of order, so the time is only ever moved earlier. */
   see(tickInMs: number | undefined): void {
     const dueAtMs = tickInMs === undefined ? Infinity : nodeClock.now() + Math.min(tickInMs, DUE_WAIT_MS_MAX);
     if (dueAtMs >= this.#dueAtMs) return;
@@ -26,7 +26,7 @@ export class Ticker {
     this.#alarm.ring();
   }
 
-  /** Waits for the next change, and makes the ticks that are due. */
+  /** Waits for the timer or a new due time, and then adds the jobs of due ticks. */
   async next(): Promise<void> {
     const signal = this.#signal;
     await this.#alarm.wait(this.#dueAtMs);

@@ -4,10 +4,10 @@ import { type DueSchedule, SETBACK_MS_MAX, type Tick, type Timing } from "@holdf
 import { Cron } from "croner";
 import type { ScheduleOptions } from "./options.ts";
 
-/** A tick that is no later than this gets a job of its own. After a longer gap, all missed ticks share one. */
+/** A tick that is at most this late gets a job of its own. After a longer gap, all missed ticks share one. */
 const LATE_MS_MAX = 60_000;
 
-/** The jobs of one commit. */
+/** The maximum number of ticks whose jobs are added in one commit. */
 const TICKS_MAX = 16;
 
 const CRON_TEXT = 'five fields of cron, such as "30 2 * * MON-FRI", or six with seconds first';
@@ -29,7 +29,7 @@ export function timingOf(
 /** The ticks of a schedule that get a job now. */
 export function ticksOf(seen: DueSchedule, nowMs: number): Tick {
   const after = nextTickOf(seen.timing);
-  // Only a clock that was ahead can have passed over ticks that are still to come.
+  // If the stored next tick skips future ticks, it came from a clock that was ahead, and is recomputed.
   if (seen.nextAtMs > nowMs && seen.nextAtMs > (after(nowMs + SETBACK_MS_MAX) ?? Infinity))
     return { seen, timesMs: [], nextAtMs: after(nowMs) };
   if (nowMs - seen.nextAtMs > LATE_MS_MAX) return { seen, timesMs: [seen.nextAtMs], nextAtMs: after(nowMs) };
@@ -55,7 +55,7 @@ function cronTimingOf(timing: Extract<Timing, { cron: string }>, nowMs: number):
     );
   }
   const fieldsCount = cron.trim().split(/\s+/).length;
-  // The library would take a date for a single tick.
+  // A colon is rejected, because the cron library would treat a date and time as a one-off schedule.
   if (cron.includes(":") || !(fieldsCount === 5 || fieldsCount === 6 || cron.startsWith("@")))
     throw outOfRange("cron", CRON_TEXT, cron);
   const verdict = Cron.validate(cron, cronOptionsOf(timeZone));

@@ -1,4 +1,4 @@
-/* Gives each attempt at a job its span. */
+/* Creates an OpenTelemetry span for each attempt at a job. */
 import type { Instruments } from "../calls/call-reporter.ts";
 import { DelayedError, RateLimitError } from "./handler-errors.ts";
 import type { ActiveJobHandler } from "./job.ts";

@@ -1,10 +1,13 @@
-/* The items of a queue, as one of its calls reads them. */
+/* Access to a queue's items from inside one of the queue's own calls. */
 import { Items } from "../items.ts";
 import { CallLine } from "../order/call-line.ts";
 import { Scope } from "../scope.ts";
 import type { ItemsParts } from "../transaction-types.ts";
 
-/** For the reads of a call that has its place in the line, and that a closing handle waits for. */
+/**
+ * Returns a handle that bypasses call ordering and the check for closing. The surrounding call is already ordered, and
+ * `close` waits for it.
+ */
 export function itemsWithinCall(parts: ItemsParts<string>): Items<string> {
   return new Items(parts.identity.name, {
     ...parts,

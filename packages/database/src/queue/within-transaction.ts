@@ -10,10 +10,10 @@ interface Part {
   readonly changes: Changes;
 }
 
-/** All handles of one queue share their changes within a run. */
+/** All handles of one queue share their changes within one attempt of a transaction. */
 const partsOfRuns: WeakMap<LaterWork, Map<bigint, Part>> = new WeakMap();
 
-/** The change takes effect if the run commits. Resolves with false if it changes nothing. */
+/** Applies a change, which takes effect if the transaction commits. Resolves with false if it changes nothing. */
 export function changeWithin(
   {
     transaction,
@@ -28,7 +28,8 @@ export function changeWithin(
   const begin = async (): Promise<boolean> => {
     if (!(await lacksIndex(items, [change]))) return await changes.make(change);
     await indexQueue(askOf(queue));
-    // This run has read that there is no index, so it cannot commit. The next run finds one.
+    // The result does not matter: this attempt has read the old index state, so it will conflict. The retry finds the
+    // index.
     return true;
   };
   return later.add(begin, () => changes.finish());

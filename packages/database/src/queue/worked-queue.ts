@@ -1,4 +1,4 @@
-/* The queue of a worker. A worker keeps to the name: after a destruction it goes on with the next queue that has it. */
+/* A worker's access to its queue. If the queue is destroyed, the worker continues with the next queue of the same name. */
 import { slowdownOf } from "@holdfast/item-store/internal";
 import { type Ask, QUEUES_DATASET } from "@holdfast/job-queue/internal";
 import { unlessCode } from "@holdfast/platform-node/internal";
@@ -8,9 +8,12 @@ import { CallLine } from "../order/call-line.ts";
 import type { ItemsParts } from "../transaction-types.ts";
 import { askOf, USUAL_BYTES } from "./requests.ts";
 
-/** Its calls wait for no call of the program: on a full database, those wait for the room that the worker makes. */
+/**
+ * The queue of one worker. Its calls bypass the program's call order, because on a full database the program's calls
+ * wait for the space that the worker frees.
+ */
 export class WorkedQueue {
-  /** True from the worker's notice of a destruction until {@link WorkedQueue.reopen} finds a queue. */
+  /** True from when the worker notices that its queue was destroyed, until {@link WorkedQueue.reopen} finds a new one. */
   isDestroyed = false;
   #parts: ItemsParts<string>;
 
@@ -24,13 +27,16 @@ export class WorkedQueue {
     return this.#parts.identity.name.slice(QUEUES_DATASET.length + 1);
   }
 
-  /** The factor by which the server is starved now. It is 1 between two memberships. */
+  /**
+   * The factor by which the server is currently slowed down by a lack of processor time. It is 1 while this process is
+   * not a member.
+   */
   get slowdown(): number {
     const dataset = this.#parts.dataset.now?.value;
     return dataset === undefined ? 1 : slowdownOf(dataset);
   }
 
-  /** For a request that stores about this many bytes of the program. */
+  /** Like `ask`, for a request that stores about `sizeBytes` of user data. */
   askWith(sizeBytes: number): Ask {
     return askOf(this.#parts, USUAL_BYTES + sizeBytes);
   }
@@ -40,7 +46,7 @@ export class WorkedQueue {
     return new Items(parts.identity.name, { ...parts, line: new CallLine() }).getMany(keys, { signal });
   }
 
-  /** It makes no queue, so a destroyed one stays away until a program opens it. */
+  /** Opens the queue again if it exists. A destroyed queue is not recreated until a program opens it. */
   async reopen(signal: AbortSignal): Promise<void> {
     const { scope, identity, durability } = this.#parts;
     const opening = openItems<string>(scope, identity.name, {

@@ -1,8 +1,8 @@
 /*
- * A worker: it makes one step at a time, whenever a handler has ended, the server has woken it or a time has come.
+ * A worker sends one request (step) at a time: when a handler has ended, the server has woken it, or a timer is due.
  *
- * All outcomes that gather during one step share the next, which also takes their successors. A job thus costs at most one commit while
- * others wait. Without jobs a worker sends nothing.
+ * Outcomes that arrive while a step is in flight are batched into the next, which also takes new jobs. So with a backlog, a job costs
+ * at most one commit. Without jobs a worker sends nothing.
  */
 import {
   type Cancel,
@@ -60,33 +60,36 @@ export interface QueueWorker<Data = unknown, Result = unknown> extends AsyncDisp
   off<Event extends keyof WorkerEvents>(event: Event, listener: WorkerListener<Event, Data, Result>): this;
 }
 
-/** A step without what changes when it is sent again. */
+/** The fields of a step that stay the same when it is retried. */
 type Wish = Omit<StepRequest, "claimant" | "isFull">;
 
 const DEFAULT_LEASE_MS = 60_000;
 
-/** The share of a lease in which handlers may begin without a turn of the event loop. */
+/** The share of a lease in which handlers may begin within one iteration of the event loop. */
 const TURN_SHARE = 1 / 16;
 
-/** The jobs that one step takes, so that they fit its answer. */
+/** The maximum number of jobs that one step takes, so that they fit into its reply. */
 const TAKEN_MAX = 256;
 
-/** The pauses after errors of the database. */
+/** The first and the longest back-off after errors of the database. */
 const PAUSE_FIRST_MS = 100;
 const PAUSE_MS_MAX = 10_000;
 
-/** After a step that the server has not executed, nobody wakes the worker. It looks again after this time. */
+/**
+ * The polling interval after a step that was executed locally. The server wakes a worker only after steps that it has
+ * executed itself.
+ */
 const UNWATCHED_MS = 250;
 
-/** An idle worker deletes the jobs that have become too old in one step for this long. Calls do not see them meanwhile. */
+/** The minimum interval at which an idle worker deletes expired jobs. Until then they are already invisible to calls. */
 const TRIM_EVERY_MS = 1000;
 
-/** The interval of looks for a queue that was destroyed. */
+/** The interval at which a worker checks whether its destroyed queue exists again. */
 const REOPEN_EVERY_MS = 500;
 
 const DESTROYED = "ERR_HOLDFAST_DATASET_DESTROYED";
 
-/** Starts to work when it is made. */
+/** A worker, which starts on construction. */
 export class Worker<Data, Result> implements QueueWorker<Data, Result> {
   readonly #name: string = randomName();
   readonly #concurrency: number;
@@ -106,14 +109,14 @@ export class Worker<Data, Result> implements QueueWorker<Data, Result> {
   readonly #ended: Promise<void>;
   #state: "working" | "closing" | "giving-back" = "working";
   #stepsCount = 0;
-  /** The step that is under way, or has failed and may have taken effect. It is sent again until it has an answer. */
+  /** The step that is in flight, or has failed and may have taken effect. It is sent again until it has an answer. */
   #unanswered: Wish | undefined;
   #isTaking = false;
-  /** From this time on, what the last step has told may be outdated. */
+  /** The time at which the last step's reply becomes stale, so that another step is needed. */
   #staleAtMs = -Infinity;
   #dueAtMs = Infinity;
   #isStartAwaited = false;
-  /** True from the start until the earlier calls that hold jobs back or follow them have ended. */
+  /** True until the calls made before this worker started, such as `pause` or `events`, have ended. */
   #isEarly = true;
   #hasSolo = false;
   #soloKey: string | undefined;
@@ -173,7 +176,7 @@ export class Worker<Data, Result> implements QueueWorker<Data, Result> {
     this.#ended = scope
       .wait(undefined, (closed) => this.#run(closed))
       .finally(() => cancels.forEach((cancel) => cancel()));
-    // `onError` has had the error, and `close` passes it on.
+    // Prevents an unhandled rejection. `onError` has received the error, and `close` rethrows it.
     void Promise.allSettled([this.#ended]);
   }
 
@@ -220,12 +223,15 @@ export class Worker<Data, Result> implements QueueWorker<Data, Result> {
     this.#alarm.ring();
   }
 
-  /** A step needs turns of the event loop, and the next handler may compute before those. A renewal leaves at once. */
+  /**
+   * Wakes the loop, and sends an overdue lease renewal at once. A step needs several iterations of the event loop, and
+   * the next handler may block before then.
+   */
   #changed(): void {
     this.#alarm.ring();
     if (!this.#lease.isSilent || !this.#attempts.hasJobs) return;
     const renewal = { worker: this.#name, beat: this.#lease.send().beat };
-    // The next step meets the same error, and reports it.
+    // An error is ignored here, because the next step hits the same error and reports it.
     void Promise.allSettled([this.#queue.ask("renew", renewal, { signal: this.#ending.signal })]);
   }
 
@@ -254,7 +260,7 @@ export class Worker<Data, Result> implements QueueWorker<Data, Result> {
     }
   }
 
-  /** Repeats `work` until the worker ends. An error is final if it alone keeps the worker from closing. */
+  /** Repeats `work` until the worker ends. Errors are retried, unless the worker is closing and has no running job. */
   async #repeat(work: () => Promise<void>): Promise<void> {
     const { signal } = this.#ending;
     for (let failuresCount = 0; !signal.aborted;) {
@@ -265,7 +271,7 @@ export class Worker<Data, Result> implements QueueWorker<Data, Result> {
         if (signal.aborted) return;
         this.#outdate();
         if (hasCode(error, DESTROYED)) {
-          // The next step deals with it.
+          // The next step handles the destroyed queue.
           await Promise.allSettled([sleep(nodeClock, REOPEN_EVERY_MS, signal)]);
           continue;
         }
@@ -281,7 +287,7 @@ export class Worker<Data, Result> implements QueueWorker<Data, Result> {
 
   async #next(signal: AbortSignal): Promise<void> {
     await this.#alarm.wait(this.#deadlineMs());
-    // Handlers that end in the same turn share the step.
+    // Handlers that end in the same iteration of the event loop share the step.
     await nodeClock.yield();
     this.#alarm.reset();
     if (this.#state === "working" && !this.#presence.isOpen) await this.#presence.open(signal);
@@ -333,7 +339,7 @@ export class Worker<Data, Result> implements QueueWorker<Data, Result> {
     );
   }
 
-  /** Undefined if no step is needed. */
+  /** Builds the next step, or returns undefined if none is needed. */
   #wish(): Wish | undefined {
     const { allowance, restUntilMs } = this.#isolation;
     const nowMs = nodeClock.now();
@@ -371,7 +377,8 @@ export class Worker<Data, Result> implements QueueWorker<Data, Result> {
       })
       .finally(() => (this.#isTaking = false));
     const { taken } = reply;
-    // While nobody can have taken the jobs, only an earlier execution of this step can have ended them.
+    // If the lease is still valid, nobody has reclaimed the jobs. `isDisowned` then means that an earlier execution of
+    // this step recorded their outcomes.
     const haveCounted = reply.isDisowned !== true || this.#lease.isCertain;
     this.#unanswered = undefined;
     if (reply.isRenewed) this.#lease.renewed({ ...own, sentAtMs });
@@ -405,7 +412,7 @@ export class Worker<Data, Result> implements QueueWorker<Data, Result> {
     this.#staleAtMs = Math.min(this.#staleAtMs, after(trimInMs && Math.max(trimInMs, TRIM_EVERY_MS)));
   }
 
-  /** One error stands for all results that one refusal costs. */
+  /** Reports results that were dropped for lack of space, with one error per refusal. */
   #reportUnkept(finished: readonly Finished<Data>[], sent: Wish["ended"]): void {
     const cause = this.#fallback.refusal;
     const lost = new Set(sent.filter(({ outcome }) => "isResultLost" in outcome).map(({ key }) => key));

@@ -1,4 +1,4 @@
-/* What the writer and the reader of structured values agree on (docs/formats/datasets.md). */
+/* Constants shared by the encoder and the decoder of structured values (docs/formats/datasets.md). */
 
 /** The extension types of MessagePack. Their numbers are stored. */
 export const Type = {
@@ -13,7 +13,7 @@ export const Type = {
   fields: 8,
 } as const;
 
-/** The views of bytes by their stored names, but for `Buffer` and `Uint8Array`. */
+/** The constructors of typed arrays and `DataView` by their stored names, except `Buffer` and `Uint8Array`. */
 export const VIEWS: Readonly<Record<string, new (buffer: ArrayBuffer) => ArrayBufferView>> = {
   Int8Array,
   Uint8ClampedArray,

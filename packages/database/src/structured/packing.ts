@@ -24,7 +24,7 @@ import { Type, VIEWS } from "./extensions.ts";
 interface Copy {
   readonly packable: unknown;
   readonly bytes: number;
-  /** Where it was made. In a deeper place it may be nested too deeply. */
+  /** The nesting depth at which the copy was made. Reusing it deeper could exceed the depth limit. */
   readonly depth: number;
 }
 
@@ -32,7 +32,7 @@ const DEPTH_MAX = 64;
 
 const LONE_SURROGATE = /\p{Surrogate}/u;
 
-/** Most extensions are short, and the library would begin each with 2 KiB. */
+/** Most extensions are short, and the library would allocate 2 KiB for each. */
 const EXTENSION_OPTIONS = { initialBufferSize: 64 };
 
 const NIL = Uint8Array.of(0xc0);
@@ -40,12 +40,12 @@ const NIL = Uint8Array.of(0xc0);
 /** The copying of one value. */
 export class Packing {
   readonly #path: (string | number)[] = ["value"];
-  /** An object whose copy is being made has no entry but undefined. */
+  /** The copy of each visited object. It is undefined while the copy is being made, which reveals cycles. */
   readonly #copies: Map<object, Copy | undefined> = new Map();
-  /** The result will be at least this long. */
+  /** A lower bound for the encoded size so far. */
   #bytes = 0;
 
-  /** @throws TypeError for what the encoding cannot hold; {@link ValueTooLongError} for what no volume can. */
+  /** @throws TypeError for an unsupported value; {@link ValueTooLongError} for a value that is too long for any volume. */
   packable(value: unknown): unknown {
     if (typeof value === "string") {
       this.#bytes += value.length;
@@ -100,7 +100,7 @@ export class Packing {
     return packable;
   }
 
-  /** Undefined for any other object. */
+  /** Converts binary data, a Map, a Set, a RegExp or a Date. Returns undefined for any other object. */
   #builtIn(value: object, kind: string): unknown {
     if (types.isArrayBuffer(value)) return this.#binary(kind, new Uint8Array(value));
     if (ArrayBuffer.isView(value) && (kind === "Uint8Array" || Object.hasOwn(VIEWS, kind))) {
@@ -119,7 +119,7 @@ export class Packing {
     if (types.isRegExp(value)) return extension(Type.regExp, this.#elements([value.source, value.flags]));
     if (!types.isDate(value)) return undefined;
     if (Number.isNaN(value.getTime())) throw this.#refusal("an invalid Date");
-    // It may be of another realm, or a fake of a test.
+    // Copies the Date, because it may come from another realm or from fake timers.
     return new Date(value.getTime());
   }
 
@@ -140,7 +140,8 @@ export class Packing {
       this.#bytes += field[0].length;
       field[1] = this.#part(...field);
     }
-    // The decoder refuses the first name, and would change the others.
+    // The decoder rejects the field name `__proto__` and corrupts lone surrogates, so such objects are stored as an
+    // extension.
     if (!fields.some(([name]) => name === "__proto__" || LONE_SURROGATE.test(name)))
       return Object.fromEntries(fields);
     const nameOf = (name: string): unknown => new Packing().packable(name);

@@ -19,14 +19,15 @@ const NO_EXTENSIONS = { tryToEncode: (): null => null, decode: (): null => null 
 
 let extensionCodec: ExtensionCodec | undefined;
 
-/** The value. It may keep a reference to `bytes`. */
+/** Decodes a value. The result may keep a reference to `bytes`. */
 export function unpack(bytes: Uint8Array): unknown {
   extensionCodec ??= readersOfExtensions();
   const mayLoseMark =
     bytes.length > INTACT_BYTES_MAX &&
     Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).includes(BYTE_ORDER_MARK);
   if (!mayLoseMark) return decode(bytes, { extensionCodec });
-  // The library gives the bytes of strings only in a form that cannot be told from binary values. The first reading tells them apart.
+  // Decodes twice. With `rawStrings` the strings are intact but look like binary values; the normal decoding shows
+  // which are strings.
   return withWholeStrings(
     decode(bytes, { extensionCodec, keyDecoder: WHOLE_NAMES }),
     decode(bytes, { extensionCodec: NO_EXTENSIONS, keyDecoder: WHOLE_NAMES, rawStrings: true }),

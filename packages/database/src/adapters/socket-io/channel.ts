@@ -2,7 +2,7 @@
  * The link of one Socket.IO server to the others.
  *
  * The server has one key for all its namespaces, puts its messages there, and watches the keys of all others. A watch sees every put, and
- * those of one key in their order. The item is ephemeral, so it also says that the server is there, and an idle server writes nothing.
+ * those of one key in their order. The item is ephemeral, so it also signals that the server is alive, and an idle server writes nothing.
  */
 import { randomUUID } from "node:crypto";
 import { type Deferred, deferred, hasCode, isError } from "@holdfast/environment/internal";
@@ -28,7 +28,7 @@ import { Outbox } from "./outbox.ts";
 import { Peers } from "./peers.ts";
 import { type Collector, Requests } from "./requests.ts";
 
-/** Takes the messages of one namespace. */
+/** A callback that receives the messages of one namespace. */
 export type Receiver = (message: ClusterMessage) => void;
 
 /** A message that all other servers answer. */
@@ -41,13 +41,13 @@ export interface Question {
 /** How long clients wait for a database that does not open. They give up after 20 s. */
 const START_MS_MAX = 10_000;
 
-/** How long answers are waited for by default, as in Socket.IO's own adapters, and at the most while closing. */
+/** The default timeout for answers, as in Socket.IO's own adapters. It also limits the wait while closing. */
 const ANSWER_MS = 5000;
 
 /** The pause before a server tries again to write its item. */
 const RETRY_MS = 1000;
 
-/** It ends with the last namespace of its server. */
+/** The channel of one server. It closes when the server's last namespace is removed. */
 export class Channel {
   readonly #key: string = randomUUID();
   readonly #items: OwnItems<unknown>;
@@ -72,7 +72,7 @@ export class Channel {
     const watching = { prefix: "", onBegun: () => this.#join() };
     this.#watch = new AdapterWatch(this.#items, watching, (event) => this.#receive(event));
     this.#outbox = new Outbox({
-      // Neither a request nor its answers may pass before the watch has begun.
+      // Nothing is sent before the watch has begun, or this server would miss its own requests and their answers.
       ready: this.#watch.ready,
       write: (envelope) => this.#put(envelope),
       confirm: () => this.#confirm(),
@@ -81,7 +81,7 @@ export class Channel {
     void this.#watch.ready.then(cancel).then(() => this.#started.resolve());
   }
 
-  /** Resolves when the other servers count this one and their messages reach it, or when that has failed or is overdue. */
+  /** Resolves when this server has announced itself and receives messages, or when the start has failed or timed out. */
   get started(): Promise<void> {
     return this.#started.promise;
   }
@@ -95,7 +95,10 @@ export class Channel {
     this.#greet(namespace);
   }
 
-  /** The namespace can still send: Socket.IO closes an empty dynamic one before it calls the listeners of "disconnect". */
+  /**
+   * Stops receiving for a namespace. It can still send: Socket.IO closes an empty dynamic one before it calls the
+   * listeners of "disconnect".
+   */
   async remove(namespace: string, receiver: Receiver): Promise<void> {
     if (this.#receivers.get(namespace) === receiver) {
       this.#receivers.delete(namespace);
@@ -123,7 +126,7 @@ export class Channel {
     return done;
   }
 
-  /** Reads the dataset, because the watch may not yet have told of a server that has just started. */
+  /** Counts the other servers. Reads the dataset, because the watch may not yet have reported a server that has just started. */
   async othersCount(namespace: string): Promise<number> {
     await this.#watch.ready;
     return (await this.#readPeers()).keysIn(namespace).length;
@@ -139,7 +142,10 @@ export class Channel {
     return envelopeOf(message, to);
   }
 
-  /** Asks in a namespace that no server has, which each answers as soon as it reads the request. */
+  /**
+   * Waits until all servers have read the earlier messages. Sends a request for a nonexistent namespace, which each
+   * server answers as soon as it reads it.
+   */
   #confirm(): Promise<void> {
     const { id, done } = this.#requests.begin(() => true);
     this.#requests.limit(id, ANSWER_MS);
@@ -157,7 +163,7 @@ export class Channel {
     this.#hasFailed = false;
   }
 
-  /** Only the first failure of a series is reported. A closed handle is none, unless other servers miss something by it. */
+  /** Only the first failure of a series is reported. A closed handle is reported only if it makes other servers miss messages. */
   #warn(error: unknown): void {
     const isNeeded = this.#takesCalls && this.#peers?.isEmpty === false;
     if (this.#hasFailed || (hasCode(error, "ERR_HOLDFAST_CLOSED") && !isNeeded)) return;
@@ -190,7 +196,10 @@ export class Channel {
     });
   }
 
-  /** Unlike a plain heartbeat, this also starts the heartbeats of a worker whose Socket.IO has not called `init`. */
+  /**
+   * Sends an initial heartbeat to workers of an earlier release. Unlike a plain heartbeat, it also starts their own
+   * heartbeats if Socket.IO has not called `init`.
+   */
   #greet(namespace: string): void {
     if (this.#peers?.needHeartbeats(namespace)) this.tell(namespace, { type: MessageType.INITIAL_HEARTBEAT });
   }
@@ -201,7 +210,8 @@ export class Channel {
     if (!isEnvelope(envelope)) {
       peers.delete(key);
       this.#requests.forget(key);
-      // This process was evicted, and is back.
+      // This server's own item was deleted because the process was evicted. It has rejoined, so it announces itself
+      // again.
       if (key === this.#key) void this.#announce();
       return;
     }
@@ -225,7 +235,7 @@ export class Channel {
     const [receiver, requestId] = [this.#receivers.get(message.nsp), requestIdOf(message)];
     if (receiver !== undefined) return receiver(message);
     if (requestId === undefined) return;
-    // It bypasses the outbox, or two servers with bursts would wait for each other's confirmation.
+    // This answer bypasses the outbox, or two servers with bursts would wait for each other's confirmation.
     const absence = this.#envelopeOf(
       message.nsp,
       { type: MessageType.ADAPTER_CLOSE, data: { requestId } },
@@ -240,13 +250,16 @@ export class Channel {
     await this.#outbox.emptied;
     this.#hasLeft = true;
     this.#requests.failAll(new ClosedError());
-    // The item also ends with its handle.
+    // A failure is harmless, because the ephemeral item is also deleted when its handle closes.
     await Promise.allSettled([this.#items.use((items) => items.delete(this.#key))]);
     await this.#watch.close();
     await this.#items.close();
   }
 
-  /** Closing disconnects the clients. A listener of that may ask the other servers, and then tell them the result. */
+  /**
+   * Waits for pending requests. Closing disconnects the clients, and a "disconnect" listener may still query the other
+   * servers and send them the result.
+   */
   async #finishRequests(): Promise<void> {
     const cancel = backgroundClock.at(backgroundClock.now() + ANSWER_MS, () => {
       this.#takesCalls = false;

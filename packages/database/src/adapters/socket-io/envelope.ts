@@ -17,7 +17,10 @@ export type Answer = ClusterResponse | Absence;
 /** A message without its sender and its namespace. */
 export type Content<Message> = Message extends unknown ? Omit<Message, "uid" | "nsp"> : never;
 
-/** A message as JSON, as a client would get it. Each binary value stands apart, and the JSON has `{ [mark]: index }` in its place. */
+/**
+ * A message as JSON, as a client would get it. Each binary value is moved to `binaries`, and the JSON has
+ * `{ [mark]: index }` in its place.
+ */
 export interface Envelope {
   /** The key of the server that an answer is for. */
   readonly to: string | undefined;
@@ -25,7 +28,10 @@ export interface Envelope {
   readonly json: string;
   readonly mark: string;
   readonly binaries: readonly Uint8Array[];
-  /** The key stands for all namespaces of a server. Without it, the key stands for `namespace` alone, and its owner needs heartbeats. */
+  /**
+   * True if the sender's key represents all its namespaces. If absent (an earlier release), the key represents only
+   * `namespace`, and the sender needs heartbeats.
+   */
   readonly isOfServer?: true;
 }
 
@@ -38,7 +44,7 @@ export function isEnvelope(value: unknown): value is Envelope {
 export function envelopeOf(message: { readonly nsp: string }, to: string | undefined): Envelope {
   const [mark, binaries]: [string, Uint8Array[]] = [randomUUID(), []];
   const json = JSON.stringify(message, function setApart(this: object, name: string, value: unknown) {
-    // `value` has passed `toJSON`, which a Buffer has.
+    // Checks the original property first, because `toJSON` has already converted a Buffer in `value`.
     const bytes = bytesOf(Reflect.get(this, name)) ?? bytesOf(value);
     return bytes === undefined ? value : { [mark]: binaries.push(copyBytes(bytes)) - 1 };
   });

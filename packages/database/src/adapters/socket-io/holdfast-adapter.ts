@@ -19,7 +19,7 @@ import type { Channel, Receiver } from "./channel.ts";
 import type { Content } from "./envelope.ts";
 import type { Collector } from "./requests.ts";
 
-/** What the adapter uses of a namespace of Socket.IO. */
+/** The parts of a Socket.IO namespace that the adapter uses. */
 export interface Namespace {
   readonly name: string;
   readonly server: object;
@@ -44,7 +44,8 @@ export class HoldfastAdapter extends ClusterAdapter {
     this.#namespace = namespace;
     this.#channel = channel;
     channel.add(namespace.name, this.#receiver);
-    // A client that connected earlier would miss the events of other servers, and they would not find it.
+    // Connections wait until the channel has started. An earlier client would miss the events of other servers, and be
+    // invisible to them.
     namespace.use((_socket, next) => void channel.started.then(next));
   }
 
@@ -92,7 +93,7 @@ export class HoldfastAdapter extends ClusterAdapter {
 
   /**
    * Socket.IO waits for as many counts of clients as `serverCount` gives. That number would be wrong for a local broadcast, and when a
-   * server starts or dies meanwhile. So it is told of one server, and gets the sum.
+   * server starts or dies meanwhile. So the adapter reports a single server, and passes the sum of all counts.
    */
   override broadcastWithAck(
     packet: unknown,
@@ -155,7 +156,7 @@ export class HoldfastAdapter extends ClusterAdapter {
     );
   }
 
-  /** There is no offset, because no events are kept for the recovery of a connection. */
+  /** Returns an empty offset, because no events are kept for connection state recovery. */
   protected doPublish(message: ClusterMessage): Promise<string> {
     this.#channel.tell(message.nsp, message);
     return Promise.resolve("");
@@ -183,7 +184,7 @@ export class HoldfastAdapter extends ClusterAdapter {
   }
 }
 
-/** A server first tells how many clients it has sent the event to, and then the acknowledgement of each. */
+/** Each server first reports how many clients it has sent the event to, and then forwards each client's acknowledgement. */
 function collectorOfAcks(
   onClientsCount: (count: number) => void,
   onAck: (value: unknown) => void,

@@ -1,5 +1,5 @@
 /*
- * The messages of one server on their way into the dataset, in their order.
+ * The ordered queue of a server's outgoing messages, with flow control.
  *
  * A new folder keeps only 512 KiB of changes for watchers, and a burst would push messages out before the other servers have read them.
  * So the outbox asks them now and then to confirm what they have read, and holds messages back while too much is unconfirmed.
@@ -9,16 +9,16 @@ import { KIB, MIB } from "@holdfast/environment/internal";
 import { CommitQueueFullError } from "@holdfast/item-store/internal";
 import type { Envelope } from "./envelope.ts";
 
-/** Half of the changes that a new folder keeps. A larger message travels alone. */
+/** Half the size of the change log of a new database. A larger message is sent alone. */
 const UNCONFIRMED_BYTES_MAX = 256 * KIB;
 
-/** As much as may wait among the writes of a handle. */
+/** The maximum size of queued messages. It equals the limit for a handle's pending writes. */
 const WAITING_BYTES_MAX = 1024 * MIB;
 
 /** The approximate size of a change without its message. */
 const CHANGE_BYTES = 200;
 
-/** Where messages go. */
+/** The callbacks through which the outbox sends messages. */
 export interface Outlet {
   /** Nothing is written before it resolves. */
   readonly ready: Promise<void>;
@@ -28,7 +28,7 @@ export interface Outlet {
   readonly confirm: () => Promise<void>;
 }
 
-/** It has no timer, and an idle one writes nothing. */
+/** The outgoing messages of one server. An idle outbox has no timer, and writes nothing. */
 export class Outbox {
   readonly #outlet: Outlet;
   #emptied: Promise<unknown>;
@@ -36,7 +36,7 @@ export class Outbox {
   #isReady = false;
   #waitingBytes = 0;
   #unconfirmedBytes = 0;
-  /** The part of the unconfirmed bytes that no request for confirmation follows yet. */
+  /** The bytes written since the last request for confirmation. */
   #unaskedBytes = 0;
 
   constructor(outlet: Outlet) {
@@ -54,7 +54,7 @@ export class Outbox {
     const sizeBytes = sizeOf(envelope);
     if (this.#waitingBytes > 0 && this.#waitingBytes + sizeBytes > WAITING_BYTES_MAX)
       throw new CommitQueueFullError(this.#waitingBytes, WAITING_BYTES_MAX);
-    // A write that begins within the call is one that the closing of the handle waits for.
+    // The write starts synchronously if possible, so that a `close` of the handle right afterwards waits for it.
     if (this.#isReady && this.#waitingBytes === 0 && this.#hasRoomFor(sizeBytes))
       return await this.#write(envelope, sizeBytes);
     this.#waitingBytes += sizeBytes;
@@ -76,7 +76,7 @@ export class Outbox {
     const written = this.#outlet.write(envelope);
     this.#unconfirmedBytes += sizeBytes;
     this.#unaskedBytes += sizeBytes;
-    // It asks early, so that a steady flow need not wait.
+    // Confirmation is requested early, so that a steady flow need not wait.
     if (this.#unaskedBytes >= UNCONFIRMED_BYTES_MAX / 2) this.#confirmed = this.#confirm();
     return written;
   }

@@ -7,16 +7,19 @@
 import { nodeClock } from "@holdfast/platform-node";
 import type { Envelope } from "./envelope.ts";
 
-/** With the 5 s between that worker's messages, it hears a heartbeat at least every 7 s. */
+/**
+ * The minimum interval between heartbeats. A worker of an earlier release sends every 5 s, so it gets a heartbeat at
+ * least every 7 s.
+ */
 const HEARTBEAT_PAUSE_MS = 2000;
 
-/** The keys that stand for one namespace alone. */
+/** The keys that workers of an earlier release have for one namespace. */
 interface HeartbeatGroup {
   readonly keys: Set<string>;
   nextHeartbeatMs: number;
 }
 
-/** A copy of who has an item in the dataset. */
+/** An in-memory list of the other servers that have an item in the dataset. */
 export class Peers {
   readonly #servers: Set<string> = new Set();
   readonly #groups: Map<string, HeartbeatGroup> = new Map();
@@ -30,7 +33,7 @@ export class Peers {
     return this.#servers.has(key) || this.#namespaces.has(key);
   }
 
-  /** Those that answer a request in a namespace. */
+  /** The keys of the servers that must answer a request in this namespace. */
   keysIn(namespace: string): string[] {
     return [...this.#servers, ...(this.#groups.get(namespace)?.keys ?? [])];
   }
@@ -53,7 +56,7 @@ export class Peers {
     if (keys?.size === 0) this.#groups.delete(namespace);
   }
 
-  /** True if a worker knows of this server only through its messages in the namespace. */
+  /** True if the namespace has a worker of an earlier release, which forgets this server without heartbeats. */
   needHeartbeats(namespace: string): boolean {
     return this.#groups.has(namespace);
   }

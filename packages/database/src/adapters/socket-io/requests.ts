@@ -16,13 +16,13 @@ export type Collector = (response: ClusterResponse) => boolean;
 interface Waiting {
   readonly collect: Collector;
   readonly done: Deferred<void>;
-  /** The servers that still have to answer. Undefined until the request has come back. */
+  /** The servers that still have to answer. Undefined until the request has come back through the watch. */
   missing?: Set<string>;
   answeredCount: number;
   cancelTimer?: Cancel;
 }
 
-/** The calls with an id do nothing once that request has ended. */
+/** The pending requests. Methods that take an id do nothing once that request has ended. */
 export class Requests {
   readonly #waiting: Map<string, Waiting> = new Map();
 
@@ -37,14 +37,14 @@ export class Requests {
     return { id, done: done.promise };
   }
 
-  /** Lets a request fail after a time. */
+  /** Sets the timeout of a request. */
   limit(id: string, timeoutMs: number): void {
     const request = this.#waiting.get(id);
     if (request === undefined) return;
     request.cancelTimer = nodeClock.at(nodeClock.now() + timeoutMs, () => this.fail(id, timeoutOf(request)));
   }
 
-  /** Names the servers that get a request. */
+  /** Sets the servers whose answers a request waits for. */
   expect(id: string, keys: readonly string[]): void {
     const request = this.#waiting.get(id);
     if (request === undefined) return;
@@ -55,7 +55,7 @@ export class Requests {
   answer(answer: Answer): void {
     const { requestId } = answer.data;
     const request = this.#waiting.get(requestId);
-    // A server that was evicted answers when it comes back.
+    // Ignores unexpected answers. An evicted server, for example, answers late after it has rejoined.
     if (request?.missing?.has(answer.uid) !== true) return;
     if (answer.type !== MessageType.ADAPTER_CLOSE) {
       if (!request.collect(answer)) return;
@@ -64,7 +64,7 @@ export class Requests {
     this.#stopWaiting(requestId, answer.uid);
   }
 
-  /** No request waits for this server any longer. */
+  /** Stops all requests from waiting for this server. */
   forget(key: string): void {
     for (const id of this.#waiting.keys()) this.#stopWaiting(id, key);
   }
