@@ -1,6 +1,6 @@
-/*
- * The account of a volume's space (docs/reference/open-volume.md). Names are read after the census: whatever has lost its name by then counts as
- * being freed, so the sum stays exact.
+/**
+ * * The account of a volume's space (docs/reference/open-volume.md). Names are read after the census: data whose name was removed by then
+ * counts as being freed, so the sum stays exact.
  */
 import type { ManifestView } from "@holdfast/compaction";
 import { BLOCK_BYTES } from "@holdfast/environment";
@@ -78,7 +78,7 @@ export async function accountFor(
   return { ...totals, datasetBytes, freeingBytes, otherBytes, datasets };
 }
 
-/** All datasets. Commits go on meanwhile. */
+/** Lists all datasets in batches, so that commits can continue in between. */
 export async function holdersOf({ read, pause }: AccountSources): Promise<readonly Holder[]> {
   const holders: Holder[] = [];
   for (;;) {

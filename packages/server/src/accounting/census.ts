@@ -1,5 +1,6 @@
-/*
- * Gives each block of a volume to one use, and each byte of a segment to one dataset, as of one moment. Commits wait only for the totals.
+/**
+ * * Attributes each block of a volume to one use, and each byte of a segment to one dataset, as of one moment. Commits wait only for the
+ * totals.
  */
 import { ASIDE_LEVEL, groupCutOf, type ManifestView, segmentsOf } from "@holdfast/compaction/internal";
 import { BLOCK_BYTES, type BlockDevice } from "@holdfast/environment";
@@ -15,9 +16,9 @@ import type { Piece } from "./sharing.ts";
 export interface AccountSources {
   readonly device: BlockDevice;
   readonly fsid: bigint;
-  /** Runs `look` while no change is being made. */
+  /** Runs the callback while no change is being made. */
   readonly read: <T>(look: (trees: VolumeTrees) => Promise<T>) => Promise<T>;
-  /** Lets other work run. It throws to end the account. */
+  /** Yields to other work. It throws to abort the account. */
   readonly pause: () => Promise<void>;
 }
 
@@ -25,11 +26,11 @@ export interface AccountSources {
 export interface Census {
   readonly view: ManifestView;
   readonly totals: Omit<VolumeSpace, "datasets" | "datasetBytes" | "freeingBytes" | "otherBytes">;
-  /** By dataset, and by the cut of their group; Infinity for live segments. */
+  /** The pieces by dataset, and then by the cut of their group; Infinity for live segments. */
   readonly pieces: ReadonlyMap<bigint, ReadonlyMap<number, readonly Piece[]>>;
 }
 
-/** About a millisecond of work. */
+/** The segments that are counted before yielding: about a millisecond of work. */
 const SEGMENTS_PER_TURN = 1024;
 
 /** Takes the census. If a segment is replaced before it is read, the census restarts and reuses its results for the other segments. */

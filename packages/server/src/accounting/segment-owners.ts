@@ -9,7 +9,7 @@ import type { Key } from "@holdfast/wire-format";
 import { addTo, apportion, sumOf } from "./apportion.ts";
 import type { SegmentRows } from "./segment-rows.ts";
 
-/** Owns the keys outside of datasets. */
+/** The pseudo-dataset that owns all keys outside of datasets. */
 export const NO_DATASET = 0n;
 
 /** The dataset of a key. */
@@ -22,7 +22,7 @@ export function isMixed({ first, last }: SegmentRef): boolean {
   return first[0] !== last[0] || ownerOf(first) !== ownerOf(last);
 }
 
-/** Bytes by dataset; their sum is the extent. */
+/** Returns a segment's bytes by dataset. They add up to the size of its extent. */
 export async function divideSegment(
   ref: SegmentRef,
   segments: SegmentRows,

@@ -26,7 +26,7 @@ const CACHE_BYTES = 2 << 20;
 
 const READ_AHEAD_BYTES = 128 << 10;
 
-/** Bytes of a row beside its key and its value. */
+/** The overhead of a row, excluding its key and its value. */
 const ROW_FIELDS_BYTES = 16;
 
 /** The segments that an account has open. Its calls throw `StaleSegmentError`. */

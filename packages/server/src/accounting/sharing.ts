@@ -52,19 +52,19 @@ export interface DividerOptions {
   readonly viewAfter: (error: StaleSegmentError) => Promise<ManifestView>;
 }
 
-/** Rows plus KiB that one account reads without sampling: some tenths of a second. */
+/** The work that one account does before it starts sampling, as rows plus KiB: some tenths of a second. */
 const BUDGET = 65_536;
 
 /** A stratum up to this cost is counted exactly even beyond the budget, since sampling would cost as much. */
 const TRIFLE = 256;
 
-/** More than the moments of a dataset, so that a span fits one number. */
+/** The base for packing a span into one number. It exceeds the number of moments that a dataset can have. */
 const SPAN_BASE = 1 << 15;
 
 /** Samples of one account: the standard error of a share is at most 1.6 % of the sampled bytes. */
 const SAMPLES = 1024;
 
-/** Samples of a stratum, however small it is beside the others. */
+/** The fewest samples of a stratum, however small it is. */
 const SAMPLES_MIN = 32;
 
 /** Multiples of this ratio spread evenly, so samples do not align with any periodic pattern of keys. */
@@ -108,7 +108,7 @@ export class Divider {
     };
   }
 
-  /** Adds to `bytes`, and returns the pieces that compaction took away before they were counted. */
+  /** Counts all rows of a stratum into `bytes`. Returns the pieces that compaction replaced before they were counted. */
   async #count(stratum: Stratum, bytes: Weights): Promise<readonly Piece[]> {
     const lost: Piece[] = [];
     for (const piece of stratum.pieces) {
@@ -129,7 +129,7 @@ export class Divider {
     return hits.size > 0 ? hits : hits.set(pack({ first: newest, last: newest }), 1);
   }
 
-  /** The bytes of all rows, or the hits of a sample. Empty if the segment has left the manifest. */
+  /** Weighs the spans in one segment, by the bytes of all rows or by the hits of a sample. Empty if the segment has left the manifest. */
   async #weigh(stratum: Stratum, ref: SegmentRef, count: number | "all"): Promise<Weights> {
     const { segments, viewAfter } = this.#options;
     while (this.#view.has(ref)) {

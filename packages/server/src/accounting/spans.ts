@@ -1,8 +1,9 @@
-/*
- * Finds the moments that read the rows of a dataset. The moments are its snapshots, oldest first, and then the present.
+/**
+ * * Finds the moments that can see the rows of a dataset. The moments are its snapshots, oldest first, and then the present.
  *
- * A version is read by a span of moments: from the first snapshot after its cut, to the last one before the version that replaced it (V2).
- * That is the snapshot of its group if it was set aside. Otherwise newer segments are asked for its key, since a merge may be far off.
+ * A version is visible to a span of moments: from the first snapshot after its cut, to the last one before the version that replaced it
+ * (V2). That is the snapshot of its group if it was set aside. Otherwise newer segments are searched for its key, since a merge may be
+ * far off.
  */
 import { type ManifestView, rangeOf } from "@holdfast/compaction/internal";
 import { cutsOf, type SegmentRef } from "@holdfast/segment";
@@ -53,7 +54,7 @@ export async function spanOf(
   return { first, last: lastMoment(cuts, until) };
 }
 
-/** The last moment that does not have a write of this cut; −1 if all have it. */
+/** The last moment that cannot see a write of this cut; −1 if all can see it. */
 export function lastMoment(cuts: readonly number[], cut: number): number {
   return cut === Infinity ? cuts.length : countUpTo(cuts, cut) - 1;
 }

@@ -17,7 +17,7 @@ export interface ScheduledBackup {
 }
 
 interface Waiter {
-  /** Undefined: any target will do. */
+  /** The target that the caller waits for; undefined means any. */
   readonly target: string | undefined;
   readonly answer: (outcome: BackupOutcome) => void;
 }
@@ -36,7 +36,7 @@ const OTHER_TARGET: BackupProblem = {
     "another process sends the backup of this database to another address: give all processes the same one",
 };
 
-/** The rounds of one server. */
+/** Schedules the rounds of sending at one server. */
 export class BackupSchedule {
   /** The problem that the last round has reported. */
   problem: BackupProblem | undefined;
@@ -76,7 +76,7 @@ export class BackupSchedule {
     if (dueMs !== Infinity) this.#cancelTimer = clock.at(dueMs, () => void this.#run(sender).catch(onFatal));
   }
 
-  /** The requests of the waiters go to the next server. */
+  /** Stops scheduling. Pending requests stay unanswered, and their members resend them to the next server. */
   close(): void {
     this.#state = "closed";
     this.#cancelTimer?.();

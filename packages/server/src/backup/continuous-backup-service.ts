@@ -52,7 +52,7 @@ export class ContinuousBackupService implements Service {
   /** Guards the moment and the record. The request of a replaced sender may still be running. */
   readonly #mutex: Mutex = new Mutex();
   #loaded: Promise<void> | undefined;
-  /** As of the end of the last round. */
+  /** The backup's record as of the end of the last round. */
   #record: BackupRecord | undefined;
 
   constructor(context: ServiceContext) {

@@ -54,7 +54,7 @@ interface Cut extends TakenMoment {
   readonly written: ReadonlySet<bigint>;
 }
 
-/** Members number their own keeps of objects from 1. */
+/** The number of the backup's keep of objects. It cannot collide with those of members, which start at 1. */
 const KEEP = 0;
 
 /** The moments of one server. */

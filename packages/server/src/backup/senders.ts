@@ -57,7 +57,7 @@ export class Senders {
     return same.length > 0 ? same : all;
   }
 
-  /** Lets the other members go first. */
+  /** Moves a sender to the end of the preference order. */
   demote({ rid, offer }: Sender): void {
     if (this.#offers.delete(rid)) this.#offers.set(rid, offer);
   }

@@ -5,7 +5,7 @@
  */
 import type { ChangedObject, MetadataChange } from "@holdfast/volume/internal";
 
-/** Limits the memory during an outage, and the look-ups within the commit of a cut. */
+/** The most entries of a list. It limits memory during an outage, and the lookups within the commit of a cut. */
 const ENTRIES_MAX = 16_384;
 
 /** Changes of datasets, stores and objects. */

@@ -191,7 +191,7 @@ export class ClaimService implements Service {
     return EMPTY_BODY;
   }
 
-  /** Begins a request while the tree cannot change. Requests that take this way keep their order. */
+  /** Begins a request while the tree cannot change. Such requests keep their order. */
   async #within<T>(
     rid: bigint,
     store: number,

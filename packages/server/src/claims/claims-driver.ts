@@ -23,9 +23,9 @@ export interface ClaimsDriverOptions extends Pick<
 }
 
 interface Peer {
-  /** By ticket. */
+  /** The pending waits, by ticket. */
   readonly waits: Map<number, Deferred<WaitReply>>;
-  /** Granted, and not yet sent. */
+  /** The claims that are granted but not sent yet. */
   readonly claims: Map<number, Claim>;
   offer?: OfferRequest;
   poll?: Deferred<readonly Claim[]> | undefined;
@@ -87,7 +87,7 @@ export class ClaimsDriver {
     return poll.promise;
   }
 
-  /** An offer outlasts a broken connection, but counts only while there is one. */
+  /** Reactivates a member's offer. An offer survives a broken connection, but counts only while the member is connected. */
   connected(rid: bigint): void {
     const offer = this.#peers.get(rid)?.offer;
     if (offer !== undefined && this.#options.roster.isConnected(rid))

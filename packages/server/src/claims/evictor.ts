@@ -1,6 +1,6 @@
-/*
- * Evicts from caches: the least recently used object first, and within an object from its beginning, which is behind a sequential
- * reader. Only as many extents go as are needed. An object loses its name with its last extent, unless it is open.
+/**
+ * * Evicts from caches: the least recently used object first, and within an object from its beginning, which a sequential reader has
+ * already passed. Only as many extents are evicted as are needed. An object loses its name with its last extent, unless it is open.
  *
  * P9: eviction waits for no reader. A reader notices reused blocks by their checksums, and has the range fetched again.
  */
@@ -33,7 +33,7 @@ export interface EvictorOptions extends Pick<ServiceContext, "objects" | "commit
 interface Demand {
   bytes: number;
   namesCount: number;
-  /** True if even bytes that readers are waiting for may go. */
+  /** True if even bytes that readers are waiting for may be evicted. */
   readonly isDire: boolean;
 }
 

@@ -34,7 +34,7 @@ export class MissingNames {
     if (this.#names.size > MISSING_NAMES_MAX) this.#names.delete(oldest);
   }
 
-  /** The origin has this name after all. */
+  /** Forgets that a name was missing, because the origin now has it. */
   remove(name: string): void {
     this.#names.delete(name);
     for (const folder of this.#foldersWithout(name)) this.#forget(folder);

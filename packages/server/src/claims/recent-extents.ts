@@ -3,7 +3,7 @@ import type { ObjectExtent } from "@holdfast/object-store";
 /** Extents that are remembered. Older ones have long been read. */
 const RECENT_EXTENTS_MAX = 4096;
 
-/** The newest extents of a cache, up to half its capacity. Their readers may not have come to them yet. */
+/** The newest extents of a cache, up to half its capacity. Their readers may not have read them yet. */
 export class RecentExtents {
   readonly #bytes: Map<string, number> = new Map();
   #totalBytes = 0;

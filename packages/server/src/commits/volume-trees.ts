@@ -529,7 +529,7 @@ export class VolumeTrees {
       if (given.lengthBlocks < GIVEN_BACK_BLOCKS_MIN) continue;
       if (this.#grants.length + 2 > METADATA_GRANTS_MAX) break;
       this.#metadata.giveUp(given);
-      // Otherwise each opening of a full volume would use up a spare.
+      // Refill the spares first; otherwise each opening of a full volume would use one up.
       if (this.lacksSpares && this.#isLongEnoughForSpare(given) && given.lengthBlocks <= grantBlocks)
         this.amend({ spares: [...this.#state.spares, given] });
       else await this.free.add(given);

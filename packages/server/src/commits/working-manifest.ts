@@ -31,7 +31,7 @@ export class WorkingManifest {
   onLifetimes: () => void = () => {};
   readonly #stored: Manifest;
   readonly #reader: NodeReader;
-  /** The root that {@link #pending} builds on, and its view once that is read. */
+  /** The root to which {@link #pending} applies, and its view once it is loaded. */
   #root: BlockRef;
   #base: ManifestView | undefined;
   #pending: PendingChanges | undefined;

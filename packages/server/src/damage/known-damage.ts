@@ -17,7 +17,7 @@ interface DamagedSegment extends DamageText {
   readonly itemCount: number;
 }
 
-/** A status waits so long for the examination of a fresh report. */
+/** How long a status waits for the examination of a fresh report. */
 const PATIENCE_MS = 2000;
 
 /** The damaged segments and objects that were found during one reign. */

@@ -147,7 +147,7 @@ export class CatalogService implements Service {
       const hasItems = isPlaceholder === true && (await occupiedRanges(this.#context, id, 1)).length > 0;
       return await this.#once(rid, request, async (trees) => {
         const dataset = await livingDataset(trees.datasets, request);
-        // Replication replaces a placeholder without asking.
+        // Only an empty dataset may become a placeholder, because replication replaces a placeholder without asking.
         if (isPlaceholder === true && (hasItems || (await trees.datasets.bases.hasAny([id]))))
           throw new Objection("used", dataset.name);
         await setProperties(trees, dataset, request);

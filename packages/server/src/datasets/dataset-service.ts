@@ -19,7 +19,7 @@ import type { VolumeTrees } from "../commits/volume-trees.ts";
 import { RefusedError } from "../refusals.ts";
 import type { Handler, Service, ServiceContext } from "../service.ts";
 
-/** Segments of one commit: each may touch a leaf of the manifest and leaves of the free space. */
+/** The most segments in one commit: each may touch a leaf of the manifest and leaves of the free space. */
 const SEGMENTS_PER_COMMIT = 32;
 
 type Context = Pick<ServiceContext, "committer" | "compactor" | "leadership" | "hooks">;

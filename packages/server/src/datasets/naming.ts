@@ -64,7 +64,7 @@ export async function doomedBy(
     ids.push(dataset.id);
   }
   const snapshots = recursive ? [] : (await tree.bases.of(id)).filter(({ kind }) => kind === "snapshot");
-  // The snapshots of a replica are the backup itself.
+  // Replication's own snapshots do not block the destruction, except on a replica, where they are the backup itself.
   if (snapshots.some((snapshot) => top.isReceiving || !isCopySnapshot(snapshot.name)))
     throw new Objection("snapshots", name);
   return { top, ids: ids.sort((a, b) => (a < b ? -1 : 1)) };

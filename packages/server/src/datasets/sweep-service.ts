@@ -18,7 +18,7 @@ import { checkSweepTerm } from "./dataset-service.ts";
 import { occupiedRanges } from "./occupied-ranges.ts";
 import { hasLingering } from "../snapshots/lingering.ts";
 
-/** Entries that one commit removes. They are neighbours, so they fill few nodes. */
+/** The most entries that one commit removes. They are adjacent, so they touch few nodes. */
 const ENTRIES_PER_COMMIT = 64;
 
 /** The records of destroyed datasets at one server. */

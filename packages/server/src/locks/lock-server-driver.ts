@@ -100,7 +100,7 @@ export interface LockServerDriver {
   writeLocks(): ReturnType<LockServer["writeLocks"]>;
 }
 
-/** Makes the lock service of one term. */
+/** Creates the lock service of one term. */
 export function createLockServer(options: LockServerOptions): LockServerDriver {
   return new RunningLockServer(options);
 }

@@ -54,7 +54,7 @@ const INPUTS_MAX = [DEFAULT_COMPACTION_LIMITS.inputsMax, 16, 8, 4, 2];
 /** The fallback limit on a job's piles of old versions, when there is no room for more. */
 const PILES_MIN = 16;
 
-/** Plans of upkeep that are tried before it waits for space. */
+/** The most upkeep plans that are tried before upkeep waits for space. */
 const UPKEEP_TRIES_MAX = 8;
 
 /** Rewrites start when less than 1/n of the volume, and less than {@link SCARCE_BLOCKS_MAX}, is free for data. */
@@ -169,7 +169,7 @@ export class Compactor {
       const { runs = [], sources = [] } = this.#view?.levelZero ?? {};
       return runs.length >= RUNS_MAX || sources.length + RUNS_MAX >= this.#options.limits.levelZeroMax;
     };
-    // Bulk writers keep level 0 full for as long as they write, so only other runs make it wait longer than they do.
+    // Bulk writers keep level 0 full for as long as they write, so only other runs make a run wait longer than a writer.
     const hasRuns = (): boolean => (this.#view?.levelZero.runs.length ?? 0) > 0;
     while (this.#failure === undefined && isFull() && hasRuns() && this.#isAtWork) await this.#change();
     await this.roomInLevelZero(Infinity);
@@ -353,7 +353,7 @@ export class Compactor {
     if (start === "no-space") this.#planSoon();
   }
 
-  /** Makes one step of upkeep; undefined if none is due. It has at most one job for each member, so that merges go on. */
+  /** Makes one step of upkeep; undefined if none is due. Upkeep uses at most one job for each member, so that merges go on. */
   async #keepUp(): Promise<Start | undefined> {
     const { committer, sizes, workers } = this.#options;
     if (committer.committed.cut === 0) return undefined;
@@ -524,7 +524,7 @@ export class Compactor {
 
   async #start(plan: CompactionPlan, worker: bigint, use: BlockUse): Promise<Start> {
     const { segmentBlocks, grantBlocks } = this.#options.sizes;
-    // A commit can count on half a grant, and a leaf holds about eight new references.
+    // Limit the piles to what one commit can record: it can rely on half a grant, and a leaf holds about eight new references.
     for (const pilesMax of [Math.min(PILES_MAX, 2 * grantBlocks), PILES_MIN]) {
       const past = planPast(plan, this.#bases.current, { pilesMax, segmentBlocks });
       // A rewrite may do without more room: its inputs stay if the old versions do not fit.
@@ -541,8 +541,8 @@ export class Compactor {
 }
 
 /**
- * `blocks`, half of it, a quarter and so on, rounded down to whole chunks. Less fits into fragmented space, where the ends of runs stay
- * unused.
+ * `blocks`, half of it, a quarter and so on, rounded down to whole chunks. Smaller sizes also fit into fragmented space, where the ends
+ * of runs stay unused.
  */
 function halvesOf(blocks: number): readonly number[] {
   const halves: number[] = [];

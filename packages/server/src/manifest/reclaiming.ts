@@ -32,7 +32,7 @@ export interface ReclaimingPlanner {
 export class Reclaiming {
   readonly #options: CompactorOptions;
   readonly #planner: ReclaimingPlanner;
-  /** Times that blocks came free. */
+  /** Counts how often blocks were freed. */
   #gainCount = 0;
   /** The last round without gain: {@link #gainCount} at that time, and when this finding expires. */
   #futileRound: { readonly gainCount: number; readonly untilMs: number } | undefined;

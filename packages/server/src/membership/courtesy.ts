@@ -13,7 +13,7 @@ import type { Committer } from "../commits/committer.ts";
 import { Deadlines } from "./deadlines.ts";
 import type { Roster } from "./roster.ts";
 
-/** Members that may be away at a time, a quarter of all. Each keeps a session, a journal and its grants. */
+/** The most members that may be away at a time, a quarter of the limit of members. Each keeps a session, a journal and its grants. */
 export const AWAY_MEMBERS_MAX = 256;
 
 /** Options of {@link Courtesy}. */

@@ -141,7 +141,7 @@ export class Evictions {
       },
       (error: unknown) => this.#mayBegin.reject(error),
     );
-    // The end of the reign rejects it, possibly without a waiter.
+    // Avoid an unhandled rejection when the reign ends and nothing awaits this promise.
     this.#mayBegin.promise.catch(() => {});
     this.#retries = new Deadlines(options.clock, (rid) => {
       this.finish(rid).catch((error: unknown) => options.onFatal(error));
@@ -168,7 +168,7 @@ export class Evictions {
     this.#mayBegin.resolve();
   }
 
-  /** Lets the eviction of a member go on without the entries that `mark` names; undefined takes that back. */
+  /** Lets a member's eviction continue without the damaged entries that `mark` identifies. Undefined withdraws that consent. */
   acceptLoss(rid: bigint, mark: number | undefined): void {
     if (mark === undefined) this.#accepted.delete(rid);
     else this.#accepted.set(rid, mark);
@@ -231,7 +231,7 @@ export class Evictions {
         return hasLoss || table.rowCount > 0;
       });
     } catch (error) {
-      // This server may still release the blocks of others, which a repair may need.
+      // Do not end the reign yet: this server may still release the blocks of other members, which a repair may need.
       if (error instanceof JournalDamagedError || isUnreadableJournal(error)) return true;
       throw error;
     } finally {
@@ -263,7 +263,7 @@ export class Evictions {
         "a member was evicted",
       );
     }
-    // Also when the record was already gone: only the first entry of this set logs for all, so it must not be stale.
+    // Delete the entry even if the record was already gone. The first entry of this set logs for all, so it must not be stale.
     this.#waiting.delete(rid);
     this.#accepted.delete(rid);
     onDone(rid);
@@ -274,7 +274,7 @@ export class Evictions {
     try {
       if (this.#replayCount > REPLAYS_MAX) {
         await new Promise<void>((resolve) => this.#queued.push(resolve));
-        // The next server starts from the mark.
+        // The next server finds the member marked as evicted, and repeats the replay.
         if (this.#isClosing) return undefined;
       }
       const { inTurn } = this.#options;
@@ -443,7 +443,7 @@ export class Evictions {
       await trees.members.remove(rid);
       const datasets: bigint[] = [];
       if (hasLoss) for await (const { id } of trees.datasets.all()) datasets.push(id);
-      // V20: the lost entries may have had rows of any log.
+      // V20: the lost entries may have contained rows of any watch log, so all logs must end.
       for (const dataset of datasets) await endLogging(trees, dataset);
       return datasets;
     });

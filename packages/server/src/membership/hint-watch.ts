@@ -85,7 +85,7 @@ export class HintWatch {
     const before = this.#hints;
     const newest = new Map(before);
     for (const [rid, hint] of hints) {
-      // In a crowd the newest hint of a voter may be overwritten, so that an older one shows.
+      // With many voters, a voter's newest hint may be overwritten, so that an older one appears as its latest.
       if (hint.note?.host !== host || hint.counter <= (before?.get(rid)?.counter ?? 0)) continue;
       newest.set(rid, hint);
       if (before !== undefined && missing().has(rid)) onRunning(rid, untilMs);

@@ -30,7 +30,7 @@ export class ItemOwnerService implements Service {
     [ItemOwnerCommand.findEnded, (_rid, body) => this.#findEnded(FindEndedRequest.decode(body))],
     [ItemOwnerCommand.census, async () => OwnerCensus.encode(this.#census())],
   ]);
-  /** Z6: the report precedes that of locks, so its sender is not present yet. */
+  /** Z6: a member reports its scopes before its locks, so it is not present yet. */
   readonly openCommands: ReadonlySet<number> = new Set([ItemOwnerCommand.report]);
   readonly #members: Map<bigint, Scopes> = new Map();
   /** Recorded members that have neither reported nor been removed. */

@@ -98,7 +98,7 @@ export class Membership implements Service {
   constructor(options: MembershipOptions) {
     this.#options = options;
     const { own, isLastTerm, former, clock, timing, committer, log } = options;
-    // The end of the reign rejects it, possibly without a waiter.
+    // Avoid an unhandled rejection when the reign ends and nothing awaits this promise.
     this.#ownMember.promise.catch(() => {});
     this.roster = options.roster;
     this.roster.listen({
@@ -331,7 +331,7 @@ export class Membership implements Service {
         throw new RefusedError(Refusal.evicted, "the requester has left the volume");
       const confirmation = await this.#members.confirm(rid);
       this.#assertNotBarred(rid);
-      // The time that this server took is not the member's delay.
+      // Restart the member's timeout: the time that this server took must not count against the member.
       this.roster.reporting(rid);
       // If the member is already present, only the answer was lost.
       if (!this.roster.isPresent(rid)) this.#reclaim(rid, part);
@@ -418,7 +418,7 @@ export class Membership implements Service {
     });
   }
 
-  /** On a full volume, a new member takes the place of one that is away. */
+  /** At the limit of members, a new member takes the place of one that is away. */
   async #admit(rid: bigint, request: Uint8Array): Promise<Uint8Array> {
     for (;;) {
       try {

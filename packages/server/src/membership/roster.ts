@@ -70,7 +70,7 @@ export class Roster {
   readonly #deadlines: Deadlines;
   readonly #grace: GracePeriod;
   #listener: RosterListener = {};
-  /** The members that the former server may have had. */
+  /** The number of members that were recorded when this server opened. */
   #expectedCount = 0;
   #isClosed = false;
 

@@ -37,7 +37,7 @@ export class ActivityService implements Service {
     this.#sinceMs = context.clock.now();
   }
 
-  /** The first question starts a member's meter, so a member counts even if it leaves before the next round. */
+  /** Queries a new member at once. That starts its meter, so its calls count even if it leaves before the next round. */
   memberEntered(rid: bigint): void {
     if (this.#isWanted) void this.#ask(rid);
   }

@@ -94,7 +94,7 @@ export class NamedLockService implements Service {
     return nowMs < this.#putOffUntilMs;
   }
 
-  /** K11: the replica's source may have taken an epoch after this server did. */
+  /** K11: takes a new token epoch, because the replica's source may have taken a later one than this server has. */
   datasetPromoted(): void {
     this.#server?.renewTokens();
   }

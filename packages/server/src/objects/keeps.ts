@@ -9,7 +9,7 @@ import {
   LISTED_OBJECTS_MAX,
 } from "@holdfast/object-store/internal";
 
-/** About 100 MiB with usual names. A backup whose listing sees more changes begins anew. */
+/** The most entries of a keep's log: about 100 MiB with usual names. A backup restarts if more objects change during its listing. */
 const LOG_ENTRIES_MAX = 262_144;
 
 interface Keep {

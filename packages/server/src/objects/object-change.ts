@@ -20,7 +20,7 @@ export interface ObjectListener {
   shrink?(blocks: number): Promise<boolean>;
 }
 
-/** Steps of bulk work in one change: other changes wait meanwhile. */
+/** The most steps of bulk work in one change. Other changes wait meanwhile. */
 const STEPS_PER_CHANGE = 512;
 
 /** A change that is being made. */

@@ -32,7 +32,7 @@ export interface CommitsContext extends Pick<
   readonly nodeSweep: () => Promise<void> | undefined;
 }
 
-/** Undoes a change that has to wait for a sweep. */
+/** Thrown to undo a change that has to wait for a sweep. */
 const POSTPONED = new Error("the change waits for a sweep of retained nodes");
 
 /** Commits all changes of the objects tree. */

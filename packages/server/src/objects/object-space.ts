@@ -14,7 +14,7 @@ import type { ServiceContext } from "../service.ts";
 import type { ObjectListener } from "./object-change.ts";
 import { hasObjects } from "./tree/object-tree.ts";
 
-/** Shared chunks that are searched before a small request breaks a whole chunk, and before a request is refused. */
+/** The number of shared chunks that are searched before a small request splits a whole chunk, and before a request is refused. */
 const SEARCHED_CHUNKS = 64;
 const SEARCHED_CHUNKS_MAX = 4096;
 

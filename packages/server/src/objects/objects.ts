@@ -100,7 +100,7 @@ export class Objects {
       return await withSpace(reclaimer, false, attempt);
     } catch (error) {
       if (!(error instanceof NoSpaceError)) throw error;
-      // A refusal waits for a commit (O9), which may have freed blocks before the wait for them began.
+      // Try once more: the refusal waited for a commit (O9), which may have freed blocks before the wait for space began.
       return await attempt();
     }
   }

@@ -64,7 +64,7 @@ export class ObjectReaderService implements Service {
     this.#askForPins(rid);
   }
 
-  /** Pins go before the replay of the member's journal, which may need the space that they hold. */
+  /** Releases the member's pins before its journal is replayed, because the replay may need the space that they hold. */
   memberGone(rid: bigint): void {
     this.#objects.pins.removeMember(rid);
     this.#objects.commits.keeps.removeMember(rid);

@@ -235,7 +235,7 @@ export class Advice {
     const now = this.#context.clock.now();
     if (this.#policy.find(range, now) !== undefined) return undefined;
     const handOver = this.#handOvers.begin(rid, range, now);
-    // Y15. A lone writer that has got the range back may keep it.
+    // Y15: hand-overs are too costly for a starved server. Only a sole writer that has got the range back may keep it.
     const isCostly =
       this.#context.roster.slowdown > 1 && (handOver !== NO_HAND_OVER || !this.#policy.knows(range));
     // D2. With a thread for the server, a shipped write costs far less than a hand-over, so a second writer is evidence enough.

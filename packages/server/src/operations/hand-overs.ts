@@ -96,7 +96,7 @@ export class HandOvers {
     const streak = this.#streaks.get(family) ?? { taker: undefined, count: 0, pendingCount: 0, untilMs: now };
     this.#streaks.set(family, streak);
     if (streak.pendingCount === 0 && now >= streak.untilMs) streak.count = 0;
-    // Two hand-overs at a time are evidence enough.
+    // Two overlapping hand-overs count as contention at once.
     if (streak.taker !== rid || streak.count === 0) streak.count += streak.pendingCount > 0 ? STREAK_MIN : 1;
     streak.taker = rid;
     streak.pendingCount += 1;

@@ -72,7 +72,7 @@ export class Lanes {
       const request = decodeRequest(frame);
       const answer = (verdicts: Uint8Array): void => {
         const bytes = encodeAnswer(request.sequence, verdicts);
-        // A member that reads its answers never fills the stream.
+        // A full stream means that the member does not read its answers, so it is closed.
         if (verdicts.length === 0 || !(stream.writeNow?.(bytes) ?? stream.write(bytes))) stream.destroy();
       };
       this.take(rid, request).then(answer, () => stream.destroy());

@@ -207,7 +207,7 @@ export class OperationService implements Service, NearServer {
     }
   }
 
-  /** D28: a long poll that resolves with the datasets whose sleepers in this member must be woken. */
+  /** D28: a long poll. It resolves with the datasets in which keys that the member waits on may have changed. */
   async #awaitWake(rid: bigint, request: WakeRequest): Promise<WakeReply> {
     const { leadership, clock } = this.#context;
     const { term } = leadership;

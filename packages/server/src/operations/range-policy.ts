@@ -13,7 +13,7 @@ import { UsedKeyBounds } from "./spans.ts";
 /** How long one writer must be alone before a range is delegated again. */
 const PATIENCE_MS_MIN = 1000;
 
-/** With fewer writes than these, a writer may be alone by chance. */
+/** A writer must make at least this many writes in a row to count as alone. Fewer could be chance. */
 const LONE_WRITES_MIN = 8;
 
 /** Followers report once in 16 writes, so fewer operations than these do not show who reads their ranges. */

@@ -8,7 +8,7 @@ import { compareBytes, type KeyRange } from "@holdfast/wire-format/internal";
 /** Most parts of one range. More members gain more from sharing the server's journal writes. */
 const PARTS_MAX = 64;
 
-/** Operations per member that make it unlikely that their keys are apart by chance. */
+/** The fewest operations per member before a split, so that their keys are unlikely to be disjoint by chance. */
 const OPERATIONS_PER_PART_MIN = 8;
 
 /** The least and the greatest key that each member has used since some time. */

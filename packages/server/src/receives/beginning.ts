@@ -78,7 +78,7 @@ async function prepareRollback(datasets: DatasetTree, source: bigint): Promise<b
   return source;
 }
 
-/** The keys of a clone need its number long before it gets a name. */
+/** Reserves a dataset number. A clone's keys contain it, so it is needed long before the clone gets its name. */
 async function reserveNumber(datasets: DatasetTree): Promise<bigint> {
   const { nextDataset } = await datasets.ledger();
   await datasets.amendLedger({ nextDataset: nextDataset + 1n });

@@ -42,7 +42,7 @@ export async function checkReceive(datasets: DatasetTree, record: ReceiveRecord)
   const isWrite = restore.place === undefined && !restore.isDemotion;
   if (isWrite && writeBanOf({ ...dataset, isRestoring: false }) !== undefined)
     throw refused(dataset.isReceiving ? "receiving" : "readOnly");
-  // A snapshot that still exists had all its versions while they were read.
+  // If the snapshot still exists, none of its versions was dropped while they were read.
   const source = await datasets.bases.get({ dataset: restore.source, kind: "snapshot", name });
   if (source?.guid !== guid) throw refused("noSnapshot");
   if (restore.place !== undefined) await checkPlace(datasets, restore.place);

@@ -80,7 +80,7 @@ export class ReceiveService implements Service {
     const found = await committer.read((trees) => trees.datasets.find(request.name));
     const begin = (empty?: bigint): Promise<Uint8Array> =>
       operations.once(rid, request, async (trees) => {
-        // A stream that replaces another one brings no further record, and may free much.
+        // A stream that replaces another skips this check: it adds no record, and may free much space.
         if (found === undefined || (await new ReceiveTable(trees.datasets).get(found.id)) === undefined)
           await trees.checkRoomForRecords("a stream");
         return ReceiveSession.encode(

@@ -13,7 +13,7 @@ import type { VolumeTrees } from "../commits/volume-trees.ts";
 import type { ServiceContext } from "../service.ts";
 import { discardReceive } from "./ending.ts";
 
-/** Segments of one commit: each may touch a leaf of the manifest and leaves of the free space. */
+/** The most segments in one commit: each may touch a leaf of the manifest and leaves of the free space. */
 const SEGMENTS_PER_COMMIT = 64;
 
 /** Pause after a commit found no room for its metadata. */

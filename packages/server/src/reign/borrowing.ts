@@ -80,7 +80,7 @@ export async function loanFor(
   return isThere && last.start >= layout.blockCount ? [last] : [];
 }
 
-/** Removes borrowed blocks from the trees, and grows the volume if some lie behind its end. It must be the first change of a reign. */
+/** Removes borrowed blocks from the trees, and grows the volume if some lie beyond its end. It must be the first change of a reign. */
 export async function repay(trees: VolumeTrees, layout: VolumeLayout): Promise<void> {
   const loans = loansOf(trees.state);
   const end = loans.map(extentEnd).reduce((a, b) => (a > b ? a : b), 0n);

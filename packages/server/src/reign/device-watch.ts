@@ -14,7 +14,7 @@ interface Pending {
 
 /** Watches the writes of one device. */
 export class DeviceWatch {
-  /** The device, watched. */
+  /** The wrapped device, whose writes are watched. */
   readonly device: BlockDevice;
   readonly #pending: Set<Pending> = new Set();
   #tick = 0;

@@ -356,7 +356,7 @@ export class ServerRole {
         { event: "server.borrowed", term: this.term },
         "no spare is left, so this server has borrowed blocks",
       );
-    // Not committed by itself: format 1 cannot record a growth, so the commit of an upgrade must be the next one.
+    // Do not commit the repayment yet: format 1 cannot record a growth, so the upgrade must be in the next commit.
     if (hasBorrowed) await committer.read((trees) => repay(trees, this.#options.layout));
     await upgradeVolume({ device, committer, leadership: this.#leadership, region, log });
     if (hasBorrowed) await committer.mutate(() => Promise.resolve());
@@ -508,7 +508,8 @@ export class ServerRole {
     this.#parts.watchdog.stop();
     this.#addressWatch.stop();
     this.#parts.terms.stop();
-    // After an outage the write could be refused (B9), and a write that has failed keeps its process from being confirmed as ended.
+    // Do not sign out after an outage: that write could be refused (B9), and a write that has failed keeps its process from being
+    // confirmed as ended.
     if (error instanceof DeposedError && !this.#parts.rollCall.isInOutage) this.#signedOut = this.#signOut();
     this.#parts.router.close();
     this.#parts.membership.close(error);

@@ -32,7 +32,7 @@ import {
 import { changeSome } from "./steps.ts";
 import type { Writers } from "./writers.ts";
 
-/** Pause before records are concluded again after no commit had room for them. */
+/** The delay before concluding records is retried after a lack of space. */
 const RETRY_MS = 1000;
 
 /** If receives have used up a round's cut number, the next round skips this many times as many numbers as they took. */

@@ -4,7 +4,7 @@
 import { type SnapshotProblem, SnapshotRefusal } from "@holdfast/volume/internal";
 import { RefusedError } from "../refusals.ts";
 
-/** Undoes a change like any refusal, but is answered with the name of the dataset. */
+/** A refusal that carries the name of the dataset. Like any refusal, it undoes the change. */
 export class ProblemError extends RefusedError {
   static override readonly name: string = "ProblemError";
 

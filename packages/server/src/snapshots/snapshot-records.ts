@@ -20,7 +20,7 @@ import { existingDataset } from "./bases.ts";
 import { ProblemError } from "./problems.ts";
 import { changeSome, STEP_DATASETS_MAX } from "./steps.ts";
 
-/** Bytes of one snapshot in an answer, at most, beside its name and that of its dataset. */
+/** The largest overhead of one snapshot in a reply, excluding its name and its dataset's name. */
 const ENTRY_BYTES = 73;
 
 /** A request for a snapshot, with its sender. */

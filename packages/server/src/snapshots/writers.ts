@@ -49,7 +49,7 @@ export class Writers {
 
   constructor(context: WritersContext) {
     this.#context = context;
-    // The end of the reign rejects it, possibly without a waiter.
+    // Avoid an unhandled rejection when the reign ends and nothing awaits this promise.
     this.#recovered.promise.catch(() => {});
   }
 
@@ -147,7 +147,7 @@ export class Writers {
     const { command, body, awaited, done } = question;
     roster.want(rid);
     sessions.call(rid, command, body, (error) => {
-      // The replay may have read the journal of a barred member before that member completed it.
+      // Ignore a barred member's answer: the replay may have read its journal before the member finished writing it.
       if (!awaited.has(rid) || roster.isBarred(rid)) return;
       if (error === 0) strike(question, rid);
       else if (error === Refusal.noSpace) done.reject(new NoSpaceError(0, "the items of a snapshot"));

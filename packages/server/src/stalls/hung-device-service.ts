@@ -13,7 +13,7 @@ const NOTICE_LASTS_MS = 2000;
 /** The latest stall of a member. */
 interface Stall {
   readonly number: number;
-  /** When a commit that began during this stall had ended. */
+  /** The time at which the server completed a commit that began during this stall, which proves that its own device works. */
   readonly provenMs: number;
   hasWarned: boolean;
 }

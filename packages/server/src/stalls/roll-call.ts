@@ -87,7 +87,7 @@ export class RollCall {
     const sinceMs = clock.now() - this.#calledMs;
     if (sinceMs > STALL_OVER_MS) [this.#answers, this.#earlierCallsCount] = [new Map(), this.#callsCount];
     if (sinceMs >= ROLL_CALLS_APART_MS) this.#call();
-    // A silent voter may be about to serve.
+    // A disconnected voter may be about to become the server, so the stall does not count as common then.
     const isCommon =
       this.#others(roster.voters).every((rid) => roster.isConnected(rid)) &&
       [...this.#answers.values()].every(({ workingCount }) => workingCount < WORKING_ANSWERS);

@@ -208,7 +208,7 @@ export class ChangeLog {
     if (this.#record !== ended || this.#openingCount > 0) return;
     await committer.mutate((trees) => trees.datasets.logs.delete([this.#dataset]));
     this.#record = NO_RECORD;
-    // A later server would find an empty log at this place too.
+    // Reset the head to the place at which a later server would also start an empty log.
     this.tail.head = 0n;
     log.debug({ event: "watch.log-removed", dataset: this.#dataset }, "a dataset is no longer watched");
   }

@@ -44,7 +44,10 @@ export class OwnRows {
     return this.#executor;
   }
 
-  /** A device error must not reach the router: it would end the reign of each server that gets the request. */
+  /**
+   * Converts an error into a refusal. A device error must not reach the router: it would end the reign of each server that gets the
+   * request.
+   */
   async #refuse({ dataset }: LogSpan, err: unknown): Promise<never> {
     const { committer, log } = this.#context;
     if (!(err instanceof HoldfastError)) throw err;

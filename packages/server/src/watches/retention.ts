@@ -16,7 +16,7 @@ const LOG_BYTES_MAX = 64 * MIB;
 /** J8: on a full volume, a log keeps only enough for watchers that keep up. */
 const SCARCE_BYTES = MIB / 4;
 
-/** Stretches in a full log. Each costs a commit, and a new server reads about one. */
+/** The number of stretches in a full log. Each costs a commit, and a new server has to read about one. */
 const STRETCHES_PER_LOG = 8;
 
 /** The state of a log beside its record. */

@@ -67,7 +67,7 @@ export class FencingService {
       isStalled,
       removeEnded,
     });
-    // The end of the reign rejects it, possibly without a waiter.
+    // Avoid an unhandled rejection when the reign ends and nothing awaits this promise.
     this.#opened.promise.catch(() => {});
     const { remove = (rid: bigint): void => void roster.condemn(rid) } = options;
     this.#selfRelease = new SelfRelease({ ...options, remove, fencing: this.#fencing });

@@ -81,7 +81,7 @@ const OPENING_GRACE_MS = 30_000;
 /** What the status shows for an owner whose host the agent must not cut off. */
 const INHABITED_PROBLEM = "not run, because a member lives on that host";
 
-/** Agents that run at a time: each is a process of its own, for half a minute at worst. */
+/** The most agents that run at a time. Each is a separate process that may take half a minute. */
 const AGENTS_MAX = 4;
 
 /** A sweep walks the branches of all trees, so it waits until this many nodes outside the server's grants were dropped. */
@@ -101,7 +101,7 @@ export class Fencing {
   readonly #problems: Map<bigint, { readonly text: string; readonly isFailure: boolean }> = new Map();
   /** When the agent may first be asked, by owner. A former server that joins and is evicted gets another `sinceMs`. */
   readonly #graceEnds: Map<bigint, { readonly sinceMs: bigint; readonly endMs: number }> = new Map();
-  /** The owners without evidence at their last search: those whose process lives on this host, and the others. */
+  /** The owners whose last search found no evidence. `#living` has those whose process is alive on this host, `#unconfirmed` the others. */
   readonly #living: Set<bigint> = new Set();
   readonly #unconfirmed: Set<bigint> = new Set();
   readonly #retries: Deadlines;
@@ -171,7 +171,7 @@ export class Fencing {
     return true;
   }
 
-  /** Releases the blocks that a notice covers. The notice of an ended member that excepts no block is evidence too. */
+  /** Releases the blocks that a notice covers. If an ended member's notice lists no doubtful block, it also counts as evidence of death. */
   async takeNotice(notice: DrainNotice): Promise<void> {
     const isEvidence = notice.belowTerm === undefined && notice.doubtful.length === 0;
     this.#noticeCount += 1;

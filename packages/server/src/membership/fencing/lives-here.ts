@@ -1,7 +1,7 @@
-/*
- * Whether a silent member's process lives on the server's host. It is then paused or slow, and no operator is asked to confirm its end.
+/**
+ * * Whether a silent member's process lives on the server's host. It is then paused or slow, and no operator is asked to confirm its end.
  *
- * The answer only chooses what people are told. It is no evidence, so it may err.
+ * The answer affects only messages to users. It is not used as evidence, so it may be wrong.
  */
 import type { MemberSockets, Processes } from "@holdfast/environment";
 import { type MemberProcess, type ProcessRecord, willSeeEnd } from "@holdfast/volume/internal";

@@ -13,7 +13,10 @@ import { NOBODY, type VolumeTrees } from "../../commits/volume-trees.ts";
 /** Sparse chunks that are tolerated, so that most reigns move nothing. */
 const SPARSE_CHUNKS_MAX = 3;
 
-/** Most nodes of a sparse chunk: normally, and when the volume has no room for a second copy of the retained nodes. */
+/**
+ * The most nodes that a chunk may hold to count as sparse. The second limit applies when the volume has no room for a copy of the
+ * retained nodes.
+ */
 const SPARSE_NODES = CHUNK_BLOCKS / 2;
 const SPARSE_NODES_WHEN_FULL = CHUNK_BLOCKS - 2;
 

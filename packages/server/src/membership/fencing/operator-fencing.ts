@@ -69,7 +69,7 @@ export class OperatorFencing {
     if (pending === undefined) return;
     pending.evicted.resolve();
     const evicted = deferred<void>();
-    // The end of the reign rejects it, possibly without a waiter.
+    // Avoid an unhandled rejection when the reign ends and nothing awaits this promise.
     evicted.promise.catch(() => {});
     this.#pending.set(rid, { ...pending, evicted });
   }

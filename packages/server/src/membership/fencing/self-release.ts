@@ -31,7 +31,7 @@ export class SelfRelease {
 
   constructor(options: SelfReleaseOptions) {
     this.#options = options;
-    // The end of the reign rejects it, possibly without a waiter.
+    // Avoid an unhandled rejection when the reign ends and nothing awaits this promise.
     this.#opened.promise.catch(() => {});
   }
 
