@@ -13,7 +13,7 @@ import {
 } from "@holdfast/wire-format/internal";
 import type { BackupInfo } from "./backup-types.ts";
 
-/** The types of frames beside those of replication. */
+/** The frame types that backups use in addition to those of replication. */
 export const BackupFrame = { begin: 7, store: 8, dataset: 9 } as const;
 
 /** The body of the first frame. */
@@ -40,10 +40,10 @@ export const SavedStore: MessageCodec<SavedStore> = message<SavedStore>("SavedSt
   settings: StoreSettings,
 });
 
-/** What the stream of a dataset's items does not say. */
+/** The metadata of a dataset that its item stream does not carry. */
 export interface SavedDataset {
   readonly name: string;
-  /** Of the snapshot in that stream. */
+  /** The GUID of the snapshot in the item stream. */
   readonly guid: string;
   readonly isReadOnly: boolean;
   readonly isPlaceholder: boolean;

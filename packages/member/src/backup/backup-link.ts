@@ -18,13 +18,13 @@ import type { WriteNotices } from "../snapshots/write-notices.ts";
 /** Sends moments to one target. */
 export interface BackupSender {
   readonly offer: BackupOffer;
-  /** It reports a failure in its outcome, and never rejects. */
+  /** Carries out an order. It reports a failure in its outcome, and never rejects. */
   send(order: SendOrder): Promise<BackupOutcome>;
 }
 
 /** The connection between a sender and its servers. */
 export class BackupLink {
-  /** For the requests within an order. */
+  /** The link through which a sender makes its requests during an order. */
   readonly server: Pick<ServerLink, "request" | "call" | "failure" | "withRoom">;
   readonly #notices: WriteNotices;
   #sender: BackupSender | undefined;
@@ -40,7 +40,7 @@ export class BackupLink {
     this.meet();
   }
 
-  /** Repeats the offer for a new server. The status shows if a server has no offer, and each flush repeats it too. */
+  /** Resends the offer to a new server. The answer is ignored: a missing offer shows in the status, and each flush resends the offer too. */
   meet(): void {
     if (this.#sender !== undefined && this.server.failure === undefined)
       this.server.call(BackupCommand.offer, BackupOffer.encode(this.#sender.offer), () => {});

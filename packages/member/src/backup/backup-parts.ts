@@ -8,7 +8,7 @@ import type { VolumeEndpoint } from "../endpoint/endpoint-options.ts";
 import type { MemberObjects } from "../stores/member-objects.ts";
 import type { BackupLink } from "./backup-link.ts";
 
-/** What a backup uses of its member. */
+/** The part of a member's interface that a backup uses. */
 export interface BackupMember extends EndpointMember {
   readonly rid: bigint;
   readonly label: string;

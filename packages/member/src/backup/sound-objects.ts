@@ -1,11 +1,14 @@
-/* Finds the damaged objects before a backup begins: its stream cannot take back an object that fails halfway. */
+/** Finds the damaged objects before a backup begins, because the stream cannot retract an object that fails halfway. */
 import { type KeptObject, ObjectDamagedError } from "@holdfast/object-store";
 import { isBadRead } from "@holdfast/segment/internal";
 import type { KeptStore } from "../objects/object-keep.ts";
 import type { BackupOptions } from "./backup-types.ts";
 import type { VolumeContent } from "./volume-moment.ts";
 
-/** The content without the objects that `onDamage` is told of; all of it without that option. */
+/**
+ * Removes the unreadable objects from the content, and reports each to `onDamage`. Without that callback, the content is returned
+ * unchanged.
+ */
 export async function withSoundObjects(
   content: VolumeContent,
   { onDamage, signal }: BackupOptions,

@@ -1,6 +1,6 @@
-/*
- * One moment of a whole volume: an ephemeral snapshot of all datasets, taken within a keep of all objects. Both end with this member, so
- * a killed backup leaves nothing behind.
+/**
+ * A point-in-time view of a whole volume: an ephemeral snapshot of all datasets, taken while a keep pins all objects. Both end with this
+ * member, so a killed backup leaves nothing behind.
  */
 import { checkLive } from "@holdfast/environment/internal";
 import {
@@ -15,14 +15,14 @@ import type { KeptStore, ObjectKeep } from "../objects/object-keep.ts";
 import type { BackupParts } from "./backup-parts.ts";
 import { BackupError } from "./backup-types.ts";
 
-/** A dataset at the moment. */
+/** A dataset with its snapshot for the backup. */
 export interface FixedDataset {
   readonly dataset: ItemSource & Pick<Dataset, "estimateChanges">;
   readonly info: DatasetInfo;
   readonly snapshot: SnapshotInfo;
 }
 
-/** What the volume held at the moment. */
+/** The content of the volume at the backup's point in time. */
 export interface VolumeContent {
   /** Parents first. */
   readonly datasets: readonly FixedDataset[];
@@ -30,13 +30,13 @@ export interface VolumeContent {
   readonly keep: Pick<ObjectKeep, "stream" | "end">;
 }
 
-/** An attempt is void if a dataset or a store comes or goes during it, or the server changes. */
+/** The most attempts to take a moment. An attempt fails if a dataset or a store is created or removed during it, or the server changes. */
 const ATTEMPTS_MAX = 20;
 
-/** Snapshots that are destroyed side by side, so that they share commits. */
+/** This many snapshots are destroyed concurrently, so that they share commits. */
 const DESTROYED_AT_ONCE = 32;
 
-/** Takes a moment, and gives it up. */
+/** Takes and releases a point-in-time view of a volume. */
 export class VolumeMoment {
   readonly #parts: BackupParts;
   #keep: ObjectKeep | undefined;
@@ -47,7 +47,7 @@ export class VolumeMoment {
     this.#parts = parts;
   }
 
-  /** The signal cancels no change, so {@link release} finds all that this call has made. */
+  /** Takes the moment. The signal never cancels a change in flight, so {@link release} knows everything that this call has created. */
   async take(signal: AbortSignal | undefined): Promise<VolumeContent> {
     for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt += 1) {
       checkLive(signal, "the backup");

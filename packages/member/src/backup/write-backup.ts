@@ -27,10 +27,10 @@ import { type VolumeContent, VolumeMoment } from "./volume-moment.ts";
 
 const FRAME_BYTES = 256 * 1024;
 
-/** A restore packs the data differently, so that of a full volume need not fit the same size. */
+/** A restore packs data differently, so the data of a full volume may need a larger one. */
 const HEADROOM = 1.25;
 
-/** About what the frames of an object take beside its name and its data. */
+/** The approximate overhead of an object's frames, excluding its name and its data. */
 const OBJECT_OVERHEAD_BYTES = 96;
 
 /** The checks of the options of a backup. */
@@ -67,7 +67,7 @@ export interface BackupContent extends Pick<VolumeContent, "keep"> {
   readonly tokenEpoch: bigint;
 }
 
-/** The size of a volume that holds the data of one with this size and this unused space. */
+/** The size for a restored volume, given the size and the unused space of the original. */
 export function restoreBytesOf({
   sizeBytes,
   unusedBytes,
@@ -87,7 +87,7 @@ export function writeBackup(
     return { sizeBytes, unusedBytes: Number(availableBlocks) * blockBytes };
   };
   const tokenEpoch: BackupSource["tokenEpoch"] = (signal) => member.receiving.tokenEpoch(signal);
-  // The backup is whole, whatever becomes of its record.
+  // The backup is complete even if recording its time fails.
   const onWhole: BackupSource["onWhole"] = (signal) =>
     member.monitoring.backedUp(signal).catch((error: unknown) => {
       log.warn({ event: "backup.not-recorded", err: error }, "the status does not show this backup");
@@ -95,7 +95,7 @@ export function writeBackup(
   return writeMoment({ member, log, moment: new VolumeMoment(parts), tokenEpoch, measure, onWhole }, options);
 }
 
-/** Takes the moment of a source, writes it, and gives it up. */
+/** Takes the moment of a source, writes it, and releases it. */
 export async function* writeMoment(
   parts: BackupSource,
   options: BackupOptions | AbortSignal | undefined,
@@ -133,7 +133,7 @@ export async function* writeMoment(
       { cause },
     );
   } finally {
-    // The outcome of the backup stands, and the server tidies when this member leaves.
+    // A failed release does not change the backup's outcome. The server cleans up when this member leaves.
     const releasing = Promise.allSettled([taking])
       .then(() => moment.release())
       .catch((error: unknown) => {

@@ -10,7 +10,7 @@ export type VolumeEndpointErrorCode =
   | "ERR_HOLDFAST_REPLICA_INTERRUPTED"
   /** The transfer needs an object store that its side was not given. */
   | "ERR_HOLDFAST_REPLICA_STORE"
-  /** The target has no room. Merges or a pruning may be about to make some. */
+  /** The target has no room. Merges or a pruning may be about to free space. */
   | "ERR_HOLDFAST_REPLICA_FULL"
   /** The dataset cannot take the stream until a person decides. */
   | "ERR_HOLDFAST_REPLICA_CONFLICT";
@@ -33,7 +33,7 @@ export class VolumeEndpointError extends HoldfastError<VolumeEndpointErrorCode> 
   }
 }
 
-/** The error for a stream that no sender of this step writes. */
+/** The error for a stream that a correct sender of this step would not have written. */
 export function foreignStream(problem: string): VolumeEndpointError {
   return new VolumeEndpointError("ERR_HOLDFAST_REPLICA_FOREIGN", `the stream ${problem}`);
 }

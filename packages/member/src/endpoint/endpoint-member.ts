@@ -12,7 +12,7 @@ import type { ObjectStore, ObjectStoreOptions } from "@holdfast/object-store";
 import type { NamedLocks } from "../locks/named-locks.ts";
 import type { Receiving } from "../receiving/receiving.ts";
 
-/** What an endpoint uses of its member. */
+/** The part of a member's interface that an endpoint uses. */
 export interface EndpointMember {
   readonly fsid: bigint;
   readonly namedLocks: Pick<NamedLocks, "lock" | "tryLock">;

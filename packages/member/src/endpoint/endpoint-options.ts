@@ -5,7 +5,10 @@ import type { DatasetReceiver, DatasetSender, EndpointTraits, VolumeCalls } from
 export type VolumeEndpoint = DatasetSender &
   DatasetReceiver & {
     readonly volume: VolumeCalls;
-    /** Makes the objects that came for a dataset the volume's own, so that no run replaces or deletes them. Only a local endpoint has it. */
+    /**
+     * Turns the objects that were received for a dataset into ordinary ones, which replication never replaces or deletes. Only local
+     * endpoints have this method.
+     */
     adoptObjects?(path: string, signal?: AbortSignal): Promise<void>;
   };
 
@@ -25,7 +28,7 @@ export interface EndpointOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** What every volume can do. */
+/** The replication features that every volume supports. */
 export const VOLUME_TRAITS: EndpointTraits = {
   baseIsNewest: true,
   bookmarks: true,

@@ -17,7 +17,7 @@ export interface EndpointParts {
   ) => Promise<void>;
   /** Absent for a volume that is only read. */
   readonly backedUp?: (signal: AbortSignal | undefined) => Promise<void>;
-  /** The stores that the endpoint may use; all without it. */
+  /** The stores that the endpoint may use; undefined means all. */
   readonly givenStores?: ReadonlySet<string> | undefined;
 }
 

@@ -1,5 +1,6 @@
-/*
- * The object stores of a confined side. They are listed by name: a client writes its own items, so a reference in an item proves no right.
+/**
+ * Restricts an endpoint to a list of object stores. They are listed by name: a client writes its own items, so a reference in an item
+ * must not grant access.
  */
 import { quoteForShell, wrongType } from "@holdfast/environment/internal";
 import { checkStoreName } from "@holdfast/object-store/internal";
@@ -13,7 +14,7 @@ export function checkStoreNames(name: string, value: unknown): void {
   for (const store of value) checkStoreName(name, store);
 }
 
-/** Those of the volume's stores that the endpoint may use. */
+/** The stores of the volume that the endpoint may use. */
 export async function givenStores(
   parts: EndpointParts,
   signal: AbortSignal | undefined,
@@ -21,7 +22,7 @@ export async function givenStores(
   return new Map([...(await parts.stores(signal))].filter(([name]) => isGiven(parts, name)));
 }
 
-/** Refuses any other store, in the same words whether or not it exists. */
+/** Throws unless the endpoint may use the store. The message does not reveal whether the store exists. */
 export function checkGiven(parts: EndpointParts, store: string): void {
   if (isGiven(parts, store)) return;
   throw new VolumeEndpointError(

@@ -35,7 +35,7 @@ import {
 } from "./stream-frames.ts";
 import type { EndpointMember } from "./endpoint-member.ts";
 
-/** What a stream says before its items. */
+/** The header of an item stream. */
 export interface ItemsBegin {
   readonly fromGuid: string | undefined;
   readonly toGuid: string;
@@ -44,7 +44,7 @@ export interface ItemsBegin {
   readonly properties: readonly Property[];
 }
 
-/** Above the limits of a dataset, which the receiver applies. */
+/** A bound for decoding only. The receiver applies the stricter limits of a dataset. */
 const PROPERTY_SIZE_MAX = 65_536;
 
 /** The body of the first frame. */
@@ -63,7 +63,7 @@ export const ItemsBegin: MessageCodec<ItemsBegin> = message<ItemsBegin>("ItemsBe
 export const ITEM_HEADER_BYTES = 6;
 const DELETED = 0xffff_ffff;
 
-/** Added to the length of the key if the item's end (u64) precedes the key. */
+/** A flag in the key's length: the item's expiry time (u64) precedes the key. */
 const EXPIRES = 0x8000;
 const END_BYTES = 8;
 
@@ -127,7 +127,8 @@ export async function* writeItems(
   yield frames.add(ItemsBegin.encode(begin)).seal(FrameType.itemsBegin);
   for await (const page of pages)
     for (const entry of page) {
-      // Z8: the owner of an ephemeral item is no member of the other volume. The key may have an older value there.
+      // Z8: an ephemeral item is not replicated, since its owner is no member of the target. An incremental stream sends a deletion
+      // instead, because the target may have an older value.
       if (entry.ephemeral === true && begin.fromGuid === undefined) continue;
       const { key, value, expiresAtMs }: ChangedEntry =
         entry.ephemeral === true ? { key: entry.key, value: undefined } : entry;
@@ -149,7 +150,7 @@ export async function* writeItems(
   yield frames.seal(FrameType.end);
 }
 
-/** Ends an item with a long value, in frames of a type of their own: a release that cannot store the value refuses that type. */
+/** Writes a long value in frames of a separate type, so that a release that cannot store such values rejects the stream. */
 function* longValueFrames(frames: FrameWriter, value: Uint8Array): Generator<Uint8Array, void, void> {
   for (let at = 0; at < value.length; at += FRAME_BYTES_MAX)
     yield frames.add(value.subarray(at, at + FRAME_BYTES_MAX)).seal(FrameType.longValue);
@@ -188,7 +189,7 @@ export interface ItemsTarget {
   readonly signal: AbortSignal | undefined;
 }
 
-/** Takes the stream of a step. If it fails, the verified items stay as a partial receive. */
+/** Receives the stream of a step. If it fails, the verified items stay as a partial receive. */
 export async function receiveItems(
   member: EndpointMember,
   frames: FrameReader,
@@ -222,14 +223,14 @@ export async function receiveItems(
   }
 }
 
-/** Properties are not part of a snapshot: the replica gets the present ones, and keeps those that only it has. */
+/** Copies the source's current properties, since snapshots have none. Properties that only the replica has are kept. */
 async function copyProperties(
   dataset: Dataset,
   properties: readonly Property[],
   signal: AbortSignal | undefined,
 ): Promise<void> {
   const { user } = await dataset.info({ signal });
-  // An earlier release sends the mark of its own replica.
+  // An earlier release also sends its own copy mark, which must not overwrite the one here.
   const changed = properties.filter(
     ({ name, value }) => user[name] !== value && !(name === COPY_MARK && name in user),
   );

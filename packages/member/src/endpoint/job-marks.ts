@@ -1,6 +1,7 @@
-/*
- * What a job leaves at its source: holds on the snapshots of a transfer, and a bookmark of the snapshot that the target has. The new
- * bookmark exists before the holds go, and before the old one if there is room for both. So there is a base at each moment.
+/**
+ * * The marks that a replication job leaves at its source: holds on the snapshots of a transfer, and a bookmark of the snapshot that the
+ * target has. The new bookmark is created before the holds are released and, if there is room for both, before the old bookmark is
+ * destroyed. So a base for the next transfer always exists.
  */
 import { type DatasetVersion, hasCode, type TransferStep } from "@holdfast/environment/internal";
 import { BOOKMARKS_MAX, type Dataset } from "@holdfast/item-store/internal";
@@ -24,7 +25,7 @@ export async function holdStep(
     const { name, guid } = version;
     await dataset.hold(name, tagOf(job), { guid, signal }).catch(async (error: unknown) => {
       if (!hasCode(error, "ERR_HOLDFAST_SNAPSHOT_LIMIT")) throw error;
-      // A snapshot with no room for the job's hold is held already. The holds of other jobs end too soon to count.
+      // At the limit of holds, the snapshot is protected anyway, unless all holds belong to other jobs, which may release them too soon.
       const { holds } = await dataset.at(name).info({ signal });
       if (holds.every((tag) => tag.startsWith(JOB_MARK_PREFIX))) throw error;
     });
@@ -44,7 +45,7 @@ export async function moveBookmark(
     for (const { name, guid } of own)
       if (guid !== to.guid) await tolerating(GONE, dataset.destroyBookmark(name, { guid, signal }));
   };
-  // Without room for both, the held snapshot is the base in between.
+  // At the limit of bookmarks, destroy the old one first. The held snapshot serves as the base meanwhile.
   const needsRoom = all.length >= BOOKMARKS_MAX && to.kind === "snapshot";
   if (needsRoom) await destroyOld();
   if (!own.some(({ guid }) => guid === to.guid))

@@ -1,8 +1,8 @@
-/* A position among keys, as text: "" is the start, and ">" with hexadecimal digits is behind that key. Positions sort like their keys. */
+/** A position among keys, as text: "" is the start, and ">" with hexadecimal digits is after that key. Positions sort like their keys. */
 import { outOfRange } from "@holdfast/environment/internal";
 import { toHex } from "@holdfast/wire-format/internal";
 
-/** The position behind a key. */
+/** The position after a key. */
 export function positionAfter(key: Uint8Array | undefined): string {
   return key === undefined ? "" : `>${toHex(key)}`;
 }

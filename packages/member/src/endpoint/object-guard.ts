@@ -1,4 +1,4 @@
-/* Keeps the transfers and the sweeps of one endpoint apart from all others (sweep-objects.ts). */
+/** Uses a named lock to keep sweeps from deleting the objects of running transfers (sweep-objects.ts). */
 import { type Aborter, deferred, makeAborter, type ObjectVersion } from "@holdfast/environment/internal";
 import type { Lock } from "@holdfast/lock-client";
 import { VolumeEndpointError } from "./endpoint-error.ts";
@@ -6,7 +6,7 @@ import type { EndpointParts } from "./endpoint-parts.ts";
 import { objectKey } from "./object-lists.ts";
 import { CANDIDATES_MAX, OBJECTS_LOCK, sweepObjects } from "./sweep-objects.ts";
 
-/** A sweep answers after this time that it is not done, so that its caller sees that this side is alive. */
+/** After this time a running sweep answers "not done", so that its caller sees that this side is alive. */
 const SWEEP_ANSWER_MS = 500;
 
 /** The locks and the sweep of one endpoint. */
@@ -23,7 +23,7 @@ export class ObjectGuard {
     this.#root = root;
   }
 
-  /** Keeps all objects until {@link release}. A lost lock is not replaced: objects that were found before may be gone. */
+  /** Protects all objects from sweeps until {@link release}. A lost lock is not reacquired, because objects may have been deleted meanwhile. */
   async keep(path: string, signal: AbortSignal | undefined): Promise<void> {
     if (this.#locks.has(path)) return;
     const lock = await this.#parts.member.namedLocks.lock(OBJECTS_LOCK, { mode: "shared", signal });
@@ -31,7 +31,7 @@ export class ObjectGuard {
     else this.#locks.set(path, lock);
   }
 
-  /** Throws unless the objects have been kept without a gap. */
+  /** Throws unless the lock of {@link keep} has been held without interruption. */
   check(path: string): void {
     if (this.#locks.get(path)?.isHeld !== true)
       throw new VolumeEndpointError(
@@ -46,7 +46,7 @@ export class ObjectGuard {
     await lock?.release();
   }
 
-  /** Notes objects for the next sweep of released ones. Those beyond the limit of one sweep stay on the volume. */
+  /** Queues objects for the next sweep of released objects. Objects beyond the limit of one sweep are ignored, and stay on the volume. */
   releaseObjects(objects: readonly ObjectVersion[]): void {
     for (const object of objects)
       if (this.#released.size < CANDIDATES_MAX) this.#released.add(objectKey(object));

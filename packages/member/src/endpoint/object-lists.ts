@@ -23,11 +23,11 @@ import { isUnfinished } from "./received-mark.ts";
 const PAGE_OBJECTS_MAX = 256;
 const PAGE_BYTES_MAX = 64 * 1024;
 
-/** What is searched for one page, so that the caller sees progress. */
+/** Limits on the data that is searched for one page, so that the caller sees progress. */
 const SEARCHED_BYTES_MAX = 32 * MIB;
 const SEARCHED_OBJECTS_MAX = 16_384;
 
-/** Equal for equal versions. */
+/** A string that identifies one version of an object. */
 export function objectKey({ store, name, version }: ObjectVersion): string {
   return JSON.stringify([store, name, version]);
 }
@@ -44,7 +44,7 @@ export async function namedObjects(
   changes: ChangesOptions,
 ): Promise<ObjectsPage> {
   const page = new ListPage(parts);
-  // A volume without objects is spared the second reading of its changes.
+  // Without object stores, there is no need to read the changes a second time.
   if ((await parts.stores(changes.signal)).size === 0) return page.end(undefined);
   let searchedBytes = 0;
   for await (const entries of dataset.changePages(changes))
@@ -66,7 +66,7 @@ export function storedObjects(
   return listedObjects(parts, { position, signal }, (object) => !isUnfinished(object));
 }
 
-/** A page of the objects that came for these datasets, unfinished ones included. */
+/** A page of the objects that were received for these datasets, unfinished ones included. */
 export function objectsReceivedFor(
   parts: EndpointParts,
   datasets: ReadonlySet<bigint>,
@@ -81,7 +81,7 @@ export function objectsReceivedFor(
 }
 
 interface Listing {
-  /** "STORE/NAME". */
+  /** Where the listing resumes, as "STORE/NAME". */
   readonly position: string | undefined;
   readonly signal: AbortSignal | undefined;
 }

@@ -28,7 +28,7 @@ export interface SentObject extends ObjectVersion {
   readonly modifiedMs: number;
   readonly contentType?: string | undefined;
   readonly sha256?: Uint8Array | undefined;
-  /** The stream leaves out the bytes before it. */
+  /** The offset at which the transfer resumes. The stream omits the earlier bytes. */
   readonly offset: number;
 }
 
@@ -59,7 +59,7 @@ export const OTHER_OBJECT: readonly string[] = [
   "ERR_HOLDFAST_OBJECT_STORE_UNKNOWN",
 ];
 
-/** Small objects are stored side by side, so that they share commits. They take 8 MiB of memory at most. */
+/** Small objects are stored concurrently, so that they share commits. They take 8 MiB of memory at most. */
 const SMALL_BYTES_MAX = 256 * 1024;
 const SMALL_AT_ONCE = 32;
 
@@ -84,7 +84,8 @@ export async function* sendObjects(
     const object = await tolerating(OTHER_OBJECT, store.open(wanted.name, { version, signal }));
     if (object === undefined) continue;
     try {
-      // The receiver's snapshot may name the version that it has. A later one waits for a later snapshot.
+      // The receiver's snapshot may refer to the version that the receiver has. So a version newer than the snapshot is sent with a later
+      // one.
       const isEarly =
         isOfStores === true && wanted.replacesNamed === true && object.modifiedMs > to.createdMs;
       if (isEarly || object.version === wanted.replaces) continue;
@@ -101,7 +102,7 @@ export async function* sendObjects(
   yield frames.seal(FrameType.end);
 }
 
-/** Takes the stream. `put` reads each object to its end, or fails. */
+/** Receives the stream. `put` reads each object to its end, or fails. */
 export async function receiveObjects(
   frames: FrameReader,
   put: (sender: string, object: SentObject, next: NextBytes) => Promise<void>,
@@ -124,7 +125,7 @@ export async function receiveObjects(
       for await (const bytes of dataOf(frames, object)(object.size)) chunks.push(copyBytes(bytes));
       if (puts.length === SMALL_AT_ONCE) await puts.shift();
       const putting = put(sender, object, () => chunks);
-      // It is awaited later.
+      // Avoid an unhandled rejection: the promise is awaited later.
       putting.catch(() => {});
       puts.push(putting);
     }

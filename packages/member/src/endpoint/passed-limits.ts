@@ -1,6 +1,7 @@
-/*
- * A replica's store has its source's limit, and also holds the objects of older snapshots. So a stream that would exceed such a limit lifts
- * it until its end. If the receiver dies meanwhile, the next run copies the limit again. The limits of a confined side always hold.
+/**
+ * * A replica's store has its source's limit, and also holds the objects of older snapshots. So a stream that would exceed such a limit
+ * lifts the limit until the stream ends. If the receiver dies meanwhile, the next run copies the limit again. The limits of a confined
+ * side always hold.
  */
 import type { PlainStore } from "../objects/plain-store.ts";
 import type { EndpointParts } from "./endpoint-parts.ts";
@@ -31,7 +32,7 @@ export class PassedLimits {
     await this.#lifted.get(name)?.lifting;
   }
 
-  /** It takes no signal: a cancelled stream must leave the limits too. */
+  /** Restores the lifted limits. It takes no signal, because it must also run after a cancellation. */
   async restore(): Promise<void> {
     for (const [name, { store }] of this.#lifted)
       await this.#parts.putStore(name, store.state.settings, undefined);

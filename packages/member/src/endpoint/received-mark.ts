@@ -1,10 +1,10 @@
-/*
- * The mark of a received object: its sender, the dataset that it came for, and whether it came for an item or with its store. A put or an
- * append by a user removes the mark.
+/**
+ * * The mark of a received object: its sender, the dataset that it was received for, and whether it came for an item or with its store. A
+ * put or an append by a user removes the mark.
  */
 import type { KeptObject } from "@holdfast/object-store";
 
-/** With the version, which is random, this is the temporary name of a large object. */
+/** A large object is received under a temporary name: this prefix followed by its random version. */
 export const PARTS_FOLDER = ".receiving/";
 
 /** True for the parts of an object that is still arriving. */

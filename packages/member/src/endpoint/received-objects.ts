@@ -21,7 +21,7 @@ import type { NextBytes, SentObject } from "./object-stream.ts";
 import { PassedLimits } from "./passed-limits.ts";
 import { PARTS_FOLDER } from "./received-mark.ts";
 
-/** The numbers of the datasets that replication may change, from `under` on. */
+/** The numbers of the datasets that replication may change, in the subtree of `under`. */
 export async function replicaIds(
   { member }: EndpointParts,
   under: string,
@@ -32,7 +32,7 @@ export async function replicaIds(
   return new Set(within.filter((info) => info.isReceiving || info.isPlaceholder).map(({ id }) => id));
 }
 
-/** For whom objects are compared and stored. */
+/** The dataset for which objects are compared and stored, with the settings of the transfer. */
 export interface ObjectsTarget {
   /** The root of the endpoint. */
   readonly root: string;
@@ -154,7 +154,10 @@ export class ReceivedObjects {
     return { state: isFree ? "wanted" : "taken", version, mark };
   }
 
-  /** A stream does not list the peers. It names the version that the comparison with them has offered to replace. */
+  /**
+   * True if the step allows this object to be replaced. A stream lacks the list of peers, so it names the version that the earlier
+   * comparison found replaceable.
+   */
   async #wasOffered(
     { store, name }: ObjectVersion,
     { version, received }: ObjectAttributes,
@@ -163,7 +166,10 @@ export class ReceivedObjects {
     return received !== undefined && wanted?.replaces === version && (await this.#isOfReplica(received));
   }
 
-  /** A restored source is another volume that goes on with the same dataset. Two datasets of one source may name the same object. */
+  /**
+   * True if the sender may replace an object with this mark. The same dataset suffices, because a restored source has another identity.
+   * So does another replica of the same source, because two datasets may refer to one object.
+   */
   async #mayReplace(sender: string, mark: ReceivedMark | undefined): Promise<boolean> {
     const { dataset, peers } = this.#target;
     if (mark === undefined) return false;

@@ -1,4 +1,7 @@
-/* The upkeep of a backup. A client may be confined to `root`, so each call checks by itself that it changes only replicas below it. */
+/**
+ * Maintenance calls on the target of a replication. A client may be confined to `root`, so each call checks by itself that it changes
+ * only replicas below it.
+ */
 import type { ObjectVersion, VolumeUpkeepCalls } from "@holdfast/environment";
 import type { DatasetInfo } from "@holdfast/item-store";
 import type { ReceivedMark } from "@holdfast/object-store";
@@ -38,7 +41,7 @@ export function replicaUpkeep(parts: EndpointParts, root: string): VolumeUpkeepC
   };
 }
 
-/** Removes the marks of the objects that came for a dataset. Abandoned parts keep theirs, so that pruning finds them. */
+/** Removes the marks of the objects that were received for a dataset. Abandoned parts keep theirs, so that pruning finds them. */
 export async function adoptObjects(
   parts: EndpointParts,
   dataset: bigint,

@@ -13,12 +13,15 @@ export interface Property {
 
 const NAME = "holdfast:token-epoch";
 
-/** What a stream of a snapshot from this time says about the epoch. */
+/** The property that carries the token epoch. Empty unless the epoch is later than the snapshot's time. */
 export function epochProperties(tokenEpoch: bigint, createdMs: number): readonly Property[] {
   return tokenEpoch > createdMs ? [{ name: NAME, value: String(tokenEpoch) }] : [];
 }
 
-/** Separates the epoch from the user's properties. A replica of release 0.2 has kept its source's epoch as one, so there may be two. */
+/**
+ * Separates the epoch from the user's properties. A replica of release 0.2 has kept its source's epoch as a user property, so its stream
+ * may carry two.
+ */
 export function splitEpoch(properties: readonly Property[]): {
   readonly tokenEpoch: bigint;
   readonly user: readonly Property[];

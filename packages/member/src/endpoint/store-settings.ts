@@ -1,4 +1,4 @@
-/* The stores of a volume, as one side describes them and the other one takes them over. */
+/** Copies the settings of object stores: the sender describes them, and the receiver applies them. */
 import { isSameOrigin, type StoreDescription, type StoresPage } from "@holdfast/environment/internal";
 import { checkStoreName, type StoreSettings, type StoreState } from "@holdfast/object-store/internal";
 import { cacheNoteOf } from "@holdfast/on-demand/internal";
@@ -8,7 +8,7 @@ import { checkGiven, givenStores } from "./given-stores.ts";
 /** A page travels in one message. */
 const PAGE_STORES_MAX = 64;
 
-/** A page of the stores. A position is the name of the last one before it. */
+/** Returns one page of the stores. `position` is the name of the last store of the previous page. */
 export async function describeStores(
   parts: EndpointParts,
   position: string | undefined,
@@ -34,11 +34,12 @@ export async function takeStore(
   checkStoreName("name", name);
   checkGiven(parts, name);
   const settings = { limitBytes, origin, note: note && Uint8Array.from(note) };
-  // It throws for a note that no member of this volume could read.
+  // Validate the note: this throws if members could not decode it.
   cacheNoteOf(settings);
   const find = async (): Promise<StoreState | undefined> => (await parts.stores(signal)).get(name)?.state;
   const former = (await find())?.settings;
-  // A limit is the administrator's quota for a client, and an origin would have this host fetch from where the client says.
+  // A confined client may not change settings. A limit is the administrator's quota, and an origin would let the client make this host
+  // fetch from any address.
   if (parts.givenStores !== undefined) {
     if (former === undefined && note === undefined) await parts.member.objects(name, { signal });
   } else if (former === undefined || (former.note === undefined) === (note === undefined)) {

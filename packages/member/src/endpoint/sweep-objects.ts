@@ -1,9 +1,10 @@
-/*
- * Deletes received objects that no item of the volume names any more, in the present or in a snapshot. An object that came with its store
- * goes only after a run has released it, because its sender has deleted it.
+/**
+ * * Deletes received objects that no item of the volume refers to any more, in the present or in a snapshot. An object that came with its
+ * store is deleted only after a run has released it, because its sender has deleted it.
  *
- * Objects arrive before the items that name them. So a transfer holds a named lock as shared from its first question about objects until its
- * snapshot is accepted, and a sweep holds it exclusively. The objects of an interrupted transfer stay while it has a partial receive.
+ * Objects arrive before the items that refer to them. So a transfer holds a named lock as shared from its first question about objects
+ * until its snapshot is accepted, and a sweep holds it exclusively. The objects of an interrupted transfer stay while it has a partial
+ * receive.
  */
 import { HoldfastError, type ObjectVersion } from "@holdfast/environment";
 import type { ChangedEntry, Dataset } from "@holdfast/item-store";
@@ -19,26 +20,29 @@ import type { EndpointMember } from "./endpoint-member.ts";
 /** The named lock between transfers and sweeps. */
 export const OBJECTS_LOCK = "holdfast:received-objects";
 
-/** Objects that one reading of the items decides about: some tens of MiB of memory. */
+/** The most objects that one pass over the items checks. They take some tens of MiB of memory. */
 export const CANDIDATES_MAX = 200_000;
 
 /** Deletions that share a commit. */
 const DELETED_AT_ONCE = 64;
 
-/** Scans of one dataset in a sweep. On a full and busy volume each may expire. */
+/** The most attempts to scan one dataset in a sweep. On a full and busy volume, each scan may expire. */
 const SCANS_MAX = 3;
 
 const EXPIRED: readonly string[] = ["ERR_HOLDFAST_SCAN_EXPIRED"];
 
 /** Which objects a sweep is about. */
 export interface SweepScope {
-  /** They came for replicas from this dataset on. */
+  /** Only objects that were received for replicas in this dataset's subtree are swept. */
   readonly root: string;
-  /** Only these, by their `objectKey`. Without it, all that came for items. */
+  /**
+   * Limits the sweep to these objects, by `objectKey`. By default it covers all objects that were received because an item referred to
+   * them.
+   */
   readonly released?: ReadonlySet<string> | undefined;
 }
 
-/** Does nothing while a transfer with objects is under way. */
+/** Deletes the unreferenced objects of a scope. Does nothing while a transfer with objects is in progress. */
 export async function sweepObjects(
   parts: EndpointParts,
   { root, released }: SweepScope,
@@ -56,7 +60,8 @@ export async function sweepObjects(
     const isCandidate = (object: ObjectVersion, mark: ReceivedMark): boolean =>
       replicas.has(mark.dataset) && (released?.has(objectKey(object)) ?? mark.isWithStore !== true);
     for await (const candidates of candidatesIn(stores.values(), isCandidate, signal)) {
-      // Another job may prune meanwhile, or scans may keep expiring. A reading with a gap proves nothing, so the objects stay until the next sweep.
+      // Another job may prune meanwhile, or scans may keep expiring. An incomplete scan proves nothing, so the objects stay until the
+      // next sweep.
       const unnamed = await tolerating([...GONE, ...EXPIRED], withoutNamed(member, candidates, signal));
       if (unnamed === undefined) return;
       // After a promotion the objects belong to the dataset's users.
@@ -108,7 +113,10 @@ async function withoutNamed(
   return [...left.values()];
 }
 
-/** The present comes first: a value that leaves it meanwhile is in a snapshot that is listed afterwards, or in none. */
+/**
+ * Yields the items of all datasets and snapshots. Current items are read first: a value that is overwritten meanwhile is then either in a
+ * snapshot that is listed afterwards, or gone.
+ */
 async function* everyVersion(
   member: EndpointMember,
   signal: AbortSignal,
@@ -124,7 +132,10 @@ async function* everyVersion(
   }
 }
 
-/** An expired scan starts over. Going on behind its last key would miss a value that has moved to an earlier one. */
+/**
+ * Yields the current items. An expired scan restarts, because resuming after its last key would miss a value that has moved to an earlier
+ * key.
+ */
 async function* presentOf(dataset: Dataset, signal: AbortSignal): AsyncGenerator<readonly ChangedEntry[]> {
   for (let count = 1; ; count += 1) {
     try {

@@ -56,7 +56,7 @@ const FRAME_BYTES = 256 * 1024;
 /** Each part costs a commit, during which the stream waits. */
 const OBJECT_PART_BYTES = 64 * MIB;
 
-/** Datasets whose versions are requested side by side. */
+/** The versions of this many datasets are requested concurrently. */
 const LISTED_AT_ONCE = 16;
 
 /** Makes an endpoint. */
@@ -98,7 +98,7 @@ class Endpoint implements VolumeEndpoint {
     this.#guard = new ObjectGuard(parts, dataset);
     this.volume = {
       describe: async () => ({ url: this.#url, identity, sizeBytes: parts.sizeBytes }),
-      // It is open, so it exists.
+      // The volume is open, so there is nothing to create.
       create: async () => {},
       namedObjects: async (path, step, position, signal) =>
         await namedObjects(parts, await this.#open(path, signal), {
@@ -197,7 +197,7 @@ class Endpoint implements VolumeEndpoint {
     if (step.objects !== undefined) return yield* sendObjects(this.#parts, step, signal);
     const dataset = await this.#open(path, signal);
     const epoch = epochProperties(await this.#member.receiving.tokenEpoch(signal), step.to.createdMs);
-    // The receiver has a mark of its own.
+    // Do not send the copy mark: the receiver keeps its own.
     const {
       user: { [COPY_MARK]: _, ...user },
       ...info
@@ -246,7 +246,7 @@ class Endpoint implements VolumeEndpoint {
       if (step.objects === undefined) await this.#receiveItems(path, { step, frames }, signal);
       else await this.#receiveObjects(path, { step, frames }, signal);
     } catch (error) {
-      // If the error came from the sender, the runner reports the sender's own.
+      // If the error came from the sender, the runner reports the sender's error instead of this one.
       throw error instanceof NoSpaceError ? this.#full(error) : error;
     } finally {
       frames.close();
@@ -317,9 +317,9 @@ class Endpoint implements VolumeEndpoint {
     const dataset = await this.#open(path, signal);
     const info = await dataset.info({ signal });
     await this.#checkReceivable(path, info, signal);
-    // An empty `main` that waits for its first stream must not pass for an empty database.
+    // An empty `main` that waits for its first stream must not be mistaken for an empty database.
     const isAwaited = COPY_MARK in user && !info.isReceiving && !info.isPlaceholder;
-    // A promotion has removed the mark. The objects that came before it belong to the users.
+    // A missing copy mark means that the dataset was promoted. Objects that were received earlier now belong to its users.
     if (isAwaited && !(COPY_MARK in info.user)) await adoptObjects(this.#parts, info.id, signal);
     await dataset.setProperties({ isReadOnly, user, ...(isAwaited && { isPlaceholder: true }) }, { signal });
   }
@@ -352,7 +352,7 @@ class Endpoint implements VolumeEndpoint {
     }).lacking(page);
   }
 
-  /** The server refuses the items for a dataset in use. Its objects come earlier, and must not be replaced either. */
+  /** Refuses a dataset that is in use. The server would refuse its items anyway, but objects arrive earlier and must not be replaced either. */
   async #checkReceivable(path: string, info: DatasetInfo, signal?: AbortSignal): Promise<void> {
     if (info.isReceiving || info.isPlaceholder) return;
     const state = await this.#stateOf(info, undefined, signal);

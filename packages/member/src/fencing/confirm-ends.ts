@@ -1,5 +1,5 @@
-/*
- * What `holdfast fence` does: an operator confirms the end of processes, in any state of the volume.
+/**
+ * * Implements `holdfast fence`: an operator confirms that processes have ended, in any state of the volume.
  *
  * The requests are sent before joining, since a journal may not fit. If no server runs, this process becomes one, with borrowed blocks if
  * there is no spare. If no term is left either, it renews the terms first.
@@ -23,7 +23,7 @@ import type { Member } from "../wiring/member.ts";
 import type { FirstFences, OpenMemberOptions } from "../wiring/member-options.ts";
 import { type DevicePorts, unconfirmedEnds, type UnconfirmedProcess } from "./unconfirmed-ends.ts";
 
-/** Whose end is confirmed. `absent` and `host` leave out those that vote, serve or are connected. */
+/** Selects the processes to fence. `absent` and `host` skip processes that vote, serve or are connected. */
 export type EndsChoice =
   | { readonly type: "absent" }
   | { readonly type: "host"; readonly hostName: string }
@@ -38,7 +38,7 @@ export interface ConfirmEndsOptions extends DevicePorts {
   readonly operator: string;
   /** True for a process that has ended, and is not merely cut off. Its locks then do not wait for its lease. */
   readonly hasEnded?: (rid: bigint) => boolean;
-  /** Opens the volume as a voter, with these options among its own. */
+  /** Opens the volume as a voter, adding these options to the caller's own. */
   readonly open: (
     options: Pick<OpenMemberOptions, "fencesFirst" | "votes">,
   ) => Promise<Pick<Member, "fence" | "close">>;
@@ -55,16 +55,16 @@ export interface FencedProcess extends Omit<UnconfirmedProcess, "isMember" | "is
   readonly isReleased: boolean;
 }
 
-/** What {@link confirmEnds} has done. */
+/** The result of {@link confirmEnds}. */
 export interface EndsReport {
   readonly fenced: readonly FencedProcess[];
-  /** Those of the choice that turned out to be alive. */
+  /** The selected processes that turned out to be alive. */
   readonly living: readonly UnconfirmedProcess[];
   /** Why the volume still admits no member; undefined if this process has joined and left. */
   readonly shortage: NoSpaceError | JournalDamagedError | undefined;
 }
 
-/** Requests that are under way at a time, so that they share commits and the wait for leases. */
+/** This many requests are in flight at a time, so that they share commits and the wait for leases. */
 const REQUESTS_AT_ONCE = 64;
 
 /** The processes of a choice, living ones included. */
@@ -79,7 +79,7 @@ export function chosenOf(
       return processes.filter(({ hostName }) => hostName === choice.hostName);
     case "member": {
       const { rid } = choice;
-      // The server may know better.
+      // Ask even for a rid that the device does not list: the server may know it.
       const unknown = { rid, name: "", hostName: "", pid: 0, blocks: 0, isMember: false, isVoting: false };
       return [processes.find((process) => process.rid === rid) ?? unknown];
     }
@@ -90,7 +90,7 @@ export function chosenOf(
  * Declares that the chosen processes can never write again, and has their blocks released.
  *
  * @throws {@link FenceRefusedError} when a single member is connected, serves, or is unknown.
- * @throws {@link RenewRefusedError} when no server can start while other processes are unconfirmed; what `open` throws.
+ * @throws {@link RenewRefusedError} when no server can start while other processes are unconfirmed; any error of `open`.
  */
 export async function confirmEnds(options: ConfirmEndsOptions): Promise<EndsReport> {
   const { processes, hasVoters } = await unconfirmedEnds(options);
@@ -112,7 +112,7 @@ export async function confirmEnds(options: ConfirmEndsOptions): Promise<EndsRepo
 class Fences {
   readonly #options: ConfirmEndsOptions;
   readonly #chosen: readonly UnconfirmedProcess[];
-  /** Those that are asked for. */
+  /** The processes for which a fence request is sent. */
   readonly #asked: readonly UnconfirmedProcess[];
   readonly #done: Map<bigint, FencedProcess> = new Map();
   readonly #refusals: Map<bigint, FenceRefusedError> = new Map();
@@ -123,7 +123,7 @@ class Fences {
     this.#asked = options.choice.type === "member" ? chosen : chosen.filter(({ isVoting }) => !isVoting);
   }
 
-  /** Those whose blocks may be used before a server has answered. */
+  /** The processes whose blocks may be used before a server has answered. */
   get fenced(): ReadonlySet<bigint> {
     return new Set(this.#asked.filter(({ isVoting }) => !isVoting).map(({ rid }) => rid));
   }
@@ -154,7 +154,10 @@ class Fences {
     return undefined;
   }
 
-  /** A renewal has recorded the ends, so the next server may release the blocks before it is asked. */
+  /**
+   * Marks the processes as fenced after a renewal. The renewal has recorded their ends, so the next server may release their blocks
+   * unasked.
+   */
   renewed(): void {
     for (const process of this.#asked.filter(({ blocks }) => blocks > 0))
       this.#done.set(process.rid, fencedOf(process, { wasMember: process.isMember, isReleased: false }));
@@ -176,7 +179,7 @@ class Fences {
     const { clock, choice, operator, signal, recoveryMs = DEFAULT_MEMBER_TIMING.recoveryMs } = this.#options;
     const isForced = choice.type === "member" && choice.isForced;
     const open = this.#asked.filter(({ rid }) => this.#done.get(rid)?.isReleased !== true);
-    // The server may be new. It refuses to fence a living member only once that has connected.
+    // Give living members time to connect: a new server refuses to fence a member only once that member has connected.
     if (!isForced && open.some(({ isMember }) => isMember)) await sleep(clock, recoveryMs, signal);
     await this.#each(open, async (rid) => {
       const hasEnded = this.#options.hasEnded?.(rid);
@@ -211,7 +214,8 @@ class Fences {
       this.#refusals.delete(rid);
     } catch (error) {
       if (!(error instanceof FenceRefusedError)) throw error;
-      // The volume recorded it a moment ago: the server has found evidence itself, or has lost an earlier answer.
+      // The volume listed this process a moment ago. If the server no longer knows it, the server has found evidence itself, or an
+      // earlier answer was lost.
       const isReleased = isUnknown(error) && process.blocks > 0;
       if (isReleased) this.#done.set(rid, fencedOf(process, { wasMember: process.isMember, isReleased }));
       else this.#refusals.set(rid, error);

@@ -43,9 +43,9 @@ export interface UnconfirmedProcess {
   readonly isVoting: boolean;
 }
 
-/** What the device says of those that may write to it. */
+/** The processes that may still write, according to the device. */
 export interface UnconfirmedEnds {
-  /** Those with the most blocks first. */
+  /** Sorted by their number of blocks, largest first. */
   readonly processes: readonly UnconfirmedProcess[];
   /** True if any voter runs, also one that the volume does not record. */
   readonly hasVoters: boolean;
@@ -156,7 +156,7 @@ async function fromNewestCommit<T>(
     try {
       return await read(commit);
     } catch (error) {
-      // A server may have used the nodes of that commit again.
+      // A server may have reused the blocks of that commit's nodes.
       if (!(error instanceof BlockError) || attempt === READ_ATTEMPTS) throw error;
     }
   }

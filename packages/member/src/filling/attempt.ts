@@ -1,4 +1,7 @@
-/* One attempt at an origin. It renews its claim while it lives, and ends when the origin is silent, even if the origin ignores signals. */
+/**
+ * One attempt to fetch from an origin. It keeps renewing its claim, and times out when the origin is silent, even if the origin ignores
+ * abort signals.
+ */
 import {
   type Aborter,
   type Cancel,
@@ -9,10 +12,10 @@ import {
   unlessAborted,
 } from "@holdfast/environment/internal";
 
-/** Renewals within the time after which the server ends a claim. */
+/** A claim is renewed this many times within the server's timeout for it. */
 const RENEWALS_COUNT = 4;
 
-/** The patience doubles with each failure, up to this factor: an origin that needs a minute for its first byte is still read. */
+/** The timeout doubles with each failure, up to this factor: an origin that needs a minute for its first byte is still read. */
 const PATIENCE_MAX = 8;
 
 /** What an attempt needs. */
@@ -40,7 +43,7 @@ export class Attempt {
     return this.#aborter.signal;
   }
 
-  /** Notes a sign of life. */
+  /** Resets the timeout, because the origin has made progress. */
   progressed(): void {
     this.#silentRounds = 0;
   }

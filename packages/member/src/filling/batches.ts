@@ -1,8 +1,8 @@
-/*
- * Turns the chunks of one read into writes. One write is in progress while the next is collected.
+/**
+ * * Turns the chunks of one read into writes. One write is in progress while the next is collected.
  *
- * A batch is written when it is full or old. So readers follow a slow origin closely, and a fetcher that lives for a tenth of a second
- * still leaves something behind. Both limits grow, to keep the extents of a long read few.
+ * A batch is written when it is full or old. So readers stay close behind a slow origin, and even a fetcher that lives for a tenth of a
+ * second stores some data. Both limits grow, so that a long read needs few extents.
  */
 import { type Cancel, type Clock, doubledPause } from "@holdfast/environment/internal";
 import { PIECE_UNIT_BYTES, roundDown } from "@holdfast/on-demand/internal";

@@ -5,10 +5,10 @@ import { OperationRefusedError } from "@holdfast/volume";
 import type { ServerLink } from "../link/server-link.ts";
 import { refusalError } from "../objects/object-client.ts";
 
-/** With this many notices unanswered, hints are left out, so that locks and leases still fit into the session. */
+/** With this many notices in flight, optional ones are dropped, so that requests for locks and leases still fit into the session. */
 const HINTS_MAX = 256;
 
-/** The way to the claims service. */
+/** A client of the server's claims service, for one cache. */
 export class CacheLink {
   readonly store: number;
   readonly #name: string;
@@ -47,7 +47,7 @@ export class CacheLink {
       });
   }
 
-  /** Like {@link notify}, unless the server is behind. */
+  /** Like {@link notify}, but drops the notice if too many are in flight. */
   hint(command: number, body: Uint8Array): void {
     if (this.#noticesCount < HINTS_MAX) this.notify(command, body);
   }

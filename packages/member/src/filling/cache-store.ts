@@ -41,7 +41,7 @@ import type { MemberCache } from "./member-cache.ts";
 import { ObjectGaps } from "./object-gaps.ts";
 import { type CachedObject, warmObject } from "./warming.ts";
 
-/** Versions that one call tries if the origin keeps replacing the object. */
+/** The most versions that one call tries while the origin keeps replacing the object. */
 const VERSIONS_MAX = 3;
 
 /** One handle of a cache. */
@@ -91,7 +91,7 @@ export class CacheStore implements ObjectStore {
     const wish = { name: "", after: "", mayFetch: this.#mayFetch, hasFallback: true };
     const { page, outage } = await this.#cache.wait(wish, options);
     if (outage === undefined) return page !== undefined;
-    // No fetcher can tell. Of the origins with an address, only web servers cannot list.
+    // No fetcher reaches the origin, so decide by its address: only web servers cannot list.
     return !/^https?:/.test(this.#cache.plain.state.settings.origin ?? "");
   }
 
@@ -200,7 +200,7 @@ export class CacheStore implements ObjectStore {
     );
   }
 
-  /** For one listing. After an outage it stays with the volume, so that it waits once and not in each folder. */
+  /** The sources for one listing. After an outage the listing uses only the volume, so that it waits once instead of once per folder. */
   #sources({ cached, onPartial }: ListFolderOptions): ListingSources {
     let isPartial = false;
     return {
@@ -229,12 +229,15 @@ export class CacheStore implements ObjectStore {
     return isFresh(note, ageMs, this.#cache.ports.clock.wallMs());
   }
 
-  /** A maximum age is the owner's decision to keep all objects. */
+  /** True if the origin forbids caching this object. A maximum age that the cache's owner has set overrides that. */
   async #mustNotKeep({ reuse }: ObjectInfo, options: WaitOptions): Promise<boolean> {
     return reuse === "never" && (await this.#cache.maxAgeMs(options)) === undefined;
   }
 
-  /** An open object without a name is still filled. No later reader finds it, and its space returns when it is closed or its member dies. */
+  /**
+   * Removes the name of an open object, so that no later reader finds it. It is still filled, and its space is freed when it is closed or
+   * its member dies.
+   */
   async #unname({ name, version }: ObjectInfo, { signal }: WaitOptions): Promise<void> {
     try {
       await this.#cache.plain.delete(name, { ifVersion: version, signal });
@@ -243,7 +246,7 @@ export class CacheStore implements ObjectStore {
     }
   }
 
-  /** Has the origin's version of a name entered. Resolves with the origin's error if it has no such object. */
+  /** Fetches and records the origin's current version of a name. Resolves with the origin's error if it has no such object. */
   async #describe(
     { name, stale }: { readonly name: string; readonly stale: ObjectHead | undefined },
     options: OpenObjectOptions,
@@ -294,7 +297,7 @@ export class CacheStore implements ObjectStore {
   }
 }
 
-/** Begins again if the origin has replaced or removed the version. The server has discarded that version by then. */
+/** Retries `work` if the origin has replaced or removed the version. The server has discarded that version by then. */
 async function withNewestVersion<T>(work: () => Promise<T>): Promise<T> {
   for (let count = 1; ; count += 1) {
     try {

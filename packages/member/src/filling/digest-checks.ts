@@ -42,7 +42,7 @@ export class DigestChecks {
     this.#cryptography = cryptography;
   }
 
-  /** `inner`, with the check if it needs one. */
+  /** Wraps `inner` so that its reads verify the digest, unless no check is needed. */
   guard(inner: OpenObject, head: ObjectHead): OpenObject {
     const check = this.#join(head);
     if (check === undefined) return inner;
@@ -58,7 +58,8 @@ export class DigestChecks {
       readBytes += bytes.length;
       const isAtEnd = offset + bytes.length === inner.size;
       hasSeenEnd ||= isAtEnd;
-      // Parallel reads finish out of order, so the hash may have been left behind. A look at the two ends must not fetch everything.
+      // Parallel reads finish out of order, so the hash may lag behind. Catch up only after a nearly whole read: reading just both ends
+      // must not fetch everything.
       const isWholeRead =
         hasSeenEnd &&
         check.hashedBytes > 0 &&

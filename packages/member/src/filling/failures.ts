@@ -32,7 +32,7 @@ export class WrongDigestError extends OriginError {
   }
 }
 
-/** Classifies the error of a fetch. An unknown error counts as passing: another attempt, or another member, may succeed. */
+/** Classifies the error of a fetch. An unknown error counts as transient: another attempt, or another member, may succeed. */
 export function failureOf(error: unknown): FetchFailure {
   if (!(error instanceof HoldfastError))
     return { kind: "unavailable", message: shortened(withoutSecrets(String(error))) };
@@ -45,7 +45,7 @@ export function failureOf(error: unknown): FetchFailure {
     : failure;
 }
 
-/** Classifies an error of writing to the volume. It must not repeat for ever: each failed write puts blocks into quarantine. */
+/** Classifies an error of writing to the volume. The write must not be retried indefinitely: each failed write puts blocks into quarantine. */
 export function storingFailureOf(error: unknown): FetchFailure {
   const failure = failureOf(error);
   return error instanceof NoSpaceError ? failure : { ...failure, kind: "device" };
@@ -80,7 +80,7 @@ export function errorOf({ kind, message, headers }: FetchFailure, place: Require
   }
 }
 
-/** A time that an origin gave, as messages can hold it. */
+/** Clamps a time from an origin to a non-negative safe integer, which messages can encode. */
 export function wholeMs(ms: number | undefined): number | undefined {
   if (typeof ms !== "number" || Number.isNaN(ms)) return undefined;
   return Math.min(Number.MAX_SAFE_INTEGER, Math.max(0, Math.floor(ms)));
@@ -94,7 +94,7 @@ function withoutSecrets(text: string): string {
     .replaceAll(/\?\S+/g, "");
 }
 
-/** Encoding replaces a surrogate that the cut has left alone. */
+/** Truncates a text. The round trip through UTF-8 replaces a lone surrogate at the cut. */
 function shortened(text: string): string {
   return utf8.decode(utf8.encode(text.slice(0, TROUBLE_CHARACTERS_MAX)));
 }

@@ -1,7 +1,7 @@
-/*
- * Copies a claimed range from the origin to the volume.
+/**
+ * * Copies a claimed range from the origin to the volume.
  *
- * P6: the origin is asked for the version of the object that the bytes are recorded in. Another version is another object.
+ * P6: the request to the origin names the version of the cached object, because bytes of a different version belong to a different object.
  */
 import { type Clock, type Cryptography, isBytes, type Origin, OriginError } from "@holdfast/environment";
 import type { ClaimedRange } from "@holdfast/on-demand";
@@ -76,7 +76,7 @@ async function* chunksOf({ origin, name, range, attempt }: RangeJob): AsyncGener
           { name },
         );
       offset += next.value.length;
-      // The bytes so far may be those of another range, so the whole object has to go.
+      // The bytes so far may be those of another range, so the whole object must be discarded.
       if (offset > end)
         throw new OriginError("ERR_HOLDFAST_ORIGIN_CHANGED", `the origin sent more than ${asked}`, { name });
       if (next.value.length > 0) yield next.value;

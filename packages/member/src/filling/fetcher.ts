@@ -1,4 +1,7 @@
-/* The fetching of one member for one cache. It keeps an offer at the server, and carries out the claims that answer it. */
+/**
+ * Fetches data for one cache in one member. It keeps an offer pending at the server as a long poll, and carries out the claims that the
+ * server returns.
+ */
 import {
   type Clock,
   type Cryptography,
@@ -49,7 +52,7 @@ interface Copy {
   readonly onRecorded: (end: number) => void;
 }
 
-/** Tells an origin that a successful attempt needs it no more. */
+/** The abort reason that tells an origin that a successful attempt has finished. */
 const OVER = new OriginError("ERR_HOLDFAST_ORIGIN_UNAVAILABLE", "the attempt is over");
 
 /** One member as a fetcher of one cache. */
@@ -180,7 +183,7 @@ export class Fetcher {
       const answer = await attempt.within(origin.describe(name, attempt.signal, () => attempt.progressed()));
       return { description: descriptionOf(name, answer) };
     }
-    // The server plans whatever is still missing anew.
+    // An earlier copy has recorded some of the range. The server issues new claims for the bytes that are still missing.
     if (await attempt.within(this.#copies.awaitEarlier(range))) return {};
     return await this.#copies.track(range, (onRecorded) => this.#copy({ name, range, onRecorded }, attempt));
   }

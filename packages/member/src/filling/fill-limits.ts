@@ -2,7 +2,7 @@ import { MIB } from "@holdfast/environment/internal";
 
 /** Sizes and times of fetching. Simulations lower them. */
 export interface FillLimits {
-  /** A reader's first piece, which decides the time to its first byte. A power of two, from 64 KiB. */
+  /** The size of a reader's first piece, which decides the time to its first byte. A power of two, from 64 KiB. */
   readonly pieceBytesMin: number;
   /** The largest piece. A claim keeps at most two of them in memory. */
   readonly pieceBytesMax: number;
@@ -12,7 +12,7 @@ export interface FillLimits {
   readonly stallMs: number;
 }
 
-/** The limits unless told otherwise. */
+/** The default limits. */
 export const DEFAULT_FILL_LIMITS: FillLimits = {
   pieceBytesMin: MIB / 4,
   pieceBytesMax: 8 * MIB,

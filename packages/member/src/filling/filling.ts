@@ -9,9 +9,9 @@ import { type CachePorts, MemberCache } from "./member-cache.ts";
 
 /** Opens origins by their addresses. The member closes them. */
 export interface OriginOpeners {
-  /** For an address that the program has given. */
+  /** Opens an address that the program has given. */
   readonly given: (address: string) => Origin;
-  /** For an address that the volume holds. Undefined if this process must not contact it. */
+  /** Opens an address that is stored on the volume. Undefined if this process must not contact it. */
   readonly stored: (address: string) => Origin | undefined;
 }
 
@@ -71,7 +71,7 @@ export class Filling {
     await Promise.all(Array.from(this.#caches.values(), (cache) => cache.close(error)));
     const origins = [...this.#opened.given.values(), ...this.#opened.stored.values()];
     for (const outcome of await Promise.allSettled(origins.map(async (origin) => origin?.close?.()))) {
-      // The member has to leave in order all the same.
+      // Only log the error: the member must still leave cleanly.
       if (outcome.status === "rejected")
         this.#ports.log.warn(
           { event: "origin.not-closed", err: outcome.reason },

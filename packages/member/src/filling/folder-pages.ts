@@ -42,7 +42,7 @@ export class FolderPages {
     this.#clock = clock;
   }
 
-  /** The entries of a folder behind `after`; undefined if the origin cannot list. */
+  /** The entries of a folder that follow `after`; undefined if the origin cannot list. */
   async read(
     origin: Origin,
     { folder, after }: { readonly folder: string; readonly after: string },
@@ -61,7 +61,7 @@ export class FolderPages {
         if (next.done === true) return { entries, hasMore: false };
         if (!liesIn(next.value, folder)) continue;
         const entry = pageEntryOf(next.value);
-        // Of the names that begin alike for as long as a name can be, only the first can be told.
+        // Overlong names are truncated. If several become equal, only the first is listed.
         if (entry.name !== next.value.name && !isAfter(entry.name, cursor.last)) continue;
         if (!isAfter(entry.name, cursor.last))
           throw new OriginError(
@@ -121,7 +121,7 @@ function pageEntryOf(entry: OriginEntry): PageEntry {
   return { name, size: entry.size, modifiedMs: wholeMs(entry.modifiedMs) };
 }
 
-/** As many whole characters as a name can have. */
+/** Truncates a name to the maximum length, at a character boundary. */
 function beginningOf(name: string): string {
   const bytes = utf8.encode(name);
   let end = OBJECT_NAME_BYTES_MAX;

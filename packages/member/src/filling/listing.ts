@@ -14,14 +14,14 @@ import { isAfter } from "./name-order.ts";
 /** Where a listing comes from. */
 export interface ListingSources {
   readonly volume: Pick<ObjectStore, "listFolder">;
-  /** Undefined if the volume has to answer. */
+  /** Fetches a page of the origin's listing. Undefined if the listing must come from the volume instead. */
   page(
     place: { readonly name: string; readonly after: string },
     options: FetchOptions,
   ): Promise<OriginPage | undefined>;
 }
 
-/** The entries that begin with a prefix, folded at "/". The limit is the caller's job. */
+/** The entries that begin with a prefix, grouped into folders at "/". The caller applies the limit. */
 export async function* folderEntries(
   sources: ListingSources,
   prefix: string,
@@ -54,7 +54,7 @@ export async function* folderEntries(
   }
 }
 
-/** All objects that begin with a prefix. The limit is the caller's job. */
+/** All objects that begin with a prefix. The caller applies the limit. */
 export async function* objectsBelow(
   sources: ListingSources,
   options: ListObjectsOptions,

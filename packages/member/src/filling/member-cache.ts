@@ -1,4 +1,4 @@
-/* What all handles of one cache share within a member. */
+/** The state that all handles of one cache share within a member. */
 import type { Clock, Cryptography, Logger, Origin } from "@holdfast/environment";
 import {
   type FetchOptions,
@@ -21,7 +21,7 @@ import { Waits, type Wish } from "./waits.ts";
 /** A maximum age that another process has set takes effect within this time. */
 const SETTINGS_MS = 10_000;
 
-/** One log line for all partial listings in this time. */
+/** Partial listings are logged at most once in this time. */
 const PARTIAL_NOTICE_MS = 10_000;
 
 /** What caches need of their member. */
@@ -91,7 +91,7 @@ export class MemberCache {
     return this.#maxAgeMs;
   }
 
-  /** Resolves when the wish is fulfilled. @throws the permanent error of the fetch. */
+  /** Resolves when the requested data is available. @throws the permanent error of the fetch. */
   async wait(wish: Wish, options: FetchOptions): Promise<WaitReply> {
     if (this.ports.ended.aborted) throw this.ports.ended.reason;
     if (wish.mayFetch) this.#fetcher?.enrol();

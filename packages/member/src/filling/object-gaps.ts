@@ -1,4 +1,4 @@
-/* Supplies what one open object lacks: waits for holes, prefetches for sequential readers, and has damage fetched again. */
+/** Fills the gaps of one open object: waits for missing ranges, prefetches for sequential readers, and refetches damaged extents. */
 import type { FetchOptions, Gaps, ObjectExtent, ObjectHead } from "@holdfast/object-store";
 import {
   type AheadRange,
@@ -20,7 +20,7 @@ export class ObjectGaps implements Gaps {
   readonly #cache: MemberCache;
   readonly #asker: Pick<Wish, "name" | "mayFetch">;
   readonly #ahead: ReadAhead;
-  /** Without ranges, the first wait has everything fetched. */
+  /** False if the origin serves no ranges. The first wait then fetches the whole object. */
   readonly #hasRanges: boolean;
   #hasHoles: boolean;
   #noticedMs: number;
@@ -51,7 +51,7 @@ export class ObjectGaps implements Gaps {
     return this.demand(this.#ahead.widen({ start, end: Math.min(end, start + pieceBytesMin) }), options);
   }
 
-  /** Has a range fetched, and waits for its first byte. */
+  /** Requests the fetch of a range, and waits for its first byte. */
   async demand(range: AheadRange, options: FetchOptions): Promise<void> {
     await this.#cache.wait(this.#wish(range), options);
   }

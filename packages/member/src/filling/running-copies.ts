@@ -24,7 +24,7 @@ export class RunningCopies {
     return earlier.some(({ copy, from }) => copy.recordedEnd > from);
   }
 
-  /** Runs a copy, which tells how far it has recorded. */
+  /** Tracks a copy while it runs. `work` reports its progress through `onRecorded`. */
   async track<T>(range: ClaimedRange, work: (onRecorded: (end: number) => void) => Promise<T>): Promise<T> {
     const done = deferred<void>();
     const copy = { range, done: done.promise, recordedEnd: range.start };

@@ -1,6 +1,6 @@
-/*
- * The waits of one member in one cache. Equal wishes share one request. The server holds a limited number; further ones queue here, and
- * take turns with those that the server has put off.
+/**
+ * * The waits of one member in one cache. Identical waits share one request. The server holds a limited number; further ones queue here,
+ * as do the retries of requests that the server has postponed.
  *
  * An unanswered request goes to the next server by itself, so a change of servers needs no code here.
  */
@@ -57,7 +57,7 @@ export class Waits {
   readonly #link: CacheLink;
   readonly #clock: Clock;
   readonly #waits: Map<string, Wait> = new Map();
-  /** Waits that last must keep out neither new readers nor those that can go on with a stale version. */
+  /** Separate queues, so that long waits starve neither new readers nor readers that can fall back on a stale version. */
   readonly #tiers: Readonly<Record<"stale" | "first" | "again", Tier>> = {
     stale: { queued: new Set(), freeCount: HELD_WAITS_MAX / 4 },
     first: { queued: new Set(), freeCount: HELD_WAITS_MAX / 4 },
@@ -71,7 +71,7 @@ export class Waits {
     this.#clock = clock;
   }
 
-  /** Resolves when the wish is fulfilled, or with a permanent failure. */
+  /** Resolves when the requested data is available, or with a permanent failure. */
   async wait(wish: Wish, { signal, onWait }: FetchOptions): Promise<WaitReply> {
     checkLive(signal, "the wait for the origin");
 

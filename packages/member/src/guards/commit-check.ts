@@ -28,7 +28,7 @@ export interface CommitCheckOptions {
   readonly newestSeen: NewestSeen;
   /** Reads the term's slots and newest record, now. */
   readonly readTermStatus: (term: bigint) => TermStatus | Promise<TermStatus>;
-  /** The last status that has passed without a question to the server. The check notes it here. */
+  /** The last status that passed without a request to the server. The check caches it here. */
   passed?: TermStatus;
 }
 

@@ -1,6 +1,6 @@
-/*
- * Notices that the device is lost for good: the storage has cut this host off, or the file was deleted or replaced. Many writers outlast a
- * failed write, such as the voter with its hints; none of them must outlast this one.
+/**
+ * * Notices that the device is lost for good: the storage has cut this host off, or the file was deleted or replaced. Many writers
+ * tolerate a failed write, as the voter does with its hints, but none may continue after this kind of failure.
  */
 import {
   type BlockDevice,
@@ -23,7 +23,8 @@ export function withLossWatch(device: BlockDevice, onLost: (error: Error) => voi
     write: (offsetBytes, bytes, options) => watched(device.write(offsetBytes, bytes, options)),
     flush: () => watched(device.flush()),
     checkName: () => watched(device.checkName?.() ?? DONE),
-    // Reads fail too. A file with a page cache is local, where they do not, and a wrapped `read` would take that cache away.
+    // Watch reads too, except on a file with a page cache: local reads do not fail in this way, and wrapping `read` would disable that
+    // cache.
     ...(device.pageCache === undefined && {
       read: (offsetBytes: bigint, into: Uint8Array) => watched(device.read(offsetBytes, into)),
     }),

@@ -14,7 +14,7 @@ import {
   type VolumeErrorCode,
 } from "@holdfast/volume/internal";
 
-/** Errors that mean a valid super block of another build. The volume that this member opened was of this build. */
+/** The errors for a valid super block in another format. They prove a different volume, because the opened one had this build's format. */
 const OF_ANOTHER_BUILD: ReadonlySet<VolumeErrorCode> = new Set([
   "ERR_HOLDFAST_FORMAT_HASH",
   "ERR_HOLDFAST_FORMAT_VERSION",

@@ -14,20 +14,20 @@ const STALL_TICK_MS = 250;
 /** After so many ticks without progress the server is told. */
 const NOTICE_TICKS = 2;
 
-/** A probe that takes longer, in milliseconds, has met a stall. */
+/** A probe that takes longer than this many milliseconds counts as stalled. */
 const PROBE_MS = 200;
 
 /** What a {@link StallWatch} needs. */
 export interface StallWatchOptions {
   readonly clock: Clock;
   readonly link: () => Pick<ServerLink, "call" | "isCountedIn">;
-  /** True for a member that rests. Its few reads then start no timer; its device is that of all members. */
+  /** True if the member rests. Its few reads then start no timer, because all members use the same local device. */
   readonly rests: boolean;
   /** See {@link StallNotice.limitMs}. */
   readonly limitMs: () => number;
 }
 
-/** The requests of one kind. */
+/** Tracks the pending device requests of one kind. */
 class Progress {
   pendingCount = 0;
   /** Ticks since a request ended, or the first one began. */
@@ -50,11 +50,14 @@ class Progress {
 
 /** Watches all requests of a member, those of its voter and its server included. */
 export class StallWatch {
-  /** The device, watched. */
+  /** The wrapped device, whose requests are watched. */
   readonly device: BlockDevice;
   readonly #options: StallWatchOptions;
   readonly #requests: Progress = new Progress();
-  /** Writes may hang while a cache answers the reads. One slow read among other requests is only a bad sector. */
+  /**
+   * Writes are tracked separately, because they may hang while a cache answers reads. A single slow read, by contrast, is only a bad
+   * sector.
+   */
   readonly #writes: Progress = new Progress();
   #stallsCount = 0;
   #isTelling = false;
@@ -68,7 +71,7 @@ export class StallWatch {
       write: (offsetBytes, bytes, options) => this.#followWrite(device.write(offsetBytes, bytes, options)),
       flush: () => this.#followWrite(device.flush()),
     });
-    // Reads from the page cache need not be seen.
+    // Reads from the page cache need not be watched.
     this.device = Object.assign(watched, { pageCache: device.pageCache });
   }
 
@@ -77,7 +80,7 @@ export class StallWatch {
     if (this.#isProbing || this.#ticksCount >= NOTICE_TICKS) return false;
     this.#isProbing = true;
     const probed = probe().finally(() => (this.#isProbing = false));
-    // A probe that fails shows no working device either. The calls that need these blocks report the error.
+    // A failed probe counts as unanswered. The calls that need these blocks report the error.
     return await withinTime(this.#options.clock, PROBE_MS, probed).catch(() => false);
   }
 
@@ -123,7 +126,7 @@ export class StallWatch {
       stall: this.#stallsCount,
       limitMs: Math.ceil(this.#options.limitMs()),
     });
-    // A refusal changes nothing: the next tick tells again, and a renewal learns of an eviction.
+    // Ignore a refusal: the next tick resends the notice, and the lease's renewal detects an eviction.
     link.call(Command.deviceStalls, notice, () => (this.#isTelling = false));
   }
 }

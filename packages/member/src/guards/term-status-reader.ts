@@ -17,13 +17,13 @@ import {
   useOf,
 } from "@holdfast/quorum/internal";
 
-/** The device reads of a reading that finds no damage and no candidate for a later term. */
+/** The most device reads that one status needs if there is no damage and no candidate for a later term. */
 const SOUND_READS_MAX = 3;
 
 /** One device read of the last reading. */
 interface CachedRead {
   readonly offsetBytes: bigint;
-  /** What it found. Words are compared four times as fast as bytes. */
+  /** The data that was read. Words are compared four times as fast as bytes. */
   readonly words: Int32Array;
   /** The buffer for the next read of the same blocks, as bytes and as words. */
   readonly next: Uint8Array;
@@ -34,16 +34,16 @@ interface Reading {
   readonly term: bigint;
   readonly status: TermStatus;
   readonly reads: readonly CachedRead[];
-  /** Those that are not of the term's records. */
+  /** The subset of `reads` that covers the marks of a later term, not this term's records. */
   readonly markReads: readonly CachedRead[];
 }
 
 /** Reads the status of a member's term repeatedly. */
 export class TermStatusReader {
-  /** Learns of the extents that terms move to, so that each is searched once. */
+  /** Updated with the extents that the term slots have moved to, so that each extent is searched for only once. */
   #region: QuorumRegion;
   readonly #ports: ReadPorts;
-  /** Undefined while a reading uses its buffers. A concurrent reading does without the cache. */
+  /** The cached last reading. Undefined while a reading uses its buffers, so a concurrent reading bypasses the cache. */
   #last: Reading | undefined;
 
   constructor(region: QuorumRegion, ports: ReadPorts) {
@@ -52,7 +52,8 @@ export class TermStatusReader {
   }
 
   /**
-   * Returns the same as {@link readTermStatus}, without a promise if nothing has changed and the device blocks. Every device read begins after the call.
+   * Returns the same as {@link readTermStatus}, without a promise if nothing has changed and the device reads synchronously. Every device
+   * read begins after the call.
    *
    * @param settledSeq - Given if this process serves the term, and has begun no record after this one.
    */

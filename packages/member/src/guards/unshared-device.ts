@@ -11,7 +11,7 @@ import { type BlockDevice, type Cancel, type Clock, DeviceError, isError } from 
 import type { QuorumRegion } from "@holdfast/quorum";
 import { DeviceNotSharedError, livingVoters } from "@holdfast/volume/internal";
 
-/** Greetings in a row that must fail. */
+/** The member leaves only after this many consecutive refusals. */
 const REFUSALS_MIN = 3;
 
 /** The hints are watched for the time in which a live server writes this many. */
@@ -27,13 +27,13 @@ export interface UnseenServer {
   readonly address: string;
 }
 
-/** What the decision works with. */
+/** Options of {@link UnsharedDevice}. */
 export interface UnsharedDeviceOptions {
   readonly device: BlockDevice;
   readonly clock: Clock;
   readonly region: QuorumRegion;
   readonly heartbeatMs: number;
-  /** What a slow device adds to each wait. */
+  /** The time that a slow device adds to each wait. */
   readonly slackMs: () => number;
   /** Keeps this process from campaigning against the server of this term for an election timeout. */
   readonly postponeCampaign: (term: bigint) => void;
@@ -41,7 +41,7 @@ export interface UnsharedDeviceOptions {
   readonly leave: (error: Error) => void;
 }
 
-/** Decides whether a server that refuses this member writes to another place than it reads. */
+/** Decides whether a server that refuses this member writes to different storage than this member reads. */
 export class UnsharedDevice {
   readonly #options: UnsharedDeviceOptions;
   #term = 0n;

@@ -1,5 +1,5 @@
-/*
- * B9: a member that was cut off from its device reads that it is still a member before it writes again.
+/**
+ * * B9: a member that was cut off from its device verifies on the device that it is still a member before it writes again.
  *
  * A fenced member's blocks belong to others, and it may be unable to reach a server that would tell it so. Its eviction is committed
  * before any block is released, and the cut lasts at least until then. So a reading that begins after the cut finds the eviction.
@@ -30,13 +30,13 @@ import { BlockError } from "@holdfast/wire-format";
 import { foreignVolume } from "./same-volume.ts";
 import type { ServerLink } from "../link/server-link.ts";
 
-/** Pause between two readings that decide nothing. The device limits how long each write waits. */
+/** The delay before an inconclusive read is retried. The device limits how long each write waits. */
 const READ_AGAIN_MS = 100;
 
 /** Readings without a result after which the wait is logged. A few are usual while a busy server reuses the blocks of its trees. */
 const QUIET_READINGS = 10;
 
-/** A member, as far as it knows itself. */
+/** The ports and the local state of the member whose writes are guarded. */
 export interface WriteGuardOptions {
   readonly device: BlockDevice;
   readonly clock: Clock;
@@ -50,7 +50,7 @@ export interface WriteGuardOptions {
   readonly wonTerm: bigint;
 }
 
-/** `device`, whose writes wait for {@link confirmEntitled} after each interruption. A local device has none. */
+/** Wraps a device so that, after each interruption, its writes wait for {@link confirmEntitled}. A local device has no interruptions. */
 export function withWriteGuard(device: BlockDevice, member: () => WriteGuardOptions): BlockDevice {
   if (device.isLocal) return device;
   const guard = (): Promise<void> => confirmEntitled(member());
@@ -69,7 +69,7 @@ async function confirmEntitled(options: WriteGuardOptions): Promise<void> {
     const standing = tagged === "holds" ? await readStanding(options) : tagged;
     if (standing === "entitled") return;
     if (standing !== "unknown") {
-      // A member that leaves learns of its removal as the end of its farewell.
+      // For a leaving member, its removal is the expected result of its farewell, not a failure.
       if (!(standing instanceof ClosedError)) link.fail(standing);
       throw standing;
     }
@@ -100,7 +100,7 @@ async function isEntitled(
   { device, region, rid, link, wonTerm }: WriteGuardOptions,
   record: CommitRecord,
 ): Promise<boolean> {
-  // A server writes on after the farewell of its own member.
+  // A server keeps writing after the farewell of its own member.
   if (record.writer === rid) return true;
   if (!link.hasJoined) return record.term < wonTerm;
   const tree = new BTree(VolumeState.decode(record.payload).membersRoot, new NodeStore(device, region.fsid));

@@ -1,7 +1,8 @@
-/*
- * Removes what destroyed datasets have left, in the background, while this process serves (docs/protocols/datasets.md).
+/**
+ * * Removes the remaining data of destroyed datasets, in the background, while this process serves (docs/protocols/datasets.md).
  *
- * It looks at the start of a reign, and after each destruction. Every step may be repeated, and the record of the dataset goes last.
+ * The sweeper runs at the start of a reign, and after each destruction. Every step may be repeated, and the record of the dataset is
+ * removed last.
  */
 import {
   type Cancel,
@@ -34,7 +35,7 @@ import type { ServerLink } from "../link/server-link.ts";
 /** Share of the time for closing that a sweep may take. The next server does the rest. */
 const CLOSE_SHARE = 0.1;
 
-/** Segments that compaction uses are asked for again, so often and after such pauses. Then their items are deleted instead. */
+/** The retries for dropping segments that compaction is using. After the last attempt, their items are deleted one by one instead. */
 const BUSY_ATTEMPTS_MAX = 50;
 const BUSY_PAUSE_MS = 100;
 
@@ -65,7 +66,7 @@ export class DatasetSweeper {
   #store: ItemStore | undefined;
   #running: Promise<void> | undefined;
   #isDue = false;
-  /** False while the sweep is only a routine look, which closing does not wait for. */
+  /** False while the sweep is only a routine check, which closing does not wait for. */
   #hasWork = false;
   #failureCount = 0;
   #cancelRetry: Cancel = () => {};
@@ -123,7 +124,7 @@ export class DatasetSweeper {
       this.#isDue = false;
       this.#cancelRetry();
       try {
-        // The link may still lead to the former server, whose refusal would look like that of a successor.
+        // Wait until the link has reached this term's server. The former server's refusal would be mistaken for that of a successor.
         await this.#options.link.termAfter(term - 1n);
         await this.#sweep(store, term);
         this.#failureCount = 0;
@@ -152,7 +153,7 @@ export class DatasetSweeper {
 
   async #remove(store: ItemStore, subjects: readonly DropSegmentsRequest[]): Promise<void> {
     const sweeps = subjects.map((subject) => ({ subject, emptied: this.#empty(store, subject) }));
-    // All of them end before a failure starts the next attempt (X4).
+    // X4: all sweeps must settle before a failure triggers a retry.
     await Promise.allSettled(sweeps.map(({ emptied }) => emptied));
     // In order, because a child is found only through its parent.
     for (const { subject, emptied } of sweeps) {
@@ -168,11 +169,11 @@ export class DatasetSweeper {
   async #empty(store: ItemStore, subject: DropSegmentsRequest): Promise<void> {
     const request = DropSegmentsRequest.encode(subject);
     await this.#ask(DatasetCommand.strip, request);
-    // Before the recall too, because members may need the space to write their items out.
+    // Drop segments before the recall too, because members may need the space to flush their items.
     await this.#dropSegments(request);
     await this.#ask(DatasetCommand.recall, request);
     await this.#dropSegments(request);
-    // Dropped deletions no longer hide their items, and the sweep must see those.
+    // The dropped segments may have held tombstones. The sweep must see the items that these were hiding.
     await this.#options.refreshManifest();
     const { firstBytes } = RemainsReply.decode(await this.#ask(DatasetCommand.findRemains, request));
     const ranges = firstBytes.map((byte) => itemLockOf(subject.dataset, byte));

@@ -34,7 +34,7 @@ export class ItemOwners implements Owners {
   /** The owners that are not closed. Each gets its scope at its first write. */
   readonly #owners: WeakMap<ItemOwner, { scope?: number }> = new WeakMap();
   readonly #open: Set<number> = new Set();
-  /** Scopes that are closed here, while the server may still call them alive. */
+  /** Scopes that are closed locally, but that the server may still consider open. */
   readonly #closing: Set<number> = new Set();
   readonly #turn: Mutex = new Mutex();
   #lastScope: number = MEMBER_SCOPE;
@@ -90,7 +90,7 @@ export class ItemOwners implements Owners {
       if (rid !== this.#rid) foreign.push(owner);
       else if (!this.#open.has(scope)) ended.add(owner);
     }
-    // Z5: no call learns of an end before the server, whose word validates transactions.
+    // Z5: the server validates transactions, so it must learn that an owner has ended before any caller does.
     for (const owner of ended) {
       const { scope } = scopeOf(owner);
       if (this.#closing.has(scope)) await unlessAborted(this.#close(scope), signal, () => cancelled(signal));
@@ -111,7 +111,7 @@ export class ItemOwners implements Owners {
     return scopeOf(this.claim(owner));
   }
 
-  /** For each owner, whether no member reads its items any more. */
+  /** Returns true for each owner that has ended, so that no member reads its items any more. */
   async haveEnded(
     scopes: readonly MemberScope[],
     signal: AbortSignal | undefined,
@@ -158,7 +158,10 @@ export class ItemOwners implements Owners {
     return this.#lastScope;
   }
 
-  /** Z7. The write need not wait: it can reach other members only by a later message of this session, or by an eviction. */
+  /**
+   * Z7: tells the server that this member has an open scope. The write need not wait for that: it can reach other members only by a later
+   * message of this session, or by an eviction.
+   */
   #announce(): void {
     this.#send().catch((error: unknown) => {
       this.#isAnnounced = false;

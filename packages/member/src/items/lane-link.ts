@@ -1,8 +1,8 @@
-/*
- * Carries the requests of the lane to the server (docs/protocols/lane.md).
+/**
+ * * Carries the requests of the lane to the server (docs/protocols/lane.md).
  *
  * The socket only saves time. A request goes by the session while there is no socket, and again by the session if the socket ends or its
- * answer is late (D44). So the session alone finds out that a server is silent, replaced, or has evicted this member.
+ * answer is late (D44). So only the session has to detect that a server is silent, replaced, or has evicted this member.
  */
 import {
   type ByteStream,
@@ -29,10 +29,10 @@ import { Command } from "@holdfast/volume/internal";
 import { equalBytes } from "@holdfast/wire-format/internal";
 import type { ServerLink } from "../link/server-link.ts";
 
-/** A member that makes only a few writes spares the socket. After each attempt to connect, the count doubles until one succeeds. */
+/** The socket is opened only after this many requests, so a member with few writes needs none. The count doubles after each failed attempt. */
 const REQUESTS_BEFORE_SOCKET = 4;
 
-/** An answer is late when it has been awaited at two ticks that are this far apart. */
+/** The timer's interval. A request that is pending at two consecutive ticks is resent through the session. */
 const TICK_MS = 50;
 
 /** An unused socket is closed after this time, because a process may have hundreds of volumes open. */
@@ -60,9 +60,9 @@ interface Pending {
 export class LaneLink implements StoreLane {
   readonly #options: LaneLinkOptions;
   #stream: ByteStream | undefined;
-  /** The term of the server that has proven itself at that stream. */
+  /** The term of the server that has authenticated itself on `#stream`. */
   #term: bigint | undefined;
-  /** The request that waits for an answer from that stream. */
+  /** The request that waits for an answer from `#stream`. */
   #pending: Pending | undefined;
   #requestsCount = 0;
   #connectAtCount = REQUESTS_BEFORE_SOCKET;
@@ -92,7 +92,7 @@ export class LaneLink implements StoreLane {
     return new Promise((resolve) => (this.#pending = { request, resolve, wasSeen: false }));
   }
 
-  /** Gives up the socket, because the session has met a server anew. */
+  /** Closes the socket, because the session has reconnected to a server. */
   reset(): void {
     this.#disconnect();
     this.#connectAtCount = this.#requestsCount + REQUESTS_BEFORE_SOCKET;
@@ -152,7 +152,7 @@ export class LaneLink implements StoreLane {
     }
   }
 
-  /** D47. The listener opens each connection with the challenge for a session, which is skipped. */
+  /** D47: authenticates both ends with the secrets. The listener opens each connection with the challenge for a session, which is skipped. */
   #greet(
     stream: ByteStream,
     { secrets, term }: { readonly secrets: Uint8Array; readonly term: bigint },

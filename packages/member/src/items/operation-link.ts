@@ -66,8 +66,8 @@ export class OperationLink implements StoreServer, OperationHost {
   }
 
   /**
-   * Runs a hand-over, and then returns the locks that the successor needs. So one flush runs during the election. Otherwise the successor
-   * would demand the locks one after the other, and each would cost a flush of what this member has written meanwhile.
+   * Runs a hand-over, and then returns the locks that the successor needs. A single flush then runs during the election. Otherwise the
+   * successor would demand the locks one after the other, and each would cost a flush of this member's newer writes.
    */
   async handOver(resign: () => Promise<boolean>): Promise<boolean> {
     const { locks } = this.#options;

@@ -151,7 +151,7 @@ export class ServerDirectory implements DatasetDirectory, DatasetEditor {
     return await ask();
   }
 
-  /** X6: reading under locks waits until the journals of dead members are replayed. */
+  /** Sends the catalog of format 1 to the server. X6: reading under locks waits until the journals of dead members are replayed. */
   async #carryOver(): Promise<void> {
     const catalog = new ItemCatalog(this.#store());
     const send = (part: CarryOverRequest): Promise<unknown> =>

@@ -11,7 +11,7 @@ import {
 import type { ManifestFollower } from "../manifest/manifest-follower.ts";
 import type { ServerLink } from "../link/server-link.ts";
 
-/** A server that cannot read the log is asked so often, after such pauses: about 15 s in all. */
+/** The retries while the server cannot read the log: about 15 s in all. */
 const ATTEMPTS_MAX = 20;
 const PAUSE_MS_MIN = 50;
 const PAUSE_MS_MAX = 1000;

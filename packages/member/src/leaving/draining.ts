@@ -1,10 +1,10 @@
-/*
- * A living process gives back the blocks that its former reigns and memberships have left in quarantine (docs/protocols/leaving.md).
+/**
+ * * A living process gives back the blocks that its former reigns and memberships have left in quarantine (docs/protocols/leaving.md).
  *
- * F13. A notice leaves only when the writes that it covers have settled, and a closed gate lets no further one through.
- * F14. It excepts the blocks of failed writes, which may land at any time.
+ * F13. A notice is sent only when the writes that it covers have settled, and a closed gate lets no further one through.
+ * F14. It excludes the blocks of failed writes, which may land at any time.
  *
- * A notice that no server takes costs space only, so a failure to deliver one is logged and goes no further.
+ * A notice that no server takes costs space only, so a failure to deliver one is only logged.
  */
 import {
   type Aborter,
@@ -28,7 +28,7 @@ export type Ask = (command: number, body: Uint8Array) => Promise<unknown>;
 export interface DrainingOptions extends Omit<ServerCallOptions, "signal"> {
   readonly rid: bigint;
   readonly ended: EndedMembers;
-  /** Every write of this member passes it. */
+  /** Every write of this member passes through this gate. */
   readonly gate: WriteGate;
   /** Blocks where a failed write of this member may still land. */
   readonly doubts: () => readonly BlockExtent[];
@@ -55,12 +55,12 @@ export class Draining {
     });
   }
 
-  /** Delivers the notices of this process's former members to a new server. They go ahead of the join, which may need their blocks. */
+  /** Delivers the notices of this process's former members to a new server. They are sent before the join, which may need their blocks. */
   meet(ask: Ask): void {
     for (const ended of this.#options.ended.of(this.#volume)) void this.#deliver(ended, ask);
   }
 
-  /** Gives back what this member has in quarantine from terms below `term`. Its reigns of those terms must be drained. */
+  /** Releases this member's quarantined blocks from terms below `term`. Its reigns of those terms must be drained. */
   async releaseReigns(term: bigint): Promise<boolean> {
     const { rid, gate, doubts, ask } = this.#options;
     await gate.settled();
@@ -102,7 +102,7 @@ export class Draining {
   async #tell(): Promise<void> {
     const { clock, timing } = this.#options;
     const { signal } = this.#calling;
-    // The session's lines would look like those of a member that searches for a server.
+    // Silence the log: this session's lines would look like a member's search for a server.
     const ask: Ask = (command, body) =>
       callServer({ ...this.#options, log: SILENT_LOGGER, signal }, command, body);
     const told = this.end().then((own) => (signal.aborted ? undefined : this.#deliver(own, ask)));

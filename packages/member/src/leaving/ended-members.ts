@@ -5,7 +5,7 @@
 import type { Cancel } from "@holdfast/environment";
 import type { DrainNotice } from "@holdfast/volume";
 
-/** The most notices that wait. The oldest is dropped beyond that: its blocks return when the end of the process is confirmed. */
+/** The most notices that may be pending. The oldest is dropped beyond that: its blocks return when the end of the process is confirmed. */
 export const ENDED_MEMBERS_MAX = 256;
 
 /** A member whose writes have ended. */
@@ -13,7 +13,7 @@ export interface EndedMember {
   /** Names the volume and its device. */
   readonly volume: string;
   readonly notice: DrainNotice;
-  /** Called once, when a server has taken the notice. */
+  /** Called once, when a server has accepted the notice. */
   readonly onTaken: () => void;
 }
 

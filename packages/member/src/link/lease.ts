@@ -31,16 +31,16 @@ import {
 import type { Stretcher } from "@holdfast/quorum/internal";
 import { ReadCheck, type VolumeCheck } from "./read-check.ts";
 
-/** Renewals requested within one lease, so that one late or lost renewal does no harm. */
+/** The number of renewals per lease period, so that one late or lost renewal does no harm. */
 const RENEWALS_PER_LEASE = 4;
 
 /** A member that rests renews an unused lease for so long, in milliseconds. A read after that waits for one answer of the server. */
 const UNUSED_MS_MAX = 5000;
 
-/** Waiters that go on in one turn of the event loop. Thousands would outlast the lease together, and all begin again. */
+/** The most waiters that are woken in one iteration of the event loop. Thousands would together outlast the lease, and all have to retry. */
 const WOKEN_MAX = 256;
 
-/** A member that rests renews a stretched lease so often without a use. That is enough for the stretch to shrink twice. */
+/** A resting member renews a stretched lease this many times without using it. That is enough for the stretch to shrink twice. */
 const UNUSED_RENEWALS_MAX = 8;
 
 /** The settings and ports of a {@link Lease}. */
@@ -56,11 +56,11 @@ export interface LeaseOptions {
   /** Requests a renewal. `answered` is called once with the server's answer, however late. */
   readonly ask: (answered: (isGranted: boolean) => void) => void;
   /**
-   * The same, and the server first records that this member's leases are so much longer, and its {@link Lease.deputy}. Without it a lease is
-   * never stretched.
+   * Like `ask`, but the server first records the stretch of this member's leases and its {@link Lease.deputy}. Without this callback, a
+   * lease is never stretched.
    */
   readonly askStretch?: (stretchMs: number, answered: (isGranted: boolean) => void) => void;
-  /** Tells which stretch the renewals call for. Without it a lease keeps its length. */
+  /** Computes the stretch from the latency of renewals. Without it, a lease keeps its length. */
   readonly stretcher?: Stretcher;
   /** The least stretch, in milliseconds. Default 0. */
   readonly stretchMsMin?: () => number;
@@ -84,7 +84,7 @@ export class Lease {
   #deputy: bigint | undefined;
   /** True while the volume may name a deputy of this member. */
   #mayHaveDeputy: boolean;
-  /** The calls of {@link appoint} that no server was told of. */
+  /** The pending calls of {@link appoint} that have not been sent to a server yet. */
   readonly #appointments: Deferred<boolean>[] = [];
   /** When the lease was last checked. */
   #usedMs: number = Number.NEGATIVE_INFINITY;
@@ -193,7 +193,7 @@ export class Lease {
     return this.#failure === undefined && this.#countedTerm > 0n && this.#check?.passes(now) === true;
   }
 
-  /** Waiters get one more check, and then wait for a lease. */
+  /** Called after an asynchronous volume check. Waiters get one more check, and otherwise wait for a renewal. */
   #afterCheck(): void {
     if (this.#waiters.size === 0) return;
     if (this.#check?.keepsWaiting === false && this.#passesCheck(this.time())) this.#wakeSome();
@@ -202,7 +202,7 @@ export class Lease {
 
   #isNeededAt(now: number): boolean {
     const { leaseMs, stretchMsMin } = this.#options;
-    // Only renewals begin and end a stretch.
+    // Checks can replace the lease only while there is no stretch, because only renewals begin and end one.
     if (this.#check?.isCheap === true && this.#stretchMs === 0 && (stretchMsMin?.() ?? 0) === 0)
       return now - this.#check.leaseWantedMs <= leaseMs;
     return now - this.#usedMs <= (this.#isShort ? leaseMs : UNUSED_MS_MAX);
@@ -234,7 +234,10 @@ export class Lease {
     return this.#plainMs + this.#stretchMs;
   }
 
-  /** A grant from a term before the one that this member won is short too: that server has been superseded. */
+  /**
+   * The lease's length without its stretch. Once this member has won a term, grants from earlier terms are short too, since their server
+   * is superseded.
+   */
   get #plainMs(): number {
     const { leaseMs, ownLeaseMs } = this.#options;
     return this.#isShort ? ownLeaseMs : leaseMs;
@@ -248,7 +251,8 @@ export class Lease {
     this.#cancelTimer = clock.at(clock.now() + this.#lengthMs / RENEWALS_PER_LEASE, () => {
       const isUnused = !this.#isNeededAt(this.time());
       this.#unusedRenewalsCount = isUnused ? this.#unusedRenewalsCount + 1 : 0;
-      // Only renewals show that a stretch can end. But those of many idle volumes would keep each other slow.
+      // Keep renewing a stretched lease, since only renewals can end the stretch. A resting member stops eventually, because the renewals
+      // of many idle volumes would slow each other down.
       const isSettled = this.#stretchMs === 0 || (rests && this.#unusedRenewalsCount > UNUSED_RENEWALS_MAX);
       this.#isSuspended =
         (this.#isShort || rests || this.isStandingBy) && isUnused && isSettled && this.#waiters.size === 0;
@@ -271,7 +275,10 @@ export class Lease {
     });
   }
 
-  /** Asks for another stretch or deputy if one is due. The answer gives no lease: the server may have begun a shorter wait before it recorded it. */
+  /**
+   * Asks for a new stretch or deputy if one is due. The answer does not extend the lease: the server may have begun a shorter wait before
+   * it recorded the change.
+   */
   #restretch(): boolean {
     const { askStretch, stretchMsMin, stretcher } = this.#options;
     const changedMs = stretcher?.nextStretchMs({

@@ -21,7 +21,7 @@ export interface LockHold {
 
 /** Counts of a lock client for status pages and metrics. */
 export interface LockClientStats extends LockClientCounts {
-  /** Uses served without a message. */
+  /** The number of acquires that a cached lock has satisfied. */
   readonly cachedTotal: number;
   /** Requests sent. */
   readonly requestsTotal: number;
@@ -35,13 +35,13 @@ export interface LockClientOptions {
   readonly checkWritable?: (range: KeyRange) => Promise<void>;
   /** The error for waits that the server refuses because the membership has ended. */
   readonly goneError?: () => Error;
-  /** What is known to keep locks from being granted, for the errors of cancelled waits. */
+  /** Describes the known reason why locks are not granted, for the errors of cancelled waits. */
   readonly obstacle?: () => string | undefined;
   /** Sends a request to the server; `done` is called exactly once, also on a new server, as `ClientSession.call`. */
   call(command: number, body: Uint8Array, done: (error: number, body: Uint8Array) => void): Cancel;
   /** Command number of LOCK. */
   readonly commandLock: number;
-  /** Command number of a LOCK that may be refused as served. By default every request insists. */
+  /** Command number of a LOCK that may be refused as served. By default no request can be refused that way. */
   readonly commandLockUnlessServed?: number;
   /** How long a fetched lock is used before a revocation is handled, in milliseconds; 0 by default. */
   readonly holdTimeMs?: number;
@@ -81,7 +81,7 @@ export interface LockClientDriver {
   acquire(range: KeyRange, mode: LockMode, signal?: AbortSignal): Promise<LockHold>;
   /** Like {@link acquire}, but resolves with undefined if the server would rather execute the operation itself. */
   acquireUnlessServed(range: KeyRange, mode: LockMode, signal?: AbortSignal): Promise<LockHold | undefined>;
-  /** Like {@link acquire}, for READ on a span. If the server refuses it, resolves with the places that are in its way. */
+  /** Like {@link acquire}, for READ on a span. If the server refuses it, resolves with the first bytes of the ranges that block it. */
   acquireSpan?(span: KeyRange, signal?: AbortSignal): Promise<LockHold | { readonly obstacles: Uint8Array }>;
   /** Handles an INVALIDATE from the server. `respond` is called once, when the mode is given up. */
   handleInvalidate(body: Uint8Array, respond: Respond): void;

@@ -1,36 +1,36 @@
-/*
- * W27: a read without a lease counts if the check of W1 passes after its data was fetched (docs/protocols/members.md has the proof).
+/**
+ * * W27: a read without a lease is valid if the check of W1 passes after its data was fetched (docs/protocols/members.md has the proof).
  *
- * Only a check that ends within its call counts, because no other read can then have fetched its data in the meantime. A check that has to
- * wait only prepares the next one: it decodes a new record, or asks the server about an eviction.
+ * Only a check that completes synchronously counts, because no other read can then have fetched its data in the meantime. An asynchronous
+ * check only prepares the next one: it decodes a new record, or asks the server about an eviction.
  */
 import { DONE } from "@holdfast/environment/internal";
 
-/** So many reads within {@link FREQUENT_MS} spend about as much on checks as the renewals of a lease would cost. */
+/** At this many reads within {@link FREQUENT_MS}, the checks cost about as much as renewing a lease. */
 const FREQUENT_READS = 32;
 const FREQUENT_MS = 125;
 
-/** The first check after each commit waits. A second such check within this time calls for a lease, so that every read ends. */
+/** The first check after each commit is asynchronous. A second such check within this time switches to a lease, so that no read starves. */
 const WAITS_APART_MS = 5000;
 
 /** The check of W1 on one member's volume. */
 export interface VolumeCheck {
   /** True while the volume is in the page cache. */
   readonly isCheap: () => boolean;
-  /** Returns `DONE` if the check has passed within the call. */
+  /** Returns `DONE` if the check has passed synchronously. */
   readonly run: () => Promise<void>;
 }
 
 /** Checks the volume for the reads of one member, and tells when they need a lease instead. */
 export class ReadCheck {
-  /** When reads have last called for a lease. */
+  /** The last time at which reads needed a lease instead of checks. */
   leaseWantedMs: number = Number.NEGATIVE_INFINITY;
   readonly #volume: VolumeCheck;
   readonly #onWaited: () => void;
   #readsCount = 0;
   #countedSinceMs: number = Number.NEGATIVE_INFINITY;
   #waitedMs: number = Number.NEGATIVE_INFINITY;
-  /** The checks in a row that had to wait. */
+  /** The number of consecutive checks that were asynchronous. */
   #waitsCount = 0;
   #isWaiting = false;
 
@@ -67,7 +67,8 @@ export class ReadCheck {
     if (this.keepsWaiting || nowMs - this.#waitedMs < WAITS_APART_MS) this.leaseWantedMs = nowMs;
     this.#waitedMs = nowMs;
     this.#isWaiting = true;
-    // An eviction or a lost file has ended the membership by then. After an error of the device, the read falls back on the lease.
+    // The result can be ignored. An eviction or a lost file ends the membership anyway, and after a device error the read falls back on
+    // the lease.
     void Promise.allSettled([checked]).then(() => {
       this.#isWaiting = false;
       this.#onWaited();

@@ -66,7 +66,7 @@ export interface ServerLinkOptions {
   readonly isForgotten: (term: bigint) => Promise<boolean>;
   /** The secret of a beacon on this member's device; see `ClientSessionOptions.findBeacon`. */
   readonly findBeacon: (id: bigint) => Promise<Uint8Array | undefined>;
-  /** The member's estimate of how slow things are. */
+  /** The member's estimate of the current delays, which lengthens its timeouts. */
   readonly patience?: Patience;
   /** See `ClientSessionOptions.isServerExcused`. */
   readonly isServerExcused?: (overdueMs: number, isGreeting: boolean) => boolean;
@@ -86,9 +86,9 @@ export interface ServerLinkOptions {
   readonly onContact?: (ask: (command: number, body: Uint8Array) => Promise<Uint8Array>) => void;
   /** Called when the server of this term has counted this member in. */
   readonly onCountedIn?: (term: bigint) => void;
-  /** What a new server must know of the owners of ephemeral items before it counts this member in. */
+  /** Returns the report on the owners of ephemeral items, which a new server needs before it counts this member in. */
   readonly scopeReport?: () => Uint8Array | undefined;
-  /** The blocks that it must spare for running scans. */
+  /** Returns the report on the blocks that a new server must spare for running scans. */
   readonly sparedReport?: () => Uint8Array | undefined;
   /** See `LeaseOptions.rests`. */
   readonly rests?: boolean;
@@ -166,7 +166,7 @@ export class ServerLink {
       },
       askStretch: (stretchMs, answered) => {
         const times = memberTimesOf(options.timing, stretchMs);
-        // A member whose own long turns make its renewals slow needs several of them to report to a new server.
+        // If long event loop iterations slow this member's renewals, its report to a new server will take several of them too.
         const reportMs = stretchMs === 0 ? 0 : Math.ceil(REPORT_TURNS * patience.lateMs);
         const recoveryMs = Math.max(times.recoveryMs, options.timing.recoveryMs + reportMs);
         this.#renew(MemberTimes.encode({ ...times, recoveryMs, deputy: this.lease.deputy }), answered);
@@ -321,7 +321,7 @@ export class ServerLink {
     this.#session.supersede?.(term);
   }
 
-  /** Searches for the next server without long pauses. It grants nothing until the last member has found it. */
+  /** Searches for the next server without long pauses. A new server grants no lock until the last member has found it. */
   expectServer(): void {
     this.#session.expectServer?.();
   }
@@ -330,7 +330,7 @@ export class ServerLink {
   termAfter(term: bigint): Promise<void> {
     if (this.#failure !== undefined) return Promise.reject(this.#failure);
     if (this.#term > term) return Promise.resolve();
-    // An idle connection would show the silence of the superseded server late or never. Any request ends the idleness.
+    // Send a request to wake an idle connection, which would otherwise detect the superseded server's silence late or never.
     const mayBeIdle = this.lease.isStandingBy || (this.#options.sleep !== undefined && this.isCountedIn);
     if (mayBeIdle && this.#waiters.length === 0) this.#renew(EMPTY_BODY, () => {});
     const done = deferred<void>();

@@ -1,11 +1,17 @@
-/* The requests for which a volume that grows by itself makes room. Items have their own way, because their blocks are taken in advance. */
+/**
+ * The requests that are retried after a self-growing volume has grown. Items use a different mechanism, because their blocks are reserved
+ * in advance.
+ */
 import { ObjectCommand } from "@holdfast/object-store/internal";
 import { DatasetCommand, ReceiveCommand, SnapshotCommand } from "@holdfast/volume/internal";
 
-/** Repeats a refused attempt to store about `sizeBytes` on a larger volume. Rejects with the refusal if the volume cannot grow. */
+/**
+ * Runs an attempt to store about `sizeBytes`. If space is short, it grows the volume and retries. Rejects with the refusal if the volume
+ * cannot grow.
+ */
 export type WithRoom = <T>(sizeBytes: number, attempt: () => Promise<T>, signal?: AbortSignal) => Promise<T>;
 
-/** Operations that add records. A refusal of one has changed nothing. */
+/** The operations that add records. They are safe to retry, because a refused one has changed nothing. */
 export const RECORDING_COMMANDS: ReadonlySet<number> = new Set([
   DatasetCommand.create,
   DatasetCommand.setProperties,

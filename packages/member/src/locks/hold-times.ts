@@ -26,7 +26,7 @@ export class HoldTimes {
     this.#lengthMs = lengthMs;
   }
 
-  /** A grant has arrived. Its time runs from {@link usable}. */
+  /** A grant has arrived. Its hold time starts at {@link usable}. */
   granted(id: string): void {
     if (this.#lengthMs === 0) return;
     const now = this.#clock.now();

@@ -71,7 +71,7 @@ class RunningLockClient implements LockClientDriver {
   readonly #machine: LockClient;
   readonly #budget: TurnBudget;
   readonly #holdTimes: HoldTimes;
-  /** Counts of insisting waits, by lock. */
+  /** The number of pending acquires that do not accept the refusal `served`, by lock. */
   readonly #insisting: Map<string, number> = new Map();
   readonly #waits: Map<number, Wait> = new Map();
   readonly #invalidations: Map<number, { readonly start: Uint8Array; readonly respond: Respond }> = new Map();
@@ -281,7 +281,7 @@ class RunningLockClient implements LockClientDriver {
     const body = LockRequest.encode({ start: range.start, end: range.end, mode, held });
     const { commandLock, commandLockUnlessServed = commandLock } = this.#options;
     const command = mode === "null" || this.#insisting.has(range.id) ? commandLock : commandLockUnlessServed;
-    // The server answers no request for this lock before its revocation is answered.
+    // End the hold time: the server answers no request for this lock while its revocation is pending.
     this.#holdTimes.end(range.id);
     this.#options.call(command, body, (error, answer) => {
       const grant = error === 0 ? decodeIfValid(LockGrant, answer) : undefined;
@@ -346,14 +346,17 @@ class RunningLockClient implements LockClientDriver {
   #fail(effect: LockClientEffect & { type: "fail" }): void {
     const { waiter, cause } = effect;
     const wait = this.#waits.get(waiter);
-    // This wait began while a yielding request was in flight.
+    // This acquire does not accept `served`, but has shared a request in flight that did. Ask again.
     if (cause === LOCK_REFUSALS.served && wait?.manner === "insisting")
       this.#run(this.#machine.handle({ type: "acquire", waiter, range: wait.range, mode: wait.mode }));
     else if (cause === LOCK_REFUSALS.readOnly && wait !== undefined) this.#afterBan(waiter, wait);
     else this.#takeWait(waiter)?.done.reject(this.#errorOf(effect));
   }
 
-  /** Readers may have shared the refused request, and so may a writer that began after the ban was lifted. */
+  /**
+   * Retries after a read-only refusal. Readers may have shared the refused request, and so may a writer that began after the ban was
+   * lifted.
+   */
   #afterBan(waiter: number, { range, mode }: Wait): void {
     const { checkWritable = () => Promise.reject(lockErrorOf(LOCK_REFUSALS.readOnly)) } = this.#options;
     const askAgain = (): void => {

@@ -10,10 +10,10 @@ import {
 import { CALL_OVERLOADED, type ClientSession } from "@holdfast/net-reliable";
 import { EMPTY_BODY } from "@holdfast/volume/internal";
 
-/** Unanswered requests of all clients. With the member's own named locks they leave room in its session. */
+/** The most pending requests of all clients together. Even with the member's own named locks, they leave room in its session. */
 const REQUESTS_MAX = 4096;
 
-/** Beyond so many of them claims are refused, so that renewals and releases still pass. */
+/** Beyond this many pending requests, claims are refused, so that renewals and releases still pass. */
 const CLAIMS_MAX = 3072;
 
 /** The relay of one member. */
@@ -30,13 +30,16 @@ export class LockRelay {
     this.#cryptography = cryptography;
   }
 
-  /** The number under which a client holds locks. All members agree on it, and no client can aim at the number of another. */
+  /**
+   * Derives the rid under which a client holds locks. All members compute the same one, and the HMAC keeps a client from choosing
+   * another's rid.
+   */
   ridOf(identity: string): bigint {
     const digest = this.#cryptography.hmacSha256(this.#key, utf8.encode(`holdfast lessee ${identity}`));
     return new DataView(digest.buffer, digest.byteOffset).getBigUint64(0);
   }
 
-  /** Sends a request before it returns. */
+  /** Relays a request. It is sent synchronously, before this method returns. */
   send(relayed: RelayedRequest): Promise<RelayedReply> {
     const isClaim = relayed.request.command === NAMED_LOCK_COMMANDS.claimName;
     const refusal = {

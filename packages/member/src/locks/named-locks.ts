@@ -17,7 +17,7 @@ export function createNamedLocks(
     ...options,
     call: (command, body, done) =>
       link.call(command, body, (error, reply) => {
-        // Only a list can be under way after a farewell, when this refusal means no eviction.
+        // Only `listNames` can be pending after a farewell, and its refusal then does not mean an eviction.
         if (error === Refusal.evicted && command !== NAMED_LOCK_COMMANDS.listNames)
           link.fail(new EvictedError(rid));
         done(error, reply);

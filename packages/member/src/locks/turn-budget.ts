@@ -6,16 +6,16 @@
  */
 import type { Clock } from "@holdfast/environment";
 
-/** Most cached acquires between two turns of the event loop. */
+/** The most cached acquires in one iteration of the event loop. */
 export const CACHED_ACQUIRES_MAX = 1000;
 
-/** Longest time between two turns in milliseconds, as far as the acquires themselves can tell. */
+/** The longest time slice of cached acquires, in milliseconds. It is checked only during acquires. */
 export const TURN_MS_MAX = 1;
 
 // Reading the clock costs as much as an acquire. Doing so every 64th time keeps the overhead under 2 %.
 const ACQUIRES_PER_CLOCK_READ = 64;
 
-/** Counts cached acquires since the event loop had its last turn. */
+/** Counts the cached acquires since the last yield to the event loop. */
 export class TurnBudget {
   readonly #clock: Clock;
   #count = 0;
@@ -33,7 +33,7 @@ export class TurnBudget {
     return this.#count % ACQUIRES_PER_CLOCK_READ === 0 && this.#clock.now() - this.#turnMs >= TURN_MS_MAX;
   }
 
-  /** Lets other events have their turn and starts afresh. */
+  /** Yields to the event loop, and resets the budget. */
   async yield(): Promise<void> {
     this.#count = 0;
     await this.#clock.yield();

@@ -111,7 +111,8 @@ export class CompactionWorker {
   /**
    * Takes no more jobs and resolves when none is running.
    *
-   * @param graceMs - Jobs are cancelled after this time. Not at once: a volume that only short commands use would never be merged.
+   * @param graceMs - Jobs are cancelled after this time. Without a grace period, a volume that only short commands use would never be
+   * merged.
    */
   async stop(graceMs?: number): Promise<void> {
     const { clock } = this.#options;
@@ -167,12 +168,15 @@ export class CompactionWorker {
     }
   }
 
-  /** A job may outlive the server that gave it. The next one merges the same inputs and reuses their blocks, which is no fault. */
+  /**
+   * Logs why a job failed. A job may outlive its server, whose successor merges the same inputs and reuses their blocks; that is not
+   * damage.
+   */
   async #explain(job: CompactionJob, err: unknown): Promise<void> {
     const { damage, log } = this.#options;
     const input = unreadInput(job, err);
     if (input !== undefined && damage !== undefined) {
-      // Without a manifest the job is logged as failed, and its report meets the same error.
+      // If the manifest cannot be fetched, the job is logged as failed. Reporting the job will then meet the same error.
       const [view] = await Promise.allSettled([damage.newestView()]);
       if (view.status === "fulfilled" && !segmentsOf(view.value).some(({ id }) => id === input.id))
         return log.debug({ event: "compaction.outdated", job: job.id }, "another job has replaced an input");

@@ -15,7 +15,7 @@ import {
 import type { ManifestFollower } from "./manifest-follower.ts";
 import type { ServerLink } from "../link/server-link.ts";
 
-/** Reports that are remembered for the next server. */
+/** The most reports that are remembered for the next server. */
 const REPORTS_MAX = 256;
 
 /** Reports damage, and has it examined and repaired. */
@@ -24,7 +24,7 @@ export class DamageLink {
   readonly #manifest: ManifestFollower;
   readonly #reported: Set<bigint> = new Set();
   readonly #objects: Map<number, DamagedObjectReport> = new Map();
-  /** A server keeps one listing for each member. */
+  /** Serialises listings, because the server keeps only one for each member. */
   readonly #listing: Mutex = new Mutex();
 
   constructor(link: Pick<ServerLink, "request" | "call" | "failure">, manifest: ManifestFollower) {
@@ -32,7 +32,7 @@ export class DamageLink {
     this.#manifest = manifest;
   }
 
-  /** Tells the server of a segment that is not what was written. Nothing depends on the answer. */
+  /** Reports a corrupt segment to the server, without waiting for the answer. */
   report(segment: bigint): void {
     this.#reported.add(segment);
     for (const oldest of this.#reported) if (this.#reported.size > REPORTS_MAX) this.#reported.delete(oldest);
@@ -40,12 +40,12 @@ export class DamageLink {
       this.#link.call(DamageCommand.report, DamageRequest.encode({ segment }), () => {});
   }
 
-  /** The same for the segments that have these blocks. */
+  /** Reports the segments that contain these blocks. */
   async reportAt(blocks: readonly number[]): Promise<void> {
     for (const segment of await this.segmentsAt(blocks)) if (segment !== undefined) this.report(segment);
   }
 
-  /** The same for an object. */
+  /** Reports a damaged object. */
   reportObject(report: DamagedObjectReport): void {
     this.#objects.set(report.object, report);
     for (const oldest of this.#objects.keys())
@@ -79,7 +79,7 @@ export class DamageLink {
     return isInAnySegment(await this.newestView(), block);
   }
 
-  /** What a repair of a segment would give up; undefined if it is sound or gone. */
+  /** Lists the items that repairing a segment would lose. Undefined if the segment is intact or gone. */
   examine(segment: bigint, signal?: AbortSignal): Promise<SegmentLoss | undefined> {
     return this.#listing.run(async () => {
       let whole = new Uint8Array(0);
@@ -90,7 +90,7 @@ export class DamageLink {
         );
         if (offset === 0 && lengthBytes === 0) return undefined;
         if (offset === 0) whole = new Uint8Array(lengthBytes);
-        // Otherwise the server has changed, and the new one has no listing.
+        // A different length means that the server has changed and lacks the listing, so start again.
         const isSame = lengthBytes === whole.length;
         if (isSame) whole.set(bytes, offset);
         offset = isSame ? offset + bytes.length : 0;
@@ -99,7 +99,7 @@ export class DamageLink {
     });
   }
 
-  /** Gives up what {@link examine} has listed. Resolves with the reason if the segment stays damaged. */
+  /** Repairs a segment, accepting the loss that {@link examine} has listed. Resolves with the reason if the segment stays damaged. */
   async repair(segment: bigint, { rowCount, mark }: SegmentLoss): Promise<string | undefined> {
     const request = DamageRequest.encode({ segment, rowCount, mark });
     const { problem } = RepairReply.decode(await this.#link.request(DamageCommand.repair, request));

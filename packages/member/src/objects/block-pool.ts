@@ -1,7 +1,7 @@
-/*
- * The free blocks that a member holds for objects. They are apart from those for items, which are promised to accepted writes.
+/**
+ * * The free blocks that a member holds for objects. They are separate from the blocks for items, which are reserved for accepted writes.
  *
- * The first request asks for no more than is needed. Later ones grow with what was used, and an idle pool returns everything.
+ * The first request asks for no more than is needed. Later ones grow with the amount used, and an idle pool returns everything.
  */
 import { type Extent, ExtentSet } from "@holdfast/alloc-extent";
 import { BLOCK_BYTES, type Clock, type Logger, Mutex } from "@holdfast/environment";
@@ -20,7 +20,7 @@ const USEFUL_BLOCKS = 256;
 /** With more runs than this, the pool consists of leftovers and is returned. */
 const RUNS_MAX = 64;
 
-/** After this many grants that hold no piece, the volume counts as full. */
+/** After this many grants that are too short for one piece, the volume counts as full. */
 const SHORT_GRANTS_MAX = 16;
 
 /** What a {@link BlockPool} needs. */
@@ -102,7 +102,7 @@ export class BlockPool {
     return run;
   }
 
-  /** A volume grows as far as it can before its caches give way. */
+  /** Requests blocks. The volume first grows as far as it can, and only then are cached objects evicted. */
   async #grant(wish: Readonly<Record<"blocks" | "leastBlocks", number>>): Promise<Extent> {
     const { client, link } = this.#options;
     const take = (): Promise<Extent> => client.takeBlocks({ ...wish, mayGrow: true });

@@ -1,6 +1,4 @@
-/*
- * The face that a store shows to programs. It checks and copies the arguments at the call, and hides the store's internals.
- */
+/** * The public wrapper of a store. It checks and copies the arguments at the call, and hides the store's internals. */
 import {
   checkBytes,
   checkLive,
@@ -78,7 +76,7 @@ function checkedObject(object: OpenObject): OpenObject {
   };
 }
 
-/** For calls that a plain store answers without a request, which would notice the signal. */
+/** Checks the signal for calls that a plain store answers locally, since no request would notice it. */
 function live<T extends WaitOptions>(options: T): T {
   checkLive(options.signal, "the call on the object store");
   return options;

@@ -47,7 +47,10 @@ import {
 } from "@holdfast/volume/internal";
 import type { ServerLink } from "../link/server-link.ts";
 
-/** Operations in flight, and as many other requests. More wait here, so that locks and leases still fit into the session. */
+/**
+ * The most operations in flight, and also the most other requests. Further ones queue here, so that locks and leases still fit into the
+ * session.
+ */
 const IN_FLIGHT_MAX = 64;
 
 const REFUSALS: ReadonlyMap<number, readonly [ObjectErrorCode, string]> = new Map([
@@ -74,7 +77,7 @@ const REFUSALS: ReadonlyMap<number, readonly [ObjectErrorCode, string]> = new Ma
 export interface Asking {
   readonly place?: ObjectPlace;
   readonly signal?: AbortSignal | undefined;
-  /** Hears the number of an operation before it is sent. */
+  /** Called with the number of an operation before it is sent. */
   readonly onSend?: ((operation: bigint) => void) | undefined;
 }
 
@@ -125,7 +128,7 @@ export class ObjectClient {
     );
   }
 
-  /** Overtakes waiting requests, which may need these pins. */
+  /** Releases pins. It bypasses the queue, because queued requests may need the pins that it frees. */
   async unpin(pins: readonly number[]): Promise<void> {
     await this.#link.request(ObjectCommand.unpin, UnpinRequest.encode({ pins }));
   }
@@ -171,7 +174,7 @@ export class ObjectClient {
     return ObjectHead.decode(await this.#operation(ObjectCommand.adopt, encode, asking));
   }
 
-  /** Resolves when that member is removed. */
+  /** Fetches an evicted member's receipt. Resolves once that member has been removed. */
   async receipt(request: ReceiptRequest, asking: Asking): Promise<ReceiptReply> {
     return ReceiptReply.decode(
       await this.#request(Command.readReceipt, ReceiptRequest.encode(request), asking),

@@ -36,7 +36,7 @@ export class ObjectKeep {
     this.#before = (await client.stores({}, {})).stores;
   }
 
-  /** Undefined if a store was dropped meanwhile, or the server has lost the log. */
+  /** Lists the objects as of the moment. Undefined if a store was dropped meanwhile, or the server has lost the log. */
   async list(signal: AbortSignal | undefined): Promise<readonly KeptStore[] | undefined> {
     const [{ client }, keep] = [this.#parts, this.number];
     const { count: earlyCount } = await client.readKeep({ keep, bound: Number.MAX_SAFE_INTEGER }, { signal });
@@ -45,7 +45,8 @@ export class ObjectKeep {
     for (const state of stores) found.set(state.id, await this.listStore(state, signal));
     const log = await this.#log(signal);
     if (log === undefined || this.#before.some(({ id }) => !found.has(id))) return undefined;
-    // The first change behind the moment tells what the name had. An earlier one counts only if the name is gone.
+    // The first change after the moment records the version that the name had then. An earlier change counts only if the name no longer
+    // exists.
     for (const [index, former] of [...log.entries()].reverse()) {
       const objects = found.get(former.head.store);
       if (index >= earlyCount || objects?.has(former.name) === false) objects?.set(former.name, former);
@@ -66,7 +67,7 @@ export class ObjectKeep {
     return kept;
   }
 
-  /** The bytes of a listed version. An append leaves them as they are. */
+  /** Streams the bytes of a listed version. A later append does not change them. */
   stream(store: string, { name, head }: KeptObject, options: RangeOptions): AsyncIterable<Uint8Array> {
     const { client, extents, ended, onRead } = this.#parts;
     const place = { store, name };
@@ -78,7 +79,7 @@ export class ObjectKeep {
     );
   }
 
-  /** Idempotent. */
+  /** Releases the kept objects. Idempotent. */
   end(): Promise<void> {
     return this.#parts.client.changeKeep(ObjectCommand.narrowKeep, { keep: this.number, bound: 0 });
   }

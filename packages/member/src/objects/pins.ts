@@ -63,7 +63,7 @@ export class OwnPins {
     this.#owners.register(owner, pinned, pinned);
   }
 
-  /** Idempotent. The pins of one turn go to the server together. */
+  /** Releases a pin. Idempotent. All releases of one event loop iteration share a request. */
   release(pinned: Pinned): void {
     if (!this.#held.delete(pinned)) return;
     this.#owners.unregister(pinned);
@@ -80,7 +80,7 @@ export class OwnPins {
       });
   }
 
-  /** All pins, including those whose answers have arrived in this turn. */
+  /** All pins, including those whose answers have arrived in this iteration of the event loop. */
   async report(): Promise<readonly ObjectPin[]> {
     await this.#clock.yield();
     return Array.from(this.#held, ({ pin, head }) => ({ pin, object: head.id }));

@@ -57,7 +57,7 @@ export interface InnerOpenOptions extends OpenObjectOptions {
 export class PlainStore implements ObjectStore {
   readonly id: number;
   readonly name: string;
-  /** As it was when the store was opened. */
+  /** The store's state at the time when it was opened. */
   readonly state: StoreState;
   readonly #parts: StoreParts;
 
@@ -169,7 +169,7 @@ export class PlainStore implements ObjectStore {
       onRead,
       onDamage: () => this.#parts.onDamage?.({ ...place, object: head.id }),
     });
-    // A stream refers to the reader, and may outlive the handle.
+    // Tie the pin to the reader, not to the handle: a stream refers to the reader, and may outlive the handle.
     pins.tieTo(pinned, reader);
     const close = (): Promise<void> => {
       reader.close();

@@ -1,5 +1,5 @@
-/*
- * Finds out where an upload stands whose member was lost.
+/**
+ * * Determines how far an upload had got when its member was evicted.
  *
  * W20: the result of a `publish` stays with the receipt, so the next member knows whether it took effect. O13: so does the draft.
  */
@@ -9,13 +9,13 @@ import type { ServerLink } from "../link/server-link.ts";
 import type { Unanswered, UploadTrail } from "../receipts/upload-trail.ts";
 import type { ObjectClient } from "./object-client.ts";
 
-/** The member that goes on. */
+/** The new member that resumes the upload. */
 export interface Successor {
   readonly client: ObjectClient;
   readonly link: Pick<ServerLink, "rid" | "term">;
 }
 
-/** The upload that it goes on with. */
+/** The upload to resume. */
 export interface Resumed {
   readonly trail: UploadTrail;
   readonly store: number;
@@ -47,7 +47,7 @@ async function findPublished(
   if (replayed !== undefined) return result && ObjectHead.decode(result);
   const { head } = await client.open({ store, name: place.name, pin: 0 }, { place, signal });
   if (head?.attributes.version === version) return head;
-  // A second put does no harm, but a second append does.
+  // The outcome is unknown. Repeating a put is harmless, but repeating an append is not.
   if (!isAppend && trail.draft === 0) return undefined;
   const cause = new Error("the volume keeps no receipt of the member");
   throw new OutcomeUnknownError(link.term, { cause }, "under way when its member ended");

@@ -36,12 +36,12 @@ import { TrailedSource, type UploadTrail } from "../receipts/upload-trail.ts";
 import { refusalError } from "./object-client.ts";
 import { resumeUpload, type Successor } from "./resume-upload.ts";
 
-/** Up to this size, writing in vain is cheaper than asking the server first. */
+/** Up to this size, an upload skips the early check at the server, because a wasted write is cheaper. */
 const UNASKED_BYTES_MAX: number = MIB;
 
 const VERSION_BYTES = 16;
 
-/** A source that can be read only once keeps what is not recorded, which is about two such extents. */
+/** The extent size for a source that can be read only once. Such a source buffers its unrecorded bytes, about two extents. */
 const KEPT_EXTENT_BYTES_MAX: number = 8 * MIB;
 
 /** What {@link Uploads} needs. */
@@ -258,7 +258,7 @@ export class Uploads {
     }
   }
 
-  /** Spares a long upload that cannot succeed. The server checks again when the object is published. */
+  /** Rejects a long upload early if it cannot succeed. The server checks again when the object is published. */
   async #refuseEarly({ store, place, size, ifAbsent, ifVersion, signal }: Upload): Promise<void> {
     const { client, device, link } = this.#ports;
     if (ifAbsent === true || ifVersion !== undefined) {

@@ -14,7 +14,7 @@ export interface Fetcher {
   readonly store: Pick<ItemStore, "readSlots">;
 }
 
-/** See `Fetch`. */
+/** Fetches the receipt for a claim; implements `Fetch`. */
 export async function fetchReceipt(fetcher: Fetcher, claim: Claim): Promise<boolean> {
   const { link } = fetcher;
   try {
@@ -48,6 +48,6 @@ async function read({ link, store }: Fetcher, { rid, slots }: Claim): Promise<Re
   if (replayed === undefined) return undefined;
   if (slots.length === 0) return { replayed, slots: new Map() };
   const values = await store.readSlots(rid, slots);
-  // W14: slots last only as long as the receipt.
+  // W14: slots last only as long as the receipt, so check that it still exists after reading them.
   return (await ask()) && { replayed, slots: values };
 }

@@ -12,13 +12,13 @@ export interface Question {
   readonly result: Deferred<Uint8Array | undefined>;
 }
 
-/** What a former member waits for. */
+/** A former member's pending request for its receipt. */
 export interface Claim {
   readonly rid: bigint;
-  /** The slots of its unanswered writes. */
+  /** The slots of the member's unanswered writes. */
   readonly slots: readonly number[];
   readonly receipt: Deferred<Receipt>;
-  /** The open questions of that member. */
+  /** The member's operations whose outcome is still unknown. */
   readonly questions: () => readonly Question[];
   /** Resolves when no upload needs the receipt any more. */
   readonly released: () => Promise<unknown>;
@@ -42,7 +42,7 @@ export class Receipts {
   /** Resolves when a later member has fetched the receipt. */
   claim(rid: bigint, slots: readonly number[]): Promise<Receipt> {
     const receipt = deferred<Receipt>();
-    // A member without a write under way has no waiter.
+    // Avoid an unhandled rejection: nothing awaits the receipt if no write was in flight.
     receipt.promise.catch(() => {});
     const released = (): Promise<unknown> =>
       Promise.all([...this.#holds].filter((hold) => hold.rid === rid).map(({ end }) => end));

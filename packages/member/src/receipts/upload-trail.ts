@@ -1,6 +1,4 @@
-/*
- * What one put or append has reached, for the next member of the process to go on from (docs/protocols/recovery.md).
- */
+/** * The progress of one put or append, from which the process's next member can resume it (docs/protocols/recovery.md). */
 import type { Cancel, Digest } from "@holdfast/environment";
 import type { ObjectSource } from "@holdfast/object-store";
 import type { Receipts } from "./receipts.ts";
@@ -15,11 +13,11 @@ export interface Unanswered {
   readonly version: string;
 }
 
-/** One upload through several memberships. Its user calls {@link end}; the fields belong to the members. */
+/** The state of one upload across memberships. Its creator calls {@link end}; only the members change its fields. */
 export class UploadTrail {
-  /** Set if the source can be read only once. It hears how many bytes it need not keep any more. */
+  /** Set if the source can be read only once. Called with the number of bytes that the source no longer has to buffer. */
   readonly onRecorded: ((recordedBytes: number) => void) | undefined;
-  /** The draft to go on with; 0 if the next member begins anew. */
+  /** The draft to resume; 0 if the next member must start again. */
   draft = 0;
   /** Bytes that the digest and `onProgress` have seen. */
   seenBytes = 0;
@@ -42,13 +40,13 @@ export class UploadTrail {
     return new TrailedSource(this, from);
   }
 
-  /** The member `rid` goes on. Returns the former members that may have the draft, the newest first. */
+  /** Notes that the member `rid` continues the upload. Returns the former members that may have the draft, the newest first. */
   enter(rid: bigint): readonly bigint[] {
     if (!this.#holds.has(rid)) this.#holds.set(rid, this.#receipts.hold(rid));
     return [...this.#holds.keys()].filter((other) => other !== rid).toReversed();
   }
 
-  /** The upload needs nothing more of these members. */
+  /** Releases the upload's holds on the receipts of these members. */
   release(rids: readonly bigint[]): void {
     for (const rid of rids) {
       this.#holds.get(rid)?.();
@@ -56,13 +54,13 @@ export class UploadTrail {
     }
   }
 
-  /** No attempt follows. */
+  /** Releases all holds. Call it after the last attempt. */
   end(): void {
     this.release([...this.#holds.keys()]);
   }
 }
 
-/** A source that tells a store of a member where its upload stands. To any other store it is the whole source. */
+/** A source that carries the upload's progress, so that a member's store can resume. Any other store reads it from the beginning. */
 export class TrailedSource implements AsyncIterable<Uint8Array | string> {
   readonly trail: UploadTrail;
   readonly from: SourceFrom;

@@ -1,6 +1,6 @@
-/*
- * The blocks of one run that is being written. They are asked for as new data, so a receive uses up neither the volume's reserves nor the
- * blocks that its member has promised to accepted writes.
+/**
+ * * The blocks of one run that is being written. They are requested as space for new data, so a receive uses up neither the volume's
+ * reserves nor the blocks that its member has reserved for accepted writes.
  */
 import type { Extent } from "@holdfast/alloc-extent";
 import {

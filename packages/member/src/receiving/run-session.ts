@@ -32,10 +32,10 @@ import { RunBlocks } from "./run-blocks.ts";
 import { RunWriter } from "./run-writer.ts";
 import type { AcceptOptions, ReceiveLimits } from "./types.ts";
 
-/** 16 MiB in one commit. */
+/** The segments that one commit stages: 16 MiB. */
 const SEGMENTS_PER_STAGE = 4;
 
-/** Items packed between two turns of other events: a few milliseconds. */
+/** The items that are packed before yielding to the event loop: a few milliseconds of work. */
 const ITEMS_PER_TURN = 4096;
 
 /** What receives need of their member. */
@@ -53,7 +53,7 @@ export interface ReceivePorts {
   readonly valueBytesMax: () => number;
   readonly limits: Partial<ReceiveLimits> | undefined;
   readonly nextSegmentId: () => bigint;
-  /** With them, an acceptance that meets an eviction waits for its outcome. */
+  /** If given, an `accept` that an eviction interrupts waits until its outcome is known. */
   readonly receipts?: Receipts | undefined;
 }
 
@@ -64,7 +64,7 @@ export interface ReceiveCall extends ReceiveNames {
   readonly signal: AbortSignal | undefined;
 }
 
-/** A session. Calls must not overlap. */
+/** One session of a receive. Calls must not overlap. */
 export class RunSession implements RunSink {
   readonly dataset: bigint;
   readonly #ports: ReceivePorts;
@@ -94,7 +94,7 @@ export class RunSession implements RunSink {
     });
   }
 
-  /** Once the signal has aborted, the caller may change the items: nothing of them is read afterwards. */
+  /** Adds items to the run. They are not read after the signal has aborted, so the caller may then change them. */
   async write(items: Iterable<RunItem>): Promise<void> {
     this.#checkLive();
     for (const { key, value } of items) {
@@ -113,7 +113,7 @@ export class RunSession implements RunSink {
     await this.#ports.link.request(ReceiveCommand.awaitRoom, EMPTY_BODY, this.#call.signal);
     this.#checkLive();
     let sent: bigint | undefined;
-    // An operation that fails at once has not left, and the receipt may have been read by now.
+    // If the link has already failed, the operation is never sent. Do not ask for its outcome, since the receipt may have been read by now.
     const isLinked = this.#ports.link.failure === undefined;
     await this.#operate(ReceiveCommand.accept, (numbers) => {
       if (isLinked) sent = numbers.operation;
@@ -133,7 +133,7 @@ export class RunSession implements RunSink {
   }
 
   async discard(): Promise<void> {
-    // At the same time: the dataset must become writable even if a write of this session hangs.
+    // Run both concurrently: the dataset must become writable even if a write of this session hangs.
     await Promise.all([
       this.#writer.release(),
       this.#operate(ReceiveCommand.discard, (operation) =>
@@ -142,7 +142,7 @@ export class RunSession implements RunSink {
     ]);
   }
 
-  /** Waits for the tidying after a failure. The caller reports that failure, so a second one must not take its place. */
+  /** Awaits the clean-up after a failure. Its error is only logged, so that it does not mask the original failure. */
   async tidied(work: Promise<void>): Promise<void> {
     try {
       await work;
@@ -157,7 +157,10 @@ export class RunSession implements RunSink {
     }
   }
 
-  /** W20: a second rollback would undo what others have written since the first one. */
+  /**
+   * W20: finds out whether an operation took effect before the eviction. A blind retry of a rollback would undo writes made since the
+   * first one.
+   */
   async #hasTakenEffect(operation: bigint): Promise<boolean> {
     const { link, rid, receipts } = this.#ports;
     if (receipts === undefined || !(link.failure instanceof EvictedError)) return false;

@@ -33,7 +33,7 @@ export class StreamReceiver implements Receiver {
   readonly #turn: Mutex = new Mutex();
   readonly #staged: Key | undefined;
   #last: Key = FIRST_KEY;
-  /** Why no more changes are taken. One behind a failure would leave a gap. */
+  /** The reason why further changes are refused. Accepting a change after a failure would leave a gap. */
   #end: { readonly error: unknown } | undefined;
 
   constructor(ports: ReceivePorts, state: ReceiveState, call: ReceiveCall) {
@@ -49,7 +49,7 @@ export class StreamReceiver implements Receiver {
     const { link, valueBytesMax } = this.#ports;
     return this.#step(async () => {
       if (!Array.isArray(changes)) throw wrongType("changes", "an array", changes);
-      // A larger volume takes longer values.
+      // A value that is too long now may fit after the volume has grown.
       const formerMax = link.mayGrow ? valueBytesMax() : Infinity;
       for (const change of changes) {
         const long = (change.value?.length ?? 0) > formerMax ? valueToStore(change) : undefined;

@@ -1,7 +1,7 @@
 import { type Cancel, CancelledError, type Clock, onAbort } from "@holdfast/environment/internal";
 import type { ReceiveCall } from "./run-session.ts";
 
-/** Time for a few commits. */
+/** How long a cancelled call waits for its clean-up: enough for a few commits. */
 const GRACE_MS = 2000;
 
 /**

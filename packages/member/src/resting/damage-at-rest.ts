@@ -1,4 +1,4 @@
-/* What a repair of segments would give up, as a server would list it, for a volume that cannot be joined. */
+/** Lists the items that a repair of segments would lose, as a server does, for a volume that cannot be joined. */
 import { assessSegment } from "@holdfast/compaction/internal";
 import { describeLoss, KnownBases } from "@holdfast/server/internal";
 import { type DamageLink, isInAnySegment, segmentsWith } from "../manifest/damage-link.ts";
@@ -8,7 +8,7 @@ import type { RestingPorts, VolumeAtRest } from "./volume-at-rest.ts";
 /** The steps of a repair of segments. */
 export type DamageCalls = Pick<DamageLink, "segmentsAt" | "isInSegment" | "examine" | "repair">;
 
-/** They refuse to repair. */
+/** The damage calls of a volume at rest. They examine segments, but refuse to repair them. */
 export function damageAtRest(volume: VolumeAtRest, fsid: bigint, { clock }: RestingPorts): DamageCalls {
   return {
     segmentsAt: async (blocks) => segmentsWith((await volume.storedItems()).view, blocks),

@@ -1,4 +1,7 @@
-/* Finds the journals that cannot be replayed, and says what giving them up costs. It needs only the device, and also works beside a server. */
+/**
+ * Finds the journals that cannot be replayed, and lists the data that discarding them would lose. It needs only the device, and also
+ * works beside a server.
+ */
 import { BTree } from "@holdfast/btree";
 import {
   blockOffset,
@@ -36,18 +39,18 @@ import { compareBytes, equalBytes } from "@holdfast/wire-format/internal";
 import { callServer, type ServerCallOptions } from "../leaving/call-server.ts";
 import { type RestingPorts, VolumeAtRest } from "./volume-at-rest.ts";
 
-/** What the damage of one journal has cost. */
+/** The data that is lost in one damaged journal. */
 export interface JournalLoss {
-  /** Its member. */
+  /** The member that wrote the journal. */
   readonly rid: bigint;
   readonly name: string;
-  /** Lost entries, at least. Each had one or more transactions. */
+  /** A lower bound on the number of lost entries. Each had one or more transactions. */
   readonly entryCount: number;
   /** The keys that are given up. */
   readonly items: readonly DatasetLoss[];
   /** Datasets and snapshots in which any other key may have an older value. Empty if all lost keys are known. */
   readonly uncertain: readonly string[];
-  /** Names this loss to a server. */
+  /** Identifies exactly this loss when a server is asked to accept it. */
   readonly mark: number;
 }
 
@@ -75,7 +78,7 @@ const CROWD_MEMBERS = 32;
 /**
  * The error that the next server would end with, if the journal of an evicted member is damaged.
  *
- * @param callPorts - Called only for a crowd. Its server is asked first, so that an opening need not read all members.
+ * @param callPorts - Called only if there are many members. The server is asked first, so that an opening need not read all members.
  */
 export async function damageOfEvicted(
   superBlock: SuperBlock,
@@ -121,7 +124,7 @@ export async function journalLosses(
   return losses;
 }
 
-/** False also if no server answers in time. */
+/** True if the server confirms that no eviction is in progress. False also if no server answers in time. */
 async function serverEvictsNone(superBlock: SuperBlock, ports: RestingPorts & CallPorts): Promise<boolean> {
   const { clock, timing } = ports;
   const region = quorumRegionOf(
@@ -168,7 +171,10 @@ async function findDamaged(
   );
 }
 
-/** None if the records cannot be read: a server has replaced them meanwhile, or the opening that follows reports the cause. */
+/**
+ * The recorded members. Empty if the records cannot be read: a server has replaced them meanwhile, or the opening that follows reports
+ * the cause.
+ */
 async function membersIn(
   superBlock: SuperBlock,
   ports: RestingPorts,
@@ -199,7 +205,7 @@ async function holdersIn(superBlock: SuperBlock, ports: RestingPorts): Promise<r
   return holders;
 }
 
-/** A key that a later entry has written again is lost in snapshots at most. */
+/** The lost keys of one dataset. If a later entry has overwritten a key, only snapshots can have lost it. */
 function itemsLostIn(
   holder: Holder,
   gaps: readonly JournalGap[],

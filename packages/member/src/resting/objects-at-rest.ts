@@ -1,7 +1,7 @@
-/*
- * The objects of a volume at rest. The readers are those of a member; the objects tree answers their requests in place of a server.
+/**
+ * * The objects of a volume at rest. The readers are those of a member; the objects tree answers their requests in place of a server.
  *
- * A cache gives what it holds, and never asks its origin. Nothing is freed at rest, so pins are not kept.
+ * A cache returns only its stored data, and never asks its origin. Nothing is freed at rest, so pins are not kept.
  */
 import {
   type Cancellation,

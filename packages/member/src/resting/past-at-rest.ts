@@ -1,5 +1,6 @@
-/*
- * The snapshots of a volume at rest, read from its datasets tree. No journal has more than the manifest, so each snapshot that was taken is whole.
+/**
+ * * The snapshots of a volume at rest, read from its datasets tree. No journal holds unflushed items, so each snapshot that was taken is
+ * whole.
  */
 import type { PastDataset, PastPorts, SnapshotInfo } from "@holdfast/item-store";
 import type { BaseRecord, BaseTable } from "@holdfast/volume";
@@ -44,10 +45,10 @@ export function pastAtRest(
   };
 }
 
-/** The name under which a salvaged volume shows all that a dataset has. No list of snapshots has it. */
+/** The name of a hidden pseudo-snapshot, through which a salvaged volume exposes a dataset's current items. */
 export const PRESENT = "present-7c41e09a5d2b86f3";
 
-/** These ports with the snapshot {@link PRESENT}. It never changes, because the reader keeps to one commit. */
+/** Adds the snapshot {@link PRESENT} to these ports. Its content never changes, because the reader stays at one commit. */
 export function withPresent(ports: PastPorts, confirm: () => Promise<void>): PastPorts {
   return {
     ...ports,

@@ -1,4 +1,7 @@
-/* The calls of a member, for a process that may only read the device. It is no member: nobody sees it, and it holds nothing. */
+/**
+ * The calls of a member, for a process that may only read the device. The process does not join, so it is invisible to members and holds
+ * no locks or blocks.
+ */
 import {
   BLOCK_BYTES,
   type Cancellation,
@@ -40,7 +43,7 @@ export async function openReadOnly(superBlock: SuperBlock, ports: RestingPorts):
   return readOnlyMember(await VolumeAtRest.recover(superBlock, ports), superBlock, ports).calls;
 }
 
-/** The same with backups and an endpoint that only reads. @throws as {@link VolumeAtRest.recover}. */
+/** Like {@link openReadOnly}, with backups and an endpoint that only reads. @throws as {@link VolumeAtRest.recover}. */
 export async function openForCopies(
   superBlock: SuperBlock,
   ports: RestingPorts,
@@ -48,7 +51,7 @@ export async function openForCopies(
   return withBackups(await VolumeAtRest.recover(superBlock, ports), superBlock, ports);
 }
 
-/** The same beside members that run. @throws as {@link VolumeAtRest.ofNewestCommit}. */
+/** Like {@link openForCopies}, but also works while members are running. @throws as {@link VolumeAtRest.ofNewestCommit}. */
 export async function openNewestCommit(
   superBlock: SuperBlock,
   ports: RestingPorts,
@@ -56,7 +59,10 @@ export async function openNewestCommit(
   return withBackups(await VolumeAtRest.ofNewestCommit(superBlock, ports), superBlock, ports);
 }
 
-/** The same for {@link VolumeAtRest.salvage}: its backups can skip damage, and it lists what a repair would give up. */
+/**
+ * Like {@link openForCopies}, using {@link VolumeAtRest.salvage}. Its backups can skip damage, and it lists the data that a repair would
+ * lose.
+ */
 export async function openSalvaged(
   superBlock: SuperBlock,
   ports: RestingPorts,

@@ -1,6 +1,6 @@
-/*
- * The backup of a volume that has no room for a member or a snapshot. A reader of one commit is one moment already: its reads fail
- * once a server has changed the volume.
+/**
+ * * The backup of a volume that has no room for a member or a snapshot. A reader of one commit is already a point-in-time view: its reads
+ * fail once a server has changed the volume.
  */
 import { BLOCK_BYTES, hexId, SILENT_LOGGER } from "@holdfast/environment/internal";
 import type { Dataset } from "@holdfast/item-store";
@@ -11,7 +11,7 @@ import type { BackupOptions } from "../backup/backup-types.ts";
 import type { FixedDataset, VolumeContent } from "../backup/volume-moment.ts";
 import { writeMoment } from "../backup/write-backup.ts";
 
-/** A reader of a volume, and what it does not tell by itself. */
+/** A reader of a volume, with the other inputs that a backup needs. */
 export interface RestingBackupParts {
   readonly reader: MemberCalls;
   readonly objects: Pick<ObjectKeep, "listUnchanging" | "stream">;
@@ -47,7 +47,7 @@ async function contentOf(
   const createdMs = Math.floor(wallMs);
   const datasets: FixedDataset[] = [];
   for (const info of await reader.datasetInfos({ signal })) {
-    // It only pairs the frames of one dataset. A restore destroys the snapshot that has it.
+    // This GUID only links the frames of one dataset. A restore destroys the snapshot that carries it.
     const guid = hexId(BigInt(Math.max(0, createdMs))) + hexId(BigInt(datasets.length + 1));
     const snapshot = { dataset: info.name, name: "backup", guid, creation: 0, createdMs, holds: [] };
     datasets.push({ dataset: asChanges(await reader.dataset(info.name, signal)), info, snapshot });
@@ -59,7 +59,10 @@ async function contentOf(
   return { datasets, stores: await objects.listUnchanging(signal), keep };
 }
 
-/** The changes from nothing to the present are the items. Their size is unknown, so progress has no total. Only a salvaged volume can skip damage. */
+/**
+ * Presents all items of a dataset as a stream of changes. Their size is unknown, so progress has no total. Only a salvaged volume can
+ * skip damage.
+ */
 function asChanges(dataset: Dataset): FixedDataset["dataset"] {
   return {
     info: (options) => dataset.info(options),

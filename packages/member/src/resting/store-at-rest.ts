@@ -68,12 +68,12 @@ export class StoreAtRest implements DatasetStore {
   }
 }
 
-/** The answer to any call that needs a member. */
+/** Rejects with {@link ReadOnlyError}, for any call that needs a member. */
 export function refuseWrite(): Promise<never> {
   return Promise.reject(new ReadOnlyError());
 }
 
-/** The same for a call that returns no promise. */
+/** Like {@link refuseWrite}, for a synchronous call. */
 export function refuseAtOnce(): never {
   throw new ReadOnlyError();
 }

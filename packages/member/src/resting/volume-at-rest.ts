@@ -92,7 +92,7 @@ export class NoRestError extends HoldfastError<"ERR_HOLDFAST_NO_REST", Record<st
   }
 }
 
-/** The super block is read again after this time. A restore takes longer than that to fill the volume that it has made. */
+/** The interval at which the super block is rechecked. A restore that replaces the volume takes longer than this. */
 const IDENTITY_MS = 10;
 
 /** The ports for reading. The device is open for reading, and the caller closes it. */
@@ -107,8 +107,8 @@ export interface RestingPorts extends Pick<WatchPorts, "wakeVoters"> {
 }
 
 /**
- * Reads a volume at rest. Every call rejects with {@link NoRestError} once a process has begun to serve the volume; an open snapshot within a
- * second. A scan of a dataset that has given items goes on in its moment.
+ * Reads a volume at rest. Every call rejects with {@link NoRestError} once a process has begun to serve the volume; reads of an open
+ * snapshot do so within a second. A scan that has already returned items continues with its point-in-time view.
  */
 export class VolumeAtRest {
   readonly #ports: RestingPorts;
@@ -118,7 +118,7 @@ export class VolumeAtRest {
   readonly #record: CommitRecord;
   readonly #state: VolumeState;
   #members: ReadonlyMap<bigint, MemberRecord> = new Map();
-  /** True if a candidate that has committed nothing is no reason to stop. */
+  /** If true, only a newer commit stops this reader; a candidate's announcement does not. */
   #isAlone = false;
   /** True if damaged journals are read as far as they can be. */
   #isSalvaging = false;
@@ -191,8 +191,8 @@ export class VolumeAtRest {
   }
 
   /**
-   * Like {@link ofNewestCommit}, but reads damaged journals as a repair would leave them. The caller must tell their loss. Each dataset
-   * has a snapshot {@link PRESENT}, whose changes can skip damage.
+   * Like {@link ofNewestCommit}, but reads damaged journals as a repair would leave them. The caller must report the lost entries. Each
+   * dataset has a snapshot {@link PRESENT}, whose changes can skip damage.
    */
   static async salvage(superBlock: SuperBlock, ports: RestingPorts): Promise<VolumeAtRest> {
     const rest = await VolumeAtRest.ofNewestCommit(superBlock, ports);
@@ -395,7 +395,7 @@ export class VolumeAtRest {
 
   async #confirm(): Promise<void> {
     if (this.#isClosed) throw new ClosedError();
-    // No writer ever comes to a file that has lost its name.
+    // A deleted or replaced file gets no more writers, so the checks below would never notice the change.
     await this.#ports.device.checkName?.();
     await this.#checkIdentity();
     if (await isStillResting(this.#region, this.#ports, this.#record)) return;
@@ -405,7 +405,7 @@ export class VolumeAtRest {
       throw new NoRestError();
   }
 
-  /** A new volume in the same file may leave the blocks of the old one as they are. */
+  /** Checks that the file still holds the same volume. A new volume may leave the old one's blocks intact. */
   async #checkIdentity(): Promise<void> {
     const { device, clock } = this.#ports;
     const nowMs = clock.now();

@@ -1,6 +1,6 @@
-/*
- * Makes a volume together with its first content. I9: its super blocks stay in memory until the content is stored and the member that wrote
- * it has left. Until then the device is no volume to any other process, whenever this one dies.
+/**
+ * * Makes a volume together with its first content. I9: its super blocks stay in memory until the content is stored and the member that
+ * wrote it has left. Until then no other process recognises the device as a volume, even if this one dies.
  */
 import {
   BLOCK_BYTES,
@@ -45,7 +45,7 @@ export async function formatFilled(
   return superBlock;
 }
 
-/** Writes zeros in place of the super blocks, which are always read and written alone. */
+/** Wraps a device to keep the super blocks in memory, and to write zeros in their place. They are never part of a larger request. */
 function withholding(device: BlockDevice, supers: Map<bigint, Uint8Array>): BlockDevice {
   const offsets = new Set([
     blockOffset(SUPER_BLOCK),

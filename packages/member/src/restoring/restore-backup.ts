@@ -12,12 +12,15 @@ import type { BackupParts } from "../backup/backup-parts.ts";
 import type { OpenBackup } from "../backup/backup-reader.ts";
 import { formatFilled } from "./format-filled.ts";
 
-/** A received stream brings a snapshot. It is destroyed at once, or it would keep every value that is overwritten later. */
+/**
+ * The name of the snapshot that a received stream creates. The snapshot is destroyed at once, or it would keep every value that is
+ * overwritten later.
+ */
 const SNAPSHOT = "restored";
 
 /** A backup to restore. */
 export interface RestoredBackup extends OpenBackup {
-  /** For a moment of a continuous backup: the state with which the new volume goes on. */
+  /** When restoring a continuous backup: the sender's state, with which the new volume continues that backup. */
   readonly senderState?: string | undefined;
 }
 
@@ -29,7 +32,8 @@ export async function restoreBackup(
 ): Promise<SuperBlock> {
   // K11: this host's clock may be behind the one that the original's tokens came from.
   const tokenEpoch = BigInt(backup.info.createdMs);
-  // A volume that has grown has higher limits than a new one of its size. Only the space may refuse what it has held.
+  // A volume that has grown has higher limits than a new one of its size. So lift the limit on values: only a lack of space may fail a
+  // restore.
   const storeLimits = { valueBytesMax: LONG_VALUE_BYTES_MAX, ...ports.storeLimits };
   return await formatFilled(
     { ...format, tokenEpoch },
@@ -86,7 +90,7 @@ async function restoreDataset(
   await dataset.destroySnapshot(SNAPSHOT, { signal });
   // A promotion removes the mark of an unfinished run, which a placeholder must keep.
   const user = isPlaceholder ? (await dataset.info({ signal })).user : {};
-  // X8: this skips the ids that the original has given since the backup.
+  // X8: the promotion skips the ids that the original may have allocated since the backup.
   if (!isReceiving || isPlaceholder) await dataset.promote({ force: true, signal });
   if (isReadOnly || isPlaceholder)
     await dataset.setProperties({ isReadOnly, isPlaceholder, user }, { signal });

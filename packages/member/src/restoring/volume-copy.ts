@@ -1,7 +1,7 @@
-/*
- * Copies all of a volume into an empty one that is to replace it. Unlike a backup it keeps snapshots, holds, bookmarks and the next ids.
+/**
+ * * Copies all of a volume into an empty one that is to replace it. Unlike a backup it keeps snapshots, holds, bookmarks and the next ids.
  *
- * Each dataset is sent as its snapshots in their order, and last as its present. No other member may write meanwhile.
+ * Each dataset is sent as its snapshots in their order, followed by its current state. No other member may write meanwhile.
  */
 import { type DatasetVersion, HoldfastError, type TransferStep } from "@holdfast/environment/internal";
 import type { BookmarkInfo, Dataset, SnapshotInfo } from "@holdfast/item-store";
@@ -31,7 +31,7 @@ interface History extends FixedDataset {
 
 const FRAME_BYTES = 256 * 1024;
 
-/** The copy would lack something. */
+/** Thrown if a dataset cannot be copied without loss. */
 class UncopiedError extends HoldfastError<"ERR_HOLDFAST_USAGE", { readonly dataset: string }> {
   static override readonly name: string = "UncopiedError";
 
@@ -83,7 +83,7 @@ export class VolumeCopy {
     );
   }
 
-  /** About the bytes of the present items and objects. Snapshots come on top. */
+  /** Estimates the size of the current items and objects, excluding snapshots. */
   async estimateBytes(): Promise<number> {
     let bytes = 0;
     for (const { objects } of this.#content.stores)
@@ -103,7 +103,7 @@ export class VolumeCopy {
     if (senderState !== undefined) await run(() => target.continuous.reset(senderState, this.#signal));
   }
 
-  /** Gives the moment up. It also ends with its member. */
+  /** Releases the moment. It is also released when its member ends. */
   end(): Promise<void> {
     return this.#moment.release();
   }

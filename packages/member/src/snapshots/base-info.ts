@@ -1,10 +1,8 @@
-/*
- * What users are told of a stored snapshot or bookmark.
- */
+/** Converts stored snapshots and bookmarks to their public descriptions. */
 import type { BookmarkInfo, SnapshotInfo } from "@holdfast/item-store";
 import type { BaseEntry } from "@holdfast/volume/internal";
 
-/** The fields that both have. */
+/** The fields that snapshots and bookmarks have in common. */
 export function baseInfo(
   dataset: string,
   { name, guid, creation, createdMs }: Omit<BookmarkInfo, "dataset">,

@@ -74,7 +74,7 @@ export class SnapshotClient implements PastPorts {
         signal,
       ),
     );
-    // The server has no name for a destroyed dataset. Listing finds the one to blame.
+    // The server cannot name a destroyed dataset. Listing each dataset throws the error with the right name.
     if (reply.problem?.refusal === SnapshotRefusal.noDataset)
       for (const each of datasets) await this.#list(each, signal);
     return snapshotsIn(
@@ -168,7 +168,7 @@ function bookmarksIn({ datasets }: SnapshotReply): readonly BookmarkInfo[] {
   );
 }
 
-/** The reply, unless it has a problem. */
+/** Returns the reply, or throws the error for its problem. */
 function accepted(reply: SnapshotReply, { command, base, label = "" }: Subject): SnapshotReply {
   if (reply.problem === undefined) return reply;
   const { refusal, dataset, detail } = reply.problem;

@@ -13,7 +13,7 @@ import type { ServerLink } from "../link/server-link.ts";
 /** The zone and the dataset at the start of a key. */
 const PREFIX_BYTES = 9;
 
-/** The pause before a notice is repeated that the session had no room for. */
+/** The delay before a notice is retried because the session was full. */
 const RETRY_MS = 100;
 
 /** The notices of one member. */
@@ -22,7 +22,7 @@ export class WriteNotices {
   readonly #clock: Clock;
   readonly #reported: Set<bigint> = new Set();
   readonly #pending: Set<Promise<void>> = new Set();
-  /** Most writes go to the same dataset as the one before. */
+  /** The prefix of the previous write, as a fast path: most writes go to the same dataset. */
   readonly #lastPrefix: Uint8Array = new Uint8Array(PREFIX_BYTES);
   #cut = 0;
 

@@ -45,7 +45,7 @@ export class MemberGrowth {
       );
   }
 
-  /** Takes a committed size. */
+  /** Applies a size that a server has committed. */
   follow(addedBlocks: bigint): void {
     const { geometry, onGrown } = this.#options;
     if (geometry.follow(addedBlocks)) onGrown();

@@ -16,7 +16,7 @@ export interface MemberJournalOptions {
   readonly space: Pick<MemberSpace, "takeRun" | "takeOptional" | "put">;
   readonly link: Pick<ServerLink, "operation">;
   readonly log: Logger;
-  /** A half that began shorter does not shrink below this length again. */
+  /** A half never shrinks below this length, although it may start shorter. */
   readonly restingBlocks?: number;
 }
 

@@ -108,8 +108,8 @@ export class MemberSpace {
   }
 
   /**
-   * Resolves once the pool has held at least `blocks` blocks, in any number of runs. It requests as many again, so that a slowly
-   * growing need causes few requests. It does not request a whole refill by default, because that is a large part of a small volume.
+   * Resolves once the pool has held at least `blocks` blocks, in any number of runs. It requests extra blocks, so that a slowly growing
+   * need causes few requests. It does not request a whole refill by default, because that is a large part of a small volume.
    *
    * @throws {@link NoSpaceError} `ERR_HOLDFAST_NO_SPACE`.
    */
@@ -171,7 +171,7 @@ export class MemberSpace {
       await this.#link.operation(Command.checkShortage, () => EMPTY_BODY);
     } catch (error) {
       if (error instanceof NoSpaceError) throw new NoSpaceError(0, "this write", error.code);
-      // A question that got no answer proves no shortage.
+      // Any other refusal says nothing about free space.
       if (!(error instanceof OperationRefusedError)) throw error;
     }
   }

@@ -43,7 +43,10 @@ export function spaceOptionsOf(given: SpaceOptions | AbortSignal | undefined): S
   return options;
 }
 
-/** Records the journal for an account. If that fails, the account marks the figures, and the store tells its writers why. */
+/**
+ * Flushes the journal for an account of space. If that fails, the account marks its figures as estimates, and the store tells its writers
+ * why.
+ */
 export function answerWriteOut(store: ItemStore | undefined, respond: Respond): void {
   Promise.resolve(store?.flush()).then(
     () => respond(0, EMPTY_BODY),
@@ -51,7 +54,7 @@ export function answerWriteOut(store: ItemStore | undefined, respond: Respond): 
   );
 }
 
-/** The server keeps one account for each member, so fetches take turns. */
+/** Fetches accounts of space one at a time, because the server keeps only one for each member. */
 export class SpaceReader {
   readonly #link: Pick<ServerLink, "request">;
   readonly #turn: Mutex = new Mutex();
@@ -76,7 +79,7 @@ export class SpaceReader {
     return await cancellable(fetched, signal, WHAT);
   }
 
-  /** Undefined if the server changed between two parts. */
+  /** Fetches all parts of an account. Undefined if the server changed between two parts. */
   async #gather({ isExact = false, signal }: SpaceOptions): Promise<Uint8Array | undefined> {
     let whole: Uint8Array | undefined;
     for (let offset = 0; whole === undefined || offset < whole.length;) {

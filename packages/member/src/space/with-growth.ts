@@ -1,4 +1,7 @@
-/* A volume that can grow by itself is not full. Its server cannot know that: each process has its own greatest size. */
+/**
+ * Corrects the status of a volume that can still grow, and so is not full. The server cannot do that, because each process has its own
+ * size limit.
+ */
 import type { StatusReply } from "@holdfast/volume";
 
 /** Resolves with the bytes by which the volume can still grow by itself. */

@@ -30,9 +30,9 @@ export class WriteWatch {
   readonly device: BlockDevice;
   /** The blocks where a write may still land. */
   readonly doubtful: DoubtfulBlocks = new DoubtfulBlocks();
-  /** Written bytes by their cause. Whoever reports them clears the map. */
+  /** Written bytes by their cause. Monitoring clears the map with each report. */
   readonly writtenBytes: Map<string, number> = new Map();
-  /** Failed writes outside the area. A term's slot is used again once its writer is confirmed dead. */
+  /** Failed writes outside the watched area. They matter because a term's slot is reused once its writer is confirmed dead. */
   readonly #doubtfulSlots: DoubtfulBlocks = new DoubtfulBlocks();
   #inFlightCount = 0;
   #hasFailed = false;
@@ -87,7 +87,7 @@ export class WriteWatch {
     });
   }
 
-  /** Every block but those of hints where a settled write may still land, in order. */
+  /** All blocks where a settled write may still land, in order. Hint blocks are excluded. */
   get doubts(): readonly BlockExtent[] {
     const all = new DoubtfulBlocks();
     all.addAll(this.doubtful);

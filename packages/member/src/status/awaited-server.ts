@@ -68,7 +68,7 @@ export class AwaitedServer implements Logger {
     return `${this.#server}; ${others}`;
   }
 
-  /** A voter whose server is gone is elected by itself, unless something keeps it from that. */
+  /** True if a known obstacle blocks the opening. A missing server alone does not block a voter, which can be elected itself. */
   isBlocked({ isVoter }: OwnVote): boolean {
     const event = this.#latestEvent;
     if (event === "session.greeted") return false;

@@ -1,4 +1,7 @@
-/* Remembers the warnings and errors of a member's log for the status, since most programs give no log. It keeps no facts: they may name private things. */
+/**
+ * Remembers the warnings and errors of a member's log for the status, since most programs give no log. The structured fields are dropped,
+ * because they may contain private data.
+ */
 import type { Clock, Logger } from "@holdfast/environment";
 import { RECENT_ERROR_TEXT_MAX, RECENT_ERRORS_MAX, type RecentError } from "@holdfast/volume/internal";
 
@@ -7,7 +10,7 @@ const RECENT_MS = 86_400_000;
 
 /** The latest warnings and errors, one entry for each event. */
 export class ErrorMemory {
-  /** The log, watched. */
+  /** The wrapped log, whose warnings and errors are remembered. */
   readonly log: Logger;
   readonly #clock: Clock;
   #errors: readonly RecentError[] = [];

@@ -1,8 +1,8 @@
-/* Keeps the server's latest word on a long wait for a silent member, for the errors of calls that give up meanwhile. */
+/** Keeps the server's latest notice about a long wait for a silent member, for the errors of calls that are cancelled meanwhile. */
 import type { Clock, Logger } from "@holdfast/environment";
 import { type LongWait, longWaitText } from "@holdfast/volume/internal";
 
-/** The server repeats its notice while the wait lasts. Without one for so long, in milliseconds, the wait is over. */
+/** The server repeats its notice while the wait lasts. After this many milliseconds without a notice, the wait is over. */
 const NOTICE_LASTS_MS = 2000;
 
 /** The log repeats the warning after so long, in milliseconds. */

@@ -31,7 +31,7 @@ export interface MonitoringParts {
   readonly mayRelax: () => boolean;
 }
 
-/** Enough to show that servers keep changing. */
+/** The most servers that are remembered: enough to show that servers keep changing. */
 const SERVERS_MAX = 16;
 
 /** The monitoring of one member. */
@@ -39,7 +39,7 @@ export class Monitoring {
   readonly meter: CallMeter;
   readonly #parts: MonitoringParts;
   #servers: readonly MetServer[] = [];
-  /** Undefined until a server asks. */
+  /** The counts at the last report. Undefined until a server asks. */
   #reported: Tally | undefined;
   #hasRelaxed = false;
 
@@ -93,7 +93,7 @@ export class Monitoring {
     );
   }
 
-  /** Encodes what was done since the last report. The first one starts the meter. */
+  /** Encodes the activity since the last report. The first one starts the meter. */
   report(): Uint8Array {
     this.meter.start();
     const later = this.meter.read();
@@ -105,13 +105,13 @@ export class Monitoring {
     return ActivityReport.encode({ tally, cachedBytes: cachedBytes(), written });
   }
 
-  /** Sends the rest before the farewell. Leaving does not depend on the answer. */
+  /** Sends the unreported activity before the farewell. Leaving does not depend on the answer. */
   reportLast(): void {
     if (this.#reported !== undefined && this.#parts.link.failure === undefined)
       this.#parts.link.call(Command.lastActivity, this.report(), () => {});
   }
 
-  /** No write depends on the answer. */
+  /** Notifies the server of relaxed durability, without waiting for the answer. */
   #tellRelaxed(): void {
     const { link, mayRelax } = this.#parts;
     if (link.failure === undefined)

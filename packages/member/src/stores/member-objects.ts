@@ -120,13 +120,13 @@ export class MemberObjects {
     return new Map(stores.map((state) => [state.name, new PlainStore(state, this.#parts)]));
   }
 
-  /** A keep that has not begun. */
+  /** Creates a keep, which pins objects for a backup once it has begun. */
   keep(): ObjectKeep {
     this.#keepsCount += 1;
     return new ObjectKeep(this.#parts, this.#keepsCount);
   }
 
-  /** Makes a store have the settings of a backup or of another volume. It opens no origin. */
+  /** Creates or updates a store with the settings of a backup or of another volume. It opens no origin. */
   async putStore(name: string, settings: StoreSettings, { signal }: WaitOptions): Promise<void> {
     checkStoreName("name", name);
     await this.#parts.client.putStore(
@@ -178,7 +178,7 @@ export class MemberObjects {
     this.#releaseMemory();
   }
 
-  /** Makes a store exist with the wanted settings. Commits nothing if it does already. */
+  /** Creates or updates a store so that it has the wanted settings. Commits nothing if it already has them. */
   async #settle(name: string, options: CacheOptions): Promise<StoreState> {
     const { client } = this.#parts;
     const asking = { place: { store: name }, signal: options.signal };

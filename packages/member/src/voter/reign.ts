@@ -158,7 +158,10 @@ export class Reign {
     return this.#unreleased.size > 0;
   }
 
-  /** Calls `release` when the reigns below `term` write no more, unless none of them has left grants. It returns whether it succeeded. */
+  /**
+   * Calls `release` when the reigns below `term` write no more, unless none of them has left grants. `release` returns whether it
+   * succeeded.
+   */
   async releaseBelow(term: bigint, release: () => Promise<boolean>): Promise<void> {
     const former = [...this.#unreleased].filter(([own]) => own < term);
     if (former.length === 0) return;
@@ -197,7 +200,8 @@ export class Reign {
   vacated(term: bigint, successor?: bigint): void {
     if (term !== this.#wonTerm || successor !== undefined) return this.#voter.over(term, successor);
     if (this.#isStopping) return;
-    // This process hears its own server first, in memory. Without a delay it would win back each role that it gives up.
+    // Give other voters a head start. This process hears its own server first, in memory, and would otherwise win back each role that it
+    // gives up.
     const { clock, timing } = this.#options.server;
     const dueMs = clock.now() + HEAD_START_HEARTBEATS * timing.quorum.heartbeatMs;
     this.#cancelHeadStart();
@@ -345,7 +349,7 @@ export class Reign {
       if (this.#role === role) this.#role = undefined;
       this.#trackWrites(role);
       this.#ended(error, role);
-      // Not before the start has returned: its last steps may still write.
+      // Close the gate only after the server's start has returned, because its last steps may still write.
       void this.#starting.then(async () => {
         await this.quiet();
         await gate.close();

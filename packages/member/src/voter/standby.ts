@@ -1,7 +1,7 @@
-/*
- * Whether a member stands by: it writes no hints, and renews its lease only while it reads (docs/protocols/election.md).
+/**
+ * * Whether a member stands by: it writes no hints, and renews its lease only while it reads (docs/protocols/election.md).
  *
- * Only a server begins a standby. It ends without one, so no loss of other members leaves this one idle.
+ * Only a server's order starts a standby. It lapses without a server, so this member votes again even if all others are lost.
  */
 import type { Cancel, Clock } from "@holdfast/environment";
 
@@ -15,7 +15,10 @@ export interface StandbyOptions {
 
 /** The standby of one member. */
 export class Standby {
-  /** True from a late answer at rest until the server is heard. The active voters rest too, and would not notice the silence. */
+  /**
+   * True from when a resting server's answer is late until that server is heard. The member votes meanwhile, because the active voters
+   * are resting and would not notice the silence.
+   */
   isSuspended = false;
   readonly #options: StandbyOptions;
   #isStandingBy = false;

@@ -1,7 +1,8 @@
-/*
- * Timers for the upkeep of a resting server, which looks only for what processes have written (docs/protocols/election.md).
+/**
+ * Timers for a resting server's periodic work, which is needed only after some process has written (docs/protocols/election.md).
  *
- * They fire together at the next look that shows a write, so an unwritten volume costs no wake of its own. Leases and checks do not use them.
+ * The timers fire together at the next poll that detects a write, so an idle volume causes no wake-ups of its own. Leases and checks do
+ * not use them.
  */
 import type { Cancel, Clock } from "@holdfast/environment";
 import { REST_LOOK_MS } from "@holdfast/quorum/internal";
@@ -14,13 +15,13 @@ interface Timer {
   readonly action: () => void;
 }
 
-/** They are plain timers except between {@link start} and {@link stop}. */
+/** Timers that wait for a write between {@link start} and {@link stop}, and are ordinary timers otherwise. */
 export class WriteTimers implements Pick<Clock, "at"> {
   readonly #clock: Clock;
   readonly #watchWrites: WatchWrites | undefined;
   readonly #timers: Set<Timer> = new Set();
   #endLooks: Cancel | undefined;
-  /** Every new server writes. Until the looks have shown that, they may be unable to show any write. */
+  /** True once a poll has detected a write. Every new server writes, so until then the polling may not work on this device. */
   #areWritesVisible = false;
 
   constructor(clock: Clock, watchWrites: WatchWrites | undefined) {

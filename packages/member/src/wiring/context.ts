@@ -8,7 +8,10 @@ import type { ServerLink } from "../link/server-link.ts";
 import type { OpenMemberOptions } from "./member-options.ts";
 import type { Reign } from "../voter/reign.ts";
 
-/** `link`, `reign` and `store` are created after some of their users, which must not read them in a constructor. */
+/**
+ * The shared state of a member's parts. `link`, `reign` and `store` are created after some of their users, which must not read them in a
+ * constructor.
+ */
 export interface PartsContext {
   /** The caller's options, with the member's own device, clock and log. */
   readonly options: OpenMemberOptions;

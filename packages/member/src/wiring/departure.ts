@@ -97,7 +97,7 @@ export class Departure {
     await told.finally(unwatch);
   }
 
-  /** Ends the attempt to tell the server. The notice stays with this process. */
+  /** Ends the attempt to tell the server. A later member of this process can still deliver the notice. */
   giveUpRelease(): void {
     this.#draining.giveUp();
   }
@@ -122,7 +122,7 @@ export class Departure {
     }
   }
 
-  /** True if this member's end leaves blocks in quarantine, or with its record. */
+  /** True if this member's end leaves blocks in quarantine, or still granted in its member record. */
   get #leavesBlocks(): boolean {
     return (this.#hasMetServer && !this.#isForgotten) || this.#parts.reign?.hasUnreleasedGrants === true;
   }
@@ -141,7 +141,7 @@ export class Departure {
       gate,
       doubts: () => writes.doubts,
       ask: (command, body) => this.#parts.link.request(command, body),
-      // The socket was kept as evidence of this process's end.
+      // The socket was kept open so that its closing would prove this process's exit. That evidence is no longer needed.
       onConfirmed: () => {
         listening
           ?.closeSocket()

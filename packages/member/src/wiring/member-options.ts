@@ -53,15 +53,18 @@ export interface OpenMemberOptions extends Required<SessionPorts>, RetiredOption
   readonly fenceAgent?: FenceAgent;
   /** The machine id of this host, which is passed to fence agents; at most 32 bytes. */
   readonly machineId?: string;
-  /** Runs each replay of a journal, which holds that journal in memory. A process with many volumes lets them take turns. */
+  /**
+   * Runs each replay of a journal, which holds that journal in memory. A process with many volumes uses this callback to queue their
+   * replays.
+   */
   readonly replayInTurn?: (<T>(replay: () => Promise<T>) => Promise<T>) | undefined;
   /** Does merges outside the event loop. */
   readonly merges?: MergeRunner;
-  /** Adds what only this process knows to each status that it gets from the server. */
+  /** Adds the facts that only this process knows to each status that it gets from the server. */
   readonly completeStatus?: (status: StatusReply) => StatusReply;
   /** Sockets next to the volume. Members try these sockets first, and fall back to their listening addresses. */
   readonly sockets?: MemberSockets;
-  /** Items that expire by a step of the wall clock are deleted within this time, in milliseconds. Default 10,000. */
+  /** Items that expire because the wall clock jumps are deleted within this time, in milliseconds. Default 10,000. */
   readonly clockCheckMs?: number | undefined;
   /** Shared files for the server's feed. Without them, a follower sends a request for each read of the feed; see docs/protocols/served-ranges.md. */
   readonly sharedFiles?: SharedFiles | undefined;
@@ -70,7 +73,7 @@ export interface OpenMemberOptions extends Required<SessionPorts>, RetiredOption
    * its own socket and the server's are visible. Without `sockets`, the caller must ensure that no other process opens the device.
    */
   readonly rests?: boolean;
-  /** With it, a server that rests reads the hints only after a write. */
+  /** If given, a resting server reads the hints only after a write. */
   readonly watchWrites?: WatchWrites | undefined;
   /** The address on which this member listens, so that it can become the server. A member without an address never votes. */
   readonly listenAddress?: string;

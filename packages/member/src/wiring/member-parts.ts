@@ -179,7 +179,7 @@ export class MemberParts {
   readonly operations: OperationLink;
   readonly lane: LaneLink;
   readonly #writes: WriteWatch;
-  /** The last term in which this process has met lifetimes in the manifest that it served. */
+  /** The last term in which this process, as the server, found expiring items in the manifest. */
   #reapingTerm: bigint | undefined;
   store: ItemStore | undefined;
   usedObjects: MemberObjects | undefined;
@@ -377,7 +377,7 @@ export class MemberParts {
     return isByDeputy || this.reign?.isServing === true;
   }
 
-  /** True while this member deletes the ended items of all segments (Z4). */
+  /** True while this member deletes the expired items of all segments (Z4). */
   get reapsSegments(): boolean {
     return this.#reapingTerm === this.link.term;
   }
@@ -387,7 +387,10 @@ export class MemberParts {
     return this.#writes.mayStillLand;
   }
 
-  /** With receipts, the membership ends before the call gets the error: only then are the writes under way claimed. */
+  /**
+   * The error for a lock that was refused because the membership is gone. With receipts, the link must fail before the caller sees the
+   * error, because only that claims the receipt for the writes in flight.
+   */
   #goneError(): Error {
     const error = this.link.goneError();
     if (this.options.receipts !== undefined && error instanceof EvictedError)
@@ -395,7 +398,10 @@ export class MemberParts {
     return error;
   }
 
-  /** Waits until the link has left the former server, which does not know the newest owners. */
+  /**
+   * Starts deleting expired items in this term. It first waits until the link has left the former server, which does not know the newest
+   * owners.
+   */
   #reapIn(term: bigint): void {
     if (term < (this.#reapingTerm ?? 0n)) return;
     this.#reapingTerm = term;

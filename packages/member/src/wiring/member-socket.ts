@@ -7,7 +7,7 @@ import type { SharedListener } from "@holdfast/server/internal";
 /** What a member listens at. */
 export type Listening = Pick<SharedListener, "close" | "abandon" | "closeSocket">;
 
-/** The socket of a member that never serves. It takes no connection. */
+/** The socket of a member that never serves. It closes each connection at once, and only shows that the process is alive. */
 export async function openWitness(sockets: MemberSockets, rid: bigint): Promise<Listening> {
   let socket: MemberSocket | undefined = await sockets.listen(rid, (stream) => stream.destroy());
   const close = async (): Promise<void> => {

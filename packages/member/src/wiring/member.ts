@@ -451,7 +451,10 @@ export class Member {
     await this.#parts.departure.abandon();
   }
 
-  /** After a load, the merges that hold up a flush may take longer than closing may. */
+  /**
+   * Flushes and closes the store. If that is slow, it asks the server to hurry: after a bulk load, waiting for merges could exceed the
+   * time limit of closing.
+   */
   async #writeBack(): Promise<void> {
     const { link, clock, timing } = this.#parts;
     const cancel = clock.at(clock.now() + timing.closeMs / 10, () => {
@@ -463,9 +466,9 @@ export class Member {
   async #close(signal: AbortSignal | undefined): Promise<void> {
     const { link, space, sweeper, worker, reign, departure, clock, log, timing } = this.#parts;
     this.#parts.ending.abort(new ClosedError());
-    // Holders are told now. The farewell frees their locks, after the writes that are under way.
+    // Notify the holders of named locks now. The farewell releases their locks, after the writes in flight.
     this.#parts.namedLocks.fail(new ClosedError());
-    // A volume that only short commands open must get rid of its logs too.
+    // Wait for the logs of watches to be trimmed, or a volume that only short commands open would keep them forever.
     const tidied = reign?.tidied();
     const steps: readonly LeavingStep[] = [
       ...(tidied === undefined
@@ -485,14 +488,14 @@ export class Member {
     ];
     const facts = (): object => ({ rid: this.rid, term: link.term, isConnected: link.isConnected });
     try {
-      // A step could wait for a write whose outcome only the next member finds.
+      // Skip the steps: one could hang on a write whose outcome only the next member can determine.
       if (this.#parts.storePorts.awaitsReceipt) throw link.failure;
       await leaveInOrder(steps, { clock, log, waitMs: timing.closeMs, signal, facts });
     } catch (error) {
-      // The caller's time is used up.
+      // The time limit has passed, so do not wait for the release of blocks.
       if (error instanceof CloseTimeoutError) departure.giveUpRelease();
       if (!isShortOfSpace(error)) throw error;
-      // A refusal for lack of space means that nothing happened. But this member ends, and its writes are durable.
+      // Do not throw: a lack of space normally means that a call had no effect, but this member does end, and its writes are durable.
       log.warn(
         { event: "member.left-journal", rid: this.rid, err: error },
         "the volume has no room to write this member's journal out: its writes stay there, and are replayed when there is room",

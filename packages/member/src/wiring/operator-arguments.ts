@@ -1,6 +1,4 @@
-/*
- * Checks the arguments of `fence` and `tune`, on every way to a volume.
- */
+/** * Checks the arguments of `fence` and `tune`, for local and remote callers alike. */
 import {
   checkBoolean,
   checkSignal,

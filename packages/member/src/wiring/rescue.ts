@@ -1,10 +1,10 @@
-/* An opening by an operator who mends the volume: it grows, fences or gives up journals before it joins. */
+/** An opening by an operator who repairs the volume: it grows, fences or gives up journals before it joins. */
 import type { Rescue } from "@holdfast/server/internal";
 import { DamageCommand, JournalRequest } from "@holdfast/volume/internal";
 import type { MemberGrowth } from "../space/member-growth.ts";
 import type { OpenMemberOptions } from "./member-options.ts";
 
-/** The rescue that a small volume which may grow always has. */
+/** The default rescue of a self-growing volume: while the volume is small, a server may borrow blocks if there is no spare. */
 export const SMALL_RESCUE: Rescue = { fenced: new Set(), isOnlyWhileSmall: true };
 
 /** What the server needs to know of a rescue; undefined for an ordinary opening. */
@@ -18,7 +18,7 @@ export function rescueOf({
   return { fenced: fencesFirst?.fenced ?? new Set(), growsToBlocks };
 }
 
-/** The requests of an operator who mends the volume. */
+/** Sends the operator's repair requests, before the member joins. */
 export async function rescue(
   options: OpenMemberOptions,
   growth: MemberGrowth,

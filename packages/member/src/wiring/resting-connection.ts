@@ -17,7 +17,8 @@ export function restingConnection(
 ): SleepPolicy | undefined {
   if (parts.options.rests !== true || parts.options.sockets === undefined) return undefined;
   return {
-    // A voter that writes hints must know whether it reaches the server. With several votes, one waiting member could elect nobody.
+    // A voter that writes hints must know whether it reaches the server. And if an election needs several votes, one awake member could
+    // not elect a server.
     maySleep: () => parts.reign?.isResting === true && votes() <= 1,
     asleep(wake) {
       parts.reign?.trust(true);
@@ -30,7 +31,8 @@ export function restingConnection(
     pingMsFor(command, hasArrived) {
       // A claim that has reached the server waits for the lock's holder.
       const isForNews = LONG_POLLS.has(command) || (command === NAMED_LOCK_COMMANDS.claimName && hasArrived);
-      // News may depend on the server alone, as an expiry does. A paused server then delays it as long as a paused member would.
+      // A long poll may depend on the server alone, as for an expiry. These pings detect a paused server within the same time as a paused
+      // member.
       return isForNews ? parts.timing.memberTimeoutMs : 0;
     },
   };

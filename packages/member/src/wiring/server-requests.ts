@@ -28,7 +28,7 @@ import type { WriteNotices } from "../snapshots/write-notices.ts";
 import type { PartsContext } from "./context.ts";
 import type { Voting } from "./voting.ts";
 
-/** The parts that answer. */
+/** The parts of a member that answer the server's requests. */
 export interface AnsweringParts extends PartsContext {
   readonly locks: LockClientDriver;
   readonly worker: CompactionWorker;

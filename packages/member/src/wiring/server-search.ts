@@ -25,7 +25,7 @@ import type { PartsContext } from "./context.ts";
 /** The device is watched for the time in which a live server writes this many hints. */
 const HINTS_WATCHED = 3;
 
-/** The exchanges of a greeting: the challenge, the beacon, the look for it, and the welcome. */
+/** The round trips of a greeting: the challenge, writing the beacon, reading it, and the welcome. */
 const GREETING_EXCHANGES = 4;
 
 /** The warning for a copy that is opened while its original is in use. */
@@ -44,7 +44,7 @@ export class ServerSearch {
   /** The pause before a campaign that the newest record calls for. */
   spareHoldMs = 0;
   serverRelease: string | undefined;
-  /** True if the device is a copy, should the last server found not share it. */
+  /** Whether to treat the device as a copy if the last server found turns out not to share it. */
   #mayBeCopy = false;
   #hasWarnedOfCopy = false;
   #areCachesFilled = false;
@@ -148,7 +148,7 @@ export class ServerSearch {
     this.votes = votes;
     this.serverRelease = release;
     const limitMs = this.#parts.link.hasJoined ? Infinity : openTimeoutMs;
-    // The few spares of a small volume need not be saved if a growth brings more.
+    // Elections need not be delayed to save spares if the volume is small and growing will add more.
     const { sparesCount } = sizesFor(grownLayout(geometry.layout, state.addedBlocks).dataCount);
     const isSaving = sparesCount === SPARES_MAX || grower?.mayGainSpares() !== true;
     this.spareHoldMs = isSaving ? spareHoldMs(state, limitMs) : 0;
@@ -166,7 +166,10 @@ export class ServerSearch {
     return record.address;
   }
 
-  /** Y21: a knock may be that of a new server, while this member is still connected to a paused one. */
+  /**
+   * Y21: checks the volume for a newer server after a knock. A new server knocks because this member may still be connected to a paused
+   * one.
+   */
   async lookForSuccessor(): Promise<void> {
     const { link, reign, region, options } = this.#parts;
     if (this.#isLookingForSuccessor || !link.isCountedIn || reign?.isServing === true) return;
@@ -175,7 +178,7 @@ export class ServerSearch {
       const record = await readNewestRecord(region, options, link.term);
       if (record !== undefined) link.supersede(record.term);
     } catch (error) {
-      // The knock has also started the time-out of the server. The search after it warns of a lasting error.
+      // Only log it: the knock has also started the server's timeout, and the search that follows warns if the error persists.
       options.log.debug({ event: "session.find-failed", err: error }, "the search for the server failed");
     } finally {
       this.#isLookingForSuccessor = false;
@@ -205,7 +208,7 @@ export class ServerSearch {
     return isHere;
   }
 
-  /** While heartbeats are rare, the session judges the server's silence. */
+  /** True if the server should not count as silent yet. While heartbeats are slowed, the session's timeout decides. */
   isServerHeldUp(term: bigint): boolean {
     const server = this.serverAt;
     if (server === undefined || server.term < term) return false;
@@ -213,7 +216,10 @@ export class ServerSearch {
     return (link.idleMs > 0 && link.isConnected) || patience.isHeldUp(server);
   }
 
-  /** B10: a cache that has not met the hints yet would show the first beacon, and hide later writes. */
+  /**
+   * B10: reads the hint blocks once, so that a stale cache shows up at the greeting. A cold cache would return the first beacon
+   * correctly, and hide later writes.
+   */
   async #fillCaches(): Promise<void> {
     if (this.#areCachesFilled) return;
     this.#areCachesFilled = true;

@@ -44,7 +44,7 @@ import { SnapshotClient } from "../snapshots/snapshot-client.ts";
 import type { WriteNotices } from "../snapshots/write-notices.ts";
 import type { PartsContext } from "./context.ts";
 
-/** So many of the longest values may wait for the journal. The usual queue would refuse the fifth. */
+/** This many values of the maximum length may be queued for the journal. The default limit would refuse the fifth. */
 const LONG_VALUES_QUEUED_MAX = 64;
 
 /** The parts that a store uses. */
@@ -69,7 +69,7 @@ export interface StoreNeeds extends PartsContext {
 
 /** The ports and limits of one member's store. */
 export class MemberStorePorts {
-  /** True if this member was evicted, and its last writes may wait for the next one. */
+  /** True if this member was evicted, and its last writes may wait for the next member to determine their outcome. */
   awaitsReceipt = false;
   #lastSegmentId = 0n;
   #journal: MemberJournal | undefined;
@@ -115,7 +115,7 @@ export class MemberStorePorts {
           log,
           isServing: () => operations.server !== undefined,
         }),
-        // The flushes of other hosts would not reach the cache of this one.
+        // Relaxed durability needs a single host: a flush on another host would not reach this host's page cache.
         mayRelax: () => device.isCached === true && device.isLocal && parts.listener?.isHostOnly !== false,
         meter: parts.monitoring.meter,
         lease: link.lease,
@@ -139,15 +139,18 @@ export class MemberStorePorts {
       {
         ...this.storeLimits(),
         journal: journal.region,
-        // A member that cannot write must leave: it would check healthy and keep its locks. A lost journal keeps its own error, because
-        // `FlushFailedError` promises a replay.
+        // A member that cannot write must leave: it would otherwise look healthy and keep its locks. A lost journal keeps its own error,
+        // because `FlushFailedError` promises a replay.
         onFailed: (cause) =>
           link.close(cause instanceof JournalLostError ? cause : new FlushFailedError(rid, { cause })),
       },
     );
   }
 
-  /** The check of W1. Reads and writes each have their own: a reading that another has overtaken would look like a rollback. */
+  /**
+   * Creates a check of W1. Reads and writes need separate instances, because results that arrive out of order would look like a
+   * rolled-back device.
+   */
   makeCheck(): () => Promise<void> {
     let checking: CommitCheckOptions | undefined;
     return () => {
@@ -181,7 +184,10 @@ export class MemberStorePorts {
     };
   }
 
-  /** The sender has chosen the lengths. So every member takes long values from it, unless the volume is too small for its own ones. */
+  /**
+   * The longest value that a received stream may contain. Long values are accepted even without `longValues`, since the sender chose
+   * them, unless the volume is too small for the ordinary limit.
+   */
   receivedValueBytesMax(): number {
     const { valueBytesMax = ITEM_VALUE_BYTES_MAX } = this.storeLimits();
     return valueBytesMax === ITEM_VALUE_BYTES_MAX ? LONG_VALUE_BYTES_MAX : valueBytesMax;
@@ -193,8 +199,8 @@ export class MemberStorePorts {
   }
 
   /**
-   * Only an eviction makes writes wait. A device that has failed may fail the next member too, and none follows one that closes. The claim
-   * then only has the receipt dropped.
+   * Claims this member's receipt. Writes wait for it only after an eviction: a failed device may fail the next member too, and a closing
+   * member has no successor. In other cases a claim only gets the receipt deleted.
    */
   #claimReceipt(receipts: Receipts, failure: unknown, slots: readonly number[]): Promise<Receipt> {
     if (failure instanceof ClosedError) return Promise.reject(failure);
@@ -203,7 +209,10 @@ export class MemberStorePorts {
     return this.awaitsReceipt ? receipt : Promise.reject(failure);
   }
 
-  /** The server's member writes for all others. A volume of a fixed size keeps these blocks for data. */
+  /**
+   * The length that a sparse journal half may reach. Only the server's member gets it, since it writes for all others, and only on a
+   * growing volume: a fixed one needs the blocks for data.
+   */
   #sparseHalfBlocks(): number {
     const { options, reign, geometry } = this.#parts;
     const isAllowed = options.grower !== undefined && reign?.isServing === true;

@@ -21,7 +21,7 @@ export interface ServingParts {
   readonly onServing: () => void;
 }
 
-/** The vote of one member. */
+/** One member's participation in elections. */
 export class Voting {
   /** The last term that this member has won. */
   wonTerm = 0n;
@@ -49,7 +49,7 @@ export class Voting {
     const { transport, address: listenAddress } = listener;
     const own = ownProcess(processes, device);
     const rescue = rescueOf(options);
-    // Containers of one host have names of their own, but one boot.
+    // Containers on one host have different host names, but the same boot id.
     const host = own.bootId === "" ? own.hostName : own.bootId;
     listener.answerWith(() => (this.#parts.reign?.isProbing === true ? probeAnswerOf(rid) : undefined));
     listener.watchArrivals(() => {
@@ -65,7 +65,7 @@ export class Voting {
       isServerHeldUp: (term) => this.#search.isServerHeldUp(term),
       hasDeputy: () => link.lease.deputy !== undefined,
       network: { host, isHostOnly: listener.isHostOnly, probe: (peer, signal) => this.#probe(peer, signal) },
-      // An operator who mends the volume is not kept waiting.
+      // An operator who repairs the volume is not kept waiting.
       holdMs: () => (rescue === undefined ? this.#search.spareHoldMs : 0),
       server: {
         onlyHost: listener.isHostOnly ? host : undefined,
@@ -138,7 +138,7 @@ export class Voting {
     // The volume is gone, so no server will ever appear.
     if (error instanceof CorruptionError && error.code === "ERR_HOLDFAST_TERMS_FOREIGN") link.close(error);
     if (isUnreadableJournal(error)) {
-      // No server could replay it during the pause. Further attempts would only use up terms while calls wait.
+      // No server could replay this journal during the pause. Further attempts would only use up terms while calls wait.
       if (this.#unreadJournal === error.message) link.close(error);
       this.#unreadJournal = error.message;
     }
