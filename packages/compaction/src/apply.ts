@@ -1,8 +1,8 @@
 /*
- * What the server does with a result: inputs out, outputs in, in one change of the manifest.
+ * Applies a compaction result on the server: one change of the manifest replaces the inputs with the outputs.
  *
  * The result comes from another process. It is checked against the job as the server remembers it and against the
- * manifest of now before anything is changed.
+ * current manifest before anything is changed.
  */
 import type { SegmentExtent, SegmentRef } from "@holdfast/segment";
 import type { KeyRange } from "@holdfast/wire-format";
@@ -43,7 +43,7 @@ export async function applyResult(
     faultOfVersions(job, result);
   if (fault !== undefined) throw new CompactionRefusedError(job.id, fault);
   if (result.isKept) return keepInputs(job, result);
-  // What is said of a moved segment is the server's own word, not the worker's.
+  // A moved segment's reference is taken from the server's own job, not from the worker's result.
   const added = job.isMove ? job.upper.map((ref) => ({ ...ref, level: ref.level + 1 })) : writtenBy(result);
   const inputs = replacedBy(job, result);
   const removedIds = new Set(inputs.map(({ id }) => id));
@@ -121,7 +121,10 @@ function faultOfOutputs(job: CompactionJob, outputs: readonly SegmentRef[]): str
   return undefined;
 }
 
-/** True when the output lies in the hull, on the right side of the split, with the level and the age of that side. */
+/**
+ * True if the output lies within the inputs' key range (`hull`), on one side of `splitAfter`, with the level and order
+ * of that side.
+ */
 function isPlaced(job: CompactionJob, output: SegmentRef, hull: KeyRange): boolean {
   const { first, last, level } = output;
   if (compareBytes(first, last) > 0) return false;

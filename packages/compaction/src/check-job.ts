@@ -1,6 +1,4 @@
-/*
- * A job comes from another process; its worker believes nothing that it can check.
- */
+/* Validates a compaction job. The job comes from another process, so the worker checks everything that it can. */
 import { SEGMENT_BLOCKS_MIN, type SegmentRef } from "@holdfast/segment";
 import { compareBytes, isKey, rangesOverlap } from "@holdfast/wire-format/stable";
 import { CompactionJobError } from "./errors.ts";

@@ -1,6 +1,4 @@
-/*
- * The cursors over what a job reads. In a job with a past each row holds its cuts.
- */
+/* Cursors over the inputs of a job. If the job has `past` (information about snapshots), each row includes its cuts. */
 import {
   type ItemPosition,
   type MergedCursor,
@@ -30,7 +28,7 @@ export function mergeInputs(job: CompactionJob, ports: CompactionPorts): MergedC
   );
 }
 
-/** The keys of a rewrite's newer segments within its range, each in its oldest version there. */
+/** A cursor over the keys of `job.newer` within the range of a rewrite's inputs. It yields the oldest version of each key. */
 export function newerKeys(job: CompactionJob, ports: CompactionPorts): PositionedCursor {
   const range = hullOf(job.upper);
   const levels = [...new Set(job.newer.map(({ level }) => level))].sort((a, b) => a - b);
@@ -44,7 +42,7 @@ export function newerKeys(job: CompactionJob, ports: CompactionPorts): Positione
   );
 }
 
-/** Disjoint segments one after another, each opened when it is reached. */
+/** One cursor over disjoint segments in sequence. Each segment is opened only when it is reached. */
 export function inTurn(
   refs: readonly SegmentRef[],
   { job, ports }: { readonly job: CompactionJob; readonly ports: CompactionPorts },
@@ -59,7 +57,7 @@ export function inTurn(
   );
 }
 
-/** The keys of the segments that a rewrite leaves out items for; asked in key order. */
+/** Tests whether a newer segment shadows a key, so that a rewrite can omit it. Keys must be queried in ascending order. */
 export class NewerKeys {
   readonly #cursor: PositionedCursor | undefined;
   #hasItem: boolean | undefined;

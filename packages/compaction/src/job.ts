@@ -1,6 +1,4 @@
-/*
- * What the server asks of a member, and what it answers.
- */
+/* The messages of a compaction: the job that the server sends to a member, and the member's result. */
 import { SEGMENT_REF_BYTES_MAX, SegmentExtent, SegmentRef } from "@holdfast/segment";
 import {
   type Key,
@@ -17,7 +15,10 @@ import { JobPast, PILES_MAX, PILE_REF_BYTES, SPARE_IDS } from "./versions/job-pa
 /** The maximum number of extents that a job grants. */
 export const JOB_OUTPUTS_MAX = 256;
 
-/** Bytes of the longest encoded result: each output and rest with the longest keys, an unused extent and their framing; and the piles. */
+/**
+ * The maximum size of an encoded result. It covers all outputs and input remainders with the longest keys, their unused
+ * extents and framing, and the segments of old versions (piles).
+ */
 export const COMPACTION_RESULT_BYTES_MAX: number =
   (JOB_OUTPUTS_MAX + 2 * JOB_INPUTS_MAX) * (SEGMENT_REF_BYTES_MAX + 32) + 1.5 * PILES_MAX * PILE_REF_BYTES;
 
@@ -39,7 +40,7 @@ export const CompactionOutput: MessageCodec<CompactionOutput> = message("Compact
   isShared: optional(bool),
 });
 
-/** A merge, with all that its worker needs. */
+/** A compaction, with everything that its worker needs. */
 export interface CompactionJob extends Omit<CompactionPlan, "outputBlocks" | "nextCursor"> {
   /** The id of the job. It is never reused on a volume. */
   readonly id: bigint;
@@ -49,7 +50,7 @@ export interface CompactionJob extends Omit<CompactionPlan, "outputBlocks" | "ne
   readonly past?: JobPast | undefined;
   /** Set if the job repairs its single segment: the number of rows that the repair gives up (damage/repair.ts). */
   readonly lostCount?: number | undefined;
-  /** Identifies the blocks of those rows. */
+  /** A fingerprint of the blocks that held the lost rows. */
   readonly lostMark?: number | undefined;
 }
 
@@ -71,11 +72,11 @@ export const CompactionJob: MessageCodec<CompactionJob> = message("CompactionJob
   lostMark: optional(uint),
 });
 
-/** Where a merge ended before its inputs did. Those that begin there or later stay as they are. */
+/** Describes a merge that stopped early. Inputs that begin at `key` or later stay unchanged. */
 export interface EarlyStop {
   /** The first key that was not merged. */
   readonly key: Key;
-  /** What the other inputs hold from there on, with their levels and ages. */
+  /** Copies of the partly merged inputs from `key` on, with their original levels and orders. */
   readonly rests: readonly SegmentRef[];
 }
 
@@ -84,7 +85,7 @@ export type Written = Pick<CompactionResult, "outputs" | "aside" | "stop">;
 
 /** The result of a job. A failure is reported by the error code of the response instead, and all output is then discarded. */
 export interface CompactionResult {
-  /** The job. */
+  /** The id of the job. */
   readonly jobId: bigint;
   /** Segments that take the place of the inputs, by key; none when everything was deleted. */
   readonly outputs: readonly SegmentRef[];
@@ -128,7 +129,7 @@ export function unusedExtents(job: CompactionJob, outputs: readonly SegmentRef[]
   });
 }
 
-/** All segments that a result enters. */
+/** All segments that a result adds to the manifest. */
 export function writtenBy({ outputs, aside = [], stop }: Written): SegmentRef[] {
   return [...outputs, ...aside, ...(stop?.rests ?? [])];
 }
@@ -138,12 +139,12 @@ export function replacedBy({ upper, lower }: CompactionJob, { stop }: Written): 
   return [...upper, ...lower].filter(({ first }) => stop === undefined || compareBytes(first, stop.key) < 0);
 }
 
-/** The block behind an extent. */
+/** The first block after an extent. */
 export function endOf({ start, lengthBlocks }: SegmentExtent): bigint {
   return start + BigInt(lengthBlocks);
 }
 
-/** A struct within a message: its bytes. */
+/** A message field that holds a struct as its encoded bytes. */
 function structKind<V>(codec: StructCodec<V>, bytesMax: number = codec.sizeBytes): Kind<V> {
   const bytes = binary(bytesMax);
   return {

@@ -1,6 +1,6 @@
 /*
- * Level 0 as its sources, newest first. A source is a single segment, or a run: the segments with the order of an acceptance, which are
- * disjoint and therefore searched like a deeper level. I4: reads and limits count sources, however long a run is.
+ * Level 0 as a list of sources, newest first. A source is a single segment, or a run: segments that were accepted together and share
+ * one `order`. They are disjoint and therefore searched like a deeper level. I4: reads and limits count sources, however long a run is.
  */
 import type { SegmentRef } from "@holdfast/segment";
 import type { Key, KeyRange } from "@holdfast/wire-format";

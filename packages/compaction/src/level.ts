@@ -8,13 +8,19 @@ import type { SegmentRef } from "@holdfast/segment";
 import type { Key } from "@holdfast/wire-format";
 import { compareBytes } from "@holdfast/wire-format/stable";
 
-/** A subtree weighs at most so many times its sibling. With {@link INNER_RATIO}, one rotation restores that after any single change. */
+/**
+ * A subtree weighs at most this many times its sibling. With {@link INNER_RATIO}, one rotation restores that after any
+ * single change.
+ */
 const WEIGHT_RATIO = 3;
 
-/** An inner grandchild that weighs so many times the outer one needs a double rotation. */
+/** An inner grandchild that weighs this many times the outer one needs a double rotation. */
 const INNER_RATIO = 2;
 
-/** A segment with so many deletions, and one in {@link WORKED_OFF_SHARE} of its items, is costly to walk over. */
+/**
+ * A segment is costly to scan ("worked off") if it has at least this many deletions, and they are at least one in
+ * {@link WORKED_OFF_SHARE} of its items.
+ */
 const WORKED_OFF_MIN = 1000;
 
 const WORKED_OFF_SHARE = 4;
@@ -50,7 +56,7 @@ export class Level {
     return countOf(this.#root);
   }
 
-  /** Blocks of its segments. */
+  /** The total number of blocks in the level's segments. */
   get blocks(): number {
     return this.#root?.blocks ?? 0;
   }
@@ -99,7 +105,7 @@ export class Level {
     return found !== undefined && compareBytes(found.first, key) <= 0 ? found : undefined;
   }
 
-  /** True if {@link workedOff} has a segment. */
+  /** True if the level has a segment with a large share of deletions. */
   get hasWorkedOff(): boolean {
     return this.#root?.hasWorkedOff === true;
   }
@@ -126,7 +132,7 @@ export class Level {
 }
 
 function isWorkedOff({ itemCount, tombstoneCount, keptDeletions }: SegmentRef): boolean {
-  // Another merge would keep them again.
+  // Deletions that are kept for snapshots do not count, because another merge would keep them again.
   if (keptDeletions !== undefined) return false;
   return tombstoneCount >= WORKED_OFF_MIN && tombstoneCount * WORKED_OFF_SHARE >= itemCount;
 }

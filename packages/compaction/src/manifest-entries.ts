@@ -1,14 +1,15 @@
 /*
- * How segments stand in the tree of the manifest.
+ * How segments are stored in the tree of the manifest.
  *
  *   KEY     place, id u64 big-endian; for the second and third part of a long value also its number, u8
  *   PLACE   level u8, head of the first key; for a long key also eight bytes 0xff and its tail, cut or padded with zeros to 128 bytes
  *   VALUE   SegmentRef, in parts of at most 1,024 bytes
  *
- * Two whole keys and a third as the tree's key would not fit into a node. So places rise with keys, but not strictly: segments of one place
- * stand in the order of their ids, and readers sort them.
+ * The first key is truncated in the tree key, because a node cannot hold it in full beside the two keys in the value. So several segments
+ * can share a place. They are stored in the order of their ids, and readers sort them.
  *
- * A segment that was set aside has its id and its order in place of the first key. So the many small outputs of one merge share leaves.
+ * A segment that was set aside for snapshots has its id and its order in place of the first key. So the many small outputs of one merge
+ * share leaves.
  */
 import { TREE_VALUE_BYTES_MAX } from "@holdfast/btree/stable";
 import { isRangeError } from "@holdfast/environment";
@@ -34,14 +35,14 @@ export interface ManifestEntry {
   readonly value: Uint8Array;
 }
 
-/** The key under which a segment stands in the tree. */
+/** The key under which a segment is stored in the tree. */
 export function manifestKey(ref: SegmentRef): Uint8Array {
   const key = placeBound(ref.level, ref.level === ASIDE_LEVEL ? asidePlace(ref) : ref.first, 0);
   new DataView(key.buffer).setBigUint64(key.length - ID_BYTES, ref.id);
   return key;
 }
 
-/** The tree key before (`idFill` 0) or behind (0xff) all segments in the place of `first`. */
+/** A lower bound (`idFill` 0) or an upper bound (0xff) for the tree keys of all segments with the same place as `first`. */
 export function placeBound(level: number, first: Key, idFill: number): Uint8Array {
   const isLong = first.length > KEY_BYTES;
   const key = new Uint8Array(isLong ? LONG_MANIFEST_KEY_BYTES : MANIFEST_KEY_BYTES);
@@ -54,7 +55,7 @@ export function placeBound(level: number, first: Key, idFill: number): Uint8Arra
   return key.fill(idFill, key.length - ID_BYTES);
 }
 
-/** The place in a tree key: it sorts before all entries of that place. */
+/** The prefix of a tree key without id and part number. It sorts before all entries with that prefix. */
 export function placeOf(key: Uint8Array): Uint8Array {
   return key.subarray(0, key.length - ID_BYTES - (isLaterPart(key) ? 1 : 0));
 }
@@ -73,7 +74,8 @@ export function entriesOf(ref: SegmentRef): ManifestEntry[] {
  * The segments that entries of the tree describe.
  *
  * @param entries - In key order, with all parts of each segment.
- * @throws {@link ManifestError} `ERR_HOLDFAST_MANIFEST_CORRUPT` when an entry is no segment, or stands under the key of another.
+ * @throws {@link ManifestError} `ERR_HOLDFAST_MANIFEST_CORRUPT` when an entry is not a segment, or is stored under the wrong
+ * key.
  */
 export function decodeManifestEntries(entries: Iterable<ManifestEntry>): SegmentRef[] {
   const joined: { readonly key: Uint8Array; value: Uint8Array }[] = [];
@@ -89,7 +91,7 @@ export function decodeManifestEntries(entries: Iterable<ManifestEntry>): Segment
   return joined.map(decodeEntry);
 }
 
-/** {@link decodeManifestEntries} that decodes each segment as its entries arrive. */
+/** A streaming variant of {@link decodeManifestEntries}. */
 export async function segmentsOf(entries: AsyncIterable<ManifestEntry>): Promise<SegmentRef[]> {
   const refs: SegmentRef[] = [];
   const parts: ManifestEntry[] = [];

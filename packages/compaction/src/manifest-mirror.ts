@@ -1,6 +1,4 @@
-/*
- * The view of a manifest on the device, kept up to date by the differences between its trees.
- */
+/* An in-memory view of the stored manifest, updated incrementally from the differences between versions of its tree. */
 import { type NodeReader, type TreeEntry, TreeMirror } from "@holdfast/btree";
 import type { Clock } from "@holdfast/environment";
 import type { BlockRef } from "@holdfast/wire-format";
@@ -8,7 +6,7 @@ import { ManifestView } from "./manifest-view.ts";
 import { segmentsOf } from "./manifest-entries.ts";
 import { isRunEntry, runRecordsOf } from "./runs/run-entries.ts";
 
-/** Entries that are decoded in one turn of the event loop: a few milliseconds. */
+/** The number of entries decoded in one iteration of the event loop, which takes a few milliseconds. */
 const ENTRIES_PER_TURN = 1024;
 
 /** Follows a manifest from root to root. The first version is read in full; for each later version, only the changes are read. */
@@ -43,7 +41,8 @@ export class ManifestMirror {
       this.#view = this.#view.changed({ removed, added, runs });
       return this.#view;
     } catch (error) {
-      // The tree is ahead of the view, so its next changes would hide this damage.
+      // Starts over. The tree mirror has advanced but the view has not, so the next diff would skip the damaged
+      // entries.
       this.#tree = new TreeMirror(this.#reader);
       this.#view = ManifestView.EMPTY;
       throw error;

@@ -16,7 +16,7 @@ import { type RunChange, RunTable } from "./runs/run-table.ts";
 import { ASIDE_LEVEL } from "./versions/aside.ts";
 import { Groups } from "./versions/groups.ts";
 
-/** Levels that exist: 0 … 7. */
+/** The number of levels, which are numbered 0 to 7. */
 export const LEVELS_MAX = 8;
 
 /** How one version of the manifest differs from the one before. A segment that moves is in both lists. */
@@ -31,7 +31,7 @@ export interface ManifestChange {
 export class ManifestView {
   /** The view of a store without segments. */
   static readonly EMPTY: ManifestView = new ManifestView([]);
-  /** The segments that only snapshots read. They are on no level, and count in no other figure of the view. */
+  /** The segments that only snapshots read. They are on no level, and are excluded from the view's counts and sizes. */
   readonly groups: Groups;
   readonly #levels: readonly Level[];
   #levelZero: LevelZero | undefined;
@@ -89,7 +89,7 @@ export class ManifestView {
     return this.#levels.reduce((count, level) => count + level.length, 0);
   }
 
-  /** Blocks of all its segments. */
+  /** The total number of blocks in the segments of all levels. */
   get blocks(): number {
     return this.#levels.reduce((sum, level) => sum + level.blocks, 0);
   }
@@ -253,17 +253,17 @@ export function hullOf(refs: readonly SegmentRef[]): KeyRange {
   return { start, end };
 }
 
-/** Blocks of segments, without what is left of their chunks. */
+/** The total number of blocks in these segments, without the unused rest of their chunks. */
 export function blocksOf(refs: readonly SegmentRef[]): number {
   return refs.reduce((sum, { extent }) => sum + extent.lengthBlocks, 0);
 }
 
-/** Order of segments by first key. */
+/** Compares segments by first key. */
 export function compareFirst(a: SegmentRef, b: SegmentRef): number {
   return compareBytes(a.first, b.first);
 }
 
-/** Order of level-0 segments, newest first; pieces of one segment by key. */
+/** Compares level-0 segments: newest first, and by key if their `order` is equal. */
 export function compareAge(a: SegmentRef, b: SegmentRef): number {
   if (a.order !== b.order) return a.order > b.order ? -1 : 1;
   return compareFirst(a, b);
@@ -289,19 +289,19 @@ function checkLevel(ref: SegmentRef): void {
   if (ref.level >= LEVELS_MAX) throw corrupt(ref, `level ${ref.level} does not exist`);
 }
 
-/** Order of the segments of one level. */
+/** Compares two segments by their position within one level. */
 function comparePlace(a: SegmentRef, b: SegmentRef): number {
   return (a.level === 0 ? compareAge(a, b) : compareFirst(a, b)) || Number(a.id - b.id);
 }
 
-/** Where a segment stands on its level, or would stand. */
+/** The index that a segment has on its level, or at which it would be inserted. */
 function positionOf(ref: SegmentRef, level: Level): number {
   return level.countWhile((other) => comparePlace(other, ref) < 0);
 }
 
 /** The positions of the segments that overlap a range, on a level from 1 on; `to` is not included. */
 function positionsOf({ start, end }: KeyRange, level: Level): Positions {
-  // Most ranges of scans have an open end.
+  // Most scans have no upper bound, so this check usually saves a search.
   const isOpen = compareBytes(level.get(level.length - 1)?.first ?? end, end) <= 0;
   return {
     from: level.countWhile(({ last }) => compareBytes(last, start) < 0),
@@ -316,7 +316,7 @@ function corrupt(ref: SegmentRef, reason: string): ManifestError {
   });
 }
 
-/** A class, because an object or a generator function that is made for each scan is slow to make and to use. */
+/** Iterates over a slice of a level. It is a class, because creating an object literal or a generator for each scan is slow. */
 class LevelWalk implements Iterable<SegmentRef> {
   readonly #level: Level;
   readonly #from: number;

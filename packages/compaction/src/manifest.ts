@@ -97,7 +97,10 @@ export class Manifest {
     return newest + 1n;
   }
 
-  /** Segments of a level are disjoint: of those that start before a range, only one in the nearest place can reach into it. */
+  /**
+   * The tree key at which a search for overlaps starts. A level's segments are disjoint, so only the last one that
+   * starts before the range can reach into it.
+   */
   async #placeBefore(level: number, range: KeyRange): Promise<Uint8Array> {
     const place = placeOf(placeBound(level, range.start, 0));
     for await (const { key } of this.#tree.scan({ from: Uint8Array.of(level), to: place, isReverse: true }))

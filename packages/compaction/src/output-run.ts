@@ -1,6 +1,4 @@
-/*
- * Writes the live outputs of a job, and decides which deletions go.
- */
+/* Writes the live outputs of a job, and decides which deletions are dropped. */
 import { type ItemPosition, type SegmentRef, SegmentWriter, leastSegmentBlocks } from "@holdfast/segment";
 import { comparePositions, cutAt, noPosition, sinceAt } from "@holdfast/segment/stable";
 import type { Key } from "@holdfast/wire-format";
@@ -13,7 +11,7 @@ import { datasetsIn } from "./versions/aside.ts";
 import { basesBetween, countBases, newestWithin } from "./versions/bases.ts";
 import type { RowBases } from "./versions/row-bases.ts";
 
-/** The output segments of a job, one after another; those behind the split on the upper level. */
+/** Writes the output segments of a job in sequence. Keys after `splitAfter` go to segments on the upper level. */
 export class OutputRun {
   readonly #job: CompactionJob;
   readonly #ports: CompactionPorts;
@@ -23,13 +21,13 @@ export class OutputRun {
   #level: number;
   #dropTombstones: boolean;
   #writer: SegmentWriter | undefined;
-  /** Grants in which no segment was begun. */
+  /** The granted extents that are still unused. */
   readonly grants: CompactionOutput[];
   readonly #bases: RowBases | undefined;
-  /** The range of the bases for which the open segment keeps deletions. */
+  /** The range of cuts of the snapshots and bookmarks for which the open segment keeps deletions. */
   #keptFor = { firstCut: Infinity, lastCut: 0 };
 
-  /** @param bases - For a job with a past; the caller keeps them at the row that it adds. */
+  /** @param bases - Required for a job with `past`. The caller must call its `visit` for each row before adding the row. */
   constructor(job: CompactionJob, ports: CompactionPorts, bases?: RowBases) {
     this.#bases = bases;
     this.#job = job;
@@ -40,20 +38,20 @@ export class OutputRun {
     this.#dropTombstones = job.dropTombstones;
   }
 
-  /** Takes the item if the open segment has room; false: it is not in and belongs into the next segment. */
+  /** Adds an item to the open segment. Returns false if the item must go into the next segment instead. */
   add(position: ItemPosition): boolean {
     if (this.#isBehindSplit(position)) return false;
     if (this.#dropTombstones && position.valueLength < 0) return this.#addLastDeletion(position);
     return this.#writer?.addAt(position) ?? false;
   }
 
-  /** Closes the open segment and puts the item first into another one. */
+  /** Closes the open segment, and starts a new one with this item. */
   async addToNext(position: ItemPosition): Promise<void> {
     await this.#closeSegment();
     if (this.#isBehindSplit(position)) {
       this.#split = undefined;
       this.#level = this.#job.upperLevel;
-      // What stays above may still hide something below it.
+      // Tombstones that stay on the upper level may still shadow older versions below.
       this.#dropTombstones = false;
     }
     const leastBlocks = leastBlocksAt(position);
@@ -83,7 +81,10 @@ export class OutputRun {
     await this.#writer?.abandon();
   }
 
-  /** V9: a deletion with nothing below it stays exactly if a base lies within the versions that it stands for. */
+  /**
+   * V9: a deletion with no older data below it is kept only if a snapshot or bookmark lies within its range of cuts, or
+   * might do so.
+   */
   #addLastDeletion(position: ItemPosition): boolean {
     if (this.#bases === undefined) return true;
     const base = newestWithin(this.#bases.all, { since: sinceAt(position), cut: cutAt(position) });
@@ -116,7 +117,7 @@ export class OutputRun {
   }
 }
 
-/** The least extent, in blocks, for a segment that begins with this row. */
+/** The smallest extent, in blocks, for a segment that begins with this row. */
 export function leastBlocksAt({ tailLength = 0, valueLength }: ItemPosition): number {
   return leastSegmentBlocks(tailLength + Math.max(0, valueLength));
 }
@@ -132,8 +133,8 @@ function positionOf(key: Key): ItemPosition {
 }
 
 /**
- * The age of an output. What stays on level 0 takes the age of the oldest input: every segment between it and the
- * newest input is newer than what it overlaps of the older inputs, and overlaps none of the newer ones.
+ * The `order` (age) of an output. An output on level 0 takes that of the oldest input. This is safe: any other segment
+ * with an age among those of the inputs is newer than every input that it overlaps.
  */
 export function orderOf(job: CompactionJob, level: number): bigint {
   return level === 0 ? (job.upper.at(-1)?.order ?? 0n) : 0n;

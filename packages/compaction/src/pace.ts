@@ -1,16 +1,16 @@
 import { CancelledError } from "@holdfast/environment";
 import type { CompactionPorts } from "./run.ts";
 
-/** The worker leaves the event loop to others after so many milliseconds of work. */
+/** The worker yields to the event loop after this many milliseconds of work. */
 export const WORK_MS = 4;
 
-/** Items between two looks at the clock and at the signal. */
+/** The number of items between two checks of the clock and the abort signal. */
 const ITEMS_PER_LOOK = 256;
 
-/** Items after which it yields whatever the clock says. */
+/** The worker yields after this many items, regardless of the clock. */
 const ITEMS_PER_YIELD = 16_384;
 
-/** Looks after the other users of the event loop. */
+/** Makes a long merge yield to the event loop regularly, and checks for cancellation. */
 export class Pace {
   readonly #ports: CompactionPorts;
   #since: number;

@@ -1,23 +1,23 @@
 /*
- * Which segments to merge next.
+ * Chooses the segments to merge next.
  *
- * Leveled compaction (O'Neil and others, 1996, as LevelDB shaped it): level k may hold 10^k segments; one that
- * exceeds its limit gives a segment to the level below, merged with those that it overlaps there. The deepest such
- * level goes first, so that levels below are drained before more comes from above. Each level has a cursor that
- * walks round the keys, so that every segment gets its turn. Only a crowded level 0 goes before deeper ones: each read pays for it.
+ * Leveled compaction (O'Neil and others, 1996, as LevelDB shaped it): level k may hold 10^k segments; one that exceeds its limit gives a
+ * segment to the level below, merged with those that it overlaps there. The deepest such level goes first, so that levels below are
+ * drained before more comes from above. Each level has a cursor that cycles through the keys, so that every segment is eventually
+ * merged. Only a crowded level 0 goes before deeper ones: each read pays for it.
  *
- * What keeps the newest version of every key on top:
+ * These rules keep the newest version of every key on top (the hull is the key range that covers a job's inputs):
  *
  *   1. A level-0 segment goes down only together with every older level-0 segment that it overlaps.
  *   2. A job takes all segments of the target level in its range, and no busy segment of the two levels lies in the
  *      hull of its inputs; so the outputs of jobs that run together cannot overlap.
  *   3. Tombstones are dropped only where no level below the target has a segment in the hull.
  *
- * A segment that would overlap more below than a job may take goes down in part: what lies behind `splitAfter`
- * returns to its own level, tombstones included.
+ * A segment that overlaps more segments below than one job may take goes down in part: its keys after `splitAfter` stay on their level,
+ * tombstones included.
  *
- * A run on level 0 goes down as soon as the levels below are in shape, and never in one job with other segments of level 0: what a split
- * returned of such a job could overlap the rest of the run.
+ * A run on level 0 goes down as soon as the levels below are within their limits, and never in one job with other segments of level 0:
+ * the part that a split leaves on level 0 could overlap the rest of the run.
  */
 import { SEGMENT_BLOCKS, SEGMENT_BLOCKS_MIN, type SegmentRef } from "@holdfast/segment";
 import type { Key, KeyRange } from "@holdfast/wire-format";
@@ -32,7 +32,7 @@ export interface CompactionLimits {
   readonly level0Segments: number;
   /** Level 0 may hold this many segments while merging them would copy much of level 1. Default 0. */
   readonly level0DeferredSegments?: number;
-  /** Segments that level 1 may hold. */
+  /** The number of segments that level 1 may hold. */
   readonly level1Segments: number;
   /** The ratio between the capacity of a level and the capacity of the level above. */
   readonly fanOut: number;
@@ -42,7 +42,7 @@ export interface CompactionLimits {
   readonly segmentBlocks?: number;
 }
 
-/** Limits for every volume: 4, 10, 10, 40. */
+/** The default limits, which every volume uses. */
 export const DEFAULT_COMPACTION_LIMITS: CompactionLimits = {
   level0Segments: 4,
   level1Segments: 10,
@@ -53,35 +53,41 @@ export const DEFAULT_COMPACTION_LIMITS: CompactionLimits = {
 /** The maximum number of segments that a job lists on each of its two levels. */
 export const JOB_INPUTS_MAX = 64;
 
-/** A range of keys on one level where a job that runs may put segments. */
+/** A range of keys on one level where a running job may put segments. */
 export interface JobSpan {
   readonly level: number;
   readonly range: KeyRange;
 }
 
-/** Where a job may put segments. Level 0 is left out: segments overlap there. */
+/** The key ranges in which a job may put segments. Level 0 is omitted, because its segments may overlap anyway. */
 export function spansOf({ upperLevel, upper, lower, isRewrite }: CompactionPlanInputs): readonly JobSpan[] {
   const range = hullOf([...upper, ...lower]);
   const levels = isRewrite ? [upperLevel] : [upperLevel, upperLevel + 1];
   return levels.filter((level) => level > 0).map((level) => ({ level, range }));
 }
 
-/** What {@link spansOf} looks at. */
+/** The fields of a plan that {@link spansOf} reads. */
 export type CompactionPlanInputs = Pick<CompactionPlan, "upperLevel" | "upper" | "lower" | "isRewrite">;
 
-/** Level 0 goes first when it holds so many times its limit beside its deferred segments, unless level 1 does too. */
+/**
+ * Level 0 is compacted first when it holds this many times its limit, not counting deferred segments, unless level 1 is
+ * as overfull.
+ */
 const CROWDED_FACTOR = 5;
 
 /** With at most 8 MiB below level 0, no merge is deferred: reads would lose more than writes gain. */
 const SMALL_STORE_BLOCKS = 2048;
 
-/** The oldest segments of level 0 that a plan considers. Gathering them takes more than linear time, and a job takes fewer. */
+/**
+ * A plan considers only this many of the oldest level-0 segments. Selection takes more than linear time, and a job
+ * takes fewer anyway.
+ */
 const LEVEL_0_LOOK_MAX = 48;
 
-/** The first segments of a run that a plan considers. */
+/** A plan considers only this many segments from the start of a run. */
 export const RUN_LOOK_MAX = 64;
 
-/** The inputs of running jobs, by id. With the segments themselves, planning need not search the levels for them. */
+/** The inputs of running jobs, by id. Given a map to the segments, planning need not search the levels for them. */
 export type BusySegments = ReadonlySet<bigint> | ReadonlyMap<bigint, SegmentRef>;
 
 /** For each level, the key at which the search for its next segment starts. A level without an entry starts at the beginning. */
@@ -99,9 +105,9 @@ export interface CompactionPlan {
   readonly newer: readonly SegmentRef[];
   /** True if the single upper segment moves down unchanged, without being read or written. */
   readonly isMove: boolean;
-  /** True: the upper segments are written anew on their own level (rewrite.ts). */
+  /** True if the upper segments are rewritten on their own level (rewrite.ts). */
   readonly isRewrite: boolean;
-  /** True for a rewrite that counts even if it saves no chunk (versions/upkeep.ts). */
+  /** True for a rewrite that is applied even if it saves no chunk (versions/upkeep.ts). */
   readonly isUpkeep?: boolean | undefined;
   /** True if a tombstone that reaches the lower level hides nothing more, and is kept only for snapshots and bookmarks. */
   readonly dropTombstones: boolean;
@@ -141,7 +147,7 @@ export function planCompaction(
     );
     if (plan !== undefined) return plan;
   }
-  // Readers walk over deletions until nothing older lies below and they are dropped.
+  // Next come segments with many deletions, which slow down scans until they reach the bottom and are dropped.
   for (const level of deepestFirst) {
     const planner = new LevelPlanner({ view, busyIds, spans }, limits, level);
     if (level === 0 && view.levelZero.runs.length > 0) break;
@@ -162,20 +168,20 @@ function busyCount(view: ManifestView, level: number, busy: BusySegments): numbe
     .filter(({ id }) => busy.has(id)).length;
 }
 
-/** Segments that a level may hold before it gives some away. */
+/** The number of segments that a level may hold before it is compacted. */
 export function levelLimit(level: number, limits: CompactionLimits = DEFAULT_COMPACTION_LIMITS): number {
   if (level === 0) return limits.level0Segments;
   return limits.level1Segments * limits.fanOut ** (level - 1);
 }
 
-/** The manifest and what is being done to it. */
+/** The current manifest, with the inputs and key ranges of running jobs. */
 interface Present {
   readonly view: ManifestView;
   readonly busyIds: BusySegments;
   readonly spans: readonly JobSpan[];
 }
 
-/** Chooses within one level. */
+/** Plans a compaction from one level into the next. */
 class LevelPlanner {
   readonly #view: ManifestView;
   readonly #busyIds: BusySegments;
@@ -204,7 +210,7 @@ class LevelPlanner {
     return undefined;
   }
 
-  /** The plan that takes one segment down, with what must go with it. */
+  /** Plans the compaction of one segment, together with the segments that must move down with it. */
   chooseFor(ref: SegmentRef, cursor: Key): CompactionPlan | undefined {
     return this.#planUpper(this.#level === 0 ? this.#gatherLevel0(ref) : [ref], cursor);
   }
@@ -213,16 +219,20 @@ class LevelPlanner {
     const { sources, runs } = this.#view.levelZero;
     const isOverLimit = sources.length > this.#limits.level0Segments;
     for (const seed of this.#oldestOfLevel0()) {
-      // Within the limit only those go that may be in the way of a run.
+      // While level 0 is within its limit, only segments older than a run are compacted, because they may block that
+      // run.
       if (!isOverLimit && runs.every(({ order }) => order < seed.order)) break;
       const plan = this.#planUpper(this.#gatherLevel0(seed), cursor);
-      // A later seed would offer only a part of a deferred merge.
+      // If this merge is deferred, the search ends: a later seed would give only a part of the same merge.
       if (plan !== undefined) return runs.length === 0 && this.#isDeferred(plan) ? undefined : plan;
     }
     return undefined;
   }
 
-  /** Each flush of random keys overlaps all of level 1. The more flushes one merge takes, the less often level 1 is copied. */
+  /**
+   * True if a merge should wait for more flushes. Each flush of random keys overlaps all of level 1. The more flushes
+   * one merge takes, the less often level 1 is copied.
+   */
   #isDeferred({ upper, lower }: CompactionPlan): boolean {
     const { singles } = this.#view.levelZero;
     const idleCount = singles.filter(({ id }) => !this.#busyIds.has(id)).length;
@@ -244,7 +254,7 @@ class LevelPlanner {
     return undefined;
   }
 
-  /** The first of these neighbours in a run, as many as fit one job and pass nothing older. */
+  /** The longest prefix of these run segments that fits one job and overlaps no older segment on level 0. */
   #gatherOfRun(refs: readonly SegmentRef[]): readonly SegmentRef[] {
     let upper: readonly SegmentRef[] = [];
     for (const ref of refs) {
@@ -259,7 +269,7 @@ class LevelPlanner {
     return upper;
   }
 
-  /** True for a segment of a run that needs no job (runs/sinking.ts). */
+  /** True for a segment of a run that can move down without a merge (runs/sinking.ts). */
   #sinksUnread(ref: SegmentRef): boolean {
     return this.#lowerCount([ref]) === 0 && (ref.tombstoneCount === 0 || this.#isBelowTarget(rangeOf(ref)));
   }
@@ -273,7 +283,10 @@ class LevelPlanner {
     return passesRun || this.#isBusyIn(hull);
   }
 
-  /** The seed with all older segments that it must not pass, then newer ones that make the merge cheaper for each block. */
+  /**
+   * Selects the level-0 inputs: `seed`, all older segments that overlap it, and then newer ones that lower the merge's
+   * cost per block.
+   */
   #gatherLevel0(seed: SegmentRef): readonly SegmentRef[] {
     const uppersMax = Math.max(1, Math.floor(this.#limits.inputsMax / 2));
     const oldestFirst = this.#oldestOfLevel0();
@@ -291,7 +304,10 @@ class LevelPlanner {
     return oldestFirst.filter((ref) => chosen.includes(ref)).reverse();
   }
 
-  /** The segment at `index` with those behind it that share their segments below: small ones, and those that exceed the level's limit. */
+  /**
+   * Selects the segment at `index`, plus following ones that lower the cost per block and are either small or in excess
+   * of the level's limit.
+   */
   #gatherNeighbours(refs: Level, index: number): readonly SegmentRef[] {
     let upper: readonly SegmentRef[] = refs.slice(index, index + 1);
     const excessCount = refs.length - levelLimit(this.#level, this.#limits);
@@ -299,7 +315,7 @@ class LevelPlanner {
     for (const next of refs.slice(index + 1, index + uppersMax)) {
       const more = [...upper, next];
       const isSmall = blocksOf(more) <= (this.#limits.segmentBlocks ?? SEGMENT_BLOCKS);
-      // A segment that overlaps nothing moves unread.
+      // A segment that overlaps nothing below is left out, because it can move down without a merge.
       const isDue = more.length <= excessCount && [upper, [next]].every((part) => this.#lowerCount(part) > 0);
       if (!(isSmall || isDue) || this.#isBusyIn(hullOf(more)) || !this.#isCheaper(more, upper, uppersMax))
         break;
@@ -315,7 +331,7 @@ class LevelPlanner {
     return more.length + moreCount <= inputsMax && moreCount * blocksOf(fewer) < fewerCount * blocksOf(more);
   }
 
-  /** The plan for these upper segments, unless a job that runs now is in the way. */
+  /** The plan for these upper segments, or undefined if it conflicts with a running job. */
   #planUpper(upper: readonly SegmentRef[], nextCursor: Key): CompactionPlan | undefined {
     if (upper.length === 0) return undefined;
     const allLower = this.#view.overlapping(this.#level + 1, hullOf(upper), this.#limits.inputsMax + 1);
@@ -376,7 +392,7 @@ class LevelPlanner {
     const busy = this.#busyIds;
     if (!("get" in busy) || this.#view.countOverlapping(level, hull) <= RUN_LOOK_MAX)
       return this.#view.overlapping(level, hull).some(({ id }) => busy.has(id));
-    // One wide segment may span a whole run.
+    // A wide range may overlap a whole run, so it is cheaper to iterate over the busy segments.
     return [...busy.values()].some((ref) => ref.level === level && rangesOverlap(rangeOf(ref), hull));
   }
 
@@ -387,10 +403,10 @@ class LevelPlanner {
   }
 }
 
-/** These level-0 segments and, to the last, every older one that one of them overlaps. */
+/** These level-0 segments plus, transitively, every older segment that one of them overlaps. */
 function withOlder(chosen: readonly SegmentRef[], oldestFirst: readonly SegmentRef[]): SegmentRef[] {
   const closed = new Set(chosen);
-  // Newest first: whatever a segment pulls in is older, so it is looked at later.
+  // One pass from newest to oldest suffices, because a segment only pulls in older ones.
   for (let index = oldestFirst.length - 1; index >= 0; index -= 1) {
     const ref = oldestFirst[index] as SegmentRef;
     const mustGo = [...closed].some(
@@ -402,8 +418,8 @@ function withOlder(chosen: readonly SegmentRef[], oldestFirst: readonly SegmentR
 }
 
 /**
- * Extents that surely hold the merge of so many blocks. A data block is at least three quarters full when it is
- * closed, so items packed afresh take at most a third more; and at most `runEndBlocks` stay unused in each.
+ * The lengths of extents that are certain to hold the merged output of `inputBlocks`. A closed data block is at least
+ * three quarters full, so repacked items take at most a third more. Up to `runEndBlocks` stay unused in each extent.
  */
 export function extentsFor(
   inputBlocks: number,

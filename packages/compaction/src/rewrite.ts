@@ -1,13 +1,13 @@
 /*
- * Which segments to write anew where they are, when the volume is short of space.
+ * Chooses segments to rewrite on their own level when the volume is short of space.
  *
- * A rewrite takes neighbours of one level and leaves out what newer segments hide, and deletions under which nothing older
- * lies. Its output stays on the level, so nobody reads anything else than before. It is the step of compaction that is always
- * possible: it is given a chunk less than its inputs occupy, or what there is for one that is longer, and they stay if its output does
- * not fit. So each rewrite that counts leaves more free space than there was, and they come to an end.
+ * A rewrite merges adjacent segments of one level. It omits items that newer segments shadow, and deletions with no older data below.
+ * Its output stays on the level, so readers see no change. A rewrite is always possible: it gets one chunk less than its inputs
+ * occupy, or whatever space is available, and the inputs are kept if the output does not fit. So each applied rewrite frees space, and
+ * rewriting terminates.
  *
- * How much a segment hides of an older one is estimated: as if its keys were spread evenly over what it covers. What was
- * rewritten under a segment is not rewritten for its sake again.
+ * The share of a segment that a newer one shadows is estimated by assuming evenly spread keys. A segment is never rewritten twice on
+ * account of the same newer segment.
  */
 import type { SegmentRef } from "@holdfast/segment";
 import { CHUNK_BLOCKS } from "@holdfast/segment/stable";
@@ -17,69 +17,69 @@ import { type ManifestView, blocksOf, hullOf, rangeOf } from "./manifest-view.ts
 import { longItemBlocksOf, segmentBlocksOf } from "./output-room.ts";
 import { type CompactionPlan, JOB_INPUTS_MAX, type JobSpan } from "./plan.ts";
 
-/** Segments that one rewrite takes in: enough to make one of many small ones. */
+/** The maximum number of inputs of a rewrite. It is enough to combine many small segments into one. */
 const GROUP_MAX = 16;
 
-/** Segments that one call looks at: a large volume is searched part by part. */
+/** The number of segments that one call of `plan` examines. A large volume is searched over several calls. */
 const LOOK_MAX = 4096;
 
-/** Blocks of a segment beside its items, about. */
+/** The approximate overhead of a segment beyond its items, in blocks. */
 const TAIL_BLOCKS = 3;
 
-/** Groups that are remembered to have stayed. */
+/** The maximum number of unsuccessful rewrites that are remembered. */
 const KEPT_MAX = 4096;
 
-/** What a rewrite should be like. */
+/** The constraints for planning a rewrite. */
 export interface RewriteWishes {
-  /** Blocks of its inputs together. */
+  /** The maximum total size of the inputs, in blocks. */
   readonly blocksMax: number;
   /**
-   * Blocks that there are for its output; default: as many as its inputs occupy. With it segments are tried one by one, since only
-   * reading shows whether what is live of one fits.
+   * The blocks available for the output; by default as many as the inputs occupy. If it is set, segments are tried one at a time,
+   * since only reading a segment shows whether its live items fit.
    */
   readonly roomBlocks?: number;
-  /** Part of them that should come free, 0 … 1; a chunk in any case. */
+  /** The minimum share of the inputs' blocks that must be freed, from 0 to 1. At least one chunk is always required. */
   readonly leastShare: number;
-  /** Blocks of a full segment that it writes. */
+  /** The size of a full output segment, in blocks. */
   readonly segmentBlocks: number;
 }
 
-/** A group of neighbours and what is expected of it. */
+/** Adjacent segments that could be rewritten together, with the expected gain. */
 interface Candidate {
   readonly refs: readonly SegmentRef[];
   readonly newer: readonly SegmentRef[];
-  /** What comes free of what they occupy. */
+  /** The share of their blocks that a rewrite is expected to free. */
   readonly share: number;
 }
 
-/** A segment with what is expected of it. */
+/** A segment with an estimate of its live blocks. */
 interface Estimate {
   readonly ref: SegmentRef;
-  /** Those that may hide something of it and were not there when it was written anew. */
+  /** The newer segments that may shadow some of its items. */
   readonly newer: readonly SegmentRef[];
   readonly liveBlocks: number;
   readonly isBusy: boolean;
 }
 
-/** What a rewrite found out about a segment. */
+/** The facts that an earlier rewrite has measured for a segment. */
 interface Known {
-  /** The newer segments that it was looked at under. */
+  /** The ids of the newer segments that were already taken into account. */
   readonly newer: ReadonlySet<bigint>;
-  /** What was live then. */
+  /** The segment's live blocks at that time. */
   readonly liveBlocks: number;
 }
 
-/** Plans rewrites, and remembers what they came to. */
+/** Plans rewrites, and remembers their results. */
 export class Rewrites {
   readonly #known: Map<bigint, Known> = new Map();
-  /** The blocks that there were for groups that stayed, by {@link nameOf}. */
+  /** For each rewrite that gained nothing, the output blocks that it was given, by {@link nameOf}. */
   readonly #kept: Map<string, number> = new Map();
   #lookFrom = 0;
 
   /**
-   * The rewrite that most is expected of in relation to its work; undefined when none is worthwhile.
+   * Plans the rewrite with the best expected gain for its work; undefined when none is worthwhile.
    *
-   * @param busyIds - Segments that jobs still running read.
+   * @param busyIds - Segments that running jobs read.
    * @param spans - Where those jobs may put segments.
    */
   plan(
@@ -108,16 +108,16 @@ export class Rewrites {
     return planOf(best, view, { roomBlocks, segmentBlocks: segmentBlocksOf(best.refs, segmentBlocks) });
   }
 
-  /** Calls of {@link plan} that it takes to look at every segment. */
+  /** The number of calls of {@link plan} needed to examine every segment. */
   partsOf(view: ManifestView): number {
     return Math.ceil(view.segmentCount / LOOK_MAX);
   }
 
-  /** A rewrite is done: its outputs, or the inputs that stayed, are known to be free of what was newer then. */
+  /** Records the result of a rewrite, so that its segments are not rewritten again on account of the same newer segments. */
   done(job: CompactionJob, result: CompactionResult): void {
     const outputBlocks = job.outputs.reduce((sum, { extent }) => sum + extent.lengthBlocks, 0);
     if (result.isKept) this.#kept.set(nameOf(job), outputBlocks);
-    // With more room it may be worthwhile.
+    // The rewrite had less than its full space, so it may still succeed with more.
     if (result.isKept && outputBlocks < wholeRoomOf(job.upper)) return;
     const newer = job.newer.map(({ id }) => id);
     const liveShare = result.isKept ? result.liveBlocks / blocksOf(job.upper) : 1;
@@ -128,7 +128,7 @@ export class Rewrites {
     }
   }
 
-  /** Estimates for a part of the segments, level by level; the next call goes on behind it. */
+  /** Estimates the next {@link LOOK_MAX} segments, grouped by level. The next call continues after them. */
   #look(
     view: ManifestView,
     busyIds: ReadonlySet<bigint>,
@@ -141,7 +141,8 @@ export class Rewrites {
     return view.levelLengths.map((length, level) => {
       const start = Math.max(0, from - position);
       const limit = Math.max(0, from + LOOK_MAX - position);
-      // A part ends so deep in a run that no group takes its beginning for all of it.
+      // If the limit falls inside a run, the slice is extended, so that no group mistakes the start of the run for the
+      // whole run.
       const cutRun =
         level === 0 ? view.levelZero.runs.find((run) => run.from < limit && limit < run.to) : undefined;
       const end = cutRun === undefined ? limit : Math.min(cutRun.to, limit + GROUP_MAX);
@@ -176,14 +177,14 @@ export class Rewrites {
       hiddenItems += ref.tombstoneCount;
     const liveShare = Math.max(0, 1 - hiddenItems / ref.itemCount);
     const knownBlocks = known?.liveBlocks ?? ref.extent.lengthBlocks;
-    // Any hidden item may be the long one.
+    // Assumes optimistically that the segment's long value is among the shadowed items.
     const longBlocks = hiddenItems > 0 ? longItemBlocksOf(ref) : 0;
     const liveBlocks = Math.max(0, Math.min(knownBlocks * liveShare, knownBlocks - longBlocks));
     const isBusy = busyIds.has(ref.id) || newer.some(({ id }) => busyIds.has(id));
     return { ref, newer, liveBlocks, isBusy };
   }
 
-  /** Forgets what is said of segments that are gone. */
+  /** Bounds the remembered results, and drops those of segments that no longer exist. */
   #forget(view: ManifestView): void {
     if (this.#kept.size > KEPT_MAX) this.#kept.clear();
     if (this.#known.size <= 2 * view.segmentCount) return;
@@ -192,7 +193,10 @@ export class Rewrites {
   }
 }
 
-/** All that decides the output of a rewrite. Deletions that had to stay may go once the older segments are gone. */
+/**
+ * A cache key made of everything that determines a rewrite's output. That includes whether deletions can be dropped,
+ * which changes once older segments are gone.
+ */
 function nameOf({
   upper,
   newer,
@@ -206,7 +210,7 @@ function idsOf(refs: readonly SegmentRef[]): string {
   return refs.map(({ id }) => id).join(" ");
 }
 
-/** Blocks of the chunks that a segment of so many blocks occupies. */
+/** Rounds the length of a segment up to whole chunks, in blocks. */
 export function occupiedBlocks(lengthBlocks: number): number {
   return Math.ceil(lengthBlocks / CHUNK_BLOCKS) * CHUNK_BLOCKS;
 }
@@ -220,12 +224,12 @@ function allOccupied(lengths: readonly number[]): number {
   return lengths.reduce((sum, length) => sum + occupiedBlocks(length), 0);
 }
 
-/** Blocks in which a rewrite is a gain: a chunk less than its inputs occupy. */
+/** The largest output, in blocks, with which a rewrite still frees space: one chunk less than its inputs occupy. */
 function wholeRoomOf(refs: readonly SegmentRef[]): number {
   return allOccupied(refs.map(({ extent }) => extent.lengthBlocks)) - CHUNK_BLOCKS;
 }
 
-/** What groups have in common. */
+/** The level and the limits that apply to all candidate groups. */
 interface Group {
   readonly level: number;
   readonly blocksMax: number;
@@ -233,7 +237,7 @@ interface Group {
   readonly segmentBlocks: number;
 }
 
-/** Blocks that items occupy when they are written into full segments: none is cut, and each segment has a tail. */
+/** Estimates the blocks that live items occupy after repacking. No item is split, and each segment has a fixed overhead. */
 function packedBlocks(
   liveBlocks: number,
   { itemBlocks, segmentBlocks }: { readonly itemBlocks: number; readonly segmentBlocks: number },
@@ -269,8 +273,9 @@ function bestGroupFrom(
     live += liveBlocks;
     itemCount += ref.itemCount;
     for (const other of hiding) newer.set(other.id, other);
-    // Of several ages on level 0 all pieces come along: what is between two ages must not pass either. Pieces of one age alone
-    // are disjoint, and each may go by itself: all together may be more than there is room for.
+    // On level 0, a group with several `order` values must include all segments of each, or versions would be reordered.
+    // Segments of a single `order` are disjoint and may be rewritten separately, which matters when all together do not
+    // fit.
     const first = estimates[from]?.ref;
     const next = estimates[index + 1]?.ref;
     const previous = estimates[from - 1]?.ref;
@@ -294,7 +299,7 @@ function planOf(
   view: ManifestView,
   { roomBlocks, segmentBlocks }: { readonly roomBlocks: number; readonly segmentBlocks: number },
 ): CompactionPlan {
-  // What does not fit is no gain.
+  // The output space is capped, because a larger output would free nothing.
   const blocks = Math.min(roomBlocks, wholeRoomOf(refs));
   return {
     upperLevel: refs[0]?.level ?? 0,
@@ -312,7 +317,7 @@ function planOf(
   };
 }
 
-/** Segments that may hold newer versions of its keys. */
+/** Segments that may hold newer versions of the keys of `ref`. */
 function newerThan(ref: SegmentRef, view: ManifestView): readonly SegmentRef[] {
   const above = view.levelLengths.flatMap((_, level) =>
     level < ref.level ? view.overlapping(level, rangeOf(ref)) : [],
@@ -320,13 +325,13 @@ function newerThan(ref: SegmentRef, view: ManifestView): readonly SegmentRef[] {
   return ref.level > 0 ? above : view.overlapping(0, rangeOf(ref)).filter(({ order }) => order > ref.order);
 }
 
-/** Segments of a level that a newer one may hide something of. */
+/** The segments of a level whose items `newer` may shadow. */
 function coveredBy(newer: SegmentRef, level: number, view: ManifestView): readonly SegmentRef[] {
   const refs = view.overlapping(level, rangeOf(newer));
   return level > 0 || newer.level > 0 ? refs : refs.filter(({ order }) => order < newer.order);
 }
 
-/** True if something older may hold keys of these neighbours. */
+/** True if an older segment may hold keys in the range of these adjacent segments. */
 function hasOlder(refs: readonly SegmentRef[], view: ManifestView): boolean {
   const hull = hullOf(refs);
   const [oldest] = refs.slice(-1);

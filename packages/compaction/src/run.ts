@@ -1,8 +1,8 @@
 /*
  * The merge worker: reads the inputs once, writes the newest version of every key.
  *
- * It works in the event loop of its process and leaves it to others every few milliseconds. It changes nothing but
- * the blocks granted with the job, so a worker may stop at any instruction.
+ * It works in the event loop of its process and yields every few milliseconds. It changes nothing but the blocks
+ * granted with the job, so a worker may stop at any instruction.
  */
 import type { BlockDevice, Clock } from "@holdfast/environment";
 import { type ItemCursor, KeyProbe, SegmentReader } from "@holdfast/segment";
@@ -29,12 +29,12 @@ export interface CompactionPorts {
   readonly fsid: bigint;
   /** The member that does the work. */
   readonly rid: bigint;
-  /** Term whose server gave the job. */
+  /** The term of the server that assigned the job. */
   readonly term: bigint;
   readonly clock: Clock;
   /** Aborts the work; nothing is in flight when the call has failed. */
   readonly signal?: AbortSignal;
-  /** Read in place of the segment of a repair. */
+  /** For a repair: the rows to read instead of the damaged segment. */
   readonly input?: ItemCursor;
 }
 
@@ -57,12 +57,12 @@ export async function runCompaction(job: CompactionJob, ports: CompactionPorts):
   return { jobId: job.id, ...written, unused, isKept, liveBlocks: liveBlocks ?? 0 };
 }
 
-/** What a job wrote, or what is live in the inputs of a rewrite that would not save a chunk. */
+/** The segments that a job wrote. A rewrite that would not save a chunk reports the live blocks of its inputs instead. */
 interface Outputs extends Written {
   readonly liveBlocks?: number;
 }
 
-/** The inputs of a rewrite stay. */
+/** The result of a rewrite whose inputs are kept unchanged. */
 function kept(liveBlocks: number): Outputs {
   return { outputs: [], liveBlocks: Math.round(liveBlocks) };
 }
@@ -106,16 +106,17 @@ async function mergeJob(job: CompactionJob, ports: CompactionPorts): Promise<Wri
 }
 
 /**
- * Blocks that a rewrite would write, about: the filters of its inputs say which keys of newer segments they have. That reads little, and
- * spares most of the rewrites whose inputs lie among the keys of newer segments, but share few with them.
+ * Estimates the blocks that a rewrite would write, by probing the inputs' filters with the keys of newer segments. That reads little,
+ * and avoids most useless rewrites, where the key ranges overlap but few keys are shared.
  */
 async function countLive(job: CompactionJob, ports: CompactionPorts): Promise<number> {
   const { upper, past } = job;
   const isHidingItself = upper.length > 1 && job.upperLevel === 0;
-  // What is hidden within the inputs, and deletions that go, are seen only by writing.
+  // Filters cannot show items that shadow each other within the inputs, or droppable deletions. Returning 0 forces the
+  // rewrite.
   if (isHidingItself || (job.dropTombstones && upper.some(({ tombstoneCount }) => tombstoneCount > 0)))
     return 0;
-  // Filters do not tell whether a hidden item is the long one.
+  // Filters cannot show whether the long value is among the shadowed items.
   if (upper.some((ref) => longItemBlocksOf(ref) > 0)) return 0;
   const { device, fsid } = ports;
   const readers = await Promise.all(upper.map((ref) => SegmentReader.open(device, fsid, ref)));

@@ -1,7 +1,7 @@
 /*
- * Finds out what the damage of a segment has cost (docs/protocols/damage.md).
+ * Determines which rows a damaged segment has lost (docs/protocols/damage.md).
  *
- * V18: each key that a lost row may have gets a deletion in its place, so no older version shows again. The deletion has the least cut
+ * V18: each key that a lost row may have gets a deletion in its place, so no older version reappears. The deletion has the lowest cut
  * that the row can have had, so every snapshot that saw the row sees the deletion.
  */
 import type { BlockDevice } from "@holdfast/environment";
@@ -22,15 +22,15 @@ import { type ManifestView, rangeOf } from "../manifest-view.ts";
 import { ASIDE_LEVEL, datasetOf, groupCutOf } from "../versions/aside.ts";
 import type { VolumeBases } from "../versions/bases.ts";
 
-/** Where a segment is assessed. */
+/** The dependencies and options of an assessment. */
 export interface AssessmentPorts {
   readonly device: BlockDevice;
   readonly fsid: bigint;
-  /** The newest manifest, and bases that were read with it or later. */
+  /** Reads the newest manifest, and the bases (snapshots and bookmarks) from the same time or later. */
   readonly look: () => Promise<{ readonly view: ManifestView; readonly bases: VolumeBases | undefined }>;
   /** Lets other work run. It throws to end the assessment. */
   readonly pause: () => Promise<void>;
-  /** If true, a segment that reads as sound is assessed too. Only the page cache may still have its blocks. */
+  /** If true, a segment that reads as sound is assessed too. Its blocks may be intact only in the page cache. */
   readonly includesSound?: boolean;
 }
 
@@ -39,7 +39,7 @@ export interface Readers extends ItemCuts {
   readonly isLive: boolean;
 }
 
-/** A key that a lost row has, or may have. */
+/** A key that belongs, or may belong, to a lost row. */
 export interface LostKey {
   readonly key: Key;
   readonly gap: Gap;
@@ -51,9 +51,9 @@ export interface LostKey {
 /** The damage of one segment. */
 export interface Assessment {
   readonly salvage: Salvage;
-  /** In order. */
+  /** The lost keys, in key order. */
   readonly keys: readonly LostKey[];
-  /** Lost rows whose keys are not certain. */
+  /** The number of lost rows whose keys could not be determined. */
   readonly unknownCount: number;
   /** For each gap, the readers that may have needed a lost row whose key is not certain. */
   readonly unknownReaders: ReadonlyMap<Gap, Readers>;
@@ -61,15 +61,18 @@ export interface Assessment {
   readonly isTooWide: boolean;
 }
 
-/** It bounds the memory. Only a segment without a filter comes near it: each older key in its range counts then. */
+/**
+ * Bounds the memory of an assessment. Only a segment without a filter comes near it, because every older key in its
+ * range then counts as lost.
+ */
 export const LOST_KEYS_MAX = 250_000;
 
-/** Manifests that are tried while merges keep replacing the segments around the damaged one. */
+/** The maximum number of attempts while compactions keep replacing the segments around the damaged one. */
 const ATTEMPTS_MAX = 32;
 
 const ROWS_PER_TURN = 2048;
 
-/** Undefined if the segment is sound, or not in the manifest. */
+/** Assesses the damage of a segment. Returns undefined if the segment is sound, or not in the manifest. */
 export async function assessSegment(id: bigint, ports: AssessmentPorts): Promise<Assessment | undefined> {
   for (let attempt = 1; ; attempt += 1) {
     const { view, bases } = await ports.look();
@@ -78,7 +81,8 @@ export async function assessSegment(id: bigint, ports: AssessmentPorts): Promise
     if (salvage === undefined || (salvage.isSound && ports.includesSound !== true)) return undefined;
     const others = new OtherVersions(salvage, ports);
     await others.read(view);
-    // Blocks that were used again look like damage, and would hide older versions.
+    // The blocks of a segment that was compacted meanwhile may have been reused. That looks like damage and would hide
+    // older versions, so the manifest is checked again.
     const later = await ports.look();
     const gone = [salvage.ref, ...others.damaged.keys()].find(
       (bad) => segmentWith(later.view, bad.id) === undefined,
@@ -92,7 +96,7 @@ export async function assessSegment(id: bigint, ports: AssessmentPorts): Promise
   }
 }
 
-/** The segments of the levels and of snapshots. */
+/** All segments: those on the levels, and those kept only for snapshots. */
 export function segmentsOf(view: ManifestView): readonly SegmentRef[] {
   return [...view.levels.flat(), ...view.groups.segments()];
 }
@@ -101,22 +105,22 @@ function segmentWith(view: ManifestView, id: bigint): SegmentRef | undefined {
   return segmentsOf(view).find((ref) => ref.id === id);
 }
 
-/** What other segments have of one key. */
+/** A summary of the versions of one key in the other segments. */
 interface Versions {
   readonly key: Key;
   /** The least `since` of the newer rows. */
   until: number;
   /** The greatest cut of the older rows. */
   olderCut?: number;
-  /** Its rows in groups. */
+  /** The key's rows that were set aside for snapshots, each with the cut of its group. */
   readonly aside: { readonly cut: number; readonly group: number }[];
 }
 
 class OtherVersions {
   readonly byKey: Map<string, Versions> = new Map();
-  /** Segments of which only the sound rows were read. */
+  /** Other segments that are damaged too, so that only their intact rows were read. */
   readonly damaged: Map<SegmentRef, Salvage> = new Map();
-  /** Those of them among the newer, and among the older live ones. */
+  /** The damaged live segments that are newer, and older, than the assessed one. */
   readonly damagedNewer: Salvage[] = [];
   readonly damagedOlder: Salvage[] = [];
   readonly #salvage: Salvage;
@@ -140,7 +144,8 @@ class OtherVersions {
         });
       for (const other of live.slice(place + 1))
         await this.#each(other, range, (versions, { cut }) => {
-          // The other live rows have replaced the one that was set aside.
+          // If the damaged segment was set aside, only live rows below its group's cut are older. The rest have
+          // replaced its row.
           if (!isAside || cut < groupCutOf(ref)) versions.olderCut = Math.max(versions.olderCut ?? 0, cut);
         });
       for (const [index, other] of live.entries()) {
@@ -215,7 +220,8 @@ function assessmentOf(
       others.every((other) => !other.mayHaveLost(key)),
     );
     const until = Math.min(versions.until, lastCut);
-    // V2: an older row is in the group of a snapshot from before the lost one. Only `until` tells it from a newer row.
+    // V2: an older row is in the group of a snapshot taken before the lost row was written. Only the comparison with
+    // `until` distinguishes it from a newer row.
     const before = aside.filter(({ group }) =>
       isAside ? group < until : group <= until && hasAllNewer === true,
     );
@@ -226,7 +232,8 @@ function assessmentOf(
     );
     const snapshots = bases?.get(datasetOf(key))?.snapshots ?? [];
     const isSeen = bases === undefined || snapshots.some((snapshot) => cut < snapshot && snapshot <= until);
-    // The older row must not go to a snapshot that has a version from between the two.
+    // `since` must cover the versions between the older row and the lost one. Otherwise a merge would give the older
+    // row to a snapshot that sees such a version.
     const between = aside.map((row) => row.cut).filter((each) => each >= (olderCut ?? Infinity));
     const since = olderCut === undefined && hasAllOlder === true ? 0 : Math.min(cut, ...between);
     // V14: a bookmark before the newer row needs to know that the key had a version.
@@ -238,7 +245,7 @@ function assessmentOf(
   return { salvage, keys, unknownCount: lost.unknownCount, unknownReaders, isTooWide };
 }
 
-/** The least cut of the rows in a gap, by the lists of the index. */
+/** The lowest cut of the rows in a gap, found by binary search with the segment's index. */
 function leastCutIn({ ref, reader }: Salvage, { numbers }: Gap): number {
   let high = ref.cuts?.max ?? 0;
   let low = ref.cuts?.isFixed === false ? (ref.cuts.min ?? 0) : high;

@@ -1,4 +1,4 @@
-/* Does a job that writes a damaged segment anew: its sound rows, and a deletion for each key that is lost. */
+/* Runs a repair job, which rewrites a damaged segment with its intact rows and a deletion for each lost key. */
 import { cutsOf, type ItemCursor, seqOfCuts } from "@holdfast/segment";
 import { keyAt, seqAt, valueAt } from "@holdfast/segment/stable";
 import { compareBytes } from "@holdfast/wire-format/stable";

@@ -1,11 +1,11 @@
 /*
- * How runs stand in the tree of the manifest (docs/protocols/snapshots.md).
+ * How runs are stored in the tree of the manifest (docs/protocols/snapshots.md).
  *
  *   KEY                                                VALUE
  *   0x20, run u64                                      Acceptance
  *   0x21, run u64, segment id u64, number of part u8   SegmentRef as it was staged, in parts of at most 1,024 bytes
  *
- * Numbers in keys are big-endian. I3: the first entry alone makes all segments of a run part of level 0.
+ * Numbers in keys are big-endian. I3: the single Acceptance entry makes all segments of a run part of level 0.
  */
 import type { TreeEntry } from "@holdfast/btree";
 import { TREE_VALUE_BYTES_MAX } from "@holdfast/btree/stable";
@@ -27,7 +27,7 @@ const PART_OFFSET = 17;
 
 /** The values that all segments of a run receive when the run is accepted. */
 export interface Acceptance {
-  /** Their age on level 0. */
+  /** The `order` (age) of the segments on level 0. */
   readonly order: bigint;
   /** The cut of all their rows. */
   readonly cut: number;
@@ -55,7 +55,7 @@ export function isRunEntry({ key }: TreeEntry): boolean {
   return key[0] === ACCEPTANCES || key[0] === RUN_SEGMENTS;
 }
 
-/** The beginning of a run's keys in one of the two sections. */
+/** The key prefix of a run within {@link ACCEPTANCES} or {@link RUN_SEGMENTS}. */
 export function runKey(section: number, run: bigint): Uint8Array {
   const key = new Uint8Array(RUN_KEY_BYTES);
   key[0] = section;
@@ -74,7 +74,7 @@ export function entriesOfRecord(record: RunRecord): TreeEntry[] {
 }
 
 /**
- * The records in entries of runs, which come in key order.
+ * Decodes the tree entries of runs, which must be in key order.
  *
  * @throws {@link ManifestError} `ERR_HOLDFAST_MANIFEST_CORRUPT`
  */
@@ -88,7 +88,7 @@ export function decodeRunEntries(entries: Iterable<TreeEntry>): RunRecord[] {
   return joined.map(decodeRecord);
 }
 
-/** {@link decodeRunEntries} as the entries arrive; the first `countMax` records. */
+/** A streaming variant of {@link decodeRunEntries}, which stops after `countMax` records. */
 export async function runRecordsOf(
   entries: AsyncIterable<TreeEntry>,
   countMax: number = Infinity,
@@ -103,7 +103,7 @@ export async function runRecordsOf(
   return records.concat(decodeRunEntries(parts));
 }
 
-/** I5: a staged segment as level 0 has it. A reference without cuts stands for cut 0. */
+/** I5: converts a staged segment to its accepted form on level 0. A reference without cuts stands for cut 0. */
 export function acceptedSegment(ref: SegmentRef, { order, cut }: Acceptance): SegmentRef {
   return cut === 0 ? { ...ref, order } : { ...ref, order, cuts: { max: cut, isFixed: true } };
 }

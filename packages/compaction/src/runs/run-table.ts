@@ -10,13 +10,13 @@ import { ManifestError } from "../errors.ts";
 import { Level } from "../level.ts";
 import { type AcceptedRun, type RunRecord, acceptedSegment } from "./run-entries.ts";
 
-/** The records that have left and entered the tree. */
+/** The run records that were removed from the tree and added to it. */
 export interface RunChange {
   readonly removed: readonly RunRecord[];
   readonly added: readonly RunRecord[];
 }
 
-/** The next table, and what its change means for level 0. */
+/** The updated table, with the segments that have left and entered level 0. */
 export interface ChangedRuns {
   readonly table: RunTable;
   readonly left: readonly SegmentRef[];

@@ -1,21 +1,21 @@
 /*
- * Which segments of a run can leave level 0 unread (I3).
+ * Finds the segments of a run that can move down from level 0 without a merge (I3).
  *
- * A segment passes every level that has nothing in its range, and where no running job may put anything. So a first receive costs no
- * merge. Segments that meet others on level 1 are left to the planner.
+ * A segment passes every level that has nothing in its range, and where no running job may put anything. So the first transfer to a
+ * replica costs no merge. Segments that overlap others on level 1 are left to the planner.
  */
 import type { SegmentRef } from "@holdfast/segment";
 import { rangesOverlap } from "@holdfast/wire-format/stable";
 import { LEVELS_MAX, type ManifestView, rangeOf } from "../manifest-view.ts";
 import { type BusySegments, type JobSpan, RUN_LOOK_MAX, levelLimit } from "../plan.ts";
 
-/** A segment of level 0, and the level that takes it. */
+/** A segment of level 0, and the level to which it moves. */
 export interface Sinking {
   readonly ref: SegmentRef;
   readonly level: number;
 }
 
-/** The work of running jobs. */
+/** The inputs and output ranges of running jobs. */
 export interface JobsUnderWay {
   readonly busy: BusySegments;
   readonly spans: readonly JobSpan[];
@@ -36,7 +36,7 @@ export function planSinking(view: ManifestView, { busy, spans }: JobsUnderWay): 
   return [];
 }
 
-/** The deepest level in use, or a deeper one if that has no room for so many more segments. */
+/** The deepest level in use, or a deeper one if that has no room for `count` more segments. */
 function bottomFor(view: ManifestView, count: number): number {
   let level = Math.max(1, view.deepestLevel);
   while (level < LEVELS_MAX - 1 && view.level(level).length + count > levelLimit(level)) level += 1;

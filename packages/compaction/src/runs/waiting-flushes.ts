@@ -1,16 +1,16 @@
 /*
- * I4: a flush that overlaps an older run cannot go down before it, and a long run takes many jobs. Small flushes are joined on level 0
- * meanwhile, so that they do not fill it.
+ * I4: a flush that overlaps an older run cannot leave level 0 before that run, and a long run takes many jobs. Small flushes are
+ * merged on level 0 meanwhile, so that they do not fill it.
  */
 import { CHUNK_BLOCKS } from "@holdfast/segment/stable";
 import { FIRST_KEY } from "@holdfast/wire-format/stable";
 import { type ManifestView, blocksOf } from "../manifest-view.ts";
 import { type BusySegments, type CompactionPlan, DEFAULT_COMPACTION_LIMITS, extentsFor } from "../plan.ts";
 
-/** Segments that one rewrite joins. */
+/** The maximum number of segments that one rewrite merges. */
 const JOINED_MAX = 16;
 
-/** Plans the rewrites that join them. */
+/** Plans rewrites that merge small flushed segments while they wait on level 0. */
 export class WaitingFlushes {
   /** The newest input of the last plan. If it is still the newest, that plan has gained nothing. */
   #triedId: bigint | undefined;

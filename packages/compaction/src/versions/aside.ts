@@ -1,5 +1,6 @@
 /*
- * How a reference says that its segment was set aside (V3 in docs/protocols/snapshots.md).
+ * Marks segments as set aside, which means that they hold old versions that only snapshots read (V3 in
+ * docs/protocols/snapshots.md).
  *
  * Such a segment has keys of one dataset and the level `ASIDE_LEVEL`. It needs no age, so its `order` holds the cut of its group.
  */
@@ -14,18 +15,18 @@ export const ASIDE_LEVEL = 16;
 /** Segments that were set aside share chunks if they have fewer blocks than this. */
 export const SHARING_BLOCKS: number = CHUNK_BLOCKS / 2;
 
-/** Where a key has the number of its dataset: u64, big-endian, behind the zone. */
+/** The offset of the dataset's id in a key: a big-endian u64 after the zone byte. */
 export const DATASET_OFFSET = 1;
 
-/** The first byte of the keys of datasets. Keys of other zones have no past. */
+/** The first byte of the keys of datasets. Keys of other zones have no snapshots. */
 const DATASET_ZONE = 2;
 
-/** The datasets at both ends of a range. */
+/** The ids of the datasets of a range's first and last key. */
 export function datasetsIn({ start, end }: KeyRange): Readonly<Record<"first" | "last", bigint>> {
   return { first: datasetOf(start), last: datasetOf(end) };
 }
 
-/** The dataset of a key. Keys before and behind all datasets get numbers that no dataset has. */
+/** The dataset of a key. Keys before and after all datasets get numbers that no dataset has. */
 export function datasetOf(key: Key): bigint {
   const zone = key[0] ?? 0;
   if (zone !== DATASET_ZONE) return zone < DATASET_ZONE ? -1n : U64_MAX;
@@ -37,12 +38,12 @@ export function groupCutOf({ order }: SegmentRef): number {
   return Number(order);
 }
 
-/** The least cut in the rows of a segment that was set aside. */
+/** The lowest cut in the rows of a segment that was set aside. */
 export function leastCutOf({ cuts }: SegmentRef): number {
   return cuts?.min ?? 0;
 }
 
-/** A segment as part of a group. */
+/** Returns the reference of a segment, assigned to the group of the snapshot at `cut`. */
 export function inGroup(ref: SegmentRef, cut: number): SegmentRef {
   return { ...ref, level: ASIDE_LEVEL, order: BigInt(cut) };
 }

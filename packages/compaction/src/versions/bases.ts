@@ -6,10 +6,10 @@ import type { ItemCuts } from "@holdfast/segment";
 import { type MessageCodec, message, uint } from "@holdfast/wire-format";
 import { array, uint64 } from "@holdfast/wire-format/stable";
 
-/** Cuts that one job names at most: they take up to 320 KiB of its message. */
+/** The maximum number of cuts in one job. They take up to 320 KiB of its message. */
 export const JOB_CUTS_MAX = 65_536;
 
-/** The bases of one dataset. Both lists rise strictly. */
+/** The bases (snapshots and bookmarks) of one dataset. Both lists are strictly ascending. */
 export interface DatasetBases {
   readonly dataset: bigint;
   /** Cuts of its snapshots. */
@@ -39,7 +39,7 @@ export function basesBetween(
     .sort((a, b) => Number(a.dataset - b.dataset));
 }
 
-/** The greatest of rising cuts with `since < it ≤ cut`; undefined if there is none. */
+/** The greatest value in the ascending list `cuts` that is above `since` and at most `cut`; undefined if there is none. */
 export function newestWithin(cuts: readonly number[], { since, cut }: ItemCuts): number | undefined {
   const count = countUpTo(cuts, cut);
   const newest = count === 0 ? 0 : (cuts[count - 1] ?? 0);

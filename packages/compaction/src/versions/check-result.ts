@@ -1,6 +1,4 @@
-/*
- * Checks the segments that a result has beside its outputs, before they enter the manifest.
- */
+/* Validates a result's segments of old versions and its input remainders, before they enter the manifest. */
 import type { SegmentExtent, SegmentRef } from "@holdfast/segment";
 import { compareBytes } from "@holdfast/wire-format/stable";
 import { type CompactionJob, type CompactionResult, type EarlyStop, endOf, writtenBy } from "../job.ts";
@@ -8,7 +6,7 @@ import { hullOf } from "../manifest-view.ts";
 import { ASIDE_LEVEL, datasetOf, groupCutOf } from "./aside.ts";
 import { SPARE_IDS } from "./job-past.ts";
 
-/** The first rule that they break; undefined if there is none. */
+/** Describes the first rule that these segments break; undefined if they are valid. */
 export function faultOfVersions(job: CompactionJob, result: CompactionResult): string | undefined {
   const { outputs, aside = [], stop } = result;
   if (job.upperLevel === ASIDE_LEVEL && outputs.length > 0) return "old versions never become live";

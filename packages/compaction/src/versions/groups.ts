@@ -21,13 +21,13 @@ export interface Group {
 
 type GroupsByCut = ReadonlyMap<number, Group>;
 
-/** Enough to find a chunk with room. */
+/** The number of recent small segments that are tracked, which is enough to find a shared chunk with free space. */
 const RECENT_MAX = 32;
 
 /** All groups of a volume. */
 export class Groups {
   static readonly EMPTY: Groups = new Groups(new Map(), 0, []);
-  /** Blocks of all their segments. */
+  /** The total number of blocks in the segments of all groups. */
   readonly blocks: number;
   /** The groups of each dataset that has some. A dataset's map stays the same object until one of its groups changes. */
   readonly byDataset: ReadonlyMap<bigint, GroupsByCut>;
@@ -87,7 +87,7 @@ export class Groups {
       edit(ref, withoutSegment);
       blocks -= ref.extent.lengthBlocks;
     }
-    // In key order the first lane with room gives the fewest lanes.
+    // Inserting in key order, each into the first lane where it fits, minimizes the number of lanes.
     for (const ref of change.added.toSorted((a, b) => compareBytes(a.first, b.first))) {
       edit(ref, withSegment);
       blocks += ref.extent.lengthBlocks;

@@ -1,6 +1,4 @@
-/*
- * What a job is told about snapshots, and the room that it gets for the versions that it sets aside.
- */
+/* The information about snapshots that a job gets, and the extra space for the old versions that it sets aside. */
 import { BLOCK_BYTES } from "@holdfast/environment";
 import { MIB } from "@holdfast/environment/stable";
 import { SEGMENT_REF_BYTES_MAX } from "@holdfast/segment";
@@ -13,27 +11,27 @@ import { type CompactionPlan, extentsFor } from "../plan.ts";
 import { ASIDE_LEVEL, datasetsIn } from "./aside.ts";
 import { DatasetBases, JOB_CUTS_MAX, type VolumeBases, basesBetween } from "./bases.ts";
 
-/** V8: the greatest {@link JobPast.pilesMax}. It exceeds the snapshots of one dataset. */
+/** V8: the greatest {@link JobPast.pilesMax}. It exceeds the number of snapshots that one dataset can have. */
 export const PILES_MAX = 384;
 
-/** Bytes that a reference with short keys takes in a message or a tree, about. Longer ones count as several piles. */
+/** The approximate encoded size of a segment reference with short keys. A longer reference counts as several piles. */
 export const PILE_REF_BYTES = 256;
 
-/** V8: bytes of old versions that a worker holds in memory. */
+/** V8: the maximum bytes of old versions that a worker holds in memory. */
 export const PILED_BYTES_MAX: number = 16 * MIB;
 
-/** Ids that a job has for segments that are not its {@link CompactionResult.outputs}. */
+/** The number of ids that a job gets for segments that are not its {@link CompactionResult.outputs}. */
 export const SPARE_IDS = 768;
 
-/** Blocks of a small segment beside its items: the end of its last data block, index and footer. */
+/** The overhead of a small segment, in blocks: the end of its last data block, index and footer. */
 export const PILE_END_BLOCKS = 4;
 
-/** The entry of a dataset takes as many bytes as so many cuts. */
+/** The overhead of one dataset's entry in the message, measured in cuts. */
 const DATASET_CUTS = 4;
 
 /** The part of a job that concerns snapshots. */
 export interface JobPast {
-  /** V5: the bases of the datasets in its inputs when it was planned, by dataset. */
+  /** V5: the snapshots and bookmarks of the datasets in the job's inputs, as of planning, ordered by dataset. */
   readonly bases: readonly DatasetBases[];
   /** Set if there were too many bases to list. The job then knows only the bases of these datasets, and ends where it would need others. */
   readonly known: Readonly<Record<"first" | "last", bigint>> | undefined;
@@ -76,7 +74,8 @@ export function planPast(
 function basesFor({ upper, lower }: CompactionPlan, volume: VolumeBases): Pick<JobPast, "bases" | "known"> {
   const all = basesBetween(volume, datasetsIn(hullOf([...upper, ...lower])));
   if (fitting(all).length === all.length) return { bases: all, known: undefined };
-  // From the first upper key on, so that each job takes some of the upper level down.
+  // The list starts at the dataset of the first upper key, so that each job moves at least some of the upper level
+  // down.
   const start = datasetsIn(hullOf(upper)).first;
   const first = start < 0n ? 0n : start;
   const bases = fitting(all.filter(({ dataset }) => dataset >= first));
@@ -92,7 +91,10 @@ function fitting(bases: readonly DatasetBases[]): readonly DatasetBases[] {
   return end < 0 ? bases : bases.slice(0, Math.max(1, end));
 }
 
-/** Each row is written once, so the plan's extents hold all rows. More is needed for an open live segment, and for the ends of segments. */
+/**
+ * The extra extents for old versions. Each row is written once, so the plan's extents hold all rows. More is needed for
+ * an open live segment, and for the ends of segments.
+ */
 function asideBlocksOf(
   { upperLevel, upper, lower }: CompactionPlan,
   { bases, known, pilesMax }: Omit<JobPast, "firstId">,

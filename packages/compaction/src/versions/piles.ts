@@ -12,11 +12,11 @@ import type { SideWriter } from "./side-writer.ts";
 
 interface Pile {
   readonly rows: RowBuffer;
-  /** As how many piles it counts: its reference holds two of its keys. */
+  /** How much the pile counts towards `pilesMax`. Long keys weigh more, because the segment's reference holds two keys. */
   weight: number;
 }
 
-/** The old versions of one job. */
+/** Buffers and writes the old versions of one job. */
 export class Piles {
   readonly written: SegmentRef[] = [];
   readonly #writer: SideWriter;
@@ -28,7 +28,7 @@ export class Piles {
     this.#writer = writer;
   }
 
-  /** Piles so far, written ones included. */
+  /** The weighted number of piles so far, including those already written. */
   get begunCount(): number {
     return this.#begunCount;
   }

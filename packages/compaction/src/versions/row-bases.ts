@@ -7,12 +7,12 @@ import { DATASET_OFFSET, datasetOf } from "./aside.ts";
 import type { VolumeBases } from "./bases.ts";
 import type { JobPast } from "./job-past.ts";
 
-/** The bases at the row that was visited last. */
+/** The cuts of the snapshots and bookmarks for the dataset of the last visited row. */
 export class RowBases {
   readonly ofJob: VolumeBases;
   snapshots: readonly number[] = [];
   all: readonly number[] = [];
-  /** False if the job was not told them. */
+  /** False if the job does not include the bases of this dataset. */
   isKnown = true;
   readonly #known: JobPast["known"];
   #zone = -1;
@@ -24,7 +24,7 @@ export class RowBases {
     this.#known = known;
   }
 
-  /** True if the row is of another dataset than the one before. */
+  /** Moves to a row. Returns true if it belongs to another dataset than the previous row. */
   visit(position: ItemPosition): boolean {
     const { row, rowOffset } = position;
     const zone = row.getUint8(rowOffset);

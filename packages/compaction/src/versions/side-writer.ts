@@ -1,8 +1,8 @@
 /*
- * Writes the segments that a job makes beside its outputs: old versions, and the rests of its inputs if it ends early.
+ * Writes the segments that a job makes beside its outputs: old versions, and the remainders of its inputs if it ends early.
  *
- * They are cut from the job's extents one behind the other. Small ones share chunks: a chunk for each would take 256 KiB for every
- * snapshot that has lost one item. All others have their chunks to themselves, so that freeing them gives whole chunks.
+ * They are allocated consecutively from the job's extents. Small ones share chunks: a chunk for each would take 256 KiB for every
+ * snapshot that keeps a single old version. All others have their chunks to themselves, so that freeing them gives whole chunks.
  */
 import {
   type ItemPosition,
@@ -34,13 +34,13 @@ export class SideWriter {
   readonly #ports: CompactionPorts;
   readonly #pace: Pace;
   readonly #grants: CompactionOutput[];
-  /** Unused blocks that begin with a chunk. */
+  /** Unused extents that start at a chunk boundary. */
   readonly #whole: SegmentExtent[] = [];
   /** Unused blocks in chunks that hold small segments. */
   readonly #shared: SegmentExtent[];
   #count = 0;
 
-  /** @param grants - The job's extents in which nothing was begun; the writer of its outputs takes from the same list. */
+  /** @param grants - The job's unused extents. The list is shared with the writer of the job's outputs. */
   constructor(job: CompactionJob, ports: CompactionPorts, grants: CompactionOutput[]) {
     this.#job = job;
     this.#ports = ports;
@@ -50,9 +50,9 @@ export class SideWriter {
   }
 
   /**
-   * Writes all rows, into segments that have no level yet. No write is in flight when it has failed.
+   * Writes all rows, into segments that have no level yet. No write is in flight after a failure.
    *
-   * @param sharingBlocks - What they take, about, if they may share a chunk.
+   * @param sharingBlocks - The approximate size of the rows in blocks, given only if they may share a chunk.
    */
   async write(rows: Rows, sharingBlocks?: number): Promise<SegmentRef[]> {
     const written: SegmentRef[] = [];

@@ -1,8 +1,9 @@
 /*
- * Plans the work that snapshots cause beside merges: handing groups down (V6), merging them (V7), and dropping deletions (V10).
+ * Plans the maintenance that snapshots need: passing the group of a destroyed snapshot to an older one (V6), merging a group's segments
+ * (V7), and dropping deletions (V10).
  *
- * All of it follows from the manifest and the bases. No record says that work is due, so a new server goes on where the last one ended.
- * What this class remembers only spares it from looking twice.
+ * All work is derived from the manifest and the bases. Nothing else is stored, so a new server continues where the last one ended. The
+ * state of this class is only a cache.
  */
 import type { SegmentRef } from "@holdfast/segment";
 import { CHUNK_BLOCKS } from "@holdfast/segment/stable";
@@ -14,16 +15,16 @@ import { ASIDE_LEVEL, datasetsIn, inGroup, leastCutOf, sharesChunk } from "./asi
 import { type DatasetBases, type VolumeBases, basesBetween, countBases, newestWithin } from "./bases.ts";
 import { type Group, segmentsIn } from "./groups.ts";
 
-/** V7: segments of a group that may cover one key. */
+/** V7: the maximum number of a group's segments that may cover one key. */
 export const GROUP_OVERLAP_MAX = 8;
 
-/** Segments of one step: each may touch a leaf of the manifest and leaves of the free space. */
+/** The maximum number of segments in one step. Each may change a leaf of the manifest and leaves of the free-space tree. */
 const STEP_SEGMENTS = 16;
 
-/** Full segments that one job hands down. */
+/** The maximum amount, in full segments, that one job passes to an older snapshot. */
 const STEP_FULL_SEGMENTS = 4;
 
-/** A segment has few deletions if they are less than one in so many of its rows. */
+/** A segment has few deletions if they are less than one in this many of its rows. */
 const DELETIONS_SHARE = 8;
 
 /** The state that upkeep is planned for. */
@@ -38,11 +39,14 @@ export interface UpkeepState {
 
 /** Plans the upkeep of the segments that hold versions for snapshots. */
 export class Upkeep {
-  /** The groups of datasets that needed nothing, with their bases at that time. */
+  /** Caches the datasets whose groups needed no work, with their bases at that time. */
   readonly #tidyDatasets: WeakMap<object, DatasetBases> = new WeakMap();
   readonly #tidyGroups: WeakSet<Group> = new WeakSet();
 
-  /** V6 for segments that the next older snapshot sees completely or not at all. A segment that is removed and not added again is freed. */
+  /**
+   * V6 without reading data: reassigns the segments that the next older snapshot sees completely or not at all. A
+   * segment that is removed and not added again is freed.
+   */
   unreadStep(state: UpkeepState): ManifestChange | undefined {
     const removed: SegmentRef[] = [];
     const added: SegmentRef[] = [];
@@ -82,7 +86,7 @@ export class Upkeep {
     }
   }
 
-  /** The groups that need work, each with the newest snapshot at or before it; 0 if there is none. */
+  /** The groups that need work. `heir` is the cut of the newest snapshot at or before the group, or 0 if there is none. */
   #untidy({ view, bases }: UpkeepState): { readonly group: Group; readonly heir: number }[] {
     const found = [];
     for (const [dataset, groups] of view.groups.byDataset) {
@@ -105,7 +109,10 @@ function isSeenInPart(ref: SegmentRef, snapshot: number): boolean {
   return leastCutOf(ref) < snapshot && snapshot <= (ref.cuts?.max ?? 0);
 }
 
-/** Segments of a group that should become one run. The shortest go first, so that a row is rewritten only a few times. */
+/**
+ * Selects segments of a group to merge, if too many are small or overlap. The shortest go first, so that a row is
+ * rewritten only a few times.
+ */
 function crowdIn(group: Group): readonly SegmentRef[] | undefined {
   const refs = segmentsIn(group);
   const small = refs.filter(sharesChunk);
@@ -125,9 +132,11 @@ function crowdIn(group: Group): readonly SegmentRef[] | undefined {
 }
 
 /**
- * V10. Bases of the past only ever vanish, so a smaller count means that one is gone.
+ * V10: true if a segment should be rewritten to drop deletions. No base is ever added at a past cut, so a smaller count means
+ * that one was destroyed.
  *
- * A long segment with few deletions waits for half of its bases. Otherwise each pruned snapshot could rewrite the whole dataset.
+ * A long segment with few deletions waits until half of its bases are gone. Otherwise each pruned snapshot could rewrite the
+ * whole dataset.
  */
 function hasSpentDeletions(ref: SegmentRef, volume: VolumeBases): boolean {
   const { keptDeletions, tombstoneCount, itemCount, extent } = ref;
@@ -151,7 +160,8 @@ function planOf(upper: readonly SegmentRef[], segmentBlocks: number): Compaction
     isMove: false,
     isRewrite: true,
     isUpkeep: true,
-    // Nothing lay under a segment with kept deletions when it was written, and no older version can get there.
+    // Dropping is safe: a segment with kept deletions had no older data below it when it was written, and none can
+    // appear later.
     dropTombstones: upperLevel !== ASIDE_LEVEL,
     splitAfter: undefined,
     outputBlocks: extentsFor(

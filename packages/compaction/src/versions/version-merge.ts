@@ -1,8 +1,8 @@
 /*
  * The merge of rows that hold cuts (docs/protocols/snapshots.md).
  *
- * A row stands for all versions of its key from `since` to `cut`. Those of them that a snapshot sees are in groups already. Rows are
- * changed where they stand: a merge reads into memory of its own.
+ * A row stands for all versions of its key from `since` to `cut`. The earlier versions that a snapshot sees are in groups already.
+ * Rows are modified in place, which is safe because a merge reads into its own buffers.
  */
 import { copyBytes } from "@holdfast/environment/stable";
 import type { ItemPosition, MergedCursor, SegmentRef } from "@holdfast/segment";
@@ -22,7 +22,7 @@ import { Piles } from "./piles.ts";
 import { RowBases } from "./row-bases.ts";
 import { SideWriter } from "./side-writer.ts";
 
-/** One job with a past. */
+/** Runs one job that must preserve versions for snapshots. */
 export class VersionMerge {
   readonly #job: CompactionJob;
   readonly #ports: CompactionPorts;
@@ -46,7 +46,7 @@ export class VersionMerge {
     this.#piles = new Piles(this.#side);
   }
 
-  /** No write is in flight when it has failed. */
+  /** Runs the merge. After a failure, no write is still in flight. */
   async run(): Promise<Written> {
     try {
       this.#pace.check();
@@ -111,13 +111,16 @@ export class VersionMerge {
     setCutsAt(newest, { cut: cutAt(newest), since });
   }
 
-  /** V2: a version that was replaced at the cut `until`. */
+  /** V2: saves a version that was replaced at the cut `until`, if a snapshot still sees it. */
   #setAside(row: ItemPosition, until: number): void {
     const snapshot = newestWithin(this.#bases.snapshots, { since: cutAt(row), cut: until });
     if (snapshot !== undefined) this.#piles.add(snapshot, row);
   }
 
-  /** V14: what a rewrite keeps of a row under a newer one, whose `since` it cannot lower. */
+  /**
+   * V14: returns what a rewrite keeps of a shadowed row: the row, a deletion, or nothing. The newer row is not an
+   * input, so its `since` cannot be lowered.
+   */
   #remainsUnder(row: ItemPosition, until: number): ItemPosition | undefined {
     const { snapshots, all, isKnown } = this.#bases;
     const isSeen = newestWithin(snapshots, { since: cutAt(row), cut: until }) !== undefined;
@@ -129,7 +132,7 @@ export class VersionMerge {
     return { ...row, valueLength: -1 };
   }
 
-  /** The rows from `key` on of each input that was begun, with its level and age. */
+  /** Copies the rows from `key` on of each partly merged input, keeping its level and order. */
   async #copyRests(key: Key): Promise<SegmentRef[]> {
     const rests: SegmentRef[] = [];
     for (const input of [...this.#job.upper, ...this.#job.lower]) {
