@@ -1,11 +1,14 @@
-/* A backup file has no snapshots, so a restore from it could not go back to the moment that all replicas have. Torn replicas are refused. */
+/**
+ * Refuses to back up replicas that are at different points in time. A backup file has no snapshots, so after a restore they could not be
+ * rolled back to a common one.
+ */
 import { checkBoolean, type DatasetState, optionsOf, withoutSecrets } from "@holdfast/environment/internal";
 import { BACKUP_OPTIONS, BackupError, type BackupOptions, type MemberCalls } from "@holdfast/member/internal";
 import { findTear, ReplicationError, snapshotsOf } from "@holdfast/replication/internal";
 
 /** Options of `volume.backup`. */
 export interface VolumeBackupOptions extends BackupOptions {
-  /** Also saves an unfinished restore, or replicas that are not of one moment. `onDamage` implies it. */
+  /** Also saves an unfinished restore, or replicas that are at different points in time. `onDamage` implies it. */
   readonly mixed?: boolean | undefined;
 }
 
@@ -28,7 +31,7 @@ export async function* checkedBackup(
   const isChecked = mixed !== true && options.onDamage === undefined;
   let moment = isChecked ? await wholeMoment(volume, options.signal) : undefined;
   for await (const chunk of volume.backup(options)) {
-    // The backup has its snapshots at the first chunk. A run may have come between the check and them.
+    // The backup has taken its snapshots by its first chunk. Check again, because a replication may have run since the first check.
     if (moment !== undefined && moment !== (await wholeMoment(volume, options.signal)))
       throw new BackupError(
         "ERR_HOLDFAST_BACKUP_DISTURBED",
@@ -39,7 +42,10 @@ export async function* checkedBackup(
   }
 }
 
-/** Identifies the newest snapshots. Undefined for a database in use, whose backups a replica beside its datasets must not stop. */
+/**
+ * Identifies the replicas' newest snapshots, and throws if they are inconsistent. Undefined for a database in use: an additional replica
+ * must not block its backups.
+ */
 async function wholeMoment(
   { member, url }: SavedVolume,
   signal: AbortSignal | undefined,

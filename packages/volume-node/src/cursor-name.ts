@@ -4,10 +4,13 @@
  */
 import { createHash } from "node:crypto";
 
-/** A cursor's name has at most 64 characters, as that of a job. */
+/** The job's name is truncated to this length, so that a cursor's name fits the 64 characters that a job's name may have. */
 const JOB_LENGTH_MAX = 52;
 
-/** Identifies a place in a volume, pool or file system. It covers the job, whose name may be cut in that of the cursor. */
+/**
+ * Hashes the location of a target in a volume, pool or file system. The hash includes the job's full name, which a cursor's name may
+ * truncate.
+ */
 export function targetId(parts: Readonly<Record<"job" | "storage" | "root", string>>): string {
   const text = JSON.stringify([parts.job, parts.storage, parts.root]);
   return createHash("sha256").update(text).digest("hex").slice(0, 8);

@@ -4,20 +4,20 @@
  */
 import { readdirSync, readFileSync } from "node:fs";
 
-/** For one more member, and for the program. */
+/** Descriptors kept free for one more member and for the application. */
 const FREE_MIN = 48;
 
-/** For connections that an open volume may yet need. */
+/** Descriptors kept free for the future connections of each open volume. */
 const FREE_PER_VOLUME = 2;
 
-/** The most that an opening takes at one time. */
+/** The most descriptors that one opening uses at a time. */
 const FREE_PER_OPENING = 16;
 
-/** Says what is missing if a process with so many volumes should not start another member. Only Linux tells. */
+/** Describes the shortage if this process has too few free descriptors for another member. Undefined if it has enough, or outside Linux. */
 export function lackOfDescriptors(volumesCount: number, openingsCount = 0): string | undefined {
   const limit = numberIn("/proc/self/limits", /^Max open files +(\d+)/m);
   const neededCount = FREE_MIN + FREE_PER_VOLUME * volumesCount + FREE_PER_OPENING * openingsCount;
-  // The size of the kernel's table is quicker to read, and is never below the count.
+  // The size of the descriptor table is a cheap upper bound on the number of open descriptors.
   const tableSize = numberIn("/proc/self/status", /^FDSize:\s+([1-9]\d*)/m);
   if (limit === undefined || tableSize === undefined || tableSize + neededCount <= limit) return undefined;
   const usedCount = readdirSync("/proc/self/fd").length;

@@ -1,7 +1,7 @@
 import { BackupError } from "@holdfast/member";
 import { backupPartsOf, type Volume } from "./volume.ts";
 
-/** The problems that a person must solve. All others may pass. */
+/** The problems that need an operator. All others may be transient. */
 const LASTING_CODES = ["ERR_HOLDFAST_BACKUP_REFUSED", "ERR_HOLDFAST_BACKUP_CONFLICT"] as const;
 
 /** Waits until the continuous backup has the earlier writes of this member, or of all. Any member may be the sender. @throws {@link BackupError} */

@@ -15,12 +15,12 @@ export const LEFT_BEHIND: readonly string[] = [
 /** The same list as a note for the user. */
 export const LEFT_BEHIND_NOTE: string = `note: a backup has no ${LEFT_BEHIND.slice(0, -1).join(", ")} or ${LEFT_BEHIND.at(-1)}`;
 
-/** Datasets whose snapshots are listed side by side. */
+/** The snapshots of this many datasets are listed concurrently. */
 const LISTED_AT_ONCE = 16;
 
 const GONE: ReadonlySet<string> = new Set(["ERR_HOLDFAST_DATASET_UNKNOWN", "ERR_HOLDFAST_DATASET_DESTROYED"]);
 
-/** The lasting snapshots of all datasets. */
+/** Counts the snapshots of all datasets, except ephemeral ones. */
 export async function countSnapshots(volume: Volume, signal: AbortSignal | undefined): Promise<number> {
   const countOf = async (name: string): Promise<number> => {
     try {

@@ -90,7 +90,7 @@ type Place =
 
 const MAKING = "making the volume";
 
-/** Pause before a file that another process is making is looked at again. */
+/** The polling interval while another process is formatting the file. */
 const LOOK_AGAIN_MS = 100;
 
 const LABEL_BYTES_MAX = 64;
@@ -98,7 +98,7 @@ const LABEL_BYTES_MAX = 64;
 /** The part of a device that is checked for data: the bytes before the first block that mkfs writes. */
 const HEAD_BYTES = 256 * 1024;
 
-/** Smallest file that is a device. */
+/** The smallest file that can be opened as a device. */
 const DEVICE_BYTES_MIN = 4096n;
 
 /**
@@ -121,11 +121,11 @@ export function makeVolume(url: string, options?: MakeVolumeOptions | AbortSigna
 /** How a volume is written. */
 interface Making {
   readonly format?: typeof formatVolume;
-  /** The most rights that a file gets or keeps. */
+  /** The widest permissions that the file may have. */
   readonly mode?: number;
   /** True: waits for another process that is making a volume there, unless forced. Otherwise that is refused at once. */
   readonly waits?: boolean;
-  /** True: no other process uses this file, which has its mode already. It needs no lock, which would start a program. */
+  /** True: no other process uses this file, which has its mode already. It needs no lock, which saves spawning `flock`. */
   readonly isDraft?: boolean;
 }
 
@@ -158,7 +158,7 @@ export async function makeVolumeBy(
   }
 }
 
-/** Empties a file whose maker has died. "taken" while that process lives. */
+/** Empties a file whose maker has died. Returns "taken" while that process lives. */
 async function clearUnfinished(url: string): Promise<"taken" | undefined> {
   const path = pathOf(url);
   if ((await placeAt(url)).type !== "file" || (await makerOf(path)) === undefined) return undefined;
@@ -178,7 +178,7 @@ async function clearUnfinished(url: string): Promise<"taken" | undefined> {
   }
 }
 
-/** "taken" while another process makes a volume there. */
+/** Makes the volume, or returns "taken" while another process is making one there. */
 async function makeIfFree(
   url: string,
   options: MakeVolumeOptions,
@@ -196,7 +196,7 @@ async function makeIfFree(
     onProgress?.(share);
   };
   try {
-    // Another process may have made one, or begun to, before this one had the claim.
+    // Another process may have made or begun a volume before this one got the claim.
     if (claim !== undefined && (await makerOf(pathOf(url))) !== undefined) return "taken";
     const claimed = await placeAt(url);
     if (isForced) await refuseOpen(url, place);
@@ -209,7 +209,7 @@ async function makeIfFree(
       await createVolumeFile(pathOf(url), sizeBytes, signal === undefined ? {} : { signal });
     const device = await openBlockDevice(url, { isExclusive: true });
     try {
-      // Disks are claimed by being opened, and exports not at all.
+      // Check the content again: a disk is claimed only by this exclusive opening, and an export cannot be claimed at all.
       if (!isForced && !isMarked && !isDraft) await refuseContent(url, device);
       if (claim !== undefined) await narrowMode(pathOf(url), mode);
       const superBlock = await format(device, { label, votes, onProgress: report }, nodeRandom);
@@ -286,7 +286,7 @@ function checkPossible(
   }
 }
 
-/** Otherwise zeros would fill the disk, and the writes of other programs would fail. */
+/** Refuses a size beyond the free disk space. Otherwise zeros would fill the disk, and the writes of other programs would fail. */
 async function refuseLarge(url: string, place: Place, sizeBytes: bigint): Promise<void> {
   const directory = dirname(pathOf(url));
   const room = await statfs(directory, { bigint: true }).catch((error: unknown) => {
@@ -312,7 +312,7 @@ async function refuseUsed(url: string, place: Place, signal: AbortSignal | undef
   } finally {
     await device.close();
   }
-  // Reading a whole disk would take hours.
+  // Only files are scanned completely. Reading a whole disk would take hours.
   const offset = place.type === "file" ? await findForeignData(pathOf(url), signal) : undefined;
   if (offset !== undefined) throw usedError(url, `data (at byte ${offset})`);
 }
@@ -330,7 +330,10 @@ function usedError(url: string, content: string): VolumeError {
   );
 }
 
-/** A member would take the new volume for its own, damaged one, and use up its terms. One that is stopped would write into it later. */
+/**
+ * Refuses to format a volume that is open. A running member would mistake the new volume for its own, damaged one, and use up its terms.
+ * A stopped member would write into it later.
+ */
 async function refuseOpen(url: string, place: Place): Promise<void> {
   if (place.type !== "device" && !(place.type === "file" && place.sizeBytes >= DEVICE_BYTES_MIN)) return;
   const device = await openBlockDevice(url, { isReadOnly: true });
@@ -349,7 +352,7 @@ async function refuseOpen(url: string, place: Place): Promise<void> {
   }
 }
 
-/** They may be on other hosts. */
+/** True if any voter is writing hints. This also detects voters on other hosts. */
 async function hasLivingVoters(device: OpenedBlockDevice): Promise<boolean> {
   try {
     const { superBlock } = await readSuper(device, VOLUME_FORMAT_HASH);

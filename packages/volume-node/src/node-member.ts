@@ -44,7 +44,7 @@ export interface MemberSettings extends HostOptions {
   readonly cacheBytes?: number;
   readonly longValues?: boolean;
   readonly keepsAlive?: boolean;
-  /** Given: the member rests if others can wake it. `isPrivate`: no other opening can find the device. */
+  /** If set, the member rests whenever others can wake it. `isPrivate` means that no other opening can find the device. */
   readonly rest?: { readonly isPrivate: boolean };
 }
 
@@ -61,7 +61,10 @@ type MoreOptions = Partial<OpenMemberOptions> & Required<Pick<OpenMemberOptions,
 /** The members of this thread that have ended, until a server has taken their blocks back. */
 const endedMembers = new EndedMembers();
 
-/** The death of one process gives a replay to each volume that it had open. One volume alone does as many at a time. */
+/**
+ * Limits the concurrent replays across volumes, since one dead process causes a replay on each volume that it had open. The limit equals
+ * that of a single volume.
+ */
 const replayInTurn = turnsOf(8);
 
 /** As `damageOfEvicted`, with the drivers of Node.js. */
@@ -86,7 +89,7 @@ export function isCachedFolder({ label, formatVersion }: OpenedVolume["superBloc
   return label === FOLDER_LABEL && formatVersion > FOURTH_FORMAT_VERSION;
 }
 
-/** Joins the volume; that of a folder through the page cache. `more` goes to `openMember` as it is. The caller closes the device. */
+/** Joins the volume. A folder's volume uses the page cache. `more` is passed to `openMember` unchanged. The caller closes the device. */
 export async function openNodeMember(
   opened: OpenedVolume,
   settings: MemberSettings,

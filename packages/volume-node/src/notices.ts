@@ -48,7 +48,7 @@ export function noticeLog(url: string, tell: (message: string, event: string) =>
   };
 }
 
-/** Apart from {@link noticeOf}, because a command has told of its mount before it joins. */
+/** The notice of an unsafe mount. It is separate from {@link noticeOf}, because commands already report the mount before they join. */
 function mountNoticeOf(url: string, facts: object): string | undefined {
   const { event, mount, option, danger, advice } = facts as Readonly<Record<string, unknown>>;
   if (event !== "device.unsafe-mount") return undefined;

@@ -29,8 +29,8 @@ export function privateTransport(clock: Clock): Transport {
 }
 
 /**
- * For a member with a socket beside the volume, which others dial first. It still listens on loopback for those that do not see that socket,
- * but a sandbox may have no loopback, or drop its packets.
+ * A transport that works even in a sandbox whose loopback is missing or drops packets. It is for a member with a socket beside the
+ * volume, which others dial first. It still listens on loopback if it can, for processes that do not see that socket.
  */
 export function withoutNeedOfLoopback(
   transport: Transport,

@@ -2,7 +2,7 @@
 import { isUtf8 } from "node:buffer";
 import { parseJson } from "@holdfast/item-store/internal";
 
-/** The user property that holds the record. Any value but those of {@link RecordedEncoding} turns the check off. */
+/** The user property that stores the encoding. Any value but those of {@link RecordedEncoding} turns the check off. */
 export const ENCODING_PROPERTY = "holdfast:encoding";
 
 /** The encodings that refuse some bytes. "structured" counts as "json", because it reads JSON too. */

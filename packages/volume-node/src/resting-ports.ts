@@ -8,7 +8,7 @@ import { hostEvidence } from "./fencing/host-evidence.ts";
 import { recordedGrowthRoom } from "./growing/growth-room.ts";
 import { watchPorts } from "./watch-ports.ts";
 
-/** They also tell a status what only this host knows. */
+/** Creates the ports. They also give the status two facts that only this host knows: the room for growth, and which processes are alive. */
 export function restingPorts(device: OpenedBlockDevice, superBlock: SuperBlock): RestingPorts {
   return {
     ...watchPorts(device),

@@ -91,7 +91,7 @@ function checkSource(source: unknown): void {
   if (!(Symbol.asyncIterator in Object(source))) throw wrongType("source", "a stream of bytes", source);
 }
 
-/** A stream whose file is missing would end the process while the code is loaded. Its reader gets that error later. */
+/** Keeps an early "error" event, as for a missing file, from crashing the process. The stream's reader still gets the error. */
 function guarded(source: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array> {
   return source instanceof Readable ? source.on("error", () => {}) : source;
 }
@@ -112,13 +112,16 @@ async function targetOf(url: string): Promise<string> {
   return volumeInFolder(url) ?? url;
 }
 
-/** Devices and larger files keep their size. No file may be created in the place of a disk that is not plugged in. */
+/**
+ * The size to give the target, or undefined to leave it alone. Devices and larger files keep their size. No file may be created in the
+ * place of a disk that is not plugged in.
+ */
 async function sizeFor(url: string, wantedBytes: bigint): Promise<bigint | undefined> {
   const path = devicePath(url);
   if (path === undefined || /^\/dev\/(?!shm\/)/.test(path)) return undefined;
   // The file of a killed restore is emptied first.
   const isUnfinished = async (): Promise<boolean> => (await makerOf(path)) !== undefined;
-  // Making the volume explains what is wrong with a path.
+  // Ignore errors here: making the volume reports a bad path.
   return await stat(path, { bigint: true }).then(
     async (found) =>
       found.isFile() && (found.size < wantedBytes || (await isUnfinished())) ? wantedBytes : undefined,

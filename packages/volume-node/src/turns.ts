@@ -1,14 +1,14 @@
-/* Lets the volumes of a thread do costly work a few at a time, when one event gives it to all of them. */
+/** Limits the concurrency of costly work that one event triggers on all volumes of a thread. */
 import { Semaphore, sleep } from "@holdfast/environment/internal";
 import { backgroundClock } from "@holdfast/platform-node/internal";
 
-/** Work that takes longer waits for its own disk or members. It goes on, and lets the next begin. */
+/** Work that takes longer is waiting for its own disk or members. It keeps running, but releases its slot. */
 const TURN_MS_MAX = 2000;
 
-/** Runs work when its turn has come. */
+/** Runs work as soon as a slot is free. */
 export type InTurn = <T>(work: () => Promise<T>) => Promise<T>;
 
-/** Turns for so many at a time. */
+/** Creates a limiter with `count` slots. */
 export function turnsOf(count: number): InTurn {
   const turns = new Semaphore(count);
   return (work) =>

@@ -56,19 +56,19 @@ import { startClientService } from "./client-service.ts";
 import { repairVolume } from "./repairing/repair-volume.ts";
 import { growDevice } from "./growing/grow-device.ts";
 
-/** Makes the status show that this member has relaxed handles. It is no method, because only `open` may call it. */
+/** Makes the status show that this member has relaxed handles. It is not a method, because only `open` may call it. */
 export let noteRelaxed: (volume: Volume) => void;
 
-/** Estimates the blocks of deleted items, which the next merges free. It is no method, because only `open` needs it. */
+/** Estimates the blocks of deleted items, which the next merges free. It is not a method, because only `open` needs it. */
 export let deletedBlocksOf: (volume: Volume) => Promise<number>;
 
-/** The meter of a member. It is no method, because only `open` needs it. */
+/** The meter of a member. It is not a method, because only `open` needs it. */
 export let meterOf: (volume: Volume) => Member["monitoring"]["meter"];
 
 /** The label of a volume, without a request. */
 export let labelOf: (volume: Volume) => string;
 
-/** The parts of a member that a continuous backup needs. It is no method, because they are internal. */
+/** The parts of a member that a continuous backup needs. It is not a method, because they are internal. */
 export let backupPartsOf: (volume: Volume) => ReturnType<Member["backupParts"]>;
 
 /** An open volume. */
@@ -102,7 +102,7 @@ export class Volume implements AsyncDisposable {
     return this.#member instanceof Member ? this.#member.sizeBytes : Number(this.#device.sizeBytes);
   }
 
-  /** True if it was opened with `readOnly`. */
+  /** True if the volume was opened with `readOnly`. */
   get isReadOnly(): boolean {
     return !(this.#member instanceof Member);
   }
@@ -371,7 +371,7 @@ export class Volume implements AsyncDisposable {
     return this.close();
   }
 
-  /** For calls that need a membership. @throws {@link ReadOnlyError} */
+  /** Returns the member, for calls that need a membership. @throws {@link ReadOnlyError} */
   #joined(): Member {
     if (this.#member instanceof Member) return this.#member;
     throw new ReadOnlyError();

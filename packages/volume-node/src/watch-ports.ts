@@ -15,7 +15,10 @@ export function watchPorts(device: OpenedBlockDevice): Required<WatchPorts> {
   return { device, clock: nodeClock, wakeVoters };
 }
 
-/** None if the volume is damaged, half renewed or of a later format: the commands that mend or replace it must still run. */
+/**
+ * The recorded members. Empty if the volume is damaged, half renewed or of a later format: the commands that repair or replace it must
+ * still run.
+ */
 async function readableMembers(device: OpenedBlockDevice): Promise<ReadonlyMap<bigint, ProcessIdentity>> {
   try {
     return await memberProcesses({ device, clock: nodeClock });

@@ -4,7 +4,7 @@ import { createNodeTransport, nodePorts } from "@holdfast/platform-node";
 import type { ClientPorts } from "@holdfast/remote";
 import { takeDialTurn } from "./dial-turns.ts";
 
-/** TLS with the client's key. */
+/** The client's ports. Connections use TLS with the client's key. */
 export const clientPorts: ClientPorts = {
   ...nodePorts,
   get processName() {

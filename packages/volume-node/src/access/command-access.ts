@@ -42,7 +42,7 @@ import {
 import type { FenceReply, StatusReply } from "@holdfast/volume";
 import type { Access, AccessFence, AccessScan, VolumeCaller } from "./access.ts";
 
-/** A volume through a caller. Each call looks its dataset up by name. */
+/** Accesses a volume through a caller. Each call looks up its dataset by name. */
 export class CommandAccess<Via = VolumeCaller["via"]> implements Omit<Access, "via">, VolumeCaller<Via> {
   readonly #caller: VolumeCaller<Via>;
   readonly #scans: AskedScans = new AskedScans(nodeClock);
@@ -74,7 +74,7 @@ export class CommandAccess<Via = VolumeCaller["via"]> implements Omit<Access, "v
     await this.write(dataset, ownChanges(changes), signal);
   }
 
-  /** A batch of changes that are checked, and that stay as they are until it has ended. */
+  /** Writes a batch of validated changes. The caller must not modify them until the call has settled. */
   async write(dataset: string, changes: readonly SentChange[], signal?: AbortSignal): Promise<void> {
     await this.call(writeItems, { writes: [{ dataset: writtenDataset(dataset), changes }] }, { signal });
   }
@@ -83,7 +83,7 @@ export class CommandAccess<Via = VolumeCaller["via"]> implements Omit<Access, "v
     return this.#scans.pages(keepOutcome(() => this.#order(dataset, scan, { isCount: false })));
   }
 
-  /** The number of items at one moment. `onProgress` gets the number so far, which starts again if the count does. */
+  /** Counts the items at one point in time. `onProgress` gets the running total, which restarts if the count is retried. */
   async count(dataset: string, scan: AccessScan, onProgress: (count: number) => void): Promise<number> {
     return await this.#scans.count(this.#order(dataset, scan, { isCount: true }), onProgress);
   }
@@ -157,7 +157,10 @@ export class CommandAccess<Via = VolumeCaller["via"]> implements Omit<Access, "v
   }
 }
 
-/** A dataset as a write names it. @throws RangeError for the name of a snapshot. */
+/**
+ * Converts a dataset's name to its form in a write request.
+ * @throws RangeError for the name of a snapshot.
+ */
 export function writtenDataset(name: string): DatasetName {
   return { name: writableName(name) };
 }
@@ -169,7 +172,7 @@ function sourceNamed(text: string): Source {
   return { dataset: { name }, snapshot: snapshot === undefined ? undefined : { name: snapshot, guid } };
 }
 
-/** A name that no dataset can have need not travel. */
+/** Rejects an impossible dataset name locally, without a request. */
 function checkDataset(name: string): void {
   checkText("dataset", name);
   if (name.length > NAME_LENGTH_MAX) throw new DatasetError("ERR_HOLDFAST_DATASET_UNKNOWN", name);

@@ -14,7 +14,7 @@ import { localProof, socketCaller } from "./socket-caller.ts";
 
 const CONNECTING = "connecting to the member";
 
-/** A member that runs greets within milliseconds; one that is frozen never does. */
+/** The timeout of the greeting. A running member answers within milliseconds, and a frozen one never does. */
 const GREETING_LIMIT_MS = 5000;
 
 /**

@@ -1,6 +1,6 @@
-/*
- * The clients of one process take turns at dialling. A member cuts off more than 64 handshakes of one host, and hundreds of dials at once
- * would keep this process from finishing any of them in time.
+/**
+ * * Limits the concurrent dials of the clients in one process. A member cuts off more than 64 handshakes of one host, and hundreds of
+ * dials at once would keep this process from finishing any of them in time.
  */
 import { deferred } from "@holdfast/environment";
 import { BoundedSemaphore } from "@holdfast/remote/internal";
@@ -12,12 +12,12 @@ export const TURN_MS_MAX = 500;
 
 const dials = new BoundedSemaphore(DIALS_MAX);
 
-/** Waits for a turn, and resolves with the function that ends it. */
+/** Waits for a free dial slot, and resolves with the function that releases it. */
 export function takeDialTurn(signal: AbortSignal): Promise<() => void> {
   return new Promise((resolve, reject) => {
     const turn = async (): Promise<void> => {
       const over = deferred<void>();
-      // oxlint-disable-next-line no-restricted-globals -- under fake timers a turn lasts as long as its dial, which has a real limit
+      // oxlint-disable-next-line no-restricted-globals -- under fake timers a slot is held as long as its dial, which has a real limit
       const timer = setTimeout(() => over.resolve(), TURN_MS_MAX);
       resolve(() => over.resolve());
       await over.promise;

@@ -6,7 +6,7 @@ import { type Call, type CallOptions, DirectCaller, hostingOf } from "@holdfast/
 import type { Volume } from "../volume.ts";
 import type { Access, VolumeCaller } from "./access.ts";
 
-/** Closing it closes the volume. */
+/** A caller on this process's own membership. Closing the caller closes the volume. */
 export class MemberCaller implements VolumeCaller {
   readonly via: Access["via"];
   readonly volume: Volume;

@@ -1,7 +1,8 @@
-/*
- * Calls on a volume that no process has open. A read needs no election, and no right to write.
+/**
+ * * Calls on a volume that no process has open. A read needs no election, and no right to write.
  *
- * When a server begins meanwhile, or a call needs a member, this process joins. A scan that has given items keeps its moment.
+ * When a server begins meanwhile, or a call needs a member, this process joins. A scan that has already returned items keeps its
+ * point-in-time view.
  */
 import { copyBytes } from "@holdfast/environment/internal";
 import {
@@ -31,7 +32,7 @@ import type { Access, VolumeCaller } from "./access.ts";
 import type { MemberCaller } from "./member-caller.ts";
 import { restingPages } from "./resting-scan.ts";
 
-/** How to read, and how to go on. */
+/** Options of {@link RestingCaller}. */
 export interface RestingCallerOptions {
   readonly volume: VolumeAtRest;
   /** Closes the device that `volume` reads from. */
@@ -46,7 +47,7 @@ export class RestingCaller implements VolumeCaller {
   readonly #atRest: DirectCaller;
   #joined: Promise<MemberCaller> | undefined;
 
-  /** All scans stay with the caller at rest, also those that go on as a member. */
+  /** All scans are registered with `#atRest`, even those that continue after this process has joined. */
   readonly #beginScan: typeof beginScan = {
     ...beginScan,
     run: (request, execution) =>
@@ -63,7 +64,7 @@ export class RestingCaller implements VolumeCaller {
       locks: async () => ({ locks: [], omittedCount: 0, cycles: [], recoveryMs: 0 }),
     };
     this.#options = options;
-    // Only calls with `worksAtRest` get it.
+    // The cast is safe, because only calls marked `worksAtRest` reach this partial volume.
     this.#atRest = new DirectCaller(hostingOf(resting as ServedVolume), nodeClock);
   }
 
@@ -76,7 +77,7 @@ export class RestingCaller implements VolumeCaller {
     request: Request,
     options?: CallOptions,
   ): Promise<Reply> {
-    // It has the messages of the call that it replaces.
+    // The cast is safe, because `#beginScan` has the same request and reply as `beginScan`.
     if (call.command === beginScan.command)
       return await this.#atRest.call(
         this.#beginScan as Call<unknown, unknown> as typeof call,
@@ -130,7 +131,7 @@ export class RestingCaller implements VolumeCaller {
       }
       if (!(cause instanceof NoRestError)) throw cause;
     }
-    // Nothing was given yet, or it is a snapshot.
+    // The scan can continue as a member: either it has returned nothing yet, or it reads a snapshot.
     const items = itemsOf(await (await this.#join()).volume.dataset(source.dataset.name), source);
     yield* pagesIn((scan) => items.pages({ ...scan, signal }), rest);
   }

@@ -1,22 +1,23 @@
-/*
- * A scan of a volume at rest, while writers may come. Its segments verify themselves, so it keeps its moment until their space is used again.
- * To delay that, it polls for a writer, also while its consumer pauses, and then has the segments spared like any long scan.
+/**
+ * A scan of a volume at rest, during which a writer may open the volume. Segments are verified on reading, so the scan keeps its
+ * point-in-time view until their blocks are reused. To delay that, it polls for a writer, even while its consumer pauses, and then asks
+ * the server to spare the segments, as any long scan does.
  */
 import type { Cancel } from "@holdfast/environment";
 import { clearInterval, setInterval, type Timer } from "@holdfast/environment/real-time";
 import { type Entry, ScanExpiredError } from "@holdfast/item-store";
 import { NoRestError } from "@holdfast/member";
 
-/** What such a scan works with. */
+/** The inputs of {@link restingPages}. */
 export interface RestingScan {
   readonly pages: AsyncIterable<readonly Entry[]>;
-  /** Rejects with {@link NoRestError} once a writer has come. */
+  /** Rejects with {@link NoRestError} once a writer has opened the volume. */
   readonly confirm: () => Promise<void>;
-  /** Becomes a member, and has the segments spared. Undefined if the writer has left again. */
+  /** Joins the volume, and asks the server to spare the scan's segments. Undefined if the writer has left again. */
   readonly spare: () => Promise<Cancel | undefined>;
 }
 
-/** A new server needs longer than this to replace a segment and to use its space again. */
+/** The polling interval. A new server needs longer than this to replace a segment and reuse its blocks. */
 const LOOK_EVERY_MS = 200;
 
 /** @throws {@link NoRestError} only before the first page; later {@link ScanExpiredError}. */
@@ -35,7 +36,10 @@ export async function* restingPages(scan: RestingScan): AsyncGenerator<readonly 
   }
 }
 
-/** Its failures only leave the segments unprotected: the scan detects a failed device itself, and a process that cannot join may continue to read. */
+/**
+ * Polls for a writer during a scan. Failures are ignored, since they only leave the segments unprotected: the scan detects a failed
+ * device itself, and a process that cannot join may continue to read.
+ */
 class Lookout {
   readonly #scan: RestingScan;
   readonly #timer: Timer;
@@ -48,7 +52,7 @@ class Lookout {
     this.#timer = setInterval(() => void this.look(), LOOK_EVERY_MS).unref();
   }
 
-  /** Resolves before the process has joined, which may take long. */
+  /** Checks for a writer once. If there is one, it starts joining but does not wait for that, which may take long. */
   look(): Promise<void> | undefined {
     if (this.#sparing !== undefined) return undefined;
     return (this.#looking ??= this.#scan

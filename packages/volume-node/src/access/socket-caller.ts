@@ -4,7 +4,7 @@ import { callLocally, type LocalCallerOptions, type LocalProof } from "@holdfast
 import type { LocalSuper } from "../files/super-of.ts";
 import type { VolumeCaller } from "./access.ts";
 
-/** What a command and a member prove to each other. */
+/** The values with which a command and a member authenticate each other. */
 export function localProof({
   superBlock: { fsid, key },
   device,
@@ -12,7 +12,7 @@ export function localProof({
   return { fsid, key, device };
 }
 
-/** Undefined if the member refuses, or has not answered when `signal` aborts. */
+/** Connects to a local member. Undefined if the member refuses, or has not answered when `signal` aborts. */
 export async function socketCaller(
   options: LocalCallerOptions,
 ): Promise<VolumeCaller<"local member"> | undefined> {

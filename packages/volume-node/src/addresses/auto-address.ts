@@ -15,11 +15,11 @@ const AUTO = /^auto(?::(\d{1,5}))?$/;
 const PORT_MAX = 65_535;
 
 /**
- * The address at which to listen. Any other than `auto` stays as it is.
+ * The address at which to listen. An address other than `auto` is returned unchanged.
  *
- * @param signal - Ends the wait for the device and for names. The choice is then made without them.
+ * @param signal - Ends the wait for the device and for name lookups. The choice is then made without them.
  * @throws {@link TransportError} `ERR_HOLDFAST_LISTEN` when this host has no such address, or several equal ones;
- *   `ERR_HOLDFAST_ADDRESS_INVALID` for a text that is no address.
+ * `ERR_HOLDFAST_ADDRESS_INVALID` for a text that is no address.
  */
 export async function resolveListenAddress(
   listen: string,
@@ -50,7 +50,10 @@ export async function resolveListenAddress(
   throw new TransportError("ERR_HOLDFAST_LISTEN", `cannot listen at ${listen}: ${why}`, listen);
 }
 
-/** 0 is any free port. The transport does not know `auto`, so its own refusal would leave that form out. */
+/**
+ * Parses the port of `auto[:PORT]`; 0 means any free port. It throws its own error, because the transport's message would not mention
+ * `auto`.
+ */
 function autoPortOf(listen: string): number {
   const match = AUTO.exec(listen);
   const port = Number(match?.[1] ?? 0);

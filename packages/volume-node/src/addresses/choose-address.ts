@@ -1,9 +1,10 @@
-/*
- * Chooses the address of this host that other hosts most likely can dial (docs/hosts/addresses.md). Between equals it does not guess.
+/**
+ * * Chooses the address of this host that other hosts most likely can dial (docs/hosts/addresses.md). It does not guess between equally
+ * good addresses.
  */
 import type { HostNetwork, OwnAddress } from "./host-network.ts";
 
-/** The addresses from which this host sends to machines that the other members reach too. */
+/** This host's source addresses on its routes to the server and to the storage, which the other members reach too. */
 export interface RouteSources {
   readonly towardsServer?: string | undefined;
   readonly towardsStorage?: string | undefined;
@@ -29,7 +30,7 @@ export function chooseAddress(
 ): AddressChoice {
   const lasting = addresses.filter(({ isLasting }) => isLasting);
   const outer = lasting.filter(({ link }) => !INNER_LINK.test(link));
-  // The kernel prefers a temporary address as the source. A lasting one of the same interface takes its place.
+  // The kernel prefers a temporary address as the source. Use a stable address of the same interface instead.
   const forSource = (source: string | undefined, among: readonly OwnAddress[]): OwnAddress | undefined => {
     const used = addresses.find(({ address }) => address === source);
     const beside = among.filter(({ link, family }) => link === used?.link && family === used.family);
@@ -46,7 +47,7 @@ export function chooseAddress(
   return { type: "undecided", candidates: outer.length > 0 ? outer : lasting };
 }
 
-/** The primary address, if all are of one interface. IPv6 counts only where there is no IPv4. */
+/** The primary address if all addresses belong to one interface, otherwise undefined. IPv6 is considered only if there is no IPv4. */
 function ofOnlyLink(addresses: readonly OwnAddress[]): OwnAddress | undefined {
   const ofIpv4 = addresses.filter(({ family }) => family === "IPv4");
   const [first, ...others] = ofIpv4.length > 0 ? ofIpv4 : addresses;

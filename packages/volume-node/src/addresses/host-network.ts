@@ -83,7 +83,7 @@ async function tableOf(path: string): Promise<readonly (readonly string[])[]> {
   return read.status === "rejected" ? [] : read.value.split("\n").map((line) => line.trim().split(/\s+/));
 }
 
-/** NaN in a heading or an empty line. */
+/** Parses a hexadecimal column. The result is NaN for a heading or an empty line. */
 function hexAt(row: readonly string[], column: number): number {
   return Number(`0x${row[column]}`);
 }

@@ -20,7 +20,7 @@ export async function checkVolume(url: string, options?: CheckOptions | AbortSig
   }
 }
 
-/** The same on a device that the caller closes. It judges the disk, whatever the page cache holds. */
+/** Like {@link checkVolume}, on a device that the caller closes. It bypasses the page cache, so that it checks the disk itself. */
 export async function checkOpenDevice(
   opened: OpenedBlockDevice,
   options?: CheckOptions | AbortSignal,

@@ -1,5 +1,6 @@
-/*
- * Keeps the first tree nodes of a check in memory, and the rest in a temporary file. The file has no name, so it ends with the process.
+/**
+ * * Keeps the first tree nodes of a check in memory, and the rest in a temporary file. The file is unlinked, so it disappears with the
+ * process.
  */
 import { randomUUID } from "node:crypto";
 import { closeSync, constants, openSync, readSync, unlinkSync, writeFileSync } from "node:fs";
@@ -9,10 +10,10 @@ import type { NodeShelf } from "@holdfast/check";
 import { currentHost } from "@holdfast/host";
 import { FileError } from "@holdfast/text";
 
-/** 16 MiB. */
+/** The nodes that stay in memory: 16 MiB. */
 const KEPT_NODES_MAX = 4096;
 
-/** The shelf of one check. */
+/** Stores the tree nodes of one check. */
 export class FileShelf implements NodeShelf {
   readonly #kept: Uint8Array[] = [];
   /** Where each node ends in the file. */

@@ -1,8 +1,8 @@
-/*
- * All requests of a doctor to the device. It writes one block, which is always among those for cards.
+/**
+ * All device I/O of `holdfast doctor`. A doctor writes only one block, which is always one of the blocks for cards (card.ts).
  *
- * It overwrites only a block that belonged to the volume at the latest read. A super block does not prove that: one copy may outlast
- * another use of the disk, and the disk may be given away while the doctor waits.
+ * It overwrites a block only if the latest read showed that the block belongs to the volume. A valid super block does not prove that: one
+ * copy may survive a reuse of the disk, and the disk may be reassigned while the doctor waits.
  */
 import {
   BLOCK_BYTES,
@@ -29,12 +29,12 @@ export class CardBoard {
     this.#random = ports.random;
   }
 
-  /** What the latest read found in this doctor's block. */
+  /** The card that the latest read found in this doctor's block. */
   get ownCard(): Card | undefined {
     return this.#cards[this.#index];
   }
 
-  /** Takes a random block, if possible one that no running doctor had at the latest read. */
+  /** Chooses a random block for this doctor, preferring blocks that no running doctor used at the latest read. */
   move(): void {
     const usable = [...this.#cards.keys()].filter((index) => isOfVolume(this.#fsid, this.#block(index)));
     const free = usable.filter((index) => (this.#cards[index]?.step ?? Step.finished) === Step.finished);

@@ -1,12 +1,11 @@
-/*
- * Cards: the blocks through which doctors talk, and the only blocks that they write.
+/**
+ * * Cards: the blocks through which the `holdfast doctor` processes of several hosts communicate, and the only blocks that they write.
  *
  * Cards lie among the hints, on which no safety rule depends. They look like hints of a generation that never occurs, so members of every
  * release and format skip them. They use the middle half of the hints, for three reasons:
  *
- *   - The other half keeps showing which voters live.
- *   - The two blocks of a beacon are half of the hints apart, so cards never overwrite both.
- *   - A cache that writes back whole pages touches only hints, if its pages have at most 64 KiB, or 256 KiB aligned with the volume.
+ * - The other half keeps showing which voters live. - The two blocks of a beacon are half of the hints apart, so cards never overwrite
+ * both. - A cache that writes back whole pages touches only hints, if its pages have at most 64 KiB, or 256 KiB aligned with the volume.
  */
 import { unlessDamaged } from "@holdfast/quorum/internal";
 import { HINTS_BLOCK, HINTS_COUNT } from "@holdfast/volume/internal";
@@ -34,7 +33,7 @@ export const CARDS_COUNT: number = HINTS_COUNT / 2;
 /** Stored where a hint has its generation; beacons have 2^64 − 1. Another layout of cards needs another number. */
 const CARD_GENERATION = 2n ** 64n - 2n;
 
-/** How far a doctor is. Each turn that it has taken adds one to `turns`. */
+/** The phases of a doctor. Each completed timing trial adds one to the step, starting from `trials`. */
 export const Step = { gathering: 0, racing: 1, turns: 2, finished: 255 } as const;
 
 /** The outcome of dialling another doctor. */
@@ -45,7 +44,7 @@ export interface Place {
   /** Equal for the processes of one kernel, which share its caches. */
   readonly host: string;
   readonly name: string;
-  /** Where it listens; empty without. */
+  /** The address at which the doctor listens; empty if it does not listen. */
   readonly address: string;
   /** True if other hosts cannot dial that address. */
   readonly isHostOnly: boolean;
@@ -57,7 +56,7 @@ export interface Sighting {
   readonly saw: number;
 }
 
-/** What a doctor knows of another. The sighting is its latest, or zeros. */
+/** One doctor's observations of another. The sighting is the latest one, or zeros if there is none. */
 export interface Note extends Sighting {
   readonly id: bigint;
   /** True if one of the two has missed a completed write of the other. */
@@ -73,7 +72,7 @@ export interface Card extends Place {
   /** The number of this write, from 1. */
   readonly counter: number;
   readonly step: number;
-  /** Both clocks, read after the sightings in `notes` and before this write. */
+  /** The monotonic clock and the wall clock, read after the sightings in `notes` and before this write. */
   readonly nowUs: number;
   readonly wallMs: number;
   readonly notes: readonly Note[];
@@ -114,7 +113,7 @@ export function isOfVolume(fsid: bigint, block: Uint8Array): boolean {
 /** The card in a block. Undefined for a hint, and for a block that a write under way has torn. */
 export function readCard(place: CardPlace, block: Uint8Array): Card | undefined {
   return unlessDamaged(() => {
-    // Most blocks are no cards, and need no checksum.
+    // Most blocks are not cards, so skip them before computing a checksum.
     if (headerOf(block).seq !== CARD_GENERATION) return undefined;
     return Card.decode(openBlock(block, { ...place, types: [BlockType.hint] }).payload);
   });

@@ -1,6 +1,6 @@
-/*
- * Compares the clocks of two hosts. The other host read its clocks between two readings of this host's, so each result is a range that
- * certainly holds the truth. A slow disk or a busy host widens the range, and never shifts it.
+/**
+ * * Compares the clocks of two hosts. The other host read its clocks between two readings of this host's, so each result is a range that
+ * certainly contains the true value. A slow disk or a busy host widens the range, and never shifts it.
  */
 
 /** Both clocks of a host at one moment. */
@@ -34,19 +34,19 @@ const NOW_STEP_MS = 0.002;
 /** A new exchange is compared with at most this many earlier ones. */
 const ANCHORS_MAX = 64;
 
-/** Whether the size of a value is within a limit; undefined if its range leaves that open. */
+/** Whether the magnitude of a value is within a limit; undefined if its range leaves that open. */
 export function isWithin({ least, most }: Range, limit: number): boolean | undefined {
   if (least > limit || most < -limit) return false;
   return least >= -limit && most <= limit ? true : undefined;
 }
 
-/** The clocks of another host, as far as the exchanges so far tell. */
+/** Bounds on the offset and the drift of another host's clocks, from the exchanges so far. */
 export class ClockComparison {
-  /** How far its wall clock is ahead. */
+  /** How far the other host's wall clock is ahead. */
   offsetMs: Range = { least: -Infinity, most: Infinity };
-  /** By which share its monotonic clock runs faster. */
+  /** The fraction by which the other host's monotonic clock runs faster. */
   drift: Range = { least: -Infinity, most: Infinity };
-  /** Exchanges that were quicker than all before them. */
+  /** The reference points for measuring drift: each exchange that was faster than all earlier ones. */
   readonly #anchors: Exchange[] = [];
 
   add(exchange: Exchange): void {

@@ -1,27 +1,30 @@
-/* How slow is the disk? */
+/** Judges the latency of the disk. */
 import { DEFAULT_MEMBER_TIMING } from "@holdfast/volume/internal";
 import { ok, problem, type Verdict } from "./finding.ts";
 import type { Turn } from "./meeting.ts";
 
-/** Medians for one block. */
+/** The median latencies of requests for one block. */
 export interface DiskTimes {
   readonly readMs: number;
-  /** A durable write after one of the same host. */
+  /** A durable write that follows a write by the same host. */
   readonly writeMs: number;
-  /** A durable write after one of another host. Absent if no other host took part. */
+  /** A durable write that follows a write by another host. Absent if no other host took part. */
   readonly writeInTurnsMs?: number;
 }
 
-/** A lock that changes hands costs several round trips, and a write only one. Less than this is not worth a change. */
+/**
+ * How much slower a write after another host's must be to indicate an exclusive lock in the storage. Moving such a lock costs several
+ * round trips, and a write only one. A smaller difference is not worth fixing.
+ */
 const HANDOVER = { factor: 2, leastMs: 5 } as const;
 
-/** Other work delays both writes of a turn alike. So only a lock makes the first one slower in this share of the turns. */
+/** The share of trials whose first write must be slower. Unrelated load delays both writes alike, so only a lock reaches this share. */
 const HANDOVER_SHARE = 0.8;
 
 const LOCK_REMEDY =
   'on Ceph, create the image with "rbd create --image-shared". To change an image, stop its users and run "rbd feature disable POOL/IMAGE fast-diff object-map exclusive-lock". On a SAN, let all hosts use the same controller';
 
-/** The times of the turns. */
+/** The median latencies of the trials. */
 export function diskTimes(turns: readonly Turn[], othersCount: number): DiskTimes {
   const median = (name: keyof Turn): number => {
     const sorted = turns.map((turn) => turn[name]).toSorted((one, other) => one - other);
@@ -34,7 +37,10 @@ export function diskTimes(turns: readonly Turn[], othersCount: number): DiskTime
   };
 }
 
-/** @param othersCount - Hosts that took turns with this one. */
+/**
+ * Judges the disk by the trials.
+ * @param othersCount - The number of other hosts that took part.
+ */
 export function diskVerdict(turns: readonly Turn[], othersCount: number): Verdict {
   const { readMs, writeMs, writeInTurnsMs } = diskTimes(turns, othersCount);
   const inTurns = writeInTurnsMs === undefined ? "" : `, ${msText(writeInTurnsMs)} after another host's`;
@@ -48,7 +54,7 @@ export function diskVerdict(turns: readonly Turn[], othersCount: number): Verdic
   const heartbeats =
     Math.max(readMs, writeMs, writeInTurnsMs ?? 0) / DEFAULT_MEMBER_TIMING.quorum.heartbeatMs;
   if (heartbeats < 1) return ok(`${times}; the default timing fits`);
-  // From two heartbeats on, members warn with `device.slow`.
+  // At a latency of two heartbeat intervals or more, members warn with `device.slow`.
   if (heartbeats < 2) return ok(`${times}; members lengthen their waits for that by themselves`);
   return problem(
     `${times}: every put is that slow, and a fail-over takes many seconds`,

@@ -34,7 +34,7 @@ export class DoctorNetwork {
   }
 
   /**
-   * Opens the port. If this host refuses, the result is that problem, so that the other hosts do not wait in vain.
+   * Opens the port. A failure to listen is returned as a verdict instead of thrown, so that the other hosts do not wait in vain.
    *
    * @throws {@link TransportError} for an address that is malformed or insecure.
    */
@@ -52,7 +52,7 @@ export class DoctorNetwork {
         return problem(error.message, "give --listen another address");
       if (error.code !== "ERR_HOLDFAST_ADDRESS_IN_USE") throw error;
       const { address } = error.facts;
-      // Whoever has the port and the key is a member of this volume, and answers in the doctor's place.
+      // If the process on this port has the volume's key, it is a member, and can answer the other hosts' dials instead of the doctor.
       const isMember = address.startsWith("tls:") && (await this.#attempt(address)).outcome === Dial.reached;
       if (!isMember) return problem(error.message, "stop the program that has this port, or choose another");
       this.own = { address, isHostOnly: isLoopbackAddress(address) };

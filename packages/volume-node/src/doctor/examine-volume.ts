@@ -58,7 +58,7 @@ export async function examineVolume(url: string, options: ExamineOptions): Promi
           return reportOfFailure(error, place);
         },
       );
-      // After the meeting, because a fence may take longer to answer than the other hosts wait.
+      // Examine the fence after the meeting, because a fence may take longer to answer than the other hosts wait.
       const fence = about("fence", await fenceVerdicts(device, options));
       return { ...report, findings: [...report.findings, ...fence, ...mount] };
     } finally {
@@ -69,7 +69,7 @@ export async function examineVolume(url: string, options: ExamineOptions): Promi
   }
 }
 
-/** Only a volume has blocks that are known to be free for cards. */
+/** Reads the super block, and refuses a disk without a volume: only a volume has blocks that are known to be safe for cards. */
 async function superToExamine(device: OpenedBlockDevice): Promise<SuperBlock> {
   try {
     return (await readSuper(device, VOLUME_FORMAT_HASH)).superBlock;
@@ -86,7 +86,7 @@ async function superToExamine(device: OpenedBlockDevice): Promise<SuperBlock> {
   }
 }
 
-/** None unless the volume is a file. */
+/** The findings on the volume's mount; empty unless the volume is a file. */
 async function mountFindings(url: string): Promise<readonly Finding[]> {
   const path = devicePath(url);
   if (path === undefined || !(await stat(path)).isFile()) return [];

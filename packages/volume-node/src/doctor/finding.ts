@@ -1,11 +1,11 @@
-/* The answers of a doctor. */
+/** The findings that `holdfast doctor` reports. */
 
-/** An answer, with the next step unless all is well. "unknown": the question could not be examined. */
+/** The result of one check, with a remedy unless it is "ok". "unknown" means that the check could not be made. */
 export type Verdict =
   | { readonly status: "ok"; readonly message: string }
   | { readonly status: "problem" | "unknown"; readonly message: string; readonly remedy: string };
 
-/** An answer, and the question that it belongs to. */
+/** A verdict with its subject. */
 export type Finding = Verdict & {
   readonly subject: "sharing" | "network" | "disk" | "clocks" | "fence" | "mount";
 };

@@ -1,4 +1,4 @@
-/* The findings that follow from a meeting. */
+/** Derives the doctor's findings from the observations of a meeting. */
 import type { DeviceError } from "@holdfast/environment";
 import type { Place } from "./card.ts";
 import { clockVerdicts } from "./clock-verdicts.ts";
@@ -21,7 +21,7 @@ export interface DoctorReport {
 export interface HostFacts {
   /** False if requests pass this host's page cache. */
   readonly isDirect: boolean;
-  /** Why it could not listen. */
+  /** The reason why this host could not listen. */
   readonly listenProblem?: Verdict | undefined;
 }
 
@@ -43,7 +43,7 @@ export function reportOf(minutes: Minutes, options: MeetingOptions & HostFacts):
   };
 }
 
-/** The report of a meeting that the disk has ended. */
+/** The report of a meeting that a disk error has ended. */
 export function reportOfFailure(error: DeviceError, { name, address }: Place): DoctorReport {
   const notExamined = [unknown("not examined: the disk failed", "settle the finding on the disk first")];
   const remedy =

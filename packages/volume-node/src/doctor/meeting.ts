@@ -4,7 +4,7 @@
  *
  *   1. Gather: write cards until enough hosts are seen to change theirs.
  *   2. Race: write and read without a pause, which shows stale reads and compares the clocks.
- *   3. Turns: one doctor at a time times its requests.
+ *   3. Trials: one doctor at a time times its requests.
  *   4. Part: tell each other the results.
  *
  * Each wait ends: the gathering and the race have a time limit, and a silent peer is given up.
@@ -15,18 +15,18 @@ import { CardBoard } from "./card-board.ts";
 import { DRIFT_MAX, isWithin, type Stamp } from "./clock-comparison.ts";
 import { Peer } from "./peer.ts";
 
-/** Who meets whom. */
+/** Options of a {@link Meeting}. */
 export interface MeetingOptions {
   readonly fsid: bigint;
   readonly place: Place;
-  /** The hosts to wait for, with this one. */
+  /** The number of hosts to wait for, including this one. */
   readonly hostsCount: number;
   /** The time limit of the gathering. */
   readonly waitMs: number;
   readonly signal: AbortSignal;
 }
 
-/** What a meeting needs of the world. */
+/** The ports of a {@link Meeting}. */
 export interface MeetingPorts {
   readonly device: BlockDevice;
   readonly clock: Clock;
@@ -35,7 +35,7 @@ export interface MeetingPorts {
   dial(other: Place): Promise<Peer["dial"]>;
 }
 
-/** The times of one turn. */
+/** The latencies that one timing trial has measured. */
 export interface Turn {
   /** A durable write, after the other hosts have written. */
   readonly firstWriteMs: number;
@@ -44,7 +44,7 @@ export interface Turn {
   readonly readMs: number;
 }
 
-/** What a meeting has observed. */
+/** The observations of a meeting. */
 export interface Minutes {
   readonly peers: readonly Peer[];
   /** Recent cards of doctors that took no part. `isRunning` if the card was seen to change. */
@@ -52,7 +52,7 @@ export interface Minutes {
   readonly turns: readonly Turn[];
 }
 
-/** Enough turns that a few delays by other work decide nothing. */
+/** Enough trials that a few delays from unrelated load do not change the verdict. */
 const TURNS_COUNT = 12;
 
 /** The race ends after this many exchanges with each peer, once the clocks are compared. */
@@ -64,10 +64,10 @@ const RACE_MS_MAX = 30_000;
 /** The mean pause between two cards of the gathering, as between a voter's hints. */
 const GATHERING_PAUSE_MS = 100;
 
-/** The pause between the reads of a wait grows from this to that of the gathering. */
+/** The first polling interval of a wait. It grows up to `GATHERING_PAUSE_MS`. */
 const POLL_MS = 10;
 
-/** A waiting doctor writes only this often, because its writes disturb the turn of another. */
+/** A waiting doctor writes only this often, because its writes disturb another doctor's timing trial. */
 const SIGN_OF_LIFE_MS = 5000;
 
 /** A peer without a new card for this long is given up. */
@@ -109,7 +109,7 @@ export class Meeting {
     await this.#race();
     await this.#takeTurns();
     await this.#part();
-    // Of two doctors that do not wait for each other, at least one finds the other's card now.
+    // Read once more: of two doctors that did not wait for each other, at least one now finds the other's card.
     await this.#read();
     const wallMs = this.#ports.clock.wallMs();
     const isRecent = (card: Card): boolean => Math.abs(wallMs - card.wallMs) < this.#nowMs + RECENT_MS;
@@ -134,7 +134,7 @@ export class Meeting {
     await this.#read();
     this.#board.move();
     while (!isComplete() && this.#nowMs < waitMs) {
-      // Durable, so that the card passes a cache that holds writes back, and a later doctor can name this host.
+      // Write durably, so that the card gets through a write-back cache and a later doctor can name this host.
       await this.#write({ isDurable: true });
       await this.#pause(GATHERING_PAUSE_MS / 2 + (this.#ports.random.u32() % GATHERING_PAUSE_MS));
       await this.#read();
@@ -153,7 +153,7 @@ export class Meeting {
 
   async #takeTurns(): Promise<void> {
     while (this.#turns.length < TURNS_COUNT) {
-      // In the order of the ids. Behind a cache each turn could take seconds, so such a peer is not waited for.
+      // Doctors run their trials in the order of their ids. A peer behind a cache is not waited for, since each trial could take seconds.
       await this.#waitFor(
         ({ card, isStale }) => isStale || card.step >= this.#step + (card.id < this.#id ? 1 : 0),
       );

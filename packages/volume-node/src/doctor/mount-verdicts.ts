@@ -1,8 +1,8 @@
-/* Is the mount that holds the volume safe? */
+/** Judges whether the mount that holds the volume is safe. */
 import { mountHazards, type mountOf } from "@holdfast/block-device/internal";
 import { ok, problem, unknown, type Verdict } from "./finding.ts";
 
-/** @param mount - Undefined if the system does not tell. */
+/** @param mount - Undefined if the system does not list its mounts. */
 export function mountVerdicts(mount: Awaited<ReturnType<typeof mountOf>>): readonly Verdict[] {
   if (mount === undefined)
     return [

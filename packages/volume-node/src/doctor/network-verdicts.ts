@@ -1,10 +1,10 @@
-/* Can the hosts dial each other, in both directions? */
+/** Judges whether the hosts can dial each other, in both directions. */
 import { parseAddress } from "@holdfast/platform-node/internal";
 import { Dial, type Place } from "./card.ts";
 import { namesOf, ok, problem, unknown, type Verdict } from "./finding.ts";
 import type { Peer } from "./peer.ts";
 
-/** The verdicts on the ways to and from other hosts, of which there is at least one. */
+/** The verdicts on the connections to and from other hosts, of which there is at least one. */
 export function networkVerdicts(own: Place, others: readonly Peer[]): readonly Verdict[] {
   const self = { ...own, name: "this host" };
   const places = [self, ...others.map(({ card }) => card)];
@@ -30,7 +30,7 @@ function hostOnly({ name, address }: Place): Verdict {
 }
 
 function faultsBetween(self: Place, { card, dial, note }: Peer): readonly Verdict[] {
-  // Each would dial itself, and succeed.
+  // With the same address, each host would dial itself and falsely succeed.
   if (card.address === self.address && self.address !== "" && !self.isHostOnly)
     return [
       problem(

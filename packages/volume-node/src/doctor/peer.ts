@@ -12,29 +12,32 @@ import { ClockComparison, type Stamp } from "./clock-comparison.ts";
 /** Why a peer takes no further part. "blind": it never saw this doctor. "apart": it went on with others. "silent": its cards stopped. */
 export type Absence = "blind" | "apart" | "silent";
 
-/** The reader's side of a read. */
+/** This doctor's own state at the time of a read. */
 export interface Reading {
   readonly id: bigint;
-  /** The clocks before each of its writes. All these writes completed before the read. */
+  /** The clocks before each of this doctor's writes. All these writes completed before the read. */
   readonly writes: readonly Stamp[];
   /** The clocks after the read. */
   readonly stamp: Stamp;
 }
 
-/** A gathering doctor finds a card in its next round, unless a hint has replaced it. After this many rounds it cannot see it. */
+/**
+ * A gathering doctor finds a card in its next round, unless a hint has replaced it. A peer that misses this doctor's card for this many
+ * rounds counts as blind.
+ */
 const BLIND_ROUNDS = 10;
 
 /** Another doctor that was seen to run. */
 export class Peer {
-  /** Its latest card. */
+  /** The peer's latest card. */
   card: Card;
   /** When that card was first read. */
   heardMs: number;
-  /** What it knows of this doctor. */
+  /** The peer's note about this doctor. */
   note: Note | undefined;
   absence: Absence | undefined;
   isStale = false;
-  /** How often it has answered a newer card of this doctor. */
+  /** How often the peer has answered a newer card of this doctor. */
   exchangesCount = 0;
   /** One of {@link Dial}, with the error's text if it failed. */
   dial: { readonly outcome: number; readonly reason?: string } = { outcome: Dial.untried };

@@ -1,10 +1,10 @@
-/* Do all hosts see each other's writes at once? */
+/** Judges whether all hosts see each other's writes immediately. */
 import { Step } from "./card.ts";
 import { namesOf, ok, problem, unknown, type Verdict, withoutOthers } from "./finding.ts";
 import type { MeetingOptions, Minutes } from "./meeting.ts";
 import type { Absence, Peer } from "./peer.ts";
 
-/** Fewer exchanges say too little. */
+/** The fewest exchanges that allow a verdict. */
 const EXCHANGES_MIN = 10;
 
 const CACHE_REMEDY =
@@ -71,7 +71,7 @@ function problemsOf(
   return problems;
 }
 
-/** Through the disk, a host behind a cache looks like one that never came. */
+/** The verdict when too few hosts took part. Seen through the disk, a host behind a cache looks like one that never ran doctor. */
 function missingHosts(seenCount: number, minutes: Minutes, options: MeetingOptions): Verdict {
   const { peers, outsiders } = minutes;
   const seen = `only ${seenCount} of ${options.hostsCount} hosts took part`;
@@ -102,7 +102,7 @@ function traceOfMissing({ peers, outsiders }: Minutes, { place, waitMs }: Meetin
   return `no writes of ${beside} appeared here in ${waitMs / 1000} s`;
 }
 
-/** With the number of all hosts that have left a trace, if that is greater than the one given. */
+/** The advice to run doctor again. It raises `--hosts` if cards of more hosts were seen. */
 function repeatText({ peers, outsiders }: Minutes, { place, hostsCount }: MeetingOptions): string {
   const known = new Set([place.host, ...[...peers, ...outsiders].map(({ card }) => card.host)]);
   return `start doctor on all hosts together, each with --hosts ${Math.max(hostsCount, known.size)}`;

@@ -32,8 +32,8 @@ export interface HostOptions {
    */
   readonly socketFolder?: string;
   /**
-   * True declares that only one container or sandbox at a time has the file open, and implies `oneHost`. The processes of an earlier one then
-   * count as ended. It is for gVisor, where nothing else tells. Default: true if `HOLDFAST_ONE_CONTAINER` is 1.
+   * True declares that only one container or sandbox at a time has the file open, and implies `oneHost`. The processes of an earlier one
+   * then count as ended. It is for gVisor, which offers no other evidence. Default: true if `HOLDFAST_ONE_CONTAINER` is 1.
    */
   readonly oneContainer?: boolean;
 }
@@ -78,7 +78,7 @@ export async function hostEvidence(
   device: Pick<OpenedBlockDevice, "url" | "identity" | "isLocal">,
   options: HostOptions & EvidencePorts,
 ): Promise<HostEvidence> {
-  // The variable covers all volumes of a process, so it passes over those behind a network.
+  // Only the options are refused. The environment variable covers all volumes of a process, so it is ignored for those behind a network.
   if ((options.oneHost === true || options.oneContainer === true) && !device.isLocal)
     throw new RangeError(
       `${options.oneHost === true ? "oneHost" : "oneContainer"} does not apply to ${withoutSecrets(device.url)}: it is behind a network, where writes may land after their process has ended`,
@@ -93,14 +93,17 @@ export async function hostEvidence(
   return { sockets, processes: { ...processes, isGone } };
 }
 
-/** The names must agree too: LXC gives each container a boot id of its own, and a wrong declaration must not make another host dead. */
+/**
+ * True for a process from an earlier boot of this host. The host names must match: LXC gives each container a boot id of its own, and a
+ * wrong declaration must not make another host count as dead.
+ */
 function isOfEarlierBoot(other: ProcessIdentity, own: ProcessIdentity): boolean {
   return (
     own.bootId !== "" && other.bootId !== "" && other.bootId !== own.bootId && other.hostName === own.hostName
   );
 }
 
-/** Each sandbox of gVisor has a boot id of its own, and each other container a namespace. */
+/** True for a process of another container. Each gVisor sandbox has its own boot id, and other containers have their own namespace. */
 function isOfOtherContainer(other: ProcessIdentity, own: ProcessIdentity): boolean {
   return (
     own.bootId !== "" &&
@@ -133,7 +136,7 @@ async function socketsOf(
     return NodeMemberSockets.inFolder(await realPath(folder), place, { transport, log });
   }
   const isShared = await isOnNetwork(path);
-  // Each host has its own number for the file system, but all see the same inode.
+  // Each host has its own device number for the file system, but all see the same inode.
   const lasting = isShared ? `shared:${(await statPath(path)).ino}` : await lastingIdentity(path);
   const file = {
     path,

@@ -12,9 +12,10 @@ export interface FenceChoice {
 }
 
 /**
- * Opens the device, and enrols this process in its fence. Nothing is read before: the fence knows why a host that was cut off cannot read.
+ * Opens the device, and enrols this process in its fence. Nothing is read before that, because only the fence can explain why a host that
+ * was cut off cannot read.
  *
- * @throws {@link FenceAgentError}, {@link FenceSetupError}, what `open` throws; TypeError when two fences are given.
+ * @throws {@link FenceAgentError}, {@link FenceSetupError}, any error of `open`; TypeError when two fences are given.
  */
 export async function openFenced(choice: FenceChoice, opening: FencedOpening): Promise<FencedDevice> {
   const { fence, fenceAgent: given, fenceScope } = choice;
@@ -37,7 +38,8 @@ export function fenceTextOf(
   given: string | undefined,
   device: Pick<OpenedBlockDevice, "isLocal" | "identity">,
 ): string | undefined {
-  // The variable covers all volumes of a host, so it passes over those that no other host has. A shared disk may look local.
+  // `HOLDFAST_FENCE` covers all volumes of a host, so it is ignored for local files. It does apply to disks, since a shared disk may look
+  // local.
   const isOfThisHost = device.isLocal && !device.identity.startsWith("disk:");
   const text = given ?? (isOfThisHost ? "none" : process.env["HOLDFAST_FENCE"] || "none");
   return text === "none" ? undefined : text;

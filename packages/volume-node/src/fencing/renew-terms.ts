@@ -57,12 +57,12 @@ export async function renewTerms(url: string, given?: RenewTermsOptions | AbortS
 }
 
 /**
- * The same without an operator: renews only if all other members are proven to have ended.
+ * Like {@link renewTerms}, without an operator: renews only if all other members are proven to have ended.
  *
  * @throws {@link RenewRefusedError} `ERR_HOLDFAST_RENEW_REFUSED`; `isUnderWay`: another process is renewing. {@link CancelledError}.
  */
 export function renewUnattended(url: string, signal: AbortSignal): Promise<RenewReport> {
-  // The opening that asks for it has enrolled this host, and nobody is cut off for it.
+  // No fence is needed: the calling opening has already enrolled this host, and an unattended renewal cuts no host off.
   return renew(url, { signal, fence: "none" }, true);
 }
 

@@ -26,7 +26,7 @@ export interface RenewalPorts {
 /** The name of the operation, for the error. */
 const RENEWING = "renewing the terms";
 
-/** The same ports, for one renewal that ends with a {@link CancelledError} when `signal` aborts early enough. */
+/** Wraps the ports for one renewal that ends with a {@link CancelledError} when `signal` aborts early enough. */
 export function cancellable({ device, clock }: RenewalPorts, signal: AbortSignal): RenewalPorts {
   let stage: "looking" | "taking-ticket" | "writing" = "looking";
   return {

@@ -5,7 +5,7 @@
 import { type BlockDevice, deviceWith } from "@holdfast/environment/internal";
 import { readSuperToRenew, VOLUME_FORMAT_HASH, VolumeError } from "@holdfast/volume/internal";
 
-/** `device`, which after an interruption takes writes of the renewer `rid` only if no other renewer has begun since this call. */
+/** Wraps a device so that, after an interruption, the renewer `rid` may write only if no other renewer has begun since this call. */
 export async function withRenewalGuard(device: BlockDevice, rid: bigint): Promise<BlockDevice> {
   if (device.isLocal) return device;
   const readRenewer = async (): Promise<bigint> =>

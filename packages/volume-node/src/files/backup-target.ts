@@ -17,7 +17,7 @@ export interface BackupTarget {
   readonly isForced: boolean;
 }
 
-/** True if writing one of the two would destroy the other. */
+/** True if the backup's path and the volume are the same file. */
 export function isTheVolume({ path, url }: Pick<BackupTarget, "path" | "url">): boolean {
   const [file, volume] = [bytesOf(path), devicePath(url) ?? ""].map((name) =>
     statSync(name, { bigint: true, throwIfNoEntry: false }),
@@ -52,7 +52,7 @@ export async function checkBackupTarget(target: BackupTarget, howToForce: string
   return "file";
 }
 
-/** If a volume were replaced, its members would continue to write to an unlinked file. */
+/** True if the file is a volume. If a volume were replaced, its members would continue to write to an unlinked file. */
 function isVolume(path: string): Promise<boolean> {
   return superOf(resolve(path)).then(
     () => true,

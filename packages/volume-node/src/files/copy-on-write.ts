@@ -11,7 +11,7 @@ import { dirname, resolve } from "node:path";
 import { promisify } from "node:util";
 import { VOLUME_MODE } from "@holdfast/environment/internal";
 
-/** Numbers of statfs(2). XFS is none of them: it copies only what `cp --reflink` shares. */
+/** File system types of statfs(2). XFS is not listed, because it copies only the blocks that `cp --reflink` has shared. */
 const BTRFS = 0x9123683e;
 const OTHERS: ReadonlyMap<number, { readonly name: string; readonly remedy: string }> = new Map([
   [0x2fc12fc1, { name: "ZFS", remedy: 'set "recordsize=16K" on its dataset and make the volume again' }],

@@ -9,7 +9,7 @@ import { devicePath, isOnLocalDisk, type OpenedBlockDevice } from "@holdfast/blo
 import type { ProcessIdentity } from "@holdfast/environment";
 import type { ProcessRecord } from "@holdfast/volume";
 
-/** Tells for a server whether `device` is a copy if it lacks that server's beacon. */
+/** Returns a predicate that says whether the device is certainly a copy if it does not show a given server's beacon. */
 export async function proofOfCopy(
   { url, isLocal, identity }: Pick<OpenedBlockDevice, "url" | "isLocal" | "identity">,
   own: Pick<ProcessIdentity, "bootId" | "hostName">,
@@ -17,7 +17,7 @@ export async function proofOfCopy(
   if (!isLocal || identity.startsWith("disk:")) return () => false;
   const path = devicePath(url);
   const isOfThisKernel = path === undefined || (await isOnLocalDisk(path));
-  // Without a boot id, as on macOS, the name stands for the host.
+  // Without a boot id, as on macOS, the host name identifies the host.
   const isHere = ({ bootId, hostName }: ProcessRecord): boolean =>
     bootId === "" || own.bootId === "" ? hostName === own.hostName : bootId === own.bootId;
   return (server) => server.isDeviceLocal && (isOfThisKernel || isHere(server));

@@ -14,7 +14,7 @@ import { DeviceComparison, type SuperBlock } from "@holdfast/volume/internal";
 import { nodeClock, nodeRandom, openFilesOf, unlessCode } from "@holdfast/platform-node/internal";
 import { holdsFile } from "./held-files.ts";
 
-/** An inspection takes many system calls and descriptors, in threads that the requests of all devices need too. */
+/** Serialises inspections. Each takes many system calls and descriptors, in the thread pool that all device requests share. */
 const looks = new Mutex();
 
 /** The processes of this host. A process that cannot reach the device also counts as gone. */
@@ -49,7 +49,7 @@ const PATIENCE_MS = 150;
 /** The wait starts again for a process that was not queried for this long. */
 const FORGET_MS = 30_000;
 
-/** More than a volume has members. */
+/** The most processes that are tracked. A volume has fewer members. */
 const PROCESSES_MAX = 2048;
 
 /** Records when each process was first queried. */
@@ -79,7 +79,7 @@ async function isClosedIn(
   const opened: OpenedBlockDevice[] = [];
   try {
     for (const path of paths) {
-      // It may have been closed meanwhile.
+      // The descriptor may have been closed meanwhile.
       const facts = await unlessCode(stat(path, { bigint: true }), "ENOENT");
       if (facts === undefined || !canHold(facts, device)) continue;
       const other = await openBlockDevice(path, { isReadOnly: true });

@@ -1,8 +1,9 @@
-/*
- * Drafts: files in a database's folder that are not finished, and will take the name of its volume or of a file beside it.
+/**
+ * * Drafts: files in a database's folder that are not finished, and will take the name of its volume or of a file beside it.
  *
- * Each member removes all drafts after it has joined, and before it writes. That tidies up after kills. It also makes `shrink` safe without
- * a clock: either its draft is gone and cannot replace the volume, or the volume is replaced already and the member's writes are refused.
+ * Each member removes all drafts after it has joined, and before it writes. That cleans up after killed processes. It also makes `shrink`
+ * safe without a clock: either its draft is gone and cannot replace the volume, or the volume is replaced already and the member's writes
+ * are refused.
  */
 import { randomUUID } from "node:crypto";
 import { basename, dirname, join } from "node:path";
@@ -26,7 +27,7 @@ export async function draftsIn(folder: string): Promise<readonly string[]> {
     .map((name) => join(folder, name));
 }
 
-/** Does nothing unless `url` leads to the volume of a folder. */
+/** Removes the drafts beside a volume. Does nothing unless `url` is the volume of a folder. */
 export async function removeDraftsBeside(url: string): Promise<void> {
   const given = devicePath(url);
   if (given === undefined) return;
@@ -35,7 +36,8 @@ export async function removeDraftsBeside(url: string): Promise<void> {
     const path = await realPath(given);
     if (basename(path) === VOLUME_NAME) drafts = await draftsIn(dirname(path));
   } catch (error) {
-    // `shrink` refuses a folder that not all of its users can list. A deleted volume refuses the member's first write.
+    // These errors are safe to ignore: `shrink` refuses a folder that some of its users cannot list, and a deleted volume refuses the
+    // member's first write.
     if (!hasCode(error, "EACCES", "EPERM", "ENOENT")) throw error;
   }
   for (const draft of drafts) await rm(draft, { force: true, recursive: true, maxRetries: 3 });

@@ -22,7 +22,7 @@ import { handOver } from "./ownership.ts";
 /** Exit code of `flock` when another process has the lock. */
 const IS_LOCKED = 1;
 
-/** Calls on it fail with EBADF. The number of a closed descriptor may be another file's. */
+/** Replaces a closed descriptor, whose number may be reused for another file. Calls on this value fail with EBADF. */
 const NO_DESCRIPTOR = 2 ** 31 - 1;
 
 /** A file that this process may make a volume on. */

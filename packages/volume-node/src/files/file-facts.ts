@@ -1,17 +1,17 @@
-/*
- * `stat` for what may be a pipe or a socket.
+/**
+ * * `stat` for files that may be a pipe or a socket.
  *
- * Node.js 20 keeps the latest result in one array. While that shows a pipe or a socket, `realpathSync` follows no links, so the next `import()`
- * loads linked packages a second time. These functions leave the facts of a folder there.
+ * Node.js 20 keeps the latest result in one array. While that shows a pipe or a socket, `realpathSync` follows no links, so the next
+ * `import()` loads linked packages a second time. These functions overwrite it with the result for a directory.
  */
 import { fstatSync, type Stats, statSync } from "node:fs";
 
-/** The facts of an open file. */
+/** `fstatSync`, without the side effect described above. */
 export function factsOfDescriptor(descriptor: number): Stats {
   return withoutTrace(fstatSync(descriptor));
 }
 
-/** Undefined if there is no such file. */
+/** `statSync`, without the side effect described above. Undefined if there is no such file. */
 export function factsOfPath(path: string | Buffer): Stats | undefined {
   const facts = statSync(path, { throwIfNoEntry: false });
   return facts && withoutTrace(facts);

@@ -1,5 +1,5 @@
-/*
- * A copy is never more open than its source.
+/**
+ * * A copy never has wider permissions than its source.
  *
  * A copy gets the group of the user who makes it, and no access list of its source. So group permissions are not copied: a copy has the
  * mode of its source if every user may read the source, and is private to its owner otherwise.
@@ -30,7 +30,7 @@ export function modeOfCopy({
     const file = statSync(path);
     if (!file.isFile() || (file.mode & READ_BY_ALL) !== READ_BY_ALL) return OWNER_MODE;
     const place = join(realpathSync(dirname(target)), sep);
-    // A closed folder above both files protects both.
+    // Stop at the common ancestor: a restricted folder above both files protects both.
     for (let folder = dirname(path); !place.startsWith(join(folder, sep)); folder = dirname(folder))
       if ((statSync(folder).mode & ENTERED_BY_ALL) !== ENTERED_BY_ALL) return OWNER_MODE;
     return (file.mode & 0o666) | OWNER_MODE;

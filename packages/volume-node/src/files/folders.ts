@@ -1,4 +1,4 @@
-/* Folders that survive a crash. */
+/** Creates folders and small files so that they survive a crash. */
 import type { Stats } from "node:fs";
 import { mkdir, open, readdir, stat } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
@@ -9,13 +9,13 @@ import { newDraftPath } from "./drafts.ts";
 import { handOver } from "./ownership.ts";
 import { VOLUME_NAME } from "./volume-in-folder.ts";
 
-/** Only the files of the database: the folder may get others later. */
+/** Git ignores only the database's own files, because the folder may get others later. */
 const IGNORED = "/.gitignore\n/.holdfast-*\n/volume.hf*\n";
 
-/** Each process that opens the folder meanwhile may remove the draft of a text. */
+/** The most attempts of {@link writeWholeText}. Each process that opens the folder meanwhile may remove its draft. */
 const ATTEMPTS_MAX = 100;
 
-/** Undefined if nothing is there. */
+/** Like `stat`, but undefined if the path does not exist. */
 export function statOf(path: string): Promise<Stats | undefined> {
   return unlessCode(stat(path), "ENOENT");
 }
@@ -64,7 +64,7 @@ export async function writeWholeText(path: string, text: string, durability?: "d
   }
 }
 
-/** A new name is durable only when its folder is. */
+/** Syncs a folder. A new file name is durable only after that. */
 export function syncFolder(path: string | Buffer): Promise<void> {
   return currentHost().files.syncFolder(path);
 }

@@ -18,7 +18,7 @@ export async function findForeignData(
   const file = await open(path, "r");
   try {
     const [part, zeros] = [Buffer.alloc(ZEROS_BYTES), Buffer.alloc(ZEROS_BYTES)];
-    // A file that was only given its size has no block, however large it is.
+    // A completely sparse file has no data, however large it is.
     if ((await file.stat()).blocks === 0) return undefined;
     for (let offset = 0; ; offset += part.length) {
       checkLive(signal, "making the volume");

@@ -1,14 +1,14 @@
-/*
- * Finds the descriptor through which a process has a file open.
+/**
+ * * Finds the descriptor through which a process has a file open.
  *
- * A process with many volumes has thousands of descriptors, and each volume asks for its own. So one search remembers what it has passed for
- * all others. Only a descriptor that leads to the file at this moment is ever returned.
+ * A process with many volumes has thousands of descriptors, and each volume asks for its own. So one search caches all descriptors that
+ * it has examined. Only a descriptor that leads to the file at this moment is ever returned.
  */
 import { stat } from "node:fs/promises";
 import type { ProcessIdentity } from "@holdfast/environment";
 import { openFilesOf } from "@holdfast/platform-node/internal";
 
-/** More processes than usually share volumes with this one. */
+/** The most processes in the cache. Usually fewer share volumes with this one. */
 const PROCESSES_MAX = 64;
 
 /** By process id: the file that each descriptor had when it was last seen. */
@@ -24,7 +24,7 @@ export async function holdsFile(process: ProcessIdentity, path: string): Promise
   const descriptors = (await openFilesOf(process)) ?? [];
   if (seen.size >= PROCESSES_MAX) seen.clear();
   seen.set(process.pid, known);
-  // A file that no earlier search has met was probably opened since, and so has a new descriptor.
+  // Try uncached descriptors first: a file that no earlier search found was probably opened since.
   const unknown = descriptors.filter((descriptor) => !known.has(descriptor));
   for (const descriptor of [...unknown, ...descriptors.filter((each) => known.has(each)).toReversed()]) {
     const file = await fileAt(descriptor);
@@ -34,7 +34,7 @@ export async function holdsFile(process: ProcessIdentity, path: string): Promise
   return false;
 }
 
-/** Undefined if the file cannot be seen, as that of a descriptor that was closed. */
+/** Identifies a file by device and inode. Undefined if it cannot be examined, for example because its descriptor was closed. */
 async function fileAt(path: string): Promise<string | undefined> {
   const facts = await stat(path, { bigint: true }).catch(() => undefined);
   return facts && `${facts.dev}:${facts.ino}`;

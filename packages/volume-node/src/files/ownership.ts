@@ -1,4 +1,4 @@
-/* What root makes in a user's folder belongs to that user. Otherwise the user's service could not open it. */
+/** Files that root creates in a user's folder are given to that user. Otherwise the user's service could not open them. */
 import { constants } from "node:fs";
 import { open, readdir, stat } from "node:fs/promises";
 import { dirname } from "node:path";
@@ -34,7 +34,10 @@ export async function userWhoOwns(
   return uid === ROOT ? undefined : { uid, gid };
 }
 
-/** Some file systems have no owners, and root in a container may lack the right to change them. */
+/**
+ * Ignores the errors of an impossible change of owner or mode. Some file systems have no owners, and root in a container may lack the
+ * right to change them.
+ */
 export function unlessImpossible(error: unknown): void {
   if (!hasCode(error, "EPERM", "EINVAL", "ENOTSUP", "ENOSYS")) throw error;
 }

@@ -1,4 +1,4 @@
-/* The folder of a database stands for its volume. */
+/** The path of a database's folder is accepted in place of the path of its volume. */
 import { existsSync } from "node:fs";
 import { basename, dirname, sep } from "node:path";
 import { devicePath } from "@holdfast/block-device/internal";
@@ -8,7 +8,7 @@ import { factsOfPath } from "./file-facts.ts";
 /** The name of the volume in its folder. */
 export const VOLUME_NAME = "volume.hf";
 
-/** The label that a person has given; else empty. */
+/** The label that a user has chosen; empty for the default label of a folder. */
 export function givenLabel(label: string): string {
   return label === FOLDER_LABEL ? "" : label;
 }

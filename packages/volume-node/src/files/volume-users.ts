@@ -1,9 +1,9 @@
-/*
- * Finds the processes of this host that use a volume, for the commands that would replace or overwrite it.
+/**
+ * * Finds the processes of this host that use a volume, for the commands that would replace or overwrite it.
  *
- * Hints show only voters that run, and a server evicts a process that is stopped. But such a process goes on when it wakes up. So this asks
- * the kernel, which answers for it: at its socket beside the volume, and with the list of its open files. Nothing is written, and nobody is
- * evicted.
+ * Hints show only voters that run, and a server evicts a process that is stopped. But such a process goes on when it wakes up. So this
+ * asks the kernel, which shows even a stopped process: through its socket beside the volume, and through its open files. Nothing is
+ * written, and nobody is evicted.
  */
 import { stat } from "node:fs/promises";
 import { devicePath, type OpenedBlockDevice } from "@holdfast/block-device/internal";
@@ -15,7 +15,7 @@ import type { Suspect } from "@holdfast/volume/internal";
 import { type HostEvidence, hostEvidence } from "../fencing/host-evidence.ts";
 
 /**
- * Words for one process that uses the volume, such as "process 4711"; undefined if this host knows of none.
+ * Describes one process that uses the volume, such as "process 4711"; undefined if this host knows of none.
  *
  * @param ownRid - The caller's own member.
  */
@@ -33,7 +33,10 @@ export async function findUser(device: OpenedBlockDevice, ownRid?: bigint): Prom
   return undefined;
 }
 
-/** None if the volume is damaged, half renewed or of a later format: it must still be possible to replace it. */
+/**
+ * The recorded processes that may still write. Empty if the volume is damaged, half renewed or of a later format: it must still be
+ * possible to replace it.
+ */
 async function readableWriters(device: OpenedBlockDevice): Promise<readonly Suspect[]> {
   try {
     return await possibleWriters({ device, clock: nodeClock });
@@ -43,16 +46,19 @@ async function readableWriters(device: OpenedBlockDevice): Promise<readonly Susp
   }
 }
 
-/** A disk has no sockets beside it, and a hard link has them elsewhere. The members of a copied volume have the original open. */
+/**
+ * True if a process has this very file or disk open. Sockets cannot show that: a disk has none beside it, and a hard link has them
+ * elsewhere. Nor can the records: the members of a copied volume have the original open.
+ */
 async function hasOpen(process: ProcessIdentity, url: string, { processes }: HostEvidence): Promise<boolean> {
-  // The caller has it open too.
+  // Skip this process, which has the volume open for this check.
   const descriptors = process.pid === processes.own.pid ? undefined : await openFilesOf(process);
   const path = devicePath(url);
-  // The connection to an export cannot be told from others.
+  // A connection to an export cannot be identified among the descriptors, so any visible process counts as a user.
   if (descriptors === undefined || path === undefined) return descriptors !== undefined;
   const own = await stat(path, { bigint: true });
   for (const descriptor of descriptors) {
-    // It may have been closed meanwhile, or be a file that is out of reach.
+    // The descriptor may have been closed meanwhile, or its file may be inaccessible.
     const other = await stat(descriptor, { bigint: true }).catch(() => undefined);
     const isSame = own.isBlockDevice()
       ? other?.isBlockDevice() === true && other.rdev === own.rdev
@@ -62,7 +68,10 @@ async function hasOpen(process: ProcessIdentity, url: string, { processes }: Hos
   return false;
 }
 
-/** A stopped process of the host cannot put a socket in the place of its sign, so a container cannot tell it from a killed one. */
+/**
+ * True for a process of this host whose state this container cannot see. A stopped process cannot replace its sign (a marker file) with a
+ * socket, so it looks like a killed one.
+ */
 async function isOutOfSight(
   { rid, process }: Suspect,
   { sockets, processes }: HostEvidence,

@@ -18,7 +18,7 @@ export interface WholeFile {
   readonly path: string;
   readonly mode: number;
   readonly replaces: boolean;
-  /** The path of the volume that it is a copy of. If one user owns that and the folder, root gives the file to that user. */
+  /** The path of the volume that is copied. If one user owns both the volume and the target folder, root gives the file to that user. */
   readonly source?: string | undefined;
 }
 
@@ -98,7 +98,7 @@ async function giveName(
   await syncFile(named).finally(() => named.close());
 }
 
-/** A link never replaces a file. Some file systems have no links. */
+/** Names the file without replacing an existing one, by a hard link. It falls back on a rename, because some file systems have no links. */
 async function renameToFree({ part, target }: Record<"part" | "target", Buffer>): Promise<void> {
   try {
     await link(part, target);

@@ -1,11 +1,11 @@
-/* Tells from the times of a local file whether any process has written to it. That costs a hundredth of a reading of the hints. */
+/** Detects writes to a local file by polling its timestamps. That costs a hundredth as much as reading the hints. */
 import { statSync } from "node:fs";
 import { resolve } from "node:path";
 import type { OpenMemberOptions } from "@holdfast/member";
 import { repeatTogether } from "@holdfast/platform-node/internal";
 import { REST_LOOK_MS } from "@holdfast/quorum/internal";
 
-/** A file that is replaced, removed or out of reach counts as written, so that its server looks at it itself. */
+/** Polls a file for writes. A file that is replaced, removed or inaccessible counts as written, so that its server checks it. */
 export function watchWritesOf(given: string): OpenMemberOptions["watchWrites"] {
   // The program may change its working directory.
   const path = resolve(given);
@@ -22,7 +22,7 @@ export function watchWritesOf(given: string): OpenMemberOptions["watchWrites"] {
 function changedMsOf(path: string): number | undefined {
   try {
     const facts = statSync(path, { throwIfNoEntry: false });
-    // The times of a disk's node say nothing about its blocks.
+    // The timestamps of a device node do not reflect writes to the disk.
     return facts?.isFile() === true ? facts.ctimeMs + facts.mtimeMs : undefined;
   } catch {
     return undefined;

@@ -18,13 +18,13 @@ import { formatSize } from "@holdfast/text";
 import { GrowRefusedError } from "@holdfast/volume";
 import type { GrowOptions } from "./grow-options.ts";
 
-/** Each piece is durable before the next, because a member's sync would wait for all pending zeros. */
+/** Zeros are appended in pieces of this size, each synced before the next. Otherwise a member's sync would wait for all pending zeros. */
 const PIECE_BYTES = 4 * MIB;
 
 /** The file to extend. */
 export interface ShortFile {
   readonly path: string;
-  /** The descriptor that has its lock, if the zeros must go through that one. */
+  /** The descriptor that holds the file's lock, if the zeros must be written through it. */
   readonly locked: number | undefined;
   /** Called with the length of each piece of zeros. */
   readonly onAppended?: ((sizeBytes: number) => void) | undefined;

@@ -27,9 +27,9 @@ import { watchPorts } from "../watch-ports.ts";
 /** The volume to grow. */
 export interface GrowTarget extends Pick<ShortFile, "onAppended"> {
   readonly url: string;
-  /** Of the device that `url` must still lead to. */
+  /** The identity of the device that `url` must still refer to. */
   readonly identity: string;
-  /** True: does not wait for its turn once the file has the wanted size. Several callers may then report the same gain. */
+  /** If true, the call stops waiting for the file's lock once the file has the wanted size. Several callers may then report the same gain. */
   readonly isOneOfMany?: boolean;
   /** Has the server commit the size. `lacksVoters` is true if several votes are needed and no voter runs. */
   readonly commit: (blockCount: bigint, lacksVoters: () => Promise<boolean>) => Promise<void>;
@@ -38,10 +38,13 @@ export interface GrowTarget extends Pick<ShortFile, "onAppended"> {
 /** A process that waits for the claim looks at the file this often. */
 const LOOK_AGAIN_MS = 25;
 
-/** It asks for the claim again if the file has not grown for this long. */
+/** A waiting process retries the claim if the file has not grown for this long. */
 const CLAIM_AGAIN_MS = 200;
 
-/** After this time it assumes that the holder is paused, and continues without the claim. Both then append, which overwrites nothing. */
+/**
+ * After this time a waiting process assumes that the holder is paused, and continues without the claim. Both then append, which
+ * overwrites nothing.
+ */
 const PATIENCE_MS = 5000;
 
 /** Grows a volume. An impossible request is refused before the file changes. */
@@ -67,7 +70,7 @@ export async function growDevice(target: GrowTarget, given: GrowOptions): Promis
   }
 }
 
-/** Processes that grow one file take turns, or each would append its own zeros. */
+/** Waits for the file's lock. Without it, each process that grows the file would append its own zeros. */
 async function claimInTurn(
   file: string,
   { sizeBytes, signal }: GrowOptions,
@@ -94,9 +97,9 @@ async function claimInTurn(
 
 interface ClaimedTarget extends GrowTarget {
   readonly device: OpenedBlockDevice;
-  /** Its path, if the device is a file. */
+  /** The device's path, if it is a file. */
   readonly file: string | undefined;
-  /** The descriptor that has its lock, if it is on a network file system. */
+  /** The descriptor that holds the file's lock, if the file is on a network file system. */
   readonly locked: number | undefined;
 }
 
@@ -106,7 +109,7 @@ async function growClaimed(target: ClaimedTarget, options: GrowOptions): Promise
   await device.remeasure?.();
   const { superBlock } = await readSuper(device, VOLUME_FORMAT_HASH);
   const { layout, region, state } = await readCurrentCommit(superBlock, ports);
-  // Zeros in place of a lost end would hide the loss.
+  // Refuse a truncated file: appending zeros would hide the loss of its end.
   const truncation = await truncationOf(device, layout);
   if (truncation !== undefined) throw truncation;
   const formerSizeBytes = Number(blockOffset(layout.blockCount));

@@ -13,9 +13,9 @@ export function inSteps(bytes: number): number {
 }
 
 /**
- * The bytes that both the greatest size and the file system allow. 0 if that is less than one growth.
+ * The growth that both the size limit and the free disk space allow. 0 if that is less than one growth.
  *
- * @param maxSizeBytes - By default the one that commands obey.
+ * @param maxSizeBytes - By default the limit that is recorded beside the volume.
  */
 export async function growthRoomOf(url: string, maxSizeBytes?: number): Promise<number> {
   const measure = async (): Promise<number> => {
@@ -24,12 +24,12 @@ export async function growthRoomOf(url: string, maxSizeBytes?: number): Promise<
     const capBytes = maxSizeBytes ?? (await readCap(capPathOf(path)));
     return Math.floor(Math.min(capBytes - Number(size), bavail * bsize, Number.MAX_SAFE_INTEGER));
   };
-  // What keeps this from looking also keeps the volume from growing, and the growth reports it.
+  // An error here would also prevent a growth, which then reports it.
   const [room] = await Promise.allSettled([measure()]);
   return room.status === "fulfilled" && room.value >= FIRST_SIZE_BYTES ? room.value : 0;
 }
 
-/** The port for a process that has no greatest size of its own. Undefined unless the volume is that of a folder. */
+/** The `growthRoom` callback for a process without a size limit of its own. Undefined unless the volume belongs to a folder. */
 export function recordedGrowthRoom(
   url: string,
   { label }: { readonly label: string },

@@ -5,12 +5,12 @@ import { rm } from "@holdfast/host/internal";
 import { unlessCode } from "@holdfast/platform-node/internal";
 import { writeWholeText } from "../files/folders.ts";
 
-/** The file of the record. @param volumePath - Without symbolic links. */
+/** The path of the file that stores the size limit. @param volumePath - Without symbolic links. */
 export function capPathOf(volumePath: string): string {
   return `${volumePath}.max-size`;
 }
 
-/** Infinity if none is recorded. @throws RangeError if the file holds no number. */
+/** Reads the size limit; Infinity if none is recorded. @throws RangeError if the file holds no number. */
 export async function readCap(path: string): Promise<number> {
   const text = await textOf(path);
   if (text === undefined) return Infinity;
@@ -19,7 +19,10 @@ export async function readCap(path: string): Promise<number> {
   return Number(text);
 }
 
-/** Infinity removes the record. A failure is only a warning: a database on a full disk must open, so that data can be deleted. */
+/**
+ * Stores the size limit; Infinity removes it. A failure is only a warning: a database on a full disk must open, so that data can be
+ * deleted.
+ */
 export async function recordCap(path: string, maxSizeBytes: number): Promise<void> {
   try {
     if (maxSizeBytes > Number.MAX_SAFE_INTEGER) await rm(path, { force: true });

@@ -3,7 +3,7 @@ import { blockOffset } from "@holdfast/environment";
 import { readCurrentCommit, type SuperBlock } from "@holdfast/volume/internal";
 import { nodeClock } from "@holdfast/platform-node";
 
-/** The size of a volume in bytes. The super block has the size at mkfs, and the newest commit what was added since. */
+/** The size of a volume in bytes. The super block has the size at mkfs, and the newest commit has the blocks added since. */
 export async function volumeSizeOf(url: string, superBlock: SuperBlock): Promise<bigint> {
   const device = await openBlockDevice(url, { isReadOnly: true });
   try {

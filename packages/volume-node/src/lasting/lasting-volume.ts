@@ -39,13 +39,13 @@ export interface LastingOptions {
   readonly open: (opening: Opening) => Promise<Volume>;
   /** Ends a membership; by default the volume is just closed. */
   readonly close?: (membership: Membership, options: CloseOptions | undefined) => Promise<void>;
-  /** With it the volume is opened again as soon as a membership is lost. Without it the next call does that, and tries once. */
+  /** If given, the volume is reopened as soon as a membership is lost. Otherwise the next call reopens it, with one attempt. */
   readonly rejoining?: RejoiningOptions;
   /** While the device fails, a call gets {@link ReopeningError} after this time. By default it waits. */
   readonly patienceMs?: number;
   /** The membership ends when no call has used it for `afterMs`. If closing fails, `onError` is called. */
   readonly idle?: { readonly afterMs: number; readonly onError: (error: unknown) => void };
-  /** The receipts that `open` passes to each member. They need `rejoining`. Without them, no write is made again. */
+  /** The receipts that `open` passes to each member. They need `rejoining`. Without them, no write is retried. */
   readonly receipts?: Receipts;
   /** Called when the first call begins, and when the last one has ended. */
   readonly onBusy?: (isBusy: boolean) => void;
@@ -76,7 +76,7 @@ export class LastingVolume extends Lasting<Volume> {
     super();
     this.#options = options;
     this.#rejoining = options.rejoining && new Rejoining(options.rejoining);
-    // Later calls get this error too.
+    // Avoid an unhandled rejection. Later calls get this error too.
     void Promise.allSettled([this.#failure.promise]);
   }
 
@@ -131,7 +131,7 @@ export class LastingVolume extends Lasting<Volume> {
   async #close(options: CloseOptions | undefined): Promise<void> {
     this.#ending.abort(new ClosedError());
     this.#cancelIdle?.();
-    // The calls that waited for an opening have its error.
+    // Ignore a failed opening: the calls that waited for it get its error.
     await Promise.allSettled([this.#opening]);
     await this.leave(options).finally(() => this.#options.receipts?.giveUp(this.#ending.signal.reason));
   }
@@ -165,7 +165,7 @@ export class LastingVolume extends Lasting<Volume> {
   #open(): Promise<void> {
     if (this.#opening !== undefined) return this.#opening;
     const opening = this.#join().finally(() => (this.#opening = undefined));
-    // No call may be waiting. The next one then makes another opening, and gets its error.
+    // Avoid an unhandled rejection if no call is waiting. The next call then starts a new opening, and gets that one's error.
     void Promise.allSettled([opening]);
     return (this.#opening = opening);
   }
@@ -202,7 +202,7 @@ export class LastingVolume extends Lasting<Volume> {
     const { receipts, patienceMs = Infinity } = this.#options;
     const patientUntilMs = nodeClock.now() + patienceMs;
     if (rejoining !== undefined && loss !== undefined) {
-      // Only a call makes a fenced host try again: each membership would end at its first write, and start the next.
+      // A fenced host retries only on a call. Automatic retries would loop, because each membership would end at its first write.
       if (isDeviceFenced(loss)) {
         this.#trouble = undefined;
         throw loss;
@@ -216,7 +216,7 @@ export class LastingVolume extends Lasting<Volume> {
         return await this.#options.open({ onLost: (error) => this.#lost(error), signal, ...fsid });
       } catch (error) {
         if (rejoining === undefined || !isError(error)) throw error;
-        // A first opening is retried only after a pause of a program. Its other failures are usually user errors.
+        // A first opening is retried only if a program was evicted while paused. Its other failures are usually user errors.
         const isPause = error instanceof EvictedError && !rejoining.isFailureFinal;
         if (!isPause && this.#fsid === undefined) throw error;
         this.#trouble = isDeviceFenced(error) ? undefined : error;
@@ -241,7 +241,7 @@ export class LastingVolume extends Lasting<Volume> {
     try {
       await (close === undefined ? membership.close(options) : close(membership, options));
     } catch (error) {
-      // A lost member only repeats why it was lost, and an evicted one has nothing left to do.
+      // Closing a lost member only rethrows the cause of the loss, and an evicted member has nothing left to close.
       if (!membership.isLost && !(error instanceof EvictedError)) throw error;
     }
     if (membership.isLost) this.#rejoining?.lost(membership.volume);

@@ -17,7 +17,7 @@ export type Work<T, R> = (value: T, membership: Membership) => R;
 
 /** Counts the calls under way for the user of a handle. */
 export interface Caller {
-  /** It may throw to refuse the call. */
+  /** Called when a call begins. It may throw to refuse the call. */
   begin(): void;
   end(): void;
 }
@@ -38,7 +38,7 @@ export abstract class Lasting<T> {
     return new Derived(this, open);
   }
 
-  /** For a change whose outcome cannot be found out: if the membership ends meanwhile, the caller gets the error. */
+  /** Runs a change without retrying, since its outcome could not be determined. If the membership ends meanwhile, the caller gets the error. */
   async once<R>(work: Work<T, Promise<R>>, signal: AbortSignal | undefined): Promise<R> {
     const release = this.hold();
     try {
@@ -49,7 +49,7 @@ export abstract class Lasting<T> {
     }
   }
 
-  /** For work that may be done twice. */
+  /** Runs idempotent work, and retries it under the next membership if this one ends. */
   async repeat<R>(work: Work<T, Promise<R>>, signal: AbortSignal | undefined, caller?: Caller): Promise<R> {
     caller?.begin();
     const release = this.hold();
@@ -68,7 +68,10 @@ export abstract class Lasting<T> {
     }
   }
 
-  /** For iterators. `rest` returns the items that have not been yielded yet. Each step is a call of its own: a loop may be left without `return`. */
+  /**
+   * Iterates across memberships. `rest` returns the items that have not been yielded yet. Each step counts as a separate call, because an
+   * iterator may be abandoned without `return`.
+   */
   async *resume<R>(
     rest: Work<T, AsyncIterable<R>>,
     signal: AbortSignal | undefined,

@@ -37,7 +37,7 @@ export class Membership {
     if (this.volume.isReadOnly) this.leave();
   }
 
-  /** Keeps a volume at rest open until the result is called, even if it is outdated meanwhile. Call it exactly once. */
+  /** Keeps a volume at rest open until the returned function is called, even if it is outdated meanwhile. Call it exactly once. */
   keep(): () => Promise<void> {
     this.#keptCount += 1;
     return async () => {

@@ -25,8 +25,8 @@ const CALM_MS = 60_000;
 /** How a volume joins again by itself. */
 export interface RejoiningOptions {
   /**
-   * A service stays alive while it waits, and ends at a failure that will not pass. A program may exit meanwhile, joins again at once after
-   * an eviction, and tries again with its next call after any failure.
+   * A service stays alive while it waits, and ends after a permanent failure. A program may exit meanwhile, joins again at once after an
+   * eviction, and tries again with its next call after any failure.
    */
   readonly role: "service" | "program";
   /** False: rejoins only after a failure of the device. */
@@ -48,7 +48,7 @@ export class Rejoining {
     this.#clock = options.role === "service" ? nodeClock : backgroundClock;
   }
 
-  /** True if no call tries again after a failure. */
+  /** True if a failed opening is final, so that later calls do not retry. */
   get isFailureFinal(): boolean {
     return this.#options.role === "service";
   }

@@ -1,4 +1,7 @@
-/* A continuous backup in the health and in an overview. The message of a problem may name the address, so an overview has only its code. */
+/**
+ * Describes a continuous backup for the health report and the overview. A problem's message may reveal the backup's address, so an
+ * overview has only its code.
+ */
 import { pathOperand, suggestedCommand, withoutSecrets } from "@holdfast/environment/internal";
 import { formatDuration } from "@holdfast/text";
 import type { ContinuousBackupStatus, StatusReply } from "@holdfast/volume/internal";
@@ -20,7 +23,7 @@ export function backupStateText({ everyMs, lagMs, hasSender, problem }: BackupOv
   ].join(", ");
 }
 
-/** At most one warning. Without `url`, it has no path and no address. */
+/** Returns at most one warning about the backup. Without `url`, the warning contains no path and no address. */
 export function backupWarnings({ backup, server }: StatusReply, url?: string): readonly string[] {
   if (backup === undefined) return [];
   const { everyMs, isLate, hasSender, problem } = backup;

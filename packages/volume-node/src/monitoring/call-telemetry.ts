@@ -1,4 +1,7 @@
-/* Reports calls and jobs to OpenTelemetry, by its conventions for databases and for messaging. Keys, values and messages of errors never go there. */
+/**
+ * Reports calls and jobs to OpenTelemetry, by its conventions for databases and for messaging. Keys, values and error messages are never
+ * reported.
+ */
 import { hexId, HoldfastError, isError } from "@holdfast/environment/internal";
 import { monotonicMs } from "@holdfast/environment/real-time";
 import { BUCKET_BOUNDS_MS } from "@holdfast/item-store/internal";
@@ -56,7 +59,7 @@ export class CallTelemetry {
     return this.#timed({ span, durations, attributes: this.#attributesOf(call, target) }, beganMs);
   }
 
-  /** Gives a span to a call that has not waited. The histogram would cost more than that call. */
+  /** Records only a span for a call that completed without waiting. Updating the histogram would cost more than the call itself. */
   mark(call: string, target: CallTarget): void {
     const span = this.#spanOf(call, target, undefined);
     if (span !== undefined) this.#guarded(() => span.end());
@@ -92,7 +95,7 @@ export class CallTelemetry {
   }
 
   #spanOf(call: string, target: CallTarget, startTime: number | undefined): Api.Span | undefined {
-    // A trace of its own for each write of an import would flood the exporter.
+    // Create spans only within an active trace. A new trace for each write of an import would flood the exporter.
     if (this.#api.trace.getActiveSpan()?.isRecording() !== true) return undefined;
     return this.#guarded(() =>
       this.#tracer.startSpan(`${call} ${target.queue ?? target.collection ?? this.#namespace}`, {
@@ -140,7 +143,7 @@ export class CallTelemetry {
     };
   }
 
-  /** A faulty processor of the program must not fail a call. */
+  /** Catches errors of reporting: a faulty span processor of the application must not fail a call. */
   #guarded<R>(report: () => R): R | undefined {
     try {
       return report();

@@ -2,15 +2,15 @@
 import type { Durability } from "@holdfast/item-store";
 import type { MemberStatus } from "@holdfast/volume";
 
-/** What a process has chosen, and what it gets. */
+/** The durability that a process has requested, and the durability in effect. */
 export interface ProcessDurability {
   /** "relaxed" once any of its handles has chosen that. */
   readonly durability: Durability;
-  /** "strict" also where "relaxed" is not honoured. */
+  /** The durability in effect. It is "strict" if "relaxed" was requested but is not honoured. */
   readonly effectiveDurability: Durability;
 }
 
-/** From the notice of a member. */
+/** Derives a process's durability from its member's status. */
 export function durabilityOf({ relaxed }: MemberStatus): ProcessDurability {
   return {
     durability: relaxed === undefined ? "strict" : "relaxed",
@@ -18,7 +18,7 @@ export function durabilityOf({ relaxed }: MemberStatus): ProcessDurability {
   };
 }
 
-/** In words. */
+/** Formats the durability for display. */
 export function durabilityText({
   durability = "strict",
   effectiveDurability = durability,

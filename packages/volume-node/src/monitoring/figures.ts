@@ -2,7 +2,7 @@
 import type { CallKind } from "@holdfast/item-store";
 import { formatDuration } from "@holdfast/text";
 
-/** Older figures say their age. */
+/** Figures older than this are shown with their age. */
 const CURRENT_MS_MAX = 5000;
 
 /** The display name of each kind of call. */
@@ -30,7 +30,7 @@ export function formatLatency(ms: number | undefined): string {
   return rounded >= 1 ? `${rounded} ms` : `${Math.round(rounded * 1000)} µs`;
 }
 
-/** A share from 0 to 1. It says 100 % only of the whole. */
+/** Formats a share from 0 to 1. It rounds down, so only exactly 1 shows as 100 %. */
 export function formatShare(share: number | undefined): string {
   return share === undefined ? "-" : `${Math.floor(1000 * share) / 10} %`;
 }

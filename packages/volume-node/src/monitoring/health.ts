@@ -8,7 +8,7 @@ import { problemsOf } from "./warnings.ts";
 
 /** The state of a database. It is plain JSON; times are milliseconds since 1970. */
 export interface DatabaseStatus {
-  /** Its folder, or the path or URL of its volume. */
+  /** The database's folder, or the path or URL of its volume. */
   readonly location: string;
   /** True if there are no `problems`. */
   readonly isHealthy: boolean;
@@ -18,7 +18,7 @@ export interface DatabaseStatus {
   readonly sizeBytes: number;
   /** The part of `sizeBytes` that is not free. */
   readonly usedBytes: number;
-  /** The processes that have it open. */
+  /** The processes that have the database open. */
   readonly processes: readonly ProcessStatus[];
   /** When the last backup was completed; absent if none is recorded. */
   readonly lastBackupMs?: number;
@@ -26,17 +26,17 @@ export interface DatabaseStatus {
   readonly backup?: ContinuousBackupStatus;
   /** The warnings and errors of the serving process in the last day, newest first. */
   readonly recentErrors: readonly RecentError[];
-  /** Its queues of jobs, those with the most failed ones first; absent if it has none. */
+  /** The job queues, sorted by their number of failed jobs, highest first. Absent if there are none. */
   readonly queues?: readonly QueueStatus[];
 }
 
 /** A process that has a database open. */
 export interface ProcessStatus extends ProcessDurability {
-  /** Host and process id, unless it has chosen a name. */
+  /** Host and process id, unless the process has chosen a name. */
   readonly name: string;
   /** True for the one process that coordinates the others. */
   readonly isServer: boolean;
-  /** False while it is paused, or has died and is not removed yet. */
+  /** False while the process is paused, or has died and is not removed yet. */
   readonly isConnected: boolean;
 }
 

@@ -6,7 +6,7 @@ import { isMissingStore } from "../objects/missing-store.ts";
 import { readCursorName } from "../cursor-name.ts";
 import type { CacheOverview, Holdings } from "./overview.ts";
 
-/** Asks the server. No origin is contacted. */
+/** Gets the counts from the server. No origin is contacted. */
 export async function countHoldings(member: Member): Promise<Holdings> {
   const [inventory, all] = await Promise.all([member.monitoring.inventory(), member.objectStores()]);
   const stores = all.toSorted((a, b) => b.usedBytes - a.usedBytes);
@@ -22,7 +22,7 @@ export async function countHoldings(member: Member): Promise<Holdings> {
       } = await cache.cacheStatus();
       caches.push({ name, ...counts });
     } catch (error) {
-      // It was dropped meanwhile.
+      // The cache was dropped meanwhile.
       if (!isMissingStore(error)) throw error;
     }
   }

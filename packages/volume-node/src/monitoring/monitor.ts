@@ -35,12 +35,12 @@ const COUNT_WAIT_MS = 500;
 
 const HOLDINGS_PAUSE: CountPause = { factor: 50, minMs: 2000, maxMs: 120_000 };
 
-/** An operator watches the queues during an incident, when each count is slow. */
+/** Queues are recounted sooner, because operators watch them during incidents, which is when counts are slow. */
 const QUEUES_PAUSE: CountPause = { factor: 10, minMs: 500, maxMs: 10_000 };
 
 const LOCKS_LISTED_MAX = 100;
 
-/** Looks at the cluster of a member. */
+/** Collects the overviews of a member's cluster. */
 export class Monitor {
   readonly #latest = reused(
     () => this.#look(),
@@ -56,14 +56,14 @@ export class Monitor {
   readonly #queues = new Recount("Queues", QUEUES_PAUSE, () => countQueues(this.#member));
   #elections: readonly Election[] = [];
 
-  /** @param url - Of the member's device. The page asks for no credentials, so it shows only the end of a path. */
+  /** @param url - The URL of the member's device. The page asks for no credentials, so it shows only the end of a path. */
   constructor(member: Member, url: string) {
     this.#member = member;
     const path = devicePath(url);
     this.#location = path === undefined ? undefined : resolve(path).split(sep).slice(-2).join(sep);
   }
 
-  /** Waits until there is a server. */
+  /** Returns an overview. Waits until there is a server. */
   async overview(signal: AbortSignal | undefined): Promise<Overview> {
     checkLive(signal, "the overview");
     return structuredClone(await cancellable(this.#latest(), signal, "the overview"));
@@ -71,7 +71,7 @@ export class Monitor {
 
   async #look(): Promise<Overview> {
     const member = this.#member;
-    // First, so that the wait for a server does not count as the cost of the holdings.
+    // Request this first, so that the wait for a server is not measured as the cost of counting the holdings.
     const activity = await member.monitoring.activity();
     const timeMs = wallClockMs();
     const [status, locks] = await Promise.all([
@@ -143,7 +143,7 @@ export class Monitor {
   #membersOf({ members, server }: StatusReply, activity: ClusterActivity): readonly MemberOverview[] {
     const reports = new Map(activity.members.map((report) => [report.rid, report]));
     const rank = ({ rid, isConnected }: MemberStatus): number => (rid === server ? 0 : isConnected ? 2 : 1);
-    // Not a constant of the module: the first collator takes 10 ms to make.
+    // Created here and not at load time, because the first collator takes 10 ms.
     const byName = new Intl.Collator("en", { numeric: true });
     return members
       .toSorted((a, b) => rank(a) - rank(b) || byName.compare(a.name, b.name))
@@ -181,7 +181,7 @@ function absenceOf({ isEvicted, isAway, isConnected }: MemberStatus): MemberOver
 function locksOf({ locks, omittedCount, cycles }: LockList): LocksOverview {
   const sorted = locks.toSorted((a, b) => waitMsOf(b) - waitMsOf(a));
   return {
-    // The server leaves out locks without waiters first.
+    // The server omits locks without waiters first, so each omitted lock is counted as one holder.
     holdersCount: locks.reduce((sum, { holders }) => sum + holders.length, omittedCount),
     waitersCount: locks.reduce((sum, { waiters }) => sum + waiters.length, 0),
     longestWaitMs: sorted[0]?.waiters[0]?.forMs ?? 0,

@@ -27,32 +27,32 @@ export interface Overview {
   readonly server: ServerOverview;
   /** The servers that this member has met, newest first. */
   readonly elections: readonly Election[];
-  /** The server, the members that are not connected, then the others. */
+  /** Sorted with the server first, then the disconnected members, then the others. */
   readonly members: readonly MemberOverview[];
   readonly locks: LocksOverview;
   readonly space: SpaceOverview;
   /** Segments of each level. */
   readonly levels: readonly number[];
-  /** The calls of all members. It starts again with each server. */
+  /** The calls of all members. The counts restart with each server. */
   readonly tally: Tally;
-  /** The bytes that all members have written, by their cause. They start again with each server. */
+  /** The bytes that all members have written, by their cause. The counts restart with each server. */
   readonly writtenBytes?: Readonly<Record<string, number>>;
   /** Undefined until there are two samples of one server. */
   readonly rates: Rates | undefined;
   /** The rates of the last five minutes, oldest first. */
   readonly history: readonly Rates[];
-  /** Undefined until they are counted, and while they cannot be. */
+  /** The datasets, stores and caches. Undefined before the first count, and while counting fails. */
   readonly holdings: Holdings | undefined;
-  /** Undefined until they are counted, and while they cannot be. */
+  /** The job queues. Undefined before the first count, and while counting fails. */
   readonly queues?: QueuesOverview | undefined;
 }
 
 /** The queues of jobs. They are counted more often than the holdings. */
 export interface QueuesOverview {
-  /** When they were counted. */
+  /** When the queues were counted. */
   readonly timeMs: number;
   readonly count: number;
-  /** At most 100: those with the most failed jobs first, and then those with the oldest waiting one. */
+  /** At most 100 queues, sorted by the number of failed jobs and then by the age of the oldest waiting job. */
   readonly listed: readonly QueueStatus[];
 }
 
@@ -72,7 +72,7 @@ export interface ServerOverview {
 /** A term and its winner. */
 export interface Election {
   readonly term: number;
-  /** Its name, or its identity if it was gone before the first sample. */
+  /** The winner's name, or its rid if it had left before the first sample. */
   readonly server: string;
   readonly metMs: number;
 }
@@ -90,19 +90,19 @@ export interface MemberOverview extends Partial<ProcessDurability> {
   readonly readsCount: number;
   /** Writes and transactions in this term. */
   readonly writesCount: number;
-  /** Memory in its caches for reading. */
+  /** The memory that the member's read caches use. */
   readonly cachedBytes: number;
   readonly rates: MemberRates | undefined;
 }
 
-/** One member between two samples. */
+/** The rates of one member between two samples. */
 export interface MemberRates {
   readonly readsPerSecond: number;
   readonly writesPerSecond: number;
   readonly meanWriteMs: number | undefined;
 }
 
-/** All members between two samples. */
+/** The rates of all members together between two samples. */
 export interface Rates extends Readonly<Record<CallKind, CallRates>> {
   readonly fromMs: number;
   readonly toMs: number;
@@ -158,7 +158,7 @@ export interface SpaceOverview {
 export interface Holdings extends Inventory {
   /** Oldest first. `target` is the id of the job's target, as `holdfast replicate targets` lists it. */
   readonly marks: readonly (Inventory["marks"][number] & { readonly target?: string })[];
-  /** When they were counted. */
+  /** When the contents were counted. */
   readonly timeMs: number;
   /** Largest first. */
   readonly stores: readonly { readonly name: string; readonly usedBytes: number }[];

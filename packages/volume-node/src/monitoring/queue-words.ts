@@ -1,9 +1,9 @@
-/* The words on queues that the command and the status page share. */
+/** The texts about queues that the command and the status page share. */
 import type { QueueSummary, Schedule } from "@holdfast/job-queue/internal";
 import { timeText } from "@holdfast/text";
 import { counted } from "./figures.ts";
 
-/** When a schedule ticks. */
+/** Describes when a schedule fires. */
 export function timingText({ timing, skipIfUnfinished }: Schedule): string {
   const when = "cron" in timing ? `${timing.cron} (${timing.timeZone})` : `every ${timing.everyMs} ms`;
   return skipIfUnfinished === true ? `${when}, unless its last job is unfinished` : when;

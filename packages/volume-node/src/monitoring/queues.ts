@@ -26,13 +26,13 @@ export interface QueueStatus extends QueueSummary {
 
 /** The queues of a volume. */
 export interface QueuesStatus {
-  /** Those with the most failed jobs first, and then those with the oldest waiting one. */
+  /** Sorted by the number of failed jobs, and then by the age of the oldest waiting job. */
   readonly queues: readonly QueueStatus[];
   /** A sentence for each queue that cannot be read, one for overdue schedules, and one for very long holds. */
   readonly problems: readonly string[];
 }
 
-/** A way to the datasets of a volume. */
+/** Read access to the datasets of a volume. */
 export interface QueueSource {
   datasets(): Promise<readonly DatasetInfo[]>;
   readsOf(dataset: string): Promise<TextReads>;
@@ -41,13 +41,19 @@ export interface QueueSource {
 /** Queues that are read at a time. */
 const CONCURRENT_MAX = 16;
 
-/** Even a busy worker adds the job of a tick at once. A deploy may leave a queue without workers for this long. */
+/**
+ * A tick is overdue after this time. Even a busy worker adds a tick's job at once, but a deploy may leave a queue without workers for
+ * this long.
+ */
 const OVERDUE_MS_MAX = 60_000;
 
-/** The quota of a provider starts again within a month. A longer hold is probably a date that was passed as a delay. */
+/**
+ * A rate-limit hold beyond this length is reported. Providers reset their quotas within a month, so it is probably a date that was passed
+ * as a delay.
+ */
 const HOLD_MS_MAX = 32 * 86_400_000;
 
-/** The way through a member. */
+/** A {@link QueueSource} that reads through a member. */
 export function sourceOfMember(
   member: Pick<Member, "datasetInfos" | "dataset">,
   signal?: AbortSignal,
@@ -67,7 +73,7 @@ export function readsOfDataset(dataset: Dataset, signal: AbortSignal | undefined
   });
 }
 
-/** Reads a few items of each queue. */
+/** Reads the status of all queues, which takes a few items of each. */
 export async function readQueues(source: QueueSource, nowMs: number = wallClockMs()): Promise<QueuesStatus> {
   const prefix = `${QUEUES_DATASET}/`;
   const left = (await source.datasets())
@@ -99,12 +105,12 @@ export async function readQueues(source: QueueSource, nowMs: number = wallClockM
   };
 }
 
-/** Reads a few items of one queue. */
+/** Reads the status of one queue, which takes a few items. */
 export async function readQueue(items: TextReads, name: string, nowMs: number): Promise<QueueStatus> {
   const queue = { name, ...(await summaryOf(items, nowMs)) };
   const fromMs = parsed<Ticks>((await items.getMany([TICKS_KEY]))[0])?.fromMs ?? Infinity;
   if (!isOverdue(queue, { tickMs: fromMs, nowMs })) return queue;
-  // That time is only a bound: its schedule may have been removed.
+  // `fromMs` is only a lower bound, because its schedule may have been removed. Look up the real next tick.
   const [first] = await items.scan({
     from: TICK_PREFIX + sortable(fromMs),
     to: endOf(TICK_PREFIX),
@@ -142,7 +148,7 @@ function holdProblems(queues: readonly QueueStatus[], nowMs: number): readonly s
   return [];
 }
 
-/** Damage, or an item that no queue has written, must not hide the rest of a status. */
+/** True for an error from damaged or foreign items in a queue's dataset. Such an error must not hide the rest of a status. */
 function isOfRecords(error: unknown): error is Error {
   if (error instanceof HoldfastError)
     return error.category === "corruption" || error.code === "ERR_HOLDFAST_DECODING";

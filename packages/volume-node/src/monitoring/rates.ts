@@ -9,10 +9,10 @@ import {
 import type { ClusterActivity } from "@holdfast/volume";
 import type { MemberRates, Rates } from "./overview.ts";
 
-/** A shorter interval gives rates that jump. It also bounds the length of the history. */
+/** The shortest interval between samples. Shorter ones give noisy rates. It also bounds the length of the history. */
 const INTERVAL_MIN_MS = 800;
 
-/** The mean over a longer interval says little about now. */
+/** The longest interval that yields rates. A mean over a longer one says little about the present. */
 const INTERVAL_MAX_MS = 90_000;
 
 const HISTORY_MS = 300_000;
@@ -81,7 +81,10 @@ function* memberRates({ earlier, later, seconds }: Interval): Generator<[bigint,
   }
 }
 
-/** Takes the calls of a bucket as evenly spread. No call is longer than all together, which matters when there are few. */
+/**
+ * Estimates a quantile by linear interpolation within its bucket. The total duration caps the result, which matters when there are few
+ * calls.
+ */
 function quantileMs(durations: Durations, share: number): number | undefined {
   const total = callsIn(durations);
   if (total === 1) return durations.totalMs;

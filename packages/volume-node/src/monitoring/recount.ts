@@ -1,4 +1,4 @@
-/* A part of an overview whose cost grows with the volume. It is counted again on request, but only for a small share of the time. */
+/** Caches a part of an overview whose cost grows with the volume. It is recounted on request, but throttled to a small share of the time. */
 import { HoldfastError } from "@holdfast/environment";
 import { reused } from "./reused.ts";
 
@@ -32,7 +32,7 @@ export class Recount<Figures> {
         });
       },
       (tookMs) => {
-        // A single slow count shows a stall of this process, not a large volume.
+        // Use the faster of the last two counts: a single slow one indicates a stall of this process, not a large volume.
         const costMs = Math.min(tookMs, formerMs);
         formerMs = tookMs;
         return Math.min(maxMs, Math.max(minMs, factor * costMs));

@@ -2,7 +2,7 @@
 import { monotonicMs } from "@holdfast/environment/real-time";
 
 /**
- * Makes a function that calls `ask` unless a call is under way or has ended lately. Failures are shared too.
+ * Wraps `ask` so that callers share a call in flight, or its cached recent result. Failures are shared too.
  *
  * @param restMs - How long an outcome is reused, given how long it took.
  */

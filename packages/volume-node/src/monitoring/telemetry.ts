@@ -41,7 +41,7 @@ function observeMember(meter: Api.Meter, member: Member, attributes: Api.Attribu
       () => Number(member.report().term),
     ],
   ]);
-  // Added in steps, so that the sum keeps rising when the program opens the volume again.
+  // Report deltas, so that the counter keeps rising when the program reopens the volume.
   let reportedCount = 0;
   const addReads = (): void => {
     const { cachedReadsCount } = member.monitoring.meter;

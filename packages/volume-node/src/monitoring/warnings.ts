@@ -19,7 +19,7 @@ export function warningsOf(status: StatusReply, { cycles, recoveryMs }: LockList
 
 /**
  * The warnings that a status alone shows. Members and terms cause none while no process has the volume open. A process that is paused or
- * slow on the server's host needs no person, and neither does a volume that can grow by itself.
+ * slow on the server's host needs no operator, and neither does a volume that can grow by itself.
  */
 export function problemsOf(status: StatusReply, url?: string): readonly string[] {
   const isServed = status.server !== 0n;

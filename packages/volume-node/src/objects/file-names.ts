@@ -25,7 +25,7 @@ export function fileNameOf(part: string): string {
   return isPlain ? part : MARK + part.replaceAll("%", "%25").replaceAll("\0", "%00");
 }
 
-/** Undefined for a path that no name leads to. */
+/** Converts a path to an object's name. Undefined if no name maps to this path. */
 export function parsePath(path: string): NamedPath | undefined {
   const parts = path.split("/").map((fileName) => partOf(fileName.replace(/(?<=.)%%(?:file|folder)$/s, "")));
   if (parts.includes(undefined)) return undefined;

@@ -80,7 +80,7 @@ async function* listing<Entry extends { readonly name: string }>(
 async function lastingObject(stores: Stores, name: string, first: OpenObjectOptions): Promise<OpenObject> {
   let latest: OpenObject | undefined;
   let isClosed = false;
-  /** Until the caller has the object, any version will do. */
+  /** True once the caller has the object. Until then, a reopening may return any version. */
   let isGiven = false;
   const close = async (): Promise<void> => {
     isClosed = true;

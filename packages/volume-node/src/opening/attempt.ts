@@ -30,7 +30,7 @@ import { Volume } from "../volume.ts";
 import { withWaitNotices } from "../wait-notice.ts";
 import type { Opening } from "./plan.ts";
 
-/** A test that moves its clock waits this long for the deletion of expired items. */
+/** The interval of expiry checks under a test's fake wall clock. */
 const MOVED_CLOCK_CHECK_MS = 250;
 
 /** @param openOther - Opens the volumes that are origins of this one's objects. */
@@ -72,7 +72,7 @@ export async function attempt(
     }
     const { growsToBlocks, fencesFirst, givesUpJournals, rest, threadKeeper } = plan;
     const opened = { url, device, superBlock, log };
-    // An opening that is bound to fail would use up a term and a spare, and leave a journal behind.
+    // Look for damage first: an opening that is bound to fail would use up a term and a spare, and leave a journal behind.
     const knownDamage =
       givesUpJournals === undefined
         ? await damageWithin(opening, findKnownDamage(opened, options))
@@ -140,7 +140,7 @@ function warnProcess(message: string, code: string): void {
   process.emitWarning(visible(message), { type: "HoldfastWarning", code });
 }
 
-/** Gives up the search at the limit. The opening then fails with its own error. */
+/** Awaits the search for damage until the opening's time limit. After that, the opening fails with its own error. */
 function damageWithin<T>({ signal }: Opening, search: Promise<T>): Promise<T | undefined> {
   return unlessAborted(search, signal, () => signal.reason).catch((error: unknown) => {
     if (!signal.aborted) throw error;

@@ -114,7 +114,7 @@ export interface OpenVolumeOptions extends HostOptions {
   readonly onLost?: (error: Error) => void;
 }
 
-/** Timers of Node.js do not run longer. */
+/** The longest delay that Node.js timers support. */
 const TIMER_MS_MAX = 0x7fff_ffff;
 
 /** Checks of {@link OpenVolumeOptions}. */

@@ -1,4 +1,4 @@
-/* What an opening does beyond the user's options, and what its attempts share. */
+/** The internal settings of an opening, and the state that its attempts share. */
 import { type Cancel, CancelledError, signalWithin } from "@holdfast/environment/internal";
 import type { Awaited, Member, OpenMemberOptions, openReadOnly, Receipts } from "@holdfast/member/internal";
 import { nodeClock } from "@holdfast/platform-node";
@@ -9,12 +9,12 @@ import type { OpenVolumeOptions } from "./options.ts";
 import { type Turn, takeTurn } from "./turn.ts";
 import { watchOpening } from "./watch.ts";
 
-/** An ordinary opening has none of these. */
+/** Internal settings beyond the user's options. An ordinary opening sets none of them. */
 export interface OpeningPlan extends Pick<
   OpenMemberOptions,
   "fencesFirst" | "givesUpJournals" | "grower" | "growthRoom"
 > {
-  /** The volume grows to so many blocks before this process needs any. */
+  /** The volume grows to this many blocks before this process needs any. */
   readonly growsToBlocks?: bigint | undefined;
   /** How a read-only opening reads the volume, if not as `openVolume` does. */
   readonly read?: typeof openReadOnly;
@@ -22,24 +22,24 @@ export interface OpeningPlan extends Pick<
   readonly beganMs?: number;
   /** The member rests if others can wake it (docs/protocols/election.md). A private one listens on no socket. */
   readonly rest?: { readonly isPrivate: boolean };
-  /** True for the volume of a folder: processes open it a few at a time. */
+  /** If true, the opening first takes a permit, so that only a few processes open a folder at a time. */
   readonly takesTurn?: boolean;
   readonly remedies?: readonly Remedy[];
-  /** Those of the former memberships. */
+  /** The receipts of this process's former memberships. */
   readonly receipts?: Receipts | undefined;
-  /** Its thread outlasts a lost membership. `withRoom` repeats the thread's opening on a larger volume. */
+  /** Keeps the server's thread across memberships. `withRoom` grows the volume and retries if the thread's opening finds no space. */
   readonly threadKeeper?: {
     readonly thread: ServerThread;
     readonly withRoom: (volume: Volume, open: () => Promise<boolean>) => Promise<boolean>;
     /** Resolves when the growth under way has ended. */
     readonly grown?: () => Promise<void>;
   };
-  /** In place of the real wall clock, for a private volume. */
+  /** Replaces the real wall clock, for a private volume. */
   readonly wallMs?: () => number;
   readonly onMember?: (member: Member) => void;
 }
 
-/** Mends one kind of failure of one opening. It limits its own attempts. */
+/** Recovers from one kind of failure during one opening. Each remedy limits its own retries. */
 export interface Remedy {
   /** Runs before each attempt. */
   prepare?(opening: Opening): Promise<void>;
@@ -53,7 +53,7 @@ export class Opening {
   readonly options: OpenVolumeOptions;
   /** Aborts at the time limit, or when the caller gives up. */
   readonly signal: AbortSignal;
-  /** A remedy may change it for the next attempt. */
+  /** A remedy may change the plan for the next attempt. */
   plan: OpeningPlan;
   readonly #untilMs: number;
   #awaited: (() => Awaited) | undefined;
@@ -74,7 +74,7 @@ export class Opening {
     return Math.max(0, this.#untilMs - nodeClock.now());
   }
 
-  /** Takes what the opening waits for from now on. A long wait is reported. */
+  /** Records what the opening is now waiting for, so that a long wait can be reported. */
   readonly awaits = (what: string | (() => Awaited)): void => {
     const awaited = typeof what === "string" ? () => ({ text: what, isBlocked: false }) : what;
     this.#awaited = awaited;
@@ -90,7 +90,7 @@ export class Opening {
       : new OpenTimeoutError(openTimeoutMs, awaited, cause === undefined ? {} : { cause });
   }
 
-  /** Waits for a turn, if the plan needs one and the opening has none. That takes at most half of the time that is left. */
+  /** Waits for a permit if the plan needs one and none is held. The wait takes at most half of the remaining time. */
   async enter(): Promise<void> {
     if (this.plan.takesTurn !== true || this.options.isReadOnly === true || this.#turn !== undefined) return;
     this.awaits("its turn: other processes are opening it, and report what they are waiting for");
@@ -98,7 +98,7 @@ export class Opening {
     this.#endWatch();
   }
 
-  /** Gives its turn back and reports no wait, until the next attempt. */
+  /** Releases the permit, and stops reporting waits until the next attempt. */
   async stepAside(): Promise<void> {
     const turn = this.#turn;
     this.#turn = undefined;

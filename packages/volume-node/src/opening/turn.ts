@@ -1,9 +1,9 @@
-/*
- * Processes open the volume of a folder a few at a time.
+/**
+ * * Processes open the volume of a folder a few at a time.
  *
- * A process without a server dials, reads hints and campaigns. Many such processes take the processor from the server that they wait
- * for, and then depose it. A process that waits for its turn only checks a few files. Turns are only an optimisation: no guarantee
- * depends on them.
+ * A process without a server dials, reads hints and campaigns. Many such processes take the processor from the server that they wait for,
+ * and then depose it. A process that waits for a permit only checks a few files. Permits are only an optimisation: no guarantee depends
+ * on them.
  */
 import { lstat, lutimes, readlink, symlink } from "node:fs/promises";
 import { availableParallelism } from "node:os";
@@ -13,33 +13,33 @@ import { backgroundClock, nodeClock, nodeRandom, unlessCode } from "@holdfast/pl
 import type { OpenVolumeOptions } from "./options.ts";
 import { isThere, rm } from "@holdfast/host/internal";
 
-/** A turn is a symbolic link to "PID-TIME", which one system call creates atomically. */
+/** A permit is a symbolic link to "PID-TIME", which one system call creates atomically. */
 const TURN_PREFIX = ".holdfast-turn-";
 
-/** One server admits them all, so more would not be faster. */
+/** The number of permits. One server admits all processes, so more would not be faster. */
 const TURNS_MAX = 4;
 
-/** A process touches its turn at this interval. On a busy machine, where openings are slow, no further ones then start. */
+/** The holder refreshes its permit's timestamp at this interval, so that a slow opening on a busy machine keeps the permit. */
 const TOUCH_MS = 1000;
 
-/** A turn that was not touched for this long is taken over: its process is paused. */
+/** A permit that was not refreshed for this long is taken over, because its process is paused. */
 const SILENCE_MS = 10_000;
 
-/** A turn is touched for at most this long, because its process may need the votes of processes that wait for a turn. */
+/** A permit is refreshed for at most this long, because its holder may need the votes of processes that wait for a permit. */
 const TOUCHED_MS_MAX = 60_000;
 
-/** The pause between two checks is a quarter of the time waited, within these bounds, and up to as much again at random. */
+/** The polling delay is a quarter of the time waited so far, within these bounds, plus up to 100 % of jitter. */
 const PAUSE_MS_MIN = 10;
 const PAUSE_MS_MAX = 500;
 
-/** The turn of this process, or its place if it goes on without one. */
+/** A permit to open a folder. A process that continues without one gets a dummy. */
 export interface Turn {
   end(): Promise<void>;
 }
 
 const NO_TURN: Turn = { end: () => Promise.resolve() };
 
-/** Resolves in this process's turn, or after `waitMsMax`. */
+/** Waits for a permit. After `waitMsMax` it resolves with a dummy. */
 export async function takeTurn(
   volumePath: string,
   { signal, keepsAlive }: OpenVolumeOptions,
@@ -54,7 +54,7 @@ export async function takeTurn(
     checkLive(signal, "opening the volume");
     for (const turn of turns) {
       const mark = `${process.pid}-${Math.floor(nodeClock.wallMs())}`;
-      // Turns are skipped if no link can be created, for example on a full disk.
+      // Permits are skipped if no link can be created, for example on a full disk.
       const isTaken = await take(turn, mark).catch(() => undefined);
       if (isTaken === undefined) return NO_TURN;
       if (isTaken) return held(turn, mark);
@@ -70,13 +70,13 @@ function held(turn: string, mark: string): Turn {
   return {
     async end() {
       stop();
-      // A turn that cannot be removed ends by its age.
+      // A permit that cannot be removed expires by itself.
       await Promise.allSettled([remove(turn, mark)]);
     },
   };
 }
 
-/** False if another process has the turn. */
+/** Tries to take one permit. False if another process holds it. */
 async function take(turn: string, mark: string): Promise<boolean> {
   const found = await markAt(turn);
   if (found !== undefined) {
@@ -97,7 +97,7 @@ function keepTouching(turn: string): Cancel {
   const arm = (): Cancel =>
     backgroundClock.at(backgroundClock.now() + TOUCH_MS, () => {
       const seconds = nodeClock.wallMs() / 1000;
-      // It may have been taken over and removed.
+      // The permit may have been taken over and removed.
       void Promise.allSettled([lutimes(turn, seconds, seconds)]);
       if (backgroundClock.now() < untilMs) cancel = arm();
     });
@@ -119,7 +119,7 @@ function markAt(turn: string): Promise<string | undefined> {
   return unlessCode(readlink(turn), "ENOENT");
 }
 
-/** A process of another container may be taken for dead. One more process then opens the volume. */
+/** True if the holder's process exists. A holder in another container may look dead, which only allows one more concurrent opening. */
 function isRunning(mark: string): boolean {
   const pid = Number.parseInt(mark, 10);
   return pid > 0 && isThere(pid);

@@ -1,21 +1,21 @@
-/* An opening may wait for ever, so it says what it waits for: in the log, or without one as a warning of the process. */
+/** An opening may wait indefinitely, so it reports the reason: in the log or, without one, as a process warning. */
 import { availableParallelism, loadavg } from "node:os";
 import { type Cancel, type Logger, visible, withoutSecrets } from "@holdfast/environment/internal";
 import type { Awaited } from "@holdfast/member/internal";
 import { backgroundClock } from "@holdfast/platform-node/internal";
 import { locationOf } from "../files/volume-in-folder.ts";
 
-/** The wait is counted in looks, so that a process that stood still does not complain when it goes on. */
+/** Waits are counted in timer ticks of this length, so that a paused process does not warn when it resumes. */
 const LOOK_EVERY_MS = 1000;
 
-/** A known obstacle is told after so many looks. */
+/** A known obstacle is reported after this many ticks. */
 const BLOCKED_LOOKS = 3;
 
-/** Any other wait is told after so many, multiplied by the load of each processor: an opening is slow then, as everything is. */
+/** Any other wait is reported after this many ticks times the load per processor, because openings are slow on a busy machine. */
 const SLOW_LOOKS = 5;
 const SLOW_LOOKS_MAX = 60;
 
-/** Tells a long wait once, and once more if an obstacle shows later. */
+/** Reports a long wait once, and once more if an obstacle appears later. */
 export function watchOpening(url: string, log: Logger | undefined, awaited: () => Awaited): Cancel {
   let lookCount = 0;
   let hasTold = false;

@@ -94,7 +94,7 @@ async function unlistedOrigin(
   if (audience !== "this-user")
     throw denied(address, "other users can reach the volume and may have written that address");
   const origin = givenOrigin(address, open);
-  // Even a private volume may be a copy of a stranger's.
+  // Check the endpoint too: even a private volume may be a copy of an untrusted user's volume.
   const endpoint = /^s3:[^?]*\?endpoint=(.*?)(?:&region=[\w-]+)?$/.exec(origin.address ?? "")?.[1];
   const ownEndpoint = (setting("AWS_ENDPOINT_URL_S3") ?? setting("AWS_ENDPOINT_URL"))?.replace(/\/$/, "");
   if (endpoint !== undefined && endpoint !== ownEndpoint)

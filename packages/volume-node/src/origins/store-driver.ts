@@ -48,7 +48,7 @@ export function storeDriver(store: ObjectStore, origin: string, onDropped?: () =
           { origin, name },
         );
       const { size, version, sha256, contentType, headers, modifiedMs, reuse } = info;
-      // The other cache does not say how much of the origin's time is left.
+      // The other cache does not report how long its copy stays fresh, so assume that it is stale.
       return { size, version, sha256, contentType, headers, modifiedMs, ...(reuse && { reuse, freshMs: 0 }) };
     },
     async *read(name, version, start, end, signal) {
@@ -80,7 +80,7 @@ export function storeDriver(store: ObjectStore, origin: string, onDropped?: () =
   };
 }
 
-/** Translates an error of the other volume. Its own code would be taken for trouble with the volume of the cache. */
+/** Translates an error of the other volume. The original code would be mistaken for a failure of the cache's own volume. */
 export function failureOf(cause: unknown, facts: OriginFacts & { readonly origin: string }): unknown {
   if (!(cause instanceof HoldfastError) || cause instanceof OriginError) return cause;
   const isLasting = cause.category === "corruption" || cause.category === "protocol";

@@ -11,7 +11,7 @@ export function storeOrigin(source: string, store: string, open: OpenVolume): Or
   if (hasSecrets(source))
     throw new RangeError("url must have no password or token: it is stored on the volume");
   const path = devicePath(source);
-  // Other processes have other working directories.
+  // Store an absolute path, because other processes have other working directories.
   const url = path === undefined ? source : resolve(path);
   const address = `volume:${url}#${store.replace(/[%#]/g, encodeURIComponent)}`;
   return lazyOrigin(address, async () => volumeDriver({ address, url, store, open }));

@@ -24,7 +24,7 @@ export function volumeDriver({
   readonly store: string;
   readonly open: OpenVolume;
 }): Origin {
-  // The URL may lead to another volume by the next opening.
+  // No fsid is passed, because the URL may refer to a different volume by the next opening.
   const volume = new LastingVolume({ open: ({ onLost, signal }) => open(url, { onLost, signal }) });
   const drivers = volume.derive(async (current) =>
     storeDriver(await current.objects(store, { create: false }), address, () => void leave()),
@@ -49,7 +49,7 @@ export function volumeDriver({
     }
   }
 
-  /** A volume without the store is of no use. */
+  /** Leaves the volume, which is of no use without the store. */
   function leave(): Promise<void> {
     return volume.leave().catch((error: unknown) => {
       // The requests report the missing store, which is more useful than a failure to close.

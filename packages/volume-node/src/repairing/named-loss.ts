@@ -1,10 +1,13 @@
-/* V19: a repair discards only what its check has named. Later reads may fail more widely, for a while or on another host's path. */
+/**
+ * V19: a repair discards only the data that its check has reported. Later reads may fail on more blocks, temporarily or only from another
+ * host.
+ */
 import type { DamagedItems, Finding } from "@holdfast/check";
 import { BLOCK_BYTES, type DeviceError } from "@holdfast/environment";
 import { ObjectDamagedError } from "@holdfast/object-store";
 import type { DatasetLoss, SegmentLoss } from "@holdfast/volume";
 
-/** True if the finding covers all that the repair of a segment would give up. */
+/** True if the finding covers all data that repairing the segment would discard. */
 export function namesLoss(
   { items = [], lostRowsCount = 0 }: Finding,
   { rowCount, losses }: SegmentLoss,

@@ -21,7 +21,7 @@ export interface RepairParts {
   readonly check: (options: CheckOptions) => Promise<CheckReport>;
 }
 
-/** Keys of one transaction: far below its limit, however long they are. */
+/** The keys that one transaction deletes. Even the longest keys stay far below its size limit. */
 const DELETED_AT_ONCE = 32;
 
 const NO_LOSS: SegmentLoss = { rowCount: 0, itemCount: 0, losses: [] };
@@ -82,14 +82,14 @@ class Repair {
     for (const [index, finding] of findings.entries()) {
       const segment = segments[index];
       const listed = segment === undefined ? undefined : await damage.examine(segment);
-      // The server may just have rewritten it.
+      // The server may just have rewritten the segment.
       if (listed === undefined && !(await damage.isInSegment(finding.block ?? -1))) continue;
       if (segment === undefined) {
-        // It belongs to an unfinished receive.
+        // The segment belongs to an unfinished receive.
         this.remaining.push(finding);
         continue;
       }
-      // If the server can read all of it, the page cache may have the last copy. A rewrite saves that.
+      // If the server can read the whole segment, the page cache may hold its last good copy. A rewrite saves that copy.
       const loss = listed ?? NO_LOSS;
       let problem = namesLoss(finding, loss) ? undefined : NOT_AS_CHECKED;
       if (!this.#isDry) problem ??= await damage.repair(segment, loss);
@@ -125,7 +125,7 @@ class Repair {
       });
   }
 
-  /** The keys are already discarded, so this error must not replace the report. */
+  /** Adds a warning that replicas may miss the loss. The keys are already discarded, so throwing would lose the report. */
   #notTold({ dataset }: DatasetLoss, error: unknown): void {
     if (!(error instanceof HoldfastError)) throw error;
     this.remaining.push({
@@ -136,7 +136,7 @@ class Repair {
     });
   }
 
-  /** False if the object is gone, or does not fail as the finding says. */
+  /** Removes a damaged object. False if the object is gone, or does not fail as the finding says. */
   async #remove(finding: Finding, { store: storeName, name, start, end }: DamagedObject): Promise<boolean> {
     const store = await this.#member.objects(storeName, { create: false });
     const version = (await store.stat(name))?.version;

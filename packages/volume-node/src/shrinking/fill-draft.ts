@@ -1,4 +1,4 @@
-/* Copies a volume into a new file, which begins as small as may be enough and grows whenever the copy finds no room. */
+/** Copies a volume into a new file, which starts at the estimated minimum size and grows whenever the copy finds no room. */
 import { BLOCK_BYTES, hasCode, HoldfastError, invariant, OWNER_MODE } from "@holdfast/environment/internal";
 import type { Member, VolumeCopy } from "@holdfast/member/internal";
 import { formatVolume } from "@holdfast/volume";
@@ -7,15 +7,15 @@ import { makeVolumeBy } from "../make-volume.ts";
 import { openByPlan } from "../open-volume.ts";
 import type { Volume } from "../volume.ts";
 
-/** Journals, spares and reserves take at least this share of a volume beside its content. */
+/** A volume is at least this factor larger than its content, because of journals, spares and reserves. */
 const OVERHEAD = 1.15;
 
-/** Each growth adds this share, so a large copy is refused only a few times. */
+/** Each growth adds this share, so a large copy runs out of space only a few times. */
 const STEP_SHARE = 1 / 16;
 
 const SHORTAGES = ["ERR_HOLDFAST_NO_SPACE", "ERR_HOLDFAST_SPACE_FRAGMENTED", "ERR_HOLDFAST_VALUE_TOO_LONG"];
 
-/** Ends a copy that would be no smaller than its original. */
+/** Thrown to end a copy that would be no smaller than its original. */
 const NO_GAIN = new Error("the copy needs as much space as the original");
 
 /** Resolves with the size of the closed draft; undefined if it would need `maxBytes` or more. */
@@ -27,7 +27,7 @@ export async function fillDraft(
   const firstBytes = inSteps(OVERHEAD * (await copy.estimateBytes()));
   if (firstBytes >= maxBytes) return undefined;
   const { label, votes, tokenEpoch } = copy.settings;
-  // A folder that has grown from its first size has the fewest term slots.
+  // Format at the smallest size and then grow, as a folder does, because that gives the fewest term slots.
   await makeVolumeBy(
     path,
     { sizeBytes: FIRST_SIZE_BYTES, label, votes, signal },

@@ -35,7 +35,7 @@ export interface Shrinking {
   readonly signal: AbortSignal;
 }
 
-/** The members of killed processes stay recorded until they are evicted. */
+/** How long to wait for the eviction of killed processes, which stay recorded as members until then. */
 const LEAVING_MS = 3000;
 const LOOK_EVERY_MS = 50;
 
@@ -52,7 +52,7 @@ class InUseError extends HoldfastError<"ERR_HOLDFAST_IN_USE", { readonly locatio
 /** @throws `ERR_HOLDFAST_IN_USE`; {@link UsageError} for a volume that would lose something. */
 export async function shrinkFolder(url: string, shrinking: Shrinking): Promise<ShrinkReport> {
   const path = await replaceablePathOf(url);
-  // Before the join, which would evict a process that is stopped, and so end its locks.
+  // Check before joining, because the join would evict a stopped process and end its locks.
   await checkUnused(url);
   const [folder, former] = [dirname(path), await stat(path)];
   const draftFolder = newDraftPath(folder);
@@ -60,7 +60,7 @@ export async function shrinkFolder(url: string, shrinking: Shrinking): Promise<S
   const state = { hasDraft: false };
   try {
     const sizeBytes = await withMember(shrinking, async (volume, member) => {
-      // After the join, which removes the draft that a killed creator of the volume has left as a second name.
+      // Check after joining: the join removes any draft that a killed creator has left as a hard link to the volume.
       if ((await stat(path)).nlink > 1)
         throw new UsageError(`${url} has a hard link, which would keep the old file: remove that first`);
       await mkdir(draftFolder);
@@ -88,7 +88,7 @@ export async function shrinkFolder(url: string, shrinking: Shrinking): Promise<S
   }
 }
 
-/** Each user of the volume must see the draft. */
+/** The real path of a volume that may be replaced. Throws unless every user of the volume would see the draft. */
 async function replaceablePathOf(url: string): Promise<string> {
   const given = devicePath(url);
   const path = given === undefined ? "" : await realpath(given);
@@ -139,7 +139,7 @@ async function checkAlone(volume: Volume, url: string, signal: AbortSignal): Pro
   }
 }
 
-/** A draft that its users could not open must not replace the volume, so a refusal is an error. */
+/** Gives the draft the volume's owner and mode. A failure is an error, because a draft that users cannot open must not replace the volume. */
 async function giveAccessOf({ uid, gid, mode }: Stats, draft: string): Promise<void> {
   const made = await stat(draft);
   if (made.uid !== uid || made.gid !== gid) await chown(draft, uid, gid);

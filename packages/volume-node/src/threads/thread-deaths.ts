@@ -13,7 +13,7 @@ const EVENT = "thread.died";
 /** The status forgets the deaths after an hour without one. */
 const REMEMBERED_MS = 3_600_000;
 
-/** A new thread replaces a dead one, so only repeated deaths need a person. */
+/** A new thread replaces a dead one, so only repeated deaths need an operator. */
 const ALARMING_COUNT = 3;
 
 const causesOfExits: WeakSet<Error> = new WeakSet();
@@ -44,9 +44,9 @@ export function doThreadsKeepDying({ recentErrors = [] }: StatusReply): boolean 
   return recentErrors.some(({ event, count }) => event === EVENT && count >= ALARMING_COUNT);
 }
 
-/** The deaths in the log of one member. */
+/** Counts the thread deaths that appear in one member's log. */
 export class ThreadDeaths {
-  /** The log, watched. */
+  /** The wrapped log, which is watched for thread deaths. */
   readonly log: Logger;
   #latest: RecentError | undefined;
 

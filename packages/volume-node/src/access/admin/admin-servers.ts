@@ -1,14 +1,12 @@
-/*
- * Serves commands at several sockets of one member, since a command may see only one of the places.
- */
+/** * Serves commands at several sockets of one member, since a command may be able to see only one of their directories. */
 import { TransportError } from "@holdfast/environment";
 import { nodePorts } from "@holdfast/platform-node";
 import { type LocalListenerOptions, serveLocally } from "@holdfast/remote/internal";
 import { publishSocket, removeSocket } from "./admin-socket.ts";
 
-/** Where commands are served. */
+/** The sockets at which one member serves commands. */
 export interface AdminServers {
-  /** The best address, for people and programs. */
+  /** The preferred address, which is shown to users and programs. */
   readonly address: string;
   /** Stops serving and removes the sockets. */
   close(): Promise<void>;

@@ -49,7 +49,7 @@ export class SocketDirectoryError extends HoldfastError<
 
 const LEFT_OVER_AGE_MS = 1000;
 
-/** The address of a named pipe is this and the name of its file. */
+/** A named pipe's address is this prefix followed by the name of its marker file. */
 const PIPE_PREFIX = "local:holdfast-";
 
 /** A volume as this host sees it. */
@@ -77,8 +77,8 @@ export async function newSocketAddresses(volume: LocalVolume): Promise<readonly 
 }
 
 /**
- * Addresses at which members of a volume may listen; some may be left over from members that were killed, and those that end with the same
- * name are of one member.
+ * Lists the addresses at which members of a volume may listen. Some may be left over from killed members. Addresses with the same file
+ * name belong to one member.
  */
 export async function socketAddresses(volume: LocalVolume): Promise<readonly string[]> {
   const directories = currentHost().isPosix ? searchedDirectories(await fileOf(volume)) : [pipeDirectory()];
@@ -104,7 +104,7 @@ export async function publishSocket(address: string): Promise<void> {
 /** True if the process that listened there is gone: it was killed, and left the socket behind. */
 export async function isAbandoned(address: string): Promise<boolean> {
   const place = parseAddress(address);
-  // The way to a long path leads through its folder, which may be gone.
+  // A socket with a long path is reached through its folder, which may have been removed.
   return (
     place?.type === "unix" &&
     !(await isListening(place.path).catch((error: unknown) => !hasCode(error, "ENOENT")))
@@ -117,7 +117,7 @@ export async function removeSocket(address: string): Promise<void> {
   await unlinkPair(path);
   const directory = dirname(path);
   if (basename(directory) !== hiddenName()) return;
-  // Another member may have a socket there, or may have been quicker.
+  // Another member may have a socket there, or may have removed the directory already.
   await unlessCode(rmdir(directory), "ENOTEMPTY", "EEXIST", "ENOENT");
 }
 
@@ -160,7 +160,7 @@ async function usableDirectory(): Promise<string | SocketDirectoryError> {
   return failure ?? new SocketDirectoryError(tmpdir(), "there is none");
 }
 
-/** Members that were killed leave sockets, and their volumes may never be opened again. */
+/** Removes the stale sockets of killed members, for all volumes, because a volume may never be opened again. */
 async function removeLeftOvers(directory: string): Promise<void> {
   for (const name of await namesIn(directory)) {
     const path = join(directory, name);
@@ -169,20 +169,23 @@ async function removeLeftOvers(directory: string): Promise<void> {
   }
 }
 
-/** A younger one may belong to a process that has made it and does not listen yet. */
+/** True if a socket is old enough to count as left over. A new one may belong to a process that is not listening yet. */
 async function isOld(path: string): Promise<boolean> {
   // A socket that is missing or cannot be inspected is skipped.
   const facts = await lstat(path).catch(() => undefined);
   return facts !== undefined && wallClockMs() - facts.mtimeMs > LEFT_OVER_AGE_MS;
 }
 
-/** A member of an earlier release also leaves `NAME.get`. That socket is removed first, because only `NAME.sock` leads to it. */
+/**
+ * Removes `NAME.sock`, and the `NAME.get` that earlier releases also leave. The latter goes first, because it is found only through
+ * `NAME.sock`.
+ */
 async function unlinkPair(path: string): Promise<void> {
   await unlessCode(unlink(path.replace(/\.sock$/, ".get")), "ENOENT");
   await unlessCode(unlink(path), "ENOENT");
 }
 
-/** Undefined if the volume is not a file. */
+/** The real path of a volume's file; undefined if the volume is not a file. */
 async function fileOf({ url }: LocalVolume): Promise<string | undefined> {
   const path = devicePath(url);
   if (path === undefined) return undefined;
@@ -211,7 +214,7 @@ async function namesIn(directory: string): Promise<readonly string[]> {
   try {
     return isOwn(await lstat(directory)) ? await readdir(directory) : [];
   } catch (error) {
-    // In a directory of another user there is no member of ours.
+    // A missing or inaccessible directory has no sockets of this user.
     if (hasCode(error, "ENOENT", "ENOTDIR", "EACCES", "EPERM")) return [];
     throw error;
   }

@@ -6,7 +6,10 @@ import type { Stats } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 
-/** Where a command looks. @param file - The real path of the volume, if that is a file. */
+/**
+ * The directories in which a command searches for sockets.
+ * @param file - The real path of the volume, if that is a file.
+ */
 export function searchedDirectories(file: string | undefined): ReadonlySet<string> {
   return new Set([
     ...ownDirectories(),
@@ -22,7 +25,7 @@ export function ownDirectories(): readonly string[] {
   const { XDG_RUNTIME_DIR: session = "", RUNTIME_DIRECTORY: service = "" } = process.env;
   return [
     ...(session === "" ? [] : [join(session, "holdfast")]),
-    // Of a systemd unit with RuntimeDirectory=; there may be several.
+    // systemd sets this variable for a unit with RuntimeDirectory=. It may list several directories.
     ...(service === "" ? [] : service.split(":").map((directory) => join(directory, privateName()))),
     join(tmpdir(), privateName()),
   ];
@@ -33,7 +36,7 @@ export function directoryBeside(file: string): string {
   return join(dirname(file), hiddenName());
 }
 
-/** The name of that directory. */
+/** The name of the socket directory beside a volume's file. */
 export function hiddenName(): string {
   return `.${privateName()}`;
 }
@@ -43,12 +46,12 @@ export function isPrivate(facts: Stats): boolean {
   return facts.isDirectory() && facts.uid === userId() && (facts.mode & 0o077) === 0;
 }
 
-/** Not `userInfo`, which throws where the user has no name: containers run as such. */
+/** The numeric user id. `os.userInfo` would throw for a user without a name, as is common in containers. */
 export function userId(): number {
   return process.getuid?.() ?? 0;
 }
 
-/** How the names of the sockets of one device begin. */
+/** The common prefix of the socket names of one device. */
 export function prefixOf(device: string): string {
   const hash = createHash("sha256");
   return `${hash.update(device).digest("hex").slice(0, 16)}-`;

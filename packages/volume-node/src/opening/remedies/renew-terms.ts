@@ -11,7 +11,7 @@ import { nodePorts } from "@holdfast/platform-node";
 import { renewUnattended } from "../../fencing/renew-terms.ts";
 import type { Opening, Remedy } from "../plan.ts";
 
-/** Another process that renews needs about a second. */
+/** The base delay between retries. A renewal by another process takes about a second. */
 const LOOK_AGAIN_MS = 200;
 
 /** After this time, concurrent commands have ended or have found a server. */
@@ -20,7 +20,7 @@ const RIVALS_MS = 8000;
 /** The most renewals by other processes that one opening tolerates. */
 const RENEWED_MAX = 3;
 
-/** Renews the terms where there is none left. */
+/** Renews the terms when they are used up. */
 export class TermsRemedy implements Remedy {
   #renewedCount = 0;
   #hasMadeSpares = false;

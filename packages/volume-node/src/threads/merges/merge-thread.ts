@@ -27,7 +27,7 @@ import {
   type ToThread,
 } from "./thread-messages.ts";
 
-/** Requests at a time on a file or disk: half of the four threads that Node.js has for files by default, so that reads find one free. */
+/** The most concurrent requests to a file or disk: half of libuv's default pool of four threads, so that reads find a free one. */
 const LOCAL_REQUESTS_MAX = 2;
 
 /** Starts the program of thread-main.ts with this memory as its `workerData`. */
@@ -36,7 +36,7 @@ export type StartWorker = (memory: SharedArrayBuffer) => Worker;
 interface Merge {
   readonly device: BlockDevice;
   readonly requests: Set<Promise<void>>;
-  /** Undefined: there is no result. */
+  /** Resolves with undefined if the merge ended without a result. */
   readonly outcome: Deferred<CompactionResult | undefined>;
   failure?: { readonly error: unknown };
 }
@@ -66,7 +66,8 @@ export class MergeThread {
   }
 
   /**
-   * Does a job. Undefined: the thread ended first, and all its writes succeeded, so the job may be done again in the same blocks.
+   * Runs a job. Resolves with undefined if the thread ended first and all its writes succeeded; the job may then be retried in the same
+   * blocks.
    *
    * @throws as `runCompaction`.
    */

@@ -3,7 +3,7 @@ import type { Logger } from "@holdfast/environment";
 import type { MergeRunner } from "@holdfast/member";
 import { ThreadedMerges } from "./threaded-merges.ts";
 
-/** The members that have merged and have not ended, with their logs. The last one gets the news of the thread. */
+/** The open members that have run merges, with their logs. The thread's events go to the log of the most recent one. */
 const users: Map<MergeRunner, Logger> = new Map();
 
 const merges = new ThreadedMerges({

@@ -10,7 +10,8 @@ export function startWorker(memory: SharedArrayBuffer): Worker {
     workerData: memory,
     name: "holdfast merges",
     ...withoutProgramOptions(),
-    // A merge keeps few objects alive. A full young generation is only collected; a limit on the old one could end the thread.
+    // A merge keeps few objects alive. A small young generation only causes more collections, whereas a limit on the old one could end
+    // the thread.
     resourceLimits: { maxYoungGenerationSizeMb: 3 },
   });
 }

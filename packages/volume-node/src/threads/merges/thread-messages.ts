@@ -10,7 +10,7 @@ import { type BlockDevice, type PlainError } from "@holdfast/environment/interna
 /** Bytes of a slot. The member's event loop copies this many at a time, in about a tenth of a millisecond. */
 export const SLOT_BYTES = 524_288;
 
-/** Slots of a thread: one full segment can be on its way. */
+/** The slots of one thread: enough for one full segment in flight. */
 export const SLOT_COUNT = 8;
 
 /** Starts a merge. */

@@ -22,9 +22,9 @@ export interface ThreadLimits {
   readonly jobBlocksMin: number;
   /** The thread starts when larger merges add up to this many blocks. */
   readonly startBlocks: number;
-  /** It ends after this long without work, to free its memory. */
+  /** The thread ends after this long without work, to free its memory. */
   readonly idleMs: number;
-  /** After giving up, no thread is tried for this long. The cause may pass, as a lack of file descriptors does. */
+  /** After giving up, no thread is tried for this long. The cause may be transient, such as a lack of file descriptors. */
   readonly retryMs: number;
 }
 

@@ -1,15 +1,15 @@
-/* The one server's thread that the deputies of all volumes share. It lives from the first deputy until the last one has ended. */
+/** The single server thread that the deputies of all volumes share. It lives from the first deputy until the last one has ended. */
 import { MessageChannel, type MessagePort, type Worker } from "node:worker_threads";
 import { type InTurn, turnsOf } from "../../turns.ts";
 import { onThreadExit } from "../thread-deaths.ts";
 import { startServerWorker } from "./start-server-worker.ts";
 
-/** The place of one deputy in the thread. */
+/** One deputy's registration with the shared thread. */
 export interface Place {
   readonly port: MessagePort;
   /** Keeps the process alive until the place is released. */
   readonly keepAlive: () => void;
-  /** Gives the place back. After the last one it resolves when the thread has ended. */
+  /** Unregisters the deputy. For the last deputy, it resolves when the thread has ended. */
   readonly release: () => Promise<void>;
 }
 
@@ -25,7 +25,7 @@ interface Thread {
 
 /** Starts and ends the thread. */
 export class DeputyHost {
-  /** Runs hand-overs one after the other. Together they would make each successor too late for its election. */
+  /** Runs hand-overs one at a time. Concurrent ones would make each successor miss its election. */
   readonly inTurn: InTurn = turnsOf(1);
   readonly #startWorker: () => Worker;
   #thread: Thread | undefined;
@@ -34,7 +34,7 @@ export class DeputyHost {
     this.#startWorker = start;
   }
 
-  /** The places that are taken. */
+  /** The number of deputies in the thread. */
   get placesCount(): number {
     return this.#thread?.tenants.size ?? 0;
   }

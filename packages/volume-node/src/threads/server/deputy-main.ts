@@ -16,22 +16,28 @@ import { openNodeMember } from "../../node-member.ts";
 import { originOpeners } from "../../origins/origin-at.ts";
 import { type DeputySettings, type FromDeputy, packError, type ToDeputy } from "./messages.ts";
 
-/** Workers are restarted, and commands come and go. After this long without other members, a deputy ends to free its memory. */
+/** A deputy ends after this long without other members, to free its memory. The delay bridges restarts of workers and gaps between commands. */
 const ALONE_MS = 30_000;
 
-/** A hand-over that has not made this member the server by then has gone to another voter. */
+/** If a hand-over has not made the deputy the server within this time, another voter has won. */
 const ROLE_WAIT_MS = 5000;
 
 /** The principal is serving, so an opening is slow only after a failure. */
 const OPEN_TIMEOUT_MS = 10_000;
 
-/** A deputy that has made so many requests in a row has the thread to itself. */
+/** After this many consecutive device requests, a deputy counts as the thread's only active one, and may use blocking I/O. */
 const OWN_REQUESTS_MIN = 8;
 
-/** The deputies whose servers have granted named locks. A request that blocks on a stalled disk would cost all holders their locks. */
+/**
+ * The deputies whose servers have granted named locks. While there are any, no I/O may block: a stalled disk would cost all holders their
+ * locks.
+ */
 const leasing: Set<DeputyMain> = new Set();
 
-/** The requests of several volumes must not block, or their disks would work one after the other. */
+/**
+ * The deputy that made the latest device requests. While several volumes are active, I/O must not block, or their disks would be
+ * serialised.
+ */
 let latest: { readonly deputy: DeputyMain; requestsCount: number } | undefined;
 
 type OpenOther = Parameters<typeof originOpeners>[1];
@@ -60,7 +66,7 @@ export class DeputyMain {
     this.#openOther = openOther;
   }
 
-  /** Resolves when this deputy has left. A failure of its volume is told to its principal, and spares the other deputies. */
+  /** Resolves when this deputy has left. A failure of its volume is reported to its principal, and does not affect the other deputies. */
   async run(): Promise<void> {
     this.#port.on("message", this.#receive).on("close", () => this.#over.resolve());
     this.#send({ type: "loaded" });
@@ -91,7 +97,7 @@ export class DeputyMain {
       this.#send({ type: "joined" });
       return leave;
     } catch (error) {
-      // The principal wants no answer to an opening that it has given up.
+      // The principal expects no answer to an opening that it has cancelled.
       if (!this.#abort.signal.aborted) this.#send({ type: "refused", error: packError(error) });
       return undefined;
     }
@@ -128,7 +134,7 @@ export class DeputyMain {
         try {
           await member.close({ signal });
         } catch (error) {
-          // A lost member only repeats why it was lost, which it has logged. An aborted one says what its principal knows.
+          // Ignore known errors: a lost member only rethrows the cause that it has logged, and the principal itself requested an abort.
           if (!isLost && !signal.aborted) throw error;
         } finally {
           await device.close();

@@ -6,7 +6,7 @@ import { DEFAULT_LISTEN_ADDRESS } from "../../listen-address.ts";
 import type { MemberSettings, OpenedVolume } from "../../node-member.ts";
 import type { DeputySettings } from "./messages.ts";
 
-/** The settings that pass as they are. */
+/** The settings that a deputy inherits unchanged from its principal. */
 const SHARED = [
   "name",
   "votes",
@@ -19,7 +19,7 @@ const SHARED = [
   "rest",
 ] as const;
 
-/** An address at which a second member can listen too. A firewall may let only a fixed port pass. */
+/** Matches addresses with port 0, at which a second member can listen too. A fixed port may be the only one that a firewall allows. */
 const ANY_PORT = /^(?:tcp|tls):\/\/.*:0$/i;
 
 /** The settings of a member's deputy; undefined if another thread could not open that device, or not listen like the member. */

@@ -6,7 +6,7 @@ import { type DeputySettings, type FromDeputy, type ToDeputy, unpackError } from
 
 /** A member in the server's thread, which runs deputy-main.ts. */
 export class Deputy {
-  /** Resolves when it has ended, with its error or that of the thread if there was one. */
+  /** Resolves when the deputy has ended, with its error or that of the thread if there was one. */
   readonly ended: Promise<unknown>;
   readonly #port: MessagePort;
   readonly #keepAlive: () => void;
@@ -18,7 +18,7 @@ export class Deputy {
   #joined: Deferred<boolean> | undefined;
   #isOver = false;
 
-  /** @param onShortage - Called when its server lacks blocks. @throws the error of starting the thread. */
+  /** @param onShortage - Called when the deputy's server lacks blocks. @throws the error of starting the thread. */
   constructor(host: DeputyHost, log: Logger, onShortage: () => void) {
     const { port, keepAlive, release } = host.take((cause) => this.#left.resolve(cause));
     this.#port = port;
@@ -36,17 +36,20 @@ export class Deputy {
     });
   }
 
-  /** Resolves with true when its program runs, and with false if it has ended before. */
+  /** Resolves with true when the deputy's code is running, or with false if the deputy ended first. */
   get loaded(): Promise<boolean> {
     return this.#loaded.promise;
   }
 
-  /** True once it has ended, or was told to. */
+  /** True once the deputy has ended, or was told to end. */
   get isOver(): boolean {
     return this.#isOver;
   }
 
-  /** Lets it join under this rid. False if it has ended first. @throws the error of the opening; another one may follow. */
+  /**
+   * Makes the deputy join under this rid. False if the deputy ended first.
+   * @throws the error of the opening, which may then be retried.
+   */
   join(rid: bigint, settings: DeputySettings): Promise<boolean> {
     if (this.#isOver) return Promise.resolve(false);
     this.#joined = deferred();
@@ -54,18 +57,18 @@ export class Deputy {
     return this.#joined.promise;
   }
 
-  /** Makes it end unless it serves soon. Resolves when it does either. */
+  /** Tells the deputy to end unless it soon becomes the server. Resolves when it serves or has ended. */
   expectRole(): Promise<void> {
     this.#send({ type: "expect-role" });
     return this.#served.promise;
   }
 
-  /** Ends it cleanly, or without a farewell when `signal` aborts. */
+  /** Ends the deputy cleanly, or without a farewell when `signal` aborts. */
   async close(signal?: AbortSignal): Promise<void> {
     const abort = (): void => this.#send({ type: "abort" });
     this.#isOver = true;
     this.#keepAlive();
-    // It has opened nothing, and the thread may still be loading.
+    // Do not wait for an answer: the deputy has opened nothing, and the thread may still be loading.
     if (this.#joined === undefined) this.#left.resolve(undefined);
     this.#send({ type: signal?.aborted === true ? "abort" : "close" });
     await this.ended.finally(onAbort(signal, abort));

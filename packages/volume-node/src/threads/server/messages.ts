@@ -1,4 +1,4 @@
-/* The messages between a principal and its deputy. Everything else passes between their members, as between any two. */
+/** The thread messages between a principal and its deputy. All other communication uses the ordinary protocol between members. */
 import {
   type FenceScope,
   fromPlain,
@@ -49,7 +49,7 @@ export type FromDeputy =
 /** An error in a form that survives a message. */
 export function packError(error: unknown): PackedError {
   if (error instanceof HoldfastError) return toPlain(error);
-  // Its cause may be anything.
+  // Drop the error's cause, which may not be cloneable.
   const plain = new Error(messageOf(error));
   if (isError(error) && error.stack !== undefined) plain.stack = error.stack;
   return plain;

@@ -1,13 +1,13 @@
-/*
- * The program of the server's thread. It runs a deputy for each port that it is sent.
+/**
+ * * The program of the server's thread. It runs a deputy for each port that it is sent.
  *
- * It must not import statically what starts it: bundlers would follow that circle.
+ * This file must not statically import the code that starts the thread, because bundlers would follow that cycle.
  */
 import { type MessagePort, parentPort } from "node:worker_threads";
 import { setImmediate } from "@holdfast/environment/real-time";
 import { DeputyMain } from "./deputy-main.ts";
 
-/** For origins on other volumes. It is loaded at once, while the files of this release are known to be there. */
+/** Needed for origins on other volumes. It is loaded eagerly, before a deploy can remove this release's files. */
 const opener = import("../../open-volume.ts");
 
 opener.then(({ openVolume }) => {

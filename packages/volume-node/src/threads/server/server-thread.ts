@@ -16,13 +16,16 @@ import { Deputy } from "./deputy.ts";
 import { DeputyHost } from "./deputy-host.ts";
 import type { DeputySettings } from "./messages.ts";
 
-/** Others must have depended on this process for this long. A short command has ended by then, and a later hand-over would meet a service's first load. */
+/**
+ * The thread starts once other members have depended on this process for this long. Short commands have ended by then, and a later
+ * hand-over would coincide with a service's first load.
+ */
 const START_MS = 200;
 
-/** That time doubles with each short-lived thread, up to this limit. A thread that lives this long resets it. */
+/** The start delay doubles with each short-lived thread, up to this limit. A thread that lives this long resets it. */
 const START_MS_MAX = 60_000;
 
-/** The pause after a hand-over that the server has put off. */
+/** The delay before retrying a hand-over that the server has postponed. */
 const HAND_OVER_AGAIN_MS = 250;
 
 /** One membership of the application. */
@@ -34,13 +37,13 @@ export interface Principal {
   readonly onShortage?: (() => void) | undefined;
   /** Resolves when the growth that `onShortage` has begun is over. */
   readonly grown?: (() => Promise<void>) | undefined;
-  /** Runs the deputy's opening, and again on a larger volume if it finds no room. */
+  /** Runs the deputy's opening. If that finds no space, it grows the volume and retries. */
   readonly withRoom: (open: () => Promise<boolean>) => Promise<boolean>;
 }
 
 const HOST = new DeputyHost();
 
-/** The server's thread as one volume uses it: the successive deputies of this process there. */
+/** Manages one volume's successive deputies in the server's thread. */
 export class ServerThread {
   readonly #host: DeputyHost;
   #principal: Principal | undefined;
@@ -81,7 +84,10 @@ export class ServerThread {
     this.#review();
   }
 
-  /** Ends the thread and, with `leave`, the membership. The one that serves leaves last, so that neither waits for an election. */
+  /**
+   * Ends the thread and, with `leave`, the membership. Whichever of the two members serves leaves last, so that neither waits for an
+   * election.
+   */
   async close(signal: AbortSignal | undefined, leave?: () => Promise<void>): Promise<void> {
     const thread = this.#thread;
     this.detach();
@@ -141,7 +147,7 @@ export class ServerThread {
     } catch (error) {
       cause = error;
     }
-    // Without an error it was closed.
+    // No error means that the deputy was closed on purpose.
     if (cause !== undefined) this.#warnOfNoThread(log, cause);
     return undefined;
   }
@@ -153,7 +159,10 @@ export class ServerThread {
     return lack === undefined;
   }
 
-  /** The cause may pass, as a lack of file descriptors does. So the next attempt follows, and is logged only if its thread dies. */
+  /**
+   * Warns that no thread is available. The cause may be transient, such as a lack of file descriptors, so the start is retried. Later
+   * failures are logged only if the thread dies.
+   */
   #warnOfNoThread(log: Logger, cause: unknown): void {
     if (this.#hasWarnedOfNoThread && !failureFacts(cause).hasDied) return;
     this.#hasWarnedOfNoThread = true;
@@ -163,7 +172,10 @@ export class ServerThread {
     );
   }
 
-  /** False if the thread is not needed any more. @throws the error of the deputy's opening. */
+  /**
+   * Makes the deputy join, and hands it the server role. False if the thread is not needed any more. @throws the error of the deputy's
+   * opening.
+   */
   async #handOver(principal: Principal, thread: Deputy): Promise<boolean> {
     const { member, settings, log, withRoom } = principal;
     const isWanted = (): boolean => this.#standing === "needed" && !thread.isOver && !member.ending.aborted;
@@ -176,7 +188,8 @@ export class ServerThread {
     });
     if (!hasJoined) return false;
     log.info({ event: "server.thread-started", rid }, "the server's thread has joined");
-    // A small volume is crowded now. Calls go on while it grows, but they would wait if the election had to share the disk with the growth.
+    // The deputy may have filled a small volume, so grow it first. Calls continue during a growth, but would stall if the election had to
+    // share the disk with it.
     principal.onShortage?.();
     await principal.grown?.();
     while (isWanted()) {

@@ -11,7 +11,7 @@ export function startServerWorker(): Worker {
   return new Worker(new URL("./server-main.js", import.meta.url), {
     name: "holdfast server",
     ...withoutProgramOptions(),
-    // Enough for the objects of a round to die young. A limit on the old generation could end the thread, so there is none.
+    // Enough for the objects of one batch of requests to die young. A limit on the old generation could end the thread, so there is none.
     resourceLimits: { maxYoungGenerationSizeMb: 12 },
   });
 }
