@@ -1,5 +1,5 @@
-/**
- * * A connection within one process.
+/*
+ * A connection within one process.
  *
  * A write copies its bytes, so the two ends share no memory. The bytes arrive in a later iteration of the event loop, as a socket's do:
  * no handler runs inside a call of the other end, and a busy pair cannot starve timers or other connections. After a slow iteration, a

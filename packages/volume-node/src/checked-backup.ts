@@ -1,4 +1,4 @@
-/**
+/*
  * Refuses to back up replicas that are at different points in time. A backup file has no snapshots, so after a restore they could not be
  * rolled back to a common one.
  */

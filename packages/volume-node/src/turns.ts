@@ -1,4 +1,4 @@
-/** Limits the concurrency of costly work that one event triggers on all volumes of a thread. */
+/* Limits the concurrency of costly work that one event triggers on all volumes of a thread. */
 import { Semaphore, sleep } from "@holdfast/environment/internal";
 import { backgroundClock } from "@holdfast/platform-node/internal";
 

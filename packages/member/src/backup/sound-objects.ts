@@ -1,4 +1,4 @@
-/** Finds the damaged objects before a backup begins, because the stream cannot retract an object that fails halfway. */
+/* Finds the damaged objects before a backup begins, because the stream cannot retract an object that fails halfway. */
 import { type KeptObject, ObjectDamagedError } from "@holdfast/object-store";
 import { isBadRead } from "@holdfast/segment/internal";
 import type { KeptStore } from "../objects/object-keep.ts";

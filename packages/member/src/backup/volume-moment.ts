@@ -1,4 +1,4 @@
-/**
+/*
  * A point-in-time view of a whole volume: an ephemeral snapshot of all datasets, taken while a keep pins all objects. Both end with this
  * member, so a killed backup leaves nothing behind.
  */

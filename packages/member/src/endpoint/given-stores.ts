@@ -1,4 +1,4 @@
-/**
+/*
  * Restricts an endpoint to a list of object stores. They are listed by name: a client writes its own items, so a reference in an item
  * must not grant access.
  */

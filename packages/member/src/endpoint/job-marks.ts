@@ -1,5 +1,5 @@
-/**
- * * The marks that a replication job leaves at its source: holds on the snapshots of a transfer, and a bookmark of the snapshot that the
+/*
+ * The marks that a replication job leaves at its source: holds on the snapshots of a transfer, and a bookmark of the snapshot that the
  * target has. The new bookmark is created before the holds are released and, if there is room for both, before the old bookmark is
  * destroyed. So a base for the next transfer always exists.
  */

@@ -1,4 +1,4 @@
-/** A position among keys, as text: "" is the start, and ">" with hexadecimal digits is after that key. Positions sort like their keys. */
+/* A position among keys, as text: "" is the start, and ">" with hexadecimal digits is after that key. Positions sort like their keys. */
 import { outOfRange } from "@holdfast/environment/internal";
 import { toHex } from "@holdfast/wire-format/internal";
 

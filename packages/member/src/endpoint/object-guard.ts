@@ -1,4 +1,4 @@
-/** Uses a named lock to keep sweeps from deleting the objects of running transfers (sweep-objects.ts). */
+/* Uses a named lock to keep sweeps from deleting the objects of running transfers (sweep-objects.ts). */
 import { type Aborter, deferred, makeAborter, type ObjectVersion } from "@holdfast/environment/internal";
 import type { Lock } from "@holdfast/lock-client";
 import { VolumeEndpointError } from "./endpoint-error.ts";

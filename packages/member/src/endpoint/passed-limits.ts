@@ -1,5 +1,5 @@
-/**
- * * A replica's store has its source's limit, and also holds the objects of older snapshots. So a stream that would exceed such a limit
+/*
+ * A replica's store has its source's limit, and also holds the objects of older snapshots. So a stream that would exceed such a limit
  * lifts the limit until the stream ends. If the receiver dies meanwhile, the next run copies the limit again. The limits of a confined
  * side always hold.
  */

@@ -1,5 +1,5 @@
-/**
- * * The mark of a received object: its sender, the dataset that it was received for, and whether it came for an item or with its store. A
+/*
+ * The mark of a received object: its sender, the dataset that it was received for, and whether it came for an item or with its store. A
  * put or an append by a user removes the mark.
  */
 import type { KeptObject } from "@holdfast/object-store";

@@ -1,4 +1,4 @@
-/**
+/*
  * Maintenance calls on the target of a replication. A client may be confined to `root`, so each call checks by itself that it changes
  * only replicas below it.
  */

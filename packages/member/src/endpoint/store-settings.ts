@@ -1,4 +1,4 @@
-/** Copies the settings of object stores: the sender describes them, and the receiver applies them. */
+/* Copies the settings of object stores: the sender describes them, and the receiver applies them. */
 import { isSameOrigin, type StoreDescription, type StoresPage } from "@holdfast/environment/internal";
 import { checkStoreName, type StoreSettings, type StoreState } from "@holdfast/object-store/internal";
 import { cacheNoteOf } from "@holdfast/on-demand/internal";

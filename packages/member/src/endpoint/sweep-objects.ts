@@ -1,5 +1,5 @@
-/**
- * * Deletes received objects that no item of the volume refers to any more, in the present or in a snapshot. An object that came with its
+/*
+ * Deletes received objects that no item of the volume refers to any more, in the present or in a snapshot. An object that came with its
  * store is deleted only after a run has released it, because its sender has deleted it.
  *
  * Objects arrive before the items that refer to them. So a transfer holds a named lock as shared from its first question about objects

@@ -1,5 +1,5 @@
-/**
- * * Implements `holdfast fence`: an operator confirms that processes have ended, in any state of the volume.
+/*
+ * Implements `holdfast fence`: an operator confirms that processes have ended, in any state of the volume.
  *
  * The requests are sent before joining, since a journal may not fit. If no server runs, this process becomes one, with borrowed blocks if
  * there is no spare. If no term is left either, it renews the terms first.

@@ -1,4 +1,4 @@
-/**
+/*
  * One attempt to fetch from an origin. It keeps renewing its claim, and times out when the origin is silent, even if the origin ignores
  * abort signals.
  */

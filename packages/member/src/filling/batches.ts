@@ -1,5 +1,5 @@
-/**
- * * Turns the chunks of one read into writes. One write is in progress while the next is collected.
+/*
+ * Turns the chunks of one read into writes. One write is in progress while the next is collected.
  *
  * A batch is written when it is full or old. So readers stay close behind a slow origin, and even a fetcher that lives for a tenth of a
  * second stores some data. Both limits grow, so that a long read needs few extents.

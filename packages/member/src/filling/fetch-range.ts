@@ -1,5 +1,5 @@
-/**
- * * Copies a claimed range from the origin to the volume.
+/*
+ * Copies a claimed range from the origin to the volume.
  *
  * P6: the request to the origin names the version of the cached object, because bytes of a different version belong to a different object.
  */

@@ -1,4 +1,4 @@
-/**
+/*
  * Fetches data for one cache in one member. It keeps an offer pending at the server as a long poll, and carries out the claims that the
  * server returns.
  */

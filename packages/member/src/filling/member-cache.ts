@@ -1,4 +1,4 @@
-/** The state that all handles of one cache share within a member. */
+/* The state that all handles of one cache share within a member. */
 import type { Clock, Cryptography, Logger, Origin } from "@holdfast/environment";
 import {
   type FetchOptions,

@@ -1,4 +1,4 @@
-/** Fills the gaps of one open object: waits for missing ranges, prefetches for sequential readers, and refetches damaged extents. */
+/* Fills the gaps of one open object: waits for missing ranges, prefetches for sequential readers, and refetches damaged extents. */
 import type { FetchOptions, Gaps, ObjectExtent, ObjectHead } from "@holdfast/object-store";
 import {
   type AheadRange,

@@ -1,6 +1,6 @@
-/**
- * * The waits of one member in one cache. Identical waits share one request. The server holds a limited number; further ones queue here,
- * as do the retries of requests that the server has postponed.
+/*
+ * The waits of one member in one cache. Identical waits share one request. The server holds a limited number; further ones queue here, as
+ * do the retries of requests that the server has postponed.
  *
  * An unanswered request goes to the next server by itself, so a change of servers needs no code here.
  */

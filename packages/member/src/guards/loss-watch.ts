@@ -1,6 +1,6 @@
-/**
- * * Notices that the device is lost for good: the storage has cut this host off, or the file was deleted or replaced. Many writers
- * tolerate a failed write, as the voter does with its hints, but none may continue after this kind of failure.
+/*
+ * Notices that the device is lost for good: the storage has cut this host off, or the file was deleted or replaced. Many writers tolerate
+ * a failed write, as the voter does with its hints, but none may continue after this kind of failure.
  */
 import {
   type BlockDevice,

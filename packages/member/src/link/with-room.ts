@@ -1,4 +1,4 @@
-/**
+/*
  * The requests that are retried after a self-growing volume has grown. Items use a different mechanism, because their blocks are reserved
  * in advance.
  */

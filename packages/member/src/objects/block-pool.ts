@@ -1,5 +1,5 @@
-/**
- * * The free blocks that a member holds for objects. They are separate from the blocks for items, which are reserved for accepted writes.
+/*
+ * The free blocks that a member holds for objects. They are separate from the blocks for items, which are reserved for accepted writes.
  *
  * The first request asks for no more than is needed. Later ones grow with the amount used, and an idle pool returns everything.
  */

@@ -1,4 +1,6 @@
-/** * The public wrapper of a store. It checks and copies the arguments at the call, and hides the store's internals. */
+/*
+ * The public wrapper of a store. It checks and copies the arguments at the call, and hides the store's internals.
+ */
 import {
   checkBytes,
   checkLive,

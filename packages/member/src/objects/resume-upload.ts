@@ -1,5 +1,5 @@
-/**
- * * Determines how far an upload had got when its member was evicted.
+/*
+ * Determines how far an upload had got when its member was evicted.
  *
  * W20: the result of a `publish` stays with the receipt, so the next member knows whether it took effect. O13: so does the draft.
  */

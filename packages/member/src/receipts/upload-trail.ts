@@ -1,4 +1,6 @@
-/** * The progress of one put or append, from which the process's next member can resume it (docs/protocols/recovery.md). */
+/*
+ * The progress of one put or append, from which the process's next member can resume it (docs/protocols/recovery.md).
+ */
 import type { Cancel, Digest } from "@holdfast/environment";
 import type { ObjectSource } from "@holdfast/object-store";
 import type { Receipts } from "./receipts.ts";

@@ -1,5 +1,5 @@
-/**
- * * The blocks of one run that is being written. They are requested as space for new data, so a receive uses up neither the volume's
+/*
+ * The blocks of one run that is being written. They are requested as space for new data, so a receive uses up neither the volume's
  * reserves nor the blocks that its member has reserved for accepted writes.
  */
 import type { Extent } from "@holdfast/alloc-extent";

@@ -1,5 +1,5 @@
-/**
- * * Writes items with rising keys into the segments of a run, and stages them.
+/*
+ * Writes items with rising keys into the segments of a run, and stages them.
  *
  * I1: a segment is staged only when it is durable and all segments before it are staged. So the staged segments are always a gapless
  * prefix of the run. Full segments are finished in the background while the next one fills.

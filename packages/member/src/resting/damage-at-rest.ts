@@ -1,4 +1,4 @@
-/** Lists the items that a repair of segments would lose, as a server does, for a volume that cannot be joined. */
+/* Lists the items that a repair of segments would lose, as a server does, for a volume that cannot be joined. */
 import { assessSegment } from "@holdfast/compaction/internal";
 import { describeLoss, KnownBases } from "@holdfast/server/internal";
 import { type DamageLink, isInAnySegment, segmentsWith } from "../manifest/damage-link.ts";

@@ -1,4 +1,4 @@
-/**
+/*
  * Finds the journals that cannot be replayed, and lists the data that discarding them would lose. It needs only the device, and also
  * works beside a server.
  */

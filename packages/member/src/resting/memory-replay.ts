@@ -1,6 +1,6 @@
-/**
- * * Replays the journals of dead members as a server would, but into memory. The segments lie beyond the end of a virtual device that
- * only this process sees, so readers of items and snapshots need no other source.
+/*
+ * Replays the journals of dead members as a server would, but into memory. The segments lie beyond the end of a virtual device that only
+ * this process sees, so readers of items and snapshots need no other source.
  */
 import type { ManifestView } from "@holdfast/compaction";
 import {

@@ -1,5 +1,5 @@
-/**
- * * The objects of a volume at rest. The readers are those of a member; the objects tree answers their requests in place of a server.
+/*
+ * The objects of a volume at rest. The readers are those of a member; the objects tree answers their requests in place of a server.
  *
  * A cache returns only its stored data, and never asks its origin. Nothing is freed at rest, so pins are not kept.
  */

@@ -1,5 +1,5 @@
-/**
- * * The snapshots of a volume at rest, read from its datasets tree. No journal holds unflushed items, so each snapshot that was taken is
+/*
+ * The snapshots of a volume at rest, read from its datasets tree. No journal holds unflushed items, so each snapshot that was taken is
  * whole.
  */
 import type { PastDataset, PastPorts, SnapshotInfo } from "@holdfast/item-store";

@@ -1,4 +1,4 @@
-/**
+/*
  * The calls of a member, for a process that may only read the device. The process does not join, so it is invisible to members and holds
  * no locks or blocks.
  */

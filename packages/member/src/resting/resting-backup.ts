@@ -1,5 +1,5 @@
-/**
- * * The backup of a volume that has no room for a member or a snapshot. A reader of one commit is already a point-in-time view: its reads
+/*
+ * The backup of a volume that has no room for a member or a snapshot. A reader of one commit is already a point-in-time view: its reads
  * fail once a server has changed the volume.
  */
 import { BLOCK_BYTES, hexId, SILENT_LOGGER } from "@holdfast/environment/internal";

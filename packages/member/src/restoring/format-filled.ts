@@ -1,5 +1,5 @@
-/**
- * * Makes a volume together with its first content. I9: its super blocks stay in memory until the content is stored and the member that
+/*
+ * Makes a volume together with its first content. I9: its super blocks stay in memory until the content is stored and the member that
  * wrote it has left. Until then no other process recognises the device as a volume, even if this one dies.
  */
 import {

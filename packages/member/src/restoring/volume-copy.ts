@@ -1,5 +1,5 @@
-/**
- * * Copies all of a volume into an empty one that is to replace it. Unlike a backup it keeps snapshots, holds, bookmarks and the next ids.
+/*
+ * Copies all of a volume into an empty one that is to replace it. Unlike a backup it keeps snapshots, holds, bookmarks and the next ids.
  *
  * Each dataset is sent as its snapshots in their order, followed by its current state. No other member may write meanwhile.
  */

@@ -1,4 +1,4 @@
-/** The exports that `loadBackup` resolves with. */
+/* The exports that `loadBackup` resolves with. */
 export { BackupBegin, BackupFrame, SavedDataset, SavedStore } from "../backup/backup-format.ts";
 export { readBackup } from "../backup/backup-reader.ts";
 export { writeRestingBackup } from "../resting/resting-backup.ts";

@@ -1,4 +1,6 @@
-/** Converts stored snapshots and bookmarks to their public descriptions. */
+/*
+ * Converts stored snapshots and bookmarks to their public descriptions.
+ */
 import type { BookmarkInfo, SnapshotInfo } from "@holdfast/item-store";
 import type { BaseEntry } from "@holdfast/volume/internal";
 

@@ -1,4 +1,4 @@
-/**
+/*
  * Corrects the status of a volume that can still grow, and so is not full. The server cannot do that, because each process has its own
  * size limit.
  */

@@ -1,4 +1,4 @@
-/**
+/*
  * Remembers the warnings and errors of a member's log for the status, since most programs give no log. The structured fields are dropped,
  * because they may contain private data.
  */

@@ -1,4 +1,4 @@
-/** Keeps the server's latest notice about a long wait for a silent member, for the errors of calls that are cancelled meanwhile. */
+/* Keeps the server's latest notice about a long wait for a silent member, for the errors of calls that are cancelled meanwhile. */
 import type { Clock, Logger } from "@holdfast/environment";
 import { type LongWait, longWaitText } from "@holdfast/volume/internal";
 

@@ -1,5 +1,5 @@
-/**
- * * Probes whether one voter can reach another: the voter dials, and the other's listener answers with its rid.
+/*
+ * Probes whether one voter can reach another: the voter dials, and the other's listener answers with its rid.
  *
  * A successful dial is not enough, because a loopback address leads to another process on each host.
  */

@@ -1,4 +1,4 @@
-/**
+/*
  * Timers for a resting server's periodic work, which is needed only after some process has written (docs/protocols/election.md).
  *
  * The timers fire together at the next poll that detects a write, so an idle volume causes no wake-ups of its own. Leases and checks do

@@ -1,4 +1,6 @@
-/** * Checks the arguments of `fence` and `tune`, for local and remote callers alike. */
+/*
+ * Checks the arguments of `fence` and `tune`, for local and remote callers alike.
+ */
 import {
   checkBoolean,
   checkSignal,

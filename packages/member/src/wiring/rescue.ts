@@ -1,4 +1,4 @@
-/** An opening by an operator who repairs the volume: it grows, fences or gives up journals before it joins. */
+/* An opening by an operator who repairs the volume: it grows, fences or gives up journals before it joins. */
 import type { Rescue } from "@holdfast/server/internal";
 import { DamageCommand, JournalRequest } from "@holdfast/volume/internal";
 import type { MemberGrowth } from "../space/member-growth.ts";

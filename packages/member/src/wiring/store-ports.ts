@@ -210,8 +210,8 @@ export class MemberStorePorts {
   }
 
   /**
-   * The length that a sparse journal half may reach. Only the server's member gets it, since it writes for all others, and only on a
-   * growing volume: a fixed one needs the blocks for data.
+   * The length that a journal half with short entries may reach. Only the server's member gets it, since it writes for all others, and
+   * only on a growing volume: a fixed one needs the blocks for data.
    */
   #sparseHalfBlocks(): number {
     const { options, reign, geometry } = this.#parts;

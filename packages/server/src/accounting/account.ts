@@ -1,5 +1,5 @@
-/**
- * * The account of a volume's space (docs/reference/open-volume.md). Names are read after the census: data whose name was removed by then
+/*
+ * The account of a volume's space (docs/reference/open-volume.md). Names are read after the census: data whose name was removed by then
  * counts as being freed, so the sum stays exact.
  */
 import type { ManifestView } from "@holdfast/compaction";

@@ -1,5 +1,5 @@
-/**
- * * Attributes each block of a volume to one use, and each byte of a segment to one dataset, as of one moment. Commits wait only for the
+/*
+ * Attributes each block of a volume to one use, and each byte of a segment to one dataset, as of one moment. Commits wait only for the
  * totals.
  */
 import { ASIDE_LEVEL, groupCutOf, type ManifestView, segmentsOf } from "@holdfast/compaction/internal";

@@ -1,4 +1,4 @@
-/**
+/*
  * Divides the bytes of a dataset by the span of snapshots that can see them (spans.ts). A write does not read the version that it
  * replaces, so counters cannot track these spans. Where the manifest does not determine them, rows are read: all rows within a budget,
  * otherwise an evenly spaced sample.

@@ -1,5 +1,5 @@
-/**
- * * Finds the moments that can see the rows of a dataset. The moments are its snapshots, oldest first, and then the present.
+/*
+ * Finds the moments that can see the rows of a dataset. The moments are its snapshots, oldest first, and then the present.
  *
  * A version is visible to a span of moments: from the first snapshot after its cut, to the last one before the version that replaced it
  * (V2). That is the snapshot of its group if it was set aside. Otherwise newer segments are searched for its key, since a merge may be

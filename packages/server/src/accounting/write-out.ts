@@ -1,4 +1,4 @@
-/**
+/*
  * Makes writers flush their journals before an account, which sees only segments. A statistic does not justify evicting or stalling a
  * writer, so a member may be skipped.
  */

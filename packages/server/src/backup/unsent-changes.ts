@@ -1,5 +1,5 @@
-/**
- * * The changes that a continuous backup still lacks. Each round sends only these changes, so unchanged datasets and objects cost nothing.
+/*
+ * The changes that a continuous backup still lacks. Each round sends only these changes, so unchanged datasets and objects cost nothing.
  *
  * The lists are in memory. If a list is lost or too long, everything of its kind counts as changed.
  */

@@ -1,4 +1,4 @@
-/**
+/*
  * A negative cache: the names for which an origin has answered "not found", or which a complete listing has left out. A recent "not
  * found" saves a request to the origin. All other entries are used only while the origin is down. Each "not found" is also stored in the
  * objects tree, for later servers.

@@ -1,4 +1,4 @@
-/**
+/*
  * One cache at the server: checks the requests of readers against the tree, and commits the reports of fetchers.
  *
  * P7: a request is checked against the tree and posted to the claims machine while no change can happen. So a recorded extent is either

@@ -1,4 +1,4 @@
-/** Determines which datasets and snapshots have lost items in a damaged segment. Rows of destroyed datasets and of logs do not count. */
+/* Determines which datasets and snapshots have lost items in a damaged segment. Rows of destroyed datasets and of logs do not count. */
 import type { Assessment, Readers } from "@holdfast/compaction";
 import { U64_MAX } from "@holdfast/environment/internal";
 import {

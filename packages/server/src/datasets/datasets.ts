@@ -1,4 +1,6 @@
-/** Operations on datasets that several services of a server share. */
+/*
+ * Operations on datasets that several services of a server share.
+ */
 import { itemLockOf } from "@holdfast/item-store/internal";
 import type { LockServerDriver } from "../locks/lock-server-driver.ts";
 

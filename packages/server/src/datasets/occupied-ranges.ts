@@ -1,4 +1,6 @@
-/** * Finds where the segments hold items of a dataset, without locks. The caller knows that no member has unflushed items. */
+/*
+ * Finds where the segments hold items of a dataset, without locks. The caller knows that no member has unflushed items.
+ */
 import {
   datasetRange,
   itemLockOf,

@@ -1,5 +1,5 @@
-/**
- * * The driver of the lock server: decodes requests, keeps their responders, and performs effects.
+/*
+ * The driver of the lock server: decodes requests, keeps their responders, and performs effects.
  *
  * An effect is performed only after passing a gate, a check that began after the effect arose. A server that was deposed in the meantime
  * therefore sends nothing. Effects keep their order, and those of one iteration of the event loop share a gate. A failed gate means that

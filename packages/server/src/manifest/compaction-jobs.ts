@@ -1,5 +1,5 @@
-/**
- * * Assigns compactions to members in turn, and takes their results.
+/*
+ * Assigns compactions to members in turn, and takes their results.
  *
  * Jobs exist only in the server's memory. The durable part of a job is the grant of its output blocks to its worker. When the result is
  * accepted, the blocks belong to segments. Otherwise the worker returns them, since only it knows whether a write may still land there;

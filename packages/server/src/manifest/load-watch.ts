@@ -1,4 +1,4 @@
-/** Distinguishes a bulk load from ordinary writing. Merges are deferred only during a load, because scans pay for each segment of level 0. */
+/* Distinguishes a bulk load from ordinary writing. Merges are deferred only during a load, because scans pay for each segment of level 0. */
 import type { Cancel, Clock } from "@holdfast/environment";
 
 /** A flush of less than 512 KiB is no sign of a load. */

@@ -1,4 +1,4 @@
-/**
+/*
  * Notifies the connected members during a long wait for a silent member, so that their errors can explain why they got no lock.
  *
  * With the default timeouts no wait is that long, so no notice is sent.

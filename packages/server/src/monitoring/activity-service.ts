@@ -1,4 +1,4 @@
-/**
+/*
  * Sums the call statistics of all members. Collection starts with the first request for the sum. A statistic does not justify an eviction
  * or a long wait, so a silent member is skipped, and has at most one query pending.
  */

@@ -1,4 +1,4 @@
-/**
+/*
  * Reports the sizes of datasets and the state of their replicas. The inventory is polled, so unlike an account of space it makes no
  * member flush its journal, and does not divide a dataset among its snapshots.
  */

@@ -1,5 +1,5 @@
-/**
- * * K13: how a newcomer, a server that was not a member before, handles leases that a former server may still confirm
+/*
+ * K13: how a newcomer, a server that was not a member before, handles leases that a former server may still confirm
  * (docs/protocols/named-locks.md).
  *
  * A server whose device stalls confirms leases by a roll call of the voters that it knows. It cannot ask a newcomer. So the newcomer

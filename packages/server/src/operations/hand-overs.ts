@@ -23,7 +23,10 @@ const PAUSE_HAND_OVERS = 4;
 /** If the server writes a range for two members within this time, their reads should not take the lock from it. */
 const SHIPPED_PAUSE_MS = 5000;
 
-/** A range counts as contended after writers have taken locks back from readers this many times, each within `SILENCE_MS` of the last. */
+/**
+ * Once writers in a dataset have taken locks back from readers this many times, each within `SILENCE_MS` of the last, that counts as
+ * contention.
+ */
 const RETURNS_MIN = 3;
 
 /** Ranges whose writer is remembered. Beyond this all are forgotten, which only delays a decision. */

@@ -1,4 +1,6 @@
-/** * The changes that begin a receive. If a change bans writes to a writable dataset, the caller must have barred that dataset. */
+/*
+ * The changes that begin a receive. If a change bans writes to a writable dataset, the caller must have barred that dataset.
+ */
 import { MAIN_DATASET } from "@holdfast/item-store/internal";
 import {
   type BeginRestoreRequest,

@@ -1,4 +1,6 @@
-/** * The preconditions of a receive. They are checked at the beginning, with each stage, and in the commit of the acceptance. */
+/*
+ * The preconditions of a receive. They are checked at the beginning, with each stage, and in the commit of the acceptance.
+ */
 import {
   areSnapshotsAllowed,
   checkDatasetName,

@@ -1,4 +1,6 @@
-/** * Accepting and discarding a receive. Each changes a few entries, however long the run is (I3). */
+/*
+ * Accepting and discarding a receive. Each changes a few entries, however long the run is (I3).
+ */
 import { MAIN_DATASET } from "@holdfast/item-store/internal";
 import { type DatasetTree, PLAIN_DATASET, type ReceiveRecord, ReceiveTable } from "@holdfast/volume/internal";
 import type { VolumeTrees } from "../commits/volume-trees.ts";

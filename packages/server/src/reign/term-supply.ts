@@ -1,5 +1,5 @@
-/**
- * * Keeps terms from running out while this server serves.
+/*
+ * Keeps terms from running out while this server serves.
  *
  * A long-lived server prepares term slots in the background. Short-lived servers, such as commands that make one write, skip this work
  * until half of the bank is used. From then on, each prepares one batch before it leaves.

@@ -1,5 +1,5 @@
-/**
- * * The rules for single snapshots, bookmarks and holds. An undecided snapshot reserves its name, but is otherwise invisible.
+/*
+ * The rules for single snapshots, bookmarks and holds. An undecided snapshot reserves its name, but is otherwise invisible.
  *
  * Each function throws a {@link ProblemError} where a rule forbids its work.
  */

@@ -1,5 +1,5 @@
-/**
- * * Destroys a snapshot or a bookmark, or all of one name in a subtree. Only records are removed here: compaction hands down the versions
+/*
+ * Destroys a snapshot or a bookmark, or all of one name in a subtree. Only records are removed here: compaction hands down the versions
  * of a cut that has no record (V6).
  *
  * A large subtree takes several commits. Its root is removed last, with the result of the operation, so the next server completes a

@@ -1,4 +1,4 @@
-/**
+/*
  * A roll call queries the members while the server's own device does not answer (docs/protocols/patience.md).
  *
  * If the device stalls for all members, no successor would do better, so the server stays. It cannot check its reign then, so the answers

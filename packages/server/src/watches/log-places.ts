@@ -1,6 +1,6 @@
-/**
- * * J10: at the limit of watched datasets, the log of a job queue is ended to make room. The followers of jobs keep no position, and can
- * do without a log.
+/*
+ * J10: at the limit of watched datasets, the log of a job queue is ended to make room. The followers of jobs keep no position, and can do
+ * without a log.
  *
  * A server does not learn that a watcher has ended. So it makes a roll call: it answers the waiting requests, and sees which are sent
  * again.

@@ -1,6 +1,6 @@
-/**
- * * Limits the concurrent dials of the clients in one process. A member cuts off more than 64 handshakes of one host, and hundreds of
- * dials at once would keep this process from finishing any of them in time.
+/*
+ * Limits the concurrent dials of the clients in one process. A member cuts off more than 64 handshakes of one host, and hundreds of dials
+ * at once would keep this process from finishing any of them in time.
  */
 import { deferred } from "@holdfast/environment";
 import { BoundedSemaphore } from "@holdfast/remote/internal";

@@ -1,5 +1,5 @@
-/**
- * * Calls on a volume that no process has open. A read needs no election, and no right to write.
+/*
+ * Calls on a volume that no process has open. A read needs no election, and no right to write.
  *
  * When a server begins meanwhile, or a call needs a member, this process joins. A scan that has already returned items keeps its
  * point-in-time view.

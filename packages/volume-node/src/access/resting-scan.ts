@@ -1,4 +1,4 @@
-/**
+/*
  * A scan of a volume at rest, during which a writer may open the volume. Segments are verified on reading, so the scan keeps its
  * point-in-time view until their blocks are reused. To delay that, it polls for a writer, even while its consumer pauses, and then asks
  * the server to spare the segments, as any long scan does.

@@ -1,5 +1,5 @@
-/**
- * * Chooses the address of this host that other hosts most likely can dial (docs/hosts/addresses.md). It does not guess between equally
+/*
+ * Chooses the address of this host that other hosts most likely can dial (docs/hosts/addresses.md). It does not guess between equally
  * good addresses.
  */
 import type { HostNetwork, OwnAddress } from "./host-network.ts";

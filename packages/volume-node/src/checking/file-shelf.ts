@@ -1,5 +1,5 @@
-/**
- * * Keeps the first tree nodes of a check in memory, and the rest in a temporary file. The file is unlinked, so it disappears with the
+/*
+ * Keeps the first tree nodes of a check in memory, and the rest in a temporary file. The file is unlinked, so it disappears with the
  * process.
  */
 import { randomUUID } from "node:crypto";

@@ -1,4 +1,4 @@
-/**
+/*
  * All device I/O of `holdfast doctor`. A doctor writes only one block, which is always one of the blocks for cards (card.ts).
  *
  * It overwrites a block only if the latest read showed that the block belongs to the volume. A valid super block does not prove that: one

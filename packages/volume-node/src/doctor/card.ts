@@ -1,11 +1,12 @@
-/**
- * * Cards: the blocks through which the `holdfast doctor` processes of several hosts communicate, and the only blocks that they write.
+/*
+ * Cards: the blocks through which the `holdfast doctor` processes of several hosts communicate, and the only blocks that they write.
  *
  * Cards lie among the hints, on which no safety rule depends. They look like hints of a generation that never occurs, so members of every
  * release and format skip them. They use the middle half of the hints, for three reasons:
  *
- * - The other half keeps showing which voters live. - The two blocks of a beacon are half of the hints apart, so cards never overwrite
- * both. - A cache that writes back whole pages touches only hints, if its pages have at most 64 KiB, or 256 KiB aligned with the volume.
+ *   - The other half keeps showing which voters live.
+ *   - The two blocks of a beacon are half of the hints apart, so cards never overwrite both.
+ *   - A cache that writes back whole pages touches only hints, if its pages have at most 64 KiB, or 256 KiB aligned with the volume.
  */
 import { unlessDamaged } from "@holdfast/quorum/internal";
 import { HINTS_BLOCK, HINTS_COUNT } from "@holdfast/volume/internal";

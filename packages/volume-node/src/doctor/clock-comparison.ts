@@ -1,5 +1,5 @@
-/**
- * * Compares the clocks of two hosts. The other host read its clocks between two readings of this host's, so each result is a range that
+/*
+ * Compares the clocks of two hosts. The other host read its clocks between two readings of this host's, so each result is a range that
  * certainly contains the true value. A slow disk or a busy host widens the range, and never shifts it.
  */
 

@@ -1,4 +1,4 @@
-/** Judges whether the clocks of the hosts agree. */
+/* Judges whether the clocks of the hosts agree. */
 import { DRIFT_MAX, isWithin, type Range } from "./clock-comparison.ts";
 import { namesOf, ok, problem, unknown, type Verdict } from "./finding.ts";
 import type { Peer } from "./peer.ts";

@@ -1,4 +1,4 @@
-/** Judges the latency of the disk. */
+/* Judges the latency of the disk. */
 import { DEFAULT_MEMBER_TIMING } from "@holdfast/volume/internal";
 import { ok, problem, type Verdict } from "./finding.ts";
 import type { Turn } from "./meeting.ts";

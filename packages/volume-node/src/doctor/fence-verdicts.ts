@@ -1,4 +1,4 @@
-/** Judges whether the fence would work, without cutting off any host. */
+/* Judges whether the fence would work, without cutting off any host. */
 import type { OpenedBlockDevice } from "@holdfast/block-device";
 import { SILENT_LOGGER } from "@holdfast/environment";
 import { examineFence } from "@holdfast/fences";

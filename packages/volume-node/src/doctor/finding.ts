@@ -1,4 +1,4 @@
-/** The findings that `holdfast doctor` reports. */
+/* The findings that `holdfast doctor` reports. */
 
 /** The result of one check, with a remedy unless it is "ok". "unknown" means that the check could not be made. */
 export type Verdict =

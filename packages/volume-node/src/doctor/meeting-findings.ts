@@ -1,4 +1,4 @@
-/** Derives the doctor's findings from the observations of a meeting. */
+/* Derives the doctor's findings from the observations of a meeting. */
 import type { DeviceError } from "@holdfast/environment";
 import type { Place } from "./card.ts";
 import { clockVerdicts } from "./clock-verdicts.ts";

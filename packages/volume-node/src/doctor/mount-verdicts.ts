@@ -1,4 +1,4 @@
-/** Judges whether the mount that holds the volume is safe. */
+/* Judges whether the mount that holds the volume is safe. */
 import { mountHazards, type mountOf } from "@holdfast/block-device/internal";
 import { ok, problem, unknown, type Verdict } from "./finding.ts";
 

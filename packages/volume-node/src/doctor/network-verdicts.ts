@@ -1,4 +1,4 @@
-/** Judges whether the hosts can dial each other, in both directions. */
+/* Judges whether the hosts can dial each other, in both directions. */
 import { parseAddress } from "@holdfast/platform-node/internal";
 import { Dial, type Place } from "./card.ts";
 import { namesOf, ok, problem, unknown, type Verdict } from "./finding.ts";

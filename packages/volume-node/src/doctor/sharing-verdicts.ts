@@ -1,4 +1,4 @@
-/** Judges whether all hosts see each other's writes immediately. */
+/* Judges whether all hosts see each other's writes immediately. */
 import { Step } from "./card.ts";
 import { namesOf, ok, problem, unknown, type Verdict, withoutOthers } from "./finding.ts";
 import type { MeetingOptions, Minutes } from "./meeting.ts";

@@ -1,5 +1,5 @@
-/**
- * * Drafts: files in a database's folder that are not finished, and will take the name of its volume or of a file beside it.
+/*
+ * Drafts: files in a database's folder that are not finished, and will take the name of its volume or of a file beside it.
  *
  * Each member removes all drafts after it has joined, and before it writes. That cleans up after killed processes. It also makes `shrink`
  * safe without a clock: either its draft is gone and cannot replace the volume, or the volume is replaced already and the member's writes

@@ -1,5 +1,5 @@
-/**
- * * `stat` for files that may be a pipe or a socket.
+/*
+ * `stat` for files that may be a pipe or a socket.
  *
  * Node.js 20 keeps the latest result in one array. While that shows a pipe or a socket, `realpathSync` follows no links, so the next
  * `import()` loads linked packages a second time. These functions overwrite it with the result for a directory.

@@ -1,5 +1,5 @@
-/**
- * * A copy never has wider permissions than its source.
+/*
+ * A copy never has wider permissions than its source.
  *
  * A copy gets the group of the user who makes it, and no access list of its source. So group permissions are not copied: a copy has the
  * mode of its source if every user may read the source, and is private to its owner otherwise.

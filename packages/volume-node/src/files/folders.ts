@@ -1,4 +1,4 @@
-/** Creates folders and small files so that they survive a crash. */
+/* Creates folders and small files so that they survive a crash. */
 import type { Stats } from "node:fs";
 import { mkdir, open, readdir, stat } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";

@@ -1,5 +1,5 @@
-/**
- * * Finds the descriptor through which a process has a file open.
+/*
+ * Finds the descriptor through which a process has a file open.
  *
  * A process with many volumes has thousands of descriptors, and each volume asks for its own. So one search caches all descriptors that
  * it has examined. Only a descriptor that leads to the file at this moment is ever returned.

@@ -1,4 +1,4 @@
-/** Files that root creates in a user's folder are given to that user. Otherwise the user's service could not open them. */
+/* Files that root creates in a user's folder are given to that user. Otherwise the user's service could not open them. */
 import { constants } from "node:fs";
 import { open, readdir, stat } from "node:fs/promises";
 import { dirname } from "node:path";

@@ -1,4 +1,4 @@
-/** The path of a database's folder is accepted in place of the path of its volume. */
+/* The path of a database's folder is accepted in place of the path of its volume. */
 import { existsSync } from "node:fs";
 import { basename, dirname, sep } from "node:path";
 import { devicePath } from "@holdfast/block-device/internal";

@@ -1,5 +1,5 @@
-/**
- * * Finds the processes of this host that use a volume, for the commands that would replace or overwrite it.
+/*
+ * Finds the processes of this host that use a volume, for the commands that would replace or overwrite it.
  *
  * Hints show only voters that run, and a server evicts a process that is stopped. But such a process goes on when it wakes up. So this
  * asks the kernel, which shows even a stopped process: through its socket beside the volume, and through its open files. Nothing is

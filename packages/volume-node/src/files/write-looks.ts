@@ -1,4 +1,4 @@
-/** Detects writes to a local file by polling its timestamps. That costs a hundredth as much as reading the hints. */
+/* Detects writes to a local file by polling its timestamps. That costs a hundredth as much as reading the hints. */
 import { statSync } from "node:fs";
 import { resolve } from "node:path";
 import type { OpenMemberOptions } from "@holdfast/member";

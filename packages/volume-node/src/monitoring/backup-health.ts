@@ -1,4 +1,4 @@
-/**
+/*
  * Describes a continuous backup for the health report and the overview. A problem's message may reveal the backup's address, so an
  * overview has only its code.
  */

@@ -1,4 +1,4 @@
-/**
+/*
  * Reports calls and jobs to OpenTelemetry, by its conventions for databases and for messaging. Keys, values and error messages are never
  * reported.
  */

@@ -1,4 +1,4 @@
-/** The texts about queues that the command and the status page share. */
+/* The texts about queues that the command and the status page share. */
 import type { QueueSummary, Schedule } from "@holdfast/job-queue/internal";
 import { timeText } from "@holdfast/text";
 import { counted } from "./figures.ts";

@@ -1,4 +1,4 @@
-/** Caches a part of an overview whose cost grows with the volume. It is recounted on request, but throttled to a small share of the time. */
+/* Caches a part of an overview whose cost grows with the volume. It is recounted on request, but throttled to a small share of the time. */
 import { HoldfastError } from "@holdfast/environment";
 import { reused } from "./reused.ts";
 

@@ -1,4 +1,4 @@
-/** The internal settings of an opening, and the state that its attempts share. */
+/* The internal settings of an opening, and the state that its attempts share. */
 import { type Cancel, CancelledError, signalWithin } from "@holdfast/environment/internal";
 import type { Awaited, Member, OpenMemberOptions, openReadOnly, Receipts } from "@holdfast/member/internal";
 import { nodeClock } from "@holdfast/platform-node";

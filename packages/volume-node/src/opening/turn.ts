@@ -1,5 +1,5 @@
-/**
- * * Processes open the volume of a folder a few at a time.
+/*
+ * Processes open the volume of a folder a few at a time.
  *
  * A process without a server dials, reads hints and campaigns. Many such processes take the processor from the server that they wait for,
  * and then depose it. A process that waits for a permit only checks a few files. Permits are only an optimisation: no guarantee depends

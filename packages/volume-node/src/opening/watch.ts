@@ -1,4 +1,4 @@
-/** An opening may wait indefinitely, so it reports the reason: in the log or, without one, as a process warning. */
+/* An opening may wait indefinitely, so it reports the reason: in the log or, without one, as a process warning. */
 import { availableParallelism, loadavg } from "node:os";
 import { type Cancel, type Logger, visible, withoutSecrets } from "@holdfast/environment/internal";
 import type { Awaited } from "@holdfast/member/internal";

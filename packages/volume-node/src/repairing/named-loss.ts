@@ -1,4 +1,4 @@
-/**
+/*
  * V19: a repair discards only the data that its check has reported. Later reads may fail on more blocks, temporarily or only from another
  * host.
  */

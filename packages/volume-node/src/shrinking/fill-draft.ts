@@ -1,4 +1,4 @@
-/** Copies a volume into a new file, which starts at the estimated minimum size and grows whenever the copy finds no room. */
+/* Copies a volume into a new file, which starts at the estimated minimum size and grows whenever the copy finds no room. */
 import { BLOCK_BYTES, hasCode, HoldfastError, invariant, OWNER_MODE } from "@holdfast/environment/internal";
 import type { Member, VolumeCopy } from "@holdfast/member/internal";
 import { formatVolume } from "@holdfast/volume";

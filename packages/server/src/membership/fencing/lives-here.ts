@@ -1,5 +1,5 @@
-/**
- * * Whether a silent member's process lives on the server's host. It is then paused or slow, and no operator is asked to confirm its end.
+/*
+ * Whether a silent member's process lives on the server's host. It is then paused or slow, and no operator is asked to confirm its end.
  *
  * The answer affects only messages to users. It is not used as evidence, so it may be wrong.
  */

@@ -1,5 +1,5 @@
-/**
- * * The counters of the objects tree: ids, blocks, and the chunks of which objects own only a part.
+/*
+ * The counters of the objects tree: ids, blocks, and the chunks of which objects own only a part.
  *
  * Items need whole chunks, so the remainder of such a chunk is of use to other objects only. The ledger finds these remainders.
  */

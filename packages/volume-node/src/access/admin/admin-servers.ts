@@ -1,4 +1,6 @@
-/** * Serves commands at several sockets of one member, since a command may be able to see only one of their directories. */
+/*
+ * Serves commands at several sockets of one member, since a command may be able to see only one of their directories.
+ */
 import { TransportError } from "@holdfast/environment";
 import { nodePorts } from "@holdfast/platform-node";
 import { type LocalListenerOptions, serveLocally } from "@holdfast/remote/internal";

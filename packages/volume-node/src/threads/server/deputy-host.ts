@@ -1,4 +1,4 @@
-/** The single server thread that the deputies of all volumes share. It lives from the first deputy until the last one has ended. */
+/* The single server thread that the deputies of all volumes share. It lives from the first deputy until the last one has ended. */
 import { MessageChannel, type MessagePort, type Worker } from "node:worker_threads";
 import { type InTurn, turnsOf } from "../../turns.ts";
 import { onThreadExit } from "../thread-deaths.ts";

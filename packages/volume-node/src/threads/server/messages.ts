@@ -1,4 +1,4 @@
-/** The thread messages between a principal and its deputy. All other communication uses the ordinary protocol between members. */
+/* The thread messages between a principal and its deputy. All other communication uses the ordinary protocol between members. */
 import {
   type FenceScope,
   fromPlain,

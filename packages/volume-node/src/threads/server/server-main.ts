@@ -1,5 +1,5 @@
-/**
- * * The program of the server's thread. It runs a deputy for each port that it is sent.
+/*
+ * The program of the server's thread. It runs a deputy for each port that it is sent.
  *
  * This file must not statically import the code that starts the thread, because bundlers would follow that cycle.
  */
