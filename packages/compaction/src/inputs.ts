@@ -23,7 +23,7 @@ export function mergeInputs(job: CompactionJob, ports: CompactionPorts): MergedC
   const mayOverlap = job.upperLevel === 0 || job.upperLevel === ASIDE_LEVEL;
   const runs = [...(mayOverlap ? job.upper.map((ref) => [ref]) : [job.upper]), job.lower];
   return mergeCursors(
-    runs.map((refs) => inTurn(refs, { job, ports })),
+    runs.map((refs) => chainSegments(refs, { job, ports })),
     BY_AGE,
   );
 }
@@ -37,13 +37,13 @@ export function newerKeys(job: CompactionJob, ports: CompactionPorts): Positione
     return level === 0 ? refs.sort(compareAge).map((ref) => [ref]) : [refs.sort(compareFirst)];
   });
   return mergeCursors(
-    runs.reverse().map((refs) => inTurn(refs, { job, ports }, range)),
+    runs.reverse().map((refs) => chainSegments(refs, { job, ports }, range)),
     BY_AGE,
   );
 }
 
 /** One cursor over disjoint segments in sequence. Each segment is opened only when it is reached. */
-export function inTurn(
+export function chainSegments(
   refs: readonly SegmentRef[],
   { job, ports }: { readonly job: CompactionJob; readonly ports: CompactionPorts },
   range?: KeyRange,

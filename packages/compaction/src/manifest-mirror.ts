@@ -7,7 +7,7 @@ import { segmentsOf } from "./manifest-entries.ts";
 import { isRunEntry, runRecordsOf } from "./runs/run-entries.ts";
 
 /** The number of entries decoded in one iteration of the event loop, which takes a few milliseconds. */
-const ENTRIES_PER_TURN = 1024;
+const ENTRIES_PER_ITERATION = 1024;
 
 /** Follows a manifest from root to root. The first version is read in full; for each later version, only the changes are read. */
 export class ManifestMirror {
@@ -54,7 +54,7 @@ export class ManifestMirror {
     for (const entry of entries) {
       yield entry;
       count += 1;
-      if (count % ENTRIES_PER_TURN === 0) await this.#clock?.yield();
+      if (count % ENTRIES_PER_ITERATION === 0) await this.#clock?.yield();
     }
   }
 }

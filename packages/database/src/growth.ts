@@ -184,7 +184,9 @@ export class Growth implements Growing {
     const leastBytes = sizeAfter(error, { ...refused, maxBytes: this.maxSizeBytes });
     if (leastBytes === undefined) return undefined;
     return async (volume, signal) => {
-      const growing = this.#inTurn(() => this.#grow(volume, { fromBytes: refused.fromBytes, leastBytes }));
+      const growing = this.#serialized(() =>
+        this.#grow(volume, { fromBytes: refused.fromBytes, leastBytes }),
+      );
       const obstacle = await cancellable(growing, signal, "the write");
       if (obstacle !== undefined) throw new FullError(error, { sizeBytes: volume.sizeBytes, obstacle });
     };
@@ -205,7 +207,7 @@ export class Growth implements Growing {
     this.#lookedAtMs = nodeClock.now();
     if (volume.sizeBytes + FIRST_SIZE_BYTES > this.maxSizeBytes || nodeClock.now() < this.#lookNotBeforeMs)
       return;
-    this.#inTurn(() => this.#look(volume, cause)).catch((error: unknown) => {
+    this.#serialized(() => this.#look(volume, cause)).catch((error: unknown) => {
       // The end of a membership is reported elsewhere.
       if (!volume.hasEnded && !hasCode(error, "ERR_HOLDFAST_CLOSED")) this.#warn(messageOf(error));
     });
@@ -224,7 +226,7 @@ export class Growth implements Growing {
     this.#hasWarned = true;
   }
 
-  #inTurn<T>(work: () => Promise<T>): Promise<T> {
+  #serialized<T>(work: () => Promise<T>): Promise<T> {
     const done = (this.#growing ?? Promise.resolve()).then(work);
     const own = Promise.allSettled([done]).then(() => {
       if (this.#growing === own) this.#growing = undefined;

@@ -56,7 +56,7 @@ export interface FoundVolume {
 
 /** @throws {@link LocationError}; TypeError for anything but text or a `file:` URL. */
 export async function findVolume(location: string | URL, creation: Creation): Promise<FoundVolume> {
-  const text = textOf(location);
+  const text = pathOrUrlOf(location);
   checkText("location", text);
   if (text === MEMORY) return await makeInMemory(creation);
   const path = text.startsWith("file:") ? devicePath(text) : VOLUME_URL.test(text) ? undefined : text;
@@ -76,7 +76,7 @@ export function isPlainPath(location: string): boolean {
   return location !== MEMORY && !location.startsWith("file:") && !VOLUME_URL.test(location);
 }
 
-function textOf(location: string | URL): string {
+function pathOrUrlOf(location: string | URL): string {
   if (typeof location === "string" && location !== "") return location;
   if (typeof location === "object" && location?.protocol === "file:") return fileURLToPath(location.href);
   throw wrongType("location", `a folder, a volume's path or URL, or "${MEMORY}"`, location);

@@ -39,7 +39,7 @@ export class ItemReads implements ByteReads {
   }
 
   get(key: Bytes, options?: Cancellation): Promise<Uint8Array | undefined> {
-    return this.inTurn([key], (dataset) => dataset.get(key, options), signalOf(options));
+    return this.readInOrder([key], (dataset) => dataset.get(key, options), signalOf(options));
   }
 
   view<T>(key: Bytes, read: (value: Uint8Array | undefined) => T, options?: Cancellation): Promise<T> {
@@ -47,7 +47,7 @@ export class ItemReads implements ByteReads {
     const { now } = dataset;
     const signal = signalOf(options);
     if (now === undefined || scope.isClosed || !line.isKeyReadable(key))
-      return this.#reported(this.inTurn([key], (items) => items.view(key, read, signal), signal));
+      return this.#reported(this.readInOrder([key], (items) => items.view(key, read, signal), signal));
     // Most reads complete synchronously here, so they need no place in the call order, and nothing needs to keep the
     // process alive.
     let outcome: T | Promise<T>;
@@ -67,11 +67,11 @@ export class ItemReads implements ByteReads {
   }
 
   getMany(keys: readonly Bytes[], options?: Cancellation): Promise<(Uint8Array | undefined)[]> {
-    return this.inTurn(keys, (dataset) => dataset.getMany(keys, options), signalOf(options));
+    return this.readInOrder(keys, (dataset) => dataset.getMany(keys, options), signalOf(options));
   }
 
   lifetime(key: Bytes, options?: Cancellation): Promise<ItemLifetime | undefined> {
-    return this.inTurn([key], (dataset) => dataset.lifetime(key, options), signalOf(options));
+    return this.readInOrder([key], (dataset) => dataset.lifetime(key, options), signalOf(options));
   }
 
   async count(options: ItemRangeOptions = {}): Promise<number> {
@@ -109,7 +109,11 @@ export class ItemReads implements ByteReads {
   }
 
   /** Runs an idempotent read of these keys in call order, and retries it after a rejoin. */
-  inTurn<R>(keys: CallKeys, work: Work<Dataset, Promise<R>>, signal: AbortSignal | undefined): Promise<R> {
+  readInOrder<R>(
+    keys: CallKeys,
+    work: Work<Dataset, Promise<R>>,
+    signal: AbortSignal | undefined,
+  ): Promise<R> {
     const { scope, dataset, line } = this.#parts;
     return scope.call(() => line.read(keys, () => dataset.repeat(work, signal), { signal }));
   }
@@ -122,14 +126,14 @@ export class ItemReads implements ByteReads {
   async #finish<R>(key: Bytes, first: BoundHandle<Promise<R>>, again: () => Promise<R>): Promise<R> {
     const { scope, dataset, line } = this.#parts;
     scope.begin();
-    const [turn, release] = [line.turn([key]), dataset.hold()];
+    const [place, release] = [line.turn([key]), dataset.hold()];
     try {
       return await first.value;
     } catch (error) {
       if (!(await first.membership.isLostWith(error))) throw error;
       return await again();
     } finally {
-      turn.end();
+      place.end();
       release();
       scope.end();
     }
@@ -144,18 +148,18 @@ export class ItemReads implements ByteReads {
  * pending write touches the range that it has read.
  */
 function inOrder(ways: ScanWays, line: CallLine, options: ScanOptions): ScanWays {
-  let turn: ReadTurn | undefined;
+  let place: ReadTurn | undefined;
   const finish = async (attempt: Promise<readonly Entry[] | undefined>): typeof attempt => {
     const earlier = line.places.writesIn(line.extentOf(options));
-    turn = line.turn(options);
+    place = line.turn(options);
     try {
       const entries = await attempt;
       const reached = entries && earlier.length > 0 ? line.extentOf(reachedBy(entries, options)) : [];
       if (entries === undefined || earlier.some((extent) => overlaps(extent, reached))) return undefined;
-      turn.end();
+      place.end();
       return entries;
     } catch (error) {
-      turn.end();
+      place.end();
       throw errorOfCall("scan", error);
     }
   };
@@ -172,24 +176,24 @@ function inOrder(ways: ScanWays, line: CallLine, options: ScanOptions): ScanWays
       return line.isReadable(reachedBy(attempt, options)) ? attempt : undefined;
     },
     async *pages() {
-      turn ??= line.turn(options);
+      place ??= line.turn(options);
       let rest: ReturnType<ScanWays["pages"]> | undefined;
       try {
-        if (turn.ready !== undefined) await readyUnlessAborted(turn, options);
+        if (place.ready !== undefined) await readyUnlessAborted(place, options);
         // A scan that must queue here retries the single pass, because the scans ahead of it will have fetched the
         // locks.
         const isCrowded = line.firstPages.waitersCount > 0;
         const begin = (): Promise<IteratorResult<readonly Entry[]>> =>
           (rest = isCrowded ? pagesOf(ways) : ways.pages()).next();
         const first = await line.firstPages.run(begin, options.signal);
-        turn.end();
+        place.end();
         if (first.done === true || rest === undefined) return;
         yield first.value;
         yield* rest;
       } catch (error) {
         throw errorOfCall("scan", error);
       } finally {
-        turn.end();
+        place.end();
         await rest?.return();
       }
     },

@@ -80,7 +80,7 @@ export function chosenIdOf(change: Change): readonly string[] {
 }
 
 /** The job data that a change stores. A change without data needs no extra space. */
-export function textOf(change: Change): string | undefined {
+export function dataTextOf(change: Change): string | undefined {
   if ("add" in change) return change.add.text;
   return "update" in change ? change.text : undefined;
 }
@@ -138,7 +138,8 @@ export class Changes {
     if (job.isNamed === true && (await this.#isTaken(id)) && !(await this.#freeIfOverAge(id))) {
       if (!replaces && !runsAgain) return false;
       const [former, state] = await this.#find(id);
-      if (former !== undefined && state === "active") return runsAgain && this.#follow(former, entry, text);
+      if (former !== undefined && state === "active")
+        return runsAgain && this.#storeSuccessor(former, entry, text);
       if (former !== undefined && !replaces && former.ending === undefined)
         return await this.#renew(former, rules, text);
       if (former !== undefined) await this.#takeOut(former, state);
@@ -192,7 +193,7 @@ export class Changes {
     // current job.
     const next = holder === undefined ? await this.#successorOf(job.ticket) : undefined;
     if (next !== undefined)
-      this.#follow(job, { ...next, ticket: { ...next.ticket, dataLength: text.length } }, text);
+      this.#storeSuccessor(job, { ...next, ticket: { ...next.ticket, dataLength: text.length } }, text);
     return true;
   }
 
@@ -227,7 +228,7 @@ export class Changes {
     return [job, stateByKey(job) ?? stateByHead(job, (await this.#states.read("head")).head)];
   }
 
-  #follow({ key, ticket }: Located, successor: Successor, text: string): boolean {
+  #storeSuccessor({ key, ticket }: Located, successor: Successor, text: string): boolean {
     const [ticketKey, textKey] = successorKeys(ticket.id);
     this.#items.put(ticketKey, JSON.stringify(successor));
     this.#items.put(textKey, text);

@@ -95,7 +95,9 @@ export class Endings {
           ? this.#fail(started, outcome.reason)
           : this.#retry(started, outcome.reason));
       case "crashed":
-        return await (isLast ? this.#fail(started, outcome.reason) : this.#blame(started, outcome.reason));
+        return await (isLast
+          ? this.#fail(started, outcome.reason)
+          : this.#returnAfterCrash(started, outcome.reason));
       case "given-back":
         // The attempt does not count, unless the job must never be repeated.
         if (outcome.hasBegun && ticket.attempts === 1) return await this.#fail(started, INTERRUPTED);
@@ -134,7 +136,7 @@ export class Endings {
       result,
       runsAgain: hasSuccessor,
     });
-    if (hasSuccessor === true) return await this.#succeed(job);
+    if (hasSuccessor === true) return await this.#enqueueSuccessor(job);
     items.delete(job.key);
     items.delete(pointerKey(id));
     // The job is counted even if a full database cannot keep it, so that older kept jobs are still deleted.
@@ -174,7 +176,7 @@ export class Endings {
   }
 
   /** Replaces a job that has ended with its successor, which was added with `runAgain`. */
-  async #succeed({ key, ticket: { id } }: Placed): Promise<void> {
+  async #enqueueSuccessor({ key, ticket: { id } }: Placed): Promise<void> {
     const { items, lines } = this.#parts;
     const keys = successorKeys(id);
     const [successor, text = "null"] = await items.getMany(keys);
@@ -195,7 +197,7 @@ export class Endings {
     return lines.postpone(this.#retried({ key: laterKey(due), ticket: due }, reason));
   }
 
-  #blame({ key, ticket }: Placed, reason: Reason): Promise<void> {
+  #returnAfterCrash({ key, ticket }: Placed, reason: Reason): Promise<void> {
     const crashesCount = ticket.crashesCount + 1;
     const isSolo = crashesCount >= SHARED_CRASHES_MAX || ticket.startsCount + 1 >= ticket.attempts;
     return this.#return({
@@ -231,7 +233,7 @@ export class Endings {
       (ticket, reason): Failure => ({ ticket, failedAtMs, number, ...reason }),
     );
     events?.tell({ type: "failed", id, atMs: failedAtMs, ...stored, runsAgain: hasSuccessor });
-    if (hasSuccessor === true) return await this.#succeed(job);
+    if (hasSuccessor === true) return await this.#enqueueSuccessor(job);
     items.delete(job.key);
     items.put(key, recordText(key, failure));
     head.failedCount += 1;

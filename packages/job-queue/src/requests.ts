@@ -1,6 +1,6 @@
 /* The stored procedure of queues. It dispatches each JSON request to its handler. */
 import type { ProcedureItems, ProcedureResult } from "@holdfast/item-store/internal";
-import { type Change, Changes, chosenIdOf, lacksIndex, textOf } from "./changes.ts";
+import { type Change, Changes, chosenIdOf, lacksIndex, dataTextOf } from "./changes.ts";
 import { clean, type Cleaned, type Cleaning } from "./clean.ts";
 import { follow, type Sightings } from "./follow.ts";
 import { indexJobs } from "./index-jobs.ts";
@@ -103,7 +103,7 @@ async function change(items: ProcedureItems, changes: readonly Change[]): Promis
   await run.finish();
   // Changes without data may use the reserved space: even a retry only replaces a failure with a ticket that is no
   // larger.
-  if (changes.every((each) => textOf(each) === undefined)) items.useReserve();
+  if (changes.every((each) => dataTextOf(each) === undefined)) items.useReserve();
   return reply;
 }
 

@@ -36,7 +36,7 @@ export const ORDER_MUTATIONS: readonly Mutation[] = [
   {
     rule: "order-scan",
     omission: "a scan or count does not wait for the earlier writes to its range",
-    edits: [{ file: READS, text: "turn ??= line.turn(options)", replacement: "turn ??= line.turn([])" }],
+    edits: [{ file: READS, text: "place ??= line.turn(options)", replacement: "place ??= line.turn([])" }],
   },
   {
     rule: "order-short-scan",

@@ -70,7 +70,7 @@ export const LOST_KEYS_MAX = 250_000;
 /** The maximum number of attempts while compactions keep replacing the segments around the damaged one. */
 const ATTEMPTS_MAX = 32;
 
-const ROWS_PER_TURN = 2048;
+const ROWS_PER_ITERATION = 2048;
 
 /** Assesses the damage of a segment. Returns undefined if the segment is sound, or not in the manifest. */
 export async function assessSegment(id: bigint, ports: AssessmentPorts): Promise<Assessment | undefined> {
@@ -172,7 +172,7 @@ class OtherVersions {
       const versions = this.#versionsOf(keyAt(position), range);
       if (versions !== undefined) note(versions, cutsOf(ref, seqAt(position)));
       this.#rowCount += 1;
-      return this.#rowCount % ROWS_PER_TURN === 0;
+      return this.#rowCount % ROWS_PER_ITERATION === 0;
     };
     try {
       const rows = (await SegmentReader.open(device, fsid, ref)).stream(range);

@@ -10,7 +10,7 @@ import { cutAt, setCutsAt, sinceAt } from "@holdfast/segment/stable";
 import type { Key } from "@holdfast/wire-format";
 import { compareBytes } from "@holdfast/wire-format/stable";
 import { CompactionSpaceError } from "../errors.ts";
-import { NewerKeys, inTurn, mergeInputs } from "../inputs.ts";
+import { NewerKeys, chainSegments, mergeInputs } from "../inputs.ts";
 import type { CompactionJob, Written } from "../job.ts";
 import { OutputRun } from "../output-run.ts";
 import { Pace } from "../pace.ts";
@@ -138,7 +138,7 @@ export class VersionMerge {
     for (const input of [...this.#job.upper, ...this.#job.lower]) {
       const { first, last, level, order } = input;
       if (compareBytes(first, key) >= 0 || compareBytes(last, key) < 0) continue;
-      const rows = inTurn([input], { job: this.#job, ports: this.#ports }, { start: key, end: last });
+      const rows = chainSegments([input], { job: this.#job, ports: this.#ports }, { start: key, end: last });
       for (const ref of await this.#side.write(rows)) rests.push({ ...ref, level, order });
     }
     return rests;

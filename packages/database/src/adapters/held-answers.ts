@@ -50,7 +50,7 @@ export class RunningRequests {
 
 function hold({ socket, res }: SessionRequest): () => void {
   socket?.cork?.();
-  const finish = typeof res?.end === "function" ? putEndOff(res) : undefined;
+  const finish = typeof res?.end === "function" ? deferEnd(res) : undefined;
   return () => {
     socket?.uncork?.();
     finish?.();
@@ -61,7 +61,7 @@ function hold({ socket, res }: SessionRequest): () => void {
  * Defers `response.end` until the returned function is called. A program that does not wait for `save` or `destroy`
  * ends its response at once, which would uncork the socket.
  */
-function putEndOff(response: ServerResponse): () => void {
+function deferEnd(response: ServerResponse): () => void {
   const end: unknown = Reflect.get(response, "end");
   const endNow = (given: unknown[]): ServerResponse => {
     // The caller has checked that `end` is a function.

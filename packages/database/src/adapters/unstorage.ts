@@ -105,7 +105,7 @@ export function holdfastDriver(
     name: "holdfast",
     flags: { ttl: true },
     hasItem: (key) => own.use((items) => items.has(keys.itemKeyOf(key))),
-    getItem: async (key) => textOf(await read(key)),
+    getItem: async (key) => decodedIfText(await read(key)),
     getItemRaw: read,
     async getMeta(key) {
       const life = await own.use((items) => items.lifetime(keys.itemKeyOf(key)));
@@ -146,7 +146,7 @@ function lifeOf(ttl: number): ItemLifetimeOptions {
 }
 
 /** Decodes UTF-8 bytes that were stored raw, so that unstorage can parse them. Any other value is returned unchanged. */
-function textOf(value: unknown): string | null {
+function decodedIfText(value: unknown): string | null {
   // The driver interface allows only strings and null, but unstorage's own memory driver returns other values too.
   return (isBytes(value) && isUtf8(value) ? utf8.decode(value) : value) as string | null;
 }

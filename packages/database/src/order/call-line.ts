@@ -153,7 +153,7 @@ export class CallLine {
 
   /** Enters a read into the call order. The caller must call `end` on the result. */
   turn(keys: CallKeys): ReadTurn {
-    return this.#turn(this.useOf(keys, READING));
+    return this.#takePlace(this.useOf(keys, READING));
   }
 
   /** Runs a read after the earlier writes to its keys. Later writes to them wait for its end. */
@@ -170,7 +170,7 @@ export class CallLine {
 
   /** Runs a write after all earlier calls on its keys, and before all later ones. */
   alone<R>(keys: CallKeys, work: () => Promise<R>, cancelling?: Cancelling): Promise<R> {
-    return run(this.#turn(this.useOf(keys, undefined)), work, cancelling, "the write");
+    return run(this.#takePlace(this.useOf(keys, undefined)), work, cancelling, "the write");
   }
 
   /** Like {@link alone}, but writes of the same `lanes` need not wait for each other. Resolves with the result that their commit gives. */
@@ -220,7 +220,7 @@ export class CallLine {
     });
   }
 
-  #turn({ extent, kind, origin }: Use): ReadTurn {
+  #takePlace({ extent, kind, origin }: Use): ReadTurn {
     const { places } = this;
     let begin: (() => void) | undefined;
     const place = places.enter({ extent, kind, origin, begin: () => begin?.() });
@@ -235,20 +235,20 @@ export function readyUnlessAborted({ ready }: ReadTurn, cancelling: Cancelling):
 }
 
 async function run<R>(
-  turn: ReadTurn,
+  place: ReadTurn,
   work: () => Promise<R>,
   cancelling: Cancelling | undefined,
   what: string,
 ): Promise<R> {
   let hasBegun = false;
   try {
-    if (turn.ready !== undefined) await unlessCancelled(turn.ready, cancelling ?? {}, what);
+    if (place.ready !== undefined) await unlessCancelled(place.ready, cancelling ?? {}, what);
     hasBegun = true;
     return await work();
   } finally {
     const settled = hasBegun && cancelling?.signal?.aborted === true ? cancelling.settled?.() : undefined;
-    if (settled === undefined) turn.end();
-    else void settled.then(turn.end);
+    if (settled === undefined) place.end();
+    else void settled.then(place.end);
   }
 }
 

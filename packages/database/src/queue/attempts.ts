@@ -30,7 +30,7 @@ export interface AttemptsParts<Data> {
   /** The timeout for jobs that have no `timeoutMs` of their own. */
   readonly timeoutMs: number | undefined;
   /** The time slice in which handlers may begin within one iteration of the event loop. */
-  readonly turnMs: number;
+  readonly timeSliceMs: number;
   /** True if no other worker can have taken the claimed jobs, or their places in the rate limit. */
   mayBegin(): boolean;
   /** Called when a handler has ended, or cannot begin before the next step. */
@@ -223,7 +223,7 @@ export class Attempts<Data> {
     attempt.silentSinceMs = sinceMs;
     setImmediate(() => {
       if (attempt.state !== "claimed") return;
-      if (this.#begunCount > begunCount && nodeClock.now() - sinceMs > this.#parts.turnMs)
+      if (this.#begunCount > begunCount && nodeClock.now() - sinceMs > this.#parts.timeSliceMs)
         this.#beginSoon(attempt);
       else if (this.#parts.mayBegin()) void this.#run(attempt);
       else if (this.#postponed.push(attempt) === 1) this.#parts.onChange();

@@ -51,7 +51,9 @@ export function outcomeOf(thrown: unknown): Outcome {
   if (holdsQueue || thrown instanceof DelayedError)
     return { type: "delayed", delayMs: thrown.facts.delayMs, holdsQueue };
   const { stack, name, code, cause } = fieldsOf(thrown);
-  const causes = causesOf(thrown).map((each) => textOf(each).slice(0, REASON_LENGTH_MAX / CAUSES_MAX));
+  const causes = causesOf(thrown).map((each) =>
+    describeThrown(each).slice(0, REASON_LENGTH_MAX / CAUSES_MAX),
+  );
   return {
     type: "threw",
     reason: {
@@ -108,7 +110,7 @@ function boundedTextOf(value: unknown, name: string, bytesMax: number): string {
  */
 function summaryOf(thrown: unknown): string {
   const members = fieldsOf(thrown)["message"] === "" ? membersOf(thrown) : [];
-  return members.length === 0 ? textOf(thrown) : members.map(textOf).join("; ");
+  return members.length === 0 ? describeThrown(thrown) : members.map(describeThrown).join("; ");
 }
 
 /** Collects the causes of an error, nearest first. Causes may form a cycle. */
@@ -125,7 +127,7 @@ function membersOf(thrown: unknown): readonly unknown[] {
   return Array.isArray(errors) ? errors.slice(0, CAUSES_MAX) : [];
 }
 
-function textOf(thrown: unknown): string {
+function describeThrown(thrown: unknown): string {
   const { message, name } = fieldsOf(thrown);
   const text = [thrown, message, name].find((each) => typeof each === "string" && each !== "");
   return typeof text === "string" ? text : inspect(thrown);

@@ -18,7 +18,7 @@ import {
   type Schedule,
   scheduleKey,
   TAIL_KEY,
-  textOf,
+  dataTextOf,
 } from "@holdfast/job-queue/internal";
 import { nodeClock } from "@holdfast/platform-node";
 import { SHORTAGES } from "../errors.ts";
@@ -38,8 +38,8 @@ const TICKET_BYTES = 256;
  * The back-off, as a multiple of the time that the refusal took. That time includes the wait for other producers, so many producers
  * back off longer.
  */
-const AWAY_FACTOR = 4;
-const AWAY_MS_MAX = 5000;
+const BACKOFF_FACTOR = 4;
+const BACKOFF_MS_MAX = 5000;
 
 /** The interval of checks whether the workers still have jobs. */
 const LOOK_EVERY_MS = 100;
@@ -51,7 +51,7 @@ export class Producer {
   /** Changes that store no data. A full database accepts them, so they must not share a request with new jobs. */
   readonly #others: WriteLanes<Change> = lanesOf((changes) => this.#commit(changes));
   readonly #scheduling: WriteLanes<Schedule> = lanesOf((schedules) => this.#commitSchedules(schedules));
-  #awayUntilMs = -Infinity;
+  #backoffUntilMs = -Infinity;
 
   constructor(parts: ItemsParts<string>) {
     this.#parts = parts;
@@ -70,7 +70,7 @@ export class Producer {
       ...keysOfJob(idOf(change)),
       ...("retry" in change || "promote" in change ? [TAIL_KEY] : []),
     ];
-    return this.#enter(textOf(change) === undefined ? this.#others : this.#adding, keys, change, signal);
+    return this.#enter(dataTextOf(change) === undefined ? this.#others : this.#adding, keys, change, signal);
   }
 
   /** Stores a schedule. The call is also ordered on the tail key, because a change of timing may add the job of a due tick. */
@@ -114,7 +114,7 @@ export class Producer {
     signal: AbortSignal | undefined,
   ): Promise<readonly boolean[]> {
     // An error during the back-off is ignored, because the write below hits the same error and reports it.
-    if (nodeClock.now() < this.#awayUntilMs) await Promise.allSettled([this.#stayAway()]);
+    if (nodeClock.now() < this.#backoffUntilMs) await Promise.allSettled([this.#backOff()]);
     checkLive(signal, "adding the job");
     const begunAtMs = nodeClock.now();
     try {
@@ -122,16 +122,16 @@ export class Producer {
     } catch (error) {
       const nowMs = nodeClock.now();
       if (hasCode(error, ...SHORTAGES))
-        this.#awayUntilMs = nowMs + Math.min(AWAY_MS_MAX, AWAY_FACTOR * (nowMs - begunAtMs));
+        this.#backoffUntilMs = nowMs + Math.min(BACKOFF_MS_MAX, BACKOFF_FACTOR * (nowMs - begunAtMs));
       throw error;
     }
   }
 
-  async #stayAway(): Promise<void> {
+  async #backOff(): Promise<void> {
     const items = itemsWithinCall(this.#parts);
-    while (nodeClock.now() < this.#awayUntilMs && headOf(await items.get(HEAD_KEY)).activeCount > 0)
+    while (nodeClock.now() < this.#backoffUntilMs && headOf(await items.get(HEAD_KEY)).activeCount > 0)
       await sleep(nodeClock, LOOK_EVERY_MS);
-    this.#awayUntilMs = -Infinity;
+    this.#backoffUntilMs = -Infinity;
   }
 }
 
@@ -145,5 +145,5 @@ function lanesOf<Step>(commit: Gathering<Step>["commit"]): WriteLanes<Step> {
 }
 
 function sizeOf(change: Change): number {
-  return TICKET_BYTES + bytesIn(idOf(change)) + Buffer.byteLength(textOf(change) ?? "");
+  return TICKET_BYTES + bytesIn(idOf(change)) + Buffer.byteLength(dataTextOf(change) ?? "");
 }

@@ -27,7 +27,7 @@ const UNREAD_BYTES_MAX = 64 * MIB;
 const EVENT_BYTES = 128;
 
 /** A CPU-bound consumer yields to the event loop at this interval, so that the feed keeps reading. */
-const TURN_MS = 10;
+const TIME_SLICE_MS = 10;
 
 const WHAT = "the stream of events";
 
@@ -77,7 +77,7 @@ export class QueueFollower implements Subscriber {
     const { inbox } = this;
     try {
       let formerSerial = await this.begun;
-      let [lastSerial, turnAtMs] = [formerSerial, nodeClock.now()];
+      let [lastSerial, yieldedAtMs] = [formerSerial, nodeClock.now()];
       for (let entry = await inbox.next(); entry !== undefined; entry = await inbox.next()) {
         if ("resumed" in entry) {
           formerSerial = await entry.resumed;
@@ -88,9 +88,9 @@ export class QueueFollower implements Subscriber {
         if (entry.serial <= formerSerial) continue;
         lastSerial = entry.serial;
         yield decodedEvent<Result>(entry.event);
-        if (nodeClock.now() - turnAtMs < TURN_MS) continue;
+        if (nodeClock.now() - yieldedAtMs < TIME_SLICE_MS) continue;
         await nodeClock.yield();
-        turnAtMs = nodeClock.now();
+        yieldedAtMs = nodeClock.now();
       }
     } catch (error) {
       // A stream that was closed ends without an error, even if it had not begun.

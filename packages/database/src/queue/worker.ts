@@ -66,7 +66,7 @@ type Wish = Omit<StepRequest, "claimant" | "isFull">;
 const DEFAULT_LEASE_MS = 60_000;
 
 /** The share of a lease in which handlers may begin within one iteration of the event loop. */
-const TURN_SHARE = 1 / 16;
+const TIME_SLICE_SHARE = 1 / 16;
 
 /** The maximum number of jobs that one step takes, so that they fit into its reply. */
 const TAKEN_MAX = 256;
@@ -135,7 +135,7 @@ export class Worker<Data, Result> implements QueueWorker<Data, Result> {
       worker: this.#name,
       handler,
       timeoutMs,
-      turnMs: TURN_SHARE * leaseMs,
+      timeSliceMs: TIME_SLICE_SHARE * leaseMs,
       mayBegin: () => this.#lease.isCertain && this.#permit.use(),
       onChange: () => this.#changed(),
       onBegin: () => this.#isStartAwaited && this.#outdate(),
