@@ -18,7 +18,7 @@ import {
 const QUEUE_HIGH_BYTES = MIB;
 
 /** An event loop iteration of this many milliseconds counts as slow. */
-const SLOW_TURN_MS = 100;
+const SLOW_ITERATION_MS = 100;
 
 /** After a slow iteration, this many deliveries in each direction run as microtasks. */
 const HURRIED_MAX = 4;
@@ -103,7 +103,7 @@ class PairedStream implements ByteStream {
     }
     const beganMs = this.#clock.now();
     void this.#clock.yield().then(() => {
-      if (this.#clock.now() - beganMs >= SLOW_TURN_MS)
+      if (this.#clock.now() - beganMs >= SLOW_ITERATION_MS)
         this.#hurriedLeft = this.other.#hurriedLeft = HURRIED_MAX;
       this.#deliver(handlers);
     });

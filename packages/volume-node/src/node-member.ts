@@ -26,11 +26,11 @@ import { proofOfCopy } from "./files/copy-proof.ts";
 import { processesBeside } from "./files/device-holders.ts";
 import { watchWritesOf } from "./files/write-looks.ts";
 import { hostEvidence, type HostOptions } from "./fencing/host-evidence.ts";
+import { createLimiter } from "./limiter.ts";
 import { DEFAULT_LISTEN_ADDRESS } from "./listen-address.ts";
 import { cacheLimitsFor } from "./shared-caches.ts";
 import { sharedMerges } from "./threads/merges/shared-merges.ts";
 import { privateTransport, withoutNeedOfLoopback } from "./private-transport.ts";
-import { turnsOf } from "./turns.ts";
 
 /** Options of `openVolume` that are plain data, and so can be sent to another thread. */
 export interface MemberSettings extends HostOptions {
@@ -65,7 +65,7 @@ const endedMembers = new EndedMembers();
  * Limits the concurrent replays across volumes, since one dead process causes a replay on each volume that it had open. The limit equals
  * that of a single volume.
  */
-const replayInTurn = turnsOf(8);
+const replayInTurn = createLimiter(8);
 
 /** As `damageOfEvicted`, with the drivers of Node.js. */
 export function findKnownDamage(

@@ -16,7 +16,7 @@ import {
 const RENEWALS_COUNT = 4;
 
 /** The timeout doubles with each failure, up to this factor: an origin that needs a minute for its first byte is still read. */
-const PATIENCE_MAX = 8;
+const TIMEOUT_FACTOR_MAX = 8;
 
 /** What an attempt needs. */
 export interface AttemptOptions {
@@ -68,10 +68,10 @@ export class Attempt {
 
   #round(): void {
     const { stallMs, failuresCount, renew } = this.#options;
-    const patience = doublingPause(failuresCount + 1, 1, PATIENCE_MAX);
+    const timeoutFactor = doublingPause(failuresCount + 1, 1, TIMEOUT_FACTOR_MAX);
     this.#silentRounds += 1;
-    if (this.#silentRounds > RENEWALS_COUNT * patience)
-      return this.end(unavailable(`the fetch made no progress for ${(stallMs * patience) / 1000} s`));
+    if (this.#silentRounds > RENEWALS_COUNT * timeoutFactor)
+      return this.end(unavailable(`the fetch made no progress for ${(stallMs * timeoutFactor) / 1000} s`));
     this.#cancelTimer = this.#arm();
     renew().then(
       (isHeld) => {

@@ -129,9 +129,9 @@ export class DatasetSweeper {
         await this.#sweep(store, term);
         this.#failureCount = 0;
       } catch (error) {
-        const isSucceeded =
+        const hasSuccessor =
           error instanceof OperationRefusedError && error.facts.refusal === Refusal.otherReign;
-        if (!isSucceeded && this.#term() === term) this.#retryLater(error);
+        if (!hasSuccessor && this.#term() === term) this.#retryLater(error);
       }
     }
     this.#running = undefined;

@@ -36,7 +36,7 @@ export class ItemOwners implements Owners {
   readonly #open: Set<number> = new Set();
   /** Scopes that are closed locally, but that the server may still consider open. */
   readonly #closing: Set<number> = new Set();
-  readonly #turn: Mutex = new Mutex();
+  readonly #mutex: Mutex = new Mutex();
   #lastScope: number = MEMBER_SCOPE;
   #version = 0;
   #answeredVersion = 0;
@@ -180,7 +180,7 @@ export class ItemOwners implements Owners {
     }
     const version = this.#version;
     this.#closing.add(scope);
-    await this.#turn.run(async () => {
+    await this.#mutex.run(async () => {
       if (this.#answeredVersion < version) await this.#send();
     });
     this.#closing.delete(scope);

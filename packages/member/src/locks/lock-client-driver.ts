@@ -32,8 +32,8 @@ import { CALL_OVERLOADED, RequestError } from "@holdfast/net-reliable";
 import { equalBytes, type KeyRange } from "@holdfast/wire-format/internal";
 import type { LockClientDriver, LockClientOptions, LockClientStats, LockHold } from "../link/locking.ts";
 import { Refusal, type Respond, SESSION_ERRORS_MIN, decodeIfValid } from "@holdfast/volume/internal";
+import { AcquireBudget } from "./acquire-budget.ts";
 import { HoldTimes } from "./hold-times.ts";
-import { TurnBudget } from "./turn-budget.ts";
 
 /** Creates the lock client of one member. */
 export function createLockClient(options: LockClientOptions): LockClientDriver {
@@ -69,7 +69,7 @@ const NOTHING = new Uint8Array(0);
 class RunningLockClient implements LockClientDriver {
   readonly #options: LockClientOptions;
   readonly #machine: LockClient;
-  readonly #budget: TurnBudget;
+  readonly #budget: AcquireBudget;
   readonly #holdTimes: HoldTimes;
   /** The number of pending acquires that do not accept the refusal `served`, by lock. */
   readonly #insisting: Map<string, number> = new Map();
@@ -86,7 +86,7 @@ class RunningLockClient implements LockClientDriver {
   constructor(options: LockClientOptions) {
     this.#options = options;
     this.#machine = new LockClient(options);
-    this.#budget = new TurnBudget(options.clock);
+    this.#budget = new AcquireBudget(options.clock);
     this.#holdTimes = new HoldTimes(options.clock, options.holdTimeMs ?? 0);
   }
 

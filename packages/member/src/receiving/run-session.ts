@@ -36,7 +36,7 @@ import type { AcceptOptions, ReceiveLimits } from "./types.ts";
 const SEGMENTS_PER_STAGE = 4;
 
 /** The items that are packed before yielding to the event loop: a few milliseconds of work. */
-const ITEMS_PER_TURN = 4096;
+const ITEMS_PER_ITERATION = 4096;
 
 /** What receives need of their member. */
 export interface ReceivePorts {
@@ -101,7 +101,7 @@ export class RunSession implements RunSink {
       this.#itemCount += 1;
       if (!this.#writer.add(key, value))
         await this.#writer.addToNext(copyBytes(key), value && copyBytes(value));
-      else if (this.#itemCount % ITEMS_PER_TURN === 0) await this.#ports.clock.yield();
+      else if (this.#itemCount % ITEMS_PER_ITERATION === 0) await this.#ports.clock.yield();
       else continue;
       this.#checkLive();
     }

@@ -30,7 +30,7 @@ export class StreamReceiver implements Receiver {
   readonly #call: ReceiveCall;
   readonly #session: RunSession;
   readonly #keys: DatasetKeys;
-  readonly #turn: Mutex = new Mutex();
+  readonly #mutex: Mutex = new Mutex();
   readonly #staged: Key | undefined;
   #last: Key = FIRST_KEY;
   /** The reason why further changes are refused. Accepting a change after a failure would leave a gap. */
@@ -72,7 +72,7 @@ export class StreamReceiver implements Receiver {
   }
 
   suspend(): Promise<void> {
-    const suspending = this.#inTurn(() => {
+    const suspending = this.#exclusively(() => {
       this.#end ??= { error: new TypeError("this session is suspended: begin a new one") };
       return this.#session.suspend();
     });
@@ -80,7 +80,7 @@ export class StreamReceiver implements Receiver {
   }
 
   #step(work: () => Promise<void>): Promise<void> {
-    return this.#inTurn(async () => {
+    return this.#exclusively(async () => {
       if (this.#end !== undefined) throw this.#end.error;
       try {
         await work();
@@ -91,8 +91,8 @@ export class StreamReceiver implements Receiver {
     });
   }
 
-  #inTurn(work: () => Promise<void>): Promise<void> {
-    return withGrace(this.#turn.run(work), this.#call, this.#ports.clock);
+  #exclusively(work: () => Promise<void>): Promise<void> {
+    return withGrace(this.#mutex.run(work), this.#call, this.#ports.clock);
   }
 
   *#itemsOf(changes: readonly ReceivedChange[]): Generator<RunItem, void, void> {

@@ -57,7 +57,7 @@ export function answerWriteOut(store: ItemStore | undefined, respond: Respond): 
 /** Fetches accounts of space one at a time, because the server keeps only one for each member. */
 export class SpaceReader {
   readonly #link: Pick<ServerLink, "request">;
-  readonly #turn: Mutex = new Mutex();
+  readonly #mutex: Mutex = new Mutex();
 
   constructor(link: Pick<ServerLink, "request">) {
     this.#link = link;
@@ -65,7 +65,7 @@ export class SpaceReader {
 
   async read(options?: SpaceOptions | AbortSignal): Promise<VolumeSpace> {
     const { signal, isExact = false } = spaceOptionsOf(options);
-    const fetched = this.#turn.run(async () => {
+    const fetched = this.#mutex.run(async () => {
       checkLive(signal, WHAT);
       try {
         for (;;) {

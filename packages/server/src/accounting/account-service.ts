@@ -28,7 +28,7 @@ export class AccountService implements Service {
   ]);
   readonly #context: ServiceContext;
   /** Accounts run one at a time, to bound memory. Exact accounts have their own mutex, because they can take minutes. */
-  readonly #turns = { quick: new Mutex(), exact: new Mutex() };
+  readonly #mutexes = { quick: new Mutex(), exact: new Mutex() };
   readonly #orders: Map<bigint, Order> = new Map();
   /** Members of an earlier server whose locks are not known yet. */
   #unreported: Set<bigint> = new Set();
@@ -83,7 +83,7 @@ export class AccountService implements Service {
     this.#orders.set(rid, order);
     const { isExact } = order;
     const kind = isExact ? "exact" : "quick";
-    order.account = this.#turns[kind].run(async () => {
+    order.account = this.#mutexes[kind].run(async () => {
       checkCarriedOver(committer.committed);
       await compactor.loadManifest();
       const isRecovering = this.#unreported.size > 0;

@@ -24,7 +24,7 @@ export interface Holder extends Named {
 }
 
 /** The number of datasets and snapshots that are read in one batch. Commits wait during a batch. */
-const RECORDS_PER_TURN = 256;
+const RECORDS_PER_BATCH = 256;
 
 /** How to make an account. */
 export interface AccountOptions {
@@ -102,7 +102,7 @@ async function holdersAfter(after: bigint | undefined, tree: DatasetTree): Promi
       snapshots: bases.filter(({ kind }) => kind === "snapshot"),
     });
     records += 1 + bases.length;
-    if (records >= RECORDS_PER_TURN) break;
+    if (records >= RECORDS_PER_BATCH) break;
   }
   return holders;
 }

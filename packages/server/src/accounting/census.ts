@@ -31,7 +31,7 @@ export interface Census {
 }
 
 /** The segments that are counted before yielding: about a millisecond of work. */
-const SEGMENTS_PER_TURN = 1024;
+const SEGMENTS_PER_ITERATION = 1024;
 
 /** Takes the census. If a segment is replaced before it is read, the census restarts and reuses its results for the other segments. */
 export async function takeCensus(sources: AccountSources, segments: SegmentRows): Promise<Census> {
@@ -49,7 +49,7 @@ export async function takeCensus(sources: AccountSources, segments: SegmentRows)
     try {
       // Level 0 comes first, since its segments are replaced soonest.
       for (const [index, ref] of segmentsOf(view).entries()) {
-        if (index % SEGMENTS_PER_TURN === 0) await sources.pause();
+        if (index % SEGMENTS_PER_ITERATION === 0) await sources.pause();
         for (const [dataset, bytes] of await ownersOf(ref)) enter(pieces, dataset, { ref, bytes });
       }
       return { view, totals, pieces };

@@ -56,7 +56,7 @@ export interface DividerOptions {
 const BUDGET = 65_536;
 
 /** A stratum up to this cost is counted exactly even beyond the budget, since sampling would cost as much. */
-const TRIFLE = 256;
+const NEGLIGIBLE_COST = 256;
 
 /** The base for packing a span into one number. It exceeds the number of moments that a dataset can have. */
 const SPAN_BASE = 1 << 15;
@@ -95,7 +95,7 @@ export class Divider {
       else addTo(bytes, pack(span), piece.bytes);
     }
     const cost = sumOf(mixed, costOf);
-    const isCounted = cost <= Math.max(TRIFLE, this.#budget);
+    const isCounted = cost <= Math.max(NEGLIGIBLE_COST, this.#budget);
     if (isCounted) this.#budget -= cost;
     const rest = isCounted ? await this.#count({ ...stratum, pieces: mixed }, bytes) : mixed;
     if (rest.length > 0) {

@@ -7,7 +7,7 @@ import { Command, EMPTY_BODY } from "@holdfast/volume/internal";
 import type { ServiceContext } from "../service.ts";
 
 /** The number of members that are asked at once, since each may add a segment to level 0. A quick account asks only one such batch. */
-const WIDTH = 4;
+const MEMBERS_AT_ONCE = 4;
 
 const PATIENCE_MS = { quick: 2000, exact: 15_000 };
 
@@ -22,11 +22,11 @@ export async function writeOut(
     if (dataset !== undefined) writers.set(rid, (writers.get(rid) ?? new Set<bigint>()).add(dataset));
   }
   const waiting = [...writers.keys()].filter((rid) => context.roster.isConnected(rid));
-  if (kind === "quick") waiting.splice(WIDTH);
+  if (kind === "quick") waiting.splice(MEMBERS_AT_ONCE);
   do {
     await pause();
     await Promise.all(
-      waiting.splice(0, WIDTH).map(async (rid) => {
+      waiting.splice(0, MEMBERS_AT_ONCE).map(async (rid) => {
         if (await ask(context, rid, PATIENCE_MS[kind])) writers.delete(rid);
       }),
     );

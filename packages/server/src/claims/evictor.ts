@@ -34,7 +34,7 @@ interface Demand {
   bytes: number;
   namesCount: number;
   /** True if even bytes that readers are waiting for may be evicted. */
-  readonly isDire: boolean;
+  readonly isUrgent: boolean;
 }
 
 /** An extent, or else the name of an object. */
@@ -81,11 +81,11 @@ export class Evictor {
     return await this.#evict(async (change) => {
       const victims = await this.#choose(change, this.#byUse(change.tree, caches), {
         ...demand,
-        isDire: false,
+        isUrgent: false,
       });
       return victims.length > 0
         ? victims
-        : await this.#choose(change, this.#byUse(change.tree, caches), { ...demand, isDire: true });
+        : await this.#choose(change, this.#byUse(change.tree, caches), { ...demand, isUrgent: true });
     });
   }
 
@@ -146,7 +146,7 @@ export class Evictor {
       extent = await from(extent.offset + extent.bytes)
     ) {
       if (demand.bytes <= 0 && (isOpen || demand.namesCount <= 0)) return;
-      if (isOpen && !demand.isDire && isRecent(head, extent)) continue;
+      if (isOpen && !demand.isUrgent && isRecent(head, extent)) continue;
       demand.bytes -= extent.bytes;
       yield { head, extent };
     }
@@ -183,12 +183,12 @@ function excessOf(
 ): Demand {
   const limitBytes = state?.settings.limitBytes ?? defaultLimitBytes;
   if (state?.settings.note === undefined || limitBytes === undefined)
-    return { bytes: 0, namesCount: 0, isDire: false };
+    return { bytes: 0, namesCount: 0, isUrgent: false };
   const { filledBytes, objectCount } = state.counts;
   return {
     bytes: filledBytes + comingBytes - limitBytes,
     namesCount: objectCount - Math.max(NAMES_MIN, limitBytes / BLOCK_BYTES),
-    isDire: false,
+    isUrgent: false,
   };
 }
 

@@ -76,7 +76,7 @@ export class MissingNames {
   }
 
   /** Returns "not found" if the origin's latest answer, however old, said that the object does not exist. */
-  lastWord(name: string): FetchFailure | undefined {
+  lastNotFound(name: string): FetchFailure | undefined {
     return this.#names.get(name)?.failure ?? (this.#foldersWithout(name).length > 0 ? UNLISTED : undefined);
   }
 

@@ -136,7 +136,7 @@ export class ServedCache {
       head === undefined ? this.#missing.find(name, { now: clock.now(), maxAgeMs: missingMs }) : undefined;
     if (failure !== undefined) return { answer: { failure } };
     if (note === undefined && !refusesStale) {
-      const hasFallback = (await this.#lastWord(tree, name)) !== undefined;
+      const hasFallback = (await this.#lastNotFound(tree, name)) !== undefined;
       return { answer: this.#waitForUncached({ ...asker, hasFallback }) };
     }
     const hasStale = note?.reuse === undefined && !refusesStale;
@@ -232,13 +232,15 @@ export class ServedCache {
   async #waitForUncached(asker: Asker): Promise<WaitReply> {
     const reply = await this.driver.wait({ type: "name-wanted", asker, hasStale: false });
     if (reply.outage === undefined) return reply;
-    const failure = await this.#context.committer.read(({ objects }) => this.#lastWord(objects, asker.name));
+    const failure = await this.#context.committer.read(({ objects }) =>
+      this.#lastNotFound(objects, asker.name),
+    );
     return failure === undefined ? { cause: reply.outage } : { failure };
   }
 
   /** Returns "not found" if that was the origin's latest answer to this server or to an earlier one. */
-  async #lastWord(tree: ObjectTree, name: string): Promise<FetchFailure | undefined> {
-    const heard = this.#missing.lastWord(name);
+  async #lastNotFound(tree: ObjectTree, name: string): Promise<FetchFailure | undefined> {
+    const heard = this.#missing.lastNotFound(name);
     if (heard !== undefined) return heard;
     const entry = await tree.missing.get(this.#store, name);
     return (

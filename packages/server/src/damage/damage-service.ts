@@ -53,7 +53,7 @@ export class DamageService implements Service {
   ]);
   readonly #context: ServiceContext;
   /** Serialises examinations, so that only one segment is in memory at a time. */
-  readonly #turns: Mutex = new Mutex();
+  readonly #mutex: Mutex = new Mutex();
   readonly #reported: Set<bigint> = new Set();
   readonly #listings: Map<bigint, { readonly segment: bigint; readonly bytes: Uint8Array }> = new Map();
   #reviewing: Promise<void> | undefined;
@@ -105,7 +105,7 @@ export class DamageService implements Service {
   async #list(rid: bigint, { segment, offset = 0 }: DamageRequest): Promise<Uint8Array> {
     if (offset === 0) {
       await this.#writeOut("exact");
-      const found = await this.#turns.run(() => this.#find(segment));
+      const found = await this.#mutex.run(() => this.#find(segment));
       this.#listings.set(rid, {
         segment,
         bytes: found === undefined ? EMPTY_BODY : SegmentLoss.encode(found.loss),
@@ -119,7 +119,7 @@ export class DamageService implements Service {
   }
 
   #giveUp({ segment, rowCount, mark }: DamageRequest): Promise<Uint8Array> {
-    return this.#turns.run(async () => {
+    return this.#mutex.run(async () => {
       let problem: string | undefined;
       for (let attempt = 0; attempt < REPAIR_ATTEMPTS_MAX; attempt += 1) {
         const found = (await this.#examine(segment)) ?? (await this.#find(segment, { includesSound: true }));
@@ -164,7 +164,7 @@ export class DamageService implements Service {
   async #inBackground(segment: bigint, work: () => Promise<void>): Promise<void> {
     const { log, onFatal } = this.#context;
     try {
-      await this.#turns.run(work);
+      await this.#mutex.run(work);
     } catch (err) {
       if (this.#failure !== undefined) return;
       if (!(err instanceof HoldfastError || isRangeError(err))) return onFatal(err);

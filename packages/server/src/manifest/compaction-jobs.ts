@@ -79,9 +79,9 @@ export class CompactionJobs {
   readonly #resting: Map<bigint, RestingJob> = new Map();
   /** Segments of jobs that failed. */
   readonly #failed: Map<bigint, SegmentRef> = new Map();
-  #turn = 0;
+  #roundRobinIndex = 0;
   /** The first member that finished a large merge. It is preferred, because it already has a thread and JIT-compiled code for merges. */
-  #practised: bigint | undefined;
+  #warmWorker: bigint | undefined;
   #isStopped = false;
 
   constructor(options: CompactorOptions, planner: JobPlanner) {
@@ -114,10 +114,10 @@ export class CompactionJobs {
     const { workers, limits } = this.#options;
     const jobsOf = (rid: bigint): number => this.running.filter(({ worker }) => worker === rid).length;
     const free = workers().filter((rid) => jobsOf(rid) < limits.jobsPerMember);
-    if (this.#practised !== undefined && !workers().includes(this.#practised)) this.#practised = undefined;
-    if (this.#practised !== undefined && jobsOf(this.#practised) === 0) return this.#practised;
-    this.#turn += 1;
-    return free[this.#turn % Math.max(1, free.length)];
+    if (this.#warmWorker !== undefined && !workers().includes(this.#warmWorker)) this.#warmWorker = undefined;
+    if (this.#warmWorker !== undefined && jobsOf(this.#warmWorker) === 0) return this.#warmWorker;
+    this.#roundRobinIndex += 1;
+    return free[this.#roundRobinIndex % Math.max(1, free.length)];
   }
 
   /** Grants the blocks of a plan to a member, and sends it the job. */
@@ -168,7 +168,7 @@ export class CompactionJobs {
     const running = this.#running.get(id);
     if (running?.worker === rid) this.#running.delete(id);
     if (running?.result !== undefined) this.#took(running, running.result);
-    if (running?.result !== undefined && isLarge(running.job)) this.#practised ??= rid;
+    if (running?.result !== undefined && isLarge(running.job)) this.#warmWorker ??= rid;
     this.#planner.lookForWork();
   }
 
@@ -176,7 +176,7 @@ export class CompactionJobs {
   failed(rid: bigint, id: bigint): void {
     const running = this.#running.get(id);
     if (running?.worker === rid) this.#rest(running.job);
-    if (this.#practised === rid) this.#practised = undefined;
+    if (this.#warmWorker === rid) this.#warmWorker = undefined;
     this.#planner.lookForWork();
   }
 
@@ -205,7 +205,7 @@ export class CompactionJobs {
         "a member refused a compaction",
       );
     this.#rest(job);
-    if (this.#practised === worker) this.#practised = undefined;
+    if (this.#warmWorker === worker) this.#warmWorker = undefined;
     // If the answer was lost, the worker may have taken the job and be writing. It then returns the blocks itself.
     const taking = refusal === CALL_ANSWER_DROPPED ? Promise.resolve() : this.#takeBack(job, worker);
     taking.then(

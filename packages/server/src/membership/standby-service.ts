@@ -105,15 +105,15 @@ export class StandbyService implements Service {
       const traits = this.#traits.get(rid);
       return traits?.isVoter === true ? [{ rid, ...traits }] : [];
     });
-    const turns = new Map([[hostOf(process), 0.5]]);
+    const nextRanks = new Map([[hostOf(process), 0.5]]);
     return voters
       .sort((a, b) => Number(b.isRouted) - Number(a.isRouted))
       .map((voter) => {
-        const turn = turns.get(voter.host) ?? 0;
-        turns.set(voter.host, turn + 1);
-        return { ...voter, turn };
+        const rank = nextRanks.get(voter.host) ?? 0;
+        nextRanks.set(voter.host, rank + 1);
+        return { ...voter, rank };
       })
-      .sort((a, b) => Number(b.isRouted) - Number(a.isRouted) || a.turn - b.turn)
+      .sort((a, b) => Number(b.isRouted) - Number(a.isRouted) || a.rank - b.rank)
       .slice(0, 2 * (committer.committed.votes + 1))
       .map(({ rid }) => rid);
   }

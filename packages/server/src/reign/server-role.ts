@@ -140,7 +140,7 @@ const HAND_OVER_SPARES_MIN = 2;
  * A greeting takes a member this many event loop iterations, each of which may be long. Waiting is safe, because concurrent greetings are
  * limited.
  */
-const GREETING_TURNS = 8;
+const GREETING_ITERATIONS = 8;
 
 /** A member that a new server has woken connects within so many heartbeats. */
 const REPORT_HEARTBEATS = 4;
@@ -212,7 +212,7 @@ export class ServerRole {
         listenAddress,
         term: leadership.term,
         timing: timing.session,
-        greetingSlackMs: () => GREETING_TURNS * LONG_TURN_MS + (options.patience?.slackMs ?? 0),
+        greetingSlackMs: () => GREETING_ITERATIONS * LONG_TURN_MS + (options.patience?.slackMs ?? 0),
         patience: {
           isExcused: (rid, overdueMs) => role !== undefined && role.#parts.roster.isExcused(rid, overdueMs),
           heard: (rid) => options.patience?.heard(rid),

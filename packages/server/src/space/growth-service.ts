@@ -28,7 +28,7 @@ export class GrowthService implements Service {
   /** A full volume may have no room for the journal of the process that comes to enlarge it. */
   readonly openCommands: ReadonlySet<number> = new Set([Command.grow]);
   readonly #context: ServiceContext;
-  readonly #turn: Mutex = new Mutex();
+  readonly #mutex: Mutex = new Mutex();
 
   constructor(context: ServiceContext) {
     this.#context = context;
@@ -41,7 +41,7 @@ export class GrowthService implements Service {
   }
 
   #answer(wanted: Growth): Promise<Uint8Array> {
-    return this.#turn.run(async () => GrowReply.encode(await this.#grow(wanted)));
+    return this.#mutex.run(async () => GrowReply.encode(await this.#grow(wanted)));
   }
 
   async #grow(wanted: Growth): Promise<GrowReply> {

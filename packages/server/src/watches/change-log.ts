@@ -44,7 +44,7 @@ export class ChangeLog {
   readonly #context: LogContext;
   readonly #dataset: bigint;
   /** Held for each change of the record. */
-  readonly #turn: Mutex = new Mutex();
+  readonly #mutex: Mutex = new Mutex();
   #record: LogRecord;
   /** The part of the tail's bytes that the record accounts for. */
   #recordedBytes = 0;
@@ -78,7 +78,7 @@ export class ChangeLog {
     this.wasAsked = true;
     this.#openingCount += 1;
     try {
-      const problem = await this.#turn.run(() => this.#start());
+      const problem = await this.#mutex.run(() => this.#start());
       if (problem !== undefined) return refusal(problem);
       const { log } = this.#record;
       await this.tail.catchUp();
@@ -110,18 +110,18 @@ export class ChangeLog {
 
   /** Ends the logging, even if there are watchers. */
   end(): Promise<void> {
-    return this.#turn.run(() => this.#endIf(() => true));
+    return this.#mutex.run(() => this.#endIf(() => true));
   }
 
   /** Deletes the rows that are past retention, and the whole log once it has ended. Calls must not overlap. */
   async tidy(): Promise<void> {
     if (this.#record === NO_RECORD) return;
-    const ended = await this.#turn.run(() => this.#review());
+    const ended = await this.#mutex.run(() => this.#review());
     const { floor } = this.#record;
     if (floor > this.#erased)
       await this.#context.rows.erase({ dataset: this.#dataset, after: this.#erased, last: floor });
     this.#erased = floor;
-    if (ended !== undefined) await this.#turn.run(() => this.#forget(ended));
+    if (ended !== undefined) await this.#mutex.run(() => this.#forget(ended));
   }
 
   async #reach(position: LogPosition): Promise<void> {

@@ -20,7 +20,7 @@ const ROLL_CALL_MS = 1000;
 export class LogPlaces {
   readonly #context: ServiceContext;
   readonly #logs: ReadonlyMap<bigint, ChangeLog>;
-  readonly #turn: Mutex = new Mutex();
+  readonly #mutex: Mutex = new Mutex();
   /** The logs of the last roll call, the oldest first. */
   #called: readonly ChangeLog[] = [];
   #rollCallsCount = 0;
@@ -36,7 +36,7 @@ export class LogPlaces {
       const answer = await open();
       if (answer.problem !== "too-many") return answer;
       const count = this.#rollCallsCount;
-      if (!(await this.#turn.run(() => this.#freeFor(dataset, count)))) return answer;
+      if (!(await this.#mutex.run(() => this.#freeFor(dataset, count)))) return answer;
     }
   }
 

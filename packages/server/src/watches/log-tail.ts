@@ -14,7 +14,7 @@ export class LogTail {
   /** The total size of the rows that the head has passed. */
   passedBytes = 0;
   readonly #read: ReadRows;
-  readonly #turn: Mutex = new Mutex();
+  readonly #mutex: Mutex = new Mutex();
   readonly #pages: Map<bigint, Promise<readonly PlacedRow[]>> = new Map();
   #news: Deferred<void> = deferred();
   #wakeCount = 1;
@@ -41,7 +41,7 @@ export class LogTail {
   /** Moves the head past all writes that were answered before the call. */
   catchUp(): Promise<void> {
     const wantedCount = this.#wakeCount;
-    return this.#turn.run(async () => {
+    return this.#mutex.run(async () => {
       if (this.#readCount >= wantedCount) return;
       const wakeCount = this.#wakeCount;
       let [last, sizeBytes] = [undefined as PlacedRow | undefined, 0];

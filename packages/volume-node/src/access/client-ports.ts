@@ -2,7 +2,7 @@
 import { hostname } from "node:os";
 import { createNodeTransport, nodePorts } from "@holdfast/platform-node";
 import type { ClientPorts } from "@holdfast/remote";
-import { takeDialTurn } from "./dial-turns.ts";
+import { takeDialSlot } from "./dial-slots.ts";
 
 /** The client's ports. Connections use TLS with the client's key. */
 export const clientPorts: ClientPorts = {
@@ -11,5 +11,5 @@ export const clientPorts: ClientPorts = {
     return `${hostname()}/${process.pid}`;
   },
   transportOf: ({ name, secret }) => createNodeTransport({ key: secret, identity: name, pollMaxUs: 0 }),
-  takeDialTurn,
+  takeDialTurn: takeDialSlot,
 };

@@ -22,17 +22,17 @@ const LOOK_EVERY_MS = 200;
 
 /** @throws {@link NoRestError} only before the first page; later {@link ScanExpiredError}. */
 export async function* restingPages(scan: RestingScan): AsyncGenerator<readonly Entry[], void, void> {
-  let lookout: Lookout | undefined;
+  let poll: WriterPoll | undefined;
   try {
     for await (const page of scan.pages) {
-      lookout ??= new Lookout(scan);
+      poll ??= new WriterPoll(scan);
       yield page;
-      await lookout.look();
+      await poll.look();
     }
   } catch (cause) {
-    throw lookout !== undefined && cause instanceof NoRestError ? new ScanExpiredError({ cause }) : cause;
+    throw poll !== undefined && cause instanceof NoRestError ? new ScanExpiredError({ cause }) : cause;
   } finally {
-    lookout?.end();
+    poll?.end();
   }
 }
 
@@ -40,7 +40,7 @@ export async function* restingPages(scan: RestingScan): AsyncGenerator<readonly 
  * Polls for a writer during a scan. Failures are ignored, since they only leave the segments unprotected: the scan detects a failed
  * device itself, and a process that cannot join may continue to read.
  */
-class Lookout {
+class WriterPoll {
   readonly #scan: RestingScan;
   readonly #timer: Timer;
   #looking: Promise<void> | undefined;

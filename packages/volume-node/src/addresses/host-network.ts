@@ -27,7 +27,7 @@ export interface HostNetwork {
 const LINK_LOCAL = /^(?:169\.254\.|fe[89ab][\da-f]:)/i;
 
 /** IFA_F_TEMPORARY, IFA_F_DADFAILED, IFA_F_DEPRECATED and IFA_F_TENTATIVE of linux/if_addr.h. */
-const PASSING_FLAGS = 0x01 | 0x08 | 0x20 | 0x40;
+const UNSTABLE_FLAGS = 0x01 | 0x08 | 0x20 | 0x40;
 
 /** RTF_REJECT of linux/route.h. */
 const REJECTING_ROUTE = 0x200;
@@ -42,14 +42,14 @@ export async function readHostNetwork(): Promise<HostNetwork> {
     tableOf("/proc/net/ipv6_route"),
     tableOf("/proc/net/if_inet6"),
   ]);
-  const passing = new Set(
-    addresses6.filter((row) => (hexAt(row, 4) & PASSING_FLAGS) !== 0).map(([digits]) => digits),
+  const unstable = new Set(
+    addresses6.filter((row) => (hexAt(row, 4) & UNSTABLE_FLAGS) !== 0).map(([digits]) => digits),
   );
   const addresses = Object.entries(networkInterfaces()).flatMap(([link, entries = []]) =>
     entries
       .filter(({ internal, address }) => !internal && !LINK_LOCAL.test(address))
       .map(({ address, family }) => {
-        const isLasting = family === "IPv4" || !passing.has(digitsOf(address));
+        const isLasting = family === "IPv4" || !unstable.has(digitsOf(address));
         return { address, family, link, isLasting };
       }),
   );

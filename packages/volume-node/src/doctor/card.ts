@@ -35,7 +35,7 @@ export const CARDS_COUNT: number = HINTS_COUNT / 2;
 const CARD_GENERATION = 2n ** 64n - 2n;
 
 /** The phases of a doctor. Each completed timing trial adds one to the step, starting from `trials`. */
-export const Step = { gathering: 0, racing: 1, turns: 2, finished: 255 } as const;
+export const Step = { gathering: 0, racing: 1, trials: 2, finished: 255 } as const;
 
 /** The outcome of dialling another doctor. */
 export const Dial = { untried: 0, reached: 1, failed: 2 } as const;

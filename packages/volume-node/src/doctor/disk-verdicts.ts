@@ -1,7 +1,7 @@
 /* Judges the latency of the disk. */
 import { DEFAULT_MEMBER_TIMING } from "@holdfast/volume/internal";
 import { ok, problem, type Verdict } from "./finding.ts";
-import type { Turn } from "./meeting.ts";
+import type { Trial } from "./meeting.ts";
 
 /** The median latencies of requests for one block. */
 export interface DiskTimes {
@@ -25,9 +25,9 @@ const LOCK_REMEDY =
   'on Ceph, create the image with "rbd create --image-shared". To change an image, stop its users and run "rbd feature disable POOL/IMAGE fast-diff object-map exclusive-lock". On a SAN, let all hosts use the same controller';
 
 /** The median latencies of the trials. */
-export function diskTimes(turns: readonly Turn[], othersCount: number): DiskTimes {
-  const median = (name: keyof Turn): number => {
-    const sorted = turns.map((turn) => turn[name]).toSorted((one, other) => one - other);
+export function diskTimes(trials: readonly Trial[], othersCount: number): DiskTimes {
+  const median = (name: keyof Trial): number => {
+    const sorted = trials.map((trial) => trial[name]).toSorted((one, other) => one - other);
     return Math.round(100 * (sorted[Math.floor(sorted.length / 2)] ?? 0)) / 100;
   };
   return {
@@ -41,15 +41,15 @@ export function diskTimes(turns: readonly Turn[], othersCount: number): DiskTime
  * Judges the disk by the trials.
  * @param othersCount - The number of other hosts that took part.
  */
-export function diskVerdict(turns: readonly Turn[], othersCount: number): Verdict {
-  const { readMs, writeMs, writeInTurnsMs } = diskTimes(turns, othersCount);
-  const inTurns = writeInTurnsMs === undefined ? "" : `, ${msText(writeInTurnsMs)} after another host's`;
-  const times = `a read takes ${msText(readMs)}, a durable write ${msText(writeMs)}${inTurns}`;
-  const handovers = turns.filter(
+export function diskVerdict(trials: readonly Trial[], othersCount: number): Verdict {
+  const { readMs, writeMs, writeInTurnsMs } = diskTimes(trials, othersCount);
+  const afterOther = writeInTurnsMs === undefined ? "" : `, ${msText(writeInTurnsMs)} after another host's`;
+  const times = `a read takes ${msText(readMs)}, a durable write ${msText(writeMs)}${afterOther}`;
+  const handovers = trials.filter(
     ({ firstWriteMs, secondWriteMs }) =>
       firstWriteMs >= Math.max(HANDOVER.factor * secondWriteMs, secondWriteMs + HANDOVER.leastMs),
   );
-  if (othersCount > 0 && handovers.length >= HANDOVER_SHARE * turns.length)
+  if (othersCount > 0 && handovers.length >= HANDOVER_SHARE * trials.length)
     return problem(`${times}: the disk has an exclusive lock that moves between the hosts`, LOCK_REMEDY);
   const heartbeats =
     Math.max(readMs, writeMs, writeInTurnsMs ?? 0) / DEFAULT_MEMBER_TIMING.quorum.heartbeatMs;

@@ -4,7 +4,7 @@ import type { Place } from "./card.ts";
 import { clockVerdicts } from "./clock-verdicts.ts";
 import { diskTimes, type DiskTimes, diskVerdict } from "./disk-verdicts.ts";
 import { about, type Finding, problem, unknown, type Verdict, withoutOthers } from "./finding.ts";
-import type { MeetingOptions, Minutes } from "./meeting.ts";
+import type { MeetingOptions, Observations } from "./meeting.ts";
 import { networkVerdicts } from "./network-verdicts.ts";
 import { otherHosts, sharingVerdicts } from "./sharing-verdicts.ts";
 
@@ -26,20 +26,20 @@ export interface HostFacts {
 }
 
 /** Answers the questions on sharing, network, disk and clocks. */
-export function reportOf(minutes: Minutes, options: MeetingOptions & HostFacts): DoctorReport {
+export function reportOf(observations: Observations, options: MeetingOptions & HostFacts): DoctorReport {
   const { place, hostsCount, listenProblem } = options;
-  const others = otherHosts(minutes, options);
+  const others = otherHosts(observations, options);
   const ifAlone = others.length === 0 ? [withoutOthers(hostsCount)] : undefined;
   const network = listenProblem === undefined ? (ifAlone ?? networkVerdicts(place, others)) : [listenProblem];
   return {
     hosts: [place, ...others.map(({ card }) => card)].map(({ name, address }) => ({ name, address })),
     findings: [
-      ...about("sharing", sharingVerdicts(minutes, options)),
+      ...about("sharing", sharingVerdicts(observations, options)),
       ...about("network", network),
-      ...about("disk", [diskVerdict(minutes.turns, others.length)]),
+      ...about("disk", [diskVerdict(observations.trials, others.length)]),
       ...about("clocks", ifAlone ?? clockVerdicts(others)),
     ],
-    disk: diskTimes(minutes.turns, others.length),
+    disk: diskTimes(observations.trials, others.length),
   };
 }
 

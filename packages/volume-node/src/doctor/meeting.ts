@@ -36,7 +36,7 @@ export interface MeetingPorts {
 }
 
 /** The latencies that one timing trial has measured. */
-export interface Turn {
+export interface Trial {
   /** A durable write, after the other hosts have written. */
   readonly firstWriteMs: number;
   /** The same write once more. */
@@ -45,15 +45,15 @@ export interface Turn {
 }
 
 /** The observations of a meeting. */
-export interface Minutes {
+export interface Observations {
   readonly peers: readonly Peer[];
   /** Recent cards of doctors that took no part. `isRunning` if the card was seen to change. */
   readonly outsiders: readonly { readonly card: Card; readonly isRunning: boolean }[];
-  readonly turns: readonly Turn[];
+  readonly trials: readonly Trial[];
 }
 
 /** Enough trials that a few delays from unrelated load do not change the verdict. */
-const TURNS_COUNT = 12;
+const TRIALS_COUNT = 12;
 
 /** The race ends after this many exchanges with each peer, once the clocks are compared. */
 const EXCHANGES_COUNT = 100;
@@ -90,7 +90,7 @@ export class Meeting {
   /** The latest card of another doctor in each block. */
   readonly #others: Map<number, { readonly card: Card; readonly isRunning: boolean }> = new Map();
   readonly #writes: Stamp[] = [];
-  readonly #turns: Turn[] = [];
+  readonly #trials: Trial[] = [];
   #step: number = Step.gathering;
   #diallingCount = 0;
   #dialFailure: { readonly error: unknown } | undefined;
@@ -104,10 +104,10 @@ export class Meeting {
   }
 
   /** @throws {@link DeviceError} when a request fails, {@link VolumeError} when the disk has other data. */
-  async hold(): Promise<Minutes> {
+  async hold(): Promise<Observations> {
     await this.#gather();
     await this.#race();
-    await this.#takeTurns();
+    await this.#runTrials();
     await this.#part();
     // Read once more: of two doctors that did not wait for each other, at least one now finds the other's card.
     await this.#read();
@@ -116,7 +116,7 @@ export class Meeting {
     const outsiders = [...this.#others.values()].filter(
       ({ card, isRunning }) => !this.#peers.has(card.id) && (isRunning || isRecent(card)),
     );
-    return { peers: [...this.#peers.values()], outsiders, turns: this.#turns };
+    return { peers: [...this.#peers.values()], outsiders, trials: this.#trials };
   }
 
   get #nowMs(): number {
@@ -147,17 +147,17 @@ export class Meeting {
     await this.#waitFor(({ card }) => card.step >= Step.racing);
     const untilMs = this.#nowMs + RACE_MS_MAX;
     while (!this.#present.every(isExamined) && this.#nowMs < untilMs) await this.#round();
-    await this.#reach(Step.turns);
-    while (this.#present.some(({ card }) => card.step < Step.turns)) await this.#round();
+    await this.#reach(Step.trials);
+    while (this.#present.some(({ card }) => card.step < Step.trials)) await this.#round();
   }
 
-  async #takeTurns(): Promise<void> {
-    while (this.#turns.length < TURNS_COUNT) {
+  async #runTrials(): Promise<void> {
+    while (this.#trials.length < TRIALS_COUNT) {
       // Doctors run their trials in the order of their ids. A peer behind a cache is not waited for, since each trial could take seconds.
       await this.#waitFor(
         ({ card, isStale }) => isStale || card.step >= this.#step + (card.id < this.#id ? 1 : 0),
       );
-      this.#turns.push({
+      this.#trials.push({
         firstWriteMs: await this.#timed(() => this.#write({ isDurable: true })),
         secondWriteMs: await this.#timed(() => this.#write({ isDurable: true })),
         readMs: await this.#timed(() => this.#board.readOne()),

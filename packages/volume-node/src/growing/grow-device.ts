@@ -59,7 +59,7 @@ export async function growDevice(target: GrowTarget, given: GrowOptions): Promis
     const file = path !== undefined && (await statPath(path)).isFile() ? path : undefined;
     const isShared = file !== undefined && (await isOnNetwork(file));
     const lock = isShared ? await lockOverNetwork(file, nodeClock, options.signal) : undefined;
-    const claim = file === undefined ? undefined : (lock ?? (await claimInTurn(file, options, target)));
+    const claim = file === undefined ? undefined : (lock ?? (await awaitClaim(file, options, target)));
     try {
       return await growClaimed({ ...target, device, file, locked: lock?.file }, options);
     } finally {
@@ -71,7 +71,7 @@ export async function growDevice(target: GrowTarget, given: GrowOptions): Promis
 }
 
 /** Waits for the file's lock. Without it, each process that grows the file would append its own zeros. */
-async function claimInTurn(
+async function awaitClaim(
   file: string,
   { sizeBytes, signal }: GrowOptions,
   { isOneOfMany = false }: GrowTarget,

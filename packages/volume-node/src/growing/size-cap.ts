@@ -12,7 +12,7 @@ export function capPathOf(volumePath: string): string {
 
 /** Reads the size limit; Infinity if none is recorded. @throws RangeError if the file holds no number. */
 export async function readCap(path: string): Promise<number> {
-  const text = await textOf(path);
+  const text = await readTextIfPresent(path);
   if (text === undefined) return Infinity;
   if (!/^\d+\s*$/.test(text))
     throw new RangeError("it does not contain a number of bytes: correct or delete it");
@@ -34,9 +34,9 @@ export async function recordCap(path: string, maxSizeBytes: number): Promise<voi
 }
 
 async function replace(path: string, text: string): Promise<void> {
-  if ((await textOf(path)) !== text) await writeWholeText(path, text, "durable");
+  if ((await readTextIfPresent(path)) !== text) await writeWholeText(path, text, "durable");
 }
 
-function textOf(path: string): Promise<string | undefined> {
+function readTextIfPresent(path: string): Promise<string | undefined> {
   return unlessCode(readTextFile(path), "ENOENT");
 }

@@ -6,7 +6,7 @@ import { OpenTimeoutError } from "@holdfast/volume";
 import type { ServerThread } from "../threads/server/server-thread.ts";
 import type { Volume } from "../volume.ts";
 import type { OpenVolumeOptions } from "./options.ts";
-import { type Turn, takeTurn } from "./turn.ts";
+import { type Permit, takePermit } from "./permit.ts";
 import { watchOpening } from "./watch.ts";
 
 /** Internal settings beyond the user's options. An ordinary opening sets none of them. */
@@ -58,7 +58,7 @@ export class Opening {
   readonly #untilMs: number;
   #awaited: (() => Awaited) | undefined;
   #unwatch: Cancel | undefined;
-  #turn: Turn | undefined;
+  #permit: Permit | undefined;
 
   constructor(url: string, options: OpenVolumeOptions, plan: OpeningPlan) {
     const { openTimeoutMs = Infinity, signal } = options;
@@ -92,18 +92,19 @@ export class Opening {
 
   /** Waits for a permit if the plan needs one and none is held. The wait takes at most half of the remaining time. */
   async enter(): Promise<void> {
-    if (this.plan.takesTurn !== true || this.options.isReadOnly === true || this.#turn !== undefined) return;
+    if (this.plan.takesTurn !== true || this.options.isReadOnly === true || this.#permit !== undefined)
+      return;
     this.awaits("its turn: other processes are opening it, and report what they are waiting for");
-    this.#turn = await takeTurn(this.url, this.options, this.leftMs / 2);
+    this.#permit = await takePermit(this.url, this.options, this.leftMs / 2);
     this.#endWatch();
   }
 
   /** Releases the permit, and stops reporting waits until the next attempt. */
   async stepAside(): Promise<void> {
-    const turn = this.#turn;
-    this.#turn = undefined;
+    const permit = this.#permit;
+    this.#permit = undefined;
     this.#endWatch();
-    await turn?.end();
+    await permit?.end();
   }
 
   #endWatch(): void {

@@ -25,7 +25,7 @@ import {
   watchItems,
 } from "@holdfast/remote/internal";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { TURN_MS_MAX } from "../../src/access/dial-turns.ts";
+import { SLOT_MS_MAX } from "../../src/access/dial-slots.ts";
 import {
   all,
   clientOf,
@@ -182,7 +182,7 @@ test("clients of one process that connect at once are not cut off as a flood", a
   // On a slow machine turns run out, which the next test is about. Here they last as long as their dials.
   const startTimer = setTimeout;
   vi.stubGlobal("setTimeout", (action: () => void, ms?: number, ...rest: []) =>
-    startTimer(action, ms === TURN_MS_MAX ? 60_000 : ms, ...rest),
+    startTimer(action, ms === SLOT_MS_MAX ? 60_000 : ms, ...rest),
   );
   onTestFinished(() => void vi.unstubAllGlobals());
   const startMs = performance.now();

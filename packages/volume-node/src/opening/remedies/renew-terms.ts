@@ -27,10 +27,10 @@ export class TermsRemedy implements Remedy {
 
   async mend(error: unknown, opening: Opening): Promise<boolean> {
     if (isRenewedElsewhere(error)) return (this.#renewedCount += 1) <= RENEWED_MAX;
-    if (isWithoutTerms(error)) return await renewInTurn(error, opening);
+    if (isWithoutTerms(error)) return await renewOrWait(error, opening);
     if (!(error instanceof NoSpareError) || this.#hasMadeSpares) return false;
     this.#hasMadeSpares = true;
-    return await renewInTurn(error, opening);
+    return await renewOrWait(error, opening);
   }
 }
 
@@ -54,7 +54,7 @@ function isRenewedElsewhere(error: unknown): boolean {
  * @returns False if only a growth can give spares.
  * @throws the original error, or the error for a cancelled opening. Both name the members that block the renewal.
  */
-async function renewInTurn(
+async function renewOrWait(
   trouble: TermsExhaustedError | VolumeError | NoSpareError,
   opening: Opening,
 ): Promise<boolean> {

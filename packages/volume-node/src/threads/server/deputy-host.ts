@@ -1,6 +1,6 @@
 /* The single server thread that the deputies of all volumes share. It lives from the first deputy until the last one has ended. */
 import { MessageChannel, type MessagePort, type Worker } from "node:worker_threads";
-import { type InTurn, turnsOf } from "../../turns.ts";
+import { createLimiter, type Limiter } from "../../limiter.ts";
 import { onThreadExit } from "../thread-deaths.ts";
 import { startServerWorker } from "./start-server-worker.ts";
 
@@ -26,7 +26,7 @@ interface Thread {
 /** Starts and ends the thread. */
 export class DeputyHost {
   /** Runs hand-overs one at a time. Concurrent ones would make each successor miss its election. */
-  readonly inTurn: InTurn = turnsOf(1);
+  readonly queueHandOver: Limiter = createLimiter(1);
   readonly #startWorker: () => Worker;
   #thread: Thread | undefined;
 

@@ -120,7 +120,7 @@ export class ServerThread {
       );
     const thread = await this.#load(log);
     if (thread !== undefined) {
-      await this.#host.inTurn(async () => {
+      await this.#host.queueHandOver(async () => {
         const isHandedOver =
           this.#hasDescriptors(log) && (await this.#handOver(principal, thread).catch(failed));
         await (isHandedOver === true ? thread.expectRole() : thread.close());

@@ -14,10 +14,10 @@ import type { OpenVolumeOptions } from "./options.ts";
 import { isThere, rm } from "@holdfast/host/internal";
 
 /** A permit is a symbolic link to "PID-TIME", which one system call creates atomically. */
-const TURN_PREFIX = ".holdfast-turn-";
+const PERMIT_PREFIX = ".holdfast-turn-";
 
 /** The number of permits. One server admits all processes, so more would not be faster. */
-const TURNS_MAX = 4;
+const PERMITS_MAX = 4;
 
 /** The holder refreshes its permit's timestamp at this interval, so that a slow opening on a busy machine keeps the permit. */
 const TOUCH_MS = 1000;
@@ -33,58 +33,58 @@ const PAUSE_MS_MIN = 10;
 const PAUSE_MS_MAX = 500;
 
 /** A permit to open a folder. A process that continues without one gets a dummy. */
-export interface Turn {
+export interface Permit {
   end(): Promise<void>;
 }
 
-const NO_TURN: Turn = { end: () => Promise.resolve() };
+const NO_PERMIT: Permit = { end: () => Promise.resolve() };
 
 /** Waits for a permit. After `waitMsMax` it resolves with a dummy. */
-export async function takeTurn(
+export async function takePermit(
   volumePath: string,
   { signal, keepsAlive }: OpenVolumeOptions,
   waitMsMax: number,
-): Promise<Turn> {
-  const turns = Array.from({ length: Math.min(TURNS_MAX, availableParallelism()) }, (_, index) =>
-    join(dirname(volumePath), `${TURN_PREFIX}${index}`),
+): Promise<Permit> {
+  const permits = Array.from({ length: Math.min(PERMITS_MAX, availableParallelism()) }, (_, index) =>
+    join(dirname(volumePath), `${PERMIT_PREFIX}${index}`),
   );
   const clock = keepsAlive === false ? backgroundClock : nodeClock;
   const beganMs = nodeClock.now();
   for (let waitedMs = 0; waitedMs < waitMsMax; waitedMs = Math.floor(nodeClock.now() - beganMs)) {
     checkLive(signal, "opening the volume");
-    for (const turn of turns) {
+    for (const permit of permits) {
       const mark = `${process.pid}-${Math.floor(nodeClock.wallMs())}`;
       // Permits are skipped if no link can be created, for example on a full disk.
-      const isTaken = await take(turn, mark).catch(() => undefined);
-      if (isTaken === undefined) return NO_TURN;
-      if (isTaken) return held(turn, mark);
+      const isTaken = await take(permit, mark).catch(() => undefined);
+      if (isTaken === undefined) return NO_PERMIT;
+      if (isTaken) return held(permit, mark);
     }
     const pauseMs = Math.min(PAUSE_MS_MAX, Math.max(PAUSE_MS_MIN, waitedMs / 4));
     await sleep(clock, pauseMs * (1 + nodeRandom.u32() / 2 ** 32), signal);
   }
-  return NO_TURN;
+  return NO_PERMIT;
 }
 
-function held(turn: string, mark: string): Turn {
-  const stop = keepTouching(turn);
+function held(permit: string, mark: string): Permit {
+  const stop = keepTouching(permit);
   return {
     async end() {
       stop();
       // A permit that cannot be removed expires by itself.
-      await Promise.allSettled([remove(turn, mark)]);
+      await Promise.allSettled([remove(permit, mark)]);
     },
   };
 }
 
 /** Tries to take one permit. False if another process holds it. */
-async function take(turn: string, mark: string): Promise<boolean> {
-  const found = await markAt(turn);
+async function take(permit: string, mark: string): Promise<boolean> {
+  const found = await markAt(permit);
   if (found !== undefined) {
-    if (isRunning(found) && (await isTouched(turn))) return false;
-    await remove(turn, found);
+    if (isRunning(found) && (await isTouched(permit))) return false;
+    await remove(permit, found);
   }
   try {
-    await symlink(mark, turn);
+    await symlink(mark, permit);
     return true;
   } catch (error) {
     if (hasCode(error, "EEXIST")) return false;
@@ -92,31 +92,31 @@ async function take(turn: string, mark: string): Promise<boolean> {
   }
 }
 
-function keepTouching(turn: string): Cancel {
+function keepTouching(permit: string): Cancel {
   const untilMs = backgroundClock.now() + TOUCHED_MS_MAX;
   const arm = (): Cancel =>
     backgroundClock.at(backgroundClock.now() + TOUCH_MS, () => {
       const seconds = nodeClock.wallMs() / 1000;
       // The permit may have been taken over and removed.
-      void Promise.allSettled([lutimes(turn, seconds, seconds)]);
+      void Promise.allSettled([lutimes(permit, seconds, seconds)]);
       if (backgroundClock.now() < untilMs) cancel = arm();
     });
   let cancel = arm();
   return () => cancel();
 }
 
-async function isTouched(turn: string): Promise<boolean> {
+async function isTouched(permit: string): Promise<boolean> {
   const nowMs = nodeClock.wallMs();
-  const facts = await unlessCode(lstat(turn), "ENOENT");
+  const facts = await unlessCode(lstat(permit), "ENOENT");
   return facts !== undefined && Math.abs(nowMs - facts.mtimeMs) < SILENCE_MS;
 }
 
-async function remove(turn: string, mark: string): Promise<void> {
-  if ((await markAt(turn)) === mark) await rm(turn, { force: true });
+async function remove(permit: string, mark: string): Promise<void> {
+  if ((await markAt(permit)) === mark) await rm(permit, { force: true });
 }
 
-function markAt(turn: string): Promise<string | undefined> {
-  return unlessCode(readlink(turn), "ENOENT");
+function markAt(permit: string): Promise<string | undefined> {
+  return unlessCode(readlink(permit), "ENOENT");
 }
 
 /** True if the holder's process exists. A holder in another container may look dead, which only allows one more concurrent opening. */

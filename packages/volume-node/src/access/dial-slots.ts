@@ -8,22 +8,22 @@ import { BoundedSemaphore } from "@holdfast/remote/internal";
 const DIALS_MAX = 32;
 
 /** A dial to a silent address delays other dials by at most this time. */
-export const TURN_MS_MAX = 500;
+export const SLOT_MS_MAX = 500;
 
 const dials = new BoundedSemaphore(DIALS_MAX);
 
 /** Waits for a free dial slot, and resolves with the function that releases it. */
-export function takeDialTurn(signal: AbortSignal): Promise<() => void> {
+export function takeDialSlot(signal: AbortSignal): Promise<() => void> {
   return new Promise((resolve, reject) => {
-    const turn = async (): Promise<void> => {
+    const holdSlot = async (): Promise<void> => {
       const over = deferred<void>();
       // oxlint-disable-next-line no-restricted-globals -- under fake timers a slot is held as long as its dial, which has a real limit
-      const timer = setTimeout(() => over.resolve(), TURN_MS_MAX);
+      const timer = setTimeout(() => over.resolve(), SLOT_MS_MAX);
       resolve(() => over.resolve());
       await over.promise;
       // oxlint-disable-next-line no-restricted-globals -- as above
       clearTimeout(timer);
     };
-    dials.run(turn, signal).catch(reject);
+    dials.run(holdSlot, signal).catch(reject);
   });
 }

@@ -1,12 +1,12 @@
 import { deferred } from "@holdfast/environment";
 import { expect, test } from "vitest";
-import { turnsOf } from "../src/turns.ts";
+import { createLimiter } from "../src/limiter.ts";
 
-test("work waits for a free turn, which a failure gives back too", async () => {
-  const inTurn = turnsOf(2);
+test("work waits for a free slot, which a failure gives back too", async () => {
+  const limit = createLimiter(2);
   const ends = [deferred<number>(), deferred<number>(), deferred<number>()];
   const begun: number[] = [];
-  const results = ends.map((end, index) => inTurn(() => (begun.push(index), end.promise)));
+  const results = ends.map((end, index) => limit(() => (begun.push(index), end.promise)));
   const settled = Promise.allSettled(results);
   await new Promise((later) => setImmediate(later));
   const first = [...begun];
@@ -24,10 +24,10 @@ test(
   "work on a disk that hangs does not keep the other volumes waiting for ever",
   { tags: "long" },
   async () => {
-    const inTurn = turnsOf(1);
+    const limit = createLimiter(1);
 
-    void inTurn(() => deferred<void>().promise);
+    void limit(() => deferred<void>().promise);
 
-    expect(await inTurn(() => Promise.resolve("done"))).toBe("done");
+    expect(await limit(() => Promise.resolve("done"))).toBe("done");
   },
 );

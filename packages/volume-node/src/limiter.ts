@@ -3,20 +3,20 @@ import { Semaphore, sleep } from "@holdfast/environment/internal";
 import { backgroundClock } from "@holdfast/platform-node/internal";
 
 /** Work that takes longer is waiting for its own disk or members. It keeps running, but releases its slot. */
-const TURN_MS_MAX = 2000;
+const SLOT_MS_MAX = 2000;
 
 /** Runs work as soon as a slot is free. */
-export type InTurn = <T>(work: () => Promise<T>) => Promise<T>;
+export type Limiter = <T>(work: () => Promise<T>) => Promise<T>;
 
 /** Creates a limiter with `count` slots. */
-export function turnsOf(count: number): InTurn {
-  const turns = new Semaphore(count);
+export function createLimiter(count: number): Limiter {
+  const slots = new Semaphore(count);
   return (work) =>
     new Promise((resolve) => {
-      void turns.run(async () => {
+      void slots.run(async () => {
         const over = new AbortController();
         resolve(work().finally(() => over.abort()));
-        await Promise.allSettled([sleep(backgroundClock, TURN_MS_MAX, over.signal)]);
+        await Promise.allSettled([sleep(backgroundClock, SLOT_MS_MAX, over.signal)]);
       });
     });
 }
