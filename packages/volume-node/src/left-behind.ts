@@ -12,7 +12,7 @@ export const LEFT_BEHIND: readonly string[] = [
   "contents of caches",
 ];
 
-/** The same list as a note for the user. */
+/** {@link LEFT_BEHIND} as a note for the user. */
 export const LEFT_BEHIND_NOTE: string = `note: a backup has no ${LEFT_BEHIND.slice(0, -1).join(", ")} or ${LEFT_BEHIND.at(-1)}`;
 
 /** The snapshots of this many datasets are listed concurrently. */

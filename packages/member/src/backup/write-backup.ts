@@ -41,7 +41,7 @@ export const BACKUP_OPTIONS: OptionChecks<BackupOptions> = {
   signal: checkSignal,
 };
 
-/** What a backup is written from. */
+/** The volume from which a backup is written. */
 export interface BackupSource {
   readonly member: Pick<BackupMember, "fsid" | "label" | "objectStores" | "status">;
   readonly log: Logger;
@@ -55,7 +55,7 @@ export interface BackupSource {
   ) => Promise<Readonly<Record<"sizeBytes" | "unusedBytes", number>>>;
 }
 
-/** What a backup holds. */
+/** The datasets and object stores in a backup. */
 export interface BackupContent extends Pick<VolumeContent, "keep"> {
   /** Parents first. */
   readonly datasets: readonly {

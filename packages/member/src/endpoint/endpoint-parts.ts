@@ -1,4 +1,4 @@
-/* What the parts of a volume's endpoint share. */
+/* The dependencies and helpers that the parts of a volume's endpoint share. */
 import { type Clock, HoldfastError } from "@holdfast/environment";
 import type { StoreSettings } from "@holdfast/object-store";
 import type { PlainStore } from "../objects/plain-store.ts";

@@ -82,7 +82,7 @@ export function changesOf(
   };
 }
 
-/** What a stream of items is read from. */
+/** The dataset from which an item stream is read. */
 export type ItemSource = Pick<Dataset, "info" | "changePages">;
 
 /** How a stream of items is written. */

@@ -47,7 +47,7 @@ export interface ObjectsTarget {
   readonly signal: AbortSignal | undefined;
 }
 
-/** What the receiver has under the name of an object. */
+/** The state of an object's name at the receiver. */
 interface Place {
   readonly state: "present" | "wanted" | "taken";
   readonly version?: string;

@@ -29,7 +29,7 @@ import { BlockError, READ_ATTEMPTS } from "@holdfast/wire-format/internal";
 /** A member, a former member or a former server that may still write. */
 export interface UnconfirmedProcess {
   readonly rid: bigint;
-  /** Its display name; empty for a server that died before it had joined. */
+  /** The process's display name; empty for a server that died before it had joined. */
   readonly name: string;
   /** Empty if it is unknown. */
   readonly hostName: string;

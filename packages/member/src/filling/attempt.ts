@@ -18,7 +18,7 @@ const RENEWALS_COUNT = 4;
 /** The timeout doubles with each failure, up to this factor: an origin that needs a minute for its first byte is still read. */
 const TIMEOUT_FACTOR_MAX = 8;
 
-/** What an attempt needs. */
+/** Options of {@link Attempt}. */
 export interface AttemptOptions {
   readonly clock: Clock;
   readonly stallMs: number;

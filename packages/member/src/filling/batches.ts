@@ -11,7 +11,7 @@ const AGE_FIRST_MS = 100;
 const AGE_MAX_MS = 2000;
 const GROWTH = 4;
 
-/** What batches need. */
+/** Options of {@link Batches}. */
 export interface BatchesOptions {
   readonly clock: Clock;
   readonly start: number;

@@ -35,7 +35,7 @@ import type { FillLimits } from "./fill-limits.ts";
 import { FolderPages } from "./folder-pages.ts";
 import { RunningCopies } from "./running-copies.ts";
 
-/** What a fetcher needs. */
+/** Options of {@link Fetcher}. */
 export interface FetcherOptions {
   readonly link: CacheLink;
   readonly clock: Clock;

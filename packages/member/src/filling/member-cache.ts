@@ -24,7 +24,7 @@ const SETTINGS_MS = 10_000;
 /** Partial listings are logged at most once in this time. */
 const PARTIAL_NOTICE_MS = 10_000;
 
-/** What caches need of their member. */
+/** The parts of a member that its caches use. */
 export interface CachePorts {
   readonly link: Pick<ServerLink, "request">;
   readonly client: ObjectClient;

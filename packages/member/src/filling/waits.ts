@@ -26,7 +26,7 @@ import type { CacheLink } from "./cache-link.ts";
 /** How often queued readers are told why they wait. Each time costs a call for every one of them. */
 const QUEUED_NOTICE_MS = 10_000;
 
-/** What a reader waits for. */
+/** A reader's request for a description, a range of bytes or a page of a listing. */
 export type Wish = Pick<
   WaitRequest,
   "name" | "range" | "after" | "mayFetch" | "hasFallback" | "wantedAgeMs" | "refusesStale"

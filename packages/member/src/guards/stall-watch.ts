@@ -17,7 +17,7 @@ const NOTICE_TICKS = 2;
 /** A probe that takes longer than this many milliseconds counts as stalled. */
 const PROBE_MS = 200;
 
-/** What a {@link StallWatch} needs. */
+/** Options of {@link StallWatch}. */
 export interface StallWatchOptions {
   readonly clock: Clock;
   readonly link: () => Pick<ServerLink, "call" | "isCountedIn">;

@@ -17,7 +17,7 @@ const REFUSALS_MIN = 3;
 /** The hints are watched for the time in which a live server writes this many. */
 const HINTS_WATCHED = 10;
 
-/** So many voters, among 64 blocks of hints, may overwrite both beacons and all hints of the server. */
+/** With only 64 blocks for hints, this many voters may overwrite both beacons and all hints of the server. */
 const CROWD_VOTERS = 16;
 
 /** The server of the newest record. */

@@ -46,7 +46,7 @@ const DATASETS_AT_ONCE = 16;
 const RETRY_MS_MIN = 1000;
 const RETRY_MS_MAX = 60_000;
 
-/** What a sweeper works with. */
+/** Options of {@link DatasetSweeper}. */
 export interface DatasetSweeperOptions {
   readonly link: Pick<ServerLink, "request" | "termAfter">;
   readonly directory: Pick<ServerDirectory, "withTree">;

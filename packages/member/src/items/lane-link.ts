@@ -38,7 +38,7 @@ const TICK_MS = 50;
 /** An unused socket is closed after this time, because a process may have hundreds of volumes open. */
 const IDLE_MS = 10_000;
 
-/** What the link works with. */
+/** Options of {@link LaneLink}. */
 export interface LaneLinkOptions {
   readonly link: Pick<ServerLink, "request" | "term">;
   readonly clock: Clock;

@@ -17,7 +17,7 @@ import {
 } from "@holdfast/volume/internal";
 import { nearTransport } from "../link/near-transport.ts";
 
-/** What a call without a membership needs. */
+/** Options of {@link callServer}. */
 export interface ServerCallOptions extends Required<SessionPorts> {
   readonly device: BlockDevice;
   readonly sockets?: MemberSockets;

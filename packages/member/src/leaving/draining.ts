@@ -24,7 +24,7 @@ import type { WriteGate } from "./write-gate.ts";
 /** Sends a request to the server. */
 export type Ask = (command: number, body: Uint8Array) => Promise<unknown>;
 
-/** What {@link Draining} needs. */
+/** Options of {@link Draining}. */
 export interface DrainingOptions extends Omit<ServerCallOptions, "signal"> {
   readonly rid: bigint;
   readonly ended: EndedMembers;

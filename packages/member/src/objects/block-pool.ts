@@ -23,7 +23,7 @@ const RUNS_MAX = 64;
 /** After this many grants that are too short for one piece, the volume counts as full. */
 const SHORT_GRANTS_MAX = 16;
 
-/** What a {@link BlockPool} needs. */
+/** Options of {@link BlockPool}. */
 export interface BlockPoolOptions {
   readonly client: ObjectClient;
   readonly link: Pick<ServerLink, "operation" | "withRoom" | "mayGrow">;

@@ -73,7 +73,7 @@ const REFUSALS: ReadonlyMap<number, readonly [ObjectErrorCode, string]> = new Ma
   [ObjectRefusal.wrongKind, ["ERR_HOLDFAST_OBJECT_STORE_KIND", "comes from an origin and cannot be changed"]],
 ]);
 
-/** What a request is about, and its signal. */
+/** The context of a request: the object that its errors name, and its signal. */
 export interface Asking {
   readonly place?: ObjectPlace;
   readonly signal?: AbortSignal | undefined;

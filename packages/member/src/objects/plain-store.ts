@@ -36,7 +36,7 @@ import type { OwnPins } from "./pins.ts";
 import type { RangeOutcome, Uploads } from "./uploads.ts";
 import { readByName, streamByName } from "./whole-reads.ts";
 
-/** What the stores of one member share. */
+/** The parts that all object stores of one member share. */
 export interface StoreParts {
   readonly client: ObjectClient;
   readonly pins: OwnPins;

@@ -44,7 +44,7 @@ const VERSION_BYTES = 16;
 /** The extent size for a source that can be read only once. Such a source buffers its unrecorded bytes, about two extents. */
 const KEPT_EXTENT_BYTES_MAX: number = 8 * MIB;
 
-/** What {@link Uploads} needs. */
+/** The parts of a member that {@link Uploads} uses. */
 export interface UploadPorts extends WriterPorts, Successor {
   readonly clock: Clock;
   readonly random: Random;

@@ -18,7 +18,7 @@ import type { ServerLink } from "../link/server-link.ts";
 /** After this many grants in a row that cannot hold the next item, the volume counts as full. */
 const SHORT_GRANTS_MAX = 16;
 
-/** What {@link RunBlocks} needs. */
+/** Options of {@link RunBlocks}. */
 export interface RunBlocksOptions {
   readonly link: Pick<ServerLink, "operation" | "withRoom">;
   readonly doubtful: DoubtfulBlocks;

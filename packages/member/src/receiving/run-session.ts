@@ -38,7 +38,7 @@ const SEGMENTS_PER_STAGE = 4;
 /** The items that are packed before yielding to the event loop: a few milliseconds of work. */
 const ITEMS_PER_ITERATION = 4096;
 
-/** What receives need of their member. */
+/** The parts of a member that receives use. */
 export interface ReceivePorts {
   readonly device: BlockDevice;
   readonly fsid: bigint;

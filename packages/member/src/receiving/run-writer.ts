@@ -13,7 +13,7 @@ import type { RunBlocks } from "./run-blocks.ts";
 /** Segments in memory, of at most 4 MiB each. */
 const BUFFERS_MAX = 4;
 
-/** What a {@link RunWriter} needs. */
+/** Options of {@link RunWriter}. */
 export interface RunWriterOptions {
   readonly device: BlockDevice;
   readonly fsid: bigint;

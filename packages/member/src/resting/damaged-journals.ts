@@ -54,7 +54,7 @@ export interface JournalLoss {
   readonly mark: number;
 }
 
-/** What a call to the server needs besides the device and a clock. */
+/** The ports for a call to the server, in addition to the device and a clock. */
 export type CallPorts = Pick<
   ServerCallOptions,
   "transport" | "sockets" | "random" | "cryptography" | "timing"

@@ -297,7 +297,7 @@ export class VolumeAtRest {
     return await withGrowth(status, this.#ports.growthRoom);
   }
 
-  /** What each dataset, snapshot and object store holds; the parts add up to the volume. */
+  /** Reports the space used by each dataset, snapshot and object store. The parts add up to the size of the volume. */
   async space(options?: SpaceOptions | AbortSignal): Promise<VolumeSpace> {
     const { signal, isExact = false } = spaceOptionsOf(options);
     const { device, clock } = this.#ports;

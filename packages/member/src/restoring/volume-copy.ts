@@ -14,7 +14,7 @@ import { type FixedDataset, type VolumeContent, VolumeMoment } from "../backup/v
 /** Runs a step of the copy. After a lack of space it may run the step again. */
 export type StepRunner = (step: () => Promise<unknown>) => Promise<void>;
 
-/** What the new volume is formatted with. */
+/** The settings with which the new volume is formatted. */
 export interface CopySettings {
   readonly label: string;
   readonly votes: number;

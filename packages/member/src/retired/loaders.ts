@@ -20,7 +20,7 @@ export function loadObjects(): Promise<typeof MemberObjects> {
   return Promise.resolve(MemberObjects);
 }
 
-/** What any implementation of a store needs: the checks of arguments, and reads by name. */
+/** The code that all implementations of a store share: the checks of arguments, and reads by name. */
 export function loadStoreParts(): Promise<typeof checkedStore & typeof wholeReads> {
   return Promise.resolve({ ...checkedStore, ...wholeReads });
 }

@@ -14,7 +14,7 @@ import {
 import type { ServerLink } from "../link/server-link.ts";
 import type { WriteNotices } from "./write-notices.ts";
 
-/** What the answers need. A member without a store has written nothing. */
+/** The parts of a member that {@link answerCut} uses. A member without a store has written nothing. */
 export interface CutParts {
   readonly link: Pick<ServerLink, "learnCut">;
   readonly notices: WriteNotices;

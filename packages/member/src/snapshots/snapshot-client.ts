@@ -31,7 +31,7 @@ import type { ManifestFollower } from "../manifest/manifest-follower.ts";
 import type { ServerLink } from "../link/server-link.ts";
 import { baseInfo, snapshotInfo } from "./base-info.ts";
 
-/** What a request was about, for its error. */
+/** The subject of a request, for its error message. */
 interface Subject {
   readonly command: number;
   readonly base: WantedBase;

@@ -10,7 +10,7 @@ export interface OwnVote {
   readonly votes: number;
 }
 
-/** What an opening waits for. */
+/** The reason why an opening is waiting. */
 export interface Awaited {
   /** Completes a sentence that begins with "it waits for". */
   readonly text: string;

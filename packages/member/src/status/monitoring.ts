@@ -20,7 +20,7 @@ export interface MetServer {
   readonly metMs: number;
 }
 
-/** What {@link Monitoring} needs. */
+/** The parts of a member that {@link Monitoring} uses. */
 export interface MonitoringParts {
   readonly clock: Clock;
   readonly link: ServerLink;

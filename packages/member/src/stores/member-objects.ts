@@ -52,7 +52,7 @@ import { Uploads } from "../objects/uploads.ts";
 /** Buffers, windows and tables are released after this time without reads and writes. */
 const MEMORY_IDLE_MS = 5000;
 
-/** What {@link MemberObjects} needs. */
+/** Options of {@link MemberObjects}. */
 export interface MemberObjectsOptions extends FillingOptions {
   readonly device: BlockDevice;
   readonly clock: Clock;

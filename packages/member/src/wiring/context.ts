@@ -1,4 +1,4 @@
-/* What the parts of a member see of each other. */
+/* The context through which the parts of a member reach each other. */
 import type { BlockDevice } from "@holdfast/environment/internal";
 import type { ItemStore } from "@holdfast/item-store/internal";
 import type { Patience, QuorumRegion } from "@holdfast/quorum/internal";

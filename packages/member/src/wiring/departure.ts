@@ -8,7 +8,7 @@ import type { WriteGate } from "../leaving/write-gate.ts";
 import type { Listening } from "./member-socket.ts";
 import type { PartsContext } from "./context.ts";
 
-/** What a departure needs of the other parts. */
+/** The parts of a member that {@link Departure} uses. */
 export interface DepartureParts {
   readonly gate: WriteGate;
   readonly writes: WriteWatch;

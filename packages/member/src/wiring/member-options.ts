@@ -1,4 +1,4 @@
-/* What a member is opened with. */
+/* The options for opening a member. */
 import type {
   BlockDevice,
   DeviceError,

@@ -4,7 +4,7 @@
 import type { MemberSocket, MemberSockets } from "@holdfast/environment";
 import type { SharedListener } from "@holdfast/server/internal";
 
-/** What a member listens at. */
+/** A member's listener or socket, reduced to the methods that close it. */
 export type Listening = Pick<SharedListener, "close" | "abandon" | "closeSocket">;
 
 /** The socket of a member that never serves. It closes each connection at once, and only shows that the process is alive. */

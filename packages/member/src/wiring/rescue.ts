@@ -7,7 +7,7 @@ import type { OpenMemberOptions } from "./member-options.ts";
 /** The default rescue of a self-growing volume: while the volume is small, a server may borrow blocks if there is no spare. */
 export const SMALL_RESCUE: Rescue = { fenced: new Set(), isOnlyWhileSmall: true };
 
-/** What the server needs to know of a rescue; undefined for an ordinary opening. */
+/** Describes the rescue for this process's server; undefined for an ordinary opening. */
 export function rescueOf({
   growsToBlocks,
   fencesFirst,

@@ -13,7 +13,7 @@ import type { PartsContext } from "./context.ts";
 import { rescueOf, SMALL_RESCUE } from "./rescue.ts";
 import type { ServerSearch } from "./server-search.ts";
 
-/** What the server role needs of the other parts. */
+/** The parts of a member that its server role uses. */
 export interface ServingParts {
   readonly operationHost: OperationLink;
   readonly recentErrors: () => ErrorMemory["recent"];

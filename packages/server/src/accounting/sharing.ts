@@ -39,7 +39,7 @@ export interface Division {
   readonly isEstimate: boolean;
 }
 
-/** What a divider needs. */
+/** Options of {@link Divider}. */
 export interface DividerOptions {
   /** If true, all rows are read, regardless of the budget. */
   readonly isExact: boolean;

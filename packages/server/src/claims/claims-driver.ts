@@ -12,7 +12,7 @@ import {
 } from "@holdfast/on-demand/internal";
 import type { ServiceContext } from "../service.ts";
 
-/** What the driver needs. */
+/** Options of {@link ClaimsDriver}. */
 export interface ClaimsDriverOptions extends Pick<
   ServiceContext,
   "committer" | "clock" | "log" | "roster" | "onFatal"

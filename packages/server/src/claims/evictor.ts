@@ -21,7 +21,7 @@ const NEW_NAME_MS = 10_000;
 /** The most victims that one commit evicts. */
 const VICTIMS_MAX = 128;
 
-/** What the evictor needs. */
+/** Options of {@link Evictor}. */
 export interface EvictorOptions extends Pick<ServiceContext, "objects" | "committer" | "log"> {
   readonly uses: Uses;
   /** True if the extent was fetched a moment ago. */

@@ -10,7 +10,7 @@ import type { Leadership } from "@holdfast/quorum";
 import { VolumeState } from "@holdfast/volume";
 import type { VolumeTrees } from "./volume-trees.ts";
 
-/** What a committer needs. */
+/** Options of {@link Committer}. */
 export interface CommitterOptions {
   readonly trees: VolumeTrees;
   /** Writes records and runs checks. Only the election's driver can create one. */

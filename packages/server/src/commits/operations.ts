@@ -9,7 +9,7 @@ import { RefusedError } from "../refusals.ts";
 import type { Committer } from "./committer.ts";
 import type { VolumeTrees } from "./volume-trees.ts";
 
-/** What operations need. */
+/** Options of {@link Operations}. */
 export interface OperationsOptions {
   readonly committer: Committer;
   readonly leadership: Pick<Leadership, "term">;

@@ -62,7 +62,7 @@ interface RestingJob {
   readonly cancel: Cancel;
 }
 
-/** What the jobs need of the planner. */
+/** The callbacks through which the jobs reach the planner. */
 export interface JobPlanner {
   readonly rewrites: () => Rewrites;
   readonly view: () => ManifestView | undefined;

@@ -4,7 +4,7 @@ import type { ServerSessions } from "@holdfast/net-reliable";
 import type { VolumeSizes } from "@holdfast/volume/internal";
 import type { Committer } from "../commits/committer.ts";
 
-/** What a compactor needs. */
+/** Options of the compactor. */
 export interface CompactorOptions {
   readonly committer: Committer;
   readonly clock: Clock;

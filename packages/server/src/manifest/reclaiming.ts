@@ -18,7 +18,7 @@ const FUTILE_MS = 3000;
 /** Longest wait for a member that was asked to make room. */
 const MAKE_ROOM_MS = 3000;
 
-/** What a round needs of the planner. */
+/** The callbacks through which a round of reclaiming reaches the planner. */
 export interface ReclaimingPlanner {
   readonly lookForWork: () => void;
   /** True while a plan or a job may still free blocks. */

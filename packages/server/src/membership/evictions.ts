@@ -52,7 +52,7 @@ import type { VolumeTrees } from "../commits/volume-trees.ts";
 import { endLogging } from "../watches/logging.ts";
 import { Deadlines } from "./deadlines.ts";
 
-/** What evictions need. */
+/** Options of {@link Evictions}. */
 export interface EvictionsOptions {
   readonly device: BlockDevice;
   readonly fsid: bigint;

@@ -51,7 +51,7 @@ export function allowedToLeave({
   return going;
 }
 
-/** What farewells need. */
+/** Options of {@link Farewells}. */
 export interface FarewellsOptions {
   readonly own: bigint;
   /** See {@link Leaving.isLastTerm}. */

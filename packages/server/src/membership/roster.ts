@@ -26,7 +26,7 @@ const SLOWDOWNS = { none: 1, mild: 3, severe: 9 } as const;
 /** The round trips through the device that a member needs to find and greet a server, allowing for one failed greeting. */
 export const RETURN_SLACKS = 8;
 
-/** What a roster needs. */
+/** Options of {@link Roster}. */
 export interface RosterOptions {
   readonly clock: Clock;
   /** The server's own member. It is never awaited, since it ends with the server. */

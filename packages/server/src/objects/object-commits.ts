@@ -23,7 +23,7 @@ export interface Committed<T> {
   readonly dropped: readonly number[];
 }
 
-/** What commits of objects need. */
+/** The parts of the server that {@link ObjectCommits} uses. */
 export interface CommitsContext extends Pick<
   ServiceContext,
   "committer" | "operations" | "compactor" | "clock" | "onFatal"

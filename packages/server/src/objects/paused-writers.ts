@@ -15,7 +15,7 @@ const LOOK_MS = 1000;
 /** How long the drafts of a process on another host are kept. This server cannot tell whether that process is alive. */
 const UNSEEN_MS_MAX = 600_000;
 
-/** What {@link PausedWriters} needs. */
+/** The parts of the server that {@link PausedWriters} uses. */
 export type PausedContext = Pick<ServiceContext, "clock" | "onFatal"> &
   Partial<Pick<ServiceContext, "process" | "processes">>;
 

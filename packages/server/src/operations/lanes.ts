@@ -14,7 +14,7 @@ import {
 import { toHex } from "@holdfast/wire-format/internal";
 import type { ServiceContext } from "../service.ts";
 
-/** What lanes work with. */
+/** Options of {@link Lanes}. */
 export interface LanesOptions extends Pick<ServiceContext, "random" | "log"> {
   readonly term: bigint;
   readonly isPresent: (rid: bigint) => boolean;

@@ -45,7 +45,7 @@ export interface Serving {
   parts: ReadonlyMap<bigint, RangePart> | undefined;
 }
 
-/** What an operation does in one range. */
+/** An operation's use of one range. */
 export interface RangeUse {
   readonly range: LockRange;
   /** The least and the greatest key that the operation uses in the range. */

@@ -7,7 +7,7 @@ import type { VolumeTrees } from "../commits/volume-trees.ts";
 import { existing } from "./conditions.ts";
 import { endLogging } from "../watches/logging.ts";
 
-/** What an acceptance needs beside its receive. */
+/** The inputs of {@link acceptReceive}, in addition to the receive's record. */
 export interface AcceptanceFacts {
   readonly nextId: bigint;
   readonly tokenEpoch: bigint;

@@ -10,7 +10,7 @@ const WANTED_PINGS = 4;
 /** A server in use pings every member at this interval, so that a paused member shows in the status and gets no compaction. */
 const SURVEY_MS = 5000;
 
-/** What {@link RestingConnections} needs. */
+/** Options of {@link RestingConnections}. */
 export interface RestingConnectionsOptions {
   readonly clock: Clock;
   readonly timing: Pick<MemberTiming, "memberTimeoutMs">;

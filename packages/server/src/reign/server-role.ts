@@ -66,7 +66,7 @@ import { upgradeVolume } from "./upgrade.ts";
 import type { DevicePace } from "./watchdog.ts";
 import type { EvictionsOptions } from "../membership/evictions.ts";
 
-/** What a reign needs. */
+/** Options of {@link ServerRole}. */
 export interface ServerRoleOptions extends Required<SessionPorts> {
   readonly device: BlockDevice;
   readonly superBlock: SuperBlock;

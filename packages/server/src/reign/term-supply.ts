@@ -11,7 +11,7 @@ import { NoSpaceError } from "@holdfast/volume";
 import { possibleWriters } from "../membership/unconfirmed.ts";
 import { termSpace } from "./term-space.ts";
 
-/** What a supply of terms needs. */
+/** Options of {@link TermSupply}. */
 export interface TermSupplyOptions {
   readonly region: QuorumRegion;
   /** The member that serves. */

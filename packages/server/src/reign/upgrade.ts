@@ -22,7 +22,7 @@ import {
 } from "@holdfast/volume/internal";
 import type { Committer } from "../commits/committer.ts";
 
-/** What an upgrade needs. */
+/** Options of {@link upgradeVolume}. */
 export interface UpgradeOptions {
   readonly device: BlockDevice;
   /** The committer, after this server's opening is recorded. */

@@ -18,7 +18,7 @@ import type { DeviceWatch } from "./device-watch.ts";
 /** The voter's current measurements of the device's latency. */
 export type DevicePace = Pick<Voter, "slackMs" | "stallMs"> & Partial<Pick<Voter, "slowMs" | "isResting">>;
 
-/** What a watchdog needs. */
+/** Options of {@link Watchdog}. */
 export interface WatchdogOptions {
   readonly clock: Clock;
   /** Sets timers that are suspended until the volume is written. Without a write, no successor is announced and nothing can stall. */

@@ -38,7 +38,7 @@ const RETRY_MS = 1000;
 /** If receives have used up a round's cut number, the next round skips this many times as many numbers as they took. */
 const LEAD_FACTOR = 4;
 
-/** What a {@link Cutter} needs of its server. */
+/** The parts of the server that a {@link Cutter} uses. */
 export type CutterContext = Pick<
   ServiceContext,
   "committer" | "operations" | "compactor" | "clock" | "log" | "onFatal"

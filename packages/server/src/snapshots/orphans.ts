@@ -26,7 +26,7 @@ export async function destroyOrphans(
       await resumeSweeps(context);
     }
   } catch (error) {
-    // Their records stay, so the next departure or the next server finds them again.
+    // The snapshots stay recorded, so this is retried when the next member leaves, or by the next server.
     if (!(error instanceof NoSpaceError) && !committer.isStopped) throw error;
   }
 }

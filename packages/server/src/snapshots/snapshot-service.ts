@@ -182,7 +182,7 @@ export class SnapshotService implements Service {
       this.#completing.get(guid) ?? this.#makeWhole(base).finally(() => this.#completing.delete(guid));
     this.#completing.set(guid, completing);
     await completing;
-    // It may have been destroyed meanwhile.
+    // Look the snapshot up again, because it may have been destroyed meanwhile.
     return await this.#open(address, guid);
   }
 

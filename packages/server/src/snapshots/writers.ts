@@ -22,7 +22,7 @@ const HOLDERS_MS = 500;
 /** The members with a WRITE lock, by dataset. */
 type Holders = ReadonlyMap<bigint, ReadonlySet<bigint>>;
 
-/** What {@link Writers} need of their server. */
+/** The parts of the server that {@link Writers} uses. */
 export interface WritersContext extends Pick<ServiceContext, "clock"> {
   readonly locks: Pick<ServiceContext["locks"], "writeLocks">;
   readonly roster: Pick<ServiceContext["roster"], "want" | "isBarred" | "requestWaits">;

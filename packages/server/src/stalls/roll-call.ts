@@ -36,7 +36,7 @@ export interface RollCallOptions {
   readonly leadership: Pick<Leadership, "term" | "check">;
 }
 
-/** What one member has answered during a stall. */
+/** One member's answers to the roll calls of a stall. */
 interface Answers {
   isAsked: boolean;
   /** The latest roll call in which the member confirmed that it has won no later term. */

@@ -21,7 +21,7 @@ import { endLogging, startLogging } from "./logging.ts";
 import type { OwnRows } from "./own-rows.ts";
 import { distanceMs, keptBytesOf, recordedPlace, retained, RETENTION_MS, REVIEW_MS } from "./retention.ts";
 
-/** What a log works with. */
+/** The parts of the server that a {@link ChangeLog} uses. */
 export interface LogContext extends ServiceContext {
   readonly rows: OwnRows;
   /** All logs of the reign. */

@@ -25,7 +25,7 @@ import { Meeting, type MeetingOptions } from "./meeting.ts";
 import { type DoctorReport, reportOf, reportOfFailure } from "./meeting-findings.ts";
 import { mountVerdicts } from "./mount-verdicts.ts";
 
-/** What to examine. */
+/** Options of {@link examineVolume}. */
 export interface ExamineOptions extends Pick<MeetingOptions, "hostsCount" | "waitMs" | "signal"> {
   /** The address that members of this host would have. Without it no port is opened. */
   readonly listen: string | undefined;

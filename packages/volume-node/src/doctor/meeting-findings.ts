@@ -8,7 +8,7 @@ import type { MeetingOptions, Observations } from "./meeting.ts";
 import { networkVerdicts } from "./network-verdicts.ts";
 import { otherHosts, sharingVerdicts } from "./sharing-verdicts.ts";
 
-/** What a doctor has found. */
+/** The result of `holdfast doctor` on one host. */
 export interface DoctorReport {
   /** The hosts that took part to the end, this one first. An address is empty if that host did not listen. */
   readonly hosts: readonly { readonly name: string; readonly address: string }[];
@@ -17,7 +17,7 @@ export interface DoctorReport {
   readonly disk?: DiskTimes;
 }
 
-/** What this host found before the meeting. */
+/** The findings of this host from before the meeting. */
 export interface HostFacts {
   /** False if requests pass this host's page cache. */
   readonly isDirect: boolean;

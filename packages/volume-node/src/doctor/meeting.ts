@@ -39,7 +39,7 @@ export interface MeetingPorts {
 export interface Trial {
   /** A durable write, after the other hosts have written. */
   readonly firstWriteMs: number;
-  /** The same write once more. */
+  /** A second durable write, directly after the first. */
   readonly secondWriteMs: number;
   readonly readMs: number;
 }

@@ -1,5 +1,5 @@
 /*
- * What a doctor learns about another one from its cards.
+ * The state of another doctor, as read from its cards.
  *
  * Elections rest on one property of the disk: if two hosts each write and then read, at least one finds the other's write. Two sightings
  * that both miss the other's write therefore prove a cache or a delayed copy. The proof needs no clock, so no delay can fake it.

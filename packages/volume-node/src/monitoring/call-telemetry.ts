@@ -12,7 +12,7 @@ import { givenLabel } from "../files/volume-in-folder.ts";
 /** The package `@opentelemetry/api`. */
 export type TelemetryApi = typeof Api;
 
-/** What a call works on. A call on the whole database has neither field. */
+/** The target of a call. A call on the whole database has neither field. */
 export interface CallTarget {
   /** The name of a dataset or an object store. */
   readonly collection?: string | undefined;

@@ -66,7 +66,7 @@ export async function shrinkFolder(url: string, shrinking: Shrinking): Promise<S
       await mkdir(draftFolder);
       state.hasDraft = true;
       await handOver(draftFolder);
-      // Whoever may change the folder must be able to remove the draft.
+      // Every user who may change the folder must be able to remove the draft.
       await chmod(draftFolder, (await stat(folder)).mode & 0o7777).catch(unlessImpossible);
       await checkAlone(volume, url, shrinking.signal);
       const copy = await VolumeCopy.begin(await member.backupParts(), shrinking.signal);

@@ -68,7 +68,7 @@ export class ThreadDeaths {
     };
   }
 
-  /** The same status, with the deaths among its recent errors. */
+  /** Returns the status with the thread deaths added to its recent errors. */
   addTo(status: StatusReply): StatusReply {
     const recent = this.#recent;
     if (recent === undefined) return status;

@@ -40,7 +40,7 @@ import { livesHere } from "./lives-here.ts";
 import { packNodes } from "./node-packing.ts";
 import { type ReleaseStep, releaseSome } from "./release.ts";
 
-/** What fencing needs. */
+/** Options of {@link Fencing}. */
 export interface FencingOptions {
   /** The server's own member. */
   readonly own?: bigint;
@@ -78,7 +78,7 @@ const PROCESS_RETRY_MAX_MS = 10_000;
  */
 const OPENING_GRACE_MS = 30_000;
 
-/** What the status shows for an owner whose host the agent must not cut off. */
+/** The status text for an owner whose host the agent must not cut off. */
 const INHABITED_PROBLEM = "not run, because a member lives on that host";
 
 /** The most agents that run at a time. Each is a separate process that may take half a minute. */

@@ -6,7 +6,7 @@
 import type { MemberSockets, Processes } from "@holdfast/environment";
 import { type MemberProcess, type ProcessRecord, willSeeEnd } from "@holdfast/volume/internal";
 
-/** What a server knows of its host. */
+/** The server's view of the processes on its host. */
 export interface HostView {
   /** The server's process. */
   readonly process: ProcessRecord;

@@ -22,7 +22,7 @@ const PROMPT_WATCHES_MAX = 16;
 /** Each watch beyond that number delays every check by this much. A new server watches all members, and needs its time for their reports. */
 const CROWD_DELAY_MS = 4;
 
-/** What a watch needs. */
+/** Options of {@link ProcessWatch}. */
 export interface ProcessWatchOptions {
   readonly clock: Clock;
   readonly processes: Processes | undefined;
