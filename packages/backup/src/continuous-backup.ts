@@ -28,9 +28,6 @@ export interface BackupSettings extends Pick<BucketAccess, "onBytes"> {
 
 const EVERY_MS = 1000;
 
-/** A mistake of Friday evening can be undone on Monday. */
-const KEEP_MS = 3 * 86_400_000;
-
 /** Docker kills a process 10 s after asking it to stop. */
 const CLOSE_TIMEOUT_MS = 5000;
 
@@ -119,11 +116,12 @@ export class ContinuousBackup {
     const parts = await backupPartsOf(volume);
     if (this.#active?.volume === volume) return;
     this.stop();
-    const [{ url, keepMs = KEEP_MS, log, onBytes }, stop] = [this.#settings, new AbortController()];
+    const [{ url, keepMs, log, onBytes }, stop] = [this.#settings, new AbortController()];
     const sender = new Sender({
       parts,
       url,
-      keepMs,
+      // JSON cannot store Infinity.
+      keepMs: keepMs && Math.min(keepMs, Number.MAX_SAFE_INTEGER),
       log,
       offer: this.#offer,
       access: { bucket: this.bucket, signal: stop.signal, onBytes },

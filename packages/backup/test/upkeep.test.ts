@@ -27,7 +27,6 @@ test("a damaged old base asks for one new base, not for one after each listing, 
   const upkeep = new Upkeep({
     access,
     clock: { now: () => nowMs },
-    keepMs: 1,
     position: () => ({
       history,
       histories: [history],
@@ -40,7 +39,7 @@ test("a damaged old base asks for one new base, not for one after each listing, 
   });
 
   for (; nowMs < 180_000; nowMs += 60_000) {
-    upkeep.start();
+    upkeep.start(1);
     await upkeep.running;
   }
 

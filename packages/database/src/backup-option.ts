@@ -20,7 +20,7 @@ export interface ContinuousBackupOptions {
   readonly address: string | URL;
   /** While there are writes, they are sent at this interval in milliseconds. Default 1,000. */
   readonly everyMs?: number | undefined;
-  /** Each moment of this many past milliseconds can be restored. The default is 3 days. */
+  /** Each moment of this many past milliseconds can be restored. The default is the last value given, at first 3 days. */
   readonly keepMs?: number | undefined;
   /** `close` spends at most this many milliseconds on sending the last writes. Default 5,000. */
   readonly closeTimeoutMs?: number | undefined;

@@ -13,6 +13,7 @@ export {
   statFields,
   threadOf,
 } from "./linux/process-identity.ts";
+export { absentMount } from "./linux/absent-mount.ts";
 export { parseMountInfo } from "./linux/mount-info.ts";
 export { syncFile, syncFileData } from "./flush.ts";
 export { type ProgramOptions, type ProgramResult, runProgram } from "./run-program.ts";

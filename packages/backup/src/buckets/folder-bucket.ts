@@ -3,7 +3,8 @@ import { type FileHandle, open, readdir, realpath, rmdir, stat } from "node:fs/p
 import { basename, dirname, join, resolve, sep } from "node:path";
 import { devicePath } from "@holdfast/block-device/internal";
 import { monotonicMs } from "@holdfast/environment/real-time";
-import { rm } from "@holdfast/host/internal";
+import { absentMount, rm } from "@holdfast/host/internal";
+import { BackupError } from "@holdfast/member";
 import { unlessCode } from "@holdfast/platform-node/internal";
 import { locationOf, makeFolder } from "@holdfast/volume-node/light";
 import type { Bucket, BucketEntry } from "./bucket.ts";
@@ -46,6 +47,12 @@ export class FolderBucket implements Bucket {
   prepare(): Promise<void> {
     return onDisk(this.#call(undefined), async () => {
       await stat(dirname(this.address));
+      const point = absentMount(await withoutLinks(this.address));
+      if (point !== undefined)
+        throw new BackupError(
+          "ERR_HOLDFAST_BACKUP_UNAVAILABLE",
+          `cannot use the backup folder ${this.address}: /etc/fstab lists a disk for ${point}, which is not mounted`,
+        );
       await makeFolder(resolve(this.address));
     });
   }

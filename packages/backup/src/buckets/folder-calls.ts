@@ -1,6 +1,6 @@
 /*
  * Calls to the file system of a backup folder. A call to a hanging mount cannot be cancelled, and keeps one of the four threads in the pool
- * of Node.js. The database needs that pool too. So such a call keeps its turn after its caller has given up.
+ * of Node.js. The database needs that pool too. So such a call keeps its slot after its caller has given up.
  */
 import {
   checkLive,
@@ -22,7 +22,7 @@ export interface FolderCall {
 }
 
 /** For all folders together, because many databases may have theirs on one mount. */
-const turns = new Semaphore(2);
+const slots = new Semaphore(2);
 
 /** Runs `work`, which makes one system call at a time. Its signal aborts when the caller no longer waits. */
 export async function onDisk<T>(
@@ -36,7 +36,7 @@ export async function onDisk<T>(
   try {
     wait.signal.throwIfAborted();
     return await unlessAborted(
-      turns.run(() => work(wait.signal), wait.signal),
+      slots.run(() => work(wait.signal), wait.signal),
       wait.signal,
       () => wait.signal.reason,
     );

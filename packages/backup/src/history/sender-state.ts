@@ -22,6 +22,8 @@ export interface SenderState extends FileIdentity {
   readonly moment?: string | undefined;
   /** The highest number that this volume has given to a moment of its history. It is stored before that moment is sent. */
   readonly lastNumber?: number | undefined;
+  /** The last `keepMs` that a sender was given. Senders without one use it, so that they do not shorten the history. */
+  readonly keepMs?: number | undefined;
 }
 
 /** A longer path would not fit the volume's record. */

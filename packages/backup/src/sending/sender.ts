@@ -44,7 +44,7 @@ export interface SenderParts {
   /** Its signal stops the sender. */
   readonly access: BucketAccess;
   readonly offer: BackupOffer;
-  readonly keepMs: number;
+  readonly keepMs: number | undefined;
   readonly log: Logger;
 }
 
@@ -52,6 +52,9 @@ export interface SenderParts {
 interface Round extends OrderContext, BucketAccess {
   readonly state: SenderState;
 }
+
+/** A mistake of Friday evening can be undone on Monday. */
+const KEEP_MS = 3 * 86_400_000;
 
 /** While it sends, a sender lists the bucket this often, to notice lost files and other writers. */
 const CHECK_EVERY_MS = 60_000;
@@ -105,9 +108,11 @@ export class Sender implements BackupSender {
   }
 
   async #execute({ order, record }: SendOrder, signal: AbortSignal): Promise<BackupOutcome> {
-    const { parts, access, url } = this.#parts;
+    const { parts, access, url, keepMs } = this.#parts;
     try {
-      await this.#sendMoment({ ...access, parts, order, signal, state: parseState(record?.state) }, record);
+      const stored = parseState(record?.state);
+      const state = { ...stored, keepMs: keepMs ?? stored.keepMs };
+      await this.#sendMoment({ ...access, parts, order, signal, state }, record);
     } catch (error) {
       this.#position = undefined;
       if (
@@ -164,11 +169,12 @@ export class Sender implements BackupSender {
     { source, entries }: { readonly source: SourceMoment; readonly entries: StepEntries },
   ): Promise<void> {
     const { history, file } = position;
+    const { keepMs } = round.state;
     const from = position.chain.at(-1)?.to;
     const { lastNumber = 0 } = round.state.history === history.name ? round.state : {};
     const to = newMoment({ number: lastNumber + 1, timeMs: source.facts.createdMs });
     // After the attempt to send a base, only a base may follow: pruning takes each base for a moment that later steps build on.
-    const state = { ...file, history: history.name, moment: from?.name, lastNumber: to.number };
+    const state = { ...file, history: history.name, moment: from?.name, lastNumber: to.number, keepMs };
     await source.save(state, "sending");
     if (from === undefined) this.#needsBase = false;
     const place = { level: from === undefined ? "base" : "0", from, to } as const;
@@ -178,7 +184,7 @@ export class Sender implements BackupSender {
     this.#blobs = undefined;
     position.chain = [...position.chain, piece];
     if (from === undefined) position.bases = [...position.bases, piece];
-    this.upkeep.start();
+    this.upkeep.start(keepMs ?? KEEP_MS);
   }
 
   #blobPutter(

@@ -10,7 +10,6 @@ import { floorOf, pruneAncestors, pruneBefore } from "./pruning.ts";
 export interface UpkeepParts {
   readonly access: BucketAccess;
   readonly clock: Pick<Clock, "now">;
-  readonly keepMs: number;
   /** Undefined after a failed step. */
   readonly position: () => Position | undefined;
   readonly onError: (error: unknown) => void;
@@ -37,9 +36,9 @@ export class Upkeep {
   }
 
   /** Starts the work that is due, unless some is running. */
-  start(): void {
+  start(keepMs: number): void {
     if (this.#parts.clock.now() < this.#notBeforeMs) return;
-    this.running ??= this.#run()
+    this.running ??= this.#run(keepMs)
       .catch((error: unknown) => {
         this.#notBeforeMs = this.#parts.clock.now() + RETRY_MS;
         if (!this.#parts.access.signal.aborted) this.#parts.onError(error);
@@ -47,11 +46,11 @@ export class Upkeep {
       .finally(() => (this.running = undefined));
   }
 
-  async #run(): Promise<void> {
-    const { access, keepMs } = this.#parts;
+  async #run(keepMs: number): Promise<void> {
+    const { access } = this.#parts;
     // Under a heavy load, a further base would always be due before the pruning.
     for (let level: string | undefined = "0"; level !== undefined && level !== "base";)
-      level = await this.#merge();
+      level = await this.#merge(keepMs);
     const position = this.#parts.position();
     const nowMs = position?.chain.at(-1)?.to.timeMs;
     if (position === undefined || nowMs === undefined) return;
@@ -75,8 +74,8 @@ export class Upkeep {
   }
 
   /** Resolves with the level of the new piece; undefined if no merge is due. */
-  async #merge(): Promise<string | undefined> {
-    const { access, keepMs, position } = this.#parts;
+  async #merge(keepMs: number): Promise<string | undefined> {
+    const { access, position } = this.#parts;
     const before = position();
     const merge = before && dueMerge(before.chain, keepMs);
     if (before === undefined || merge === undefined) return undefined;

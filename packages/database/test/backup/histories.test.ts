@@ -89,6 +89,19 @@ test("old moments and the blobs of replaced objects leave behind a new base", as
   expect(await contentOf(await restored())).toEqual(content);
 });
 
+test("a sender without keepMs does not replace that of the others by the default", async () => {
+  const { db, folder, address, files } = await backedUp({ keepMs: 0 });
+  await db.close();
+
+  const other = await openHere(folder, {
+    backup: { address, everyMs: 86_400_000, closeTimeoutMs: Infinity },
+  });
+  await other.put("last", 1);
+  await other.close();
+
+  expect(await files("histories")).toHaveLength(1);
+});
+
 test("an unreachable bucket is not taken for an empty one", async () => {
   const folder = await newFolder();
 

@@ -15,7 +15,7 @@ export function parseMountInfo(text: string): readonly Mount[] {
 }
 
 /** Linux writes blanks, tabs, line ends and backslashes in octal. */
-function unescaped(text: string): string {
+export function unescaped(text: string): string {
   return text.replaceAll(/\\([0-7]{3})/g, (_, octal: string) =>
     String.fromCodePoint(Number.parseInt(octal, 8)),
   );
