@@ -9,9 +9,9 @@ import { existsSync, mkdirSync, rmSync, symlinkSync, unlinkSync } from "node:fs"
 import { dirname, join, relative } from "node:path";
 import { copyTypes } from "./copy-types.ts";
 import { FORMATS } from "./entries.ts";
+import { writePackageCode } from "./module/bundle.ts";
 import { isTemporaryClone, packedRootFiles, unlinkUnpacked } from "./release/root-pages.ts";
 import { installedFolders, ROOT } from "./workspace.ts";
-import { writePackageCode } from "./write-package.ts";
 
 const MAIN_PACKAGE = join("apps", "node");
 const LEVEL_PACKAGE = join("packages", "level");
@@ -33,7 +33,9 @@ try {
   rmSync(DIST, { recursive: true, force: true });
   for (const format of FORMATS) copyTypes(join(DIST, format));
   const command = await writePackageCode(DIST);
-  execFileSync(process.execPath, [command, "man", join(DIST, "man", "man1")]);
+  execFileSync(process.execPath, [command, "man", join(DIST, "man", "man1")], {
+    env: { ...process.env, HOLDFAST_BYTECODE: "off" },
+  });
   if (isTemporaryClone(ROOT)) unlinkUnpacked(ROOT, packedRootFiles());
 } catch (error) {
   console.error(`holdfast could not be built: ${error instanceof Error ? error.message : String(error)}`);

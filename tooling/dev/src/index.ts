@@ -1,5 +1,5 @@
 export { copyTypes } from "./copy-types.ts";
-export { writePackageCode } from "./write-package.ts";
+export { writePackageCode } from "./module/bundle.ts";
 export { bundleProgram } from "./bundle-program.ts";
 export { deadLinks } from "./page-links.ts";
 export { writeReadme } from "./release/linked-pages.ts";

@@ -1,4 +1,5 @@
 /* The tests start the command and the examples as people install them: bundled, the command with bytecode. */
+import { execFileSync } from "node:child_process";
 import { chmod, copyFile, mkdir, mkdtemp, rm, symlink } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -36,5 +37,8 @@ async function install(target: string): Promise<string> {
   await copyFile(join(ROOT, "package.json"), join(target, "package.json"));
   // On Windows any other link needs a privilege.
   await symlink(join(ROOT, "node_modules"), join(target, "node_modules"), "junction");
-  return await writePackageCode(join(target, "dist"), PROGRAMS);
+  const command = await writePackageCode(join(target, "dist"), PROGRAMS);
+  // The first run saves the bytecode.
+  execFileSync(process.execPath, [command, "--version"], { env: { ...process.env, NODE_OPTIONS: "" } });
+  return command;
 }

@@ -6,8 +6,8 @@ import { promisify } from "node:util";
 import { newFolder } from "@holdfast/workplace";
 import { expect, inject, test } from "vitest";
 
-/** Prints a value, and whether V8 has taken bytecode for all chunks. */
-const PROGRAM = `
+/** Notes for each chunk whether V8 has taken its bytecode. */
+const SPY = `
   const vm = require("node:vm");
   const taken = [];
   vm.Script = class extends vm.Script {
@@ -15,7 +15,10 @@ const PROGRAM = `
       super(source, options);
       taken.push(this.cachedDataRejected === false);
     }
-  };
+  };`;
+
+/** Prints a value, and whether V8 has taken bytecode for all chunks. */
+const PROGRAM = `${SPY}
   require("holdfast").open(":memory:").then(async (db) => {
     await db.put("ada", 1815);
     console.log(await db.get("ada"), taken.every(Boolean), await db.get(1).catch(({ message }) => message));
@@ -35,18 +38,22 @@ const TWO_PROCESSES = `
     child = require("node:child_process").spawn(process.execPath, ["-e", second], { stdio: ["pipe", "inherit", "inherit"] });
   });`;
 
+const COMMAND = "dist/command/holdfast.cjs";
+
 async function installation() {
   const root = join(dirname(await newFolder()), "holdfast");
-  const filter = (path: string) => !/bytecode-|dist\/(command|module)/.test(path);
+  const filter = (path: string) => !/bytecode-|dist\/module/.test(path);
   await cp(join(inject("packages"), "holdfast"), root, { recursive: true, filter });
   const chunks = join(root, "dist");
-  const run = async (program = PROGRAM) =>
-    (await promisify(execFile)(process.execPath, ["-e", program], { cwd: root })).stdout;
+  const node = async (words: readonly string[], env = {}) =>
+    (await promisify(execFile)(process.execPath, words, { cwd: root, env: { ...process.env, ...env } }))
+      .stdout;
+  const run = (program = PROGRAM) => node(["-e", program]);
   const files = async (pattern: RegExp) =>
     (await readdir(chunks, { recursive: true }))
       .filter((name) => pattern.test(name))
       .map((name) => join(chunks, name));
-  return { chunks, run, files };
+  return { chunks, node, run, files };
 }
 
 test("the second process starts from bytecode", async () => {
@@ -94,4 +101,24 @@ test.skipIf(process.getuid?.() !== 0)("root leaves no file in the package of ano
 
   expect(await run()).toMatch(/^1815 false/);
   expect(await files(/bytecode/)).toEqual([]);
+});
+
+test("HOLDFAST_BYTECODE=off leaves the package as it was installed", async () => {
+  const { node, files } = await installation();
+
+  expect(await node(["-e", PROGRAM], { HOLDFAST_BYTECODE: "off" })).toMatch(/^1815 false/);
+  expect(await node([COMMAND, "--help"], { HOLDFAST_BYTECODE: "off" })).toContain("Usage");
+  expect(await files(/bytecode/)).toEqual([]);
+});
+
+test("after one run of the command, other commands start from bytecode", async () => {
+  const { chunks, node } = await installation();
+  const spy = join(chunks, "spy.cjs");
+  await writeFile(spy, `${SPY} process.on("exit", () => console.log([...new Set(taken)]));`);
+
+  await node([COMMAND, "--version"], { NODE_OPTIONS: "" });
+
+  expect(
+    await node(["-r", spy, COMMAND, "mkfs", "../v.hf", "--size", "64M"], { NODE_OPTIONS: "" }),
+  ).toContain("[ true ]");
 });

@@ -1,59 +1,39 @@
-/*
- * Bundles what programs import. Node.js takes several times as long to load the compiler's files one by one.
- *
- * The code is not minified and keeps its names, so stack traces stay readable. Code that entries and threads share is in chunks.
- */
+/* Writes the code of the installed package: the library in each module format, and the command, which shares the library's scripts. */
 import { mkdirSync, writeFileSync } from "node:fs";
-import { basename, isAbsolute, join } from "node:path";
-import { build, type BuildOptions, type OutputChunk, type OutputOptions, type Plugin } from "rolldown";
+import { basename, join } from "node:path";
+import type { OutputChunk } from "rolldown";
 import { ENTRIES, FORMATS } from "../entries.ts";
 import { licencesOf } from "../licences.ts";
-import { installedFolders, isDependency, ROOT } from "../workspace.ts";
+import { ROOT } from "../workspace.ts";
+import { AS_SCRIPT, LIBRARIES, ownChunks, scriptsOf, wholeOf } from "./chunks.ts";
 import { CODE_FILE, LOADER } from "./code.ts";
-import { codeFile, entryFile, threadFile } from "./entry-files.ts";
+import { codeFile, entryFile } from "./entry-files.ts";
 
-const THREADS = {
-  "thread-main": "packages/volume-node/dist/threads/merges/thread-main",
-  "server-main": "packages/volume-node/dist/threads/server/server-main",
-};
+/**
+ * Fills a package's `dist`, and gives the path of the command.
+ *
+ * @param programs - The files of further commands, by name. Each becomes `NAME.cjs` beside the command.
+ * @throws Error for an import that would not work where it is installed.
+ */
+export async function writePackageCode(
+  dist: string,
+  programs: Readonly<Record<string, string>> = {},
+): Promise<string> {
+  const commands = { holdfast: join(ROOT, "apps/node/dist/main.js"), ...programs };
+  const { library, command } = await ownChunks(commands);
+  await writeLibrary(dist, library);
 
-/** These become scripts too, because the thread of a bundled program has no `node_modules`. */
-const LIBRARIES: readonly string[] = ["@msgpack/msgpack", "croner", "https-proxy-agent", "mrmime"];
+  const folder = join(dist, "command");
+  const licences = licencesOf(command.flatMap(({ moduleIds }) => moduleIds));
+  const { code } = await wholeOf(join(ROOT, "tooling/dev/dist/module/command.js"), AS_SCRIPT);
+  mkdirSync(folder, { recursive: true });
+  writeFileSync(join(folder, CODE_FILE), codeFile(scriptsOf(command), licences, "module"));
+  for (const name of Object.keys(commands))
+    writeFileSync(join(folder, `${name}.cjs`), `#!/usr/bin/env node\n${code}`, { mode: 0o755 });
+  return join(folder, "holdfast.cjs");
+}
 
-/** A relative path, or a helper that the bundler adds. */
-const OWN_FILE = /^(?:\.|@oxc-project\/runtime\/)/;
-
-const AS_SCRIPT: OutputOptions = {
-  format: "commonjs",
-  comments: false,
-  // An error takes its name from its class.
-  keepNames: true,
-  minifyInternalExports: false,
-  // A script from bytecode cannot import.
-  dynamicImportInCjs: false,
-  exports: "named",
-  strict: true,
-};
-
-/** A script has no URL, so the loader starts its threads. */
-const threadsThroughLoader: Plugin = {
-  name: "threads-through-loader",
-  transform: {
-    filter: { code: "import.meta" },
-    handler(code, id) {
-      const changed = code.replaceAll(
-        /new Worker\(new URL\("\.\/([\w-]+\.js)", import\.meta\.url\)/g,
-        'startThread("$1"',
-      );
-      if (changed.includes("import.meta")) throw new Error(`${id} uses import.meta, which a script lacks`);
-      return changed;
-    },
-  },
-};
-
-/** Writes the entries, the code and its loader in each format. @throws Error for an import that would not work where it is installed. */
-export async function bundleModule(dist: string): Promise<void> {
-  const chunks = await ownChunks();
+async function writeLibrary(dist: string, chunks: readonly OutputChunk[]): Promise<void> {
   const entries = chunks
     .map((chunk) => ({ fileName: chunk.fileName, exports: chunk.exports, peer: peerOf(chunk) }))
     .filter(({ fileName }) => basename(fileName, ".js") in ENTRIES);
@@ -62,10 +42,7 @@ export async function bundleModule(dist: string): Promise<void> {
     module: await wholeOf(loader, { format: "module", comments: false }),
     commonjs: await wholeOf(loader, AS_SCRIPT),
   };
-  const modules = new Map(chunks.map(({ fileName, code }) => [fileName, code])).set(
-    LOADER,
-    loaders.commonjs.code,
-  );
+  const modules = scriptsOf(chunks).set(LOADER, loaders.commonjs.code);
   const libraryFiles: string[] = [];
   for (const name of LIBRARIES) {
     // A library in CommonJS has only a default export, which then becomes its `module.exports`.
@@ -82,24 +59,6 @@ export async function bundleModule(dist: string): Promise<void> {
     write(CODE_FILE, codeFile(modules, licencesOf(libraryFiles), format));
     for (const entry of entries) write(entry.fileName, entryFile(entry, format));
   }
-  for (const name of Object.keys(THREADS))
-    writeFileSync(join(dist, "module", `${name}.js`), threadFile(`${name}.js`));
-}
-
-async function ownChunks(): Promise<readonly OutputChunk[]> {
-  const folders = installedFolders();
-  const inputs = Object.entries({ ...ENTRIES, ...THREADS });
-  return await chunksOf({
-    input: Object.fromEntries(inputs.map(([name, path]) => [name, join(ROOT, `${path}.js`)])),
-    plugins: [threadsThroughLoader],
-    external(specifier, importer) {
-      if (isAbsolute(specifier) || OWN_FILE.test(specifier)) return false;
-      if (folders.has(specifier.split("/", 2).join("/"))) return false;
-      if (isDependency(specifier)) return true;
-      throw new Error(`${importer} imports ${specifier}, which the package.json at the root does not name`);
-    },
-    output: { ...AS_SCRIPT, chunkFileNames: "_[name]-[hash].js" },
-  });
 }
 
 /** The package that a chunk needs from outside. Only the file of an entry can pass one in. */
@@ -110,18 +69,4 @@ function peerOf({ name, imports }: OutputChunk): string | undefined {
   if (peers.length > (name in ENTRIES ? 1 : 0))
     throw new Error(`the chunk ${name} imports ${peers.join(" and ")}: add a package to LIBRARIES`);
   return peers[0];
-}
-
-/** A module with all that it imports. */
-async function wholeOf(input: string, output: OutputOptions): Promise<OutputChunk> {
-  // `debug` tries whether this one is installed.
-  const [chunk, ...others] = await chunksOf({ input, external: ["supports-color"], output });
-  if (chunk === undefined || others.length > 0) throw new Error(`${input} does not give one chunk`);
-  return chunk;
-}
-
-async function chunksOf(options: BuildOptions): Promise<readonly OutputChunk[]> {
-  const resolve = { mainFields: ["module", "main"] };
-  const { output } = await build({ ...options, cwd: ROOT, platform: "node", resolve, write: false });
-  return output.filter((file) => file.type === "chunk");
 }

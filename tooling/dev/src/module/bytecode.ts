@@ -5,9 +5,11 @@
  * is as trustworthy as the scripts are. Without it a program only starts more slowly.
  */
 import type { Script, ScriptOptions } from "node:vm";
+import type { Code } from "./code.ts";
 
 const fs = process.getBuiltinModule("node:fs");
 const path = process.getBuiltinModule("node:path");
+const v8 = process.getBuiltinModule("node:v8");
 const vm = process.getBuiltinModule("node:vm");
 const zlib = process.getBuiltinModule("node:zlib");
 
@@ -20,6 +22,9 @@ const CHECKSUM_BYTES = 4;
 /** The role of the user's own threads. */
 export const PROGRAM_ROLE = "program";
 
+/** The role of the command's main thread. */
+export const COMMAND_ROLE = "command";
+
 /** Saving blocks a thread for about 100 ms, and all processes would wait for this one. It uses the bytecode of programs, which serve too. */
 const SERVER_ROLE = "server-main";
 
@@ -31,7 +36,7 @@ export class Bytecode {
   readonly #unsaved: { readonly file: string; readonly seed: number; readonly script: Script }[] = [];
 
   constructor(dist: string, role: string) {
-    const tag = process.getBuiltinModule("node:v8").cachedDataVersionTag();
+    const tag = v8.cachedDataVersionTag();
     this.#dist = dist;
     this.#maySave = role !== SERVER_ROLE;
     this.#folder = path.join(
@@ -42,7 +47,7 @@ export class Bytecode {
 
   /** Compiles a script from its bytecode. If there is none, it is saved later. */
   compile(name: string, source: string, options: ScriptOptions): Script {
-    const file = path.join(this.#folder, `${encodeURIComponent(name)}.bin`);
+    const file = this.#fileOf(name);
     const seed = zlib.crc32(source);
     const cachedData = bytecodeIn(file, seed);
     const script = new vm.Script(source, { ...options, cachedData });
@@ -53,21 +58,52 @@ export class Bytecode {
     return script;
   }
 
+  /**
+   * Saves the bytecode of all functions, unless this role has some. Each command uses other functions, so its first run is no sample.
+   * The caller must not have started a thread, because the flags of V8 apply to the whole process.
+   */
+  saveAll(scripts: Code["scripts"]): void {
+    // Each set of flags would need its own copy.
+    if (process.execArgv.length > 0 || process.env["NODE_OPTIONS"]) return;
+    unlessRefused(() => {
+      if (fs.existsSync(this.#folder) || !this.#makeFolder()) return;
+      for (const name of Object.getOwnPropertyNames(scripts)) {
+        const { source = "", lineOffset, file: filename } = scripts[name] ?? {};
+        v8.setFlagsFromString("--no-lazy");
+        const script = new vm.Script(source, { filename, lineOffset });
+        // Bytecode records the flags, and a process with other flags ignores it.
+        v8.setFlagsFromString("--lazy");
+        writeBytecode(this.#fileOf(name), zlib.crc32(source), script);
+      }
+    });
+  }
+
   readonly #save = (): void => {
     process.off("exit", this.#save);
     for (const { file, seed, script } of this.#unsaved.splice(0))
       unlessRefused(() => {
         // Of the processes that have started together, only the first pays for the saving.
-        if (bytecodeIn(file, seed) !== undefined) return;
-        // Files of another user, such as root, would keep the owner from removing the package.
-        if (fs.statSync(this.#dist).uid !== (process.geteuid?.() ?? 0)) return;
-        fs.accessSync(this.#dist, fs.constants.W_OK);
-        fs.mkdirSync(this.#folder, { recursive: true, mode: 0o755 });
-        const [checksum, bytecode] = [Buffer.alloc(CHECKSUM_BYTES), script.createCachedData()];
-        checksum.writeUInt32LE(zlib.crc32(bytecode, seed));
-        fs.writeFileSync(file, Buffer.concat([checksum, bytecode]), { mode: 0o644 });
+        if (bytecodeIn(file, seed) === undefined && this.#makeFolder()) writeBytecode(file, seed, script);
       });
   };
+
+  /** False in the package of another user, who could not remove files that root has left there. */
+  #makeFolder(): boolean {
+    if (fs.statSync(this.#dist).uid !== (process.geteuid?.() ?? 0)) return false;
+    fs.accessSync(this.#dist, fs.constants.W_OK);
+    fs.mkdirSync(this.#folder, { recursive: true, mode: 0o755 });
+    return true;
+  }
+
+  #fileOf(name: string): string {
+    return `${this.#folder}/${encodeURIComponent(name)}.bin`;
+  }
+}
+
+function writeBytecode(file: string, seed: number, script: Script): void {
+  const [checksum, bytecode] = [Buffer.alloc(CHECKSUM_BYTES), script.createCachedData()];
+  checksum.writeUInt32LE(zlib.crc32(bytecode, seed));
+  fs.writeFileSync(file, Buffer.concat([checksum, bytecode]), { mode: 0o644 });
 }
 
 function bytecodeIn(file: string, seed: number): Buffer | undefined {

@@ -11,12 +11,18 @@ export interface Script {
   /** The number of lines before it in {@link CODE_FILE}. */
   readonly lineOffset: number;
   readonly source: string;
+  /** The file that stack traces name, if that is not the one beside the loader. */
+  readonly file?: string;
+}
+
+/** The scripts that a thread can run. */
+export interface Code {
+  /** Chunks by their file names, and other libraries by their package names. */
+  readonly scripts: Readonly<Record<string, Script>>;
 }
 
 /** One build of the library. */
-export interface Code {
+export interface Build extends Code {
   /** The hash of all scripts. */
   readonly build: string;
-  /** Chunks by their file names, and other libraries by their package names. */
-  readonly scripts: Readonly<Record<string, Script>>;
 }

@@ -22,11 +22,6 @@ export function entryFile({ fileName, exports, peer }: Entry, format: Format): s
   ].join("");
 }
 
-/** The file of a thread's program, which the command starts. */
-export function threadFile(fileName: string): string {
-  return `${ownImports("module")}loader.runThread(code, "${fileName}");\n`;
-}
-
 /** The text of {@link CODE_FILE}. A script keeps its lines, so stack traces lead to them, and people can read and patch it. */
 export function codeFile(modules: ReadonlyMap<string, string>, licences: string, format: Format): string {
   const build = createHash("sha256");

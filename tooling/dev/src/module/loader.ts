@@ -1,12 +1,12 @@
 /*
- * Runs the scripts of the installed package, in a program and in the threads that the library starts.
+ * Runs the scripts of the installed package, in a program, in the command and in the threads that the library starts.
  *
  * This file may end up in a user's bundle, in either module format. So it uses no `require`, `__filename` or `import.meta`, and needs no
  * file. A framework may put it into several bundles of one process. They share one instance of the library, and so one membership.
  */
 import type { Worker, WorkerOptions } from "node:worker_threads";
-import { Bytecode, PROGRAM_ROLE } from "./bytecode.ts";
-import { type Code, CODE_FILE, LOADER, type Script } from "./code.ts";
+import { Bytecode, COMMAND_ROLE, PROGRAM_ROLE } from "./bytecode.ts";
+import { type Build, type Code, CODE_FILE, LOADER, type Script } from "./code.ts";
 import { ownFile } from "./own-file.ts";
 
 const fs = process.getBuiltinModule("node:fs");
@@ -37,7 +37,7 @@ interface Module {
 }
 
 /** The exports of an entry. */
-export function load(code: Code, name: string, peer?: Peer): object {
+export function load(code: Build, name: string, peer?: Peer): object {
   const instances = globalThis as Record<symbol, Library | undefined>;
   const library = (instances[Symbol.for(`holdfast.${code.build}`)] ??= new Library(
     code,
@@ -48,16 +48,23 @@ export function load(code: Code, name: string, peer?: Peer): object {
 }
 
 /** Runs the program of a thread, in that thread. */
-export function runThread(code: Code, name: string, file: string = ownFile()): void {
+export function runThread(code: Code, name: string, file: string): void {
   new Library(code, file, path.basename(name, ".js")).require(name);
 }
 
+/** Runs a command. */
+export function runCommand(code: Code, name: string, file: string): void {
+  const library = new Library(code, file, COMMAND_ROLE);
+  library.bytecode?.saveAll(code.scripts);
+  library.require(name);
+}
+
 class Library {
+  readonly bytecode: Bytecode | undefined;
   readonly #code: Code;
   readonly #file: string;
   /** The file that stack traces name. */
   readonly #codeFile: string;
-  readonly #bytecode: Bytecode | undefined;
   /** Test runners such as Jest have a realm of their own. */
   readonly #isSandboxed: boolean = vm.runInThisContext("Object") !== Object;
   readonly #modules = new Map<string, Module>();
@@ -74,7 +81,8 @@ class Library {
     const isNode = !("bun" in process.versions || "deno" in process.versions);
     const isInstalled = isNode && path.basename(file) === LOADER && fs.existsSync(beside);
     this.#codeFile = isInstalled ? beside : `holdfast/${CODE_FILE}`;
-    this.#bytecode = isInstalled ? new Bytecode(path.join(file, "../.."), role) : undefined;
+    const isCached = isInstalled && process.env["HOLDFAST_BYTECODE"] !== "off";
+    this.bytecode = isCached ? new Bytecode(path.join(file, "../.."), role) : undefined;
   }
 
   /** The exports of a script, of a module of Node.js, or of an optional package. */
@@ -115,8 +123,7 @@ class Library {
 
   #compile(name: string): (...parameters: readonly object[]) => void {
     // The build has checked that each name is that of a script.
-    const { source, lineOffset } = this.#code.scripts[name] as Script;
-    const filename = this.#codeFile;
+    const { source, lineOffset, file: filename = this.#codeFile } = this.#code.scripts[name] as Script;
     if (this.#isSandboxed) {
       const placed = `${"\n".repeat(lineOffset)}${source}\n//# sourceURL=${filename}`;
       // oxlint-disable-next-line no-eval -- Nothing else compiles into the realm of a sandbox from within it.
@@ -124,7 +131,7 @@ class Library {
     }
     const options = { filename, lineOffset };
     return (
-      this.#bytecode?.compile(name, source, options) ?? new vm.Script(source, options)
+      this.bytecode?.compile(name, source, options) ?? new vm.Script(source, options)
     ).runInThisContext();
   }
 
