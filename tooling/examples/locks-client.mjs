@@ -1,8 +1,9 @@
 import { connectLocks } from "@holdfast/lock-client";
-import { nodePorts } from "@holdfast/platform-node";
+import { createNodeTransport, nodePorts } from "@holdfast/platform-node";
 
 const identity = { key: Buffer.from(process.env.SESSION_KEY ?? "") };
-const locks = connectLocks({ identity, address: process.argv[2], leaseMs: 2000 }, nodePorts);
+const ports = { ...nodePorts, transport: createNodeTransport({ key: identity.key }) };
+const locks = connectLocks({ identity, address: process.argv[2], leaseMs: 2000 }, ports);
 
 const lock = await locks.lock("printer");
 console.log(`printing with token ${lock.token}`);

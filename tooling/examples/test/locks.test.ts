@@ -1,5 +1,6 @@
 import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
+import { freePort } from "@holdfast/processes";
 import { makeVolume } from "holdfast";
 import { afterAll, describe, expect, test, vi } from "vitest";
 import { type Example, EXAMPLES, startExample } from "./example.ts";
@@ -35,13 +36,13 @@ describe.concurrent("programs with named locks", () => {
     expect((await pool.output.whole).match(/^\w+ \d/gm)).toEqual(["wrote 1", "refused 1", "wrote 2"]);
   });
 
-  test("a client and a server need no volume", async () => {
+  test("a client and a server speak TLS, and need no volume", async () => {
     vi.stubEnv("SESSION_KEY", "a secret of at least sixteen bytes");
-    const address = `unix:${join(folder, "locks.socket")}`;
+    const address = `tls://127.0.0.1:${await freePort()}`;
     start("locks-server.mjs", address);
     const client = start("locks-client.mjs", address);
 
-    await client.output.until(/printing with token \d+/);
+    await client.output.until(/printing with token \d{25}\n/);
 
     expect(await client.ended).toBe(0);
   });
