@@ -7,7 +7,7 @@ import {
   withoutSecrets,
 } from "@holdfast/environment/internal";
 import { Refusal } from "./protocol.ts";
-import { RELEASE } from "./format-version.ts";
+import { otherBuild, RELEASE } from "./format-version.ts";
 import { fenceRemedy } from "./remedies.ts";
 
 /** This member was evicted while it was silent: its locks and blocks belong to others now. */
@@ -85,7 +85,7 @@ export class SessionRefusedError extends HoldfastError<
       "usage",
       serverRelease === undefined
         ? `the server refused this member with code ${refusal}: it serves another volume`
-        : `the volume is served by Holdfast ${serverRelease}, this is Holdfast ${RELEASE}, and members of one volume must run the same release: use ${serverRelease} here too, or stop its members and then start this one`,
+        : `the volume is served by ${otherBuild(serverRelease)}, this is Holdfast ${RELEASE}, and members of one volume must run the same release: use ${serverRelease === RELEASE ? "that build" : serverRelease} here too, or stop its members and then start this one`,
       { refusal },
     );
   }

@@ -5,7 +5,7 @@
  * a newer release performs (reign/upgrade.ts of the server package).
  */
 
-export { RELEASE } from "./release.ts";
+export { otherBuild, RELEASE } from "./release.ts";
 
 /** Longest name of a release in bytes. */
 export const RELEASE_BYTES_MAX = 30;

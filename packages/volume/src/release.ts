@@ -2,3 +2,8 @@
 
 /** The version of `holdfast`. It appears on volumes, in greetings and in `holdfast --version`. `npm run version-packages` writes it. */
 export const RELEASE = "0.3.0-dev";
+
+/** Names an incompatible build in a message. Builds between two releases have the same version. */
+export function otherBuild(release: string): string {
+  return `${release === RELEASE ? "another build of " : ""}Holdfast ${release}`;
+}

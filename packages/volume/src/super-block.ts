@@ -39,6 +39,7 @@ import {
   FIRST_RELEASE,
   FORMAT_VERSION,
   FOURTH_FORMAT_VERSION,
+  otherBuild,
   RELEASE,
   RELEASE_BYTES_MAX,
   SECOND_FORMAT_HASH,
@@ -292,7 +293,7 @@ export function newerFormatError(
   { formatVersion, release }: { readonly formatVersion: number; readonly release: string },
   url: string,
 ): VolumeError {
-  const newer = release === "" ? "a later release" : `Holdfast ${release}`;
+  const newer = release === "" ? "a later release" : otherBuild(release);
   return new VolumeError(
     "ERR_HOLDFAST_FORMAT_VERSION",
     `${url} has format version ${formatVersion}, made by ${newer}; this is Holdfast ${RELEASE}, which reads versions up to ${FORMAT_VERSION}: install ${newer}`,

@@ -9,6 +9,7 @@ import { HoldfastError, sleep, visible, withoutSecrets } from "@holdfast/environ
 import { otherRelease, type OtherRelease } from "@holdfast/member/internal";
 import {
   readSuperToRenew,
+  otherBuild,
   RELEASE,
   SessionRefusedError,
   VOLUME_FORMAT_HASH,
@@ -106,7 +107,7 @@ export class OtherReleaseWait {
 function awaitedText({ release, members }: OtherRelease): string {
   const named = members.slice(0, NAMED_MAX).map(nameOf);
   const more = members.length > NAMED_MAX ? ` and ${members.length - NAMED_MAX} more` : "";
-  return `the members of Holdfast ${release} to end: ${named.join(", ")}${more}`;
+  return `the members of ${otherBuild(release)} to end: ${named.join(", ")}${more}`;
 }
 
 function nameOf({ name, process }: OtherRelease["members"][number]): string {

@@ -93,7 +93,7 @@ describe("a command refuses, and changes nothing:", () => {
     expect(await refusal(path)).toEqual({
       code: "ERR_HOLDFAST_FORMAT_VERSION",
       message: expect.stringMatching(
-        / has format version 7, made by Holdfast \S+; this is Holdfast \S+, which/,
+        / has format version 7, made by another build of Holdfast \S+; this is Holdfast \S+, which/,
       ),
     });
   });
