@@ -1,5 +1,4 @@
-import { HoldfastError } from "@holdfast/environment";
-import type { Extent } from "./extent.ts";
+import { type BlockExtent, HoldfastError } from "@holdfast/environment";
 
 /** Codes of {@link ExtentError}. */
 export type ExtentErrorCode =
@@ -18,7 +17,7 @@ export interface ExtentFacts {
 export class ExtentError extends HoldfastError<ExtentErrorCode, ExtentFacts> {
   static override readonly name: string = "ExtentError";
 
-  constructor(code: ExtentErrorCode, { start, lengthBlocks }: Extent, what: string) {
+  constructor(code: ExtentErrorCode, { start, lengthBlocks }: BlockExtent, what: string) {
     const category = code === "ERR_HOLDFAST_EXTENT_INVALID" ? "usage" : "corruption";
     super(code, category, `extent of ${lengthBlocks} blocks at ${start} ${what}`, { start, lengthBlocks });
   }

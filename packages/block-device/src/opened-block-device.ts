@@ -1,5 +1,5 @@
 import type { BlockDevice, Logger } from "@holdfast/environment";
-import type { NbdLimits } from "./nbd/nbd-device.ts";
+import type { NbdLimits } from "./nbd/nbd-limits.ts";
 
 /** How to open a device. */
 export interface OpenOptions {

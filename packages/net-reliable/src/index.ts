@@ -15,9 +15,9 @@ export type {
   ClientSession,
   ClientSessionOptions,
   ClientSessionStats,
-  RequestHandler,
   ServerContact,
 } from "./driver/client-options.ts";
+export type { RequestHandler } from "./driver/request-handler.ts";
 export { startClientSession } from "./driver/client-session.ts";
 export type { SleepPolicy } from "./driver/sleep-policy.ts";
 export type { ServerSessions, ServerSessionsOptions, ServerSessionsStats } from "./driver/server-options.ts";

@@ -1,9 +1,3 @@
 export { lazyOrigin } from "./lazy-origin.ts";
-export {
-  directoryOrigin,
-  type DirectoryOriginOptions,
-  httpOrigin,
-  type HttpOriginOptions,
-  s3Origin,
-  type S3OriginOptions,
-} from "./origins.ts";
+export { directoryOrigin, type DirectoryOriginOptions, httpOrigin, s3Origin } from "./origins.ts";
+export type { HttpOriginOptions, S3OriginOptions } from "./origin-options.ts";

@@ -10,11 +10,10 @@ export {
   type DirectoryOriginOptions,
   HTTP_ORIGIN_OPTIONS,
   httpOrigin,
-  type HttpOriginOptions,
   s3Origin,
-  type S3OriginOptions,
   s3SettingsOf,
 } from "./origins.ts";
+export type { HttpOriginOptions, S3OriginOptions } from "./origin-options.ts";
 export { pause } from "./pause.ts";
 export { ask, type Sending } from "./s3/ask.ts";
 export { ForeignDocumentError } from "./s3/documents.ts";

@@ -7,7 +7,6 @@
  */
 import { type StructCodec, struct, u64 } from "@holdfast/wire-format";
 import { list, u32 } from "@holdfast/wire-format/stable";
-import type { CommitRecord } from "./record.ts";
 import {
   BANKS_MAX,
   banksCount,
@@ -48,6 +47,12 @@ export interface TermLimits {
   readonly since: bigint;
   /** The extents that terms have moved to since mkfs or the last renewal; `ready` is in the last one. */
   readonly extents: readonly TermExtent[];
+}
+
+/** The fields of a commit record that concern terms. */
+interface RecordTerms {
+  readonly term: bigint;
+  readonly terms?: TermLimits | undefined;
 }
 
 const EXTENT: StructCodec<TermExtent> = struct("TermExtent", {
@@ -117,7 +122,7 @@ export function termsLeft(region: QuorumRegion, terms: TermLimits | undefined, t
 }
 
 /** The term limits of a record. A record without limits allows only the first lap. */
-export function limitsBy(region: QuorumRegion, record: Pick<CommitRecord, "terms"> | undefined): TermLimits {
+export function limitsBy(region: QuorumRegion, record: Pick<RecordTerms, "terms"> | undefined): TermLimits {
   return record?.terms ?? firstLimits(region, 0n);
 }
 
@@ -130,9 +135,6 @@ export function isLastTerm(
 }
 
 /** True if that record is of slots that were renewed since the region was read. */
-export function isOfRenewedSlots(
-  region: QuorumRegion,
-  { term, terms }: Pick<CommitRecord, "term" | "terms">,
-): boolean {
+export function isOfRenewedSlots(region: QuorumRegion, { term, terms }: RecordTerms): boolean {
   return term > lastTerm(region) && terms?.generation !== region.generation;
 }

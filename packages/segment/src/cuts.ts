@@ -2,7 +2,7 @@
  * The eight bytes behind the key of a row hold a seq, or two cuts. The segment's reference says which.
  */
 import { integerIn } from "@holdfast/environment/stable";
-import type { ItemPosition } from "./cursor.ts";
+import type { ItemPosition } from "./item-position.ts";
 import { ROW_SEQ, type SegmentSummary } from "./format.ts";
 
 /** The position of an item's version among the cuts of its volume. */

@@ -5,7 +5,7 @@
  * prefix, and looks further only when those are equal. A key that is searched for has its tail right behind its head.
  */
 import { KEY_BYTES } from "@holdfast/wire-format/stable";
-import type { ItemPosition } from "./cursor.ts";
+import type { ItemPosition } from "./item-position.ts";
 import {
   DATA_HEADER_BYTES,
   ROW_BYTES,

@@ -3,7 +3,7 @@
  * A value that begins like a header is stored behind one that says "for ever" (Z1 in docs/protocols/lifetimes.md).
  */
 import type { Format } from "@holdfast/wire-format";
-import type { ItemPosition } from "./cursor.ts";
+import type { ItemPosition } from "./item-position.ts";
 
 /** When an item ends: at its expiry time or with its owner, whichever comes first. */
 export interface Lifetime {

@@ -7,7 +7,6 @@
 import type { Key } from "@holdfast/wire-format";
 import {
   type ItemCursor,
-  type ItemPosition,
   type PositionedCursor,
   HeldKey,
   comparePositions,
@@ -17,6 +16,7 @@ import {
   seqAt,
   valueAt,
 } from "./cursor.ts";
+import type { ItemPosition } from "./item-position.ts";
 
 /** How cursors are merged. */
 export interface MergeOptions {

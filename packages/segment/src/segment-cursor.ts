@@ -5,7 +5,8 @@
  */
 import { copyBytes } from "@holdfast/environment/stable";
 import type { Key, KeyRange } from "@holdfast/wire-format";
-import { type ItemPosition, type PositionedCursor, keyAt, noPosition, seqAt, valueAt } from "./cursor.ts";
+import { type PositionedCursor, keyAt, noPosition, seqAt, valueAt } from "./cursor.ts";
+import type { ItemPosition } from "./item-position.ts";
 import type { DataBlock } from "./data-block.ts";
 import { KeyProbe } from "./key-probe.ts";
 import type { BlockSource } from "./read-ahead.ts";

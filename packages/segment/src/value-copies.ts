@@ -2,7 +2,8 @@
  * Copies of short values, packed into shared buffers: a buffer for each would cost as much as finding the value.
  */
 import { copyBytes } from "@holdfast/environment/stable";
-import { type ItemPosition, valueAt } from "./cursor.ts";
+import { valueAt } from "./cursor.ts";
+import type { ItemPosition } from "./item-position.ts";
 import { copyWords } from "./key-probe.ts";
 
 const BUFFER_BYTES = 8192;

@@ -3,24 +3,11 @@ import type { CutReason } from "../errors.ts";
 import type { IdentityOptions } from "../greeting.ts";
 import type { SessionLimits } from "../limits.ts";
 import type { Done } from "../pending-requests.ts";
-import type { Respond } from "../session-events.ts";
 import type { StreamLimits } from "../streams/stream-limits.ts";
 import type { SessionTiming } from "../timing.ts";
 import type { ReceivedStream, StreamHandler, StreamRequestOptions, StreamStats } from "./stream-ports.ts";
 import type { SleepPolicy } from "./sleep-policy.ts";
-
-/**
- * Handles a peer's request. Handlers run in order, synchronously while frames are parsed. The memory of `body` is reused after the call, so
- * a handler that answers later must copy it. `id` identifies the request for the lifetime of the peer, also when it is sent again to
- * another server.
- */
-export type RequestHandler = (
-  rid: bigint,
-  command: number,
-  body: Uint8Array,
-  respond: Respond,
-  id: number,
-) => void;
+import type { RequestHandler } from "./request-handler.ts";
 
 /** A server that is new to this session. */
 export interface ServerContact {

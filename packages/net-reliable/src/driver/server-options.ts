@@ -7,7 +7,7 @@ import type { Done } from "../pending-requests.ts";
 import type { EndReason, PeerGreeting, PeerPatience, ServerMachineCounts } from "../server-machine.ts";
 import type { StreamLimits } from "../streams/stream-limits.ts";
 import type { SessionPace, SessionTiming } from "../timing.ts";
-import type { RequestHandler } from "./client-options.ts";
+import type { RequestHandler } from "./request-handler.ts";
 import type { ReceivedStream, StreamHandler, StreamRequestOptions, StreamStats } from "./stream-ports.ts";
 import type { SleepPolicy } from "./sleep-policy.ts";
 

@@ -11,7 +11,7 @@ import {
 import { checkFields, objectWith } from "@holdfast/environment/stable";
 import { CALL_UNKNOWN } from "../codes.ts";
 import type { Done } from "../pending-requests.ts";
-import type { RequestHandler } from "./client-options.ts";
+import type { RequestHandler } from "./request-handler.ts";
 
 /** The ports that sessions need. */
 export interface SessionPorts {

@@ -6,7 +6,7 @@
 import { unescape } from "node:querystring";
 import { KIB } from "@holdfast/environment/internal";
 import { type Call, chunksOf, discard } from "../body.ts";
-import type { HttpOriginOptions } from "../origins.ts";
+import type { HttpOriginOptions } from "../origin-options.ts";
 import { type Answer, type Connections, type Fields, nextUrl, type Request } from "./connections.ts";
 import { bearerChallenge, repositoryOf } from "./registry.ts";
 

@@ -11,7 +11,7 @@ import { MIB, onAbort, OriginError, withoutKey, withoutSecrets } from "@holdfast
 import { clearTimeout, setTimeout } from "@holdfast/environment/real-time";
 import { type Call, DEFAULT_SILENCE_MS, discard, silence } from "../body.ts";
 import { codeOf } from "../failures.ts";
-import type { HttpOriginOptions } from "../origins.ts";
+import type { HttpOriginOptions } from "../origin-options.ts";
 import { proxyAgent } from "../proxy/proxy-agent.ts";
 import { isLinkLocal, lookupBeyondLink } from "./link-local.ts";
 

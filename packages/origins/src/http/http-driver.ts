@@ -21,7 +21,7 @@ import { codingOf, freshness, mediaType, reuseOf, statedDigest, timeOf } from ".
 import { hubFileHeaders, isHubTree, pathAndQuery, withPlainRevision } from "../hub.ts";
 import { checkName, urlPath } from "../names.ts";
 import { pause } from "../pause.ts";
-import type { HttpOriginOptions } from "../origins.ts";
+import type { HttpOriginOptions } from "../origin-options.ts";
 import { Authorization } from "./authorization.ts";
 import { doubtfulCoding } from "./codings.ts";
 import { type Answer, type Connections, type Fields, openConnections } from "./connections.ts";

@@ -14,7 +14,7 @@ import { type Call, DEFAULT_SILENCE_MS, discard, isUnplaced, partOf } from "../b
 import { Failures } from "../failures.ts";
 import { freshness, mediaType, reuseOf, statedDigest } from "../header-fields.ts";
 import { checkName, isLeftOut, staysInside } from "../names.ts";
-import type { S3OriginOptions } from "../origins.ts";
+import type { S3OriginOptions } from "../origin-options.ts";
 import { ask } from "./ask.ts";
 import { entriesOf } from "./listing.ts";
 import { isWebPage } from "./s3-failures.ts";

@@ -6,7 +6,7 @@ import type { IncomingMessage } from "node:http";
 import { OriginError } from "@holdfast/environment";
 import { DEFAULT_SILENCE_MS } from "../body.ts";
 import { codeOf } from "../failures.ts";
-import type { S3OriginOptions } from "../origins.ts";
+import type { S3OriginOptions } from "../origin-options.ts";
 import { proxyAgent } from "../proxy/proxy-agent.ts";
 import { type Middleware, moveBodies, stateDigest } from "./transfer.ts";
 
