@@ -16,7 +16,8 @@ export {
   type LevelCursors,
   planCompaction,
 } from "./plan.ts";
-export { type CompactionPorts, runCompaction } from "./run.ts";
+export { runCompaction } from "./run.ts";
+export type { CompactionPorts } from "./ports.ts";
 export { Acceptance, type RunRecord } from "./runs/run-entries.ts";
 export type { RunChange } from "./runs/run-table.ts";
 export type { DatasetBases, VolumeBases } from "./versions/bases.ts";

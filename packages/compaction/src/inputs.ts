@@ -12,7 +12,7 @@ import { comparePositions, sinceAt } from "@holdfast/segment/stable";
 import type { KeyRange } from "@holdfast/wire-format";
 import type { CompactionJob } from "./job.ts";
 import { compareAge, compareFirst, hullOf, rangeOf } from "./manifest-view.ts";
-import type { CompactionPorts } from "./run.ts";
+import type { CompactionPorts } from "./ports.ts";
 import { ASIDE_LEVEL } from "./versions/aside.ts";
 
 const BY_AGE = { dropTombstones: false, isByAge: true };

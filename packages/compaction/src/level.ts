@@ -4,6 +4,7 @@
  * A change copies one path and shares the rest, so a new version of the manifest costs O(log n) for each changed segment, and readers keep
  * the version that they began with. Each node holds the sums of its subtree, so planning and accounting never walk over a level.
  */
+import { invariant } from "@holdfast/environment";
 import type { SegmentRef } from "@holdfast/segment";
 import type { Key } from "@holdfast/wire-format";
 import { compareBytes } from "@holdfast/wire-format/stable";
@@ -122,11 +123,13 @@ export class Level {
 
   /** The level with one more segment, at this position. */
   with(index: number, ref: SegmentRef): Level {
+    invariant(index >= 0 && index <= this.length, "a segment is inserted within its level");
     return new Level(insert(this.#root, index, ref));
   }
 
   /** The level without the segment at this position. */
   without(index: number): Level {
+    invariant(index >= 0 && index < this.length, "a removed segment is on its level");
     return new Level(remove(this.#root, index));
   }
 }

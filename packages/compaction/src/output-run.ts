@@ -1,12 +1,13 @@
 /* Writes the live outputs of a job, and decides which deletions are dropped. */
+import { invariant } from "@holdfast/environment";
 import { type ItemPosition, type SegmentRef, SegmentWriter, leastSegmentBlocks } from "@holdfast/segment";
 import { comparePositions, cutAt, noPosition, sinceAt } from "@holdfast/segment/stable";
 import type { Key } from "@holdfast/wire-format";
-import { KEY_BYTES } from "@holdfast/wire-format/stable";
+import { compareBytes, KEY_BYTES } from "@holdfast/wire-format/stable";
 import { CompactionSpaceError } from "./errors.ts";
 import type { CompactionJob, CompactionOutput } from "./job.ts";
 import { rangeOf } from "./manifest-view.ts";
-import type { CompactionPorts } from "./run.ts";
+import type { CompactionPorts } from "./ports.ts";
 import { datasetsIn } from "./versions/aside.ts";
 import { basesBetween, countBases, newestWithin } from "./versions/bases.ts";
 import type { RowBases } from "./versions/row-bases.ts";
@@ -69,7 +70,8 @@ export class OutputRun {
       extent: grant.extent,
       hasCuts: this.#bases !== undefined,
     });
-    this.add(position);
+    const isAdded = this.add(position);
+    invariant(isAdded, "a new segment has room for its first item");
   }
 
   async finish(): Promise<SegmentRef[]> {
@@ -113,6 +115,11 @@ export class OutputRun {
     if (writer === undefined) return;
     const ref = await writer.finish();
     this.#writer = undefined;
+    const previous = this.#finished.at(-1);
+    invariant(
+      previous === undefined || compareBytes(previous.last, ref.first) < 0,
+      "outputs are disjoint and in key order",
+    );
     this.#finished.push({ ...ref, ...this.#takeKeptDeletions(ref), order: orderOf(this.#job, ref.level) });
   }
 }

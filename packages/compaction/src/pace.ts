@@ -1,5 +1,5 @@
 import { CancelledError } from "@holdfast/environment";
-import type { CompactionPorts } from "./run.ts";
+import type { CompactionPorts } from "./ports.ts";
 
 /** The worker yields to the event loop after this many milliseconds of work. */
 export const WORK_MS = 4;

@@ -19,6 +19,7 @@
  * A run on level 0 goes down as soon as the levels below are within their limits, and never in one job with other segments of level 0:
  * the part that a split leaves on level 0 could overlap the rest of the run.
  */
+import { invariant } from "@holdfast/environment";
 import { SEGMENT_BLOCKS, SEGMENT_BLOCKS_MIN, type SegmentRef } from "@holdfast/segment";
 import type { Key, KeyRange } from "@holdfast/wire-format";
 import { FIRST_KEY, compareBytes, nextKey, previousKey, rangesOverlap } from "@holdfast/wire-format/stable";
@@ -345,6 +346,7 @@ class LevelPlanner {
     const isMove =
       upper.length === 1 && lower.length === 0 && (!dropTombstones || only?.tombstoneCount === 0);
     const inputs = [...upper, ...lower];
+    invariant(!inputs.some(({ id }) => this.#busyIds.has(id)), "no segment is an input of two jobs");
     const segmentBlocks = segmentBlocksOf(inputs, this.#limits.segmentBlocks);
     const outputBlocks = isMove
       ? []

@@ -4,8 +4,8 @@
  * It works in the event loop of its process and yields every few milliseconds. It changes nothing but the blocks
  * granted with the job, so a worker may stop at any instruction.
  */
-import type { BlockDevice, Clock } from "@holdfast/environment";
-import { type ItemCursor, KeyProbe, SegmentReader } from "@holdfast/segment";
+import { invariant } from "@holdfast/environment";
+import { KeyProbe, SegmentReader } from "@holdfast/segment";
 import { noPosition, sinceAt } from "@holdfast/segment/stable";
 import { compareBytes } from "@holdfast/wire-format/stable";
 import { checkJob } from "./check-job.ts";
@@ -21,22 +21,7 @@ import { chunkLengthsOf } from "./versions/aside.ts";
 import { newestWithin } from "./versions/bases.ts";
 import { RowBases } from "./versions/row-bases.ts";
 import { VersionMerge } from "./versions/version-merge.ts";
-
-/** The ports and ids that a worker needs from its process. */
-export interface CompactionPorts {
-  readonly device: BlockDevice;
-  /** Identity of the volume. */
-  readonly fsid: bigint;
-  /** The member that does the work. */
-  readonly rid: bigint;
-  /** The term of the server that assigned the job. */
-  readonly term: bigint;
-  readonly clock: Clock;
-  /** Aborts the work; nothing is in flight when the call has failed. */
-  readonly signal?: AbortSignal;
-  /** For a repair: the rows to read instead of the damaged segment. */
-  readonly input?: ItemCursor;
-}
+import type { CompactionPorts } from "./ports.ts";
 
 /**
  * Runs a compaction job.
@@ -54,6 +39,12 @@ export async function runCompaction(job: CompactionJob, ports: CompactionPorts):
   const { liveBlocks, ...written } = await outputsOf(job, ports);
   const isKept = liveBlocks !== undefined;
   const unused = unusedExtents(job, writtenBy(written));
+  const grantedBlocks = job.outputs.reduce((sum, { extent }) => sum + extent.lengthBlocks, 0);
+  const unusedBlocks = unused.reduce((sum, { lengthBlocks }) => sum + lengthBlocks, 0);
+  invariant(
+    job.isMove || blocksOf(writtenBy(written)) + unusedBlocks === grantedBlocks,
+    "each granted block is either in one output or unused",
+  );
   return { jobId: job.id, ...written, unused, isKept, liveBlocks: liveBlocks ?? 0 };
 }
 

@@ -33,6 +33,7 @@ export * from "./reign/opening.ts";
 export * from "./reign/request-router.ts";
 export * from "./reign/server-parts.ts";
 export * from "./reign/server-role.ts";
+export * from "./reign/server-role-options.ts";
 export * from "./reign/term-supply.ts";
 export * from "./reign/upgrade.ts";
 export * from "./reign/watchdog.ts";

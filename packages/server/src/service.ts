@@ -2,82 +2,26 @@
  * The interface of a server's services. A service is a folder with its commands and its state, and one line in service-list.ts.
  */
 import {
-  type BlockDevice,
   type ByteStream,
   type ByteStreamHandlers,
-  type Clock,
   invariant,
-  type Logger,
-  type Processes,
-  type Random,
   settling,
 } from "@holdfast/environment/internal";
-import type { ServerSessions } from "@holdfast/net-reliable";
-import type { Leadership, Patience } from "@holdfast/quorum/internal";
 import {
   type ContinuousBackupStatus,
-  type MemberTiming,
-  type ProcessRecord,
   Refusal,
   type Respond,
-  type SuperBlock,
-  type VolumeGeometry,
-  type VolumeSizes,
   type RelaxedNotice,
 } from "@holdfast/volume/internal";
-import type { Committer } from "./commits/committer.ts";
-import type { Operations } from "./commits/operations.ts";
-import type { Datasets } from "./datasets/datasets.ts";
-import type { LockServerDriver } from "./locks/lock-server-driver.ts";
-import type { Compactor } from "./manifest/compactor.ts";
-import type { Roster } from "./membership/roster.ts";
-import type { RollCall } from "./stalls/roll-call.ts";
 import type { Objects } from "./objects/objects.ts";
-import type { OperationHost } from "./operations/operation-host.ts";
 import { RefusedError } from "./refusals.ts";
+import type { CoreContext } from "./core-context.ts";
 
 /** The parts of a server that every service may use. */
-export interface ServiceContext {
-  /** The device, watched for stalled writes. */
-  readonly device: BlockDevice;
-  readonly fsid: bigint;
-  readonly superBlock: SuperBlock;
-  readonly geometry: VolumeGeometry;
-  /** The sizes of the volume. They increase when the volume grows. */
-  readonly sizes: VolumeSizes;
-  readonly leadership: Leadership;
-  readonly committer: Committer;
-  readonly operations: Operations;
-  readonly compactor: Compactor;
+export interface ServiceContext extends CoreContext {
   readonly objects: Objects;
-  readonly datasets: Datasets;
-  readonly roster: Roster;
-  readonly rollCall: RollCall;
-  readonly patience?: Patience | undefined;
   /** Returns the hooks, each of which calls all services. Do not use it in a constructor: the other services may not exist yet. */
   readonly hooks: () => ServiceHooks;
-  /** The table of locks on ranges of keys. */
-  readonly locks: LockServerDriver;
-  readonly timing: MemberTiming;
-  /** The server's own member. Without it, no range is served. */
-  readonly operationHost?: OperationHost | undefined;
-  /** Called at the opening and after each change, with true if members of other threads or processes are present. */
-  readonly onCompany?: ((hasCompany: boolean) => void) | undefined;
-  /** Called after each change, with true if any lease of named locks is recorded. */
-  readonly onLeases?: ((hasLeases: boolean) => void) | undefined;
-  /** Connects to a member's socket. Resolves with true if the member's process has received the connection. */
-  readonly knock?: ((rid: bigint) => Promise<boolean>) | undefined;
-  readonly sessions: ServerSessions;
-  /** The server's process, and its view of the others on its host. */
-  readonly process: ProcessRecord;
-  readonly processes: Processes | undefined;
-  readonly clock: Clock;
-  /** Sets the timers of upkeep that is needed only after a write. */
-  readonly stillness?: Pick<Clock, "at"> | undefined;
-  readonly random: Random;
-  readonly log: Logger;
-  /** Ends the reign. Call it when background work fails. */
-  readonly onFatal: (error: unknown) => void;
 }
 
 /** Answers a request of the present member `rid`. `body` is valid only until the first await. */

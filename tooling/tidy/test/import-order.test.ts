@@ -57,6 +57,7 @@ test.each([
   "packages/database/src/",
   "packages/item-store/src/",
   "packages/member/src/",
+  "packages/quorum/src/",
   "packages/remote/src/",
 ])("a circle in %s is found", (root) => {
   for (const form of FORMS) {

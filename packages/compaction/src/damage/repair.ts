@@ -7,7 +7,8 @@ import { CompactionJobError } from "../errors.ts";
 import type { CompactionJob, CompactionResult } from "../job.ts";
 import type { ManifestView } from "../manifest-view.ts";
 import { Pace } from "../pace.ts";
-import { type CompactionPorts, runCompaction } from "../run.ts";
+import { runCompaction } from "../run.ts";
+import type { CompactionPorts } from "../ports.ts";
 import { type Assessment, assessSegment, type LostKey } from "./assess.ts";
 
 type Row = Pick<ItemCursor, "key" | "seq" | "value">;

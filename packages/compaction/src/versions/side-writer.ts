@@ -17,7 +17,7 @@ import type { CompactionJob, CompactionOutput } from "../job.ts";
 import { leastBlocksAt } from "../output-run.ts";
 import { Pace } from "../pace.ts";
 import { occupiedBlocks } from "../rewrite.ts";
-import type { CompactionPorts } from "../run.ts";
+import type { CompactionPorts } from "../ports.ts";
 import { SHARING_BLOCKS } from "./aside.ts";
 import { SPARE_IDS } from "./job-past.ts";
 

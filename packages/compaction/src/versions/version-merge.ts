@@ -14,7 +14,7 @@ import { NewerKeys, chainSegments, mergeInputs } from "../inputs.ts";
 import type { CompactionJob, Written } from "../job.ts";
 import { OutputRun } from "../output-run.ts";
 import { Pace } from "../pace.ts";
-import type { CompactionPorts } from "../run.ts";
+import type { CompactionPorts } from "../ports.ts";
 import { ASIDE_LEVEL, groupCutOf } from "./aside.ts";
 import { newestWithin } from "./bases.ts";
 import type { JobPast } from "./job-past.ts";

@@ -8,7 +8,7 @@
  */
 import type { Operation } from "@holdfast/volume";
 import type { VolumeTrees } from "../commits/volume-trees.ts";
-import type { ServiceContext } from "../service.ts";
+import type { CoreContext } from "../core-context.ts";
 import { Keeps } from "./keeps.ts";
 import { ObjectChange, type ObjectListener } from "./object-change.ts";
 import type { Pins } from "./pins.ts";
@@ -25,7 +25,7 @@ export interface Committed<T> {
 
 /** The parts of the server that {@link ObjectCommits} uses. */
 export interface CommitsContext extends Pick<
-  ServiceContext,
+  CoreContext,
   "committer" | "operations" | "compactor" | "clock" | "onFatal"
 > {
   /** The sweep of retained nodes that is under way. */

@@ -10,7 +10,7 @@ import { HoldfastError } from "@holdfast/environment";
 import type { TakeObjectBlocksRequest } from "@holdfast/object-store";
 import { CHUNK_BLOCKS } from "@holdfast/segment/internal";
 import type { VolumeTrees } from "../commits/volume-trees.ts";
-import type { ServiceContext } from "../service.ts";
+import type { CoreContext } from "../core-context.ts";
 import type { ObjectListener } from "./object-change.ts";
 import { hasObjects } from "./tree/object-tree.ts";
 
@@ -21,7 +21,7 @@ const SEARCHED_CHUNKS_MAX = 4096;
 /** Times that caches are asked to shrink for one shortage. Evicting small objects may free no whole chunk at first. */
 const SHRINK_ROUNDS_MAX = 64;
 
-type Context = Pick<ServiceContext, "committer" | "compactor" | "sizes" | "log">;
+type Context = Pick<CoreContext, "committer" | "compactor" | "sizes" | "log">;
 
 /** The space of objects at one server. */
 export class ObjectSpace {

@@ -12,7 +12,7 @@ import {
 } from "@holdfast/object-store/internal";
 import { NoSpaceError, type Operation, Refusal } from "@holdfast/volume/internal";
 import { RefusedError } from "../refusals.ts";
-import type { ServiceContext } from "../service.ts";
+import type { CoreContext } from "../core-context.ts";
 import { withSpace } from "../space/with-space.ts";
 import type { ObjectListener } from "./object-change.ts";
 import { type Apply, type CommitsContext, ObjectCommits } from "./object-commits.ts";
@@ -23,7 +23,7 @@ import { ObjectReaper } from "./reaper.ts";
 import { hasGrowingTree } from "../commits/volume-trees.ts";
 import type { ObjectTree } from "./tree/object-tree.ts";
 
-type Context = CommitsContext & Pick<ServiceContext, "roster" | "sizes" | "log"> & PausedContext;
+type Context = CommitsContext & Pick<CoreContext, "roster" | "sizes" | "log"> & PausedContext;
 
 /** The objects at one server. */
 export class Objects {

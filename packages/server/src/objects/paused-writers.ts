@@ -7,7 +7,7 @@
 import type { Cancel } from "@holdfast/environment";
 import { NO_PROCESS, type ProcessRecord, willSeeEnd } from "@holdfast/volume/internal";
 import type { VolumeTrees } from "../commits/volume-trees.ts";
-import type { ServiceContext } from "../service.ts";
+import type { CoreContext } from "../core-context.ts";
 
 /** The interval at which the writers' processes are checked. */
 const LOOK_MS = 1000;
@@ -16,8 +16,8 @@ const LOOK_MS = 1000;
 const UNSEEN_MS_MAX = 600_000;
 
 /** The parts of the server that {@link PausedWriters} uses. */
-export type PausedContext = Pick<ServiceContext, "clock" | "onFatal"> &
-  Partial<Pick<ServiceContext, "process" | "processes">>;
+export type PausedContext = Pick<CoreContext, "clock" | "onFatal"> &
+  Partial<Pick<CoreContext, "process" | "processes">>;
 
 interface Paused {
   /** Undefined until the member is removed. */

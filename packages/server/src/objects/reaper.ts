@@ -7,7 +7,7 @@
  */
 import { type Cancel, doublingPause, HoldfastError, invariant, utf8 } from "@holdfast/environment/internal";
 import { ObjectKey } from "@holdfast/object-store/internal";
-import type { ServiceContext } from "../service.ts";
+import type { CoreContext } from "../core-context.ts";
 import type { ObjectChange } from "./object-change.ts";
 import type { Apply, ObjectCommits } from "./object-commits.ts";
 import { type PausedContext, PausedWriters } from "./paused-writers.ts";
@@ -21,7 +21,7 @@ const RETRY_MAX_MS = 60_000;
 /** Dropped objects that one change takes up. */
 const OBJECTS_PER_CHANGE = 256;
 
-type Context = Pick<ServiceContext, "committer" | "compactor" | "clock" | "log" | "onFatal"> & PausedContext;
+type Context = Pick<CoreContext, "committer" | "compactor" | "clock" | "log" | "onFatal"> & PausedContext;
 
 /** The reaper of one server. None of its promises rejects. */
 export class ObjectReaper {

@@ -22,7 +22,7 @@ import { Operations } from "../commits/operations.ts";
 import type { ServiceContext, Services } from "../service.ts";
 import { createServices } from "../service-list.ts";
 import { RollCall } from "../stalls/roll-call.ts";
-import type { ServerRoleOptions } from "./server-role.ts";
+import type { ServerRoleOptions } from "./server-role-options.ts";
 import { TermSupply } from "./term-supply.ts";
 import { VolumeTrees } from "../commits/volume-trees.ts";
 import { Watchdog } from "./watchdog.ts";

@@ -1,7 +1,6 @@
 /* Which way imports lead. Imports of types and `import()` count: they tie two files together for a reader as others do. */
 import { posix } from "node:path";
 import { type Finding, lineAt, type SourceFile, withoutComments } from "../tree.ts";
-import { ASSEMBLY } from "./assembly.ts";
 
 const APP = "apps/node/src/";
 
@@ -59,11 +58,7 @@ const ORDERS: readonly Rows[] = [
 /** The only files beside those folders. They stand above all rows. */
 const ENTRIES: ReadonlySet<string> = new Set(["main.ts", "index.ts", "internal.ts", "deprecated.ts"]);
 
-const WITHOUT_CIRCLES: readonly string[] = [
-  ...ASSEMBLY,
-  ...ORDERS.map(({ root }) => root),
-  "packages/remote/src/",
-];
+const WITHOUT_CIRCLES = /^(?:apps\/node|packages\/[^/]+)\/src\//;
 
 const RELATIVE_IMPORT = /\b(?:from|import)[\s(]+"(\.\.?\/[^"]+)"/g;
 
@@ -102,11 +97,13 @@ function outOfRow(file: SourceFile, { root, rows }: Rows): readonly Finding[] {
  * `import()` do not count. The linter's rule for this searches the whole graph again for each file, which takes a third of its time.
  */
 export function circles(files: readonly SourceFile[]): readonly Finding[] {
-  const strict = new Set(sourcesIn(files, WITHOUT_CIRCLES));
   const imports = new Map(
     files
       .filter(({ path }) => MODULE.test(path))
-      .map((file) => [file.path, importsOf(file, strict.has(file) ? RELATIVE_IMPORT : LOADING_IMPORT)]),
+      .map((file) => [
+        file.path,
+        importsOf(file, WITHOUT_CIRCLES.test(file.path) ? RELATIVE_IMPORT : LOADING_IMPORT),
+      ]),
   );
   const findings: Finding[] = [];
   const visited = new Set<string>();
