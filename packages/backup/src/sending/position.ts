@@ -44,7 +44,11 @@ export async function findPosition(access: BucketAccess, state: SenderState, url
   if (own === undefined || !isListed(own.id)) {
     const link = own?.link ?? state.link;
     if (listed.length > 0 && !isListed(link?.parent))
-      throw conflictError(`${access.bucket.address} holds the backup of another database`, access, url);
+      throw conflictError(
+        `${access.bucket.address} holds the backup of another database, which "open" restores if you move this one away. Otherwise`,
+        access,
+        url,
+      );
     // The base of an earlier attempt may still arrive.
     return await positionIn(
       own !== undefined && isSameFile

@@ -173,3 +173,15 @@ test("a flush without the option, a file as the address and a second address are
   await expect(openHere(folder, { backup: `${address}-2` })).rejects.toThrow("one address");
   await expect(openHere(":memory:", { backup: address })).rejects.toThrow(TypeError);
 });
+
+test("a round that sends nothing does not count as the last backup", async () => {
+  const { db, reopen } = await backedUp();
+  await db.put("ada", 1815);
+  await db.close();
+  const closedMs = Date.now();
+
+  const again = await reopen();
+  await again.flushBackup();
+
+  expect((await again.status()).lastBackupMs).toBeLessThanOrEqual(closedMs);
+});

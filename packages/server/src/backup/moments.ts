@@ -107,7 +107,9 @@ export class Moments {
       const record = await backup.read();
       await backup.write(record && { ...record, cut, state, unsentSinceMs: undefined });
       if (this.#unsent.later.isEmpty) await backup.clearChanges();
-      trees.amend({ lastBackupMs: Math.max(1, createdMs) });
+      // A round without changes has not reached the target, so it counts as a backup only if a user asked for it.
+      if (record?.state !== state || record.everyMs === 0)
+        trees.amend({ lastBackupMs: Math.max(1, createdMs) });
     };
     // If only some of the commits succeed, the lists may no longer count from the recorded moment.
     this.#unsent.earlier.isIncomplete = true;
