@@ -1,7 +1,7 @@
 /*
  * Divides the memory that a store may spend on reading between indexes, data blocks and items.
  *
- * Indexes with their filters come first: about 2 bytes for each item save a read in every lookup. Blocks and items share what they leave.
+ * Indexes with their filters come first: about 2 bytes for each item save a read in every lookup. Blocks and items share the rest.
  */
 import { BLOCK_BYTES, type Cancel, MIB } from "@holdfast/environment/internal";
 import { BLOCK_CACHE_BYTES, BlockCache } from "@holdfast/segment";
@@ -18,7 +18,7 @@ const INDEX_SHARE = 7 / 8;
 
 const SMALL_VOLUME_BLOCKS_MAX = (64 * MIB) / BLOCK_BYTES;
 
-/** True if the cache can hold a good part of the items. */
+/** True if the volume is small enough for the cache to hold a large part of its items. */
 export function isSmallVolume({ blocks = 0 }: { readonly blocks?: number | undefined }): boolean {
   return blocks <= SMALL_VOLUME_BLOCKS_MAX;
 }
@@ -31,7 +31,10 @@ export interface CacheLimits {
   readonly readCacheBytesMax?: number | undefined;
   /** The maximum bytes of cached segment blocks. Without `cacheBytes`, the default is 64 MiB. */
   readonly blockCacheBytesMax?: number | undefined;
-  /** The bytes of the JavaScript heap that a cache of items may spend on text keys, which it finds sooner. The default is 1 MiB. */
+  /**
+   * The bytes of the JavaScript heap that a cache of items may spend on text keys, which make lookups faster. The
+   * default is 1 MiB.
+   */
   readonly textHeapBytesMax?: number | undefined;
   /** A budget that this store shares with others. It replaces `cacheBytes` and `textHeapBytesMax`. */
   readonly cachePool?: CachePool | undefined;
@@ -41,9 +44,9 @@ export interface CacheLimits {
 export class CacheBudget {
   readonly items: ReadCache;
   readonly blocks: BlockCache;
-  /** Gives the share of a pool back. */
+  /** Returns this store's share to the pool, if it uses one. */
   readonly close: Cancel;
-  /** Called when the limit of the indexes has fallen below what they take. */
+  /** Called when the limit of the indexes has fallen below their current size. */
   onIndexesTooLarge: (() => void) | undefined;
   #totalBytes: number;
   readonly #itemBytesMax: number;
@@ -76,12 +79,12 @@ export class CacheBudget {
     return this.items.textHeapBytes;
   }
 
-  /** All lookups of items so far. */
+  /** The number of item lookups so far. */
   get findsTotal(): number {
     return this.items.findsTotal + (this.#lent?.findsTotal ?? 0);
   }
 
-  /** Takes other limits, and evicts any excess. */
+  /** Sets new limits, and evicts any excess. */
   resize({ cacheBytes, textHeapBytesMax }: CacheShare): void {
     this.#totalBytes = cacheBytes;
     this.#textHeapBytesMax = textHeapBytesMax;
@@ -96,12 +99,12 @@ export class CacheBudget {
     return this.#indexBytes;
   }
 
-  /** Bytes that all three take now. */
+  /** The bytes that indexes, blocks and items currently use together. */
   get usedBytes(): number {
     return this.#indexBytes + this.blocks.usedBytes + this.items.sizeBytes + (this.#lent?.sizeBytes ?? 0);
   }
 
-  /** A second cache of items, for followed ranges. It has half their share until {@link takeBack}. */
+  /** Creates a second item cache, for followed ranges. It gets half of the budget for items until {@link takeBack}. */
   lend(): ReadCache {
     const lent = new ReadCache(this.#itemBytesMax, this.#textHeapBytesMax);
     this.#lent = lent;
@@ -109,16 +112,16 @@ export class CacheBudget {
     return lent;
   }
 
-  /** The second cache is not used any more. */
+  /** Drops the second item cache, and returns its share to the first. */
   takeBack(): void {
     this.#lent = undefined;
     this.addIndexBytes(0);
   }
 
-  /** An index came, or went (negative): the other caches make room or get it back. */
+  /** Accounts for an index that was loaded, or evicted (negative size), and resizes the other caches to match. */
   addIndexBytes(sizeBytes: number): void {
     this.#indexBytes += sizeBytes;
-    // Never 0: a read cache that is switched off would miss the writes that outdate what it holds.
+    // Never 0: a read cache that is switched off would miss the writes that invalidate its content.
     const halfBytes = Math.max(1, (this.#totalBytes - this.#indexBytes) / 2);
     const itemBytes = Math.min(this.#itemBytesMax, this.#lent === undefined ? halfBytes : halfBytes / 2);
     this.items.resize(itemBytes);

@@ -1,21 +1,24 @@
 /*
  * Divides one budget between the caches of several stores.
  *
- * A cache grows up to its limit without telling anybody. So the limits are set anew each second from what the caches hold, and their sum
- * never exceeds the budget, except that each has {@link CACHE_BYTES_MIN}.
+ * Caches do not report their growth. So the limits are recomputed each second from what the caches hold, and their sum never exceeds the
+ * budget, except that each has {@link CACHE_BYTES_MIN}.
  */
 import { type Cancel, MIB } from "@holdfast/environment/internal";
 
 /** The smallest cache budget. It is enough for the indexes that one lookup needs. */
 export const CACHE_BYTES_MIN: number = MIB;
 
-/** A cache that is held back by its limit holds a third of it or more. So this factor lets it grow, and costs no other cache anything. */
+/**
+ * A cache is offered this multiple of its current size. A cache constrained by its limit fills at least a third of it,
+ * so this factor lets it grow at no cost to the others.
+ */
 const WANTED_FACTOR = 4;
 
-/** A cache that was not used for so many reviews gets only what the others leave. */
+/** A cache that was unused for this many rebalancings (one per second) gets only the memory that the others leave. */
 const IDLE_REVIEWS = 60;
 
-/** Limits of caches in bytes. Text keys take the JavaScript heap, and count for both. */
+/** Limits of caches in bytes. Text keys live on the JavaScript heap, and count towards both limits. */
 export interface CacheShare {
   readonly cacheBytes: number;
   readonly textHeapBytesMax: number;
@@ -25,7 +28,7 @@ export interface CacheShare {
 export interface PooledCaches {
   readonly usedBytes: number;
   readonly textHeapBytes: number;
-  /** Rises while they are used. */
+  /** The number of lookups so far, which shows whether the caches are in use. */
   readonly findsTotal: number;
   resize(share: CacheShare): void;
 }
@@ -37,19 +40,19 @@ interface Use {
 
 /** One budget for several stores. A lone store has all of it. */
 export class CachePool {
-  /** The limits of all together. */
+  /** The combined limits of all stores. */
   readonly total: CacheShare;
   readonly #eachSecond: (review: () => void) => Cancel;
   readonly #uses: Map<PooledCaches, Use> = new Map();
   #cancelReviews: Cancel | undefined;
 
-  /** @param eachSecond - Runs the reviews, while there are several stores. */
+  /** @param eachSecond - Schedules the periodic rebalancing. It is used only while there are several stores. */
   constructor(total: CacheShare, eachSecond: (review: () => void) => Cancel) {
     this.total = total;
     this.#eachSecond = eachSecond;
   }
 
-  /** Sets the limits of these caches from now on, until the result is called. */
+  /** Adds a store's caches to the pool, which then manages their limits. Returns a function that removes them. */
   enter(caches: PooledCaches): Cancel {
     this.#uses.set(caches, { mark: 0, idleReviews: 0 });
     this.#divide();
@@ -81,7 +84,7 @@ export class CachePool {
       bytes: 0,
     })).sort((a, b) => a.wantedBytes - b.wantedBytes);
     let leftBytes = Math.max(0, this.total.cacheBytes - claims.length * CACHE_BYTES_MIN);
-    // The modest ones get what they want, and the others equal parts of the rest.
+    // Max-min fairness: caches with small demands are satisfied in full, and the others share the rest equally.
     for (const isIdle of [false, true]) {
       const rank = claims.filter((claim) => claim.isIdle === isIdle);
       for (const [index, claim] of rank.entries()) {
@@ -99,7 +102,7 @@ export class CachePool {
         textHeapBytesMax: caches.textHeapBytes + Math.floor(part * freeTextBytes),
       });
     }
-    // What the division has evicted is no sign of use.
+    // Resets the marks, so that evictions by this rebalancing are not mistaken for use.
     for (const [caches, use] of this.#uses) use.mark = caches.findsTotal + caches.usedBytes;
   }
 }

@@ -16,8 +16,9 @@
  * a flush has ended or the range was dropped since. Otherwise a slow reader could bring back an item whose deletion had been flushed and
  * had left the cache.
  *
- * Where gets name text keys, an item is in a generation's text table instead of its item table, and is found before the memtables are asked. So
- * it has no stamp: it is cached in the step that reads it, and forgotten in the step that writes its key or drops its range.
+ * In ranges that are read by string keys, an item is in a generation's text table instead of its item table, and is found before the
+ * memtables are searched. So it has no stamp: it is cached synchronously by the code that reads it, and removed synchronously by the code
+ * that writes its key or drops its range.
  */
 import { STORED_VALUE_BYTES_MAX } from "@holdfast/segment/internal";
 import { compareBytes, type Key, type KeyRange } from "@holdfast/wire-format/internal";
@@ -39,51 +40,57 @@ export const READ_CACHE_BYTES_MAX: number = 64 * 1024 * 1024;
 /** The number of generations searched before a read goes to the segments. Searching more would cost more than it saves. */
 export const CACHE_GENERATIONS_MAX = 6;
 
-/** The part of the cache that one scan may fill: the rest keeps what single reads asked for. */
+/** The share of the cache that one scan may fill. The rest is left to the items of point reads. */
 const SCAN_SHARE = 1 / 4;
 
 /** Up to this size the cache takes unread rows too, so that a small database is read from memory from the start. */
 const UNREAD_BYTES_MAX = 8 * 1024 * 1024;
 
-/** The same for rows that will probably be read, as the waiting jobs of a queue are. */
+/** Like {@link UNREAD_BYTES_MAX}, for rows that will probably be read, such as the waiting jobs of a queue. */
 const EXPECTED_BYTES_MAX = 64 * 1024 * 1024;
 
 /** A flushed memtable is taken whole if this part of its bytes is wanted. Copying so many rows would cost more than it saves. */
 const WANTED_SHARE = 1 / 8;
 
-/** That part is estimated from this many rows. */
+/** The number of rows sampled to estimate the wanted share. */
 const SAMPLE_ROWS = 256;
 
-/** Steps of the golden ratio spread a sample evenly, and fall in with no period of the writes. */
+/** Steps of the golden ratio spread a sample evenly, and do not alias with any periodic pattern in the writes. */
 const SAMPLE_STEP = (Math.sqrt(5) - 1) / 2;
 
-/** Rows of a flushed memtable that are copied rather than adopted: so few do not make a generation. */
+/** A flushed memtable with fewer rows is copied into the cache, because it is too small to become a generation. */
 const ADOPT_ROWS_MIN = 4096;
 
-/** Up to so many rows are copied too, in some milliseconds, if their adoption would push out much more than they are. */
+/**
+ * A memtable with up to this many rows is copied too, which takes some milliseconds, if adopting it would evict much
+ * more than its size.
+ */
 const COPY_ROWS_MAX = 32_768;
 
-/** They are also copied if there were so many lookups for each: these would lose more time in two further generations. */
+/**
+ * Such a memtable is also copied if there were this many lookups per row, because two extra generations would slow
+ * lookups by more than the copy costs.
+ */
 const FINDS_PER_COPY = 3;
 
 /** Rows of a flushed memtable that are copied in one step, which takes about a millisecond. */
 const ROWS_PER_STEP = 1024;
 
-/** Up to this part, further items push nothing out. */
+/** While the cache is filled to less than this share, new items evict nothing. */
 const ROOMY_SHARE = 1 / 2;
 
-/** From this part on, the oldest generation will soon be dropped. */
+/** Once the cache is filled beyond this share, the oldest generation will soon be dropped. */
 const CROWDED_SHARE = 2 / 3;
 
 /** Default limit of the JavaScript heap that text keys take. */
 const TEXT_HEAP_BYTES_MAX = 1024 * 1024;
 
 interface Generation {
-  /** Counts up. */
+  /** The sequence number of the generation. */
   readonly number: number;
   readonly table: ItemTable;
   readonly textTable: TextTable;
-  /** Stamp of all rows; undefined: each row has its own. */
+  /** The stamp that all rows share, or undefined if each row has its own. */
   readonly stamp: number | undefined;
 }
 
@@ -100,23 +107,23 @@ export type Lookup = Uint8Array | undefined | typeof UNKNOWN;
 
 /** The read cache of one member. */
 export class ReadCache {
-  /** All lookups so far. */
+  /** The number of lookups so far. */
   findsTotal = 0;
-  /** While text keys take so much of the JavaScript heap, further items go into the tables. */
+  /** The heap limit for text keys. Beyond it, new items are cached by their binary keys instead. */
   textHeapBytesMax: number;
   #bytesMax: number;
   #generations: Generation[] = [];
-  /** Includes every range that is complete. */
+  /** A superset of the ranges whose items are all in the cache. */
   readonly #completed: Set<CachedRange> = new Set();
   #generationCount = 0;
   #stamp = 1;
-  /** The same, as rows store it. */
+  /** `#stamp` as a bigint, the form in which rows store it. */
   #rowStamp = 1n;
-  /** The lookups until the last flush. */
+  /** The value of `findsTotal` at the last flush. */
   #flushedFinds = 0;
-  /** The rows of so many further flushes will probably be read. */
+  /** The number of upcoming flushes whose rows will probably be read. */
   #expectedFlushes = 0;
-  /** Reads that began at a lower stamp are not kept. */
+  /** Reads that began at a lower stamp are not cached. */
   #keptFrom = 0;
   /** Rows with a lower stamp are ignored. Raised when a range is dropped that is not a lock range. */
   #floor = 0;
@@ -176,7 +183,10 @@ export class ReadCache {
     return this.isComplete(range) ? undefined : UNKNOWN;
   }
 
-  /** Looks up a key by its text. No memtable has a newer value. From now on the items of `range` are cached by their text. */
+  /**
+   * Looks up a key by its text. A hit is always current, so the memtables need not be searched. From now on the items
+   * of `range` are cached by their text.
+   */
   findText(text: string, range: CachedRange): Lookup {
     const texts = (range.texts ??= new Map());
     const entry = texts.get(text);
@@ -188,7 +198,10 @@ export class ReadCache {
     return value;
   }
 
-  /** Caches the newest value of a key, read in this step, for {@link findText}. False if it is not kept. @param text - From {@link textIn}. */
+  /**
+   * Caches the newest value of a key, read with no await since, for {@link findText}. False if it is not kept. @param
+   * text - From {@link textIn}.
+   */
   addText(text: string | undefined, value: Uint8Array | undefined, { texts }: CachedRange): boolean {
     if (text === undefined || texts === undefined || (value?.length ?? 0) > TEXT_VALUE_BYTES_MAX)
       return false;
@@ -197,12 +210,15 @@ export class ReadCache {
     return true;
   }
 
-  /** False while writes need not call {@link forgetText}. */
+  /** True if any item is cached by its text. Otherwise writes need not call {@link forgetText}. */
   get hasTexts(): boolean {
     return this.#textHeapBytes > 0;
   }
 
-  /** `key`, which lies in `range`, is written in this step. @param memtable - Has the write as its newest row. */
+  /**
+   * Invalidates the text entry of `key`. Call it synchronously with the write.
+   * @param memtable - The table whose newest row is that write.
+   */
   forgetText(key: Key, range: CachedRange, memtable?: ItemTable): void {
     const text = textIn(range, key);
     if (text === undefined || range.texts?.delete(text) !== true) return;
@@ -210,7 +226,7 @@ export class ReadCache {
     memtable?.mark(RowMark.read);
   }
 
-  /** Others may write `range` from now on. */
+  /** Invalidates all text entries of `range`, because other members may now write it. */
   forgetTexts(range: CachedRange): void {
     for (const text of range.texts?.keys() ?? []) this.#textHeapBytes -= heapBytesOf(text);
     range.texts?.clear();
@@ -231,7 +247,7 @@ export class ReadCache {
     return this.sizeBytes < this.#bytesMax * ROOMY_SHARE;
   }
 
-  /** Caches the newest value of a key, read in this step, unless the cache has it already. */
+  /** Caches the newest value of a key, read with no await since, unless the cache has it already. */
   addUnlessKnown(key: Key, value: Uint8Array | undefined, range: CachedRange): void {
     if (!this.accepts(range, this.#stamp)) return;
     const text = textIn(range, key);
@@ -257,7 +273,7 @@ export class ReadCache {
     range: CachedRange,
     stamp: number,
   ): void {
-    // A cache that keeps nothing cannot tell what is absent.
+    // A disabled cache must not mark a range as complete, or all its keys would seem absent.
     if (this.#bytesMax === 0 || this.isComplete(range) || !this.accepts(range, stamp)) return;
     const from = this.#newest().number;
     for (const { key, value } of items) this.#insertRead(key, value);
@@ -270,7 +286,10 @@ export class ReadCache {
     this.#keptFrom = this.nextStamp();
   }
 
-  /** What is written now will probably be read. A frozen memtable may be flushed before the one that takes it. */
+  /**
+   * Hints that the rows being written will probably be read. It covers two flushes, because a frozen memtable may be
+   * flushed first.
+   */
   expectReads(): void {
     this.#expectedFlushes = 2;
   }
@@ -281,7 +300,10 @@ export class ReadCache {
     while (steps.next().done !== true);
   }
 
-  /** The same, with pauses for other events. Until the last step has ended, readers must look in `table` before they ask the cache. */
+  /**
+   * Like {@link adopt}, but in steps between which the caller can yield. Until the last step has ended, readers must
+   * look in `table` before they ask the cache.
+   */
   *adoptInSteps(table: ItemTable): Generator<void, void, void> {
     this.refuseRunningReads();
     const isCopied = this.#isBetterCopied(table);
@@ -365,7 +387,7 @@ export class ReadCache {
         if (newest === row) this.#insert(key, table.valueAt(row), hash);
         else table.mark(RowMark.read, newest);
       } else {
-        // Still older values leave the cache before this one.
+        // Marking the newest cached row suffices, because older rows of the key are evicted before it.
         replaced?.table.mark(RowMark.outdated, replaced.row);
         hasLeftOut = true;
       }
@@ -388,7 +410,10 @@ export class ReadCache {
     this.#completed.delete(range);
   }
 
-  /** An adoption takes the places of two generations, however small the table is, and each lookup passes them. */
+  /**
+   * True if copying a table's rows is cheaper than adopting it. Adoption adds two generations, however small the table,
+   * and each lookup must search them.
+   */
   #isBetterCopied({ rowCount, sizeBytes }: ItemTable): boolean {
     const pushedOut = this.#generations.slice(CACHE_GENERATIONS_MAX - 2);
     const lostBytes = pushedOut.reduce((sum, generation) => sum + sizeOf(generation), 0);
@@ -397,7 +422,7 @@ export class ReadCache {
     return rowCount < ADOPT_ROWS_MIN || (rowCount <= COPY_ROWS_MAX && isWorthIt);
   }
 
-  /** A key that was found absent does not count as read: many loads ask for each key before they write it. */
+  /** A key that was found absent does not count as read: many workloads check each key before they write it. */
   #insertRead(key: Key, value: Uint8Array | undefined, hash?: number): void {
     this.#insert(key, value, hash, value === undefined ? RowMark.none : RowMark.read);
   }

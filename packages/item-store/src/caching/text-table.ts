@@ -1,15 +1,15 @@
 /*
  * The items of one generation of the read cache that are found by their text.
  *
- * Each lock range has one `Map` for all generations. Its entries are numbers, which name a table and a place, so that the collector has
- * only the keys to trace. In the arena two bytes of length stand before each value.
+ * Each lock range has one `Map` for all generations. Its entries are numbers, which encode a table and a position, so that the garbage
+ * collector has only the keys to trace. In the arena, each value is preceded by a two-byte length.
  */
 import { Arena, offsetOf } from "../memtable/arena.ts";
 
 /** The number of text tables that entries can tell apart. */
 export const TEXT_TABLE_SLOTS = 8;
 
-/** A longer value costs more to copy than its key to encode. */
+/** Longer values are not cached by text, because copying them costs more than encoding their keys. */
 export const TEXT_VALUE_BYTES_MAX = 4096;
 
 /** Bytes of V8's heap for an item, beside the characters of its key: a string and an entry of a `Map`, which may be half empty. */
@@ -21,20 +21,23 @@ const ABSENT = 0xffff;
 /** The entries of one lock range. */
 export type TextIndex = Map<string, number>;
 
-/** An estimate of what an entry takes. */
+/** Estimates the heap bytes of one entry. */
 export function heapBytesOf(text: string): number {
   return ITEM_HEAP_BYTES + text.length;
 }
 
-/** Values that are only appended, so that views of them stay true. */
+/** Append-only storage for values, so that views of them stay valid. */
 export class TextTable {
-  /** It includes the items that were forgotten. */
+  /** The estimated heap bytes of all entries ever added, including invalidated ones. */
   #heapBytes = 0;
   readonly #slot: number;
   readonly #arena: Arena = new Arena();
   readonly #indexes: Set<TextIndex> = new Set();
 
-  /** @param slot - Less than {@link TEXT_TABLE_SLOTS}, and that of no other table in use. An entry has it as its remainder. */
+  /**
+   * @param slot - A number that is unique among the tables in use. An entry modulo {@link TEXT_TABLE_SLOTS} gives its
+   * table's slot.
+   */
   constructor(slot: number) {
     this.#slot = slot;
   }

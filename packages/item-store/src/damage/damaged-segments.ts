@@ -1,8 +1,8 @@
 /*
- * Decides whether a read may pass a block that is not what was written (docs/protocols/damage.md).
+ * Decides whether a read may skip a corrupt block (docs/protocols/damage.md).
  *
  * V15: it may if the keys of all lost rows are known, and each one that it asks for has a newer row in its own sources. The rule holds
- * whether the block is damaged or was given to something else, so nothing here needs the server.
+ * whether the block is damaged or was reused, so nothing here needs the server.
  */
 import { LOST_KEYS_MAX } from "@holdfast/compaction/internal";
 import { type BlockDevice, DeviceError } from "@holdfast/environment";
@@ -23,7 +23,7 @@ import { withLostRows } from "../errors/lost-items.ts";
 import { lostItemsOf } from "./user-keys.ts";
 import type { LostItems } from "../types/items.ts";
 
-/** Rows that may have the keys of lost ones. */
+/** A source of rows that may have the same keys as lost rows, and so reveal or supersede them. */
 export interface Witness {
   readonly open: () => ItemCursor | Promise<ItemCursor>;
   /** True if the read takes this row in place of a lost one with its key. */
@@ -40,23 +40,23 @@ export interface DamagedRead {
   readonly skips?: Skips | undefined;
 }
 
-/** Lets a read go on without what is lost. */
+/** Lets a read continue without the lost rows. */
 export interface Skips {
-  /** What is left of a segment, if its damage is confirmed. */
+  /** The salvaged content of a segment, if its damage is confirmed. */
   confirmed(segment: bigint): Salvage | undefined;
   /** @param hides - True for the keys whose older rows must not be shown. */
   skip(gap: Gap, loss: { readonly items: LostItems; readonly hides: (key: Key) => boolean }): void;
 }
 
-/** Where segments are read, and who hears of their damage. */
+/** The device to read, and a callback for suspected damage. */
 export interface DamagedSegmentsOptions {
   readonly device: BlockDevice;
   readonly fsid: bigint;
-  /** Also called for a segment that has only lost its space. */
+  /** Called when a segment seems damaged. Its blocks may also just have been freed and reused. */
   readonly onSuspect?: ((segment: bigint) => void) | undefined;
 }
 
-/** Each may keep a segment in memory. */
+/** The number of cached salvage results. It is small, because each may hold a whole segment in memory. */
 const SALVAGES_MAX = 4;
 
 /** The bad segments that the reads of one store have met. */
@@ -81,7 +81,10 @@ export class DamagedSegments {
     if (gapOf(await this.#salvageOf(ref, { error, number }), number) === undefined) throw error;
   }
 
-  /** Gives the function that resolves if the read may pass a data block, or without a number the whole segment. */
+  /**
+   * Returns the error handler for a read. It resolves if the read may skip the failed data block, or the whole segment
+   * if `number` is undefined.
+   */
   passFor(read: DamagedRead): (number: number | undefined, error: unknown) => ReturnType<PassBlock> {
     let passed: Gap | undefined;
     return async (number, error) => {
@@ -126,12 +129,12 @@ export class DamagedSegments {
       return gap;
     }
     const items = itemsOf(unreplaced);
-    // Other reads keep the error of the device, which says more.
+    // A read that does not skip damage gets the device's error, which is more informative.
     if (error instanceof DeviceError && skips === undefined) throw error;
     throw withLostRows(staleOf(ref, error), { salvage, items });
   }
 
-  /** Rethrows an error that no damage can have caused. */
+  /** Salvages a segment, or reuses a cached result. Rethrows an error that no damage can have caused. */
   async #salvageOf(ref: SegmentRef, { number, error }: Failure): Promise<Salvage> {
     if (!isBadRead(error)) throw error;
     const known = this.#salvages.get(ref.id);
@@ -170,7 +173,7 @@ function gapOf({ gaps }: Salvage, number: number | undefined): Gap | undefined {
   return gaps.find(({ numbers }) => (number === undefined ? numbers.length === 0 : numbers.includes(number)));
 }
 
-/** A witness that cannot be read says nothing, so a read fails rather than passes. */
+/** Collects the keys of other rows that may match lost ones. An unreadable source contributes none, so in doubt the read fails. */
 async function hearWitnesses(
   salvage: Salvage,
   { witnessesIn }: DamagedRead,
@@ -202,7 +205,7 @@ async function olderKeys(salvage: Salvage, { olderIn }: DamagedRead): Promise<re
       while (keys.size <= LOST_KEYS_MAX && (rows.nextSync() ?? (await rows.next())))
         if (salvage.mayHaveLost(rows.key)) keys.set(rows.key.join(), Uint8Array.from(rows.key));
     } catch (error) {
-      // The read lists that segment when it gets there.
+      // Another damaged segment is ignored here. The read reports it on reaching it.
       if (!isBadRead(error)) throw error;
     }
   return [...keys.values()];

@@ -1,8 +1,9 @@
 /*
  * Replays what is left of a damaged journal (docs/protocols/damage.md).
  *
- * V22: each valid entry is kept, also behind a gap, since it is whole by its own checksum. Each key that can be read in a lost entry gets
- * a deletion at that place. A gap whose keys are not certain says so. A broken last entry is no gap: it may never have been acknowledged.
+ * V22: each valid entry is kept, even after a gap, since its own checksum proves it intact. Each key that can be read in a lost entry
+ * gets a deletion at that place. A gap whose keys are not certain is marked as inexact. A broken last entry is not a gap: it may never
+ * have been acknowledged.
  */
 import { BLOCK_BYTES, utf8 } from "@holdfast/environment";
 import { STORED_VALUE_BYTES_MAX } from "@holdfast/segment/internal";
@@ -23,31 +24,31 @@ import { cutOffIn, type JournalReplay, putNewest, type ReplayedJournal } from ".
 import { hasUserKey } from "../keys/user-key.ts";
 import { type BrokenEntry, type EpochPlace, readBrokenEntry } from "../journal/broken-entry.ts";
 
-/** Lost entries that follow each other. */
+/** A run of consecutive lost entries. */
 export interface JournalGap {
   /** Its first block on the device. */
   readonly block: bigint;
-  /** Entries, at least. */
+  /** A lower bound for the number of lost entries. */
   readonly entryCount: number;
   /** The keys of users that get a deletion. */
   readonly keys: readonly Key[];
   /** False if the entries may have had other keys. Those keep their older values. */
   readonly isExact: boolean;
-  /** No snapshot up to this cut has seen the entries. */
+  /** No snapshot with a cut up to this one contains the lost entries. */
   readonly sinceCut: number;
 }
 
 /** What is left of a journal. */
 export interface SalvagedJournal extends ReplayedJournal {
   readonly gaps: readonly JournalGap[];
-  /** Equal for equal gaps among equally many entries, so that a server gives up only what was listed. */
+  /** A fingerprint of the gaps and the number of entries, so that the server discards only the damage that was listed. */
   readonly mark: number;
 }
 
 interface Hole {
   readonly block: bigint;
   readonly broken: readonly BrokenEntry[];
-  /** Undefined if no later entry of the epoch tells it. */
+  /** The number of lost entries. Undefined if no later entry of the epoch reveals it. */
   readonly lostCount: number | undefined;
 }
 
@@ -58,7 +59,10 @@ interface Pieces {
   readonly endBlock: number;
 }
 
-/** Changes nothing, so it can be repeated. @throws {@link DeviceError} when no block of a half can be read. */
+/**
+ * Reads the intact entries and the gaps of a journal. Changes nothing, so it can be repeated. @throws
+ * {@link DeviceError} when no block of a half can be read.
+ */
 export async function salvageJournal(replay: JournalReplay): Promise<SalvagedJournal> {
   const { device, region, sinceEpoch } = replay;
   const epochs: (Pieces & { readonly epoch: bigint; readonly image: HalfImage })[] = [];
@@ -88,14 +92,14 @@ export async function salvageJournal(replay: JournalReplay): Promise<SalvagedJou
   return { lastEpoch, table, cutOff, gaps, mark: crc32c(utf8.encode([all.length, ...text].join(";"))) };
 }
 
-/** The valid entries of an epoch and the holes between them, and the block behind the last one. */
+/** The valid entries of an epoch and the holes between them, and the block after the last one. */
 function piecesOf(image: HalfImage, place: EpochPlace): Pieces {
   const { bytes, half } = image;
   const pieces: Piece[] = [];
   let [endBlock, index] = [0, 0];
   for (let block = 0; block < half.lengthBlocks; block = Math.max(block + 1, endBlock)) {
     const header = openEntry(bytes, block * BLOCK_BYTES, place);
-    // A value may hold the copy of an earlier entry.
+    // A lower index is ignored, because a user's value may contain a copy of an earlier entry.
     if (header?.epoch !== place.epoch || header.index < index) continue;
     if (header.index > index)
       pieces.push(holeIn(image, place, { from: endBlock, to: block, lostCount: header.index - index }));
@@ -138,7 +142,7 @@ function replayPieces(pieces: readonly Piece[]): Pick<SalvagedJournal, "table" |
   const table = new ItemTable(STORED_VALUE_BYTES_MAX);
   const gaps: JournalGap[] = [];
   for (const [index, piece] of pieces.entries()) {
-    // U2: the next entry knows the outcome of this one's check.
+    // U2: an entry's final cut is decided by the check after its write, and is recorded in the next entry.
     const checkedCut = previousCutOf(pieces[index + 1]);
     if ("entry" in piece) {
       table.enterCut(Math.max(table.cut, cutsOfEntry(piece.entry).cut, checkedCut));

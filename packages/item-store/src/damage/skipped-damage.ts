@@ -1,4 +1,4 @@
-/* The damage that one walk has been told to skip. V17: the older rows of its keys stay hidden. */
+/* Tracks the damage that one scan skips. V17: older rows of the lost keys stay hidden. */
 import { type Gap, type ItemPosition, keyAt, type Salvage } from "@holdfast/segment/internal";
 import type { Key } from "@holdfast/wire-format";
 import { ManifestDamagedError } from "../errors/store-errors.ts";
@@ -6,7 +6,7 @@ import type { Skips } from "./damaged-segments.ts";
 import { lostRowsOf } from "../errors/lost-items.ts";
 import type { LostItems } from "../types/items.ts";
 
-/** For one walk. */
+/** The skipped damage of one scan. */
 export class SkippedDamage implements Skips {
   readonly #onDamage: (items: LostItems) => void;
   readonly #salvages: Map<bigint, Salvage> = new Map();
@@ -16,7 +16,10 @@ export class SkippedDamage implements Skips {
     this.#onDamage = onDamage;
   }
 
-  /** True if the error has confirmed further damage, which the walk skips from now on. A segment that has only lost its space never is. */
+  /**
+   * True if the error has confirmed further damage, which the walk skips from now on. A segment whose blocks were
+   * merely reused is never skipped.
+   */
   admit(error: unknown): boolean {
     const salvage = error instanceof ManifestDamagedError ? lostRowsOf(error.cause)?.salvage : undefined;
     if (salvage === undefined || this.#salvages.get(salvage.ref.id) === salvage) return false;

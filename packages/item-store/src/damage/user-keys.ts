@@ -1,9 +1,9 @@
-/* Turns the keys of a loss into those of users. */
+/* Converts the internal keys of lost rows to user keys. */
 import type { Key, KeyRange } from "@holdfast/wire-format";
 import { hasUserKey, userKeyBytes } from "../keys/user-key.ts";
 import type { LostItems } from "../types/items.ts";
 
-/** Zone and dataset. */
+/** The length of the key prefix that holds the zone and the dataset id. */
 const DATASET_END = 9;
 
 /** The part of a loss that lies in the dataset of `within`. */

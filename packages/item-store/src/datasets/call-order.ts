@@ -1,10 +1,10 @@
 /*
- * Keeps the calls of one run of a transaction in their order. Some calls write after they have read. A body need not await them one by one:
- * two increments of one key add up, and a get after a put sees that put.
+ * Keeps the calls of one attempt of a transaction in their order. Some calls write after they have read. A body need not await them one by
+ * one: two increments of one key add up, and a get after a put sees that put.
  */
 import { Mutex } from "@holdfast/environment";
 
-/** The order of one run. While no call waits to write, it costs nothing. */
+/** Orders the calls of one attempt. It adds no overhead while no write is pending. */
 export class CallOrder {
   #turn: Mutex | undefined;
   #waitingCount = 0;
@@ -44,14 +44,14 @@ export class CallOrder {
     else this.writeAfterReading(async () => write());
   }
 
-  /** Like {@link alone} for a call that returns nothing. Its error fails the run. */
+  /** Like {@link alone} for a call that returns nothing. Its error fails the transaction. */
   writeAfterReading(call: () => Promise<void>): void {
     this.alone(call).catch((error: unknown) => (this.#failure ??= { error }));
   }
 
   /** Resolves when all writes are made. @throws the first error of a call that returns nothing. */
   async finish(): Promise<void> {
-    // Also when idle: the error of the last call may still be on its way.
+    // Runs at least once even when idle, because the last call's error may not have been recorded yet.
     do await this.#turn?.run(async () => {});
     while (!this.isIdle);
     if (this.#failure !== undefined) throw this.#failure.error;

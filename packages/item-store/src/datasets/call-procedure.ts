@@ -11,14 +11,14 @@ import type { Procedure, ProcedureItems, TextItem, TextRange, TextReads } from "
 import type { Waker } from "../routing/wakes.ts";
 import { transactAcross } from "./transact-across.ts";
 
-/** One call. */
+/** The options of one call of the procedure. */
 export interface ProcedureOptions {
-  /** The one that the members have. */
+  /** The procedure that all members share. It runs locally if the server does not run it. */
   readonly procedure: Procedure;
-  /** Any key of the lock range that it works on. */
+  /** Any key of the lock range that the procedure works on. */
   readonly key: string;
   readonly request: string;
-  /** For a request whose result names keys to wait for. */
+  /** Woken when one of the `wakeKeys` of the result is written. */
   readonly waker?: Waker | undefined;
   /** A cancelled request may still take effect. */
   readonly signal?: AbortSignal | undefined;
@@ -27,9 +27,9 @@ export interface ProcedureOptions {
 /** The answer to a call. */
 export interface ProcedureAnswer {
   readonly reply: string;
-  /** False if the server has not run it, and so will not wake the caller. */
+  /** False if the server has not run the request, and so will not wake the caller. */
   readonly wasShipped: boolean;
-  /** The factor by which the server is starved; 1 if it is not. */
+  /** The factor by which a lack of processor time slows the server down; 1 if it does not. */
   readonly slowdown: number;
 }
 
@@ -45,7 +45,10 @@ export interface TextTransaction extends TextSource {
   delete(key: string): void;
 }
 
-/** Executes a request exactly once, unless the procedure calls it repeatable. @throws as a transaction, but never for a conflict. */
+/**
+ * Executes a request exactly once, unless the procedure marks it as repeatable. @throws as a transaction, but never for
+ * a conflict.
+ */
 export async function callProcedure(dataset: Dataset, options: ProcedureOptions): Promise<ProcedureAnswer> {
   const binding = findBinding(dataset);
   invariant(binding !== undefined, "each dataset has a binding");
@@ -58,7 +61,7 @@ export async function callProcedure(dataset: Dataset, options: ProcedureOptions)
     isRelaxed: binding.durability === "relaxed" || undefined,
   };
   const ship = (): Promise<Uint8Array | undefined> => {
-    // Inside the gate, so that a destruction wakes it.
+    // The waker is registered inside the dataset's gate, so that it is woken if the dataset is destroyed.
     if (waker !== undefined) live?.wakes.add(id, waker);
     const isShippable = call.request.length <= SHIPPED_BYTES_MAX;
     return (isShippable ? live?.shipCall(call, signal) : undefined) ?? Promise.resolve(undefined);
@@ -78,13 +81,13 @@ export async function callProcedure(dataset: Dataset, options: ProcedureOptions)
       );
       return { reply, wasShipped: false, slowdown };
     } catch (error) {
-      // Another caller has made progress.
+      // Conflicts are retried without limit, because each means that another caller has made progress.
       if (!(error instanceof ConflictError)) throw error;
     }
   }
 }
 
-/** The factor by which the server of a dataset is starved now; 1 if it is not. */
+/** The factor by which a lack of processor time currently slows the dataset's server down; 1 if it does not. */
 export function slowdownOf(dataset: Dataset): number {
   return findBinding(dataset)?.live?.slowdown() ?? 1;
 }

@@ -95,7 +95,8 @@ export class Catalog {
   }
 
   /**
-   * Ends a dataset, in one step, after the writes to it that are under way. The server's member then removes its items.
+   * Destroys a dataset atomically, after the writes to it that are in flight. The server's member then removes its
+   * items.
    *
    * @throws {@link DatasetError} `ERR_HOLDFAST_DATASET_UNKNOWN`.
    * @throws {@link DatasetStateError} `ERR_HOLDFAST_DATASET_NOT_EMPTY`, `ERR_HOLDFAST_DATASET_HELD`.
@@ -117,7 +118,7 @@ export class Catalog {
   }
 
   /**
-   * The datasets by name, each directly before those below it. One that is being renamed appears once.
+   * The datasets by name, each directly before those below it. A dataset that is being renamed appears once.
    *
    * @throws {@link DatasetError} `ERR_HOLDFAST_DATASET_UNKNOWN` for `under`.
    */
@@ -130,7 +131,7 @@ export class Catalog {
     const infos =
       under === undefined || isDatasetName(under) ? await this.#directory.list({ under, signal }) : [];
     if (under !== undefined && infos.length === 0) throw unknown(under);
-    // A slash follows dots and dashes, which would put "a-b" between "a" and "a/b".
+    // Slashes are replaced for sorting. They sort after dots and dashes, which would put "a-b" between "a" and "a/b".
     const keyed = infos.map((info) => ({ info, key: info.name.replaceAll("/", " ") }));
     return keyed.sort((a, b) => (a.key < b.key ? -1 : 1)).map(({ info }) => info);
   }

@@ -32,7 +32,7 @@ export async function batchAcross(
   await writeDuring(lives, { store, operations }, signal);
 }
 
-/** Writes inside the gates of the datasets. The values are copied first, because entering may take a wait. */
+/** Writes inside the gates of the datasets. The values are copied first, because entering may have to wait. */
 export function writeDuring(
   lives: Iterable<DatasetExistence>,
   { store, operations }: { readonly store: DatasetStore; readonly operations: readonly Operation[] },
@@ -43,7 +43,7 @@ export function writeDuring(
   return duringAll(lives, () => store.transact(own, signal), signal);
 }
 
-/** The operation for the argument `name`. */
+/** Converts a change to an operation of the store. `name` identifies the argument in error messages. */
 export function operationOf(
   { store, id, keys, lifetimes }: Binding,
   name: string,
@@ -55,7 +55,7 @@ export function operationOf(
   if (named !== undefined && (named.id !== id || named.store !== store))
     throw new TypeError(`${name}.dataset is another dataset: volume.batch() writes to several`);
   const own = keys.key(key, `${name}.key`);
-  // Only these fields: the search for misspellings in the others would cost more than the write.
+  // Passes only the lifetime fields, because checking the others for misspellings would cost more than the write.
   if (!isPermanent(change)) {
     const { expiresMs, expiresAtMs, ephemeral } = change;
     checkLifetime(name, { expiresMs, expiresAtMs, ephemeral });
@@ -69,7 +69,7 @@ export function operationOf(
   return { key: own };
 }
 
-/** Text as UTF-8; bytes as they are: the store copies them before the call returns. */
+/** Encodes text as UTF-8. Bytes are not copied here, because the store copies them before the call returns. */
 export function bytesOf(name: string, value: Bytes): Uint8Array {
   if (typeof value === "string") return ownBytes(name, value);
   checkBytes(name, value, "a string or a Uint8Array");

@@ -1,4 +1,7 @@
-/* A promotion removes the mark of an unfinished run, and half a restore would then pass for a whole database. */
+/*
+ * Guards `promote`. Promotion removes the marker of an unfinished transfer, so a partial restore would then look like a
+ * complete database.
+ */
 import { checkBoolean, checkSignal, copyMarkOf, optionsOf } from "@holdfast/environment/internal";
 import { DatasetStateError } from "../errors/dataset-errors.ts";
 import type { DatasetInfo, PromoteOptions } from "../types/datasets.ts";

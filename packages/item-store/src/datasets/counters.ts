@@ -1,7 +1,7 @@
 /*
  * Counters: items that hold a whole number as decimal text.
  *
- * A store has one write per counter under way, and the increments that arrive meanwhile share the next one. In a served range the server
+ * A store has one write per counter in flight, and the increments that arrive meanwhile share the next one. In a served range the server
  * adds them up (D26). Elsewhere that write is a transaction.
  */
 import { type Check, Gatherer, integerIn, invariant, unlessAborted } from "@holdfast/environment/internal";
@@ -15,13 +15,13 @@ import { type Step, type Counted, digitsOf, apply, cancelled } from "../transact
 import type { LiveStore } from "../handles/stores.ts";
 import type { AnyDataset } from "./any-dataset.ts";
 
-/** The increments of one shipped write. */
+/** The maximum number of increments in one write that is sent to the server. */
 const SHIPPED_STEPS_MAX = 1024;
 
-/** The counters with a write under way. */
+/** For each store, the queues of the counters that have a write in flight. */
 const BUSY = new WeakMap<Binding["store"], Map<string, Gatherer<Step>>>();
 
-/** Checks what an increment adds. */
+/** Validates the amount of an increment. */
 export const checkStep: Check = integerIn(Number.MIN_SAFE_INTEGER, Number.MAX_SAFE_INTEGER);
 
 /** Adds to a counter, and resolves with its new number. */
@@ -49,8 +49,8 @@ export function increment(binding: Binding, key: Key, step: Step): Promise<numbe
 }
 
 /**
- * Makes the first of these increments in one write, for a caller that gathers them itself and keeps the order of its calls. So they may
- * take the lane.
+ * Commits a prefix of these increments in one write. The caller batches and orders its calls itself, so the write may use the fast path
+ * (lane).
  */
 export function incrementTogether(
   dataset: AnyDataset,
@@ -91,7 +91,7 @@ function commit(binding: Binding, key: Key, counting: Counting): Promise<Counted
   return life?.during(run, signal) ?? run();
 }
 
-/** Undefined if the server has written nothing. */
+/** Sends increments to the server. Resolves with undefined if the server has written nothing. */
 async function ship(
   { live, durability }: { readonly live: LiveStore; readonly durability: Binding["durability"] },
   key: Key,

@@ -17,16 +17,16 @@ import {
 } from "@holdfast/environment/internal";
 import type { AllocateIdsOptions, CreateDatasetOptions, DatasetProperties } from "../types/datasets.ts";
 
-/** Properties that a user may keep at one dataset. One commit of a small volume must be able to write them all. */
+/** The maximum number of user properties of a dataset. One commit of a small volume must be able to write them all. */
 export const USER_PROPERTIES_MAX = 32;
 
-/** Characters in the name of such a property. */
+/** The maximum length of a user property's name, in characters. */
 export const PROPERTY_NAME_LENGTH_MAX = 128;
 
-/** Bytes of UTF-8 in its value: one value of a tree. */
+/** The maximum size of a user property's value in UTF-8. It must fit into one value of a tree. */
 export const PROPERTY_VALUE_BYTES_MAX = 1024;
 
-/** Ids that one call allocates. */
+/** The maximum number of ids that one call allocates. */
 const IDS_PER_CALL_MAX: number = 2 ** 32;
 
 const PROPERTY_NAME = /^[A-Za-z0-9][A-Za-z0-9._:-]*$/;

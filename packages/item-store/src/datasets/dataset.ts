@@ -69,7 +69,7 @@ import { copyOf, ItemReads } from "../handles/item-reads.ts";
 import { isLive } from "../handles/stores.ts";
 import { transactAcross } from "./transact-across.ts";
 
-/** Like {@link Dataset.view}, without a promise if the value is in memory. It may throw where that rejects. */
+/** Like {@link Dataset.view}, without a promise if the value is in memory. It may throw synchronously instead of rejecting. */
 export function viewSoon<T>(
   dataset: Dataset,
   key: Bytes,
@@ -79,7 +79,7 @@ export function viewSoon<T>(
   return viewIn(dataset, key, read, signal);
 }
 
-/** Only code within the class can reach a dataset's store. */
+/** Assigned in the static block of `Dataset`, because only code within the class can reach its private fields. */
 let viewIn: typeof viewSoon;
 
 /**
@@ -205,7 +205,7 @@ export class Dataset implements ItemCalls<ByteTypes> {
    * const person = await people.view("ada", (value) => value && JSON.parse(decoder.decode(value)));
    */
   view<T>(key: Bytes, read: (value: Uint8Array | undefined) => T, options?: Cancellation): Promise<T> {
-    // An async function would cost a warm read a fifth of its time.
+    // Not an async function, which would slow a cached read by a fifth.
     try {
       checkFunction("read", read);
       return Promise.resolve(this.#reads.viewSoon(key, read, signalOf(options)));
@@ -219,7 +219,7 @@ export class Dataset implements ItemCalls<ByteTypes> {
     const known = this.#reads.tryRow(key);
     if (!hasLifetime(known?.value)) return known;
     const { endMs, owner } = readLifetime(known.value);
-    // Z12: the second read finds a renewal that is under way.
+    // Z12: an expired item is read again, to detect a renewal that is in flight.
     if (endMs <= this.#binding.lifetimes.nowMs) return this.#reads.tryRow(key) && { value: undefined };
     return owner === undefined ? { value: copyBytes(userValueOf(known.value)) } : undefined;
   }
@@ -487,7 +487,7 @@ export class Dataset implements ItemCalls<ByteTypes> {
   }
 }
 
-/** Reports a wrong argument at the first step. */
+/** Defers `steps`, so that an invalid argument rejects the first `next` instead of throwing at the call. */
 export async function* begun<T>(steps: () => AsyncGenerator<T, void, void>): AsyncGenerator<T, void, void> {
   yield* steps();
 }

@@ -1,4 +1,4 @@
-/* What a layer that outlasts a member needs to know of a handle. */
+/* Access to the internals of a dataset handle, for layers that keep working after a rejoin. */
 import { invariant } from "@holdfast/environment";
 import type { Durability } from "../types/operation.ts";
 import { type Binding, findBinding } from "../handles/binding.ts";
@@ -6,7 +6,7 @@ import { Dataset } from "./dataset.ts";
 import { MAIN_DATASET } from "../keys/dataset-names.ts";
 import { existenceOf } from "../handles/existence.ts";
 
-/** A dataset of a volume. Its number is never given to another one. */
+/** Identifies a dataset of a volume. Ids are never reused. */
 export interface DatasetIdentity {
   readonly id: bigint;
   /** The name under which it was opened. */
@@ -23,7 +23,10 @@ export function storeOf(dataset: Dataset): object {
   return bindingOf(dataset).store;
 }
 
-/** A handle of the member that `other` belongs to. No request is sent: its first call finds out whether the dataset still exists. */
+/**
+ * Creates a handle for a dataset on the member that `other` belongs to. No request is sent: its first call finds out
+ * whether the dataset still exists.
+ */
 export function datasetBeside(other: Dataset, { id, name }: DatasetIdentity): Dataset {
   const { store, log } = bindingOf(other);
   return new Dataset(store, name, id, log, id === MAIN_DATASET ? undefined : existenceOf(store, name, id));
@@ -35,7 +38,7 @@ export function withDurability(dataset: Dataset, durability: Durability): Datase
   return new Dataset(store, dataset.name, id, log, life, durability);
 }
 
-/** False if relaxed writes of this member are durable too. */
+/** False if this member cannot honour relaxed durability, and so makes all writes durable. */
 export function mayRelax(dataset: Dataset): boolean {
   return bindingOf(dataset).live?.mayRelax() ?? false;
 }
@@ -45,7 +48,7 @@ export async function flushWrites(dataset: Dataset): Promise<void> {
   await bindingOf(dataset).live?.flushWrites();
 }
 
-/** Resolves when the writes that the member has under way have taken effect or never will, also those whose callers gave up. */
+/** Resolves when the member's writes in flight have settled, including those whose callers have cancelled them. */
 export async function writesSettled(dataset: Dataset): Promise<void> {
   await bindingOf(dataset).live?.settled();
 }

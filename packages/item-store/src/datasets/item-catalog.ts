@@ -1,7 +1,7 @@
 /*
  * The catalog of format 1: items of dataset 0 that map names to numbers (docs/protocols/datasets.md).
  *
- * A volume's catalog is read until it is carried over to the datasets tree. Only a store without a server still writes one.
+ * A volume's catalog is read until it is migrated to the datasets tree. Only a store without a server still writes one.
  */
 import { utf8 } from "@holdfast/environment";
 import { type StructCodec, struct, u64 } from "@holdfast/wire-format";
@@ -12,19 +12,19 @@ import { MAIN_DATASET, MAIN_DATASET_NAME } from "../keys/dataset-names.ts";
 import type { DatasetDirectory } from "../ports/directory.ts";
 import type { DatasetStore } from "./dataset-store.ts";
 
-/** Number of the catalog. */
+/** The id of the dataset that holds the catalog. */
 export const CATALOG = 0n;
 
-/** What the catalog keeps of a dataset. */
+/** The catalog's record of a dataset. */
 export interface CatalogEntry {
-  /** Number of the dataset, never given twice. */
+  /** The id of the dataset, which is never reused. */
   readonly id: bigint;
 }
 
 /** Layout of a catalog entry. */
 export const CatalogEntry: StructCodec<CatalogEntry> = struct("CatalogEntry", { id: u64 });
 
-/** Holds the next number. Names are printable, so none has this key. */
+/** The key of the next free id. It cannot collide with a name, because names are printable. */
 const NEXT_KEY = Uint8Array.of(0);
 
 /** Bounds around all names; "{" follows "z". */
@@ -52,7 +52,7 @@ export class ItemCatalog implements DatasetDirectory {
     return infos.filter(({ name }) => under === undefined || name === under);
   }
 
-  /** The first number that was never given. */
+  /** The next unused dataset id. */
   async nextNumber(): Promise<bigint> {
     return numberIn(await this.#items.get(NEXT_KEY));
   }

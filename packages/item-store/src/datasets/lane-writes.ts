@@ -1,4 +1,7 @@
-/* Offers a dataset's puts and deletions to the lane. The calling layer must keep the order of calls itself (D42). */
+/*
+ * Offers a dataset's puts and deletions to the lane, the fast path for plain writes to the server. The calling layer
+ * must keep the order of calls itself (D42).
+ */
 import { HoldfastError, isRangeError, isTypeError } from "@holdfast/environment/internal";
 import { hasValidEnd, isPermanent } from "../lifetimes/lifetime-arguments.ts";
 import { FRAME_BYTES_MAX, FRAME_CALLS_MAX } from "../ports/lane-frames.ts";
@@ -10,7 +13,7 @@ import type { Dataset } from "./dataset.ts";
 
 /**
  * Applies changes atomically through the lane, and calls `otherwise` if that has written nothing. No earlier write of these keys may be
- * under way. The caller has checked the fields of the changes, and leaves their bytes unchanged.
+ * in flight. The caller has checked the fields of the changes, and leaves their bytes unchanged.
  */
 export function writeByLane(
   dataset: Dataset,
@@ -30,7 +33,7 @@ export function writeByLane(
   return offered?.then((verdict) => (verdict === undefined ? otherwise() : undefined)) ?? otherwise();
 }
 
-/** Undefined for changes that are too large or wrong. */
+/** Converts changes to operations. Returns undefined if they are invalid, or too large for the lane. */
 function writesOf(
   { keys, lifetimes, durability }: Binding,
   changes: readonly Change[],
@@ -49,7 +52,7 @@ function writesOf(
     }
     return writes;
   } catch (error) {
-    // The general way meets the error again, and names the arguments of the user's call.
+    // Falls back to the regular path, which raises the same error with the argument names of the user's call.
     if (error instanceof HoldfastError || isTypeError(error) || isRangeError(error)) return undefined;
     throw error;
   }

@@ -8,7 +8,7 @@ import type { Change } from "../types/items.ts";
 import { SCAN_OPTIONS } from "../handles/scan-options.ts";
 import { isDeletionType } from "../lifetimes/lifetime-arguments.ts";
 
-/** @throws TypeError when the options name a bound as another store would. */
+/** @throws TypeError when the options use another database's name for a bound. */
 export function refuseForeignBounds(options: object): void {
   checkUnknownFields("options", options, SCAN_OPTIONS);
 }

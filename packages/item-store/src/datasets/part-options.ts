@@ -9,7 +9,10 @@ export function partSignalOf(given: PartOptions | undefined): AbortSignal | unde
   return typeof given === "number" ? undefined : signalOf(given);
 }
 
-/** Makes a read under these options. One that was cancelled on its way may still count among the transaction's reads. */
+/**
+ * Runs a read with the signal in these options. A read that is cancelled in flight may still count among the
+ * transaction's reads.
+ */
 export function readWith<T>(given: PartOptions | undefined, read: () => Promise<T>): Promise<T> {
   const signal = partSignalOf(given);
   if (signal === undefined) return read();

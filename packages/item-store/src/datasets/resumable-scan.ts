@@ -1,5 +1,6 @@
 /*
- * A scan that goes on in its moment through another member of the same volume (W15 in docs/protocols/recovery.md).
+ * A scan that can resume at the same point in time through another member of the same volume (W15 in
+ * docs/protocols/recovery.md).
  */
 import { invariant } from "@holdfast/environment";
 import { rest } from "../keys/key-ranges.ts";
@@ -10,11 +11,11 @@ import type { Dataset } from "./dataset.ts";
 import type { Entry, ScanOptions } from "../types/items.ts";
 import { type ScanPlan, scanPlanOf } from "../handles/scan-options.ts";
 
-/** One scan. */
+/** A scan that remembers its position and its point in time. */
 export class ResumableScan {
   readonly #options: ScanOptions;
   readonly #values: ScanPlan["values"];
-  /** Undefined until the caller has a page. */
+  /** The plan for the rest of the scan. Undefined until the first page was delivered. */
   #left: ScanPlan | undefined;
 
   /** @param values - "lent": the values of pages are views of caches. The caller copies what it changes or gives away. */
@@ -37,7 +38,7 @@ export class ResumableScan {
     return binding.pages(() => {
       const plan = this.#left ?? scanPlanOf(binding, this.#options);
       const { range, limit, expectedItems, isReverse, signal } = plan;
-      // A spread of the plan would cost a short scan a twentieth of its time.
+      // The fields are listed, because spreading the plan would slow a short scan by 5%.
       return {
         range,
         limit,
@@ -49,7 +50,7 @@ export class ResumableScan {
         onMoment: (taken) => void (moment = taken),
         onPage: (page) => {
           const left = this.#left ?? plan;
-          // A scan without a lasting moment has only one page.
+          // A scan that has captured no resumable moment consists of a single page.
           const after = moment && left.range && rest(left.range, page.at(-1)?.key, isReverse);
           this.#left = {
             range: after,

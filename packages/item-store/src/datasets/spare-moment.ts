@@ -1,4 +1,4 @@
-/* Lets a scan that began on a volume at rest outlast the writers that have come since. */
+/* Lets a scan that began on a volume at rest continue after writers have opened the volume. */
 import { type Cancel, invariant } from "@holdfast/environment";
 import { datasetRange } from "../keys/user-key.ts";
 import { findBinding } from "../handles/binding.ts";
@@ -6,7 +6,8 @@ import type { Dataset } from "./dataset.ts";
 import { isLive } from "../handles/stores.ts";
 
 /**
- * Has the server spare the segments that `resting` reads, until the result is called. Those whose space was used again before stay lost.
+ * Asks the server to postpone reusing the blocks of the segments that `resting` reads, until the returned function is called. Blocks
+ * that were already reused stay lost.
  *
  * @param resting - A dataset of a volume at rest.
  * @param member - Any dataset of a member of the same volume.

@@ -1,7 +1,8 @@
 /*
  * Transactions over datasets. All datasets share one key space and one journal, so this is one transaction of the store.
  *
- * The gates of the datasets that a run has used are entered after its body, and left before the next run: a body never delays a destruction.
+ * The gates of the datasets that an attempt has used are entered after its body, and left before the next attempt: a body never delays a
+ * destruction.
  */
 import { checkFunction, type Deferred, deferred } from "@holdfast/environment/internal";
 import type { LivingTransaction } from "../transactions/transaction.ts";
@@ -28,7 +29,8 @@ export interface TransactionAcross {
   /** Lets watches report each write of this attempt, and not only the last one of each key. Intended for layers that commit several calls together. */
   keepEachWrite?(): void;
   /**
-   * Lets the commit of this attempt pass the member's other operations. Intended for a write that another transaction waits for.
+   * Lets the commit of this attempt overtake the member's other operations. Intended for a write that another transaction waits
+   * for.
    *
    * @param outerTurns - The `turns()` of that transaction. The commit does not wait for the keys that they reserve.
    */
@@ -39,7 +41,7 @@ export interface TransactionAcross {
   waitFor?(earlier: Promise<void>): void;
 }
 
-/** Runs `run` so that all that it read and wrote happened at one moment. */
+/** Calls `run` in a transaction, so that all its reads and writes take effect at a single point in time. */
 export async function transactAcross<T>(
   store: DatasetStore,
   run: (transaction: TransactionAcross) => Promise<T>,
@@ -48,13 +50,13 @@ export async function transactAcross<T>(
   checkFunction("run", run);
   let stay: Deferred<void> | undefined;
   let hasFailed = false;
-  /** Undefined if the gates are entered at once. */
+  /** Enters the gates, and holds them until `stay` settles. Returns undefined if that needed no wait. */
   const enter = (lives: ReadonlySet<DatasetExistence>): Promise<void> | undefined => {
     stay = deferred();
     const { promise } = stay;
     const [first] = lives;
     if (lives.size === 1 && first?.tryDuring(() => promise) !== undefined) return undefined;
-    // The gates may never be entered, and the caller gets the error anyway.
+    // Prevents an unhandled rejection if the gates are never entered. The caller gets the error anyway.
     promise.catch(() => {});
     return new Promise((resolve, reject) => {
       const entered = (): Promise<void> => {
@@ -73,7 +75,8 @@ export async function transactAcross<T>(
       if (shared.order.hasQueued) await shared.order.finish();
       return result;
     } finally {
-      // The body of a cancelled transaction may end later, and nobody would leave its gates.
+      // The body of a cancelled transaction may end late. It must not enter gates then, because nothing would release
+      // them.
       const entering = lives.size > 0 && !hasFailed ? enter(lives) : undefined;
       if (entering !== undefined) await entering;
     }
@@ -89,7 +92,7 @@ export async function transactAcross<T>(
   }
 }
 
-/** @param lives - Receives the existence of each dataset that the run uses. */
+/** @param lives - Collects the `DatasetExistence` of each dataset that the attempt uses. */
 function transactionOf(store: DatasetStore, run: Run, lives: Set<DatasetExistence>): TransactionAcross {
   const partIn = (dataset: unknown): TransactionPart => {
     const binding = bindingIn(store, "dataset", dataset);

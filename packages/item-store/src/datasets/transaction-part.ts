@@ -23,7 +23,7 @@ import { partSignalOf, readWith } from "./part-options.ts";
 import { scanPlanOf, type ScanPlan } from "../handles/scan-options.ts";
 import type { TransactionPart } from "../types/transaction-part.ts";
 
-/** What the parts of one run share. */
+/** The state of one attempt of a transaction, shared by all its datasets. */
 export interface Run {
   readonly inner: LivingTransaction;
   readonly order: CallOrder;
@@ -36,14 +36,17 @@ interface OwnPart extends TransactionPart {
   [CURSORS](options: ScanOptions): TransactionCursor<Entry>;
 }
 
-/** A scan of a member's own transaction by pages, for a body that runs elsewhere. The caller must not write to the entries. */
+/**
+ * A scan of a member's own transaction by pages, for a body that runs in a remote client. The caller must not write to
+ * the entries.
+ */
 export function openCursor(part: TransactionPart, options: ScanOptions): TransactionCursor<Entry> {
   invariant(CURSORS in part, "cursors are opened in a member's own transaction");
   // Only `partOf` makes objects with this symbol.
   return (part as OwnPart)[CURSORS](options);
 }
 
-/** The calls are functions of their own, so a body may take them apart. */
+/** Creates a transaction's calls for one dataset. They do not depend on `this`, so a body may destructure them. */
 export function partOf(run: Run, binding: Binding): TransactionPart {
   const { inner, order } = run;
   const { keys, lifetimes, life } = binding;
@@ -94,7 +97,7 @@ export function partOf(run: Run, binding: Binding): TransactionPart {
   return part;
 }
 
-/** The work of the calls, on checked arguments. */
+/** Implements a transaction's calls for one dataset. The arguments are already validated. */
 class PartCalls {
   readonly #run: Run;
   readonly #binding: Binding;
@@ -104,7 +107,7 @@ class PartCalls {
     this.#binding = binding;
   }
 
-  /** The stored value of a living item. */
+  /** The stored value of an item, or undefined if it is missing or has expired. */
   async read(key: Key): Promise<Uint8Array | undefined> {
     const { life } = this.#binding;
     const stored = await this.#run.inner.getLiving(key);
@@ -151,7 +154,7 @@ class PartCalls {
         throw new TransactionTooLargeError(sizeBytes, JOURNAL_ENTRY_BYTES_MAX);
       onProgress?.(count);
     });
-    // Only now, so that a call that fails has deleted nothing.
+    // Deletes only after the scan has succeeded, so that a failed call has deleted nothing.
     for (const key of keys) this.#run.inner.del(key, this.#binding.durability);
     return keys.length;
   }

@@ -50,7 +50,7 @@ function eventsOf({ changes }: LogPage, after: LogPosition, prefix: Uint8Array):
   return events;
 }
 
-/** From the end, where the prefixes of many watchers differ. */
+/** Compares from the end of the prefix, because that is where the prefixes of different watchers usually differ. */
 function beginsWith(key: Uint8Array, prefix: Uint8Array): boolean {
   if (key.length < prefix.length) return false;
   for (let index = prefix.length - 1; index >= 0; index -= 1) if (key[index] !== prefix[index]) return false;

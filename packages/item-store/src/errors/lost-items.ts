@@ -1,35 +1,35 @@
-/* What a damaged place held, and the words for it. */
+/* Attaches the items that damage has destroyed to errors, and describes them in messages. */
 import { isError } from "@holdfast/environment";
 import { StaleSegmentError, type Salvage } from "@holdfast/segment";
 import { shownKey } from "./shown-key.ts";
 import type { LostItems } from "../types/items.ts";
 
-/** Keys that a sentence names, and characters of each. */
+/** The maximum number of keys that a message lists, and the maximum characters of each. */
 const NAMED_KEYS_MAX = 4;
 const KEY_CHARACTERS_MAX = 80;
 
-/** What a read has found out about the rows that it needs. It means damage only if the newest manifest has the segment. */
+/** The rows that a read needed and could not get. They indicate damage only if the newest manifest still lists the segment. */
 export interface LostRows {
   readonly salvage: Salvage;
   readonly items: LostItems;
 }
 
-/** Beside the errors, because those are logged and sent to other processes, and a salvage holds a whole segment. */
+/** Kept outside the errors, because errors are logged and sent to other processes, and a salvage holds a whole segment. */
 const FOUND: WeakMap<Error, LostRows> = new WeakMap();
 
-/** The error of a read, with what it has found out. */
+/** Returns a copy of a read's error with the lost rows attached. */
 export function withLostRows(cause: StaleSegmentError, found: LostRows): StaleSegmentError {
   const error = new StaleSegmentError(cause.message, cause.facts, { cause });
   FOUND.set(error, found);
   return error;
 }
 
-/** What {@link withLostRows} has given an error. */
+/** The lost rows that {@link withLostRows} has attached to an error. */
 export function lostRowsOf(error: unknown): LostRows | undefined {
   return isError(error) ? FOUND.get(error) : undefined;
 }
 
-/** `the keys "a", "b" and up to 3 unknown keys from "a" to "f"`. */
+/** Describes lost items, for example as `the keys "a", "b" and up to 3 unknown keys from "a" to "f"`. */
 export function lostItemsText({ keys, unknownCount, from, to, isWholeRange }: LostItems): string {
   const range = `from ${from === undefined ? "the first" : shortKey(from)} to ${to === undefined ? "the last" : shortKey(to)}`;
   if (isWholeRange === true) return `any key ${range}`;

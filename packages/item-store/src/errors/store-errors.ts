@@ -39,7 +39,7 @@ export class ValueTooLongError extends HoldfastError<
 > {
   static override readonly name: string = "ValueTooLongError";
 
-  /** @param field - Where an encoding has stopped. `lengthBytes` is then the length up to that field. */
+  /** @param field - The field at which encoding stopped. `lengthBytes` is then the length up to that field. */
   constructor(lengthBytes: number, maxBytes: number, field?: string) {
     const remedy = largerVolumeFor(lengthBytes, maxBytes);
     const length = field === undefined ? `${lengthBytes}${remedy}` : `${lengthBytes} or more up to ${field}`;
@@ -53,7 +53,7 @@ export class ValueTooLongError extends HoldfastError<
   }
 }
 
-/** The end of the message if a larger volume takes the value; otherwise empty. */
+/** A hint for the end of the message if a larger volume would accept the value; otherwise empty. */
 function largerVolumeFor(lengthBytes: number, maxBytes: number): string {
   if (maxBytes > ITEM_VALUE_BYTES_MAX)
     return lengthBytes <= LONG_VALUE_BYTES_MAX ? ": volumes of 160 MiB or more take values of 16 MiB" : "";

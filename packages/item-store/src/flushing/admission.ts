@@ -11,10 +11,10 @@ import type { Clock } from "@holdfast/environment";
 import type { StorePool } from "../ports/store-ports.ts";
 import { isShortOfSpace } from "./shortage.ts";
 
-/** Refusals after which a transaction fails. One is not enough: other members may be about to return blocks. */
+/** The number of refusals after which a transaction fails. One is not enough: other members may be about to return blocks. */
 export const ADMISSION_FAILURES_MAX = 8;
 
-/** A second refusal is final after so long, in milliseconds: each one may have taken a whole round of compaction. */
+/** After this many milliseconds, any refusal but the first is final, because each may have taken a whole round of compaction. */
 const ADMISSION_MS_MAX = 2000;
 
 /** Pause after a refusal, in milliseconds. */
@@ -23,11 +23,11 @@ const ADMISSION_PAUSE_MS = 50;
 /** The blocks that flushing needs. */
 export interface BlockNeed {
   readonly blocks: number;
-  /** Blocks that may stay unused at the end of each run, because an item is not split. 0 if any run will do. */
+  /** Blocks that may stay unused at the end of each contiguous run, because an item is not split. 0 if any run will do. */
   readonly endBlocks: number;
 }
 
-/** What an admission works with. */
+/** The dependencies of {@link Admission}. */
 export interface AdmissionOptions {
   readonly space: StorePool;
   readonly clock: Clock;
@@ -35,7 +35,7 @@ export interface AdmissionOptions {
   check(): void;
 }
 
-/** Asks for blocks ahead of what is written; one transaction at a time. */
+/** Reserves blocks before a transaction is written, for one transaction at a time. */
 export class Admission {
   readonly #options: AdmissionOptions;
 

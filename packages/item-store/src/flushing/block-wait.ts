@@ -1,6 +1,4 @@
-/*
- * One transaction's wait for blocks from the server. The wait may end before its request does, which cannot be taken back.
- */
+/* One transaction's wait for blocks from the server. The wait may end before its request does, which cannot be cancelled. */
 import { type Clock, deferred } from "@holdfast/environment";
 
 /** Asks for blocks until it has them, or until `isWanted` turns false. */
@@ -12,12 +10,15 @@ type Outcome =
 
 /** A wait for blocks. */
 export class BlockWait {
-  /** Resolves when the request has ended, however it did. */
+  /** Resolves when the request has settled, whether or not it succeeded. */
   readonly answered: Promise<void>;
   #outcome: Outcome | undefined;
   #wake: () => void = () => {};
 
-  /** @param former - The request of the wait before this one. Only one is at the server, so that abandoned ones do not pile up. */
+  /**
+   * @param former - The request of the previous wait. Only one request is in flight at a time, so that abandoned ones
+   * do not pile up.
+   */
   constructor(request: BlockRequest, former: Promise<void> | undefined) {
     const isWanted = (): boolean => !this.isOver;
     const asked = former === undefined ? request(isWanted) : former.then(() => request(isWanted));
@@ -27,7 +28,7 @@ export class BlockWait {
     );
   }
 
-  /** True once it has its blocks, has failed, or was abandoned. */
+  /** True once the wait has its blocks, has failed, or was abandoned. */
   get isOver(): boolean {
     return this.#outcome !== undefined;
   }

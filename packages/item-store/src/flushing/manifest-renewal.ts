@@ -1,25 +1,26 @@
 /*
- * Fetches the manifest anew while it has segments with many deletions.
+ * Refreshes the manifest while it has segments with many deletions.
  *
- * Compaction drops them soon, with what they hide, but a member that reads under locks it has cached hears of no new manifest by
- * itself, and would walk over them for ever. So it looks when a scan meets them, and a few times after that and after each flush of them.
+ * Compaction soon drops such deletions and the items that they hide. But a member that reads under cached locks is not told of a new
+ * manifest, and would scan over them forever. So it refreshes when a scan meets them, and polls a few times after that and after flushing
+ * them.
  */
 import type { Cancel } from "@holdfast/environment";
 import type { SegmentRef } from "@holdfast/segment";
 import type { StorePorts } from "../ports/store-ports.ts";
 
-/** Deletions in one segment that are worth a look at the manifest. */
+/** A scan triggers a refresh if it meets a segment with at least this many deletions. */
 const DELETIONS_MIN = 1000;
 
-/** Time between two looks, in milliseconds. */
+/** The minimum interval between refreshes, in milliseconds. */
 const RENEWAL_MS = 1000;
 
-/** The pause between looks that no scan has asked for doubles up to this. Then they end: a full volume may keep its deletions. */
+/** The interval of background polls doubles up to this. Polling then stops, because a full volume may keep its deletions. */
 const PAUSE_MS_MAX = 16_000;
 
 type Ports = Pick<StorePorts, "clock" | "manifest" | "refreshManifest">;
 
-/** Looks for a newer manifest now and then. */
+/** Polls for a newer manifest. */
 export class ManifestRenewal {
   readonly #ports: Ports;
   #nextAt = 0;
@@ -30,19 +31,19 @@ export class ManifestRenewal {
     this.#ports = ports;
   }
 
-  /** These segments are walked over: a later walk may find a newer manifest. */
+  /** Called with the segments of a scan. If they have many deletions, refreshes the manifest for later scans. */
   walked(refs: readonly SegmentRef[]): void {
     const { clock } = this.#ports;
     if (refs.some(({ tombstoneCount }) => tombstoneCount >= DELETIONS_MIN) && clock.now() >= this.#nextAt)
       this.#look(RENEWAL_MS);
   }
 
-  /** The manifest has new segments of this member. */
+  /** Called after a flush, which may have added segments with many deletions. */
   flushed(): void {
     this.#lookAfter(RENEWAL_MS);
   }
 
-  /** Ends the looks, once the store has ended. */
+  /** Stops polling, once the store has ended. */
   ended(): void {
     this.#hasEnded = true;
     this.#cancel?.();

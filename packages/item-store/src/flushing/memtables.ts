@@ -11,7 +11,7 @@
  *
  * A store that has written little for a while returns its spare blocks and shrinks its journal.
  *
- * Freezing takes the same turn as the groups of the commit, so every group of an epoch is in that epoch's table.
+ * Freezing takes the same mutex as each group commit, so every group of an epoch is in that epoch's table.
  */
 import { type Cancel, type Mutex, invariant } from "@holdfast/environment";
 import { CHUNK_BLOCKS, STORED_VALUE_BYTES_MAX } from "@holdfast/segment/internal";
@@ -29,13 +29,16 @@ import { FLUSH_FAILURES_MAX, isShortOfSpace, Shortage } from "./shortage.ts";
 import { blocksForLayers, blocksToWrite, endBlocksFor, itemsBytesOf } from "./write-segments.ts";
 import { writeWithRetries } from "./write-with-retries.ts";
 
-/** The default size at which the active memtable is flushed. Several flushed ones wait for the garbage collector. */
+/**
+ * The default size at which the active memtable is flushed. It is modest, because several flushed tables may await
+ * garbage collection.
+ */
 export const MEMTABLE_BYTES_MAX: number = 8 * 1024 * 1024;
 
 /** This many deletions trigger an early flush, because scans must skip them until compaction has dropped them. */
 const DELETIONS_MAX = 1000;
 
-/** Delay of that flush. */
+/** The delay of the early flush for deletions. */
 const DELETIONS_MS = 500;
 
 /** A table of this many blocks is flushed when the server asks for room: it may hide as many blocks of older items. */
@@ -47,32 +50,35 @@ const LAYERS_DUE = 3;
 /** A table with this many layers takes no more writes, so that the segments of two epochs fit one commit. */
 const LAYERS_MAX = 15;
 
-/** Delay, in milliseconds, from a write to the check whether the store is at rest. */
+/** Delay, in milliseconds, from a write to the check whether the store is idle. */
 const REST_MS = 30_000;
 
-/** Most journal blocks that a store at rest writes in that time. */
+/** A store counts as idle if it writes at most this many journal blocks within {@link REST_MS}. */
 const RESTING_BLOCKS = 32;
 
-/** How long a transaction waits for blocks in the turn, in milliseconds. A server that has blocks answers sooner. */
+/**
+ * How long a transaction waits for blocks while it holds the commit mutex, in milliseconds. A server that has blocks
+ * answers sooner.
+ */
 const IN_TURN_MS_MAX = 100;
 
-/** What the memtables work with. */
+/** The dependencies and options of {@link Memtables}. */
 export interface MemtableOptions {
   readonly ports: StorePorts;
   readonly journal: Journal;
   readonly size: JournalSize;
   readonly cache: ReadCache;
   readonly renewal: ManifestRenewal;
-  /** The turn that groups of the commit take. */
+  /** The mutex that each group commit holds. */
   readonly turn: Mutex;
   readonly bytesMax: number;
-  /** Told once when a flush failed: nothing can be written any more. */
+  /** Called once when a flush has failed. Nothing can be written afterwards. */
   failed(error: unknown): void;
   /** Throws if the store has ended. */
   check(): void;
 }
 
-/** What an entry of the journal needs room for. */
+/** The sizes that determine how much space a journal entry needs. */
 export interface EntrySize {
   readonly itemsBytes: number;
   readonly longestValueBytes: number;
@@ -86,7 +92,7 @@ interface Frozen {
   readonly recorded: Promise<void>;
 }
 
-/** The blocks that a flush takes from the pool, counted. */
+/** Wraps the pool, and counts the blocks that a flush takes from it. */
 class CountedSpace implements StoreSpace {
   takenBlocks = 0;
   readonly #space: StoreSpace;
@@ -118,7 +124,7 @@ class CountedSpace implements StoreSpace {
   }
 }
 
-/** The memtables of one store and their way into segments. */
+/** Holds the memtables of one store, and flushes them to segments. */
 export class Memtables {
   readonly keptDeletions: KeptDeletions;
   readonly #options: MemtableOptions;
@@ -126,11 +132,11 @@ export class Memtables {
   readonly #admission: Admission;
   #active: ItemTable = new ItemTable(STORED_VALUE_BYTES_MAX);
   #frozen: Frozen | undefined;
-  /** True while a transaction waits for blocks in the turn: no group is half done then. */
+  /** True while a transaction holds the commit mutex and waits for blocks. No group is partly committed then. */
   #isAdmitting = false;
   /** The newest wait for blocks, until its request is answered. */
   #wait: BlockWait | undefined;
-  /** A run that was taken to make the journal long enough for the first transaction. */
+  /** An extent that was allocated to make the journal long enough for the first queued transaction. */
   #run: StoreExtent | undefined;
   #hasEnded = false;
   #cancelDeletions: Cancel | undefined;
@@ -153,7 +159,7 @@ export class Memtables {
     return this.#active;
   }
 
-  /** The tables that hold what is in no manifest yet, newest first. */
+  /** The tables whose items are not yet in the manifest, newest first. */
   get tables(): readonly ItemTable[] {
     return this.#frozen === undefined ? [this.#active] : [this.#active, this.#frozen.table];
   }
@@ -174,9 +180,10 @@ export class Memtables {
   }
 
   /**
-   * Resolves when everything that is committed now is recorded.
+   * Resolves when everything that is committed now is in the manifest.
    *
-   * @throws what a full volume says, after {@link FLUSH_FAILURES_MAX} attempts; the flush goes on all the same.
+   * @throws the error of a full volume, after {@link FLUSH_FAILURES_MAX} attempts; the flush continues in the
+   * background.
    */
   async flush(): Promise<void> {
     this.#shortage.retryNow();
@@ -193,7 +200,10 @@ export class Memtables {
       await this.#shortage.awaitFlush(this.#frozen.recorded, FLUSH_FAILURES_MAX);
   }
 
-  /** Waits while flushes lag behind cuts. Snapshots thus slow down before writers meet {@link LAYERS_MAX}. Throws like {@link flush}. */
+  /**
+   * Waits while flushes lag behind snapshots. Snapshots thus slow down before writers reach {@link LAYERS_MAX}. Throws
+   * like {@link flush}.
+   */
   async keepUpWithCuts(): Promise<void> {
     if (this.#active.layers.length >= LAYERS_DUE && this.#frozen !== undefined)
       await this.#shortage.awaitFlush(this.#frozen.recorded, FLUSH_FAILURES_MAX);
@@ -212,7 +222,7 @@ export class Memtables {
   }
 
   /**
-   * Records the writes that may hide older items, so that compaction can free space.
+   * Flushes the writes that may hide older items, so that compaction can free space.
    *
    * @returns Blocks to keep in the pool for the remaining items.
    */
@@ -223,12 +233,13 @@ export class Memtables {
     const isWorthwhile =
       this.#active.tombstoneCount > 0 || blocksToWrite(itemsBytesOf(this.#active)) >= WORTHWHILE_BLOCKS;
     if (isWorthwhile && this.#frozen === undefined) {
-      // A transaction that waits for blocks holds the turn and depends on this flush: taking the turn would deadlock.
+      // A transaction that waits for blocks holds the commit mutex and depends on this flush: taking the mutex would
+      // deadlock.
       if (this.#isAdmitting) this.#freeze();
       else await turn.run(async () => this.#freezeIf(journal.epoch));
     }
     await this.#frozen?.recorded;
-    // A transaction that waits for blocks has collected some.
+    // All blocks are kept, because a waiting transaction is still collecting them.
     if (this.#isAwaitingBlocks) return Number.POSITIVE_INFINITY;
     return this.#active.rowCount === 0 && this.#frozen === undefined ? 0 : this.#neededBlocks(0);
   }
@@ -249,7 +260,10 @@ export class Memtables {
     this.#cancelRest?.();
   }
 
-  /** True if an entry may be written now. @param added - The writes of its last transaction; those before had room. */
+  /**
+   * True if an entry may be written now. @param added - The writes of its last transaction; the earlier transactions
+   * were already checked.
+   */
   hasRoom(entry: EntrySize, added: Writes): boolean {
     const { itemsBytes, isDeletesOnly } = entry;
     if (!this.#hasJournalRoom(itemsBytes, isDeletesOnly)) return false;
@@ -281,9 +295,9 @@ export class Memtables {
 
   /**
    * Makes room in the journal for the items of an entry, waiting for a flush if necessary, and reserves blocks for them. The caller holds
-   * the turn.
+   * the commit mutex.
    *
-   * @returns A wait for blocks that lasts. The caller gives up the turn until it is over, and then calls again.
+   * @returns A pending wait, if blocks do not arrive soon. The caller releases the mutex until it is over, and then calls again.
    * @throws the error of a full volume, after repeated refusals.
    */
   async makeRoom(entry: EntrySize, writes: Writes): Promise<BlockWait | undefined> {
@@ -342,7 +356,10 @@ export class Memtables {
     return wait.isOver ? undefined : wait;
   }
 
-  /** In the turn: the transaction that {@link makeRoom} worked for was refused or cancelled. */
+  /**
+   * Releases the space that {@link makeRoom} took for a transaction that was then refused or cancelled. The caller
+   * holds the commit mutex.
+   */
   async giveUpRoom(): Promise<void> {
     const { size, journal } = this.#options;
     this.#returnRun();
@@ -379,7 +396,7 @@ export class Memtables {
     );
   }
 
-  /** In the turn, after a group was applied: starts a flush if it is time and none is under way. */
+  /** Called under the commit mutex after a group was applied. Starts a flush if one is due and none is running. */
   applied(): void {
     this.#options.size.wrote();
     this.#restSoon();
@@ -391,7 +408,10 @@ export class Memtables {
     this.#writeDeletionsSoon();
   }
 
-  /** Called after each group, and after each flush: one that is under way keeps the active table from being frozen. */
+  /**
+   * Schedules an early flush if there are many deletions. It is also called after each flush, since a running flush
+   * prevents freezing.
+   */
   #writeDeletionsSoon(): void {
     if (this.#active.tombstoneCount < DELETIONS_MAX || this.#hasEnded) return;
     const { turn, journal, ports } = this.#options;
@@ -428,7 +448,7 @@ export class Memtables {
   /** Shrinks the journal and returns spare blocks. */
   async #rest(): Promise<void> {
     await this.#shrinkJournal();
-    // In whole chunks, as blocks are handed out; so the next small write need not ask for some.
+    // Rounds up to whole chunks, the unit of allocation, so that the next small write need not request blocks.
     const keptBlocks = Math.ceil(this.#neededBlocks(0) / CHUNK_BLOCKS) * CHUNK_BLOCKS;
     await this.#options.ports.space.release?.(keptBlocks);
   }
@@ -443,7 +463,7 @@ export class Memtables {
     });
   }
 
-  /** In the turn: freezes the active table if it is that of `epoch` still, and none is frozen. */
+  /** Freezes the active table if it still belongs to `epoch` and no table is frozen. The caller holds the commit mutex. */
   #freezeIf(epoch: bigint): void {
     this.#options.check();
     if (this.#frozen === undefined && this.#options.journal.epoch === epoch && this.#active.rowCount > 0)
@@ -457,7 +477,7 @@ export class Memtables {
         await wait(this.#frozen.recorded);
         continue;
       }
-      // Another flush, or the commit itself, may have frozen this epoch while the turn was awaited.
+      // Another flush, or the commit itself, may have frozen this epoch while the mutex was awaited.
       await turn.run(async () => this.#freezeIf(epoch));
     }
   }
@@ -497,7 +517,7 @@ export class Memtables {
     this.#writeDeletionsSoon();
   }
 
-  /** The next epoch in this half would not be safe from a late write of this one. */
+  /** Moves a journal half in which a write was sent twice, because the late duplicate could overwrite the next epoch there. */
   async #leaveDoubtfulHalf(epoch: bigint): Promise<void> {
     const { ports, journal } = this.#options;
     const half = journal.doubtfulHalf(epoch);

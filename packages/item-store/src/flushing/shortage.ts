@@ -51,7 +51,7 @@ export class Shortage {
   #error: unknown;
   #wake: (() => void) | undefined;
 
-  /** @param check - Throws if the store has ended: looked at around each pause. */
+  /** @param check - Throws if the store has ended. It is called before and after each pause. */
   constructor(clock: Clock, check: () => void) {
     this.#clock = clock;
     this.#check = check;
@@ -90,7 +90,7 @@ export class Shortage {
     }
   }
 
-  /** The same for transactions, which share {@link SHORTAGE_PATIENCE}: once it is used up they are told at once. */
+  /** Like {@link awaitFlush}, for transactions. After {@link SHORTAGE_PATIENCE} consecutive failures, they all fail immediately. */
   async awaitFlushBriefly(flush: Promise<void>): Promise<void> {
     if (this.#failureCount >= SHORTAGE_PATIENCE) throw this.#error;
     await this.awaitFlush(flush, SHORTAGE_PATIENCE - this.#failureCount);

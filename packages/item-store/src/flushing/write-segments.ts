@@ -2,8 +2,9 @@
  * Writes a table out as level-0 segments, in key order. A member does it with a memtable, the server with the
  * replayed journal of a dead member.
  *
- * Extents are used as they come: short ones make more and smaller segments. A write that failed may land later: the
- * blocks of a segment that could not be finished are in doubt, and are given back as such. Those of finished ones are quiet.
+ * Extents are used as they come: short ones make more and smaller segments. A write that failed may land later: the blocks
+ * of a segment that could not be finished are in doubt, and are given back as such. Finished segments have no write in
+ * flight.
  */
 import {
   BLOCK_BYTES,
@@ -30,16 +31,16 @@ import { isShortOfSpace } from "./shortage.ts";
 import type { TableCursor } from "../memtable/table-cursor.ts";
 import { blocksFor } from "@holdfast/segment/internal";
 
-/** Items packed between two turns of other events: under a millisecond of work. */
+/** The number of items packed in one iteration of the event loop: under a millisecond of work. */
 const ITEMS_PER_TURN = 1024;
 
-/** Extents too small for one item that are put aside before the space counts as too fragmented. */
+/** Space counts as too fragmented after this many extents in a row that are too small for the next item. */
 const SMALL_EXTENTS_MAX = 8;
 
 /** The maximum number of segments per table, as many as fit in one message to the server. Needing more means that space is too fragmented. */
 export const TABLE_SEGMENTS_MAX = 64;
 
-/** Blocks asked for beyond the items, so that large values with the gaps behind them seldom need one more segment. */
+/** Extra blocks to request, so that large values and their padding seldom need one more segment. */
 const SPARE_BLOCKS = 48;
 
 /** The device, space and identity with which segments are written. */
@@ -60,8 +61,8 @@ export function itemsBytesOf(table: ItemTable): number {
 }
 
 /**
- * Blocks that are enough to write out items that take so many bytes in a journal, unless space comes in short runs: a third
- * for index, filter, and the ends of data blocks, which values of 4 to 16 KiB leave empty.
+ * The blocks that suffice to flush `itemsBytes` of journal items, unless free space is fragmented. A third is added for the
+ * index, the filter, and the padding that values of 4 to 16 KiB leave in data blocks.
  */
 export function blocksToWrite(itemsBytes: number): number {
   return blocksFor(itemsBytes * 1.35) + SPARE_BLOCKS;
@@ -128,7 +129,7 @@ interface LayerWork {
   readonly cursor: TableCursor;
   readonly itemsBytes: number;
   readonly hasCuts: boolean;
-  /** What the layer before has left of its last extent. Small layers thus share one. */
+  /** The unused part of the previous layer's last extent. Small layers thus share one extent. */
   readonly rest: StoreExtent | undefined;
 }
 
@@ -192,7 +193,7 @@ async function fill(writer: SegmentWriter, cursor: TableCursor, clock: Clock): P
   return true;
 }
 
-/** An extent as long as there is, and long enough for the next item. */
+/** Allocates an extent for as many of the remaining items as possible, and at least for the next one. */
 async function takeExtent(
   space: StoreSpace,
   remainingBytes: number,

@@ -10,10 +10,10 @@ import type { SegmentRef } from "@holdfast/segment";
 import type { ItemTable } from "../memtable/item-table.ts";
 import { type SegmentTarget, writeSegments } from "./write-segments.ts";
 
-/** Attempts in all, where time may help. */
+/** The total number of attempts after a transient failure. */
 const PATIENT_ATTEMPTS = 4;
 
-/** Attempts in all on a device that answers with errors: one place of it may be bad. */
+/** The total number of attempts after other device errors. One retry helps if only one spot of the device is bad. */
 const PLAIN_ATTEMPTS = 2;
 
 /** Pause after the first attempt, in milliseconds; it doubles each time. */

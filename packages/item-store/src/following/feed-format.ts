@@ -8,26 +8,27 @@
  *       16     8  the epoch of the server's journal, as a double
  *       24     8  the last recorded epoch, as a double
  *       32     8  a version of the manifest that has that epoch
- *       40     8  when the first commit under way is due (Z10), as a double
+ *       40     8 the earliest deadline of a commit in flight (Z10), as a double
  *       48     …  records: kind u8, length of the key u16, length of the value u32, the key, the value
  *
- * A reader that has fallen behind finds other bytes at its position, and users choose some of these. They do not know the secret.
+ * A reader that has fallen behind finds other bytes at its position, and users choose some of these. Users cannot forge an entry,
+ * because they do not know the secret.
  */
 import { crc32c, type Key } from "@holdfast/wire-format/internal";
 
-/** Bytes of the header, and so of the mark. */
+/** The size of an entry's header. The end mark is a header without content. */
 export const MARK_BYTES = 16;
 
 const RECORDS_OFFSET = 48;
 const RECORD_BYTES = 7;
 
-/** What a record says of its key. */
+/** The kinds of records in a feed entry. */
 export const RecordKind = {
   value: 0,
   deletion: 1,
   /** The server holds the lock range that starts with the key, and the feed has all its items that are in no manifest. */
   begin: 2,
-  /** The server gives that lock up. */
+  /** The server releases the lock range that starts with the key. */
   end: 3,
 } as const;
 
@@ -38,7 +39,7 @@ export interface FeedRecord {
   readonly value?: Uint8Array | undefined;
 }
 
-/** The server's store at the time of an entry. */
+/** The state of the server's store at the time of an entry. */
 export interface FeedState {
   readonly epoch: number;
   readonly recordedEpoch: number;
@@ -46,15 +47,15 @@ export interface FeedState {
   readonly dueMs: number;
 }
 
-/** Where an entry stands. */
+/** The position of an entry in its feed, and the feed's secret for the checksum. */
 export interface FeedPlace {
   readonly position: number;
   readonly secret: number;
 }
 
-/** Takes the content of entries. Keys and values are lent. */
+/** Receives the content of entries. Keys and values are borrowed, and must be copied to be kept. */
 export interface FeedSink {
-  /** Precedes the records of each entry. */
+  /** Called before the records of each entry. */
   enter(state: FeedState): void;
   take(kind: number, key: Key, value: Uint8Array): void;
 }
@@ -66,7 +67,7 @@ export function entrySizeBytes(records: readonly FeedRecord[]): number {
   return sizeBytes;
 }
 
-/** Bytes that hold entries. */
+/** Encodes and decodes feed entries in a buffer. */
 export class EntryBytes {
   readonly bytes: Uint8Array;
   readonly #view: DataView;
@@ -96,7 +97,7 @@ export class EntryBytes {
     this.#seal(0, at, place);
   }
 
-  /** Writes the mark that says that no entry has this position yet. */
+  /** Writes the end mark, which tells readers that no entry exists at this position yet. */
   writeMark(at: number, place: FeedPlace): void {
     this.#seal(at, MARK_BYTES, place);
   }

@@ -1,25 +1,28 @@
 /*
  * Reads a feed to its end, from the server's file or by requests.
  *
- * D40. In the file only a whole mark at the reader's position is the end. Anything else may be a write in progress, a later lap or an
- * emptied file, and only the server can tell these apart.
+ * D40. In the file only an intact end mark at the reader's position is the end. Anything else may be a write in progress, data from
+ * after the ring has wrapped around or an emptied file, and only the server can tell these apart.
  */
 import { type Clock, concatBytes, type SharedFileReader } from "@holdfast/environment/internal";
 import { EntryBytes, type FeedSink, MARK_BYTES } from "./feed-format.ts";
 import type { FeedPiece, FeedStart } from "../ports/follow-messages.ts";
 import type { FollowPorts } from "../ports/follow-ports.ts";
 
-/** Most looks find a few short entries or none. */
+/** The first read is small, because most polls find a few short entries or none. */
 const FIRST_READ_BYTES = 2048;
 const BUFFER_BYTES = 65_536;
 
-/** A write in progress is usually over at the next read. */
+/** The number of attempts to read a torn entry. A write in progress has usually finished by the next read. */
 const TORN_READS_MAX = 3;
 
-/** The first pause after a file that cannot be opened. It doubles: the reader may be of another host or user. */
+/**
+ * The first back-off after the feed's file could not be opened. It doubles, because the reader may be on another host
+ * or run as another user.
+ */
 const UNOPENED_PAUSE_MS = 1000;
 
-/** The end of a feed, as the server has told it. */
+/** The end of a feed, as the server has reported it. */
 export type ToldEnd = Pick<FeedPiece, "end" | "nowMs">;
 
 /** The reader of one feed. */
@@ -69,7 +72,10 @@ export class FeedReader {
     return false;
   }
 
-  /** Passes the entries up to an end that the server has had during the call. Undefined if the feed is over for this reader. */
+  /**
+   * Fetches entries from the server until it has reached the end of the feed, and passes them to the sink. Undefined if
+   * this reader can no longer follow the feed.
+   */
   async ask(): Promise<ToldEnd | undefined> {
     const from = this.#position;
     const pieces: Uint8Array[] = [];
@@ -99,7 +105,10 @@ export class FeedReader {
     );
   }
 
-  /** Takes the whole entries of these bytes. A number is the size of the first one that they lack, as far as it is known. */
+  /**
+   * Passes the complete entries in these bytes to the sink. A numeric result is the size of the first incomplete entry,
+   * or 0 if unknown.
+   */
   #take(entries: EntryBytes, from: number, end: number): "mark" | "torn" | number {
     for (let at = from; at + MARK_BYTES <= end;) {
       const sizeBytes = entries.sizeAt(at, this.#position);

@@ -1,25 +1,25 @@
 /*
- * The bytes of a feed: a ring in the server's memory, and the same ring in a file for the followers on its kernel.
+ * The bytes of a feed: a ring in the server's memory, and the same ring in a file for the followers on the same host.
  *
- * All followers share one file. With a file for each, one could read a write that the next does not find yet. One write puts an entry in
- * the place of the mark, and a new mark behind it.
+ * All followers share one file. With a file per follower, one follower could see a write that another does not see yet. One write puts an
+ * entry in the place of the mark, and a new mark behind it.
  *
- * A file that is not written any more is emptied first (D37), so its readers ask the server. That also lets a new file take its place at any
- * time. A file has a name only for a moment, in which its readers open it.
+ * A file that is not written any more is emptied first (D37), so its readers ask the server. That also lets a new file take its place at
+ * any time. A file is unlinked shortly after its creation, so readers must open it at once.
  */
 import type { Cancel, Clock, Logger, Random, SharedFile, SharedFiles } from "@holdfast/environment";
 import { EntryBytes, entrySizeBytes, type FeedRecord, type FeedState, MARK_BYTES } from "./feed-format.ts";
 import { type FeedPiece, LOOK_BYTES_MAX, type LookRequest } from "../ports/follow-messages.ts";
 
-/** Default size of the ring: seconds of the writes of a busy server. */
+/** Default size of the ring: enough for some seconds of the writes of a busy server. */
 export const FEED_BYTES: number = 4 * 1024 * 1024;
 
-/** How long a file keeps its name. */
+/** The time for which readers can open a new file, before it is unlinked. */
 const NAMED_MS = 1000;
 
 const SCRATCH_BYTES = 65_536;
 
-/** What a feed works with. */
+/** The dependencies and options of a {@link Feed}. */
 export interface FeedOptions {
   readonly sizeBytes: number;
   readonly files: SharedFiles | undefined;
@@ -38,7 +38,7 @@ export class Feed {
   #end = 0;
   #files: SharedFiles | undefined;
   #file: SharedFile | undefined;
-  /** Set while the file has its name. */
+  /** Cancels the timer that unlinks the file. It is set only while the file still has its name. */
   #cancelHiding: Cancel | undefined;
 
   constructor(options: FeedOptions) {
@@ -81,7 +81,7 @@ export class Feed {
     };
   }
 
-  /** @throws if the file cannot be emptied. Its readers would then take it for complete. */
+  /** @throws if the file cannot be emptied. Its readers would then mistake it for an up-to-date feed. */
   close(): void {
     const file = this.#file;
     this.#cancelHiding?.();

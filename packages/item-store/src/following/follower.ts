@@ -1,10 +1,11 @@
 /*
- * Decides when a member follows its server, and takes moments of followed ranges (docs/protocols/served-ranges.md).
+ * Decides when a member follows its server, which means reading served ranges locally from the server's feed
+ * (docs/protocols/served-ranges.md).
  *
- * Following costs a flush at its start, and then the work of applying each write. So a member follows only while it reads enough. Nothing
- * here concerns safety but {@link Follower.stop} and the order of the steps in {@link Follower.moment}.
+ * Following costs a flush at its start, and then the work of applying each write. So a member follows only while it reads enough. Only
+ * {@link Follower.stop} matters for safety here; scans/followed-moment.ts has the order of steps for scans.
  *
- * Reads do all the upkeep. The only timer is the deadline of an idle follower, which they keep moving.
+ * Reads trigger all maintenance. The only timer is the idle timeout, which reads keep extending.
  */
 import { type Cancel, cancellable, copyBytes, HoldfastError } from "@holdfast/environment/internal";
 import type { Key, KeyRange } from "@holdfast/wire-format";
@@ -19,29 +20,29 @@ import { Following } from "./following.ts";
 import { ASKED_RANGES_MAX, type FeedStart } from "../ports/follow-messages.ts";
 import type { FollowPorts } from "../ports/follow-ports.ts";
 
-/** A member follows after so many shipped reads within {@link WINDOW_MS}. */
+/** A member starts following after it has sent this many reads to the server within {@link WINDOW_MS}. */
 const SHIPPED_READS_MIN = 8;
 const WINDOW_MS = 1000;
 
-/** A read reviews the following if the last review is so old. */
+/** The interval at which reads trigger a review of whether following is still worthwhile. */
 const REVIEW_MS = 250;
 
-/** A follower tells the server of its reads once in so many writes. The server's range policy waits for twice as many. */
+/** A follower reports its reads to the server once per this many writes. The server's range policy waits for twice as many. */
 const REPORT_ITEMS = 16;
 
-/** It stops after so long without a review. */
+/** Following stops after this long without a review, that is, without reads. */
 const IDLE_MS = 10_000;
 
-/** Applying so many writes costs about as much as one shipped read. */
+/** Applying this many writes costs about as much as sending one read to the server. */
 const ITEMS_PER_READ_MAX = 100;
 
-/** It stops when it has applied so many writes that no read has paid for. */
+/** Following stops when this many applied writes are not offset by the savings of reads. */
 const UNPAID_ITEMS_MAX = 50_000;
 
-/** Of many reads between two reviews, the server hears of the first ones and of a sample. */
+/** Between two reviews, this many first reads are reported to the server, and after that one in this many. */
 const NOTED_READS = 16;
 
-/** What a follower works with. */
+/** The dependencies of a {@link Follower}. */
 export interface FollowerSources {
   readonly ports: StorePorts;
   readonly ranges: LockRanges;
@@ -49,18 +50,18 @@ export interface FollowerSources {
   readonly budget: Pick<CacheBudget, "lend" | "takeBack">;
 }
 
-/** The reads of one feed. */
+/** Statistics on the reads from one feed. */
 interface Use {
-  /** The count since the last review. */
+  /** The number of reads since the last review. */
   readCount: number;
   reviewDueMs: number;
-  /** The items of the feed at the last review, and at the last report. */
+  /** The feed's item count at the last review, and at the last report. */
   reviewedItems: number;
   reportedItems: number;
   unpaidItems: number;
-  /** The keys since the last report. */
+  /** For each lock range, the bounds of the keys read since the last report. */
   readonly read: Map<CachedRange, KeyRange>;
-  /** The ranges of all reports. */
+  /** The lock ranges that have been reported at least once. */
   readonly reported: WeakSet<CachedRange>;
 }
 
@@ -91,7 +92,7 @@ export class Follower {
     return following?.hasFile === true && following.has(range) ? following : undefined;
   }
 
-  /** The value of a key, if neither its look nor its blocks need a wait. */
+  /** The value of a key, if both the feed and the data can be read synchronously; otherwise {@link UNKNOWN}. */
   tryGet(key: Key, range: CachedRange): Lookup {
     const following = this.near(range);
     return following?.readFile() === true ? this.known(following, key, range) : UNKNOWN;
@@ -120,14 +121,14 @@ export class Follower {
     return following.get(key, range, signal);
   }
 
-  /** A moment of these keys of a followed range is read. */
+  /** Counts a scan of these keys in a followed range as a read. */
   scanned(range: CachedRange, keys: KeyRange): void {
     if (this.#countRead()) this.#note(range, overlapOf(range.range, keys));
   }
 
-  /** The server has read for this member in the served ranges that begin with these keys. */
+  /** Counts a read that the server has executed in the served ranges that start at these keys. Frequent reads start following. */
   shipped(served: readonly Key[]): void {
-    // The range may have begun since the last look.
+    // Catches up first, because the range may have been added to the feed since the last poll.
     this.#following?.readFile();
     const lacking = this.#lacking(served);
     if (lacking.length === 0) return;
@@ -158,7 +159,7 @@ export class Follower {
     this.#drop();
   }
 
-  /** Stops for good. */
+  /** Stops following permanently. */
   close(): void {
     this.#isClosed = true;
     this.stop();
@@ -182,7 +183,7 @@ export class Follower {
     this.#note(range, { start: own, end: own });
   }
 
-  /** True if this read should be noted. */
+  /** Counts a read. Returns true if it belongs to the sample that is reported to the server. */
   #countRead(): boolean {
     const count = (this.#use.readCount += 1);
     return count <= NOTED_READS || count % NOTED_READS === 0;
@@ -194,11 +195,11 @@ export class Follower {
     const following = this.#following;
     if (following === undefined || this.#sources.ports.clock.now() < reviewDueMs) return;
     this.#use.reviewDueMs = Infinity;
-    // A review may end the following, which the present read still uses.
+    // The review is deferred, because it may close the feed that the current read still uses.
     void Promise.resolve().then(() => this.#review(following));
   }
 
-  /** It never rejects: without a feed, reads are shipped. */
+  /** Sends a follow request. It never rejects, because without a feed reads simply go to the server. */
   #ask(wanted: readonly CachedRange[], read: readonly KeyRange[]): Promise<void> {
     const link = this.#sources.ports.following;
     if (link === undefined) return Promise.resolve();
@@ -214,7 +215,7 @@ export class Follower {
   ): Promise<void> {
     const stopCount = this.#stopCount;
     const { start } = await link.follow({ feed: this.#following?.feed, wanted, read });
-    // Beside writes, merges soon give the space of an old manifest's segments away.
+    // Refreshes the manifest, because under a write load compaction soon reuses the blocks of old segments.
     if (start !== undefined || read.length > 0) await this.#sources.ports.refreshManifest();
     if (stopCount !== this.#stopCount || wanted.length === 0) return;
     const following = start === undefined ? this.#following : this.#begin(link, start);
@@ -251,7 +252,10 @@ export class Follower {
     this.#report(itemCount);
   }
 
-  /** Readers matter to the server's advice only beside writes. The first report of a range makes the server wait for further ones. */
+  /**
+   * Reports reads only after writes, since only then do they affect whether a range is served. A new range is reported
+   * early, which makes the server wait for further reports.
+   */
   #report(itemCount: number): void {
     const { read, reported, reportedItems } = this.#use;
     const itemsMin = [...read.keys()].every((range) => reported.has(range)) ? REPORT_ITEMS : 1;
@@ -267,7 +271,7 @@ export class Follower {
     const level = error === undefined || error instanceof HoldfastError ? "debug" : "warn";
     link.log[level]({ event: "follow.ended", reason, err: error }, "this member follows no more");
     this.stop();
-    // The membership has ended, which is reported elsewhere.
+    // A failure means that the membership has ended, which is reported elsewhere.
     link.unfollow().catch(() => {});
   }
 

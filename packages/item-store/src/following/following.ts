@@ -1,8 +1,8 @@
 /*
  * Reads under the server's locks, from one feed (docs/protocols/served-ranges.md).
  *
- * D33: a read needs a look that began after the call. D34: it counts only if, after its data was fetched, the lease still runs and this member
- * has not reported to a later server.
+ * D33: a read needs a look (one reading of the feed to its end) that began after the call. D34: its result is valid only if, after its data
+ * was fetched, the lease still runs and this member has not reported to a later server.
  */
 import { cancellable } from "@holdfast/environment/internal";
 import { type SegmentRef, StaleSegmentError } from "@holdfast/segment";
@@ -20,27 +20,27 @@ import type { FeedStart } from "../ports/follow-messages.ts";
 import { Overlay } from "./overlay.ts";
 import type { FollowPorts } from "../ports/follow-ports.ts";
 
-/** Looks that a tick of the wall clock may spoil before the server is asked for the time. */
+/** The number of attempts to read the feed within one tick of the wall clock. After that, the server is asked for the time. */
 const TIMED_LOOKS_MAX = 3;
 
-/** Only the server has commits under way in a followed range. */
+/** A follower has no commit deadlines of its own, because only the server commits in a followed range. */
 const NO_DEADLINES: Pick<CommitDeadlines, "overdueAt"> = { overdueAt: () => undefined };
 
-/** What following works with. */
+/** The dependencies of {@link Following}. */
 export interface FollowingSources {
   readonly ports: StorePorts;
   readonly link: FollowPorts;
   readonly ranges: LockRanges;
   readonly segments: SegmentLookup;
   readonly cache: ReadCache;
-  /** The feed is over for this member, or cannot be read. */
+  /** Called when the feed has ended for this member, or cannot be read. */
   onEnd(error?: unknown): void;
 }
 
 /** A moment at which the feed ended at `position`. */
 export interface Sight {
   readonly position: number;
-  /** On the wall clock. */
+  /** The wall-clock time of that moment. */
   readonly nowMs: number;
   /** The version of this member's manifest before the look. A later version may have writes that the look did not find. */
   readonly version: bigint;
@@ -53,7 +53,7 @@ export class Following {
   readonly #sources: FollowingSources;
   readonly #reader: FeedReader;
   readonly #reads: Reads;
-  /** The look and the request that have not begun yet. */
+  /** The next reading of the feed, and the next request for it. Callers can share each until it has begun. */
   #nextLook: Promise<boolean> | undefined;
   #nextRequest: Promise<Sight | undefined> | undefined;
   #lastRequest: Promise<unknown> = Promise.resolve();
@@ -79,22 +79,25 @@ export class Following {
     this.#catchUp();
   }
 
-  /** Grows with each entry. */
+  /** The position up to which the feed has been read. It grows with each entry. */
   get position(): number {
     return this.#reader.position;
   }
 
-  /** True if the range counted at the last look. */
+  /** True if the range was readable from the feed when the feed was last read. */
   has(range: CachedRange): boolean {
     return this.overlay.followed(range) !== undefined;
   }
 
-  /** True while a look needs no message, as a rule. */
+  /** True while the feed is read from a shared file, which usually needs no request. */
   get hasFile(): boolean {
     return this.#reader.hasFile;
   }
 
-  /** The value of a key, if that needs no wait. The caller has had a look since its call began. */
+  /**
+   * The value of a key, if it is available synchronously. The caller must have read the feed to its end since its own
+   * call began.
+   */
   known(key: Key, range: CachedRange): Lookup {
     const followed = this.overlay.followed(range);
     if (followed === undefined || this.#isOverdue()) return UNKNOWN;
@@ -102,7 +105,7 @@ export class Following {
     return this.#counts() ? value : UNKNOWN;
   }
 
-  /** The value that is cached by this text, with a look at the file. A miss costs no look. */
+  /** Looks up a value cached by its text, and validates a hit by reading the feed's file. A miss does not read the file. */
   findText(text: string, range: CachedRange): Lookup {
     const { overlay, position } = this;
     const { cache } = this.#sources;
@@ -110,12 +113,12 @@ export class Following {
     if (followed === undefined) return UNKNOWN;
     const before = cache.findText(text, followed);
     if (before === UNKNOWN || !this.readFile() || this.#isOverdue()) return UNKNOWN;
-    // A write of the key and the end of its range both remove the entry.
+    // If the feed has advanced, the lookup is repeated: a write of the key, or the end of its range, removes the entry.
     const value = this.position === position ? before : cache.findText(text, followed);
     return this.#counts() ? value : UNKNOWN;
   }
 
-  /** The value of a key that the caller does not change; {@link UNKNOWN} if the server must be asked. */
+  /** Reads a key, whose bytes the caller must not modify. Returns {@link UNKNOWN} if the server must be asked. */
   async get(key: Key, range: CachedRange, signal: AbortSignal | undefined): Promise<Lookup> {
     if (!(await this.look(signal))) return UNKNOWN;
     const followed = this.overlay.followed(range);
@@ -124,13 +127,16 @@ export class Following {
     return this.#counts() && followed.validFrom !== Infinity ? value : UNKNOWN;
   }
 
-  /** Resolves with true when the overlay has all that was in the feed at the call. Calls of one turn share a look. */
+  /**
+   * Reads the feed to its end. Resolves with true when the overlay has every entry that existed at the call. Calls made
+   * in the same tick share one reading.
+   */
   look(signal?: AbortSignal): Promise<boolean> {
     this.#nextLook ??= Promise.resolve().then(this.#lookNow);
     return cancellable(this.#nextLook, signal, "the read");
   }
 
-  /** Keeps up with a file, at no cost to the server. False without one. */
+  /** Reads new entries from the feed's file, at no cost to the server. False if there is no file, or its end was not reached. */
   readFile(): boolean {
     if (this.#isLookShared) return true;
     const hasReachedEnd = this.#reader.readFile();
@@ -138,7 +144,10 @@ export class Following {
     return hasReachedEnd;
   }
 
-  /** D33: runs synchronous reads after one look at the file, which stands for theirs. Undefined if the look needs a request. */
+  /**
+   * D33: reads the feed's file once, and lets all synchronous `reads` share that. Undefined if the feed needs a request
+   * instead.
+   */
   withOneLook<T>(reads: () => T): T | undefined {
     this.#isLookShared = this.readFile();
     try {
@@ -148,7 +157,7 @@ export class Following {
     }
   }
 
-  /** A look with its time, without a wait; undefined if it needs {@link askForSight}. */
+  /** Reads the feed's file to its end, and returns the position with the time. Undefined if {@link askForSight} is needed. */
   trySight(): Sight | undefined {
     const { ports } = this.#sources;
     for (let count = 0; count < TIMED_LOOKS_MAX; count += 1) {
@@ -160,7 +169,7 @@ export class Following {
     return undefined;
   }
 
-  /** A look by a request that leaves after the call. Undefined if the feed is over. */
+  /** Reads the feed by a request that is sent after this call. Undefined if the feed has ended. */
   askForSight(signal: AbortSignal | undefined): Promise<Sight | undefined> {
     if (this.#nextRequest === undefined) {
       this.#nextRequest = this.#lastRequest.then(() => this.#ask());
@@ -169,12 +178,15 @@ export class Following {
     return cancellable(this.#nextRequest, signal, "the read");
   }
 
-  /** True if overlay and manifest are still those of the sight. */
+  /** True if neither the overlay nor the manifest has changed since this sight was taken. */
   shows({ position, version }: Sight): boolean {
     return position === this.position && version === this.#sources.ports.manifest().version;
   }
 
-  /** The tables for a moment of `ranges`, directly after a look at `nowMs`. Undefined if they do not count. */
+  /**
+   * Takes snapshots of the overlay's tables for `ranges`, directly after the feed was read at `nowMs`. Undefined if
+   * they are not valid.
+   */
   capture(ranges: readonly CachedRange[], nowMs: number): readonly MomentTable[] | undefined {
     if (!this.#counts() || this.overlay.dueMs <= nowMs || !ranges.every((range) => this.has(range)))
       return undefined;
@@ -182,13 +194,13 @@ export class Following {
     const tables: MomentTable[] = [];
     for (const table of this.overlay.tables) {
       const cursorOf = table.snapshot();
-      // A table may have old rows of other ranges.
+      // Cursors are clipped to `ranges`, because a table may have stale rows of other ranges.
       for (const run of runs) tables.push((range, isReverse) => cursorOf(overlapOf(range, run), isReverse));
     }
     return tables;
   }
 
-  /** Resolves when the ranges that have begun count. */
+  /** Resolves when the manifest is new enough to read all ranges that the feed has announced. */
   async caughtUp(): Promise<void> {
     while (this.#refreshing !== undefined) await this.#refreshing;
   }
@@ -207,13 +219,16 @@ export class Following {
     return !this.#isOver && this.#sources.ports.lease.isValid;
   }
 
-  /** D39: the server makes such reads wait. */
+  /** D39: true if a commit in flight at the server has passed its deadline. Reads must then go to the server, which delays them. */
   #isOverdue(): boolean {
     const { dueMs } = this.overlay;
     return dueMs !== Infinity && dueMs <= this.#sources.ports.clock.wallMs();
   }
 
-  /** No lock tells a follower of merges, so it often meets freed segments. */
+  /**
+   * True if a read failed because its segment was compacted away. That is common, since a follower gets no lock grants
+   * that announce new manifests.
+   */
   async #isMerged(ref: SegmentRef, error: unknown): Promise<boolean> {
     if (!(error instanceof StaleSegmentError)) return false;
     const { ports } = this.#sources;

@@ -1,11 +1,10 @@
 /*
- * A follower's copy of the server's memtables, and the ranges for which it counts.
+ * A follower's copy of the server's memtables, and the ranges for which that copy is valid. There is one table for each epoch of the
+ * server's journal. A table moves to the cache once the manifest includes its epoch. A range becomes valid once the manifest is as new as
+ * the server's was when the range entered the feed. Both happen in feed order. So if a range leaves the feed and returns, its earlier rows
+ * have left the tables by then, and the cache ignores them as too old.
  *
- * It has a table for each epoch of the server's journal. A table goes to the cache when the manifest has its epoch, and a range counts when
- * the manifest is as new as the server's was at its beginning. Both happen in the order of the feed. So the rows that a range had before it
- * ended have left the tables when it counts again, and are too old for the cache.
- *
- * The cache is not the one for the member's own locks: nothing that was read under the server's locks outlasts them.
+ * The cache is separate from the one for the member's own locks: nothing that was read under the server's locks outlasts them.
  */
 import { hasLifetime, readLifetime, STORED_VALUE_BYTES_MAX } from "@holdfast/segment/internal";
 import type { Key } from "@holdfast/wire-format";
@@ -15,7 +14,7 @@ import { type Lookup, type ReadCache, UNKNOWN } from "../caching/read-cache.ts";
 import { type FeedSink, type FeedState, RecordKind } from "./feed-format.ts";
 import type { FeedStart } from "../ports/follow-messages.ts";
 
-/** A step that waits for a version of the manifest. */
+/** An action that is deferred until the manifest has reached a version. */
 interface Due {
   readonly version: bigint;
   readonly step: () => void;
@@ -23,16 +22,16 @@ interface Due {
 
 /** The items of one feed. */
 export class Overlay implements FeedSink {
-  /** Newest first. */
+  /** One table per epoch, newest first. */
   tables: readonly ItemTable[] = [];
-  /** When the first commit under way at the server is due. */
+  /** The earliest deadline of a commit in flight at the server. */
   dueMs: number;
-  /** True if an ephemeral item has passed. */
+  /** True once the feed has delivered an ephemeral item. */
   hasOwnedRows = false;
   itemCount = 0;
   readonly #ranges: LockRanges;
   readonly #cache: ReadCache;
-  /** By the name of the lock. `validFrom` is `Infinity` while the range does not count. */
+  /** The ranges in the feed, by lock name. `validFrom` is `Infinity` until a range may be read. */
   readonly #begun: Map<string, CachedRange> = new Map();
   /** The tables whose epochs are not recorded, oldest first. */
   readonly #unrecorded: { readonly epoch: number; readonly table: ItemTable }[] = [];
@@ -48,12 +47,12 @@ export class Overlay implements FeedSink {
     for (const key of start.ranges) this.#begin(key);
   }
 
-  /** True if steps wait for {@link reach}. */
+  /** True if actions are waiting for a newer manifest; see {@link reach}. */
   get isBehind(): boolean {
     return this.#due.length > 0;
   }
 
-  /** The range as the cache knows it, if it counts. Each beginning has its own. */
+  /** The cache state of a range, if the range may be read. A range gets a new state each time that it enters the feed. */
   followed({ range }: CachedRange): CachedRange | undefined {
     const begun = this.#begun.get(range.id);
     return begun?.validFrom === Infinity ? undefined : begun;
@@ -91,7 +90,7 @@ export class Overlay implements FeedSink {
     if (begun !== undefined) this.#cache.forgetText(key, begun, table);
   }
 
-  /** The member's manifest has this version. */
+  /** Runs the actions that waited for the member's manifest to reach `version`. */
   reach(version: bigint): void {
     while (this.#due[0] !== undefined && this.#due[0].version <= version) this.#due.shift()?.step();
   }
@@ -121,7 +120,7 @@ export class Overlay implements FeedSink {
     this.#due.push({ version: this.#version, step });
   }
 
-  /** A read that is under way must not cache its result. */
+  /** Removes a range. Invalidating it also prevents reads in flight from caching their results. */
   #end(key: Key): void {
     const { id } = this.#ranges.of(key).range;
     const begun = this.#begun.get(id);

@@ -26,7 +26,7 @@ import {
 
 const WHOLE_FAMILY = { first: 0, last: LOCK_RANGES_PER_FAMILY - 1 };
 
-/** What a publisher works with. */
+/** The dependencies of a {@link Publisher}. */
 export interface PublisherSources {
   readonly ports: StorePorts;
   readonly ranges: LockRanges;
@@ -37,13 +37,13 @@ export interface PublisherSources {
   readonly failed: (error: unknown) => void;
 }
 
-/** A feed with its content. */
+/** A feed with its followers, datasets and ranges. */
 interface Publication {
   readonly feed: Feed;
   readonly followers: Set<bigint>;
-  /** By family. */
+  /** The datasets whose writes enter the feed, by the name of their lock family. */
   readonly fed: Map<string, { readonly range: KeyRange; isFlushed: boolean }>;
-  /** By the name of the lock. */
+  /** The ranges that followers may read, by lock name. */
   readonly begun: Map<string, LockRange>;
 }
 
@@ -58,7 +58,10 @@ export class Publisher {
     this.#sources = sources;
   }
 
-  /** Adds a follower, or ranges. @throws what ended the store. */
+  /**
+   * Adds a follower, or further ranges for an existing one.
+   * @throws the error that ended the store.
+   */
   async follow(rid: bigint, { feed, wanted }: FollowRequest): Promise<FollowReply> {
     const isNew = feed === undefined || feed !== this.#publication?.feed.id;
     if (this.#isClosed || (isNew && wanted.length === 0)) return { start: undefined };
@@ -70,7 +73,7 @@ export class Publisher {
       if (!fed.has(familyOf(range)))
         fed.set(familyOf(range), { range: keysOfRun(range.start, WHOLE_FAMILY), isFlushed: false });
     const start = isNew ? this.#startOf(publication) : undefined;
-    // D38. A new follower lacks all entries before its start.
+    // D38. A new follower lacks all entries before its start, so those writes must first be flushed to the manifest.
     const unflushed = [...fed.values()].filter(({ isFlushed }) => isNew || !isFlushed);
     await Promise.all(unflushed.map(({ range }) => this.#sources.memtables.flushRange(range)));
     if (publication !== this.#publication) return { start: undefined };
@@ -81,19 +84,19 @@ export class Publisher {
     return { start };
   }
 
-  /** Answers a look. */
+  /** Answers a follower's request to read the feed. */
   look(request: LookRequest): LookReply {
     const feed = this.#publication?.feed;
     return { piece: feed?.id === request.feed ? this.#orFail(() => feed.pieceFor(request)) : undefined };
   }
 
-  /** The member follows no more. */
+  /** Removes a follower. The feed ends with its last follower. */
   unfollow(rid: bigint): void {
     const followers = this.#publication?.followers;
     if (followers?.delete(rid) === true && followers.size === 0) this.end();
   }
 
-  /** D31, D32: called for each group after its check, in the step that applies it. */
+  /** D31, D32: called for each group after its check, synchronously with applying it. */
   committed(group: readonly { readonly items: { readonly operations: readonly Operation[] } }[]): void {
     const publication = this.#publication;
     if (publication === undefined) return;
@@ -110,14 +113,17 @@ export class Publisher {
     if (records.length > 0) this.#append(records);
   }
 
-  /** D35: the store gives up a lock, whose items are recorded. */
+  /** D35: called when the store releases a lock, after its items were flushed. Ends the range in the feed. */
   revoked(lock: KeyRange): void {
     if (this.#publication === undefined) return;
     const { range } = this.#sources.ranges.of(lock.start);
     if (this.#publication.begun.delete(range.id)) this.#append([{ kind: RecordKind.end, key: range.start }]);
   }
 
-  /** D39: the first of the commits under way that depend on a lifetime is due at this time; `Infinity` if there is none. */
+  /**
+   * D39: publishes the earliest deadline among the commits in flight that depend on an item's lifetime; `Infinity` if
+   * there is none.
+   */
   due(dueMs: number): void {
     if (dueMs === this.#dueMs) return;
     this.#dueMs = dueMs;
@@ -131,7 +137,7 @@ export class Publisher {
     this.#orFail(() => feed?.close());
   }
 
-  /** Like {@link end}, for good. */
+  /** Like {@link end}, but permanently. */
   close(): void {
     this.#isClosed = true;
     this.end();
@@ -156,7 +162,7 @@ export class Publisher {
     };
   }
 
-  /** The lock of a part does not do, and neither does one that is being revoked. */
+  /** Announces a range to followers if the store holds its whole lock. A lock on a part, or one being revoked, is not enough. */
   #begin({ fed, begun }: Publication, range: LockRange, records: FeedRecord[]): void {
     if (begun.has(range.id) || begun.size >= FED_RANGES_MAX) return;
     if (fed.get(familyOf(range))?.isFlushed !== true) return;
@@ -180,7 +186,10 @@ export class Publisher {
     if (this.#orFail(() => feed.append(state, records)) === false) this.end();
   }
 
-  /** D37. Followers would go on reading the file, so this store must not acknowledge another write or give up a lock. */
+  /**
+   * D37. Ends the store if the feed's file cannot be emptied. Followers would keep reading that stale file, so this
+   * store must not acknowledge another write or give up a lock.
+   */
   #orFail<T>(step: () => T): T | undefined {
     try {
       return step();

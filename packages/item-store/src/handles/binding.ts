@@ -24,7 +24,7 @@ export interface Binding {
   readonly log?: Logger;
   /** Undefined if the dataset cannot be destroyed. */
   readonly life: DatasetExistence | undefined;
-  /** Scans by a plan, which it asks for at the first step. */
+  /** Starts a scan. `plan` is called lazily, at the first `next`. */
   readonly pages?: (plan: () => ScanPlan) => AsyncGenerator<readonly Entry[], void, void>;
 }
 
@@ -36,7 +36,10 @@ export function findBinding(value: unknown): Binding | undefined {
   return typeof value === "object" && value !== null ? BINDINGS.get(value) : undefined;
 }
 
-/** Tries to find all entries of a scan in one pass. A cancellation and a destruction are left to the usual way, which reports them. */
+/**
+ * Tries to find all entries of a scan in one pass. A cancelled scan or a destroyed dataset falls back to the paged
+ * scan, which reports the error.
+ */
 export function tryScan({ live, life }: Binding, plan: ScanPlan): ScanAttempt {
   const counts = (): boolean => plan.signal?.aborted !== true && life?.isCertain !== false;
   const attempt = hasRange(plan) && counts() ? live?.tryScanLiving(plan) : undefined;

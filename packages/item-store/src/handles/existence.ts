@@ -1,8 +1,8 @@
 /*
  * Keeps a handle from using a dataset that was destroyed.
  *
- * A write runs inside the dataset's gate. A read takes no gate: its result counts if the dataset is known to exist afterwards. Numbers are
- * never given twice, so the dataset then existed during the whole read.
+ * A write runs inside the dataset's gate. A read takes no gate: its result is valid if the dataset is known to exist afterwards. Dataset
+ * ids are never reused, so the dataset then existed during the whole read.
  */
 import type { DatasetDirectory } from "../ports/directory.ts";
 import type { DatasetGates, Gate } from "./gates.ts";
@@ -11,7 +11,7 @@ import { DatasetDestroyedError } from "../errors/dataset-errors.ts";
 /** Rejects with {@link DatasetDestroyedError} unless the catalog has the dataset. */
 type Verify = (signal: AbortSignal | undefined) => Promise<void>;
 
-/** What one handle knows of its dataset's existence. */
+/** Tracks for one handle whether its dataset still exists. */
 export class DatasetExistence {
   readonly id: bigint;
   readonly #gates: DatasetGates;
@@ -46,7 +46,7 @@ export class DatasetExistence {
   }
 }
 
-/** Datasets whose gates are entered in one call stack. */
+/** The maximum number of gates entered synchronously, which bounds the depth of the call stack. */
 const NESTED_MAX = 64;
 
 /** Runs `work` while none of the datasets can be destroyed. @throws {@link DatasetDestroyedError} */
@@ -55,7 +55,8 @@ export function duringAll<T>(
   work: () => Promise<T>,
   signal: AbortSignal | undefined,
 ): Promise<T> {
-  // Two handles may have one dataset. Entering its gate twice could wait for a destruction that waits for the first entry.
+  // Removes duplicates, since two handles may share a dataset. Entering its gate twice could deadlock with a
+  // destruction.
   const distinct = new Map(Array.from(lives, (life) => [life.id, life]));
   const ordered = [...distinct.values()].sort((a, b) => (a.id < b.id ? -1 : 1));
   const from = async (index: number): Promise<T> => {

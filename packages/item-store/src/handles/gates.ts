@@ -2,7 +2,7 @@
  * Gates: one cluster lock for each dataset, which covers no item (docs/protocols/datasets.md).
  *
  * A write stays inside the gate, with READ, until it has taken effect. The server shuts the gate, with WRITE, to destroy the dataset. So a
- * member that has found a dataset knows that it exists until the lock is revoked, and no write is under way when the dataset ends.
+ * member that has found a dataset knows that it exists until the lock is revoked, and no write is in flight when the dataset is destroyed.
  *
  * Gates are taken before locks of items, and in the order of their datasets' numbers.
  */
@@ -11,10 +11,10 @@ import type { Key, KeyRange } from "@holdfast/wire-format";
 import type { StoreLockHold, StoreLocks } from "../ports/store-ports.ts";
 import { datasetOfGate, gateLockOf } from "../keys/dataset-locks.ts";
 
-/** What gates need of their store. */
+/** The services of the store that gates use. */
 export interface GatePorts {
   readonly locks: Pick<StoreLocks, "acquire" | "tryAcquire" | "obstacle">;
-  /** Resolves when the writes that are under way have taken effect or never will, also those whose callers gave up. */
+  /** Resolves when the writes in flight have settled, including those whose callers have cancelled them. */
   settled(): Promise<void>;
 }
 
@@ -27,7 +27,7 @@ export class DatasetGates {
     this.#ports = ports;
   }
 
-  /** The gate of a dataset. Ask again after an await, unless it is still open. */
+  /** The gate of a dataset. After an await, fetch it again unless it is still open, because it may have been dropped. */
   of(dataset: bigint): Gate {
     let gate = this.#gates.get(dataset);
     if (gate === undefined) {
@@ -42,7 +42,7 @@ export class DatasetGates {
     return this.#gates.get(dataset);
   }
 
-  /** The member gives up the lock that starts at this key, which may be a gate. */
+  /** Called when the member loses the lock that starts at this key. If the lock is a gate, the gate is closed. */
   revoked(start: Key): void {
     const dataset = datasetOfGate({ start });
     if (dataset === undefined) return;
@@ -79,7 +79,7 @@ export class Gate {
   }
 
   /**
-   * Runs `work` inside the gate. Works start in the order of the calls.
+   * Runs `work` inside the gate. Calls start in the order in which they were made.
    *
    * @param verify - Rejects if the dataset does not exist.
    */
@@ -98,7 +98,7 @@ export class Gate {
         throw error;
       }
       this.isOpen = true;
-      // Wrapped, so that the next in the queue does not wait for the work.
+      // The promise is wrapped in an object, so that the next queued call does not wait for this work to finish.
       return { done: this.#stay(hold, work) };
     });
     return unlessAborted(
@@ -124,7 +124,7 @@ export class Gate {
       hold.release();
     };
     const done = work();
-    // A cancelled write may still take effect.
+    // After a failure the gate is held until all writes have settled, because a cancelled write may still take effect.
     void done.then(leave, () => this.#ports.settled().then(leave));
     return done;
   }

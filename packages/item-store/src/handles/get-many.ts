@@ -6,7 +6,10 @@ import type { Key } from "@holdfast/wire-format";
 import type { DatasetKeys } from "../keys/user-key.ts";
 import type { Bytes } from "../types/items.ts";
 
-/** Reads of one call that are under way: enough to keep a disk busy, few enough that other calls do not queue behind thousands. */
+/**
+ * The maximum number of concurrent reads per call: enough to keep a disk busy, few enough that other calls do not queue
+ * behind thousands.
+ */
 export const READS_AT_ONCE_MAX = 32;
 
 /**

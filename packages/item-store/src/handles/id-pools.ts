@@ -1,8 +1,8 @@
 /*
- * Ranges of ids that a member has drawn in advance (docs/reference/open-volume.md).
+ * Ranges of ids that a member has allocated in advance (docs/reference/open-volume.md).
  *
- * A range is an ordinary allocation, committed before any of its ids is given, and it lives only in memory. So losing a pool at any moment
- * leaves a gap, and never repeats an id.
+ * A range is an ordinary allocation, committed before any of its ids is handed out, and it lives only in memory. So losing a pool at any
+ * moment leaves a gap, and never repeats an id.
  */
 import { cancellable, checkLive } from "@holdfast/environment/internal";
 
@@ -12,7 +12,7 @@ const FIRST_RANGE_IDS = 1024;
 /** Ids in the longest range. */
 const RANGE_IDS_MAX = 2 ** 20;
 
-/** Datasets with a pool. The oldest pool makes room, so those of destroyed datasets do not pile up. */
+/** The maximum number of pools. The oldest is evicted, so that the pools of destroyed datasets do not pile up. */
 const POOLS_MAX = 4096;
 
 const WAIT = "the call on the dataset";

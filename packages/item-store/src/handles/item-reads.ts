@@ -1,7 +1,7 @@
 /*
  * The reads of a dataset or a snapshot: users' keys and values, over the rows of a store.
  *
- * A row counts only if its lifetime has not ended, and if its dataset still exists after the row was fetched.
+ * A row is returned only if it has not expired, and if its dataset still exists after the row was fetched.
  */
 import type { DatasetKeys } from "../keys/user-key.ts";
 import { UNKNOWN } from "../caching/read-cache.ts";
@@ -43,7 +43,10 @@ export class ItemReads {
     return values;
   }
 
-  /** Encodes the key only if no plain value is cached by its text. @param own - The key, if it is encoded already. */
+  /**
+   * Passes a key's value to `read`, synchronously if possible. A hit in the text cache avoids encoding the key. @param
+   * own - The key, if it is encoded already.
+   */
   viewSoon<T>(
     key: Bytes,
     read: (value: Uint8Array | undefined) => T,
@@ -71,7 +74,7 @@ export class ItemReads {
     return life?.isCertain === false ? undefined : known;
   }
 
-  /** Judges a row that was just fetched. The result counts only if the dataset still exists. */
+  /** Returns a fetched row unless it has expired. Rejects if the dataset no longer exists. */
   async living(
     key: Key,
     stored: Uint8Array | undefined,
@@ -113,11 +116,11 @@ export class ItemReads {
         yield page.map(storedEntryOf);
       }
     } catch (error) {
-      // The destruction of a dataset frees its segments too, and explains more.
+      // Destroying a dataset also expires its scans. In that case the destruction is the more useful error.
       if (error instanceof ScanExpiredError) await life?.confirm(signal);
       throw error;
     }
-    // A scan must not seem complete because the rest of its items was removed.
+    // A scan that ended early because its dataset was destroyed must fail, not look complete.
     if (life?.isCertain === false) await life.confirm(signal);
   }
 
@@ -138,7 +141,7 @@ export class ItemReads {
       this.#isPlain(stored)
         ? read(stored && userValueOf(stored))
         : this.living(key, copyOf(stored), signal).then((row) => read(row && userValueOf(row)));
-    // A promise that resolves with a promise takes on its result.
+    // The cast is safe, because nested promises are flattened.
     return (live === undefined ? store.view(key, checked, signal) : live.viewSoon(key, checked, signal)) as
       | T
       | Promise<T>;
@@ -155,7 +158,7 @@ export class ItemReads {
   }
 }
 
-/** A copy of a lent value. */
+/** Copies a borrowed value. */
 export function copyOf(value: Uint8Array | undefined): Uint8Array | undefined {
   return value && copyBytes(value);
 }

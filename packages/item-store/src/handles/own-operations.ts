@@ -55,7 +55,7 @@ function operationAt(operations: readonly unknown[], index: number): OwnOperatio
   try {
     return checkedOperation(operations[index], "", "", "");
   } catch {
-    // Making the names costs more than the checks, so only a wrong operation is checked with them.
+    // Building argument names costs more than the checks, so they are built only to repeat a failed check.
     const name = `operations[${index}]`;
     return checkedOperation(operations[index], name, `${name}.key`, `${name}.value`);
   }

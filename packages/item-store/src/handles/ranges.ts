@@ -75,13 +75,16 @@ export async function deleteRange(
       }
       return count;
     } catch (error) {
-      // On a full volume the deletions themselves use the space of the scan's moment. The next scan finds what is left.
+      // An expired scan is restarted. On a full volume the deletions themselves reuse the blocks that the scan reads.
       if (!(error instanceof ScanExpiredError)) throw afterDeletions(error, count);
     }
   }
 }
 
-/** A refusal alone would say that nothing has happened. The error keeps its class and code; the original may be shared with other calls. */
+/**
+ * Adds the number of deleted items to an error, which would otherwise suggest that nothing happened. It returns a copy
+ * with the same class and code, because other calls may share the original.
+ */
 function afterDeletions(error: unknown, deletedCount: number): unknown {
   if (deletedCount === 0 || !(error instanceof HoldfastError)) return error;
   const message = `${error.message}; at least ${deletedCount} items of the range were deleted before that`;

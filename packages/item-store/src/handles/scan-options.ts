@@ -1,6 +1,4 @@
-/*
- * Checks the options of a scan, on every way to a volume, and turns them into keys of the store.
- */
+/* Checks the options of a scan, for every kind of handle, and turns them into keys of the store. */
 import {
   checkBoolean,
   checkBytes,
@@ -17,7 +15,7 @@ import type { Bytes, ScanItem, ScanOptions } from "../types/items.ts";
 import type { Scan } from "../scans/scan.ts";
 import { type DatasetKeys, prefixRange, USER_KEY_BYTES_MAX } from "../keys/user-key.ts";
 
-/** No character takes more than three bytes for each of its UTF-16 units. */
+/** A key of up to this length always fits, because a UTF-16 unit takes at most three bytes in UTF-8. */
 const SURELY_SHORT_LENGTH = Math.floor(USER_KEY_BYTES_MAX / 3);
 
 function checkBound(name: string, value: unknown): asserts value is Bytes {
@@ -54,17 +52,17 @@ export function scanOptionsOf(
 
 /** The request for a scan, in keys of the store. */
 export interface ScanPlan extends Pick<Scan, "moment" | "onMoment" | "values"> {
-  /** Undefined: no key can be in it. */
+  /** Undefined if the bounds select no key. */
   readonly range: KeyRange | undefined;
   readonly limit: number;
   readonly expectedItems: number | undefined;
   readonly isReverse: boolean;
   readonly signal: AbortSignal | undefined;
-  /** Told of each page as the caller gets it. */
+  /** Called with each page just before the caller gets it. */
   readonly onPage?: (page: readonly ScanItem[]) => void;
 }
 
-/** True if a key can be in the scan. */
+/** False if the scan's bounds select no key. */
 export function hasRange(plan: ScanPlan): plan is ScanPlan & { readonly range: KeyRange } {
   return plan.range !== undefined;
 }

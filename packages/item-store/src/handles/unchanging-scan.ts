@@ -1,5 +1,6 @@
 /*
- * Scans the living items of a store whose rows never change: a snapshot, or a volume at rest. The time is that of the scan's beginning.
+ * Scans the unexpired items of a store whose rows never change: a snapshot, or a volume at rest. Expiry is judged by
+ * the time at which the scan began.
  */
 import { hasLifetime, readLifetime } from "@holdfast/segment/internal";
 import { hasEnded, type Lifetimes } from "../lifetimes/lifetimes.ts";
@@ -9,7 +10,7 @@ import { rest } from "../keys/key-ranges.ts";
 import type { Scan } from "../scans/scan.ts";
 import type { RestingStore } from "./stores.ts";
 
-/** Items that a short scan fetches at a time once it has met ended ones. */
+/** The page size of a short scan after it has had to skip expired items. */
 const SKIPPING_PAGE_ITEMS = 64;
 
 /** Like `ItemStore.scanLiving`, from the plain scan of a store. */
@@ -35,7 +36,7 @@ export async function* unchangingPages(
   };
   let missing = limit;
   let left = limit > 0 ? range : undefined;
-  // The store counts omitted items against its limit. If the scan comes out short, it goes on without one.
+  // The store counts expired items against the limit. If too few items remain, a second pass continues without a limit.
   for (const reach of [{ limit }, { limit: Infinity, pageItemsMax: Math.max(limit, SKIPPING_PAGE_ITEMS) }]) {
     if (left === undefined) return;
     const asked = left;

@@ -11,7 +11,7 @@ import {
 } from "./journal-format.ts";
 import { findWrongByte } from "./wrong-byte.ts";
 
-/** What is left of an entry. */
+/** The readable parts of a damaged entry. */
 export interface BrokenEntry {
   /** The keys that can be read, in the order of the entry. */
   readonly keys: readonly Key[];
@@ -25,10 +25,16 @@ export type EpochPlace = Pick<EntryPlace, "fsid" | "rid" | "epoch">;
 const HEADER_BYTES = JournalEntryHeader.sizeBytes;
 const CHECKSUM_BYTES = 4;
 
-/** In a longer entry, wide damage would pass for one wrong byte more often than once in a thousand times. */
+/**
+ * The longest entry for which single-byte correction is tried. Beyond it, more than one in a thousand larger
+ * corruptions would be mistaken for one wrong byte.
+ */
 const MENDED_BYTES_MAX = 16 * 1024;
 
-/** The entry of this epoch that begins at the start of `bytes` and is not valid; undefined if there is no trace of one. */
+/**
+ * Reads a damaged entry of this epoch at the start of `bytes`. Undefined if the entry there is valid, or there is no
+ * trace of one.
+ */
 export function readBrokenEntry(bytes: Uint8Array, place: EpochPlace): BrokenEntry | undefined {
   if (bytes.length < BLOCK_BYTES || openEntry(bytes, 0, place) !== undefined) return undefined;
   const found = JournalEntryHeader.decode(bytes.subarray(0, HEADER_BYTES));
@@ -48,12 +54,12 @@ export function readBrokenEntry(bytes: Uint8Array, place: EpochPlace): BrokenEnt
   return { keys: keys.filter((key) => isKey(key)), cuts: undefined };
 }
 
-/** A copy whose checksum is right. */
+/** Returns a copy with one byte corrected so that the checksum matches, or undefined if no such byte exists. */
 function withoutWrongByte(bytes: Uint8Array, header: JournalEntryHeader): Uint8Array | undefined {
   const end = HEADER_BYTES + header.length;
   if (end > Math.min(bytes.length, MENDED_BYTES_MAX)) return undefined;
   const difference = crc32c(bytes, CHECKSUM_BYTES, end) ^ header.checksum;
-  // The wrong byte may be one of the stored checksum.
+  // The wrong byte may be in the stored checksum.
   const inChecksum = [0, 1, 2, 3].find((at) => (difference & ~(0xff << (8 * at))) === 0);
   const wrong =
     inChecksum === undefined

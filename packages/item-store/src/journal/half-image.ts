@@ -1,4 +1,7 @@
-/* Reads one half of a journal. Most of a half is unused, so a bad sector counts only where an unrecorded entry may be. */
+/*
+ * Reads one half of a journal. Most of a half is unused, so a bad sector matters only where an entry that is not yet in
+ * segments may be.
+ */
 import { BLOCK_BYTES, type BlockDevice, type DeviceError, MIB } from "@holdfast/environment/internal";
 import { readAroundBadBlocks } from "@holdfast/segment/internal";
 import type { JournalHalf } from "../types/journal-region.ts";
@@ -33,7 +36,7 @@ export async function readHalf(device: BlockDevice, half: JournalHalf): Promise<
   return { half, bytes, unreadable };
 }
 
-/** The error that hides whether a whole unrecorded entry begins at block `start` of the half, if there is one. */
+/** The read error, if any, that prevents checking whether a complete unrecorded entry begins at block `start`. */
 export function unreadableEntryAt(
   { half, bytes, unreadable }: HalfImage,
   start: number,

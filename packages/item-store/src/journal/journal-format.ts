@@ -1,5 +1,5 @@
 /*
- * The journal's bytes: entries, each one group commit, one behind the other in one half of the region.
+ * The format of the journal. Each group commit is one entry, and the entries of an epoch are consecutive in one half of the region.
  *
  * An entry starts at a block, takes whole blocks of 4 KiB, and is one write. The device may tear it anywhere: one
  * checksum covers all of it, so a transaction of any length is replayed whole or not at all. All integers little-endian.
@@ -21,9 +21,9 @@
  *       64     …  items: the key's head 32 bytes, seq u64, lengths u32 (item-lengths.ts), the value's length u32 if it does not fit
  *                 there, the key's tail, the value
  *
- * An entry is valid if its checksum, magic, fsid and rid are right, its items fill `length` exactly, and it names
- * the epoch, the index and the predecessor that its place wants. So neither a torn write, nor what an earlier epoch
- * or an earlier owner of the blocks left there, is ever taken for an entry.
+ * An entry is valid if its checksum, magic, fsid and rid are right, its items fill `length` exactly, and it names the epoch, the
+ * index and the predecessor that its position requires. So neither a torn write, nor what an earlier epoch or an earlier owner of
+ * the blocks left there, is ever taken for an entry.
  */
 import { BLOCK_BYTES, invariant } from "@holdfast/environment";
 import { STORED_VALUE_BYTES_MAX } from "@holdfast/segment/internal";
@@ -53,10 +53,10 @@ export const JOURNAL_ENTRY_BYTES_MAX: number = 32 * 1024 * 1024;
 /** Longest entry: a transaction and the rows that log it. Bounds what a replay takes for a length. */
 export const LOGGED_ENTRY_BYTES_MAX: number = 2 * JOURNAL_ENTRY_BYTES_MAX;
 
-/** Bytes of a length that does not fit the word of lengths. */
+/** The size of the extra field for a value length that does not fit into the packed lengths. */
 const LONG_LENGTH_BYTES = 4;
 
-/** A builder does not keep a larger buffer for smaller entries. */
+/** The largest buffer that a builder keeps for reuse. */
 const KEPT_BUFFER_BYTES = 4 * 1024 * 1024;
 
 /** The lengths of a tombstone under a short key, as in format 1. */
@@ -69,18 +69,18 @@ const UNFLUSHED_OFFSET = 56;
 
 /** The header of an entry. */
 export interface JournalEntryHeader {
-  /** CRC-32C of everything behind it. */
+  /** The CRC-32C of the rest of the entry. */
   readonly checksum: number;
   /** {@link JOURNAL_MAGIC}. */
   readonly magic: number;
   readonly fsid: bigint;
   /** The member that owns the journal. */
   readonly rid: bigint;
-  /** From 1. */
+  /** The epoch, counted from 1. */
   readonly epoch: bigint;
-  /** From 0 in each epoch. */
+  /** The index of the entry within its epoch, counted from 0. */
   readonly index: number;
-  /** Bytes of items. */
+  /** The total size of the items, in bytes. */
   readonly length: number;
   readonly itemCount: number;
   /** Checksum of the entry before, 0 for the first. */
@@ -112,9 +112,9 @@ export interface EntryPlace {
   readonly previous: number;
   /** The cut that the items are written under; 0 by default. */
   readonly cut?: number;
-  /** The cut that the entry before has taken; 0 by default. */
+  /** The final cut of the previous entry; 0 by default. */
   readonly previousCut?: number;
-  /** The entries directly before it that may not be stable; 0 by default. */
+  /** The number of directly preceding entries that may not be durable yet; 0 by default. */
   readonly unflushedCount?: number;
 }
 
@@ -125,22 +125,25 @@ export interface FoundEntry {
   readonly itemsOffset: number;
 }
 
-/** What a half of a journal holds. */
+/** The parsed content of one half of a journal. */
 export interface ParsedHalf {
   /** Epoch of its entries, 0 if it has none. */
   readonly epoch: bigint;
   readonly entries: readonly FoundEntry[];
   /** Blocks that the valid entries take. */
   readonly usedBlocks: number;
-  /** Block behind the valid entries whose entry, newer than `sinceEpoch`, proves that the missing one was stable: that is damage. */
+  /**
+   * Set if the journal is damaged: the block of an entry after a gap, newer than `sinceEpoch`, which proves that the
+   * missing entry had been durable.
+   */
   readonly strayBlock: number | undefined;
-  /** The entries behind the valid ones that prove no such thing. A loss of power leaves such a gap. */
+  /** Intact entries after a gap that do not prove the missing entry to have been durable. A power loss can leave such a gap. */
   readonly stranded?: readonly FoundEntry[];
 }
 
 const HEADER_BYTES = JournalEntryHeader.sizeBytes;
 
-/** Bytes that an item takes in an entry. Without `key`, under a short one. */
+/** Bytes that an item takes in an entry. Without `key`, a short key is assumed. */
 export function itemSizeBytes(value: Uint8Array | undefined, key?: Key): number {
   const valueBytes = value?.length ?? 0;
   return fixedBytes(valueBytes) + (key === undefined ? 0 : key.length - KEY_BYTES) + valueBytes;
@@ -201,7 +204,8 @@ export class EntryBuilder {
     const block = this.#bytes.subarray(0, sizeBytes);
     invariant(block.length === sizeBytes, "an entry fits the buffer that was prepared for it");
     block.fill(0, this.#end);
-    // Field by field: the codec would cost each commit a dozen functions. It reads what is written here.
+    // The fields are written directly, because the codec would add a dozen calls to each commit. The layout must match
+    // `JournalEntryHeader`.
     const view = this.#view;
     view.setUint32(4, JOURNAL_MAGIC, true);
     view.setBigUint64(8, place.fsid, true);
@@ -221,11 +225,11 @@ export class EntryBuilder {
 }
 
 /**
- * Finds the entries of one half: the first says the epoch, each next must follow it; the first that does not ends
- * the epoch. Never throws, whatever the bytes are.
+ * Finds the entries of one half: the first determines the epoch, and parsing stops at the first entry that does not continue the chain.
+ * Never throws, whatever the bytes are.
  *
- * W23: each entry says which entries before it were on stable storage. So an entry of an epoch after `sinceEpoch` that stands behind the
- * end may prove that the missing one was whole once: see `strayBlock`.
+ * W23: each entry says which entries before it were on stable storage. So an entry of an epoch after `sinceEpoch` that lies beyond that
+ * point may prove that the missing one was once complete: see `strayBlock`.
  */
 export function parseJournalHalf(
   half: Uint8Array,
@@ -260,7 +264,7 @@ export function parseJournalHalf(
   };
 }
 
-/** The entries of its epoch that were stable when this one was written. */
+/** The number of entries of the epoch that were durable when this entry was written. */
 export function flushedCountAt({ index, reserved }: JournalEntryHeader): number {
   const view = new DataView(reserved.buffer, reserved.byteOffset, reserved.length);
   return index - u32.read(view, UNFLUSHED_OFFSET - CUT_OFFSET);
@@ -292,13 +296,13 @@ export function visitItems(
   }
 }
 
-/** The keys of an entry that need not be valid, up to the first item that cannot be one. */
+/** Reads the keys of a possibly damaged entry, up to the first malformed item. */
 export function plausibleKeysOf(half: Uint8Array, { header, itemsOffset }: FoundEntry): readonly Key[] {
   const view = new DataView(half.buffer, half.byteOffset, half.byteLength);
   const keys: Key[] = [];
   for (let offset = itemsOffset; keys.length < header.itemCount;) {
     const end = itemEndAt(view, offset, half.length);
-    // No key has the zone 0, and a wiped block has nothing else.
+    // A first byte of 0 means a zeroed block, since no key is in zone 0.
     if (end === undefined || end > half.length || half[offset] === 0) break;
     keys.push(Uint8Array.from(keyAt(half, offset, lengthsAt(view, offset))));
     offset = end;
@@ -311,7 +315,7 @@ function lengthsAt(view: DataView, itemOffset: number): number {
   return lengths === TOMBSTONE ? NO_VALUE : lengths;
 }
 
-/** −1 for a tombstone. */
+/** The length of an item's value; −1 for a tombstone. */
 function valueLengthAt(view: DataView, itemOffset: number, lengths: number): number {
   const length = valueLengthOf(lengths);
   return length === LONG_VALUE ? view.getUint32(itemOffset + JOURNAL_ITEM_BYTES, true) : length;
@@ -355,7 +359,7 @@ function itemsFill(view: DataView, start: number, end: number, itemCount: number
   return offset === end;
 }
 
-/** Undefined if no item can begin at `offset`. */
+/** The end offset of the item at `offset`, or undefined if the item is malformed. */
 function itemEndAt(view: DataView, offset: number, end: number): number | undefined {
   if (offset + JOURNAL_ITEM_BYTES > end) return undefined;
   const lengths = lengthsAt(view, offset);

@@ -1,10 +1,9 @@
 /*
- * How long the halves of a journal are: short while little is written, so that many members fit a volume, long while much is.
+ * Sizes the halves of a journal: short under a light write load, so that many members fit a volume, and long under a heavy one.
  *
- * A half changes its length only while nothing in it is needed, that is, when its epoch is recorded or has no entry yet. It
- * grows by moving elsewhere, and shrinks where it is, which takes no blocks. A short half that was filled soon grows when its
- * epoch is recorded; where blocks are scarce it stays as it is. A transaction that is too long for a short half waits until
- * it has grown.
+ * A half changes its length only while nothing in it is needed, that is, when its epoch is recorded or has no entry yet. It grows by moving
+ * elsewhere, and shrinks where it is, which takes no blocks. A short half that was filled quickly grows when its epoch is recorded; where
+ * blocks are scarce it stays as it is. A transaction that is too long for a short half waits until it has grown.
  *
  * A transaction that exceeds even a long half gets an oversized one. The volume keeps no reserve for replaying such a half, so it is cut
  * back as soon as that transaction is flushed or refused.
@@ -18,7 +17,7 @@ import { type Journal, entryItemsBytesMax } from "./journal.ts";
 import { entrySizeBlocks } from "./journal-format.ts";
 import type { StoreExtent, StorePorts } from "../ports/store-ports.ts";
 
-/** A half that was filled in less than this was too short: with one write a second it lasts for minutes. */
+/** A half that fills up faster than this is too short. At one write per second, a half lasts for minutes. */
 const FILLED_SOON_MS = 60_000;
 
 /** Pause before growing is tried again after blocks were scarce. */
@@ -31,7 +30,7 @@ export interface JournalSizeOptions {
   readonly clock: Pick<Clock, "now">;
   /** Length that halves grow to. */
   readonly halfBlocksMax: number;
-  /** Length that a half may have for one transaction. */
+  /** The length in blocks to which a half may grow temporarily for one large transaction. */
   readonly transactionBlocksMax: number;
 }
 
@@ -58,7 +57,7 @@ export class JournalSize {
     this.raise(options);
   }
 
-  /** Takes the limits of a volume, also when that has grown. */
+  /** Sets the limits that follow from the volume's size. It is called again when the volume has grown. */
   raise({
     halfBlocksMax,
     transactionBlocksMax,
@@ -84,14 +83,14 @@ export class JournalSize {
     return entryItemsBytesMax({ first: half, second: half });
   }
 
-  /** True if a half is longer than a journal at rest needs. */
+  /** True if a half is longer than an idle journal needs. */
   get isLong(): boolean {
     const { journal } = this.#options;
     const { epoch } = journal;
     return [epoch - 1n, epoch].some((half) => journal.half(half).lengthBlocks > this.#restingBlocks);
   }
 
-  /** An entry was written. */
+  /** Called after each entry, to record when the epoch got its first one. */
   wrote(): void {
     const { journal, clock } = this.#options;
     if (this.#epoch === journal.epoch) return;
@@ -99,7 +98,7 @@ export class JournalSize {
     this.#beganMs = clock.now();
   }
 
-  /** The present epoch ends here. */
+  /** Called when the current epoch ends, to record how quickly and how densely its half was filled. */
   ending(): void {
     const { journal, clock } = this.#options;
     const isFull = journal.freeBlocks * 2 < journal.capacityBlocks(journal.epoch);
@@ -107,14 +106,14 @@ export class JournalSize {
     this.#isFilledSoon = isFull && clock.now() - this.#beganMs < FILLED_SOON_MS;
   }
 
-  /** The last epoch that ended is in segments: its half grows if it was filled soon. */
+  /** Called once an epoch is flushed. Grows its half if that was filled quickly. */
   async growIfBusy(epoch: bigint): Promise<void> {
     if (!this.#isFilledSoon) return;
     if (this.#hadShortEntries) await this.#makeSparse(epoch);
     await this.#grow(epoch);
   }
 
-  /** The volume needs room. For a while, sparse halves are cut back when their epochs are recorded. */
+  /** Called when the volume needs room. For a while, sparse halves are cut back when their epochs are recorded. */
   giveWay(): void {
     this.#sparseNotBeforeMs = this.#options.clock.now() + GROW_AGAIN_MS;
   }
@@ -152,21 +151,24 @@ export class JournalSize {
     journal.moved(epoch, moved);
   }
 
-  /** The length of an epoch's half, without what it has for one transaction only. */
+  /** The length of an epoch's half, without any temporary extension. */
   usualBlocks(epoch: bigint): number {
     return Math.min(this.#options.journal.half(epoch).lengthBlocks, this.#usualBlocksMax);
   }
 
-  /** Cuts back the half of an epoch if it is oversized, or sparse and may not stay so. None of its entries is needed. */
+  /**
+   * Shrinks the half of an epoch if it is oversized, or sparse while that is not allowed. None of its entries may be
+   * needed any more.
+   */
   async cutBack(epoch: bigint): Promise<void> {
     const { journal } = this.#options;
     const isSparse = journal.capacityBlocks(epoch) < journal.half(epoch).lengthBlocks;
     if (!isSparse || this.#sparseBlocks === 0) return await this.#resize(epoch, this.usualBlocks(epoch));
-    // The volume may have grown.
+    // Updates the capacity of the sparse half, because the volume may have grown.
     journal.moved(epoch, journal.half(epoch), this.#usualBlocksMax);
   }
 
-  /** Both halves, none of which has an entry that is needed, become as short as they were at first. */
+  /** Shrinks both halves to their initial length. Neither may hold an entry that is still needed. */
   async shrink(): Promise<void> {
     const { epoch } = this.#options.journal;
     for (const half of [epoch - 1n, epoch]) await this.#resize(half, this.#restingBlocks);
@@ -181,7 +183,7 @@ export class JournalSize {
   async #makeSparse(epoch: bigint): Promise<void> {
     const { journal } = this.#options;
     const [lengthBlocks, half] = [this.#sparseBlocks, journal.half(epoch)];
-    // A half that is sparse already moves only for twice its length.
+    // Moving a half is worthwhile only if that at least doubles its length.
     if (lengthBlocks < 2 * Math.max(half.lengthBlocks, this.#usualBlocksMax)) return;
     await this.#resize(epoch, lengthBlocks);
     if (journal.half(epoch) === half) this.giveWay();

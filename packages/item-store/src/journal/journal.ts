@@ -32,7 +32,7 @@ export const JOURNAL_HALF_BLOCKS_MIN: number = 16;
 /** Blocks in the greatest half, 64 MiB: a replay holds a half in memory. */
 export const JOURNAL_HALF_BLOCKS_MAX = 16_384;
 
-/** The half of the region where an epoch stands. */
+/** The half of the region that holds an epoch. */
 export function halfOfEpoch(region: JournalRegion, epoch: bigint): JournalHalf {
   return epoch % 2n === 1n ? region.first : region.second;
 }
@@ -43,14 +43,14 @@ export function entryItemsBytesMax(region: JournalRegion): number {
   return Math.min(JOURNAL_ENTRY_BYTES_MAX, halfBytes) - 64;
 }
 
-/** An entry on the device, as its first block shows it. */
+/** The address and the checksum of an entry that was written. */
 interface WrittenEntry {
   readonly epoch: bigint;
   readonly address: bigint;
   readonly checksum: number;
 }
 
-/** The journal of one member while it lives. */
+/** The journal of a running member. */
 export class Journal {
   /** Where the next entry is built; `begin` it, `add` its items, then {@link append}. */
   readonly entry: EntryBuilder = new EntryBuilder();
@@ -76,10 +76,10 @@ export class Journal {
   #writtenCount = 0;
   #flushedCount = 0;
   #provenCount = 0;
-  /** The cut that the newest entry has taken, and its epoch if its header names a lower one. */
+  /** The final cut of the newest entry, and the last epoch in which an entry got a higher cut than its header says. */
   #newestCut = 0;
   #renumberedEpoch = 0n;
-  /** The last two entries; the first of them is whole before the second is begun. */
+  /** The last two entries. `#before` was completely written before `#newest` was begun. */
   #newest: WrittenEntry | undefined;
   #before: WrittenEntry | undefined;
   /** Reused by {@link checkBefore}: allocating a buffer would cost more than the read. */
@@ -96,7 +96,7 @@ export class Journal {
     readonly fsid: bigint;
     readonly rid: bigint;
     readonly region: JournalRegion;
-    /** True if a half can be put elsewhere, see {@link moved}. Default false. */
+    /** True if a half can be relocated, see {@link moved}. Default false. */
     readonly canMove?: boolean;
   }) {
     for (const { lengthBlocks } of [options.region.first, options.region.second]) {
@@ -122,7 +122,7 @@ export class Journal {
     return this.#epoch;
   }
 
-  /** Entries of that epoch so far. */
+  /** The number of entries in the current epoch. */
   get entryCount(): number {
     return this.#index;
   }
@@ -132,7 +132,7 @@ export class Journal {
     return this.#recordedEpoch;
   }
 
-  /** The epoch of the newest entry, if a replay would give that entry a lower cut than it has taken. */
+  /** The epoch of the newest entry, if a replay would give that entry a lower cut than its final one. */
   get misnumberedEpoch(): bigint | undefined {
     return this.#renumberedEpoch > this.#recordedEpoch ? this.#renumberedEpoch : undefined;
   }
@@ -147,7 +147,10 @@ export class Journal {
     return this.#flushedCount < this.#writtenCount;
   }
 
-  /** True if a replay would take damage to a stable entry other than the newest for a loss of power. One more entry mends that. */
+  /**
+   * True if no later entry records that some durable entry, other than the newest, was flushed. A replay would mistake
+   * damage there for a power loss. Writing one more entry fixes that.
+   */
   get lacksProof(): boolean {
     return this.#provenCount < Math.min(this.#flushedCount, this.#writtenCount - 1);
   }
@@ -192,7 +195,8 @@ export class Journal {
   }
 
   /**
-   * Writes the entry that was built; resolves when it is on stable storage, or in the cache if it is relaxed. The result is {@link DONE} if the device has blocked.
+   * Writes the entry that was built; resolves when it is on stable storage, or in the cache if it is relaxed. The result is {@link DONE} if
+   * the device has completed the write synchronously.
    *
    * @param visible - Called earlier, when a replay would find the entry, if the device can tell.
    * @param cut - The newest cut that the member knows.
@@ -203,7 +207,7 @@ export class Journal {
     const flushedCount = this.#flushedCount;
     const unflushedCount = this.#writtenCount - flushedCount;
     if (unflushedCount > this.#index) return this.flush().then(() => this.append(visible, cut, durability));
-    // W22. A durable write answers only for its own bytes, and a flush for all.
+    // W22. A durable write covers only its own bytes. If earlier entries are unflushed, a full flush is needed instead.
     const isDurable = durability === "strict" && unflushedCount === 0;
     const { block, checksum } = this.entry.finish({
       fsid: this.#fsid,
@@ -265,7 +269,7 @@ export class Journal {
     this.#flushedCount = Math.max(this.#flushedCount, writtenCount);
   }
 
-  /** The entry that was just written takes this cut. The next entry says so (U2). */
+  /** Assigns a later cut to the entry that was just written. The next entry's header records it (U2). */
   renumber(cut: number): void {
     if (cut === this.#newestCut) return;
     this.#newestCut = cut;
@@ -286,7 +290,7 @@ export class Journal {
     const compare = (): Promise<void> => {
       const found = this.#readBackView.getUint32(0, true);
       if (found === checksum) return DONE;
-      // The cache also drops an entry whose write-back has failed. That is no damage, and a flush reports it.
+      // The page cache also drops an entry whose write-back has failed. That is not corruption, and a flush reports it.
       return after(this.hasUnflushed ? this.flush() : DONE, () => {
         throw new JournalLostError(epoch, address);
       });
@@ -298,7 +302,7 @@ export class Journal {
     }
   }
 
-  /** Turns to the other half, under the next epoch; the epoch that stood there must be recorded. */
+  /** Starts the next epoch in the other half. The previous epoch of that half must be recorded. */
   rotate(): void {
     invariant(!this.#isWriting, "the journal does not turn while an entry is written");
     invariant(this.#recordedEpoch === this.#epoch - 1n, "a half is reused only when its epoch is recorded");
@@ -309,7 +313,7 @@ export class Journal {
     this.#itemsBytes = 0;
   }
 
-  /** The half of an epoch if it must not be written again. */
+  /** The half of an epoch, if it must be replaced because a duplicate write may still land there. */
   doubtfulHalf(epoch: bigint): JournalHalf | undefined {
     return this.#doubtfulEpochs.has(epoch) ? halfOfEpoch(this.#region, epoch) : undefined;
   }
@@ -339,7 +343,7 @@ export class Journal {
   }
 }
 
-/** A device that cannot be read now says nothing of what it holds. */
+/** Ignores device errors, because a failed read does not prove that the entry is lost. */
 function unlessOfDevice(error: unknown): void {
   if (!(error instanceof DeviceError)) throw error;
 }

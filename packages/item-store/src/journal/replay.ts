@@ -47,7 +47,7 @@ export interface ReplayedJournal {
   readonly cutOff?: { readonly block: bigint; readonly keys: readonly Key[] } | undefined;
 }
 
-/** The place behind the valid entries of an epoch. */
+/** The position after the last valid entry of an epoch. */
 interface EpochEnd {
   readonly half: JournalHalf;
   readonly bytes: Uint8Array;
@@ -128,7 +128,8 @@ async function openHalves(
   }
   const [older, newer] = unrecorded;
   if (older !== undefined && newer !== undefined && cutOffIn(replay, [endOf(older)]) !== undefined) {
-    // The first read may have raced the write of that entry. This one follows the start of the next epoch, so it cannot.
+    // The first read may have raced the write of that entry. A second read cannot, because the next epoch has already
+    // begun.
     const again = await openHalf(replay, older.half);
     const { epoch } = older.parsed;
     const block = again.parsed.epoch === epoch ? cutOffIn(replay, [endOf(again)])?.block : undefined;
@@ -149,7 +150,7 @@ function tableOf(halves: readonly OpenedHalf[]): ItemTable {
     parsed.entries.map((entry) => ({ bytes, entry, ...cutsOfEntry(entry) })),
   );
   entries.forEach(({ bytes, entry, cut }, index) => {
-    // U2: the next entry knows the outcome of this one's check.
+    // U2: an entry's final cut is decided by the check after its write, and is recorded in the next entry.
     table.enterCut(Math.max(table.cut, cut, entries[index + 1]?.previousCut ?? 0));
     visitItems(bytes, entry, (key, seq, value) => putNewest(table, key, seq, value));
   });
@@ -184,7 +185,10 @@ async function openHalf(replay: JournalReplay, half: JournalHalf): Promise<Opene
   return { half, bytes, parsed };
 }
 
-/** Newest `seq` wins; of equal ones, which have the same lock grant, the later. Rows with cuts have only the order of the journal. */
+/**
+ * Applies a replayed item. The highest `seq` wins, and on a tie (the same lock grant) the later item. Rows with cuts
+ * are ordered only by their position in the journal.
+ */
 export function putNewest(table: ItemTable, key: Key, seq: bigint, value: Uint8Array | undefined): void {
   const row = table.find(key);
   if (row < 0 || table.cut > 0 || table.seqAt(row) <= seq) table.put(key, seq, value);

@@ -10,7 +10,8 @@ export interface WrongByte {
 }
 
 /**
- * Undefined if no single byte of the `lengthBytes` explains it. Other damage passes for one with a chance of `lengthBytes` in 2^24.
+ * Undefined if no single byte of the `lengthBytes` explains the mismatch. Other damage is mistaken for one wrong byte with a chance
+ * of `lengthBytes` in 2^24.
  *
  * @param difference - The computed checksum xor the stored one; not 0.
  */

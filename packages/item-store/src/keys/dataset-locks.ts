@@ -8,7 +8,7 @@ import { DATASET_ZONE, datasetOf, datasetRange, USER_ITEM_TYPE } from "./user-ke
 
 const TYPE_OFFSET = 9;
 
-/** No item has this type. */
+/** The type byte in a gate's key. No item has this type, so a gate covers no item. */
 const GATE_TYPE = 0;
 
 /** The lock of the items whose user keys begin with this byte. */

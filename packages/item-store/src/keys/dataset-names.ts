@@ -6,16 +6,19 @@ import { checkText, withoutSecrets } from "@holdfast/environment/internal";
 /** Number of the dataset that every volume has. */
 export const MAIN_DATASET = 1n;
 
-/** Its name. */
+/** The name of the dataset that every volume has. */
 export const MAIN_DATASET_NAME = "main";
 
-/** Characters in one part, as in the name of a file. */
+/** The maximum characters in one part of a name, as for a file name. */
 export const DATASET_PART_LENGTH_MAX = 255;
 
-/** Characters in a whole name. */
+/** The maximum characters in a whole name. */
 export const DATASET_NAME_LENGTH_MAX = 1024;
 
-/** Parts in a whole name. One commit creates them all, and each look at a dataset reads all its ancestors. */
+/**
+ * The maximum number of parts in a whole name. One commit creates them all, and each lookup of a dataset reads all its
+ * ancestors.
+ */
 export const DATASET_DEPTH_MAX = 32;
 
 const PART = /^[A-Za-z0-9][A-Za-z0-9._-]*$/;

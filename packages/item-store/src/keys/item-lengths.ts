@@ -9,13 +9,13 @@ import { KEY_BYTES, type Key } from "@holdfast/wire-format/internal";
 
 const VALUE_BITS = 21;
 
-/** The word of a tombstone under a short key. */
+/** The packed lengths of a tombstone with a short key. */
 export const NO_VALUE: number = (1 << VALUE_BITS) - 1;
 
-/** Stands for this length and for all greater ones. */
+/** Marks a value of this length or more, whose real length is stored separately. */
 export const LONG_VALUE: number = NO_VALUE - 1;
 
-/** The word for an item; `value` is undefined for a tombstone. */
+/** Packs the key and value lengths of an item; `value` is undefined for a tombstone. */
 export function packLengths(key: Key, value: Uint8Array | undefined): number {
   return (
     ((key.length - KEY_BYTES) << VALUE_BITS) |

@@ -7,7 +7,7 @@ export function rangeName({ start }: Pick<KeyRange, "start">): string {
   return keyName(start.subarray(0, LOCK_PREFIX_BYTES));
 }
 
-/** A key as text that can key a map. */
+/** Converts a key to a string, for use as the key of a Map. */
 export function keyName(key: Key): string {
   // `apply` takes any array-like of numbers, and is several times as fast as a spread.
   return String.fromCharCode.apply(undefined, key as unknown as number[]);

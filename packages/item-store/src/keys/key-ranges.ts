@@ -12,7 +12,7 @@ import {
 /** Every key of a store. */
 export const ALL_KEYS: KeyRange = { start: FIRST_KEY, end: LAST_KEY };
 
-/** The keys that lie in both ranges. Its start lies behind its end if there are none. */
+/** The intersection of two ranges. If it is empty, its start is greater than its end. */
 export function overlapOf(a: KeyRange, b: KeyRange): KeyRange {
   return {
     start: compareBytes(a.start, b.start) > 0 ? a.start : b.start,
@@ -20,7 +20,7 @@ export function overlapOf(a: KeyRange, b: KeyRange): KeyRange {
   };
 }
 
-/** The smallest range that has both. */
+/** The smallest range that contains both. */
 export function hullOf(a: KeyRange, b: KeyRange): KeyRange {
   return {
     start: compareBytes(a.start, b.start) < 0 ? a.start : b.start,
@@ -28,7 +28,7 @@ export function hullOf(a: KeyRange, b: KeyRange): KeyRange {
   };
 }
 
-/** The part of `range` that a walk has passed when it stands at `key`. */
+/** The part of `range` that a scan has covered on reaching `key`. */
 export function passed(range: KeyRange, key: Key, isReverse: boolean): KeyRange {
   return isReverse ? { start: key, end: range.end } : { start: range.start, end: key };
 }

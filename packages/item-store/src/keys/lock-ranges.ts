@@ -1,7 +1,7 @@
 /*
- * Which lock covers a key: all keys with equal first 11 bytes share one (zone, first, type and the first byte of
- * what follows; for users: one dataset and one first byte). Fine enough that members with different keys do not
- * meet, coarse enough that a member can cache all locks of a dataset. Scans take many at once (scans/spans.ts).
+ * Maps keys to locks. All keys with the same first 11 bytes share one lock; for user keys that means the same dataset
+ * and the same first byte. This is fine enough that members with different keys do not contend, and coarse enough that
+ * a member can cache all locks of a dataset. Scans take many locks at once (routing/spans.ts).
  */
 import { LockRange } from "@holdfast/lock-protocol";
 import { KEY_BYTES, type Key, type KeyRange, compareBytes } from "@holdfast/wire-format/internal";
@@ -26,7 +26,7 @@ export interface LockRun {
 
 /** Names the family of a key. */
 export function familyNameOf(key: Key): string {
-  // `subarray` would move a short key out of the heap, which is slow.
+  // Copies byte by byte, because `subarray` would move a short array out of V8's heap, which is slow.
   const codes: number[] = [];
   for (let index = 0; index < FAMILY_BYTES; index += 1) codes.push(key[index] ?? 0);
   return String.fromCharCode.apply(undefined, codes);
@@ -84,11 +84,11 @@ export function familyOf({ id }: LockRange): string {
 /** One lock range and its state in the read cache. */
 export interface CachedRange {
   readonly range: LockRange;
-  /** Cached items of the range count only if their stamp is at least this. */
+  /** Cached items of the range are valid only if their stamp is at least this. */
   validFrom: number;
   /** The read cache has every item of the range from this generation on. Infinity means that the cache does not have them all. */
   completeFrom: number;
-  /** Where the read cache has the items that it finds by their text. Undefined until a get names one. */
+  /** The read cache's index of this range's items by text key. Undefined until the first get with a string key. */
   texts?: Map<string, number> | undefined;
 }
 
@@ -103,7 +103,7 @@ type Family = (CachedRange | undefined)[];
 export class LockRanges {
   readonly #nextStamp: () => number;
   readonly #ready: Map<string, Family> = new Map();
-  /** The families that have left {@link #ready}. */
+  /** Families evicted from {@link #ready}. They are held weakly, and reused while anything still refers to them. */
   readonly #retired: Map<string, WeakRef<Family>> = new Map();
   /** Keeps a family alive through any of its ranges, such as that of a cached lock. */
   readonly #familyOfRange: WeakMap<LockRange, Family> = new WeakMap();
@@ -133,7 +133,7 @@ export class LockRanges {
     return Array.from({ length: last - first + 1 }, (_, index) => this.at(range.start, first + index));
   }
 
-  /** Like {@link within}, but only those that were made before. */
+  /** Like {@link within}, but only the ranges that are already interned. */
   knownWithin(range: KeyRange): readonly CachedRange[] {
     const [{ first, last }, family] = [runOf(range), this.#family(range.start)];
     const known: CachedRange[] = [];

@@ -7,9 +7,9 @@ import { type Deferred, deferred } from "@holdfast/environment";
 export interface Place<T> {
   readonly item: T;
   readonly names: string[];
-  /** Resolves when the entry is first in all its queues. Undefined: it was from the start. */
+  /** Resolves when the entry is first in all its queues. Undefined if it never had to wait. */
   ready: Deferred<void> | undefined;
-  /** Queues in which it is not first. */
+  /** The number of queues in which the entry is not yet first. */
   blockedCount: number;
   /** The entries directly behind it, one for each queue that has one. */
   readonly next: Place<T>[];

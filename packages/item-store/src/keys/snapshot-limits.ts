@@ -1,21 +1,22 @@
-/*
- * The limits of snapshots. All bases of a dataset, with their holds, fit one message.
- */
+/* The limits of snapshots. All snapshots and bookmarks of a dataset, with their holds, fit one message. */
 import { hexId } from "@holdfast/environment/internal";
 
-/** Snapshots of one dataset (V8): a merge may have a segment open for each of them. */
+/** The maximum number of snapshots of one dataset (V8): a merge may have a segment open for each of them. */
 export const SNAPSHOTS_MAX = 256;
 
 /** Temporary snapshots of one dataset that do not count towards {@link SNAPSHOTS_MAX}. A merge has room for them too. */
 export const TEMPORARY_SNAPSHOTS_MAX = 16;
 
-/** The name tells, because it is stored and sent already: `shrink` receives such a snapshot in another volume. */
+/**
+ * A temporary snapshot is marked by its name, which is already stored and replicated. `shrink` needs the mark in
+ * another volume.
+ */
 const TEMPORARY_NAME = /-temporary-[0-9a-f]{16}-\d+$/;
 
-/** Bookmarks of one dataset. */
+/** The maximum number of bookmarks of one dataset. */
 export const BOOKMARKS_MAX = 1024;
 
-/** Holds on one snapshot. */
+/** The maximum number of holds on one snapshot. */
 export const HOLDS_MAX = 16;
 
 /** Datasets that one call takes a snapshot of. The answer names them all, so long names lower this limit. */

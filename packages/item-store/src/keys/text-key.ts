@@ -3,15 +3,15 @@ import { KEY_BYTES, type Key } from "@holdfast/wire-format/internal";
 import type { CachedRange } from "./lock-ranges.ts";
 import { USER_KEY_OFFSET, userKeyLength } from "./user-key.ts";
 
-/** Longer texts would fill the heap with few items. */
+/** The longest key that is cached by its text. Longer ones would use up the heap budget with few items. */
 const TEXT_LENGTH_MAX = 256;
 
-/** The characters below this are their own bytes. */
+/** Characters below this code are encoded as a single identical byte in UTF-8. */
 export const ASCII_END = 0x80;
 
 const LENGTH_OFFSET = KEY_BYTES - 1;
 
-/** An array for the characters of each length of key. Never used across a call. */
+/** Scratch arrays for character codes, one per key length. Their content is not kept between calls. */
 const CODES: number[][] = [];
 
 /** The text by which the item of `key`, which lies in `range`, may be cached. */
@@ -20,7 +20,7 @@ export function textIn({ texts }: CachedRange, key: Key): string | undefined {
 }
 
 /**
- * The ASCII text that has this key, which lies among the keys of users; undefined if there is none. The string is new, whereas a user's
+ * Decodes an internal key to the user's key as a string; undefined unless that is short ASCII text. The string is new, whereas a user's
  * string may be a slice that keeps a much longer one alive.
  */
 function asciiOf(key: Key): string | undefined {

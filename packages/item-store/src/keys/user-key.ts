@@ -33,21 +33,21 @@ export const USER_ITEM_TYPE = 1;
 /** Bytes in the longest user key. */
 export const USER_KEY_BYTES_MAX = 1024;
 
-/** Bytes of a user key that stand in the head. */
+/** The number of bytes of a user key that fit into the fixed-size head of an internal key. */
 const HEAD_BYTES = 21;
 
 /** Bytes that all keys of a dataset have in common. */
 export const USER_KEY_OFFSET = 10;
 const LENGTH_OFFSET = KEY_BYTES - 1;
 
-/** For the bytes of a dataset's identity. A view of the key itself would move the key out of the heap, which is slow. */
+/** A scratch buffer for encoding a dataset id. A view of the key itself would move the key out of V8's heap, which is slow. */
 const ID = new DataView(new ArrayBuffer(8));
 
 const checkDataset = bigintIn(0n, U64_MAX);
 
-/** Makes the keys of one dataset: what they have in common is prepared once, so that a key costs one small array. */
+/** Builds the internal keys of one dataset. Their common prefix is computed once, so that a key costs one small array. */
 export class DatasetKeys {
-  /** {@link datasetRange} of the dataset. Nobody writes to it. */
+  /** {@link datasetRange} of the dataset. It must not be modified. */
   readonly all: KeyRange;
   readonly #prefix: Uint8Array;
 
@@ -58,9 +58,9 @@ export class DatasetKeys {
   }
 
   /**
-   * The key of a user's key: bytes, or a string that is encoded as UTF-8.
+   * The internal key for a user's key: bytes, or a string that is encoded as UTF-8.
    *
-   * @param name - What the argument is called where it came in, for messages.
+   * @param name - The name of the argument, for error messages.
    * @throws {@link KeyTooLongError} `ERR_HOLDFAST_KEY_TOO_LONG` when it is empty or has more than 1,024 bytes.
    */
   key(userKey: Uint8Array | string, name: string = "key"): Key {
@@ -79,11 +79,11 @@ export class DatasetKeys {
 
   #ofText(text: string, name: string): Key {
     const { length } = text;
-    // More characters are never fewer bytes; the encoder tells how many.
+    // The key is certainly too long. It is encoded only to report its length in bytes.
     if (length > USER_KEY_BYTES_MAX) return this.#ofBytes(ownBytes(name, text));
     const key = this.#begin(length);
     let bits = 0;
-    // No call for each character: a young process would spend a third of a get on them.
+    // `placeOf` is inlined, because before JIT warm-up a call per character would take a third of a get.
     for (let index = 0, place = USER_KEY_OFFSET; index < length; index += 1, place += 1) {
       if (place === LENGTH_OFFSET) place += 1;
       const code = text.charCodeAt(index);
@@ -134,7 +134,7 @@ export function userKeyLength(key: Key): number {
   return key.length > KEY_BYTES ? HEAD_BYTES + key.length - KEY_BYTES : (key[LENGTH_OFFSET] as number);
 }
 
-/** True if a key was made by {@link userKey}, so that {@link userKeyBytes} knows the user's. */
+/** True if a key was made by {@link userKey}, so that {@link userKeyBytes} can decode it. */
 export function hasUserKey(key: Key): boolean {
   checkKey("key", key);
   const length = key[LENGTH_OFFSET] as number;
@@ -174,7 +174,8 @@ export function datasetRange(dataset: bigint): KeyRange {
 export function prefixRange(dataset: bigint, prefix: Uint8Array): KeyRange {
   checkBytes("prefix", prefix);
   if (prefix.length === 0) return datasetRange(dataset);
-  // The prefix itself, with its length: "a" does not begin with "a\0", although both are padded alike.
+  // The range starts at the prefix as a full key, with its length byte. That excludes "a" from the prefix "a\0",
+  // although both are padded alike.
   const start = userKey(dataset, prefix);
   const isLong = start.length > KEY_BYTES;
   const end = new Uint8Array(isLong ? KEY_BYTES_MAX : KEY_BYTES).fill(0xff);
@@ -183,7 +184,7 @@ export function prefixRange(dataset: bigint, prefix: Uint8Array): KeyRange {
   return { start, end };
 }
 
-/** Where a byte of a user key stands in its key: the tail begins behind the mark. */
+/** The offset of a user key's byte in the internal key. Bytes beyond the head skip the length byte. */
 function placeOf(index: number): number {
   return USER_KEY_OFFSET + index + (index < HEAD_BYTES ? 0 : 1);
 }

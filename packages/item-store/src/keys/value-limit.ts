@@ -1,6 +1,6 @@
 /*
- * The limit of a store for values. A limit of up to 1 MiB counts an item's lifetime as part of its value. A higher one is that of a store
- * with long values, and does not.
+ * The size limit for values. A limit of up to 1 MiB includes an item's lifetime header. A higher limit, as in a store with long values,
+ * excludes it.
  */
 import { hasLifetime, LIFETIME_BYTES, LONG_VALUE_BYTES_MAX } from "@holdfast/segment/internal";
 import { ValueTooLongError } from "../errors/store-errors.ts";
@@ -17,14 +17,14 @@ export function checkStoredLength(stored: Uint8Array, valueBytesMax: number): vo
   const isLong = takesLongValues(valueBytesMax);
   const lengthBytes = isLong && hasLifetime(stored) ? stored.length - LIFETIME_BYTES : stored.length;
   if (lengthBytes <= valueBytesMax) return;
-  // A larger volume is no remedy beyond these.
+  // Above this absolute maximum a larger volume would not help, so the error reports it instead of the volume's limit.
   const mostBytes = isLong ? LONG_VALUE_BYTES_MAX : ITEM_VALUE_BYTES_MAX;
   throw new ValueTooLongError(lengthBytes, lengthBytes > mostBytes ? mostBytes : valueBytesMax);
 }
 
 /** Checks a value that is about to get a lifetime. @throws {@link ValueTooLongError} */
 export function checkLengthWithLifetime({ length }: Uint8Array, valueBytesMax: number): void {
-  // The store compares the result with its own limit.
+  // With long values only the absolute maximum is checked here. The store checks its own limit later.
   const bytesMax = takesLongValues(valueBytesMax) ? LONG_VALUE_BYTES_MAX : valueBytesMax - LIFETIME_BYTES;
   if (length > bytesMax) throw new ValueTooLongError(length, bytesMax);
 }

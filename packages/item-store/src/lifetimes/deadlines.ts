@@ -1,8 +1,8 @@
 /*
- * The commits under way whose transactions saw an item alive (Z9, Z10 and Z14 in docs/protocols/lifetimes.md).
+ * Tracks commits in flight whose transactions read an item that can expire (Z9, Z10 and Z14 in docs/protocols/lifetimes.md).
  *
- * Such a transaction stands before the item's end in the serial order. So once the end may have come, no reader may find the keys that it
- * writes unwritten: reads of these keys wait for it. Other members wait anyway, for its locks.
+ * Such a transaction precedes the item's expiry in the serial order. So once the item may have expired, the commit is overdue: readers
+ * must see its writes, and reads of those keys wait for it. Other members wait anyway, for its locks.
  */
 import { type Cancel, type Clock, type Deferred, deferred } from "@holdfast/environment";
 import { type Key, type KeyRange, rangeHas } from "@holdfast/wire-format/internal";
@@ -18,9 +18,9 @@ export interface Committing {
   readonly alive: SeenAlive | undefined;
 }
 
-/** What {@link CommitDeadlines.check} has found. */
+/** The result of {@link CommitDeadlines.check}. */
 export interface DeadlineCheck {
-  /** True if all that a transaction saw alive still lives. No await may lie between this call and the submission. */
+  /** True if none of the items that a transaction saw has expired. No await may lie between this call and the submission. */
   holds(alive: SeenAlive | undefined): boolean;
   /** Call it once, after the submission or in place of it. */
   end: Cancel;
@@ -28,21 +28,27 @@ export interface DeadlineCheck {
 
 interface Pending {
   readonly writes: readonly Operation[];
-  /** On the wall clock. An owner may end at any time, so a commit that depends on one is always overdue. */
+  /**
+   * The deadline on the wall clock. The owner of an ephemeral item may end at any time, so a commit that depends on one
+   * is always overdue.
+   */
   readonly dueMs: number;
   readonly done: Deferred<void>;
 }
 
-/** What {@link CommitDeadlines} works with. */
+/** The dependencies of {@link CommitDeadlines}. */
 export interface DeadlineSources {
   readonly clock: Pick<Clock, "wallMs">;
   readonly lifetimes: Pick<Lifetimes, "ends">;
   readonly commits: Pick<GroupCommit, "position" | "settled" | "heldUntilMs">;
-  /** Told when the first commit under way is due, before it is judged and after it is applied. */
+  /** Called with the earliest deadline of the commits in flight, both before a commit is validated and after it is applied. */
   onDue?(dueMs: number): void;
 }
 
-/** A run looks ahead by less at its commit, unless the clocks disagree. The journal must not wait for such a clock. */
+/**
+ * The most by which a transaction's look-ahead time may lie in the future at its commit. More means that clocks
+ * disagree, and the journal must not wait for that.
+ */
 const AHEAD_MS_MAX = 2000;
 
 const NO_DEADLINES: DeadlineCheck = { holds: () => true, end: () => {} };
@@ -60,13 +66,16 @@ export class CommitDeadlines {
     this.#sources = sources;
   }
 
-  /** Makes readers wait for these transactions, then asks about their owners. A promise only if there are owners. */
+  /**
+   * Registers these transactions so that readers wait for them, and checks the owners of the ephemeral items that they
+   * saw. Returns a promise only if there are such owners.
+   */
   check(all: readonly Committing[], signal: AbortSignal | undefined): DeadlineCheck | Promise<DeadlineCheck> {
     const owners = new Set(all.flatMap(({ alive }) => alive?.owners ?? []));
     return owners.size === 0 ? this.checkTimes(all) : this.#ask(all.filter(isBound), owners, signal);
   }
 
-  /** The same for transactions that have seen no ephemeral item. */
+  /** A synchronous {@link check}, for transactions that have seen no ephemeral item. */
   checkTimes(all: readonly Committing[]): DeadlineCheck {
     return all.some(isBound) ? this.#checkOf(this.#enter(all.filter(isBound)), NO_OWNERS) : NO_DEADLINES;
   }
@@ -76,21 +85,24 @@ export class CommitDeadlines {
     return this.#byKey.size > 0;
   }
 
-  /** Resolves when the overdue commits that write `key` are applied or given up; undefined if there is none. */
+  /** Resolves when the overdue commits that write `key` are applied or aborted; undefined if there is none. */
   overdueAt(key: Key): Promise<unknown> | undefined {
     if (!this.hasAny) return undefined;
     const pending = this.#byKey.get(keyName(key));
     return pending && allDone([...pending].filter(isDueAt(this.#sources.clock.wallMs())));
   }
 
-  /** The same for the keys of ranges, at this time of the wall clock. */
+  /** Like {@link overdueAt}, for all keys in `ranges` at the wall-clock time `nowMs`. */
   overdueIn(ranges: readonly KeyRange[], nowMs: number): Promise<unknown> | undefined {
     if (this.#pending.size === 0) return undefined;
     const isInside = ({ key }: Operation): boolean => ranges.some((range) => rangeHas(range, key));
     return allDone([...this.#pending].filter(isDueAt(nowMs)).filter(({ writes }) => writes.some(isInside)));
   }
 
-  /** Holds back further commits that depend on owners. They could overlap without end, and a scan needs a moment without one. */
+  /**
+   * Holds back new commits that depend on ephemeral items, until the result is called. Otherwise they could overlap
+   * forever, and starve a scan that needs a moment without one.
+   */
   pause(): Cancel {
     const over = deferred<void>();
     this.#pauses.add(over.promise);
@@ -124,7 +136,10 @@ export class CommitDeadlines {
     };
   }
 
-  /** Z14: a transaction that is submitted behind one that has looked ahead takes effect at that one's time. */
+  /**
+   * Z14: a transaction that is queued after one with a look-ahead takes effect at that later time, so its items must
+   * live until then.
+   */
   #isInTime({ fromMs = -Infinity, untilMs = Infinity }: SeenAlive): boolean {
     const { clock, commits } = this.#sources;
     const nowMs = clock.wallMs();

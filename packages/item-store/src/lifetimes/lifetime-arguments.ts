@@ -42,7 +42,7 @@ export function writeOptionsOf(given: WriteOptions | AbortSignal | undefined): W
   return options;
 }
 
-/** The same for a put. */
+/** Like {@link writeOptionsOf}, for a put. */
 export function putOptionsOf(given: PutOptions | AbortSignal | undefined): PutOptions {
   if (given === undefined) return NO_OPTIONS;
   const options = optionsOf(given, PUT_OPTIONS);
@@ -50,11 +50,11 @@ export function putOptionsOf(given: PutOptions | AbortSignal | undefined): PutOp
   return options;
 }
 
-/** Judges the unknown fields of the change `name`, which puts a value, as options are judged. */
+/** Checks a change that puts a value for unknown fields, by the same rules as for options. */
 export function refuseMisnamedLifetime(name: string, change: object): void {
   if ("type" in change && isDeletionType(change.type))
     throw new TypeError(`${name} has a "value", which would be put, but its "type" asks for a deletion`);
-  // Other stores mark a put with a type, and a watch's event has a position: neither asks for anything.
+  // Two fields are harmless: `type`, with which other databases mark a put, and the `position` of a watch event.
   const isMarked = "type" in change || "position" in change;
   checkUnknownFields(
     name,

@@ -1,10 +1,10 @@
 /*
  * Gives items their lifetimes, and decides whether they have ended (docs/protocols/lifetimes.md).
  *
- * Z2: each read judges the item that it has fetched. So an ended item is absent at once, however late the reaper deletes it.
+ * Z2: each read checks the expiry of the item that it has fetched. So an ended item is absent at once, however late the reaper deletes it.
  *
- * Z12: an item that lives after the fetch has lived at the fetch. An item that has ended afterwards may have been renewed in between, so its
- * end counts only for a row that was fetched after the end was known.
+ * Z12: an item that is alive after the fetch was alive at the fetch too. An item that has ended afterwards may have been renewed in
+ * between, so its end counts only for a row that was fetched after the end was known.
  */
 import { type Clock, copyBytes } from "@holdfast/environment/internal";
 import { hasLifetime, type Lifetime, LIFETIME_BYTES, readLifetime } from "@holdfast/segment/internal";
@@ -15,16 +15,19 @@ import { isPermanent, TIME_MS_MAX } from "./lifetime-arguments.ts";
 import { fieldsOf, storedValueOf, userValueOf } from "./stored-value.ts";
 import type { Census, EntryLifetime, ItemLifetime, LifetimeOptions, Owners } from "../types/lifetimes.ts";
 
-/** What had ended at one moment. */
+/** The facts that decide expiry at one moment: the time, and the owners of ephemeral items that have ended. */
 export interface Ends {
   readonly nowMs: number;
   readonly owners: ReadonlySet<bigint>;
 }
 
-/** What {@link Lifetimes} works with. */
+/** The dependencies of {@link Lifetimes}. */
 export interface LifetimesOptions {
   readonly clock: Pick<Clock, "wallMs">;
-  /** Without it every owner has ended, as on a volume at rest, and no lifetime can be written. */
+  /**
+   * Tracks the owners of ephemeral items. If absent, every owner counts as ended, as on a volume at rest, and no
+   * lifetime can be written.
+   */
   readonly owners?: Owners | undefined;
   readonly valueBytesMax?: () => number;
 }
@@ -49,7 +52,7 @@ export function entryOf(
 
 /** The lifetimes of one store. */
 export class Lifetimes {
-  /** For a store without a clock, to which every time has passed. */
+  /** For a store without a clock. It treats every item with a lifetime as expired. */
   static readonly NONE: Lifetimes = new Lifetimes({ clock: { wallMs: () => Number.MAX_SAFE_INTEGER } });
   readonly #options: LifetimesOptions;
 
@@ -57,7 +60,7 @@ export class Lifetimes {
     this.#options = options;
   }
 
-  /** The time by which items end. */
+  /** The current time of the clock by which items expire. */
   get nowMs(): number {
     return this.#options.clock.wallMs();
   }
@@ -82,7 +85,7 @@ export class Lifetimes {
     return storedValueOf(value, this.begin(options));
   }
 
-  /** True if a row that was just fetched needs no further look: it is absent, permanent, or lives by its time alone. */
+  /** True if a fetched row needs no further check: it is absent, permanent, or unexpired and not ephemeral. */
   isPlain(stored: Uint8Array | undefined): boolean {
     if (!hasLifetime(stored)) return true;
     const { endMs, owner } = readLifetime(stored);
@@ -90,9 +93,10 @@ export class Lifetimes {
   }
 
   /**
-   * Judges a row that was just fetched; undefined if the item is absent.
+   * Returns a fetched row if it is alive, and undefined otherwise. An expired row is read again, in case it was
+   * renewed.
    *
-   * @param stored - The caller's own, as is the result of `readAgain`.
+   * @param stored - Must not be a borrowed view. The same holds for the result of `readAgain`.
    */
   async living(
     stored: Uint8Array | undefined,
@@ -107,7 +111,8 @@ export class Lifetimes {
       const lifetime = readLifetime(row);
       if (known !== undefined && hasEnded(lifetime, known)) return undefined;
       const ends = await this.ends(new Set(lifetime.owner === undefined ? [] : [lifetime.owner]), signal);
-      // The time stays that of the first look, or renewals that are shorter than a read would keep this loop going.
+      // The time of the first check is kept. Otherwise renewals with a lifetime shorter than a read could keep this
+      // loop going.
       known = { nowMs: known?.nowMs ?? ends.nowMs, owners: ends.owners };
       if (!hasEnded(lifetime, known)) break;
       row = await readAgain();
@@ -115,7 +120,7 @@ export class Lifetimes {
     return row;
   }
 
-  /** What remains of the life of an item that was found alive. */
+  /** The remaining lifetime of an item that was found alive. */
   remaining(stored: Uint8Array): ItemLifetime {
     if (!hasLifetime(stored)) return { ephemeral: false };
     const { endMs, owner } = readLifetime(stored);
@@ -124,7 +129,7 @@ export class Lifetimes {
     return { expiresMs: Math.max(1, Math.ceil(endMs - this.nowMs)), expiresAtMs: endMs, ephemeral };
   }
 
-  /** @deprecated It cannot tell a renewal in time from an end. Use {@link living}. */
+  /** @deprecated It may report an item as expired although it was renewed in time. Use {@link living}. */
   tryOpen(stored: Uint8Array | undefined): { readonly value: Uint8Array | undefined } | undefined {
     if (hasLifetime(stored) && readLifetime(stored).endMs <= this.nowMs) return { value: undefined };
     return hasLifetime(stored) && readLifetime(stored).owner !== undefined
@@ -151,13 +156,13 @@ export class Lifetimes {
     return row && this.remaining(row);
   }
 
-  /** The owners of a moment during the call. */
+  /** Captures which owners of ephemeral items are alive, at one moment during the call. */
   async census(signal: Signal): Promise<Census> {
     const { owners } = this.#options;
     return (await owners?.census?.(signal)) ?? { hasEnded: () => (owners === undefined ? true : undefined) };
   }
 
-  /** The ends that concern a page; undefined if none of its items has a lifetime. */
+  /** The time and the ended owners by which to filter a page; undefined if none of its items has a lifetime. */
   endsOf(page: readonly ScanItem[], signal: Signal): Promise<Ends> | undefined {
     let owners: Set<bigint> | undefined;
     for (const { value } of page) {

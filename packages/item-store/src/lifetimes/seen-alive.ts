@@ -1,13 +1,16 @@
-/* What a transaction relies on because it has seen items alive (Z9 and Z13 in docs/protocols/lifetimes.md). */
+/*
+ * Tracks the lifetimes of the items that a transaction has read, which must still be alive at its commit (Z9 and Z13 in
+ * docs/protocols/lifetimes.md).
+ */
 import { hasLifetime, type Lifetime, readLifetime } from "@holdfast/segment/internal";
 import type { SeenAlive } from "../types/lifetimes.ts";
 
-/** False if a stored value has expired for a run that looks ahead to `fromMs`. */
+/** False if a stored value expires by `fromMs`, the future time at which the transaction intends to commit. */
 export function outlasts(stored: Uint8Array, fromMs: number | undefined): boolean {
   return fromMs === undefined || !hasLifetime(stored) || fromMs < readLifetime(stored).endMs;
 }
 
-/** Gathers the lifetimes of the items that one run has seen alive. */
+/** Gathers the lifetimes of the items that one attempt of a transaction has seen alive. */
 export class AliveTally {
   readonly #fromMs: number | undefined;
   #untilMs = Infinity;
@@ -17,7 +20,7 @@ export class AliveTally {
     this.#fromMs = fromMs;
   }
 
-  /** Undefined while the run depends on no lifetime. */
+  /** Undefined while the attempt depends on no lifetime. */
   get seen(): SeenAlive | undefined {
     if (this.#untilMs === Infinity && (this.#owners ?? this.#fromMs) === undefined) return undefined;
     return {

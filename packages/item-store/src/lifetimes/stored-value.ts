@@ -25,12 +25,12 @@ export function userValueOf(stored: Uint8Array): Uint8Array {
   return hasLifetime(stored) ? stored.subarray(LIFETIME_BYTES) : stored;
 }
 
-/** A living item as users see it. Its value is a view. */
+/** Converts a stored item to the entry that users see. The value is a view, not a copy. */
 export function storedEntryOf({ key, value }: ScanItem): ScanItem & EntryLifetime {
   return hasLifetime(value) ? entryWith(userKeyBytes(key), value) : { key: userKeyBytes(key), value };
 }
 
-/** The same for a user's key, and a stored value that begins with a lifetime. */
+/** Builds an entry from a user's key, and a stored value that begins with a lifetime. */
 export function entryWith(key: Uint8Array, stored: Uint8Array): ScanItem & EntryLifetime {
   return { key, value: userValueOf(stored), ...fieldsOf(readLifetime(stored)) };
 }

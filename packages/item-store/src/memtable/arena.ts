@@ -1,6 +1,4 @@
-/*
- * The memory of a table's values and long keys: chunks that are only appended to, so a view of them stays true.
- */
+/* The memory of a table's values and long keys: chunks that are only appended to, so a view of them stays valid. */
 
 /** Bytes in a full chunk. A piece of more than a quarter of it gets a chunk of its own, so that little is lost at a chunk's end. */
 export const ARENA_CHUNK_BYTES = 262_144;
@@ -18,7 +16,7 @@ export class Arena {
   readonly #chunks: Uint8Array[] = [];
   readonly #views: DataView[] = [];
   #nextPlace = 0;
-  /** Negative before the first chunk, which even an empty piece needs. */
+  /** The free bytes in the current chunk. It starts at −1, so that even an empty piece allocates the first chunk. */
   #leftBytes = -1;
   #sizeBytes = 0;
 
@@ -27,7 +25,7 @@ export class Arena {
     return this.#sizeBytes;
   }
 
-  /** The place of a new piece. */
+  /** Allocates a piece, and returns its place. */
   reserve(lengthBytes: number): number {
     if (lengthBytes > this.#leftBytes) {
       if (lengthBytes > ARENA_CHUNK_BYTES / 4) return this.#addChunk(lengthBytes);

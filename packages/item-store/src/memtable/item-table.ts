@@ -1,13 +1,12 @@
 /*
  * A table of items in memory: the memtable, and each generation of the read cache.
  *
- * Rows stand in typed arrays, values in an arena of chunks, both only ever appended to: writing a key again makes
- * a new row and the old one stays what it was. That makes a snapshot of the table one number (its row count) and
- * makes every view that was handed out stay true. An open-addressing hash (linear probing, at most half full)
- * finds the newest row of a key. About 60 bytes per row beside the value; nothing is allocated per item except
- * when an array grows.
+ * Rows are stored in typed arrays, values in an arena of chunks, both only ever appended to: writing a key again makes
+ * a new row and the old one is unchanged. That makes a snapshot of the table one number (its row count) and keeps every
+ * view that was handed out valid. An open-addressing hash (linear probing, at most half full) finds the newest row of a
+ * key. About 60 bytes per row beside the value; nothing is allocated per item except when an array grows.
  *
- * A row holds the head of its key. A long key also stands whole in the arena, directly before its value.
+ * A row holds the head of its key. A long key is also stored in full in the arena, directly before its value.
  */
 import { integerIn } from "@holdfast/environment/internal";
 import { compareKeysAt, type ItemPosition, seqOfCuts } from "@holdfast/segment/internal";
@@ -25,7 +24,10 @@ export const ROW_BYTES: number = KEY_BYTES + 8 + 4 + 4 + 4 + 8;
 
 const ROWS_FIRST = 16;
 
-/** Behind key and seq stand the value's place in the arena, the lengths and the hash, so that a lookup finds them in one cache line or two. */
+/**
+ * After the key and the seq, a row holds the value's place in the arena, the lengths and the hash, so that a lookup
+ * finds them in one cache line or two.
+ */
 const ROW_PLACE = KEY_BYTES + 8;
 const ROW_LENGTHS = ROW_PLACE + 8;
 const ROW_HASH = ROW_LENGTHS + 4;
@@ -35,7 +37,10 @@ export class ItemTable {
   #count = 0;
   #rows: Uint8Array = new Uint8Array(ROWS_FIRST * ROW_STRIDE_BYTES);
   #rowsView: DataView = new DataView(this.#rows.buffer);
-  /** The bits that number the slots hold the newest row + 1; the others hold those of its hash. 0 is free. */
+  /**
+   * The hash table. In each slot, the low bits hold the key's newest row + 1, and the high bits part of its hash. 0
+   * means empty.
+   */
   #slots: Int32Array = new Int32Array(2 * ROWS_FIRST);
   #marks: Uint8Array = new Uint8Array(ROWS_FIRST);
   readonly #arena: Arena = new Arena();
@@ -47,7 +52,7 @@ export class ItemTable {
   readonly #layers: TableLayers = new TableLayers();
   #firstCut = 0;
   #cut = 0;
-  /** What new rows carry in place of their seq; undefined under cut 0. */
+  /** The encoded cut that new rows store instead of their seq; undefined while the cut is 0. */
   #cutSeq: bigint | undefined;
 
   readonly #valueBytesMax: number;
@@ -62,7 +67,7 @@ export class ItemTable {
     return this.#cut;
   }
 
-  /** The rows that a later cut has replaced, oldest first. */
+  /** The rows that were overwritten under a later cut, and that snapshots may need. The oldest layer is first. */
   get layers(): readonly Layer[] {
     return this.#layers.list;
   }
@@ -245,7 +250,7 @@ export class ItemTable {
     return (view.getUint32(offsetOf(place) - 4) << (8 * (4 - leftBytes))) >>> 0;
   }
 
-  /** Order of two rows; of equal keys the newer row comes first. */
+  /** Compares two rows by key. For equal keys, the newer row comes first. */
   compare(a: number, b: number): number {
     const rows = this.#rowsView;
     return (
@@ -255,7 +260,7 @@ export class ItemTable {
     );
   }
 
-  /** Order of the keys of two rows whose heads are equal. */
+  /** Compares the keys of two rows whose heads are equal. */
   compareTails(a: number, b: number): number {
     const sharedBytes = Math.min(this.lengthAt(a), this.lengthAt(b));
     for (let offset = KEY_BYTES; offset < sharedBytes; offset += 4) {
@@ -278,7 +283,7 @@ export class ItemTable {
     return new TableCursor(this, this.#order.runs(this, this.#count), this.#rowsView, range, isReverse);
   }
 
-  /** Makes cursors, at any later time, over the items as they are now. */
+  /** Returns a function that creates cursors over the items as they are now, even when it is called later. */
   snapshot(): (range: KeyRange, isReverse: boolean) => TableCursor {
     const [runs, rows] = [this.#order.runs(this, this.#count), this.#rowsView];
     return (range, isReverse) => new TableCursor(this, runs, rows, range, isReverse);
@@ -307,7 +312,10 @@ export class ItemTable {
     this.#layers.replaced(older, newer, tailLengthOf(lengths) + Math.max(0, this.#valueLengthAt(older)));
   }
 
-  /** −1 for a tombstone. A value too long for the word of lengths has a chunk of its own, and ends with it. */
+  /**
+   * The length of a row's value; −1 for a tombstone. A value too long for the packed lengths extends to the end of its
+   * own chunk.
+   */
   #valueLengthAt(row: number): number {
     const length = valueLengthOf(row < 0 ? NO_VALUE : this.#lengthsAt(row));
     if (length !== LONG_VALUE) return length;
@@ -323,7 +331,7 @@ export class ItemTable {
     return this.#rowsView.getUint32(row * ROW_STRIDE_BYTES + ROW_LENGTHS, true);
   }
 
-  /** −1 for a free slot. */
+  /** The row that a hash slot points to; −1 for an empty slot. */
   #rowIn(slot: number): number {
     return ((this.#slots[slot] as number) & (this.#slots.length - 1)) - 1;
   }
@@ -347,7 +355,7 @@ export class ItemTable {
     return standsAt(this.#arena.chunkOf(place), offsetOf(place) - key.length, key);
   }
 
-  /** Returns the place behind the key, where the value begins. */
+  /** Copies a long key and the value into the arena, and returns the place of the value. */
   #store(key: Key, value: Uint8Array | undefined): number {
     const keyBytes = key.length === KEY_BYTES ? 0 : key.length;
     const valueBytes = value?.length ?? 0;

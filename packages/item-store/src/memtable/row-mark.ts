@@ -1,4 +1,4 @@
-/** What the read cache needs to know about a row. Cursors ignore it. */
+/** The read cache's flag on a row. Cursors ignore it. */
 export const RowMark = {
   none: 0,
   /** A get has returned this value, so the next value of the key is worth caching. */

@@ -8,7 +8,10 @@
 import { KEY_BYTES } from "@holdfast/wire-format/internal";
 import { type RowKeys, sortRows, sortRowsInSteps } from "./row-sort.ts";
 
-/** Bytes of a row in memory: the key's head, the `seq` little-endian, and 16 bytes of the table's own. */
+/**
+ * Bytes of a row in memory: the key's head, the `seq` little-endian, and 16 bytes for the value's place, the lengths
+ * and the hash.
+ */
 export const ROW_STRIDE_BYTES: number = KEY_BYTES + 24;
 
 /** A growing list of rows in order of their keys. */

@@ -1,14 +1,14 @@
 /*
  * Sorts rows by key, four bytes at a time.
  *
- * One word of each key is copied into an array and sorted there by counting, which needs no comparisons and stays in the processor's
- * cache. Rows with equal words are then sorted by their next word. A prefix that the keys share costs one look per word and row, wherever
- * it ends: URLs of several sites sort like random keys.
+ * One word of each key is copied into an array and radix-sorted there, which needs no comparisons and stays in the processor's cache.
+ * Rows with equal words are then sorted by their next word. A prefix that the keys share costs one access per word and row, wherever it
+ * ends: URLs of several sites sort like random keys.
  */
 
 /** The keys of the rows that are sorted. */
 export interface RowKeys {
-  /** Order of two rows; of equal keys the newer row comes first. */
+  /** Compares two rows by key. For equal keys, the newer row comes first. */
   compare(a: number, b: number): number;
   /** Four bytes of a key, big-endian, with zeros behind its end. `offset` is a multiple of 4. */
   wordAt(row: number, offset: number): number;
@@ -16,10 +16,10 @@ export interface RowKeys {
   lengthAt(row: number): number;
 }
 
-/** Below this many rows, inserting each beats four passes over 256 counters. */
+/** Below this many rows, insertion sort beats four radix passes over 256 counters. */
 const COUNTED_ROWS_MIN = 48;
 
-/** Looks at a row in one step of a sort: about half a millisecond. A pass over a longer group is one step. */
+/** The number of row accesses in one step of a sort: about half a millisecond. A pass over a longer group is one step. */
 const LOOKS_PER_STEP = 16_384;
 
 /** Rows `from` … `to`−1 in order. */
@@ -31,7 +31,7 @@ export function sortRows(keys: RowKeys, from: number, to: number): Uint32Array {
   return order;
 }
 
-/** The first `count` rows in order. Awaits `pause` between steps, so that other events get their turn. */
+/** The first `count` rows in order. Awaits `pause` between steps, so that other events can run. */
 export async function sortRowsInSteps(
   keys: RowKeys,
   count: number,
@@ -43,14 +43,14 @@ export async function sortRowsInSteps(
   return order;
 }
 
-/** All passes are stable, so the versions of one key keep this order. */
+/** The row numbers in descending order. All passes are stable, so the versions of one key stay newest first. */
 function newestFirst(from: number, to: number): Uint32Array {
   const order = new Uint32Array(to - from);
   for (let index = 0; index < order.length; index += 1) order[index] = to - 1 - index;
   return order;
 }
 
-/** Places `start` … `end`−1 of the order, whose keys agree before `offset`. */
+/** A slice `start` … `end`−1 of the rows being sorted, whose keys are equal up to byte `offset`. */
 interface Group {
   readonly start: number;
   readonly end: number;

@@ -14,7 +14,7 @@ import {
 import { checkKey, compareBytes, type Key, type KeyRange } from "@holdfast/wire-format/internal";
 import { ROW_STRIDE_BYTES } from "./row-order.ts";
 
-/** What a cursor asks of its table. */
+/** The methods of a table that a cursor uses. */
 export interface TableRows {
   keyAt(row: number): Key;
   seqAt(row: number): bigint;
@@ -24,7 +24,7 @@ export interface TableRows {
   compareTails?(a: number, b: number): number;
 }
 
-/** The ends of the range while a cursor is made, to be compared word by word. */
+/** Scratch probes for the bounds of the range. They are used only while a cursor is constructed. */
 const START = new KeyProbe();
 const END = new KeyProbe();
 
@@ -36,7 +36,7 @@ export class TableCursor implements PositionedCursor {
   readonly #rows: DataView;
   readonly #runs: readonly Uint32Array[];
   readonly #isReverse: boolean;
-  /** Per run: the next place to look at, and where to stop (exclusive). */
+  /** For each run, the next index to read, and the index at which to stop (exclusive). */
   readonly #places: number[] = [];
   readonly #stops: number[] = [];
   #row = -1;
@@ -121,7 +121,7 @@ export class TableCursor implements PositionedCursor {
     return (this.#runs[run] as Uint32Array)[place] as number;
   }
 
-  /** Backwards the oldest row of a key comes first; the newest is the last of those that follow. */
+  /** In reverse order the oldest row of a key comes first, so this skips ahead to the newest. */
   #newestOfKey(first: number): number {
     let row = first;
     for (;;) {

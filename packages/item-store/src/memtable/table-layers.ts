@@ -16,16 +16,19 @@ export interface Layer {
 export class TableLayers {
   /** Oldest first. */
   readonly list: Layer[] = [];
-  /** By the newest row of a key: how many of its versions are in layers. */
+  /** For the newest row of each key, the number of that key's versions in layers. */
   readonly #depths: Map<number, number> = new Map();
   #firstRowOfCut = 0;
 
-  /** A later cut begins with this row. */
+  /** Records the first row of a new cut. */
   beginCut(row: number): void {
     this.#firstRowOfCut = row;
   }
 
-  /** Row `newer` has the key of row `older`, which has `dataBytes`. */
+  /**
+   * Records that row `newer` overwrites row `older`, of size `dataBytes`. The older row joins a layer if it is from an
+   * earlier cut.
+   */
   replaced(older: number, newer: number, dataBytes: number): void {
     let depth = this.#depths.get(older) ?? 0;
     if (depth > 0) this.#depths.delete(older);

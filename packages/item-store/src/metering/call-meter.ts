@@ -46,7 +46,10 @@ export class CallMeter {
     return this.#isStarted && this.#countsCommits ? this.#clock.now() : undefined;
   }
 
-  /** For a layer whose calls share commits. It times its writes and transactions itself, and takes the place of the observer. */
+  /**
+   * Stops timing commits here, and removes the observer. A layer that batches calls into commits uses this, and reports
+   * its calls itself.
+   */
   delegate(): void {
     this.#countsCommits = false;
     this.#observer = undefined;

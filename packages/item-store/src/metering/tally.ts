@@ -32,7 +32,7 @@ export const EMPTY_TALLY: Tally = {
 
 /** A record with one value for each kind of call. */
 export function byCallKind<T>(make: (kind: CallKind) => T): Record<CallKind, T> {
-  // `fromEntries` forgets the names of the keys.
+  // The cast is needed because `fromEntries` loses the type of the keys.
   return Object.fromEntries(CALL_KINDS.map((kind) => [kind, make(kind)])) as Record<CallKind, T>;
 }
 
@@ -41,7 +41,7 @@ export function callsIn({ buckets }: Durations): number {
   return buckets.reduce((sum, count) => sum + count, 0);
 }
 
-/** The calls of both. */
+/** The sum of two tallies. */
 export function addTallies(one: Tally, other: Tally): Tally {
   return combine(one, other, 1);
 }

@@ -97,7 +97,7 @@ export function checkSnapshotDatasets(datasets: readonly string[]): void {
   for (const [index, dataset] of datasets.entries()) checkText(`datasets[${index}]`, dataset);
 }
 
-/** An argument that names a base. */
+/** An argument that names a snapshot or a bookmark. */
 interface Naming {
   readonly argument: string;
   readonly text: string;
@@ -123,7 +123,7 @@ export function wantedSnapshot(dataset: PastDataset, naming: Naming): WantedBase
   return base;
 }
 
-/** The error for a base that does not exist. */
+/** The error for a snapshot or a bookmark that does not exist. */
 export function unknownBase({ dataset, kind, name, guid }: WantedBase): SnapshotError {
   return new SnapshotError(
     kind === "snapshot" ? "ERR_HOLDFAST_SNAPSHOT_UNKNOWN" : "ERR_HOLDFAST_BOOKMARK_UNKNOWN",

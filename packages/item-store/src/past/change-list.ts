@@ -1,5 +1,6 @@
 /*
- * The changes of a dataset between two moments, in users' keys. A list keeps no state on the volume: any process can go on behind a key.
+ * The changes of a dataset between two moments, in users' keys. A list keeps no state on the volume: any process can
+ * resume it after any key.
  */
 import { copyBytes, objectWith, ownBytes } from "@holdfast/environment/internal";
 import { compareBytes, type KeyRange } from "@holdfast/wire-format/internal";
@@ -16,7 +17,7 @@ import type { ChangedEntry, ChangesEstimate, ChangesOptions } from "../types/pas
 /** One request for changes. */
 export class ChangeList {
   readonly #reading: Reading;
-  /** Undefined: no key can be in it. */
+  /** Undefined if the options select no key. */
   readonly #range: KeyRange | undefined;
   readonly #limit: number;
   readonly #onDamage: ChangesOptions["onDamage"];
@@ -48,7 +49,7 @@ export class ChangeList {
     const signal = this.#signal;
     const skips = this.#onDamage && new SkippedDamage(this.#onDamage);
     let [left, missing] = [this.#range, this.#limit];
-    // A wrong name is an error even if no key is asked for.
+    // Resolves the snapshots first, so that an unknown name fails even if the range is empty.
     await this.#reading.attempt(() => Promise.resolve(), signal);
     while (left !== undefined && missing > 0) {
       const [range, limit] = [left, missing];
@@ -67,7 +68,7 @@ export class ChangeList {
         left = rest(range, page.items.at(-1)?.key, false);
         if (entries.length > 0) yield entries;
       }
-      // Otherwise the items that scans omit too may have used up the limit.
+      // If the limit was reached, the loop continues, because omitted items may have counted towards it.
       if (foundCount < limit) return;
     }
   }

@@ -1,8 +1,8 @@
 /*
  * Estimates the size of a walk from evenly spaced segments of each run, and evenly spaced data blocks of each of those.
  *
- * Runs are sampled apart, because changes are dense in young ones and sparse in old ones. A key with versions in several runs counts
- * several times.
+ * Runs are sampled separately, because changes are dense in young ones and sparse in old ones. A key with versions in several runs
+ * counts several times.
  */
 import {
   isBadRead,
@@ -18,11 +18,11 @@ import { cutAt, mayHaveRowsIn } from "./window-cursor.ts";
 import type { KeyRange } from "@holdfast/wire-format";
 import type { Skips } from "../damage/damaged-segments.ts";
 
-/** With these, a run of any length costs about 3 MiB of reads if its items are small. */
+/** With these sample sizes, a run of any length costs about 3 MiB of reads if its items are small. */
 const SAMPLED_SEGMENTS_MAX = 32;
 const SAMPLED_BLOCKS_MAX = 8;
 
-/** How an estimate gets at segments. */
+/** The access to segments that an estimate needs. */
 export interface SampledSegments {
   readonly open: (ref: SegmentRef) => SegmentReader | Promise<SegmentReader>;
   /** Rethrows `error` unless that data block is damaged. Such a block counts as empty. */
@@ -63,7 +63,7 @@ export async function estimateRuns(
   return { itemCount: Math.round(itemCount), sizeBytes: Math.round(sizeBytes) };
 }
 
-/** The sum over all parts, projected from at most `countMax` of them. */
+/** The sum over all parts, extrapolated from at most `countMax` of them. */
 async function sampled<T>(
   parts: readonly T[],
   countMax: number,
@@ -72,7 +72,7 @@ async function sampled<T>(
   const step = Math.max(1, parts.length / countMax);
   const sum = { itemCount: 0, sizeBytes: 0 };
   for (let at = step / 2; at < parts.length; at += step) {
-    const { itemCount, sizeBytes } = await measure(parts[Math.floor(at)] as T); // within the array
+    const { itemCount, sizeBytes } = await measure(parts[Math.floor(at)] as T); // The index is within the array.
     sum.itemCount += step * itemCount;
     sum.sizeBytes += step * sizeBytes;
   }

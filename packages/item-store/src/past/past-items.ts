@@ -1,5 +1,5 @@
 /*
- * Reads the past of a dataset from one manifest and the device. It knows no server and takes no lock.
+ * Reads the snapshots and changes of a dataset from one manifest and the device. It knows no server and takes no lock.
  *
  * V4: the version of a key in snapshot C is the row with the greatest cut below C. Among equal cuts, rows that were set aside come first,
  * then live ones by age. Groups of earlier snapshots hold nothing that C sees.
@@ -137,7 +137,8 @@ export class PastItems {
     const open = async (ref: SegmentRef, next?: SegmentRef): Promise<PositionedCursor> => {
       if (openedCount > 0) await pause?.();
       openedCount += 1;
-      // Sparse changes spend much of their time waiting for indexes. A failed opening is repeated when the walk gets there, and fails it then.
+      // Prefetches the next index, since sparse changes spend much of their time waiting for indexes. An error is
+      // ignored here: the walk retries on reaching that segment.
       if (from > 0 && next !== undefined && this.#readers.find(next) === undefined)
         this.#readers.open(next).catch(() => undefined);
       const pass = this.#passFor(ref, view, walk);

@@ -1,6 +1,4 @@
-/*
- * Walks a snapshot or its changes page by page. After a stale segment the walk goes on behind its last key, in a newer manifest.
- */
+/* Walks a snapshot or its changes page by page. After a stale segment the walk resumes after its last key, in a newer manifest. */
 import { type PositionedCursor, StaleSegmentError } from "@holdfast/segment";
 import type { KeyRange } from "@holdfast/wire-format";
 import type { SkippedDamage } from "../damage/skipped-damage.ts";
@@ -40,7 +38,8 @@ export async function* pastPages(
       await fill(found, cursor, { countMax, skips });
     } catch (error) {
       cursor = undefined;
-      // One page of sparse changes can span many segments. Its items are kept, so that constant merging cannot starve the walk.
+      // One page of sparse changes can span many segments. The items read before a stale segment are kept, so that
+      // constant merging cannot starve the walk.
       if (!(error instanceof StaleSegmentError) || found.page.items.length === 0) throw error;
     }
     return found;

@@ -75,7 +75,7 @@ export class Past {
   }
 }
 
-/** The past of one dataset. `Dataset` documents the calls. */
+/** The snapshots and bookmarks of one dataset. `Dataset` documents the calls. */
 export class DatasetPast {
   readonly #sources: PastSources;
   readonly #ports: PastPorts;

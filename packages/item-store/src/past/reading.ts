@@ -3,7 +3,7 @@
  *
  * A manifest is complete from the commit that records the snapshot's last item until the commit that destroys the snapshot. So a view is
  * used only if the server still knew the snapshot after that view was fetched. The same holds for the earlier base of changes, whose
- * deletions go with it. Such a view stays right for ever: segments never change, and one whose space was used again fails its checksum.
+ * deletions go with it. Such a view stays correct forever: segments never change, and one whose space was used again fails its checksum.
  * That is why a reader needs neither a lock nor a lease.
  */
 import type { ManifestView } from "@holdfast/compaction";
@@ -20,10 +20,10 @@ import type { OpenedBase, PastPorts, WantedBase } from "../ports/past-ports.ts";
 /** A reader asks the server again after this time, to notice that its snapshot was destroyed. Right results do not depend on it. */
 const RECHECK_MS = 1000;
 
-/** Manifests that one read goes through without progress before it lets its caller try again. */
+/** The maximum number of manifests that one read tries after stale segments, before it fails with a retryable error. */
 const STALE_READS_MAX = 32;
 
-/** What the readers of one store share. */
+/** The dependencies that all snapshot readers of one store share. */
 export interface PastSources {
   readonly ports: PastPorts;
   readonly items: PastItems;
@@ -32,7 +32,7 @@ export interface PastSources {
   readonly pace: ScanPace;
   /** Throws if the store has ended. */
   readonly check: () => void;
-  /** Rises when this process has destroyed a base, so that its own readers notice at once. */
+  /** Rises when this process has destroyed a snapshot or a bookmark, so that its own readers notice at once. */
   destroyedCount: number;
 }
 
@@ -44,7 +44,10 @@ export interface CheckedView {
   readonly to: number;
 }
 
-/** The reading of one snapshot, or of the changes to it. It keeps to the bases that the names meant at its first use. */
+/**
+ * Reads one snapshot, or the changes up to it. The names are resolved at first use, and stay bound to those snapshots
+ * or bookmarks.
+ */
 export class Reading {
   readonly sources: PastSources;
   readonly #to: WantedBase;
@@ -79,7 +82,8 @@ export class Reading {
       } catch (error) {
         this.sources.check();
         if (!(error instanceof StaleSegmentError) || staleVersions.length >= STALE_READS_MAX) throw error;
-        // Three in a row: the first failure may be that of an older cursor, and the next view may have been requested before it.
+        // Only three failures in a row on one manifest mean damage. The first may come from an older cursor, and the
+        // second view may have been requested before that failure.
         if (staleVersions.at(-2) === checked.version)
           throw new ManifestDamagedError(checked.version, { cause: error });
         staleVersions.push(checked.version);
@@ -89,7 +93,7 @@ export class Reading {
     }
   }
 
-  /** Gives other events a turn. Rejects if the reading must end. */
+  /** Yields to the event loop. Rejects if the signal has aborted or the store has ended. */
   async pause(signal: AbortSignal | undefined): Promise<void> {
     await this.sources.clock.yield();
     this.#check(signal);

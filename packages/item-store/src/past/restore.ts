@@ -1,8 +1,8 @@
 /*
- * Computes the runs of rollbacks and clones (docs/protocols/snapshots.md).
+ * Computes the items that a rollback or a clone writes (docs/protocols/snapshots.md).
  *
- * A rollback is a write: each key that was written since the snapshot gets its old value, or a deletion. Its cost follows what has changed.
- * A clone is a copy, because each key contains the number of its dataset.
+ * A rollback is a write: each key that was written since the snapshot gets its old value, or a deletion. Its cost is proportional to what
+ * has changed. A clone is a copy, because each key contains the number of its dataset.
  */
 import { checkBoolean, checkFunction, invariant, type OptionChecks } from "@holdfast/environment/internal";
 import { checkDatasetName } from "../keys/dataset-names.ts";
@@ -14,7 +14,7 @@ import { type PastSources, Reading } from "./reading.ts";
 import { datasetRange, USER_KEY_OFFSET, userKeyLength } from "../keys/user-key.ts";
 import type { CloneOptions, RollbackOptions, RunItem } from "../types/restoring.ts";
 
-/** Old values that are read at once. Each may have 1 MiB. */
+/** The number of old values that are read concurrently. Each may have 1 MiB. */
 const READS_AT_ONCE = 32;
 
 export const CLONE_OPTIONS: OptionChecks<CloneOptions> = { ...IDENTITY_OPTIONS, onProgress: checkFunction };
@@ -27,7 +27,7 @@ export interface RestoreSource {
   readonly snapshot: string;
 }
 
-/** What a walk reads, and for which dataset. */
+/** The snapshot to read, with the ids of the source and the target dataset. */
 interface Walk {
   readonly reading: Reading;
   readonly source: bigint;
@@ -110,7 +110,7 @@ async function* undoing({ reading, source, signal }: Walk): AsyncGenerator<reado
     }
 }
 
-/** The reading of all that was written after a snapshot. */
+/** Adapts a snapshot's reader, so that it reads everything written after the snapshot. */
 function sinceSnapshot(reading: Reading): Pick<Reading, "sources" | "attempt" | "pause"> {
   return {
     sources: reading.sources,

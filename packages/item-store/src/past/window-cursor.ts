@@ -16,7 +16,7 @@ import {
 } from "@holdfast/segment/internal";
 import { type Key, KEY_BYTES } from "@holdfast/wire-format/internal";
 
-/** Where the cut stands in a row: the upper half of the seq. */
+/** The offset of the cut in a row: the upper half of the seq. */
 const ROW_CUT = KEY_BYTES + 4;
 
 /** False if the reference shows that no row of the segment is in the window. */

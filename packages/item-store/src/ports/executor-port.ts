@@ -1,4 +1,4 @@
-/* How a server has the store of its member execute the operations of other members. */
+/* The interface through which a server executes other members' operations in its own store. */
 import type { Key } from "@holdfast/wire-format/internal";
 import type { LaneRequest } from "./lane-frames.ts";
 import type { Shipment, ShipmentResult } from "./served-messages.ts";
@@ -11,7 +11,7 @@ export interface OperationCaller {
   readonly rid: bigint;
   /** The term of the server that took the operation. */
   readonly term: bigint;
-  /** Aborts when the member is gone or the reign is over. */
+  /** Aborts when the member is gone or the server's term is over. */
   readonly signal: AbortSignal;
   /** Resolves if the server had no successor at the time of the call. */
   readonly confirmReign: () => Promise<void>;
@@ -23,7 +23,7 @@ export interface OperationCaller {
 
 /** The stored logs of watched datasets. */
 export interface LogRowsPort {
-  /** Replaces the listener, which is told when a log may have grown since it was read (J4). */
+  /** Replaces the listener, which is called when a log may have grown since it was read (J4). */
   listen(onChange: (dataset: bigint) => void): void;
   read(span: LogSpan, term: bigint): AsyncGenerator<readonly PlacedRow[], void, void>;
   erase(span: Required<LogSpan>): Promise<void>;

@@ -15,13 +15,13 @@ import {
   uint64,
 } from "@holdfast/wire-format/internal";
 
-/** Most bytes of entries in one answer. */
+/** The maximum bytes of entries in one answer. */
 export const LOOK_BYTES_MAX = 524_288;
 
-/** Most ranges in one feed. Reads of further ones are shipped. */
+/** The maximum number of ranges in one feed. Reads of further ranges go to the server. */
 export const FED_RANGES_MAX = 8192;
 
-/** Most ranges that one request names, in each of its lists. */
+/** The maximum number of ranges that one request names, in each of its lists. */
 export const ASKED_RANGES_MAX = 256;
 
 const FILE_NAME_BYTES_MAX = 64;
@@ -44,7 +44,7 @@ export interface FeedStart {
   readonly position: number;
   /** First keys of the ranges that have begun before `position`, and have not ended. */
   readonly ranges: readonly Key[];
-  /** When the first commit under way is due, in whole milliseconds; undefined if there is none. */
+  /** The earliest deadline of a commit in flight, in whole milliseconds; undefined if there is none. */
   readonly dueMs: number | undefined;
 }
 
@@ -63,9 +63,9 @@ export interface LookRequest {
 
 /** The feed from a position on. */
 export interface FeedPiece {
-  /** They may end within an entry. */
+  /** The encoded entries. The last one may be incomplete. */
   readonly bytes: Uint8Array;
-  /** The position behind the last entry. */
+  /** The position after the last entry. */
   readonly end: number;
   /** The server's wall clock. */
   readonly nowMs: number;

@@ -1,4 +1,4 @@
-/* What following needs of a member. */
+/* The port through which a follower reaches the server's feed. */
 import type { Logger, SharedFiles } from "@holdfast/environment";
 import type { FollowReply, FollowRequest, LookReply, LookRequest } from "./follow-messages.ts";
 

@@ -16,7 +16,7 @@ import { DATASET_ZONE, USER_ITEM_TYPE, USER_KEY_OFFSET } from "../keys/user-key.
 import type { Operation } from "../types/operation.ts";
 import { type Slot, SLOTS_PER_MEMBER } from "./slots.ts";
 
-/** Members with another layout refuse each other. */
+/** The signature of the frame layout. Members with different layouts refuse each other. */
 export const LANE_FORMAT: Format = {
   signature: "Lane{size u32,sequence u64,term u64,slot u8,[flags u8,count u16,[key u16,value i32]]}",
 };
@@ -24,7 +24,7 @@ export const LANE_FORMAT: Format = {
 /** The longest frame. It is each member's share of a round (D16). */
 export const FRAME_BYTES_MAX = 65_536;
 
-/** The calls of one frame. Their verdicts are stored in a slot. */
+/** The maximum number of calls in one frame. It is limited because their results are stored in one slot. */
 export const FRAME_CALLS_MAX = 256;
 
 /** Bytes of a request before its calls. */
@@ -39,22 +39,22 @@ const [INCREMENT, RELAXED] = [1, 2];
 
 /** Writes that take effect together. */
 export interface LaneCall {
-  /** They are all relaxed, or all strict. */
+  /** The writes are either all relaxed or all strict. */
   readonly writes: readonly Operation[];
   /** True if the only write holds numbers to add to a counter (D26). */
   readonly isIncrement: boolean;
 }
 
-/** The calls of one member that travel together. */
+/** The calls that a member sends in one frame. */
 export interface LaneRequest extends Slot {
   readonly term: bigint;
   readonly calls: readonly LaneCall[];
 }
 
-/** Undefined if nothing was written. Otherwise the living item that an increment has found, or no bytes. */
+/** The result of a call: undefined if nothing was written, the counter's previous value for an increment, and otherwise empty. */
 export type LaneVerdict = Uint8Array | undefined;
 
-/** Numbers are converted here. A view of a new short array would move that array out of V8's heap. */
+/** A shared buffer for encoding and decoding. A view of a new short array would move that array out of V8's heap. */
 const scratch = new Uint8Array(FRAME_BYTES_MAX);
 const view = new DataView(scratch.buffer);
 
@@ -65,7 +65,7 @@ export function callBytes({ writes }: LaneCall): number {
   return sizeBytes;
 }
 
-/** The frame of a request that fits one. It is valid until the next call of this module. */
+/** Encodes a request, which must fit into one frame. The result is valid until the next call into this module. */
 export function encodeRequest({ sequence, term, slot, calls }: LaneRequest): Uint8Array {
   let at = REQUEST_HEAD_BYTES;
   for (const { writes, isIncrement } of calls) {
@@ -88,7 +88,7 @@ export function encodeRequest({ sequence, term, slot, calls }: LaneRequest): Uin
   return scratch.subarray(0, at);
 }
 
-/** A request with its own memory. @throws RangeError unless the frame is exactly one valid request. */
+/** Decodes a request, and copies its keys and values. @throws RangeError unless the frame is exactly one valid request. */
 export function decodeRequest(frame: Uint8Array): LaneRequest {
   const end = frame.length;
   if (end <= REQUEST_HEAD_BYTES || end > FRAME_BYTES_MAX) throw malformed("has an impossible length");
@@ -105,7 +105,7 @@ export function decodeRequest(frame: Uint8Array): LaneRequest {
   return { sequence: view.getBigUint64(4, true), term: view.getBigUint64(HEAD_BYTES, true), slot, calls };
 }
 
-/** The verdicts as a slot and an answer hold them. */
+/** Encodes the results of a frame's calls, for its slot and its answer. */
 export function encodeVerdicts(verdicts: readonly LaneVerdict[]): Uint8Array {
   let at = 0;
   for (const verdict of verdicts) {

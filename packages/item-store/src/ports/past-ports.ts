@@ -1,6 +1,4 @@
-/*
- * What snapshots need of the volume: the records of the server, and the manifest. A base is a snapshot or a bookmark.
- */
+/* The port to the server's records of snapshots, and to the manifest. A base is a snapshot or a bookmark. */
 import type { ManifestView } from "@holdfast/compaction";
 import type { Restore } from "../types/restoring.ts";
 import type { BookmarkInfo, PastOptions, SnapshotInfo, SnapshotOptions } from "../types/past.ts";

@@ -1,5 +1,5 @@
 /*
- * A procedure is a transaction that travels as a request, and runs at the server (D27 in docs/protocols/served-ranges.md). Every member
+ * A procedure is a transaction that is sent as a request, and runs at the server (D27 in docs/protocols/served-ranges.md). Every member
  * has the same one. It works on the text items of one lock range.
  */
 
@@ -19,11 +19,14 @@ export interface TextRange {
 /** Reads text items. */
 export interface TextReads {
   getMany(keys: readonly string[]): Promise<readonly (string | undefined)[]>;
-  /** At the server a range is not validated. So a procedure first reads a key that changes with each change of the range. */
+  /**
+   * Scans a range. The server detects no conflicts on ranges, so a procedure must first read a key that changes
+   * whenever the range does.
+   */
   scan(range: TextRange): Promise<readonly TextItem[]>;
 }
 
-/** What one run of a procedure works with. Reads see the earlier writes of the run. */
+/** The transaction in which a procedure runs. Reads see its earlier writes. */
 export interface ProcedureItems extends TextReads {
   /** The wall clock at the start of the run. */
   readonly nowMs: number;
@@ -42,5 +45,5 @@ export interface ProcedureResult {
   readonly wakeKeys?: readonly string[];
 }
 
-/** It may run several times for one request, so it has no other effects than its writes. */
+/** A stored procedure. It may run several times for one request, so it must have no effects other than its writes. */
 export type Procedure = (items: ProcedureItems, request: string) => Promise<ProcedureResult>;

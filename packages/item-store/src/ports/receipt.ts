@@ -1,6 +1,4 @@
-/*
- * What the volume has kept of an evicted member's last writes (docs/protocols/recovery.md).
- */
+/* Receipts tell an evicted member which of its last writes took effect (docs/protocols/recovery.md). */
 
 /** A position in a journal: after the first `entryCount` entries of an epoch. */
 export interface JournalEnd {
@@ -16,7 +14,7 @@ export interface Receipt {
   readonly slots: ReadonlyMap<number, Uint8Array | undefined>;
 }
 
-/** True if the replay has taken the entry that ends at `end`. */
+/** True if the replay included the entry that ends at `end`. */
 export function wasReplayed({ replayed }: Receipt, end: JournalEnd): boolean {
   return replayed.epoch === end.epoch && replayed.entryCount >= end.entryCount;
 }

@@ -21,31 +21,31 @@ import {
 import type { Operation, RangeRead } from "../types/operation.ts";
 import type { SeenAlive } from "../types/lifetimes.ts";
 
-/** Most bytes of items in one operation or answer. Larger work amortizes the hand-over of a lock. */
+/** The maximum bytes of items in one operation or answer. For larger work, transferring the lock is worth its cost. */
 export const SHIPPED_BYTES_MAX = 262_144;
 
 /** Charged for each item beside its key and value. */
 const ITEM_OVERHEAD_BYTES = 32;
 
-/** No key is shorter than the overhead. */
+/** An item counts at least twice the overhead, because no key is shorter than the overhead. */
 const ITEMS_MAX = SHIPPED_BYTES_MAX / (2 * ITEM_OVERHEAD_BYTES);
 
-/** Failures after which a transaction goes to the server even if none of its ranges is served. */
+/** The number of failed attempts after which a transaction goes to the server even if none of its ranges is served. */
 export const STARVING_FAILURES = 5;
 
 /** A scan within one dataset. */
 export interface ShippedScan extends KeyRange {
   readonly limit: number;
   readonly isReverse: boolean;
-  /** True: only the items that users see, judged by the server. */
+  /** If true, the server omits items that users do not see, such as expired ones. */
   readonly isLiving?: boolean | undefined;
-  /** The lock ranges, from the scan's beginning, that it needs at least; 1 by default. */
+  /** The minimum number of lock ranges that the scan needs, counted from its start; 1 by default. */
   readonly lockCount?: number | undefined;
 }
 
 /** A request for the procedure. */
 export interface ProcedureCall {
-  /** Any key of the lock range that it works on. */
+  /** Any key of the lock range that the procedure works on. */
   readonly key: Key;
   readonly request: Uint8Array;
   /** True if its writes are relaxed. */
@@ -65,16 +65,22 @@ export interface Shipment {
   readonly isIncrement?: boolean | undefined;
   /** True if the writes count as deletions on a full volume. */
   readonly usesReserve?: boolean | undefined;
-  /** True if a turn lasts until it is answered, so that it may take a reserved slot (D16). The server is not told. */
+  /**
+   * True if keys stay reserved until this operation is answered, so that it may use a slot kept for urgent operations
+   * (D16). It is not sent to the server.
+   */
   readonly isUrgent?: boolean | undefined;
   readonly scan?: ShippedScan | undefined;
   /** A call of the procedure. The only item of the answer holds its reply. */
   readonly call?: ProcedureCall | undefined;
-  /** Failed runs of the transaction so far. Undefined: the caller wants no turn after a conflict. */
+  /**
+   * The number of failed attempts of the transaction so far. If undefined, the caller wants no reservation of keys
+   * after a conflict.
+   */
   readonly failureCount?: number | undefined;
-  /** The turn that the caller has. */
+  /** The id of the caller's reservation of keys. */
   readonly turn?: bigint | undefined;
-  /** The turns of the caller's transactions whose bodies wait for this operation. */
+  /** The reservations of the caller's transactions whose bodies wait for this operation. */
   readonly outerTurns?: readonly bigint[] | undefined;
   /** The first keys of the operation's ranges that the previous server was serving until just now. */
   readonly inherited?: readonly Key[] | undefined;
@@ -131,7 +137,7 @@ export interface OperateReply extends ShipmentResult {
   readonly parts: readonly RangePart[];
 }
 
-/** Nothing was done. */
+/** The result of an operation that the server has declined. */
 export const DECLINED: ShipmentResult = { outcome: OperateOutcome.declined, items: [] };
 
 const items = array(
@@ -153,7 +159,7 @@ const rangeRead = message<RangeRead>("RangeRead", {
 
 const ownerParts = message<{ rid: bigint; scope: number }>("Owner", { rid: uint64, scope: uint });
 
-/** An owner has 96 bits. */
+/** An owner id has 96 bits, so it is sent as two numbers. */
 const owner: Kind<bigint> = {
   kind: ownerParts.kind,
   pack: (whole) => ownerParts.pack({ rid: whole >> 32n, scope: Number(BigInt.asUintN(32, whole)) }),
@@ -243,7 +249,10 @@ export function mayWrite({ writes, call }: Shipment): boolean {
   return writes.length > 0 || call !== undefined;
 }
 
-/** True if the server should be asked to do this. The items of a range do not travel, but the server reads them while other writes wait. */
+/**
+ * True if an operation is small enough to send to the server. The items of a range count although they are not sent,
+ * because the server rereads them while other writes wait.
+ */
 export function isShippable({ reads, writes, ranges = [], alive }: Shipment): boolean {
   let sizeBytes = shippedBytes(reads) + shippedBytes(writes);
   sizeBytes += 2 * ITEM_OVERHEAD_BYTES * (alive?.owners.length ?? 0);
@@ -259,5 +268,5 @@ export function shippedBytes(list: readonly Operation[]): number {
   return sizeBytes;
 }
 
-/** The longest turn. */
+/** The longest time for which the server reserves keys for a transaction. */
 export const KEPT_MS_MAX = 1000;

@@ -18,20 +18,20 @@ import type { OperateRequest } from "./served-messages.ts";
 /** Zone of the slots, and of the names of parts. */
 export const SERVED_ZONE = 3;
 
-/** Slots of one member, and so its shipped writes that may be unanswered. */
+/** The number of slots per member, which limits its writes in flight to the server. */
 export const SLOTS_PER_MEMBER = 64;
 
-/** Numbers are encoded here. A view of a new short array would move that array out of V8's heap. */
+/** A scratch buffer for numbers. A view of a new short array would move that array out of V8's heap. */
 const word = new Uint8Array(8);
 const wordView = new DataView(word.buffer);
 
 /** All slots of all members. */
 export const SLOT_RANGE: KeyRange = lockRangeOf(slotKey(0n, 0));
 
-/** Where a write is recorded. */
+/** The slot and the sequence number under which the server records that it has executed a write. */
 export type Slot = Pick<OperateRequest, "slot" | "sequence">;
 
-/** The item that proves that an operation was executed. It leaves the durability to the writes of that operation. */
+/** The item that proves that an operation was executed. It is relaxed, so that the operation's own writes decide the durability. */
 export function slotItem(rid: bigint, { slot, sequence }: Slot, result?: Uint8Array): Operation {
   wordView.setBigUint64(0, sequence, true);
   const value = new Uint8Array(word.length + (result?.length ?? 0));
@@ -50,7 +50,7 @@ export function itemsOfResult(
   return isIncrement === true ? writes.map(({ key }) => ({ key, value: before })) : [];
 }
 
-/** What follows the sequence number in a slot's value; undefined unless the slot has that number. */
+/** The result that follows the sequence number in a slot's value; undefined unless the slot has that number. */
 export function resultInSlot(sequence: bigint, value: Uint8Array | undefined): Uint8Array | undefined {
   if (value === undefined || value.length < word.length) return undefined;
   word.set(value.subarray(0, word.length));

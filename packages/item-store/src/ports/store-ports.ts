@@ -1,6 +1,6 @@
 /*
- * What an item store needs of its member: a device, locks, space, the manifest, and two things of the server, the
- * check after a journal write and the recording of segments.
+ * The services that an item store needs from its member: a device, locks, space and the manifest. Two more involve the
+ * server: the check after a journal write, and the recording of segments.
  */
 import type { ManifestView } from "@holdfast/compaction";
 import type { BlockDevice, BlockExtent, Clock, Random, RetiredOptions } from "@holdfast/environment";
@@ -55,11 +55,14 @@ export interface StoreServer {
     mode: LockMode,
     signal?: AbortSignal,
   ): Promise<StoreLockHold | undefined>;
-  /** Sends an operation, and repeats it at later servers until one answers. */
+  /** Sends an operation, and retries it after each fail-over until a server answers. */
   operate(request: OperateRequest): Promise<OperateReply>;
   /** Waits until the server wakes this member, or for some time. It rejects only when the membership has ended. */
   awaitWake?(request: WakeRequest): Promise<WakeReply>;
-  /** The factor by which turns and other policy intervals are lengthened while the server is starved. Default: 1. */
+  /**
+   * The factor by which reservations of keys and other policy intervals are lengthened while the server is short of
+   * processor time. Default: 1.
+   */
   readonly slowdown?: number;
   /** True if this member is the server and serves the range. */
   isServedHere(range: LockRange): boolean;
@@ -69,13 +72,13 @@ export interface StoreServer {
   onResolved?(facts: { readonly term: bigint; readonly wasExecuted: boolean }): void;
 }
 
-/** The way of the lane's requests to the server. */
+/** The transport for the lane, the fast path of plain writes to the server. */
 export interface StoreLane {
   /** False while this member is the server. */
   readonly isOpen: boolean;
   /**
    * Has the server of the request's term execute it once, and resolves with the verdicts. Undefined means that a later server has
-   * answered instead. One request is under way at a time.
+   * answered instead. One request is in flight at a time.
    */
   send(request: LaneRequest): Promise<readonly LaneVerdict[] | undefined>;
 }
@@ -85,7 +88,7 @@ export interface StoreExtent extends BlockExtent {}
 
 /** The time during which this member may trust its cached locks. The store checks the lease after it has fetched the data. */
 export interface StoreLease {
-  /** True while no server can have given this member's locks to others. Asking may cost a look at the volume. */
+  /** True while no server can have given this member's locks to others. Reading this may cost a read of the volume. */
   readonly isValid: boolean;
   /** Resolves when the lease is valid. Rejects if the lease can never become valid again. */
   valid(signal?: AbortSignal): Promise<void>;
@@ -181,8 +184,8 @@ export interface StorePorts extends RetiredOptions {
    */
   spareBlocks?(extents: readonly StoreExtent[]): Promise<void>;
   /**
-   * The read half of announce-then-read after a journal write: resolves if this member was not evicted before the
-   * write was done; waits through a fail-over. A rejection ends the store.
+   * The check after a journal write (the second step of announce-then-read). It resolves if this member was not evicted
+   * before the write was done, and waits through a fail-over. A rejection ends the store.
    */
   checkCommitted(): Promise<void>;
   /**

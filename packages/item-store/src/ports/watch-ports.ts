@@ -1,10 +1,10 @@
-/* What watches need of a member. */
+/* The port through which watches read change logs from the server. */
 import type { LogPosition, PlacedRow } from "../types/watch.ts";
 
 /** The reason why a server cannot return changes. */
 export type LogProblem = "trimmed" | "ended" | "destroyed" | "too-many";
 
-/** Datasets that may be watched at a time: each answer about the manifest lists them. */
+/** The maximum number of watched datasets. It is limited because each reply with the manifest lists them. */
 export const WATCHED_DATASETS_MAX = 256;
 
 /** A server's answer about a log. If `problem` is set, the other fields have no meaning. */
@@ -15,9 +15,12 @@ export interface LogAnswer {
   readonly rows: readonly PlacedRow[];
 }
 
-/** The logs at the server. Calls are repeated at later servers until one answers. */
+/** The change logs at the server. Calls are retried after each fail-over until a server answers. */
 export interface WatchPorts {
-  /** The start of this member's counter of places: a random number below 2^63, so that its places differ from any other history's (J9). */
+  /**
+   * The start value of this member's counter for log places. It is random and below 2^63, so that positions differ from
+   * those in any other copy of the volume (J9).
+   */
   readonly countOrigin?: bigint;
   /** The datasets with a log, as of a manifest that is no older than any granted lock (J1). */
   watched(): ReadonlySet<bigint>;

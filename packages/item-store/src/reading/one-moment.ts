@@ -9,17 +9,17 @@ import type { CachedRange } from "../keys/lock-ranges.ts";
 import { UNKNOWN } from "../caching/read-cache.ts";
 import type { Reads } from "./reads.ts";
 
-/** A key and what was read there; undefined: nothing. */
+/** A key with the value that was read, which is undefined if the key was absent. */
 export interface PastRead {
   readonly key: Key;
   readonly range: CachedRange;
   readonly value: Uint8Array | undefined;
 }
 
-/** Most passes. Keys that exceed the cache's capacity would never be in memory together. */
+/** The maximum number of passes. Keys that exceed the cache's capacity would never be in memory together. */
 const PASSES_MAX = 8;
 
-/** The same keys with what they hold at one moment during the call; undefined if memory does not hold them all. */
+/** Rereads the keys, so that all values are from one moment during the call. Undefined if they do not fit into memory together. */
 export async function readAtOneMoment(
   past: ReadonlyMap<string, PastRead>,
   reads: Reads,
@@ -38,7 +38,7 @@ export async function readAtOneMoment(
   return undefined;
 }
 
-/** True if both hold the same bytes, or nothing. */
+/** True if both values have the same bytes, or both are undefined. */
 export function isSameValue(a: Uint8Array | undefined, b: Uint8Array | undefined): boolean {
   if (a === undefined || b === undefined) return a === b;
   return a === b || equalBytes(a, b);

@@ -1,18 +1,19 @@
 /*
- * The readers of the segments in use. Their indexes stay within the budget, by second chance; those of merged segments leave early.
+ * Caches the readers of segments. Second-chance eviction keeps their indexes within the budget, and readers of
+ * compacted segments are closed early.
  */
 import { type PositionedCursor, SegmentReader, type SegmentRef, isBadRead } from "@holdfast/segment/internal";
 import type { KeyRange } from "@holdfast/wire-format";
 import type { CacheBudget } from "../caching/cache-budget.ts";
 import { DamagedSegments, type DamagedSegmentsOptions } from "../damage/damaged-segments.ts";
 
-/** Memory of a reader's objects, about. */
+/** The approximate memory of a reader without its index. */
 const READER_BYTES = 1280;
 
-/** Merged segments are looked for when the readers have grown by a quarter and this many. */
+/** Readers of compacted segments are swept when the number of readers has grown by a quarter plus this many. */
 const SWEEP_READERS_MIN = 16;
 
-/** Where segments are read. */
+/** The device and the cache budget for reading segments. */
 export interface OpenSegmentsOptions extends DamagedSegmentsOptions {
   readonly budget: CacheBudget;
   /** False if the newest manifest does not have this segment. */
@@ -27,7 +28,7 @@ interface Opened {
   isUsed: boolean;
 }
 
-/** The readers. */
+/** The open segment readers of one store. */
 export class OpenSegments {
   readonly damage: DamagedSegments;
   readonly #options: OpenSegmentsOptions;
@@ -48,7 +49,7 @@ export class OpenSegments {
     return opened?.reader;
   }
 
-  /** Opens a segment that {@link find} does not have; once for all who ask at the same time. */
+  /** Opens a segment that {@link find} does not have. Concurrent calls share one opening. */
   open(ref: SegmentRef, isMerged?: IsMerged): Promise<SegmentReader> {
     const opening =
       this.#opening.get(ref.id) ?? this.#open(ref, isMerged).finally(() => this.#opening.delete(ref.id));
@@ -56,7 +57,7 @@ export class OpenSegments {
     return opening;
   }
 
-  /** The rows of a range that can be read, for a witness of damage. */
+  /** A cursor over the rows of a range that skips damaged blocks. It is used to assess damage in another segment. */
   async readableRows(ref: SegmentRef, range: KeyRange): Promise<PositionedCursor> {
     const reader = this.find(ref) ?? (await this.open(ref));
     return reader.cursor(range, false, (_, error) =>
@@ -64,7 +65,7 @@ export class OpenSegments {
     );
   }
 
-  /** Closes the reader of a segment, if there is one. Those who use it can go on. */
+  /** Closes the reader of a segment, if there is one. Reads that already use it can continue. */
   close(id: bigint): void {
     const reader = this.#opened.get(id)?.reader;
     if (reader === undefined) return;

@@ -13,7 +13,7 @@ export const SCAN_PAGE_ITEMS_MAX = 1024;
 /** Bytes of keys and values after which a page is full, 256 KiB; one item may exceed it. */
 export const SCAN_PAGE_BYTES_MAX = 262_144;
 
-/** Rows that are left out before a page ends, so that other events get a turn. */
+/** A page ends after this many skipped rows, so that the scan can yield to the event loop. */
 const OMITTED_ROWS_MAX = 8192;
 
 /** Bytes of a buffer; a value longer than a quarter of it gets one of its own. */
@@ -22,7 +22,7 @@ const BUFFER_BYTES = 65_536;
 /** Bytes of the first buffer: most scans find few items, and each item keeps its buffer alive. */
 const FIRST_BUFFER_BYTES = 2048;
 
-/** A page whose limit promises no more than this begins with its whole buffer. */
+/** If the item limit suggests a page of at most this size, its whole buffer is allocated at once. */
 const SMALL_PAGE_BYTES = 8192;
 
 /** Below this, words are copied one by one, which is faster than making a view for a bulk copy. */
@@ -42,21 +42,21 @@ export class Page {
   sizeBytes = 0;
   /** Rows that were left out. */
   omittedCount = 0;
-  /** True if nothing follows. */
+  /** True if this is the last page of the scan. */
   isLast = false;
   readonly #bufferBytes: number;
   #buffer: Uint8Array = EMPTY;
-  /** Of the buffer: a view made from it costs half as much as `subarray`. */
+  /** The buffer's ArrayBuffer. Creating a view from it costs half as much as `subarray`. */
   #memory: ArrayBufferLike = EMPTY_VIEW.buffer;
   #view: DataView = EMPTY_VIEW;
   #end = 0;
 
-  /** @param itemsMax - Items it will have at most; a small page gets a small buffer. */
+  /** @param itemsMax - The maximum number of items; a small page gets a small buffer. */
   constructor(itemsMax: number) {
     this.#bufferBytes = Math.min(BUFFER_BYTES, itemsMax * 256);
   }
 
-  /** Copies an item from where a cursor has it; it is no tombstone. */
+  /** Copies the item at a cursor's position, which must not be a tombstone. */
   add(position: ItemPosition): void {
     const { row, rowOffset, valueLength, tails, tailOffset = 0, tailLength = 0 } = position;
     const keyBytes = KEY_BYTES + tailLength;
@@ -69,7 +69,10 @@ export class Page {
     this.sizeBytes += keyBytes + valueLength;
   }
 
-  /** Like {@link add}, but the value is a view of a cache or a memtable where that stays true. Nobody may write to it. */
+  /**
+   * Like {@link add}, but borrows the value from a cache or a memtable if that memory stays valid. The value must not
+   * be modified.
+   */
   lend(position: ItemPosition): void {
     const { values, valueOffset, valueLength, tailLength = 0, isLasting = false } = position;
     if (!isLasting || KEY_BYTES + tailLength > HEAP_ARRAY_BYTES_MAX) return this.add(position);

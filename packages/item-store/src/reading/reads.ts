@@ -1,15 +1,15 @@
 /*
- * How one key is read, under a READ or WRITE lock that the caller holds until the value is there.
+ * Reads one key. The caller holds a READ or WRITE lock until the value has arrived.
  *
- * Memtables, then the read cache, then the segments of the manifest. The first two and the manifest are looked at
- * with no await in between: a flush that ends moves items from a memtable to the manifest and updates the cache in one step, so
- * they are seen in one of them. After the await of a segment's read, memory is asked again, since a local commit may
- * have come in between. Before all these come the items that are cached by their text, which no memtable can hide.
+ * A read searches the memtables, then the read cache, then the segments of the manifest. The first two and the manifest are
+ * looked at with no await in between: a flush that ends moves items from a memtable to the manifest and updates the cache in
+ * one step, so they are seen in one of them. After the await of a segment's read, memory is searched again, since a local
+ * commit may have come in between. Before all these come the items that are cached by their text, which no memtable can hide.
  *
  * Z10: a key that an overdue commit writes is not known until that commit is applied.
  *
- * A stale segment means that the manifest is older than the reuse of its space: it is fetched again and the read starts
- * over. The same version twice is damage.
+ * A stale segment means that the manifest is older than the reuse of its space: it is fetched again and the read starts over. A
+ * second failure with the same manifest means damage.
  */
 import { StaleSegmentError } from "@holdfast/segment";
 import type { Key } from "@holdfast/wire-format";
@@ -24,10 +24,10 @@ import type { StorePorts } from "../ports/store-ports.ts";
 import { type Lookup, type ReadCache, UNKNOWN } from "../caching/read-cache.ts";
 import type { MemoryRows, SegmentLookup } from "./segment-lookup.ts";
 
-/** Manifests that one read goes through before it gives up and lets its caller try again. */
+/** The maximum number of manifests that one read tries after stale segments, before it fails with a retryable error. */
 const STALE_READS_MAX = 32;
 
-/** What reads work with. */
+/** The dependencies of {@link Reads}. */
 export interface ReadSources {
   readonly ports: StorePorts;
   readonly memtables: Pick<Memtables, "find" | "tables">;
@@ -108,7 +108,7 @@ export class Reads {
   }
 }
 
-/** Decides about one read that met stale segments. */
+/** The retry policy of one read that hits stale segments. */
 export class StaleRetry {
   readonly #ports: StorePorts;
   readonly #segments: SegmentLookup;

@@ -1,7 +1,7 @@
 /*
  * Looks keys up in the segments of a manifest.
  *
- * The newest source that has a key answers. No number in a row is compared: received rows have none.
+ * The newest source that has a key answers. Sequence numbers are not compared, because replicated rows have none.
  */
 import {
   type ItemCursor,
@@ -26,14 +26,17 @@ export interface SegmentWalk {
   readonly range: KeyRange;
   readonly isReverse: boolean;
   readonly memory?: MemoryRows | undefined;
-  /** Told of each segment when the walk gets there. */
+  /** Called for each segment when the walk reaches it. */
   readonly reached?: (ref: SegmentRef) => void;
 }
 
-/** The caller caches the item, which outlasts merges. A copy of its block would cost about as much as another read. */
+/**
+ * Leaves the block out of the cache. The caller caches the item instead, which survives compaction. Copying the block
+ * would cost about as much as reading it again.
+ */
 const WITHOUT_BLOCK: TakeRows = () => true;
 
-/** Reads from segments; one for a store. */
+/** Reads from the segments of one store. */
 export class SegmentLookup {
   readonly #readers: OpenSegments;
   readonly #probe: KeyProbe = new KeyProbe();
@@ -84,7 +87,10 @@ export class SegmentLookup {
     return undefined;
   }
 
-  /** Cursors, newest source first: one for each source of level 0, one for each deeper level. Segments are opened when they are reached. @param cursors - Those of newer rows. */
+  /**
+   * Cursors, newest source first: one for each source of level 0, one for each deeper level. Segments are opened when
+   * they are reached. @param cursors - Cursors over newer rows, to which the result is appended.
+   */
   cursors(view: StoreManifestView, walk: SegmentWalk, cursors: ItemCursor[] = []): readonly ItemCursor[] {
     const runs = view.walksIn?.(walk.range, walk.isReverse) ?? runsOf(view, walk);
     const open = (ref: SegmentRef): ReturnType<OpenCursor> => this.#cursorOf(ref, view, walk);
@@ -97,7 +103,7 @@ export class SegmentLookup {
     return this.#readers;
   }
 
-  /** Forgets what was read of one segment, or of all. */
+  /** Drops the cached reader of one segment, or of all. */
   forget(segment?: bigint): void {
     if (segment === undefined) this.#readers.closeAll();
     else this.#readers.close(segment);
@@ -118,7 +124,10 @@ export class SegmentLookup {
     );
   }
 
-  /** Each row in memory or in an earlier source of the view replaces a lost one. A lookup has passed those already, and would miss a later row. */
+  /**
+   * Creates the damage handler of a read. In a scan, a row in memory or in a newer segment supersedes a lost one. A
+   * point lookup cannot rely on that: it has already searched those sources, and would miss a row written since.
+   */
   #passFor(
     ref: SegmentRef,
     view: StoreManifestView,
@@ -166,7 +175,7 @@ class Openers implements IterableIterator<OpenCursor> {
   }
 }
 
-/** `walksIn` for a view that lacks it. */
+/** A fallback for views that have no `walksIn`. */
 function runsOf(view: StoreManifestView, { range, isReverse }: SegmentWalk): readonly Iterable<SegmentRef>[] {
   const sources = view.sourcesIn(range);
   const levels = [...new Set(sources.map(({ level }) => level))].sort((a, b) => a - b);

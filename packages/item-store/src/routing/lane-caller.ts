@@ -1,8 +1,8 @@
 /*
- * The caller's side of the lane, the short way of plain writes to served ranges (docs/protocols/lane.md).
+ * The caller's side of the lane, the fast path for plain writes to served ranges (docs/protocols/lane.md).
  *
- * One request is under way, and the calls that arrive meanwhile gather for the next. The lane keeps no order: its user makes no call while
- * an earlier one with a common key lacks its outcome (D42).
+ * One request is in flight, and the calls that arrive meanwhile are batched into the next. The lane keeps no order: its user makes no call
+ * while an earlier one with a common key is pending (D42).
  */
 import { DONE } from "@holdfast/environment/internal";
 import type { CachedRange, LockRanges } from "../keys/lock-ranges.ts";
@@ -18,7 +18,7 @@ import type { StoreLane, StorePorts } from "../ports/store-ports.ts";
 import type { Router } from "./router.ts";
 import type { Shipping } from "./shipping.ts";
 
-/** What the caller's side works with. */
+/** The dependencies of a {@link LaneCaller}. */
 export interface LaneSources {
   readonly lane: StoreLane;
   readonly ports: Pick<StorePorts, "clock">;
@@ -27,7 +27,7 @@ export interface LaneSources {
   readonly shipping: Shipping;
 }
 
-/** After so many requests the router is asked again, and told that its advice still holds. */
+/** After this many requests, the lane confirms to the router that its ranges are still served, and checks with the router again. */
 const REQUESTS_PER_REVIEW = 64;
 
 interface Waiting extends LaneCall {
@@ -106,7 +106,7 @@ export class LaneCaller {
     this.#goOn();
   };
 
-  /** Callers that have just been answered come again within this turn, and share the next request. */
+  /** Schedules the next request after one iteration of the event loop, so that callers that were just answered can join it. */
   #goOn(): void {
     this.#isBusy = this.#sent.length + this.#waiting.length > 1;
     this.#sent = [];

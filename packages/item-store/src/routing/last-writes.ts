@@ -1,8 +1,8 @@
 /*
- * What this member's last contended transaction wrote, as a guess for the next one.
+ * Remembers the writes of this member's last contended transaction, as a guess for the next one.
  *
- * The first run of a transaction on a busy counter fails whatever it reads, and only earns its turn. Starting that run from a guess saves
- * one message in three. The run is validated like any other.
+ * The first attempt of a transaction on a busy counter fails whatever it reads, and only earns it a reservation of its keys. Starting
+ * that attempt from a guess saves one message in three. The attempt is validated like any other.
  */
 import type { Clock } from "@holdfast/environment";
 import type { PastRead } from "../reading/one-moment.ts";
@@ -10,7 +10,7 @@ import type { PastRead } from "../reading/one-moment.ts";
 /** Only a transaction that follows at once, as in a loop, gets the guess. */
 const GUESS_MS = 1;
 
-/** The guess of one store. */
+/** Holds the values that one store's next transaction may assume. */
 export class LastWrites {
   readonly #clock: Clock;
   #last: { readonly values: ReadonlyMap<string, PastRead>; readonly untilMs: number } | undefined;
@@ -19,12 +19,12 @@ export class LastWrites {
     this.#clock = clock;
   }
 
-  /** A transaction has committed these values in its turn. */
+  /** Records the values that a transaction has committed under a reservation. */
   remember(values: ReadonlyMap<string, PastRead>): void {
     this.#last = { values, untilMs: this.#clock.now() + GUESS_MS };
   }
 
-  /** The guess, for one transaction. */
+  /** Returns the remembered values if they are still fresh, and clears them. */
   take(): ReadonlyMap<string, PastRead> | undefined {
     const last = this.#last;
     this.#last = undefined;

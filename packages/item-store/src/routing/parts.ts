@@ -19,7 +19,10 @@ export class OwnParts {
     this.#locks = locks;
   }
 
-  /** Fetches the lock of an offered part. The caller holds no lock, and nothing else ever waits for that of a part. */
+  /**
+   * Fetches the lock of an offered part. This cannot deadlock: the caller holds no lock, and nothing else ever waits
+   * for the lock of a part.
+   */
   async adopt(server: StoreServer, part: RangePart, signal: AbortSignal | undefined): Promise<void> {
     const lock = new LockRange({ start: part.lock, end: part.lock });
     const whole = partOfLock(lock)?.whole;
@@ -38,7 +41,7 @@ export class OwnParts {
     return this.#locks.tryAcquire(own.lock, mode);
   }
 
-  /** The member gives up a lock. Returns the keys to flush and to drop from the cache: for a part, its whole range. */
+  /** Called when the member loses a lock. Returns the keys to flush and to drop from the cache: for a part, its whole range. */
   revoked(lock: KeyRange): KeyRange {
     const whole = partOfLock(lock)?.whole;
     if (whole === undefined) return lock;

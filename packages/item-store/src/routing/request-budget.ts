@@ -1,6 +1,6 @@
 /*
- * Bounds the lock requests that calls make ahead of need. A scan asks for hundreds at once, so a few dozen scans would pass the limit of the
- * member's session, and their locks would push each other out of the cache.
+ * Bounds the lock requests that calls make ahead of need. A scan asks for hundreds at once, so a few dozen scans would exceed the request
+ * limit of the member's session, and their locks would push each other out of the cache.
  */
 import {
   CancelledError,
@@ -10,7 +10,7 @@ import {
   unlessAborted,
 } from "@holdfast/environment/internal";
 
-/** Unanswered requests from which on a call waits: half of the idle locks that a member keeps. */
+/** A call waits while this many requests are unanswered. It is half the number of idle locks that a member caches. */
 const REQUESTS_MAX = 2048;
 
 /** The budget of one store. */

@@ -2,8 +2,8 @@
  * Decides for each call whether it runs here under locks, or at the server.
  *
  * Both ways are correct in every state of a range, so the server's advice may be wrong or old (D1). A cached lock is used whatever the
- * advice says (D4). A call that is shipped holds no lock (D13). A call that the server declines, or that is too large, insists on its locks
- * (D5). The log of a watched dataset counts as a served range.
+ * advice says (D4). A call that is sent to the server (shipped) holds no lock (D13). A call that the server declines, or that is too large,
+ * takes its locks even in a served range (D5). The log of a watched dataset counts as a served range.
  */
 import { cancellable } from "@holdfast/environment/internal";
 import { type LockMode, type LockRange, lockIdOf } from "@holdfast/lock-protocol";
@@ -34,10 +34,13 @@ import { SharedReads } from "./shared-reads.ts";
 import type { Departure, Shipping } from "./shipping.ts";
 import type { LogWriter } from "../watch/log-writer.ts";
 
-/** Ranges remembered as served. Forgetting one costs a refused request for its lock. */
+/** The maximum number of ranges remembered as served. Forgetting one costs a refused request for its lock. */
 const ADVICE_MAX = 4096;
 
-/** Advice of this age is still passed on to the next server. Finding contention again would cost hand-overs in every range. */
+/**
+ * After a fail-over, the new server is told which ranges were served within this time. Detecting their contention again
+ * would cost lock transfers in each.
+ */
 const INHERITED_MS_MAX = 10_000;
 
 /** A call is shipped at most this many times without a result. Then it takes its locks. */
@@ -48,11 +51,14 @@ const ASK_AHEAD_MIN = 16;
 
 /** A call that needs locks. */
 export interface Call extends Departure, Omit<Locking, "signal"> {
-  /** True: if the server declines, the member begins to follow it, and the caller gets `declined` in place of the locks. */
+  /**
+   * If this is true and the server declines, the member begins to follow it, and the caller gets `declined` in place of
+   * the locks.
+   */
   readonly mayFollow?: boolean;
 }
 
-/** The locks that a call wants. A call without a shipment needs the locks of whole ranges, not of parts. */
+/** The locks that a call wants. A call without a shipment needs the locks of whole ranges, not of parts of them. */
 type Wish = Pick<Call, "wanted" | "signal"> & { readonly shipment: Shipment | undefined };
 
 /** The locks for a call, or its result from the server: `done` or `conflict`. */
@@ -78,7 +84,7 @@ export class Router {
   readonly #shipping: Shipping;
   readonly #logs: LogWriter;
   readonly #follower: Follower;
-  /** The served ranges, and when a server last said so. */
+  /** The ranges that a server has reported as served, with its term and the time of the report. */
   readonly #advice: Map<string, { readonly term: bigint; readonly atMs: number }> = new Map();
   readonly #askedAhead: WeakSet<CachedRange> = new WeakSet();
   readonly #budget: RequestBudget = new RequestBudget();
@@ -141,7 +147,7 @@ export class Router {
     return this.#logs.tryLock(call.wanted, held);
   }
 
-  /** True if a call takes part in the server's turns even with its locks at hand (D19). */
+  /** True if a call must go through the server's reservations of keys, even if its locks are cached (D19). */
   needsServer({ wanted, shipment }: Call): boolean {
     const { server } = this.#ports;
     if (server === undefined) return false;
@@ -212,7 +218,10 @@ export class Router {
     return this.#advice.size > 0;
   }
 
-  /** The server has executed a call of the lane on this range, so the next server should serve it too. */
+  /**
+   * Refreshes the advice for a range. The server has executed a call of the lane on this range, so the next server
+   * should serve it too.
+   */
   confirm({ range }: CachedRange): void {
     if (this.#advice.has(range.id)) this.#advise(range.id);
   }
@@ -222,7 +231,7 @@ export class Router {
     return this.#ports.server?.isServedHere(range.range) === true || this.isShipped(range, "write");
   }
 
-  /** D26. Resolves with the item before the increment; undefined if nothing was written. */
+  /** D26: sends an increment to the server. Resolves with the item before the increment; undefined if nothing was written. */
   async increment(
     write: Operation,
     range: CachedRange,
@@ -236,7 +245,10 @@ export class Router {
     return outcome === OperateOutcome.done ? items[0] : undefined;
   }
 
-  /** D27. Resolves with the reply of the procedure; undefined if nothing was written. */
+  /**
+   * D27: sends a call of the procedure to the server. Resolves with the reply of the procedure; undefined if nothing
+   * was written.
+   */
   async call(
     call: ProcedureCall,
     range: CachedRange,
@@ -296,7 +308,8 @@ export class Router {
   }
 
   #takeAdvice(wanted: Call["wanted"], { outcome, served }: OperateReply): void {
-    // A closing server has no advice, nor has one that was asked in place of its predecessor.
+    // An empty list is not always advice: a closing server gives none, nor does one that got a request meant for its
+    // predecessor.
     const isAdvice = outcome === OperateOutcome.delegated || served.length > 0;
     if (isAdvice) for (const { range } of wanted.keys()) this.#advice.delete(range.id);
     for (const start of served) this.#advise(lockIdOf({ start, end: start }));
@@ -309,7 +322,7 @@ export class Router {
 
   /**
    * Fetches locks into the cache in one round trip. None is held, so their order cannot deadlock. Only the first use of a range does this:
-   * a lock that was lost since is contended, and might be lost again before its turn.
+   * a lock that was lost since is contended, and might be lost again before the call uses it.
    */
   #askAhead({ wanted, signal }: Call): void {
     for (const [range, mode] of wanted) {
@@ -350,7 +363,7 @@ export class Router {
   async #followAdvice(server: StoreServer, call: Call): Promise<Route | undefined> {
     for (let round = 1; round <= ROUNDS_MAX; round += 1) {
       const held = this.needsServer(call) || this.#lacksServed(call) ? undefined : await this.#ask(call);
-      // The grants may have brought the news that the dataset is watched.
+      // Checked after locking, because a grant may have revealed that the dataset is watched.
       if (held !== undefined && !this.#logs.lacksLock(call.wanted)) return { held };
       if (held !== undefined) releaseAll(held);
       const result = await this.#ship(server, call);
@@ -376,7 +389,10 @@ export class Router {
     return gather === undefined ? cancellable(answered, signal, "the operation") : answered;
   }
 
-  /** Checked before any request: a lock fetched for a call that is then shipped would be revoked at once. */
+  /**
+   * True if the call lacks the lock of a served range. This is checked before any request: a lock fetched for a call
+   * that is then shipped would be revoked at once.
+   */
   #lacksServed(call: Call): boolean {
     for (const [range, mode] of call.wanted) {
       if (!this.#advice.has(range.range.id)) continue;
@@ -420,7 +436,7 @@ export class Router {
   }
 }
 
-/** The keys of a shipment, with the ends of what its ranges have within `lock`. */
+/** The keys of a shipment, plus the bounds of its ranges clipped to `lock`. */
 function keysOf({ reads, writes, scan, ranges = [] }: Shipment, lock: LockRange): readonly Key[] {
   const keys = [...reads, ...writes].map(({ key }) => key);
   for (const range of scan === undefined ? ranges : [scan]) {

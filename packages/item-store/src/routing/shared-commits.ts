@@ -1,9 +1,9 @@
 /*
- * Lets the transactions of one member that end in one turn of the event loop share one operation (D25).
+ * Lets the transactions of one member that end in one iteration of the event loop share one operation (D25).
  *
- * None of them writes a key that another one reads or writes, so together they are one transaction. The server validates and commits it like
- * any other. If it is not done, nothing was written, and each goes alone. Keys that have just caused a conflict stay out, because they
- * would make the others fail with them.
+ * None of them writes a key that another one reads or writes, so together they are one transaction. The server validates and commits it
+ * like any other. If it fails, nothing was written, and each is sent separately. Keys that have just caused a conflict stay out, because
+ * they would make the others fail with them.
  */
 import type { Clock } from "@holdfast/environment";
 import type { Operation } from "../types/operation.ts";
@@ -18,7 +18,7 @@ import {
   shippedBytes,
 } from "../ports/served-messages.ts";
 
-/** The first run of a transaction that has read no range. Its items are listed by the names of their keys. */
+/** The first attempt of a transaction that has read no range. Its items are listed by the names of their keys. */
 export interface Share {
   readonly reads: ReadonlyMap<string, Operation>;
   readonly writes: ReadonlyMap<string, Operation>;
@@ -29,13 +29,13 @@ export interface Share {
 /** Sends an operation on these ranges. It takes no lock. */
 export type ShipTogether = (shipment: Shipment, ranges: ReadonlySet<CachedRange>) => Promise<ShipmentResult>;
 
-/** Beyond this size the items cost more than the message. */
+/** The size limit of a batch. Beyond it, the items cost more than the message that sharing saves. */
 const SHARED_BYTES_MAX = 65_536;
 
-/** Keys that are remembered as contended. Forgetting one costs a round trip. */
+/** The maximum number of keys that are remembered as contended. Forgetting one costs a round trip. */
 const CONTENDED_MAX = 256;
 
-/** A key that has caused no conflict for so long costs more alone than it risks with others. */
+/** A key counts as contended for this long after a conflict. Afterwards, batching it saves more than it risks. */
 const CONTENDED_MS = 1000;
 
 interface Batch {
@@ -49,9 +49,9 @@ interface Batch {
   count: number;
 }
 
-/** The commits of one store that are about to leave. */
+/** Batches the commits that one store is about to send to the server. */
 export class SharedCommits {
-  /** Transactions under way in the store. One that is alone waits for no other. */
+  /** The number of running transactions in the store. A lone transaction does not wait for a batch. */
   runningCount = 0;
   readonly #clock: Clock;
   readonly #ship: ShipTogether;
@@ -64,7 +64,10 @@ export class SharedCommits {
     this.#ship = ship;
   }
 
-  /** Resolves with true when the transaction is committed. After false or undefined nothing is written, and it must go alone. */
+  /**
+   * Resolves with true when the transaction is committed. After false or undefined nothing is written, and the caller
+   * must send it separately.
+   */
   commit(share: Share): Promise<boolean> | undefined {
     if (this.runningCount < 2 || !this.#mayJoin(share)) return undefined;
     const [reads, writes] = [[...share.reads.values()], [...share.writes.values()]];
@@ -85,7 +88,7 @@ export class SharedCommits {
     return batch.isDone;
   }
 
-  /** The server has answered these reads with a conflict, and with the values that it found, in the same order. */
+  /** Marks the keys that caused a conflict as contended. `found` has the server's values, in the order of `reads`. */
   conflicted(reads: readonly Operation[], found: readonly Operation[]): void {
     for (const [index, { key, value }] of found.entries())
       if (!isSameValue(value, reads[index]?.value)) this.#remember(keyName(key));
@@ -104,7 +107,7 @@ export class SharedCommits {
   }
 
   #mayJoin({ reads, writes, alive }: Share): boolean {
-    // The question about owners would hold the others up.
+    // Checking the owners of ephemeral items would delay the other transactions of the batch.
     if (alive !== undefined && alive.owners.length > 0) return false;
     const access = this.#batch?.access;
     for (const name of reads.keys())
@@ -130,7 +133,7 @@ export class SharedCommits {
   async #send(batch: Batch): Promise<boolean> {
     if (this.#batch === batch) this.#batch = undefined;
     const { reads, writes, ranges, untilMs, count } = batch;
-    // Alone it gets a turn after a conflict.
+    // A single transaction is sent separately, because it then gets a reservation after a conflict.
     if (count === 1) return false;
     const alive = untilMs === Infinity ? undefined : { untilMs, owners: [] };
     const { outcome, items } = await this.#ship({ reads, writes, alive }, ranges);

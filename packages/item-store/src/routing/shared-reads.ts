@@ -1,7 +1,8 @@
 /*
  * Lets the reads of one served range that begin together, such as those of `getMany`, share one operation.
  *
- * It leaves after the last of them has begun, so each value is as new as a read of its own would have found.
+ * The operation is sent after the last of them has begun, so each value is as new as a read of its own would have
+ * found.
  */
 import type { Key } from "@holdfast/wire-format";
 import type { Operation } from "../types/operation.ts";
@@ -13,7 +14,7 @@ export type ReadTogether = (
   range: CachedRange,
 ) => Promise<readonly Operation[] | undefined>;
 
-/** The server declines an answer of more than 256 KiB, and each key is then asked for again. */
+/** Batches are small, because the server declines an answer of more than 256 KiB, and each key is then asked for again. */
 const KEYS_MAX = 32;
 
 interface Batch {
@@ -21,7 +22,7 @@ interface Batch {
   readonly items: Promise<readonly Operation[] | undefined>;
 }
 
-/** The reads of one store that are about to leave. */
+/** Batches the reads that one store is about to send to the server. */
 export class SharedReads {
   readonly #readTogether: ReadTogether;
   readonly #batches: Map<CachedRange, Batch> = new Map();

@@ -26,7 +26,7 @@ import type { LockRanges } from "../keys/lock-ranges.ts";
 import type { Reads } from "../reading/reads.ts";
 import type { GroupCommit } from "../writing/group-commit.ts";
 
-/** What shipping works with. */
+/** The dependencies of {@link Shipping}. */
 export interface ShippingSources {
   readonly ports: StorePorts;
   readonly ranges: LockRanges;
@@ -38,11 +38,11 @@ export interface ShippingSources {
   checkFailure(): void;
 }
 
-/** An operation that is about to leave. */
+/** An operation that is about to be sent. */
 export interface Departure {
   readonly shipment: Shipment;
   readonly signal: AbortSignal | undefined;
-  /** Supplies a larger shipment at the last moment. Its answer is awaited even if `signal` aborts. */
+  /** Called just before sending, to add the writes that have queued up meanwhile. The answer is awaited even if `signal` aborts. */
   readonly gather?: () => Shipment;
 }
 
@@ -52,7 +52,7 @@ type SentWrite = Pick<OperateRequest, "term" | "slot" | "sequence">;
 export class Shipping {
   readonly #sources: ShippingSources;
   readonly #slots: Window = new Window();
-  /** Plain reads have their own window, because they never wait for a turn. */
+  /** Plain reads have a separate limit of requests in flight, because they never wait for a reservation of keys. */
   readonly #reads: Window = new Window();
   /** The unanswered writes, by slot. */
   readonly #writes: Map<number, Promise<unknown>> = new Map();
@@ -64,7 +64,8 @@ export class Shipping {
   }
 
   /**
-   * Resolves with the server's answer. `otherTerm` means here that nothing was written. `signal` counts only until the operation leaves.
+   * Resolves with the server's answer. `otherTerm` means here that nothing was written. `signal` has no effect once the operation is
+   * sent.
    *
    * @throws {@link OutcomeUnknownError}; what ended the store.
    */
@@ -77,7 +78,7 @@ export class Shipping {
     const window = isWrite || shipment.failureCount !== undefined ? this.#slots : this.#reads;
     const slot = window.tryTake() ?? (await window.take(shipment.isUrgent === true ? "urgent" : "ordinary"));
     try {
-      // The callers whose writes have just been answered come again within this turn.
+      // Waits one iteration of the event loop, so that callers that were just answered can add their next writes.
       if (gather !== undefined) await this.#sources.ports.clock.yield();
       this.#sources.check();
       checkLive(signal, "the operation");
@@ -133,17 +134,17 @@ export class Shipping {
     }
   }
 
-  /** Resolves when all writes that have left have an outcome. Their callers get the errors. */
+  /** Resolves when all writes that were sent have an outcome. Their callers get the errors. */
   async settled(): Promise<void> {
     await Promise.allSettled(this.#writes.values());
   }
 
-  /** The slots of the writes that have left and have no outcome. */
+  /** The slots of the writes in flight. */
   get openSlots(): readonly number[] {
     return [...this.#writes.keys()];
   }
 
-  /** The store has ended, and this receipt has the {@link openSlots}. */
+  /** Called when the store has ended, with the receipt that will tell the outcomes of the {@link openSlots}. */
   relyOn(receipt: Promise<Receipt> | undefined): void {
     this.#receipt = receipt;
   }
@@ -201,7 +202,8 @@ export class Shipping {
 
   async #readSlot(key: Key): Promise<Uint8Array | undefined> {
     const { ports, ranges, reads, commits } = this.#sources;
-    // The former server may have been this member. Its own lock would not wait for its journal.
+    // If this member was the former server, its lock is still cached and would not wait for the journal. So pending
+    // commits are awaited here.
     await commits.settled(commits.position);
     const range = ranges.of(key);
     // No lease is needed: the slot is final once its lock was granted, and stays as long as the member or its receipt.

@@ -1,5 +1,6 @@
 /*
- * Takes the locks for reading ranges of keys: spans where nobody else writes, and single locks elsewhere (docs/protocols/scans.md).
+ * Takes the locks for reading ranges of keys: spans (one lock over adjacent lock ranges) where nobody else writes, and single locks
+ * elsewhere (docs/protocols/scans.md).
  *
  * The server refuses a span rather than take a lock from a writer, and names the lock ranges in its way. These are the dataset's holes from
  * then on, so later spans go around them.
@@ -24,27 +25,30 @@ import type { RequestBudget } from "./request-budget.ts";
 import { acquireAll, releaseAll, tryAcquireAll, want } from "../writing/submit.ts";
 import { keysOfSpan, spanLockOf } from "../ports/span-names.ts";
 
-/** Fewer neighbours take single locks, which also serve gets and the read cache. */
+/** The minimum number of lock ranges in a span. Fewer are locked singly, since single locks also serve gets and the read cache. */
 const SPAN_RANGES_MIN = 3;
 
-/** A call with more locks than these tries to replace them with one span for the next call. */
+/** A call with more than this many locks tries to replace them with one span for the next call. */
 const HANDFUL = 8;
 
-/** Such tries become rarer, down to one in so many calls: a writer that goes on breaks the span again. */
+/** Attempts to merge locks into a span back off to one in this many calls, because an active writer breaks the span again. */
 const MERGE_CALLS_MAX = 64;
 
-/** Times that a call fetches spans or misses one before it does without them. Served ranges and writers cost one refusal each. */
+/**
+ * The number of attempts to get spans, before a call falls back to single locks. Served ranges and writers each cost
+ * one refusal.
+ */
 const ROUNDS_MAX = 8;
 
-/** Datasets whose spans and holes are remembered. Forgetting the oldest costs it a request or two. */
+/** The maximum number of datasets whose spans and holes are remembered. Forgetting the oldest costs it a request or two. */
 const DATASETS_MAX = 32_768;
 
 /** The locks that a call needs. */
 export interface Locking {
   readonly wanted: ReadonlyMap<CachedRange, LockMode>;
-  /** Ranges that it reads besides, each within one dataset. */
+  /** Key ranges that the call also reads, each within one dataset. */
   readonly scanned?: readonly KeyRange[] | undefined;
-  /** Lock ranges of `scanned` for which it needs no lock. None is asked for. */
+  /** Lock ranges within `scanned` whose locks are neither needed nor requested. */
   readonly except?: readonly CachedRange[] | undefined;
   readonly signal?: AbortSignal | undefined;
 }
@@ -56,17 +60,17 @@ interface Course {
 }
 
 interface Span extends LockRun {
-  /** Names it among the locks of a call. Nothing is cached under it. */
+  /** The span's key in a call's map of held locks. No items are cached under it. */
   readonly lock: CachedRange;
   readonly dataset: Known;
 }
 
-/** What a member knows of one dataset. */
+/** The spans and holes that a member knows in one dataset. */
 interface Known {
   /** Its cached spans. None lies within another. */
   spans: readonly Span[];
   readonly holes: Set<number>;
-  /** Calls that needed more than a handful of locks. */
+  /** The number of calls that needed more than {@link HANDFUL} locks. */
   crowdedCount: number;
 }
 
@@ -76,10 +80,10 @@ interface Gap extends LockRun {
 }
 
 interface Plan {
-  /** The call's own locks, and the single ones of its ranges. */
+  /** The locks that the call asked for, plus single locks for scanned ranges that no span covers. */
   readonly wanted: Map<CachedRange, LockMode>;
   readonly spans: Span[];
-  /** Where spans are missing. */
+  /** The runs of lock ranges for which a span must still be fetched. */
   readonly gaps: Gap[];
   /** The ranges that need more than a handful of locks. */
   readonly crowded: KeyRange[];
@@ -139,7 +143,7 @@ export class Spans {
     }
   }
 
-  /** Like {@link acquireAll}, and as quick if all locks are cached: the server's writes keep their order by that. */
+  /** Like {@link acquireAll}, and as quick if all locks are cached. The server relies on that to keep its writes in order. */
   async acquire(call: Locking): Promise<HeldLocks> {
     const cached = this.tryHold(call, ({ wanted }) => tryAcquireAll(this.#locks, wanted));
     if (cached !== undefined) return cached;
@@ -159,8 +163,8 @@ export class Spans {
   }
 
   /**
-   * How many lock ranges a scan takes after `lockCount` were too few: those under the cached spans that follow, or else `singleCount` more.
-   * Each of these may be taken from a writer. A scan that takes several also takes the cached ones behind them.
+   * The new number of lock ranges for a scan that found too few items in `lockCount`. It extends over the cached spans that follow, or else
+   * by `singleCount` ranges, whose locks may be taken from writers. When it adds several, it also adds the cached ones after them.
    */
   widened({ range, isReverse }: Course, lockCount: number, singleCount: number): number {
     const { first, last } = runOf(range);
@@ -180,7 +184,7 @@ export class Spans {
     return Math.min(count, total);
   }
 
-  /** The member gives up a lock. True if it is a span. */
+  /** Called when the member loses a lock. Returns true if the lock is a span. */
   revoked(lock: KeyRange): boolean {
     const keys = keysOfSpan(lock);
     if (keys === undefined) return false;
@@ -235,14 +239,17 @@ export class Spans {
     return held;
   }
 
-  /** The writers that made the holes have just given way. If they have finished, one span serves from now on. */
+  /**
+   * Tries in the background to replace many locks with one span. The writers that caused the holes have just released
+   * their locks, and may have finished.
+   */
   #mergeSoon(range: KeyRange, except: Locking["except"]): void {
     if (!isOfItems(range.start)) return;
     const known = this.#knownOf(range.start);
     const count = (known.crowdedCount += 1);
     if ((count & (count - 1)) !== 0 && count % MERGE_CALLS_MAX !== 0) return;
     const gaps = runsOf(range, except).filter(({ first, last }) => last - first + 1 >= SPAN_RANGES_MIN);
-    // No call depends on it. One that needs a lock meets the error again.
+    // An error is ignored, since this is only an optimization. A call that needs a lock gets the same error.
     this.#askAll(gaps, undefined).catch(() => {});
   }
 

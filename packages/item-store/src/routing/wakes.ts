@@ -8,7 +8,7 @@ import type { StoreServer } from "../ports/store-ports.ts";
 
 /** A caller that asks to be woken. */
 export interface Waker {
-  /** Called at most once for each request. It may be called without a cause. */
+  /** Called at most once for each request. Spurious calls are possible. */
   readonly wake: () => void;
   /** Ends the wait. */
   readonly signal: AbortSignal | undefined;
@@ -18,7 +18,7 @@ export interface Waker {
 export class Wakes {
   readonly #server: StoreServer | undefined;
   readonly #byDataset: Map<bigint, Map<Waker, Cancel>> = new Map();
-  /** Of the server that has answered last. */
+  /** The term of the server that answered last. */
   #term = 0n;
   #isListening = false;
 
@@ -26,7 +26,7 @@ export class Wakes {
     this.#server = server;
   }
 
-  /** Call it before the request leaves. */
+  /** Registers a waker. Call this before sending the request, so that no wake-up is missed. */
   add(dataset: bigint, waker: Waker): void {
     const wakers = this.#byDataset.get(dataset) ?? new Map<Waker, Cancel>();
     if (wakers.has(waker) || waker.signal?.aborted === true) return;

@@ -1,7 +1,8 @@
 /*
- * Limits the unanswered operations of a member by handing out numbers (D16).
+ * Limits the operations that a member has in flight, by handing out slot numbers (D16).
  *
- * Some numbers are reserved for transactions that have their turn, and for the writes that these wait for. Operations that wait for that turn to end could otherwise take them all.
+ * Some slots are kept for transactions that hold a reservation of keys, and for the writes that these wait for. Otherwise operations that
+ * wait for the reservation to end could take all slots.
  */
 import { Line } from "@holdfast/environment/internal";
 import { SLOTS_PER_MEMBER } from "../ports/slots.ts";
@@ -10,19 +11,19 @@ const RESERVED_COUNT = 16;
 
 type Waiter = (slot: number) => void;
 
-/** The numbers 0 … {@link SLOTS_PER_MEMBER} − 1. */
+/** A pool of the slot numbers 0 … {@link SLOTS_PER_MEMBER} − 1. */
 export class Window {
-  /** A stack: few numbers are ever used while few operations overlap. */
+  /** A stack, so that only a few distinct slots are ever used while concurrency is low. */
   readonly #free: number[] = Array.from({ length: SLOTS_PER_MEMBER }, (_, slot) => slot).toReversed();
   readonly #urgent: Line<Waiter> = new Line();
   readonly #ordinary: Line<Waiter> = new Line();
 
-  /** A number, if nobody waits for one and it need not be a reserved one. */
+  /** Takes a slot without waiting. Undefined if only the slots for urgent operations are left. */
   tryTake(): number | undefined {
     return this.#free.length > RESERVED_COUNT ? this.#free.pop() : undefined;
   }
 
-  /** Waits for a number. */
+  /** Waits for a free slot. */
   take(priority: "urgent" | "ordinary"): Promise<number> {
     return new Promise((resolve) => {
       (priority === "urgent" ? this.#urgent : this.#ordinary).push(resolve);
@@ -30,9 +31,9 @@ export class Window {
     });
   }
 
-  /** Returns a number. */
+  /** Releases a slot. */
   put(slot: number): void {
-    // Nobody waits while unreserved numbers are free.
+    // There can be waiters only if no ordinary slot was free before.
     if (this.#free.push(slot) <= RESERVED_COUNT + 1) this.#admit();
   }
 

@@ -1,9 +1,9 @@
 /*
- * Keeps one member's plain writes to a range in the order of their calls, whichever way each goes (D14).
+ * Keeps one member's plain writes to a range in the order of their calls, whether they commit locally or at the server (D14).
  *
  * A write that cannot be submitted at once is appended to a buffer, and has one promise there. The served ranges of a dataset share a
  * buffer, and any other range has its own. One loop empties a buffer: it submits the writes whose locks it gets, and ships the others
- * together, in one message and one slot. Buffers that have a range in common take their turns.
+ * together, in one message and one slot. Buffers that have a range in common are emptied one after the other.
  */
 import { CancelledError, checkLive, unlessAborted } from "@holdfast/environment/internal";
 import { DatasetReadOnlyError } from "../errors/dataset-errors.ts";
@@ -17,7 +17,7 @@ import type { Call, Router } from "./router.ts";
 
 /** A call that only writes. */
 export interface WriteCall extends Call {
-  /** Bytes that it takes in a journal entry. */
+  /** The size of the write in a journal entry. */
   readonly itemsBytes: number;
 }
 
@@ -43,8 +43,8 @@ export class WriteOrder {
   #queuedBytes = 0;
 
   /**
-   * @param bytesMax - Bytes of writes that may wait, as before the journal.
-   * @param obstacle - What is known to keep locks from being granted.
+   * @param bytesMax - Bytes of writes that may wait, as in the journal's queue.
+   * @param obstacle - Describes any known reason why locks are not being granted.
    */
   constructor(router: Router, bytesMax: number, obstacle: () => string | undefined = () => undefined) {
     this.#obstacle = obstacle;
@@ -97,11 +97,11 @@ export class WriteOrder {
     return undefined;
   }
 
-  /** It never rejects: each write gets its own outcome. */
+  /** Commits or ships all writes of a buffer. It never rejects: each write gets its own outcome. */
   async #empty(place: Place<WriteBuffer>): Promise<void> {
     const buffer = place.item;
     if (place.ready !== undefined) await place.ready.promise;
-    // The loop also meets the writes that are appended while it waits.
+    // The loop also visits the writes that are appended while it waits.
     for (const first of buffer) {
       const { call } = first;
       let shipped: readonly Write[] = [first];
@@ -125,7 +125,8 @@ export class WriteOrder {
           this.#take(buffer, first).resolve(committed);
         }
       } catch (error) {
-        // Only a wait before the departure is cancelled, and the other writes need not touch the read-only dataset.
+        // Two errors fail only the first write: a cancellation, which happens only before sending, and a read-only
+        // dataset, which the other writes may not touch.
         const isOwn = error instanceof CancelledError || error instanceof DatasetReadOnlyError;
         for (const write of isOwn ? [first] : shipped) this.#take(buffer, write).reject(error);
       }

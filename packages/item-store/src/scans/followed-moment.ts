@@ -1,8 +1,8 @@
 /*
- * Takes a moment of ranges of which some are followed (D41 in docs/protocols/served-ranges.md).
+ * Captures a consistent view (moment) of ranges of which some are read from the server's feed (D41 in docs/protocols/served-ranges.md).
  *
- * The member holds the locks of the others from before the look to the capture, and applies no write of its own in between. So the moment
- * is that of the look. Whatever does not fit this makes the caller ship its read, or take the locks.
+ * The member holds the locks of the other ranges from before it reads the feed until the capture, and applies no write of its own in
+ * between. So the view is as of that reading. If this is not possible, the caller sends its read to the server, or takes the locks.
  */
 import type { LockMode } from "@holdfast/lock-protocol";
 import { equalBytes, type KeyRange } from "@holdfast/wire-format/internal";
@@ -13,22 +13,25 @@ import { releaseAll } from "../writing/submit.ts";
 import type { HeldLocks } from "../ports/store-ports.ts";
 import type { Following, Sight } from "../following/following.ts";
 
-/** Looks that a write of this member, a new manifest or the end of an owner may spoil. */
+/** The maximum number of attempts. A local write, a new manifest or the end of an ephemeral item's owner invalidates an attempt. */
 const ATTEMPTS_MAX = 3;
 
 const NO_WANTS: ReadonlyMap<CachedRange, LockMode> = new Map();
 const NO_LOCKS: HeldLocks = new Map();
 
-/** What is read. */
+/** The ranges and the options of a read from the feed. */
 export interface FollowedRead {
-  /** Each within one dataset. */
+  /** The key ranges, each within one dataset. */
   readonly ranges: readonly KeyRange[];
-  /** True if the moment must know its owners. */
+  /** True if the moment must record which owners of ephemeral items are alive. */
   readonly needsCensus: boolean;
   readonly signal: AbortSignal | undefined;
 }
 
-/** Undefined if the ranges cannot be read so. A promise only if one of their lock ranges is followed. */
+/**
+ * Captures a moment through the feed. Returns undefined at once if none of the ranges is followed, and resolves with
+ * undefined if the capture fails.
+ */
 export function followedMoment(
   sources: MomentSources,
   read: FollowedRead,
@@ -51,7 +54,7 @@ export function followedMoment(
   return new Capture(sources, { following, followed: [...followed], hasOthers, read }).take();
 }
 
-/** A moment of `keys`, which lie in one followed lock range, if its look needs no wait. */
+/** A moment of `keys`, which lie in one followed lock range, if the feed can be read synchronously. */
 export function tryFollowedMoment(
   sources: MomentSources,
   lock: CachedRange,
@@ -98,7 +101,7 @@ class Capture {
     }
   }
 
-  /** The moment of a look that has just ended. */
+  /** Captures the moment directly after the feed was read to its end. */
   at({ nowMs }: Sight, census: Census | undefined): Moment | undefined {
     const sources = this.#sources;
     const { following, followed, hasOthers, read } = this.#subject;
@@ -112,7 +115,10 @@ class Capture {
     return new Moment(sources, { nowMs, census, overlay }, read.signal);
   }
 
-  /** The server may commit at any time. So the owners of the look are known only if they are the same before and after it. */
+  /**
+   * The server may commit at any time. So the set of live owners is valid only if it is the same before and after
+   * reading the feed.
+   */
   async #withCensus(): Promise<Moment | "spoiled" | undefined> {
     const [{ lifetimes }, { signal }] = [this.#sources, this.#subject.read];
     const before = await lifetimes.census(signal);

@@ -1,6 +1,7 @@
 /*
- * Takes moments for one read until one serves. A moment does not serve if an owner that it took for alive has ended, or if the space of its
- * segments is used again before anything was given to the caller. Neither happens often, so a read first tries without a message.
+ * Captures moments for one read until one is usable. A moment is unusable if an owner of ephemeral items that it assumed alive has ended,
+ * or if its segments' blocks are reused before the caller has received anything. Both are rare, so a read first tries without asking the
+ * server.
  */
 import type { Cancel } from "@holdfast/environment";
 import type { KeyRange } from "@holdfast/wire-format";
@@ -8,7 +9,10 @@ import { followedMoment } from "./followed-moment.ts";
 import { StaleRetry } from "../reading/reads.ts";
 import { Moment, type MomentSources } from "./moment.ts";
 
-/** Moments that lose a segment to a merge while the server is asked to spare it, before a read goes on at its own risk. */
+/**
+ * The number of retries when compaction removes a segment before the server could protect it. After that, the read
+ * continues and may expire.
+ */
 const UNSPARED_MOMENTS_MAX = 8;
 
 /** The attempts of one read. */
@@ -24,7 +28,7 @@ export class MomentTaker {
     this.#signal = signal;
   }
 
-  /** A moment of `ranges`, whose locks the caller holds. A promise only if that needs a wait. */
+  /** A moment of `ranges`, whose locks the caller holds. Returns a promise only if it has to wait. */
   take(ranges: readonly KeyRange[]): Moment | Promise<Moment> {
     const { ports, deadlines } = this.#sources;
     const nowMs = ports.clock.wallMs();
@@ -37,7 +41,7 @@ export class MomentTaker {
     return followedMoment(this.#sources, { ranges, needsCensus: this.#needsCensus, signal: this.#signal });
   }
 
-  /** Passes moments of `ranges` to `read` until its result counts. The caller holds their locks. */
+  /** Passes moments of `ranges` to `read` until its result is valid. The caller holds their locks. */
   async read<T>(ranges: readonly KeyRange[], read: (moment: Moment) => Promise<T>): Promise<T> {
     for (;;) {
       const moment = await this.take(ranges);
@@ -50,21 +54,24 @@ export class MomentTaker {
     }
   }
 
-  /** False if what was read of the moment does not count. The next one knows its owners. */
+  /** False if the moment wrongly assumed an owner to be alive. The next moment then fetches the live owners first. */
   async isExact(moment: Moment): Promise<boolean> {
     const isExact = await moment.isExact();
     this.#needsCensus ||= !isExact;
     return isExact;
   }
 
-  /** False if the moment cannot judge the items of `range` that are not read yet. The next one can. */
+  /** False if `range` may have ephemeral items, and the moment lacks the set of live owners. The next moment then fetches it. */
   knowsOwners(moment: Moment, range: KeyRange): boolean {
     if (moment.ends.census !== undefined || !moment.mayHaveOwners(range)) return true;
     this.#needsCensus = true;
     return false;
   }
 
-  /** W8: has the segments of `range` spared until the result is called. Undefined if that came too late for this moment. */
+  /**
+   * W8: asks the server to postpone reusing the segments of `range`, until the result is called. Undefined if one of
+   * them is already gone.
+   */
   async spare(moment: Moment, range: KeyRange): Promise<Cancel | undefined> {
     const { release, isWhole } = await this.#sources.spared.hold(moment, range, this.#signal);
     if (isWhole || this.#unsparedCount >= UNSPARED_MOMENTS_MAX) return release;
@@ -79,7 +86,10 @@ export class MomentTaker {
     return this.#retry.after(error, version);
   }
 
-  /** The capture follows the census at once: a write that knows of a later end needs the device first, or a lock that is held here. */
+  /**
+   * Captures right after fetching the live owners. No write that depends on a later end of an owner can come in
+   * between: it needs the device first, or a lock that is held here.
+   */
   async #takeLater(ranges: readonly KeyRange[]): Promise<Moment> {
     const { ports, deadlines, lifetimes } = this.#sources;
     let resume: Cancel | undefined;

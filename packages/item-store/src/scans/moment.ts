@@ -1,6 +1,6 @@
 /*
- * The items of a store at one moment: its memtables and its manifest, captured without an await in between, and the time. What they
- * consist of never changes, so a moment needs no lock. It is true for the lock ranges that were held at the capture (W6).
+ * The items of a store at one moment: its memtables and its manifest, captured without an await in between, and the time. The
+ * captured data is immutable, so a moment needs no lock. It is valid for the lock ranges that were held at the capture (W6).
  */
 import type { Clock } from "@holdfast/environment";
 import {
@@ -26,7 +26,7 @@ import type { SegmentLookup, SegmentWalk } from "../reading/segment-lookup.ts";
 import type { Locking } from "../routing/spans.ts";
 import type { SparedSegments } from "./spared-segments.ts";
 
-/** What moments are made of and read with. */
+/** The dependencies for capturing and reading a {@link Moment}. */
 export interface MomentSources {
   readonly ports: StorePorts;
   readonly ranges: LockRanges;
@@ -47,27 +47,27 @@ export interface MomentSources {
   check(): void;
 }
 
-/** When a moment is, as far as items that end are concerned. */
+/** The time and the live owners by which a moment decides whether items have expired. */
 export interface MomentEnds {
   readonly nowMs: ReturnType<Clock["wallMs"]>;
-  /** Without it each owner is taken for alive, which {@link Moment.isExact} verifies. */
+  /** The live owners of ephemeral items. If undefined, all owners are assumed alive, which {@link Moment.isExact} verifies. */
   readonly census: Census | undefined;
   /** For followed ranges: all tables of the moment, in place of the memtables. */
   readonly overlay?: { readonly tables: readonly MomentTable[]; readonly hasOwnedRows: boolean };
 }
 
-/** One moment of a store. */
+/** A consistent view of a store at one point in time. */
 export class Moment {
   readonly sources: MomentSources;
   readonly signal: AbortSignal | undefined;
   readonly view: StoreManifestView;
   readonly version: bigint;
-  /** Of the read cache. A moment of another store or of followed ranges has none, and caches nothing. */
+  /** The read cache's stamp at the capture. A moment of another store or of followed ranges has none, and caches nothing. */
   readonly stamp: number | undefined;
   readonly ends: MomentEnds;
   readonly #tables: readonly MomentTable[];
   #assumed: Set<bigint> | undefined;
-  /** The owners that the census left open. Each is judged once, so that all its items agree. */
+  /** Whether each owner that the census does not cover has ended. The answer is cached, so that all items of an owner agree. */
   #asked: Map<bigint, boolean> | undefined;
 
   /** @param when - The present, or a moment of another store of the volume, which is read through `sources` from now on. */
@@ -120,7 +120,7 @@ export class Moment {
     return hasEnded === undefined ? this.#ask(owner) : !hasEnded;
   }
 
-  /** True if all owners that were taken for alive still live, and so lived at this moment. */
+  /** True if all owners that were assumed alive still live, and so lived at this moment. */
   isExact(): true | Promise<boolean> {
     if (this.#assumed === undefined) return true;
     return this.sources.lifetimes.ends(this.#assumed, this.signal).then(({ owners }) => owners.size === 0);

@@ -2,10 +2,10 @@
  * Scans of cached data wait for nothing. Without pauses a long one, or many short ones, would keep a member from answering its server.
  */
 
-/** Bytes of pages between two turns of other events: a few milliseconds of work. */
+/** The bytes that scans read in one iteration of the event loop: a few milliseconds of work. */
 const BYTES_PER_TURN = 1_048_576;
 
-/** What an item and a page cost beside their bytes, counted as bytes. */
+/** The fixed cost of an item and of a page, expressed in bytes. */
 const ITEM_BYTES = 128;
 const PAGE_BYTES = 2048;
 
@@ -13,7 +13,7 @@ const PAGE_BYTES = 2048;
 export class ScanPace {
   #workBytes = 0;
 
-  /** Called once for each page; true when other events should have a turn. */
+  /** Called once for each page; true when the scan should yield to the event loop. */
   isDueAfter(page: {
     readonly sizeBytes: number;
     readonly items: readonly unknown[];

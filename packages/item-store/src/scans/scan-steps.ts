@@ -1,5 +1,6 @@
 /*
- * The steps of a scan that may be known whole at its first step. They then pass no generator, which costs more than finding an item.
+ * The iterator of a scan. If the first `next` finds all items, they are returned without a generator, which would cost
+ * more per item than the lookup.
  */
 import { copyBytes } from "@holdfast/environment/internal";
 import type { Entry } from "../types/items.ts";
@@ -7,7 +8,7 @@ import { isWaiting, type ScanAttempt } from "./short-scan.ts";
 
 type Pages = AsyncGenerator<readonly Entry[], void, void>;
 
-/** The two ways of one scan. At its first step the first is tried, and else the second is taken. */
+/** The two strategies of a scan. The first `next` tries `tryAll`, and falls back to `pages`. */
 export interface ScanWays {
   tryAll(): ScanAttempt;
   pages(): Pages;
@@ -18,22 +19,25 @@ export function pagesOf(ways: ScanWays): Pages {
   return new ScanSteps<readonly Entry[]>(ways, undefined);
 }
 
-/** The items of pages of which no step was made. `itemOf` runs at the step that gives its result. */
+/** Flattens pages into items. Iteration of `pages` must not have begun. `itemOf` is applied lazily, in each `next`. */
 export function itemsOf<T>(pages: Pages, itemOf: (entry: Entry) => T): AsyncGenerator<T, void, void> {
   return pages instanceof ScanSteps ? new ScanSteps(pages.ways, itemOf) : eachOf(pages, itemOf);
 }
 
-/** The same entry with a value in memory of its own. */
+/** Copies an entry, including its value. */
 export function ownEntryOf(entry: Entry): Entry {
   return { ...entry, value: copyBytes(entry.value) };
 }
 
 const NO_ENTRIES: readonly Entry[] = [];
 
-/** It behaves as a generator does. Steps need no queue: either none of them waits, or a generator makes them all. */
+/**
+ * Behaves like an async generator. Calls of `next` need no queue: either all complete synchronously, or all go to a
+ * real generator.
+ */
 class ScanSteps<T> implements AsyncGenerator<T, void, void> {
   readonly ways: ScanWays;
-  /** Undefined if the steps are pages. */
+  /** Converts an entry to an item. Undefined if the iterator yields whole pages. */
   readonly #itemOf: ((entry: Entry) => T) | undefined;
   #known: readonly Entry[] | undefined;
   #place = 0;

@@ -4,8 +4,8 @@
  * W6: the READ locks of the range are held together, for as long as the capture takes. A scan with a small limit first tries with the
  * locks at its beginning only. No lock is held while a page is read or consumed, so a slow scan stops no writer.
  *
- * Nothing is given to the caller until the first page is known to count. Up to then the scan may start over. A scan that ends with its
- * first page needs nothing else; a longer one has its segments spared (W8), and never changes its moment (W7).
+ * Nothing is given to the caller until the first page is known to be valid. Up to then the scan may start over. A scan that ends with
+ * its first page needs nothing else; a longer one has its segments protected from reuse (W8), and never changes its moment (W7).
  */
 import type { Cancel } from "@holdfast/environment";
 import type { KeyRange } from "@holdfast/wire-format";
@@ -42,15 +42,15 @@ export interface ScanOptions {
 export interface Scan extends ScanOptions, WalkOptions {
   readonly range: KeyRange;
   readonly isReverse: boolean;
-  /** Items in the first page, if that is read here. */
+  /** A hint for the size of the first page, if that page is read locally. */
   readonly expectedItems?: number | undefined;
   /** W15: the moment of a scan that has begun in another store of the volume. */
   readonly moment?: Moment | undefined;
-  /** Told of the moment before the first page; of undefined if there is no further page. */
+  /** Called before the first page with the scan's moment, or with undefined if no further page follows. */
   readonly onMoment?: ((moment: Moment | undefined) => void) | undefined;
 }
 
-/** What a scan works with. */
+/** The dependencies of a scan. */
 export interface ScanSources extends MomentSources {
   readonly spans: Spans;
   /** Takes the locks of a call, or has the server execute it. */
@@ -64,7 +64,7 @@ export interface FirstPage {
   readonly items: readonly ScanItem[];
   /** Undefined if the scan has no further item. */
   readonly walk?: Walk;
-  /** Ends the sparing of the walk's segments. */
+  /** Lets the server reuse the walk's segments again. */
   readonly release?: Cancel;
 }
 
@@ -77,7 +77,7 @@ export async function* scanPages(sources: ScanSources, scan: Scan): AsyncGenerat
   try {
     scan.onMoment?.(walk?.moment);
     const missing = limit - items.length;
-    // The server's answer is one page, whatever the caller's size.
+    // The server returns a single page, which is split here to the caller's page size.
     if (items.length > pageItemsMax)
       for (let from = 0; from < items.length; from += pageItemsMax) {
         sources.check();
@@ -90,7 +90,10 @@ export async function* scanPages(sources: ScanSources, scan: Scan): AsyncGenerat
   }
 }
 
-/** All rows of a range, each page as of its own moment. For upkeep, which frees space and must not have any spared. */
+/**
+ * All rows of a range, each page as of its own moment. It is meant for maintenance that frees space, and so must not
+ * keep segments from being reused.
+ */
 export async function* stepwisePages(
   sources: ScanSources,
   range: KeyRange,
@@ -137,7 +140,7 @@ export async function firstPage(
         releaseAll(held);
       }
     }
-    // W5. The moment cannot change, so a later pause does no harm.
+    // W5: the lease is checked after the capture. The moment is immutable, so a later pause does no harm.
     if (!sources.ports.lease.isValid) {
       await sources.ports.lease.valid(signal);
       continue;
@@ -150,7 +153,7 @@ export async function firstPage(
         if (await taker.isExact(moment)) return { items };
       } else if (!walk.isOver && !hasAllLocks) lockCount = allCount;
       else if (!hasAllLocks) {
-        // Among dense keys the next lock range has the rest.
+        // Spans are not prefetched at first if items were found: with dense keys, the next lock range has the rest.
         if (items.length === 0 || singleCount > 1) await sources.spans.prefetch(range, signal);
         lockCount = sources.spans.widened(scan, lockCount, singleCount);
         singleCount *= 2;
@@ -165,7 +168,10 @@ export async function firstPage(
   }
 }
 
-/** The server has forgotten the spared blocks with the former member. A segment that has lost its space since ends the scan (W7). */
+/**
+ * Resumes a scan after a rejoin. Its segments are protected anew, because the server forgot them with the former
+ * member. If one was reused meanwhile, the scan fails (W7).
+ */
 async function adopted(sources: ScanSources, scan: Scan, former: Moment): Promise<FirstPage> {
   const moment = new Moment(sources, former, scan.signal);
   const { release } = await sources.spared.hold(moment, scan.range, scan.signal);
@@ -187,7 +193,7 @@ export function callOf(
   const scan = {
     start: range.start,
     end: range.end,
-    // One item more than an answer takes, so that a longer range is declined rather than cut.
+    // One item more than fits into an answer, so that a longer range is declined rather than truncated.
     limit: Math.min(limit, SCAN_PAGE_ITEMS_MAX + 1),
     isReverse,
     isLiving,

@@ -1,7 +1,9 @@
 /*
- * A short scan: one moment, from a look or from cached locks, and one pass that waits only for a block that is not in memory.
+ * The fast path for short scans. It captures a moment from the feed or under cached locks, and reads it in one pass that waits only
+ * for uncached blocks.
  *
- * It is only an attempt. It gives all items of the scan or none, and after none the caller scans in the usual way, at a later moment.
+ * It is only an attempt. It gives all items of the scan or none, and in the second case the caller falls back to a paged scan, at a
+ * later moment.
  */
 import {
   type ItemPosition,
@@ -22,21 +24,21 @@ import { overlapOf } from "../keys/key-ranges.ts";
 import { Moment } from "./moment.ts";
 import { callOf, type Scan, type ScanSources } from "./scan.ts";
 
-/** Rows after which a scan without a small limit is taken for a long one. It reads them again. */
+/** A scan without a small limit leaves the fast path after this many rows. The paged scan then reads them again. */
 const TRIAL_ROWS_MAX = 64;
 
-/** All items that users see; undefined if the scan must go the usual way. */
+/** All items that users see; undefined if the scan must fall back to pages. */
 type ShortScanResult = readonly Entry[] | undefined;
 
-/** A promise only if the pass has to wait. */
+/** The result of a short scan. It is a promise only if the pass has to wait. */
 export type ScanAttempt = ShortScanResult | Promise<ShortScanResult>;
 
-/** What is read. */
+/** The range and the options of a short scan. */
 export interface ShortScan extends Pick<Scan, "range" | "isReverse" | "expectedItems" | "values"> {
   readonly limit: number;
 }
 
-/** @param scan - Its range is not empty. */
+/** Tries to read all items of a scan in one pass. The range must not be empty. */
 export function tryShortScan(sources: ScanSources, scan: ShortScan): ScanAttempt {
   const { range, limit, isReverse, expectedItems = Infinity } = scan;
   const { first, last } = runOf(range);
@@ -49,7 +51,7 @@ export function tryShortScan(sources: ScanSources, scan: ShortScan): ScanAttempt
   const moment = isFollowed
     ? tryFollowedMoment(sources, lock, reach)
     : tryLockedMoment(sources, { scan, reach, lockCount });
-  // W5
+  // W5: the lease is checked after the moment was captured.
   if (moment === undefined || !sources.ports.lease.isValid) return undefined;
   const pass = new Pass(moment, moment.cursor(reach, isReverse), {
     limit,
@@ -88,10 +90,10 @@ function tryLockedMoment(
 
 interface PassOptions {
   readonly limit: number;
-  /** Of items and of ended ones. */
+  /** The maximum number of rows to visit, including expired ones. */
   readonly rowsMax: number;
   readonly isLent: boolean;
-  /** True if the scan ends with the cursor. */
+  /** True if the cursor covers the scan's whole range, and not only its first lock ranges. */
   readonly hasAllKeys: boolean;
 }
 
@@ -123,13 +125,16 @@ class Pass {
         if (isWhole !== undefined) return await this.#resultOf(isWhole);
       }
     } catch (error) {
-      // The usual way fetches a newer manifest.
+      // Falls back to the paged scan, which fetches a newer manifest.
       if (error instanceof StaleSegmentError) return undefined;
       throw error;
     }
   }
 
-  /** Goes on from a step of the cursor. True if the scan is whole, false if it cannot be so, undefined if a block is missing. */
+  /**
+   * Reads rows, starting with the result of one cursor step. Returns true if the scan is complete, false if it must
+   * fall back, and undefined if a block must be loaded.
+   */
   #readFrom(firstStep: boolean | undefined): boolean | undefined {
     const { limit, hasAllKeys } = this.#options;
     for (let hasRow = firstStep; hasRow !== undefined; hasRow = this.#cursor.nextSync()) {
@@ -140,7 +145,7 @@ class Pass {
     return undefined;
   }
 
-  /** False for a row that a short scan cannot have. */
+  /** Adds a row to the result, unless it has expired. Returns false if the row forces a fallback to the paged scan. */
   #take(position: ItemPosition): boolean {
     const { limit, rowsMax, isLent } = this.#options;
     this.#rowCount += 1;

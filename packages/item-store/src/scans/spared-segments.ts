@@ -1,5 +1,6 @@
 /*
- * The segments that the long scans of one store read. The server is told all of them whenever they change (W8 in docs/protocols/scans.md).
+ * Tracks the segments that a store's long scans read, so that the server reuses their blocks last (spares them). The
+ * server is told all of them whenever they change (W8 in docs/protocols/scans.md).
  */
 import { type Cancel, cancellable } from "@holdfast/environment/internal";
 import type { SegmentRef } from "@holdfast/segment";
@@ -12,7 +13,7 @@ const LINGER_MS = 1000;
 
 /** Segments that are spared until `release` is called. */
 export interface SparedHold {
-  /** False if the space of one of them may have been handed out before. */
+  /** False if the blocks of one of the segments may already have been reused. */
   readonly isWhole: boolean;
   readonly release: Cancel;
 }
@@ -27,7 +28,7 @@ interface Entry {
 
 type Ports = Pick<StorePorts, "clock" | "manifest" | "spareBlocks">;
 
-/** A generator that is dropped unfinished never runs its `finally`. */
+/** Releases the segments of garbage-collected scans, because an abandoned generator never runs its `finally`. */
 const ABANDONED = new FinalizationRegistry<Cancel>((release) => release());
 
 /** The spared segments of one store. */
@@ -58,7 +59,7 @@ export class SparedSegments {
     }
   }
 
-  /** Sends nothing more. The server forgets the segments with the member. */
+  /** Sends nothing more. The server forgets the segments when the member leaves. */
   close(): void {
     this.#isClosed = true;
     this.#cancelSweep?.();
@@ -70,7 +71,7 @@ export class SparedSegments {
       if (entry.view !== view || !rangesOverlap(entry.range, wanted)) continue;
       const { start, end } = entry.range;
       if (compareBytes(start, wanted.start) <= 0 && compareBytes(wanted.end, end) <= 0) return entry;
-      // Scans from ever other keys thus soon find an entry.
+      // The range is widened, so that scans with ever new start keys soon find an entry that covers them.
       range = hullOf(range, entry.range);
     }
     const entry = { view, range, refs: view.sourcesIn(range), isWhole: Promise.resolve(true), userCount: 0 };
@@ -97,7 +98,7 @@ export class SparedSegments {
     await this.#ports.spareBlocks?.(Array.from(refs, ({ extent }) => extent));
   }
 
-  /** The result is idempotent. It must not refer to the reader, which could then never be collected. */
+  /** Returns an idempotent release function. That function must not refer to the reader, which could then never be collected. */
   #use(entry: Entry): Cancel {
     let used: Entry | undefined = entry;
     entry.userCount += 1;

@@ -20,20 +20,20 @@ import type { Moment } from "./moment.ts";
 /** How a range is read. */
 export interface WalkOptions {
   readonly isReverse: boolean;
-  /** True: only the items that users see. It leaves out those that have ended, and those that no user key names. */
+  /** If true, expired items and items without a valid user key are omitted. */
   readonly isLiving: boolean;
   /** "lent": the caller only reads the values, which saves copying them. */
   readonly values?: "copied" | "lent" | undefined;
-  /** Told of each item that is left out because no user key names it. */
+  /** Called for each item that is omitted because it has no valid user key. */
   readonly onKeyless?: ((valueBytes: number) => void) | undefined;
 }
 
-/** One walk. */
+/** A paged read of one range at one moment. */
 export class Walk {
   readonly moment: Moment;
   readonly #options: WalkOptions;
   readonly #shows: ((position: ItemPosition) => boolean | Promise<boolean>) | undefined;
-  /** Undefined at the end. */
+  /** The part of the range that is still to be read; undefined at the end. */
   #left: KeyRange | undefined;
   #cursor: PositionedCursor | undefined;
   /** This walk's remaining share of the read cache. */
@@ -52,7 +52,10 @@ export class Walk {
     return this.#left === undefined;
   }
 
-  /** The next items, which may be none before the end. @throws {@link StaleSegmentError}; the next call reads the same items again. */
+  /**
+   * Reads the next page, which may be empty even before the end. @throws {@link StaleSegmentError}; the next call reads
+   * the same items again.
+   */
   async next(itemsMax: number): Promise<readonly ScanItem[]> {
     const { sources } = this.moment;
     const [left, { isReverse }] = [this.#left, this.#options];
@@ -94,8 +97,8 @@ export class Walk {
   }
 
   /**
-   * Caches the lock ranges that a page has whole, until the walk has filled its share. What is cached already counts, so that a repeated
-   * scan does not fill share after share. A row that was left out must not pass for absent.
+   * Caches the lock ranges that a page covers completely, up to the walk's share of the cache. Ranges that are already cached count too,
+   * so that repeating a scan does not take ever more. After an omitted row nothing is cached, because that row would seem absent.
    */
   #keep({ items }: Page, covered: KeyRange): void {
     const { sources, stamp } = this.moment;
@@ -118,7 +121,7 @@ export class Walk {
     }
   }
 
-  /** W19: only the loss of a range's own lock drops it from the cache. */
+  /** W19: a range may be cached only under its own lock, because losing a span does not invalidate the cache. */
   #hasOwnLock({ range }: CachedRange): boolean {
     const hold = this.moment.sources.ports.locks.tryAcquire(range, "read");
     hold?.release();
@@ -127,8 +130,8 @@ export class Walk {
 }
 
 /**
- * W7: makes a read of a moment of which the caller has seen a part, so that no other moment will do. A read that meets a stale segment is
- * repeated once, because the device may have returned wrong bytes.
+ * W7: continues reading a moment of which the caller has already seen a part, so that it cannot switch to a newer one. A read that meets
+ * a stale segment is retried once, because the device may have returned wrong bytes.
  *
  * @throws {@link ScanExpiredError} `ERR_HOLDFAST_SCAN_EXPIRED`; {@link ManifestDamagedError} `ERR_HOLDFAST_MANIFEST_DAMAGED`.
  */
@@ -148,7 +151,10 @@ export async function inSameMoment<T>({ sources }: Moment, read: () => Promise<T
   }
 }
 
-/** A segment that the newest manifest still lists has not lost its space. */
+/**
+ * Chooses the error for an unreadable segment. If the newest manifest still lists it, it is damaged. Otherwise the scan
+ * has expired.
+ */
 async function lossOf({ ports }: Moment["sources"], cause: StaleSegmentError): Promise<Error> {
   await ports.refreshManifest();
   const { version, view } = ports.manifest();

@@ -1,4 +1,4 @@
-/* What the server's store executes operations with. */
+/* The parts of the server's store that execute the operations of other members. */
 import type { Key, KeyRange } from "@holdfast/wire-format";
 import type { Publisher } from "../following/publisher.ts";
 import type { ScanItem } from "../types/items.ts";
@@ -6,13 +6,13 @@ import type { Lookup } from "../caching/read-cache.ts";
 import type { ScanSources } from "../scans/scan.ts";
 import type { RoundSources } from "./rounds.ts";
 
-/** What an executor works with. */
+/** The dependencies of an executor. */
 export interface ExecutorSources extends RoundSources {
   /** Looks a key up in memory, if its lock is cached and the lease is valid. */
   known(key: Key): Lookup;
-  /** All rows of a range, under locks and without a look at the lease. Each page is a moment of its own. */
+  /** All rows of a range, under locks and without checking the lease. Each page is a moment of its own. */
   scan(range: KeyRange, signal?: AbortSignal): AsyncIterable<readonly ScanItem[]>;
-  /** The sources of such a scan. */
+  /** The dependencies for scans that do not check the lease. */
   readonly unleased: ScanSources;
   readonly publisher: Publisher;
   /** Called for each shipped write. */

@@ -1,9 +1,9 @@
 /*
  * Executes shipped operations in the store of the server's own member, under ordinary locks and through its own journal (D1).
  *
- * The executor remembers the writes that it has admitted and not yet committed. A transaction that has read something else is told at once,
- * and its next run starts from those tentative values. They only save time: rounds.ts validates every write, and a run that only reads them
- * is validated too.
+ * The executor remembers the writes that it has admitted and not yet committed. A transaction that has read something else gets a conflict
+ * at once, and its next attempt starts from those tentative values. They only save time: rounds.ts validates every write, and an attempt
+ * that only reads them is validated too.
  */
 import { copyBytes, deferred, HoldfastError, settling } from "@holdfast/environment/internal";
 import type { LockMode } from "@holdfast/lock-protocol";
@@ -45,10 +45,13 @@ import { LogRows } from "./log-rows.ts";
 import type { OperationExecutor, OperationCaller } from "../ports/executor-port.ts";
 import type { ExecutorSources } from "./executor-sources.ts";
 
-/** From this many failures on, a turn starts from committed values: a tentative one may never come true. */
+/**
+ * From this many failures on, a retry under a reservation starts from committed values, because a tentative one may
+ * never commit.
+ */
 const EXACT_FROM_FAILURES = 2;
 
-/** From this many failures on, a turn guards whole lock ranges: a scan with a limit may reach other keys in each run. */
+/** From this many failures on, a reservation covers whole lock ranges: a scan with a limit may reach other keys in each attempt. */
 const WIDE_FROM_FAILURES = 12;
 
 interface Work {
@@ -191,7 +194,7 @@ export class Executor implements OperationExecutor {
     return this.#isOpen && !signal.aborted && this.#sources.ports.term() === term;
   }
 
-  /** True if a write of the lane would pass a turn (D19), or undo what an admitted operation has read. */
+  /** True if a write of the lane would bypass a reservation (D19), or invalidate what an admitted operation has read. */
   #isKept(key: Key): boolean {
     const { queues } = this.#kept;
     if (this.#tentative.size === 0 && queues.isEmpty) return false;
@@ -204,9 +207,9 @@ export class Executor implements OperationExecutor {
   }
 
   /**
-   * The queues that an operation passes: those of its keys, and those of the lock ranges in which it has read a range. A transaction that
-   * keeps failing on a range also holds back the writes there. Other transactions pass it at first with keys outside its ranges, because its
-   * own body may wait for them.
+   * The names of the queues in which an operation waits: those of its keys, and those of the lock ranges in which it has read a range. A
+   * transaction that keeps failing on a range also holds back the writes there. Other transactions may at first overtake it with keys
+   * outside its ranges, because its own body may wait for them.
    */
   #namesOf({ reads, ranges, writes, failureCount }: Work): readonly string[] {
     const names = new Set<string>();
@@ -249,7 +252,8 @@ export class Executor implements OperationExecutor {
     const inTurn = (): Promise<ShipmentResult> => {
       const isPromising = work.reads.every((read) => this.#isExpected(read));
       if (!isPromising && turn === undefined) return this.#giveTurn(work, place);
-      // The writes that have waited for a turn must not pass it while it is parked.
+      // A write under a reservation keeps its keys until it has entered a round, so that waiting writes cannot overtake
+      // it.
       const isKept = isPromising && turn !== undefined;
       const leave = (): void => queues.leave(place);
       const verdict = isPromising
@@ -261,7 +265,7 @@ export class Executor implements OperationExecutor {
     return place.ready?.promise.then(inTurn) ?? inTurn();
   }
 
-  /** D26: a transaction that runs here, on the value that the admitted writes leave. */
+  /** D26: executes an increment as a transaction on the server, starting from the value after all admitted writes. */
   async #increment(work: Work, names: readonly string[], slot: Slot | undefined): Promise<ShipmentResult> {
     const {
       caller,
@@ -281,7 +285,7 @@ export class Executor implements OperationExecutor {
       if (read === undefined) return DECLINED;
       const alive = new AliveTally(undefined);
       const lifetime = hasLifetime(read.value) ? readLifetime(read.value) : undefined;
-      // If its owner has ended, the round finds that out.
+      // Only the expiry time is checked here. The round checks the owner of an ephemeral item.
       before = (lifetime?.endMs ?? Infinity) > this.#sources.lifetimes.nowMs ? read.value : undefined;
       if (before !== undefined && lifetime !== undefined) alive.add(lifetime);
       const value = incremented(write.key, before, write.value);
@@ -338,7 +342,7 @@ export class Executor implements OperationExecutor {
       if (typeof outcome === "string") verdict.resolve(outcome);
       else verdict.reject(outcome.error);
     };
-    // The caller then does the work itself, and gets the error of its own attempt.
+    // After a decline, the caller executes the write itself, and gets the error of its own attempt.
     const decline = (error: unknown): void => {
       onPlaced?.();
       if (error instanceof HoldfastError) caller.onError(error);
@@ -401,7 +405,7 @@ export class Executor implements OperationExecutor {
     return spans.acquire({ wanted, scanned: ranges, signal });
   }
 
-  /** Tells a transaction that has only read whether its keys and ranges hold at one moment. It gets no turn. */
+  /** Validates that the keys and ranges of a read-only transaction are unchanged at one moment. A conflict gives no reservation. */
   async #confirmRanges(work: Work, turn: KeyPlace | undefined): Promise<ShipmentResult> {
     const { caller } = work;
     const holdTogether = async (): Promise<boolean> => {
@@ -432,11 +436,15 @@ export class Executor implements OperationExecutor {
     return await this.#giveTurn(work, this.#enter(work, names));
   }
 
-  /** Answers a conflict when `place` holds its keys, with the values that the next run should find. */
+  /**
+   * Waits until `place` holds its keys, and reserves them if wanted. Replies with a conflict and the values for the
+   * next attempt.
+   */
   async #giveTurn(work: Work, place: KeyPlace): Promise<ShipmentResult> {
     const { caller, reads, failureCount } = work;
     if (place.ready !== undefined) await place.ready.promise;
-    // The next run scans committed items, so the writes that were admitted before its turn must be among them.
+    // The next attempt scans committed items, so the writes that were admitted before its reservation must be among
+    // them.
     if (work.ranges.length > 0)
       await Promise.allSettled(new Set(Array.from(this.#tentative.values(), ({ verdict }) => verdict)));
     if ((failureCount ?? Infinity) >= EXACT_FROM_FAILURES) await this.#awaitTentative(reads);
@@ -486,7 +494,10 @@ export class Executor implements OperationExecutor {
     }
   }
 
-  /** D15. Waiting for a renewal would not do: on a slow device the server's short lease is over before each renewal arrives. */
+  /**
+   * D15: if the lease has expired after a read, confirms that this is still the server. Waiting for a renewal would not
+   * work: on a slow device the server's short lease is over before each renewal arrives.
+   */
   #confirmed<T>(reading: Promise<T>, caller: OperationCaller): Promise<T | undefined> {
     const confirm = async (found: T): Promise<T> => {
       if (!this.#sources.ports.lease.isValid) await caller.confirmReign();

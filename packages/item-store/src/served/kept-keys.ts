@@ -1,8 +1,8 @@
 /*
- * Turns at the server: after a conflict, a transaction's keys are kept for its next run (D19).
+ * Reservations at the server: after a conflict, a transaction's keys are reserved for its next attempt (D19).
  *
- * Every shipped write passes the queues of its keys. A turn is a place that holds its keys for a while. Correctness does not depend
- * on turns, and a turn holds no lock.
+ * Every shipped write goes through the queues of its keys. A reservation is a queue entry that holds its keys for a limited time.
+ * Correctness does not depend on reservations, and they hold no lock.
  */
 import { type Cancel, type Clock, doublingPause } from "@holdfast/environment/internal";
 import { type Key, type KeyRange, rangeHas } from "@holdfast/wire-format/internal";
@@ -10,16 +10,16 @@ import { ALL_KEYS, hullOf } from "../keys/key-ranges.ts";
 import { type KeyPlace, KeyQueues } from "./key-queues.ts";
 import { KEPT_MS_MAX } from "../ports/served-messages.ts";
 
-/** Length of a turn after the first failure: enough for a round trip on a busy machine. It doubles with each further one. */
+/** Length of a reservation after the first failure: enough for a round trip on a busy machine. It doubles with each further one. */
 const KEPT_MS_MIN = 50;
 
-/** Hulls that are remembered. Without its hull, a queue guards its whole lock range. */
+/** The maximum number of remembered guarded ranges. A queue whose range was forgotten guards its whole lock range. */
 const GUARDED_MAX = 1024;
 
 /** The facts about an operation that decide what it waits for. */
 export interface Arrival {
   readonly rid: bigint;
-  /** True if it may get a turn, and so keep its keys for long. */
+  /** True if the operation may get a reservation, and so hold its keys for long. */
   readonly mayKeep: boolean;
   readonly outerTurns: readonly bigint[] | undefined;
 }
@@ -30,13 +30,13 @@ interface Turn {
   readonly cancelEnd: Cancel;
 }
 
-/** The queues and turns of one store. */
+/** The key queues and reservations of one store. */
 export class KeptKeys {
   readonly queues: KeyQueues = new KeyQueues();
   readonly #clock: Clock;
   readonly #slowdown: () => number;
   readonly #turns: Map<bigint, Turn> = new Map();
-  /** For each queue of writes to a lock range, the hull of the keys that it guards while it has an entry. */
+  /** For each queue of writes to a lock range, the range of keys that it guards while it has an entry. */
   readonly #guarded: Map<string, KeyRange> = new Map();
   #lastTurn = 0n;
 
@@ -45,7 +45,10 @@ export class KeptKeys {
     this.#clock = clock;
   }
 
-  /** The queue of the writes to a lock range, for a transaction that needs `range` there unchanged. */
+  /**
+   * Returns the name of the queue that holds back writes to a lock range, for a transaction that needs `range` to stay
+   * unchanged.
+   */
   guard(lockName: string, range: KeyRange): string {
     const name = writersOf(lockName);
     if (this.#guarded.size >= GUARDED_MAX) this.#guarded.clear();
@@ -56,14 +59,17 @@ export class KeptKeys {
     return name;
   }
 
-  /** That queue, if it has an entry. With a key, only if that lies among the guarded ones. */
+  /** The name of the queue from {@link guard}, if it is in use and, when `key` is given, guards that key. */
   guardOf(lockName: string, key: Key | undefined): string | undefined {
     const name = writersOf(lockName);
     if (!this.queues.has(name)) return undefined;
     return key === undefined || rangeHas(this.#guarded.get(name) ?? ALL_KEYS, key) ? name : undefined;
   }
 
-  /** Queues an operation. One that a body waits for runs within the turn of that body, and passes the operations that wait. */
+  /**
+   * Queues an operation. If a transaction's body waits for it, it runs within that transaction's reservation, and
+   * overtakes waiting operations.
+   */
   enter(names: readonly string[], { rid, mayKeep, outerTurns = [] }: Arrival): KeyPlace {
     const outer: (KeyPlace | undefined)[] = [];
     for (const turn of outerTurns) {
@@ -75,7 +81,7 @@ export class KeptKeys {
     return this.queues.enter(others, "passing");
   }
 
-  /** Makes a member's turn of a place that holds its keys, and returns its number. */
+  /** Reserves the keys that `place` holds for a member, and returns the id of the reservation. */
   keep(place: KeyPlace, rid: bigint, failureCount: number): bigint {
     this.#lastTurn += 1n;
     const turn = this.#lastTurn;
@@ -85,7 +91,7 @@ export class KeptKeys {
     return turn;
   }
 
-  /** Takes over the place of a member's turn; undefined if the turn is over. */
+  /** Redeems a member's reservation, and returns its queue entry. Undefined if the reservation has expired. */
   resume(turn: bigint | undefined, rid: bigint): KeyPlace | undefined {
     const kept = turn === undefined ? undefined : this.#turns.get(turn);
     if (turn === undefined || kept?.rid !== rid) return undefined;
@@ -94,7 +100,7 @@ export class KeptKeys {
     return kept.place;
   }
 
-  /** Ends all turns. */
+  /** Ends all reservations. */
   endAll(): void {
     for (const [turn, { rid }] of this.#turns) this.#end(turn, rid);
   }

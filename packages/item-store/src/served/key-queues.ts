@@ -20,7 +20,7 @@ export interface KeyPlace {
 /** The holders of names, and the entries that wait for them. */
 export class KeyQueues {
   readonly #holders: Map<string, KeyPlace> = new Map();
-  /** In the order of arrival. No set is empty. */
+  /** For each name, the waiting entries in order of arrival. Empty sets are removed. */
   readonly #waiters: Map<string, Set<KeyPlace>> = new Map();
 
   get isEmpty(): boolean {
@@ -55,7 +55,10 @@ export class KeyQueues {
     if (wanted.length > 0) this.#handOn(wanted);
   }
 
-  /** Entries that are next in all their queues go first, so that passing entries do not starve them. */
+  /**
+   * Grants freed names to waiters. Entries that are next in all their queues go first, so that passing entries do not
+   * starve them.
+   */
   #handOn(freed: readonly string[]): void {
     for (const first of new Set(freed.flatMap((name) => this.#firstWaiterOf(name) ?? [])))
       this.#tryGrant(first, "in-order");

@@ -1,4 +1,7 @@
-/* Judges the calls of one round of the lane, and gathers their writes and locks (D43 to D46 in docs/protocols/lane.md). */
+/*
+ * Accepts or declines the calls of one round (batch) of the lane, and gathers their writes and locks (D43 to D46 in
+ * docs/protocols/lane.md).
+ */
 import { DONE } from "@holdfast/environment/internal";
 import { hasLifetime, readLifetime } from "@holdfast/segment/internal";
 import type { Key } from "@holdfast/wire-format/internal";
@@ -17,13 +20,13 @@ import type { Operation } from "../types/operation.ts";
 import { GROUP_BYTES_MAX } from "../writing/group-commit.ts";
 import { releaseAll, submit } from "../writing/submit.ts";
 
-/** What a round works with. */
+/** The dependencies of a {@link LaneRound}. */
 export interface LaneRoundSources extends ExecutorSources {
   /** The lock range of all slots. */
   readonly slots: CachedRange;
   /** False once a caller's operations may no longer be executed (D9). */
   readonly isLive: (caller: OperationCaller) => boolean;
-  /** True if a transaction has a turn at the key, or an admitted operation writes it. */
+  /** True if a transaction has reserved the key, or an admitted operation writes it. */
   readonly isKept: (key: Key) => boolean;
   /** The committed value of a key whose lock is held, if it is in memory. */
   readonly committed: (key: Key) => Lookup;
@@ -34,7 +37,7 @@ const NO_BYTES = new Uint8Array(0);
 /** Bytes that a call may add to its writes: its verdict, and a sum in place of the numbers to add. */
 const CALL_GROWTH_BYTES = 128;
 
-/** One round. */
+/** The calls of the lane that are committed together as one transaction. */
 export class LaneRound {
   readonly #sources: LaneRoundSources;
   readonly #held: Map<CachedRange, StoreLockHold> = new Map();
@@ -42,9 +45,12 @@ export class LaneRound {
   readonly #seqs: bigint[] = [];
   readonly #bytesMax: number;
   #itemsBytes = 0;
-  /** An upper bound of those, with the slots. */
+  /** An upper bound for `#itemsBytes`, including the writes to slots. */
   #chargedBytes = 0;
-  /** The keys that are about to change: with the value of this round, or unknown. The first increment makes the list. */
+  /**
+   * The keys with pending writes: with their value if this round writes them, and otherwise `UNKNOWN`. It is built at
+   * the first increment.
+   */
   #changing: Map<string, Lookup> | undefined;
 
   constructor(sources: LaneRoundSources) {
@@ -66,7 +72,7 @@ export class LaneRound {
     for (const call of request.calls) verdicts.push(this.#judge(call, caller));
     if (this.#operations.length === count) return undefined;
     const encoded = encodeVerdicts(verdicts);
-    // D43.
+    // D43: the results are stored in the caller's slot, in the same transaction as the writes.
     this.#write(slotItem(caller.rid, request, encoded), slots);
     return encoded;
   }
@@ -111,7 +117,10 @@ export class LaneRound {
     return NO_BYTES;
   }
 
-  /** The sum ends with the item that it is made from, so no reader can tell whether it was written before that end (Z10). */
+  /**
+   * Needs no commit deadline: the new value expires together with the old one, so no reader can tell whether it was
+   * written before the expiry (Z10).
+   */
   #increment({ key, value: numbers, isRelaxed }: Operation): LaneVerdict {
     const { ranges, lifetimes, committed } = this.#sources;
     const changing = (this.#changing ??= this.#listChanging());
@@ -127,7 +136,7 @@ export class LaneRound {
     return before === undefined ? NO_BYTES : new Uint8Array(before);
   }
 
-  /** D46: a write in the journal's queue may still be refused. */
+  /** D46: keys with a write in the journal's queue are `UNKNOWN`, because that write may still be refused. */
   #listChanging(): Map<string, Lookup> {
     const changing = new Map<string, Lookup>();
     for (const { key } of this.#sources.commits.unapplied()) changing.set(keyName(key), UNKNOWN);

@@ -1,8 +1,8 @@
 /*
  * The server's side of the lane: commits the requests that have arrived together as one transaction of its store (docs/protocols/lane.md).
  *
- * A call never waits for a lock, a turn or a read here. It is declined instead, and its caller takes the general way. No await lies between
- * the verdicts and the submission.
+ * A call never waits for a lock, a reservation or a read here. It is declined instead, and its caller falls back to the regular path. No
+ * await lies between the verdicts and the submission.
  */
 import { after, DONE } from "@holdfast/environment/internal";
 import type { OperationCaller } from "../ports/executor-port.ts";
@@ -10,7 +10,10 @@ import type { LaneRequest } from "../ports/lane-frames.ts";
 import { isRefusal } from "./rounds.ts";
 import { LaneRound, type LaneRoundSources } from "./lane-round.ts";
 
-/** While requests come one at a time, only one of so many rounds waits for others. It shows when they begin to overlap. */
+/**
+ * While requests arrive one at a time, only one round in this many waits for further ones. That detects when they begin
+ * to overlap.
+ */
 const ROUNDS_PER_WAIT = 8;
 
 interface Arrival {
@@ -25,7 +28,7 @@ interface Arrival {
 export class LaneRounds {
   readonly #sources: LaneRoundSources;
   readonly #waiting: Arrival[] = [];
-  /** Undefined between rounds, and empty while the next one gathers. */
+  /** The requests of the current round. Undefined while idle, and empty while the next round collects requests. */
   #playing: readonly Arrival[] | undefined;
   /** Rounds since the last one that had several requests. */
   #loneCount = 0;
@@ -42,11 +45,15 @@ export class LaneRounds {
     );
   }
 
-  /** A device that blocks never turns the event loop, so the requests of all members are read first. */
+  /**
+   * Yields before a round, so that the requests of all members are read. With a synchronous device the event loop would
+   * not run otherwise.
+   */
   #gather(): void {
     const { ports, commits } = this.#sources;
     this.#playing = [];
-    // An increment of a key that is being written would be declined, and the journal is busy anyway.
+    // Waits for pending commits first. An increment of a key that is being written would be declined, and the journal
+    // is busy anyway.
     const settled = commits.isIdle ? DONE : commits.settled(commits.position);
     const isLone = this.#loneCount > ROUNDS_PER_WAIT && this.#loneCount % ROUNDS_PER_WAIT !== 0;
     void (settled === DONE && isLone ? DONE : after(settled, () => ports.clock.yield())).then(this.#play);

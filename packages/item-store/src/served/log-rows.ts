@@ -12,13 +12,13 @@ import type { LogSpan, PlacedRow } from "../types/watch.ts";
 
 const PLACE_MAX = (1n << 128n) - 1n;
 
-/** Deletions in one transaction: they fit the reserve of the shortest journal. */
+/** The number of deletions per transaction, chosen to fit the reserve of the shortest journal. */
 const BATCH_ROWS = 512;
 
-/** Such transactions at a time. One after the other could not keep up with many concurrent puts. */
+/** The number of concurrent deleting transactions. One at a time could not keep up with many concurrent puts. */
 const BATCHES_AT_ONCE = 64;
 
-/** The rows in one store. */
+/** Access to the rows of the change logs in one store. */
 export class LogRows {
   readonly #sources: ExecutorSources;
 
@@ -26,12 +26,12 @@ export class LogRows {
     this.#sources = sources;
   }
 
-  /** Replaces the listener, which is told when a log may have grown since it was read (J4). */
+  /** Replaces the listener, which is called when a log may have grown since it was read (J4). */
   listen(onChange: (dataset: bigint) => void): void {
     this.#sources.logs.onChange = onChange;
   }
 
-  /** Rows in pages. @throws {@link CancelledError} in a later term, whose log may be another one (J5). */
+  /** Reads the rows of a log, page by page. @throws {@link CancelledError} in a later term, whose log may be another one (J5). */
   async *read(span: LogSpan, term: bigint): AsyncGenerator<readonly PlacedRow[], void, void> {
     for await (const page of this.#scan(span)) {
       if (this.#sources.ports.term() !== term) throw new CancelledError("the reading of a former server");

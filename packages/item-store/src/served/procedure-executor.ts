@@ -1,8 +1,8 @@
 /*
  * Executes the requests for the procedure at the server (D27).
  *
- * The requests of a dataset run one after the other, each on the values that the admitted writes leave. So they do not conflict, and many
- * share a round. The round validates each run like a transaction, and a run that has met another writer is repeated.
+ * The requests of a dataset run one after the other, each on the state after all admitted writes. So they do not conflict, and many share
+ * a round. The round validates each run like a transaction, and a run that conflicts with another writer is retried.
  */
 import { utf8 } from "@holdfast/environment/internal";
 import type { Key, KeyRange } from "@holdfast/wire-format";
@@ -28,7 +28,7 @@ import type { Procedure } from "../ports/procedure.ts";
 import { ProcedureRun, type RunSources } from "./procedure-run.ts";
 import type { Sleepers } from "./sleepers.ts";
 
-/** Runs of one request before its caller must take the locks itself. */
+/** The maximum number of attempts at one request, before its caller must take the locks itself. */
 const RUNS_MAX = 16;
 
 /** The writes of a run, and the reads that they depend on. */
@@ -39,23 +39,23 @@ export interface RunWrites {
   readonly usesReserve: boolean;
 }
 
-/** What the executor of shipped operations lends to procedures. */
+/** The services of the main executor that procedures use. */
 export interface Admission extends Pick<RunSources, "expected" | "admitted"> {
-  /** The queues in which transactions keep their turns. */
+  /** The key queues, in which transactions hold their reservations. */
   readonly turns: KeyQueues;
   readonly sleepers: Sleepers;
   isLive(caller: OperationCaller): boolean;
   admit(run: RunWrites): Promise<Verdict>;
-  /** Tells whether the reads hold at one moment, after the admitted writes to their keys. */
+  /** Checks that the reads are valid at one moment, after the admitted writes to their keys. */
   confirm(reads: readonly NamedItem[], caller: OperationCaller): Promise<Verdict>;
 }
 
-/** One request. */
+/** A call of the procedure, with the state that lasts across its attempts. */
 interface Request {
   readonly call: ProcedureCall;
   readonly caller: OperationCaller;
   readonly slot: Slot | undefined;
-  /** Its place among the turns at the keys that it writes, if it has had to wait for one. */
+  /** The request's entry in the queues of the keys that it writes, if it has had to wait for a reservation. */
   place: KeyPlace | undefined;
 }
 
@@ -91,7 +91,8 @@ export class ProcedureExecutor {
       if (outcome === "done")
         return { outcome: OperateOutcome.done, items: [{ key: call.key, value: reply }] };
       if (outcome === "declined") break;
-      // An admitted write that it has read may still wait for its locks.
+      // Before a retry, waits for the admitted writes that the attempt has read. They may still be waiting for their
+      // locks.
       if (reads !== undefined) await this.#admission.confirm(reads, caller);
     }
     await request.place?.ready?.promise;
@@ -99,7 +100,10 @@ export class ProcedureExecutor {
     return DECLINED;
   }
 
-  /** Other requests of the dataset go on while this one waits for the turn of a transaction. */
+  /**
+   * Runs one attempt, serialized with the dataset's other requests. Those continue while this one waits for a
+   * transaction's reservation.
+   */
   async #inTurn(procedure: Procedure, request: Request): Promise<Attempt> {
     const kept = request.place;
     if (kept !== undefined) await kept.ready?.promise;
@@ -128,7 +132,8 @@ export class ProcedureExecutor {
     try {
       result = await procedure(run, utf8.decode(call.request));
     } catch (error) {
-      // The run may have seen no single moment. Otherwise the caller does the work itself, and gets the error of its own attempt.
+      // The error may come from inconsistent reads, in which case the attempt is retried. Otherwise the caller does the
+      // work itself, and gets the error of its own attempt.
       if ((await admission.confirm([...run.reads.values()], caller)) === "conflict")
         return { verdict: "conflict" };
       caller.onError(error);
@@ -140,7 +145,7 @@ export class ProcedureExecutor {
       writes.push({ name, key, value, isRelaxed: call.isRelaxed });
     const reply = utf8.encode(result.reply);
     if (reply.length > SHIPPED_BYTES_MAX || !admission.isLive(caller)) return { verdict: "declined" };
-    // D28: before the validation, which finds the earlier writes.
+    // D28: wake-ups are registered before the validation, which detects any earlier write. So no write is missed.
     for (const key of result.wakeKeys ?? []) admission.sleepers.add(caller.rid, keys.key(key));
     if (writes.length === 0) return { verdict: await admission.confirm(reads, caller), reply };
     if (

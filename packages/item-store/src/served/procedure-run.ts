@@ -1,4 +1,7 @@
-/* One run of a procedure at the server. It reads what the admitted writes leave, and gathers what a round must validate and commit. */
+/*
+ * One run of a procedure at the server. It reads the state after all admitted writes, and collects the reads to
+ * validate and the writes to commit.
+ */
 import { copyBytes, utf8 } from "@holdfast/environment/internal";
 import { hasLifetime, readLifetime } from "@holdfast/segment/internal";
 import { compareBytes, type Key, type KeyRange, rangeHas } from "@holdfast/wire-format/internal";
@@ -11,10 +14,10 @@ import { type DatasetKeys, userKeyBytes } from "../keys/user-key.ts";
 import { keyName } from "../keys/key-names.ts";
 import type { ProcedureItems, TextItem, TextRange } from "../ports/procedure.ts";
 
-/** What a run reads from. */
+/** The sources from which a procedure reads. */
 export interface RunSources {
   readonly lifetimes: Lifetimes;
-  /** The value that the admitted writes leave, if it is in memory. */
+  /** A key's value after all admitted writes, if it is in memory. */
   expected(item: NamedItem): Lookup;
   /** The admitted writes that are not committed. */
   admitted(): Iterable<Operation>;
@@ -24,7 +27,7 @@ export interface RunSources {
   committedIn(range: KeyRange, limit: number): Promise<readonly Operation[]>;
 }
 
-/** The items of one run. */
+/** The transaction of one attempt of a procedure. */
 export class ProcedureRun implements ProcedureItems {
   readonly nowMs: number;
   readonly reads: Map<string, NamedItem> = new Map();
@@ -55,7 +58,7 @@ export class ProcedureRun implements ProcedureItems {
 
   async scan({ from, to, limit }: TextRange): Promise<readonly TextItem[]> {
     const range = { start: this.#keys.key(from), end: this.#keys.key(to) };
-    // Taken first: a write that is committed during the wait leaves the admitted ones.
+    // The admitted writes are captured before the await, because a write that commits meanwhile is removed from them.
     const newer = [...this.#sources.admitted(), ...this.writes.values()].filter(({ key }) =>
       rangeHas(range, key),
     );
@@ -92,7 +95,7 @@ export class ProcedureRun implements ProcedureItems {
     return { name: known?.name ?? keyName(key), key, value };
   }
 
-  /** An item is judged at the start of the run. The items of a procedure have no owners. */
+  /** Decodes a value, unless it had expired when the run began. The items of a procedure are never ephemeral. */
   #textOf(stored: Uint8Array | undefined): string | undefined {
     if (stored === undefined || (hasLifetime(stored) && readLifetime(stored).endMs <= this.nowMs))
       return undefined;

@@ -1,11 +1,11 @@
 /*
- * Lets a round wait briefly for the transactions that take turns at one key.
+ * Lets a round wait briefly for the transactions that reserve one key one after another.
  *
  * They arrive one round trip apart, so each would otherwise get a journal write almost for itself. That write costs the server more than
- * several round trips. A round waits only if turns were used for the last one.
+ * several round trips. A round waits only if reservations were used in the last one.
  *
- * A round on a device that blocks never turns the event loop. So the loop turns once before it: the answers of the last round leave, and the
- * requests of all members are read.
+ * With a synchronous device, a round never yields to the event loop. So it waits for one iteration first, in which the last round's answers
+ * are sent and the requests of all members are read.
  */
 import { type BlockDevice, type Clock, deferred, DONE } from "@holdfast/environment/internal";
 
@@ -16,7 +16,10 @@ const WAIT_MS_MAX = 2;
 export class RoundPace {
   readonly #clock: Clock;
   readonly #device: Pick<BlockDevice, "isBlocking">;
-  /** Writes that the last round had or left waiting. Their callers are likely to come again at once. */
+  /**
+   * The number of writes to wait for: those in the last round or queued behind it. Their callers are likely to write
+   * again at once.
+   */
   #expectedCount = 0;
   #hasSeenTurn = false;
   #endWait: (() => void) | undefined;
@@ -26,17 +29,17 @@ export class RoundPace {
     this.#clock = clock;
   }
 
-  /** A transaction has come back in its turn. */
+  /** Called when a transaction has retried under its reservation. */
   turnUsed(): void {
     this.#hasSeenTurn = true;
   }
 
-  /** A write has joined those that wait. */
+  /** Called when a write is queued. Ends the wait once enough writes have arrived. */
   arrived(waitingCount: number): void {
     if (waitingCount >= this.#expectedCount) this.#endWait?.();
   }
 
-  /** A round is over. `activeCount` counts its writes and those that wait. */
+  /** Called after a round. `activeCount` is the number of its writes plus the queued ones. */
   played(activeCount: number): void {
     this.#expectedCount = this.#hasSeenTurn ? activeCount : 0;
     this.#hasSeenTurn = false;

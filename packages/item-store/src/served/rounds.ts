@@ -4,7 +4,7 @@
  * An operation is validated against the committed values and the earlier operations of its round. Several increments of one counter thus
  * share one journal write, and none can survive without those that it has read. No await lies between the validation and the submission.
  *
- * A round waits only for values that are not in memory, for ranges and owners, and for a device that does not block. Otherwise it is one
+ * A round waits only for values that are not in memory, for ranges and owners, and for an asynchronous device. Otherwise it is one
  * synchronous call, from the validation to the memtable.
  */
 import { HoldfastError, settling } from "@holdfast/environment/internal";
@@ -31,7 +31,7 @@ export interface NamedItem extends Operation {
   readonly name: string;
 }
 
-/** What became of a write. */
+/** The outcome of a shipped write. */
 export type Verdict = "done" | "conflict" | "declined";
 
 /** A shipped write that has all its locks. */
@@ -47,17 +47,17 @@ export interface LockedWrite extends Watcher {
   readonly held: HeldLocks;
   /** True if it writes to a watched dataset. */
   readonly isLogged: boolean;
-  /** Set if its ranges or owners have decided against it. */
+  /** Set if the validation of the write's ranges, or of the owners of its ephemeral items, has failed. */
   objection: Exclude<Verdict, "done"> | undefined;
-  /** False once it may no longer be executed. */
+  /** False once the write may no longer be executed. */
   isLive(): boolean;
-  /** Told why a read or the journal's queue has failed it. */
+  /** Called with the error if a read for the write fails, or the journal's queue refuses it. */
   onError(error: unknown): void;
   /** Reports the outcome; only the first call counts. An error means that the store has ended and the outcome is unknown (D10). */
   end(outcome: Verdict | { readonly error: unknown }): void;
 }
 
-/** What rounds work with. */
+/** The dependencies of {@link Rounds}. */
 export type RoundSources = TransactionSources;
 
 /** A write with its rows in a watch's log is less than this many times as large as the write alone. */
@@ -67,7 +67,7 @@ const NO_LOCKS: HeldLocks = new Map();
 
 type Values = Map<string, Uint8Array | undefined>;
 
-/** What the writes of a round are validated against. */
+/** The values and deadlines against which the writes of a round are validated. */
 interface Before {
   readonly values: Values;
   readonly check: DeadlineCheck | undefined;
@@ -78,7 +78,7 @@ export class Rounds {
   readonly #sources: RoundSources;
   readonly #pace: RoundPace;
   #waiting: LockedWrite[] = [];
-  /** Undefined between rounds, and empty while the next one gathers. */
+  /** The writes of the current round. Undefined while idle, and empty while the next round collects writes. */
   #round: readonly LockedWrite[] | undefined;
 
   constructor(sources: RoundSources, pace: RoundPace) {
@@ -86,7 +86,7 @@ export class Rounds {
     this.#sources = sources;
   }
 
-  /** Commits a write in one of the next rounds, if its reads hold. */
+  /** Commits a write in one of the next rounds, if its reads are still valid. */
   add(write: LockedWrite): void {
     this.#waiting.push(write);
     this.#pace.arrived(this.#waiting.length);
@@ -105,7 +105,7 @@ export class Rounds {
     settling(() => this.#play(round)).then(this.#end, this.#fail);
   };
 
-  /** The refused writes of the round have ended before. */
+  /** Reports the round's outcome to its writes. Those that were rejected have already ended, and ignore it. */
   readonly #end = (outcome: Verdict | { readonly error: unknown }): void => {
     const round = this.#round ?? [];
     for (const write of round) write.end(outcome);
@@ -140,14 +140,14 @@ export class Rounds {
     return round;
   }
 
-  /** Resolves with the verdict on the writes that it accepts. */
+  /** Validates and commits a round. Resolves with the common outcome of the accepted writes. */
   #play(round: readonly LockedWrite[]): Promise<Verdict> {
     const readers = round.filter(hasRead);
     const before = this.#inMemory(readers);
     return before === undefined ? this.#fetchAndCommit(round, readers) : this.#commit(round, before);
   }
 
-  /** Undefined if anything that the readers have seen needs a wait. */
+  /** Collects the current values for validating these writes. Undefined if that cannot be done synchronously. */
   #inMemory(readers: readonly LockedWrite[]): Before | undefined {
     const { commits, deadlines } = this.#sources;
     const values: Values = new Map();
@@ -170,13 +170,16 @@ export class Rounds {
     try {
       return reads.tryGet(key, ranges.of(key));
     } catch (error) {
-      // The read that waits meets the error again, and reports it.
+      // The asynchronous read that follows hits the same error, and reports it.
       if (error instanceof HoldfastError) return UNKNOWN;
       throw error;
     }
   };
 
-  /** Local commits go on meanwhile, so the readers watch what they have read. */
+  /**
+   * The asynchronous path of a round. Local commits continue meanwhile, so the keys and ranges that were read are
+   * watched for conflicts.
+   */
   async #fetchAndCommit(round: readonly LockedWrite[], readers: readonly LockedWrite[]): Promise<Verdict> {
     const { commits, watches } = this.#sources;
     const values: Values = new Map();
@@ -221,7 +224,10 @@ export class Rounds {
     }
   }
 
-  /** Undefined if the owners could not be asked about. The writes that depend on a lifetime are then declined. */
+  /**
+   * Checks the lifetimes that the writes depend on. Undefined if the query for live owners failed. The writes that
+   * depend on a lifetime are then declined.
+   */
   async #checkDeadlines(readers: readonly LockedWrite[]): Promise<DeadlineCheck | undefined> {
     try {
       return await this.#sources.deadlines.check(readers, undefined);
@@ -260,7 +266,7 @@ export class Rounds {
     const seqs: bigint[] = [];
     const borrowed: HeldLocks[] = [];
     let itemsBytes = 0;
-    // If a mixed round is refused, each caller commits by itself.
+    // A round uses the reserve only if all its writes may. If a mixed round is refused, each caller commits by itself.
     let usesReserve = true;
     for (const write of accepted) {
       itemsBytes += write.itemsBytes;

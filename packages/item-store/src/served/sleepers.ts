@@ -12,15 +12,15 @@ import { datasetOf } from "../keys/user-key.ts";
 import { keyName } from "../keys/key-names.ts";
 
 interface Sleeper {
-  /** The datasets of which it has not been told yet. */
+  /** The datasets whose wake-ups have not yet been delivered to the member. */
   readonly woken: Set<bigint>;
   onWoken: (() => void) | undefined;
 }
 
-/** The sleepers of one store. */
+/** Tracks which members wait for which keys in one store. */
 export class Sleepers {
   readonly #ranges: LockRanges;
-  /** By lock range, and then by key. */
+  /** The ids of the waiting members, by lock range and then by key. */
   readonly #byRange: Map<string, Map<string, Set<bigint>>> = new Map();
   readonly #byMember: Map<bigint, Sleeper> = new Map();
 
@@ -34,7 +34,7 @@ export class Sleepers {
     this.#byRange.set(id, byKey.set(name, (byKey.get(name) ?? new Set<bigint>()).add(rid)));
   }
 
-  /** These writes are committed. */
+  /** Wakes the members that wait for the keys of these committed writes. */
   committed(operations: readonly Operation[]): void {
     if (this.#byRange.size === 0) return;
     for (const { key } of operations) {
@@ -47,7 +47,7 @@ export class Sleepers {
     }
   }
 
-  /** The store gives up the lock that starts at this key. */
+  /** Wakes all members that wait in a lock range, because the store is losing its lock. */
   revoked(start: Key): void {
     if (this.#byRange.size === 0) return;
     const { id } = this.#ranges.of(start).range;
@@ -73,13 +73,13 @@ export class Sleepers {
     return datasets;
   }
 
-  /** A member is gone. */
+  /** Removes a member that has left. */
   forget(rid: bigint): void {
     this.#byMember.delete(rid);
     for (const byKey of this.#byRange.values()) for (const rids of byKey.values()) rids.delete(rid);
   }
 
-  /** The reign is over. The next server wakes all members. */
+  /** Called when the server's term ends. The next server wakes all members. */
   end(): void {
     this.#byMember.clear();
     this.#byRange.clear();

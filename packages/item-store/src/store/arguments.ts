@@ -44,7 +44,7 @@ const STORE_OPTIONS: OptionChecks<ItemStoreOptions> = {
   onFailed: checkFunction,
 };
 
-/** Refuses settings that no store can have. */
+/** Validates the options of a store. */
 export function checkStoreOptions(options: unknown): void {
   checkOptions<ItemStoreOptions>("options", options, STORE_OPTIONS);
 }

@@ -1,8 +1,8 @@
 /*
- * Deletes items that have ended.
+ * Deletes items that have expired, or whose owner has ended.
  *
- * Z3: a deletion commits in one transaction with a read that finds the item ended. A row only suggests its key, which may have been
- * written again since.
+ * Z3: a deletion commits in one transaction with a read that finds the item ended. An expired row is only a hint, because its key
+ * may have been written again since.
  */
 import { hasLifetime, readLifetime } from "@holdfast/segment/internal";
 import type { Key } from "@holdfast/wire-format";
@@ -14,13 +14,13 @@ import { type Ends, hasEnded } from "../lifetimes/lifetimes.ts";
 import { BATCH_KEY_BYTES } from "../types/operation.ts";
 import type { LiveStore } from "../handles/stores.ts";
 
-/** Bytes of values that one transaction reads, so that it can go to the server. */
+/** The maximum bytes of values that one transaction reads, so that it is small enough to send to the server. */
 const BATCH_VALUE_BYTES = SHIPPED_BYTES_MAX / 4;
 
-/** Transactions under way, which share journal writes. */
+/** The number of concurrent transactions, which share journal writes. */
 const BATCHES_AT_ONCE = 8;
 
-/** Where items are deleted. */
+/** The store and the dataset in which expired items are deleted. */
 export interface Deleting {
   readonly store: Pick<LiveStore, "view" | "transaction">;
   readonly life: DatasetExistence | undefined;
@@ -44,7 +44,7 @@ export async function deleteEnded(keys: readonly Key[], deleting: Deleting): Pro
   await Promise.all(Array.from({ length: BATCHES_AT_ONCE }, worker));
 }
 
-/** Leaves out the keys that live on: their writers would keep overtaking the transaction. */
+/** Batches the expired keys. Live keys are left out, because their writers would keep causing conflicts. */
 async function* batchesOf(
   keys: readonly Key[],
   { store, ends, signal }: Deleting,

@@ -1,5 +1,5 @@
 /*
- * Tells which rows of a memtable or a segment have ended. A row that was reported is forgotten.
+ * Finds the expired rows of a memtable or a segment. A row that was reported is forgotten.
  *
  * These indexes exist only in memory and are built from the rows, so no write, merge, clone or replay has to keep one up to date.
  */
@@ -18,12 +18,12 @@ import type { Key } from "@holdfast/wire-format";
 import type { ItemTable } from "../memtable/item-table.ts";
 import { type Ends, hasEnded } from "../lifetimes/lifetimes.ts";
 
-/** Rows of a segment between two turns of other events. */
+/** The number of rows that are read in one iteration of the event loop. */
 const ROWS_PER_TURN = 4096;
 
-/** The rows of a memtable that have not ended yet. */
+/** Tracks the rows of a memtable that have a lifetime and have not expired yet. */
 export class TableExpiryIndex {
-  /** The owners that these rows wait for. */
+  /** The owners of the ephemeral rows. */
   readonly owners: Set<bigint> = new Set();
   readonly #table: ItemTable;
   #waiting: (Lifetime & { readonly row: number })[] = [];
@@ -33,7 +33,7 @@ export class TableExpiryIndex {
     this.#table = table;
   }
 
-  /** No row ends by time before this. */
+  /** The earliest expiry time of the tracked rows. */
   get nextEndMs(): number {
     return this.#waiting.reduce((firstMs, { endMs }) => Math.min(firstMs, endMs), Infinity);
   }
@@ -61,23 +61,26 @@ export class TableExpiryIndex {
 /** How a segment is read. */
 export interface ExpiryReading {
   readonly ends: Ends;
-  /** How many of the next rows to remember. */
+  /** The maximum number of rows to remember, of those that expire next. */
   readonly keptMax: number;
   readonly pause: () => Promise<void>;
 }
 
-/** The next rows of a segment to end. The segment is read again when they are used up, or when one of its owners ends. */
+/**
+ * Remembers the rows of a segment that expire next. The segment is read again when they are used up, or when one of its
+ * owners ends.
+ */
 export class SegmentExpiryIndex {
   readonly ref: SegmentRef;
-  /** The owners that its rows wait for. */
+  /** The owners of the segment's ephemeral rows. */
   owners: ReadonlySet<bigint> = new Set();
-  /** By the monotonic clock: after a failed read the segment is left alone until then. */
+  /** After a failed read, the segment is not read again before this time of the monotonic clock. */
   restsUntilMs: number = -Infinity;
-  /** Earliest first. */
+  /** The remembered rows, earliest expiry first. */
   #next: { readonly key: Key; readonly endMs: number }[] = [];
-  /** No other row ends by time before this. */
+  /** When the segment must be read again: no row outside `#next` expires earlier. */
   #readAtMs: number;
-  /** The rows that had ended by this are reported. */
+  /** All rows that had ended by this time, or with these owners, have already been reported. */
   #reported: Ends = { nowMs: 0, owners: new Set() };
 
   constructor(ref: SegmentRef) {
@@ -85,7 +88,7 @@ export class SegmentExpiryIndex {
     this.#readAtMs = ref.firstEndMs ?? Infinity;
   }
 
-  /** True if rows may have ended that {@link take} has not given. */
+  /** True if rows may have ended that {@link take} has not returned. */
   needsReading(ends: Ends): boolean {
     return this.nextEndMs <= ends.nowMs || this.mayHaveLostOwner(ends);
   }
@@ -104,7 +107,7 @@ export class SegmentExpiryIndex {
     return taken.map(({ key }) => key);
   }
 
-  /** No row ends by time before this. */
+  /** A lower bound for the next expiry time in the segment. */
   get nextEndMs(): number {
     return this.#next[0]?.endMs ?? this.#readAtMs;
   }

@@ -53,7 +53,7 @@ import { StoreParts } from "./store-parts.ts";
 import { ownOperations } from "../handles/own-operations.ts";
 import type { LiveStore } from "../handles/stores.ts";
 
-/** Warm reads between two turns of other events: a loop of them must let an invalidation in. */
+/** Cached reads yield to the event loop after this many, so that a tight loop of them cannot block a lock's revocation. */
 const WARM_READS_PER_TURN = 1000;
 
 /** The current resource use of a store. */
@@ -183,15 +183,17 @@ export class ItemStore implements LiveStore {
   }
 
   /**
-   * The short get: the value that is cached by a user's text; for {@link Dataset}. It is lent as in {@link view}. Only valid keys are
-   * found. No lock is taken, because the entries of a range are removed before its lock is given away.
+   * The fast path of a get: the value that is cached by a user's text; for {@link Dataset}. It is lent as in {@link view}. Only valid
+   * keys are found. No lock is taken, because the entries of a range are removed before its lock is given away.
    *
-   * @param mayYield - False for a synchronous call, which must not use up the turn that a later get owes to other events.
+   * @param mayYield - False for a synchronous call, which must not advance the counter by which asynchronous gets yield to the event
+   * loop.
    */
   findText(keys: DatasetKeys, text: string, mayYield: boolean): Lookup {
     const { ranges, follower, cache, deadlines, meter } = this.#parts;
     const firstCode = text.charCodeAt(0);
-    // A few reads take the long way, which yields if it may, and tells the lock client that the lock is in use.
+    // An occasional read takes the slow path, which yields if it may, and tells the lock client that the lock is in
+    // use.
     const isTurnDue =
       ((mayYield ? this.#warmReadCount : meter.cachedReadsCount) + 1) % WARM_READS_PER_TURN === 0;
     if (!(firstCode < ASCII_END) || isTurnDue || this.#isOver) return UNKNOWN;
@@ -314,7 +316,8 @@ export class ItemStore implements LiveStore {
     const beganMs = this.#parts.meter.beginCommit();
     const call = { wanted, shipment: { reads: [], writes: operations }, itemsBytes, signal };
     const written = this.#parts.order.write(call, commit);
-    // The meter handles a rejection, so the caller gets a promise of its own: an error that it ignores is still reported.
+    // The meter marks a rejection as handled. The caller gets a derived promise, so that an ignored error is still an
+    // unhandled rejection.
     return beganMs === undefined ? written : this.#parts.meter.time("write", beganMs, written).then();
   }
 
@@ -354,7 +357,7 @@ export class ItemStore implements LiveStore {
     return this.#parts.meter.time("transaction", this.#parts.meter.beginCommit(), shipped);
   }
 
-  /** The factor by which the server is starved; for {@link Dataset}. */
+  /** The factor by which a lack of processor time slows the server down; for {@link Dataset}. */
   slowdown(): number {
     return this.#ports.server?.slowdown ?? 1;
   }
@@ -607,7 +610,7 @@ export class ItemStore implements LiveStore {
     await this.#parts.shipping.settled();
     await this.#parts.commits.settled(this.#parts.commits.position);
     this.#checkFailure();
-    // A full volume may refuse the segments.
+    // Makes relaxed writes durable first, because writing the segments may fail on a full volume.
     if (this.#parts.journal.hasUnflushed) await this.#parts.commits.flush();
     try {
       await this.#parts.memtables.close();
@@ -643,7 +646,7 @@ export class ItemStore implements LiveStore {
     });
   }
 
-  /** The sources for a call that goes on for a while, and so checks the caller's signal too. */
+  /** The dependencies for a long-running call. Their `check` also tests the caller's signal. */
   #sourcesWith(signal: AbortSignal | undefined, what: string): TransactionSources {
     if (signal === undefined) return this.#parts.sources;
     const check = (): void => {

@@ -2,7 +2,8 @@
  * Reads the items of a store that no member has open, through its last manifest and without locks, journals or leases.
  *
  * A writer may start at any moment. The owner therefore checks the device after each read, before the result is returned. If no writer had
- * started by then, the result is valid. A scan needs that only for its first page: its moment then stands, and segments verify themselves.
+ * started by then, the result is valid. A scan needs that only for its first page: its point in time is then fixed, and checksums detect
+ * overwritten segments.
  */
 import {
   type BlockDevice,
@@ -32,15 +33,15 @@ export interface ItemsAtRestOptions {
   readonly fsid: bigint;
   readonly clock: Clock;
   readonly manifest: { readonly version: bigint; readonly view: StoreManifestView };
-  /** Its caches; by default with limits of their own. The caller closes them. */
+  /** The caches to use, which the caller closes. By default, private caches are created. */
   readonly budget?: CacheBudget | undefined;
-  /** Without it there are no snapshots. */
+  /** Without this port, snapshots cannot be read. */
   readonly past?: PastPorts;
   /** Resolves if no writer had started before the call. Its error replaces the result of the read. */
   readonly confirm: () => Promise<void>;
 }
 
-/** Reads items. */
+/** Reads the items of a volume that no member has open. */
 export class ItemsAtRest {
   /** A snapshot never changes, so its reads need no check for a new writer. */
   readonly past: Past | undefined;

@@ -1,10 +1,10 @@
 /*
- * Turns ended items into deletions, so that watchers see them and their space returns (docs/protocols/lifetimes.md).
+ * Turns expired items into deletions, so that watchers see them and their space returns (docs/protocols/lifetimes.md).
  *
  * Z4: each member reaps its memtables, and the server's member also the segments. A row is always in one of them, or in a journal whose
  * replay makes a segment. The reaper keeps nothing that a successor needs.
  *
- * Z15: a round runs when the earliest known end has come, or after an event that may have brought an earlier one.
+ * Z15: a round runs when the earliest known expiry is due, or after an event that may have brought an earlier one.
  */
 import { type Aborter, type Cancel, checkLive, makeAborter, onAbort } from "@holdfast/environment/internal";
 import { type Lifetime, StaleSegmentError } from "@holdfast/segment/internal";
@@ -23,28 +23,34 @@ import type { Ends, Lifetimes } from "../lifetimes/lifetimes.ts";
 import type { LifetimePorts } from "../types/lifetimes.ts";
 import type { LiveStore } from "../handles/stores.ts";
 
-/** The shortest pause between two rounds. The ends within it share locks and commits. */
+/** The shortest pause between two rounds. Items that expire within it share locks and commits. */
 const ROUND_MS = 250;
 
 /** Timers miss steps of the wall clock, and stop while the machine is suspended. So a long wait reads the wall clock this often. */
 const CLOCK_CHECK_MS = 10_000;
 
-/** The due time of work that waits for no end. */
+/** The due time for work that should run immediately. */
 const AT_ONCE = -Infinity;
 
-/** The pause before work that failed or was banned is tried again. */
+/** The pause before a retry, after a failure or in a dataset that rejects writes. */
 const RETRY_MS = 5000;
 
-/** How long a closing server goes on, so that space also returns on a volume that only short programs open. */
+/**
+ * How long a closing server keeps deleting expired items, so that space is freed even if only short-lived programs open
+ * the volume.
+ */
 const FINISH_MS = 200;
 
-/** Keys that all expiry indexes of segments remember together, and the bounds for one. Fewer keys mean more reading. */
+/**
+ * The number of keys that all expiry indexes of segments remember together, and the bounds for each index. Fewer keys
+ * mean more rereading.
+ */
 const KEPT_KEYS = { total: 131_072, min: 16, max: 4096 };
 
-/** Remembered keys that one round takes. Beyond it the segments are read, one in each round. */
+/** The number of remembered keys that one round processes. For further keys the segments are read, one per round. */
 const ROUND_KEYS = 8192;
 
-/** What a reaper works with. */
+/** The dependencies of a {@link Reaper}. */
 export interface ReaperSources {
   readonly store: LiveStore;
   readonly ports: Pick<StorePorts, "clock" | "random" | "manifest" | "refreshManifest">;
@@ -61,7 +67,7 @@ export class Reaper {
   #tables: WeakMap<ItemTable, TableExpiryIndex> = new WeakMap();
   #segments: Map<bigint, SegmentExpiryIndex> = new Map();
   #manifestVersion: bigint | undefined;
-  /** Datasets whose ended rows were passed over, and when to ask about them again. */
+  /** The datasets whose expired rows could not be deleted, each with the time of its next retry. */
   readonly #postponed: Map<bigint, number> = new Map();
   /** The owners that the last round found alive, and whose end the member will report. */
   #watchedOwners: ReadonlySet<bigint> = new Set();
@@ -74,23 +80,23 @@ export class Reaper {
     this.#sources = sources;
   }
 
-  /** A row with this lifetime has entered a memtable. */
+  /** Called when a row with a lifetime enters a memtable. Schedules a round for its expiry. */
   expect({ endMs, owner }: Lifetime): void {
     const dueMs = owner === undefined || this.#watchedOwners.has(owner) ? endMs : AT_ONCE;
     if (dueMs < this.#dueMs) this.#schedule(dueMs);
   }
 
-  /** Segments with lifetimes may have appeared. */
+  /** Schedules a round, because new segments may have items with lifetimes. */
   wake(): void {
     if (this.#dueMs !== AT_ONCE) this.#schedule(AT_ONCE);
   }
 
-  /** An owner may have ended, or the member reports the ends of other owners from now on. */
+  /** Called when an owner of ephemeral items may have ended, or when the set of owners that the member monitors has changed. */
   reviewOwners(): void {
     if (this.#watchedOwners.size > 0 || this.#running !== undefined) this.wake();
   }
 
-  /** Does what is due for a short time, then stops. */
+  /** Deletes expired items for a short time, and then stops. */
   async finish(): Promise<void> {
     const { clock } = this.#sources.ports;
     const cancel = clock.at(clock.now() + FINISH_MS, () => this.stop());
@@ -100,13 +106,13 @@ export class Reaper {
     this.stop();
   }
 
-  /** Stops for good. */
+  /** Stops the reaper permanently. */
   stop(): void {
     this.#timer?.cancel();
     this.#stop.abort();
   }
 
-  /** A run that is under way sets the timer when it ends. */
+  /** Schedules the next round. While rounds are running, the timer is set only after they end. */
   #schedule(dueMs: number, pauseMs = ROUND_MS): void {
     this.#dueMs = Math.min(this.#dueMs, dueMs);
     if (this.#running !== undefined || this.#stop.signal.aborted) return;
@@ -143,7 +149,7 @@ export class Reaper {
     }
   }
 
-  /** Each round asks about the owners that are not watched. */
+  /** The time of the next round. It is immediate if some owner is not monitored, because such owners must be polled. */
   #nextDueMs(): number {
     let dueMs = Infinity;
     for (const { owners, nextEndMs } of [...this.#followTables(), ...this.#segments.values()]) {
@@ -153,7 +159,7 @@ export class Reaper {
     return dueMs;
   }
 
-  /** Reads at most one segment, so that a backlog does not hold up fresh ends. True if more may be due. */
+  /** Reads at most one segment, so that a backlog does not delay newly expired items. True if more may be due. */
   async #round(): Promise<boolean> {
     await this.#resumePostponed();
     await this.#followManifest();
@@ -194,7 +200,10 @@ export class Reaper {
     this.#manifestVersion = version;
   }
 
-  /** At random, or a series of short programs would all spend their time on the same rows, which are deleted already. */
+  /**
+   * Picks a due segment at random. Otherwise successive short-lived programs would all reread the same rows, which are
+   * already deleted.
+   */
   #chooseSegment(ends: Ends): SegmentExpiryIndex | undefined {
     const { clock, random } = this.#sources.ports;
     const now = clock.now();
@@ -214,7 +223,8 @@ export class Reaper {
       return await index.read(reader.stream(ALL_KEYS), { ends, keptMax, pause: () => this.#pause() });
     } catch (error) {
       if (!(error instanceof StaleSegmentError)) throw error;
-      // The rows of a merged segment are in others by now. A damaged one must not hold up the rest.
+      // Skips the segment for now. If it was compacted, its rows are in other segments. If it is damaged, it must not
+      // block the rest.
       index.restsUntilMs = ports.clock.now() + RETRY_MS;
       await this.#followManifest();
       if (this.#segments.has(index.ref.id)) this.#warn(error);
@@ -255,7 +265,7 @@ export class Reaper {
     }
   }
 
-  /** New expiry indexes report all ended rows again. */
+  /** Discards the expiry indexes, so that all expired rows are reported again. */
   #startOver(): void {
     this.#tables = new WeakMap();
     this.#forgetSegments();

@@ -38,7 +38,7 @@ import type { ItemStoreOptions } from "./store-options.ts";
 /** D17: an epoch with writes of other members ends at this size, because they all wait for its replay if this member dies. */
 const SERVING_MEMTABLE_BYTES_MAX = 4 * 1024 * 1024;
 
-/** What the parts need of their store. */
+/** The callbacks through which the parts reach their store. */
 export interface StoreHooks {
   /** Throws once the store refuses calls. */
   readonly check: () => void;
@@ -71,7 +71,7 @@ export class StoreParts {
   readonly deadlines: CommitDeadlines;
   readonly spared: SparedSegments;
   readonly reads: Reads;
-  /** What scans and transactions work with. */
+  /** The dependencies of scans and transactions. */
   readonly sources: TransactionSources;
   readonly watches: Watches = new Watches();
   readonly logs: LogWriter;

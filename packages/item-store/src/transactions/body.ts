@@ -1,5 +1,6 @@
 /*
- * One run of a transaction's body: it gathers what the body reads and writes. No lock is kept, and nothing is validated here.
+ * One attempt of a transaction's body: it records what the body reads and writes. No lock is kept, and nothing is
+ * validated here.
  */
 import { copyBytes } from "@holdfast/environment/internal";
 import { hasLifetime, type Lifetime, LIFETIME_BYTES, readLifetime } from "@holdfast/segment/internal";
@@ -28,19 +29,19 @@ import {
 } from "./transaction.ts";
 import { WriteSet } from "./write-set.ts";
 
-/** What a run reads from before it turns to the store. */
+/** Values and settings that an attempt inherits. It reads these values before it asks the store. */
 export interface Given {
   readonly values: ReadonlyMap<string, PastRead>;
-  /** True if all of it held together at one moment during this transaction. Otherwise it is a guess. */
+  /** True if all values were current at one moment during this transaction. Otherwise they are a guess. */
   readonly isOfOneMoment: boolean;
-  /** The turn that the server keeps for the run. */
+  /** The id of the reservation of keys that the server holds for this attempt. */
   readonly turn?: bigint | undefined;
   readonly lasting?: LastingMoment | undefined;
   /** Z13: the items that expire by this time count as ended. */
   readonly fromMs?: number | undefined;
 }
 
-/** One run. */
+/** The transaction object that one attempt of a body gets. */
 export class Body implements LivingTransaction, Watcher {
   overtakenAt: string | undefined;
   readonly reads: Map<string, PastRead> = new Map();
@@ -48,23 +49,23 @@ export class Body implements LivingTransaction, Watcher {
   readonly alive: AliveTally;
   /** The keys that its scans could have reached. */
   readonly scanned: KeyRange[] = [];
-  /** The writes up to this position of the commit were submitted before the last read of a key began. */
+  /** The position of the commit queue when the last read of a key began. Validation waits for the writes up to it. */
   readPosition = 0;
-  /** True while all reads were served from what was given. */
+  /** True while all reads have come from one inherited moment, and so are consistent. */
   isOfOneMoment: boolean;
-  /** True if the volume has taken back the space of a moment that the run read from. */
+  /** True if a read failed because the volume has reused the blocks of its moment. */
   hasExpired = false;
   usesReserve = false;
-  /** Defined if the body of another transaction waits for this run. */
+  /** The reservations of enclosing transactions. Defined only if another transaction's body waits for this attempt. */
   outerTurns: readonly bigint[] | undefined;
   readonly #sources: TransactionSources;
   readonly #given: Given;
   readonly #signal: AbortSignal | undefined;
   readonly #watched: Set<string> = new Set();
   readonly #cursors: RangeCursor[] = [];
-  /** Each lifetime is judged once, so that two reads of one key agree. */
+  /** Caches whether each lifetime is still running, so that two reads of one key agree. */
   #judged: Map<string, Promise<boolean>> | undefined;
-  /** The feed at which this run has looked. Further reads need no look, because the commit validates them. */
+  /** The feed that this attempt has already caught up with. Once is enough, because the commit validates all reads. */
   #looked: Following | undefined;
   #isEnded = false;
 
@@ -76,12 +77,15 @@ export class Body implements LivingTransaction, Watcher {
     this.isOfOneMoment = given.isOfOneMoment;
   }
 
-  /** True if a read of a key has met a lifetime. */
+  /** True if the body has read a key whose item has a lifetime. */
   get hasJudged(): boolean {
     return this.#judged !== undefined;
   }
 
-  /** The ranges that the body has read. Ask before {@link alive}, to which their items add. */
+  /**
+   * The ranges that the body has read. Call this before reading {@link alive}, because it adds the lifetimes of their
+   * items there.
+   */
   rangeReads(): readonly RangeRead[] {
     return this.#cursors.flatMap(({ dependency }) => dependency ?? []);
   }
@@ -156,7 +160,7 @@ export class Body implements LivingTransaction, Watcher {
     this.#isEnded = true;
     this.#sources.watches.unwatch(this.#watched, this);
     this.#sources.watches.unwatchRanges(this);
-    // Closing only gives up spared segments, and cannot fail.
+    // Closing only releases segments that were protected from reuse, and cannot fail.
     for (const cursor of this.#cursors) void cursor.close();
   }
 
@@ -261,12 +265,12 @@ export class Body implements LivingTransaction, Watcher {
   async #livesNow(lifetime: Lifetime): Promise<boolean> {
     const owners = new Set(lifetime.owner === undefined ? [] : [lifetime.owner]);
     const isAlive = !hasEnded(lifetime, await this.#sources.lifetimes.ends(owners, this.#signal));
-    // Z12: the item may have been renewed in time since the given moment.
+    // Z12: the item may have been renewed since the inherited moment, so the attempt needs validation.
     if (!isAlive) this.isOfOneMoment = false;
     return isAlive;
   }
 
-  /** An own write whose time is over counts as a deletion. The commit does not depend on that time. */
+  /** The transaction's own write reads as a deletion once it has expired. The commit does not depend on that expiry. */
   #ownWrite(write: Operation): Operation {
     const { key, value } = write;
     return hasLifetime(value) && readLifetime(value).endMs <= this.#sources.lifetimes.nowMs ? { key } : write;

@@ -1,5 +1,5 @@
 /*
- * Validates one run of a transaction, and commits its writes.
+ * Validates one attempt of a transaction, and commits its writes.
  *
  * The commit takes all locks in key order: WRITE for written keys, READ for keys and ranges that were only read. Then:
  *
@@ -12,8 +12,8 @@
  * All reads and writes thus take effect at one position, so the transaction is serializable. The locks exclude other members; steps 1 and 4
  * exclude local transactions. If a range is served, the server validates and commits instead (served/rounds.ts).
  *
- * A run that only reads needs results that held together at one moment between call and answer. It is valid if its reads equal those of one
- * moment under the locks, regardless of changes in between. If they differ, the next run is given one moment to read from.
+ * A read-only attempt needs results that were all current at one moment between call and answer. It is valid if its reads equal those of
+ * one moment under the locks, regardless of changes in between. If they differ, the next attempt is given one moment to read from.
  */
 import type { LockMode } from "@holdfast/lock-protocol";
 import type { KeyRange } from "@holdfast/wire-format";
@@ -33,24 +33,24 @@ import type { Body, Given } from "./body.ts";
 import { findChanged, holdAt, readAt, spansOf } from "./range-reads.ts";
 import type { TransactionSources } from "./transaction.ts";
 
-/** What a failed run leaves to the next. */
+/** The state that a failed attempt passes to the next one. */
 export interface Found extends Given {
-  /** The next run should read the lock ranges of these keys from one moment. */
+  /** The next attempt should read the lock ranges of these keys from one moment. */
   readonly locks?: readonly KeyRange[] | undefined;
 }
 
-/** A run leaves nothing. */
+/** The state for an attempt that inherits nothing. */
 export const NOTHING_FOUND: Found = { values: new Map(), isOfOneMoment: true };
 
-/** Where a run stands among those of its transaction. */
+/** The retry state with which an attempt commits. */
 export interface CommitOptions {
-  /** Earlier runs; undefined if no turn is wanted. */
+  /** The number of earlier attempts; undefined if no reservation is wanted after a conflict. */
   readonly failureCount: number | undefined;
   readonly turn: bigint | undefined;
   readonly signal: AbortSignal | undefined;
 }
 
-/** The end of one run. Its calls resolve with false if the reads no longer hold. */
+/** Validates and commits one attempt. Its methods resolve with false after a conflict. */
 export class TransactionCommit {
   found: Found = NOTHING_FOUND;
   readonly #sources: TransactionSources;
@@ -68,7 +68,7 @@ export class TransactionCommit {
     this.#alive = body.alive.seen;
   }
 
-  /** Commits the writes if the reads hold. */
+  /** Commits the writes if the reads are still valid. */
   async write(operations: readonly Operation[]): Promise<boolean> {
     const { ranges, ports, commits, watches, logs, router, itemsBytesMax } = this.#sources;
     const { failureCount, turn, signal } = this.#options;
@@ -85,16 +85,17 @@ export class TransactionCommit {
       router.lastWrites.remember(this.#byName(operations));
     if (held === undefined) return this.#isDone(result);
     if (needsServer) {
-      // A round of this store may have overtaken the run with its own writes, and then declined them. The values decide.
+      // A round in this store may have flagged a conflict with the attempt's own writes, and then declined them. So the
+      // flag is reset, and the values are compared.
       this.#body.overtakenAt = undefined;
       this.#body.readPosition = commits.position;
     }
     const check = await this.#validate(held, operations);
-    // Another run may have committed while this one was coming back from its await: look once more.
+    // Checks again, because another transaction may have committed during the await.
     if (check?.holds(this.#alive) !== true || this.#isOvertaken) {
       check?.end();
       releaseAll(held);
-      // Without a lease the next run might read the same old values.
+      // Without a lease the next attempt might read the same old values.
       await ports.lease.valid(signal);
       return false;
     }
@@ -113,17 +114,17 @@ export class TransactionCommit {
     return true;
   }
 
-  /** True if all that was read held at one moment. */
+  /** Validates a read-only attempt. True if all its reads were current at one moment. */
   async confirm(): Promise<boolean> {
     const { reads, isOfOneMoment, hasJudged } = this.#body;
     const { failureCount } = this.#options;
-    // A scan is one moment by itself.
+    // A single scan needs no validation, because it reads from one moment.
     if (isOfOneMoment || reads.size + this.#ranges.length === 0) return true;
     if (reads.size === 0 && this.#ranges.length === 1) return true;
     const needsMoment = this.#ranges.length > 0 || (hasJudged && failureCount !== 0);
-    // A reader needs no turn for its second run, unless that run reads other keys.
+    // A read-only transaction needs no reservation for its second attempt, unless that attempt reads other keys.
     const call = this.#callFor([], failureCount === 0 || needsMoment ? undefined : failureCount);
-    // A single key has the moment of its read, at which it was alive.
+    // A single key needs no second check of its lifetime: the item was alive when it was read.
     const isSingle = reads.size === 1 && this.#ranges.length === 0;
     if ((await this.#holdTogether(call)) && (isSingle || (await this.#stillLive()))) return true;
     if (!needsMoment) return false;
@@ -136,13 +137,19 @@ export class TransactionCommit {
     return this.#body.overtakenAt !== undefined;
   }
 
-  /** True for the reaper's deletions. A range that had such an item alive fails by its end (Z9), and any other is unchanged. */
+  /**
+   * True for the deletion of an expired item, which need not conflict with range reads. A reader that saw the item
+   * alive fails by its expiry (Z9), and others see no change.
+   */
   #deletesExpired({ key, value }: Operation): boolean {
     const stored = value === undefined ? this.#body.reads.get(keyName(key))?.value : undefined;
     return stored !== undefined && !outlasts(stored, this.#sources.lifetimes.nowMs);
   }
 
-  /** A shared operation has no turn, one rule for space, and cannot be taken back for one caller. */
+  /**
+   * Batches the commit with others if it is plain. A batch gets no reservation, cannot use the reserve of space, and
+   * cannot be cancelled for one caller.
+   */
   #share({ wanted, shipment, signal }: Call): Promise<boolean> | undefined {
     const { router } = this.#sources;
     const { ranges, usesReserve, isUrgent, failureCount, alive } = shipment;
@@ -179,7 +186,7 @@ export class TransactionCommit {
     return { wanted, scanned: rangeReads, shipment, signal };
   }
 
-  /** False after a conflict at the server, whose values and turn go to the next run. */
+  /** False after a conflict at the server. The server's values and reservation are then kept for the next attempt. */
   #isDone({ outcome, items, turn }: ShipmentResult): boolean {
     if (outcome === OperateOutcome.done) return true;
     this.found = { values: this.#byName(items), isOfOneMoment: false, turn };
@@ -191,7 +198,7 @@ export class TransactionCommit {
     return new Map(items.map(({ key, value }) => [keyName(key), { key, range: ranges.of(key), value }]));
   }
 
-  /** True if the reads equal the values of one moment. Otherwise the next run gets these. */
+  /** True if the reads equal the values of one moment. Otherwise the next attempt inherits these values. */
   #agreesWith(now: ReadonlyMap<string, PastRead>): boolean {
     const { reads } = this.#body;
     const isSame = [...now].every(([name, { value }]) => isSameValue(value, reads.get(name)?.value));
@@ -244,7 +251,7 @@ export class TransactionCommit {
     return taker.read(spansOf(all), (moment) => holdAt(moment, all));
   }
 
-  /** What lives after the moment of the validation has lived at that moment. */
+  /** Checks that the items read are still alive, which proves that they were alive at the earlier validation too. */
   async #stillLive(): Promise<boolean> {
     if (this.#alive === undefined) return true;
     const { untilMs = Infinity, owners } = this.#alive;
@@ -252,7 +259,7 @@ export class TransactionCommit {
     return ends.nowMs < untilMs && ends.owners.size === 0;
   }
 
-  /** Steps 1 to 3. Undefined if a read has changed. After an error no lock is held. */
+  /** Performs steps 1 to 3 of the file's header. Undefined if a read has changed. After an error no lock is held. */
   async #validate(held: HeldLocks, writes: readonly Operation[]): Promise<DeadlineCheck | undefined> {
     const { deadlines } = this.#sources;
     try {

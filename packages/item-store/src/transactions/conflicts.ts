@@ -11,7 +11,7 @@ import { keyName, rangeName } from "../keys/key-names.ts";
 
 /** A transaction that watches keys. */
 export interface Watcher {
-  /** Names the watched key or range that was committed to last; undefined: none was. */
+  /** The name of the watched key or range that another commit wrote last; undefined if there was no conflict. */
   overtakenAt: string | undefined;
 }
 
@@ -27,7 +27,7 @@ export class Watches {
     else watchers.add(watcher);
   }
 
-  /** Ends what {@link watch} began. */
+  /** Stops watching these keys. */
   unwatch(names: Iterable<string>, watcher: Watcher): void {
     for (const name of names) {
       const watchers = this.#byKey.get(name);
@@ -41,7 +41,7 @@ export class Watches {
     this.#ranges.set(watcher, ranges);
   }
 
-  /** Ends what {@link watchRanges} began. */
+  /** Stops watching the ranges of `watcher`. */
   unwatchRanges(watcher: Watcher): void {
     this.#ranges.delete(watcher);
   }

@@ -25,21 +25,21 @@ export class CounterError extends HoldfastError<
 /** One increment. */
 export interface Step {
   readonly by: number;
-  /** For a counter that this step creates. */
+  /** The lifetime that the counter gets if this increment creates it. */
   readonly lifetime: Lifetime | undefined;
   readonly signal: AbortSignal | undefined;
 }
 
-/** What the first of some steps make of a counter. */
+/** The result of applying a prefix of some increments to a counter. */
 export interface Counted {
-  /** Their numbers or refusals. */
+  /** For each applied increment, the new count or an error. */
   readonly outcomes: readonly (number | Error)[];
   /** The value to store, if they change the counter. */
   readonly value: Uint8Array | undefined;
   readonly lifetime: Lifetime | undefined;
 }
 
-/** Above the longest safe integer with a sign and a line end. */
+/** More bytes than any safe integer has as text, including a sign and a line ending. */
 const TEXT_BYTES_MAX = 32;
 
 /** The number in the stored value of a living item. @throws {@link CounterError} `ERR_HOLDFAST_NOT_A_COUNTER`. */
@@ -57,9 +57,9 @@ export function sumOf(key: Key, count: number | undefined, by: number): number |
 }
 
 /**
- * The value that a shipped increment leaves; undefined if it changes nothing, or the item is no counter.
+ * The new stored value after a shipped increment; undefined if it changes nothing, or the item is no counter.
  *
- * @param stored - The living item.
+ * @param stored - The current value, unless it has expired.
  * @param packed - The numbers to add as text with commas, under the lifetime for a new counter.
  */
 export function incremented(
@@ -79,7 +79,7 @@ export function incremented(
   ).value;
 }
 
-/** Applies the first steps to the stored value of a living item. */
+/** Applies increments to the stored value of an unexpired counter. It may stop early, and leave the rest for the next write. */
 export function apply(key: Key, stored: Uint8Array | undefined, steps: readonly Step[]): Counted {
   const before = countOf(key, stored);
   let [count, lifetime] = [before, hasLifetime(stored) ? readLifetime(stored) : undefined];
@@ -91,14 +91,15 @@ export function apply(key: Key, stored: Uint8Array | undefined, steps: readonly 
     const isNew = count === undefined;
     if (isNew) ({ lifetime } = step);
     count = outcome;
-    // That lifetime may be over already, and later steps would end with it. The next write judges it.
+    // Stops after creating a counter with a lifetime. It may have expired already, and later increments would be lost
+    // with it. The next write checks that.
     if (isNew && lifetime !== undefined) break;
   }
   const value = count === before ? undefined : storedValueOf(digitsOf(String(count)), lifetime);
   return { outcomes, value, lifetime };
 }
 
-/** The bytes of numbers as text. For so few, a loop is quicker than the encoder. */
+/** Encodes ASCII digits. For such short text, a loop is faster than the UTF-8 encoder. */
 export function digitsOf(text: string): Uint8Array {
   const bytes = new Uint8Array(text.length);
   for (let index = 0; index < text.length; index += 1) bytes[index] = text.charCodeAt(index);

@@ -1,9 +1,9 @@
 /*
- * Serializes local transactions that were overtaken at the same key.
+ * Serializes local transactions that conflict on the same key, by letting each reserve the key.
  *
- * A commit overtakes all transactions that have read its key. Of many concurrent ones only one succeeds per round, so most would run out of
- * attempts. Correctness does not depend on turns. A turn expires after a while, because its holder may be waiting for a later transaction
- * in the queue, for example a nested one.
+ * A commit invalidates all transactions that have read its key. Of many concurrent ones only one succeeds per round, so most would run out
+ * of attempts. Correctness does not depend on reservations. A reservation expires, because its holder may be waiting for a later
+ * transaction in the queue, for example a nested one.
  */
 import {
   type Cancel,
@@ -14,7 +14,7 @@ import {
   onAbort,
 } from "@holdfast/environment/internal";
 
-/** Longest turn while others wait: much more than a commit takes. */
+/** The timeout of a reservation. It is much longer than a commit takes. */
 const TURN_MS_MAX = 500;
 
 interface Turn {
@@ -22,10 +22,10 @@ interface Turn {
   cancelEnd: Cancel;
 }
 
-/** Turns at the keys of one store. */
+/** The local reservations of keys in one store. */
 export class KeyTurns {
   readonly #clock: Clock;
-  /** Queues by key. The first entry of each has the turn. */
+  /** Queues by key. The first entry of each holds the reservation. */
   readonly #queues: Map<string, Turn[]> = new Map();
 
   constructor(clock: Clock) {
@@ -33,7 +33,7 @@ export class KeyTurns {
   }
 
   /**
-   * Waits for a turn, and resolves with the function that ends it.
+   * Waits for the reservation of a key, and resolves with the function that ends it.
    *
    * @param name - Names the key.
    * @throws {@link CancelledError} when `signal` aborts first.

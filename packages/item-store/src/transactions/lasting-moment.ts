@@ -1,6 +1,6 @@
 /*
- * A moment of whole lock ranges that a run of a transaction reads from (W11 in docs/protocols/scans.md). If the run only reads, and only
- * there, it needs no validation, and no writer can make it fail.
+ * A moment of whole lock ranges that an attempt of a transaction reads from (W11 in docs/protocols/scans.md). If the attempt only reads,
+ * and only there, it needs no validation, and no writer can make it fail.
  */
 import type { Cancel } from "@holdfast/environment";
 import type { KeyRange } from "@holdfast/wire-format";
@@ -11,15 +11,18 @@ import { releaseAll } from "../writing/submit.ts";
 import type { LockRangeSet } from "./lock-range-set.ts";
 import type { TransactionSources } from "./transaction.ts";
 
-/** A moment whose segments are spared until `release` is called. */
+/** A moment whose segments are protected from reuse until `release` is called. */
 export interface LastingMoment {
   readonly moment: Moment;
-  /** The moment, if it has all these keys. */
+  /** Returns the moment if it covers the whole range, and undefined otherwise. */
   covering(range: KeyRange): Moment | undefined;
   readonly release: Cancel;
 }
 
-/** Takes the locks even of served ranges, unless it follows them, for as long as the capture takes. `locks` has at least one. */
+/**
+ * Captures a moment of `locks`, which must not be empty. During the capture it holds their locks, even in served
+ * ranges, unless the member follows them.
+ */
 export async function takeLastingMoment(
   sources: TransactionSources,
   locks: LockRangeSet,

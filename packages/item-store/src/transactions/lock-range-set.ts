@@ -2,7 +2,7 @@
 import type { Key, KeyRange } from "@holdfast/wire-format";
 import { familyNameOf, keysOfRun, runOf } from "../keys/lock-ranges.ts";
 
-/** Lock ranges, given by keys within one dataset. */
+/** A set of lock ranges. Each key range that is passed to it must lie within one dataset. */
 export class LockRangeSet {
   /** For each family one of its keys, and a bit for each lock range. */
   readonly #families: Map<string, { readonly key: Key; readonly bits: bigint }> = new Map();

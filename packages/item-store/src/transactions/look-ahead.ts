@@ -1,29 +1,32 @@
 /*
  * Lets a transaction commit although the items that it reads keep expiring (Z13 in docs/protocols/lifetimes.md).
  *
- * Their ends are known beforehand. So a run judges them by a time shortly after its expected commit, and takes effect at that time. No item
- * that it sees can end before, and no reader has to wait for its body. A wrong estimate costs only a further run.
+ * Expiry times are known in advance. So an attempt evaluates them at a time shortly after its expected commit, and takes effect at that
+ * time. No item that it sees can expire earlier, and no reader has to wait for its body. A wrong estimate costs only another attempt.
  */
 import { type Clock, sleep } from "@holdfast/environment/internal";
 import type { SeenAlive } from "../types/lifetimes.ts";
 
-/** Runs that outlast an item, before the next one looks ahead. A single end is no reason to wait. */
+/**
+ * Looking ahead starts after this many attempts have failed because an item expired. A single expiry does not justify
+ * the delay.
+ */
 const LATE_RUNS_MIN = 2;
 
 /** The least time that is allowed for a commit. The commit reads the body's ranges again, so it gets a part of the body's time at least. */
 const MARGIN_MS_MIN = 10;
 const MARGIN_PART = 0.25;
 
-/** The margin grows slowly, because the writes of the committing member wait for its unused rest. */
+/** The margin grows slowly, because the writes of the committing member wait for any part of it that the commit does not use. */
 const MARGIN_GROWTH = 1.5;
 const MARGIN_MS_MAX = 1000;
 
-/** The estimates of one transaction. */
+/** Estimates the commit time for the attempts of one transaction. */
 export class LookAhead {
   readonly #clock: Clock;
   #lateCount = 0;
   #lastBodyMs = Infinity;
-  /** The shorter of the last two bodies, so that a pause of the process does not count. */
+  /** The shorter of the body's last two durations, so that a pause of the process does not distort the estimate. */
   #bodyMs = 0;
   #marginMs = 0;
   #skipsRun = false;
@@ -32,7 +35,7 @@ export class LookAhead {
     this.#clock = clock;
   }
 
-  /** The time by which a run that begins now judges items; undefined for the present. */
+  /** The future time at which the next attempt evaluates expiry; undefined if it uses the current time. */
   begin(): number | undefined {
     const isAhead = this.#lateCount >= LATE_RUNS_MIN && !this.#skipsRun;
     this.#skipsRun = false;
@@ -44,13 +47,16 @@ export class LookAhead {
     await this.#sleepUntil(fromMs - this.#marginMs, signal);
   }
 
-  /** A run that does not write cannot take effect later. So the next one begins at its time, and judges by the present. */
+  /**
+   * Waits until `fromMs` after a read-only attempt, which cannot take effect in the future. The next attempt then uses
+   * the current time.
+   */
   async catchUp(fromMs: number, signal: AbortSignal | undefined): Promise<void> {
     this.#skipsRun = true;
     await this.#sleepUntil(fromMs, signal);
   }
 
-  /** Notes a run whose writes were not committed. */
+  /** Updates the estimates after an attempt whose writes were not committed. */
   failed(alive: SeenAlive | undefined, bodyMs: number): void {
     this.#bodyMs = Math.min(bodyMs, this.#lastBodyMs);
     this.#lastBodyMs = bodyMs;
@@ -61,7 +67,7 @@ export class LookAhead {
     this.#marginMs = Math.min(wantedMs, MARGIN_MS_MAX);
   }
 
-  /** The wall clock may have been set back since the run began. */
+  /** The wait is capped, because the wall clock may have been set back since the attempt began. */
   async #sleepUntil(wallMs: number, signal: AbortSignal | undefined): Promise<void> {
     const waitMs = Math.min(wallMs - this.#clock.wallMs(), this.#bodyMs + this.#marginMs);
     if (waitMs > 0) await sleep(this.#clock, waitMs, signal);

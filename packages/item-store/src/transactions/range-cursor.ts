@@ -1,8 +1,8 @@
 /*
- * A scan within a transaction: the committed items, under the writes that the transaction had made when the scan began.
+ * A scan within a transaction: the committed items, overlaid with the writes that the transaction had made when the scan began.
  *
- * The transaction depends on the range from its beginning to the last item that the body has taken, and on all of it once the body has met
- * its end. Items that were only fetched ahead do not count.
+ * The transaction depends on the range from its beginning to the last item that the body has taken, and on all of it once the body has
+ * reached its end. Items that were only fetched ahead do not count.
  */
 import { hasLifetime, readLifetime } from "@holdfast/segment/internal";
 import { compareBytes, type Key, type KeyRange } from "@holdfast/wire-format/internal";
@@ -22,7 +22,7 @@ export interface TransactionCursor<T> {
   close(): Promise<void>;
 }
 
-/** What a cursor reads. */
+/** The range, the sources and the callbacks of a {@link RangeCursor}. */
 export interface RangeCursorOptions {
   readonly range: KeyRange;
   readonly isReverse: boolean;
@@ -32,22 +32,22 @@ export interface RangeCursorOptions {
   /** Scans the living committed items, up to a limit. */
   readonly scan: (limit: number) => AsyncGenerator<readonly ScanItem[]>;
   readonly alive: AliveTally;
-  /** Throws if the run has ended. */
+  /** Throws if the attempt has ended. */
   readonly check: () => void;
   /** Notes and throws an error of the scan. */
   readonly fail: (error: unknown) => never;
 }
 
-/** One cursor. */
+/** Merges a transaction's own writes into a scan of committed items, and records how far the body has read. */
 export class RangeCursor implements TransactionCursor<ScanItem> {
   readonly #options: RangeCursorOptions;
   readonly #pages: AsyncGenerator<readonly ScanItem[]>;
-  /** The writes that are still to come, the next one last. */
+  /** The transaction's writes that are not merged yet, as a stack with the next one last. */
   readonly #writes: Operation[];
   /** The present page of committed items; undefined at their end. */
   #committed: readonly ScanItem[] | undefined = [];
   #mergedCount = 0;
-  /** The committed items that were merged, shown or not, and that the body has not passed yet. */
+  /** Committed items that were merged, including overwritten ones, but are not hashed yet because the body has not reached them. */
   #unhashed: ScanItem[] = [];
   readonly #hash: ItemsHash = new ItemsHash();
   #page: readonly ScanItem[] = [];
@@ -63,7 +63,7 @@ export class RangeCursor implements TransactionCursor<ScanItem> {
     this.#pages = options.scan(limit + writes.filter(({ value }) => value === undefined).length);
   }
 
-  /** What the transaction depends on; undefined if the body has seen nothing. */
+  /** The part of the range that the commit must validate; undefined if the body has seen nothing. */
   get dependency(): RangeRead | undefined {
     const { range, isReverse } = this.#options;
     this.#hashTaken();
@@ -82,7 +82,7 @@ export class RangeCursor implements TransactionCursor<ScanItem> {
     while (page.length === 0 && this.#committed !== undefined) {
       const { done, value } = await this.#pages.next().catch(this.#options.fail);
       this.#options.check();
-      // It was closed meanwhile, which is not the end of the range.
+      // The cursor was closed during the await. That must not count as reaching the end of the range.
       if (this.#missing === 0) return page;
       [this.#committed, this.#mergedCount] = [done === true ? undefined : value, 0];
       page = this.#merge();
@@ -99,7 +99,7 @@ export class RangeCursor implements TransactionCursor<ScanItem> {
     if (this.#lastTaken === undefined || this.#order(this.#lastTaken, key) < 0) this.#lastTaken = key;
   }
 
-  /** The run keeps the cursor for its dependency, so the pages are dropped here. */
+  /** Frees the pages, because the attempt keeps the cursor itself until validation. */
   async close(): Promise<void> {
     this.#hashTaken();
     [this.#page, this.#unhashed, this.#committed, this.#missing] = [[], [], [], 0];
@@ -107,7 +107,7 @@ export class RangeCursor implements TransactionCursor<ScanItem> {
     await this.#pages.return(undefined);
   }
 
-  /** Merges as far as the committed items are known. */
+  /** Builds a page from own writes and the committed items that were fetched so far. */
   #merge(): readonly ScanItem[] {
     const page: ScanItem[] = [];
     const countMax = Math.min(this.#missing, SCAN_PAGE_ITEMS_MAX);

@@ -1,7 +1,7 @@
 /*
- * What a transaction remembers of a range that it has read, and how that is validated (W10 in docs/protocols/scans.md).
+ * Records and validates the ranges that a transaction has read (W10 in docs/protocols/scans.md).
  *
- * It keeps a hash in place of the items, so a count of a million needs no memory and a message stays short.
+ * A transaction keeps a hash in place of the items, so a count of a million needs no memory and a message stays short.
  */
 import { equalBytes, hash128, HASH128_BYTES, type KeyRange } from "@holdfast/wire-format/internal";
 import type { Operation, RangeRead } from "../types/operation.ts";
@@ -11,10 +11,10 @@ import type { ScanItem } from "../types/items.ts";
 import type { Moment } from "../scans/moment.ts";
 import { Walk } from "../scans/walk.ts";
 
-/** The hash so far, and the length of the key. */
+/** Each item is hashed with a prefix: the hash so far, and the length of its key. */
 const PREFIX_BYTES = HASH128_BYTES + 2;
 
-/** Most items fit this. A longer one gets memory of its own. */
+/** A scratch buffer that fits most items. A longer item gets its own buffer. */
 const SCRATCH = new Uint8Array(4096);
 
 /** The hash of a series of items. */
@@ -36,9 +36,9 @@ export class ItemsHash {
 }
 
 /**
- * The first of `reads` whose range has other items at this moment; undefined if all hold.
+ * The first of `reads` whose range has other items at this moment; undefined if none has changed.
  *
- * @param fromMs - The time to which the run has looked ahead.
+ * @param fromMs - The time to which the attempt has looked ahead.
  */
 export async function findChanged(
   moment: Moment,
@@ -48,7 +48,7 @@ export async function findChanged(
   for (const read of reads) {
     const { isReverse, itemCount, hash } = read;
     const [walk, now] = [new Walk(moment, read, { isReverse, isLiving: true }), new ItemsHash()];
-    // One item more shows a change, however much the range has grown.
+    // Reading one extra item suffices to detect a change, however much the range has grown.
     while (!walk.isOver && now.itemCount <= itemCount)
       for (const item of await walk.next(itemCount + 1 - now.itemCount))
         if (outlasts(item.value, fromMs)) now.add(item);
@@ -63,12 +63,12 @@ export interface AllReads {
   readonly ranges: readonly RangeRead[];
 }
 
-/** The keys that a moment must have for {@link holdAt}. */
+/** The key ranges that a moment must cover for {@link holdAt}. */
 export function spansOf({ reads, ranges }: AllReads): readonly KeyRange[] {
   return [...ranges, ...reads.map(({ key }) => ({ start: key, end: key }))];
 }
 
-/** The same keys with what they hold at this moment. */
+/** Rereads the keys of `past` at this moment. */
 export async function readAt(
   moment: Moment,
   past: ReadonlyMap<string, PastRead>,
@@ -78,7 +78,7 @@ export async function readAt(
   return now;
 }
 
-/** True if all reads give the same at this moment. */
+/** True if all reads give the same results at this moment. */
 export async function holdAt(moment: Moment, { reads, ranges }: AllReads): Promise<boolean> {
   for (const { key, value } of reads) if (!isSameValue(value, await moment.get(key))) return false;
   return (await findChanged(moment, ranges)) === undefined;

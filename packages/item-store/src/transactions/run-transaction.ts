@@ -2,12 +2,12 @@
  * Optimistic transactions: read without keeping locks, write into a buffer (body.ts), validate and commit under locks (commit.ts), and run
  * again after a conflict.
  *
- * Local transactions that were repeatedly overtaken at one key or range take turns (key-turns.ts), or most of them would run out of attempts.
- * A transaction that only reads ends at its second run with any number of writers, unless that run reads other keys.
+ * Local transactions that conflict repeatedly on one key or range reserve it (key-turns.ts), or most of them would run out of attempts. A
+ * transaction that only reads ends at its second attempt with any number of writers, unless that attempt reads other keys.
  *
- * After a conflict in a served range, the server keeps the keys for the next run (served/kept-keys.ts). A transaction that keeps failing
- * goes there in any case, because only the server can hold other writers back. One that keeps outlasting the items that it reads looks
- * ahead (look-ahead.ts).
+ * After a conflict in a served range, the server reserves the keys for the next attempt (served/kept-keys.ts). A transaction that keeps
+ * failing goes there in any case, because only the server can hold other writers back. A transaction whose items keep expiring before its
+ * commit looks ahead (look-ahead.ts).
  */
 import { CancelledError, doublingPause, sleep, unlessAborted } from "@holdfast/environment/internal";
 import { ConflictError } from "../errors/store-errors.ts";
@@ -25,23 +25,23 @@ export const TRANSACTION_ATTEMPTS_MAX = 32;
 /** Attempts without a pause between them; most conflicts are over by then. */
 const EAGER_ATTEMPTS = 3;
 
-/** Attempts after which turns at the server have their full length. */
+/** The number of attempts after which the server's reservations have their maximum length. */
 const PATIENT_ATTEMPTS = 6;
 
-/** Turns of full length that one transaction may outlast. Each has held other writers up in vain. */
+/** The number of full-length reservations that one transaction may let expire. Each has delayed other writers in vain. */
 const OUTLASTED_TURNS_MAX = 6;
 
-/** Runs whose scans may lose their moment to the writers, before the body's outcome counts all the same. */
+/** The number of attempts whose scans may expire, before the body's outcome is accepted anyway. */
 const EXPIRED_RUNS_MAX = 3;
 
 /** Longest pause between two attempts, in milliseconds; the pauses are random below a bound that doubles up to it. */
 const PAUSE_MS_MAX = 32;
 
 /**
- * Runs `run` until its reads hold at commit.
+ * Runs `run` until its reads are still valid at the commit.
  *
  * @throws {@link ConflictError} `ERR_HOLDFAST_CONFLICT` after {@link TRANSACTION_ATTEMPTS_MAX} attempts; what `run` throws
- *   if what it had read was true.
+ *   if its reads were valid.
  */
 export async function runTransaction<T>(
   sources: TransactionSources,
@@ -51,7 +51,8 @@ export async function runTransaction<T>(
   const { ports, commits, turns, router } = sources;
   const guess = router.lastWrites.take();
   let found: Found = guess === undefined ? NOTHING_FOUND : { values: guess, isOfOneMoment: false };
-  // They add up, so that a body whose keys depend on what it reads finds them all in the end.
+  // The lock ranges accumulate across attempts, so that they eventually cover a body whose keys depend on what it
+  // reads.
   let momentLocks: LockRangeSet | undefined;
   let lookAhead: LookAhead | undefined;
   let wasSlow = false;
@@ -77,11 +78,11 @@ export async function runTransaction<T>(
         const outcome = await unlessAborted(settle(run(body)), signal, cancelled);
         if (body.hasExpired && (expiredCount += 1) < EXPIRED_RUNS_MAX) continue;
         const bodyMs = ports.clock.now() - begunMs;
-        // Early runs do not count, because they also wait for locks and servers.
+        // Early attempts do not count, because they also wait for locks and servers.
         const isSlow =
           attemptCount > PATIENT_ATTEMPTS && bodyMs >= KEPT_MS_MAX * (ports.server?.slowdown ?? 1);
         if (isSlow && found.turn !== undefined) outlastedCount += 1;
-        // After two slow runs in a row, the body must show a quick one before it may hold other writers up again.
+        // After two slow attempts in a row, the transaction gets no reservation until one attempt has been fast.
         const wantsTurn = !(isSlow && wasSlow) && outlastedCount < OUTLASTED_TURNS_MAX;
         wasSlow = isSlow;
         const failureCount = wantsTurn ? attemptCount - 1 : undefined;
@@ -109,7 +110,8 @@ export async function runTransaction<T>(
       if (found !== NOTHING_FOUND) continue;
       await commits.settled(commits.position);
       if (attemptCount < EAGER_ATTEMPTS) continue;
-      // The transaction that waits for this one may have the turn at that key.
+      // A nested transaction takes no reservation, because the outer one, which waits for it, may have reserved that
+      // key.
       if (endTurn === undefined && body.overtakenAt !== undefined && body.outerTurns === undefined) {
         endTurn = await turns.take(body.overtakenAt, signal);
         continue;

@@ -1,4 +1,4 @@
-/* A transaction of a store as its body sees it, and what it works with. */
+/* The interfaces of a store's transaction, and its dependencies. */
 import type { Key, KeyRange } from "@holdfast/wire-format";
 import type { Durability } from "../types/operation.ts";
 import type { GroupCommit } from "../writing/group-commit.ts";
@@ -11,7 +11,7 @@ import type { LogWriter } from "../watch/log-writer.ts";
 import type { Watches } from "./conflicts.ts";
 import type { TransactionCursor } from "./range-cursor.ts";
 
-/** Keys and ranges that one transaction may read. */
+/** The maximum number of keys and ranges that one transaction may read. */
 export const TRANSACTION_READS_MAX = 65_536;
 
 /** The operations available to the body of a transaction. The body may run several times, so it should have no other side effects. */
@@ -30,13 +30,16 @@ export interface LivingTransaction extends Transaction {
   getLiving(key: Key): Promise<Uint8Array | undefined>;
   /** The living items of a range within one dataset, own writes so far included. */
   scanLiving(scan: TransactionScan): TransactionCursor<ScanItem>;
-  /** Lets the writes of this run count as deletions on a full volume. */
+  /** Lets the writes of this attempt count as deletions on a full volume. */
   useReserve?(): void;
-  /** Lets watches report each write of this run, and not only the last one of each key. */
+  /** Lets watches report each write of this attempt, and not only the last one of each key. */
   keepEachWrite?(): void;
-  /** Lets the commit of this run pass the member's other operations, which may wait for a turn, and run within `outerTurns`. */
+  /**
+   * Lets this attempt commit within the given reservations, ahead of the member's other operations, which may be
+   * waiting for them.
+   */
   goAlone?(outerTurns?: readonly bigint[]): void;
-  /** The turn of this run, and the turns within which it runs. */
+  /** The ids of this attempt's reservation, and of those of its enclosing transactions. */
   turns?(): readonly bigint[];
 }
 
@@ -46,7 +49,7 @@ export interface TransactionScan extends Pick<Scan, "isReverse" | "signal"> {
   readonly limit: number;
 }
 
-/** What transactions work with. */
+/** The dependencies of transactions. */
 export interface TransactionSources extends ScanSources {
   readonly reads: Reads;
   readonly commits: GroupCommit;
@@ -54,6 +57,6 @@ export interface TransactionSources extends ScanSources {
   readonly logs: LogWriter;
   readonly turns: KeyTurns;
   readonly router: Router;
-  /** Bytes of items that one entry of the journal takes. */
+  /** The maximum size of the items in one journal entry. */
   readonly itemsBytesMax: () => number;
 }

@@ -1,4 +1,4 @@
-/* The writes of one run of a transaction. */
+/* The writes of one attempt of a transaction. */
 import { partitionPoint } from "@holdfast/environment/internal";
 import type { KeyRange } from "@holdfast/wire-format";
 import type { Operation } from "../types/operation.ts";
@@ -7,12 +7,15 @@ import { keyName } from "../keys/key-names.ts";
 /** The last write of each key. Keys are sorted only when a scan needs that. */
 export class WriteSet {
   readonly #byName: Map<string, Operation> = new Map();
-  /** Names sort as their keys do. */
+  /** The names of the keys in sorted order, which is also the order of the keys. */
   #sorted: string[] = [];
   #unsorted: string[] = [];
   #each: Operation[] | undefined;
 
-  /** What the commit writes, in the order of each key's first write unless each write is kept. */
+  /**
+   * The writes to commit: the last one for each key, in the order of the keys' first writes. After {@link keepEach},
+   * all writes in call order.
+   */
   get all(): readonly Operation[] {
     return this.#each ?? [...this.#byName.values()];
   }
@@ -49,7 +52,10 @@ export class WriteSet {
     return this.#sorted.slice(from, to).flatMap((name) => this.#byName.get(name) ?? []);
   }
 
-  /** A body may scan after each write, or after a million. */
+  /**
+   * Inserts a few new keys one by one, and sorts everything if there are many. A body may scan after each write, or
+   * after a million.
+   */
   #sort(): void {
     if (this.#unsorted.length > Math.log2(this.#sorted.length))
       this.#sorted = this.#sorted.concat(this.#unsorted).sort();

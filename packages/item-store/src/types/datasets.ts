@@ -1,6 +1,4 @@
-/*
- * What users can know and choose about a dataset.
- */
+/* The public types for the properties and options of datasets. */
 
 /** The reason why a dataset rejects writes. "restoring" means that a rollback or a clone is filling the dataset. */
 export type WriteBan = "read-only" | "placeholder" | "receiving" | "restoring";

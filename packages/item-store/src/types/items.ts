@@ -1,4 +1,4 @@
-/* What the calls of a dataset take and give. */
+/* The argument and result types of a dataset's calls. */
 import type { EntryLifetime, LifetimeOptions } from "./lifetimes.ts";
 import type { Key } from "@holdfast/wire-format/internal";
 

@@ -1,6 +1,4 @@
-/*
- * Lifetimes as users see them, and what they need of a member.
- */
+/* The public types of item lifetimes, and the ports that they need from a member. */
 /// <reference lib="esnext.disposable" preserve="true" />
 import type { Logger } from "@holdfast/environment";
 
@@ -80,6 +78,9 @@ export interface SeenAlive {
   /** In milliseconds since 1970; undefined if none of the items expires. */
   readonly untilMs: number | undefined;
   readonly owners: readonly bigint[];
-  /** The run has looked ahead: it took the items that expire by this time for ended, so it must not take effect earlier. */
+  /**
+   * Set if the attempt has looked ahead. It treated items that expire by this time as expired, so it must not take
+   * effect earlier.
+   */
   readonly fromMs?: number | undefined;
 }

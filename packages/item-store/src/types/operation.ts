@@ -13,9 +13,9 @@ export interface Operation {
 /** When a write resolves. "strict": once it is on stable storage. "relaxed": once the kernel has it. */
 export type Durability = "strict" | "relaxed";
 
-/** The living items that a range had. */
+/** A range that a transaction has read, with the count and the hash of its unexpired items. */
 export interface RangeRead extends KeyRange {
-  /** The order in which they were hashed. */
+  /** True if the items were hashed in descending key order. */
   readonly isReverse: boolean;
   readonly itemCount: number;
   readonly hash: Uint8Array;

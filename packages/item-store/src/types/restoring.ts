@@ -30,7 +30,7 @@ export interface RunItem {
   readonly value: Uint8Array | undefined;
 }
 
-/** A run that is being written. */
+/** Receives the sorted items (the run) of a rollback or a clone. */
 export interface RunSink {
   /** The id of the dataset, which is part of every key in the run. */
   readonly dataset: bigint;

@@ -1,4 +1,4 @@
-/* What users see of a watch. */
+/* The public types of watches. */
 /// <reference lib="esnext.disposable" preserve="true" />
 
 /** Options of watching a dataset. */

@@ -54,7 +54,7 @@ const JSON_TEXT: Codec<unknown> = {
 
 /** The codec of an encoding. */
 export function codecOf<T>(encoding: Encoding<T>): Codec<T> {
-  // The caller says what its text or JSON holds.
+  // The casts trust the value type that the caller has declared.
   if (encoding === "text") return TEXT as Codec<T>;
   if (encoding === "json") return JSON_TEXT as Codec<T>;
   if (typeof encoding === "string") throw outOfRange("encoding", '"text", "json" or a codec', encoding);

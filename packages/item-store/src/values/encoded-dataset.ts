@@ -63,12 +63,12 @@ export interface EncodedTransaction<T> {
 export function encodeWith<T>(codec: Codec<T>, value: T): Bytes {
   checkAwaited("value", value);
   const bytes: Bytes | undefined = codec.encode(value);
-  // A batch would take it for a deletion.
+  // Undefined is rejected, because a batch would treat it as a deletion.
   if (bytes === undefined) throw wrongType("the result of encode", "a string or a Uint8Array", bytes);
   return bytes;
 }
 
-/** What `compareAndSet` expects; undefined for a missing item. */
+/** Wraps the expected value of `compareAndSet`; undefined means that the item must be missing. */
 export function expectationOf<T>(codec: Codec<T>, expected: T | undefined): Expected | undefined {
   if (expected === undefined) return undefined;
   try {
@@ -89,9 +89,9 @@ export function partOfView<T>(
 /** A change that names its dataset or view. */
 type AddressedChange = (Change | EncodedChange<unknown>) & { readonly dataset: unknown };
 
-/** The change in bytes, and the items that it is for, if it names a view. Any other change is returned as it is. */
+/** Converts a change of a view to a change in bytes of the underlying dataset. Any other change is returned as it is. */
 export function changeInBytes(change: AddressedChange): Change & { readonly dataset: unknown } {
-  // Only a view's change has a value that is no bytes.
+  // The cast is safe, because only a view's change can have a value other than bytes.
   return change.dataset instanceof EncodedDataset
     ? inBytes(change.dataset, change)
     : (change as Change & AddressedChange);
@@ -107,7 +107,7 @@ interface EncodedTypes<T> {
   readonly transaction: EncodedTransaction<T>;
 }
 
-/** Only code within the class can reach a view's items and codec. */
+/** Assigned in the class's static block, because only code within the class can reach a view's private fields. */
 let within: typeof partOfView;
 let inBytes: (
   view: EncodedDataset<unknown>,
@@ -122,7 +122,7 @@ export class EncodedDataset<T> implements ItemCalls<EncodedTypes<T>> {
   static {
     within = (view, partOf) => view.#within(partOf(view.#items));
     inBytes = (view, change) => {
-      // Getters of a class are no own fields.
+      // The fields are read by name, because a spread would miss the getters of a class.
       const { key, value, expiresMs, expiresAtMs, ephemeral } = change;
       return {
         ...change,
@@ -178,7 +178,7 @@ export class EncodedDataset<T> implements ItemCalls<EncodedTypes<T>> {
   ): Promise<boolean> {
     const expectation = expectationOf(this.#codec, expected);
     const encoded = this.#given(value);
-    // A second attempt comes later, and a codec may use its array again.
+    // Copies the bytes, because a codec may reuse its array before a retry.
     const own = isBytes(encoded) ? ownBytes("value", encoded) : encoded;
     const swap = (bytes?: Uint8Array): Promise<boolean> =>
       this.#items.compareAndSet(key, bytes, own, options);
@@ -290,7 +290,8 @@ function entryOf<T>(key: string, value: T, entry: Entry): EncodedEntry<T> {
 function textOf(key: Uint8Array): string {
   let bits = 0;
   for (let index = 0; index < key.length; index += 1) bits |= key[index] as number;
-  // A decoder would first move a short key out of the heap. `apply` takes any array-like of numbers.
+  // ASCII is decoded directly, because a decoder would first move a short key out of V8's heap. `apply` takes any
+  // array-like of numbers.
   if (bits < 0x80) return String.fromCharCode.apply(undefined, key as unknown as number[]);
   try {
     return utf8.decode(key);

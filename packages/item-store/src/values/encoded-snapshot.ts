@@ -1,4 +1,4 @@
-/* Views that only read: that of a snapshot, and that of a layer which makes its writes itself. */
+/* Read-only encoded views: for snapshots, and for layers that implement writes themselves. */
 import type { Encoding } from "./codecs.ts";
 import { type ByteItems, EncodedDataset } from "./encoded-dataset.ts";
 
@@ -10,7 +10,7 @@ export type EncodedSnapshot<T> = Pick<EncodedDataset<T>, Read>;
 /** The reads of a dataset in bytes. */
 export type ByteReads = Required<Pick<ByteItems, Read | "lifetime" | "view" | "pages" | "watch">>;
 
-/** The same with text keys and decoded values. */
+/** The reads of a dataset with text keys and decoded values. */
 export type EncodedReads<T> = Pick<EncodedDataset<T>, Read | "lifetime" | "watch">;
 
 const NO_WRITES = {

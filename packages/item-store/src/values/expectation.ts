@@ -1,6 +1,7 @@
 /*
- * The value that `compareAndSet` expects. One value has many forms in bytes: JSON may have other blanks or another order of fields, a codec
- * may read older forms, and one that encrypts never writes the same bytes twice. So bytes that differ are compared by what they decode to.
+ * The value that `compareAndSet` expects. One value has many forms in bytes: JSON may have different whitespace or another order of fields,
+ * a codec may read older forms, and one that encrypts never writes the same bytes twice. So bytes that differ are compared by what they
+ * decode to.
  */
 import { copyBytes, ownBytes } from "@holdfast/environment/internal";
 import { equalBytes } from "@holdfast/wire-format/internal";
@@ -13,7 +14,7 @@ export interface ByteSwap {
   readonly swap: (expected: Uint8Array) => Promise<boolean>;
 }
 
-/** What `compareAndSet` asks of an expected value. */
+/** An expected value of `compareAndSet`. */
 export interface Expected {
   /** True if these bytes hold the expected value; undefined stands for a missing item. @throws TypeError if that cannot be told. */
   isMetBy(stored: Uint8Array | undefined): boolean;
@@ -36,7 +37,8 @@ export class Expectation<T> implements Expected {
     if (equalBytes(stored, this.#bytes)) return true;
     const likeness = this.#likenessOf(stored);
     if (likeness === "same" || likeness === "different") return likeness === "same";
-    // A codec that always writes a value in one way has seen a difference, which the instances do not show.
+    // With a deterministic codec, different bytes mean different values, even if the instances do not show the
+    // difference.
     if (equalBytes(this.#rewritten(this.#bytes), this.#bytes)) return false;
     if (likeness === "alike") return true;
     throw new TypeError(
@@ -44,7 +46,7 @@ export class Expectation<T> implements Expected {
     );
   }
 
-  /** Each further round means that another write has changed the bytes, but not the value. */
+  /** Retries while the stored bytes differ from the tried ones, but decode to the expected value. */
   async swapIn({ get, swap }: ByteSwap): Promise<boolean> {
     for (let bytes: Uint8Array | undefined = this.#bytes; !(await swap(bytes));) {
       bytes = await get();
@@ -53,7 +55,10 @@ export class Expectation<T> implements Expected {
     return true;
   }
 
-  /** The expected value has passed the codec, which may have changed it, as JSON does with -0. So the stored one passes it too. */
+  /**
+   * Re-encodes the stored value before comparing. The expected value went through the codec too, which may normalize
+   * it, as JSON does with -0.
+   */
   #likenessOf(stored: Uint8Array): Likeness {
     let found: T, wanted: T;
     try {
@@ -61,7 +66,7 @@ export class Expectation<T> implements Expected {
       if (equalBytes(rewritten, this.#bytes)) return "same";
       [found, wanted] = [this.#decode(rewritten), this.#decode(this.#bytes)];
     } catch {
-      // What the codec cannot read or write is not the value that it has just written.
+      // A value that the codec cannot decode or encode differs from the expected one, which it has just encoded.
       return "different";
     }
     return likenessOf(found, wanted);
@@ -77,8 +82,8 @@ export class Expectation<T> implements Expected {
 }
 
 /**
- * An expected value that its codec refuses to write, but may have read: JSON has numbers that become Infinity, and any depth. Unless the
- * item holds it, it is a mistake of the caller, who gets the refusal.
+ * An expected value that its codec cannot encode, but may have decoded, such as JSON with a number that became Infinity or with very
+ * deep nesting. Unless the item holds that value, the caller gets the encoding error.
  */
 export class UnwritableExpectation<T> implements Expected {
   readonly #codec: Codec<T>;
@@ -105,7 +110,7 @@ export class UnwritableExpectation<T> implements Expected {
     try {
       return likenessOf(this.#codec.decode(copyBytes(stored)), this.#given.expected) === "same";
     } catch {
-      // What the codec cannot read is not a value that it has read.
+      // Bytes that the codec cannot decode do not hold the expected value.
       return false;
     }
   }

@@ -1,7 +1,7 @@
 /*
- * JSON that says what it cannot hold, and where.
+ * JSON encoding that reports which fields it cannot represent.
  *
- * `JSON.stringify` changes many values in silence, and it never returns from a value that shares its parts at each level. So one pass over
+ * `JSON.stringify` changes many values silently, and it never returns from a value that shares its parts at each level. So one pass over
  * the value comes first. That pass calls no getter and no `toJSON`, which may give something else the second time.
  */
 import { utf8, wrongType } from "@holdfast/environment/internal";
@@ -20,12 +20,18 @@ const LOSSES: ReadonlyMap<string, string> = new Map([
 
 const BOXES: ReadonlySet<string> = new Set(["Number", "String", "Boolean", "BigInt"]);
 
-/** The pass must not overflow the stack where `JSON.stringify` would not. It leaves deeper parts to that. */
+/**
+ * The depth limit of the check, which must not overflow the stack where `JSON.stringify` would not. Deeper parts are
+ * not checked.
+ */
 const DEPTH_MAX = 500;
 
 const BYTE_ORDER_MARK = 0xfeff;
 
-/** Half the cost of asking for a descriptor. Every runtime has it, but its types do not. */
+/**
+ * `__lookupGetter__` costs half as much as fetching a property descriptor. Every runtime has it, but TypeScript does
+ * not declare it.
+ */
 const getterOf = Reflect.get(Object.prototype, "__lookupGetter__") as (this: object, name: string) => unknown;
 
 /**
@@ -44,7 +50,7 @@ export function jsonOf(name: string, value: unknown): string {
     throw new TypeError(`${name} must be a value that JSON can hold: ${reason}`, { cause });
   }
   if (text === undefined) throw wrongType(name, "a value that JSON can hold", value);
-  // The text is made, so this pass only warns.
+  // A second pass calls the getters if the text suggests a loss. The text is final, so this pass can only warn.
   if (pass.hasSkippedGetter && /\{\}|null/.test(text)) new Pass(name, true).visit(value);
   return text;
 }
@@ -58,13 +64,16 @@ export function parseJson(bytes: Uint8Array): unknown {
 /** One pass over a value. It ends at the first refusal. */
 class Pass {
   refusal: Error | undefined;
-  /** What `JSON.stringify` will probably refuse. A program may have taught it to write a bigint, and its depth depends on the stack. */
+  /**
+   * The likely reason if `JSON.stringify` throws. It is no certain error: a program may define `toJSON` for bigint, and
+   * the depth limit depends on the stack.
+   */
   suspicion: string | undefined;
   hasSkippedGetter = false;
   readonly #path: (string | number)[];
   readonly #ancestors: object[] = [];
   readonly #callsGetters: boolean;
-  /** The text will be at least this long. */
+  /** A lower bound for the length of the JSON text. */
   #bytes = 0;
 
   constructor(name: string, callsGetters: boolean) {
@@ -75,7 +84,7 @@ class Pass {
   visit(value: unknown): void {
     if (typeof value !== "object") return this.#visitPrimitive(value);
     if (value === null) return;
-    // Its author has chosen how it is stored.
+    // An object with `toJSON` defines its own encoding, so only invalid dates are reported.
     if (typeof (value as { readonly toJSON?: unknown }).toJSON === "function") return this.#visitDate(value);
     const isArray = Array.isArray(value);
     if (!isArray && Object.getPrototypeOf(value) !== Object.prototype && !this.#visitInstance(value)) return;
@@ -106,7 +115,7 @@ class Pass {
         continue;
       }
       const part = (fields as Readonly<Record<string, unknown>>)[name];
-      // A field that is left out reads as undefined too.
+      // Omitting an undefined field loses nothing, since it reads back as undefined.
       if (part === undefined) continue;
       this.#bytes += name.length + 4;
       if (typeof part === "string") this.#bytes += part.length;
@@ -126,7 +135,7 @@ class Pass {
     if (type === "bigint") this.suspicion ??= `${placeOf(this.#path)} is a bigint`;
     else if (type === "number" && !Number.isFinite(value))
       warnOfLoss(this.#path, `is ${String(value)}, which JSON stores as null`);
-    // In place of the whole value, the others are refused.
+    // At the top level, undefined, a function or a symbol needs no warning, because `jsonOf` rejects it.
     else if (this.#path.length === 1) return;
     else if (type === "undefined") warnOfLoss(this.#path, "is undefined, which JSON stores as null");
     else if (type === "function" || type === "symbol")
@@ -138,7 +147,7 @@ class Pass {
       warnOfLoss(this.#path, "is an invalid Date, which JSON stores as null");
   }
 
-  /** True if JSON stores its fields, and they are worth a visit. */
+  /** Warns if JSON loses the content of an instance. Returns true if its fields should be checked too. */
   #visitInstance(value: object): boolean {
     const kind = isThenable(value) ? "Promise" : kindOf(value);
     if (BOXES.has(kind)) this.#visitPrimitive(value.valueOf());

@@ -1,9 +1,9 @@
-/* What can be told about an object of any realm from outside. */
+/* Classifies objects in ways that also work across realms. */
 
 /** The built-in classes whose content a program can read. */
 const OPEN_KINDS: ReadonlySet<string> = new Set(["Object", "Array", "Map", "Set", "Date", "RegExp"]);
 
-/** A use of a private field, but not the call of a private method. */
+/** Matches the use of a private field, but not the call of a private method. */
 const PRIVATE_FIELD = /\bthis\.#[\w$]+(?![\w$(])/;
 
 const withPrivateFields: WeakMap<object, boolean> = new WeakMap();

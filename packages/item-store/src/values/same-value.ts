@@ -9,7 +9,7 @@ import { hidesState, isPlain, kindOf } from "./kinds.ts";
 /** "alike": equal in all that can be seen, but with instances of classes. "unknown": some of those hide their state. */
 export type Likeness = "same" | "alike" | "unknown" | "different";
 
-/** How much two values have in common. */
+/** Compares two values deeply. */
 export function likenessOf(first: unknown, second: unknown): Likeness {
   const pairs: (readonly [unknown, unknown])[] = [[first, second]];
   const compared = new Map<object, Set<object>>();
@@ -37,11 +37,11 @@ export function likenessOf(first: unknown, second: unknown): Likeness {
   return likeness;
 }
 
-/** What an object holds beside its fields. */
+/** The internal content of an object apart from its fields, such as the entries of a Map. */
 function contentOf(value: object): unknown {
   const kind = kindOf(value);
   if (Array.isArray(value)) return value.length;
-  // The kind tells the class.
+  // `kind` identifies the class, so the casts are safe.
   if (kind === "Map" || kind === "Set") return [...(value as Iterable<unknown>)];
   if (kind === "RegExp" || kind === "Error") return (value as RegExp | Error).toString();
   const toJson: unknown = Reflect.get(value, "toJSON");
@@ -53,7 +53,7 @@ function contentOf(value: object): unknown {
 
 function bytesOf(value: object): Uint8Array | undefined {
   if (ArrayBuffer.isView(value)) return new Uint8Array(value.buffer, value.byteOffset, value.byteLength);
-  // The kind tells the class.
+  // `kindOf` identifies the class, so the cast is safe.
   return kindOf(value) === "ArrayBuffer" ? new Uint8Array(value as ArrayBuffer) : undefined;
 }
 

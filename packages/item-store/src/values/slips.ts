@@ -1,13 +1,13 @@
 /*
- * Values that an encoding would change in silence. A promise in place of a value is refused. What is lost inside a value is only warned
- * of, because programs may do well without it.
+ * Detects values that an encoding would silently change. A promise in place of a value is rejected. A loss inside a value causes only a
+ * warning, because the program may not need that part.
  */
 import { described, visible, warnProgrammer } from "@holdfast/environment/internal";
 
 /** The name of a value, and the names and indexes that lead to one of its fields. */
 export type FieldPath = readonly (string | number)[];
 
-/** Names of fields may be data, such as ids, and then have no end. */
+/** The maximum number of warnings. Field names may be data, such as ids, so their number is unbounded. */
 const WARNED_FIELDS_MAX = 20;
 
 /** A message shows this many steps from each end of a long path. */

@@ -1,4 +1,7 @@
-/* A watcher of an encoded view. A change that cannot be decoded ends the loop, and the position is then directly behind that change. */
+/*
+ * A watcher of an encoded view. A change that cannot be decoded ends the loop, and the position is then directly after
+ * that change.
+ */
 import type { Watcher, WatchEvent } from "../types/watch.ts";
 
 /** Decodes the changes of another watcher. */
@@ -6,7 +9,10 @@ export class DecodedWatcher<Event> implements Watcher<Event> {
   readonly ready: Promise<string>;
   readonly #inner: Watcher;
   readonly #decode: (event: WatchEvent) => Event;
-  /** Replaces the position of the inner watcher, which has passed the whole page. */
+  /**
+   * The position of a change that could not be decoded. It overrides that of the inner watcher, which is already at the
+   * end of the page.
+   */
   #stoppedAt: string | undefined;
 
   constructor(inner: Watcher, decode: (event: WatchEvent) => Event) {

@@ -1,7 +1,8 @@
 /*
  * The watchers that wait at the head of a log.
  *
- * A page wakes those whose prefix one of its keys has. The others sleep on and share one position, so they cost a write nothing.
+ * A new page wakes only the watchers whose prefix matches one of its keys. The others sleep on and share one position, so they
+ * cost a write nothing.
  */
 import { CancelledError, onAbort } from "@holdfast/environment/internal";
 import { keyName } from "../keys/key-names.ts";
@@ -9,11 +10,11 @@ import type { LogPage } from "./log-page.ts";
 import type { LogProblem } from "../ports/watch-ports.ts";
 import type { LogPosition } from "../types/watch.ts";
 
-/** One watcher, as a wait sees it. */
+/** The prefix and the callback of a waiting watcher. */
 export interface Listener {
-  /** Only changes of keys that begin with it end the wait. */
+  /** Only changes of keys that begin with this prefix end the wait. */
   readonly prefix: Uint8Array;
-  /** Is given a function that tells how far the wait has passed the changes of other keys. */
+  /** Called when the wait begins, with a function that returns the position up to which changes of other keys were skipped. */
   readonly onWait?: (passed: () => string | undefined) => void;
 }
 
@@ -22,13 +23,13 @@ interface Sleeper {
   fail(error: unknown): void;
 }
 
-/** Lasts as long as one of its watchers sleeps. */
+/** The shared wait at the head of one log. It lasts as long as any watcher is waiting. */
 export class HeadWait {
-  /** The position behind which the next page is awaited. */
+  /** The position after which the next page is awaited. */
   after: LogPosition;
-  /** Its text, once a page was passed. */
+  /** `after` as text, once a page has been skipped. */
   #passed: string | undefined;
-  /** By the length of their prefix, and then by its name. */
+  /** The waiting watchers, by the length of their prefix and then by the prefix. */
   readonly #sleepers: Map<number, Map<string, Set<Sleeper>>> = new Map();
 
   constructor(after: LogPosition) {
@@ -69,7 +70,10 @@ export class HeadWait {
     });
   }
 
-  /** Gives the next page to those whom it concerns. A problem, a gap and the empty page after a long wait concern all. */
+  /**
+   * Delivers a page to the watchers whose prefix it matches. A problem, a gap, or the empty page after a timeout goes
+   * to all watchers.
+   */
   pass(page: LogPage | LogProblem): void {
     if (typeof page === "string" || page.isBeforeGap || page.changes.length === 0) {
       for (const sleeper of this.#all()) sleeper.wake(page);

@@ -42,9 +42,9 @@ export interface LoggedChange {
 
 /** The value of a row. */
 export interface LogRow {
-  /** They have consecutive places. None: the log had no room for a transaction. */
+  /** The changes, at consecutive places. An empty list marks a gap, where the log had no room for a transaction. */
   readonly changes: readonly LoggedChange[];
-  /** The value of its only change goes on in the next row. */
+  /** True if the value of the row's only change continues in the next row. */
   readonly isContinued: boolean;
 }
 

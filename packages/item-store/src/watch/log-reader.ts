@@ -1,8 +1,8 @@
 /*
  * Reads logs from the server, for all watchers of one member.
  *
- * Watchers pull pages, so nothing queues for a slow one. Those at the head of a log share one waiting request (head-wait.ts). Those behind it take turns,
- * and find the pages that others have fetched.
+ * Watchers pull pages, so nothing queues for a slow one. Those at the head of a log share one waiting request (head-wait.ts). Watchers that
+ * lag behind fetch one at a time, and reuse the pages that others have fetched.
  */
 import { Mutex } from "@holdfast/environment/internal";
 import { HeadWait, type Listener } from "./head-wait.ts";
@@ -10,13 +10,13 @@ import { LogPage } from "./log-page.ts";
 import { type LogProblem, WATCHED_DATASETS_MAX, type WatchPorts } from "../ports/watch-ports.ts";
 import type { LogPosition } from "../types/watch.ts";
 
-/** The newest pages that are kept, of all logs together. An older one costs a request. */
+/** The limits of the cache of recent pages, for all logs together. An older page costs a request. */
 const PAGES_MAX = 256;
 const PAGES_BYTES_MAX = 8 * 1024 * 1024;
 
 const OF_ALL_KEYS: Listener = { prefix: new Uint8Array(0) };
 
-/** What a member knows of one log. */
+/** A member's state for reading one log. */
 interface Feed {
   readonly dataset: bigint;
   head: bigint;
@@ -38,7 +38,7 @@ export class LogReader {
     this.check = check;
   }
 
-  /** Where a watch begins. A position that this member has just seen costs no request. */
+  /** Returns the validated start position of a watch. A position that this member has just seen costs no request. */
   async open(dataset: bigint, from: LogPosition | undefined): Promise<LogPosition | LogProblem> {
     if (from !== undefined && this.#isKnown(dataset, from)) return from;
     const { problem, head } = await this.#ports.open(dataset, from);
@@ -47,7 +47,10 @@ export class LogReader {
     return from ?? head;
   }
 
-  /** The page with the change behind a position, or a later one if none between them is for the listener. After a long wait it may be empty. */
+  /**
+   * Returns the page with the next change after a position, skipping pages that have none for the listener. After a
+   * timeout the page may be empty.
+   */
   async next(
     dataset: bigint,
     after: LogPosition,
@@ -63,7 +66,7 @@ export class LogReader {
     if (feed.waiting === undefined) void this.#wait(feed, (feed.waiting = new HeadWait(after)));
     const { waiting } = feed;
     if (waiting.after.place === after.place) return await waiting.join(listener, signal);
-    // The shared request is for an earlier place, so its problem need not be this watcher's.
+    // The shared request is for an earlier position, so a problem that it reports may not apply to this watcher.
     const page = await waiting.join(OF_ALL_KEYS, signal);
     return typeof page !== "string" && page.continues(after) ? page : new LogPage(after);
   }
@@ -104,11 +107,11 @@ export class LogReader {
     );
   }
 
-  /** The feed of a log that reaches at least to this position. */
+  /** Returns the state of a log, and advances its known head to at least this position. */
   #feedAt(dataset: bigint, { log, place }: LogPosition): Feed {
     let feed = this.#feeds.get(log);
     if (feed === undefined) {
-      // Half of them have ended by then. Forgetting the others costs a request each.
+      // At this size, at least half of the logs have ended. Forgetting the live ones costs one request each.
       if (this.#feeds.size >= 2 * WATCHED_DATASETS_MAX) this.#feeds.clear();
       feed = { dataset, head: place, waiting: undefined, turn: new Mutex() };
       this.#feeds.set(log, feed);

@@ -21,7 +21,7 @@ type Wanted = ReadonlyMap<CachedRange, LockMode>;
 
 const NO_LOGS: Wanted = new Map();
 
-/** J6: stands for changes that are missing. */
+/** J6: a row that marks missing changes. */
 const GAP: LogRow = { changes: [], isContinued: false };
 
 /** The present limits of a store. */
@@ -30,12 +30,12 @@ interface LogLimits {
   readonly takesLongValues: () => boolean;
 }
 
-/** Rows take slightly more than the changes that they log. */
+/** The size of a transaction with its log rows, relative to the transaction alone. Rows are slightly larger than their changes. */
 const LOGGED_FACTOR = 2.25;
 
 /** The logged writes of one store. */
 export class LogWriter {
-  /** Told when a log may have grown, here or at another member. */
+  /** Called when a log may have grown, here or at another member. */
   onChange: (dataset: bigint) => void = () => {};
   readonly #ports: Pick<StorePorts, "locks" | "watch">;
   readonly #ranges: LockRanges;
@@ -100,7 +100,7 @@ export class LogWriter {
     }
   }
 
-  /** The member gives up the lock that starts at this key, which may be that of a log. */
+  /** Called when the member loses a lock. If it is a log's lock, other members may now append to that log. */
   revoked(start: Key): void {
     if (start[0] === LOG_ZONE) this.onChange(datasetOf(start));
   }
@@ -122,7 +122,7 @@ export class LogWriter {
         if (range.start[0] === LOG_ZONE) tokens.set(datasetOf(range.start), writeSeq);
     if (tokens.size === 0) return transaction;
     const changes = changesByDataset(transaction.operations);
-    // A round of the lane may hold the log of a call that it has declined.
+    // A round of the lane may hold the log's lock for a call that it has declined.
     for (const dataset of tokens.keys()) if (!changes.has(dataset)) tokens.delete(dataset);
     const whole = this.#extend(transaction, tokens, (dataset) => rowsOf(changes.get(dataset) ?? []));
     const isDeleting =
@@ -155,7 +155,7 @@ export class LogWriter {
       for (const row of rowsFor(dataset)) {
         this.#count += BigInt(Math.max(1, row.changes.length));
         const value = LogRow.encode(row);
-        // The changes decide how durable their rows are.
+        // Log rows are relaxed, so that the logged changes alone decide the durability of the commit.
         operations.push({ key: logKey(dataset, (token << 64n) | this.#count), value, isRelaxed: true });
         seqs.push(token);
         itemsBytes += itemSizeBytes(value);
@@ -175,7 +175,10 @@ export class LogWriter {
     return logs;
   }
 
-  /** A write releases its locks when it is applied, even if its caller has given up. */
+  /**
+   * Wraps a log's lock so that its release calls `onChange`. A write releases its locks when it is applied, even if it
+   * was cancelled.
+   */
   #announcing({ range }: CachedRange, hold: StoreLockHold): StoreLockHold {
     return {
       writeSeq: hold.writeSeq,

@@ -13,25 +13,25 @@ import { USER_KEY_BYTES_MAX } from "../keys/user-key.ts";
 import { parsePosition } from "./position.ts";
 import type { Watcher, WatchEvent, WatchOptions } from "../types/watch.ts";
 
-/** The next changes, perhaps none, and the position behind them. */
+/** The next changes, perhaps none, and the position after them. */
 export interface WatchPage {
   readonly events: readonly WatchEvent[];
   readonly position: string;
-  /** About the size of all changes that it passes, also those of other keys. Only a member knows it. */
+  /** The approximate size of all changes that the page covers, including those of unwatched keys. It is set only on a member. */
   readonly passedBytes?: number;
 }
 
-/** "own": a source may pass over pages that have no change of the watched keys. */
+/** With "own", a source may skip pages that have no change of the watched keys. */
 export type WantedPages = "all" | "own";
 
 /** A watch that has begun. */
 export interface WatchSource {
   readonly start: string;
-  /** Waits for the page behind the last one. By default all are wanted. */
+  /** Waits for the next page. By default no page is skipped. */
   next(wanted?: WantedPages): Promise<WatchPage>;
-  /** The position up to which such a wait has passed over pages, if one has. */
+  /** The position up to which a pending `next` has skipped pages, if it has skipped any. */
   passed?(): string | undefined;
-  /** The loop has ended, perhaps during that wait. */
+  /** Called when the watch ends, possibly while `next` is pending. */
   stop?(): void;
 }
 
@@ -42,7 +42,7 @@ export interface WatchWish {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** How scans and other stores select keys. Ignoring one would watch everything. */
+/** Options with which scans and other databases select keys. They are rejected, because ignoring one would watch everything. */
 const FOREIGN_OPTIONS = ["key", "keys", "to", "gt", "gte", "lt", "lte", "start", "end"];
 
 const WATCH_OPTIONS: OptionChecks<WatchOptions> = {
@@ -78,17 +78,17 @@ export class PagedWatcher implements Watcher {
       this.#begun = source;
       return (this.#position = source.start);
     });
-    // The loop gets the error too, and its owner need not await both.
+    // Prevents an unhandled rejection. The loop gets the same error, so the caller need not await `ready`.
     this.ready.catch(() => {});
   }
 
   get position(): string | undefined {
     const { passed } = this;
-    // The positions of one log sort like their texts.
+    // The positions of one log can be compared as strings.
     return passed !== undefined && passed > (this.#position ?? "") ? passed : this.#position;
   }
 
-  /** As in {@link WatchSource}: no change of the watched keys before it is still to come. */
+  /** The position up to which the source has skipped pages. All watched changes before it have been delivered. */
   get passed(): string | undefined {
     return this.#begun?.passed?.();
   }
@@ -114,7 +114,7 @@ export class PagedWatcher implements Watcher {
     for await (const { events } of this.steps("own")) if (events.length > 0) yield events;
   }
 
-  /** Like {@link pages}, and also each page that only moves the position. */
+  /** Like {@link pages}, but includes empty pages that only advance the position. */
   async *steps(wanted: WantedPages = "all"): AsyncGenerator<WatchPage, void, void> {
     for await (const page of this.#pages(wanted)) {
       this.#position = page.position;

@@ -4,7 +4,7 @@ import type { LogPosition } from "../types/watch.ts";
 
 const FORM = /^([0-9a-f]{16})-([0-9a-f]{16})-([0-9a-f]{16})$/;
 
-/** The text of a position. Its length is fixed, so a part of it is never taken for an earlier position. */
+/** The text of a position. Its length is fixed, so a truncated text is never mistaken for an earlier position. */
 export function positionText({ log, place }: LogPosition): string {
   return `${hexId(log)}-${hexId(place >> 64n)}-${hexId(BigInt.asUintN(64, place))}`;
 }

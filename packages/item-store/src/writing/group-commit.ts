@@ -12,8 +12,8 @@
  *
  * If the journal has no room because the volume is full, only the affected transaction is refused, before any of it is written.
  *
- * The first transaction may have to wait for space. It does so without the turn, so that locks can be written back, and transactions under
- * other locks pass it (overtaking.ts). Those calls that cannot pass limit its wait (hold-up.ts).
+ * The first transaction may have to wait for space. It does so without the commit mutex, so that locks can be written back, and
+ * transactions under other locks overtake it (overtaking.ts). Its wait is limited if it blocks other calls (hold-up.ts).
  */
 import {
   after,
@@ -37,21 +37,27 @@ import { isShortOfSpace } from "../flushing/shortage.ts";
 import type { Operation } from "../types/operation.ts";
 import { WriteBack } from "./write-back.ts";
 
-/** Items of one group, 1 MiB, unless a single transaction is longer: bounds how long the first of a group waits. */
+/**
+ * The maximum size of a group's items, unless a single transaction is larger. It bounds the latency of the group's
+ * first transaction.
+ */
 export const GROUP_BYTES_MAX = 1_048_576;
 
 /** Default limit of what may queue for the journal, 64 MiB. */
 export const COMMIT_QUEUE_BYTES_MAX: number = 64 * 1024 * 1024;
 
-/** J8: bytes of rows of logs that may use the reserve for deletions in one epoch. More could fill it, and only a flush can free them. */
+/**
+ * J8: the maximum bytes of change-log rows that may use the reserve for deletions in one epoch. More could fill it, and
+ * only a flush can free them.
+ */
 const RESERVED_ROWS_BYTES_MAX = 32_768;
 
-/** Pause between two looks at the queue while its first transaction waits for space, in milliseconds. */
+/** The interval at which the queue is checked while its first transaction waits for space, in milliseconds. */
 const LOOK_AGAIN_MS = 100;
 
 /** A transaction ready to be committed; its locks are held until `done` is called. */
 export interface Submission {
-  /** Unchanged until `done`. */
+  /** The writes, which must not be modified until `done` is called. */
   readonly operations: readonly Operation[];
   /** `seq` of each operation. */
   readonly seqs: readonly bigint[];
@@ -59,9 +65,9 @@ export interface Submission {
   readonly itemsBytes: number;
   /** True if all operations are deletions or count as such. They may use the reserve for deletions. */
   readonly isDeletesOnly: boolean;
-  /** For deletions in watched datasets: the same with gaps in place of their rows. That may always use the reserve. */
+  /** For deletions in watched datasets: a smaller form with gap markers in place of the log rows. It may always use the reserve. */
   readonly lean?: Items | undefined;
-  /** The locks of all that it has read and writes. */
+  /** The locks of all keys that the transaction has read or writes. */
   readonly locks: readonly HeldLocks[];
   /** Called once: without an error when the transaction is durable, checked and applied. */
   done(error?: unknown): void;
@@ -69,7 +75,7 @@ export interface Submission {
 
 type Items = Pick<Submission, "operations" | "seqs" | "itemsBytes">;
 
-/** What the commit works with. */
+/** The dependencies and options of {@link GroupCommit}. */
 export interface GroupCommitOptions {
   readonly journal: Journal;
   readonly memtables: Memtables;
@@ -83,21 +89,21 @@ export interface GroupCommitOptions {
   readonly mayRelax?: (() => boolean) | undefined;
   /** The newest cut that the member knows. */
   cut(): number;
-  /** Told of each group after its check, before anybody can learn of it. It may end the store. */
+  /** Called for each group after its check, before its writes become visible. It may end the store. */
   publish?(group: readonly { readonly items: Items }[]): void;
-  /** Told of each key in the step that puts it into the memtable. */
+  /** Called for each key, synchronously with its insertion into the memtable. */
   onWritten?(key: Operation["key"], cut: number): void;
-  /** Told of each item with a lifetime that enters the memtable. */
+  /** Called for each item with a lifetime that enters the memtable. */
   onLifetime(stored: Uint8Array): void;
-  /** Told once when a group failed. */
+  /** Called once when a group has failed. */
   failed(error: unknown): void;
 }
 
 interface Queued extends EntrySize {
   readonly submission: Submission;
-  /** What is written: the submission, or its lean form. */
+  /** The items to write: those of the submission, or of its `lean` form. */
   readonly items: Items;
-  /** Its place in the order of effect, from 1. */
+  /** The transaction's position in the commit order, counted from 1. */
   readonly position: number;
 }
 
@@ -108,29 +114,29 @@ interface Waiting {
   readonly sinceMs: number;
 }
 
-/** The queue before the journal of one store. */
+/** Queues the transactions of one store, and commits them to its journal in groups. */
 export class GroupCommit {
   readonly #options: GroupCommitOptions;
   #queue: Queued[] = [];
   #group: Queued[] = [];
-  /** Where the entry of that group ends. */
+  /** The journal position after the entry of the current group. */
   #groupEnd: JournalEnd = { epoch: 0n, entryCount: 0 };
   #queuedBytes = 0;
   #position = 0;
   readonly #waiters: { readonly position: number; readonly resolve: () => void }[] = [];
-  /** Rows that have used the reserve in an epoch. */
+  /** The bytes of change-log rows that have used the reserve in an epoch. */
   #reservedRows = { epoch: 0n, sizeBytes: 0 };
-  /** The last epoch in which rows found no room. Its further deletions do not wait for some. */
+  /** The last epoch in which change-log rows found no space. Its later deletions drop their rows instead of waiting. */
   #leanEpoch: bigint | undefined;
-  /** The first transaction, while it waits for space without the turn. */
+  /** The first transaction, while it waits for space without holding the commit mutex. */
   #waiting: Waiting | undefined;
-  /** True if the last group has passed it, and the next one may too. */
+  /** True if the last group overtook the waiting transaction, so that the next group may too. */
   #wasPassed = false;
   readonly #holdUp: HoldUp;
   readonly #writeBack: WriteBack;
-  /** While it is set, no group begins. */
+  /** Set by {@link holdUntil}. No group begins while it is set. */
   #hold: { readonly untilMs: number; readonly over: Promise<void> } | undefined;
-  /** "due": groups begin after this microtask, so that transactions of the same turn join the first one. */
+  /** "due" means that committing starts in a microtask, so that transactions submitted in the same tick share the first group. */
   #pumping: "no" | "due" | "running" = "no";
   #failure: unknown;
   #closed: Error | undefined;
@@ -148,7 +154,7 @@ export class GroupCommit {
     });
   }
 
-  /** Transactions submitted so far: a position in the order of effect. */
+  /** The number of transactions submitted so far, which serves as a position in the commit order. */
   get position(): number {
     return this.#position;
   }
@@ -164,7 +170,7 @@ export class GroupCommit {
     const { clock } = this.#options;
     const waitMs = untilMs - clock.wallMs();
     if (waitMs <= 0) return;
-    // The wall clock counts whole milliseconds.
+    // One millisecond is added, because the wall clock rounds down.
     const over = sleep(clock, waitMs + 1).then(() => {
       if (this.#hold?.over === over) this.#hold = undefined;
     });
@@ -172,10 +178,10 @@ export class GroupCommit {
   }
 
   /**
-   * Appends a transaction to the order of effect.
+   * Appends a transaction to the commit order.
    *
    * @throws {@link CommitQueueFullError} `ERR_HOLDFAST_COMMIT_QUEUE_FULL`: nothing was queued, try again later. After
-   *   {@link close} what that was given.
+   *   {@link close} it throws the error that was passed there.
    */
   submit(submission: Submission): void {
     if (this.#closed !== undefined) throw this.#closed;
@@ -220,7 +226,10 @@ export class GroupCommit {
     this.#writeBack.stop();
   }
 
-  /** Makes all acknowledged writes durable. A failure with unflushed entries ends the commit, so that a replay saves what the cache still has. */
+  /**
+   * Makes all acknowledged writes durable. A failure with unflushed entries ends the commit, so that a replay saves
+   * what the page cache still has.
+   */
   flush(): Promise<void> {
     const { journal } = this.#options;
     return journal
@@ -228,7 +237,7 @@ export class GroupCommit {
       .catch((error: unknown) => (journal.hasUnflushed ? this.#endWith(error) : Promise.reject(error)));
   }
 
-  /** Takes a transaction out again that is in no group yet; false when it is too late. */
+  /** Removes a transaction from the queue. Returns false if it has already joined a group. */
   withdraw(submission: Submission): boolean {
     const index = this.#queue.findIndex((queued) => queued.submission === submission);
     if (index < 0) return false;
@@ -252,15 +261,14 @@ export class GroupCommit {
     return this.#settledPosition() >= position;
   }
 
-  /** Resolves when that is so. */
+  /** Resolves when {@link isSettled} is true for `position`. */
   settled(position: number): Promise<void> {
     if (this.isSettled(position)) return DONE;
     return new Promise((resolve) => this.#waiters.push({ position, resolve }));
   }
 
   /**
-   * Resolves when no group is under way that began before the call, and a replay would give all earlier groups the cuts that they have
-   * taken (U2).
+   * Resolves when no group is in flight that began before the call, and a replay would give all earlier groups their final cuts (U2).
    *
    * @throws the error of a full volume, or what ended the commit.
    */
@@ -269,7 +277,7 @@ export class GroupCommit {
     if (!(await turn.run(() => this.#noteCut()))) await memtables.flush();
   }
 
-  /** Fails everything that waits, now and later. With a `receipt`, the group under way gets the outcome that it tells. */
+  /** Fails all queued and future transactions. If a `receipt` is given, it decides the outcome of the group in flight. */
   fail(error: unknown, receipt?: Promise<Receipt>): void {
     this.#failure ??= error;
     this.#writeBack.stop();
@@ -308,7 +316,10 @@ export class GroupCommit {
     this.#pumping = "no";
   };
 
-  /** Waits for a change while the first transaction waits for space, unless there was one since `position` was the last. */
+  /**
+   * Sleeps while the first transaction waits for space, unless a new one was submitted after `position` or a group has
+   * just overtaken it.
+   */
   async #pause(waiting: Waiting, position: number): Promise<void> {
     this.#holdUp.look(waiting, () => this.#isHoldingUp());
     if (position === this.#position && !this.#wasPassed)
@@ -327,11 +338,15 @@ export class GroupCommit {
     return this.#options.memtables.hasRoom(queued, queued.submission.operations);
   }
 
-  /** Writes an entry without items if the journal needs one. False if its epoch has no room for that, and must be recorded instead. */
+  /**
+   * Writes an entry without items if that is needed to record the last entry's final cut. False if its epoch has no
+   * room for that, and must be flushed to segments instead.
+   */
   async #noteCut(): Promise<boolean> {
     const { journal } = this.#options;
     if (this.#failure !== undefined) throw this.#failure;
-    // W26: a loss of power must neither take a write out of a snapshot, nor the entry that keeps one out.
+    // W26: a power loss must lose neither a write that belongs to a snapshot, nor the entry that excludes a write from
+    // it.
     if (journal.hasUnflushed) await this.flush();
     if (journal.misnumberedEpoch === undefined) return true;
     if (journal.misnumberedEpoch !== journal.epoch || !journal.hasRoom(0)) return false;
@@ -340,7 +355,10 @@ export class GroupCommit {
     return true;
   }
 
-  /** W23. An epoch that has ended or is full needs no proof, because its items are on their way into segments. */
+  /**
+   * W23: writes an empty entry which records that earlier ones are durable. An epoch that has ended or is full needs no
+   * proof, because its items are on their way into segments.
+   */
   async #proveFlush(): Promise<void> {
     const { journal } = this.#options;
     if ((this.#failure ?? this.#closed) !== undefined || !journal.lacksProof) return;
@@ -349,7 +367,10 @@ export class GroupCommit {
     await journal.append(undefined, this.#options.cut(), "relaxed").catch(this.#endWith);
   }
 
-  /** Ends the commit before the turn passes on: its next holder must not take a failed group for a finished one. */
+  /**
+   * Fails the commit queue before the mutex is released, so that the next holder cannot mistake a failed group for a
+   * finished one.
+   */
   readonly #endWith = (error: unknown): never => {
     this.#options.failed(error);
     this.fail(error);
@@ -405,11 +426,12 @@ export class GroupCommit {
     let before: Promise<void> | undefined;
     let checked: Promise<void> | undefined;
     const checkBefore = (): Promise<void> => (before ??= handled(journal.checkBefore()));
-    // If the write fails, its error comes first.
+    // The check is awaited after the write, so that an error of the write takes precedence.
     const check = (): Promise<void> => (checked ??= handled(this.#check(checkBefore())));
     const durability = this.#writeBack.durabilityOf(this.#group);
     const appended = journal.append(() => void check(), this.#options.cut(), durability);
-    // This read follows the write by a microtask, so both are under way together. Not over a network: the write may wait for a new connection.
+    // Starts the read-back a microtask after the write, so that both are in flight together. A network device is
+    // excluded, because its write may wait for a new connection.
     if (appended !== DONE && journal.isLocal) void DONE.then(() => void checkBefore());
     return after(durability === "strict" ? appended : after(appended, () => this.#writeBack.wrote()), check);
   };
@@ -419,7 +441,7 @@ export class GroupCommit {
     return after(this.#options.checkCommitted(), () => before);
   }
 
-  /** Makes room for the first of the queue, lets it wait for space, or refuses it. */
+  /** Makes room for the first queued transaction, lets it wait for space, or refuses it. */
   async #makeRoom(): Promise<void> {
     const first = this.#queue[0];
     const waiting = this.#waiting;
@@ -438,7 +460,7 @@ export class GroupCommit {
       if (!this.#hasRoom(first)) waiting?.wait.check();
       const sinceMs = waiting?.sinceMs ?? this.#options.clock.now();
       const wait = await memtables.makeRoom(first, submission.operations);
-      // It may have been cancelled meanwhile.
+      // The transaction may have been cancelled meanwhile.
       if (this.#queue[0] !== first) wait?.abandon();
       else if (wait !== undefined) this.#waiting = { submission, wait, sinceMs };
       else if (waiting !== undefined) this.#holdUp.relieved();
@@ -459,13 +481,13 @@ export class GroupCommit {
         .filter(
           (other) => other === submission || (other.itemsBytes >= submission.itemsBytes && isAlike(other)),
         );
-      // Gone if it was cancelled meanwhile.
+      // `withdraw` returns false for a transaction that was cancelled meanwhile.
       for (const other of refused) if (this.withdraw(other)) other.done(error);
     }
     if (this.#queue[0] !== first) await this.#options.memtables.giveUpRoom();
   }
 
-  /** True if the rows of logged deletions are few enough for the reserve. */
+  /** Charges the change-log rows of deletions to the reserve. Returns false if they do not fit. */
   #reserveRows({ itemsBytes, lean }: Submission): boolean {
     if (lean === undefined) return false;
     const { epoch } = this.#options.journal;
@@ -476,7 +498,7 @@ export class GroupCommit {
     return true;
   }
 
-  /** J8: the queued deletions whose rows need room go on without them. */
+  /** J8: queued deletions whose change-log rows need space drop those rows, and log a gap instead. */
   #shedRows(): void {
     this.#leanEpoch = this.#options.journal.epoch;
     this.#queue = this.#queue.map((queued) => {
@@ -486,7 +508,10 @@ export class GroupCommit {
     });
   }
 
-  /** Moves the first transactions of the queue that fit one entry, or those that pass a waiting one, into the group and builds the entry. False if there is none. */
+  /**
+   * Moves the first transactions of the queue that fit one entry, or those that overtake a waiting one, into the group
+   * and builds the entry. False if there is none.
+   */
   #takeGroup(): boolean {
     const { journal, memtables } = this.#options;
     let count = 0;
@@ -539,7 +564,7 @@ export class GroupCommit {
   }
 }
 
-/** A step that is awaited later, or not at all after another error. */
+/** Suppresses the unhandled rejection of a promise that is awaited later, or never after another error. */
 function handled(step: Promise<void>): Promise<void> {
   if (step !== DONE) step.catch(() => {});
   return step;

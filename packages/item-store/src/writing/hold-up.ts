@@ -1,8 +1,8 @@
 /*
- * Limits how long a transaction waits for space, above all while it holds up calls that need none.
+ * Limits how long a transaction waits for space, above all while it blocks calls that need none.
  *
- * The transaction keeps its locks and its place in the order of effect, so reads and writes under the same locks wait with it. It is refused
- * instead, but only on the server's word that space is short: a slow server or a fail-over refuses nothing.
+ * The transaction keeps its locks and its place in the commit order, so reads and writes under the same locks wait with it. It is refused
+ * instead, but only if the server confirms that space is short: a slow server or a fail-over refuses nothing.
  */
 import type { Clock } from "@holdfast/environment";
 import type { BlockWait } from "../flushing/block-wait.ts";
@@ -17,7 +17,10 @@ const WAIT_MS_MAX = 10_000;
 /** A shortage is over when no transaction has waited for so long, in milliseconds. */
 const SHORTAGE_MEMORY_MS = 3000;
 
-/** Follows one store's waits for space. All waits of one shortage share one limit, so a writer that keeps trying does not add them up. */
+/**
+ * Tracks one store's waits for space. All waits of one shortage share one limit, so a writer that keeps retrying cannot
+ * extend it.
+ */
 export class HoldUp {
   readonly #clock: Clock;
   readonly #space: StorePool;
@@ -30,12 +33,12 @@ export class HoldUp {
     this.#space = space;
   }
 
-  /** A transaction has got the blocks that it waited for. */
+  /** Called when a transaction has got its blocks, which ends the shortage. */
   relieved(): void {
     this.#lastMs = Number.NEGATIVE_INFINITY;
   }
 
-  /** Called again and again during a wait. Fails the wait if it has lasted, or held others up, for too long. */
+  /** Called periodically during a wait. Fails the wait if it has lasted, or held others up, for too long. */
   look(
     { wait, sinceMs }: { readonly wait: BlockWait; readonly sinceMs: number },
     isHoldingUp: () => boolean,

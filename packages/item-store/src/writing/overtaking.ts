@@ -1,5 +1,5 @@
 /*
- * Which transactions may pass one that waits for space.
+ * Decides which transactions may overtake one that waits for space.
  *
  * A transaction holds the locks of all that it reads and writes. Two without a common lock therefore commute, and may take effect in either
  * order. Under each lock the order of the queue is kept.
@@ -9,10 +9,13 @@ import { keysOfSpan } from "../ports/span-names.ts";
 import type { HeldLocks } from "../ports/store-ports.ts";
 import { rangeName, rangeNames } from "../keys/key-names.ts";
 
-/** Transactions that one search looks at: the search is repeated for each group. */
+/** The maximum number of transactions that one search examines. The search is repeated for each group. */
 const SEARCHED_MAX = 1024;
 
-/** The transactions of `queue`, in order, that `accepts` takes and that share no lock with an earlier one that stays. The first one stays. */
+/**
+ * The transactions that may overtake the first of `queue`, in order. Each is approved by `accepts`, and shares no lock
+ * with an earlier one that stays queued.
+ */
 export function overtakers<T extends { readonly submission: { readonly locks: readonly HeldLocks[] } }>(
   queue: readonly T[],
   accepts: (queued: T) => boolean,

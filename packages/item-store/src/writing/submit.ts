@@ -1,6 +1,6 @@
 /*
- * The way of a transaction into the order of effect: check its sizes, take its locks in key order, submit it, and hold
- * the locks until it is applied.
+ * The steps that bring a transaction into the commit queue: check its sizes, take its locks in key order, submit it,
+ * and hold the locks until it is applied.
  */
 import { type Cancel, CancelledError, type HoldfastError, onAbort } from "@holdfast/environment/internal";
 import { covers, type LockMode } from "@holdfast/lock-protocol";
@@ -16,9 +16,9 @@ import type { HeldLocks, StoreLockHold, StoreLocks } from "../ports/store-ports.
 /** Operations with their locks. */
 export interface LockedTransaction extends Pick<Submission, "operations" | "seqs" | "itemsBytes" | "lean"> {
   readonly held: HeldLocks;
-  /** Locks that the caller holds for it instead, and releases itself. */
+  /** Locks that the caller holds in place of `held`, and releases itself. */
   readonly borrowed?: readonly HeldLocks[];
-  /** True if it counts as a deletion although it has values. */
+  /** True if the transaction may use the reserve for deletions, although it writes values. */
   readonly usesReserve?: boolean | undefined;
 }
 
@@ -40,7 +40,7 @@ export function checkedSizeBytes(operations: readonly Operation[], maxBytes: num
   return sizeBytes;
 }
 
-/** Adds a lock to what is wanted; the stronger mode stays. */
+/** Adds a lock to `wanted`. If the range is already listed, the stronger mode wins. */
 export function want(wanted: Map<CachedRange, LockMode>, range: CachedRange, mode: LockMode): void {
   const already = wanted.get(range);
   if (already === undefined || !covers(already, mode)) wanted.set(range, mode);
@@ -69,7 +69,7 @@ export async function acquireAll(
   }
 }
 
-/** The same if all locks are cached. Nothing waits, so their order does not matter. */
+/** Like {@link acquireAll}, but returns undefined unless all locks are cached. Nothing waits, so their order does not matter. */
 export function tryAcquireAll(
   locks: StoreLocks,
   wanted: ReadonlyMap<CachedRange, LockMode>,
@@ -93,7 +93,7 @@ export function inKeyOrder(
   return [...wanted].sort(([a], [b]) => compareBytes(a.range.start, b.range.start));
 }
 
-/** Lets go of locks. */
+/** Releases all held locks. */
 export function releaseAll(held: HeldLocks): void {
   for (const hold of held.values()) hold.release();
 }
@@ -119,7 +119,7 @@ export function submit(
       operations: transaction.operations,
       seqs: transaction.seqs,
       itemsBytes: transaction.itemsBytes,
-      // The rows of a watched dataset have a rule of their own (J8).
+      // `usesReserve` does not cover change-log rows, which have their own share of the reserve (J8).
       isDeletesOnly:
         (transaction.usesReserve === true && transaction.lean === undefined) ||
         transaction.operations.every((write) => write.value === undefined),
@@ -139,7 +139,7 @@ export function submit(
       submission.done(error);
       return;
     }
-    // A store that has ended fails it at once.
+    // If the store has ended, the submission has already failed synchronously.
     if (isDone || signal === undefined) return;
     unwatch = onAbort(signal, () => {
       const cancelled = new CancelledError("the commit", { cause: signal.reason });

@@ -8,16 +8,19 @@ import type { Durability, Operation } from "../types/operation.ts";
 /** W25: the flush of a relaxed entry begins after this time. */
 const FLUSH_AFTER_MS = 500;
 
-/** W25: while an unflushed entry is this old, groups wait for the device. So a slow device does not widen the loss. */
+/**
+ * W25: while an unflushed entry is this old, groups wait for the device. So a slow device does not increase what a
+ * power failure can lose.
+ */
 const UNFLUSHED_MS_MAX = 1000;
 
-/** What the write-back works with. */
+/** The dependencies of {@link WriteBack}. */
 export interface WriteBackOptions {
   readonly journal: Journal;
   readonly clock: Clock;
-  /** False where all writes stay durable. */
+  /** Returns false if relaxed writes must be made durable like strict ones. */
   readonly mayRelax: () => boolean;
-  /** Writes an entry that calls the flushed ones stable, unless a group has done that. */
+  /** Writes an entry which records that the flushed entries are durable, unless a group has already done so. */
   readonly prove: () => Promise<void>;
   readonly failed: (error: unknown) => void;
 }
@@ -25,7 +28,7 @@ export interface WriteBackOptions {
 /** The relaxed entries of one journal. */
 export class WriteBack {
   readonly #options: WriteBackOptions;
-  /** When the oldest entry was written that no flush has begun for, and the oldest of the flush under way. */
+  /** The write times of the oldest entry that still awaits a flush, and of the oldest entry in the running flush. */
   #waitingSinceMs = Infinity;
   #flushingSinceMs = Infinity;
   #cancelTimer: Cancel | undefined;
@@ -46,7 +49,7 @@ export class WriteBack {
     return !isLate && mayRelax() ? "relaxed" : "strict";
   }
 
-  /** A relaxed entry is in the cache. */
+  /** Called after a relaxed entry has reached the page cache. Schedules its flush. */
   wrote(): void {
     if (this.#waitingSinceMs < Infinity) return;
     this.#waitingSinceMs = this.#options.clock.now();
