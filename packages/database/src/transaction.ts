@@ -107,7 +107,7 @@ export function transactWithin<R>(
       return Promise.reject(new ConflictError(TRANSACTION_ATTEMPTS_MAX));
     return membership.volume.transaction(async (inner) => {
       if (keepsEachWrite) inner.keepEachWrite?.();
-      if (outer !== undefined) inner.goAlone?.(outer.attempt?.turns?.());
+      if (outer !== undefined) inner.goAlone?.(outer.attempt?.reservations?.());
       const run = new Run({ inner, bound: { value, membership }, home, order });
       const runBody = (): Promise<R> => run.later.behind(() => body(run.within));
       let result: R;

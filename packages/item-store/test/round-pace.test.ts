@@ -6,7 +6,7 @@ import { RoundPace } from "../src/served/round-pace.ts";
 function afterTurns() {
   const clock = new ManualClock();
   const pace = new RoundPace(clock);
-  pace.turnUsed();
+  pace.reservationUsed();
   pace.played(4);
   return { clock, pace, begin: () => pace.gathered(1).then(() => clock.now()) };
 }

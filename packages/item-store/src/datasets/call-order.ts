@@ -6,7 +6,7 @@ import { Mutex } from "@holdfast/environment";
 
 /** Orders the calls of one attempt. It adds no overhead while no write is pending. */
 export class CallOrder {
-  #turn: Mutex | undefined;
+  #mutex: Mutex | undefined;
   #waitingCount = 0;
   #failure: { readonly error: unknown } | undefined;
 
@@ -17,7 +17,7 @@ export class CallOrder {
 
   /** True if a call has ever had to wait. */
   get hasQueued(): boolean {
-    return this.#turn !== undefined;
+    return this.#mutex !== undefined;
   }
 
   /** Begins a read after the earlier writes. Later calls do not wait for its result. */
@@ -29,7 +29,7 @@ export class CallOrder {
   /** Runs a call that reads and then writes. Later calls wait for it. */
   alone<T>(call: () => Promise<T>): Promise<T> {
     this.#waitingCount += 1;
-    return (this.#turn ??= new Mutex()).run(async () => {
+    return (this.#mutex ??= new Mutex()).run(async () => {
       try {
         return await call();
       } finally {
@@ -52,7 +52,7 @@ export class CallOrder {
   /** Resolves when all writes are made. @throws the first error of a call that returns nothing. */
   async finish(): Promise<void> {
     // Runs at least once even when idle, because the last call's error may not have been recorded yet.
-    do await this.#turn?.run(async () => {});
+    do await this.#mutex?.run(async () => {});
     while (!this.isIdle);
     if (this.#failure !== undefined) throw this.#failure.error;
   }

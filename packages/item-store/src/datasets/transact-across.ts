@@ -32,11 +32,11 @@ export interface TransactionAcross {
    * Lets the commit of this attempt overtake the member's other operations. Intended for a write that another transaction waits
    * for.
    *
-   * @param outerTurns - The `turns()` of that transaction. The commit does not wait for the keys that they reserve.
+   * @param outerReservations - The `reservations()` of that transaction. The commit does not wait for the keys that they reserve.
    */
-  goAlone?(outerTurns?: readonly bigint[]): void;
+  goAlone?(outerReservations?: readonly bigint[]): void;
   /** Identifies the reservations of keys that this attempt has after a conflict. Intended for `goAlone`. */
-  turns?(): readonly bigint[];
+  reservations?(): readonly bigint[];
   /** Makes the later calls of this attempt, and its commit, wait for `earlier`. Intended for layers that order operations themselves. */
   waitFor?(earlier: Promise<void>): void;
 }
@@ -108,8 +108,8 @@ function transactionOf(store: DatasetStore, run: Run, lives: Set<DatasetExistenc
     in: within,
     useReserve: () => run.inner.useReserve?.(),
     keepEachWrite: () => run.inner.keepEachWrite?.(),
-    goAlone: (outerTurns) => run.inner.goAlone?.(outerTurns),
-    turns: () => run.inner.turns?.() ?? [],
+    goAlone: (outerReservations) => run.inner.goAlone?.(outerReservations),
+    reservations: () => run.inner.reservations?.() ?? [],
     waitFor: (earlier) => run.order.writeAfterReading(() => earlier),
   };
 }

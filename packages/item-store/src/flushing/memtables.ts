@@ -60,7 +60,7 @@ const RESTING_BLOCKS = 32;
  * How long a transaction waits for blocks while it holds the commit mutex, in milliseconds. A server that has blocks
  * answers sooner.
  */
-const IN_TURN_MS_MAX = 100;
+const UNDER_MUTEX_MS_MAX = 100;
 
 /** The dependencies and options of {@link Memtables}. */
 export interface MemtableOptions {
@@ -70,7 +70,7 @@ export interface MemtableOptions {
   readonly cache: ReadCache;
   readonly renewal: ManifestRenewal;
   /** The mutex that each group commit holds. */
-  readonly turn: Mutex;
+  readonly commitMutex: Mutex;
   readonly bytesMax: number;
   /** Called once when a flush has failed. Nothing can be written afterwards. */
   failed(error: unknown): void;
@@ -227,7 +227,7 @@ export class Memtables {
    * @returns Blocks to keep in the pool for the remaining items.
    */
   async writeOut(): Promise<number> {
-    const { journal, turn, size } = this.#options;
+    const { journal, commitMutex, size } = this.#options;
     size.giveWay();
     if (this.#isResting && !this.#isAwaitingBlocks) await this.#shrinkJournal();
     const isWorthwhile =
@@ -236,7 +236,7 @@ export class Memtables {
       // A transaction that waits for blocks holds the commit mutex and depends on this flush: taking the mutex would
       // deadlock.
       if (this.#isAdmitting) this.#freeze();
-      else await turn.run(async () => this.#freezeIf(journal.epoch));
+      else await commitMutex.run(async () => this.#freezeIf(journal.epoch));
     }
     await this.#frozen?.recorded;
     // All blocks are kept, because a waiting transaction is still collecting them.
@@ -321,10 +321,10 @@ export class Memtables {
     const run = this.#run;
     this.#run = undefined;
     if (run !== undefined) {
-      await this.#inTurn(() => size.moveTo(run));
+      await this.#whileAdmitting(() => size.moveTo(run));
       return undefined;
     }
-    const blocks = await this.#inTurn(() => size.growFor(itemsBytes));
+    const blocks = await this.#whileAdmitting(() => size.growFor(itemsBytes));
     if (blocks === 0) return undefined;
     return await this.#waitBriefly(async (isWanted) => {
       if (!isWanted()) return;
@@ -344,14 +344,14 @@ export class Memtables {
     return this.#isAdmitting || this.#wait?.isOver === false;
   }
 
-  /** Returns the wait if it is not over within {@link IN_TURN_MS_MAX}. */
+  /** Returns the wait if it is not over within {@link UNDER_MUTEX_MS_MAX}. */
   async #waitBriefly(request: BlockRequest): Promise<BlockWait | undefined> {
     const wait = new BlockWait(request, this.#wait?.answered);
     this.#wait = wait;
     void wait.answered.finally(() => {
       if (this.#wait === wait) this.#wait = undefined;
     });
-    await this.#inTurn(() => wait.pause(this.#options.ports.clock, IN_TURN_MS_MAX));
+    await this.#whileAdmitting(() => wait.pause(this.#options.ports.clock, UNDER_MUTEX_MS_MAX));
     wait.check();
     return wait.isOver ? undefined : wait;
   }
@@ -366,7 +366,7 @@ export class Memtables {
     if (this.#active.rowCount === 0 && this.#frozen === undefined) await size.cutBack(journal.epoch);
   }
 
-  async #inTurn<T>(wait: () => Promise<T>): Promise<T> {
+  async #whileAdmitting<T>(wait: () => Promise<T>): Promise<T> {
     this.#isAdmitting = true;
     try {
       return await wait();
@@ -414,10 +414,10 @@ export class Memtables {
    */
   #writeDeletionsSoon(): void {
     if (this.#active.tombstoneCount < DELETIONS_MAX || this.#hasEnded) return;
-    const { turn, journal, ports } = this.#options;
+    const { commitMutex, journal, ports } = this.#options;
     this.#cancelDeletions ??= ports.clock.at(ports.clock.now() + DELETIONS_MS, () => {
       this.#cancelDeletions = undefined;
-      turn
+      commitMutex
         .run(async () => {
           if (this.#active.tombstoneCount >= DELETIONS_MAX) this.#freezeIf(journal.epoch);
         })
@@ -454,10 +454,10 @@ export class Memtables {
   }
 
   async #shrinkJournal(): Promise<void> {
-    const { size, turn } = this.#options;
+    const { size, commitMutex } = this.#options;
     if (!size.isLong) return;
     await this.flush();
-    await turn.run(async () => {
+    await commitMutex.run(async () => {
       this.#options.check();
       if (this.#active.rowCount === 0 && this.#frozen === undefined) await size.shrink();
     });
@@ -471,14 +471,14 @@ export class Memtables {
   }
 
   async #flushThrough(epoch: bigint, wait: (recorded: Promise<void>) => Promise<void>): Promise<void> {
-    const { journal, turn } = this.#options;
+    const { journal, commitMutex } = this.#options;
     while (journal.recordedEpoch < epoch) {
       if (this.#frozen !== undefined) {
         await wait(this.#frozen.recorded);
         continue;
       }
       // Another flush, or the commit itself, may have frozen this epoch while the mutex was awaited.
-      await turn.run(async () => this.#freezeIf(epoch));
+      await commitMutex.run(async () => this.#freezeIf(epoch));
     }
   }
 

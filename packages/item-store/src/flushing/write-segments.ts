@@ -32,7 +32,7 @@ import type { TableCursor } from "../memtable/table-cursor.ts";
 import { blocksFor } from "@holdfast/segment/internal";
 
 /** The number of items packed in one iteration of the event loop: under a millisecond of work. */
-const ITEMS_PER_TURN = 1024;
+const ITEMS_PER_ITERATION = 1024;
 
 /** Space counts as too fragmented after this many extents in a row that are too small for the next item. */
 const SMALL_EXTENTS_MAX = 8;
@@ -188,7 +188,7 @@ function holdsAll(extent: StoreExtent | undefined, itemsBytes: number): boolean 
 async function fill(writer: SegmentWriter, cursor: TableCursor, clock: Clock): Promise<boolean> {
   while (writer.addAt(cursor.position)) {
     if (!cursor.nextSync()) return false;
-    if (writer.itemCount % ITEMS_PER_TURN === 0) await clock.yield();
+    if (writer.itemCount % ITEMS_PER_ITERATION === 0) await clock.yield();
   }
   return true;
 }

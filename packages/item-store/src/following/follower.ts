@@ -145,12 +145,12 @@ export class Follower {
 
   /** Tries to follow these served ranges at once, for a read that is too long to be shipped. */
   async start(served: readonly Key[], signal: AbortSignal | undefined): Promise<void> {
-    const inTurn = async (): Promise<void> => {
+    const askWhenIdle = async (): Promise<void> => {
       while (this.#asking !== undefined) await this.#asking;
       const lacking = this.#lacking(served);
       if (lacking.length > 0) await this.#ask(lacking, []);
     };
-    await cancellable(inTurn(), signal, "the read");
+    await cancellable(askWhenIdle(), signal, "the read");
   }
 
   /** D36: called before the member reports to a new server. */

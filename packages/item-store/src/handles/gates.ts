@@ -88,7 +88,7 @@ export class Gate {
     signal: AbortSignal | undefined,
     verify: () => Promise<void>,
   ): Promise<T> {
-    const entered = this.#inTurn(async () => {
+    const entered = this.#serialized(async () => {
       checkLive(signal, WAIT);
       const hold = await this.#ports.locks.acquire(this.#range, "read", signal);
       try {
@@ -108,7 +108,7 @@ export class Gate {
     );
   }
 
-  async #inTurn<T>(task: () => Promise<T>): Promise<T> {
+  async #serialized<T>(task: () => Promise<T>): Promise<T> {
     this.#queuedCount += 1;
     try {
       return await this.#queue.run(task);

@@ -15,7 +15,7 @@ const REQUESTS_MAX = 2048;
 
 /** The budget of one store. */
 export class RequestBudget {
-  readonly #turn: Mutex = new Mutex();
+  readonly #mutex: Mutex = new Mutex();
   #openCount = 0;
   #waitingCount = 0;
   #room: Deferred<void> | undefined;
@@ -28,7 +28,7 @@ export class RequestBudget {
     if (this.#waitingCount === 0 && this.#openCount < REQUESTS_MAX) return await this.#count(ask());
     this.#waitingCount += 1;
     const cancelled = (): Error => new CancelledError("the wait for locks", { cause: signal?.reason });
-    const asked = this.#turn.run(async () => {
+    const asked = this.#mutex.run(async () => {
       while (this.#openCount >= REQUESTS_MAX) await (this.#room = deferred()).promise;
       this.#waitingCount -= 1;
       if (signal?.aborted === true) throw cancelled();

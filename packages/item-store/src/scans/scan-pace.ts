@@ -3,7 +3,7 @@
  */
 
 /** The bytes that scans read in one iteration of the event loop: a few milliseconds of work. */
-const BYTES_PER_TURN = 1_048_576;
+const BYTES_PER_ITERATION = 1_048_576;
 
 /** The fixed cost of an item and of a page, expressed in bytes. */
 const ITEM_BYTES = 128;
@@ -21,7 +21,7 @@ export class ScanPace {
   }): boolean {
     const rowCount = page.items.length + (page.omittedCount ?? 0);
     this.#workBytes += PAGE_BYTES + rowCount * ITEM_BYTES + page.sizeBytes;
-    if (this.#workBytes < BYTES_PER_TURN) return false;
+    if (this.#workBytes < BYTES_PER_ITERATION) return false;
     this.#workBytes = 0;
     return true;
   }

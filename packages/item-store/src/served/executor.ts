@@ -62,7 +62,7 @@ interface Work {
   readonly writes: readonly NamedItem[];
   readonly usesReserve: boolean;
   readonly failureCount: number | undefined;
-  readonly outerTurns?: readonly bigint[] | undefined;
+  readonly outerReservations?: readonly bigint[] | undefined;
 }
 
 interface Tentative extends Operation {
@@ -101,7 +101,7 @@ export class Executor implements OperationExecutor {
       committed: this.#rounds.known,
     });
     this.#procedures = new ProcedureExecutor(sources, {
-      turns: this.#kept.queues,
+      keyQueues: this.#kept.queues,
       sleepers: this.sleepers,
       expected: (item) => this.#expected(item),
       admitted: () => this.#tentative.values(),
@@ -134,8 +134,8 @@ export class Executor implements OperationExecutor {
       scan,
       call,
       failureCount,
-      turn,
-      outerTurns,
+      turn: reservation,
+      outerTurns: outerReservations,
     }: Shipment,
     caller: OperationCaller,
     slot: Slot | undefined,
@@ -152,11 +152,11 @@ export class Executor implements OperationExecutor {
       writes: writes.map(named),
       usesReserve,
       failureCount,
-      outerTurns,
+      outerReservations,
     };
     const names = this.#namesOf(work);
     if (isIncrement === true) return this.#increment(work, names, slot);
-    const place = this.#kept.resume(turn, caller.rid);
+    const place = this.#kept.resume(reservation, caller.rid);
     if (writes.length === 0)
       return ranges.length > 0 ? this.#confirmRanges(work, place) : this.#read(work, names, place);
     if (slot !== undefined) work.writes.push(named(slotItem(caller.rid, slot)));
@@ -234,27 +234,27 @@ export class Executor implements OperationExecutor {
   }
 
   #enter(
-    { caller: { rid }, reads, ranges, failureCount, outerTurns }: Work,
+    { caller: { rid }, reads, ranges, failureCount, outerReservations }: Work,
     names: readonly string[],
   ): KeyPlace {
     const mayKeep = failureCount !== undefined && reads.length + ranges.length > 0;
-    return this.#kept.enter(names, { rid, mayKeep, outerTurns });
+    return this.#kept.enter(names, { rid, mayKeep, outerReservations });
   }
 
-  #write(work: Work, names: readonly string[], turn: KeyPlace | undefined): Promise<ShipmentResult> {
+  #write(work: Work, names: readonly string[], reservation: KeyPlace | undefined): Promise<ShipmentResult> {
     const { queues } = this.#kept;
-    if (turn !== undefined) this.#pace.turnUsed();
-    const place = turn ?? this.#enter(work, names);
+    if (reservation !== undefined) this.#pace.reservationUsed();
+    const place = reservation ?? this.#enter(work, names);
     const answer = (verdict: Verdict): ShipmentResult | Promise<ShipmentResult> =>
       verdict === "conflict"
-        ? this.#giveTurn(work, this.#enter(work, names))
+        ? this.#reserveForRetry(work, this.#enter(work, names))
         : { outcome: OperateOutcome[verdict], items: [] };
-    const inTurn = (): Promise<ShipmentResult> => {
+    const withKeysHeld = (): Promise<ShipmentResult> => {
       const isPromising = work.reads.every((read) => this.#isExpected(read));
-      if (!isPromising && turn === undefined) return this.#giveTurn(work, place);
+      if (!isPromising && reservation === undefined) return this.#reserveForRetry(work, place);
       // A write under a reservation keeps its keys until it has entered a round, so that waiting writes cannot overtake
       // it.
-      const isKept = isPromising && turn !== undefined;
+      const isKept = isPromising && reservation !== undefined;
       const leave = (): void => queues.leave(place);
       const verdict = isPromising
         ? this.#admit(work, isKept ? leave : undefined)
@@ -262,7 +262,7 @@ export class Executor implements OperationExecutor {
       if (!isKept) leave();
       return verdict.then(answer);
     };
-    return place.ready?.promise.then(inTurn) ?? inTurn();
+    return place.ready?.promise.then(withKeysHeld) ?? withKeysHeld();
   }
 
   /** D26: executes an increment as a transaction on the server, starting from the value after all admitted writes. */
@@ -406,7 +406,7 @@ export class Executor implements OperationExecutor {
   }
 
   /** Validates that the keys and ranges of a read-only transaction are unchanged at one moment. A conflict gives no reservation. */
-  async #confirmRanges(work: Work, turn: KeyPlace | undefined): Promise<ShipmentResult> {
+  async #confirmRanges(work: Work, reservation: KeyPlace | undefined): Promise<ShipmentResult> {
     const { caller } = work;
     const holdTogether = async (): Promise<boolean> => {
       const held = await this.#acquire(work, this.#readLocksOf(work));
@@ -418,29 +418,33 @@ export class Executor implements OperationExecutor {
       }
     };
     const isValid = await this.#confirmed(holdTogether(), caller);
-    if (turn !== undefined) this.#kept.queues.leave(turn);
+    if (reservation !== undefined) this.#kept.queues.leave(reservation);
     if (isValid === undefined) return DECLINED;
     return { outcome: isValid ? OperateOutcome.done : OperateOutcome.conflict, items: [] };
   }
 
-  async #read(work: Work, names: readonly string[], turn: KeyPlace | undefined): Promise<ShipmentResult> {
+  async #read(
+    work: Work,
+    names: readonly string[],
+    reservation: KeyPlace | undefined,
+  ): Promise<ShipmentResult> {
     const { caller, reads, failureCount } = work;
-    if (turn !== undefined) await this.#awaitTentative(reads);
+    if (reservation !== undefined) await this.#awaitTentative(reads);
     const items = await this.#confirmed(this.#atOneMoment(reads, caller), caller);
-    if (turn !== undefined) this.#kept.queues.leave(turn);
+    if (reservation !== undefined) this.#kept.queues.leave(reservation);
     if (items === undefined || shippedBytes(items) > SHIPPED_BYTES_MAX) return DECLINED;
     const isSettled =
       failureCount === undefined ||
       items.every(({ value }, index) => isSameValue(value, reads[index]?.value));
     if (isSettled) return { outcome: OperateOutcome.done, items };
-    return await this.#giveTurn(work, this.#enter(work, names));
+    return await this.#reserveForRetry(work, this.#enter(work, names));
   }
 
   /**
    * Waits until `place` holds its keys, and reserves them if wanted. Replies with a conflict and the values for the
    * next attempt.
    */
-  async #giveTurn(work: Work, place: KeyPlace): Promise<ShipmentResult> {
+  async #reserveForRetry(work: Work, place: KeyPlace): Promise<ShipmentResult> {
     const { caller, reads, failureCount } = work;
     if (place.ready !== undefined) await place.ready.promise;
     // The next attempt scans committed items, so the writes that were admitted before its reservation must be among

@@ -21,10 +21,10 @@ export interface Arrival {
   readonly rid: bigint;
   /** True if the operation may get a reservation, and so hold its keys for long. */
   readonly mayKeep: boolean;
-  readonly outerTurns: readonly bigint[] | undefined;
+  readonly outerReservations: readonly bigint[] | undefined;
 }
 
-interface Turn {
+interface Reservation {
   readonly rid: bigint;
   readonly place: KeyPlace;
   readonly cancelEnd: Cancel;
@@ -35,10 +35,10 @@ export class KeptKeys {
   readonly queues: KeyQueues = new KeyQueues();
   readonly #clock: Clock;
   readonly #slowdown: () => number;
-  readonly #turns: Map<bigint, Turn> = new Map();
+  readonly #reservations: Map<bigint, Reservation> = new Map();
   /** For each queue of writes to a lock range, the range of keys that it guards while it has an entry. */
   readonly #guarded: Map<string, KeyRange> = new Map();
-  #lastTurn = 0n;
+  #lastReservation = 0n;
 
   constructor(clock: Clock, slowdown: () => number = () => 1) {
     this.#slowdown = slowdown;
@@ -70,10 +70,10 @@ export class KeptKeys {
    * Queues an operation. If a transaction's body waits for it, it runs within that transaction's reservation, and
    * overtakes waiting operations.
    */
-  enter(names: readonly string[], { rid, mayKeep, outerTurns = [] }: Arrival): KeyPlace {
+  enter(names: readonly string[], { rid, mayKeep, outerReservations = [] }: Arrival): KeyPlace {
     const outer: (KeyPlace | undefined)[] = [];
-    for (const turn of outerTurns) {
-      const kept = this.#turns.get(turn);
+    for (const reservation of outerReservations) {
+      const kept = this.#reservations.get(reservation);
       if (kept?.rid === rid) outer.push(kept.place);
     }
     if (outer.length === 0) return this.queues.enter(names, mayKeep ? "in-order" : "passing");
@@ -83,30 +83,34 @@ export class KeptKeys {
 
   /** Reserves the keys that `place` holds for a member, and returns the id of the reservation. */
   keep(place: KeyPlace, rid: bigint, failureCount: number): bigint {
-    this.#lastTurn += 1n;
-    const turn = this.#lastTurn;
+    this.#lastReservation += 1n;
+    const reservation = this.#lastReservation;
     const endMs =
       this.#clock.now() + this.#slowdown() * doublingPause(failureCount + 1, KEPT_MS_MIN, KEPT_MS_MAX);
-    this.#turns.set(turn, { rid, place, cancelEnd: this.#clock.at(endMs, () => this.#end(turn, rid)) });
-    return turn;
+    this.#reservations.set(reservation, {
+      rid,
+      place,
+      cancelEnd: this.#clock.at(endMs, () => this.#end(reservation, rid)),
+    });
+    return reservation;
   }
 
   /** Redeems a member's reservation, and returns its queue entry. Undefined if the reservation has expired. */
-  resume(turn: bigint | undefined, rid: bigint): KeyPlace | undefined {
-    const kept = turn === undefined ? undefined : this.#turns.get(turn);
-    if (turn === undefined || kept?.rid !== rid) return undefined;
+  resume(reservation: bigint | undefined, rid: bigint): KeyPlace | undefined {
+    const kept = reservation === undefined ? undefined : this.#reservations.get(reservation);
+    if (reservation === undefined || kept?.rid !== rid) return undefined;
     kept.cancelEnd();
-    this.#turns.delete(turn);
+    this.#reservations.delete(reservation);
     return kept.place;
   }
 
   /** Ends all reservations. */
   endAll(): void {
-    for (const [turn, { rid }] of this.#turns) this.#end(turn, rid);
+    for (const [reservation, { rid }] of this.#reservations) this.#end(reservation, rid);
   }
 
-  #end(turn: bigint, rid: bigint): void {
-    const place = this.resume(turn, rid);
+  #end(reservation: bigint, rid: bigint): void {
+    const place = this.resume(reservation, rid);
     if (place !== undefined) this.queues.leave(place);
   }
 }

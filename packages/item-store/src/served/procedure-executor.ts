@@ -42,7 +42,7 @@ export interface RunWrites {
 /** The services of the main executor that procedures use. */
 export interface Admission extends Pick<RunSources, "expected" | "admitted"> {
   /** The key queues, in which transactions hold their reservations. */
-  readonly turns: KeyQueues;
+  readonly keyQueues: KeyQueues;
   readonly sleepers: Sleepers;
   isLive(caller: OperationCaller): boolean;
   admit(run: RunWrites): Promise<Verdict>;
@@ -86,7 +86,7 @@ export class ProcedureExecutor {
     if (procedure === undefined) return DECLINED;
     const request: Request = { call, caller, slot, place: undefined };
     for (let runsCount = 0; runsCount < RUNS_MAX; runsCount += 1) {
-      const { verdict, reply, reads } = await this.#inTurn(procedure, request);
+      const { verdict, reply, reads } = await this.#runSerialized(procedure, request);
       const outcome = await verdict;
       if (outcome === "done")
         return { outcome: OperateOutcome.done, items: [{ key: call.key, value: reply }] };
@@ -96,7 +96,7 @@ export class ProcedureExecutor {
       if (reads !== undefined) await this.#admission.confirm(reads, caller);
     }
     await request.place?.ready?.promise;
-    if (request.place !== undefined) this.#admission.turns.leave(request.place);
+    if (request.place !== undefined) this.#admission.keyQueues.leave(request.place);
     return DECLINED;
   }
 
@@ -104,7 +104,7 @@ export class ProcedureExecutor {
    * Runs one attempt, serialized with the dataset's other requests. Those continue while this one waits for a
    * transaction's reservation.
    */
-  async #inTurn(procedure: Procedure, request: Request): Promise<Attempt> {
+  async #runSerialized(procedure: Procedure, request: Request): Promise<Attempt> {
     const kept = request.place;
     if (kept !== undefined) await kept.ready?.promise;
     const own = this.#datasets.enter([this.#sources.ranges.of(request.call.key).range.id], undefined);
@@ -116,7 +116,7 @@ export class ProcedureExecutor {
     } finally {
       this.#datasets.leave(own);
       if (kept !== undefined) {
-        this.#admission.turns.leave(kept);
+        this.#admission.keyQueues.leave(kept);
         request.place = undefined;
       }
     }
@@ -150,9 +150,9 @@ export class ProcedureExecutor {
     if (writes.length === 0) return { verdict: await admission.confirm(reads, caller), reply };
     if (
       request.place === undefined &&
-      writes.some(({ name }) => admission.turns.holderOf(name) !== undefined)
+      writes.some(({ name }) => admission.keyQueues.holderOf(name) !== undefined)
     ) {
-      request.place = admission.turns.enter(
+      request.place = admission.keyQueues.enter(
         writes.map(({ name }) => name),
         "passing",
       );

@@ -53,7 +53,9 @@ export class ProcedureRun implements ProcedureItems {
       else loading.push(this.#load(text, item));
     }
     if (loading.length > 0) await Promise.all(loading);
-    return keys.map((text) => this.#textOf((this.writes.get(text) ?? this.reads.get(text))?.value));
+    return keys.map((text) =>
+      this.#decodeUnlessExpired((this.writes.get(text) ?? this.reads.get(text))?.value),
+    );
   }
 
   async scan({ from, to, limit }: TextRange): Promise<readonly TextItem[]> {
@@ -66,7 +68,7 @@ export class ProcedureRun implements ProcedureItems {
     const rows = new Map([...committed, ...newer].map((row) => [keyName(row.key), row]));
     const items: TextItem[] = [];
     for (const row of [...rows.values()].sort((a, b) => compareBytes(a.key, b.key))) {
-      const value = items.length < limit ? this.#textOf(row.value) : undefined;
+      const value = items.length < limit ? this.#decodeUnlessExpired(row.value) : undefined;
       if (value !== undefined) items.push({ key: utf8.decode(userKeyBytes(row.key)), value });
     }
     return items;
@@ -96,7 +98,7 @@ export class ProcedureRun implements ProcedureItems {
   }
 
   /** Decodes a value, unless it had expired when the run began. The items of a procedure are never ephemeral. */
-  #textOf(stored: Uint8Array | undefined): string | undefined {
+  #decodeUnlessExpired(stored: Uint8Array | undefined): string | undefined {
     if (stored === undefined || (hasLifetime(stored) && readLifetime(stored).endMs <= this.nowMs))
       return undefined;
     return utf8.decode(userValueOf(stored));

@@ -21,7 +21,7 @@ export class RoundPace {
    * again at once.
    */
   #expectedCount = 0;
-  #hasSeenTurn = false;
+  #hasSeenReservation = false;
   #endWait: (() => void) | undefined;
 
   constructor(clock: Clock, device: Pick<BlockDevice, "isBlocking"> = {}) {
@@ -30,8 +30,8 @@ export class RoundPace {
   }
 
   /** Called when a transaction has retried under its reservation. */
-  turnUsed(): void {
-    this.#hasSeenTurn = true;
+  reservationUsed(): void {
+    this.#hasSeenReservation = true;
   }
 
   /** Called when a write is queued. Ends the wait once enough writes have arrived. */
@@ -41,8 +41,8 @@ export class RoundPace {
 
   /** Called after a round. `activeCount` is the number of its writes plus the queued ones. */
   played(activeCount: number): void {
-    this.#expectedCount = this.#hasSeenTurn ? activeCount : 0;
-    this.#hasSeenTurn = false;
+    this.#expectedCount = this.#hasSeenReservation ? activeCount : 0;
+    this.#hasSeenReservation = false;
   }
 
   /** Resolves when the next round should begin. */

@@ -80,8 +80,8 @@ export function guardedTransaction(inner: LivingTransaction, valueBytesMax: numb
     scanLiving: (scan) => inner.scanLiving({ ...scan, range: copyRange("range", scan.range) }),
     useReserve: () => inner.useReserve?.(),
     keepEachWrite: () => inner.keepEachWrite?.(),
-    goAlone: (outerTurns) => inner.goAlone?.(outerTurns),
-    turns: () => inner.turns?.() ?? [],
+    goAlone: (outerReservations) => inner.goAlone?.(outerReservations),
+    reservations: () => inner.reservations?.() ?? [],
     put: (key, value, durability) =>
       inner.put(ownKey("key", key), ownValue("value", value, valueBytesMax), durability),
     del: (key, durability) => inner.del(ownKey("key", key), durability),

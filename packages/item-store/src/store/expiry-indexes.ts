@@ -19,7 +19,7 @@ import type { ItemTable } from "../memtable/item-table.ts";
 import { type Ends, hasEnded } from "../lifetimes/lifetimes.ts";
 
 /** The number of rows that are read in one iteration of the event loop. */
-const ROWS_PER_TURN = 4096;
+const ROWS_PER_ITERATION = 4096;
 
 /** Tracks the rows of a memtable that have a lifetime and have not expired yet. */
 export class TableExpiryIndex {
@@ -122,7 +122,7 @@ export class SegmentExpiryIndex {
       readAtMs = next.sort((a, b) => a.endMs - b.endMs).splice(keptMax)[0]?.endMs ?? readAtMs;
     };
     for (let count = 1; cursor.nextSync() ?? (await cursor.next()); count += 1) {
-      if (count % ROWS_PER_TURN === 0) await pause();
+      if (count % ROWS_PER_ITERATION === 0) await pause();
       const lifetime = lifetimeAt(cursor.position);
       if (lifetime === undefined || hasEnded(lifetime, this.#reported)) continue;
       const { endMs, owner } = lifetime;

@@ -54,7 +54,7 @@ import { ownOperations } from "../handles/own-operations.ts";
 import type { LiveStore } from "../handles/stores.ts";
 
 /** Cached reads yield to the event loop after this many, so that a tight loop of them cannot block a lock's revocation. */
-const WARM_READS_PER_TURN = 1000;
+const WARM_READS_PER_ITERATION = 1000;
 
 /** The current resource use of a store. */
 export interface ItemStoreStats {
@@ -176,8 +176,8 @@ export class ItemStore implements LiveStore {
     checkLive(signal, "the read");
     if (this.#isOver) return this.#refuse();
     this.#warmReadCount += 1;
-    if (this.#warmReadCount % WARM_READS_PER_TURN === 0)
-      return this.#viewNextTurn(copyBytes(key), read, signal);
+    if (this.#warmReadCount % WARM_READS_PER_ITERATION === 0)
+      return this.#viewAfterYield(copyBytes(key), read, signal);
     const known = this.#atOnce(key);
     return known === UNKNOWN ? this.#viewLater(copyBytes(key), read, signal) : read(known);
   }
@@ -194,9 +194,9 @@ export class ItemStore implements LiveStore {
     const firstCode = text.charCodeAt(0);
     // An occasional read takes the slow path, which yields if it may, and tells the lock client that the lock is in
     // use.
-    const isTurnDue =
-      ((mayYield ? this.#warmReadCount : meter.cachedReadsCount) + 1) % WARM_READS_PER_TURN === 0;
-    if (!(firstCode < ASCII_END) || isTurnDue || this.#isOver) return UNKNOWN;
+    const isYieldDue =
+      ((mayYield ? this.#warmReadCount : meter.cachedReadsCount) + 1) % WARM_READS_PER_ITERATION === 0;
+    if (!(firstCode < ASCII_END) || isYieldDue || this.#isOver) return UNKNOWN;
     const range = ranges.at(keys.all.start, firstCode);
     // In a large volume most texts would not be cached, and each of their gets would pay for the attempt.
     if (range.texts === undefined && !isSmallVolume(this.#ports.manifest().view)) return UNKNOWN;
@@ -216,7 +216,7 @@ export class ItemStore implements LiveStore {
     return following?.hasFile === true ? following.withOneLook(reads) : reads();
   }
 
-  async #viewNextTurn<T>(
+  async #viewAfterYield<T>(
     key: Key,
     read: (value: Uint8Array | undefined) => T,
     signal: AbortSignal | undefined,
@@ -386,7 +386,7 @@ export class ItemStore implements LiveStore {
     checkLive(signal, "the transaction");
     if (this.#isOver) await this.#refuse();
     this.#warmReadCount += 1;
-    if (this.#warmReadCount % WARM_READS_PER_TURN === 0) await this.#ports.clock.yield();
+    if (this.#warmReadCount % WARM_READS_PER_ITERATION === 0) await this.#ports.clock.yield();
     const sources = this.#sourcesWith(signal, "the transaction");
     const beganMs = this.#parts.meter.beginCommit();
     const running = runTransaction(

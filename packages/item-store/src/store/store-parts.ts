@@ -29,7 +29,7 @@ import { Router } from "../routing/router.ts";
 import { Shipping } from "../routing/shipping.ts";
 import { WriteOrder } from "../routing/write-order.ts";
 import type { TransactionSources } from "../transactions/transaction.ts";
-import { KeyTurns } from "../transactions/key-turns.ts";
+import { KeyReservations } from "../transactions/key-reservations.ts";
 import { takesLongValues } from "../keys/value-limit.ts";
 import { Watches } from "../transactions/conflicts.ts";
 import { LogWriter } from "../watch/log-writer.ts";
@@ -75,7 +75,7 @@ export class StoreParts {
   readonly sources: TransactionSources;
   readonly watches: Watches = new Watches();
   readonly logs: LogWriter;
-  readonly #turns: KeyTurns;
+  readonly #reservations: KeyReservations;
   readonly shipping: Shipping;
   readonly router: Router;
   readonly order: WriteOrder;
@@ -92,11 +92,11 @@ export class StoreParts {
 
   constructor(ports: StorePorts, options: ItemStoreOptions, store: StoreHooks) {
     const { device, fsid, rid } = ports;
-    const turn = new Mutex();
+    const commitMutex = new Mutex();
     const { failed } = store;
     const { meter, cut, reportDamage } = completePorts(ports);
     this.meter = meter;
-    this.#turns = new KeyTurns(ports.clock);
+    this.#reservations = new KeyReservations(ports.clock);
     this.journal = new Journal({
       device,
       fsid,
@@ -140,7 +140,7 @@ export class StoreParts {
       size,
       cache,
       renewal: this.#renewal,
-      turn,
+      commitMutex,
       get bytesMax() {
         return isServing() ? Math.min(memtableBytesMax, SERVING_MEMTABLE_BYTES_MAX) : memtableBytesMax;
       },
@@ -158,7 +158,7 @@ export class StoreParts {
     this.commits = new GroupCommit({
       journal: this.journal,
       memtables: this.memtables,
-      turn,
+      commitMutex,
       clock: ports.clock,
       space: ports.space,
       queueBytesMax: options.queueBytesMax ?? COMMIT_QUEUE_BYTES_MAX,
@@ -271,7 +271,7 @@ export class StoreParts {
       commits: this.commits,
       watches: this.watches,
       logs: this.logs,
-      turns: this.#turns,
+      reservations: this.#reservations,
       memtables: this.memtables,
       cache: this.cache,
       segments: this.segments,

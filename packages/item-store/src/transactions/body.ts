@@ -35,7 +35,7 @@ export interface Given {
   /** True if all values were current at one moment during this transaction. Otherwise they are a guess. */
   readonly isOfOneMoment: boolean;
   /** The id of the reservation of keys that the server holds for this attempt. */
-  readonly turn?: bigint | undefined;
+  readonly reservation?: bigint | undefined;
   readonly lasting?: LastingMoment | undefined;
   /** Z13: the items that expire by this time count as ended. */
   readonly fromMs?: number | undefined;
@@ -57,7 +57,7 @@ export class Body implements LivingTransaction, Watcher {
   hasExpired = false;
   usesReserve = false;
   /** The reservations of enclosing transactions. Defined only if another transaction's body waits for this attempt. */
-  outerTurns: readonly bigint[] | undefined;
+  outerReservations: readonly bigint[] | undefined;
   readonly #sources: TransactionSources;
   readonly #given: Given;
   readonly #signal: AbortSignal | undefined;
@@ -98,12 +98,12 @@ export class Body implements LivingTransaction, Watcher {
     this.writes.keepEach();
   }
 
-  goAlone(outerTurns: readonly bigint[] = []): void {
-    this.outerTurns = outerTurns;
+  goAlone(outerReservations: readonly bigint[] = []): void {
+    this.outerReservations = outerReservations;
   }
 
-  turns(): readonly bigint[] {
-    return (this.outerTurns ?? []).concat(this.#given.turn ?? []);
+  reservations(): readonly bigint[] {
+    return (this.outerReservations ?? []).concat(this.#given.reservation ?? []);
   }
 
   /** The key is checked and the value copied, so that the body cannot alter a recorded read. */

@@ -46,7 +46,7 @@ export const NOTHING_FOUND: Found = { values: new Map(), isOfOneMoment: true };
 export interface CommitOptions {
   /** The number of earlier attempts; undefined if no reservation is wanted after a conflict. */
   readonly failureCount: number | undefined;
-  readonly turn: bigint | undefined;
+  readonly reservation: bigint | undefined;
   readonly signal: AbortSignal | undefined;
 }
 
@@ -71,7 +71,7 @@ export class TransactionCommit {
   /** Commits the writes if the reads are still valid. */
   async write(operations: readonly Operation[]): Promise<boolean> {
     const { ranges, ports, commits, watches, logs, router, itemsBytesMax } = this.#sources;
-    const { failureCount, turn, signal } = this.#options;
+    const { failureCount, reservation, signal } = this.#options;
     const call = this.#callFor(operations, failureCount);
     const needsServer = router.needsServer(call);
     if (this.#isOvertaken && !needsServer) return false;
@@ -81,7 +81,7 @@ export class TransactionCommit {
     const { held, result } = await router.route(call);
     if (result?.outcome === OperateOutcome.conflict)
       router.sharedCommits.conflicted(call.shipment.reads, result.items);
-    if (result?.outcome === OperateOutcome.done && turn !== undefined)
+    if (result?.outcome === OperateOutcome.done && reservation !== undefined)
       router.lastWrites.remember(this.#byName(operations));
     if (held === undefined) return this.#isDone(result);
     if (needsServer) {
@@ -162,7 +162,7 @@ export class TransactionCommit {
 
   #callFor(writes: readonly Operation[], failureCount: number | undefined): Call {
     const { ranges } = this.#sources;
-    const { turn, signal } = this.#options;
+    const { reservation, signal } = this.#options;
     const reads = [...this.#body.reads.values()];
     const wanted = new Map<CachedRange, LockMode>();
     for (const { range } of reads) want(wanted, range, "read");
@@ -170,8 +170,8 @@ export class TransactionCommit {
     const alive = writes.length === 0 ? undefined : this.#alive;
     const rangeReads = this.#ranges.length === 0 ? undefined : this.#ranges;
     const usesReserve = this.#body.usesReserve ? true : undefined;
-    const { outerTurns } = this.#body;
-    const isUrgent = (outerTurns ?? turn) === undefined ? undefined : true;
+    const { outerReservations } = this.#body;
+    const isUrgent = (outerReservations ?? reservation) === undefined ? undefined : true;
     const shipment = {
       reads,
       ranges: rangeReads,
@@ -180,16 +180,16 @@ export class TransactionCommit {
       usesReserve,
       isUrgent,
       failureCount,
-      turn,
-      outerTurns,
+      turn: reservation,
+      outerTurns: outerReservations,
     };
     return { wanted, scanned: rangeReads, shipment, signal };
   }
 
   /** False after a conflict at the server. The server's values and reservation are then kept for the next attempt. */
-  #isDone({ outcome, items, turn }: ShipmentResult): boolean {
+  #isDone({ outcome, items, turn: reservation }: ShipmentResult): boolean {
     if (outcome === OperateOutcome.done) return true;
-    this.found = { values: this.#byName(items), isOfOneMoment: false, turn };
+    this.found = { values: this.#byName(items), isOfOneMoment: false, reservation };
     return false;
   }
 

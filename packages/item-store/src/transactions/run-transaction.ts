@@ -2,7 +2,7 @@
  * Optimistic transactions: read without keeping locks, write into a buffer (body.ts), validate and commit under locks (commit.ts), and run
  * again after a conflict.
  *
- * Local transactions that conflict repeatedly on one key or range reserve it (key-turns.ts), or most of them would run out of attempts. A
+ * Local transactions that conflict repeatedly on one key or range reserve it (key-reservations.ts), or most of them would run out of attempts. A
  * transaction that only reads ends at its second attempt with any number of writers, unless that attempt reads other keys.
  *
  * After a conflict in a served range, the server reserves the keys for the next attempt (served/kept-keys.ts). A transaction that keeps
@@ -29,7 +29,7 @@ const EAGER_ATTEMPTS = 3;
 const PATIENT_ATTEMPTS = 6;
 
 /** The number of full-length reservations that one transaction may let expire. Each has delayed other writers in vain. */
-const OUTLASTED_TURNS_MAX = 6;
+const OUTLASTED_RESERVATIONS_MAX = 6;
 
 /** The number of attempts whose scans may expire, before the body's outcome is accepted anyway. */
 const EXPIRED_RUNS_MAX = 3;
@@ -48,7 +48,7 @@ export async function runTransaction<T>(
   run: (transaction: LivingTransaction) => Promise<T>,
   signal: AbortSignal | undefined,
 ): Promise<T> {
-  const { ports, commits, turns, router } = sources;
+  const { ports, commits, reservations, router } = sources;
   const guess = router.lastWrites.take();
   let found: Found = guess === undefined ? NOTHING_FOUND : { values: guess, isOfOneMoment: false };
   // The lock ranges accumulate across attempts, so that they eventually cover a body whose keys depend on what it
@@ -60,7 +60,7 @@ export async function runTransaction<T>(
   let expiredCount = 0;
   const cancelled = (): Error =>
     new CancelledError("the transaction", { cause: signal?.reason, obstacle: ports.locks.obstacle?.() });
-  let endTurn: (() => void) | undefined;
+  let endReservation: (() => void) | undefined;
   router.sharedCommits.runningCount += 1;
   try {
     for (let attemptCount = 1; attemptCount <= TRANSACTION_ATTEMPTS_MAX; attemptCount += 1) {
@@ -81,11 +81,11 @@ export async function runTransaction<T>(
         // Early attempts do not count, because they also wait for locks and servers.
         const isSlow =
           attemptCount > PATIENT_ATTEMPTS && bodyMs >= KEPT_MS_MAX * (ports.server?.slowdown ?? 1);
-        if (isSlow && found.turn !== undefined) outlastedCount += 1;
+        if (isSlow && found.reservation !== undefined) outlastedCount += 1;
         // After two slow attempts in a row, the transaction gets no reservation until one attempt has been fast.
-        const wantsTurn = !(isSlow && wasSlow) && outlastedCount < OUTLASTED_TURNS_MAX;
+        const wantsReservation = !(isSlow && wasSlow) && outlastedCount < OUTLASTED_RESERVATIONS_MAX;
         wasSlow = isSlow;
-        const failureCount = wantsTurn ? attemptCount - 1 : undefined;
+        const failureCount = wantsReservation ? attemptCount - 1 : undefined;
         const writes = outcome.isDone ? body.writes.all : [];
         if (fromMs !== undefined && writes.length === 0) {
           await lookAhead?.catchUp(fromMs, signal);
@@ -94,7 +94,7 @@ export async function runTransaction<T>(
         if (fromMs !== undefined) await lookAhead?.beforeCommit(fromMs, signal);
         const commit: TransactionCommit = new TransactionCommit(sources, body, {
           failureCount,
-          turn: found.turn,
+          reservation: found.reservation,
           signal,
         });
         if (await (writes.length > 0 ? commit.write(writes) : commit.confirm())) {
@@ -112,8 +112,12 @@ export async function runTransaction<T>(
       if (attemptCount < EAGER_ATTEMPTS) continue;
       // A nested transaction takes no reservation, because the outer one, which waits for it, may have reserved that
       // key.
-      if (endTurn === undefined && body.overtakenAt !== undefined && body.outerTurns === undefined) {
-        endTurn = await turns.take(body.overtakenAt, signal);
+      if (
+        endReservation === undefined &&
+        body.overtakenAt !== undefined &&
+        body.outerReservations === undefined
+      ) {
+        endReservation = await reservations.take(body.overtakenAt, signal);
         continue;
       }
       const boundMs = doublingPause(attemptCount - EAGER_ATTEMPTS + 1, 1, PAUSE_MS_MAX);
@@ -122,7 +126,7 @@ export async function runTransaction<T>(
     throw new ConflictError(TRANSACTION_ATTEMPTS_MAX);
   } finally {
     router.sharedCommits.runningCount -= 1;
-    endTurn?.();
+    endReservation?.();
   }
 }
 

@@ -6,7 +6,7 @@ import type { ScanItem } from "../types/items.ts";
 import type { Reads } from "../reading/reads.ts";
 import type { Scan, ScanSources } from "../scans/scan.ts";
 import type { Router } from "../routing/router.ts";
-import type { KeyTurns } from "./key-turns.ts";
+import type { KeyReservations } from "./key-reservations.ts";
 import type { LogWriter } from "../watch/log-writer.ts";
 import type { Watches } from "./conflicts.ts";
 import type { TransactionCursor } from "./range-cursor.ts";
@@ -38,9 +38,9 @@ export interface LivingTransaction extends Transaction {
    * Lets this attempt commit within the given reservations, ahead of the member's other operations, which may be
    * waiting for them.
    */
-  goAlone?(outerTurns?: readonly bigint[]): void;
+  goAlone?(outerReservations?: readonly bigint[]): void;
   /** The ids of this attempt's reservation, and of those of its enclosing transactions. */
-  turns?(): readonly bigint[];
+  reservations?(): readonly bigint[];
 }
 
 /** A scan within a transaction. */
@@ -55,7 +55,7 @@ export interface TransactionSources extends ScanSources {
   readonly commits: GroupCommit;
   readonly watches: Watches;
   readonly logs: LogWriter;
-  readonly turns: KeyTurns;
+  readonly reservations: KeyReservations;
   readonly router: Router;
   /** The maximum size of the items in one journal entry. */
   readonly itemsBytesMax: () => number;

@@ -206,14 +206,14 @@ export class EncodedDataset<T> implements ItemCalls<EncodedTypes<T>> {
     const pages = this.#items.pages?.(options);
     if (pages === undefined) return this.#entries(this.#items.scan(options));
     return itemsOf(pages, (entry) =>
-      entryOf(textOf(entry.key), this.#decodeLent(entry.key, entry.value), entry),
+      entryOf(decodeKey(entry.key), this.#decodeLent(entry.key, entry.value), entry),
     );
   }
 
   watch(options?: WatchOptions | AbortSignal): Watcher<WatchEvent<string, T>> {
     if (this.#items.watch === undefined) throw new TypeError("these items do not support watches");
     return new DecodedWatcher(this.#items.watch(options), ({ key, value, position }) => ({
-      key: textOf(key),
+      key: decodeKey(key),
       value: this.#found(key, value),
       position,
     }));
@@ -248,7 +248,7 @@ export class EncodedDataset<T> implements ItemCalls<EncodedTypes<T>> {
 
   async *#entries(entries: AsyncIterable<Entry>): AsyncGenerator<EncodedEntry<T>, void, void> {
     for await (const entry of entries)
-      yield entryOf(textOf(entry.key), this.#decode(entry.key, entry.value), entry);
+      yield entryOf(decodeKey(entry.key), this.#decode(entry.key, entry.value), entry);
   }
 
   #given(value: T | undefined): Bytes | undefined {
@@ -287,7 +287,7 @@ function entryOf<T>(key: string, value: T, entry: Entry): EncodedEntry<T> {
     : { ...entry, key, value };
 }
 
-function textOf(key: Uint8Array): string {
+function decodeKey(key: Uint8Array): string {
   let bits = 0;
   for (let index = 0; index < key.length; index += 1) bits |= key[index] as number;
   // ASCII is decoded directly, because a decoder would first move a short key out of V8's heap. `apply` takes any

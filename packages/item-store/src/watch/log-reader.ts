@@ -21,7 +21,7 @@ interface Feed {
   readonly dataset: bigint;
   head: bigint;
   waiting: HeadWait | undefined;
-  readonly turn: Mutex;
+  readonly fetchMutex: Mutex;
 }
 
 /** The reader of one member. */
@@ -61,7 +61,8 @@ export class LogReader {
     const isAwaited = feed.waiting?.after.place === after.place;
     if (after.place < feed.head && !isAwaited)
       return (
-        this.#find(after) ?? (await feed.turn.run(async () => this.#find(after) ?? this.#load(feed, after)))
+        this.#find(after) ??
+        (await feed.fetchMutex.run(async () => this.#find(after) ?? this.#load(feed, after)))
       );
     if (feed.waiting === undefined) void this.#wait(feed, (feed.waiting = new HeadWait(after)));
     const { waiting } = feed;
@@ -113,7 +114,7 @@ export class LogReader {
     if (feed === undefined) {
       // At this size, at least half of the logs have ended. Forgetting the live ones costs one request each.
       if (this.#feeds.size >= 2 * WATCHED_DATASETS_MAX) this.#feeds.clear();
-      feed = { dataset, head: place, waiting: undefined, turn: new Mutex() };
+      feed = { dataset, head: place, waiting: undefined, fetchMutex: new Mutex() };
       this.#feeds.set(log, feed);
     }
     if (place > feed.head) feed.head = place;

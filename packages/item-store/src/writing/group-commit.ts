@@ -80,7 +80,7 @@ export interface GroupCommitOptions {
   readonly journal: Journal;
   readonly memtables: Memtables;
   /** Held for each group, so that other holders never see a group half applied. */
-  readonly turn: Mutex;
+  readonly commitMutex: Mutex;
   readonly clock: Clock;
   readonly space: StorePool;
   readonly queueBytesMax: number;
@@ -144,12 +144,12 @@ export class GroupCommit {
   constructor(options: GroupCommitOptions) {
     this.#options = options;
     this.#holdUp = new HoldUp(options.clock, options.space);
-    const { journal, clock, turn, mayRelax = () => false } = options;
+    const { journal, clock, commitMutex, mayRelax = () => false } = options;
     this.#writeBack = new WriteBack({
       journal,
       clock,
       mayRelax,
-      prove: () => turn.run(() => this.#proveFlush()),
+      prove: () => commitMutex.run(() => this.#proveFlush()),
       failed: (error) => options.failed(error),
     });
   }
@@ -273,8 +273,8 @@ export class GroupCommit {
    * @throws the error of a full volume, or what ended the commit.
    */
   async settleCuts(): Promise<void> {
-    const { turn, memtables } = this.#options;
-    if (!(await turn.run(() => this.#noteCut()))) await memtables.flush();
+    const { commitMutex, memtables } = this.#options;
+    if (!(await commitMutex.run(() => this.#noteCut()))) await memtables.flush();
   }
 
   /** Fails all queued and future transactions. If a `receipt` is given, it decides the outcome of the group in flight. */
@@ -302,7 +302,7 @@ export class GroupCommit {
       const step =
         this.#hold?.over ??
         after(
-          this.#options.turn.runNow(this.#commitGroup),
+          this.#options.commitMutex.runNow(this.#commitGroup),
           () => this.#waiting && this.#pause(this.#waiting, position),
         );
       if (step !== DONE) return void step.then(this.#pump, this.#stop);

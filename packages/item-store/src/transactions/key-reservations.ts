@@ -15,18 +15,18 @@ import {
 } from "@holdfast/environment/internal";
 
 /** The timeout of a reservation. It is much longer than a commit takes. */
-const TURN_MS_MAX = 500;
+const RESERVATION_MS_MAX = 500;
 
-interface Turn {
+interface Reservation {
   readonly begun: Deferred<void>;
   cancelEnd: Cancel;
 }
 
 /** The local reservations of keys in one store. */
-export class KeyTurns {
+export class KeyReservations {
   readonly #clock: Clock;
   /** Queues by key. The first entry of each holds the reservation. */
-  readonly #queues: Map<string, Turn[]> = new Map();
+  readonly #queues: Map<string, Reservation[]> = new Map();
 
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -39,33 +39,35 @@ export class KeyTurns {
    * @throws {@link CancelledError} when `signal` aborts first.
    */
   async take(name: string, signal: AbortSignal | undefined): Promise<() => void> {
-    const turn: Turn = { begun: deferred(), cancelEnd: () => {} };
+    const reservation: Reservation = { begun: deferred(), cancelEnd: () => {} };
     const queue = this.#queues.get(name) ?? [];
     this.#queues.set(name, queue);
-    queue.push(turn);
-    const end = (): void => this.#end(name, queue, turn);
+    queue.push(reservation);
+    const end = (): void => this.#end(name, queue, reservation);
     const unwatch = onAbort(signal, () => {
       end();
-      turn.begun.reject(new CancelledError("the transaction", { cause: signal?.reason }));
+      reservation.begun.reject(new CancelledError("the transaction", { cause: signal?.reason }));
     });
-    if (queue[0] === turn) this.#begin(name, queue, turn);
+    if (queue[0] === reservation) this.#begin(name, queue, reservation);
     try {
-      await turn.begun.promise;
+      await reservation.begun.promise;
       return end;
     } finally {
       unwatch();
     }
   }
 
-  #begin(name: string, queue: Turn[], turn: Turn): void {
-    turn.cancelEnd = this.#clock.at(this.#clock.now() + TURN_MS_MAX, () => this.#end(name, queue, turn));
-    turn.begun.resolve();
+  #begin(name: string, queue: Reservation[], reservation: Reservation): void {
+    reservation.cancelEnd = this.#clock.at(this.#clock.now() + RESERVATION_MS_MAX, () =>
+      this.#end(name, queue, reservation),
+    );
+    reservation.begun.resolve();
   }
 
-  #end(name: string, queue: Turn[], turn: Turn): void {
-    const index = queue.indexOf(turn);
+  #end(name: string, queue: Reservation[], reservation: Reservation): void {
+    const index = queue.indexOf(reservation);
     if (index < 0) return;
-    turn.cancelEnd();
+    reservation.cancelEnd();
     queue.splice(index, 1);
     const [next] = queue;
     if (next === undefined) this.#queues.delete(name);
