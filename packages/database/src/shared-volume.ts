@@ -154,8 +154,8 @@ export class SharedVolume implements Instruments {
   }
 
   /**
-   * Counts one more handle of `open`. They all share one membership. @throws TypeError if the handle's options differ
-   * from those of that membership.
+   * Counts one more handle of `open`. They all share one membership.
+   * @throws TypeError if the handle's options differ from those of that membership.
    */
   static take(
     found: FoundVolume,

@@ -20,7 +20,8 @@ export interface Job<Data = unknown> {
 export interface ActiveJob<Data = unknown> extends Job<Data> {
   /**
    * Reports progress, as JSON of up to 8 KiB. Frequent reports are merged into the last of them. Unless the report is merged, the
-   * promise waits until it is written. It never rejects. @throws TypeError or RangeError for a value that cannot be stored.
+   * promise waits until it is written. It never rejects.
+   * @throws TypeError or RangeError for a value that cannot be stored.
    */
   updateProgress(this: void, progress: unknown): Promise<void>;
   /** Stores new data for this attempt and the later ones. It rejects if the attempt has ended, or the worker has lost the job. */

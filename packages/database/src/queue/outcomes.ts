@@ -20,8 +20,8 @@ const NAME_LENGTH_MAX = 100;
 const CAUSES_MAX = 8;
 
 /**
- * Serializes a handler's result. @throws {@link UnrecoverableError} if it cannot be stored: the job has had its effect,
- * so it must not run again.
+ * Serializes a handler's result.
+ * @throws {@link UnrecoverableError} if it cannot be stored: the job has had its effect, so it must not run again.
  */
 export function resultTextOf(result: unknown): string | undefined {
   try {

@@ -199,8 +199,8 @@ export class ReadCache {
   }
 
   /**
-   * Caches the newest value of a key, read with no await since, for {@link findText}. False if it is not kept. @param
-   * text - From {@link textIn}.
+   * Caches the newest value of a key, read with no await since, for {@link findText}. False if it is not kept.
+   * @param text - From {@link textIn}.
    */
   addText(text: string | undefined, value: Uint8Array | undefined, { texts }: CachedRange): boolean {
     if (text === undefined || texts === undefined || (value?.length ?? 0) > TEXT_VALUE_BYTES_MAX)

@@ -60,8 +60,8 @@ interface Pieces {
 }
 
 /**
- * Reads the intact entries and the gaps of a journal. Changes nothing, so it can be repeated. @throws
- * {@link DeviceError} when no block of a half can be read.
+ * Reads the intact entries and the gaps of a journal. Changes nothing, so it can be repeated.
+ * @throws {@link DeviceError} when no block of a half can be read.
  */
 export async function salvageJournal(replay: JournalReplay): Promise<SalvagedJournal> {
   const { device, region, sinceEpoch } = replay;

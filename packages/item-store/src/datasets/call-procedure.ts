@@ -46,8 +46,8 @@ export interface TextTransaction extends TextSource {
 }
 
 /**
- * Executes a request exactly once, unless the procedure marks it as repeatable. @throws as a transaction, but never for
- * a conflict.
+ * Executes a request exactly once, unless the procedure marks it as repeatable.
+ * @throws as a transaction, but never for a conflict.
  */
 export async function callProcedure(dataset: Dataset, options: ProcedureOptions): Promise<ProcedureAnswer> {
   const binding = findBinding(dataset);

@@ -33,8 +33,8 @@ export class KeptDeletions {
   }
 
   /**
-   * Fills the pool to `blocks`, or learns that some of the datasets have no snapshot or bookmark. @throws the error of
-   * a full volume.
+   * Fills the pool to `blocks`, or learns that some of the datasets have no snapshot or bookmark.
+   * @throws the error of a full volume.
    */
   async reserve(blocks: number, deletions: Writes): Promise<void> {
     const asked = this.suspects(deletions).slice(0, SNAPSHOT_DATASETS_MAX);

@@ -261,8 +261,8 @@ export class Memtables {
   }
 
   /**
-   * True if an entry may be written now. @param added - The writes of its last transaction; the earlier transactions
-   * were already checked.
+   * True if an entry may be written now.
+   * @param added - The writes of its last transaction; the earlier transactions were already checked.
    */
   hasRoom(entry: EntrySize, added: Writes): boolean {
     const { itemsBytes, isDeletesOnly } = entry;

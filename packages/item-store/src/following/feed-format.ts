@@ -8,7 +8,7 @@
  *       16     8  the epoch of the server's journal, as a double
  *       24     8  the last recorded epoch, as a double
  *       32     8  a version of the manifest that has that epoch
- *       40     8 the earliest deadline of a commit in flight (Z10), as a double
+ *       40     8  the earliest deadline of a commit in flight (Z10), as a double
  *       48     …  records: kind u8, length of the key u16, length of the value u32, the key, the value
  *
  * A reader that has fallen behind finds other bytes at its position, and users choose some of these. Users cannot forge an entry,

@@ -44,8 +44,8 @@ export class ItemReads {
   }
 
   /**
-   * Passes a key's value to `read`, synchronously if possible. A hit in the text cache avoids encoding the key. @param
-   * own - The key, if it is encoded already.
+   * Passes a key's value to `read`, synchronously if possible. A hit in the text cache avoids encoding the key.
+   * @param own - The key, if it is encoded already.
    */
   viewSoon<T>(
     key: Bytes,

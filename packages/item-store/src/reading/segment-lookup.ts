@@ -89,7 +89,8 @@ export class SegmentLookup {
 
   /**
    * Cursors, newest source first: one for each source of level 0, one for each deeper level. Segments are opened when
-   * they are reached. @param cursors - Cursors over newer rows, to which the result is appended.
+   * they are reached.
+   * @param cursors - Cursors over newer rows, to which the result is appended.
    */
   cursors(view: StoreManifestView, walk: SegmentWalk, cursors: ItemCursor[] = []): readonly ItemCursor[] {
     const runs = view.walksIn?.(walk.range, walk.isReverse) ?? runsOf(view, walk);

@@ -53,8 +53,8 @@ export class Walk {
   }
 
   /**
-   * Reads the next page, which may be empty even before the end. @throws {@link StaleSegmentError}; the next call reads
-   * the same items again.
+   * Reads the next page, which may be empty even before the end.
+   * @throws {@link StaleSegmentError}; the next call reads the same items again.
    */
   async next(itemsMax: number): Promise<readonly ScanItem[]> {
     const { sources } = this.moment;
