@@ -43,8 +43,8 @@ export const ITEM_MUTATIONS: readonly Mutation[] = [
     omission: "a value that is cached by its text outlasts the member's own write",
     edits: [
       {
-        file: "packages/item-store/src/writing/group-commit.ts",
-        text: "this.#options.onWritten?.(key);",
+        file: "packages/item-store/src/store/store-parts.ts",
+        text: "if (cache.hasTexts) cache.forgetText(key, this.ranges.of(key), this.memtables.active);",
         replacement: "",
       },
     ],
