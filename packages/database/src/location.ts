@@ -42,7 +42,7 @@ const VOLUME_URL = /^(?:memory:|[a-z][a-z0-9+]*:\/\/)/;
 
 /** The volume of a location. */
 export interface FoundVolume {
-  /** The same for all spellings of one location. */
+  /** The canonical URL or path of the volume, which is equal for all spellings of one location. */
   readonly url: string;
   /** True if this call has created it. */
   readonly isNew: boolean;

@@ -6,7 +6,7 @@ import type { OwnItems } from "./own-items.ts";
 
 const PAUSE_MS = 1000;
 
-/** What to watch. */
+/** The key prefix to watch, and a callback for each start of the watch. */
 export interface Watching {
   readonly prefix: string;
   /** Runs each time that the watch has begun, before its first change. Earlier changes may have been missed. */

@@ -38,7 +38,7 @@ export interface JournalGap {
   readonly sinceCut: number;
 }
 
-/** What is left of a journal. */
+/** The intact items and the gaps of a damaged journal. */
 export interface SalvagedJournal extends ReplayedJournal {
   readonly gaps: readonly JournalGap[];
   /** A fingerprint of the gaps and the number of entries, so that the server discards only the damage that was listed. */

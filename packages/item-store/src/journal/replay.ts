@@ -43,7 +43,7 @@ export interface ReplayedJournal {
   readonly entryCount?: number | undefined;
   /** The items, newest version of each key in each cut, ready to be written as segments in key order. */
   readonly table: ItemTable;
-  /** What is left out after the last valid entry, if there is a trace of it: its first block, and the keys that are still readable. */
+  /** The discarded entry after the last valid one, if there is a trace of it: its first block, and the keys that are still readable. */
   readonly cutOff?: { readonly block: bigint; readonly keys: readonly Key[] } | undefined;
 }
 

@@ -44,7 +44,7 @@ export class Arena {
     return this.#chunks[(place / PLACES_PER_CHUNK) | 0] as Uint8Array;
   }
 
-  /** The same chunk as a `DataView`. */
+  /** The chunk that holds a place, as a `DataView`. */
   viewOf(place: number): DataView {
     return this.#views[(place / PLACES_PER_CHUNK) | 0] as DataView;
   }
