@@ -253,6 +253,10 @@ export class Drill {
       .actor(GUEST)
       .call("restore", join(this.#options.directory, "restored"), { atMs });
     this.#options.count(atMs === undefined ? "restores" : "restores with a time");
-    checkMoment(facts, service.writers, { fromMs, untilMs: Math.min(timeMs, atMs ?? Infinity) });
+    const untilMs = Math.min(timeMs, atMs ?? Infinity);
+    if (fromMs <= untilMs) return checkMoment(facts, service.writers, { fromMs, untilMs });
+    // A flush without changes sends no moment. The older moment is right only if its state still held at that flush.
+    checkMoment(facts, service.writers, { fromMs: 0, untilMs });
+    checkMoment(facts, service.writers, { fromMs, untilMs: atMs ?? Infinity });
   }
 }
