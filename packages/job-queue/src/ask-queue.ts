@@ -61,7 +61,8 @@ export async function cleanQueue(ask: Ask, cleaning: Cleaning, signal?: AbortSig
   do {
     const { reply } = await ask("clean", { ...cleaning, from });
     [count, from] = [count + reply.count, reply.from];
-  } while (from !== undefined && signal?.aborted !== true);
+    if (signal?.aborted === true) break;
+  } while (from !== undefined);
   return count;
 }
 

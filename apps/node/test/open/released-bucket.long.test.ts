@@ -33,7 +33,7 @@ test.each([
   expect(await db.getMany(["count", "deleted", "expiring"])).toEqual([count, undefined, 1]);
   expect(await db.datasets()).not.toContain("destroyed");
   expect(await (await db.queue("mail")).get("first")).toMatchObject({ data: "hello" });
-  expect(await text(await (await db.objects("files")).stream("log"))).toBe(`${"x".repeat(100_000)}end`);
+  expect(await text((await db.objects("files")).stream("log"))).toBe(`${"x".repeat(100_000)}end`);
 });
 
 test("a database of format 6 goes on with its backup", async () => {

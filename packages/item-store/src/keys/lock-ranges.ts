@@ -76,7 +76,7 @@ export function lockRangeOf(key: Key): LockRange {
   return new LockRange(keysOfRun(key, { first: byte, last: byte }));
 }
 
-/** Names the family of a lock range. */
+/** The key prefix of a lock range's family: 256 adjacent ranges, which for user keys cover one dataset. */
 export function familyOf({ id }: LockRange): string {
   return id.slice(0, FAMILY_BYTES);
 }

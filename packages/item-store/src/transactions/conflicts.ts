@@ -11,7 +11,7 @@ import { keyName, rangeName } from "../keys/key-names.ts";
 
 /** A transaction that watches keys. */
 export interface Watcher {
-  /** The name of the watched key or range that another commit wrote last; undefined if there was no conflict. */
+  /** The name of a watched key or range that another commit has written; undefined if there was no conflict. */
   overtakenAt: string | undefined;
 }
 

@@ -10,7 +10,7 @@ import {
   isDeviceFenced,
 } from "@holdfast/environment/internal";
 
-/** Wraps a device. `onLost` is called for each request that fails in this way, before its caller learns of it. */
+/** Wraps a device. If a request fails because this host is fenced or the file is gone, `onLost` is called before the caller sees the error. */
 export function withLossWatch(device: BlockDevice, onLost: (error: Error) => void): BlockDevice {
   const notice = (error: unknown): void => {
     if (isReplaced(error) || isDeviceFenced(error)) onLost(error);

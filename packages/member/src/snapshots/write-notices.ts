@@ -1,8 +1,9 @@
 /*
- * Tells the server which datasets this member writes, once for each dataset and cut. A continuous backup takes its snapshots of those.
+ * Tells the server which datasets this member writes, so that a continuous backup knows which ones to snapshot. One notice is sent
+ * per dataset and cut (a volume-wide number that each snapshot raises).
  *
- * The member enters a cut and records segments only when its notices have arrived. So the server knows of every write before a cut, also
- * if the member has given up the lock since.
+ * The member waits until the server has its notices before it answers `enterCut` or records segments. So the server knows every
+ * dataset written before a snapshot, even if the member has since released its lock.
  */
 import { type Clock, sleep } from "@holdfast/environment";
 import { DATASET_ZONE, datasetOf } from "@holdfast/item-store/internal";

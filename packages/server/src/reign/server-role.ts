@@ -55,7 +55,7 @@ export class ServerStoppedError extends HoldfastError<
   }
 }
 
-/** A hand-over uses a spare, and must leave one for a fail-over. */
+/** A spare is an extent reserved for a new server's first commit. A hand-over uses one, and must leave another for a fail-over. */
 const HAND_OVER_SPARES_MIN = 2;
 
 /**
