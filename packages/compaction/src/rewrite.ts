@@ -91,9 +91,16 @@ export class Rewrites {
     this.#forget(view);
     const lengthMax = roomBlocks === Infinity ? GROUP_MAX : 1;
     let best: Candidate | undefined;
-    for (const [level, estimates] of this.#look(view, busyIds)) {
+    for (const [level, start, estimates] of this.#look(view, busyIds)) {
+      const orderAt = (index: number): bigint | undefined => view.level(level).get(start + index)?.order;
       for (let from = 0; from < estimates.length; from += 1) {
-        const candidate = bestGroupFrom(estimates, from, { level, blocksMax, lengthMax, segmentBlocks });
+        const candidate = bestGroupFrom(estimates, from, {
+          level,
+          orderAt,
+          blocksMax,
+          lengthMax,
+          segmentBlocks,
+        });
         if (candidate === undefined || candidate.share < leastShare || candidate.share <= (best?.share ?? 0))
           continue;
         const { refs: upper, newer } = candidate;
@@ -132,7 +139,7 @@ export class Rewrites {
   #look(
     view: ManifestView,
     busyIds: ReadonlySet<bigint>,
-  ): readonly (readonly [number, readonly Estimate[]])[] {
+  ): readonly (readonly [level: number, start: number, estimates: readonly Estimate[]])[] {
     const count = view.segmentCount;
     const from = this.#lookFrom < count ? this.#lookFrom : 0;
     this.#lookFrom = from + LOOK_MAX;
@@ -140,15 +147,11 @@ export class Rewrites {
     let position = 0;
     return view.levelLengths.map((length, level) => {
       const start = Math.max(0, from - position);
-      const limit = Math.max(0, from + LOOK_MAX - position);
-      // If the limit falls inside a run, the slice is extended, so that no group mistakes the start of the run for the
-      // whole run.
-      const cutRun =
-        level === 0 ? view.levelZero.runs.find((run) => run.from < limit && limit < run.to) : undefined;
-      const end = cutRun === undefined ? limit : Math.min(cutRun.to, limit + GROUP_MAX);
+      const end = Math.max(0, from + LOOK_MAX - position);
       position += length;
       return [
         level,
+        start,
         view
           .level(level)
           .slice(start, end)
@@ -232,6 +235,8 @@ function wholeRoomOf(refs: readonly SegmentRef[]): number {
 /** The level and the limits that apply to all candidate groups. */
 interface Group {
   readonly level: number;
+  /** The `order` of the segment at an index of the estimates. It also knows the neighbours before and after them. */
+  readonly orderAt: (index: number) => bigint | undefined;
   readonly blocksMax: number;
   readonly lengthMax: number;
   readonly segmentBlocks: number;
@@ -256,7 +261,7 @@ function packedBlocks(
 function bestGroupFrom(
   estimates: readonly Estimate[],
   from: number,
-  { level, blocksMax, lengthMax, segmentBlocks }: Group,
+  { level, orderAt, blocksMax, lengthMax, segmentBlocks }: Group,
 ): Candidate | undefined {
   let best: Candidate | undefined;
   let [blocks, occupied, live, itemCount] = [0, 0, 0, 0];
@@ -277,12 +282,10 @@ function bestGroupFrom(
     // Segments of a single `order` are disjoint and may be rewritten separately, which matters when all together do not
     // fit.
     const first = estimates[from]?.ref;
-    const next = estimates[index + 1]?.ref;
-    const previous = estimates[from - 1]?.ref;
     const isCut =
       level === 0 &&
       first?.order !== ref.order &&
-      (next?.order === ref.order || previous?.order === first?.order);
+      (orderAt(index + 1) === ref.order || orderAt(from - 1) === first?.order);
     const gain = occupied - packedBlocks(live, { itemBlocks: blocks / itemCount, segmentBlocks: fullBlocks });
     const share = gain / occupied;
     if (isCut || gain < CHUNK_BLOCKS || share < (best?.share ?? 0)) continue;

@@ -1,6 +1,14 @@
 import { type Key, packKey } from "@holdfast/wire-format/internal";
 import { expect, test } from "vitest";
-import { type CompactionResult, applyResult, occupiedBlocks, runCompaction } from "../src/internal.ts";
+import {
+  type CompactionResult,
+  applyResult,
+  ManifestView,
+  occupiedBlocks,
+  Rewrites,
+  runCompaction,
+} from "../src/internal.ts";
+import { refOf } from "./picture.ts";
 import { Store, type Write, present } from "./store.ts";
 
 const keyOf = (number: number): Key =>
@@ -165,3 +173,24 @@ test("deletions that were rewritten in vain do not fill a volume for ever once t
   expect(outcomes).toEqual([true, false, false, false]);
   expect(await store.manifest.list()).toEqual([]);
 });
+
+test.each([
+  [[4n, 3n, 2n, 1n], 2],
+  [[4n, 3n, 3n, 1n], undefined],
+])(
+  "a rewrite does not split segments of one age at the edge of the 4,096 that it examines (%#)",
+  { tags: "long" },
+  (orders, count) => {
+    const refs = Array.from({ length: 4098 }, (_, index) => ({
+      ...refOf("a.a", 0, BigInt(index + 1)),
+      order: orders[index - 4094] ?? BigInt(5000 - index),
+      first: keyOf(index),
+      last: keyOf(index),
+    }));
+    const [rewrites, view] = [new Rewrites(), ManifestView.of(refs)];
+    const busyIds = new Set(refs.slice(0, -4).map(({ id }) => id));
+    const plan = () => rewrites.plan(view, busyIds, [], WISHES)?.upper.length;
+
+    expect([plan(), plan()]).toEqual([count, count]);
+  },
+);
