@@ -77,7 +77,7 @@ test("damaged bytecode is not run, and is replaced", async () => {
   await run();
 
   for (const file of await files(/\.bin$/))
-    await writeFile(file, (await readFile(file)).fill(0xff, 1000, 2000));
+    await writeFile(file, (await readFile(file)).fill(0xff, 100, 200));
 
   expect([await run(), await run()]).toEqual([
     expect.stringMatching(/^1815 false/),

@@ -294,7 +294,9 @@ function followAndRemove(id: string): Call {
           eventsIn(own, Infinity).catch(causeOf),
           queue.remove(id),
         ]);
-        return isRemoved ? [seen, await eventsIn(all, 1)] : seen;
+        if (isRemoved) return [seen, await eventsIn(all, 1)];
+        // A handle remembers the ids that it has added, also in earlier programs, and reports such an absent job as missed.
+        return String(seen) === `missed ${id}` ? "unknown" : seen;
       } finally {
         all.close();
       }
