@@ -2,6 +2,7 @@
  * Detects whether the process of a worker has ended, by the evidence that members use: /proc, and a socket beside the volume for
  * other containers. The workers of a thread share a socket of their own, since their member's socket closes on an eviction.
  */
+import { statSync } from "node:fs";
 import { randomBytes } from "node:crypto";
 import { devicePath } from "@holdfast/block-device/internal";
 import {
@@ -13,7 +14,7 @@ import {
 } from "@holdfast/environment/internal";
 import type { Claimant, StoredProcess } from "@holdfast/job-queue/internal";
 import { backgroundClock, createNodeTransport, nodeProcesses } from "@holdfast/platform-node/internal";
-import { type HostEvidence, hostEvidence, statOf } from "@holdfast/volume-node/light";
+import { type HostEvidence, hostEvidence } from "@holdfast/volume-node/light";
 import type { SharedVolume } from "../shared-volume.ts";
 
 /** The delay before the sockets of dead processes are removed. By then the workers of a new process have checked them. */
@@ -100,7 +101,8 @@ export class Presence {
   async #open(fsid: bigint): Promise<void> {
     const { found, member } = this.#shared;
     const path = devicePath(found.url);
-    const facts = path === undefined ? undefined : await statOf(path);
+    // The call is synchronous, because the application may have filled the thread pool.
+    const facts = path === undefined ? undefined : statSync(path, { throwIfNoEntry: false });
     this.own = {
       ...this.own,
       volume: hexId(fsid),

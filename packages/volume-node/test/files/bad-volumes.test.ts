@@ -107,7 +107,7 @@ describe("a command refuses, and changes nothing:", () => {
     expect(await refusal(path)).toEqual({
       code: "ERR_HOLDFAST_FORMAT_HASH",
       message: expect.stringContaining(
-        "was made by a build that is not a release (format version 5, hash 0000000000000abc, ours ",
+        "was made by a build that is not a release (format version 6, hash 0000000000000abc, ours ",
       ),
     });
   });
