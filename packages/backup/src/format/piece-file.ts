@@ -29,6 +29,7 @@ export interface BucketAccess {
 
 /** A file of the backup is missing or damaged. */
 export class DamagedFileError extends BackupError {
+  static override readonly name: string = "DamagedFileError";
   readonly key: string;
 
   constructor(key: string, problem: string, options?: ErrorOptions) {
