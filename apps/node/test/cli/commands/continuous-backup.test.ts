@@ -125,7 +125,7 @@ test(
     await db.close();
     const folder = await newFolder();
     await place.succeed(["backup", original, address], AN_HOUR_AGO);
-    await json("restore", address, `${folder}/`);
+    await place.succeed(["restore", address, `${folder}/`], AN_HOUR_AGO);
     await json("put", original, "n", "4");
     await place.succeed(["backup", original, address], AN_HOUR_AGO);
     const copy = await openHere(folder, { backup: address, volume: { log: SILENT_LOGGER } });
