@@ -7,7 +7,7 @@
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, dirname, join, posix } from "node:path";
 import { ENTRIES } from "./entries.ts";
-import { installedFolders, isDependency, ROOT } from "./workspace.ts";
+import { installedFolders, isDependency, readManifest, ROOT } from "./workspace.ts";
 
 // The compiler writes each of these statements on one line, unless its names have comments.
 const IMPORT_STATEMENT =
@@ -19,6 +19,7 @@ const MAP_REFERENCE = /^\/\/# sourceMappingURL=.*$/m;
 /** Writes `NAME.d.ts` for each entry, and what these import in `types`. @throws Error for an import that would not work where it is installed. */
 export function copyTypes(target: string): void {
   const folders = installedFolders();
+  const { peerDependencies = {} } = readManifest(".");
   const sources = new Map([...folders.values()].map((folder) => [basename(folder), folder]));
 
   // Files are named by their place in the target. The set grows while it is gone through.
@@ -59,6 +60,8 @@ export function copyTypes(target: string): void {
     const [scope, name, ...subpath] = specifier.split("/");
     const folder = folders.get(name === undefined ? specifier : `${scope}/${name}`);
     if (folder !== undefined) return `${basename(folder)}/${subpath.join("/") || "index"}.js`;
+    if (specifier in peerDependencies && !importer.includes("/adapters/"))
+      throw new Error(`${importer} imports the optional ${specifier}, which only an adapter may do`);
     if (isDependency(specifier)) return undefined;
     throw new Error(`${importer} imports ${specifier}, which the package.json at the root does not name`);
   }

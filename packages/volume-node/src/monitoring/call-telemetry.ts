@@ -9,8 +9,8 @@ import { RELEASE } from "@holdfast/volume/release";
 import type * as Api from "@opentelemetry/api";
 import { givenLabel } from "../files/volume-in-folder.ts";
 
-/** The package `@opentelemetry/api`. */
-export type TelemetryApi = typeof Api;
+/** The package `@opentelemetry/api`. It is optional, so the declarations that users compile must not import its types. */
+export type TelemetryApi = object;
 
 /** The target of a call. A call on the whole database has neither field. */
 export interface CallTarget {
@@ -30,13 +30,14 @@ const OPERATION_TYPES: Readonly<Record<string, string>> = { add: "send", process
 /** The spans and durations of one volume. */
 export class CallTelemetry {
   /** The attributes that name the volume. */
-  readonly common: Api.Attributes;
-  readonly #api: TelemetryApi;
+  readonly common: Readonly<Record<string, string>>;
+  readonly #api: typeof Api;
   readonly #tracer: Api.Tracer;
   readonly #namespace: string;
   readonly #durations: Readonly<Record<"database" | "queue" | "job", Api.Histogram>>;
 
-  constructor(api: TelemetryApi, { label, fsid }: { readonly label: string; readonly fsid: bigint }) {
+  constructor(found: TelemetryApi, { label, fsid }: { readonly label: string; readonly fsid: bigint }) {
+    const api = found as typeof Api;
     const meter = api.metrics.getMeter("holdfast", RELEASE);
     const advice = { explicitBucketBoundaries: BUCKET_BOUNDS_MS.map((ms) => ms / 1000) };
     const histogram = (name: string, description: string): Api.Histogram =>

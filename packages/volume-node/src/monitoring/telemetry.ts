@@ -13,7 +13,7 @@ export function startTelemetry(api: TelemetryApi, member: Member): () => void {
     if (failure === undefined) call.succeed();
     else call.fail(failure.error);
   });
-  return observeMember(api.metrics.getMeter("holdfast", RELEASE), member, calls.common);
+  return observeMember((api as typeof Api).metrics.getMeter("holdfast", RELEASE), member, calls.common);
 }
 
 function observeMember(meter: Api.Meter, member: Member, attributes: Api.Attributes): () => void {
