@@ -118,9 +118,9 @@ describe.each(["0.3.0-dev", ...SINCE_FORMAT_4])("in a folder of release %s", (re
 
       expect(await mail.waitUntilFinished("due")).toBe("sent again");
       expect(await mail.waitUntilFinished("last")).toBe("sent last");
-      // The job of the killed worker has the only place, so it is the first.
+      // The job of the killed worker has the only place, so it is the first. The retry was due already, so `promote` has not moved it.
       expect(started.join(", ")).toBe(
-        "active 2, new first 1, second 1, again 1, new retried 2, new far 1, nobody 1, last 1",
+        "active 2, new first 1, second 1, new retried 2, again 1, new far 1, nobody 1, last 1",
       );
       expect((await all(events)).map(({ type }) => type)).toEqual([
         "retried",
