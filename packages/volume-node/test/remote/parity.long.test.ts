@@ -13,7 +13,7 @@ const FOR_MEMBERS = {
   volume:
     "backup check endpoint fence grow hasEnded isReadOnly itemOwner mayStillWrite overview repair report rid serveClients sizeBytes tune",
   dataset: "tryGet tryGetMany",
-  transaction: "goAlone keepEachWrite turns useReserve waitFor",
+  transaction: "goAlone keepEachWrite reservations useReserve waitFor",
 };
 
 function namesOf(handle: object): readonly string[] {
