@@ -3,6 +3,7 @@
  */
 import type { BackupSizes } from "./backup/backup-suite.ts";
 import type { CacheSizes } from "./cache/cache-suite.ts";
+import type { ClientsSizes } from "./clients/clients-suite.ts";
 import type { FunctionsSizes } from "./functions/functions-suite.ts";
 import type { HostsSizes } from "./hosts/hosts-suite.ts";
 import type { LargeSizes } from "./large/large-suite.ts";
@@ -158,6 +159,7 @@ export interface Sizes {
   readonly large: LargeSizes;
   readonly snapshots: SnapshotsSizes;
   readonly sessions: SessionsSizes;
+  readonly clients: ClientsSizes;
   readonly hosts: HostsSizes;
   readonly start: StartSizes;
   readonly open: OpenSizes;
@@ -209,6 +211,7 @@ export const FULL_SIZES: Sizes = {
     windowMs: 2000,
     volumeMiB: 32_768,
   },
+  clients: { count: 1000, durationMs: 5000 },
   start: { rounds: 41 },
   load: { megabytes: [100, 1000] },
   open: { rounds: 11, settleMs: 10_000, idleMs: 20_000, hasSqlite: true },
@@ -281,6 +284,7 @@ export const QUICK_SIZES: Sizes = {
     windowMs: 1000,
     volumeMiB: 8192,
   },
+  clients: { count: 200, durationMs: 1000 },
   start: { rounds: 11 },
   load: { megabytes: [100] },
   open: { rounds: 5, settleMs: 10_000, idleMs: 5000, hasSqlite: true },

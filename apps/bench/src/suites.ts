@@ -1,5 +1,6 @@
 import { measureBackup } from "./backup/backup-suite.ts";
 import { measureCache } from "./cache/cache-suite.ts";
+import { measureClients } from "./clients/clients-suite.ts";
 import { measureContention } from "./contention/contention-suite.ts";
 import type { Row } from "./contest.ts";
 import { measureFailover } from "./failover/failover-suite.ts";
@@ -45,6 +46,7 @@ export type SuiteName =
   | "snapshots"
   | "failover"
   | "sessions"
+  | "clients"
   | "hosts"
   | "start"
   | "open"
@@ -74,6 +76,7 @@ export const SUITES: Readonly<Record<SuiteName, (sizes: Sizes) => Promise<readon
   large: ({ large }) => measureLarge(large),
   snapshots: ({ snapshots, runs }) => measureSnapshots(snapshots, runs),
   sessions: ({ sessions }) => measureSessions(sessions),
+  clients: ({ clients }) => measureClients(clients),
   hosts: ({ hosts }) => measureHosts(hosts),
   start: ({ start }) => measureStart(start),
   open: ({ open }) => measureOpen(open),
@@ -106,6 +109,7 @@ export const SUITE_NAMES: readonly SuiteName[] = [
   "snapshots",
   "failover",
   "sessions",
+  "clients",
   "hosts",
   "start",
   "open",

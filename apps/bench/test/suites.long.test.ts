@@ -56,6 +56,7 @@ const TINY: Sizes = {
   },
   snapshots: { count: 300, writers: 1, windowMs: 15, spareMiB: 160 },
   sessions: { counts: [20], windows: 1, windowMs: 50, settleMs: 10, volumeBytes: 64n * MIB },
+  clients: { count: 3, durationMs: 50 },
   hosts: {
     idleCounts: [2],
     settleMs: 0,
@@ -119,6 +120,7 @@ const PEERS: Readonly<Record<SuiteName, readonly string[]>> = {
   large: ["at rest", "at rest, two processors busy"],
   snapshots: ["live scan", "full scan", "no snapshots"],
   sessions: ["bare echo"],
+  clients: [],
   hosts: [],
   start: ["node -e 0"],
   open: ["lmdb"],

@@ -16,6 +16,21 @@ export const RUNS: ReadonlyMap<string, string> = new Map([
   ["relaxed", "relaxed --quick"],
   ["backup", "backup"],
   ["start", "start --quick"],
+  ["backlog", "backlog"],
+  ["messaging", "messaging --quick"],
+  ["streams", "streams --quick"],
+  ["sessions", "sessions --quick"],
+  ["failover", "failover --quick"],
+  ["contention", "contention --quick"],
+  ["locks", "locks --quick"],
+  ["reads", "reads --quick"],
+  ["items", "items --quick"],
+  ["level", "level --quick"],
+  ["clients", "clients"],
+  ["objects", "objects --quick"],
+  ["cache", "cache --quick"],
+  ["snapshots", "snapshots --quick"],
+  ["replication", "replication --quick"],
 ]);
 
 /** What one run has measured, and where. */
