@@ -5,7 +5,7 @@ import { setTimeout } from "node:timers/promises";
 import { deferred } from "@holdfast/environment";
 import { expect, test } from "vitest";
 import type { FileSystem } from "../src/index.ts";
-import { flatFiles, MountRig, needMounts, until } from "./mount-rig.ts";
+import { flatFiles, MountRig, needMounts } from "./mount-rig.ts";
 
 needMounts();
 
@@ -72,7 +72,7 @@ test("an open file keeps its version while new openings get the replacement", as
 
   expect(await script.resume()).toBe("abab");
   // The kernel forgets the old version; the root and the new one stay.
-  await until(() => mounted.status().nodeCount === 2 && mounted.status().openCount === 0);
+  await expect.poll(() => mounted.status().nodeCount === 2 && mounted.status().openCount === 0).toBe(true);
 });
 
 test("open succeeds although the file is replaced again and again just before it", async () => {
@@ -140,7 +140,7 @@ test.for(["stat", "open", "read"])(
     await script.output;
 
     expect(signal.aborted).toBe(true);
-    await until(() => mounted.status().waitingCount + mounted.status().openCount === 0);
+    await expect.poll(() => mounted.status().waitingCount + mounted.status().openCount === 0).toBe(true);
     expect(rig.logged).toEqual([]);
   },
 );

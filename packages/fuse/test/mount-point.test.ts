@@ -2,7 +2,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { mount } from "../src/index.ts";
-import { flatFiles, MountRig, needMounts, until } from "./mount-rig.ts";
+import { flatFiles, MountRig, needMounts } from "./mount-rig.ts";
 
 needMounts();
 
@@ -37,7 +37,7 @@ test("a busy mount frees its directory at once, serves its users to their end, a
   await script.paused;
 
   const unmounted = mounted.unmount({ graceMs: 60_000 });
-  await until(() => !rig.isMounted);
+  await expect.poll(() => !rig.isMounted).toBe(true);
   await rig.mount(flatFiles({ a: "next" }));
 
   expect(await script.resume()).toBe("first");

@@ -7,7 +7,7 @@ import { mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync } from "node
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Logger } from "@holdfast/environment";
-import { beforeEach, onTestFinished, vi } from "vitest";
+import { beforeEach, onTestFinished } from "vitest";
 import { type FileSystem, type Mount, mount, type MountOptions, whyNoMounts } from "../src/index.ts";
 
 const LIMIT_MS = 120_000;
@@ -83,11 +83,6 @@ export class MountRig {
 export function needMounts(): void {
   const reason = whyNoMounts();
   beforeEach(({ skip }) => skip(reason !== undefined, reason));
-}
-
-/** Waits for something that the kernel or another process does. */
-export async function until(isDone: () => boolean): Promise<void> {
-  await vi.waitUntil(isDone, { timeout: LIMIT_MS, interval: 5 });
 }
 
 /** One folder of files. A test may change `files`; the beginning of a file is its version. */

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { expect, test } from "vitest";
 import { type Mount, mountSupervised, type SupervisedMountOptions } from "../src/index.ts";
-import { MountRig, needMounts, until } from "./mount-rig.ts";
+import { MountRig, needMounts } from "./mount-rig.ts";
 
 needMounts();
 
@@ -23,7 +23,7 @@ test("after SIGKILL the next process takes over unanswered reads, open files, li
   const busy = rig.start(
     `perl -e 'opendir D, "."; readdir D; open F, "busy"; print <F>, scalar(@rest = readdir D)'`,
   );
-  await until(() => existsSync(join(rig.folder, "hanging")));
+  await expect.poll(() => existsSync(join(rig.folder, "hanging"))).toBe(true);
 
   process.kill(Number(mounted.servingPid), "SIGKILL");
 

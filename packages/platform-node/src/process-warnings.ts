@@ -8,14 +8,14 @@ export const processWarnings: Logger = { debug: drop, info: drop, warn, error: w
 
 function warn(facts: object, message: string): void {
   const { event, ...rest } = facts as { readonly event?: unknown };
-  const words = Object.entries(rest).map(([name, value]) => `${name} ${textOf(value)}`);
+  const words = Object.entries(rest).map(([name, value]) => `${name} ${formatField(value)}`);
   process.emitWarning(visible(words.length === 0 ? message : `${message}: ${words.join(", ")}`), {
     type: "HoldfastWarning",
     code: String(event),
   });
 }
 
-function textOf(value: unknown): string {
+function formatField(value: unknown): string {
   return isError(value) ? `"${value.message}"` : String(value);
 }
 

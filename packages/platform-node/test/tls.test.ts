@@ -61,7 +61,7 @@ describe("TLS", () => {
     const dialling = createNodeTransport({ key: new Uint8Array(32).fill(6) }).dial(listener.address);
 
     await expect(dialling).rejects.toMatchObject({ code: "ERR_HOLDFAST_DIAL", category: "retry" });
-    await until(() => transport.stats().refusedHandshakesCount === 1);
+    await expect.poll(() => transport.stats().refusedHandshakesCount).toBe(1);
     expect(lines).toMatchObject([{ event: "transport.handshake-refused", count: 1 }]);
     expect(acceptedCount()).toBe(0);
   });
@@ -72,7 +72,7 @@ describe("TLS", () => {
     const outcome = await handshake(port, "somebody-else");
 
     expect(outcome).not.toBe("connected");
-    await until(() => transport.stats().refusedHandshakesCount === 1);
+    await expect.poll(() => transport.stats().refusedHandshakesCount).toBe(1);
     expect(acceptedCount()).toBe(0);
   });
 
@@ -83,7 +83,7 @@ describe("TLS", () => {
 
     socket.write("GET / HTTP/1.0\r\n\r\n");
 
-    await until(() => transport.stats().refusedHandshakesCount === 1);
+    await expect.poll(() => transport.stats().refusedHandshakesCount).toBe(1);
     expect(acceptedCount()).toBe(0);
     socket.destroy();
   });
@@ -94,7 +94,7 @@ describe("TLS", () => {
     for (let round = 0; round < 25; round += 1)
       await Promise.all(Array.from({ length: 40 }, () => sendGarbage(port)));
 
-    await until(() => transport.stats().refusedHandshakesCount === 1000);
+    await expect.poll(() => transport.stats().refusedHandshakesCount).toBe(1000);
     expect(lines).toHaveLength(1);
   });
 
@@ -106,7 +106,7 @@ describe("TLS", () => {
       return socket;
     });
 
-    await until(() => transport.stats().refusedHandshakesCount === 16);
+    await expect.poll(() => transport.stats().refusedHandshakesCount).toBe(16);
     expect(lines).toMatchObject([{ reason: expect.stringContaining("more than 64 handshakes") }]);
     for (const socket of silent) socket.destroy();
     const near = await dialPatiently(`tls://127.0.0.1:${port}`);
@@ -126,7 +126,7 @@ describe("TLS", () => {
       return socket.resume();
     });
 
-    await until(() => transport.stats().refusedHandshakesCount >= 44 && closed.length >= 44);
+    await expect.poll(() => transport.stats().refusedHandshakesCount >= 44 && closed.length >= 44).toBe(true);
 
     expect(closed.toSorted((one, other) => one - other)).toEqual(Array.from({ length: 44 }, (_, i) => i));
     for (const socket of silent) socket.destroy();
@@ -228,7 +228,7 @@ async function eavesdrop(
   const before = bytes.length;
   stream.start({ data() {}, closed() {}, drained() {} });
   stream.write(new TextEncoder().encode(text));
-  await until(() => bytes.length > before);
+  await expect.poll(() => bytes.length > before).toBe(true);
   return { bytes, stop };
 }
 
@@ -291,8 +291,4 @@ async function dialPatiently(address: string): Promise<ByteStream> {
       await new Promise(setImmediate);
     }
   }
-}
-
-async function until(condition: () => boolean): Promise<void> {
-  while (!condition()) await new Promise(setImmediate);
 }

@@ -54,7 +54,7 @@ type Decode = (bytes: Uint8Array) => string;
  * @param label - The encoding, unless the first bytes identify one: any label of the Encoding Standard.
  * @throws {@link UsageError} naming the line and offset of the invalid byte.
  */
-export async function* textOf(
+export async function* decodeSource(
   chunks: AsyncIterable<Uint8Array>,
   label: string | undefined,
 ): AsyncGenerator<string, void, void> {

@@ -3,7 +3,7 @@ import { expect } from "vitest";
 import type { KeyRule, SourceNotes, SourceOptions } from "../src/source-record.ts";
 import { recordsOf } from "../src/source-records.ts";
 import { toChange } from "../src/to-change.ts";
-import { textOf } from "../src/source-text.ts";
+import { decodeSource } from "../src/source-text.ts";
 
 /** Pieces of one byte, of few, and such as files come in. */
 const PIECE_BYTES = [1, 7, 65_536];
@@ -51,7 +51,11 @@ async function readPieces(
   const reading: Reading = { items: [] };
   const notes: SourceNotes = { warnings: [] };
   try {
-    for await (const record of recordsOf(textOf(chunks, options.encoding), { ...options, rule }, notes)) {
+    for await (const record of recordsOf(
+      decodeSource(chunks, options.encoding),
+      { ...options, rule },
+      notes,
+    )) {
       if (options.skips === true && record.problem !== undefined) {
         (reading.skipped ??= []).push(record.line);
         continue;

@@ -26,14 +26,14 @@ export function checkClientName(name: string): void {
 export function parseClientKey(what: string, key: unknown): ClientKey {
   if (typeof key !== "string" && !isBytes(key))
     throw new TypeError(`${what} must be a string or a Uint8Array: the content of a key file`);
-  const [, name = "", secret = ""] = KEY.exec(textOf(key).trim()) ?? [];
+  const [, name = "", secret = ""] = KEY.exec(decodeKeyText(key).trim()) ?? [];
   if (!NAME.test(name))
     throw new RangeError(`${what} is not the text of a key, NAME:SECRET, as "holdfast client add" writes it`);
   return { name, secret: utf8.encode(secret) };
 }
 
 /** Bytes that are not UTF-8 cannot be a key. */
-function textOf(key: string | Uint8Array): string {
+function decodeKeyText(key: string | Uint8Array): string {
   try {
     return typeof key === "string" ? key : utf8.decode(key);
   } catch {

@@ -2,7 +2,7 @@
  * A settings file in YAML. Every error is reported with its line and column. Unknown fields are errors.
  */
 import { messageOf } from "@holdfast/environment/internal";
-import { textOf, withNewlines } from "@holdfast/records/source-text";
+import { decodeSource, withNewlines } from "@holdfast/records/source-text";
 import { FileError, UsageError } from "@holdfast/text";
 import { isMap, isScalar, LineCounter, type Node, type Pair, parseDocument, visit, type YAMLMap } from "yaml";
 import { readSmallFile } from "./small-file.ts";
@@ -31,7 +31,7 @@ export async function readSettingsText(path: string): Promise<string> {
     );
   let text = "";
   try {
-    for await (const piece of textOf(piecesOf(bytes), undefined)) text += withNewlines(piece);
+    for await (const piece of decodeSource(piecesOf(bytes), undefined)) text += withNewlines(piece);
   } catch (error) {
     if (!(error instanceof UsageError)) throw error;
     throw new UsageError(`${path}: ${error.message}`, { cause: error });

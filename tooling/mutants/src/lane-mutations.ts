@@ -61,7 +61,7 @@ export const LANE_MUTATIONS: readonly Mutation[] = [
     edits: [{ file: ROUND, text: "logs.tryLockFor(range, this.#held)", replacement: "true" }],
   },
   {
-    rule: "lane-respects-turns",
+    rule: "lane-respects-reservations",
     omission: "a call passes the turn of a transaction",
     edits: [{ file: ROUND, text: "isKept(key)", replacement: "false" }],
   },

@@ -16,10 +16,10 @@ export type Metric = readonly [
 
 /** Writes metrics. Each name gets the prefix `holdfast_`, and each series the `common` labels. */
 export function metricsText(metrics: readonly Metric[], common: Labels): string {
-  return metrics.map((metric) => textOf(metric, common)).join("");
+  return metrics.map((metric) => formatMetric(metric, common)).join("");
 }
 
-function textOf([short, help, samples, type]: Metric, common: Labels): string {
+function formatMetric([short, help, samples, type]: Metric, common: Labels): string {
   const name = `holdfast_${short}`;
   let text = `# HELP ${name} ${help}\n# TYPE ${name} ${type ?? (name.endsWith("_total") ? "counter" : "gauge")}\n`;
   const list: readonly Sample[] = typeof samples === "number" ? [[{}, samples]] : samples;

@@ -47,7 +47,7 @@ const RULES: readonly (readonly [string, keyof typeof plays, readonly unknown[],
     "D45: a call is declined at a key that has a turn",
     "putInTurn",
     [2, "lane", "general"],
-    "lane-respects-turns",
+    "lane-respects-reservations",
   ],
   [
     "D45: a round overtakes a transaction that has read its key",

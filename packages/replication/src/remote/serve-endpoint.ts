@@ -301,10 +301,10 @@ function checkedCall(message: Readonly<Record<string, unknown>>): EndpointCall {
     case "bases":
       return { call, path: pathOf(path) };
     case "forget":
-      return { call, path: pathOf(path), job: textOf("job", job) };
+      return { call, path: pathOf(path), job: expectString("job", job) };
     case "volume":
       if (!isRecord(values)) throw unexpected("values", "an object", values);
-      return { call, method: textOf("method", method), values };
+      return { call, method: expectString("method", method), values };
     case "reason":
       return { call, exchange: numberOf("exchange", exchange) };
     case "dataset":
@@ -314,7 +314,7 @@ function checkedCall(message: Readonly<Record<string, unknown>>): EndpointCall {
     case "createSnapshots": {
       if (!Array.isArray(paths)) throw unexpected("paths", "a list", paths);
       for (const each of paths) checkPath("paths", each);
-      return { call, paths: paths as readonly string[], name: textOf("name", name) };
+      return { call, paths: paths as readonly string[], name: expectString("name", name) };
     }
     case "destroySnapshots":
       checkVersions("versions", versions);
@@ -324,12 +324,12 @@ function checkedCall(message: Readonly<Record<string, unknown>>): EndpointCall {
       return {
         call,
         path: pathOf(path),
-        job: textOf("job", job),
+        job: expectString("job", job),
         ...(to === undefined ? {} : { to: to as DatasetVersion }),
       };
     case "protect":
       checkStep("step", step);
-      return { call, path: pathOf(path), step, job: textOf("job", job) };
+      return { call, path: pathOf(path), step, job: expectString("job", job) };
     case "estimateBytes":
     case "receive":
       checkStep("step", step);
@@ -347,7 +347,7 @@ function pathOf(value: unknown): string {
   return value;
 }
 
-function textOf(name: string, value: unknown): string {
+function expectString(name: string, value: unknown): string {
   if (typeof value !== "string") throw unexpected(name, "a string", value);
   return value;
 }

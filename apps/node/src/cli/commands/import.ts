@@ -11,7 +11,7 @@ import {
   Tallies,
   toChange,
 } from "@holdfast/records";
-import { textOf } from "@holdfast/records/source-text";
+import { decodeSource } from "@holdfast/records/source-text";
 import { tableLines, UsageError } from "@holdfast/text";
 import type { CommandAccess } from "@holdfast/volume-node/light";
 import { sizesFor } from "@holdfast/volume/internal";
@@ -77,7 +77,7 @@ export async function runImport(command: ImportCommand, given: ReachOptions): Pr
   await (command.isDryRun ? withReadAccess : withAccess)(command.url, reach, async (access, signal) => {
     run.checkItem = await itemCheckOf(access, command);
     const [, { seconds }] = await withByteProgress("import", { ...command, isQuiet }, (report) => {
-      const text = textOf(input.chunks(signal, report), command.encoding);
+      const text = decodeSource(input.chunks(signal, report), command.encoding);
       return command.isDryRun ? run.rehearse(text, access) : run.store(text, access, signal);
     }).finally(() => run.end());
     await run.report(access, seconds);

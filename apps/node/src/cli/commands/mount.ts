@@ -10,7 +10,7 @@ import type { ServiceCommand } from "../reach/lasting-service.ts";
 import { LogOutput } from "../output/log-output.ts";
 import { makeLog } from "../output/make-log.ts";
 import { type OriginFlags, withOrigin } from "../options/origin-flags.ts";
-import { textOf } from "../output/output.ts";
+import { formatOutput } from "../output/output.ts";
 
 /** What to mount where. */
 export interface MountCommand extends ServiceCommand {
@@ -57,7 +57,7 @@ async function supervise(
     const { directory, servingPid } = mounted;
     const { pid } = process;
     new LogOutput(1).write(
-      textOf(isJson, { directory, store, pid, servingPid }, [
+      formatOutput(isJson, { directory, store, pid, servingPid }, [
         `store "${store}" is mounted at ${directory} by process ${pid}; unmount it with SIGTERM`,
       ]),
     );

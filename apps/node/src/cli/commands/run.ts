@@ -8,7 +8,7 @@ import { onEnding } from "../ending.ts";
 import { ExitCode } from "../exit-codes.ts";
 import { LogOutput } from "../output/log-output.ts";
 import { makeLog } from "../output/make-log.ts";
-import { textOf } from "../output/output.ts";
+import { formatOutput } from "../output/output.ts";
 import { joinToRun } from "./run-membership.ts";
 import { timingOf } from "./run-times.ts";
 import type { RunCommand, RunningMember, RunService } from "./running-member.ts";
@@ -115,10 +115,14 @@ function announce({ command, membership, found }: RunningMember, services: reado
   const { rid } = membership.volume;
   // The output may have no reader.
   new LogOutput(1).write(
-    textOf(command.isJson, Object.assign({ fsid, rid, label, pid }, ...services.map(({ facts }) => facts)), [
-      `member ${hexId(rid)} of volume ${hexId(fsid)} runs as process ${pid}; stop it with SIGTERM`,
-      ...services.flatMap(({ line }) => line ?? []),
-    ]),
+    formatOutput(
+      command.isJson,
+      Object.assign({ fsid, rid, label, pid }, ...services.map(({ facts }) => facts)),
+      [
+        `member ${hexId(rid)} of volume ${hexId(fsid)} runs as process ${pid}; stop it with SIGTERM`,
+        ...services.flatMap(({ line }) => line ?? []),
+      ],
+    ),
   );
 }
 

@@ -94,7 +94,7 @@ class StatusWatch {
     this.#hasReader &&= await writeOut(
       reach.isJson
         ? `${toJson({ url, ...frame, history: undefined, health: undefined })}\n`
-        : textOf(this.#settings, frame),
+        : formatFrame(this.#settings, frame),
     );
   }
 
@@ -126,7 +126,7 @@ function unanswered(message: string): Frame {
   return { state: "unanswered", timeMs: Date.now(), message };
 }
 
-function textOf({ url, showsDetails }: WatchSettings, frame: Frame): string {
+function formatFrame({ url, showsDetails }: WatchSettings, frame: Frame): string {
   const lines = [`${timeText(frame.timeMs)}  ${url}`, ...linesOf(frame, { showsDetails })].map(visible);
   return process.stdout.isTTY && process.env["TERM"] !== "dumb"
     ? redrawn(lines, process.stdout.rows)

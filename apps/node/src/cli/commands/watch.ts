@@ -5,7 +5,7 @@ import { nodeClock } from "@holdfast/platform-node";
 import { watchItems, watchThrough } from "@holdfast/remote/internal";
 import { parseLimit, UsageError } from "@holdfast/text";
 import type { CommandAccess } from "@holdfast/volume-node/light";
-import { standardError, textOf, toJson, writeOut } from "../output/output.ts";
+import { standardError, formatOutput, toJson, writeOut } from "../output/output.ts";
 import { type ReachOptions, withAccess } from "../reach/reach.ts";
 import { boundOf, changeRecord, changeText, type DiffFlags } from "./diff.ts";
 
@@ -125,7 +125,7 @@ class PrintedWatch {
     const position = this.#position;
     if (position === undefined) return;
     standardError().write(
-      textOf(this.#reach.isJson, { [state]: { position } }, [`${state} at position ${position}`]),
+      formatOutput(this.#reach.isJson, { [state]: { position } }, [`${state} at position ${position}`]),
     );
   }
 }

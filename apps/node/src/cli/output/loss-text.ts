@@ -55,6 +55,12 @@ export function lostItemsDocument({ keys, from, to, ...rest }: LostItems): objec
   const encoding = [...keys, from, to].every((key) => key === undefined || isUtf8(key))
     ? undefined
     : "base64";
-  const textOf = (key: Uint8Array): string => Buffer.from(key).toString(encoding);
-  return { ...rest, keys: keys.map(textOf), from: from && textOf(from), to: to && textOf(to), encoding };
+  const formatKey = (key: Uint8Array): string => Buffer.from(key).toString(encoding);
+  return {
+    ...rest,
+    keys: keys.map(formatKey),
+    from: from && formatKey(from),
+    to: to && formatKey(to),
+    encoding,
+  };
 }

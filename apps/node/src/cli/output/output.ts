@@ -20,11 +20,11 @@ import { concealed } from "../call-secrets.ts";
 
 /** Writes a document: one line of JSON with `--json`, else the lines of text. */
 export async function print(isJson: boolean, document: unknown, lines: readonly string[]): Promise<void> {
-  await writeOut(textOf(isJson, document, lines));
+  await writeOut(formatOutput(isJson, document, lines));
 }
 
 /** The text that {@link print} writes. */
-export function textOf(isJson: boolean, document: unknown, lines: readonly string[]): string {
+export function formatOutput(isJson: boolean, document: unknown, lines: readonly string[]): string {
   return isJson ? `${toJson(document)}\n` : lines.map((line) => `${visible(line)}\n`).join("");
 }
 
@@ -44,13 +44,13 @@ export function printError(isJson: boolean, error: unknown): void {
   const isRemote = error instanceof Error && error.name === "RemoteError";
   const lines =
     code === "ERR_HOLDFAST_INTERNAL" ? text.split(/\n(?= +at )/) : isRemote ? text.split("\r\n") : [text];
-  standardError().write(textOf(isJson, { error: { code, message } }, lines));
+  standardError().write(formatOutput(isJson, { error: { code, message } }, lines));
 }
 
 /** Reports a problem that did not fail the command, but should be fixed. */
 export function printWarning(isJson: boolean, warning: string): void {
   const message = concealed(warning);
-  standardError().write(textOf(isJson, { warning: { message } }, [`holdfast: warning: ${message}`]));
+  standardError().write(formatOutput(isJson, { warning: { message } }, [`holdfast: warning: ${message}`]));
 }
 
 /** Prints the warnings of a command that has no log. */

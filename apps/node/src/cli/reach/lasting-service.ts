@@ -4,7 +4,7 @@ import type { LastingObjects } from "@holdfast/volume-node/internal";
 import { withEnding } from "../ending.ts";
 import { LogOutput } from "../output/log-output.ts";
 import { makeLog } from "../output/make-log.ts";
-import { textOf } from "../output/output.ts";
+import { formatOutput } from "../output/output.ts";
 import { joinAsService, type ServiceMembership } from "./join-as-service.ts";
 import { useAndLeave } from "./reach.ts";
 
@@ -32,7 +32,8 @@ export function runService(
   const { logLevel, isJson } = command;
   const log = makeLog(logLevel);
   const output = new LogOutput(1);
-  const announce = (document: object, line: string): void => output.write(textOf(isJson, document, [line]));
+  const announce = (document: object, line: string): void =>
+    output.write(formatOutput(isJson, document, [line]));
   return withEnding(async (ending) => {
     const lost = new AbortController();
     const signal = AbortSignal.any([ending, lost.signal]);

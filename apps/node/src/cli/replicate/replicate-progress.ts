@@ -37,7 +37,7 @@ export function showReplication({ isQuiet, isAlone }: ProgressSettings): Replica
           return;
         }
         case "progress":
-          return active.get(dataset)?.show(visible(`${dataset}: ${textOf(event)}`));
+          return active.get(dataset)?.show(visible(`${dataset}: ${formatProgress(event)}`));
         case "retry":
           return printAboveProgress(
             visible(`${dataset}: ${event.error.message}; next try in ${formatDuration(event.waitMs)}`),
@@ -53,7 +53,7 @@ export function showReplication({ isQuiet, isAlone }: ProgressSettings): Replica
   };
 }
 
-function textOf(event: Extract<ReplicationEvent, { type: "progress" }>): string {
+function formatProgress(event: Extract<ReplicationEvent, { type: "progress" }>): string {
   const { bytes, expectedBytes, bytesPerSecond, to } = event;
   const speed = `${sizeOf(bytesPerSecond)}/s`;
   if (expectedBytes === undefined || expectedBytes <= bytes) return `${to.name}  ${sizeOf(bytes)}, ${speed}`;
