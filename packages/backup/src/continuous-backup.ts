@@ -60,6 +60,8 @@ export class ContinuousBackup {
     this.#offer = {
       target: shortHash(bucket.address, BACKUP_TARGET_LENGTH),
       everyMs: Math.ceil(settings.everyMs ?? EVERY_MS),
+      // Neither messages nor JSON can hold Infinity.
+      keepMs: settings.keepMs && Math.min(Math.ceil(settings.keepMs), Number.MAX_SAFE_INTEGER),
     };
   }
 
@@ -92,7 +94,7 @@ export class ContinuousBackup {
   /** Makes the next sender begin a history that restores prefer to all earlier ones. Those stay in the bucket. */
   async takeOver(volume: Volume, signal: AbortSignal): Promise<void> {
     const [access, { continuous }] = [{ bucket: this.bucket, signal }, await backupPartsOf(volume)];
-    const target = (await continuous.record(signal))?.target;
+    const { target, state: former } = (await continuous.record(signal)) ?? {};
     // That sender would lose its own history.
     if (target && target !== this.#offer.target && (await volume.status(signal)).backup?.hasSender === true)
       throw new BackupError(
@@ -102,6 +104,7 @@ export class ContinuousBackup {
     await this.bucket.prepare();
     const main = await mainHistory(access, await listHistories(access));
     const state: SenderState = {
+      keepMs: parseState(former).keepMs,
       link: main && {
         kind: "replaces",
         parent: main.id,
@@ -116,12 +119,11 @@ export class ContinuousBackup {
     const parts = await backupPartsOf(volume);
     if (this.#active?.volume === volume) return;
     this.stop();
-    const [{ url, keepMs, log, onBytes }, stop] = [this.#settings, new AbortController()];
+    const [{ url, log, onBytes }, stop] = [this.#settings, new AbortController()];
     const sender = new Sender({
       parts,
       url,
-      // JSON cannot store Infinity.
-      keepMs: keepMs && Math.min(keepMs, Number.MAX_SAFE_INTEGER),
+      flush: () => flushBackup(volume, "all", stop.signal),
       log,
       offer: this.#offer,
       access: { bucket: this.bucket, signal: stop.signal, onBytes },
@@ -135,14 +137,17 @@ export class ContinuousBackup {
     await this.start(volume);
     try {
       await flushBackup(volume, "all", signal);
-      await cancellable(Promise.resolve(this.#active?.sender.upkeep.running), signal, "merging");
+      await cancellable(Promise.resolve(this.#active?.sender.settled()), signal, "merging");
     } finally {
       this.stop();
     }
   }
 
-  /** Sends the writes of this member, and lets a running merge end, within the time limit. A failure is only a warning: the volume has the writes. */
-  async sendRest(signal: AbortSignal | undefined): Promise<void> {
+  /**
+   * Sends the writes of this member within the time limit. If the member leaves, it also lets a running merge end. A failure is only a
+   * warning: the volume has the writes.
+   */
+  async sendRest(member: "stays" | "leaves", signal: AbortSignal | undefined): Promise<void> {
     if (this.#active === undefined || this.#active.volume.hasEnded) return;
     const [{ volume, sender }, { closeTimeoutMs = CLOSE_TIMEOUT_MS, log }] = [this.#active, this.#settings];
     const limit = signalWithin(closeTimeoutMs, signal);
@@ -156,7 +161,7 @@ export class ContinuousBackup {
       );
     }
     // The next sender repeats a merge that is cut short.
-    await Promise.allSettled([cancellable(Promise.resolve(sender.upkeep.running), limit, "merging")]);
+    if (member === "leaves") await Promise.allSettled([cancellable(sender.settled(), limit, "merging")]);
   }
 
   /** Withdraws the offer, and cancels all transfers. */

@@ -4,45 +4,56 @@ import { join } from "node:path";
 import { Readable } from "node:stream";
 import { expect, onTestFinished, test } from "vitest";
 import { newHistory, newMoment, pieceKey } from "../src/format/names.ts";
+import { DamagedFileError, writeEntries } from "../src/format/piece-file.ts";
 import { listAll } from "../src/history/chains.ts";
 import { openBucket } from "../src/index.ts";
 import { Upkeep } from "../src/sending/upkeep.ts";
 
-test("a damaged old base asks for one new base, not for one after each listing, and nothing is pruned behind it", async () => {
-  const folder = await mkdtemp(join(tmpdir(), "holdfast-upkeep-"));
-  onTestFinished(() => rm(folder, { recursive: true }));
-  const access = { bucket: await openBucket(folder), signal: new AbortController().signal };
-  const history = newHistory([], undefined);
-  for (const number of [1, 2, 3]) {
-    const key = pieceKey(history, {
-      level: "base",
-      from: undefined,
-      to: newMoment({ number, timeMs: number }),
+test.each([
+  ["one new base if the newest is damaged too", true],
+  ["no new base if the newest is intact", false],
+])(
+  "a damaged old base is reported once, asks for %s, and nothing is pruned behind it",
+  async (_, isNewestDamaged) => {
+    const folder = await mkdtemp(join(tmpdir(), "holdfast-upkeep-"));
+    onTestFinished(() => rm(folder, { recursive: true }));
+    const access = { bucket: await openBucket(folder), signal: new AbortController().signal };
+    const history = newHistory([], undefined);
+    for (const number of [1, 2, 3]) {
+      const key = pieceKey(history, {
+        level: "base",
+        from: undefined,
+        to: newMoment({ number, timeMs: number }),
+      });
+      if (number === 3 && !isNewestDamaged) await writeEntries(access, key, Readable.from([]));
+      else await access.bucket.put(key, Readable.from([Buffer.from("damaged")]), access.signal);
+    }
+    const bases = await listAll(access, history);
+    const errors: unknown[] = [];
+    let nowMs = 0;
+    const upkeep = new Upkeep({
+      access,
+      clock: { now: () => nowMs },
+      position: () => ({
+        history,
+        histories: [history],
+        file: {},
+        isMain: true,
+        chain: bases.slice(-1),
+        bases,
+      }),
+      onError: (error) => void errors.push(error),
     });
-    await access.bucket.put(key, Readable.from([Buffer.from("damaged")]), access.signal);
-  }
-  const bases = await listAll(access, history);
-  const errors: unknown[] = [];
-  let nowMs = 0;
-  const upkeep = new Upkeep({
-    access,
-    clock: { now: () => nowMs },
-    position: () => ({
-      history,
-      histories: [history],
-      file: {},
-      isMain: true,
-      chain: bases.slice(-1),
-      bases,
-    }),
-    onError: (error) => void errors.push(error),
-  });
 
-  for (; nowMs < 180_000; nowMs += 60_000) {
-    upkeep.start(1);
-    await upkeep.running;
-  }
+    for (; nowMs < 180_000; nowMs += 60_000) {
+      upkeep.start(1);
+      await upkeep.running;
+    }
 
-  expect(errors).toMatchObject([{ key: bases[1]?.key }]);
-  expect(await listAll(access, history)).toEqual(bases);
-});
+    expect(errors).toMatchObject([
+      isNewestDamaged ? { key: bases[2]?.key } : { cause: { key: bases[1]?.key } },
+    ]);
+    expect(errors[0] instanceof DamagedFileError).toBe(isNewestDamaged);
+    expect(await listAll(access, history)).toEqual(bases);
+  },
+);

@@ -121,7 +121,7 @@ export class SharedVolume implements Instruments {
         }
       },
       close: async (membership, options) => {
-        if (this.#backup !== undefined) await this.#backup.sendRest(options?.signal);
+        if (this.#backup !== undefined) await this.#backup.sendRest("leaves", options?.signal);
         this.#backup?.stop();
         await membership.close(options);
       },
@@ -274,7 +274,8 @@ export class SharedVolume implements Instruments {
         await (this.#hasRelaxed ? flushIfMember : flushForOthers)(now, options?.signal).finally(
           this.lasting.hold(),
         );
-      if (this.#handlesCount > 1 && this.#backup !== undefined) await this.#backup.sendRest(options?.signal);
+      if (this.#handlesCount > 1 && this.#backup !== undefined)
+        await this.#backup.sendRest("stays", options?.signal);
     } finally {
       await this.#countDown(options);
     }

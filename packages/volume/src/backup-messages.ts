@@ -49,11 +49,14 @@ export interface WriteNotice {
 export const WriteNotice: MessageCodec<WriteNotice> = message("WriteNotice", { dataset: uint64, cut: uint });
 
 /** A member is ready to be the sender. */
-export type BackupOffer = Pick<BackupRecord, "target" | "everyMs">;
+export interface BackupOffer extends Pick<BackupRecord, "target" | "everyMs"> {
+  readonly keepMs?: number | undefined;
+}
 
-export const BackupOffer: MessageCodec<BackupOffer> = message("BackupOffer", {
+export const BackupOffer: MessageCodec<BackupOffer> = message<BackupOffer>("BackupOffer", {
   target: string(BACKUP_TARGET_LENGTH),
   everyMs: uint53,
+  keepMs: optional(uint53),
 });
 
 /** Waits until earlier writes are sent. The answer is a {@link BackupOutcome}. */
@@ -103,11 +106,17 @@ export const StoredBackup: MessageCodec<StoredBackup> = message("StoredBackup", 
 /** Tells a sender to send one moment. Its requests repeat the random number `order`, so a replaced sender is refused. */
 export interface SendOrder extends StoredBackup {
   readonly order: bigint;
+  /** The longest time for which a member wants moments kept. */
+  readonly keepMs: number | undefined;
+  /** True while a single run of the command waits. Its success must prove that the target has the backup, even without changes. */
+  readonly mustList: boolean;
 }
 
 export const SendOrder: MessageCodec<SendOrder> = message("SendOrder", {
   order: uint64,
   record: optional(BackupRecord),
+  keepMs: optional(uint53),
+  mustList: bool,
 });
 
 /** Takes a moment, in place of an earlier one of the same order. The answer is a {@link BackupMoment}. */

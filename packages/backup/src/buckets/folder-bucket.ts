@@ -47,17 +47,13 @@ export class FolderBucket implements Bucket {
   prepare(): Promise<void> {
     return onDisk(this.#call(undefined), async () => {
       await stat(dirname(this.address));
-      const point = absentMount(await withoutLinks(this.address));
-      if (point !== undefined)
-        throw new BackupError(
-          "ERR_HOLDFAST_BACKUP_UNAVAILABLE",
-          `cannot use the backup folder ${this.address}: /etc/fstab lists a disk for ${point}, which is not mounted`,
-        );
+      await this.#checkMount();
       await makeFolder(resolve(this.address));
     });
   }
 
   async put(key: string, bytes: AsyncIterable<Uint8Array>, signal: AbortSignal): Promise<number> {
+    await onDisk(this.#call(signal), () => this.#checkMount());
     if (monotonicMs() >= this.#sweepAtMs) {
       await onDisk(this.#call(signal), () => removeAbandonedParts(this.address));
       this.#sweepAtMs = monotonicMs() + ABANDONED_MS;
@@ -87,6 +83,7 @@ export class FolderBucket implements Bucket {
   }
 
   async folders(folder: string, signal: AbortSignal): Promise<readonly string[]> {
+    await onDisk(this.#call(signal), () => this.#checkMount());
     const names: string[] = [];
     for (const key of await this.#keysIn(folder, signal))
       if (key.endsWith("/") && (await this.list(key, { signal }).next()).done !== true)
@@ -102,6 +99,16 @@ export class FolderBucket implements Bucket {
   }
 
   close(): void {}
+
+  /** A mount point without its disk would pass for an emptied bucket, and the backup would go to the database's own disk. */
+  async #checkMount(): Promise<void> {
+    const point = absentMount(await withoutLinks(this.address));
+    if (point !== undefined)
+      throw new BackupError(
+        "ERR_HOLDFAST_BACKUP_UNAVAILABLE",
+        `cannot use the backup folder ${this.address}: /etc/fstab lists a disk for ${point}, which is not mounted`,
+      );
+  }
 
   async #removeFoldersAbove(key: string): Promise<void> {
     for (let folder = dirname(key); folder !== "."; folder = dirname(folder))

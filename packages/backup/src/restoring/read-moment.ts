@@ -4,15 +4,7 @@ import { BackupError } from "@holdfast/member";
 import { nodeClock } from "@holdfast/platform-node";
 import { type History, isBlobKey, type Moment, momentOfKey, type Piece } from "../format/names.ts";
 import { type BucketAccess, DamagedFileError } from "../format/piece-file.ts";
-import {
-  bytesOf,
-  Chains,
-  firstKeptNumber,
-  listAll,
-  listLevel,
-  listTail,
-  momentsOf,
-} from "../history/chains.ts";
+import { Chains, firstKeptNumber, listAll, listLevel, listTail, momentsOf } from "../history/chains.ts";
 import type { SenderState } from "../history/sender-state.ts";
 import { backupStream } from "./backup-stream.ts";
 import { chooseHistory, isoTime, type MomentChoice } from "./choose-history.ts";
@@ -20,8 +12,6 @@ import { chooseHistory, isoTime, type MomentChoice } from "./choose-history.ts";
 /** A moment as the bytes of a backup file. */
 export interface FoundMoment {
   readonly timeMs: number;
-  /** The size of its pieces, without the data of large objects. */
-  readonly storedBytes: number;
   /** Each call reads the moment from the bucket. */
   readonly read: () => AsyncIterable<Uint8Array>;
   /** The state with which a volume that is restored from it continues the backup. */
@@ -76,7 +66,6 @@ async function attemptMoment<T>(
     try {
       const result = await use({
         timeMs: moment.timeMs,
-        storedBytes: bytesOf(chain),
         read: backupStream.bind(undefined, access, chain),
         senderState,
       });

@@ -52,7 +52,7 @@ export async function pruneAncestors(
 }
 
 /** Resolves with the blobs that neither this base nor a later moment uses. @throws {@link DamagedFileError} */
-async function verifyBase(
+export async function verifyBase(
   access: BucketAccess,
   history: History,
   base: Piece,

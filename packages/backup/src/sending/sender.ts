@@ -11,7 +11,6 @@ import {
   BACKUP_PROBLEM_LENGTH_MAX,
   type BackupOffer,
   type BackupOutcome,
-  type BackupRecord,
   OperationRefusedError,
   Refusal,
   type SendOrder,
@@ -44,7 +43,8 @@ export interface SenderParts {
   /** Its signal stops the sender. */
   readonly access: BucketAccess;
   readonly offer: BackupOffer;
-  readonly keepMs: number | undefined;
+  /** Asks the server for a round, and rejects if that fails. */
+  readonly flush: () => Promise<void>;
   readonly log: Logger;
 }
 
@@ -65,7 +65,7 @@ const DISTURBANCES_MAX = 5;
 /** The sender of one membership. */
 export class Sender implements BackupSender {
   readonly offer: BackupOffer;
-  readonly upkeep: Upkeep;
+  readonly #upkeep: Upkeep;
   readonly #parts: SenderParts;
   /** The blobs of unconfirmed steps, which the next attempt need not send again. */
   #blobs: { readonly builtOn: string; readonly sent: Map<string, BucketEntry> } | undefined;
@@ -75,6 +75,8 @@ export class Sender implements BackupSender {
   #checkAtMs = -Infinity;
   /** True if a piece of the chain is damaged. */
   #needsBase = false;
+  /** The round that replaces a chain in which upkeep has found damage. */
+  #mending: Promise<void> | undefined;
   #failuresCount = 0;
   #warnedOf: string | undefined;
   #running: { readonly stop: AbortController; readonly outcome: Promise<BackupOutcome> } | undefined;
@@ -82,18 +84,18 @@ export class Sender implements BackupSender {
   constructor(parts: SenderParts) {
     this.#parts = parts;
     this.offer = parts.offer;
-    this.upkeep = new Upkeep({
+    this.#upkeep = new Upkeep({
       ...parts,
       clock: nodeClock,
       position: () => this.#position,
-      onError: (error) => {
-        this.#needsBase ||= error instanceof DamagedFileError;
-        parts.log.warn(
-          { event: "backup.upkeep-failed", err: error },
-          "the backup cannot merge or prune its files",
-        );
-      },
+      onError: (error) => this.#upkeepFailed(error),
     });
+  }
+
+  /** Waits for running merges and pruning. @throws {@link BackupError} if they have found damage, and no new base could be sent. */
+  async settled(): Promise<void> {
+    await this.#upkeep.running;
+    await this.#mending;
   }
 
   /** A new order shows that the one before it is over. */
@@ -107,12 +109,23 @@ export class Sender implements BackupSender {
     return outcome;
   }
 
-  async #execute({ order, record }: SendOrder, signal: AbortSignal): Promise<BackupOutcome> {
-    const { parts, access, url, keepMs } = this.#parts;
+  #upkeepFailed(error: unknown): void {
+    const { log, flush } = this.#parts;
+    log.warn({ event: "backup.upkeep-failed", err: error }, "the backup cannot merge or prune its files");
+    if (!(error instanceof DamagedFileError)) return;
+    // The base cannot wait for the next write: the next sender would not know of the damage.
+    this.#needsBase = true;
+    this.#mending = flush();
+    // The round reports its own failure.
+    void Promise.allSettled([this.#mending]);
+  }
+
+  async #execute(given: SendOrder, signal: AbortSignal): Promise<BackupOutcome> {
+    const [{ order, record, keepMs }, { parts, access, url }] = [given, this.#parts];
     try {
       const stored = parseState(record?.state);
       const state = { ...stored, keepMs: keepMs ?? stored.keepMs };
-      await this.#sendMoment({ ...access, parts, order, signal, state }, record);
+      await this.#sendMoment({ ...access, parts, order, signal, state }, given);
     } catch (error) {
       this.#position = undefined;
       if (
@@ -136,13 +149,17 @@ export class Sender implements BackupSender {
     return {};
   }
 
-  async #sendMoment(round: Round, record: BackupRecord | undefined): Promise<void> {
-    const hasSent = record?.target === this.offer.target && record.cut > 0 && !this.#needsBase;
+  async #sendMoment(round: Round, { record, mustList }: SendOrder): Promise<void> {
+    const isKnownTarget = record?.target === this.offer.target;
+    if (!isKnownTarget || round.state.history === undefined) await round.bucket.prepare();
+    const hasSent = isKnownTarget && record.cut > 0 && !this.#needsBase;
     // The bucket may have a later moment than the confirmed one.
     const isInDoubt = !hasSent || round.state.lastNumber !== parseMoment(round.state.moment)?.number;
+    if (mustList) this.#checkAtMs = -Infinity;
     // Listing first spares the volume a snapshot in each attempt of an outage.
-    if (isInDoubt || this.#failuresCount > 0) await this.#locate(round);
-    if (hasSent && (await this.#sendStep(round, isInDoubt ? "always" : "if changed"))) return;
+    const listsFirst = mustList || isInDoubt || this.#failuresCount > 0;
+    const hasGap = listsFirst && (await this.#locate(round)).chain.length === 0;
+    if (hasSent && !hasGap && (await this.#sendStep(round, isInDoubt ? "always" : "if changed"))) return;
     const [position, source] = [await this.#locate(round), await SourceMoment.take(round, "whole")];
     position.chain = [];
     await this.#put(round, position, { source, entries: new StepEntries(source, []) });
@@ -184,7 +201,7 @@ export class Sender implements BackupSender {
     this.#blobs = undefined;
     position.chain = [...position.chain, piece];
     if (from === undefined) position.bases = [...position.bases, piece];
-    this.upkeep.start(keepMs ?? KEEP_MS);
+    this.#upkeep.start(keepMs ?? KEEP_MS);
   }
 
   #blobPutter(
@@ -214,7 +231,6 @@ export class Sender implements BackupSender {
       known?.chain.at(-1)?.to.name === round.state.moment &&
       nodeClock.now() < this.#checkAtMs;
     if (known !== undefined && (isCurrent || this.#locatedIn === round.order)) return known;
-    if (round.state.history === undefined) await round.bucket.prepare();
     this.#position = await findPosition(round, round.state, this.#parts.url);
     [this.#locatedIn, this.#checkAtMs] = [round.order, nodeClock.now() + CHECK_EVERY_MS];
     return this.#position;

@@ -1,10 +1,11 @@
 /* Merges and prunes in the background, after steps. An idle database causes no upkeep. */
 import type { Clock } from "@holdfast/environment";
+import { BackupError } from "@holdfast/member";
 import { type BucketAccess, DamagedFileError } from "../format/piece-file.ts";
 import { Chains } from "../history/chains.ts";
 import { dueMerge, writeMerged } from "./merging.ts";
 import type { Position } from "./position.ts";
-import { floorOf, pruneAncestors, pruneBefore } from "./pruning.ts";
+import { floorOf, pruneAncestors, pruneBefore, verifyBase } from "./pruning.ts";
 
 /** What upkeep needs of its sender. */
 export interface UpkeepParts {
@@ -12,6 +13,7 @@ export interface UpkeepParts {
   readonly clock: Pick<Clock, "now">;
   /** Undefined after a failed step. */
   readonly position: () => Position | undefined;
+  /** A {@link DamagedFileError} means that the newest moment needs a new base. */
   readonly onError: (error: unknown) => void;
 }
 
@@ -67,9 +69,17 @@ export class Upkeep {
       await pruneBefore(this.#parts.access, position.history, floor);
       this.#floorKey = floor.key;
     } catch (error) {
-      // Each finding of damage costs a whole new base, which becomes the floor only after `keepMs`.
-      if (error instanceof DamagedFileError) this.#floorKey = floor.key;
-      throw error;
+      if (!(error instanceof DamagedFileError)) throw error;
+      // Each finding of damage may cost a whole new base, which becomes the floor only after `keepMs`.
+      this.#floorKey = floor.key;
+      const [base] = position.chain;
+      if (base === undefined || base.key === floor.key) throw error;
+      await verifyBase(this.#parts.access, position.history, base);
+      throw new BackupError(
+        "ERR_HOLDFAST_BACKUP_DAMAGED",
+        `${error.message}, but the newest base is intact`,
+        { cause: error },
+      );
     }
   }
 

@@ -1,7 +1,9 @@
 /* What reaches the bucket, and when. */
+import { spawnSync } from "node:child_process";
 import { randomBytes } from "node:crypto";
-import { rename, rm, stat, writeFile } from "node:fs/promises";
+import { mkdir, readdir, rename, rm, stat, truncate, writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import { SILENT_LOGGER } from "@holdfast/environment";
 import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import { newFolder, Program } from "@holdfast/workplace";
 import { keepDefaultTimes } from "@holdfast/workplace/times";
@@ -185,3 +187,63 @@ test("a round that sends nothing does not count as the last backup", async () =>
 
   expect((await again.status()).lastBackupMs).toBeLessThanOrEqual(closedMs);
 });
+
+test("a short program that finds its backup damaged does not leave it beyond restoring", async () => {
+  const { db, files, reopen, restored } = await backedUp({ keepMs: 0, closeTimeoutMs: Infinity });
+  await db.close();
+  for (const base of await files("base")) await truncate(base, 20);
+
+  const again = await reopen();
+  await again.put("late", 1);
+  await again.close();
+
+  expect(await (await restored()).get("late")).toBe(1);
+});
+
+test("a new address whose disk appears after the opening works without a restart", async () => {
+  const { db, folder, address } = await backedUp();
+  await db.close();
+  const again = await openHere(folder, { backup: `${address}-disk/copies`, volume: { log: SILENT_LOGGER } });
+  await expect(again.flushBackup()).rejects.toMatchObject(UNAVAILABLE);
+
+  await mkdir(`${address}-disk`);
+
+  await expect(again.flushBackup()).resolves.toBeUndefined();
+});
+
+const MAY_MOUNT = spawnSync("unshare", ["-m", "mount", "--bind", "/dev/null", "/etc/fstab"]).status === 0;
+
+test.runIf(MAY_MOUNT)(
+  "a backup does not go on in the empty mount point of an unmounted disk",
+  { tags: "long" },
+  async () => {
+    const folder = await newFolder();
+    const point = `${folder}-disk`;
+    await mkdir(point);
+    await writeFile(`${point}.fstab`, `tmpfs ${point} tmpfs defaults 0 0\n`);
+    const mount = 'mount --bind "$0.fstab" /etc/fstab && mount -t tmpfs tmpfs "$0" && exec "$@"';
+    const text = `const db = await open(folder, { backup: folder + "-disk" });
+    await db.flushBackup();
+    (await import("node:child_process")).execFileSync("umount", ["--lazy", folder + "-disk"]);
+    await db.put("late", 1);
+    console.log(await db.flushBackup().catch(String));`;
+
+    const program = new Program(folder, text, {
+      command: [
+        "unshare",
+        "-m",
+        "sh",
+        "-c",
+        mount,
+        point,
+        process.execPath,
+        "--no-warnings",
+        "--input-type=module",
+        "-e",
+      ],
+    });
+
+    expect(await program.line()).toContain("which is not mounted");
+    expect([await program.exit(), await readdir(point)]).toEqual([0, []]);
+  },
+);

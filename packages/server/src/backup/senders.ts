@@ -85,7 +85,7 @@ export class Senders {
       sessions.call(
         sender.rid,
         BackupCommand.send,
-        SendOrder.encode({ order: number, record }),
+        SendOrder.encode({ order: number, record, ...this.#demandsOn(sender.offer.target) }),
         (refusal, body) => {
           if (refusal === Refusal.unknownCommand) this.remove(sender.rid);
           end(refusal === 0 ? decodeIfValid(BackupOutcome, body) : undefined);
@@ -97,6 +97,13 @@ export class Senders {
   /** Ends the current order, if there is one. */
   cancel(): void {
     this.#order?.end();
+  }
+
+  /** One member sends for all that offer this target. */
+  #demandsOn(target: string): Pick<SendOrder, "keepMs" | "mustList"> {
+    const offers = [...this.#offers.values()].filter((offer) => offer.target === target);
+    const [keepMs] = offers.flatMap((offer) => offer.keepMs ?? []).sort((a, b) => b - a);
+    return { keepMs, mustList: offers.some(({ everyMs }) => everyMs === 0) };
   }
 
   #watch(sender: Sender, record: BackupRecord | undefined): Cancel {

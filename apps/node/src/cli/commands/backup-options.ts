@@ -45,7 +45,7 @@ export function addBackupCommands(program: Command, exit: (code: number) => void
   common(program.command("backup").description("back up a volume in use to a file, a bucket or a folder"))
     .argument("[file]", 'a new file, a pipe, "-" for standard output, or an address')
     .option("--every <duration>", "keep sending to the address at this interval, e.g. 1s")
-    .option("--keep <duration>", "how long the address keeps each moment; default 3d")
+    .option("--keep <duration>", "how long the address keeps each moment; at first 3d")
     .option("--take-over", "make this database the one that the address restores")
     .addOption(
       new Option("--forget", "end the continuous backup of this database; takes no address").conflicts([

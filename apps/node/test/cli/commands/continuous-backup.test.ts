@@ -6,6 +6,8 @@ import { backedUp } from "@holdfast/database/test/backup/stage";
 import { openHere } from "@holdfast/database/test/stage";
 import { SILENT_LOGGER } from "@holdfast/environment";
 import { listenHttp } from "@holdfast/http/internal";
+import { backupPartsOf } from "@holdfast/volume-node/internal";
+import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import { errorOf, keepDefaultTimes, MemberProcess, newFolder, useWorkplace } from "@holdfast/workplace";
 import { expect, onTestFinished, test } from "vitest";
 import { parseTime } from "../../../src/cli/options/parse-time.ts";
@@ -280,4 +282,45 @@ test("a time has a zone, or is an age", () => {
     expect(parseTime(text, noonMs + 600_000)).toBe(noonMs);
   for (const text of ["2027-03-01T12:00", "2027-03-01", "2027-02-30T12:00Z", "2027-03-01T25:00Z", "10", ""])
     expect(() => parseTime(text, noonMs)).toThrow("neither a time with its zone nor an age");
+});
+
+test.each(["alone", "beside a sender"])(
+  "a run %s does not say of an emptied address that it has all writes",
+  async (how) => {
+    const { db, folder, address } = await threeSteps();
+    if (how === "alone") await db.close();
+
+    await rm(join(address, "histories"), { recursive: true });
+    await json("backup", folder, address);
+    expect(await restored(address)).toBe(3);
+
+    await rm(address, { recursive: true });
+    expect(await failure("backup", folder, `${address}/`)).toMatchObject({
+      code: "ERR_HOLDFAST_BACKUP_UNAVAILABLE",
+    });
+  },
+);
+
+test("a run that finds a damaged base does not report success before it has replaced that base", async () => {
+  const { db, folder, address, files } = await backedUp({ keepMs: 0 });
+  await db.close();
+  for (const base of await files("base")) await truncate(base, 20);
+  await runHere(["put", folder, "n", "4"]);
+
+  await json("backup", folder, address);
+
+  expect(await restored(address)).toBe(4);
+});
+
+test("--keep is not lost when another process sends, or after --take-over", async () => {
+  const { db, folder, address } = await backedUp({ closeTimeoutMs: Infinity });
+  await json("backup", folder, address, "--keep", "90d");
+  await db.close();
+
+  await json("backup", folder, address, "--take-over");
+
+  const volume = await openPatientVolume(join(folder, "volume.hf"));
+  onTestFinished(() => volume.close());
+  const record = await (await backupPartsOf(volume)).continuous.record(undefined);
+  expect(JSON.parse(record?.state ?? "")).toMatchObject({ keepMs: 90 * 86_400_000 });
 });
