@@ -17,11 +17,8 @@ export class Inbox<Entry> {
   #newer: Entry[] = [];
   #failure: { readonly error: unknown } | undefined;
   #isClosed = false;
-  /**
-   * True while the consumer processes an entry that it received after `close` was called. `close` does not wait for an
-   * earlier entry, whose consumer may itself be awaiting `close`.
-   */
-  #isAwaited = false;
+  /** When the consumer received the entry that it is processing; undefined if it has none. */
+  #busySince: "before closing" | "closing" | undefined;
 
   constructor(scope: Pick<Scope, "isClosing">, signal: AbortSignal | undefined, what: string) {
     this.#scope = scope;
@@ -78,8 +75,11 @@ export class Inbox<Entry> {
       checkLive(this.#signal, this.#what);
       if (this.#older.length === 0) [this.#older, this.#newer] = [this.#newer.toReversed(), []];
       const entry = this.#older.pop();
-      this.#isAwaited = entry !== undefined && this.#scope.isClosing;
-      if (entry !== undefined) return entry;
+      if (entry !== undefined) {
+        this.#busySince = this.#scope.isClosing ? "closing" : "before closing";
+        return entry;
+      }
+      this.#busySince = undefined;
       if (this.#failure !== undefined) throw this.#failure.error;
       this.#idled.ring();
       await this.#arrived.next();
@@ -91,6 +91,11 @@ export class Inbox<Entry> {
   async drained(): Promise<void> {
     await nodeClock.yield();
     while (this.#isAwaited && !this.#isClosed) await this.#idled.next();
+  }
+
+  /** A consumer with an entry from before `close` may itself be awaiting `close`. It is awaited only if further entries would be lost. */
+  get #isAwaited(): boolean {
+    return this.#busySince === "closing" || (this.#busySince === "before closing" && this.count > 0);
   }
 
   #end(): void {

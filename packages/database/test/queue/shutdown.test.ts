@@ -1,4 +1,5 @@
 /* What becomes of jobs, their listeners and their followers when a database closes. */
+import { setTimeout as sleep } from "node:timers/promises";
 import { deferred } from "@holdfast/environment";
 import { newFolder } from "@holdfast/workplace";
 import { expect, test } from "vitest";
@@ -110,4 +111,27 @@ test("a listener can close its worker and its database", async () => {
   await gate.promise;
 
   expect(await other.mail.get("a")).toMatchObject({ state: "completed" });
+});
+
+test("a loop over the events that is busy when close is called still gets the outcomes", async () => {
+  const { db, mail, other, begun, gate } = await stage();
+  const [events, seen] = [mail.events(), [] as string[]];
+  const loop = (async () => {
+    for await (const { type } of events) {
+      begun.resolve();
+      await gate.promise;
+      seen.push(type);
+    }
+  })();
+  await mail.add(0, { id: "b" });
+  mail.work(() => 1);
+  await begun.promise;
+  await until(async () => (await other.mail.counts()).done === 2);
+
+  const closing = db.close();
+  await Promise.race([closing, sleep(500)]);
+  gate.resolve();
+  await Promise.all([closing, loop]);
+
+  expect(seen.filter((type) => type === "completed")).toHaveLength(2);
 });
