@@ -21,14 +21,18 @@ await import("./write-deprecated.mjs");
 if (read("node_modules/.package-lock.json") !== undefined)
   rmSync(new URL("node_modules", root), { recursive: true });
 
-// pnpm keeps a copy of the lockfile it installed from: equal copies mean nothing to do. Its copy lacks the lines `publishDirectory`.
-const wanted = read("pnpm-lock.yaml")?.replaceAll(/^ +publishDirectory: .*\n/gm, "");
-if (read("node_modules/.pnpm/lock.yaml") !== wanted) {
+// pnpm keeps a copy of the lockfile it installed from: equal copies mean nothing to do.
+if (readLockfile("node_modules/.pnpm/lock.yaml") !== readLockfile("pnpm-lock.yaml")) {
   // The only script would be the root's own one, which builds the package for people who install it.
   const install = `npx --yes ${packageManager} install --frozen-lockfile --ignore-scripts`;
   // On Windows npx is a batch file, which only a shell starts.
   const { status } = spawnSync(install, { cwd: root, stdio: "inherit", shell: true });
   process.exit(status ?? 1);
+}
+
+// pnpm's copy lacks the lines `publishDirectory`. A release changes ranges within the workspace, which changes no link.
+function readLockfile(path) {
+  return read(path)?.replaceAll(/^ +(?:publishDirectory: |specifier: workspace:).*\n/gm, "");
 }
 
 function read(path) {

@@ -5,7 +5,6 @@ import { readFileSync, writeFileSync } from "node:fs";
 
 const root = new URL("../../", import.meta.url);
 const version = versionOf("apps/node");
-const nextMajor = Number.parseInt(version, 10) + 1;
 
 replace("package.json", /(?<=^ {2}"version": ")[^"]+/m, version);
 replace("package-lock.json", /(?<="name": "holdfast",\s+"version": ")[^"]+/g, version);
@@ -16,7 +15,9 @@ replace(
   versionOf("packages/environment"),
 );
 // With a caret, each minor version below 1.0 would leave this peer range, and changesets would answer with a major version.
-replace("packages/level/package.json", /(?<="holdfast": "workspace:)>=[^"]+/, `>=${version} <${nextMajor}`);
+const peerRange = `>=${version} <${Number.parseInt(version, 10) + 1}`;
+replace("packages/level/package.json", /(?<="holdfast": "workspace:)>=[^"]+/, peerRange);
+replace("pnpm-lock.yaml", /(?<=holdfast:\s+specifier: workspace:)>=.+/, peerRange);
 // A note with headings of its own needs no "Minor Changes" above it.
 const changelog = new URL("apps/node/CHANGELOG.md", root);
 writeFileSync(changelog, readFileSync(changelog, "utf8").replace(/^### \w+ Changes\n\n(?=[^-])/m, ""));

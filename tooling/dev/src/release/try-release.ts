@@ -146,6 +146,11 @@ async function checkVersions(clone: NewMachine, version: string, released: reado
   strictEqual(stamp, versions.get("@holdfast/environment"));
   const locked = clone.read("package-lock.json").match(/(?<="name": "holdfast",\s+"version": ")[^"]+/g);
   deepStrictEqual([...(locked ?? [])], [version, version]);
+  const peerRange = /"holdfast": "(workspace:>=[^"]+)"/.exec(clone.read("packages/level/package.json"))?.[1];
+  ok(
+    clone.read("pnpm-lock.yaml").includes(`specifier: ${peerRange}\n`),
+    "a fresh clone would refuse pnpm's outdated lockfile",
+  );
   const tags = await clone.run("git", "-C", "../origin.git", "tag", "--points-at", "main");
   deepStrictEqual(
     tags.trim().split("\n").sort(),
