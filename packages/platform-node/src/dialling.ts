@@ -3,7 +3,7 @@
  */
 import type { Socket } from "node:net";
 import { type Cancel, sleep } from "@holdfast/environment";
-import { messageOf, onAbort } from "@holdfast/environment/stable";
+import { codeOf, messageOf, onAbort } from "@holdfast/environment/stable";
 import { clearTimeout, monotonicMs, setTimeout } from "@holdfast/environment/real-time";
 import { currentHost } from "@holdfast/host";
 import { nodeClock } from "./clock.ts";
@@ -72,7 +72,7 @@ export function dialled(dialling: Dialling, signal: AbortSignal | undefined): Pr
     }
 
     function onError(cause: unknown): void {
-      fail(transportError("ERR_HOLDFAST_DIAL", address, messageOf(cause), cause));
+      fail(transportError("ERR_HOLDFAST_DIAL", address, reasonOf(cause), cause));
     }
 
     function onClose(): void {
@@ -99,4 +99,12 @@ export function dialled(dialling: Dialling, signal: AbortSignal | undefined): Pr
 
 function unanswered(address: string): Error {
   return transportError("ERR_HOLDFAST_DIAL", address, `no answer within ${DIAL_TIMEOUT_MS} ms`);
+}
+
+/** The text of an alert from OpenSSL does not hint at its usual cause. */
+function reasonOf(cause: unknown): string {
+  const code = codeOf(cause) ?? "";
+  return /^ERR_SSL_.*ALERT/.test(code)
+    ? `the other side has refused the TLS handshake (${code}); do both sides have the same key?`
+    : messageOf(cause);
 }

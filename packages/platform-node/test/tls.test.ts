@@ -61,6 +61,7 @@ describe("TLS", () => {
     const dialling = createNodeTransport({ key: new Uint8Array(32).fill(6) }).dial(listener.address);
 
     await expect(dialling).rejects.toMatchObject({ code: "ERR_HOLDFAST_DIAL", category: "retry" });
+    await expect(dialling).rejects.toThrow("do both sides have the same key?");
     await expect.poll(() => transport.stats().refusedHandshakesCount).toBe(1);
     expect(lines).toMatchObject([{ event: "transport.handshake-refused", count: 1 }]);
     expect(acceptedCount()).toBe(0);

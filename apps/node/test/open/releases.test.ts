@@ -48,6 +48,7 @@ test.each(["format", "messages"] as const)(
     const warning = await young.line();
     expect(warning).toContain(`"old server" (process ${process.pid} on `);
     expect(warning).toContain(`process ${old.child.pid} on `);
+    expect(warning?.match(/"old server"/g)).toHaveLength(1);
 
     // The new process leaves this election to the old ones, and one of them starts again.
     await server.close();

@@ -211,6 +211,7 @@ test("the commands, the page and the metrics show the hold of a RateLimitError",
   expect((await place.run(["queue", "list", folder])).stdout).toMatch(
     /mail \(held\)[^]*of mail: no starts until/,
   );
+  expect((await place.run(["queue", "resume", folder, "mail"])).stdout).toContain("still held: no starts");
   expect((await place.run(["status", folder])).stdout).toMatch(/queues +1 \(1 held\)/);
   expect((await db.status()).problems).toEqual([expect.stringContaining("removeGlobalRateLimit")]);
   expect(statusPage(overview)).toContain("no starts until");

@@ -143,7 +143,7 @@ function holdProblems(queues: readonly QueueStatus[], nowMs: number): readonly s
   for (const { name, limits: { heldUntilMs = nowMs } = {} } of queues)
     if (heldUntilMs - nowMs > HOLD_MS_MAX)
       return [
-        `A RateLimitError holds the queue ${name} until ${timeText(heldUntilMs)}: check its delayMs, and end the hold with queue.removeGlobalRateLimit().`,
+        `A RateLimitError holds the queue ${name} until ${timeText(heldUntilMs)}: check its delayMs, and end the hold with queue.removeGlobalRateLimit(). If the queue has a rate limit, set it again afterwards.`,
       ];
   return [];
 }

@@ -72,8 +72,9 @@ export class OtherReleaseWait {
       for (let hasWaited = false; ; hasWaited = true) {
         const other = await otherRelease({ ...watchPorts(device), clock: backgroundClock }, isRunning);
         if (other === undefined) return hasWaited;
-        const names = other.members.map(nameOf);
-        await this.#pause(LOOK_EVERY_MS, { text: awaitedText(other), names });
+        // The server's process has a second member in its thread.
+        const names = [...new Set(other.members.map(nameOf))];
+        await this.#pause(LOOK_EVERY_MS, { text: awaitedText(other.release, names), names });
       }
     } catch (error) {
       // The opening handles damage itself, and has its own errors.
@@ -104,9 +105,9 @@ export class OtherReleaseWait {
   }
 }
 
-function awaitedText({ release, members }: OtherRelease): string {
-  const named = members.slice(0, NAMED_MAX).map(nameOf);
-  const more = members.length > NAMED_MAX ? ` and ${members.length - NAMED_MAX} more` : "";
+function awaitedText(release: OtherRelease["release"], names: readonly string[]): string {
+  const named = names.slice(0, NAMED_MAX);
+  const more = names.length > NAMED_MAX ? ` and ${names.length - NAMED_MAX} more` : "";
   return `the members of ${otherBuild(release)} to end: ${named.join(", ")}${more}`;
 }
 

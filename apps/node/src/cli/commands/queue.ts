@@ -133,10 +133,12 @@ export function runQueueChange(
 /** Pauses a queue, or resumes it. */
 export function runQueuePause({ url, name, reach }: QueueTarget, isPaused: boolean): Promise<void> {
   return withAccess(url, reach, async (access) => {
-    await readsOf(access, name);
+    const summary = await summaryOf(await readsOf(access, name), wallClockMs());
+    const staysHeld = !isPaused && summary.limits?.heldUntilMs !== undefined;
     await access.call(pauseQueue, { dataset: { name: datasetOf(name) }, isPaused });
     await print(reach.isJson, { queue: name, isPaused }, [
       `${isPaused ? "paused" : "resumed"} queue "${name}"`,
+      ...(staysHeld ? [`it is still held: ${limitTexts(summary).join(", ")}`] : []),
     ]);
   });
 }
