@@ -122,3 +122,17 @@ test("after one run of the command, other commands start from bytecode", async (
     await node(["-r", spy, COMMAND, "mkfs", "../v.hf", "--size", "64M"], { NODE_OPTIONS: "" }),
   ).toContain("[ true ]");
 });
+
+test("the command's cache neither hides a patch of the same length, nor runs when it is damaged", async () => {
+  const { node, files } = await installation();
+  // With flags, only the scripts in use are saved.
+  const help = () => node(["--no-warnings", COMMAND, "--help"]);
+  expect(await help()).toContain("Usage");
+
+  for (const file of await files(/_code\.js$/))
+    await writeFile(file, (await readFile(file, "latin1")).replaceAll("Usage", "USAGE"));
+  expect(await help()).toContain("USAGE");
+
+  for (const file of await files(/\.bin$/)) await writeFile(file, (await readFile(file)).fill(0xff, 10, 20));
+  expect(await help()).toContain("USAGE");
+});

@@ -49,7 +49,7 @@ export class Bytecode {
   compile(name: string, source: string, options: ScriptOptions): Script {
     const file = this.#fileOf(name);
     const seed = zlib.crc32(source);
-    const cachedData = bytecodeIn(file, seed);
+    const cachedData = readChecked(file, seed);
     const script = new vm.Script(source, { ...options, cachedData });
     if (cachedData === undefined && this.#maySave && this.#unsaved.push({ file, seed, script }) === 1) {
       process.getBuiltinModule("node:timers").setTimeout(this.#save, SAVE_AFTER_MS).unref();
@@ -73,9 +73,21 @@ export class Bytecode {
         const script = new vm.Script(source, { filename, lineOffset });
         // Bytecode records the flags, and a process with other flags ignores it.
         v8.setFlagsFromString("--lazy");
-        writeBytecode(this.#fileOf(name), zlib.crc32(source), script);
+        writeChecked(this.#fileOf(name), zlib.crc32(source), script.createCachedData());
       }
     });
+  }
+
+  /** The text that was saved under this name and version. If there is none, it is made and saved. */
+  text(name: string, version: string, make: () => string): string {
+    const [file, seed] = [this.#fileOf(name), zlib.crc32(version)];
+    const saved = readChecked(file, seed);
+    if (saved !== undefined) return saved.toString();
+    const text = make();
+    unlessRefused(() => {
+      if (this.#makeFolder()) writeChecked(file, seed, Buffer.from(text));
+    });
+    return text;
   }
 
   readonly #save = (): void => {
@@ -83,7 +95,8 @@ export class Bytecode {
     for (const { file, seed, script } of this.#unsaved.splice(0))
       unlessRefused(() => {
         // Of the processes that have started together, only the first pays for the saving.
-        if (bytecodeIn(file, seed) === undefined && this.#makeFolder()) writeBytecode(file, seed, script);
+        if (readChecked(file, seed) === undefined && this.#makeFolder())
+          writeChecked(file, seed, script.createCachedData());
       });
   };
 
@@ -100,17 +113,17 @@ export class Bytecode {
   }
 }
 
-function writeBytecode(file: string, seed: number, script: Script): void {
-  const [checksum, bytecode] = [Buffer.alloc(CHECKSUM_BYTES), script.createCachedData()];
-  checksum.writeUInt32LE(zlib.crc32(bytecode, seed));
-  fs.writeFileSync(file, Buffer.concat([checksum, bytecode]), { mode: 0o644 });
+function writeChecked(file: string, seed: number, bytes: Buffer): void {
+  const checksum = Buffer.alloc(CHECKSUM_BYTES);
+  checksum.writeUInt32LE(zlib.crc32(bytes, seed));
+  fs.writeFileSync(file, Buffer.concat([checksum, bytes]), { mode: 0o644 });
 }
 
-function bytecodeIn(file: string, seed: number): Buffer | undefined {
+function readChecked(file: string, seed: number): Buffer | undefined {
   const saved = unlessRefused(() => fs.readFileSync(file));
   if (saved === undefined || saved.length <= CHECKSUM_BYTES) return undefined;
-  const bytecode = saved.subarray(CHECKSUM_BYTES);
-  return saved.readUInt32LE() === zlib.crc32(bytecode, seed) ? bytecode : undefined;
+  const bytes = saved.subarray(CHECKSUM_BYTES);
+  return saved.readUInt32LE() === zlib.crc32(bytes, seed) ? bytes : undefined;
 }
 
 /** Undefined if the file is missing, or the system does not permit the call. */

@@ -1,36 +1,69 @@
 /*
  * The installed command: runs the script that has this file's name, with the loader and the scripts of the library.
  *
- * Node.js takes longer to parse all of a code file than a short command takes to run. So only the scripts in use are parsed.
+ * Node.js takes longer to parse all of a code file than a short command takes to run. So only the scripts in use are unpacked, and
+ * their texts are cached beside the bytecode.
  */
 import { CODE_FILE, LOADER, type Script } from "./code.ts";
-import { runCommand } from "./loader.ts";
+import { cacheBeside, runCommand } from "./loader.ts";
 
 const fs = process.getBuiltinModule("node:fs");
 const path = process.getBuiltinModule("node:path");
 const vm = process.getBuiltinModule("node:vm");
 
+/** A script within a code file. */
+interface PackedScript {
+  readonly lineOffset: number;
+  readonly literal: Buffer;
+}
+
 /** `codeFile` writes this between the name of a script and its fields. */
 const MARK = '": { lineOffset: ';
 
 const library = path.join(__dirname, "../commonjs");
+const loader = path.join(library, LOADER);
+const cache = cacheBeside(loader, "texts");
 const scripts: Record<string, Script> = {};
 addScripts(library);
 addScripts(__dirname);
-runCommand({ scripts }, `${path.basename(__filename, ".cjs")}.js`, path.join(library, LOADER));
+runCommand({ scripts }, `${path.basename(__filename, ".cjs")}.js`, loader);
 
 function addScripts(folder: string): void {
   const file = path.join(folder, CODE_FILE);
-  const bytes = fs.readFileSync(file);
-  for (let mark = bytes.indexOf(MARK); mark >= 0;) {
-    const [start, next] = [mark, bytes.indexOf(MARK, mark + 1)];
-    const get = (): Script => {
-      const end = bytes.lastIndexOf(next < 0 ? "\n}, build: " : "\n", next);
-      return { ...vm.runInThisContext(`({"script${bytes.toString("utf8", start, end)}})`).script, file };
-    };
-    const name = bytes.toString("utf8", bytes.lastIndexOf('"', start - 1) + 1, start);
+  const { size, mtimeMs } = fs.statSync(file);
+  let packed: ReadonlyMap<string, PackedScript> | undefined;
+  const cached = (name: string, unpack: (all: ReadonlyMap<string, PackedScript>) => string): string => {
+    const make = (): string => unpack((packed ??= packedScripts(file)));
+    return cache?.text(name, `${size} ${mtimeMs}`, make) ?? make();
+  };
+  const index = cached(path.basename(folder), (all) =>
+    JSON.stringify(Array.from(all, ([name, { lineOffset }]) => [name, lineOffset])),
+  );
+  for (const [name, lineOffset] of JSON.parse(index) as [string, number][]) {
+    const get = (): Script => ({ file, lineOffset, source: cached(name, (all) => sourceOf(all.get(name))) });
     // A new thread gets a copy of the enumerable scripts, and needs only those of the library.
     Object.defineProperty(scripts, name, { get, enumerable: folder === library });
+  }
+}
+
+function packedScripts(file: string): ReadonlyMap<string, PackedScript> {
+  const bytes = fs.readFileSync(file);
+  const packed = new Map<string, PackedScript>();
+  for (let mark = bytes.indexOf(MARK); mark >= 0;) {
+    const next = bytes.indexOf(MARK, mark + 1);
+    const start = bytes.indexOf("'", mark);
+    const end = bytes.lastIndexOf("'", next < 0 ? bytes.lastIndexOf("\n}, build: ") : next) + 1;
+    packed.set(bytes.toString("utf8", bytes.lastIndexOf('"', mark - 1) + 1, mark), {
+      lineOffset: Number.parseInt(bytes.toString("utf8", mark + MARK.length, start), 10),
+      literal: bytes.subarray(start, end),
+    });
     mark = next;
   }
+  return packed;
+}
+
+function sourceOf(script: PackedScript | undefined): string {
+  if (script === undefined)
+    throw new Error("another release was installed over this command: start it again");
+  return vm.runInThisContext(script.literal.toString());
 }

@@ -59,6 +59,17 @@ export function runCommand(code: Code, name: string, file: string): void {
   library.require(name);
 }
 
+/** The cache in the package of this loader, unless it must have none. */
+export function cacheBeside(file: string, role: string): Bytecode | undefined {
+  const isCached = isInstalled(file) && process.env["HOLDFAST_BYTECODE"] !== "off";
+  return isCached ? new Bytecode(path.join(file, "../.."), role) : undefined;
+}
+
+function isInstalled(file: string): boolean {
+  const isNode = !("bun" in process.versions || "deno" in process.versions);
+  return isNode && path.basename(file) === LOADER && fs.existsSync(path.join(file, "..", CODE_FILE));
+}
+
 class Library {
   readonly bytecode: Bytecode | undefined;
   readonly #code: Code;
@@ -77,12 +88,8 @@ class Library {
   constructor(code: Code, file: string, role: string) {
     this.#code = code;
     this.#file = file;
-    const beside = path.join(file, "..", CODE_FILE);
-    const isNode = !("bun" in process.versions || "deno" in process.versions);
-    const isInstalled = isNode && path.basename(file) === LOADER && fs.existsSync(beside);
-    this.#codeFile = isInstalled ? beside : `holdfast/${CODE_FILE}`;
-    const isCached = isInstalled && process.env["HOLDFAST_BYTECODE"] !== "off";
-    this.bytecode = isCached ? new Bytecode(path.join(file, "../.."), role) : undefined;
+    this.#codeFile = isInstalled(file) ? path.join(file, "..", CODE_FILE) : `holdfast/${CODE_FILE}`;
+    this.bytecode = cacheBeside(file, role);
   }
 
   /** The exports of a script, of a module of Node.js, or of an optional package. */
