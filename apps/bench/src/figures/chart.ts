@@ -33,7 +33,10 @@ export function chart(): string {
 
 /** The peers are shown warm. */
 function barsOf(mix: string): readonly Bar[] {
-  const { rows } = resultOf("mixes", new RegExp(`^rate, \\w+: ${mix}$`));
+  const young = resultOf("young").rows.filter(({ row }) => row === `rate, young: ${mix}`);
+  // As in the tables, the run with more rounds takes precedence.
+  const ages = young.length > 0 ? "warm" : "(young|warm)";
+  const rows = [...young, ...resultOf("mixes", new RegExp(`^rate, ${ages}: ${mix}$`)).rows];
   return rows.flatMap(({ row, ours, peers }): Bar[] =>
     row.startsWith("rate, young")
       ? [["Holdfast, young", ours, "#54aeff"]]
