@@ -80,15 +80,27 @@ export function writeTo(stream: NodeJS.WritableStream, text: string | Uint8Array
 const FINAL_OUTPUT_MS = 1000;
 
 /**
+ * `process.exit` hangs for ever if a compiler thread of V8 is waiting for a garbage collection (nodejs/node#54918). Before Node.js 24,
+ * the end of the event loop can hang in the same way.
+ */
+const ENDS_BY_ITSELF = Number.parseInt(process.versions.node, 10) >= 24;
+
+/** An open handle, such as unread input, delays the exit by this time. */
+const OPEN_HANDLES_MS = 50;
+
+/**
  * Ends the process once its output is flushed. Data waits for its reader without a limit, as for `| less`.
  * A command that failed or was interrupted waits only for a limited time.
  */
 export function endProcess(code: number): void {
-  const end = (): never => {
+  const end = (): void => {
     if (currentHost().isPosix) closeDeadTerminals();
-    process.exit(code);
+    if (!ENDS_BY_ITSELF) process.exit(code);
+    limit?.unref();
+    process.exitCode = code;
+    setTimeout(() => process.exit(code), OPEN_HANDLES_MS).unref();
   };
-  if (code !== 0) setTimeout(end, FINAL_OUTPUT_MS);
+  const limit = code === 0 ? undefined : setTimeout(end, FINAL_OUTPUT_MS);
   standardOutput().write("", () => standardError().write("", end));
 }
 
