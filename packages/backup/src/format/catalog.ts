@@ -6,6 +6,8 @@ import { type KeptObject, ObjectHead } from "@holdfast/object-store/internal";
 import { ChangedDataset, NO_PARENT } from "@holdfast/volume/internal";
 import type { ChainCursor } from "./chain-cursor.ts";
 import { type BackupEntry, keyOf, Section, tailOf, VolumeFacts, wordOf } from "./entries.ts";
+import type { Piece } from "./names.ts";
+import { type BucketAccess, readEntries } from "./piece-file.ts";
 
 /** What exists at a moment. */
 export interface Catalog {
@@ -24,6 +26,13 @@ export async function readCatalogEntries(cursor: ChainCursor): Promise<readonly 
       for (const { key, value } of page)
         entries.push({ key: copyBytes(key), value: value && copyBytes(value) });
   return entries;
+}
+
+/** Reads only the start of a piece, where its first entry describes the volume. */
+export async function readVolumeFacts(access: BucketAccess, piece: Piece): Promise<VolumeFacts | undefined> {
+  for await (const page of readEntries(access, piece))
+    return catalogOf(page.filter(({ key }) => key[0] === Section.volume)).volume;
+  return undefined;
 }
 
 /** Decodes the entries of a chain that begins with a base. */

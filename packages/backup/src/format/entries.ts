@@ -42,15 +42,18 @@ export interface VolumeFacts {
   readonly sizeBytes: number;
   readonly unusedBytes: number;
   readonly tokenEpoch: bigint;
+  /** A restored volume takes this over, so that it does not shorten the history. */
+  readonly keepMs?: number | undefined;
 }
 
-export const VolumeFacts: MessageCodec<VolumeFacts> = message("VolumeFacts", {
+export const VolumeFacts: MessageCodec<VolumeFacts> = message<VolumeFacts>("VolumeFacts", {
   fsid: uint64,
   label: string(64),
   votes: uint,
   sizeBytes: uint53,
   unusedBytes: uint53,
   tokenEpoch: uint64,
+  keepMs: optional(uint53),
 });
 
 /** A range of an object: the bytes themselves, or the blob that has them. */

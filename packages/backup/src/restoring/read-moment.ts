@@ -2,6 +2,7 @@
 import type { Logger } from "@holdfast/environment";
 import { BackupError } from "@holdfast/member";
 import { nodeClock } from "@holdfast/platform-node";
+import { readVolumeFacts } from "../format/catalog.ts";
 import { type History, isBlobKey, type Moment, momentOfKey, type Piece } from "../format/names.ts";
 import { type BucketAccess, DamagedFileError } from "../format/piece-file.ts";
 import { Chains, firstKeptNumber, listAll, listLevel, listTail, momentsOf } from "../history/chains.ts";
@@ -57,17 +58,19 @@ async function attemptMoment<T>(
   const { history, moment, tail } = await findMoment(access, lineage, choice.atMs);
   // The history may have grown since it was chosen.
   const after = history.id === link.parent ? Math.max(link.after, moment.number) : link.after;
-  const senderState = JSON.stringify({ link: { ...link, after }, restoredMs } satisfies SenderState);
+  const state: SenderState = { link: { ...link, after }, restoredMs };
   const damage: DamagedFileError[] = [];
   for (let chain = new Chains(tail).to(moment); ; chain = []) {
     if (chain.length === 0)
       chain = new Chains(intact(await listAll(access, history, moment.number), damage)).to(moment);
-    if (chain.length === 0) break;
+    const last = chain.at(-1);
+    if (last === undefined) break;
     try {
+      const keepMs = (await readVolumeFacts(access, last))?.keepMs;
       const result = await use({
         timeMs: moment.timeMs,
         read: backupStream.bind(undefined, access, chain),
-        senderState,
+        senderState: JSON.stringify({ ...state, keepMs }),
       });
       for (const err of damage)
         access.log.warn(

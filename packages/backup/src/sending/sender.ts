@@ -29,7 +29,7 @@ import {
   pieceKey,
 } from "../format/names.ts";
 import { type BucketAccess, DamagedFileError, writeEntries } from "../format/piece-file.ts";
-import { parseState, type SenderState } from "../history/sender-state.ts";
+import { parseState } from "../history/sender-state.ts";
 import { conflictError, findPosition, type Position } from "./position.ts";
 import { type OrderContext, SourceMoment } from "./source-moment.ts";
 import { type PutBlob, StepEntries } from "./step-entries.ts";
@@ -49,9 +49,7 @@ export interface SenderParts {
 }
 
 /** One order. */
-interface Round extends OrderContext, BucketAccess {
-  readonly state: SenderState;
-}
+type Round = OrderContext & BucketAccess;
 
 /** A mistake of Friday evening can be undone on Monday. */
 const KEEP_MS = 3 * 86_400_000;

@@ -24,6 +24,7 @@ import type { SenderState } from "../history/sender-state.ts";
 export interface OrderContext {
   readonly parts: BackupParts<Member>;
   readonly order: bigint;
+  readonly state: SenderState;
   readonly signal: AbortSignal;
 }
 
@@ -37,7 +38,7 @@ export class SourceMoment {
   private constructor(context: OrderContext, moment: BackupMoment, changes: readonly BackupChange[]) {
     const { fsid, label } = context.parts.member;
     this.#context = context;
-    this.facts = { ...moment, fsid, label };
+    this.facts = { ...moment, fsid, label, keepMs: context.state.keepMs };
     this.changes = changes;
   }
 

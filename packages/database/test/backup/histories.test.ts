@@ -102,6 +102,20 @@ test("a sender without keepMs does not replace that of the others by the default
   expect(await files("histories")).toHaveLength(1);
 });
 
+test("a restored database does not forget how long its moments are kept", async () => {
+  const { db, address, files } = await backedUp({ keepMs: 0 });
+  await db.close();
+
+  const restored = await openHere(await newFolder(), {
+    backup: { address, everyMs: 86_400_000, closeTimeoutMs: Infinity },
+  });
+  await restored.flushBackup();
+  await restored.put("last", 1);
+  await restored.close();
+
+  expect((await files("histories")).filter((path) => path.includes(".follows."))).toHaveLength(1);
+});
+
 test("an unreachable bucket is not taken for an empty one", async () => {
   const folder = await newFolder();
 
