@@ -10,8 +10,8 @@ import { errorOf } from "./outcomes.ts";
 
 /** The dependencies of a {@link Follower}. */
 export interface FollowerParts {
-  readonly scope: Scope;
-  readonly feed: Feed;
+  readonly scope: Pick<Scope, "isClosing"> & { readonly shared: Pick<Scope["shared"], "wallMs"> };
+  readonly feed: Pick<Feed, "subscribe" | "sight" | "catchUp">;
   readonly job: JobName;
   readonly signal: AbortSignal | undefined;
   /** True if the job is known to have existed, although it may have left no trace. */
@@ -103,7 +103,12 @@ export class Follower implements Subscriber {
       if (!isKnown && !this.inbox.isClosed) yield this.#missed();
       while (isKnown) {
         event ??= await this.#next(serial);
+        const sight: Sight | undefined = event?.type === "missed" ? await this.#sight() : undefined;
         if (event === undefined || this.inbox.isClosed) return;
+        if (sight !== undefined && isUnchanged(sight, serial)) {
+          event = undefined;
+          continue;
+        }
         yield event;
         if (event.type === "removed") return;
         if (event.type === "completed" || event.type === "failed") {
@@ -111,8 +116,8 @@ export class Follower implements Subscriber {
           if (hasSuccessor !== true || event.runsAgain !== true) return;
           hasSuccessor = undefined;
         }
-        if (event.type === "missed") ({ serial, isKnown, hasSuccessor, event } = await this.#sight());
-        else event = undefined;
+        if (sight === undefined) event = undefined;
+        else ({ serial, isKnown, hasSuccessor, event } = sight);
       }
     } finally {
       this.inbox.close();
@@ -135,4 +140,9 @@ export class Follower implements Subscriber {
   #missed(): StoredEvent {
     return { type: "missed", id: this.job.id, atMs: this.#parts.scope.shared.wallMs() };
   }
+}
+
+/** True if the queue has had no event since `formerSerial` and the job has not ended. Then a poll or an expired watch has lost nothing. */
+function isUnchanged({ serial, isKnown, event }: Sight, formerSerial: number): boolean {
+  return serial === formerSerial && isKnown && (event === undefined || event.type === "progress");
 }
