@@ -102,9 +102,12 @@ describe.each(["0.3.0-dev+311e78c2"])("among the results of release %s", (releas
 
       const worker = sweeps.work(() => {});
       await sweeps.waitUntilFinished("other");
+      // A worker ticks beside its jobs, so the job may end first.
+      await expect
+        .poll(async () => (await sweeps.schedules())[0]?.nextAtMs)
+        .toBeGreaterThan(before?.nextAtMs ?? Infinity);
       await worker.close();
 
-      expect((await sweeps.schedules())[0]?.nextAtMs).toBeGreaterThan(before?.nextAtMs ?? Infinity);
       expect(await sweeps.counts()).toMatchObject({ waiting: 0, delayed: 1, active: 0, done: 1 });
       expect(await sweeps.remove(unfinished?.id ?? "")).toBe(true);
       expect(await new Promise((started) => sweeps.work(started))).toMatchObject({ data: "sweep" });
