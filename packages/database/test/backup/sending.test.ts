@@ -211,39 +211,35 @@ test("a new address whose disk appears after the opening works without a restart
   await expect(again.flushBackup()).resolves.toBeUndefined();
 });
 
-const MAY_MOUNT = spawnSync("unshare", ["-m", "mount", "--bind", "/dev/null", "/etc/fstab"]).status === 0;
-
-test.runIf(MAY_MOUNT)(
+test(
   "a backup does not go on in the empty mount point of an unmounted disk",
   { tags: "long" },
-  async () => {
+  async ({ skip }) => {
     const folder = await newFolder();
     const point = `${folder}-disk`;
     await mkdir(point);
     await writeFile(`${point}.fstab`, `tmpfs ${point} tmpfs defaults 0 0\n`);
-    const mount = 'mount --bind "$0.fstab" /etc/fstab && mount -t tmpfs tmpfs "$0" && exec "$@"';
+    const mount = 'exec 2>&1; mount --bind "$0.fstab" /etc/fstab && mount -t tmpfs tmpfs "$0" && exec "$@"';
+    const withDisk = ["-m", "sh", "-c", mount, point];
+    const trial = spawnSync("unshare", [...withDisk, "umount", "--lazy", point]);
+    skip(
+      trial.status !== 0,
+      `cannot mount and unmount here: ${trial.error?.message ?? trial.output.join("")}`,
+    );
     const text = `const db = await open(folder, { backup: folder + "-disk" });
     await db.flushBackup();
     (await import("node:child_process")).execFileSync("umount", ["--lazy", folder + "-disk"]);
     await db.put("late", 1);
-    console.log(await db.flushBackup().catch(String));`;
+    console.log("the flush gave", await db.flushBackup().catch(String));`;
 
     const program = new Program(folder, text, {
-      command: [
-        "unshare",
-        "-m",
-        "sh",
-        "-c",
-        mount,
-        point,
-        process.execPath,
-        "--no-warnings",
-        "--input-type=module",
-        "-e",
-      ],
+      before: `process.on("uncaughtExceptionMonitor", (error) => console.log(JSON.stringify(error.stack)));`,
+      command: ["unshare", ...withDisk, process.execPath, "--no-warnings", "--input-type=module", "-e"],
     });
 
-    expect(await program.line()).toContain("which is not mounted");
-    expect([await program.exit(), await readdir(point)]).toEqual([0, []]);
+    const [line, ending] = [await program.line(), await program.exit()];
+    expect(ending, line).toBe(0);
+    expect(line).toMatch(/^the flush gave .*which is not mounted/);
+    expect(await readdir(point)).toEqual([]);
   },
 );
