@@ -96,6 +96,8 @@ test("a sender without keepMs does not replace that of the others by the default
   const other = await openHere(folder, {
     backup: { address, everyMs: 86_400_000, closeTimeoutMs: Infinity },
   });
+  // The round at the opening could split the put into two steps, and a step starts no upkeep while one runs.
+  await other.flushBackup();
   await other.put("last", 1);
   await other.close();
 
@@ -105,10 +107,12 @@ test("a sender without keepMs does not replace that of the others by the default
 test("a restored database does not forget how long its moments are kept", async () => {
   const { db, address, files } = await backedUp({ keepMs: 0 });
   await db.close();
+  const folder = await newFolder();
+  const options = { backup: { address, everyMs: 86_400_000, closeTimeoutMs: Infinity } };
 
-  const restored = await openHere(await newFolder(), {
-    backup: { address, everyMs: 86_400_000, closeTimeoutMs: Infinity },
-  });
+  // Closing waits for the upkeep of the first base, so that the next step starts its own.
+  await (await openHere(folder, options)).close();
+  const restored = await openHere(folder, options);
   await restored.flushBackup();
   await restored.put("last", 1);
   await restored.close();

@@ -58,7 +58,11 @@ test("a damaged object spoils only the moments that have it, and each file is re
 });
 
 test("a pruning during the verification is no damage", async () => {
-  const { db, address, files } = await backedUp({ keepMs: 0 });
+  const { db: first, address, files, reopen } = await backedUp({ keepMs: 0 });
+  // A step starts no pruning while the upkeep of the first base still runs.
+  await first.close();
+  const db = await reopen();
+  await db.flushBackup();
   const [base] = await files("base");
   const access = await accessTo(address);
   const read = access.bucket.read.bind(access.bucket);
