@@ -2,6 +2,7 @@
 import type { Logger } from "@holdfast/environment";
 import { BackupError } from "@holdfast/member";
 import { nodeClock } from "@holdfast/platform-node";
+import { unlessCode } from "@holdfast/platform-node/internal";
 import { readVolumeFacts } from "../format/catalog.ts";
 import { type History, isBlobKey, type Moment, momentOfKey, type Piece } from "../format/names.ts";
 import { type BucketAccess, DamagedFileError } from "../format/piece-file.ts";
@@ -58,19 +59,21 @@ async function attemptMoment<T>(
   const { history, moment, tail } = await findMoment(access, lineage, choice.atMs);
   // The history may have grown since it was chosen.
   const after = history.id === link.parent ? Math.max(link.after, moment.number) : link.after;
-  const state: SenderState = { link: { ...link, after }, restoredMs };
+  const keepMs = await lastKeepMs(
+    access,
+    choice.atMs === undefined ? tail : await listTail(access, lineage[0] ?? history),
+  );
+  const senderState = JSON.stringify({ link: { ...link, after }, restoredMs, keepMs } satisfies SenderState);
   const damage: DamagedFileError[] = [];
   for (let chain = new Chains(tail).to(moment); ; chain = []) {
     if (chain.length === 0)
       chain = new Chains(intact(await listAll(access, history, moment.number), damage)).to(moment);
-    const last = chain.at(-1);
-    if (last === undefined) break;
+    if (chain.length === 0) break;
     try {
-      const keepMs = (await readVolumeFacts(access, last))?.keepMs;
       const result = await use({
         timeMs: moment.timeMs,
         read: backupStream.bind(undefined, access, chain),
-        senderState: JSON.stringify({ ...state, keepMs }),
+        senderState,
       });
       for (const err of damage)
         access.log.warn(
@@ -128,6 +131,15 @@ async function findMoment(
     "ERR_HOLDFAST_BACKUP_MISSING",
     `${address} has no moment for ${isoTime(atMs)}: the next one is ${isoTime(oldest.timeMs)}`,
   );
+}
+
+/** The setting in the newest readable piece. The restore reports a damaged piece only if it needs that piece. */
+async function lastKeepMs(access: BucketAccess, pieces: readonly Piece[]): Promise<number | undefined> {
+  for (const piece of pieces.toSorted((a, b) => b.to.number - a.to.number)) {
+    const facts = await unlessCode(readVolumeFacts(access, piece), "ERR_HOLDFAST_BACKUP_DAMAGED");
+    if (facts !== undefined) return facts.keepMs;
+  }
+  return undefined;
 }
 
 /** True if a later base has appeared since the listing, and is the first one or a better answer. */

@@ -157,7 +157,8 @@ export class Sender implements BackupSender {
     // Listing first spares the volume a snapshot in each attempt of an outage.
     const listsFirst = mustList || isInDoubt || this.#failuresCount > 0;
     const hasGap = listsFirst && (await this.#locate(round)).chain.length === 0;
-    if (hasSent && !hasGap && (await this.#sendStep(round, isInDoubt ? "always" : "if changed"))) return;
+    const mustSend = isInDoubt || round.state.keepMs !== parseState(record?.state).keepMs;
+    if (hasSent && !hasGap && (await this.#sendStep(round, mustSend ? "always" : "if changed"))) return;
     const [position, source] = [await this.#locate(round), await SourceMoment.take(round, "whole")];
     position.chain = [];
     await this.#put(round, position, { source, entries: new StepEntries(source, []) });

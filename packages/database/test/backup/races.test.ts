@@ -8,6 +8,7 @@ import { SILENT_LOGGER } from "@holdfast/environment";
 import { newFolder } from "@holdfast/workplace";
 import { expect, test } from "vitest";
 import type { Database } from "../../src/index.ts";
+import { openHere } from "../stage.ts";
 import { backedUp } from "./stage.ts";
 
 const PRUNING = { keepMs: 0, closeTimeoutMs: Infinity };
@@ -140,4 +141,22 @@ test("a restore of a time has no write that began after it", async () => {
 
   const atMs = timeOf((await files("0"))[0]);
   expect(await (await restored({ atMs })).get("beganMs")).toBeLessThanOrEqual(atMs);
+});
+
+test("a restore of an earlier time does not undo a longer keepMs that an idle database was given", async () => {
+  const { db, folder, address, files } = await backedUp({ keepMs: 1e6 });
+  await db.close();
+  const idle = await openHere(folder, { backup: { address, keepMs: 9e9 } });
+  await idle.flushBackup();
+  await idle.close();
+
+  const access = {
+    bucket: await openBucket(address),
+    signal: new AbortController().signal,
+    log: SILENT_LOGGER,
+  };
+  const atMs = timeOf((await files("base"))[0]);
+  const state = await withMoment(access, { atMs }, async ({ senderState }) => JSON.parse(senderState));
+
+  expect(state).toMatchObject({ keepMs: 9e9 });
 });
