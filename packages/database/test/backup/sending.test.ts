@@ -238,7 +238,7 @@ test(
     });
 
     const [line, ending] = [await program.line(), await program.exit()];
-    expect(ending, line).toBe(0);
+    expect(ending, `the program printed ${line}`).toBe(0);
     expect(line).toMatch(/^the flush gave .*which is not mounted/);
     expect(await readdir(point)).toEqual([]);
   },

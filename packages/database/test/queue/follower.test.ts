@@ -14,7 +14,7 @@ function removed(serial: number): Sight {
 async function typesAfterPolls(sights: Sight[]): Promise<string[]> {
   const sight = async () => {
     setImmediate(() => follower.miss());
-    return sights.shift() ?? expect.unreachable("the job has ended");
+    return sights.shift() ?? Promise.reject(new Error("the job has ended"));
   };
   const follower = new Follower({
     scope: { isClosing: false, shared: { wallMs: () => 0 } },
