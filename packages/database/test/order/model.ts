@@ -52,6 +52,8 @@ const PROGRAMS_PER_FOLDER = 100;
 
 export interface Trial {
   readonly seed: number;
+  /** The number of the seed's programs to leave out first. */
+  readonly firstProgram?: number;
   readonly programsCount: number;
   /** How often each climate comes. */
   readonly weights: Readonly<Partial<Record<Climate, number>>>;
@@ -63,7 +65,7 @@ export interface Trial {
 /** Rejects with the shortest program that it has found to fail. */
 export async function tryPrograms(
   holdfast: Subject,
-  { seed, programsCount, weights, shrinks = true, calls }: Trial,
+  { seed, firstProgram = 0, programsCount, weights, shrinks = true, calls }: Trial,
 ): Promise<void> {
   const programs = Object.entries(weights).map(([climate, weight]) => ({
     weight,
@@ -88,7 +90,10 @@ export async function tryPrograms(
   };
   try {
     const settings = { seed, numRuns: programsCount, endOnFailure: !shrinks, includeErrorInReport: true };
-    await fc.assert(fc.asyncProperty(fc.oneof(...programs), play), settings);
+    await fc.assert(fc.asyncProperty(fc.oneof(...programs), play), {
+      ...settings,
+      path: String(firstProgram),
+    });
   } finally {
     await calm?.end();
   }

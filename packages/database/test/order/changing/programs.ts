@@ -25,14 +25,16 @@ const program = fc
 export async function tryChangingFolders(
   holdfast: Subject,
   workplace: Workplace,
-  { seed, programsCount, shrinks = true }: Omit<Trial, "weights">,
+  { seed, firstProgram = 0, programsCount, shrinks = true }: Omit<Trial, "weights">,
 ): Promise<void> {
-  const template = workplace.path("template");
+  const template = workplace.path(`template-${firstProgram}`);
   await makeTemplate(holdfast, template);
   const surroundings = { holdfast, workplace, other: new OtherProcess(), template };
   const settings = { seed, numRuns: programsCount, endOnFailure: !shrinks, includeErrorInReport: true };
   const property = fc.asyncProperty(program, (steps) => play(surroundings, steps));
-  await fc.assert(property, settings).finally(() => surroundings.other.kill());
+  await fc
+    .assert(property, { ...settings, path: String(firstProgram) })
+    .finally(() => surroundings.other.kill());
 }
 
 async function makeTemplate(holdfast: Subject, folder: string): Promise<void> {

@@ -1,5 +1,6 @@
 /* `PROGRAMS=5000` runs more programs. Each has a seed of its own, from `SEED` on, so `SEED=17 PROGRAMS=1` repeats one. */
-import { expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
+import { PROGRAM_PARTS } from "../../program-parts.ts";
 import { CALLS, readAll } from "./calls.ts";
 import { Choices } from "./choices.ts";
 import { Comparison } from "./comparison.ts";
@@ -11,20 +12,25 @@ const PROGRAMS = Number(process.env["PROGRAMS"] ?? 10);
 const PROGRAMS_PER_SITE = 25;
 const CALLS_PER_PROGRAM = 32;
 
-const firstSeeds = Array.from(
-  { length: Math.ceil(PROGRAMS / PROGRAMS_PER_SITE) },
-  (_, index) => SEED + index * PROGRAMS_PER_SITE,
-);
+describe.each(PROGRAM_PARTS)("$name", ({ tags, rangeOf }) => {
+  const { firstProgram, programsCount } = rangeOf(PROGRAMS);
+  const start = SEED + firstProgram;
+  const firstSeeds = Array.from(
+    { length: Math.ceil(programsCount / PROGRAMS_PER_SITE) },
+    (_, index) => start + index * PROGRAMS_PER_SITE,
+  );
 
-test.each(firstSeeds)(
-  "a queue has the starts, data, outcomes and events of the reference (seeds from %i)",
-  async (first) => {
-    await using site = await newSite();
+  test.each(firstSeeds)(
+    "a queue has the starts, data, outcomes and events of the reference (seeds from %i)",
+    { tags },
+    async (first) => {
+      await using site = await newSite();
 
-    for (let seed = first; seed < Math.min(first + PROGRAMS_PER_SITE, SEED + PROGRAMS); seed += 1)
-      await expect(runProgram(site, seed)).resolves.toBeUndefined();
-  },
-);
+      for (let seed = first; seed < Math.min(first + PROGRAMS_PER_SITE, start + programsCount); seed += 1)
+        await expect(runProgram(site, seed)).resolves.toBeUndefined();
+    },
+  );
+});
 
 async function runProgram(site: Site, seed: number): Promise<void> {
   const choose = new Choices(seed);
