@@ -116,7 +116,9 @@ const RUNS = [
 ];
 
 if (isMissing("spin") || isMissing("gcc")) {
-  console.log("spin is not installed: skipped");
+  console.log(
+    `SKIP ${RUNS.length} the model # it needs spin and gcc\n0 passed, 0 failed, ${RUNS.length} skipped`,
+  );
   process.exit(0);
 }
 

@@ -6,10 +6,10 @@
  */
 import { availableParallelism } from "node:os";
 import { configDefaults, defineConfig, type TestProjectInlineConfiguration } from "vitest/config";
-import { ClosingLine } from "./closing-line.ts";
 import { COMPILED, compiledSources } from "./compiled-sources.ts";
 import { FileOrder } from "./file-order.ts";
 import { PATIENCE } from "./patience.ts";
+import { reporters } from "./reporters.ts";
 import { SlowestFiles } from "./slow-files.ts";
 
 /** These stand among the tests of real processes, but only compute, on volumes in memory. */
@@ -108,7 +108,7 @@ export default defineConfig({
       }),
     ],
     sequence: { sequencer: FileOrder },
-    reporters: ["default", new SlowestFiles(), new ClosingLine()],
+    reporters: reporters("minimal", new SlowestFiles()),
   },
 });
 

@@ -142,10 +142,18 @@ const PEERS: Readonly<Record<SuiteName, readonly string[]>> = {
       : [],
 };
 
-/** Without a file system that keeps snapshots there is nothing to replicate. */
-const MEASURED = SUITE_NAMES.filter((name) => name !== "replication" || PEERS.replication.length > 0);
+/** A suite runs without a peer that is not installed, but then it does not count as passed. */
+const MISSING_PEERS: Readonly<Partial<Record<SuiteName, string>>> = {
+  ...(!hasRedis() && { light: "Redis", relaxed: "Redis", contention: "Redis", queue: "Redis" }),
+  ...(!hasNginx() && { cache: "nginx" }),
+  ...(!hasEtcd() && { failover: "etcd" }),
+  ...(!isInstalled("btrbk") && { replication: "btrbk" }),
+};
 
-test.each(MEASURED)("the suite %s measures every row and every peer", async (name) => {
+test.for(SUITE_NAMES)("the suite %s measures every row and every peer", async (name, { skip }) => {
+  const obstacle = name === "replication" ? obstacleToBtrfs() : undefined;
+  skip(obstacle !== undefined, obstacle);
+
   const rows = await SUITES[name](TINY);
 
   expect(rows.length).toBeGreaterThan(2);
@@ -155,6 +163,7 @@ test.each(MEASURED)("the suite %s measures every row and every peer", async (nam
   );
   const peers = new Set(rows.flatMap((row) => Object.keys(row.peers)));
   expect([...peers]).toEqual(PEERS[name]);
+  skip(name in MISSING_PEERS, `measured without ${MISSING_PEERS[name]}, which is not installed`);
 });
 
 /** Figures are greater than 0, but what memory a few connections take may drown in what was collected meanwhile. */

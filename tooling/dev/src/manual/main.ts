@@ -49,7 +49,7 @@ const NAMESPACES = [
 
 if (spawnSync("unshare", [...NAMESPACES, "ip", "link"]).status !== 0) {
   console.log(
-    "skipped: this needs unshare, ip, and the right to make namespaces\n0 passed, 0 failed, 1 skipped",
+    "SKIP 1 the manual # it needs unshare, ip, and the right to make namespaces\n0 passed, 0 failed, 1 skipped",
   );
   process.exit(0);
 }
@@ -58,7 +58,7 @@ const waiting =
   process.argv.length > 2 ? process.argv.slice(2).map((page) => basename(page)) : [EXAMPLES, ...PAGES.keys()];
 const machine = new NewMachine([dirname(process.execPath)]);
 const modules = join(machine.project, "node_modules");
-const count = { passed: 0, failed: 0 };
+const count = { passed: 0, failed: 0, skipped: 0 };
 try {
   const others = OTHER_PACKAGES.map(readManifest).map(({ name, version }) => `${name}@${version}`);
   await machine.run("npm", "install", tarballOf(readManifest(".")), ...others);
@@ -66,7 +66,8 @@ try {
 } finally {
   machine.remove();
 }
-console.log(`on Node.js ${process.versions.node}\n${count.passed} passed, ${count.failed} failed`);
+const skipped = count.skipped > 0 ? `, ${count.skipped} skipped` : "";
+console.log(`on Node.js ${process.versions.node}\n${count.passed} passed, ${count.failed} failed${skipped}`);
 process.exitCode = count.failed === 0 ? 0 : 1;
 
 async function tryWaiting(): Promise<void> {
@@ -76,7 +77,6 @@ async function tryWaiting(): Promise<void> {
     try {
       const outcome = await (test === undefined ? typePage(name) : runTest(test));
       if (outcome === undefined) continue;
-      count.passed += 1;
       console.log(`passed in ${Math.round((performance.now() - startedMs) / 1000)} s: ${name}: ${outcome}`);
     } catch (error) {
       count.failed += 1;
@@ -99,6 +99,7 @@ async function typePage(name: string): Promise<string | undefined> {
     `unset NODE_EXTRA_CA_CERTS; PATH=$PWD/node_modules/.bin:$PATH; cd ${name}; export XDG_RUNTIME_DIR=$PWD XDG_STATE_HOME=$PWD\n${text}\n`,
   );
   await machine.run("timeout", "--signal=KILL", PAGE_SECONDS, "unshare", ...NAMESPACES, "bash", `${name}.sh`);
+  count.passed += 1;
   return `${typedCount} typed`;
 }
 
@@ -120,5 +121,10 @@ async function runTest(file: string): Promise<string> {
     ...vitest,
     file,
   );
-  return output.trim().split("\n").at(-1) ?? "";
+  const closing = /^(\d+) passed, 0 failed(?:, (\d+) skipped)?$/m.exec(output);
+  if (closing === null) throw new Error(`the tests ended without their counts:\n${output}`);
+  for (const line of output.match(/^SKIP .*/gm) ?? []) console.log(line);
+  count.passed += Number(closing[1]);
+  count.skipped += Number(closing[2] ?? 0);
+  return closing[0];
 }

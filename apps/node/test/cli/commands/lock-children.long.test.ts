@@ -6,7 +6,7 @@ import { basename, dirname } from "node:path";
 import { promisify } from "node:util";
 import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import { useWorkplace } from "@holdfast/workplace";
-import { afterAll, beforeAll, describe, expect, inject, onTestFinished, test } from "vitest";
+import { afterAll, beforeAll, beforeEach, describe, expect, inject, onTestFinished, test } from "vitest";
 import type { Volume } from "../../../src/index.ts";
 
 const workplace = useWorkplace();
@@ -133,8 +133,10 @@ function isRunning(pid: number): boolean {
 
 describe.each([
   { input: "a pipe", terminal: false },
-  ...(HAS_TERMINALS ? [{ input: "a terminal", terminal: true }] : []),
+  { input: "a terminal", terminal: true },
 ])("with $input as input", ({ terminal }) => {
+  beforeEach(({ skip }) => skip(terminal && !HAS_TERMINALS, "needs script"));
+
   describe.each(Object.entries(LEAVING))("a child %s", (_, leaving) => {
     test("keeps the lock after the command's exit, and gets its signals", async () => {
       const job = start(`${leaving}\nexit 7`, { terminal });
