@@ -1,11 +1,13 @@
-/* The continuous backup of a release is restored and continued. `fixtures/make-bucket.mjs` says what it holds. */
+/* The continuous backups of a release are restored and continued. `make-bucket.mjs` and `make-histories.mjs` say what they hold. */
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { text } from "node:stream/consumers";
 import { brotliDecompressSync } from "node:zlib";
 import { openHere } from "@holdfast/database/test/stage";
+import { SILENT_LOGGER } from "@holdfast/environment";
 import { newFolder } from "@holdfast/workplace";
-import { expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
+import { runHere } from "../run-here.ts";
 
 function fixture(name: string): Buffer {
   return brotliDecompressSync(readFileSync(new URL(`../fixtures/0.3.0/${name}.br`, import.meta.url)));
@@ -16,10 +18,16 @@ function write(path: string, bytes: Buffer): void {
   writeFileSync(path, bytes);
 }
 
-async function bucketWithout(pattern: RegExp): Promise<string> {
+async function bucketWithout(pattern: RegExp, name = "bucket.json"): Promise<string> {
   const folder = await newFolder();
-  for (const [key, bytes] of Object.entries<string>(JSON.parse(fixture("bucket.json").toString())))
+  for (const [key, bytes] of Object.entries<string>(JSON.parse(fixture(name).toString())))
     if (!pattern.test(key)) write(join(folder, key), Buffer.from(bytes, "base64"));
+  return folder;
+}
+
+async function folderOf(name: string): Promise<string> {
+  const folder = await newFolder();
+  write(join(folder, "volume.hf"), fixture(name));
   return folder;
 }
 
@@ -37,8 +45,7 @@ test.each([
 });
 
 test("a database of format 6 goes on with its backup", async () => {
-  const [folder, backup] = [await newFolder(), await bucketWithout(/^$/)];
-  write(join(folder, "volume.hf"), fixture("backed-up.hf"));
+  const [folder, backup] = [await folderOf("backed-up.hf"), await bucketWithout(/^$/)];
   const db = await openHere(folder, { backup });
 
   await db.increment("count");
@@ -47,3 +54,53 @@ test("a database of format 6 goes on with its backup", async () => {
 
   expect(await (await openHere(await newFolder(), { backup })).get("count")).toBe(35);
 });
+
+describe("in a backup of format 6 with a history of each kind", () => {
+  const LOG = `${"x".repeat(100_000)} original`;
+  const RESTORED = { writer: "restored", late: true, log: `${LOG} restored` };
+  const HEIR = { writer: "heir", log: `${LOG} restored heir` };
+
+  test.each([
+    ["the original", "36ca9fff4132", { writer: "original", log: LOG }],
+    ["the restored database", "a04a7bf77613", RESTORED],
+    ["its copy", "539dceb55325", { writer: "copy", log: `${LOG} restored copy` }],
+    ["the copy that took over", "63d86809de8f", HEIR],
+  ])("--history restores %s", async (_, id, contents) => {
+    expect(await restore(await bucketWithout(/^$/, "histories.json"), "--history", id)).toEqual(contents);
+  });
+
+  test.each([
+    ["the database that took over", /^$/, HEIR],
+    ["the restored database and not its copy, before the take-over", /63d86809de8f/, RESTORED],
+  ])("a restore chooses %s", async (_, leftOut, contents) => {
+    expect(await restore(await bucketWithout(leftOut, "histories.json"))).toEqual(contents);
+  });
+
+  test("the last sender goes on, and also sends what the release had left unsent", async () => {
+    const backup = await bucketWithout(/^$/, "histories.json");
+    const db = await openHere(await folderOf("heir.hf"), { backup });
+
+    await (await db.objects("files")).append("log", " today");
+    await db.flushBackup();
+    await db.close();
+
+    expect(await restore(backup)).toEqual({ ...HEIR, unsent: true, log: `${HEIR.log} today` });
+  });
+
+  test("the replaced database does not get the address back", async () => {
+    const backup = await bucketWithout(/^$/, "histories.json");
+    const db = await openHere(await folderOf("replaced.hf"), { backup, volume: { log: SILENT_LOGGER } });
+
+    await db.put("writer", "replaced");
+
+    await expect(db.flushBackup()).rejects.toMatchObject({ code: "ERR_HOLDFAST_BACKUP_CONFLICT" });
+  });
+});
+
+async function restore(bucket: string, ...flags: string[]): Promise<unknown> {
+  const folder = await newFolder();
+  expect(await runHere(["restore", `${bucket}/`, `${folder}/`, ...flags])).toMatchObject({ code: 0 });
+  const db = await openHere(folder);
+  const [writer, late, unsent] = await db.getMany(["writer", "late", "unsent"]);
+  return { writer, late, unsent, log: await text((await db.objects("files")).stream("log")) };
+}

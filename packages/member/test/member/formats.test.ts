@@ -32,6 +32,7 @@ const RELEASED = [
   { formatVersion: 3, release: "0.3.0-dev" },
   { formatVersion: 4, release: "0.3.0-dev" },
   { formatVersion: 5, release: "0.3.0-dev" },
+  { formatVersion: 6, release: "0.3.0" },
 ].map((made) => {
   const packed = readFileSync(new URL(`../fixtures/format-${made.formatVersion}.br`, import.meta.url));
   return { ...made, image: new DeviceImage(brotliDecompressSync(packed)) };
