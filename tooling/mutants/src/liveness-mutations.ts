@@ -85,7 +85,7 @@ export const LIVENESS_MUTATIONS: readonly Mutation[] = [
     edits: [
       {
         file: "packages/server/src/reign/server-role.ts",
-        text: "!this.#mayMembersRest || knock === undefined",
+        text: "!this.#mayMembersRest || awaitTurn === undefined",
         replacement: "true",
       },
     ],

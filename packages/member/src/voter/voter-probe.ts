@@ -34,24 +34,48 @@ export async function knockAt(transport: Transport, socket: string | undefined):
   }
 }
 
+/**
+ * Knocks, and waits for the member's event loop. The kernel takes a connection for a blocked process too, but only the event loop answers
+ * or closes it. Resolves at once if the socket cannot be reached, and when `signal` aborts.
+ */
+export async function awaitTurnAt(
+  transport: Transport,
+  socket: string | undefined,
+  signal: AbortSignal,
+): Promise<void> {
+  if (socket !== undefined) await hearAt(transport, { address: socket, signal }, () => true);
+}
+
 /** True if that voter answers at its address before `signal` aborts. */
-export async function probeVoter(transport: Transport, peer: Peer, signal: AbortSignal): Promise<boolean> {
+export function probeVoter(transport: Transport, peer: Peer, signal: AbortSignal): Promise<boolean> {
+  const expected = probeAnswerOf(peer.rid);
+  let matchedBytes = 0;
+  return hearAt(transport, { address: peer.address, signal }, (bytes) => {
+    if (!bytes.every((byte, index) => byte === expected[matchedBytes + index])) return false;
+    matchedBytes += bytes.length;
+    return matchedBytes === RID_BYTES ? true : undefined;
+  });
+}
+
+/** Connects, and resolves with the first verdict on the bytes that arrive. False if the connection fails or ends before that. */
+async function hearAt(
+  transport: Transport,
+  { address, signal }: { readonly address: string; readonly signal: AbortSignal },
+  judge: (bytes: Uint8Array) => boolean | undefined,
+): Promise<boolean> {
   let stream: ByteStream;
   try {
-    stream = await transport.dial(peer.address, signal);
+    stream = await transport.dial(address, signal);
   } catch (error) {
     if (error instanceof TransportError || error instanceof CancelledError) return false;
     throw error;
   }
-  const expected = probeAnswerOf(peer.rid);
   const outcome = deferred<boolean>();
-  let matchedBytes = 0;
   const unwatch = onAbort(signal, () => outcome.resolve(false));
   stream.start({
     data: (bytes) => {
-      if (!bytes.every((byte, index) => byte === expected[matchedBytes + index])) outcome.resolve(false);
-      matchedBytes += bytes.length;
-      if (matchedBytes === RID_BYTES) outcome.resolve(true);
+      const verdict = judge(bytes);
+      if (verdict !== undefined) outcome.resolve(verdict);
     },
     closed: () => outcome.resolve(false),
     drained: () => {},

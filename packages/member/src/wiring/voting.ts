@@ -8,7 +8,7 @@ import type { ErrorMemory } from "../status/error-memory.ts";
 import { nearTransport } from "../link/near-transport.ts";
 import type { OperationLink } from "../items/operation-link.ts";
 import { Reign } from "../voter/reign.ts";
-import { knockAt, probeAnswerOf, probeVoter } from "../voter/voter-probe.ts";
+import { awaitTurnAt, knockAt, probeAnswerOf, probeVoter } from "../voter/voter-probe.ts";
 import type { PartsContext } from "./context.ts";
 import { rescueOf, SMALL_RESCUE } from "./rescue.ts";
 import type { ServerSearch } from "./server-search.ts";
@@ -89,6 +89,8 @@ export class Voting {
         onLeases: options.onLeases,
         patience,
         knock,
+        awaitTurn: async (other, signal) =>
+          awaitTurnAt(options.transport, await sockets?.addressOf(other), signal),
         recentErrors,
         name,
         process: own,

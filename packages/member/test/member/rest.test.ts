@@ -296,6 +296,67 @@ describe("a resting server", () => {
   });
 });
 
+describe("a new server, beside a process that the kernel shows as alive,", () => {
+  async function withBlocked(pid: number) {
+    const dead = new Set<number>();
+    const loop = new EventLoop();
+    const place = await RestingWorld.sleeping(3, (index) => ({
+      ...(index === pid && { loop }),
+      processes: {
+        own: { ...UNKNOWN_PROCESS, bootId: "boot", pid: index },
+        isGone: async (process) => dead.has(process.pid),
+        activityOf: (process) => (dead.has(process.pid) ? undefined : { state: "waiting", ranMs: 0 }),
+      },
+    }));
+    const [server, other, caller] = place.members as [TestMember, TestMember, TestMember];
+    const items = await place.world.finish(caller.member.dataset());
+    await place.world.clock.advance(2 * CALM_MS);
+    loop.block();
+    await place.world.clock.advance(CALM_MS);
+    if (pid !== 0) {
+      server.host.kill();
+      dead.add(0);
+    }
+    return { world: place.world, loop, other, items };
+  }
+
+  test.each([
+    { role: "member", pid: 1 },
+    { role: "server", pid: 0 },
+  ])("does not keep a call waiting 9 s for a $role that has long been blocked", async ({ pid }) => {
+    const { world, items } = await withBlocked(pid);
+    const beganMs = world.clock.now();
+
+    await world.finish(items.put("key", "value"));
+
+    expect(world.clock.now() - beganMs).toBeLessThan(3200);
+  });
+
+  test("keeps a blocked member while no call waits", async () => {
+    const { world, loop, other } = await withBlocked(1);
+
+    await world.clock.advance(6000);
+    await loop.unblock();
+    await world.finish(other.member.status());
+
+    expect(other.losses).toEqual([]);
+  });
+
+  test("waits for the report of a member that turns its event loop once a second", async () => {
+    const { world, loop, other, items } = await withBlocked(1);
+    const put = items.put("key", "value");
+
+    for (let turn = 0; turn < 10; turn += 1) {
+      loop.block();
+      await world.clock.advance(1000);
+      await loop.unblock();
+    }
+    await world.finish(Promise.all([put, other.member.status()]));
+
+    expect(other.losses).toEqual([]);
+  });
+});
+
 describe("a member that stands still on an idle volume", () => {
   test("loses its cached lock in the usual time after another one asks for it", async () => {
     const { world, loop, items, timed } = await scene(3, 1);

@@ -13,7 +13,13 @@
  *   - It asks to join again: it never learned that it had joined, so it has written nothing and holds nothing.
  *   - It was barred but not marked: it has lost no lock or block, and remains a member.
  */
-import type { Clock, Logger, ProcessIdentity } from "@holdfast/environment";
+import {
+  type Aborter,
+  type Clock,
+  type Logger,
+  makeAborter,
+  type ProcessIdentity,
+} from "@holdfast/environment/internal";
 import { type Idleness, NOT_IDLE } from "@holdfast/net-reliable/internal";
 import { type Patience, REPORT_TURNS, skippedHeartbeats, type Suspect } from "@holdfast/quorum/internal";
 import type { MemberRecord, MemberTimes, MemberTiming } from "@holdfast/volume/internal";
@@ -31,6 +37,8 @@ export interface RosterOptions {
   readonly clock: Clock;
   /** The server's own member. It is never awaited, since it ends with the server. */
   readonly own: bigint;
+  /** The member that served last. */
+  readonly former?: bigint | undefined;
   readonly timing: Pick<MemberTiming, "memberTimeoutMs" | "recoveryMs" | "recoveryMaxMs">;
   /** May extend the waits for members, but never shortens them. */
   readonly patience?: Patience | undefined;
@@ -67,11 +75,14 @@ export class Roster {
   readonly #processes: Map<bigint, ProcessIdentity> = new Map();
   /** Until when the device of a member counts as hung. */
   readonly #hungUntilMs: Map<bigint, number> = new Map();
+  /** The knocks that the event loops of unreported members have not taken. */
+  readonly #knocks: Map<bigint, Aborter> = new Map();
   readonly #deadlines: Deadlines;
   readonly #grace: GracePeriod;
   #listener: RosterListener = {};
   /** The number of members that were recorded when this server opened. */
   #expectedCount = 0;
+  #hasWaitingRequest = false;
   #isClosed = false;
 
   constructor(options: RosterOptions) {
@@ -246,6 +257,15 @@ export class Roster {
     return this.#grace.missing;
   }
 
+  /** Knocks at a member that has not reported. It counts as blocked until `awaitTurn` resolves. */
+  async knock(rid: bigint, awaitTurn: (rid: bigint, signal: AbortSignal) => Promise<void>): Promise<void> {
+    if (!this.unreported.has(rid)) return;
+    const knock = makeAborter();
+    this.#knocks.set(rid, knock);
+    await awaitTurn(rid, knock.signal);
+    this.#knocks.delete(rid);
+  }
+
   /** Notes progress of a member's report, which prolongs the grace period. */
   reporting(rid: bigint): void {
     this.#grace.heard(rid);
@@ -254,6 +274,7 @@ export class Roster {
 
   /** Notes that a request waits for the end of the grace period. The roster then stops waiting for members without a lease. */
   requestWaits(): void {
+    this.#hasWaitingRequest = true;
     this.#listener.onRequestWaits?.();
   }
 
@@ -308,6 +329,7 @@ export class Roster {
   /** Removes a member. */
   leave(rid: bigint): void {
     this.#present.delete(rid);
+    this.#knocks.get(rid)?.abort();
     this.#standbys.delete(rid);
     this.#times.delete(rid);
     this.#hungUntilMs.delete(rid);
@@ -341,6 +363,7 @@ export class Roster {
   /** Notes that a member has connected. */
   connected(rid: bigint): void {
     this.#connected.add(rid);
+    this.#knocks.get(rid)?.abort();
     this.#away.delete(rid);
     if (this.#present.has(rid)) this.#deadlines.disarm(rid);
   }
@@ -356,6 +379,7 @@ export class Roster {
   close(): void {
     this.#isClosed = true;
     this.#listener = {};
+    for (const knock of this.#knocks.values()) knock.abort();
     this.#deadlines.close();
     this.#grace.close();
   }
@@ -383,11 +407,15 @@ export class Roster {
   }
 
   #suspect(rid: bigint): Suspect {
-    return {
-      rid,
-      process: this.#processes.get(rid),
-      turnsCount: this.unreported.has(rid) ? REPORT_TURNS : 1,
-    };
+    return { rid, process: this.#processes.get(rid), turnsCount: this.#turnsOf(rid) };
+  }
+
+  /** Y10: a report takes several turns of the event loop. Requests wait for all of them only if the first one has come. */
+  #turnsOf(rid: bigint): number {
+    if (!this.unreported.has(rid)) return 1;
+    if (!this.#hasWaitingRequest || !this.#knocks.has(rid)) return REPORT_TURNS;
+    // The election has already waited one turn for the former server.
+    return rid === this.#options.former ? 2 : 1;
   }
 
   #await(rid: bigint, ms: number): void {

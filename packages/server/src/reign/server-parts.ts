@@ -65,7 +65,14 @@ export class ServerParts {
     this.#options = options;
     this.geometry = new VolumeGeometry(layout);
     const { patience = new Patience({ clock, heartbeatMs: timing.quorum.heartbeatMs }) } = options;
-    this.roster = new Roster({ clock, own: options.rid, timing, log, patience });
+    this.roster = new Roster({
+      clock,
+      own: options.rid,
+      former: leadership.adopted.writer,
+      timing,
+      log,
+      patience,
+    });
     this.rollCall = new RollCall({ clock, roster: this.roster, sessions, leadership });
     this.#call = (member, ...request) => {
       // A member that is away would never answer.

@@ -59,6 +59,8 @@ export interface ServerRoleOptions extends Required<SessionPorts> {
   readonly onLeases?: ((hasLeases: boolean) => void) | undefined;
   /** Connects to a member's socket. True if its process has the connection. */
   readonly knock?: ((rid: bigint) => Promise<boolean>) | undefined;
+  /** Knocks at a member's socket, and stays pending while its event loop has not taken the knock and `signal` has not aborted. */
+  readonly awaitTurn?: ((rid: bigint, signal: AbortSignal) => Promise<void>) | undefined;
   /** The latest warnings and errors of this process, for the status. */
   readonly recentErrors?: () => readonly RecentError[];
   /** See {@link EvictionsOptions.inTurn}. */

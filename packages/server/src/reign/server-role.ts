@@ -316,10 +316,10 @@ export class ServerRole {
    * late.
    */
   async #wakeMembers(members: readonly bigint[]): Promise<void> {
-    const { knock, rid: own } = this.#options;
-    if (!this.#mayMembersRest || knock === undefined) return;
+    const { awaitTurn, rid: own } = this.#options;
+    if (!this.#mayMembersRest || awaitTurn === undefined) return;
     const missing = members.filter((rid) => rid !== own && !this.#sessions.isConnected(rid));
-    await Promise.all(missing.map((rid) => knock(rid)));
+    await Promise.all(missing.map((rid) => this.#parts.roster.knock(rid, awaitTurn)));
   }
 
   /** Finishes the work that former servers left. This may take long, and needs the server's own member. */
