@@ -32,6 +32,8 @@ export const BackupCommand = {
   begin: 266,
   changes: 267,
   save: 268,
+  /** Answered, without a body, as soon as the backup lacks a change. */
+  awaitUnsent: 269,
 } as const;
 
 /** Entries in one {@link ChangesPage}. A dataset with its properties may take 40 KiB. */

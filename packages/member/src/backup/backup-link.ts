@@ -1,5 +1,5 @@
 /* A member's part in a continuous backup: its offer to send, and its requests (docs/protocols/continuous-backup.md). */
-import { cancellable } from "@holdfast/environment/internal";
+import { type Cancel, cancellable } from "@holdfast/environment/internal";
 import {
   BackupCommand,
   BackupOffer,
@@ -27,9 +27,13 @@ export class BackupLink {
   /** The link through which a sender makes its requests during an order. */
   readonly server: Pick<ServerLink, "request" | "call" | "failure" | "withRoom">;
   readonly #notices: WriteNotices;
+  readonly #watchServer: (() => Cancel) | undefined;
+  #stopWatching: Cancel | undefined;
   #sender: BackupSender | undefined;
 
-  constructor(server: BackupLink["server"], notices: WriteNotices) {
+  /** @param watchServer - Given if the member rests, so that no heartbeat shows it a paused server. */
+  constructor(server: BackupLink["server"], notices: WriteNotices, watchServer?: () => Cancel) {
+    this.#watchServer = watchServer;
     this.server = server;
     this.#notices = notices;
   }
@@ -38,6 +42,9 @@ export class BackupLink {
   setSender(sender: BackupSender | undefined): void {
     this.#sender = sender;
     this.meet();
+    this.#stopWatching?.();
+    const isPeriodic = sender !== undefined && sender.offer.everyMs > 0;
+    this.#stopWatching = isPeriodic ? this.#watchServer?.() : undefined;
   }
 
   /** Resends the offer to a new server. The answer is ignored: a missing offer shows in the status, and each flush resends the offer too. */

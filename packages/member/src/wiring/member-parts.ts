@@ -54,6 +54,7 @@ import { ManifestFollower } from "../manifest/manifest-follower.ts";
 import { MemberGrowth } from "../space/member-growth.ts";
 import { MemberSpace } from "../space/member-space.ts";
 import { BackupLink } from "../backup/backup-link.ts";
+import { watchUnsent } from "../backup/unsent-watch.ts";
 import { WriteNotices } from "../snapshots/write-notices.ts";
 import { Monitoring } from "../status/monitoring.ts";
 import { OperationLink } from "../items/operation-link.ts";
@@ -279,7 +280,11 @@ export class MemberParts {
       return this.store;
     });
     this.notices = new WriteNotices(link, clock);
-    this.backup = new BackupLink(link, this.notices);
+    this.backup = new BackupLink(
+      link,
+      this.notices,
+      options.rests === true ? () => watchUnsent(link, clock, timing.memberTimeoutMs) : undefined,
+    );
     this.monitoring = new Monitoring({
       clock,
       link,
@@ -500,6 +505,7 @@ export class MemberParts {
     this.namedLocks.fail(error);
     this.store?.fail(error);
     this.lane.close();
+    this.backup.setSender(undefined);
     this.usedObjects?.fail(error);
     this.worker.cancel();
     this.departure.lost(error);

@@ -2,7 +2,7 @@
 import { NAMED_LOCK_COMMANDS } from "@holdfast/lock-protocol/internal";
 import type { SleepPolicy } from "@holdfast/net-reliable";
 import { ClaimCommand } from "@holdfast/on-demand/internal";
-import { Command, WatchCommand } from "@holdfast/volume/internal";
+import { BackupCommand, Command, WatchCommand } from "@holdfast/volume/internal";
 import type { Standby } from "../voter/standby.ts";
 import type { PartsContext } from "./context.ts";
 
@@ -29,6 +29,8 @@ export function restingConnection(
       if (isAgreed) standby.suspend(true);
     },
     pingMsFor(command, hasArrived) {
+      // The server holds this question only while it owes the backup nothing.
+      if (command === BackupCommand.awaitUnsent && hasArrived) return Number.POSITIVE_INFINITY;
       // A claim that has reached the server waits for the lock's holder.
       const isForNews = LONG_POLLS.has(command) || (command === NAMED_LOCK_COMMANDS.claimName && hasArrived);
       // A long poll may depend on the server alone, as for an expiry. These pings detect a paused server within the same time as a paused

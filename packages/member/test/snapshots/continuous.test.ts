@@ -11,9 +11,11 @@ import {
 } from "@holdfast/volume/internal";
 import { expect, test } from "vitest";
 import { type Contender, gather } from "../served/crowd.ts";
-import { textOf } from "../world/member-world.ts";
+import { EventLoop } from "../world/event-loop.ts";
+import { type TestMember, textOf } from "../world/member-world.ts";
+import { CALM_MS, RestingWorld } from "../world/resting-world.ts";
 
-async function sendFrom({ member }: Contender) {
+async function sendFrom({ member }: Pick<Contender, "member">, everyMs = 0) {
   const { continuous, log } = await member.backupParts();
   const moments: { datasets: string[]; items: Record<string, string | undefined> }[] = [];
   const sendMoment = async (order: bigint): Promise<void> => {
@@ -38,7 +40,7 @@ async function sendFrom({ member }: Contender) {
   };
   // The server repeats a round that was not confirmed.
   continuous.setSender({
-    offer: { target: "map", everyMs: 0 },
+    offer: { target: "map", everyMs },
     send: ({ order }) => Promise.allSettled([sendMoment(order)]).then(() => ({})),
   });
   const flush = () => continuous.flush("all", undefined).then(() => moments.at(-1));
@@ -109,4 +111,40 @@ test("no moment has a write without the one before it in another dataset, also w
   const numbers = moments.map(({ items }) => Object.keys(items).map((key) => Number(key.slice(3))));
   expect(numbers.filter((some) => Math.max(-1, ...some) !== some.length - 1)).toEqual([]);
   expect([moments.length > 10, numbers.at(-1)?.length]).toEqual([true, count]);
+});
+
+/** Three resting members, of which the first two send. */
+async function restingSenders() {
+  const loop = new EventLoop();
+  const place = await RestingWorld.sleeping(3, (index) => (index === 0 ? { loop } : {}));
+  const [server, sender, other] = place.members as [TestMember, TestMember, TestMember];
+  await place.world.finish(sendFrom(server, 1000));
+  const { moments } = await place.world.finish(sendFrom(sender, 1000));
+  await place.world.clock.advance(CALM_MS);
+  return { place, loop, moments, members: { server, sender, other } };
+}
+
+test.each(["server", "sender", "other"] as const)(
+  "the backup does not stand still if an idle server is paused after a write of the %s",
+  async (writer) => {
+    const { place, loop, moments, members } = await restingSenders();
+    const { world } = place;
+    const items = await world.finish(members[writer].member.dataset());
+    for (const value of ["sent at once", "waits for the interval"]) {
+      await world.finish(items.put("x", value));
+      await world.clock.advance(400);
+    }
+
+    loop.block();
+    await world.clock.advance(3000);
+
+    expect(moments.at(-1)?.items).toEqual({ "main/x": "waits for the interval" });
+  },
+);
+
+test("senders do not watch a server that has nothing to send", async () => {
+  const { place } = await restingSenders();
+  await place.world.clock.advance(CALM_MS);
+
+  expect((await place.doneIn(60_000)).timers).toBeLessThan(12);
 });

@@ -1,5 +1,5 @@
 /* The server's part of a continuous backup: it collects the changes, orders a member to send them, and records the progress. */
-import { Mutex } from "@holdfast/environment";
+import { type Deferred, deferred, Mutex } from "@holdfast/environment";
 import {
   BackupCommand,
   BackupMoment,
@@ -42,6 +42,7 @@ export class ContinuousBackupService implements Service {
     [BackupCommand.begin, (_rid, body) => this.#begin(BeginMomentRequest.decode(body))],
     [BackupCommand.changes, (_rid, body) => this.#listChanges(ChangesRequest.decode(body))],
     [BackupCommand.save, (_rid, body) => this.#save(SaveBackupRequest.decode(body))],
+    [BackupCommand.awaitUnsent, (rid) => this.#awaitUnsent(rid)],
   ]);
   readonly #context: ServiceContext;
   readonly #unsent: UnsentChanges = new UnsentChanges();
@@ -51,6 +52,8 @@ export class ContinuousBackupService implements Service {
   readonly #schedule: BackupSchedule;
   /** Guards the moment and the record. The request of a replaced sender may still be running. */
   readonly #mutex: Mutex = new Mutex();
+  /** The senders that wait for the next change. */
+  readonly #sleepers: Map<bigint, Deferred<Uint8Array>> = new Map();
   #loaded: Promise<void> | undefined;
   /** The backup's record as of the end of the last round. */
   #record: BackupRecord | undefined;
@@ -82,6 +85,7 @@ export class ContinuousBackupService implements Service {
 
   memberGone(rid: bigint): void {
     this.#senders.remove(rid);
+    this.#sleepers.delete(rid);
     this.#schedule.review();
   }
 
@@ -132,6 +136,16 @@ export class ContinuousBackupService implements Service {
     if (this.#unsent.sinceMs !== undefined) return;
     this.#unsent.sinceMs = this.#wallMs();
     this.#schedule.review();
+    for (const sleeper of this.#sleepers.values()) sleeper.resolve(EMPTY_BODY);
+    this.#sleepers.clear();
+  }
+
+  async #awaitUnsent(rid: bigint): Promise<Uint8Array> {
+    await this.#loaded;
+    if (this.#unsent.sinceMs !== undefined || !this.#context.roster.isPresent(rid)) return EMPTY_BODY;
+    const sleeper = this.#sleepers.get(rid) ?? deferred();
+    this.#sleepers.set(rid, sleeper);
+    return await sleeper.promise;
   }
 
   /** Stores the time of the oldest unsent change, so that the lag survives a restart and shows on a volume at rest. */
