@@ -65,7 +65,10 @@ const COLLECT_SELDOM = [
   "--initial-old-space-size=512",
 ];
 
-const FLAGS = [...COLLECT_SELDOM, ...OPTIMISE_CHEAPLY];
+/** Tests provoke these warnings. Listeners still get them. */
+const QUIET = "--disable-warning=HoldfastWarning";
+
+const FLAGS = [...COLLECT_SELDOM, ...OPTIMISE_CHEAPLY, QUIET];
 
 /** Short tests of real processes wait half of the time. Long ones compute more, and further workers would only starve their members. */
 const EXTRA_WORKERS = process.argv.includes("--tags-filter=long") ? 1 : availableParallelism();

@@ -52,6 +52,7 @@ async function durabilitiesOf(db: Database): Promise<string[]> {
 
 test.for([undefined, "relaxed"])(
   "all writes follow the durability of their database: %s",
+  { tags: "long" },
   async (durability) => {
     const setUp = `const db = await open(folder, ${JSON.stringify({ durability })});
     const [named, queue] = [await db.dataset("named"), await db.queue("jobs")];
@@ -115,6 +116,7 @@ test("a commit is strict if any of its writes came through a strict handle", asy
 
 test.for(["folder", "await open(folder)"])(
   "each adapter takes the option, with the source %s",
+  { tags: "long" },
   async (source) => {
     const setUp = `const source = ${source};
     const cache = ${imported("holdfast/keyv")}.createKeyv(source, RELAXED);
@@ -230,7 +232,7 @@ test("a flush that the disk refuses is reported, and the handle goes on", async 
   expect([await program.line(), await program.line()]).toEqual(["ERR_HOLDFAST_JOURNAL_WRITE", "2"]);
 });
 
-test("no relaxed write is lost when all processes are killed", async () => {
+test("no relaxed write is lost when all processes are killed", { tags: "long" }, async () => {
   const folder = await newFolder();
   const text = `const db = await open(folder, { durability: "relaxed" });
     for (;;) console.log(await db.increment("count/" + process.pid));`;
@@ -247,9 +249,12 @@ test("no relaxed write is lost when all processes are killed", async () => {
   }
 });
 
-test("after a loss of relaxed writes, ids of jobs do not repeat, and only a position of a lost change expires", async () => {
-  const folder = await newFolder();
-  const text = `const db = await open(folder, RELAXED);
+test(
+  "after a loss of relaxed writes, ids of jobs do not repeat, and only a position of a lost change expires",
+  { tags: "long" },
+  async () => {
+    const folder = await newFolder();
+    const text = `const db = await open(folder, RELAXED);
     const [queue, watcher] = [await db.queue("jobs"), db.watch()];
     await watcher.ready;
     const changes = watcher[Symbol.asyncIterator]();
@@ -259,44 +264,51 @@ test("after a loss of relaxed writes, ids of jobs do not repeat, and only a posi
     await db.flush();
     fs.writeFileSync(folder + "/image", image);
     console.log(JSON.stringify({ kept, lost: await write("lost"), job: await queue.add(1) }));`;
-  const program = new Program(folder, text, { before: SYNC_SPY });
-  const { kept, lost, job } = JSON.parse((await program.line()) ?? "");
-  program.child.kill("SIGKILL");
-  await program.exit();
+    const program = new Program(folder, text, { before: SYNC_SPY });
+    const { kept, lost, job } = JSON.parse((await program.line()) ?? "");
+    program.child.kill("SIGKILL");
+    await program.exit();
 
-  await copyFile(join(folder, "image"), join(folder, "volume.hf"));
+    await copyFile(join(folder, "image"), join(folder, "volume.hf"));
 
-  const db = await openHere(folder, RELAXED);
-  for (const key of ["next", "last"]) await db.put(key, 1);
-  expect(await db.getMany(["kept", "lost"])).toEqual([1, undefined]);
-  expect((await (await db.queue("jobs")).add(1)).id).not.toBe(job.id);
-  await expect(db.watch({ from: lost }).ready).rejects.toMatchObject({ code: "ERR_HOLDFAST_WATCH_EXPIRED" });
-  expect((await db.watch({ from: kept })[Symbol.asyncIterator]().next()).value).toMatchObject({
-    key: "next",
-  });
-});
+    const db = await openHere(folder, RELAXED);
+    for (const key of ["next", "last"]) await db.put(key, 1);
+    expect(await db.getMany(["kept", "lost"])).toEqual([1, undefined]);
+    expect((await (await db.queue("jobs")).add(1)).id).not.toBe(job.id);
+    await expect(db.watch({ from: lost }).ready).rejects.toMatchObject({
+      code: "ERR_HOLDFAST_WATCH_EXPIRED",
+    });
+    expect((await db.watch({ from: kept })[Symbol.asyncIterator]().next()).value).toMatchObject({
+      key: "next",
+    });
+  },
+);
 
-test("the status shows the choice of each process, also after an eviction and under the next server", async () => {
-  const { db, folder, server, evict } = await evictable();
+test(
+  "the status shows the choice of each process, also after an eviction and under the next server",
+  { tags: "long" },
+  async () => {
+    const { db, folder, server, evict } = await evictable();
 
-  await db.dataset("cache", RELAXED);
+    await db.dataset("cache", RELAXED);
 
-  expect(await durabilitiesOf(db)).toEqual(["relaxed is relaxed", "strict is strict"]);
-  expect((await place.run(["status", folder])).stdout).toContain("writes    relaxed in 1 of 2 processes");
-  expect(statusPage(await server.overview())).toContain("durability: relaxed");
-  await evict();
-  await db.flush();
-  await expect.poll(() => durabilitiesOf(db)).toEqual(["relaxed is relaxed", "strict is strict"]);
-  const successor = new Program(
-    folder,
-    `open(folder).then((db) => db.watch().ready).then(() => console.log("open"));`,
-  );
-  await successor.line();
-  await server.close();
-  await expect.poll(() => durabilitiesOf(db)).toEqual(["relaxed is relaxed", "strict is strict"]);
-  // It cannot serve, so it must leave before the successor ends.
-  await db.close();
-});
+    expect(await durabilitiesOf(db)).toEqual(["relaxed is relaxed", "strict is strict"]);
+    expect((await place.run(["status", folder])).stdout).toContain("writes    relaxed in 1 of 2 processes");
+    expect(statusPage(await server.overview())).toContain("durability: relaxed");
+    await evict();
+    await db.flush();
+    await expect.poll(() => durabilitiesOf(db)).toEqual(["relaxed is relaxed", "strict is strict"]);
+    const successor = new Program(
+      folder,
+      `open(folder).then((db) => db.watch().ready).then(() => console.log("open"));`,
+    );
+    await successor.line();
+    await server.close();
+    await expect.poll(() => durabilitiesOf(db)).toEqual(["relaxed is relaxed", "strict is strict"]);
+    // It cannot serve, so it must leave before the successor ends.
+    await db.close();
+  },
+);
 
 test("the status shows that a volume of mkfs does not honour the option", async () => {
   const path = `${await newFolder()}.hf`;

@@ -3,7 +3,7 @@ import { newFolder, Program } from "@holdfast/workplace";
 import { expect, test } from "vitest";
 import { evictable, openHere } from "./stage.ts";
 
-test("30,000 puts at once do not end a process with a small heap", async () => {
+test("30,000 puts at once do not end a process with a small heap", { tags: "long" }, async () => {
   const program = new Program(
     await newFolder(),
     `const db = await open(folder);
@@ -16,7 +16,7 @@ test("30,000 puts at once do not end a process with a small heap", async () => {
   expect([await program.line(), await program.exit()]).toEqual(["30000", 0]);
 });
 
-test("20,000 counts at once do not end a process with a small heap", async () => {
+test("20,000 counts at once do not end a process with a small heap", { tags: "long" }, async () => {
   const program = new Program(
     await newFolder(),
     `const prefixes = Array.from({ length: 20_000 }, (_, index) => "order/" + index + "/");

@@ -74,6 +74,7 @@ test("calls on objects and a backup keep a process alive, and it exits afterward
 
 test.each(["onProgress", "onCommit"])(
   "an append that meets an eviction at %s happens once",
+  { tags: "long" },
   async (moment) => {
     const { db, server, evict } = await evictable();
     const files = await db.objects("files");
@@ -95,19 +96,23 @@ test.each(["onProgress", "onCommit"])(
   },
 );
 
-test("a stream of text that meets an eviction within a character is written whole", async () => {
-  const { db, evict } = await evictable();
-  const files = await db.objects("files");
-  async function* chunks(): AsyncGenerator<string> {
-    yield "first\uD83D";
-    await evict();
-    yield "\uDE00second";
-  }
+test(
+  "a stream of text that meets an eviction within a character is written whole",
+  { tags: "long" },
+  async () => {
+    const { db, evict } = await evictable();
+    const files = await db.objects("files");
+    async function* chunks(): AsyncGenerator<string> {
+      yield "first\uD83D";
+      await evict();
+      yield "\uDE00second";
+    }
 
-  await files.put("a", chunks());
+    await files.put("a", chunks());
 
-  expect(textOf(await files.read("a"))).toBe("first😀second");
-});
+    expect(textOf(await files.read("a"))).toBe("first😀second");
+  },
+);
 
 test("a long stream goes on after each eviction, and leaves no other space", { tags: "long" }, async () => {
   const { db, server, evict } = await evictable();

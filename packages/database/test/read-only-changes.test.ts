@@ -149,28 +149,32 @@ test("a reader stops serving a volume that a restore has overwritten, and a new 
   expect(await outcomeOf(db.get("user/0001"))).toBe("ERR_HOLDFAST_LOCATION");
 });
 
-test("a reader leaves an earlier format as it is, and can watch once a writer has upgraded it", async () => {
-  const folder = await newFolder();
-  const [path, fixture] = [
-    join(folder, "volume.hf"),
-    new URL("../../../apps/node/test/fixtures/0.3.0-dev/folder.hf.br", import.meta.url),
-  ];
-  await mkdir(folder, { mode: 0o700 });
-  await unpackFixture(fixture, path);
-  const before = await digestOf(path);
-  const db = await openHere(folder, { readOnly: true, volume: { log: SILENT_LOGGER } });
+test(
+  "a reader leaves an earlier format as it is, and can watch once a writer has upgraded it",
+  { tags: "long" },
+  async () => {
+    const folder = await newFolder();
+    const [path, fixture] = [
+      join(folder, "volume.hf"),
+      new URL("../../../apps/node/test/fixtures/0.3.0-dev/folder.hf.br", import.meta.url),
+    ];
+    await mkdir(folder, { mode: 0o700 });
+    await unpackFixture(fixture, path);
+    const before = await digestOf(path);
+    const db = await openHere(folder, { readOnly: true, volume: { log: SILENT_LOGGER } });
 
-  await expect(db.watch().ready).rejects.toThrow("open it once without readOnly");
-  expect((await db.backup(`${folder}.backup`)).datasetsCount).toBeGreaterThan(1);
-  expect(await db.get("user/ada")).toEqual({ born: 1815 });
-  expect(await digestOf(path)).toBe(before);
+    await expect(db.watch().ready).rejects.toThrow("open it once without readOnly");
+    expect((await db.backup(`${folder}.backup`)).datasetsCount).toBeGreaterThan(1);
+    expect(await db.get("user/ada")).toEqual({ born: 1815 });
+    expect(await digestOf(path)).toBe(before);
 
-  await new Program(
-    folder,
-    `await open(folder, { volume: { log: { debug() {}, info() {}, warn() {}, error() {} } } });`,
-  ).exit();
-  await expect(db.watch().ready).resolves.toBeTypeOf("string");
-});
+    await new Program(
+      folder,
+      `await open(folder, { volume: { log: { debug() {}, info() {}, warn() {}, error() {} } } });`,
+    ).exit();
+    await expect(db.watch().ready).resolves.toBeTypeOf("string");
+  },
+);
 
 test("the size that a reader names does not limit the writers of its thread", async () => {
   const folder = await filled();

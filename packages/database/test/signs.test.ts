@@ -36,6 +36,7 @@ test.skipIf(!HAS_SIGNS).each(["SIGINT", "SIGKILL"] as const)(
 
 test.skipIf(!HAS_SIGNS)(
   "fs.cp copies a folder whose process was killed just as it began to listen",
+  { tags: "long" },
   async () => {
     const folder = await newFolder();
     const text = `const db = await open(folder); const mail = await db.queue("mail"); await mail.add("hello");

@@ -20,17 +20,21 @@ async function serveCache(objects: Parameters<typeof startTestOrigin>[0], option
   return { origin, site: await serve(volume(), { root, ...options }) };
 }
 
-test("a download begins before the origin has sent everything, and is cut off if the rest never comes", async () => {
-  const { origin, site } = await serveCache({ large: generatedContent(8 << 20) }, { waitMs: 10_000 });
-  origin.behave = ({ headers }) => ({
-    hangsAfterBytes: Math.max(0, (5 << 20) - Number(/\d+/.exec(headers.range ?? "0"))),
-  });
+test(
+  "a download begins before the origin has sent everything, and is cut off if the rest never comes",
+  { tags: "long" },
+  async () => {
+    const { origin, site } = await serveCache({ large: generatedContent(8 << 20) }, { waitMs: 10_000 });
+    origin.behave = ({ headers }) => ({
+      hangsAfterBytes: Math.max(0, (5 << 20) - Number(/\d+/.exec(headers.range ?? "0"))),
+    });
 
-  const response = await site.begin("/large");
+    const response = await site.begin("/large");
 
-  expect(response.statusCode).toBe(200);
-  await expect(buffer(response)).rejects.toThrow("aborted");
-});
+    expect(response.statusCode).toBe(200);
+    await expect(buffer(response)).rejects.toThrow("aborted");
+  },
+);
 
 test("an object that changed at the origin before its first byte is sent in its new version", async () => {
   const { origin, site } = await serveCache({ name: generatedContent(2 << 20) });

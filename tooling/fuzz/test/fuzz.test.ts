@@ -40,7 +40,7 @@ test("every target takes its inputs without a finding", async () => {
   expect(await firstFinding(await makeTargets(), 6000)).toBeUndefined();
 });
 
-test("every target refuses some of its inputs and accepts others", async () => {
+test("every target refuses some of its inputs and accepts others", { tags: "long" }, async () => {
   const oneSided: string[] = [];
   for (const target of await makeTargets()) {
     const verdicts: Verdicts = new Map();

@@ -118,7 +118,7 @@ test("--json behind -- is a value, not an option", async () => {
   expect(await place.succeed(["get", url, "--", "--json"])).toBe("--json");
 });
 
-test("scan and export end in peace when their reader does", async () => {
+test("scan and export end in peace when their reader does", { tags: "long" }, async () => {
   const url = await place.volume("pipe.hf");
   await place.member(url, ["--log-level", "error"]);
   const lines = Array.from(

@@ -65,14 +65,18 @@ test("the second process starts from bytecode", async () => {
   ]);
 });
 
-test("after an installation, neither the server's thread nor a second process stalls to save bytecode", async () => {
-  const { run, files } = await installation();
+test(
+  "after an installation, neither the server's thread nor a second process stalls to save bytecode",
+  { tags: "long" },
+  async () => {
+    const { run, files } = await installation();
 
-  expect(await run(TWO_PROCESSES)).toBe("0\n");
-  expect(await files(/^bytecode-[^/]+$/)).toEqual([expect.stringContaining("bytecode-program-")]);
-});
+    expect(await run(TWO_PROCESSES)).toBe("0\n");
+    expect(await files(/^bytecode-[^/]+$/)).toEqual([expect.stringContaining("bytecode-program-")]);
+  },
+);
 
-test("damaged bytecode is not run, and is replaced", async () => {
+test("damaged bytecode is not run, and is replaced", { tags: "long" }, async () => {
   const { run, files } = await installation();
   await run();
 
@@ -85,7 +89,7 @@ test("damaged bytecode is not run, and is replaced", async () => {
   ]);
 });
 
-test("a patch that keeps the length of a file takes effect", async () => {
+test("a patch that keeps the length of a file takes effect", { tags: "long" }, async () => {
   const { run, files } = await installation();
   expect(await run()).toContain("must be");
 
@@ -95,13 +99,17 @@ test("a patch that keeps the length of a file takes effect", async () => {
   expect(await run()).toContain("MUST BE");
 });
 
-test.skipIf(process.getuid?.() !== 0)("root leaves no file in the package of another user", async () => {
-  const { chunks, run, files } = await installation();
-  await chown(chunks, 65_534, 65_534);
+test.skipIf(process.getuid?.() !== 0)(
+  "root leaves no file in the package of another user",
+  { tags: "long" },
+  async () => {
+    const { chunks, run, files } = await installation();
+    await chown(chunks, 65_534, 65_534);
 
-  expect(await run()).toMatch(/^1815 false/);
-  expect(await files(/bytecode/)).toEqual([]);
-});
+    expect(await run()).toMatch(/^1815 false/);
+    expect(await files(/bytecode/)).toEqual([]);
+  },
+);
 
 test("HOLDFAST_BYTECODE=off leaves the package as it was installed", async () => {
   const { node, files } = await installation();
@@ -111,7 +119,7 @@ test("HOLDFAST_BYTECODE=off leaves the package as it was installed", async () =>
   expect(await files(/bytecode/)).toEqual([]);
 });
 
-test("after one run of the command, other commands start from bytecode", async () => {
+test("after one run of the command, other commands start from bytecode", { tags: "long" }, async () => {
   const { chunks, node } = await installation();
   const spy = join(chunks, "spy.cjs");
   await writeFile(spy, `${SPY} process.on("exit", () => console.log([...new Set(taken)]));`);
@@ -123,16 +131,21 @@ test("after one run of the command, other commands start from bytecode", async (
   ).toContain("[ true ]");
 });
 
-test("the command's cache neither hides a patch of the same length, nor runs when it is damaged", async () => {
-  const { node, files } = await installation();
-  // With flags, only the scripts in use are saved.
-  const help = () => node(["--no-warnings", COMMAND, "--help"]);
-  expect(await help()).toContain("Usage");
+test(
+  "the command's cache neither hides a patch of the same length, nor runs when it is damaged",
+  { tags: "long" },
+  async () => {
+    const { node, files } = await installation();
+    // With flags, only the scripts in use are saved.
+    const help = () => node(["--no-warnings", COMMAND, "--help"]);
+    expect(await help()).toContain("Usage");
 
-  for (const file of await files(/_code\.js$/))
-    await writeFile(file, (await readFile(file, "latin1")).replaceAll("Usage", "USAGE"));
-  expect(await help()).toContain("USAGE");
+    for (const file of await files(/_code\.js$/))
+      await writeFile(file, (await readFile(file, "latin1")).replaceAll("Usage", "USAGE"));
+    expect(await help()).toContain("USAGE");
 
-  for (const file of await files(/\.bin$/)) await writeFile(file, (await readFile(file)).fill(0xff, 10, 20));
-  expect(await help()).toContain("USAGE");
-});
+    for (const file of await files(/\.bin$/))
+      await writeFile(file, (await readFile(file)).fill(0xff, 10, 20));
+    expect(await help()).toContain("USAGE");
+  },
+);

@@ -113,7 +113,7 @@ test("a folder with other files gets no .gitignore", async () => {
   expect(existsSync(join(folder, ".gitignore"))).toBe(false);
 });
 
-test("a database that is restored into a name without a slash grows", async () => {
+test("a database that is restored into a name without a slash grows", { tags: "long" }, async () => {
   const folder = await usedFolder();
   const [backup, restored] = [join(dirname(folder), "backup"), join(dirname(folder), "restored")];
   await runHere(["backup", folder, backup]);
@@ -128,6 +128,7 @@ test("a database that is restored into a name without a slash grows", async () =
 
 test.skipIf(process.getuid?.() !== 0)(
   "what root makes in a user's folder belongs to that user, except a copy of root's data",
+  { tags: "long" },
   async () => {
     const roots = await usedFolder();
     const home = dirname(await newFolder());

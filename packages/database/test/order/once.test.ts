@@ -66,7 +66,7 @@ test("a folder does not grow for the error of another database within a body", a
   expect([runCount, await mibOf(folder)]).toEqual([1, 16]);
 });
 
-test("deleteRange keeps its limit and its count through an eviction", async () => {
+test("deleteRange keeps its limit and its count through an eviction", { tags: "long" }, async () => {
   const { db, evict } = await evictable();
   await db.batch(Array.from({ length: 12_000 }, (_, index) => ({ key: `k${10_000 + index}`, value: 0 })));
   await using watcher = db.watch();

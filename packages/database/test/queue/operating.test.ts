@@ -34,6 +34,7 @@ async function overviewOf(folder: string) {
 
 test.each(["runs", "is at rest"])(
   "the command lists, shows, retries and removes while the database %s",
+  { tags: "long" },
   async (state) => {
     const { folder, db } = await troubled();
     if (state !== "runs") await db.close();
@@ -138,7 +139,7 @@ test("the command shows results, progress, limits, and the causes of an error be
   expect(await queue("remove", "good")).toBe("removed 1 job\n");
 });
 
-test("the command reports a forgotten schedule, lists it and removes it", async () => {
+test("the command reports a forgotten schedule, lists it and removes it", { tags: "long" }, async () => {
   const folder = await newFolder();
   const yesterday = new Program(
     folder,

@@ -61,7 +61,7 @@ test("an empty volume takes a restore, and keeps its size", async () => {
   expect((await stat(place.path("c.hf"))).size).toBe(17 << 20);
 });
 
-test("the backup of a full volume fits the file that its restore makes", async () => {
+test("the backup of a full volume fits the file that its restore makes", { tags: "long" }, async () => {
   await makeVolume(place.path("full.hf"), { sizeBytes: 16n << 20n });
   const volume = await openPatientVolume(place.path("full.hf"));
   try {

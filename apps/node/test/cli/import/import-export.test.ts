@@ -59,7 +59,7 @@ test("a field is the key, and the line is kept to the letter", async () => {
   expect(await scan("field")).toBe(`12\t${line}\n`);
 });
 
-test("of two records with one key the later one stays, whatever is under way", async () => {
+test("of two records with one key the later one stays, whatever is under way", { tags: "long" }, async () => {
   const lines = Array.from({ length: 3000 }, (_, index) => `{"key":"k${index % 7}","value":"${index}"}`);
 
   const result = await importInto("twice", lines.join("\n"), "--batch", "5");
@@ -74,12 +74,16 @@ test("of two records with one key the later one stays, whatever is under way", a
   expect(await scan("twice")).toBe(last.map((value, key) => `k${key}\t${value}\n`).join(""));
 });
 
-test("a repeated key does not cost a transaction, and its last value stays within a batch too", async () => {
-  const lines = Array.from({ length: 40_000 }, (_, index) => `{"key":"k","value":"${index}"}`);
+test(
+  "a repeated key does not cost a transaction, and its last value stays within a batch too",
+  { tags: "long" },
+  async () => {
+    const lines = Array.from({ length: 40_000 }, (_, index) => `{"key":"k","value":"${index}"}`);
 
-  expect(await importInto("repeated", lines.join("\n"))).toMatchObject({ code: 0 });
-  expect(await scan("repeated")).toBe("k\t39999\n");
-});
+    expect(await importInto("repeated", lines.join("\n"))).toMatchObject({ code: 0 });
+    expect(await scan("repeated")).toBe("k\t39999\n");
+  },
+);
 
 test("fields beside key and value are not lost without a word", async () => {
   const source = '{"key":"a","value":1}\n{"key":"b","value":2,"ttl":60}\n{"unit":"s","key":"c","value":3}\n';
