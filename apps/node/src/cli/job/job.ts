@@ -7,7 +7,7 @@
  *
  * So a daemon leaves the job by closing its descriptors and starting a session.
  */
-import { type ChildProcess, spawn } from "node:child_process";
+import type { ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { closeSync } from "node:fs";
 import { constants } from "node:os";
@@ -31,6 +31,7 @@ import {
   liveProcess,
   liveProcesses,
 } from "./process-table.ts";
+import { spawnMarked } from "./spawn-marked.ts";
 import { JobWatchdog } from "./watchdog.ts";
 
 /** What to start. */
@@ -76,7 +77,7 @@ export class Job {
     if (this.#hasTable) this.#session = liveProcess(process.pid)?.session;
     // The marks are enough for the watchdog if this process is killed before it sends the process ids.
     if (this.#hasTable) this.#watchdog.guard({ target: undefined, session: "any" });
-    const child = spawn(program, args, {
+    const child = spawnMarked(program, args, {
       env: (held ?? start).env,
       stdio: Array.from({ length: MARK_DESCRIPTOR + 1 }, (_, descriptor) => {
         if (descriptor <= 2) return "inherit";

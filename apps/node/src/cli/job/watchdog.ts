@@ -5,10 +5,10 @@
  * It is the guard of this process (K7): a server keeps the lock until the watchdog exits, or the lease ends. So it exits only when the
  * processes have ended, which may be long after SIGKILL if one of them is writing.
  */
-import { spawn } from "node:child_process";
 import type { Writable } from "node:stream";
 import { GUARD_WORD_PREFIX, guardWordOf, nodeProcesses } from "@holdfast/platform-node/internal";
 import { type JobMarks, MARK_DESCRIPTOR, MARK_VARIABLE } from "./job-marks.ts";
+import { spawnMarked } from "./spawn-marked.ts";
 
 /** The processes that the watchdog kills. */
 export interface KillTarget {
@@ -82,7 +82,7 @@ export class JobWatchdog {
 
   constructor({ id, file }: JobMarks, warn: (message: string) => void) {
     const word = guardWordOf({ ...nodeProcesses.own, pid: process.pid });
-    const child = spawn("/bin/sh", ["-c", SCRIPT, "holdfast-watchdog", id, word], {
+    const child = spawnMarked("/bin/sh", ["-c", SCRIPT, "holdfast-watchdog", id, word], {
       // Its own mark covers that of an enclosing job, whose end would otherwise kill this watchdog before it can act.
       stdio: Array.from({ length: MARK_DESCRIPTOR + 1 }, (_, descriptor) => {
         if (descriptor === 0) return "pipe";

@@ -45,6 +45,14 @@ prototype.spawn = function (options) {
   process.kill(process.pid, "SIGKILL");
 };`;
 
+/** Opens files before the command starts, so that the pipes of `spawn` would get the numbers of the marks. */
+const OPENS_FILES = `const { prototype } = require("node:child_process").ChildProcess;
+const { spawn } = prototype;
+prototype.spawn = function (options) {
+  if (options.file === "./worker.sh") while (require("node:fs").openSync("/dev/null") < 36);
+  return spawn.call(this, options);
+};`;
+
 /** A shell would change or drop most of these. */
 const VARIABLES = [
   `PATH=${dirname(process.execPath)}:/usr/bin:/bin`,
@@ -209,8 +217,10 @@ test("the next holder does not start beside the job of a killed holdfast whose w
 
 describe.each([
   { system: "with /proc", within: [] },
-  ...(CAN_HIDE_PROC ? [{ system: "without /proc", within: WITHOUT_PROC }] : []),
+  { system: "without /proc", within: WITHOUT_PROC },
 ])("$system", ({ within }) => {
+  beforeEach(({ skip }) => skip(within.length > 0 && !CAN_HIDE_PROC, "needs user namespaces"));
+
   const lock = (words: readonly string[], flags: readonly string[] = []) => {
     const holdfast = [
       ...within,
@@ -245,6 +255,15 @@ describe.each([
     const lines = (await lock(["env"])).stdout.trim().split("\n");
 
     expect(lines.filter((line) => !line.startsWith("HOLDFAST_"))).toEqual(VARIABLES);
+  });
+
+  test("a command that cannot run does not end with 127 in silence when many files are open", async () => {
+    writeFileSync(workplace.path("opens.cjs"), OPENS_FILES);
+
+    await expect(lock(["./worker.sh"], ["-r", "./opens.cjs"])).rejects.toMatchObject({
+      code: 126,
+      stderr: expect.stringContaining("it cannot be executed"),
+    });
   });
 
   test.each([
