@@ -59,7 +59,7 @@ async function serverOf(db: Database | undefined): Promise<string | undefined> {
   return (await db?.status())?.processes.find(({ isServer }) => isServer)?.name;
 }
 
-test("one thread serves all folders of a process, and ends with the last one", async () => {
+test("one thread serves all folders of a process, and ends with the last one", { tags: "long" }, async () => {
   const { run, guests, count } = await scene();
   expect(await count()).toEqual([1, 1, 1]);
   // The thread for file calls comes and goes with the load of the machine. Nothing listens for its end.
@@ -156,6 +156,7 @@ testOnLinux(
 
 testOnLinux(
   "databases that are opened at once are refused in the same way, and not with EMFILE",
+  { tags: "long" },
   async () => {
     const program = new Program(
       await newFolder(),

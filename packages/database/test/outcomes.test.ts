@@ -106,7 +106,7 @@ test(
   },
 );
 
-test("W16: writes that are not awaited keep their order through evictions", async () => {
+test("W16: writes that are not awaited keep their order through evictions", { tags: "long" }, async () => {
   const { db, evict } = await evictable();
   const seen: unknown[] = [];
   await using watcher = db.watch();

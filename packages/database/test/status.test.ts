@@ -67,27 +67,31 @@ test("evictions are recent errors, counted in one entry", async () => {
   expect(statusPage(await server.overview())).toContain("<code>member.evicted</code>, 2 times");
 });
 
-test("commands take the folder, and the status shows a backup also when nobody has the database open", async () => {
-  const folder = await closedDatabase();
-  const before = await place.succeed(["status", folder]);
-  const begunMs = Date.now();
+test(
+  "commands take the folder, and the status shows a backup also when nobody has the database open",
+  { tags: "long" },
+  async () => {
+    const folder = await closedDatabase();
+    const before = await place.succeed(["status", folder]);
+    const begunMs = Date.now();
 
-  await place.succeed(["backup", folder, place.path("monday.backup")]);
+    await place.succeed(["backup", folder, place.path("monday.backup")]);
 
-  expect(before).toMatch(
-    /^health {4}healthy\nsize {6}.+ used of .+\nprocesses none\nbackup {4}none recorded\nerrors {4}none recently\n\nvolume /,
-  );
-  expect(JSON.parse(await place.succeed(["status", folder, "--json"])).lastBackupMs).toBeGreaterThanOrEqual(
-    begunMs,
-  );
-  expect(await place.succeed(["get", `${folder}/`, "ada"])).toBe("1815");
-  expect(await place.succeed(["scan", `file://${folder}`])).toContain("ada");
-  await place.succeed(["check", folder]);
-  const restored = await newFolder();
-  await mkdir(restored);
-  await place.succeed(["restore", place.path("monday.backup"), restored]);
-  expect(await (await openHere(restored)).get("ada")).toBe(1815);
-});
+    expect(before).toMatch(
+      /^health {4}healthy\nsize {6}.+ used of .+\nprocesses none\nbackup {4}none recorded\nerrors {4}none recently\n\nvolume /,
+    );
+    expect(JSON.parse(await place.succeed(["status", folder, "--json"])).lastBackupMs).toBeGreaterThanOrEqual(
+      begunMs,
+    );
+    expect(await place.succeed(["get", `${folder}/`, "ada"])).toBe("1815");
+    expect(await place.succeed(["scan", `file://${folder}`])).toContain("ada");
+    await place.succeed(["check", folder]);
+    const restored = await newFolder();
+    await mkdir(restored);
+    await place.succeed(["restore", place.path("monday.backup"), restored]);
+    expect(await (await openHere(restored)).get("ada")).toBe(1815);
+  },
+);
 
 test(
   "a database that is restored to a new folder still grows, and a file in its place brings a warning",

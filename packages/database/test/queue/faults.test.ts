@@ -68,28 +68,32 @@ test("the job of a killed worker returns without its lease, and before those tha
   expect(jobs.map(({ id, attempt }) => `${id} ${attempt}`)).toEqual(["second 1", "first 2", "third 1"]);
 });
 
-test("waiters and another worker learn what becomes of the jobs of a server that is killed", async () => {
-  const folder = await newFolder();
-  const server = program(
-    folder,
-    `await mail.setGlobalConcurrency(2);
+test(
+  "waiters and another worker learn what becomes of the jobs of a server that is killed",
+  { tags: "long" },
+  async () => {
+    const folder = await newFolder();
+    const server = program(
+      folder,
+      `await mail.setGlobalConcurrency(2);
     await Promise.all([1, 2].map((attempts) => mail.add(attempts, { id: "job-" + attempts, attempts, keepCompleted: { count: 0 } })));
     mail.work((job) => new Promise(() => console.log(job.id)), { concurrency: 2 });`,
-  );
-  await server.line();
-  const { mail } = await queueIn(folder);
-  const outcomes = Promise.allSettled(["job-1", "job-2"].map((id) => mail.waitUntilFinished(id)));
-  const failed = new Promise((resolve) => mail.work(() => "second try").on("failed", resolve));
-  await mail.get("job-2");
+    );
+    await server.line();
+    const { mail } = await queueIn(folder);
+    const outcomes = Promise.allSettled(["job-1", "job-2"].map((id) => mail.waitUntilFinished(id)));
+    const failed = new Promise((resolve) => mail.work(() => "second try").on("failed", resolve));
+    await mail.get("job-2");
 
-  server.child.kill("SIGKILL");
+    server.child.kill("SIGKILL");
 
-  expect(await outcomes).toMatchObject([
-    { reason: { message: expect.stringContaining("has ended") } },
-    { value: "second try" },
-  ]);
-  expect(await failed).toMatchObject({ id: "job-1", data: 1 });
-});
+    expect(await outcomes).toMatchObject([
+      { reason: { message: expect.stringContaining("has ended") } },
+      { value: "second try" },
+    ]);
+    expect(await failed).toMatchObject({ id: "job-1", data: 1 });
+  },
+);
 
 test.runIf(spawnSync("unshare", [...CONTAINER, "true"]).status === 0)(
   "the job of a killed container returns without its lease",
@@ -228,22 +232,26 @@ test(
   },
 );
 
-test("a job with one attempt starts once, also if its process dies beside other jobs and workers", async () => {
-  const folder = await newFolder();
-  const { mail } = await queueIn(folder, { attempts: 1 });
-  await Promise.all(["a", "b"].map((id) => mail.add(0, { id })));
-  const worker = program(
-    folder,
-    `(await db.queue("other")).work(() => {}); ${HANG.replace(/\);$/, ", { concurrency: 2 });")}`,
-  );
-  expect([await worker.line(), await worker.line()]).toEqual(["a", "b"]);
-  const started: string[] = [];
+test(
+  "a job with one attempt starts once, also if its process dies beside other jobs and workers",
+  { tags: "long" },
+  async () => {
+    const folder = await newFolder();
+    const { mail } = await queueIn(folder, { attempts: 1 });
+    await Promise.all(["a", "b"].map((id) => mail.add(0, { id })));
+    const worker = program(
+      folder,
+      `(await db.queue("other")).work(() => {}); ${HANG.replace(/\);$/, ", { concurrency: 2 });")}`,
+    );
+    expect([await worker.line(), await worker.line()]).toEqual(["a", "b"]);
+    const started: string[] = [];
 
-  worker.child.kill("SIGKILL");
-  mail.work(({ id }) => started.push(id));
+    worker.child.kill("SIGKILL");
+    mail.work(({ id }) => started.push(id));
 
-  expect([await drained(mail), started]).toEqual([{ ...NO_JOBS, failed: 2 }, []]);
-});
+    expect([await drained(mail), started]).toEqual([{ ...NO_JOBS, failed: 2 }, []]);
+  },
+);
 
 test(
   "a job that two deploys have interrupted may wait for a job of another queue",

@@ -123,63 +123,71 @@ describe.skipIf(obstacle !== undefined)(
       });
     });
 
-    test("two disks that are mounted in turn keep their bases, and the empty mount point gets nothing", async () => {
-      const [source, second, place] = [
-        await subvolume("books"),
-        await world.mount("second"),
-        join(disk, "turn"),
-      ];
-      const night = (): ReturnType<typeof run> =>
-        run(`btrfs:${source}`, `btrfs:${place}/books`, "--snapshot", "--keep-source", "last:1", "--json");
-      await world.command("mkdir", place);
+    test(
+      "two disks that are mounted in turn keep their bases, and the empty mount point gets nothing",
+      { tags: "long" },
+      async () => {
+        const [source, second, place] = [
+          await subvolume("books"),
+          await world.mount("second"),
+          join(disk, "turn"),
+        ];
+        const night = (): ReturnType<typeof run> =>
+          run(`btrfs:${source}`, `btrfs:${place}/books`, "--snapshot", "--keep-source", "last:1", "--json");
+        await world.command("mkdir", place);
 
-      const results = [];
-      for (const plugged of [usb, second, usb]) {
-        await world.command("mount", "--bind", plugged, place);
-        results.push(await night());
+        const results = [];
+        for (const plugged of [usb, second, usb]) {
+          await world.command("mount", "--bind", plugged, place);
+          results.push(await night());
+          await world.command("umount", place);
+        }
+
+        expect([...results, await night()]).toMatchObject([
+          { code: 0, stderr: "" },
+          { code: 0, stderr: expect.stringContaining("has started a new copy") },
+          { code: 0, stderr: "" },
+          { code: 4, stderr: expect.stringContaining(`nothing is mounted at ${place}`) },
+        ]);
+      },
+    );
+
+    test(
+      "a disk that is not mounted on another host is warned of, and keeps its base",
+      { tags: "long" },
+      async () => {
+        const source = await subvolume("letters");
+        const [place, ssh] = [join(disk, "far"), join(home, "far-ssh")];
+        const script = 'until [ "$1" = -- ]; do shift; done; shift 2; exec sh -c "$*"';
+        await writeFile(ssh, `#!/bin/sh\n${script}\n`, { mode: 0o755 });
+        const words = [
+          "--snapshot",
+          "--quiet",
+          "--keep-source",
+          "last:1",
+          "--ssh",
+          ssh,
+          "--remote-command",
+          `${process.execPath} ${COMMAND}`,
+        ];
+        const night = (): ReturnType<typeof run> =>
+          run(`btrfs:${source}`, `ssh://backup/btrfs:${place}/letters`, ...words);
+        await world.command("mkdir", place);
+
+        await world.command("mount", "--bind", usb, place);
+        const first = await night();
         await world.command("umount", place);
-      }
+        const without = await night();
+        await world.command("mount", "--bind", usb, place);
+        const again = await night();
 
-      expect([...results, await night()]).toMatchObject([
-        { code: 0, stderr: "" },
-        { code: 0, stderr: expect.stringContaining("has started a new copy") },
-        { code: 0, stderr: "" },
-        { code: 4, stderr: expect.stringContaining(`nothing is mounted at ${place}`) },
-      ]);
-    });
-
-    test("a disk that is not mounted on another host is warned of, and keeps its base", async () => {
-      const source = await subvolume("letters");
-      const [place, ssh] = [join(disk, "far"), join(home, "far-ssh")];
-      const script = 'until [ "$1" = -- ]; do shift; done; shift 2; exec sh -c "$*"';
-      await writeFile(ssh, `#!/bin/sh\n${script}\n`, { mode: 0o755 });
-      const words = [
-        "--snapshot",
-        "--quiet",
-        "--keep-source",
-        "last:1",
-        "--ssh",
-        ssh,
-        "--remote-command",
-        `${process.execPath} ${COMMAND}`,
-      ];
-      const night = (): ReturnType<typeof run> =>
-        run(`btrfs:${source}`, `ssh://backup/btrfs:${place}/letters`, ...words);
-      await world.command("mkdir", place);
-
-      await world.command("mount", "--bind", usb, place);
-      const first = await night();
-      await world.command("umount", place);
-      const without = await night();
-      await world.command("mount", "--bind", usb, place);
-      const again = await night();
-
-      expect([first, without, again]).toMatchObject([
-        { code: 0, stderr: "" },
-        { code: 0, stderr: expect.stringContaining("has started a new copy") },
-        { code: 0, stderr: "" },
-      ]);
-    });
+        expect([first, without, again]).toMatchObject([
+          { code: 0, stderr: "" },
+          { code: 0, stderr: expect.stringContaining("has started a new copy") },
+          { code: 0, stderr: "" },
+        ]);
+      },
+    );
 
     test("a side of another host is reached through ssh", async () => {
       const source = await subvolume("photos");
