@@ -3,7 +3,7 @@
  *
  * A voter may first serve years after it was started, but an address that is taken or malformed must fail at the start. So the voter
  * listens all the time. While it does not serve, the listener closes each connection at once. While voters probe each other, it
- * first says which voter it belongs to.
+ * first says which voter it belongs to. After the end of its membership, it says that instead.
  *
  * The server's own member connects in memory, which does not show that the address works. So its first connection of each reign waits for
  * a check of the address. If no check passes, the member stays away and the watchdog ends the reign.
@@ -170,8 +170,13 @@ interface Routing {
 
 function routeFromOutside({ server, answer, onArrival }: Routing, stream: ByteStream): void {
   onArrival();
-  const bytes = server === undefined ? answer() : undefined;
-  if (bytes === undefined) return route(server, stream);
+  if (server === undefined) answerAndClose(stream, answer());
+  else server.accept(stream);
+}
+
+/** Ends a connection that no server takes, after sending these bytes. */
+export function answerAndClose(stream: ByteStream, bytes: Uint8Array | undefined): void {
+  if (bytes === undefined) return stream.destroy();
   stream.start({ data: () => stream.destroy(), closed: () => {}, drained: () => {} });
   stream.write(bytes);
   stream.close();

@@ -7,6 +7,7 @@ import {
   type ByteStream,
   CancelledError,
   deferred,
+  hasCode,
   onAbort,
   type Transport,
   TransportError,
@@ -43,45 +44,43 @@ export async function awaitTurnAt(
   socket: string | undefined,
   signal: AbortSignal,
 ): Promise<void> {
-  if (socket !== undefined) await hearAt(transport, { address: socket, signal }, () => true);
+  if (socket !== undefined)
+    await expectAnswer(transport, { address: socket, expected: new Uint8Array() }, signal);
 }
 
 /** True if that voter answers at its address before `signal` aborts. */
-export function probeVoter(transport: Transport, peer: Peer, signal: AbortSignal): Promise<boolean> {
-  const expected = probeAnswerOf(peer.rid);
-  let matchedBytes = 0;
-  return hearAt(transport, { address: peer.address, signal }, (bytes) => {
-    if (!bytes.every((byte, index) => byte === expected[matchedBytes + index])) return false;
-    matchedBytes += bytes.length;
-    return matchedBytes === RID_BYTES ? true : undefined;
-  });
+export async function probeVoter(transport: Transport, peer: Peer, signal: AbortSignal): Promise<boolean> {
+  const question = { address: peer.address, expected: probeAnswerOf(peer.rid) };
+  return (await expectAnswer(transport, question, signal)) === "expected";
 }
 
-/** Connects, and resolves with the first verdict on the bytes that arrive. False if the connection fails or ends before that. */
-async function hearAt(
+/** Dials an address and compares its answer. "refused" means that nothing listens there; "unreached" is any other failure of the dial. */
+export async function expectAnswer(
   transport: Transport,
-  { address, signal }: { readonly address: string; readonly signal: AbortSignal },
-  judge: (bytes: Uint8Array) => boolean | undefined,
-): Promise<boolean> {
+  { address, expected }: { readonly address: string; readonly expected: Uint8Array },
+  signal: AbortSignal,
+): Promise<"expected" | "other" | "refused" | "unreached"> {
   let stream: ByteStream;
   try {
     stream = await transport.dial(address, signal);
   } catch (error) {
-    if (error instanceof TransportError || error instanceof CancelledError) return false;
-    throw error;
+    if (!(error instanceof TransportError || error instanceof CancelledError)) throw error;
+    return hasCode(error.cause, "ECONNREFUSED") ? "refused" : "unreached";
   }
   const outcome = deferred<boolean>();
+  let matchedBytes = 0;
   const unwatch = onAbort(signal, () => outcome.resolve(false));
   stream.start({
     data: (bytes) => {
-      const verdict = judge(bytes);
-      if (verdict !== undefined) outcome.resolve(verdict);
+      if (!bytes.every((byte, index) => byte === expected[matchedBytes + index])) outcome.resolve(false);
+      matchedBytes += bytes.length;
+      if (matchedBytes === expected.length) outcome.resolve(true);
     },
     closed: () => outcome.resolve(false),
     drained: () => {},
   });
   try {
-    return !signal.aborted && (await outcome.promise);
+    return !signal.aborted && (await outcome.promise) ? "expected" : "other";
   } finally {
     unwatch();
     stream.destroy();

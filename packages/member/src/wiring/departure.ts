@@ -3,6 +3,7 @@ import { onAbort } from "@holdfast/environment/internal";
 import { ClosedError, NoSpaceError } from "@holdfast/volume/internal";
 import type { WriteWatch } from "../space/write-watch.ts";
 import { Draining } from "../leaving/draining.ts";
+import { endAnswerOf } from "../voter/end-probe.ts";
 import { EndedMembers } from "../leaving/ended-members.ts";
 import type { WriteGate } from "../leaving/write-gate.ts";
 import type { Listening } from "./member-socket.ts";
@@ -53,6 +54,8 @@ export class Departure {
   lost(error: Error): void {
     const { link, reign, rid, options } = this.#parts;
     const { log, onLost, knownDamage } = options;
+    // The socket may stay until the process exits. A closure would keep the whole member in memory.
+    this.#hooks.listening?.answerWith(endAnswerOf.bind(undefined, rid));
     // A process that was refused holds nothing. Its server resigns, or each refusal would leave a grant in quarantine.
     const isRefused = !link.hasJoined && (error instanceof NoSpaceError || error === knownDamage);
     const stopped = (isRefused ? reign?.resign() : reign?.stop())?.catch((cause: unknown) =>

@@ -9,6 +9,7 @@ import { nearTransport } from "../link/near-transport.ts";
 import type { OperationLink } from "../items/operation-link.ts";
 import { Reign } from "../voter/reign.ts";
 import { awaitTurnAt, knockAt, probeAnswerOf, probeVoter } from "../voter/voter-probe.ts";
+import { probeEnd } from "../voter/end-probe.ts";
 import type { PartsContext } from "./context.ts";
 import { rescueOf, SMALL_RESCUE } from "./rescue.ts";
 import type { ServerSearch } from "./server-search.ts";
@@ -91,6 +92,7 @@ export class Voting {
         knock,
         awaitTurn: async (other, signal) =>
           awaitTurnAt(options.transport, await sockets?.addressOf(other), signal),
+        probeEnd: (member, signal) => probeEnd(options, member, signal),
         recentErrors,
         name,
         process: own,

@@ -65,6 +65,8 @@ interface Silence {
   lateCount: number;
   /** When a wait for it was last given up. */
   givenUpMs?: number;
+  /** True if its membership is known to have ended. */
+  hasEnded?: boolean;
 }
 
 /** The patience of one member. */
@@ -132,7 +134,7 @@ export class Patience {
   extensionMs(suspect: Suspect, overdueMs: number, exchangesCount = 1): number {
     const { heartbeatMs } = this.#options;
     const silence = this.#look(suspect);
-    if (silence.activity?.state === "stopped") return 0;
+    if (silence.hasEnded === true || silence.activity?.state === "stopped") return 0;
     // This thread has just stood still, so the suspect's answer may be waiting unread.
     const isUnread = silence.lateCount < LATE_TURNS && this.clock.now() - this.#wasLateAtMs < heartbeatMs;
     if (isUnread) silence.lateCount += 1;
@@ -155,6 +157,11 @@ export class Patience {
     this.#runningUntilMs.set(rid, untilMs);
   }
 
+  /** A silent member has ended although its process lives (Y22). It gets no more time than a stopped process, unless it is heard again. */
+  ended(rid: bigint): void {
+    (this.#silences.get(rid) ?? this.#begin(rid, undefined, this.clock.now())).hasEnded = true;
+  }
+
   /** Decides the length of one of this member's leases. */
   stretcher(): Stretcher {
     return new Stretcher(() => this.#lateness.longestMs(this.clock.now()));
@@ -173,8 +180,11 @@ export class Patience {
     this.#alarm = { addedMs, atMs: now };
   }
 
-  #isHeldUp({ activity, chargedMs, sinceMs, askedMs }: Silence, { rid, turnsCount = 1 }: Suspect): boolean {
-    if (activity?.state === "stopped") return false;
+  #isHeldUp(
+    { activity, chargedMs, sinceMs, askedMs, hasEnded }: Silence,
+    { rid, turnsCount = 1 }: Suspect,
+  ): boolean {
+    if (hasEnded === true || activity?.state === "stopped") return false;
     if (this.clock.now() < (this.#runningUntilMs.get(rid) ?? Number.NEGATIVE_INFINITY)) return true;
     return (
       activity !== undefined && chargedMs < turnsCount * LONG_TURN_MS && askedMs - sinceMs < STARVED_MS_MAX

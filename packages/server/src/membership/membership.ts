@@ -24,6 +24,7 @@ import {
   type MemberRecord,
 } from "@holdfast/volume/internal";
 import { Courtesy } from "./courtesy.ts";
+import { EndWatch, type EndWatchOptions } from "./end-watch.ts";
 import { Evictions, type EvictionsOptions } from "./evictions.ts";
 import { Farewells } from "./farewells.ts";
 import { FencingService, type FencingServiceOptions } from "./fencing/fencing-service.ts";
@@ -41,6 +42,7 @@ import type { Roster } from "./roster.ts";
 export interface MembershipOptions
   extends
     Omit<ServiceContext, "random" | "rollCall">,
+    Pick<EndWatchOptions, "probeEnd">,
     Pick<EvictionsOptions, "inTurn" | "onShortage">,
     Omit<FencingServiceOptions, "roster" | "remove" | "removeEnded" | "onLooked" | "isStalled"> {
   /** The server's own member. */
@@ -77,6 +79,7 @@ export class Membership implements Service {
   readonly #courtesy: Courtesy;
   readonly #evictions: Evictions;
   readonly #processWatch: ProcessWatch;
+  readonly #endWatch: EndWatch;
   readonly #farewells: Farewells;
   readonly #formerServer: FormerServer;
   readonly #hintWatch: HintWatch | undefined;
@@ -166,6 +169,13 @@ export class Membership implements Service {
       isQuarantineOfLiving: () => this.fencing.isQuarantineOfLiving,
       onReplaced: (dataset) => options.services.datasetReplaced(dataset),
     });
+    this.#endWatch = new EndWatch({
+      ...options,
+      onEnded: (rid) => {
+        this.roster.endPatience(rid);
+        this.#formerServer.look();
+      },
+    });
     this.#processWatch = new ProcessWatch({
       clock,
       processes: options.processes,
@@ -177,6 +187,10 @@ export class Membership implements Service {
         }),
       isAwaited: (rid) => this.roster.isAwaited(rid),
       isAway: (rid) => this.roster.isAway(rid),
+      onLingering: (member) => {
+        if (member.rid !== own && !this.roster.isConnected(member.rid))
+          this.#endWatch.ask(member).catch(options.onFatal);
+      },
       onGone: (rid) => {
         this.fencing.processExited(rid);
         // A dead process reads nothing, so its lease need not expire first.
@@ -286,6 +300,7 @@ export class Membership implements Service {
   /** A member has connected. */
   connected(rid: bigint): void {
     this.roster.connected(rid);
+    this.#endWatch.forget(rid);
     this.#courtesy.connected(rid);
     this.#options.services.memberConnected(rid);
     // A voter that returns may allow a held voter to leave.
@@ -383,6 +398,7 @@ export class Membership implements Service {
   /** Stops looking for evidence. The next server finishes any release in progress. */
   stopFencing(): void {
     this.#processWatch.close();
+    this.#endWatch.close();
     this.fencing.stop();
   }
 
@@ -400,6 +416,7 @@ export class Membership implements Service {
     this.#hintWatch?.close();
     this.#farewells.close(error);
     this.#processWatch.close();
+    this.#endWatch.close();
     this.fencing.close(error);
     this.#evictions.close().catch(this.#options.onFatal);
     this.#ownMember.reject(error);
@@ -517,6 +534,7 @@ export class Membership implements Service {
 
   #leave(rid: bigint, how: Removal): void {
     this.roster.leave(rid);
+    this.#endWatch.forget(rid);
     this.#courtesy.forget(rid);
     this.#options.services.memberRemoved(rid, how);
     this.#formerServer.look();

@@ -210,6 +210,11 @@ export class Roster {
     return this.#options.patience?.isHeldUp(this.#suspect(rid)) === true;
   }
 
+  /** Y22: the member has ended, so its living process no longer excuses its silence. */
+  endPatience(rid: bigint): void {
+    this.#options.patience?.ended(rid);
+  }
+
   /** See {@link Patience.runs}. */
   runs(rid: bigint, untilMs: number): void {
     this.#options.patience?.runs(rid, untilMs);

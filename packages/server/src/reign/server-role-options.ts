@@ -18,6 +18,7 @@ import type {
 import type { CompactorLimits } from "../manifest/compactor-options.ts";
 import type { OperationHost } from "../operations/operation-host.ts";
 import type { Rescue } from "./borrowing.ts";
+import type { ProbeEnd } from "../membership/end-watch.ts";
 import type { RestingConnectionsOptions } from "./resting-connections.ts";
 import type { DevicePace } from "./watchdog.ts";
 import type { EvictionsOptions } from "../membership/evictions.ts";
@@ -61,6 +62,8 @@ export interface ServerRoleOptions extends Required<SessionPorts> {
   readonly knock?: ((rid: bigint) => Promise<boolean>) | undefined;
   /** Knocks at a member's socket, and stays pending while its event loop has not taken the knock and `signal` has not aborted. */
   readonly awaitTurn?: ((rid: bigint, signal: AbortSignal) => Promise<void>) | undefined;
+  /** Asks whether a member of a living process has ended. */
+  readonly probeEnd?: ProbeEnd | undefined;
   /** The latest warnings and errors of this process, for the status. */
   readonly recentErrors?: () => readonly RecentError[];
   /** See {@link EvictionsOptions.inTurn}. */

@@ -36,6 +36,8 @@ export interface ProcessWatchOptions {
   readonly isAway?: (rid: bigint) => boolean;
   /** Called when the process of a watched member has exited. */
   readonly onGone: (rid: bigint) => void;
+  /** Called after each check of an awaited member that proves nothing, once the pauses have reached their full length. */
+  readonly onLingering?: (member: MemberProcess) => void;
 }
 
 /** Looks at processes of silent members. */
@@ -88,6 +90,7 @@ export class ProcessWatch {
       const isGone = await isProvenGone(processes, own, member);
       if (!isWatched()) return;
       if (isGone) return onGone(rid);
+      if (waitMs === LOOKS_APART_MAX_MS && isAwaited(rid)) this.#options.onLingering?.(member);
       await this.#pause(rid, Math.max(this.#crowdMs, isAway(rid) ? AWAY_LOOKS_APART_MS : waitMs));
       waitMs = doubledPause(waitMs, LOOKS_APART_MAX_MS);
     }
