@@ -4,7 +4,7 @@
  * Handles that only read must leave a volume to the release that writes it. Joining a volume of an earlier format would upgrade it, and a
  * member keeps the processes of another release out. So they never join such a format, and retry the opening at rest after each wait.
  */
-import { hasCode, isError } from "@holdfast/environment/internal";
+import { DeviceError, hasCode, isError } from "@holdfast/environment/internal";
 import { openForCopies } from "@holdfast/member/internal";
 import { nodeClock } from "@holdfast/platform-node";
 import { unlessCode } from "@holdfast/platform-node/internal";
@@ -59,7 +59,7 @@ export async function restOrJoin({ url, options, need, hasJoined, join }: RestOr
       const instead = isBarred ? await openAtRest(url, options) : undefined;
       if (instead !== undefined && need() !== "writing") return instead;
       await instead?.close();
-      throw error;
+      throw need() === "reading" ? withReasonToJoin(error) : error;
     }
   }
 }
@@ -68,6 +68,13 @@ export async function restOrJoin({ url, options, need, hasJoined, join }: RestOr
 function openAtRest(url: string, options: OpenVolumeOptions): Promise<Volume | undefined> {
   const opened = openByPlan(url, { ...options, isReadOnly: true }, { read: openForCopies });
   return unlessCode(opened, "ERR_HOLDFAST_NO_REST");
+}
+
+/** Tells a handle that only reads why it needed write permission. */
+function withReasonToJoin(error: unknown): unknown {
+  if (!(error instanceof DeviceError) || !isWriteBarred(error)) return error;
+  const message = `a running or paused process has ${error.facts.device} open, and a reader needs write permission to join it: grant that, or let the process close the database`;
+  return new DeviceError(error.code, message, error.facts, { cause: error.cause });
 }
 
 /** True if the opening failed for lack of write permission. False for a transient failure, such as a lack of descriptors. */

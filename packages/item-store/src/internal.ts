@@ -44,6 +44,7 @@ export {
   replayJournal,
   verifyJournal,
 } from "./journal/replay.ts";
+export { isEntryWritten } from "./journal/next-entries.ts";
 export type { JournalEnd, Receipt } from "./ports/receipt.ts";
 export { SCAN_PREFETCH_MAX, type ScanOptions } from "./scans/scan.ts";
 export type { OperationCaller, OperationExecutor } from "./ports/executor-port.ts";

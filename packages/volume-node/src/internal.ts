@@ -13,3 +13,4 @@ export { makerPorts } from "./maker-ports.ts";
 export { isCachedFolder } from "./node-member.ts";
 export { restoreVolumeBy } from "./restore-volume.ts";
 export { flushBackup } from "./flush-backup.ts";
+export { InUseError } from "./files/in-use-error.ts";

@@ -3,8 +3,9 @@ import { HoldfastError, type ProcessIdentity } from "@holdfast/environment";
 import { memberProcesses } from "@holdfast/member/internal";
 import type { WatchPorts } from "@holdfast/volume/internal";
 import { nodeClock, wakeMembers } from "@holdfast/platform-node/internal";
+import { lifeOn } from "./files/member-life.ts";
 
-/** The ports for code that looks for live voters without joining. They wake the voters that rest. */
+/** The ports for code that looks for live members without joining. They wake the voters that rest. */
 export function watchPorts(device: OpenedBlockDevice): Required<WatchPorts> {
   const wakeVoters = async (rids: readonly bigint[]): Promise<void> => {
     const path = devicePath(device.url);
@@ -12,7 +13,7 @@ export function watchPorts(device: OpenedBlockDevice): Required<WatchPorts> {
     const identity = (await lastingIdentity(path)) ?? device.identity;
     await wakeMembers({ path, identity }, rids, await readableMembers(device));
   };
-  return { device, clock: nodeClock, wakeVoters };
+  return { device, clock: nodeClock, wakeVoters, lifeOf: lifeOn(device) };
 }
 
 /**

@@ -2,7 +2,7 @@
  * Finds the running voters of a volume without joining it: a voter's hints change while it runs, once it is awake.
  * A voter that stands by is named in the hints of its server.
  *
- * The result proves no voter dead: a paused voter, or one with a stalled device, is not found.
+ * The result proves no voter dead: a paused voter, or one with a stalled device, is not found. Ask `lifeOf` about a silent member.
  */
 import { type BlockDevice, type Clock, sleep } from "@holdfast/environment";
 import {
@@ -14,6 +14,7 @@ import {
   skippedHeartbeats,
   standbysOf,
 } from "@holdfast/quorum/internal";
+import type { MemberProcess } from "./process-record.ts";
 import { MEMBERS_MAX } from "./protocol.ts";
 import { DEFAULT_MEMBER_TIMING } from "./timing.ts";
 
@@ -27,12 +28,20 @@ export interface LivingVoter {
   readonly hasUnnamedStandbys?: true;
 }
 
-/** What watching the voters needs. */
+/**
+ * What a host knows about a recorded member. An `alive` one has this very device open, although it may be paused. An `unknown` one may run
+ * on another host or in another container, or belong to the original of a copy.
+ */
+export type MemberLife = "alive" | "ended" | "unknown";
+
+/** What watching the members needs. */
 export interface WatchPorts {
   readonly device: BlockDevice;
   readonly clock: Clock;
   /** Wakes the voters that rest, at least those with these rids. Without it, a voter that rests is not found. */
   readonly wakeVoters?: (rids: readonly bigint[]) => Promise<void>;
+  /** Without it, the life of every silent member is unknown. */
+  readonly lifeOf?: (member: MemberProcess) => Promise<MemberLife>;
 }
 
 /** Ten hints of every living voter at default times: enough for each to land where no other one overwrote it. */

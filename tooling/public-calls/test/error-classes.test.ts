@@ -14,7 +14,7 @@ const ELSEWHERE =
 const NOT_THROWN: Readonly<Record<string, string>> = {
   DamagedFileError: "it becomes a BackupError that names the newest intact moment",
   ForeignDocumentError: "it becomes an OriginError",
-  InUseError: "only the command shrinks a folder",
+  InUseError: "only the command shrinks a folder, or repairs a journal",
   NbdProtocolError: "it is the cause of a DeviceError",
   NbdServerError: "it is the cause of a DeviceError",
   NotFoundError: "only commands look for what a user has named",

@@ -1,12 +1,21 @@
-/* Nothing replaces or overwrites the volume of a process that is only stopped, as by Ctrl-Z or a debugger. */
+/* A process that is only stopped, as by Ctrl-Z or a debugger, is not taken for dead. */
 import { spawnSync } from "node:child_process";
-import { linkSync, openSync, closeSync, statSync, writeSync } from "node:fs";
+import {
+  copyFileSync,
+  readFileSync,
+  linkSync,
+  mkdirSync,
+  openSync,
+  closeSync,
+  statSync,
+  writeSync,
+} from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { currentHost } from "@holdfast/host";
 import { start } from "@holdfast/processes";
 import { HOLDFAST, newFolder, Program, useDefaultTimes } from "@holdfast/workplace";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { makeVolume, open, openVolume } from "../../src/index.ts";
 import { runHere } from "../run-here.ts";
 
@@ -101,6 +110,79 @@ test("a damaged volume is not formatted under a stopped process either", async (
 
   await expect(makeVolume(file, { force: true })).rejects.toThrow("is open: stop the processes");
 });
+
+test("a read-only volume names the stopped process, and a copy of its file opens", async () => {
+  const { folder, file, pid } = await stoppedService();
+  const copy = join(folder, "copy.hf");
+  copyFileSync(file, copy);
+
+  await expect(openVolume(file, { readOnly: true })).rejects.toThrow(`process ${pid}, running or paused`);
+
+  const volume = await openVolume(copy, { readOnly: true });
+  onTestFinished(() => volume.close());
+  expect(await (await volume.dataset()).as("text").get("n")).toBe("1");
+});
+
+test(
+  "a read-only handle that was opened during a pause returns no old data afterwards",
+  { tags: "long" },
+  async () => {
+    const { folder, wake } = await stoppedService();
+    const db = await open(folder, { readOnly: true });
+    onTestFinished(() => db.close());
+    expect(await db.get("n")).toBe(1);
+
+    await wake();
+
+    expect(await db.get("n")).toBe(2);
+  },
+);
+
+test("fence --absent does not give away the blocks of a stopped process", { tags: "long" }, async () => {
+  const { folder, pid } = await stoppedService();
+
+  const { stdout } = await runHere(["fence", folder, "--absent", "--yes", "--json"]);
+
+  expect(JSON.parse(stdout)).toMatchObject({ fenced: [], living: [{ pid }] });
+});
+
+test("repair does not discard writes that a stopped process still has", { tags: "long" }, async () => {
+  const folder = await newFolder();
+  const file = join(folder, "volume.hf");
+  const service = new Program(
+    folder,
+    `const db = await open(folder); await db.put("a", "precious"); await db.put("b", 1); console.log("written");
+    process.stdin.on("data", async () => console.log(await db.close()));`,
+  );
+  await service.line();
+  service.child.kill("SIGSTOP");
+  const descriptor = openSync(file, "r+");
+  writeSync(descriptor, "garbage!", readFileSync(file).indexOf("precious"));
+  closeSync(descriptor);
+
+  expect((await runHere(["repair", folder])).stderr).toContain(`in use by process ${service.child.pid},`);
+
+  service.child.kill("SIGCONT");
+  service.child.stdin?.write("\n");
+  await service.line();
+  expect((await runHere(["get", folder, "a"])).stdout).toContain("precious");
+});
+
+test.skipIf(!MAY_UNSHARE)(
+  "mkfs --force destroys the volume of a process that it cannot see only with --ended",
+  { tags: "long" },
+  async () => {
+    const [{ file }, other] = [await stoppedService(), await newFolder()];
+    const link = join(other, "link.hf");
+    mkdirSync(other);
+    linkSync(file, link);
+    const command = fileURLToPath(new URL("../command/holdfast.cjs", HOLDFAST));
+    const words = ["unshare", ...CONTAINER, process.execPath, command, "mkfs", link, "--force"];
+
+    expect(await start(words, { stdio: "ignore" }).ended).toBe(1);
+    expect(await start([...words, "--ended"], { stdio: "ignore" }).ended).toBe(0);
+  },
+);
 
 test("shrink takes the draft of a killed creator for no hard link", async () => {
   const folder = await newFolder();

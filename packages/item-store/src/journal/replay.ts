@@ -45,6 +45,16 @@ export interface ReplayedJournal {
   readonly table: ItemTable;
   /** The discarded entry after the last valid one, if there is a trace of it: its first block, and the keys that are still readable. */
   readonly cutOff?: { readonly block: bigint; readonly keys: readonly Key[] } | undefined;
+  /** Where the member would write if it went on; undefined for a damaged journal. */
+  readonly nextEntries?: readonly NextEntry[] | undefined;
+}
+
+/** The place of an entry that is not written yet. */
+export interface NextEntry {
+  readonly epoch: bigint;
+  readonly index: number;
+  /** From the start of the epoch's half. */
+  readonly offsetBlocks: number;
 }
 
 /** The position after the last valid entry of an epoch. */
@@ -70,7 +80,12 @@ export async function replayJournal(replay: JournalReplay): Promise<ReplayedJour
   const next = others.filter(({ half }) => half === halfOfEpoch(replay.region, epoch));
   const ends = [...unrecorded.slice(-1).map(endOf), ...next.map((half) => ({ ...half, epoch, endBlock: 0 }))];
   const entryCount = unrecorded.at(-1)?.parsed.entries.length ?? 0;
-  return { lastEpoch, entryCount, table: tableOf(unrecorded), cutOff: cutOffIn(replay, ends) };
+  const nextEntries = [unrecorded[0], unrecorded[1]].map((half, at) => ({
+    epoch: replay.sinceEpoch + BigInt(at + 1),
+    index: half?.parsed.entries.length ?? 0,
+    offsetBlocks: half?.parsed.usedBlocks ?? 0,
+  }));
+  return { lastEpoch, entryCount, nextEntries, table: tableOf(unrecorded), cutOff: cutOffIn(replay, ends) };
 }
 
 /** Reads a journal, and builds no table. @throws as {@link replayJournal}. */

@@ -21,9 +21,9 @@ import {
 } from "@holdfast/volume/internal";
 import type { Member } from "../wiring/member.ts";
 import type { FirstFences, OpenMemberOptions } from "../wiring/member-options.ts";
-import { type DevicePorts, unconfirmedEnds, type UnconfirmedProcess } from "./unconfirmed-ends.ts";
+import { type DevicePorts, isAbsent, unconfirmedEnds, type UnconfirmedProcess } from "./unconfirmed-ends.ts";
 
-/** Selects the processes to fence. `absent` and `host` skip processes that vote, serve or are connected. */
+/** Selects the processes to fence. `absent` and `host` skip processes that vote, serve, are connected, or live on this host. */
 export type EndsChoice =
   | { readonly type: "absent" }
   | { readonly type: "host"; readonly hostName: string }
@@ -120,7 +120,7 @@ class Fences {
   constructor(options: ConfirmEndsOptions, chosen: readonly UnconfirmedProcess[]) {
     this.#options = options;
     this.#chosen = chosen;
-    this.#asked = options.choice.type === "member" ? chosen : chosen.filter(({ isVoting }) => !isVoting);
+    this.#asked = options.choice.type === "member" ? chosen : chosen.filter(isAbsent);
   }
 
   /** The processes whose blocks may be used before a server has answered. */
@@ -167,8 +167,10 @@ class Fences {
   report(): Omit<EndsReport, "shortage"> {
     const [refusal] = this.#refusals.values();
     if (refusal !== undefined && this.#options.choice.type === "member") throw refusal;
-    const isLiving = ({ rid, isVoting }: UnconfirmedProcess): boolean =>
-      !this.#done.has(rid) && (isVoting || (this.#refusals.has(rid) && !isUnknown(this.#refusals.get(rid))));
+    const isRefused = (rid: bigint): boolean =>
+      this.#refusals.has(rid) && !isUnknown(this.#refusals.get(rid));
+    const isLiving = (process: UnconfirmedProcess): boolean =>
+      !this.#done.has(process.rid) && (!isAbsent(process) || isRefused(process.rid));
     return {
       fenced: this.#chosen.flatMap(({ rid }) => this.#done.get(rid) ?? []),
       living: this.#chosen.filter(isLiving),

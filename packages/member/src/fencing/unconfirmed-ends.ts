@@ -41,6 +41,8 @@ export interface UnconfirmedProcess {
   readonly isMember: boolean;
   /** True if it is seen to vote or to stand by now. A process that does not vote may be alive all the same. */
   readonly isVoting: boolean;
+  /** True if this host sees that the process has the volume open, although it may be paused. */
+  readonly livesHere?: boolean;
 }
 
 /** The processes that may still write, according to the device. */
@@ -52,7 +54,7 @@ export interface UnconfirmedEnds {
 }
 
 /** The device and a clock. */
-export interface DevicePorts extends Pick<WatchPorts, "wakeVoters"> {
+export interface DevicePorts extends Pick<WatchPorts, "wakeVoters" | "lifeOf"> {
   readonly device: BlockDevice;
   readonly clock: Clock;
 }
@@ -109,6 +111,11 @@ export function unconfirmedEnds(ports: DevicePorts): Promise<UnconfirmedEnds> {
     const processes = recorded.map((process) => ({ ...process, isVoting: voting.has(process.rid) }));
     return { processes: processes.toSorted((a, b) => b.blocks - a.blocks), hasVoters: voting.size > 0 };
   });
+}
+
+/** True if the process shows no sign of life. That does not prove its end. */
+export function isAbsent({ isVoting, livesHere = false }: UnconfirmedProcess): boolean {
+  return !isVoting && !livesHere;
 }
 
 /** The running members of a release other than this one. */
@@ -196,7 +203,16 @@ async function recordedIn(
   for (const { rid, name, process } of possible) {
     const grant = process.pid === 0 ? orphans.find(({ owner }) => owner === rid) : undefined;
     const { hostName, pid } = (grant && (await factsOfServer(region, ports, grant))?.process) ?? process;
-    listed.push({ rid, name, hostName, pid, blocks: held.get(rid) ?? 0, isMember: members.has(rid) });
+    const livesHere = (await ports.lifeOf?.({ rid, process })) === "alive";
+    listed.push({
+      rid,
+      name,
+      hostName,
+      pid,
+      blocks: held.get(rid) ?? 0,
+      isMember: members.has(rid),
+      ...(livesHere && { livesHere }),
+    });
   }
   return listed;
 }

@@ -52,6 +52,8 @@ export interface JournalLoss {
   readonly uncertain: readonly string[];
   /** Identifies exactly this loss when a server is asked to accept it. */
   readonly mark: number;
+  /** The member's process, if it is silent but lives on this host. It still has the lost entries in its memory. */
+  readonly livingPid?: number;
 }
 
 /** The ports for a call to the server, in addition to the device and a clock. */
@@ -112,6 +114,8 @@ export async function journalLosses(
     if (living.has(replay.rid) && !record.isEvicted) continue;
     const { gaps, mark, table } = await salvageJournal(replay);
     const isLive = (key: Uint8Array): boolean => table.valueAt(table.find(key)) === undefined;
+    const { process, isEvicted } = record;
+    const isAlive = !isEvicted && (await ports.lifeOf?.({ rid: replay.rid, process })) === "alive";
     losses.push({
       rid: replay.rid,
       name: record.name,
@@ -119,6 +123,7 @@ export async function journalLosses(
       items: holders.flatMap((holder) => itemsLostIn(holder, gaps, isLive)),
       uncertain: holders.flatMap((holder) => uncertainIn(holder, gaps)),
       mark,
+      ...(isAlive && { livingPid: process.pid }),
     });
   }
   return losses;

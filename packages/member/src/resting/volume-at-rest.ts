@@ -5,8 +5,9 @@
  * server announces its term before it changes anything. Each answer is therefore returned only after a check that finds no
  * announcement.
  *
- * A process that may not write also reads a volume whose members were killed. It replays their journals in memory. A new server commits
- * before it changes anything, so there the check looks for a newer record.
+ * A volume whose recorded members are silent is read too, unless this host knows that one lives. Their journals are replayed in memory.
+ * A new server commits before it changes anything, and a member that was only paused writes to its journal. So there the check looks for a
+ * new entry, and then for a newer record.
  */
 import { BTree } from "@holdfast/btree";
 import { ManifestMirror } from "@holdfast/compaction";
@@ -21,7 +22,6 @@ import {
   CacheBudget,
   type CacheLimits,
   ItemsAtRest,
-  replayJournal,
   salvageJournal,
   Catalog,
   type Dataset,
@@ -73,6 +73,7 @@ import { type SpaceOptions, spaceOptionsOf } from "../space/space-reader.ts";
 import { directoryAtRest } from "./directory-at-rest.ts";
 import { replayInMemory, type StoredItems } from "./memory-replay.ts";
 import { pastAtRest, withPresent } from "./past-at-rest.ts";
+import { SilentJournals } from "./silent-journals.ts";
 import { StoreAtRest } from "./store-at-rest.ts";
 
 export { ReadOnlyError } from "./store-at-rest.ts";
@@ -82,11 +83,13 @@ import { type GrowthRoom, withGrowth } from "../space/with-growth.ts";
 export class NoRestError extends HoldfastError<"ERR_HOLDFAST_NO_REST", Record<string, never>> {
   static override readonly name: string = "NoRestError";
 
-  constructor() {
+  /** @param pid - The member's process, if this host sees it. */
+  constructor(pid?: number) {
+    const member = pid === undefined ? "a member" : `a member (process ${pid}, running or paused)`;
     super(
       "ERR_HOLDFAST_NO_REST",
       "retry",
-      "a member has opened the volume: read it as a member, or open it again when all have left",
+      `${member} has opened the volume: read it as a member, or open it again when all have left`,
       {},
     );
   }
@@ -96,7 +99,7 @@ export class NoRestError extends HoldfastError<"ERR_HOLDFAST_NO_REST", Record<st
 const IDENTITY_MS = 10;
 
 /** The ports for reading. The device is open for reading, and the caller closes it. */
-export interface RestingPorts extends Pick<WatchPorts, "wakeVoters"> {
+export interface RestingPorts extends Pick<WatchPorts, "wakeVoters" | "lifeOf"> {
   readonly device: BlockDevice;
   readonly clock: Clock;
   readonly growthRoom?: GrowthRoom | undefined;
@@ -107,7 +110,7 @@ export interface RestingPorts extends Pick<WatchPorts, "wakeVoters"> {
 }
 
 /**
- * Reads a volume at rest. Every call rejects with {@link NoRestError} once a process has begun to serve the volume; reads of an open
+ * Reads a volume at rest. Every call rejects with {@link NoRestError} once a process serves or writes to the volume; reads of an open
  * snapshot do so within a second. A scan that has already returned items continues with its point-in-time view.
  */
 export class VolumeAtRest {
@@ -118,14 +121,15 @@ export class VolumeAtRest {
   readonly #record: CommitRecord;
   readonly #state: VolumeState;
   #members: ReadonlyMap<bigint, MemberRecord> = new Map();
-  /** If true, only a newer commit stops this reader; a candidate's announcement does not. */
+  /** If true, a candidate's announcement does not stop this reader. */
   #isAlone = false;
   /** True if damaged journals are read as far as they can be. */
   #isSalvaging = false;
+  #journals: SilentJournals = new SilentJournals(new Set());
   #budget: CacheBudget | undefined;
   #isClosed = false;
   #identifiedMs = -Infinity;
-  #stored: StoredItems | undefined;
+  #stored: Promise<StoredItems> | undefined;
   #openTrees: VolumeTrees | undefined;
   #catalog: Promise<Catalog> | undefined;
 
@@ -163,12 +167,19 @@ export class VolumeAtRest {
   }
 
   /**
-   * Reads a volume whose members have left or were killed. Telling dead members from living ones takes a second.
+   * Reads a volume whose members have left or are silent. Listening for them takes a second.
    *
-   * @throws {@link NoRestError} when a voter runs; {@link VolumeError}; {@link CorruptionError}; {@link DeviceError}.
+   * @throws {@link NoRestError} when a member is known to live; {@link VolumeError}; {@link CorruptionError}; {@link DeviceError}.
    */
   static async recover(superBlock: SuperBlock, ports: RestingPorts): Promise<VolumeAtRest> {
     const rest = await VolumeAtRest.ofNewestCommit(superBlock, ports);
+    const silent = new Set<bigint>();
+    for (const [rid, { process, isEvicted }] of rest.#members) {
+      const life = await ports.lifeOf?.({ rid, process });
+      if (life === "alive" && !isEvicted) throw new NoRestError(process.pid);
+      if (life !== "ended") silent.add(rid);
+    }
+    rest.#journals = new SilentJournals(silent);
     if (rest.#members.size > 0 && (await livingVoters(rest.#region, ports)).length > 0)
       throw new NoRestError();
     return rest;
@@ -220,16 +231,20 @@ export class VolumeAtRest {
     const { device, clock } = this.#ports;
     const { fsid } = this.#region;
     const manifest = new ManifestMirror(new NodeStore(device, fsid), clock);
-    this.#stored ??= await this.#read(async () =>
+    // Concurrent calls share one replay, so that the watched ends of the journals belong to the items that are read.
+    this.#stored ??= this.#read(async () =>
       replayInMemory({
         ...this.#ports,
         fsid,
         members: this.#members,
         view: await manifest.follow(this.#state.manifestRoot),
-        read: this.#isSalvaging ? salvageJournal : replayJournal,
+        read: this.#isSalvaging ? salvageJournal : (journal) => this.#journals.replay(journal),
       }),
-    );
-    return this.#stored;
+    ).catch((error: unknown) => {
+      this.#stored = undefined;
+      throw error;
+    });
+    return await this.#stored;
   }
 
   /** Later reads reject with {@link ClosedError}. */
@@ -398,6 +413,7 @@ export class VolumeAtRest {
     // A deleted or replaced file gets no more writers, so the checks below would never notice the change.
     await this.#ports.device.checkName?.();
     await this.#checkIdentity();
+    if (await this.#journals.haveGrown()) throw new NoRestError();
     if (await isStillResting(this.#region, this.#ports, this.#record)) return;
     const { term, seq } = this.#record;
     const newest = this.#isAlone ? await findCurrentRecord(this.#region, this.#ports, term) : undefined;

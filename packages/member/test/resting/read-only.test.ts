@@ -1,5 +1,6 @@
 import { readFileSync } from "node:fs";
 import { brotliDecompressSync } from "node:zlib";
+import { BLOCK_BYTES } from "@holdfast/environment";
 import { expect, test } from "vitest";
 import { itemsAfter, ROUNDS } from "../fixtures/items.mjs";
 import { contentOf } from "../receiving/receive-rig.ts";
@@ -75,6 +76,36 @@ test("a reader gives no stale value once a member has come, and none opens besid
   await expect(world.finish(main.get("k1"))).rejects.toMatchObject({ code: "ERR_HOLDFAST_NO_REST" });
   await expect(readerOf(world)).rejects.toMatchObject({ code: "ERR_HOLDFAST_NO_REST" });
 });
+
+test.each([
+  { state: "an empty journal", writesCount: 0, isTorn: false },
+  { state: "entries in its journal", writesCount: 3, isTorn: false },
+  { state: "a half-written entry", writesCount: 3, isTorn: true },
+])(
+  "a reader gives no old value once an unseen member with $state goes on",
+  async ({ writesCount, isTorn }) => {
+    const world = await MemberWorld.format(SMALL);
+    const { member } = await world.open();
+    const written = await member.dataset();
+    await world.finish(written.put("k", "old"));
+    await world.finish(member.store.flush());
+    for (let count = 0; count < writesCount; count += 1) await world.finish(written.put("k", "old"));
+    // The reader's device stands still, as during a pause, until it gets the blocks of the next write.
+    const paused = MemberWorld.of(world.device.bytes.slice());
+    await world.finish(written.put("k", "new".repeat(3000)));
+    const at = Buffer.from(world.device.bytes).indexOf("newnewnew");
+    const start = at - (at % BLOCK_BYTES);
+    const land = (blocks: number): void =>
+      paused.device.bytes.set(world.device.bytes.subarray(start, start + blocks * BLOCK_BYTES), start);
+    if (isTorn) land(1);
+    const main = await paused.finish((await readerOf(paused)).dataset());
+    expect(textOf(await paused.finish(main.get("k")))).toBe("old");
+
+    land(3);
+
+    await expect(paused.finish(main.get("k"))).rejects.toMatchObject({ code: "ERR_HOLDFAST_NO_REST" });
+  },
+);
 
 test("a crashed volume of format 1 is read whole, also after a candidate has died before its first commit", async () => {
   const world = MemberWorld.of(

@@ -1,18 +1,16 @@
 /*
- * Finds the processes of this host that use a volume, for the commands that would replace or overwrite it.
+ * Finds the processes that use a volume, for the commands that would replace or overwrite it.
  *
  * Hints show only voters that run, and a server evicts a process that is stopped. But such a process goes on when it wakes up. So this
- * asks the kernel, which shows even a stopped process: through its socket beside the volume, and through its open files. Nothing is
- * written, and nobody is evicted.
+ * asks the kernel (member-life.ts). Nothing is written, and nobody is evicted.
  */
-import { stat } from "node:fs/promises";
 import { devicePath, type OpenedBlockDevice } from "@holdfast/block-device/internal";
 import { HoldfastError, type ProcessIdentity, SILENT_LOGGER } from "@holdfast/environment";
-import { isSameFile } from "@holdfast/host/internal";
 import { possibleWriters } from "@holdfast/member/internal";
-import { createNodeTransport, nodeClock, openFilesOf } from "@holdfast/platform-node/internal";
+import { createNodeTransport, nodeClock, nodeProcesses, openFilesOf } from "@holdfast/platform-node/internal";
 import type { Suspect } from "@holdfast/volume/internal";
 import { type HostEvidence, hostEvidence } from "../fencing/host-evidence.ts";
+import { lifeOn } from "./member-life.ts";
 
 /**
  * Describes one process that uses the volume, such as "process 4711"; undefined if this host knows of none.
@@ -23,14 +21,39 @@ export async function findUser(device: OpenedBlockDevice, ownRid?: bigint): Prom
   const evidence = await hostEvidence(device, { transport: createNodeTransport(), log: SILENT_LOGGER });
   const answering = new Set(await evidence.sockets?.answering());
   const others = (await readableWriters(device)).filter(({ rid }) => rid !== ownRid);
+  const lifeOf = lifeOn(device);
   for (const { rid, process } of others)
-    if (answering.has(rid) || (await hasOpen(process, device.url, evidence))) return `process ${process.pid}`;
+    if (
+      answering.has(rid) ||
+      (await lifeOf({ rid, process })) === "alive" ||
+      (await mayUseExport(process, device.url, evidence))
+    )
+      return `process ${process.pid}`;
   // A process that is still opening is not recorded yet.
   if ([...answering].some((rid) => rid !== ownRid)) return "a process that is opening it";
   for (const writer of others)
     if (await isOutOfSight(writer, evidence))
       return `process ${writer.process.pid} outside this container (if it has ended, see "holdfast fence")`;
   return undefined;
+}
+
+/** The recorded processes that could reach this device, and of which this host sees neither the life nor the end. */
+export async function unseenWriters(device: OpenedBlockDevice): Promise<readonly Suspect[]> {
+  const lifeOf = lifeOn(device);
+  const { bootId } = nodeProcesses.own;
+  const isLocalFile = device.isLocal && !device.identity.startsWith("disk:");
+  const unseen: Suspect[] = [];
+  for (const writer of await readableWriters(device)) {
+    const { process } = writer;
+    // A process that had a local file open under another kernel ran before a reboot, or used the original of this copy.
+    const mayReach =
+      !isLocalFile ||
+      (process.pid !== 0 && !process.isDeviceLocal) ||
+      (bootId !== "" && process.bootId === bootId);
+    if (mayReach && (await openFilesOf(process)) === undefined && (await lifeOf(writer)) !== "ended")
+      unseen.push(writer);
+  }
+  return unseen;
 }
 
 /**
@@ -46,26 +69,17 @@ async function readableWriters(device: OpenedBlockDevice): Promise<readonly Susp
   }
 }
 
-/**
- * True if a process has this very file or disk open. Sockets cannot show that: a disk has none beside it, and a hard link has them
- * elsewhere. Nor can the records: the members of a copied volume have the original open.
- */
-async function hasOpen(process: ProcessIdentity, url: string, { processes }: HostEvidence): Promise<boolean> {
-  // Skip this process, which has the volume open for this check.
-  const descriptors = process.pid === processes.own.pid ? undefined : await openFilesOf(process);
-  const path = devicePath(url);
-  // A connection to an export cannot be identified among the descriptors, so any visible process counts as a user.
-  if (descriptors === undefined || path === undefined) return descriptors !== undefined;
-  const own = await stat(path, { bigint: true });
-  for (const descriptor of descriptors) {
-    // The descriptor may have been closed meanwhile, or its file may be inaccessible.
-    const other = await stat(descriptor, { bigint: true }).catch(() => undefined);
-    const isSame = own.isBlockDevice()
-      ? other?.isBlockDevice() === true && other.rdev === own.rdev
-      : other !== undefined && isSameFile(other, own);
-    if (isSame) return true;
-  }
-  return false;
+/** A connection to an export cannot be identified among the descriptors, so any other visible process counts as its user. */
+async function mayUseExport(
+  process: ProcessIdentity,
+  url: string,
+  { processes }: HostEvidence,
+): Promise<boolean> {
+  return (
+    devicePath(url) === undefined &&
+    process.pid !== processes.own.pid &&
+    (await openFilesOf(process)) !== undefined
+  );
 }
 
 /**

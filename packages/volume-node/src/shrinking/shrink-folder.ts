@@ -8,13 +8,14 @@ import type { Stats } from "node:fs";
 import { chmod, chown, lstat, mkdir, realpath, stat } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { devicePath, isOnNetwork, openBlockDevice } from "@holdfast/block-device/internal";
-import { checkLive, HoldfastError, sleep } from "@holdfast/environment/internal";
+import { checkLive, sleep } from "@holdfast/environment/internal";
 import { rename, rm } from "@holdfast/host/internal";
 import { type Member, VolumeCopy } from "@holdfast/member/internal";
 import { nodeClock } from "@holdfast/platform-node";
 import { UsageError } from "@holdfast/text";
 import { newDraftPath } from "../files/drafts.ts";
 import { statOf, syncFolder } from "../files/folders.ts";
+import { InUseError } from "../files/in-use-error.ts";
 import { handOver, unlessImpossible } from "../files/ownership.ts";
 import { locationOf, VOLUME_NAME } from "../files/volume-in-folder.ts";
 import { findUser } from "../files/volume-users.ts";
@@ -39,15 +40,7 @@ export interface Shrinking {
 const LEAVING_MS = 3000;
 const LOOK_EVERY_MS = 50;
 
-/** Another process has the database open. */
-class InUseError extends HoldfastError<"ERR_HOLDFAST_IN_USE", { readonly location: string }> {
-  static override readonly name: string = "InUseError";
-
-  constructor(location: string, { user, ...options }: ErrorOptions & { readonly user?: string } = {}) {
-    const message = `${location} is in use${user === undefined ? "" : ` by ${user}`}, and was left as it is: stop its processes, and shrink it again`;
-    super("ERR_HOLDFAST_IN_USE", "conflict", message, { location }, options);
-  }
-}
+const REMEDY = "stop its processes, and shrink it again";
 
 /** @throws `ERR_HOLDFAST_IN_USE`; {@link UsageError} for a volume that would lose something. */
 export async function shrinkFolder(url: string, shrinking: Shrinking): Promise<ShrinkReport> {
@@ -82,7 +75,7 @@ export async function shrinkFolder(url: string, shrinking: Shrinking): Promise<S
     return { formerSizeBytes: former.size, sizeBytes };
   } catch (cause) {
     const wasRemoved = state.hasDraft && (await statOf(draftFolder)) === undefined;
-    throw wasRemoved ? new InUseError(locationOf(url), { cause }) : cause;
+    throw wasRemoved ? new InUseError(locationOf(url), { cause, remedy: REMEDY }) : cause;
   } finally {
     await rm(draftFolder, { recursive: true, force: true });
   }
@@ -124,7 +117,7 @@ async function withMember<T>(
 async function checkUnused(url: string, ownRid?: bigint): Promise<void> {
   const device = await openBlockDevice(url, { isReadOnly: true });
   const user = await findUser(device, ownRid).finally(() => device.close());
-  if (user !== undefined) throw new InUseError(locationOf(url), { user });
+  if (user !== undefined) throw new InUseError(locationOf(url), { user, remedy: REMEDY });
 }
 
 async function checkAlone(volume: Volume, url: string, signal: AbortSignal): Promise<void> {
@@ -135,7 +128,7 @@ async function checkAlone(volume: Volume, url: string, signal: AbortSignal): Pro
     );
     if (others.length === 0) return;
     if (others.some(({ isConnected }) => isConnected) || nodeClock.now() >= untilMs)
-      throw new InUseError(locationOf(url));
+      throw new InUseError(locationOf(url), { remedy: REMEDY });
   }
 }
 

@@ -6,6 +6,7 @@ import {
   type EndsChoice,
   type EndsReport,
   exitedMembers,
+  isAbsent,
   unconfirmedEnds,
   type UnconfirmedProcess,
 } from "@holdfast/member/internal";
@@ -25,12 +26,10 @@ export interface Confirmation extends ReachOptions {
   readonly hasEnded: boolean;
 }
 
-/** The processes that the volume records as able to write. */
-export async function unconfirmedOn(url: string): Promise<readonly UnconfirmedProcess[]> {
-  return await withDevice(
-    url,
-    { isReadOnly: true },
-    async (device) => (await unconfirmedEnds(watchPorts(device))).processes,
+/** The processes that the volume records as able to write, and that show no sign of life. */
+export async function absentOn(url: string): Promise<readonly UnconfirmedProcess[]> {
+  return await withDevice(url, { isReadOnly: true }, async (device) =>
+    (await unconfirmedEnds(watchPorts(device))).processes.filter(isAbsent),
   );
 }
 

@@ -72,10 +72,8 @@ const OPERATOR_LENGTH_MAX = 100;
 const WAITS_FOR_ROOM = "its blocks come back when there is room to replay its journal";
 
 async function showChosen({ url, hostName, isListing, hasEnded, isJson }: FenceManyCommand): Promise<void> {
-  const recorded = await (await import("./fence-ends.ts")).unconfirmedOn(url);
-  const absent = recorded.filter(
-    (other) => !other.isVoting && (hostName ?? other.hostName) === other.hostName,
-  );
+  const recorded = await (await import("./fence-ends.ts")).absentOn(url);
+  const absent = recorded.filter((other) => (hostName ?? other.hostName) === other.hostName);
   if (isListing || !isJson)
     await print(isJson, { url, absent }, [
       `absent  ${counted(absent.length, "member")}`,
@@ -104,9 +102,9 @@ function list({ url, isJson }: FenceCommand, reach: ReachOptions): Promise<void>
     const { quarantinedBlocks, isQuarantineAlarming } = status;
     // Without a server, dead members are not evicted, and their blocks do not reach the quarantine.
     const recorded =
-      access.via === "volume at rest" ? await (await import("./fence-ends.ts")).unconfirmedOn(url) : [];
+      access.via === "volume at rest" ? await (await import("./fence-ends.ts")).absentOn(url) : [];
     const listed = new Set(status.quarantine.map(({ rid }) => rid));
-    const absent = recorded.filter(({ rid, isVoting }) => !isVoting && !listed.has(rid));
+    const absent = recorded.filter(({ rid }) => !listed.has(rid));
     // Nor does a server evict a member of which nothing is needed.
     const away = status.members.filter(
       ({ rid, isAway }) => isAway && status.server !== 0n && !listed.has(rid),

@@ -5,7 +5,7 @@ import type { JournalLoss } from "@holdfast/member/internal";
 import { isMemberAddress, needsDisk } from "@holdfast/remote/internal";
 import type { DatasetLoss } from "@holdfast/volume";
 import type { RepairReport, Volume } from "@holdfast/volume-node";
-import { repairVolume } from "@holdfast/volume-node/internal";
+import { InUseError, repairVolume } from "@holdfast/volume-node/internal";
 import { counted, hasEarlierFormat } from "@holdfast/volume-node/light";
 import { ExitCode } from "../exit-codes.ts";
 import { withByteProgress } from "../output/byte-progress.ts";
@@ -41,6 +41,13 @@ export async function runRepair(command: RepairCommand): Promise<number> {
   const { url, isDry, isJson } = command;
   if (isMemberAddress(url)) throw needsDisk("a repair");
   const journals = await journalsToGiveUp(url);
+  const pid = journals.find(({ livingPid }) => livingPid !== undefined)?.livingPid;
+  if (pid !== undefined && !isDry)
+    throw new InUseError(url, {
+      user: `process ${pid}`,
+      remedy:
+        "its journal is damaged, but it still has those writes; let it go on and close the volume, or kill it to give them up, and repair again",
+    });
   if (journals.length > 0)
     return await (isDry ? listAlone(command, journals) : repairJournals(command, journals));
   if (isDry && (await hasEarlierFormat(url))) return await listAlone(command, journals);
