@@ -6,11 +6,13 @@ import type { Volume } from "@holdfast/volume-node";
 import { backupPartsOf, flushBackup } from "@holdfast/volume-node/internal";
 import { BACKUP_TARGET_LENGTH, type BackupOffer } from "@holdfast/volume/internal";
 import type { Bucket } from "./buckets/bucket.ts";
+import { claimOf, newOwner } from "./format/claim-names.ts";
 import { shortHash } from "./format/names.ts";
 import type { BucketAccess } from "./format/piece-file.ts";
-import { listHistories, mainHistory, newestMoment } from "./history/lineage.ts";
+import { takeClaim } from "./history/claims.ts";
 import { parseState, type SenderState } from "./history/sender-state.ts";
-import { findPosition } from "./sending/position.ts";
+import { surveyAddress } from "./history/survey.ts";
+import { Ownership } from "./sending/ownership.ts";
 import { Sender } from "./sending/sender.ts";
 
 /** How a volume is backed up. */
@@ -23,6 +25,8 @@ export interface BackupSettings extends Pick<BucketAccess, "onBytes"> {
   readonly keepMs?: number | undefined;
   /** The limit for sending the rest before a member leaves. */
   readonly closeTimeoutMs?: number | undefined;
+  /** The name of the claim with which this thread has restored the volume. */
+  readonly claim?: string | undefined;
   readonly log: Logger;
 }
 
@@ -45,6 +49,7 @@ export class ContinuousBackup {
   readonly bucket: Bucket;
   readonly #settings: BackupSettings;
   readonly #offer: BackupOffer;
+  readonly #ownership: Ownership;
   #active:
     | {
         readonly volume: Volume;
@@ -57,6 +62,7 @@ export class ContinuousBackup {
   constructor(bucket: Bucket, settings: BackupSettings) {
     this.bucket = bucket;
     this.#settings = settings;
+    this.#ownership = new Ownership(settings.url, settings.claim);
     this.#offer = {
       target: shortHash(bucket.address, BACKUP_TARGET_LENGTH),
       everyMs: Math.ceil(settings.everyMs ?? EVERY_MS),
@@ -77,7 +83,7 @@ export class ContinuousBackup {
     const access = { bucket, signal: signalWithin(CHECK_TIMEOUT_MS, signal) };
     const check = async (): Promise<void> => {
       await bucket.prepare();
-      await findPosition(access, parseState(record?.state), this.#settings.url);
+      await this.#ownership.locate(access, parseState(record?.state));
       await bucket.put(SIGN.key, Readable.from([utf8.encode(SIGN.text)]), access.signal);
     };
     try {
@@ -91,7 +97,15 @@ export class ContinuousBackup {
     }
   }
 
-  /** Makes the next sender begin a history that restores prefer to all earlier ones. Those stay in the bucket. */
+  /** If the database may have lost its address, waits for a round, which warns and marks the status. Call it after {@link start}. */
+  async checkOwner(volume: Volume, signal: AbortSignal | undefined): Promise<void> {
+    const state = parseState((await (await backupPartsOf(volume)).continuous.record(signal))?.state);
+    const access = { bucket: this.bucket, signal: signal ?? new AbortController().signal };
+    if (await this.#ownership.isInQuestion(access, state))
+      await Promise.allSettled([flushBackup(volume, "all", signalWithin(CHECK_TIMEOUT_MS, signal))]);
+  }
+
+  /** Claims the address, and makes the next sender begin a new history. The earlier ones stay in the bucket. */
   async takeOver(volume: Volume, signal: AbortSignal): Promise<void> {
     const [access, { continuous }] = [{ bucket: this.bucket, signal }, await backupPartsOf(volume)];
     const { target, state: former } = (await continuous.record(signal)) ?? {};
@@ -102,15 +116,16 @@ export class ContinuousBackup {
         "another process sends the backup of this database, which last went to another address: stop that process first",
       );
     await this.bucket.prepare();
-    const main = await mainHistory(access, await listHistories(access));
+    const { main } = await surveyAddress(access);
+    const { name: claim } = await takeClaim(access, { owner: newOwner(), above: claimOf(main?.newest) });
+    const { keepMs, copy } = parseState(former);
     const state: SenderState = {
-      keepMs: parseState(former).keepMs,
-      link: main && {
-        kind: "replaces",
-        parent: main.id,
-        after: (await newestMoment(access, main))?.number ?? 0,
-      },
+      keepMs,
+      claim,
+      copy: copy && "separate",
+      link: main && { kind: "replaces", parent: main.history.id, after: main.newest?.number ?? 0 },
     };
+    this.#ownership.held = claim;
     await continuous.reset(JSON.stringify(state), signal);
   }
 
@@ -123,6 +138,7 @@ export class ContinuousBackup {
     const sender = new Sender({
       parts,
       url,
+      ownership: this.#ownership,
       flush: () => flushBackup(volume, "all", stop.signal),
       log,
       offer: this.#offer,
@@ -154,6 +170,8 @@ export class ContinuousBackup {
     try {
       await flushBackup(volume, "own", limit);
     } catch (error) {
+      // The writes of a superseded database have arrived, and the sender has warned that a restore leaves them out.
+      if (hasCode(error, "ERR_HOLDFAST_BACKUP_CONFLICT") && sender.hasReportedConflict) return;
       const facts = limit.aborted ? { closeTimeoutMs } : { err: error };
       return log.warn(
         { event: "backup.rest-unsent", ...facts },

@@ -1,6 +1,6 @@
 /* For the packages of this repository: the documented names and all others. Any release may change the others. */
 export * from "./index.ts";
-export { isoTime, type MomentChoice } from "./restoring/choose-history.ts";
+export type { MomentChoice } from "./restoring/choose-history.ts";
 export { type HistoryMoments, listMoments, newestRestorableMs } from "./restoring/list-moments.ts";
 export { verifyMoments } from "./restoring/verify-moments.ts";
 export * from "./format/entries.ts";
@@ -8,5 +8,5 @@ export * from "./format/names.ts";
 export * from "./format/piece-file.ts";
 export * from "./restoring/backup-stream.ts";
 export { Chains, listTail } from "./history/chains.ts";
-export { listHistories } from "./history/lineage.ts";
+export { surveyAddress } from "./history/survey.ts";
 export { dueMerge, MERGED_COUNT, writeMerged } from "./sending/merging.ts";

@@ -4,6 +4,7 @@ import { fileURLToPath } from "node:url";
 import type * as backupCode from "@holdfast/backup";
 import type { Bucket, ContinuousBackup } from "@holdfast/backup";
 import {
+  checkBoolean,
   type Logger,
   numberIn,
   type OptionChecks,
@@ -24,6 +25,8 @@ export interface ContinuousBackupOptions {
   readonly keepMs?: number | undefined;
   /** `close` spends at most this many milliseconds on sending the last writes. Default 5,000. */
   readonly closeTimeoutMs?: number | undefined;
+  /** True: a missing folder is restored, but nothing is ever written to the address. It is for staging and laptops. Default false. */
+  readonly restoreOnly?: boolean | undefined;
 }
 
 type BackupCode = typeof backupCode;
@@ -35,6 +38,7 @@ const CHECKS: OptionChecks<ContinuousBackupOptions> = {
   everyMs: numberIn(10, DAY_MS),
   keepMs: numberIn(0, Infinity),
   closeTimeoutMs: numberIn(0, Infinity),
+  restoreOnly: checkBoolean,
 };
 
 /** The backup that one call of `open` asks for. Its bucket holds no connection before its first request. */
@@ -43,6 +47,7 @@ export class BackupOption {
   readonly #code: BackupCode;
   readonly #options: ContinuousBackupOptions & { readonly log: Logger };
   #restoredMs: number | undefined;
+  #claim: string | undefined;
 
   private constructor(
     code: BackupCode,
@@ -73,14 +78,15 @@ export class BackupOption {
 
   /** Restores the newest moment into the empty draft of a folder's volume. False if the bucket holds no backup. */
   async restoreInto(draft: string, signal: AbortSignal = new AbortController().signal): Promise<boolean> {
-    const { bucket } = this;
-    await bucket.prepare();
+    const [{ bucket }, sends] = [this, this.#options.restoreOnly !== true];
+    if (sends) await bucket.prepare();
     this.#restoredMs = await this.#code.withMoment(
       { bucket, signal, log: this.#options.log },
-      {},
-      async ({ read, senderState, timeMs }) => {
+      { claims: sends },
+      async ({ read, senderState, claim, timeMs }) => {
+        this.#claim = claim;
         await truncate(draft);
-        await restoreVolumeBy({ bytes: read(), senderState, isDraft: true }, draft, {
+        await restoreVolumeBy({ bytes: read(), ...(sends && { senderState }), isDraft: true }, draft, {
           label: FOLDER_LABEL,
           signal,
         });
@@ -101,9 +107,13 @@ export class BackupOption {
     this.#options.log.warn(facts, "the database was missing, and has been restored from its backup");
   }
 
-  /** The backup of the volume at `url`. */
-  backupOf(url: string): ContinuousBackup {
-    return new this.#code.ContinuousBackup(this.bucket, { ...this.#options, url });
+  /** The backup of the volume at `url`; undefined if the address is only read. */
+  backupOf(url: string): ContinuousBackup | undefined {
+    if (this.#options.restoreOnly === true) {
+      this.bucket.close();
+      return undefined;
+    }
+    return new this.#code.ContinuousBackup(this.bucket, { ...this.#options, url, claim: this.#claim });
   }
 }
 

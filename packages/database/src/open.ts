@@ -94,7 +94,8 @@ async function openFound<T>(
       await shared.lasting.repeat((volume) => volume.statfs(), signal);
     if (!found.isNew) await refuseUnfinished(shared, signal);
     const main = await openItems(scope, MAIN, options);
-    if (backup !== undefined) await shared.startBackup(backup.backupOf(found.url), signal);
+    const continuous = backup?.backupOf(found.url);
+    if (continuous !== undefined) await shared.startBackup(continuous, signal);
     return new Database(main);
   } catch (error) {
     // The first error is more useful than one from closing.

@@ -240,6 +240,7 @@ export class SharedVolume implements Instruments {
         `this process already backs the database up to ${backup.bucket.address}: a database has one address`,
       );
     await this.lasting.repeat((volume) => backup.start(volume), signal);
+    if (backup === wanted) await this.lasting.repeat((volume) => backup.checkOwner(volume, signal), signal);
   }
 
   /** The size that the volume has, or may grow to. */

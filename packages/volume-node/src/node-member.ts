@@ -102,11 +102,21 @@ export async function openNodeMember(
   try {
     // Earlier releases bypass the cache. A server upgrades the volume before it admits a member, so they are shut out by now.
     if (isOfFolder) await device.useCache?.();
+    if (settings.isCopy === true) await declareCopy(member, more.signal);
     return member;
   } catch (error) {
     await Promise.allSettled([member.close({})]);
     throw error;
   }
+}
+
+/** A copy must not claim the continuous backup of its original. The option is given only once, so the sender's state records it. */
+async function declareCopy(member: Member, signal: AbortSignal | undefined): Promise<void> {
+  const { continuous } = await member.backupParts();
+  const text = (await continuous.record(signal))?.state;
+  const state: object | undefined = text ? JSON.parse(text) : undefined;
+  if (state !== undefined && !("copy" in state))
+    await continuous.reset(JSON.stringify({ ...state, copy: "declared" }), signal);
 }
 
 async function join(

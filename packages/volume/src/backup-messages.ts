@@ -90,10 +90,13 @@ const BackupProblem = message<BackupProblem>("BackupProblem", {
 /** The answer to `send` and to `flush`. */
 export interface BackupOutcome {
   readonly problem?: BackupProblem | undefined;
+  /** A problem for the status alone: the writes have arrived, so a flush succeeds. */
+  readonly warning?: BackupProblem | undefined;
 }
 
 export const BackupOutcome: MessageCodec<BackupOutcome> = message<BackupOutcome>("BackupOutcome", {
   problem: optional(BackupProblem),
+  warning: optional(BackupProblem),
 });
 
 /** The answer to `read`, and the body of `reset`. */

@@ -11,7 +11,7 @@ import {
   type BucketAccess,
   Chains,
   dueMerge,
-  listHistories,
+  surveyAddress,
   listTail,
   MERGED_COUNT,
   newMoment,
@@ -91,7 +91,7 @@ async function addSteps(
   access: BucketAccess,
   { stepsCount, changesCount }: DaySizes,
 ): Promise<{ readonly items: readonly BackupEntry[]; readonly chain: readonly Piece[] }> {
-  const [history] = await listHistories(access);
+  const [history] = (await surveyAddress(access)).histories;
   const [base] = history === undefined ? [] : await listTail(access, history);
   invariant(history !== undefined && base !== undefined, "a flush writes a base");
   const [facts, items] = [
@@ -103,7 +103,7 @@ async function addSteps(
     const [level, count] = left >= MERGED_COUNT ? (["1", MERGED_COUNT] as const) : (["0", 1] as const);
     const from = to;
     for (const end = left - count; left > end; left -= 1) {
-      const next = newMoment({ number: to.number + 1, timeMs: to.timeMs + 1000 });
+      const next = newMoment({ ...to, number: to.number + 1, timeMs: to.timeMs + 1000 });
       const path = join(access.bucket.address, pieceKey(history, { level: "0", from: to, to: next }));
       mkdirSync(dirname(path), { recursive: true });
       writeFileSync(path, "");

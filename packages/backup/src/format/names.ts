@@ -6,12 +6,15 @@
 import { createHash, randomBytes } from "node:crypto";
 import { nodeClock } from "@holdfast/platform-node";
 import type { BucketEntry } from "../buckets/bucket.ts";
+import { MOMENTS_PER_CLAIM } from "./claim-names.ts";
 
 /** A state of the whole volume. Moments are ordered by their numbers, because clocks may go back. */
 export interface Moment {
   readonly number: number;
   readonly timeMs: number;
   readonly name: string;
+  /** The id of the database, if it has sent the moment under a claim. */
+  readonly owner?: string | undefined;
 }
 
 /** A file that leads from one moment to a later one. A base leads there from nothing. */
@@ -29,19 +32,22 @@ export type Level = "base" | (typeof STEP_LEVELS)[number];
 
 /** How a history relates to an earlier one. */
 export interface Link {
-  /** "follows": its volume was restored or moved. "copies": the original is still in use. "replaces": a person has said so. */
-  readonly kind: "follows" | "copies" | "replaces";
+  /**
+   * "follows": its volume was restored from a chosen moment. "replaces": a person has said so. The other two are side histories. "copies":
+   * the original is still in use. "leaves": its database was superseded.
+   */
+  readonly kind: "follows" | "replaces" | "copies" | "leaves";
   readonly parent: string;
   /** The parent had no moment with a higher number. */
   readonly after: number;
 }
 
-/** The moments of one volume file. */
+/** The moments of a database, and of those that have succeeded it. */
 export interface History {
   readonly name: string;
   /** Rises with each new history of a bucket. */
   readonly number: number;
-  /** For a restored volume, the start of its restore. */
+  /** For a restored volume, the start of its restore. For a superseded one, the time since which it has run without the address. */
   readonly createdMs: number;
   readonly id: string;
   readonly link: Link | undefined;
@@ -50,24 +56,43 @@ export interface History {
 /** The folder of all histories. */
 export const HISTORIES = "histories/";
 
-const NUMBER_DIGITS = 12;
-
-/** A folder has the pieces of at most 1,000 moments. */
-const FOLDER_DIGITS = 9;
-
-const MOMENT = /^(\d{12})-(\d{1,15})-[\da-f]{8}$/;
+const MOMENT = /^(?:(\d{12})-(\d{1,15})-|c(\d{16})-(\d{1,15})-([\da-f]{8})-)[\da-f]{8}$/;
 const HISTORY =
-  /^(\d{6,9})-(\d{1,15})-([\da-f]{12})(?:\.(follows|copies|replaces)\.([\da-f]{12})\.(\d{1,12}))?$/;
+  /^(\d{6,9})-(\d{1,15})-([\da-f]{12})(?:\.(follows|copies|replaces|leaves)\.([\da-f]{12})\.(\d{1,16}))?$/;
 
-/** A moment with a new name. */
-export function newMoment({ number, timeMs }: Omit<Moment, "name">): Moment {
-  return { number, timeMs, name: `${padded(number)}-${timeMs}-${randomBytes(4).toString("hex")}` };
+/** A moment with a new name. It has an owner exactly if its number belongs to a claim. */
+export function newMoment({ number, timeMs, owner }: Omit<Moment, "name">): Moment {
+  const tag = (owner === undefined ? "" : `${owner}-`) + randomBytes(4).toString("hex");
+  return { number, timeMs, owner, name: `${padded(number)}-${timeMs}-${tag}` };
 }
 
 /** Undefined for any other text. */
 export function parseMoment(name: string = ""): Moment | undefined {
-  const [, number, timeMs] = MOMENT.exec(name) ?? [];
-  return number === undefined ? undefined : { number: Number(number), timeMs: Number(timeMs), name };
+  const [, plainNumber, plainMs, number = plainNumber, timeMs = plainMs, owner] = MOMENT.exec(name) ?? [];
+  return number === undefined ? undefined : { number: Number(number), timeMs: Number(timeMs), owner, name };
+}
+
+/** A time with its milliseconds, as `--at` needs it to name one moment. */
+export function isoTime(timeMs: number): string {
+  return new Date(timeMs).toISOString();
+}
+
+/** True for the link of a history that a restore gives only on request. */
+export function isSide(link: Link | undefined): boolean {
+  return link?.kind === "copies" || link?.kind === "leaves";
+}
+
+/**
+ * The key that marks a history before its first moment under a claim. Its folder shows in the listing of the histories. A release that
+ * knows no claims refuses that folder, and would otherwise restore an old moment as the newest.
+ */
+export function markKey({ id }: History): string {
+  return `${HISTORIES}format-7-${id}/claimed`;
+}
+
+/** The id of the history that a folder marks; undefined for any other name. */
+export function parseMark(name: string): string | undefined {
+  return /^format-7-([\da-f]{12})$/.exec(name)?.[1];
 }
 
 /** A history that is younger than `others`. */
@@ -108,13 +133,12 @@ export function levelFolder(history: History, level: Level): string {
 
 /** The key of a piece. */
 export function pieceKey(history: History, { level, from, to }: Omit<Piece, keyof BucketEntry>): string {
-  return `${levelFolder(history, level)}${to.name.slice(0, FOLDER_DIGITS)}/${to.name}${from === undefined ? "" : `_${from.name}`}`;
+  return `${levelFolder(history, level)}${groupOf(to.number)}/${to.name}${from === undefined ? "" : `_${from.name}`}`;
 }
 
 /** The pieces of this level that lead to moments above `number` have greater keys, and no others. */
 export function keyAfter(history: History, level: Level, number: number): string {
-  const next = padded(number + 1);
-  return `${levelFolder(history, level)}${next.slice(0, FOLDER_DIGITS)}/${next}`;
+  return `${levelFolder(history, level)}${groupOf(number + 1)}/${padded(number + 1)}`;
 }
 
 /** Undefined for a file that is not a piece of this level. */
@@ -136,12 +160,12 @@ export function blobFolder({ id }: History): string {
 
 /** The key of a blob that is sent for a moment. */
 export function blobKey(history: History, moment: Moment, object: number): string {
-  return `${blobFolder(history)}${moment.name.slice(0, FOLDER_DIGITS)}/${moment.name}_${object}`;
+  return `${blobFolder(history)}${groupOf(moment.number)}/${moment.name}_${object}`;
 }
 
 /** True for a key of {@link blobKey}. */
 export function isBlobKey(key: string): boolean {
-  return /^objects\/[\da-f]{12}\/\d+\/[\da-f-]+_\d+$/.test(key);
+  return /^objects\/[\da-f]{12}\/c?\d+\/[\da-f-]+_\d+$/.test(key);
 }
 
 /** The moment for which a piece or a blob was sent. */
@@ -154,6 +178,14 @@ export function shortHash(text: string, length: number): string {
   return createHash("sha256").update(text).digest("hex").slice(0, length);
 }
 
+/** The letter sorts the longer numbers behind the shorter ones. */
 function padded(number: number): string {
-  return String(number).padStart(NUMBER_DIGITS, "0");
+  return number < MOMENTS_PER_CLAIM
+    ? String(number).padStart(12, "0")
+    : `c${String(number).padStart(16, "0")}`;
+}
+
+/** A folder has the pieces of at most 1,000 moments. */
+function groupOf(number: number): string {
+  return padded(number).slice(0, -3);
 }

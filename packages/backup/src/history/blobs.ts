@@ -1,8 +1,10 @@
 /* The files with the data of large objects. */
 import type { BucketEntry } from "../buckets/bucket.ts";
-import { ObjectData, Section } from "../format/entries.ts";
+import { catalogOf, readCatalogEntries } from "../format/catalog.ts";
+import { ChainCursor } from "../format/chain-cursor.ts";
+import { INLINE_BYTES_MAX, keyOf, ObjectData, Section, wordOf } from "../format/entries.ts";
 import { blobFolder, type History, type Piece } from "../format/names.ts";
-import { type BucketAccess, readEntries } from "../format/piece-file.ts";
+import { type BucketAccess, DamagedFileError, readEntries } from "../format/piece-file.ts";
 
 /** The blobs of a history, by their keys. */
 export async function listBlobs(
@@ -20,4 +22,31 @@ export async function* blobsOf(access: BucketAccess, piece: Piece): AsyncGenerat
     yield* page.flatMap(
       ({ key, value }) => (key[0] === Section.data && value && ObjectData.decode(value).blob) || [],
     );
+}
+
+/** Checks that the blobs of a moment's objects are all there. It reads only the start of each piece. @throws {@link DamagedFileError} */
+export async function checkBlobs(
+  access: BucketAccess,
+  history: History,
+  chain: readonly Piece[],
+): Promise<void> {
+  const cursor = new ChainCursor(access, chain);
+  try {
+    const all = [...catalogOf(await readCatalogEntries(cursor)).stores.values()].flatMap(
+      ({ objects }) => objects,
+    );
+    const large = new Set(
+      all.flatMap(({ head }) => (head.attributes.size > INLINE_BYTES_MAX ? head.id : [])),
+    );
+    if (large.size === 0) return;
+    const stored = await listBlobs(access, history);
+    for await (const page of cursor.under(keyOf(Section.data)))
+      for (const { key, value } of page) {
+        const blob = large.has(Number(wordOf(key, 1))) ? value && ObjectData.decode(value).blob : undefined;
+        if (blob !== undefined && stored.get(blob.key)?.sizeBytes !== blob.sizeBytes)
+          throw new DamagedFileError(blob.key, "is missing or cut off");
+      }
+  } finally {
+    await cursor.close();
+  }
 }

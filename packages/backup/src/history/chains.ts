@@ -48,20 +48,20 @@ export async function listAll(
 }
 
 /**
- * The bases up to a time, and of each level only the pieces behind those of the level above. In an intact history they lead to the last
- * moment before that time. The first later piece of each level is included, because its name tells of a moment whose own piece may be lost.
+ * The bases up to the moment with the number `last`, and of each level only the pieces behind those of the level above. In an intact
+ * history they lead to that moment.
  */
 export async function listTail(
   access: BucketAccess,
   history: History,
-  untilMs: number = Infinity,
+  last: number = Infinity,
 ): Promise<readonly Piece[]> {
   const pieces: Piece[] = [];
   let after = 0;
   for (const level of LEVELS)
     for await (const piece of listLevel(access, history, { level, after })) {
+      if (piece.to.number > last) break;
       pieces.push(piece);
-      if (piece.to.timeMs > untilMs) break;
       after = piece.to.number;
     }
   return pieces;

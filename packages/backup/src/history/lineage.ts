@@ -1,46 +1,24 @@
-/*
- * Which history a restore takes. Each restored, moved or copied volume writes a history of its own. Such a history succeeds its parent only
- * if the parent has sent nothing since. So a copy that runs beside the original never takes the original's place.
- */
-import { BackupError } from "@holdfast/member";
-import { HISTORIES, type History, type Moment, parseHistory } from "../format/names.ts";
+/* How histories descend from each other. */
+import type { History } from "../format/names.ts";
 import type { BucketAccess } from "../format/piece-file.ts";
-import { listLevel, listTail, momentsOf } from "./chains.ts";
-
-/** The histories of a bucket, oldest first. */
-export async function listHistories({ bucket, signal }: BucketAccess): Promise<readonly History[]> {
-  const histories = (await bucket.folders(HISTORIES, signal)).map((name) => {
-    const history = parseHistory(name);
-    if (history !== undefined) return history;
-    // It may be the newest history, so passing over it could restore old data.
-    throw new BackupError(
-      "ERR_HOLDFAST_BACKUP_DAMAGED",
-      `${bucket.address} has the folder ${JSON.stringify(HISTORIES + name)}, which this release has not written: move it away, or use a later release`,
-    );
-  });
-  return histories.sort((a, b) => a.number - b.number);
-}
+import { listLevel } from "./chains.ts";
 
 /**
- * The history that a restore takes; undefined if there is none.
- *
- * @param own - For a sender: its next moment outdates its children, and only the link to its parent is checked in the bucket.
+ * The main history of a backup in format 6, which has no claims. There each restored or moved volume has a history of its own, which
+ * succeeds its parent only if the parent has sent nothing since.
  */
-export async function mainHistory(
+export async function unclaimedMain(
   access: BucketAccess,
   histories: readonly History[],
-  own?: History,
 ): Promise<History | undefined> {
   // A parent is pruned only behind its one successor.
   const isRoot = (history: History): boolean =>
     history.link?.kind === "replaces" ||
     (history.link?.kind === "follows" && parentOf(history, histories) === undefined);
   let main = histories.findLast(isRoot) ?? histories[0];
-  while (main !== undefined && main.id !== own?.id) {
+  while (main !== undefined) {
     const heir = heirOf(main, histories);
-    if (heir === undefined) break;
-    const isChecked = own === undefined || own.id === heir.id;
-    if (isChecked && (await hasOutlived(access, main, heir))) break;
+    if (heir === undefined || (await hasOutlived(access, main, heir))) break;
     main = heir;
   }
   return main;
@@ -54,14 +32,8 @@ export function lineageOf(history: History, histories: readonly History[]): read
   return lineage;
 }
 
-/** The histories that name this one as their parent. */
-export function childrenOf({ id, number }: History, histories: readonly History[]): readonly History[] {
+function childrenOf({ id, number }: History, histories: readonly History[]): readonly History[] {
   return histories.filter((other) => other.link?.parent === id && other.number > number);
-}
-
-/** The newest moment that a history names. */
-export async function newestMoment(access: BucketAccess, history: History): Promise<Moment | undefined> {
-  return momentsOf(await listTail(access, history)).at(-1);
 }
 
 function parentOf({ link, number }: History, histories: readonly History[]): History | undefined {

@@ -16,18 +16,24 @@ export interface SenderState extends FileIdentity {
   /** The name of its history. Until it has one, `link` says how that history will relate to the others. */
   readonly history?: string | undefined;
   readonly link?: Link | undefined;
-  /** When the restore that has given `link` began. */
+  /** When the restore that has made this volume began. It is dropped with the first piece. */
   readonly restoredMs?: number | undefined;
   /** The name of the last moment that is known to have arrived. */
   readonly moment?: string | undefined;
   /** The highest number that this volume has given to a moment of its history. It is stored before that moment is sent. */
   readonly lastNumber?: number | undefined;
+  /** The name of its last claim. The database had all confirmed writes when that claim was written. */
+  readonly claim?: string | undefined;
+  /** Present if it did not own the address at its last round: since when it has been running like that. */
+  readonly supersededMs?: number | undefined;
+  /** An opening with `isCopy` writes "declared". It becomes "separate" when the copy has a history of its own. */
+  readonly copy?: "declared" | "separate" | undefined;
   /** The last `keepMs` that a sender was given. Senders without one use it, so that they do not shorten the history. */
   readonly keepMs?: number | undefined;
 }
 
 /** A longer path would not fit the volume's record. */
-const PATH_BYTES_MAX = 500;
+const PATH_BYTES_MAX = 400;
 
 /** The state in a volume's record. */
 export function parseState(text: string | undefined): SenderState {

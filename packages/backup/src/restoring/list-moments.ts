@@ -1,9 +1,10 @@
 /* Tells which moments of a bucket can be restored. A sender may add and prune files meanwhile, so a loss counts only if two listings show it. */
-import type { History, Link, Moment, Piece } from "../format/names.ts";
+import { type History, isoTime, type Link, type Moment, type Piece } from "../format/names.ts";
 import type { BucketAccess } from "../format/piece-file.ts";
+import { branchId, branchTest } from "../history/branches.ts";
 import { Chains, firstKeptNumber, listAll, momentsOf } from "../history/chains.ts";
-import { lineageOf, listHistories, mainHistory } from "../history/lineage.ts";
-import { isoTime } from "./choose-history.ts";
+import { lineageOf } from "../history/lineage.ts";
+import { surveyAddress } from "../history/survey.ts";
 
 /** Consecutive moments, of which all or none can be restored. */
 export interface MomentRange {
@@ -12,12 +13,12 @@ export interface MomentRange {
   readonly timesMs: number[];
 }
 
-/** The moments of one history. */
+/** The moments of one history, or of one branch. */
 export interface HistoryMoments {
   readonly id: string;
   /** A restore reads the "main" history, an "ancestor" for earlier times, and any "other" only on request. */
   readonly role: "main" | "ancestor" | "other";
-  readonly link: Link | undefined;
+  readonly link: Omit<Link, "after"> | undefined;
   readonly ranges: readonly MomentRange[];
   /** A message for each missing or damaged file. */
   readonly problems: readonly string[];
@@ -38,14 +39,19 @@ export async function listMoments(
   access: BucketAccess,
   examine: Examine = (intact) => Promise.resolve({ intact, problems: [], lacksObjects: () => false }),
 ): Promise<readonly HistoryMoments[]> {
-  const histories = await listHistories(access);
-  const main = await mainHistory(access, histories);
+  const { histories, main } = await surveyAddress(access);
   if (main === undefined) return [];
-  const lineage = lineageOf(main, histories);
+  const lineage = lineageOf(main.history, histories);
   const listed: HistoryMoments[] = [];
   for (const history of histories) {
-    const role = history === main ? "main" : lineage.includes(history) ? "ancestor" : "other";
-    listed.push({ id: history.id, role, link: history.link, ...(await survey(access, history, examine)) });
+    const role = history === main.history ? "main" : lineage.includes(history) ? "ancestor" : "other";
+    const { lines, problems } = await linesOf(access, history, examine);
+    for (const [id, ranges] of lines)
+      listed.push(
+        id === history.id
+          ? { id, role, link: history.link, ranges, problems }
+          : { id, role: "other", link: { kind: "leaves", parent: history.id }, ranges, problems: [] },
+      );
   }
   return listed;
 }
@@ -56,15 +62,22 @@ export function newestRestorableMs(histories: readonly HistoryMoments[]): number
   return ranges.findLast(({ isRestorable }) => isRestorable)?.timesMs.at(-1);
 }
 
-async function survey(
+/** The ranges of a history and of its branches, by their ids. */
+async function linesOf(
   access: BucketAccess,
   history: History,
   examine: Examine,
-): Promise<Pick<HistoryMoments, "ranges" | "problems">> {
+): Promise<{
+  readonly lines: ReadonlyMap<string, readonly MomentRange[]>;
+  readonly problems: readonly string[];
+}> {
   const first = await look(await listAll(access, history), examine);
   const final = first.problems.size === 0 ? first : await look(await listAll(access, history), examine);
-  const ranges: MomentRange[] = [];
+  const lines = new Map<string, MomentRange[]>([[history.id, []]]);
   for (const moment of final.moments) {
+    const id = final.isOnBranch(moment) ? branchId(history, moment) : history.id;
+    const ranges = lines.get(id) ?? [];
+    lines.set(id, ranges);
     const [isRestorable, last] = [final.gives(moment), ranges.at(-1)];
     const isBeingPruned = !isRestorable && first.gives(moment);
     if (isBeingPruned) continue;
@@ -72,7 +85,7 @@ async function survey(
       last.timesMs.push(moment.timeMs);
     else ranges.push({ isRestorable, timesMs: [moment.timeMs] });
   }
-  return { ranges, problems: [...final.problems].filter((problem) => first.problems.has(problem)) };
+  return { lines, problems: [...final.problems].filter((problem) => first.problems.has(problem)) };
 }
 
 /** One listing of a history. */
@@ -80,6 +93,7 @@ interface Look {
   readonly moments: readonly Moment[];
   readonly problems: ReadonlySet<string>;
   gives(moment: Moment): boolean;
+  isOnBranch(moment: Moment): boolean;
   /** If only a base leads to a moment, earlier moments may be gone without a trace. */
   hasStepTo(moment: Moment): boolean;
 }
@@ -101,6 +115,7 @@ async function look(listed: readonly Piece[], examine: Examine): Promise<Look> {
     moments,
     problems: new Set([...problems, ...missing]),
     gives: (moment) => chains.reaches(moment) && !lacksObjects(moment),
+    isOnBranch: branchTest(pieces),
     hasStepTo: ({ name }) => stepped.has(name),
   };
 }

@@ -4,12 +4,14 @@ import { BackupError } from "@holdfast/member";
 import { nodeClock } from "@holdfast/platform-node";
 import { unlessCode } from "@holdfast/platform-node/internal";
 import { readVolumeFacts } from "../format/catalog.ts";
-import { type History, isBlobKey, type Moment, momentOfKey, type Piece } from "../format/names.ts";
+import { type History, isBlobKey, isoTime, type Moment, momentOfKey, type Piece } from "../format/names.ts";
 import { type BucketAccess, DamagedFileError } from "../format/piece-file.ts";
-import { Chains, firstKeptNumber, listAll, listLevel, listTail, momentsOf } from "../history/chains.ts";
+import { branchTest } from "../history/branches.ts";
+import { Chains, listAll, listLevel, listTail, momentsOf } from "../history/chains.ts";
 import type { SenderState } from "../history/sender-state.ts";
 import { backupStream } from "./backup-stream.ts";
-import { chooseHistory, isoTime, type MomentChoice } from "./choose-history.ts";
+import { chooseHistory, type MomentChoice } from "./choose-history.ts";
+import { findMoment } from "./find-moment.ts";
 
 /** A moment as the bytes of a backup file. */
 export interface FoundMoment {
@@ -18,6 +20,8 @@ export interface FoundMoment {
   readonly read: () => AsyncIterable<Uint8Array>;
   /** The state with which a volume that is restored from it continues the backup. */
   readonly senderState: string;
+  /** The name of the claim that this restore has written. */
+  readonly claim: string | undefined;
 }
 
 /** A sender with a very short `keepMs` may prune each moment before it is read. */
@@ -52,20 +56,25 @@ async function attemptMoment<T>(
   choice: MomentChoice,
   use: (moment: FoundMoment) => Promise<T>,
 ): Promise<T | undefined | typeof PRUNED> {
-  const restoredMs = nodeClock.wallMs();
+  const restoredMs = Math.floor(nodeClock.wallMs());
   const chosen = await chooseHistory(access, choice, access.log);
   if (chosen === undefined) return undefined;
-  const { lineage, link } = chosen;
-  const { history, moment, tail } = await findMoment(access, lineage, choice.atMs);
-  // The history may have grown since it was chosen.
-  const after = history.id === link.parent ? Math.max(link.after, moment.number) : link.after;
+  const [{ lineage, main }, claim] = [chosen, chosen.claim?.name];
+  const { history, moment, pieces } = await findMoment(access, chosen, choice);
   const keepMs = await lastKeepMs(
     access,
-    choice.atMs === undefined ? tail : await listTail(access, lineage[0] ?? history),
+    history === lineage[0] ? pieces : await listTail(access, lineage[0] ?? history),
   );
-  const senderState = JSON.stringify({ link: { ...link, after }, restoredMs, keepMs } satisfies SenderState);
+  // The history may have grown since it was chosen.
+  const after = Math.max(main.newest?.number ?? 0, history === main.history ? moment.number : 0);
+  // A moment that a person has chosen begins a new history, which keeps the moments that it passes over.
+  const isNewest = choice.atMs === undefined && choice.history === undefined;
+  const start: SenderState = isNewest
+    ? { history: history.name, moment: moment.name, lastNumber: moment.number }
+    : { link: { kind: "follows", parent: main.history.id, after } };
+  const senderState = JSON.stringify({ ...start, claim, restoredMs, keepMs } satisfies SenderState);
   const damage: DamagedFileError[] = [];
-  for (let chain = new Chains(tail).to(moment); ; chain = []) {
+  for (let chain = new Chains(pieces).to(moment); ; chain = []) {
     if (chain.length === 0)
       chain = new Chains(intact(await listAll(access, history, moment.number), damage)).to(moment);
     if (chain.length === 0) break;
@@ -74,6 +83,7 @@ async function attemptMoment<T>(
         timeMs: moment.timeMs,
         read: backupStream.bind(undefined, access, chain),
         senderState,
+        claim,
       });
       for (const err of damage)
         access.log.warn(
@@ -86,7 +96,13 @@ async function attemptMoment<T>(
       damage.push(error);
     }
   }
-  if (await isPruned(access, history, { moment, atMs: choice.atMs ?? Infinity })) return PRUNED;
+  if (
+    await isPruned(access, history, {
+      moment,
+      atMs: chosen.branch === undefined ? (choice.atMs ?? Infinity) : 0,
+    })
+  )
+    return PRUNED;
   const [cause] = damage;
   const earlier = await newestReadable(access, lineage.slice(lineage.indexOf(history)), {
     before: moment.number,
@@ -94,7 +110,7 @@ async function attemptMoment<T>(
   });
   const way =
     earlier &&
-    `--at ${isoTime(earlier.timeMs)}${choice.history === undefined ? "" : ` --history ${choice.history}`}`;
+    `--at ${isoTime(earlier.timeMs)}${choice.history === undefined ? "" : ` --history ${history.id}`}`;
   throw new BackupError(
     "ERR_HOLDFAST_BACKUP_DAMAGED",
     `the moment ${isoTime(moment.timeMs)} of ${access.bucket.address} cannot be restored: ${cause?.message ?? "a file that leads to it is missing"}. ` +
@@ -102,34 +118,6 @@ async function attemptMoment<T>(
         ? "No earlier moment can be restored either"
         : `"holdfast restore" gives the newest intact moment before it with ${way}`),
     cause && { cause },
-  );
-}
-
-async function findMoment(
-  access: BucketAccess,
-  lineage: readonly History[],
-  atMs: number = Infinity,
-): Promise<{ readonly history: History; readonly moment: Moment; readonly tail: readonly Piece[] }> {
-  let oldest: Moment | undefined;
-  for (const history of lineage) {
-    const tail = await listTail(access, history, atMs);
-    const first = firstKeptNumber(tail);
-    const moments = momentsOf(tail).filter(({ number }) => number >= first);
-    const moment = moments.findLast(({ timeMs }) => timeMs <= atMs);
-    if (moment !== undefined) return { history, moment, tail };
-    oldest = moments[0];
-    // The history had begun by then, so that time is pruned, and the parent's last moment is not its state.
-    if (oldest === undefined || (history.createdMs <= atMs && oldest.number > 1)) break;
-  }
-  const { address } = access.bucket;
-  if (oldest === undefined)
-    throw new BackupError(
-      "ERR_HOLDFAST_BACKUP_DAMAGED",
-      `a history in ${address} has no file that this release can read`,
-    );
-  throw new BackupError(
-    "ERR_HOLDFAST_BACKUP_MISSING",
-    `${address} has no moment for ${isoTime(atMs)}: the next one is ${isoTime(oldest.timeMs)}`,
   );
 }
 
@@ -150,7 +138,7 @@ async function isPruned(
 ): Promise<boolean> {
   let isFirst = true;
   for await (const { to } of listLevel(access, history, { level: "base" })) {
-    if (to.number > moment.number) return isFirst || to.timeMs <= atMs;
+    if (to.number > moment.number) return isFirst || (to.timeMs >= moment.timeMs && to.timeMs <= atMs);
     isFirst = false;
   }
   return false;
@@ -163,7 +151,9 @@ async function newestReadable(
   { before, damage }: { readonly before: number; readonly damage: DamagedFileError[] },
 ): Promise<Moment | undefined> {
   for (const [index, history] of lineage.entries()) {
-    const pieces = await listAll(access, history, index === 0 ? before - 1 : Infinity);
+    const listed = await listAll(access, history);
+    const isOnBranch = branchTest(listed);
+    const pieces = listed.filter(({ to }) => (index > 0 || to.number < before) && !isOnBranch(to));
     for (;;) {
       const chains = new Chains(intact(pieces, damage));
       const moment = momentsOf(pieces).findLast((each) => chains.reaches(each));

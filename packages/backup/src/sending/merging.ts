@@ -38,8 +38,8 @@ export function dueMerge(chain: readonly Piece[], keepMs: number): Merge | undef
       : { inputs: steps.slice(index + 1 - count, index + 1), level };
   }
   const isOutweighed = bytesOf(steps) > Math.max(base.sizeBytes, STEPS_BYTES_MIN);
-  // Old moments are pruned only behind a base.
-  return isOutweighed || last.to.timeMs - base.to.timeMs > keepMs
+  // Old moments are pruned only behind a base, and not behind one with a time in the future.
+  return isOutweighed || Math.abs(last.to.timeMs - base.to.timeMs) > keepMs
     ? { inputs: chain, level: "base" }
     : undefined;
 }

@@ -1,70 +1,81 @@
 /* Compares a volume's state with its bucket, to find the history that it writes to and the pieces that its next step builds on. */
 import { pathOperand, suggestedCommand } from "@holdfast/environment/internal";
 import { BackupError } from "@holdfast/member";
+import { nodeClock } from "@holdfast/platform-node";
 import { locationOf } from "@holdfast/volume-node/light";
-import {
-  type History,
-  type Link,
-  newHistory,
-  parseHistory,
-  parseMoment,
-  type Piece,
-} from "../format/names.ts";
+import { type Claim, claimOf, parseClaim } from "../format/claim-names.ts";
+import { type History, isSide, newHistory, parseHistory, parseMoment, type Piece } from "../format/names.ts";
 import type { BucketAccess } from "../format/piece-file.ts";
+import { lastFork, OVERLAP_MS } from "../history/branches.ts";
 import { Chains, listAll, listTail } from "../history/chains.ts";
-import { listHistories, mainHistory } from "../history/lineage.ts";
+import { listClaims } from "../history/claims.ts";
 import { type FileIdentity, identityOf, isInPlace, type SenderState } from "../history/sender-state.ts";
+import { endOf, type HistoryEnd, type Survey, surveyAddress } from "../history/survey.ts";
+import { ownClaim, type Situation, type Standing, standingOf, succeededMs } from "./standing.ts";
 
-/** The place of a volume in its bucket. */
-export interface Position {
+/** Where the next piece goes. */
+interface Place {
   readonly history: History;
-  readonly histories: readonly History[];
-  readonly file: FileIdentity;
-  /** False if a restore would take another history. */
-  readonly isMain: boolean;
+  /** The claim that numbers the moments. A side history has none. */
+  readonly claim: Claim | undefined;
   /** The pieces that lead to the last moment that was sent. If it is empty, the next piece must be a base. */
   chain: readonly Piece[];
   /** Oldest first. */
   bases: readonly Piece[];
 }
 
-/** @throws {@link BackupError} `ERR_HOLDFAST_BACKUP_CONFLICT` if the bucket belongs to another database. */
-export async function findPosition(access: BucketAccess, state: SenderState, url: string): Promise<Position> {
-  const [listed, file] = [await listHistories(access), await identityOf(url)];
-  const own = parseHistory(state.history);
-  const isSameFile = file.inode === state.inode;
-  const isListed = (id: string | undefined): boolean => listed.some((history) => history.id === id);
-  const positionIn = async (history: History, pieces: readonly Piece[] = []): Promise<Position> => {
-    const histories = isListed(history.id) ? listed : [...listed, history];
-    const isMain = (await mainHistory(access, histories, history))?.id === history.id;
-    const chain = new Chains(pieces).to(parseMoment(state.moment));
-    return { history, histories, file, isMain, chain, bases: pieces.filter(({ level }) => level === "base") };
-  };
+/** The place of a volume in its bucket. */
+export interface Position extends Place {
+  readonly survey: Survey;
+  readonly claims: readonly Claim[];
+  readonly file: FileIdentity;
+  readonly standing: Standing;
+  /** Since when the database has been running without the address; undefined for the owner. */
+  readonly supersededMs: number | undefined;
+}
 
-  if (own === undefined || !isListed(own.id)) {
-    const link = own?.link ?? state.link;
-    if (listed.length > 0 && !isListed(link?.parent))
-      throw conflictError(
-        `${access.bucket.address} holds the backup of another database, which "open" restores if you move this one away. Otherwise`,
-        access,
-        url,
-      );
-    // The base of an earlier attempt may still arrive.
-    return await positionIn(
-      own !== undefined && isSameFile
-        ? own
-        : newHistory(listed, listed.length > 0 ? link : undefined, own?.createdMs ?? state.restoredMs),
-    );
-  }
-  const after = state.lastNumber ?? 0;
-  const fork = (kind: Link["kind"]): Promise<Position> =>
-    positionIn(newHistory(listed, { kind, parent: own.id, after }));
-  const tail = await listTail(access, own);
-  // This also finds copies with the same inode: a clone of the disk, or a file that was overwritten with an old copy.
-  if (tail.some(({ to }) => to.number > after)) return await fork("copies");
-  if (!isSameFile) return await fork((await isInPlace(state)) ? "copies" : "follows");
-  const isIntact = new Chains(tail).to(parseMoment(state.moment)).length > 0;
-  return await positionIn(own, isIntact ? tail : await listAll(access, own));
+/** The volume that sends. */
+export interface Seeker {
+  readonly url: string;
+  /** True if it has owned the address since its process started. A stale disk has not been running beside its successor. */
+  readonly wasOwner?: boolean;
+}
+
+type Findings = Situation & Survey;
+
+/** It writes nothing. @throws {@link BackupError} `ERR_HOLDFAST_BACKUP_CONFLICT` if the bucket belongs to another database. */
+export async function findPosition(
+  access: BucketAccess,
+  state: SenderState,
+  { url, wasOwner = false }: Seeker,
+): Promise<Position> {
+  const claims = await listClaims(access, parseClaim(state.claim)?.number);
+  const [survey, file] = [await surveyAddress(access), await identityOf(url)];
+  const isKnownCopy = state.copy === "declared" || (file.inode !== state.inode && (await isInPlace(state)));
+  const found: Findings = { ...survey, state, claims, isKnownCopy, nowMs: Math.floor(nodeClock.wallMs()) };
+  if (isForeign(found)) throw foreignError(access, url);
+  const [standing, { main }] = [standingOf(found), survey];
+  const sinceMs = state.supersededMs ?? (wasOwner ? succeededMs(found) : found.nowMs);
+  const common = { survey, claims, file, standing, supersededMs: standing === "owner" ? undefined : sinceMs };
+  if (main === undefined || standing === "owner" || standing === "contested")
+    return { ...common, ...(await mainPlace(access, found)) };
+  const isOverlap = standing === "superseded" && Math.abs(found.nowMs - sinceMs) <= OVERLAP_MS;
+  const place =
+    (isOverlap ? await branchPlace(access, found, main) : undefined) ?? (await sidePlace(access, found));
+  if (place !== undefined) return { ...common, ...place };
+  const parent = listedOwn(found) ?? main.history;
+  const link = {
+    kind: standing === "copy" ? "copies" : "leaves",
+    parent: parent.id,
+    after: state.lastNumber ?? 0,
+  } as const;
+  return {
+    ...common,
+    history: newHistory(survey.histories, link, sinceMs),
+    claim: undefined,
+    chain: [],
+    bases: [],
+  };
 }
 
 /** Says that a restore would give another database, and how to change that. */
@@ -80,4 +91,91 @@ export function conflictError(finding: string, { bucket }: BucketAccess, url: st
     "ERR_HOLDFAST_BACKUP_CONFLICT",
     `${finding}: give this database another address, or make it the one that is restored with ${command}`,
   );
+}
+
+function foreignError(access: BucketAccess, url: string): BackupError {
+  const { address } = access.bucket;
+  const restore = suggestedCommand(["holdfast", "restore", address, pathOperand(locationOf(url))]);
+  return conflictError(
+    `${address} holds the backup of another database. To get that one back, run "${restore}", which refuses to overwrite data. Otherwise`,
+    access,
+    url,
+  );
+}
+
+function isForeign(found: Findings): boolean {
+  const { state, histories } = found;
+  const own = parseHistory(state.history);
+  const relatives = new Set([own?.id, (own?.link ?? state.link)?.parent]);
+  return (
+    histories.length > 0 && ownClaim(found) === undefined && !histories.some(({ id }) => relatives.has(id))
+  );
+}
+
+function listedOwn({ histories, state }: Findings): History | undefined {
+  return histories.find(({ name }) => name === state.history);
+}
+
+async function mainPlace(access: BucketAccess, found: Findings): Promise<Place> {
+  const { state, histories, main, isKnownCopy } = found;
+  const [claim, listed, own] = [ownClaim(found), listedOwn(found), parseHistory(state.history)];
+  if (listed !== undefined)
+    return {
+      claim,
+      ...(await placeIn(access, main?.history === listed ? main : await endOf(access, listed), state)),
+    };
+  // The base of an earlier attempt may still arrive.
+  const isBegun = own !== undefined && !isKnownCopy && !isSide(own.link);
+  const history = isBegun ? own : newHistory(histories, main && state.link, state.restoredMs);
+  return { history, claim, chain: [], bases: [] };
+}
+
+/** A branch needs no full copy. It must be at the last change of the owner, where a restore looks, and on a base that is not pruned soon. */
+async function branchPlace(
+  access: BucketAccess,
+  found: Findings,
+  main: HistoryEnd,
+): Promise<Place | undefined> {
+  const [claim, moment, { history }] = [ownClaim(found), parseMoment(found.state.moment), main];
+  if (
+    claim === undefined ||
+    moment === undefined ||
+    history !== listedOwn(found) ||
+    claim.owner === main.newest?.owner
+  )
+    return undefined;
+  const from = (await lastFork(access, main, found.claims))?.from;
+  const isAtFork = from !== undefined && from.number <= Math.max(moment.number, found.state.lastNumber ?? 0);
+  if (!isAtFork || claim.number >= claimOf(main.newest)) return undefined;
+  const chain = new Chains(await listTail(access, history, moment.number)).to(moment);
+  const base = main.tail.findLast(({ level }) => level === "base");
+  return base !== undefined && chain[0]?.key === base.key ? { history, claim, chain, bases: [] } : undefined;
+}
+
+/** Undefined unless the database has begun a side history, and no copy of it has written there. */
+async function sidePlace(
+  access: BucketAccess,
+  { state, claimed, isKnownCopy }: Findings,
+): Promise<Place | undefined> {
+  const own = parseHistory(state.history);
+  if (own === undefined || !isSide(own.link) || claimed.has(own.id) || isKnownCopy) return undefined;
+  const end = await endOf(access, own);
+  return (end.newest?.number ?? 0) > (state.lastNumber ?? 0)
+    ? undefined
+    : { claim: undefined, ...(await placeIn(access, end, state)) };
+}
+
+async function placeIn(
+  access: BucketAccess,
+  { history, tail }: HistoryEnd,
+  state: SenderState,
+): Promise<Omit<Place, "claim">> {
+  const moment = parseMoment(state.moment);
+  const pieces =
+    moment === undefined || new Chains(tail).reaches(moment) ? tail : await listAll(access, history);
+  return {
+    history,
+    chain: new Chains(pieces).to(moment),
+    bases: pieces.filter(({ level }) => level === "base"),
+  };
 }

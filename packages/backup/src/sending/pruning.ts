@@ -1,54 +1,89 @@
 /* Deletes old moments. They go only behind a base that was read back whole, and whose blobs are all there. */
 import type { BucketEntry } from "../buckets/bucket.ts";
-import { type History, momentOfKey, type Piece } from "../format/names.ts";
+import { claimOf, endKey } from "../format/claim-names.ts";
+import { type History, markKey, momentOfKey, type Piece } from "../format/names.ts";
 import { type BucketAccess, DamagedFileError } from "../format/piece-file.ts";
 import { blobsOf, listBlobs } from "../history/blobs.ts";
+import { firstStepOf, OVERLAP_MS } from "../history/branches.ts";
 import { listAll } from "../history/chains.ts";
-import { childrenOf, lineageOf, mainHistory, newestMoment } from "../history/lineage.ts";
+import { oldClaimKeys } from "../history/claims.ts";
+import { lineageOf } from "../history/lineage.ts";
+import { endOf, surveyAddress } from "../history/survey.ts";
 import type { Position } from "./position.ts";
 
 /** A volume that was restored elsewhere may only be idle. Its history stays at least this long after its successor began. */
-const ANCESTOR_KEEP_MS = 30 * 86_400_000;
+const HISTORY_KEEP_MS = 30 * 86_400_000;
 
 /** Deletions that run side by side. */
 const DELETIONS_MAX = 8;
 
-/** The oldest base that is needed to restore the time `sinceMs` or a later one; undefined if all bases are younger. */
-export function floorOf({ bases }: Position, sinceMs: number): Piece | undefined {
-  const young = bases.findIndex(({ to }) => to.timeMs > sinceMs);
-  return bases.slice(0, young < 0 ? undefined : young).at(-1);
+/** The time of the newest moment, and the age up to which moments are kept. */
+export type Retention = Readonly<Record<"nowMs" | "keepMs", number>>;
+
+/** The oldest base that the kept time needs; undefined if all bases are younger. The time of a wrong clock neither stops nor hastens it. */
+export function floorOf(
+  { bases, chain }: Pick<Position, "bases" | "chain">,
+  { nowMs, keepMs }: Retention,
+): Piece | undefined {
+  let floor: Piece | undefined;
+  for (const base of bases) {
+    const { number, timeMs } = base.to;
+    if (timeMs > nowMs || timeMs < (floor?.to.timeMs ?? 0)) continue;
+    if (timeMs > nowMs - keepMs || number > (chain[0]?.to.number ?? 0)) break;
+    floor = base;
+  }
+  return floor;
 }
 
 /** Deletes the moments before a base, and the rest of an interrupted pruning. @throws {@link DamagedFileError} */
-export async function pruneBefore(access: BucketAccess, history: History, floor: Piece): Promise<void> {
+export async function pruneBefore(
+  access: BucketAccess,
+  { history, chain }: Position,
+  floor: Piece,
+): Promise<void> {
   const pieces = (await listAll(access, history, floor.to.number)).filter(({ key }) => key !== floor.key);
-  if (pieces.length > 0)
-    await deleteMoments(access, { pieces, blobs: await verifyBase(access, history, floor) });
+  if (pieces.length === 0) return;
+  const [newest = floor] = chain;
+  // The base of a superseded sender may lie on a branch. The owner's moments then still need the files before it.
+  const mayBeOnBranch = claimOf(floor.to) < claimOf(newest.to);
+  const fork = mayBeOnBranch ? await firstStepOf(access, history, claimOf(floor.to) + 1) : undefined;
+  if (fork?.from !== undefined && fork.from.number < floor.to.number) return;
+  await checkMayDelete(access);
+  const blobs = new Set((await verifyBase(access, history, floor)).map(({ key }) => key));
+  if (mayBeOnBranch && blobs.size > 0) for await (const { key } of blobsOf(access, newest)) blobs.delete(key);
+  await deleteMoments(access, pieces, [...blobs, ...(await oldClaimKeys(access, claimOf(floor.to)))]);
 }
 
-/** Deletes the histories that this one has succeeded long ago. One with several children stays, because it shows which of them is its heir. */
-export async function pruneAncestors(
+/** Deletes the histories that the owner has succeeded long ago, and those of short overlaps. Copies, rivals and replaced databases stay. */
+export async function pruneHistories(
   access: BucketAccess,
-  { history, histories, chain: [base], isMain }: Position,
-  { nowMs, keepMs }: Readonly<Record<"nowMs" | "keepMs", number>>,
+  { history, survey: { histories }, chain: [base], standing }: Position,
+  { nowMs, keepMs }: Retention,
 ): Promise<void> {
-  if (!isMain || base === undefined) return;
-  const lineage = lineageOf(history, histories).toReversed();
+  if (standing !== "owner" || base === undefined) return;
+  const isOld = (timeMs: number): boolean => nowMs - timeMs > Math.max(keepMs, HISTORY_KEEP_MS);
+  const heirs = lineageOf(history, histories).filter(
+    ({ link, createdMs }) => link?.kind === "follows" && isOld(createdMs),
+  );
   const expired: History[] = [];
-  for (const [index, ancestor] of lineage.slice(0, -1).entries()) {
-    const heir = lineage[index + 1];
-    if (heir?.link?.kind !== "follows" || childrenOf(ancestor, histories).length > 1) continue;
-    if (nowMs - heir.createdMs > Math.max(keepMs, ANCESTOR_KEEP_MS)) expired.push(ancestor);
-  }
-  if (expired.length === 0 || (await mainHistory(access, histories))?.id !== history.id) return;
-  await verifyBase(access, history, base);
-  for (const ancestor of expired) {
-    // A history that was replaced may still be in use.
-    if (nowMs - ((await newestMoment(access, ancestor))?.timeMs ?? 0) <= Math.max(keepMs, ANCESTOR_KEEP_MS))
+  for (const other of histories) {
+    const isAncestor = heirs.some(({ link }) => link?.parent === other.id);
+    if (
+      other.id === history.id ||
+      (!isAncestor && (other.link?.kind !== "leaves" || !isOld(other.createdMs)))
+    )
       continue;
-    const blobs = [...(await listBlobs(access, ancestor)).values()];
-    await deleteMoments(access, { pieces: await listAll(access, ancestor), blobs });
+    const lastMs = (await endOf(access, other)).newest?.timeMs ?? 0;
+    if (isOld(lastMs) && (isAncestor || lastMs <= other.createdMs + OVERLAP_MS)) expired.push(other);
   }
+  if (expired.length === 0 || (await surveyAddress(access)).main?.history.id !== history.id) return;
+  await checkMayDelete(access);
+  await verifyBase(access, history, base);
+  for (const other of expired)
+    await deleteMoments(access, await listAll(access, other), [
+      ...(await listBlobs(access, other)).keys(),
+      markKey(other),
+    ]);
 }
 
 /** Resolves with the blobs that neither this base nor a later moment uses. @throws {@link DamagedFileError} */
@@ -71,14 +106,20 @@ export async function verifyBase(
  */
 async function deleteMoments(
   access: BucketAccess,
-  { pieces, blobs }: { readonly pieces: readonly Piece[]; readonly blobs: readonly BucketEntry[] },
+  pieces: readonly Piece[],
+  otherKeys: readonly string[],
 ): Promise<void> {
-  const bases = pieces.filter(({ level }) => level === "base");
-  const steps = pieces.filter(({ level }) => level !== "base");
-  for (const files of [bases, blobs, steps]) await deleteAll(access, files);
+  const bases = pieces.filter(({ level }) => level === "base").map(({ key }) => key);
+  const steps = pieces.filter(({ level }) => level !== "base").map(({ key }) => key);
+  for (const keys of [bases, otherKeys, steps]) await deleteAll(access, keys);
 }
 
-async function deleteAll({ bucket, signal }: BucketAccess, files: readonly BucketEntry[]): Promise<void> {
-  for (let from = 0; from < files.length; from += DELETIONS_MAX)
-    await Promise.all(files.slice(from, from + DELETIONS_MAX).map(({ key }) => bucket.delete(key, signal)));
+/** Deletes a key that never exists, so that a sender without the right does not download a base for nothing. */
+function checkMayDelete(access: BucketAccess): Promise<void> {
+  return deleteAll(access, [endKey(0)]);
+}
+
+async function deleteAll({ bucket, signal }: BucketAccess, keys: readonly string[]): Promise<void> {
+  for (let from = 0; from < keys.length; from += DELETIONS_MAX)
+    await Promise.all(keys.slice(from, from + DELETIONS_MAX).map((key) => bucket.delete(key, signal)));
 }

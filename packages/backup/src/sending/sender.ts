@@ -4,13 +4,20 @@
  * Each step leads from the last confirmed moment to a new one. If its fate is unknown, the next step starts at the same moment again. So
  * a crash or a lost answer at any point needs no recovery.
  */
-import { HoldfastError, type Logger, messageOf, withAnySignal } from "@holdfast/environment/internal";
+import {
+  type Cancel,
+  HoldfastError,
+  type Logger,
+  messageOf,
+  withAnySignal,
+} from "@holdfast/environment/internal";
 import { BackupError, type BackupParts, type BackupSender, type Member } from "@holdfast/member/internal";
-import { nodeClock } from "@holdfast/platform-node";
+import { backgroundClock, nodeClock } from "@holdfast/platform-node/internal";
 import {
   BACKUP_PROBLEM_LENGTH_MAX,
   type BackupOffer,
   type BackupOutcome,
+  type BackupProblem,
   OperationRefusedError,
   Refusal,
   type SendOrder,
@@ -18,6 +25,7 @@ import {
 import type { BucketEntry } from "../buckets/bucket.ts";
 import { readCatalogEntries } from "../format/catalog.ts";
 import { ChainCursor } from "../format/chain-cursor.ts";
+import { MOMENTS_PER_CLAIM } from "../format/claim-names.ts";
 import type { BackupEntry } from "../format/entries.ts";
 import {
   blobKey,
@@ -29,8 +37,11 @@ import {
   pieceKey,
 } from "../format/names.ts";
 import { type BucketAccess, DamagedFileError, writeEntries } from "../format/piece-file.ts";
-import { parseState } from "../history/sender-state.ts";
-import { conflictError, findPosition, type Position } from "./position.ts";
+import { checkBlobs } from "../history/blobs.ts";
+import { findRivals } from "../history/rivals.ts";
+import { parseState, type SenderState } from "../history/sender-state.ts";
+import type { Ownership } from "./ownership.ts";
+import { conflictError, type Position } from "./position.ts";
 import { type OrderContext, SourceMoment } from "./source-moment.ts";
 import { type PutBlob, StepEntries } from "./step-entries.ts";
 import { Upkeep } from "./upkeep.ts";
@@ -40,6 +51,7 @@ export interface SenderParts {
   readonly parts: BackupParts<Member>;
   /** Of the volume. */
   readonly url: string;
+  readonly ownership: Ownership;
   /** Its signal stops the sender. */
   readonly access: BucketAccess;
   readonly offer: BackupOffer;
@@ -57,7 +69,10 @@ const KEEP_MS = 3 * 86_400_000;
 /** While it sends, a sender lists the bucket this often, to notice lost files and other writers. */
 const CHECK_EVERY_MS = 60_000;
 
-/** An eviction or a destroyed dataset spoils a round. The backup counts as failing only after so many in a row. */
+/** A sender whose address is contested looks this often whether it may claim again, even without writes. */
+const CONTESTED_CHECK_MS = 10_000;
+
+/** An eviction, a new claim or a destroyed dataset spoils a round. The backup counts as failing only after so many in a row. */
 const DISTURBANCES_MAX = 5;
 
 /** The sender of one membership. */
@@ -71,6 +86,10 @@ export class Sender implements BackupSender {
   /** The order in which the position was found. */
   #locatedIn: bigint | undefined;
   #checkAtMs = -Infinity;
+  #cancelCheck: Cancel | undefined;
+  #hasLooked = false;
+  /** True if the last listing has shown a history because of which a restore would refuse. */
+  #hasRival = false;
   /** True if a piece of the chain is damaged. */
   #needsBase = false;
   /** The round that replaces a chain in which upkeep has found damage. */
@@ -85,9 +104,16 @@ export class Sender implements BackupSender {
     this.#upkeep = new Upkeep({
       ...parts,
       clock: nodeClock,
-      position: () => this.#position,
+      position: () =>
+        this.#position?.standing === "owner" || this.#position?.claim === undefined
+          ? this.#position
+          : undefined,
       onError: (error) => this.#upkeepFailed(error),
     });
+  }
+
+  get hasReportedConflict(): boolean {
+    return this.#warnedOf === "ERR_HOLDFAST_BACKUP_CONFLICT";
   }
 
   /** Waits for running merges and pruning. @throws {@link BackupError} if they have found damage, and no new base could be sent. */
@@ -110,16 +136,17 @@ export class Sender implements BackupSender {
   #upkeepFailed(error: unknown): void {
     const { log, flush } = this.#parts;
     log.warn({ event: "backup.upkeep-failed", err: error }, "the backup cannot merge or prune its files");
-    if (!(error instanceof DamagedFileError)) return;
-    // The base cannot wait for the next write: the next sender would not know of the damage.
-    this.#needsBase = true;
-    this.#mending = flush();
+    // A round takes the failure to the status. A new base cannot wait for the next write either: the next sender would not know of the damage.
+    this.#needsBase ||= error instanceof DamagedFileError;
+    const round = flush();
+    if (this.#needsBase) this.#mending = round;
     // The round reports its own failure.
-    void Promise.allSettled([this.#mending]);
+    void Promise.allSettled([round]);
   }
 
   async #execute(given: SendOrder, signal: AbortSignal): Promise<BackupOutcome> {
-    const [{ order, record, keepMs }, { parts, access, url }] = [given, this.#parts];
+    const [{ order, record, keepMs }, { parts, access, ownership, flush }] = [given, this.#parts];
+    this.#cancelCheck?.();
     try {
       const stored = parseState(record?.state);
       const state = { ...stored, keepMs: keepMs ?? stored.keepMs };
@@ -137,31 +164,70 @@ export class Sender implements BackupSender {
       return isOfBucket || this.#failuresCount >= DISTURBANCES_MAX ? this.#report(error) : {};
     }
     this.#failuresCount = 0;
-    if (this.#position?.isMain === false) {
-      const finding = `another copy of this database sends to ${access.bucket.address}, so a restore gives this one only with --history ${this.#position.history.id}`;
-      return this.#report(conflictError(finding, access, url));
-    }
+    const conflict = this.#position && ownership.conflictOf(access, this.#position);
+    // The round reports its own failure.
+    if (this.#position?.standing === "contested")
+      this.#cancelCheck = backgroundClock.at(this.#checkAtMs, () => void Promise.allSettled([flush()]));
+    if (conflict !== undefined) return this.#report(conflict);
     if (this.#warnedOf !== undefined)
       this.#parts.log.info({ event: "backup.resumed" }, "the backup works again");
     this.#warnedOf = undefined;
-    return {};
+    return { warning: this.#warning() };
+  }
+
+  /** What needs a person, although the writes arrive. */
+  #warning(): BackupProblem | undefined {
+    const [{ access, url }, { failure }] = [this.#parts, this.#upkeep];
+    const rivalry = `a restore would refuse, because an earlier owner has kept sending to ${access.bucket.address}. Stop one of the two databases, and then`;
+    if (this.#hasRival) return problemOf(conflictError(rivalry, access, url));
+    return failure === undefined
+      ? undefined
+      : problemOf(failure, "new writes arrive, but old files cannot be merged or deleted: ");
   }
 
   async #sendMoment(round: Round, { record, mustList }: SendOrder): Promise<void> {
+    const { state } = round;
     const isKnownTarget = record?.target === this.offer.target;
-    if (!isKnownTarget || round.state.history === undefined) await round.bucket.prepare();
+    if (!isKnownTarget || state.history === undefined) await round.bucket.prepare();
     const hasSent = isKnownTarget && record.cut > 0 && !this.#needsBase;
     // The bucket may have a later moment than the confirmed one.
-    const isInDoubt = !hasSent || round.state.lastNumber !== parseMoment(round.state.moment)?.number;
-    if (mustList) this.#checkAtMs = -Infinity;
+    const isInDoubt = !hasSent || state.lastNumber !== parseMoment(state.moment)?.number;
+    const wasSuperseded = state.supersededMs !== undefined;
+    // Another sender of this volume may have got the address back.
+    if (mustList || wasSuperseded !== (this.#position?.supersededMs !== undefined))
+      this.#position = undefined;
     // Listing first spares the volume a snapshot in each attempt of an outage.
-    const listsFirst = mustList || isInDoubt || this.#failuresCount > 0;
-    const hasGap = listsFirst && (await this.#locate(round)).chain.length === 0;
-    const mustSend = isInDoubt || round.state.keepMs !== parseState(record?.state).keepMs;
-    if (hasSent && !hasGap && (await this.#sendStep(round, mustSend ? "always" : "if changed"))) return;
-    const [position, source] = [await this.#locate(round), await SourceMoment.take(round, "whole")];
+    const listsFirst =
+      mustList ||
+      isInDoubt ||
+      wasSuperseded ||
+      this.#failuresCount > 0 ||
+      (await this.#looksSuperseded(round));
+    const listed = listsFirst ? await this.#locate(round) : undefined;
+    const owned = listed?.standing === "owner" ? listed : undefined;
+    if (mustList && hasSent && owned !== undefined) await checkBlobs(round, owned.history, owned.chain);
+    // The steps of a contested time count as confirmed only behind a step under a new claim.
+    const mustSend =
+      isInDoubt ||
+      (wasSuperseded && owned !== undefined) ||
+      state.keepMs !== parseState(record?.state).keepMs;
+    if (
+      hasSent &&
+      owned?.chain.length !== 0 &&
+      (await this.#sendStep(round, mustSend ? "always" : "if changed"))
+    )
+      return;
+    await this.#locate(round);
+    const [source, position] = [await SourceMoment.take(round, "whole"), await this.#secure(round)];
     position.chain = [];
     await this.#put(round, position, { source, entries: new StepEntries(source, []) });
+  }
+
+  /** Looks once, so that a stale disk says so before its first write. */
+  async #looksSuperseded(round: Round): Promise<boolean> {
+    if (this.#hasLooked) return false;
+    this.#hasLooked = true;
+    return await this.#parts.ownership.isInQuestion(round, round.state);
   }
 
   /** False if the bucket lacks the moment that a step would build on. */
@@ -170,10 +236,14 @@ export class Sender implements BackupSender {
     const sent = source.facts.listsAll ? await sentCatalog(round, (await this.#locate(round)).chain) : [];
     const entries = new StepEntries(source, sent);
     if (when === "if changed" && (await entries.isEmpty())) {
-      await source.save(round.state, "sent");
+      await source.save(
+        { ...round.state, supersededMs: round.state.supersededMs ?? this.#position?.supersededMs },
+        "sent",
+      );
       return true;
     }
-    const position = await this.#locate(round);
+    if ((await this.#locate(round)).chain.length === 0) return false;
+    const position = await this.#secure(round);
     if (position.chain.length === 0) return false;
     await this.#put(round, position, { source, entries });
     return true;
@@ -184,20 +254,39 @@ export class Sender implements BackupSender {
     position: Position,
     { source, entries }: { readonly source: SourceMoment; readonly entries: StepEntries },
   ): Promise<void> {
-    const { history, file } = position;
-    const { keepMs } = round.state;
+    const { history, file, claim, supersededMs } = position;
+    const { keepMs, copy } = round.state;
     const from = position.chain.at(-1)?.to;
-    const { lastNumber = 0 } = round.state.history === history.name ? round.state : {};
-    const to = newMoment({ number: lastNumber + 1, timeMs: source.facts.createdMs });
-    // After the attempt to send a base, only a base may follow: pruning takes each base for a moment that later steps build on.
-    const state = { ...file, history: history.name, moment: from?.name, lastNumber: to.number, keepMs };
+    const to = newMoment({
+      number: nextNumber(round.state, position),
+      timeMs: source.facts.createdMs,
+      owner: claim?.owner,
+    });
+    const state: SenderState = {
+      ...file,
+      history: history.name,
+      // After the attempt to send a base, only a base may follow: pruning takes each base for a moment that later steps build on.
+      moment: from?.name,
+      lastNumber: to.number,
+      claim: claim?.name,
+      supersededMs,
+      copy: copy && "separate",
+      keepMs,
+    };
     await source.save(state, "sending");
     if (from === undefined) this.#needsBase = false;
     const place = { level: from === undefined ? "base" : "0", from, to } as const;
     const pages = entries.pages(this.#blobPutter(round, history, place));
     const piece = { ...place, ...(await writeEntries(round, pieceKey(history, place), pages)) };
+    await this.#parts.ownership.confirm(
+      round,
+      position,
+      nodeClock.now() < this.#checkAtMs ? "recent" : "old",
+    );
     await source.save({ ...state, moment: to.name }, "sent");
     this.#blobs = undefined;
+    // A new history settles the rivalry.
+    this.#hasRival &&= history.name === round.state.history;
     position.chain = [...position.chain, piece];
     if (from === undefined) position.bases = [...position.bases, piece];
     this.#upkeep.start(keepMs ?? KEEP_MS);
@@ -228,31 +317,50 @@ export class Sender implements BackupSender {
     const isCurrent =
       round.state.moment !== undefined &&
       known?.chain.at(-1)?.to.name === round.state.moment &&
+      known.claim?.name === round.state.claim &&
       nodeClock.now() < this.#checkAtMs;
     if (known !== undefined && (isCurrent || this.#locatedIn === round.order)) return known;
-    this.#position = await findPosition(round, round.state, this.#parts.url);
-    [this.#locatedIn, this.#checkAtMs] = [round.order, nodeClock.now() + CHECK_EVERY_MS];
-    return this.#position;
+    const position = await this.#parts.ownership.locate(round, round.state);
+    // A copy is a rival only while the owner is silent.
+    const histories = position.survey.histories.filter(({ link }) => link?.kind === "leaves");
+    this.#hasRival = (await findRivals(round, { ...position.survey, histories })).conflict !== undefined;
+    const pauseMs = position.standing === "contested" ? CONTESTED_CHECK_MS : CHECK_EVERY_MS;
+    [this.#locatedIn, this.#checkAtMs] = [round.order, nodeClock.now() + pauseMs];
+    return (this.#position = position);
+  }
+
+  async #secure(round: Round): Promise<Position> {
+    return (this.#position = await this.#parts.ownership.secure(
+      round,
+      round.state,
+      await this.#locate(round),
+    ));
   }
 
   /** An outage causes one warning, however long it lasts. */
   #report(error: unknown): BackupOutcome {
-    const code = error instanceof HoldfastError ? error.code : "ERR_HOLDFAST_BACKUP_UNAVAILABLE";
-    if (code !== this.#warnedOf)
+    const problem = problemOf(error);
+    if (problem.code !== this.#warnedOf)
       this.#parts.log.warn(
         { event: "backup.failed", err: error },
         "the backup fails, so a restore would lack the latest writes",
       );
-    this.#warnedOf = code;
-    return {
-      problem: {
-        code,
-        message: messageOf(error)
-          .slice(0, BACKUP_PROBLEM_LENGTH_MAX)
-          .replace(/\p{Cs}/gu, ""),
-      },
-    };
+    this.#warnedOf = problem.code;
+    return { problem };
   }
+}
+
+/** Only the first moment of a history is number 1 of its claim. That tells a restore whether earlier ones were pruned. */
+function nextNumber(state: SenderState, { history, claim }: Position): number {
+  const first = (claim?.number ?? 0) * MOMENTS_PER_CLAIM + 1;
+  return state.history === history.name ? Math.max(state.lastNumber ?? 0, first) + 1 : first;
+}
+
+function problemOf(error: unknown, prefix = ""): BackupProblem {
+  return {
+    code: error instanceof HoldfastError ? error.code : "ERR_HOLDFAST_BACKUP_UNAVAILABLE",
+    message: (prefix + messageOf(error)).slice(0, BACKUP_PROBLEM_LENGTH_MAX).replace(/\p{Cs}/gu, ""),
+  };
 }
 
 function sentCatalog(access: BucketAccess, chain: readonly Piece[]): Promise<readonly BackupEntry[]> {

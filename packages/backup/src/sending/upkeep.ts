@@ -1,35 +1,40 @@
 /* Merges and prunes in the background, after steps. An idle database causes no upkeep. */
-import type { Clock } from "@holdfast/environment";
+import { type Clock, doublingPause } from "@holdfast/environment/internal";
 import { BackupError } from "@holdfast/member";
 import { type BucketAccess, DamagedFileError } from "../format/piece-file.ts";
+import { checkBlobs } from "../history/blobs.ts";
 import { Chains } from "../history/chains.ts";
 import { dueMerge, writeMerged } from "./merging.ts";
 import type { Position } from "./position.ts";
-import { floorOf, pruneAncestors, pruneBefore, verifyBase } from "./pruning.ts";
+import { floorOf, pruneBefore, pruneHistories, type Retention, verifyBase } from "./pruning.ts";
 
 /** What upkeep needs of its sender. */
 export interface UpkeepParts {
   readonly access: BucketAccess;
   readonly clock: Pick<Clock, "now">;
-  /** Undefined after a failed step. */
+  /** Undefined after a failed step, and while the history belongs to another database. */
   readonly position: () => Position | undefined;
   /** A {@link DamagedFileError} means that the newest moment needs a new base. */
   readonly onError: (error: unknown) => void;
 }
 
-/** A failed merge may have transferred much, so the next one waits this long. */
-const RETRY_MS = 30_000;
+/** A failed merge may have transferred much, so the pause before the next one doubles between these limits. */
+const RETRY_MS_MIN = 30_000;
+const RETRY_MS_MAX = 3_600_000;
 
-/** The interval of the looks at earlier histories. */
-const ANCESTORS_EVERY_MS = 86_400_000;
+/** The interval of the looks at other histories and at the blobs. */
+const REVIEW_EVERY_MS = 6 * 3_600_000;
 
 /** The upkeep of one sender. */
 export class Upkeep {
   /** Undefined while nothing runs. It never rejects. */
   running: Promise<void> | undefined;
+  /** The error of the last run, unless a new base mends it. */
+  failure: unknown;
   readonly #parts: UpkeepParts;
   #notBeforeMs = -Infinity;
-  #ancestorsAtMs = -Infinity;
+  #failuresCount = 0;
+  #reviewAtMs = -Infinity;
   /** The key of the last base that pruning is done with. */
   #floorKey: string | undefined;
 
@@ -41,32 +46,39 @@ export class Upkeep {
   start(keepMs: number): void {
     if (this.#parts.clock.now() < this.#notBeforeMs) return;
     this.running ??= this.#run(keepMs)
+      .then(() => void ([this.failure, this.#failuresCount] = [undefined, 0]))
       .catch((error: unknown) => {
-        this.#notBeforeMs = this.#parts.clock.now() + RETRY_MS;
+        this.failure = error instanceof DamagedFileError ? undefined : error;
+        this.#failuresCount += 1;
+        this.#notBeforeMs =
+          this.#parts.clock.now() + doublingPause(this.#failuresCount, RETRY_MS_MIN, RETRY_MS_MAX);
         if (!this.#parts.access.signal.aborted) this.#parts.onError(error);
       })
       .finally(() => (this.running = undefined));
   }
 
   async #run(keepMs: number): Promise<void> {
-    const { access } = this.#parts;
+    const { access, clock } = this.#parts;
+    const hasSteps = (this.#parts.position()?.chain.length ?? 0) > 1;
     // Under a heavy load, a further base would always be due before the pruning.
     for (let level: string | undefined = "0"; level !== undefined && level !== "base";)
       level = await this.#merge(keepMs);
     const position = this.#parts.position();
     const nowMs = position?.chain.at(-1)?.to.timeMs;
     if (position === undefined || nowMs === undefined) return;
-    await this.#prune(position, nowMs - keepMs);
-    if (nowMs < this.#ancestorsAtMs) return;
-    this.#ancestorsAtMs = nowMs + ANCESTORS_EVERY_MS;
-    await pruneAncestors(access, position, { nowMs, keepMs });
+    const isReviewDue = clock.now() >= this.#reviewAtMs;
+    if (isReviewDue) this.#reviewAtMs = clock.now() + REVIEW_EVERY_MS;
+    // A base without steps has just been written. A refused pruning must not keep this check from running.
+    if (isReviewDue && hasSteps) await checkBlobs(access, position.history, position.chain);
+    await this.#prune(position, { nowMs, keepMs });
+    if (isReviewDue) await pruneHistories(access, position, { nowMs, keepMs });
   }
 
-  async #prune(position: Position, sinceMs: number): Promise<void> {
-    const floor = floorOf(position, sinceMs);
+  async #prune(position: Position, retention: Retention): Promise<void> {
+    const floor = floorOf(position, retention);
     if (floor === undefined || floor.key === this.#floorKey) return;
     try {
-      await pruneBefore(this.#parts.access, position.history, floor);
+      await pruneBefore(this.#parts.access, position, floor);
       this.#floorKey = floor.key;
     } catch (error) {
       if (!(error instanceof DamagedFileError)) throw error;

@@ -117,7 +117,7 @@ test("a restored database does not forget how long its moments are kept", async 
   await restored.put("last", 1);
   await restored.close();
 
-  expect((await files("histories")).filter((path) => path.includes(".follows."))).toHaveLength(1);
+  expect(await files("histories")).toHaveLength(1);
 });
 
 test("an unreachable bucket is not taken for an empty one", async () => {
@@ -139,7 +139,11 @@ test("another database is refused, and changes nothing", async () => {
 test.each(["stays", "is deleted"])(
   "a copy of the file leaves the history of an original that %s alone",
   async (fate) => {
-    const { db, folder, files, reopen, restored } = await backedUp({ keepMs: 0, closeTimeoutMs: Infinity });
+    const { db, folder, files, reopen, restored } = await backedUp({
+      // A moved database is the owner, so it prunes.
+      keepMs: fate === "stays" ? 0 : undefined,
+      closeTimeoutMs: Infinity,
+    });
     await db.put("who", "original");
     await db.close();
     const [copy, before] = [await newFolder(), await files()];
@@ -161,10 +165,15 @@ test.each(["stays", "is deleted"])(
   },
 );
 
-test("a restored database does not displace an original that goes on", async () => {
-  const { db, reopen, restored } = await backedUp();
-  const other = await reopen(await newFolder());
-  await sendCounts(other, 1);
+test("a database with restoreOnly does not displace an original that goes on", async () => {
+  const { db, address, files, restored } = await backedUp();
+  await sendCounts(db, 1);
+  const before = await files();
+  const other = await openHere(await newFolder(), { backup: { address, restoreOnly: true } });
+  expect(await other.increment("count", 10)).toBe(11);
+  expect(await other.status()).not.toHaveProperty("backup");
+  await other.close();
+  expect(await files()).toEqual(before);
 
   await sendCounts(db, 2);
 

@@ -63,14 +63,19 @@ test("the first base of a lost machine lands late, and a restore does not silent
   expect(await (await restored({ history })).get("who")).toBe("next");
 });
 
-test("an original that restarts beside a restored copy reports no conflict", async () => {
+test("an original that restarts after its successor has written says so at once, and does not take the address back", async () => {
   const { db, reopen, restored } = await backedUp();
   await db.close();
-  await finishWith(await reopen(await newFolder()), "copy");
+  await finishWith(await reopen(await newFolder()), "successor");
 
-  await finishWith(await reopen(), "original");
+  const stale = await reopen();
 
-  expect(await (await restored()).get("who")).toBe("original");
+  await expect
+    .poll(async () => (await stale.status()).problems)
+    .toContainEqual(expect.stringContaining("--take-over"));
+  await stale.put("who", "original");
+  await expect(stale.flushBackup()).rejects.toMatchObject({ code: "ERR_HOLDFAST_BACKUP_CONFLICT" });
+  expect(await (await restored()).get("who")).toBe("successor");
 });
 
 test.each([

@@ -27,13 +27,17 @@ export async function backedUp(settings: Partial<ContinuousBackupOptions> = {}, 
     address,
     warnings,
     reopen,
-    /** The paths of the files whose path has this folder, in order. */
+    /** The paths of the files whose path has this folder, in order, without the marks of histories. */
     files: async (level = "") => {
       const entries = await readdir(address, { recursive: true, withFileTypes: true });
       const paths = entries
         .filter((entry) => entry.isFile())
         .map(({ parentPath, name }) => join(parentPath, name));
-      return paths.filter((path) => path.slice(address.length).includes(level && `/${level}/`)).sort();
+      return paths
+        .filter(
+          (path) => path.slice(address.length).includes(level && `/${level}/`) && !path.endsWith("/claimed"),
+        )
+        .sort();
     },
     /** A restored database that sends nothing. */
     restored: async (choice: Parameters<typeof withMoment>[1] = {}) => {

@@ -95,7 +95,7 @@ export class BackupSchedule {
     const { clock } = this.#context;
     const waitersCount = this.#waiters.length;
     [this.#state, this.#beganMs] = ["sending", clock.now()];
-    const { isSent, problem } = await this.#backup.send(sender);
+    const { isSent, problem, warning } = await this.#backup.send(sender);
     if (this.#state !== "sending") return;
     [this.#state, this.#endedMs] = ["idle", clock.now()];
     this.#failuresCount = isSent ? 0 : this.#failuresCount + 1;
@@ -103,7 +103,7 @@ export class BackupSchedule {
     const hasFailed =
       problem !== undefined && this.#failuresCount >= Math.min(2, this.#backup.candidates().length);
     if (isSent || hasFailed) {
-      this.problem = problem;
+      this.problem = problem ?? warning;
       for (const { target = sender.offer.target, answer } of this.#waiters.splice(0, waitersCount))
         answer({ problem: target === sender.offer.target ? problem : OTHER_TARGET });
     }

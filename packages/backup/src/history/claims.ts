@@ -1,0 +1,100 @@
+/*
+ * The claims to an address (docs/protocols/continuous-backup.md#claims). The highest one owns it.
+ *
+ * Both sides announce, and then read. A database that claims reads the pieces afterwards, and a sender looks for a higher claim after each
+ * step. So either the successor has the step, or the sender knows that it may not. No write is conditional.
+ */
+import { randomInt } from "node:crypto";
+import { Readable } from "node:stream";
+import { sleep, utf8 } from "@holdfast/environment/internal";
+import { BackupError } from "@holdfast/member";
+import { nodeClock } from "@holdfast/platform-node";
+import { type Claim, CLAIM_MAX, CLAIMS, endKey, newClaim, parseClaim } from "../format/claim-names.ts";
+import type { BucketAccess } from "../format/piece-file.ts";
+
+/** This many claims are read and kept. A sender lists them once a minute, so it learns of its end long before its files are deleted. */
+const RECENT_COUNT = 64;
+
+/** Databases that claim at the same time try again after a random pause, which grows by this much with each attempt. */
+const PAUSE_MS = 100;
+const ATTEMPTS_MAX = 10;
+
+const NOTE =
+  "The name of this file tells Holdfast which database owns the backup. Do not delete or move it.\n";
+
+/** The newest claims, highest first. With `down`, the list goes on to that number. */
+export async function listClaims(
+  { bucket, signal }: BucketAccess,
+  down: number = Infinity,
+): Promise<readonly Claim[]> {
+  const claims: Claim[] = [];
+  for await (const { key } of bucket.list(CLAIMS, { signal })) {
+    const claim = parseClaim(key.slice(CLAIMS.length));
+    if (claim === undefined) continue;
+    if (claims.length >= RECENT_COUNT && claim.number < down) break;
+    claims.push(claim);
+  }
+  return claims;
+}
+
+/** Who claims, and a number that the claim must exceed even if the bucket has lost its claims. */
+export interface Claimant {
+  readonly owner: string;
+  readonly above: number;
+}
+
+/** Claims the address from whichever database has it. */
+export async function takeClaim(access: BucketAccess, claimant: Claimant): Promise<Claim> {
+  for (let attempt = 1; attempt <= ATTEMPTS_MAX; attempt += 1) {
+    const claim = await tryClaim(access, await listClaims(access), claimant);
+    if (claim !== undefined) return claim;
+    await sleep(nodeClock, randomInt(attempt * PAUSE_MS), access.signal);
+  }
+  throw new BackupError(
+    "ERR_HOLDFAST_BACKUP_UNAVAILABLE",
+    `several databases keep claiming ${access.bucket.address}: start only one with this address`,
+  );
+}
+
+/**
+ * Writes the claim that follows the `known` ones. Undefined if another one has appeared meanwhile. Of two claimants, at least one sees the
+ * other, so no number is used twice.
+ */
+export async function tryClaim(
+  access: BucketAccess,
+  known: readonly Claim[],
+  { owner, above }: Claimant,
+): Promise<Claim | undefined> {
+  const highest = known[0]?.number ?? 0;
+  const ended = Math.max(highest, above);
+  if (ended >= CLAIM_MAX)
+    throw new BackupError(
+      "ERR_HOLDFAST_BACKUP_REFUSED",
+      `${access.bucket.address} has been claimed ${CLAIM_MAX} times: restore it with "holdfast restore", and go on at a new address`,
+    );
+  // The end comes first. So all claims below a stored one have ended, even if a claimant died halfway.
+  for (const number of new Set([highest, ended])) if (number > 0) await putNote(access, endKey(number));
+  const claim = newClaim({ number: ended + 1, timeMs: Math.floor(nodeClock.wallMs()), owner });
+  await putNote(access, CLAIMS + claim.name);
+  const hasRival = (await listClaims(access)).some(
+    ({ number, name }) => number > highest && name !== claim.name,
+  );
+  return hasRival ? undefined : claim;
+}
+
+/** False if no higher claim exists. It needs one GET, which costs a twelfth of a listing. */
+export async function mayHaveEnded({ bucket, signal }: BucketAccess, { number }: Claim): Promise<boolean> {
+  return (await bucket.read(endKey(number), { start: 0, length: 1 }, signal)) !== undefined;
+}
+
+/** The keys of the claims below a number, and of their ends, except those of the recent claims. */
+export async function oldClaimKeys(access: BucketAccess, below: number): Promise<readonly string[]> {
+  if (below <= 1) return [];
+  const old = (await listClaims(access, 0)).slice(RECENT_COUNT).filter(({ number }) => number < below);
+  return old.flatMap(({ number, name }) => [endKey(number), CLAIMS + name]);
+}
+
+/** Writes a file whose key is its whole meaning. */
+export async function putNote({ bucket, signal }: BucketAccess, key: string): Promise<void> {
+  await bucket.put(key, Readable.from([utf8.encode(NOTE)]), signal);
+}

@@ -1,0 +1,47 @@
+/* Judges the histories beside the main one. If one of them may belong to the database that people use, only a person can choose. */
+import { BackupError } from "@holdfast/member";
+import { claimOf } from "../format/claim-names.ts";
+import { type History, isoTime } from "../format/names.ts";
+import type { BucketAccess } from "../format/piece-file.ts";
+import { OVERLAP_MS } from "./branches.ts";
+import { lineageOf } from "./lineage.ts";
+import { endOf, type Survey } from "./survey.ts";
+
+/** What the other histories mean for a restore. */
+export interface Rivals {
+  /** Present if the restore must refuse. */
+  readonly conflict?: BackupError;
+  /** The histories with recent writes, which the restore leaves out. */
+  readonly leftOut: readonly History[];
+}
+
+/** A copy that has written for longer than this after the original may be the database that is in use. */
+const SIDE_BY_SIDE_MS = 60_000;
+
+/** @param atMs - Later writes do not count. */
+export async function findRivals(
+  access: BucketAccess,
+  { histories, main }: Survey,
+  atMs: number = Infinity,
+): Promise<Rivals> {
+  const leftOut: History[] = [];
+  if (main === undefined) return { leftOut };
+  const [lineage, mainMs] = [lineageOf(main.history, histories), main.newest?.timeMs ?? 0];
+  const isClaimed = claimOf(main.newest) > 0;
+  // An owner begins a history only on a person's decision, which settles all earlier ones.
+  const isOpen = (other: History): boolean =>
+    !lineage.includes(other) && (!isClaimed || other.number >= main.history.number);
+  for (const other of histories.filter(isOpen)) {
+    const otherMs = (await endOf(access, other)).newest?.timeMs ?? 0;
+    // In format 6, the late first base of a lost machine may have taken the place of a history that began after it.
+    const mayBeHeir = !isClaimed && other.link?.kind !== "copies" && other.createdMs > mainMs;
+    const isSuperseded = other.link?.kind === "leaves";
+    const limitMs = isSuperseded ? other.createdMs + OVERLAP_MS : mainMs + (mayBeHeir ? 0 : SIDE_BY_SIDE_MS);
+    if (Math.min(otherMs, atMs) > limitMs) {
+      const message = `two copies of the database have sent to ${access.bucket.address}: choose one with "holdfast restore" and --history ${main.history.id} (the owner of the address, until ${isoTime(mainMs)}) or --history ${other.id} (${isSuperseded ? "an earlier owner" : "the copy"}, until ${isoTime(otherMs)})`;
+      return { leftOut, conflict: new BackupError("ERR_HOLDFAST_BACKUP_CONFLICT", message) };
+    }
+    if (isSuperseded || otherMs > mainMs - SIDE_BY_SIDE_MS) leftOut.push(other);
+  }
+  return { leftOut };
+}

@@ -1,0 +1,63 @@
+/* Finds the history that a restore takes: the one with a moment under the highest claim. A claim without a moment counts for nothing. */
+import { BackupError } from "@holdfast/member";
+import { claimOf } from "../format/claim-names.ts";
+import {
+  HISTORIES,
+  type History,
+  type Moment,
+  parseHistory,
+  parseMark,
+  type Piece,
+} from "../format/names.ts";
+import type { BucketAccess } from "../format/piece-file.ts";
+import { listTail, momentsOf } from "./chains.ts";
+import { unclaimedMain } from "./lineage.ts";
+
+/** The end of a history. */
+export interface HistoryEnd {
+  readonly history: History;
+  /** See {@link listTail}. */
+  readonly tail: readonly Piece[];
+  readonly newest: Moment | undefined;
+}
+
+/** What an address holds. */
+export interface Survey {
+  /** Oldest first. */
+  readonly histories: readonly History[];
+  /** The ids of the histories to which an owner has sent, or is about to. */
+  readonly claimed: ReadonlySet<string>;
+  /** Undefined if there is no history. */
+  readonly main: HistoryEnd | undefined;
+}
+
+/** Successive owners share one history, so the number of listings does not grow with them. */
+export async function surveyAddress(access: BucketAccess): Promise<Survey> {
+  const names = await access.bucket.folders(HISTORIES, access.signal);
+  const claimed = new Set(names.flatMap((name) => parseMark(name) ?? []));
+  const histories = names
+    .filter((name) => parseMark(name) === undefined)
+    .map((name) => parseHistory(name) ?? refuseFolder(access, name))
+    .sort((a, b) => a.number - b.number);
+  const ends = await Promise.all(
+    histories.filter(({ id }) => claimed.has(id)).map((history) => endOf(access, history)),
+  );
+  const [highest] = ends.sort((a, b) => claimOf(b.newest) - claimOf(a.newest));
+  if (claimOf(highest?.newest) > 0) return { histories, claimed, main: highest };
+  const main = await unclaimedMain(access, histories);
+  return { histories, claimed, main: main && (await endOf(access, main)) };
+}
+
+/** Lists the end of a history. */
+export async function endOf(access: BucketAccess, history: History): Promise<HistoryEnd> {
+  const tail = await listTail(access, history);
+  return { history, tail, newest: momentsOf(tail).at(-1) };
+}
+
+/** It may be the newest history, so passing over it could restore old data. */
+function refuseFolder({ bucket }: BucketAccess, name: string): never {
+  throw new BackupError(
+    "ERR_HOLDFAST_BACKUP_DAMAGED",
+    `${bucket.address} has the folder ${JSON.stringify(HISTORIES + name)}, which this release has not written: move it away, or use a later release`,
+  );
+}

@@ -1,0 +1,131 @@
+/*
+ * One thread's hold on an address. It confirms steps only under a claim that it has written itself. The claim in the volume is not enough,
+ * because a clone of the disk has that one too.
+ */
+import { cancellable, hasCode, signalWithin } from "@holdfast/environment/internal";
+import type { BackupError } from "@holdfast/member";
+import { type Claim, claimOf, MOMENTS_PER_CLAIM, newOwner, parseClaim } from "../format/claim-names.ts";
+import { markKey } from "../format/names.ts";
+import type { BucketAccess } from "../format/piece-file.ts";
+import { branchId } from "../history/branches.ts";
+import { listClaims, mayHaveEnded, putNote, tryClaim } from "../history/claims.ts";
+import { identityOf, type SenderState } from "../history/sender-state.ts";
+import { conflictError, findPosition, type Position } from "./position.ts";
+import { RECLAIM_MS } from "./standing.ts";
+
+/** An outage delays a start by at most this time. */
+const LOOK_MS = 1000;
+
+/** Ends a round. The next round finds out whose claim it is. */
+class NewClaimError extends Error {
+  constructor({ bucket }: BucketAccess) {
+    super(`another sender has claimed ${bucket.address}`);
+  }
+}
+
+/** The claims of one thread for one volume. */
+export class Ownership {
+  /** The name of the last claim that this thread has written. */
+  held: string | undefined;
+  readonly #url: string;
+  #wasOwner = false;
+
+  constructor(url: string, held: string | undefined) {
+    this.#url = url;
+    this.held = held;
+  }
+
+  /** See {@link findPosition}. */
+  async locate(access: BucketAccess, state: SenderState): Promise<Position> {
+    const position = await findPosition(access, state, { url: this.#url, wasOwner: this.#wasOwner });
+    this.#wasOwner ||= position.standing === "owner";
+    return position;
+  }
+
+  /** The look at a start: true if the database may have lost its address. It needs one GET. The next write reports a failure of that. */
+  async isInQuestion(access: BucketAccess, state: SenderState): Promise<boolean> {
+    const claim = parseClaim(state.claim);
+    if (state.supersededMs !== undefined || state.copy === "declared") return true;
+    if (state.inode !== undefined && state.inode !== (await identityOf(this.#url)).inode) return true;
+    if (state.history === undefined) return false;
+    const limited = { ...access, signal: signalWithin(LOOK_MS, access.signal) };
+    try {
+      const look =
+        claim === undefined
+          ? listClaims(limited).then((claims) => claims.length > 0)
+          : mayHaveEnded(limited, claim);
+      const hasEnded = await cancellable(look, limited.signal, "the look for a higher claim");
+      this.#wasOwner ||= !hasEnded;
+      return hasEnded;
+    } catch (error) {
+      access.signal.throwIfAborted();
+      if (
+        limited.signal.aborted ||
+        hasCode(error, "ERR_HOLDFAST_BACKUP_UNAVAILABLE", "ERR_HOLDFAST_BACKUP_REFUSED")
+      )
+        return false;
+      throw error;
+    }
+  }
+
+  /** Prepares a position for its next piece: an owner claims, unless this thread holds the highest claim. */
+  async secure(access: BucketAccess, state: SenderState, found: Position): Promise<Position> {
+    const isUsedUp = ((state.lastNumber ?? 0) + 1) % MOMENTS_PER_CLAIM === 0;
+    const isHeld =
+      found.claim !== undefined &&
+      found.claim.name === this.held &&
+      !isBelow(found.claim, found.claims) &&
+      !isUsedUp;
+    const position = found.standing !== "owner" || isHeld ? found : await this.#claim(access, state, found);
+    const { history, survey, claim } = position;
+    if (claim === undefined || survey.claimed.has(history.id)) return position;
+    await putNote(access, markKey(history));
+    return { ...position, survey: { ...survey, claimed: new Set([...survey.claimed, history.id]) } };
+  }
+
+  /**
+   * The look after a piece. It throws if the owner's successor may lack that piece.
+   *
+   * @param listing - After a long pause, the end of the claim may be pruned already.
+   */
+  async confirm(
+    access: BucketAccess,
+    { standing, claim }: Position,
+    listing: "recent" | "old",
+  ): Promise<void> {
+    if (standing !== "owner" || claim === undefined) return;
+    if (listing === "recent" && !(await mayHaveEnded(access, claim))) return;
+    if (isBelow(claim, await listClaims(access))) throw new NewClaimError(access);
+  }
+
+  /** Why a restore may not take the writes of this position; undefined for the owner. */
+  conflictOf(access: BucketAccess, { standing, history, claim, chain }: Position): BackupError | undefined {
+    if (standing === "owner") return undefined;
+    const [{ address }, last] = [access.bucket, chain.at(-1)?.to];
+    const way =
+      last === undefined
+        ? "does not give this one"
+        : `gives this one only with --history ${claim === undefined ? history.id : branchId(history, last)}`;
+    const finding =
+      standing === "contested"
+        ? `another copy of this database has started with ${address}. If it writes nothing for ${RECLAIM_MS / 60_000} minutes, this one gets the address back. Otherwise`
+        : `another copy of this database owns ${address}, so a restore ${way}`;
+    return conflictError(finding, access, this.#url);
+  }
+
+  async #claim(access: BucketAccess, state: SenderState, { claims, survey }: Position): Promise<Position> {
+    const owner = parseClaim(state.claim)?.owner ?? newOwner();
+    const above = Math.max(claimOf(survey.main?.newest), claimOf({ number: state.lastNumber ?? 0 }));
+    const claim = await tryClaim(access, claims, { owner, above });
+    if (claim === undefined) throw new NewClaimError(access);
+    // Another sender may have confirmed a step since the last listing.
+    const position = await this.locate(access, state);
+    if (position.standing !== "owner") return position;
+    this.held = claim.name;
+    return { ...position, claim };
+  }
+}
+
+function isBelow({ number }: Claim, [highest]: readonly Claim[]): boolean {
+  return number < (highest?.number ?? 0);
+}
