@@ -51,7 +51,7 @@ import { narrowMode } from "./files/file-privacy.ts";
 import { ignoreForGit } from "./files/folders.ts";
 import { findForeignData } from "./files/foreign-data.ts";
 import { makerOf, markFinished, markUnfinished } from "./files/unfinished-file.ts";
-import { findUser, unseenWriters } from "./files/volume-users.ts";
+import { findUser, warnOfUnseenWriters } from "./files/volume-users.ts";
 import { watchPorts } from "./watch-ports.ts";
 import { isThere, truncate } from "@holdfast/host/internal";
 
@@ -67,8 +67,6 @@ export interface MakeVolumeOptions {
   readonly force?: boolean;
   /** Another spelling of `force`. */
   readonly isForced?: boolean;
-  /** With `force`: promises that the recorded members which this process cannot see, as on other hosts, have ended. */
-  readonly hasEnded?: boolean;
   /** Called periodically with the completed share, 0 … 1. */
   readonly onProgress?: (share: number) => void;
   /** Cancels the call. A file that this call created is removed; any other target stays half formatted. */
@@ -81,7 +79,6 @@ const MAKE_OPTIONS: OptionChecks<MakeVolumeOptions> = {
   votes: (_name, value) => checkVotes(value as number),
   force: checkBoolean,
   isForced: checkBoolean,
-  hasEnded: checkBoolean,
   onProgress: checkFunction,
   signal: checkSignal,
 };
@@ -111,8 +108,7 @@ const DEVICE_BYTES_MIN = 4096n;
  * If that one is killed, the next takes its place.
  *
  * @throws {@link VolumeError} `ERR_HOLDFAST_VOLUME_EXISTS` when it holds anything and is not forced, a volume that a process of
- *   this host or a voter has open (to see that takes a second), one whose members may be paused elsewhere (see `hasEnded`), or, if
- *   forced, one that another process is making.
+ *   this host or a voter has open (to see that takes a second), or, if forced, one that another process is making.
  * @throws {@link VolumeTooSmallError} `ERR_HOLDFAST_VOLUME_TOO_SMALL`.
  * @throws {@link DeviceError} `ERR_HOLDFAST_DEVICE_OPEN` when it cannot be opened or made, or a file has no room on its disk.
  * @throws {@link CancelledError} when `signal` aborts.
@@ -203,7 +199,7 @@ async function makeIfFree(
     // Another process may have made or begun a volume before this one got the claim.
     if (claim !== undefined && (await makerOf(pathOf(url))) !== undefined) return "taken";
     const claimed = await placeAt(url);
-    if (isForced) await refuseOpen(url, place, options);
+    if (isForced) await refuseOpen(url, place);
     else await refuseUsed(url, claimed, signal);
     const isEmpty = claimed.type === "nothing" || (claimed.type === "file" && claimed.sizeBytes === 0n);
     if (isEmpty) await makeWrittenInPlace(pathOf(url));
@@ -338,7 +334,7 @@ function usedError(url: string, content: string): VolumeError {
  * Refuses to format a volume that is open. A running member would mistake the new volume for its own, damaged one, and use up its terms.
  * A stopped member would write into it later.
  */
-async function refuseOpen(url: string, place: Place, { hasEnded = false }: MakeVolumeOptions): Promise<void> {
+async function refuseOpen(url: string, place: Place): Promise<void> {
   if (place.type !== "device" && !(place.type === "file" && place.sizeBytes >= DEVICE_BYTES_MIN)) return;
   const device = await openBlockDevice(url, { isReadOnly: true });
   try {
@@ -351,16 +347,7 @@ async function refuseOpen(url: string, place: Place, { hasEnded = false }: MakeV
     if (await hasLivingVoters(device)) throw refusal(' ("holdfast status" lists them)');
     const user = await findUser(device);
     if (user !== undefined) throw refusal(`; one is ${user}`);
-    const [unseen, ...others] = hasEnded ? [] : await unseenWriters(device);
-    if (unseen === undefined) return;
-    const { pid, hostName } = unseen.process;
-    const first = pid === 0 ? "a former server" : `process ${pid} on ${JSON.stringify(hostName)}`;
-    throw new VolumeError(
-      "ERR_HOLDFAST_VOLUME_EXISTS",
-      `${withoutSecrets(url)} may still be open: ${first}${others.length === 0 ? "" : ` and ${others.length} more`} did not close it, and cannot be seen from here. ` +
-        "A paused process would write into the new volume. If all have ended, or this is a copy, add --ended (hasEnded in a program)",
-      url,
-    );
+    await warnOfUnseenWriters(device);
   } finally {
     await device.close();
   }

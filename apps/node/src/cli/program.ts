@@ -159,21 +159,13 @@ function addVolumeCommands(program: Command): void {
     .option("--label <label>", "display name, at most 64 bytes", "")
     .option("--votes <count>", "voters that must agree before one of them runs for server", "1")
     .option("--force", "format even if the file or device holds data")
-    .option("--ended", "promise that the members on other hosts and in other containers have ended")
     .option("--json", "print JSON")
     .action(
       async (
         url: string,
-        options: {
-          size?: string;
-          label: string;
-          votes: string;
-          force?: boolean;
-          ended?: boolean;
-          json?: boolean;
-        },
+        options: { size?: string; label: string; votes: string; force?: boolean; json?: boolean },
       ) => {
-        const { size, label, votes, force = false, ended = false, json = false } = options;
+        const { size, label, votes, force = false, json = false } = options;
         const sizeBytes = size === undefined ? undefined : parseSize(size);
         return (await import("./commands/volume.ts")).runMkfs({
           url,
@@ -181,7 +173,6 @@ function addVolumeCommands(program: Command): void {
           label,
           votes: parseCount("--votes", votes, { least: 1, most: 64 }),
           isForced: force,
-          hasEnded: ended,
           isJson: json,
         });
       },

@@ -169,7 +169,7 @@ test("repair does not discard writes that a stopped process still has", { tags: 
 });
 
 test.skipIf(!MAY_UNSHARE)(
-  "mkfs --force destroys the volume of a process that it cannot see only with --ended",
+  "mkfs --force does not format in silence under a process that it cannot see",
   { tags: "long" },
   async () => {
     const [{ file }, other] = [await stoppedService(), await newFolder()];
@@ -177,10 +177,9 @@ test.skipIf(!MAY_UNSHARE)(
     mkdirSync(other);
     linkSync(file, link);
     const command = fileURLToPath(new URL("../command/holdfast.cjs", HOLDFAST));
-    const words = ["unshare", ...CONTAINER, process.execPath, command, "mkfs", link, "--force"];
+    const words = [...CONTAINER, process.execPath, command, "mkfs", link, "--force"];
 
-    expect(await start(words, { stdio: "ignore" }).ended).toBe(1);
-    expect(await start([...words, "--ended"], { stdio: "ignore" }).ended).toBe(0);
+    expect(spawnSync("unshare", words, { encoding: "utf8" })).toMatchObject({ status: 0, stderr: expect.stringContaining("If one is only paused") });
   },
 );
 

@@ -7,7 +7,7 @@
 import { devicePath, type OpenedBlockDevice } from "@holdfast/block-device/internal";
 import { HoldfastError, type ProcessIdentity, SILENT_LOGGER } from "@holdfast/environment";
 import { possibleWriters } from "@holdfast/member/internal";
-import { createNodeTransport, nodeClock, nodeProcesses, openFilesOf } from "@holdfast/platform-node/internal";
+import { createNodeTransport, nodeClock, nodeProcesses, openFilesOf, processWarnings } from "@holdfast/platform-node/internal";
 import type { Suspect } from "@holdfast/volume/internal";
 import { type HostEvidence, hostEvidence } from "../fencing/host-evidence.ts";
 import { lifeOn } from "./member-life.ts";
@@ -37,8 +37,20 @@ export async function findUser(device: OpenedBlockDevice, ownRid?: bigint): Prom
   return undefined;
 }
 
+/** A forced format is the usual step after a host has crashed, so it goes on. Only a person can know that the host is not just paused. */
+export async function warnOfUnseenWriters(device: OpenedBlockDevice): Promise<void> {
+  const names = (await unseenWriters(device)).map(({ process: { pid, hostName } }) =>
+    pid === 0 ? "a former server" : `${pid} on ${JSON.stringify(hostName)}`,
+  );
+  if (names.length === 0) return;
+  processWarnings.warn(
+    { event: "volume.unseen-writers", processes: names.join(", ") },
+    "processes that this host cannot see did not close the former volume. If one is only paused, kill it, or it will write into the new volume",
+  );
+}
+
 /** The recorded processes that could reach this device, and of which this host sees neither the life nor the end. */
-export async function unseenWriters(device: OpenedBlockDevice): Promise<readonly Suspect[]> {
+async function unseenWriters(device: OpenedBlockDevice): Promise<readonly Suspect[]> {
   const lifeOf = lifeOn(device);
   const { bootId } = nodeProcesses.own;
   const isLocalFile = device.isLocal && !device.identity.startsWith("disk:");

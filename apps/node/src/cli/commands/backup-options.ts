@@ -24,7 +24,6 @@ interface RestoreFlags extends BackupFlags {
   readonly history?: string;
   readonly size?: string;
   readonly votes?: string;
-  readonly ended?: boolean;
   readonly dryRun?: boolean;
 }
 
@@ -80,7 +79,6 @@ export function addBackupCommands(program: Command, exit: (code: number) => void
       "voters that must agree before one of them runs for server; default as in the original",
     )
     .option("--force", "destroy the existing data, after the backup has been verified")
-    .option("--ended", "promise that the members on other hosts and in other containers have ended")
     .option("--dry-run", "only verify the backup; needs no url")
     .option("--quiet", "show no progress")
     .option("--json", "print JSON")
@@ -98,7 +96,6 @@ export function addBackupCommands(program: Command, exit: (code: number) => void
         throw new UsageError("name the volume to make, or add --dry-run to verify the backup");
       await runRestore(source, url, {
         isForced: force,
-        hasEnded: flags.ended ?? false,
         ...(size !== undefined && { sizeBytes: parseSize(size) }),
         ...(votes !== undefined && { votes: parseCount("--votes", votes, { least: 1, most: 64 }) }),
       });

@@ -37,13 +37,12 @@ export interface MkfsCommand {
   readonly label: string;
   readonly votes: number;
   readonly isForced: boolean;
-  readonly hasEnded: boolean;
   readonly isJson: boolean;
 }
 
 /** Formats a file or a device. */
 export async function runMkfs(command: MkfsCommand): Promise<void> {
-  const { url, sizeBytes, label, votes, isForced, hasEnded, isJson } = command;
+  const { url, sizeBytes, label, votes, isForced, isJson } = command;
   const progress = new Progress({ mayRedraw: true });
   const made = await interruptible((signal) =>
     makeVolumeBy(url, {
@@ -52,7 +51,6 @@ export async function runMkfs(command: MkfsCommand): Promise<void> {
       label,
       votes,
       isForced,
-      hasEnded,
       onProgress: (share) => {
         const percent = Math.round(share * 100);
         progress.show(`mkfs: ${percent} of 100 (${percent} %)`);

@@ -317,7 +317,7 @@ export async function joinWith<T>(
   const onRecovery = (): void => {
     if (purpose === "reading")
       tell(
-        `the last members of ${url} did not close it cleanly: this command serves it briefly, to recover their writes`,
+        `the last members of ${url} did not close it cleanly, or are paused: this command serves it briefly, to recover their writes`,
       );
   };
   const log = new OpeningDiagnostics({ url, tell, onRecovery, onLongWait: (ms) => limit.postpone(ms) });
