@@ -179,7 +179,10 @@ test.skipIf(!MAY_UNSHARE)(
     const command = fileURLToPath(new URL("../command/holdfast.cjs", HOLDFAST));
     const words = [...CONTAINER, process.execPath, command, "mkfs", link, "--force"];
 
-    expect(spawnSync("unshare", words, { encoding: "utf8" })).toMatchObject({ status: 0, stderr: expect.stringContaining("If one is only paused") });
+    expect(spawnSync("unshare", words, { encoding: "utf8" })).toMatchObject({
+      status: 0,
+      stderr: expect.stringContaining("If one is only paused"),
+    });
   },
 );
 

@@ -7,7 +7,13 @@
 import { devicePath, type OpenedBlockDevice } from "@holdfast/block-device/internal";
 import { HoldfastError, type ProcessIdentity, SILENT_LOGGER } from "@holdfast/environment";
 import { possibleWriters } from "@holdfast/member/internal";
-import { createNodeTransport, nodeClock, nodeProcesses, openFilesOf, processWarnings } from "@holdfast/platform-node/internal";
+import {
+  createNodeTransport,
+  nodeClock,
+  nodeProcesses,
+  openFilesOf,
+  processWarnings,
+} from "@holdfast/platform-node/internal";
 import type { Suspect } from "@holdfast/volume/internal";
 import { type HostEvidence, hostEvidence } from "../fencing/host-evidence.ts";
 import { lifeOn } from "./member-life.ts";

@@ -70,7 +70,9 @@ test("a read whose volume was left by a crash says that it recovers it, and who 
 
   expect(alone).toMatchObject({ code: 0, stdout: "1", stderr: "" });
   expect(read).toMatchObject({ code: 0, stdout: "1" });
-  expect(read.stderr).toContain("did not close it cleanly: this command serves it briefly, to recover");
+  expect(read.stderr).toContain(
+    "did not close it cleanly, or are paused: this command serves it briefly, to recover",
+  );
   expect(await place.run(["get", url, "a"])).toMatchObject({ code: 0, stdout: "1", stderr: "" });
 });
 

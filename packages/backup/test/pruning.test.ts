@@ -1,0 +1,90 @@
+import { mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { Readable } from "node:stream";
+import { expect, onTestFinished, test } from "vitest";
+import { type Moment, newHistory, newMoment, type Piece, pieceKey } from "../src/format/names.ts";
+import { writeEntries } from "../src/format/piece-file.ts";
+import { listAll } from "../src/history/chains.ts";
+import { openBucket } from "../src/index.ts";
+import type { Position } from "../src/sending/position.ts";
+import { floorOf, pruneBefore } from "../src/sending/pruning.ts";
+import { Upkeep } from "../src/sending/upkeep.ts";
+
+function moment(claim: number, index: number, timeMs = index): Moment {
+  return newMoment({ number: claim * 1e9 + index, timeMs, owner: String(claim).repeat(8) });
+}
+
+/** A history with empty pieces. One without a second moment is a base. */
+async function historyOf(...moments: (readonly [to: Moment, from?: Moment])[]) {
+  const folder = await mkdtemp(join(tmpdir(), "holdfast-pruning-"));
+  onTestFinished(() => rm(folder, { recursive: true }));
+  const access = { bucket: await openBucket(folder), signal: new AbortController().signal };
+  const history = newHistory([], undefined);
+  for (const [to, from] of moments)
+    await writeEntries(
+      access,
+      pieceKey(history, { level: from ? "0" : "base", from, to }),
+      Readable.from([]),
+    );
+  const bases = (await listAll(access, history)).filter(({ level }) => level === "base");
+  const position: Position = {
+    history,
+    survey: { histories: [history], claimed: new Set(), main: undefined },
+    claims: [],
+    claim: undefined,
+    supersededMs: undefined,
+    file: {},
+    standing: "owner",
+    chain: bases.slice(-1),
+    bases,
+  };
+  return { access, position, count: async () => (await listAll(access, history)).length };
+}
+
+test.each([
+  ["future does not stop", [10, 9999, 20, 90], 20],
+  ["past does not hasten", [10, 1, 90], 10],
+])("a base with a time in the %s the pruning", async (_, times, floorMs) => {
+  const { position } = await historyOf(...times.map((ms, index) => [moment(1, index + 1, ms)] as const));
+
+  expect(floorOf(position, { nowMs: 100, keepMs: 50 })?.to.timeMs).toBe(floorMs);
+});
+
+test("pruning crosses owners, but not behind the base of a superseded one", async () => {
+  const [first, late, next] = [moment(1, 1), moment(1, 2), moment(2, 2)];
+  const { access, position, count } = await historyOf([first], [late], [next, first], [next]);
+  const [, onBranch, newest] = position.bases as [Piece, Piece, Piece];
+
+  await pruneBefore(access, position, onBranch);
+  expect(await count()).toBe(4);
+
+  await pruneBefore(access, position, newest);
+  expect(await count()).toBe(1);
+});
+
+test("a key that may not delete downloads no base, tries ever more rarely, and recovers", async () => {
+  const { access, position, count } = await historyOf([moment(1, 1)], [moment(1, 2)]);
+  const [remove, refusal] = [access.bucket.delete.bind(access.bucket), new Error("AccessDenied")];
+  access.bucket.delete = () => Promise.reject(refusal);
+  const seen = { nowMs: 0, bytes: 0, errors: 0 };
+  const upkeep = new Upkeep({
+    access: { ...access, onBytes: (bytes) => (seen.bytes += bytes) },
+    clock: { now: () => seen.nowMs },
+    position: () => position,
+    onError: () => (seen.errors += 1),
+  });
+  const runUntil = async (endMs: number): Promise<void> => {
+    for (; seen.nowMs < endMs; seen.nowMs += 30_000) {
+      upkeep.start(0);
+      await upkeep.running;
+    }
+  };
+
+  await runUntil(3_600_000);
+  expect([seen.bytes, seen.errors, upkeep.failure]).toEqual([0, 7, refusal]);
+
+  access.bucket.delete = remove;
+  await runUntil(7_200_000);
+  expect([await count(), upkeep.failure]).toEqual([1, undefined]);
+});
