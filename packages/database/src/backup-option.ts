@@ -1,5 +1,4 @@
 /* The option `backup` of `open`. The code of the backup is loaded only for a program that passes it. */
-import { truncate } from "node:fs/promises";
 import { fileURLToPath } from "node:url";
 import type * as backupCode from "@holdfast/backup";
 import type { Bucket, ContinuousBackup } from "@holdfast/backup";
@@ -85,8 +84,7 @@ export class BackupOption {
       { claims: sends },
       async ({ read, senderState, claim, timeMs }) => {
         this.#claim = claim;
-        await truncate(draft);
-        await restoreVolumeBy({ bytes: read(), ...(sends && { senderState }), isDraft: true }, draft, {
+        await restoreVolumeBy({ read, ...(sends && { senderState }), isDraft: true }, draft, {
           label: FOLDER_LABEL,
           signal,
         });

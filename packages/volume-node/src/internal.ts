@@ -11,6 +11,6 @@ export { ServerThread } from "./threads/server/server-thread.ts";
 export { backupPartsOf, deletedBlocksOf, labelOf, meterOf, noteRelaxed } from "./volume.ts";
 export { makerPorts } from "./maker-ports.ts";
 export { isCachedFolder } from "./node-member.ts";
-export { restoreVolumeBy } from "./restore-volume.ts";
+export { type MomentOutline, restoreVolumeBy } from "./restore-volume.ts";
 export { flushBackup } from "./flush-backup.ts";
 export { InUseError } from "./files/in-use-error.ts";

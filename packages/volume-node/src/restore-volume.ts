@@ -1,21 +1,27 @@
 /* Makes a volume from a backup. It protects existing data as `makeVolume` does. */
-import { rmdir, stat } from "node:fs/promises";
-import { dirname, resolve } from "node:path";
+import { existsSync } from "node:fs";
+import { rmdir, stat, truncate } from "node:fs/promises";
+import { basename, dirname, resolve } from "node:path";
 import { Readable } from "node:stream";
 import { devicePath } from "@holdfast/block-device/internal";
 import {
   type Cancellation,
   checkText,
+  hasCode,
   OWNER_MODE,
   signalOf,
   wrongType,
 } from "@holdfast/environment/internal";
-import { type BackupInfo, readBackup, restoreBackup } from "@holdfast/member/internal";
+import { type BackupInfo, type Continuation, readBackup, restoreBackup } from "@holdfast/member/internal";
+import { inSteps } from "./growing/growth-room.ts";
 import { makerPorts } from "./maker-ports.ts";
 import { makeOptionsOf, type MakeVolumeOptions, makeVolumeBy } from "./make-volume.ts";
 import { makeFolder, statOf } from "./files/folders.ts";
 import { makerOf } from "./files/unfinished-file.ts";
-import { endsAsFolder, volumeInFolder } from "./files/volume-in-folder.ts";
+import { endsAsFolder, VOLUME_NAME, volumeInFolder } from "./files/volume-in-folder.ts";
+
+/** A restore packs data differently, and the first writes need room too. */
+const HEADROOM = 1.25;
 
 /** The options of `makeVolume`. The size, label and votes default to those in the backup. */
 export type RestoreVolumeOptions = Omit<MakeVolumeOptions, "onProgress">;
@@ -37,34 +43,80 @@ export async function restoreVolume(
   checkSource(source);
   checkText("url", url);
   const options = makeOptionsOf(given);
-  return await restoreVolumeBy({ bytes: guarded(source) }, url, options);
+  const bytes = guarded(source);
+  return await restoreVolumeBy({ read: () => bytes }, url, options);
+}
+
+/** What a continuous backup knows of a moment besides its bytes. */
+export interface MomentOutline {
+  /** The space that was in use in the original. */
+  readonly usedBytes: number;
+  readonly continuation: Continuation | undefined;
 }
 
 /** The bytes of a backup, and how a continuous backup restores them. */
 export interface RestoreSource {
-  readonly bytes: AsyncIterable<Uint8Array>;
+  /** A source that reports an outline may be read again. */
+  readonly read: (onOutline: (outline: MomentOutline) => void) => AsyncIterable<Uint8Array>;
   /** The state with which the new volume continues its backup. */
   readonly senderState?: string | undefined;
-  /** True if `url` is an empty file that no other process uses. */
+  /** True if `url` is the draft of a folder's volume, which no other process uses. It is emptied first. */
   readonly isDraft?: boolean | undefined;
 }
 
 /** Like {@link restoreVolume}, with checked arguments. */
 export async function restoreVolumeBy(
-  { bytes, senderState, isDraft = false }: RestoreSource,
+  source: RestoreSource,
   url: string,
   options: RestoreVolumeOptions,
 ): Promise<BackupInfo> {
+  // A new folder grows later, so it needs only the size of its data. That is an estimate, which doubles if it was too low.
+  for (let factor = HEADROOM; ; factor *= 2) {
+    let isReduced = false;
+    const folderBytes = ({ usedBytes }: MomentOutline, { restoreBytes }: BackupInfo): number => {
+      const bytes = inSteps(factor * Math.max(1, usedBytes));
+      isReduced = bytes < restoreBytes;
+      return Math.min(bytes, restoreBytes);
+    };
+    try {
+      return await restoreOnce(source, url, { ...options, folderBytes });
+    } catch (error) {
+      if (!isReduced || !hasCode(error, "ERR_HOLDFAST_NO_SPACE", "ERR_HOLDFAST_SPACE_FRAGMENTED"))
+        throw error;
+    }
+  }
+}
+
+async function restoreOnce(
+  { read, senderState, isDraft = false }: RestoreSource,
+  url: string,
+  {
+    folderBytes,
+    ...options
+  }: RestoreVolumeOptions & { readonly folderBytes: (outline: MomentOutline, info: BackupInfo) => number },
+): Promise<BackupInfo> {
+  if (isDraft) await truncate(url);
+  let outline: MomentOutline | undefined;
+  const bytes = read((found) => (outline = found));
   return await readBackup(bytes, options.signal, async (backup) => {
+    const continuation = senderState === undefined ? undefined : outline?.continuation;
     const { label = backup.info.label, votes = backup.info.votes } = options;
     const madeFolders = await missingFolders(url);
     const target = await targetOf(url);
-    const sizeBytes = options.sizeBytes ?? (await sizeFor(target, BigInt(backup.info.restoreBytes)));
+    const isNewFolder =
+      isDraft || (devicePath(target) === target && basename(target) === VOLUME_NAME && !existsSync(target));
+    const sizeBytes =
+      options.sizeBytes ??
+      (await sizeFor(
+        target,
+        BigInt(isNewFolder && outline ? folderBytes(outline, backup.info) : backup.info.restoreBytes),
+      ));
     await makeVolumeBy(
       target,
       { ...options, label, votes, ...(sizeBytes !== undefined && { sizeBytes }) },
       {
-        format: (device, format) => restoreBackup({ ...backup, senderState }, format, makerPorts(device)),
+        format: (device, format) =>
+          restoreBackup({ ...backup, senderState, continuation }, format, makerPorts(device)),
         mode: OWNER_MODE,
         isDraft,
       },

@@ -5,7 +5,14 @@ import {
   PROPERTY_VALUE_BYTES_MAX,
   USER_PROPERTIES_MAX,
 } from "@holdfast/item-store/internal";
-import { OBJECT_NAME_BYTES_MAX, ObjectHead, StoreState, utf8Text } from "@holdfast/object-store/internal";
+import {
+  OBJECT_NAME_BYTES_MAX,
+  ObjectHead,
+  STORE_NAME_BYTES_MAX,
+  StoreSettings,
+  StoreState,
+  utf8Text,
+} from "@holdfast/object-store/internal";
 import {
   array,
   bool,
@@ -34,6 +41,9 @@ export const BackupCommand = {
   save: 268,
   /** Answered, without a body, as soon as the backup lacks a change. */
   awaitUnsent: 269,
+  /** A restore that continues the chain sends these two, before and after it fills the volume. */
+  reserve: 270,
+  resume: 271,
 } as const;
 
 /** Entries in one {@link ChangesPage}. A dataset with its properties may take 40 KiB. */
@@ -136,6 +146,59 @@ export const BeginMomentRequest: MessageCodec<BeginMomentRequest> = message("Beg
   isWhole: bool,
 });
 
+/** The bounds of all ids that a volume has used, also for things that were destroyed. */
+export interface IdCounters {
+  readonly nextDataset: bigint;
+  /** Stores and objects share one counter. */
+  readonly lastObject: number;
+}
+
+export const IdCounters: MessageCodec<IdCounters> = message("IdCounters", {
+  nextDataset: uint64,
+  lastObject: uint53,
+});
+
+/** Something that a restore creates with its former id. It has one of the fields. */
+export interface ReservedId {
+  readonly dataset?: DatasetRecord | undefined;
+  readonly store?: Omit<StoreState, "counts"> | undefined;
+  readonly object?: Pick<ObjectHead, "id" | "store"> | undefined;
+}
+
+/** Entries in one {@link ReserveIdsRequest}. */
+export const RESERVED_PER_PAGE = 256;
+
+/** The body of `reserve`. */
+export interface ReserveIdsRequest {
+  readonly counters: IdCounters;
+  readonly entries: readonly ReservedId[];
+}
+
+export const ReserveIdsRequest: MessageCodec<ReserveIdsRequest> = message("ReserveIdsRequest", {
+  counters: IdCounters,
+  entries: array(
+    message<ReservedId>("ReservedId", {
+      dataset: optional(DatasetRecord),
+      store: optional(
+        message("ReservedStore", { id: uint53, name: string(STORE_NAME_BYTES_MAX), settings: StoreSettings }),
+      ),
+      object: optional(message("ReservedObject", { id: uint53, store: uint53 })),
+    }),
+    RESERVED_PER_PAGE,
+  ),
+});
+
+/** Says that the target has the present content, as its moment of the time `createdMs`. */
+export interface ResumeBackupRequest extends Pick<BackupRecord, "target" | "state"> {
+  readonly createdMs: number;
+}
+
+export const ResumeBackupRequest: MessageCodec<ResumeBackupRequest> = message("ResumeBackupRequest", {
+  target: string(BACKUP_TARGET_LENGTH),
+  state: utf8Text(BACKUP_STATE_BYTES_MAX),
+  createdMs: uint53,
+});
+
 /** One moment of the whole volume. */
 export interface BackupMoment {
   readonly cut: number;
@@ -146,6 +209,7 @@ export interface BackupMoment {
   readonly votes: number;
   readonly sizeBytes: number;
   readonly unusedBytes: number;
+  readonly counters: IdCounters;
 }
 
 export const BackupMoment: MessageCodec<BackupMoment> = message("BackupMoment", {
@@ -156,6 +220,7 @@ export const BackupMoment: MessageCodec<BackupMoment> = message("BackupMoment", 
   votes: uint,
   sizeBytes: uint53,
   unusedBytes: uint53,
+  counters: IdCounters,
 });
 
 /** A dataset whose name or properties have changed. It has no record if it was destroyed. */
@@ -300,4 +365,6 @@ export const BACKUP_MESSAGE_FORMATS: readonly Format[] = [
   ChangesRequest,
   ChangesPage,
   SaveBackupRequest,
+  ReserveIdsRequest,
+  ResumeBackupRequest,
 ];

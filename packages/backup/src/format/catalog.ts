@@ -3,7 +3,7 @@ import { copyBytes, utf8 } from "@holdfast/environment/internal";
 import type { DatasetInfo } from "@holdfast/item-store";
 import { SavedStore } from "@holdfast/member/internal";
 import { type KeptObject, ObjectHead } from "@holdfast/object-store/internal";
-import { ChangedDataset, NO_PARENT } from "@holdfast/volume/internal";
+import { ChangedDataset, type DatasetRecord, NO_PARENT } from "@holdfast/volume/internal";
 import type { ChainCursor } from "./chain-cursor.ts";
 import { type BackupEntry, keyOf, Section, tailOf, VolumeFacts, wordOf } from "./entries.ts";
 import type { Piece } from "./names.ts";
@@ -13,7 +13,7 @@ import { type BucketAccess, readEntries } from "./piece-file.ts";
 export interface Catalog {
   readonly volume: VolumeFacts | undefined;
   /** In the order of their ids, except that parents come first. */
-  readonly datasets: ReadonlyMap<bigint, DatasetInfo>;
+  readonly datasets: ReadonlyMap<bigint, DatasetInfo & DatasetRecord>;
   /** In the order of their ids, as are their objects. */
   readonly stores: ReadonlyMap<bigint, { readonly state: SavedStore; readonly objects: KeptObject[] }>;
 }
@@ -63,7 +63,7 @@ export function isLive({ datasets, stores }: Catalog, { key, value }: BackupEntr
 
 /** Only a dataset that was moved below a younger one needs a further pass. */
 function withNames(datasets: readonly ChangedDataset[]): Catalog["datasets"] {
-  const named = new Map<bigint, DatasetInfo>();
+  const named = new Map<bigint, DatasetInfo & DatasetRecord>();
   for (let count = -1; count < named.size;) {
     count = named.size;
     for (const { id, record, user } of datasets) {

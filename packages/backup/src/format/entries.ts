@@ -7,7 +7,7 @@ import { utf8 } from "@holdfast/environment";
 import type { ChangedEntry } from "@holdfast/item-store";
 import { SavedStore } from "@holdfast/member/internal";
 import { ObjectHead } from "@holdfast/object-store/internal";
-import { ChangedDataset } from "@holdfast/volume/internal";
+import { ChangedDataset, IdCounters } from "@holdfast/volume/internal";
 import {
   binary,
   message,
@@ -44,9 +44,11 @@ export interface VolumeFacts {
   readonly tokenEpoch: bigint;
   /** A restored volume takes this over, so that it does not shorten the history. */
   readonly keepMs?: number | undefined;
+  /** Absent in pieces of release 0.3.0. */
+  readonly counters?: IdCounters | undefined;
 }
 
-export const VolumeFacts: MessageCodec<VolumeFacts> = message<VolumeFacts>("VolumeFacts", {
+const FIRST_FACTS = {
   fsid: uint64,
   label: string(64),
   votes: uint,
@@ -54,7 +56,18 @@ export const VolumeFacts: MessageCodec<VolumeFacts> = message<VolumeFacts>("Volu
   unusedBytes: uint53,
   tokenEpoch: uint64,
   keepMs: optional(uint53),
-});
+};
+
+const FirstFacts = message<Omit<VolumeFacts, "counters">>("VolumeFacts", FIRST_FACTS);
+const CountedFacts = message<VolumeFacts>("VolumeFacts", { ...FIRST_FACTS, counters: optional(IdCounters) });
+
+/** MessagePack begins an array of seven fields with this byte. */
+const FIRST_FACTS_HEAD = 0x97;
+
+export const VolumeFacts: Pick<MessageCodec<VolumeFacts>, "encode" | "decode"> = {
+  encode: (facts) => (facts.counters === undefined ? FirstFacts : CountedFacts).encode(facts),
+  decode: (bytes) => (bytes[0] === FIRST_FACTS_HEAD ? FirstFacts : CountedFacts).decode(bytes),
+};
 
 /** A range of an object: the bytes themselves, or the blob that has them. */
 export interface ObjectData {

@@ -7,6 +7,7 @@ import { ChainCursor } from "../format/chain-cursor.ts";
 import { type BackupEntry, keyOf, ObjectData, Section, tailOf, wordOf } from "../format/entries.ts";
 import { type Piece, shortHash } from "../format/names.ts";
 import { type BucketAccess, DamagedFileError, readEntries } from "../format/piece-file.ts";
+import type { MomentCatalog } from "./moment-outline.ts";
 
 /** A chain that is being read. */
 interface Reading extends BucketAccess {
@@ -19,12 +20,14 @@ interface Reading extends BucketAccess {
 export async function* backupStream(
   access: BucketAccess,
   chain: readonly Piece[],
+  onCatalog?: (catalog: MomentCatalog) => void,
 ): AsyncGenerator<Uint8Array, void, void> {
   const [cursor, last] = [new ChainCursor(access, chain), chain.at(-1)];
   if (last === undefined) throw new RangeError("a chain needs a base");
   try {
     const { volume, ...catalog } = catalogOf(await readCatalogEntries(cursor));
     if (volume === undefined) throw new DamagedFileError(last.key, "does not describe its volume");
+    onCatalog?.({ ...catalog, volume });
     const stores = [...catalog.stores.values()];
     const datasets = Array.from(catalog.datasets, ([id, info]) => ({
       info,

@@ -3,8 +3,19 @@ import type { Logger } from "@holdfast/environment";
 import { BackupError } from "@holdfast/member";
 import { nodeClock } from "@holdfast/platform-node";
 import { unlessCode } from "@holdfast/platform-node/internal";
+import type { MomentOutline } from "@holdfast/volume-node/internal";
+import { BACKUP_TARGET_LENGTH } from "@holdfast/volume/internal";
 import { readVolumeFacts } from "../format/catalog.ts";
-import { type History, isBlobKey, isoTime, type Moment, momentOfKey, type Piece } from "../format/names.ts";
+import { claimOf } from "../format/claim-names.ts";
+import {
+  type History,
+  isBlobKey,
+  isoTime,
+  type Moment,
+  momentOfKey,
+  type Piece,
+  shortHash,
+} from "../format/names.ts";
 import { type BucketAccess, DamagedFileError } from "../format/piece-file.ts";
 import { branchTest } from "../history/branches.ts";
 import { Chains, listAll, listLevel, listTail, momentsOf } from "../history/chains.ts";
@@ -12,12 +23,13 @@ import type { SenderState } from "../history/sender-state.ts";
 import { backupStream } from "./backup-stream.ts";
 import { chooseHistory, type MomentChoice } from "./choose-history.ts";
 import { findMoment } from "./find-moment.ts";
+import { outlineOf } from "./moment-outline.ts";
 
 /** A moment as the bytes of a backup file. */
 export interface FoundMoment {
   readonly timeMs: number;
-  /** Each call reads the moment from the bucket. */
-  readonly read: () => AsyncIterable<Uint8Array>;
+  /** Each call reads the moment from the bucket. It calls `onOutline` before the first bytes. */
+  readonly read: (onOutline?: (outline: MomentOutline) => void) => AsyncIterable<Uint8Array>;
   /** The state with which a volume that is restored from it continues the backup. */
   readonly senderState: string;
   /** The name of the claim that this restore has written. */
@@ -78,10 +90,18 @@ async function attemptMoment<T>(
     if (chain.length === 0)
       chain = new Chains(intact(await listAll(access, history, moment.number), damage)).to(moment);
     if (chain.length === 0) break;
+    // A chain with a damaged file is replaced by a new base.
+    const heir =
+      isNewest && damage.length === 0
+        ? {
+            target: shortHash(access.bucket.address, BACKUP_TARGET_LENGTH),
+            claimNumber: chosen.claim?.number ?? claimOf(moment) + 1,
+          }
+        : undefined;
     try {
       const result = await use({
         timeMs: moment.timeMs,
-        read: backupStream.bind(undefined, access, chain),
+        read: (onOutline) => backupStream(access, chain, (catalog) => onOutline?.(outlineOf(catalog, heir))),
         senderState,
         claim,
       });

@@ -43,7 +43,7 @@ export async function backedUp(settings: Partial<ContinuousBackupOptions> = {}, 
     restored: async (choice: Parameters<typeof withMoment>[1] = {}) => {
       const target = await newFolder();
       const access = { bucket: await openBucket(address), signal: new AbortController().signal, log };
-      await withMoment(access, choice, ({ read }) => restoreVolumeBy({ bytes: read() }, `${target}/`, {}));
+      await withMoment(access, choice, ({ read }) => restoreVolumeBy({ read }, `${target}/`, {}));
       return await openHere(target, { create: false });
     },
   };

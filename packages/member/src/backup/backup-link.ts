@@ -8,7 +8,10 @@ import {
   EMPTY_BODY,
   FlushBackupRequest,
   Refusal,
+  RESERVED_PER_PAGE,
+  ReserveIdsRequest,
   type Respond,
+  ResumeBackupRequest,
   SendOrder,
   StoredBackup,
 } from "@holdfast/volume/internal";
@@ -70,6 +73,19 @@ export class BackupLink {
 
   async record(signal: AbortSignal | undefined): Promise<BackupRecord | undefined> {
     return StoredBackup.decode(await this.server.request(BackupCommand.read, EMPTY_BODY, signal)).record;
+  }
+
+  /** Creates empty datasets, stores and drafts with given ids, in a volume that has none. */
+  async reserve({ counters, entries }: ReserveIdsRequest, signal: AbortSignal | undefined): Promise<void> {
+    for (let from = 0; from < entries.length; from += RESERVED_PER_PAGE) {
+      const page = { counters, entries: entries.slice(from, from + RESERVED_PER_PAGE) };
+      await this.server.request(BackupCommand.reserve, ReserveIdsRequest.encode(page), signal);
+    }
+  }
+
+  /** Makes the next step count from the content that a restore has just received. */
+  async resume(request: ResumeBackupRequest, signal: AbortSignal | undefined): Promise<void> {
+    await this.server.request(BackupCommand.resume, ResumeBackupRequest.encode(request), signal);
   }
 
   /** Forgets the progress and the bookmarks. The next sender finds `state`, and sends everything. */

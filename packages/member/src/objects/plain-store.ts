@@ -33,7 +33,7 @@ import type { DamagedObjectReport } from "@holdfast/volume";
 import { type ObjectClient, refusalError } from "./object-client.ts";
 import { objectInfo, storeInfo } from "./object-info.ts";
 import type { OwnPins } from "./pins.ts";
-import type { RangeOutcome, Uploads } from "./uploads.ts";
+import type { RangeOutcome, Upload, Uploads } from "./uploads.ts";
 import { readByName, streamByName } from "./whole-reads.ts";
 
 /** The parts that all object stores of one member share. */
@@ -71,7 +71,7 @@ export class PlainStore implements ObjectStore {
   async put(
     name: string,
     source: ObjectSource,
-    options: PutOptions & { readonly attributes?: ObjectAttributes } = {},
+    options: PutOptions & Pick<Upload, "attributes" | "reservedDraft"> = {},
   ): Promise<ObjectInfo> {
     const upload = { ...options, store: this.id, place: this.#place(name), isAppend: false };
     return objectInfo(name, await this.#parts.uploads.put(upload, source));

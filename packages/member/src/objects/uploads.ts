@@ -63,6 +63,8 @@ export interface Upload extends PutOptions {
   readonly isAppend: boolean;
   /** For the copy of an object from another volume: stored in place of a new version and time. */
   readonly attributes?: ObjectAttributes;
+  /** An empty draft of this member, whose id the object gets. */
+  readonly reservedDraft?: number | undefined;
 }
 
 /** One member's part of an upload. */
@@ -168,7 +170,7 @@ export class Uploads {
     const { client, link, clock, random, blocks, ended } = this.#ports;
     const { store, place, isAppend, contentType, ifAbsent = false, ifVersion, onProgress } = upload;
     const totalBytes = upload.size === undefined ? undefined : Number(upload.size);
-    let draft = adopted?.id ?? 0;
+    let draft = adopted?.id ?? upload.reservedDraft ?? 0;
     let recordedBytes = adopted?.filledBytes ?? 0;
     let doneBytes = recordedBytes;
     const seen: Pick<UploadTrail, "seenBytes" | "digest" | "sha256"> = trail ?? { seenBytes: 0 };

@@ -10,6 +10,7 @@ import type { PlainStore } from "../objects/plain-store.ts";
 import { type SavedDataset, type SavedStore, wholeStep } from "../backup/backup-format.ts";
 import type { BackupParts } from "../backup/backup-parts.ts";
 import type { OpenBackup } from "../backup/backup-reader.ts";
+import { type Continuation, objectIds, reservedIds } from "./continuation.ts";
 import { formatFilled } from "./format-filled.ts";
 
 /**
@@ -22,6 +23,8 @@ const SNAPSHOT = "restored";
 export interface RestoredBackup extends OpenBackup {
   /** When restoring a continuous backup: the sender's state, with which the new volume continues that backup. */
   readonly senderState?: string | undefined;
+  /** Without it, the new volume begins with a full copy. */
+  readonly continuation?: Continuation | undefined;
 }
 
 /** Formats `ports.device` and fills it. Everything on it is lost. */
@@ -42,11 +45,11 @@ export async function restoreBackup(
   );
 }
 
-async function fill(
-  { member, objects, continuous }: BackupParts<Member>,
-  backup: RestoredBackup,
-): Promise<void> {
-  const { signal } = backup;
+async function fill(parts: BackupParts<Member>, backup: RestoredBackup): Promise<void> {
+  const [{ objects, continuous }, { signal, senderState: state, continuation }] = [parts, backup];
+  if (continuation !== undefined)
+    await continuous.reserve({ ...continuation, entries: reservedIds(continuation) }, signal);
+  const ids = continuation && objectIds(continuation);
   const saved: SavedStore[] = [];
   let stores: Promise<ReadonlyMap<string, PlainStore>> | undefined;
   await backup.read({
@@ -60,16 +63,24 @@ async function fill(
       const store = (await stores).get(storeName);
       if (store === undefined || offset !== 0)
         throw foreignStream("has an object without its store or its beginning");
-      await store.put(name, next(attributes.size), { attributes, size: attributes.size, signal });
+      const reservedDraft = ids?.get(storeName)?.get(name);
+      await store.put(name, next(attributes.size), {
+        attributes,
+        reservedDraft,
+        size: attributes.size,
+        signal,
+      });
     },
-    dataset: (dataset, items) => restoreDataset(member, { ...dataset, items }, signal),
+    dataset: (dataset, items) => restoreDataset(parts, { ...dataset, items }, backup),
   });
   for (const { name, settings } of saved) await objects.putStore(name, settings, { signal });
-  if (backup.senderState !== undefined) await continuous.reset(backup.senderState, signal);
+  if (state === undefined) return;
+  if (continuation === undefined) await continuous.reset(state, signal);
+  else await continuous.resume({ ...continuation, state, createdMs: backup.info.createdMs }, signal);
 }
 
 async function restoreDataset(
-  member: Member,
+  { member, directory }: BackupParts<Member>,
   {
     name,
     guid,
@@ -78,7 +89,7 @@ async function restoreDataset(
     isReceiving,
     items,
   }: SavedDataset & { readonly items: FrameReader },
-  signal: AbortSignal | undefined,
+  { signal, continuation }: RestoredBackup,
 ): Promise<void> {
   await receiveItems(member, items, {
     dataset: name,
@@ -88,10 +99,11 @@ async function restoreDataset(
   });
   const dataset = await member.dataset(name, signal);
   await dataset.destroySnapshot(SNAPSHOT, { signal });
+  const { id, user } = await dataset.info({ signal });
+  // X8: the promotion skips the ids that the original may have allocated since the backup. A continuation has skipped them already.
+  if (!isReceiving || isPlaceholder)
+    await directory.promote({ id, name, keepsIds: continuation !== undefined }, signal);
   // A promotion removes the mark of an unfinished run, which a placeholder must keep.
-  const user = isPlaceholder ? (await dataset.info({ signal })).user : {};
-  // X8: the promotion skips the ids that the original may have allocated since the backup.
-  if (!isReceiving || isPlaceholder) await dataset.promote({ force: true, signal });
   if (isReadOnly || isPlaceholder)
-    await dataset.setProperties({ isReadOnly, isPlaceholder, user }, { signal });
+    await dataset.setProperties({ isReadOnly, isPlaceholder, user: isPlaceholder ? user : {} }, { signal });
 }

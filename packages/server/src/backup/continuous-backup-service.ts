@@ -15,6 +15,8 @@ import {
   FlushBackupRequest,
   NoSpaceError,
   Refusal,
+  ReserveIdsRequest,
+  ResumeBackupRequest,
   SaveBackupRequest,
   StoredBackup,
   wallTime,
@@ -27,6 +29,7 @@ import { Writers } from "../snapshots/writers.ts";
 import { baseRemovals, commitEdits } from "./backup-bases.ts";
 import { BackupSchedule, type RoundResult } from "./backup-schedule.ts";
 import { lagOf } from "./backup-status.ts";
+import { reservations, resumption } from "./continuation.ts";
 import { Moments, type TakenMoment } from "./moments.ts";
 import { type Sender, Senders } from "./senders.ts";
 import { UnsentChanges } from "./unsent-changes.ts";
@@ -43,6 +46,8 @@ export class ContinuousBackupService implements Service {
     [BackupCommand.changes, (_rid, body) => this.#listChanges(ChangesRequest.decode(body))],
     [BackupCommand.save, (_rid, body) => this.#save(SaveBackupRequest.decode(body))],
     [BackupCommand.awaitUnsent, (rid) => this.#awaitUnsent(rid)],
+    [BackupCommand.reserve, (rid, body) => this.#reserve(rid, ReserveIdsRequest.decode(body))],
+    [BackupCommand.resume, (_rid, body) => this.#resume(ResumeBackupRequest.decode(body))],
   ]);
   readonly #context: ServiceContext;
   readonly #unsent: UnsentChanges = new UnsentChanges();
@@ -199,6 +204,20 @@ export class ContinuousBackupService implements Service {
       await commitEdits(committer, await committer.read(baseRemovals));
       compactor.lookForWork();
       this.#changed();
+      return EMPTY_BODY;
+    });
+  }
+
+  async #reserve(rid: bigint, request: ReserveIdsRequest): Promise<Uint8Array> {
+    await commitEdits(this.#context.committer, reservations(rid, request));
+    return EMPTY_BODY;
+  }
+
+  #resume(request: ResumeBackupRequest): Promise<Uint8Array> {
+    const { committer } = this.#context;
+    return this.#mutex.run(async () => {
+      await commitEdits(committer, await committer.read((trees) => resumption(trees, request)));
+      this.#record = await this.#readRecord();
       return EMPTY_BODY;
     });
   }

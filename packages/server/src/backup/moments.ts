@@ -157,7 +157,11 @@ export class Moments {
     compactor.assumeSnapshot({ cut, datasets: written });
     this.#keeper = rid;
     objects.commits.keeps.begin(rid, { keep: KEEP, bound: 0 });
-    objects.commits.keeps.narrow(rid, { keep: KEEP, bound: (await trees.objects.ledger.totals()).lastId });
+    const [{ lastId }, { nextDataset, namesVersion }] = [
+      await trees.objects.ledger.totals(),
+      await datasets.ledger(),
+    ];
+    objects.commits.keeps.narrow(rid, { keep: KEEP, bound: lastId });
     const stores = new Set(listsAll ? (await trees.objects.stores.list()).map(({ id }) => id) : []);
     return {
       cut,
@@ -169,7 +173,8 @@ export class Moments {
         listsAll ? { datasets: written, stores, objects: new Map() } : unsent.earlier,
       ),
       creation: await datasets.takeCreation(),
-      namesVersion: (await datasets.ledger()).namesVersion,
+      namesVersion,
+      counters: { nextDataset, lastObject: lastId },
       tokenEpoch: state.tokenEpoch ?? 0n,
       votes: state.votes,
       sizeBytes: Number(geometry.layout.blockCount) * BLOCK_BYTES,

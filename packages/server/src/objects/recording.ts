@@ -85,7 +85,11 @@ export async function draftOf(
 
 /** An empty object with a new id. */
 export async function newHead(tree: ObjectTree, store: number): Promise<ObjectHead> {
-  const id = await tree.ledger.nextId();
+  return emptyHead({ id: await tree.ledger.nextId(), store });
+}
+
+/** An object without bytes or a name. */
+export function emptyHead({ id, store }: Pick<ObjectHead, "id" | "store">): ObjectHead {
   const attributes = { size: 0, version: "", modifiedMs: 0 };
   return { id, store, attributes, filledBytes: 0, blocks: 0, isNamed: false, isCached: false, usedMs: 0 };
 }

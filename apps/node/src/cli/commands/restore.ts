@@ -71,7 +71,11 @@ export async function runRestore(
       }
       const options = { ...empty, ...given, ...(empty && { isForced: true }), signal };
       return await withByteProgress("restore", source, (report) =>
-        restoreVolumeBy({ bytes: backup.chunks(report), senderState: backup.senderState }, url, options),
+        restoreVolumeBy(
+          { read: (onOutline) => backup.chunks(report, onOutline), senderState: backup.senderState },
+          url,
+          options,
+        ),
       );
     });
   }).catch((error: unknown) => {

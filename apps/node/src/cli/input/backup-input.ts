@@ -2,6 +2,7 @@
 import type { MomentChoice } from "@holdfast/backup/internal";
 import { MIB } from "@holdfast/environment/internal";
 import type { ObjectProgress } from "@holdfast/object-store";
+import type { MomentOutline } from "@holdfast/volume-node/internal";
 import { byteCounter, type ProgressStyle } from "../output/byte-progress.ts";
 import { openFileInput } from "./file-input.ts";
 
@@ -14,7 +15,10 @@ export interface BackupSource extends ProgressStyle {
 
 /** A backup as the bytes of a file. */
 export interface BackupBytes {
-  readonly chunks: (report: (progress: ObjectProgress) => void) => AsyncIterable<Uint8Array>;
+  readonly chunks: (
+    report: (progress: ObjectProgress) => void,
+    onOutline?: (outline: MomentOutline) => void,
+  ) => AsyncIterable<Uint8Array>;
   readonly senderState?: string;
 }
 
@@ -48,9 +52,9 @@ export async function openBackupInput({ path, moment, isJson }: BackupSource): P
       const result = await withMoment(access, moment, (found) =>
         use({
           senderState: found.senderState,
-          chunks(report) {
+          chunks(report, onOutline) {
             count = byteCounter(report);
-            return found.read();
+            return found.read(onOutline);
           },
         }),
       );

@@ -40,6 +40,12 @@ export class Ledger {
     return lastId;
   }
 
+  /** Makes all later ids greater than `lastId`. */
+  async skipIds(lastId: number): Promise<void> {
+    const totals = await this.totals();
+    if (lastId > totals.lastId) await this.#tree.put(TOTALS_KEY, ObjectTotals.encode({ ...totals, lastId }));
+  }
+
   /** Counts blocks that objects have gained (1) or lost (-1). */
   async count(extent: Extent, sign: 1 | -1): Promise<void> {
     if (extent.lengthBlocks === 0) return;
