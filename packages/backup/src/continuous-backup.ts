@@ -4,11 +4,11 @@ import { Readable } from "node:stream";
 import { BackupError, type BackupParts, type Member } from "@holdfast/member/internal";
 import type { Volume } from "@holdfast/volume-node";
 import { backupPartsOf, flushBackup } from "@holdfast/volume-node/internal";
-import { BACKUP_TARGET_LENGTH, type BackupOffer } from "@holdfast/volume/internal";
+import type { BackupOffer } from "@holdfast/volume/internal";
 import type { Bucket } from "./buckets/bucket.ts";
 import { claimOf, newOwner } from "./format/claim-names.ts";
-import { shortHash } from "./format/names.ts";
 import type { BucketAccess } from "./format/piece-file.ts";
+import { targetOf } from "./format/target.ts";
 import { takeClaim } from "./history/claims.ts";
 import { parseState, type SenderState } from "./history/sender-state.ts";
 import { surveyAddress } from "./history/survey.ts";
@@ -64,7 +64,7 @@ export class ContinuousBackup {
     this.#settings = settings;
     this.#ownership = new Ownership(settings.url, settings.claim);
     this.#offer = {
-      target: shortHash(bucket.address, BACKUP_TARGET_LENGTH),
+      ...targetOf(bucket),
       everyMs: Math.ceil(settings.everyMs ?? EVERY_MS),
       // Neither messages nor JSON can hold Infinity.
       keepMs: settings.keepMs && Math.min(Math.ceil(settings.keepMs), Number.MAX_SAFE_INTEGER),

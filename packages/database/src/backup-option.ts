@@ -7,12 +7,15 @@ import {
   type Logger,
   numberIn,
   type OptionChecks,
+  pathOperand,
   strictOptionsOf,
+  suggestedCommand,
+  withoutSecrets,
   wrongType,
 } from "@holdfast/environment/internal";
 import { processWarnings } from "@holdfast/platform-node/internal";
 import { restoreVolumeBy } from "@holdfast/volume-node/internal";
-import { FOLDER_LABEL } from "@holdfast/volume/internal";
+import { FOLDER_LABEL, VolumeError } from "@holdfast/volume/internal";
 
 /** The settings of a continuous backup. */
 export interface ContinuousBackupOptions {
@@ -73,6 +76,23 @@ export class BackupOption {
       address,
       log,
     });
+  }
+
+  /** False if the address is empty. */
+  exists(signal: AbortSignal = new AbortController().signal): Promise<boolean> {
+    return this.#code.hasBackup({ bucket: this.bucket, signal });
+  }
+
+  /** `open` never writes to a disk that has no volume, because it may be the wrong disk. */
+  blankDiskError(url: string, cause: unknown): VolumeError {
+    const disk = withoutSecrets(url);
+    const command = suggestedCommand(["holdfast", "restore", this.bucket.address, pathOperand(disk)]);
+    return new VolumeError(
+      "ERR_HOLDFAST_NOT_A_VOLUME",
+      `${disk} is not a Holdfast volume: check the path. If it replaces a lost disk, run \`${command}\`. Only a new database needs "holdfast mkfs"`,
+      disk,
+      { cause },
+    );
   }
 
   /** Restores the newest moment into the empty draft of a folder's volume. False if the bucket holds no backup. */

@@ -2,23 +2,19 @@
  * Creates the volume in a folder, if the folder has none.
  *
  * A new volume is made as a draft with a unique name, and then linked to its final name. link(2) replaces nothing, so one of several
- * processes wins, and no process sees half a volume. Waiting for another process's draft is only an optimisation.
+ * processes wins, and no process sees half a volume.
  */
-import { statfs, utimes, writeFile } from "node:fs/promises";
+import { statfs } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { hasCode, sleep, VOLUME_MODE } from "@holdfast/environment/internal";
-import { clearInterval, setInterval } from "@holdfast/environment/real-time";
-import { link, rename, rm } from "@holdfast/host/internal";
-import { nodeClock } from "@holdfast/platform-node";
+import { hasCode } from "@holdfast/environment/internal";
+import { link, rename } from "@holdfast/host/internal";
 import { formatSize } from "@holdfast/text";
 import {
-  draftsIn,
   FIRST_SIZE_BYTES,
   handOver,
   ignoreForGit,
   makeFolder,
   makeVolumeBy,
-  newDraftPath,
   statOf,
   syncFolder,
   VOLUME_NAME,
@@ -26,18 +22,12 @@ import {
 import { FOLDER_LABEL } from "@holdfast/volume/internal";
 import type { BackupOption } from "./backup-option.ts";
 import { warnOfBuildOutput } from "./build-output.ts";
+import { createInTurn } from "./creation-turn.ts";
 import { LocationError } from "./errors.ts";
-
-/** Another process's draft counts as abandoned when it has not been modified for this long. */
-const DRAFT_SILENCE_MS = 3000;
-
-/** Bounds of the growing pause between polls. Many processes that poll often would take the processor from the one that writes. */
-const POLL_MS_MIN = 20;
-const POLL_MS_MAX = 500;
 
 /** How a missing volume is made. */
 export interface Creation {
-  /** If false, a missing volume is not created. */
+  /** If false, a missing volume may be restored, but no empty one is created. */
   readonly create: boolean;
   readonly readOnly?: boolean;
   readonly sizeBytes: number;
@@ -56,11 +46,16 @@ export async function prepareFolder(path: string, creation: Creation): Promise<b
   let isNew = false;
   if ((await statOf(file)) === undefined) {
     if ((await statOf(join(path, "CURRENT"))) !== undefined) throw new LocationError(path, "leveldb");
-    if (!creation.create) throw new LocationError(path, "missing");
+    const { backup, signal } = creation;
+    if (!creation.create && (await backup?.exists(signal)) !== true) throw missingError(path, backup);
     await makeFolder(path);
-    isNew = await create(file, creation);
+    isNew = await createInTurn(file, {
+      restores: backup !== undefined,
+      create: (draft) => create(draft, file, creation),
+      signal,
+    });
     if (isNew) warnOfBuildOutput(path);
-    if (isNew) creation.backup?.reportRestore();
+    if (isNew) backup?.reportRestore();
   }
   // Every process syncs the folder, because the creator may have been killed before doing so.
   if (creation.readOnly !== true) await syncFolder(path);
@@ -68,35 +63,28 @@ export async function prepareFolder(path: string, creation: Creation): Promise<b
 }
 
 /** Creates the volume file. Returns false if another process created it first. */
-async function create(file: string, { sizeBytes, backup, signal }: Creation): Promise<boolean> {
-  const draft = newDraftPath(dirname(file));
-  // Sets the final mode at once: a later change does not affect descriptors that are already open.
-  await writeFile(draft, "", { mode: VOLUME_MODE });
-  // Touches the draft so that it does not look abandoned while a restore waits for its bucket. If that fails, another
-  // process merely starts a draft too.
-  const touching = backup && setInterval(() => void Promise.allSettled([touch(draft)]), DRAFT_SILENCE_MS / 6);
-  try {
-    await handOver(draft);
-    for (let ms = POLL_MS_MIN; await isBehindAnother(draft); ms = Math.min(POLL_MS_MAX, 1.5 * ms))
-      await sleep(nodeClock, ms, signal);
-    if ((await statOf(file)) !== undefined) return false;
-    await checkRoom(dirname(file), sizeBytes);
-    if ((await backup?.restoreInto(draft, signal)) !== true)
-      await makeVolumeBy(
-        draft,
-        { sizeBytes, label: FOLDER_LABEL, ...(signal === undefined ? {} : { signal }) },
-        { isDraft: true },
-      );
-    await ignoreForGit(file);
-    return await isNamed(draft, file);
-  } catch (error) {
-    // The winner has taken the name, or has removed this draft.
-    if ((await statOf(file)) !== undefined) return false;
-    throw error;
-  } finally {
-    clearInterval(touching);
-    await rm(draft, { force: true });
+async function create(draft: string, file: string, creation: Creation): Promise<boolean> {
+  const { sizeBytes, backup, signal } = creation;
+  await handOver(draft);
+  await checkRoom(dirname(file), sizeBytes);
+  if ((await backup?.restoreInto(draft, signal)) !== true) {
+    if (!creation.create) throw missingError(dirname(file), backup);
+    await makeVolumeBy(
+      draft,
+      { sizeBytes, label: FOLDER_LABEL, ...(signal === undefined ? {} : { signal }) },
+      { isDraft: true },
+    );
   }
+  await ignoreForGit(file);
+  return await isNamed(draft, file);
+}
+
+function missingError(path: string, backup: BackupOption | undefined): LocationError {
+  return new LocationError(
+    path,
+    "missing",
+    backup && new Error(`${backup.bucket.address} holds no backup to restore: check the address`),
+  );
 }
 
 /**
@@ -121,16 +109,4 @@ async function checkRoom(folder: string, sizeBytes: number): Promise<void> {
   if (sizeBytes !== FIRST_SIZE_BYTES || blocks === 0 || bavail * bsize >= sizeBytes) return;
   const lack = `a new database needs ${formatSize(sizeBytes)}, and the file system has ${formatSize(bavail * bsize)} free`;
   throw new LocationError(folder, "unusable", new Error(lack));
-}
-
-async function isBehindAnother(own: string): Promise<boolean> {
-  const earlier = (await draftsIn(dirname(own))).filter((draft) => draft < own);
-  const all = await Promise.all(earlier.map(statOf));
-  const nowMs = nodeClock.wallMs();
-  return all.some((facts) => facts !== undefined && Math.abs(nowMs - facts.mtimeMs) < DRAFT_SILENCE_MS);
-}
-
-function touch(path: string): Promise<void> {
-  const seconds = nodeClock.wallMs() / 1000;
-  return utimes(path, seconds, seconds);
 }

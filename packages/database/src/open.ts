@@ -65,7 +65,8 @@ async function openLocation<T>(
   for (let attempt = 1; ; attempt += 1) {
     let isFound = false;
     try {
-      return await openWithRoom(location, { ...creation, create: create && attempt === 1 }, (found) => {
+      const allowed = attempt === 1 ? creation : { ...creation, create: false, backup: undefined };
+      return await openWithRoom(location, allowed, (found) => {
         isFound = true;
         return openFound(found, options, backup);
       });
@@ -100,7 +101,9 @@ async function openFound<T>(
   } catch (error) {
     // The first error is more useful than one from closing.
     await Promise.allSettled([scope.close({})]);
-    throw error;
+    throw backup !== undefined && hasCode(error, "ERR_HOLDFAST_NOT_A_VOLUME")
+      ? backup.blankDiskError(found.url, error)
+      : error;
   }
 }
 

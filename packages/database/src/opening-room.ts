@@ -43,7 +43,7 @@ function lackNow(): string | undefined {
 
 async function findOpen(location: string | URL, creation: Creation, lack: string): Promise<FoundVolume> {
   try {
-    const found = await findVolume(location, { ...creation, create: false });
+    const found = await findVolume(location, { ...creation, create: false, backup: undefined });
     if (SharedVolume.has(found)) return found;
   } catch (error) {
     if (!hasCode(error, "ERR_HOLDFAST_LOCATION")) throw error;

@@ -25,7 +25,12 @@ import {
   uint53,
   uint64,
 } from "@holdfast/wire-format/internal";
-import { BACKUP_STATE_BYTES_MAX, BACKUP_TARGET_LENGTH, BackupRecord } from "./datasets/backup-table.ts";
+import {
+  BACKUP_ADDRESS_LENGTH_MAX,
+  BACKUP_STATE_BYTES_MAX,
+  BACKUP_TARGET_LENGTH,
+  BackupRecord,
+} from "./datasets/backup-table.ts";
 import { DatasetRecord } from "./datasets/dataset-records.ts";
 
 /** The server sends `send`. A sender uses `begin` to `save` while it executes that order. */
@@ -60,12 +65,16 @@ export interface WriteNotice {
 
 export const WriteNotice: MessageCodec<WriteNotice> = message("WriteNotice", { dataset: uint64, cut: uint });
 
+const address = optional(utf8Text(3 * BACKUP_ADDRESS_LENGTH_MAX));
+
 /** A member is ready to be the sender. */
 export interface BackupOffer extends Pick<BackupRecord, "target" | "everyMs"> {
+  readonly address?: string | undefined;
   readonly keepMs?: number | undefined;
 }
 
 export const BackupOffer: MessageCodec<BackupOffer> = message<BackupOffer>("BackupOffer", {
+  address,
   target: string(BACKUP_TARGET_LENGTH),
   everyMs: uint53,
   keepMs: optional(uint53),
@@ -190,10 +199,12 @@ export const ReserveIdsRequest: MessageCodec<ReserveIdsRequest> = message("Reser
 
 /** Says that the target has the present content, as its moment of the time `createdMs`. */
 export interface ResumeBackupRequest extends Pick<BackupRecord, "target" | "state"> {
+  readonly address?: string | undefined;
   readonly createdMs: number;
 }
 
 export const ResumeBackupRequest: MessageCodec<ResumeBackupRequest> = message("ResumeBackupRequest", {
+  address,
   target: string(BACKUP_TARGET_LENGTH),
   state: utf8Text(BACKUP_STATE_BYTES_MAX),
   createdMs: uint53,
@@ -330,6 +341,8 @@ export const SaveBackupRequest: MessageCodec<SaveBackupRequest> = message("SaveB
 
 /** The state of a continuous backup. */
 export interface ContinuousBackupStatus {
+  /** The bucket or folder, without credentials. Absent if only an earlier release has sent there. */
+  readonly address?: string | undefined;
   /** The interval in milliseconds; 0 if single commands send the backup. */
   readonly everyMs: number;
   /** The age of the oldest write that the backup may lack, in milliseconds; 0 if it has all. */
@@ -347,6 +360,7 @@ export const ContinuousBackupStatus: MessageCodec<ContinuousBackupStatus> = mess
   {
     everyMs: uint53,
     lagMs: uint53,
+    address,
     isLate: bool,
     hasSender: bool,
     problem: optional(BackupProblem),

@@ -1,9 +1,9 @@
 /* The continuous backups of a release are restored and continued. `make-bucket.mjs` and `make-histories.mjs` say what they hold. */
-import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { text } from "node:stream/consumers";
 import { brotliDecompressSync } from "node:zlib";
-import { openHere } from "@holdfast/database/test/stage";
+import { all, openHere } from "@holdfast/database/test/stage";
 import { SILENT_LOGGER } from "@holdfast/environment";
 import { newFolder } from "@holdfast/workplace";
 import { describe, expect, test } from "vitest";
@@ -53,6 +53,26 @@ test("a database of format 6 goes on with its backup", async () => {
   await db.close();
 
   expect(await (await openHere(await newFolder(), { backup })).get("count")).toBe(35);
+});
+
+test("a restored database continues a chain of format 6, without the items of its destroyed dataset", async () => {
+  const backup = await bucketWithout(/follows/);
+  const bases = () =>
+    readdirSync(backup, { recursive: true, encoding: "utf8" }).filter((key) => key.includes("/base/"));
+  const before = bases();
+  const db = await openHere(await newFolder(), { backup: { address: backup, keepMs: Infinity } });
+
+  await (await db.dataset("new")).put("only", 1);
+  await (await db.objects("files")).append("log", " today");
+  await (await db.objects("files")).put("new", "bytes");
+  await db.flushBackup();
+  await db.close();
+
+  expect(bases()).toEqual(before);
+  const heir = await openHere(await newFolder(), { backup });
+  expect(await all((await heir.dataset("new")).scan())).toMatchObject([{ key: "only" }]);
+  expect(await text((await heir.objects("files")).stream("log"))).toMatch(/xend today$/);
+  expect(await text((await heir.objects("files")).stream("new"))).toBe("bytes");
 });
 
 describe("in a backup of format 6 with a history of each kind", () => {

@@ -4,19 +4,11 @@ import { BackupError } from "@holdfast/member";
 import { nodeClock } from "@holdfast/platform-node";
 import { unlessCode } from "@holdfast/platform-node/internal";
 import type { MomentOutline } from "@holdfast/volume-node/internal";
-import { BACKUP_TARGET_LENGTH } from "@holdfast/volume/internal";
 import { readVolumeFacts } from "../format/catalog.ts";
 import { claimOf } from "../format/claim-names.ts";
-import {
-  type History,
-  isBlobKey,
-  isoTime,
-  type Moment,
-  momentOfKey,
-  type Piece,
-  shortHash,
-} from "../format/names.ts";
+import { type History, isBlobKey, isoTime, type Moment, momentOfKey, type Piece } from "../format/names.ts";
 import { type BucketAccess, DamagedFileError } from "../format/piece-file.ts";
+import { targetOf } from "../format/target.ts";
 import { branchTest } from "../history/branches.ts";
 import { Chains, listAll, listLevel, listTail, momentsOf } from "../history/chains.ts";
 import type { SenderState } from "../history/sender-state.ts";
@@ -94,7 +86,7 @@ async function attemptMoment<T>(
     const heir =
       isNewest && damage.length === 0
         ? {
-            target: shortHash(access.bucket.address, BACKUP_TARGET_LENGTH),
+            ...targetOf(access.bucket),
             claimNumber: chosen.claim?.number ?? claimOf(moment) + 1,
           }
         : undefined;

@@ -12,6 +12,7 @@ import type { SavedStore } from "../backup/backup-format.ts";
 export interface Continuation {
   /** The hash of the address. */
   readonly target: string;
+  readonly address: string;
   /** The number of the claim under which the volume is expected to send. */
   readonly claimNumber: number;
   readonly counters: IdCounters;

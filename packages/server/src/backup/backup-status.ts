@@ -20,5 +20,10 @@ export async function backupStatusAtRest(
   nowMs: number,
 ): Promise<ContinuousBackupStatus | undefined> {
   const { target = "", everyMs = 0, unsentSinceMs: sinceMs } = (await datasets.backup.read()) ?? {};
-  return target === "" ? undefined : { ...lagOf({ everyMs, sinceMs }, nowMs), hasSender: false };
+  if (target === "") return undefined;
+  return {
+    address: await datasets.backup.addressOf(target),
+    ...lagOf({ everyMs, sinceMs }, nowMs),
+    hasSender: false,
+  };
 }

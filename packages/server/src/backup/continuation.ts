@@ -46,6 +46,8 @@ export async function resumption(trees: VolumeTrees, request: ResumeBackupReques
     );
   edits.push(async (later) => {
     await later.datasets.backup.write({ target: request.target, state: request.state, everyMs: 0, cut });
+    if (request.address !== undefined)
+      await later.datasets.backup.setAddress(request.target, request.address);
     later.amend({ lastBackupMs: Math.max(1, request.createdMs) });
   });
   return edits;

@@ -62,6 +62,8 @@ export class ContinuousBackupService implements Service {
   #loaded: Promise<void> | undefined;
   /** The backup's record as of the end of the last round. */
   #record: BackupRecord | undefined;
+  /** The address of the record's target. */
+  #address: string | undefined;
 
   constructor(context: ServiceContext) {
     this.#context = context;
@@ -112,7 +114,12 @@ export class ContinuousBackupService implements Service {
     const { target = "", everyMs = 0 } = sender?.offer ?? this.#record ?? {};
     if (target === "") return undefined;
     const lag = lagOf({ everyMs, sinceMs: this.#unsent.sinceMs }, this.#wallMs());
-    return { ...lag, hasSender: sender !== undefined, problem: this.#schedule.problem };
+    return {
+      ...lag,
+      address: sender?.offer.address ?? this.#address,
+      hasSender: sender !== undefined,
+      problem: this.#schedule.problem,
+    };
   }
 
   close(error: unknown): void {
@@ -125,6 +132,7 @@ export class ContinuousBackupService implements Service {
   async #load(trees: VolumeTrees): Promise<void> {
     const [{ backup }, unsent] = [trees.datasets, this.#unsent];
     this.#record = await backup.read();
+    this.#address = this.#record && (await backup.addressOf(this.#record.target));
     unsent.noteUnknownWrites(trees.state.cut);
     unsent.earlier.isIncomplete = await backup.hasChanges();
     unsent.sinceMs = this.#record?.unsentSinceMs ?? this.#wallMs();
@@ -229,6 +237,7 @@ export class ContinuousBackupService implements Service {
     await this.#mutex.run(() =>
       this.#tidy(async () => {
         const record = (this.#record = await this.#readRecord());
+        if (record?.target === sender.offer.target) this.#address = sender.offer.address;
         isSent = (record?.cut ?? 0) > (before?.cut ?? 0);
         await this.#moments.release();
         if (isSent) return;

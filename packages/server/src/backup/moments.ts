@@ -144,6 +144,7 @@ export class Moments {
     // Another target may lack the last moment.
     const record = { state: "", ...former, ...offer, cut: former?.target === offer.target ? former.cut : 0 };
     await datasets.backup.write(record);
+    if (offer.address !== undefined) await datasets.backup.setAddress(offer.target, offer.address);
     const [cut, sentCut] = [state.cut + 1, isWhole ? 0 : record.cut];
     // U8: a member learns the cut with the manifest, before it uses a later grant.
     trees.amend({ cut, manifestVersion: state.manifestVersion + 1n });

@@ -8,8 +8,12 @@ import type { ContinuousBackupStatus, StatusReply } from "@holdfast/volume/inter
 import { locationOf } from "../files/volume-in-folder.ts";
 import type { BackupOverview } from "./overview.ts";
 
-/** The status without the message of its problem. */
-export function backupOverviewOf({ problem, ...status }: ContinuousBackupStatus): BackupOverview {
+/** The status without its address and the message of its problem. */
+export function backupOverviewOf({
+  problem,
+  address: _address,
+  ...status
+}: ContinuousBackupStatus): BackupOverview {
   return { ...status, ...(problem && { problem: { code: problem.code } }) };
 }
 

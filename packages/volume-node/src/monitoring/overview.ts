@@ -175,6 +175,6 @@ export interface CacheOverview extends Omit<CacheStatus, "origin" | "maxAgeMs" |
 }
 
 /** The status of a continuous backup, with only the code of its problem. */
-export interface BackupOverview extends Omit<ContinuousBackupStatus, "problem"> {
+export interface BackupOverview extends Omit<ContinuousBackupStatus, "address" | "problem"> {
   readonly problem?: { readonly code: string } | undefined;
 }

@@ -1,4 +1,5 @@
 /* What the datasets tree records of a continuous backup (docs/formats/continuous-backup.md). */
+import { utf8 } from "@holdfast/environment";
 import { temporarySnapshotName } from "@holdfast/item-store/internal";
 import { type ObjectHead, utf8Text } from "@holdfast/object-store/internal";
 import { message, type MessageCodec, optional, string, uint, uint53 } from "@holdfast/wire-format/internal";
@@ -9,6 +10,9 @@ export const BACKUP_TARGET_LENGTH = 16;
 
 /** The record must fit one value of the tree. */
 export const BACKUP_STATE_BYTES_MAX = 900;
+
+/** A status shows this many characters of an address. They fit one value of the tree. */
+export const BACKUP_ADDRESS_LENGTH_MAX = 280;
 
 /** The snapshot of a moment that is being sent. */
 export const BACKUP_SNAPSHOT: string = temporarySnapshotName("continuous", 0n, 0);
@@ -53,6 +57,9 @@ const RECORD = [0];
 /** This entry exists while changes of metadata are unsent. Without it, a new server need not have all objects compared. */
 const CHANGED = [1];
 
+/** The hash of the target, followed by its address. Release 0.3.0 ignores this entry, and may change the target without it. */
+const ADDRESS = [2];
+
 /** The record of the backup, and the mark of unsent metadata. */
 export class BackupTable {
   /** Called within each change of metadata, which may still be undone. */
@@ -69,9 +76,21 @@ export class BackupTable {
   }
 
   async write(record: BackupRecord | undefined): Promise<void> {
+    if (!record?.target) await this.#section.delete(ADDRESS);
     await (record === undefined
       ? this.#section.delete(RECORD)
       : this.#section.put(RECORD, BackupRecord.encode(record)));
+  }
+
+  /** The address of a target, if it is recorded. */
+  async addressOf(target: string): Promise<string | undefined> {
+    const value = await this.#section.get(ADDRESS);
+    const text = value && utf8.decode(value);
+    return text?.startsWith(target) === true ? text.slice(target.length) : undefined;
+  }
+
+  async setAddress(target: string, address: string): Promise<void> {
+    await this.#section.put(ADDRESS, utf8.encode(target + address));
   }
 
   /** Does nothing on a volume without a continuous backup. */

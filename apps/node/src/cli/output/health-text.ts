@@ -11,7 +11,7 @@ export interface Health extends Pick<
 > {
   readonly processes: readonly (Pick<ProcessStatus, "isConnected"> & Partial<ProcessDurability>)[];
   readonly lastBackupMs?: number | undefined;
-  readonly backup?: Overview["backup"];
+  readonly backup?: (NonNullable<Overview["backup"]> & { readonly address?: string | undefined }) | undefined;
 }
 
 /** Health, size, processes, queues, backup and errors. */
@@ -27,6 +27,7 @@ export function healthLines(health: Health, nowMs: number): readonly string[] {
     ...durabilityLines(processes),
     ...queuesLines(health.queues ?? []),
     `backup    ${lastBackupMs === undefined ? "none recorded" : `${ago(lastBackupMs)}, at ${timeText(lastBackupMs)}`}${backup === undefined ? "" : `; ${backupStateText(backup)}`}`,
+    ...(backup?.address === undefined ? [] : [`  to ${backup.address}`]),
     `errors    ${recentErrors.reduce((sum, { count }) => sum + count, 0) || "none"} recently`,
     ...recentErrors.map(
       ({ timeMs, event, message, count }) =>

@@ -1,6 +1,6 @@
 import { randomBytes } from "node:crypto";
 import { existsSync } from "node:fs";
-import { rename, rm, truncate } from "node:fs/promises";
+import { rename, rm, truncate, writeFile } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { backedUp } from "@holdfast/database/test/backup/stage";
 import { openHere } from "@holdfast/database/test/stage";
@@ -171,6 +171,33 @@ test("a backup without a sender is a problem until it is forgotten, and its lag 
   expect(await json("backup", folder, "--forget")).toMatchObject({ isForgotten: true });
 
   expect(await (await openHere(folder)).status()).not.toHaveProperty("backup");
+});
+
+test("the status shows the address: with a sender, at rest and without a sender", async () => {
+  const { db, folder, address } = await backedUp();
+  expect((await db.status()).backup?.address).toContain(address);
+  await db.close();
+
+  expect((await runHere(["status", folder])).stdout).toContain(`\n  to ${address}`);
+  expect((await (await openHere(folder)).status()).backup?.address).toContain(address);
+});
+
+test("the advice for a blank disk brings the data back, and its backup goes on without a full copy", async () => {
+  const { db, folder, address, files, reopen } = await threeSteps();
+  await db.close();
+  await rm(folder, { recursive: true });
+  const disk = join(dirname(folder), "blank.img");
+  await writeFile(disk, Buffer.alloc(16 << 20));
+
+  const message = await reopen(disk).then(() => "", String);
+  const [, command = ""] = /`holdfast (restore .*)`/.exec(message) ?? [];
+  await json(...command.split(" "));
+
+  const heir = await reopen(disk);
+  await heir.increment("n");
+  await heir.flushBackup();
+  expect(await restored(address)).toBe(4);
+  expect(await files("base")).toHaveLength(1);
 });
 
 test("an outage shows in the status, and without its address on the page and in the metrics", async () => {
