@@ -10,7 +10,7 @@ import {
   type Piece,
 } from "../format/names.ts";
 import type { BucketAccess } from "../format/piece-file.ts";
-import { listTail, momentsOf } from "./chains.ts";
+import { listLevel, listTail, momentsOf } from "./chains.ts";
 import { unclaimedMain } from "./lineage.ts";
 
 /** The end of a history. */
@@ -52,6 +52,12 @@ export async function surveyAddress(access: BucketAccess): Promise<Survey> {
 export async function endOf(access: BucketAccess, history: History): Promise<HistoryEnd> {
   const tail = await listTail(access, history);
   return { history, tail, newest: momentsOf(tail).at(-1) };
+}
+
+/** The levels are listed one after another. So an end lacks the steps that were merged into a base, and pruned, in between. */
+export async function hasLaterBase(access: BucketAccess, { history, newest }: HistoryEnd): Promise<boolean> {
+  const bases = listLevel(access, history, { level: "base", after: newest?.number ?? 0 });
+  return (await bases.next().finally(() => bases.return())).done !== true;
 }
 
 /** It may be the newest history, so passing over it could restore old data. */

@@ -10,6 +10,7 @@ import type { BucketAccess } from "../format/piece-file.ts";
 import { branchId } from "../history/branches.ts";
 import { listClaims, mayHaveEnded, putNote, tryClaim } from "../history/claims.ts";
 import { identityOf, type SenderState } from "../history/sender-state.ts";
+import { hasLaterBase } from "../history/survey.ts";
 import { conflictError, findPosition, type Position } from "./position.ts";
 import { RECLAIM_MS } from "./standing.ts";
 
@@ -121,6 +122,8 @@ export class Ownership {
     // Another sender may have confirmed a step since the last listing.
     const position = await this.locate(access, state);
     if (position.standing !== "owner") return position;
+    const { main } = position.survey;
+    if (main !== undefined && (await hasLaterBase(access, main))) throw new NewClaimError(access);
     this.held = claim.name;
     return { ...position, claim };
   }

@@ -39,7 +39,7 @@ import {
 import { type BucketAccess, DamagedFileError, writeEntries } from "../format/piece-file.ts";
 import { checkBlobs } from "../history/blobs.ts";
 import { findRivals } from "../history/rivals.ts";
-import { parseState, type SenderState } from "../history/sender-state.ts";
+import { identityOf, parseState, type SenderState } from "../history/sender-state.ts";
 import type { Ownership } from "./ownership.ts";
 import { conflictError, type Position } from "./position.ts";
 import { type OrderContext, SourceMoment } from "./source-moment.ts";
@@ -87,6 +87,8 @@ export class Sender implements BackupSender {
   #locatedIn: bigint | undefined;
   #checkAtMs = -Infinity;
   #cancelCheck: Cancel | undefined;
+  /** True if the last complete round has found the address contested. */
+  #wasContested = false;
   #hasLooked = false;
   /** True if the last listing has shown a history because of which a restore would refuse. */
   #hasRival = false;
@@ -145,7 +147,7 @@ export class Sender implements BackupSender {
   }
 
   async #execute(given: SendOrder, signal: AbortSignal): Promise<BackupOutcome> {
-    const [{ order, record, keepMs }, { parts, access, ownership, flush }] = [given, this.#parts];
+    const [{ order, record, keepMs }, { parts, access, ownership }] = [given, this.#parts];
     this.#cancelCheck?.();
     try {
       const stored = parseState(record?.state);
@@ -159,20 +161,26 @@ export class Sender implements BackupSender {
       )
         return {};
       this.#failuresCount += 1;
+      // The server repeats a round only while writes are unsent.
+      if (this.#wasContested) this.#checkAt(nodeClock.now() + CONTESTED_CHECK_MS);
       this.#needsBase ||= error instanceof DamagedFileError;
       const isOfBucket = error instanceof BackupError && !(error instanceof DamagedFileError);
       return isOfBucket || this.#failuresCount >= DISTURBANCES_MAX ? this.#report(error) : {};
     }
     this.#failuresCount = 0;
     const conflict = this.#position && ownership.conflictOf(access, this.#position);
-    // The round reports its own failure.
-    if (this.#position?.standing === "contested")
-      this.#cancelCheck = backgroundClock.at(this.#checkAtMs, () => void Promise.allSettled([flush()]));
+    this.#wasContested = this.#position?.standing === "contested";
+    if (this.#wasContested) this.#checkAt(this.#checkAtMs);
     if (conflict !== undefined) return this.#report(conflict);
     if (this.#warnedOf !== undefined)
       this.#parts.log.info({ event: "backup.resumed" }, "the backup works again");
     this.#warnedOf = undefined;
     return { warning: this.#warning() };
+  }
+
+  #checkAt(timeMs: number): void {
+    // The round reports its own failure.
+    this.#cancelCheck = backgroundClock.at(timeMs, () => void Promise.allSettled([this.#parts.flush()]));
   }
 
   /** What needs a person, although the writes arrive. */
@@ -206,11 +214,10 @@ export class Sender implements BackupSender {
     const listed = listsFirst ? await this.#locate(round) : undefined;
     const owned = listed?.standing === "owner" ? listed : undefined;
     if (mustList && hasSent && owned !== undefined) await checkBlobs(round, owned.history, owned.chain);
+    // A restored database sends a new setting with its first write. Until then its deploy may fail, and must supersede nobody.
+    const hasNewSetting = state.restoredMs === undefined && state.keepMs !== parseState(record?.state).keepMs;
     // The steps of a contested time count as confirmed only behind a step under a new claim.
-    const mustSend =
-      isInDoubt ||
-      (wasSuperseded && owned !== undefined) ||
-      state.keepMs !== parseState(record?.state).keepMs;
+    const mustSend = isInDoubt || (wasSuperseded && owned !== undefined) || hasNewSetting;
     if (
       hasSent &&
       owned?.chain.length !== 0 &&
@@ -236,8 +243,10 @@ export class Sender implements BackupSender {
     const sent = source.facts.listsAll ? await sentCatalog(round, (await this.#locate(round)).chain) : [];
     const entries = new StepEntries(source, sent);
     if (when === "if changed" && (await entries.isEmpty())) {
+      // A restored volume names its file before its first piece, so that a copy of it is known as one.
+      const file = round.state.inode === undefined ? await identityOf(this.#parts.url) : {};
       await source.save(
-        { ...round.state, supersededMs: round.state.supersededMs ?? this.#position?.supersededMs },
+        { ...round.state, ...file, supersededMs: round.state.supersededMs ?? this.#position?.supersededMs },
         "sent",
       );
       return true;

@@ -50,10 +50,11 @@ export function ownClaim({ state, claims }: Pick<Situation, "state" | "claims">)
   return claims.find(({ name }) => name === state.claim);
 }
 
-/** When the first successor claimed the address. */
+/** When the successor claimed the address: the one that has sent, or else the latest. Earlier deploys may have failed long ago. */
 export function succeededMs(situation: Situation): number {
-  const first = successorsOf(situation).at(-1);
-  return Math.min(situation.nowMs, first === undefined ? Infinity : claimedMs(first, situation.state));
+  const successors = successorsOf(situation);
+  const claim = successors.findLast(({ owner }) => owner === situation.main?.newest?.owner) ?? successors[0];
+  return Math.min(situation.nowMs, claim === undefined ? Infinity : claimedMs(claim, situation.state));
 }
 
 /** True if no other database has sent a moment that this one lacks, and that may have been confirmed. */

@@ -1,12 +1,13 @@
 /* Restores beside late PUTs, pruning and writes. */
 import { randomBytes } from "node:crypto";
-import { mkdir, readFile, rm, writeFile } from "node:fs/promises";
+import { copyFile, mkdir, readFile, rename, rm, writeFile } from "node:fs/promises";
 import { basename, dirname } from "node:path";
 import { buffer } from "node:stream/consumers";
 import { openBucket, verifyMoments, withMoment } from "@holdfast/backup/internal";
 import { SILENT_LOGGER } from "@holdfast/environment";
+import { backgroundClock, nodeClock } from "@holdfast/platform-node/internal";
 import { newFolder } from "@holdfast/workplace";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import type { Database } from "../../src/index.ts";
 import { openHere } from "../stage.ts";
 import { backedUp } from "./stage.ts";
@@ -164,4 +165,52 @@ test("a restore of an earlier time does not undo a longer keepMs that an idle da
   const state = await withMoment(access, { atMs }, async ({ senderState }) => JSON.parse(senderState));
 
   expect(state).toMatchObject({ keepMs: 9e9 });
+});
+
+test("an idle database keeps trying to get its address back after an outage", { tags: "long" }, async () => {
+  const { db, address } = await backedUp();
+  const access = {
+    bucket: await openBucket(address),
+    signal: new AbortController().signal,
+    log: SILENT_LOGGER,
+  };
+  await withMoment(access, { claims: true }, async () => "a deploy that fails");
+  await db.put("who", "survivor");
+  await expect(db.flushBackup()).rejects.toMatchObject({ code: "ERR_HOLDFAST_BACKUP_CONFLICT" });
+  await rename(address, `${address}-away`);
+  const hasFailed = async () => (await db.status()).problems.join().includes("BACKUP_UNAVAILABLE");
+  const at = backgroundClock.at.bind(backgroundClock);
+  onTestFinished(() => void vi.restoreAllMocks());
+  // The checks after the next one follow each other at once.
+  vi.spyOn(backgroundClock, "at").mockImplementation((_timeMs, action) => at(nodeClock.now() + 100, action));
+  await expect.poll(hasFailed, { timeout: 60_000 }).toBe(true);
+
+  vi.spyOn(nodeClock, "wallMs").mockImplementation(() => Date.now() + 3_600_000);
+  await rename(`${address}-away`, address);
+
+  await expect.poll(async () => (await db.status()).problems, { timeout: 60_000 }).toEqual([]);
+});
+
+test("a failed deploy with another keepMs sends no step, which would supersede the running database", async () => {
+  const { address, files } = await backedUp({ keepMs: 1e6 });
+  const failed = await openHere(await newFolder(), { backup: { address, keepMs: 9e9 } });
+
+  await failed.flushBackup();
+  await failed.close();
+
+  expect(await files("0")).toEqual([]);
+});
+
+test("a copy of a restored database that has only read does not take the address", async () => {
+  const { db, reopen } = await backedUp();
+  await db.close();
+  const [original, folder] = [await newFolder(), await newFolder()];
+  await (await reopen(original)).close();
+  await mkdir(folder, { recursive: true });
+  await copyFile(`${original}/volume.hf`, `${folder}/volume.hf`);
+
+  const copy = await reopen(folder);
+  await copy.put("who", "copy");
+
+  await expect(copy.flushBackup()).rejects.toMatchObject({ code: "ERR_HOLDFAST_BACKUP_CONFLICT" });
 });

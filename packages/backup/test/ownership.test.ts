@@ -1,0 +1,84 @@
+/* Ownership depends on the names of files alone, so these pieces hold no data. */
+import { mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+import { openBucket } from "../src/buckets/open-bucket.ts";
+import { type Claim, CLAIMS, MOMENTS_PER_CLAIM, newClaim, newOwner } from "../src/format/claim-names.ts";
+import { markKey, type Moment, newHistory, newMoment, pieceKey } from "../src/format/names.ts";
+import { putNote } from "../src/history/claims.ts";
+import { findRivals } from "../src/history/rivals.ts";
+import { surveyAddress } from "../src/history/survey.ts";
+import { Ownership } from "../src/sending/ownership.ts";
+
+const HOUR_MS = 3_600_000;
+
+function momentOf({ number, timeMs, owner }: Claim): Moment {
+  return newMoment({ number: number * MOMENTS_PER_CLAIM + 2, timeMs, owner });
+}
+
+/** A running owner that has been idle for two hours, and the claim that another database wrote an hour ago. */
+async function idleOwner() {
+  const folder = await mkdtemp(join(tmpdir(), "holdfast-ownership-"));
+  onTestFinished(() => rm(folder, { recursive: true }));
+  const access = { bucket: await openBucket(folder), signal: new AbortController().signal };
+  const claim = async (number: number, ageMs: number) => {
+    const written = newClaim({ number, timeMs: Date.now() - ageMs, owner: newOwner() });
+    await putNote(access, CLAIMS + written.name);
+    return written;
+  };
+  const [history, own] = [newHistory([], undefined), await claim(1, 2 * HOUR_MS)];
+  const send = async (to: Moment, from?: Moment, target = history) => {
+    const key = pieceKey(target, { level: from ? "0" : "base", from, to });
+    await putNote(access, key);
+    return key;
+  };
+  const moment = momentOf(own);
+  const base = await send(moment);
+  await putNote(access, markKey(history));
+  const state = { history: history.name, moment: moment.name, lastNumber: moment.number, claim: own.name };
+  const ownership = new Ownership(join(folder, "volume.hf"), own.name);
+  await ownership.locate(access, state);
+  return { access, ownership, state, moment, base, claim, send, earlier: await claim(2, HOUR_MS) };
+}
+
+test("a deploy that failed long ago does not make the old database take the address from the next deploy", async () => {
+  const { access, ownership, state, claim } = await idleOwner();
+  await claim(3, 0);
+
+  const { supersededMs } = await ownership.locate(access, state);
+
+  expect(await ownership.locate(access, { ...state, supersededMs })).toMatchObject({ standing: "contested" });
+});
+
+test("a deploy that failed long ago does not make restores refuse after the next short overlap", async () => {
+  const { access, ownership, state, moment, claim, send } = await idleOwner();
+  await send(momentOf(await claim(3, 0)));
+
+  const { history } = await ownership.locate(access, state);
+  await send(newMoment({ number: 1, timeMs: Date.now() }), undefined, history);
+
+  expect(history.link).toMatchObject({ kind: "leaves", after: moment.number });
+  expect(await findRivals(access, await surveyAddress(access))).toEqual({ leftOut: [history] });
+});
+
+test("a claimant does not displace a confirmed step that is merged and pruned between two of its listings", async () => {
+  const { access, ownership, state, moment, base, send, earlier } = await idleOwner();
+  const [{ bucket, signal }, found, confirmed] = [
+    access,
+    await ownership.locate(access, state),
+    momentOf(earlier),
+  ];
+  const [step, list] = [await send(confirmed, moment), bucket.list.bind(bucket)];
+  bucket.list = async function* (folder, options) {
+    if (folder.endsWith("/0/") && options.after) {
+      await send(confirmed);
+      for (const key of [base, step]) await bucket.delete(key, signal);
+    }
+    yield* list(folder, options);
+  };
+
+  await expect(ownership.secure(access, state, found)).rejects.toThrow("another sender has claimed");
+
+  expect(await ownership.locate(access, state)).toMatchObject({ standing: "superseded" });
+});
