@@ -36,7 +36,7 @@ export const posix: Host = {
     holdCodes: { opening: [], removing: [] },
     hasModes: true,
     mountOf: () => Promise.resolve(undefined),
-    syncFolder: (path) => syncOpened(path, "r"),
+    syncFolder,
   },
 };
 
@@ -61,6 +61,13 @@ export function isThere(pid: number): boolean {
   } catch (error) {
     return !hasCode(error, "ESRCH");
   }
+}
+
+/** EINVAL means that the file system has no flush for folders, as on some network shares. It does not report a lost write. */
+async function syncFolder(path: string | Buffer): Promise<void> {
+  await syncOpened(path, "r").catch((error: unknown) => {
+    if (!hasCode(error, "EINVAL")) throw error;
+  });
 }
 
 /** Opens a file or a folder, and flushes it. */

@@ -18,6 +18,7 @@ import { join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { isSameFile } from "../src/file-identity.ts";
 import { currentHost } from "../src/index.ts";
+import { syncOpened } from "../src/posix.ts";
 import { ownHostName } from "../src/posix.ts";
 import { windows } from "../src/windows.ts";
 
@@ -85,6 +86,17 @@ test("a folder lies on a mount, and its names can be made durable", async () => 
 
   expect(folder.startsWith((await files.mountOf(folder))?.point ?? "no mount")).toBe(true);
 });
+
+test.skipIf(process.platform !== "linux")(
+  "a folder whose fsync gives EINVAL is usable, and other errors pass",
+  async () => {
+    await expect(syncOpened("/proc", "r")).rejects.toMatchObject({ code: "EINVAL" });
+
+    await files.syncFolder("/proc");
+
+    await expect(files.syncFolder(join(newFolder(), "none"))).rejects.toMatchObject({ code: "ENOENT" });
+  },
+);
 
 test("files differ by their device, and by the last digit of a number of NTFS", () => {
   const file = { dev: 0x9c3e41d7n, ino: 0x0120_0000_0001_a2b4n };

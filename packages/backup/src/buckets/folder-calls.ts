@@ -24,6 +24,18 @@ export interface FolderCall {
 /** For all folders together, because many databases may have theirs on one mount. */
 const slots = new Semaphore(2);
 
+/** The timers of the calls that wait for a slot. A queue that moves is no silence. */
+const queued = new Set<ReturnType<typeof setTimeout>>();
+
+function restartTimers(): void {
+  for (const timer of queued) timer.refresh();
+}
+
+/** Runs `work` in a slot, however long it must wait for one. */
+export function inSlot<T>(work: () => Promise<T>, signal?: AbortSignal): Promise<T> {
+  return slots.run(() => work().finally(restartTimers), signal);
+}
+
 /** Runs `work`, which makes one system call at a time. Its signal aborts when the caller no longer waits. */
 export async function onDisk<T>(
   { address, silenceMs, signal }: FolderCall,
@@ -33,13 +45,14 @@ export async function onDisk<T>(
   const timer = setTimeout(() => wait.abort(), silenceMs);
   const unwatch = onAbort(signal, () => wait.abort());
   const lead = `cannot use the backup folder ${address}`;
+  const begin = (): Promise<T> => {
+    queued.delete(timer);
+    return work(wait.signal);
+  };
+  queued.add(timer);
   try {
     wait.signal.throwIfAborted();
-    return await unlessAborted(
-      slots.run(() => work(wait.signal), wait.signal),
-      wait.signal,
-      () => wait.signal.reason,
-    );
+    return await unlessAborted(inSlot(begin, wait.signal), wait.signal, () => wait.signal.reason);
   } catch (cause) {
     checkLive(signal, "the call to the backup folder");
     if (wait.signal.aborted)
@@ -54,6 +67,7 @@ export async function onDisk<T>(
     const reason = hasCode(cause, "ENOENT") ? "it does not exist; is its disk mounted?" : messageOf(cause);
     throw new BackupError(code, `${lead}: ${reason}`, { cause });
   } finally {
+    queued.delete(timer);
     clearTimeout(timer);
     unwatch();
   }

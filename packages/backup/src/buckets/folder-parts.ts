@@ -1,17 +1,24 @@
 /*
- * Writes a file of a backup folder as a hidden part, and names it when it is whole and durable. No descriptor stays open between two turns
- * on the disk, because a hanging mount could not close it.
+ * Writes a file of a backup folder as a hidden part, and names it when it is whole and durable. The part is opened only once, because a
+ * mount of a bucket cannot append to a file.
  */
 import { randomUUID } from "node:crypto";
-import { constants } from "node:fs";
-import { open, readdir, stat } from "node:fs/promises";
+import { type FileHandle, open, readdir, stat } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { copyBytes, hasCode, MIB, OWNER_MODE, VOLUME_MODE } from "@holdfast/environment/internal";
+import {
+  copyBytes,
+  hasCode,
+  MIB,
+  OWNER_MODE,
+  signalWithin,
+  unlessAborted,
+  VOLUME_MODE,
+} from "@holdfast/environment/internal";
 import { wallClockMs } from "@holdfast/environment/real-time";
 import { rename, rm, syncFile } from "@holdfast/host/internal";
 import { unlessCode } from "@holdfast/platform-node/internal";
 import { handOver, makeFolder, statOf, syncFolder } from "@holdfast/volume-node/light";
-import { type FolderCall, onDisk } from "./folder-calls.ts";
+import { type FolderCall, inSlot, onDisk } from "./folder-calls.ts";
 
 /** A part that has not grown for so long was left by a killed process. If its writer lives after all, that put fails. */
 export const ABANDONED_MS = 600_000;
@@ -42,12 +49,25 @@ export async function writeThroughPart(
   const part = join(call.address, `.${randomUUID()}.part`);
   const batch: Uint8Array[] = [];
   let [sizeBytes, writtenBytes] = [0, 0];
-  const write = async (signal: AbortSignal): Promise<void> => {
-    await append(part, Buffer.concat(batch.splice(0)), writtenBytes);
+  let file: FileHandle | undefined;
+  let writing: Promise<void> | undefined;
+  const append = async (): Promise<void> => {
+    if (file === undefined) {
+      const folder = await stat(call.address);
+      file = await open(
+        part,
+        "wx",
+        (folder.mode & SHARED_FOLDER) === SHARED_FOLDER ? VOLUME_MODE : OWNER_MODE,
+      );
+      // On a mount of a bucket, all files have one owner, and a file that is being written cannot be opened again.
+      if ((await file.stat()).uid !== folder.uid) await handOver(part);
+    }
+    await file.writeFile(Buffer.concat(batch.splice(0)));
+    await syncFile(file);
     writtenBytes = sizeBytes;
-    // The caller may have removed the part before it existed.
-    if (signal.aborted) await rm(part, { force: true });
   };
+  const write = (): Promise<void> => (writing = append());
+  const close = async (): Promise<void> => await file?.close();
   ownParts.add(part);
   try {
     for await (const chunk of bytes) {
@@ -56,13 +76,18 @@ export async function writeThroughPart(
       if (sizeBytes - writtenBytes >= BATCH_BYTES || call.signal?.aborted === true) await onDisk(call, write);
     }
     await onDisk(call, write);
+    // Such a mount stores the file now, and reports here if it cannot.
+    await onDisk(call, close);
     await onDisk(call, () => giveName({ part, path: join(call.address, key) }));
     return sizeBytes;
   } catch (error) {
+    if (writing === undefined) throw error;
+    // On a hanging mount, this goes on when the mount returns.
+    const removal = Promise.allSettled([writing]).then(() =>
+      inSlot(() => close().finally(() => rm(part, { force: true }))),
+    );
     // The first error is the cause. A part that stays is removed as abandoned.
-    await Promise.allSettled([
-      onDisk({ ...call, signal: undefined, silenceMs: REMOVAL_MS }, () => rm(part, { force: true })),
-    ]);
+    await Promise.allSettled([unlessAborted(removal, signalWithin(REMOVAL_MS), () => error)]);
     throw error;
   } finally {
     ownParts.delete(part);
@@ -77,24 +102,6 @@ export async function removeAbandonedParts(folder: string): Promise<void> {
     if (facts?.isFile() === true && wallClockMs() - facts.mtimeMs > ABANDONED_MS)
       await unlessCode(rm(part, { force: true }), "EPERM", "EACCES");
   }
-}
-
-/** Only the first batch creates the file, so a part that was removed cannot return without its start. */
-async function append(part: string, bytes: Uint8Array, offset: number): Promise<void> {
-  const file = await (offset === 0
-    ? open(part, "wx", await modeIn(dirname(part)))
-    : open(part, constants.O_WRONLY | constants.O_APPEND | constants.O_NOFOLLOW));
-  try {
-    if (offset === 0) await handOver(part);
-    await file.writeFile(bytes);
-    await syncFile(file);
-  } finally {
-    await file.close();
-  }
-}
-
-async function modeIn(folder: string): Promise<number> {
-  return ((await stat(folder)).mode & SHARED_FOLDER) === SHARED_FOLDER ? VOLUME_MODE : OWNER_MODE;
 }
 
 async function giveName({ part, path }: Readonly<Record<"part" | "path", string>>): Promise<void> {

@@ -109,6 +109,14 @@ export function testContract({ newBucket, largeBytes, leftOversOf }: Subject): v
     expect([await keysOf(bucket, "a/"), await leftOversOf(bucket)]).toEqual([[], []]);
   });
 
+  test("a small file may be put again, also twice at once", async () => {
+    const bucket = await holding(["a/1", "a/1"]);
+
+    await put(bucket, "a/1");
+
+    expect([await keysOf(bucket, "a/"), await textOf(bucket, "a/1")]).toEqual([["a/1"], "text"]);
+  });
+
   test("a put succeeds while the last other file of its folder is deleted", async () => {
     const bucket = await newBucket();
 
