@@ -69,9 +69,10 @@ export async function writeEntries(
 export async function* readEntries(
   access: BucketAccess,
   file: BucketEntry,
+  firstRange?: Uint8Array,
 ): AsyncGenerator<readonly BackupEntry[], void, void> {
   const frames = new FrameReader(
-    through(compressedBytes(access, file), createGunzip({ chunkSize: FRAME_BYTES })),
+    through(compressedBytes(access, file, firstRange), createGunzip({ chunkSize: FRAME_BYTES })),
     undefined,
   );
   try {
@@ -106,20 +107,29 @@ export async function verifyFile(access: BucketAccess, file: BucketEntry): Promi
   for await (const page of readEntries(access, file)) void page;
 }
 
-async function* compressedBytes(
+/** One range of a file. The first can be read in advance, for {@link readEntries}. @throws {@link DamagedFileError} */
+export async function readRange(
   { bucket, signal, onBytes }: BucketAccess,
   { key, sizeBytes }: BucketEntry,
+  start: number,
+): Promise<Uint8Array> {
+  const length = Math.min(RANGE_BYTES, sizeBytes - start);
+  const bytes = await bucket.read(key, { start, length }, signal);
+  if (bytes?.length !== length)
+    throw new DamagedFileError(key, bytes === undefined ? "is missing" : "is cut off");
+  if (start === 0 && !HEADER.equals(bytes.subarray(0, HEADER.length)))
+    throw new DamagedFileError(key, "is damaged, or was written by a later release");
+  onBytes?.(length);
+  return bytes.subarray(start === 0 ? HEADER.length : 0);
+}
+
+async function* compressedBytes(
+  access: BucketAccess,
+  file: BucketEntry,
+  firstRange: Uint8Array | undefined,
 ): AsyncGenerator<Uint8Array> {
-  for (let start = 0; start < sizeBytes; start += RANGE_BYTES) {
-    const length = Math.min(RANGE_BYTES, sizeBytes - start);
-    const bytes = await bucket.read(key, { start, length }, signal);
-    if (bytes?.length !== length)
-      throw new DamagedFileError(key, bytes === undefined ? "is missing" : "is cut off");
-    if (start === 0 && !HEADER.equals(bytes.subarray(0, HEADER.length)))
-      throw new DamagedFileError(key, "is damaged, or was written by a later release");
-    onBytes?.(length);
-    yield bytes.subarray(start === 0 ? HEADER.length : 0);
-  }
+  for (let start = 0; start < file.sizeBytes; start += RANGE_BYTES)
+    yield start === 0 && firstRange !== undefined ? firstRange : await readRange(access, file, start);
 }
 
 /** Copies frames, and joins short ones: each write to zlib is a trip to the thread pool. */

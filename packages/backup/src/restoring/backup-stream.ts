@@ -4,14 +4,15 @@ import { backupFrames, type BackupInfo, restoreBytesOf } from "@holdfast/member/
 import type { KeptObject } from "@holdfast/object-store";
 import { catalogOf, readCatalogEntries } from "../format/catalog.ts";
 import { ChainCursor } from "../format/chain-cursor.ts";
-import { type BackupEntry, keyOf, ObjectData, Section, tailOf, wordOf } from "../format/entries.ts";
+import { type BackupEntry, keyOf, Section, tailOf } from "../format/entries.ts";
 import { type Piece, shortHash } from "../format/names.ts";
-import { type BucketAccess, DamagedFileError, readEntries } from "../format/piece-file.ts";
+import { type BucketAccess, DamagedFileError } from "../format/piece-file.ts";
 import type { MomentCatalog } from "./moment-outline.ts";
+import { ObjectRanges } from "./object-ranges.ts";
 
 /** A chain that is being read. */
-interface Reading extends BucketAccess {
-  readonly cursor: ChainCursor;
+interface Reading {
+  readonly ranges: ObjectRanges;
   /** The last piece. It takes the blame if intact pieces do not fit together. */
   readonly last: Piece;
 }
@@ -24,6 +25,7 @@ export async function* backupStream(
 ): AsyncGenerator<Uint8Array, void, void> {
   const [cursor, last] = [new ChainCursor(access, chain), chain.at(-1)];
   if (last === undefined) throw new RangeError("a chain needs a base");
+  let ranges: ObjectRanges | undefined;
   try {
     const { volume, ...catalog } = catalogOf(await readCatalogEntries(cursor));
     if (volume === undefined) throw new DamagedFileError(last.key, "does not describe its volume");
@@ -42,8 +44,14 @@ export async function* backupStream(
       storesCount: stores.length,
       objectsCount: stores.reduce((sum, { objects }) => sum + objects.length, 0),
     };
+    ranges = new ObjectRanges(
+      access,
+      cursor,
+      stores.flatMap(({ objects }) => objects),
+    );
+    const reading = { ranges, last };
     const keep = {
-      stream: (_store: string, object: KeptObject) => bytesOf({ ...access, cursor, last }, object),
+      stream: (_store: string, object: KeptObject) => bytesOf(reading, object),
       end: () => Promise.resolve(),
     };
     for await (const frame of backupFrames(
@@ -53,6 +61,7 @@ export async function* backupStream(
     ))
       yield copyBytes(frame);
   } finally {
+    await ranges?.close();
     await cursor.close();
   }
 }
@@ -70,7 +79,7 @@ async function* itemsOf(
 /** An object that got another name was sent again, so its ranges may overlap. */
 async function* bytesOf(reading: Reading, object: KeptObject): AsyncGenerator<Uint8Array> {
   let doneBytes = 0;
-  for await (const { offset, bytes } of rangesOf(reading, object)) {
+  for await (const { offset, bytes } of reading.ranges.of(object)) {
     if (offset > doneBytes) break;
     const fresh = bytes.subarray(doneBytes - offset);
     doneBytes += fresh.length;
@@ -78,20 +87,4 @@ async function* bytesOf(reading: Reading, object: KeptObject): AsyncGenerator<Ui
   }
   if (doneBytes !== object.head.attributes.size)
     throw new DamagedFileError(reading.last.key, `lacks data of the object ${JSON.stringify(object.name)}`);
-}
-
-async function* rangesOf(
-  reading: Reading,
-  { head }: KeptObject,
-): AsyncGenerator<{ readonly offset: number; readonly bytes: Uint8Array }> {
-  for await (const page of reading.cursor.under(keyOf(Section.data, [head.store, head.id])))
-    for (const entry of page) {
-      const { bytes, blob } = entry.value === undefined ? {} : ObjectData.decode(entry.value);
-      if (bytes !== undefined) yield { offset: Number(wordOf(entry.key, 2)), bytes };
-      if (blob === undefined) continue;
-      for await (const chunks of readEntries(reading, blob))
-        for (const { key, value } of chunks)
-          if (key[0] === Section.blob && value !== undefined)
-            yield { offset: Number(wordOf(key, 0)), bytes: value };
-    }
 }

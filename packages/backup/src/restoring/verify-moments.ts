@@ -1,6 +1,7 @@
 /* Reads each piece and each blob of a bucket once. A damaged blob spoils only the moments in which its object exists. */
 import { ObjectHead } from "@holdfast/object-store/internal";
 import type { BucketEntry } from "../buckets/bucket.ts";
+import { sideBySide } from "../buckets/side-by-side.ts";
 import { ObjectData, Section, wordOf } from "../format/entries.ts";
 import type { Piece } from "../format/names.ts";
 import { type BucketAccess, DamagedFileError, readEntries, verifyFile } from "../format/piece-file.ts";
@@ -45,11 +46,12 @@ class Verifier {
       const reads = unread
         .slice(from, from + READS_MAX)
         .map(async (piece) => [piece, await orDamage(readChanges(this.#access, piece))] as const);
-      for (const [piece, read] of await Promise.all(reads))
-        this.#pieces.set(
-          piece.key,
-          read instanceof DamagedFileError ? [read] : await this.#follow(piece, read),
-        );
+      const batch = await Promise.all(reads);
+      await this.#verifyBlobs(
+        batch.flatMap(([, read]) => (read instanceof DamagedFileError ? [] : read.blobs)),
+      );
+      for (const [piece, read] of batch)
+        this.#pieces.set(piece.key, read instanceof DamagedFileError ? [read] : this.#follow(piece, read));
     }
     const damage = pieces.flatMap(({ key }) => this.#pieces.get(key) ?? []);
     const damagedKeys = new Set(damage.map(({ key }) => key));
@@ -60,17 +62,24 @@ class Verifier {
     };
   }
 
-  /** Notes the spoiled objects of a piece's moment. Resolves with the damage in its blobs. */
-  async #follow(
+  async #verifyBlobs(blobs: readonly BucketEntry[]): Promise<void> {
+    const unread = new Map(blobs.filter(({ key }) => !this.#blobs.has(key)).map((blob) => [blob.key, blob]));
+    const findings = sideBySide(unread.values(), {
+      sizeOf: ({ sizeBytes }) => sizeBytes,
+      run: async (blob) => [blob.key, await orDamage(verifyFile(this.#access, blob))] as const,
+    });
+    for await (const [key, damage] of findings) this.#blobs.set(key, damage);
+  }
+
+  /** Notes the spoiled objects of a piece's moment. Returns the damage in its blobs. */
+  #follow(
     { from, to }: Piece,
     { objects, droppedStores, blobs }: ObjectChanges,
-  ): Promise<readonly DamagedFileError[]> {
+  ): readonly DamagedFileError[] {
     const before = [...(this.#spoiled.get(from?.name ?? "") ?? [])];
     const ids = new Set(before.map(([, head]) => head?.id));
     const damage: DamagedFileError[] = [];
     for (const blob of blobs) {
-      if (!this.#blobs.has(blob.key))
-        this.#blobs.set(blob.key, await orDamage(verifyFile(this.#access, blob)));
       const error = this.#blobs.get(blob.key);
       if (error === undefined) continue;
       damage.push(error);

@@ -4,6 +4,7 @@ import { type KeptObject, ObjectHead } from "@holdfast/object-store/internal";
 import { type BackupChange, ChangedDataset } from "@holdfast/volume/internal";
 import { compareBytes } from "@holdfast/wire-format/internal";
 import type { BucketEntry } from "../buckets/bucket.ts";
+import { sideBySide } from "../buckets/side-by-side.ts";
 import {
   type BackupEntry,
   INLINE_BYTES_MAX,
@@ -20,7 +21,7 @@ export interface NewData extends KeptObject {
   readonly start: number;
 }
 
-/** Stores the entries of a blob. */
+/** Stores the entries of a blob. Several calls run at a time. */
 export type PutBlob = (data: NewData, pages: Pages) => Promise<BucketEntry>;
 
 /** The entries of one piece, which can be read once. */
@@ -65,18 +66,28 @@ export class StepEntries {
   async *pages(putBlob: PutBlob): Pages {
     yield [{ key: keyOf(Section.volume), value: VolumeFacts.encode(this.#source.facts) }];
     yield this.#catalog;
-    for (const data of this.#data) {
-      const { head, start } = data;
-      const bytes = this.#source.bytes(data, start);
-      const isLong = head.attributes.size - start > INLINE_BYTES_MAX;
-      const value = ObjectData.encode(
-        isLong ? { blob: await putBlob(data, blobPages(bytes, start)) } : { bytes: await joined(bytes) },
-      );
-      yield [{ key: keyOf(Section.data, [head.store, head.id, start]), value }];
-    }
+    yield* sideBySide(this.#data, {
+      sizeOf: blobBytesOf,
+      run: async (data) => {
+        const { head, start } = data;
+        const bytes = this.#source.bytes(data, start);
+        const value = ObjectData.encode(
+          blobBytesOf(data) > 0
+            ? { blob: await putBlob(data, blobPages(bytes, start)) }
+            : { bytes: await joined(bytes) },
+        );
+        return [{ key: keyOf(Section.data, [head.store, head.id, start]), value }];
+      },
+    });
     yield this.#firstItems ?? [];
     yield* this.#items;
   }
+}
+
+/** 0 if the data is short enough to stand in the piece. */
+function blobBytesOf({ head, start }: NewData): number {
+  const sizeBytes = head.attributes.size - start;
+  return sizeBytes > INLINE_BYTES_MAX ? sizeBytes : 0;
 }
 
 function catalogEntryOf({ dataset, store, object }: BackupChange): BackupEntry | undefined {
