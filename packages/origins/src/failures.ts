@@ -71,8 +71,8 @@ export class Failures {
   }
 
   /** The error for an HTTP status. The server's own words are left out, since they may repeat a secret. */
-  ofStatus(status: number, headers: { readonly [name: string]: unknown } = {}): OriginError {
-    const why = `the server answered ${status}`;
+  ofStatus(status: number, headers: { readonly [name: string]: unknown } = {}, code?: string): OriginError {
+    const why = `the server answered ${status}${code === undefined ? "" : ` (${code})`}`;
     const lines = linesOfHeaders(hubErrorHeaders(headers));
     const facts = lines === "" ? { status } : { status, headers: lines };
     if ([404, 410, 414].includes(status)) return this.notFound(why, facts);

@@ -114,15 +114,27 @@ export function s3Origin(url: string, given?: S3OriginOptions): Origin {
 export function s3SettingsOf(url: string, options: S3OriginOptions): S3Settings {
   const [, bucket, folder = "", search] = /^s3:\/\/(\w[\w.-]*)(?:\/([^?]*))?(\?.*)?$/i.exec(url) ?? [];
   const query = new URLSearchParams(search);
-  if (bucket === undefined || [...query.keys()].some((key) => key !== "endpoint" && key !== "region"))
+  if (
+    bucket === undefined ||
+    [...query.keys()].some((key) => !["endpoint", "region", "addressing"].includes(key))
+  )
     throw new RangeError("url must be s3://BUCKET/FOLDER/, optionally with ?endpoint=URL&region=NAME");
   const prefix = folder === "" ? "" : folder.replace(/\/?$/, "/");
   const endpoint = plainEndpoint(options.endpoint ?? query.get("endpoint") ?? undefined);
   const region = options.region ?? query.get("region") ?? undefined;
   if (region !== undefined && !/^[\w-]+$/.test(region)) throw outOfRange("region", "a name", region);
-  const shown = [endpoint && `endpoint=${endpoint}`, region && `region=${region}`].filter(Boolean).join("&");
+  const addressing = query.get("addressing") ?? undefined;
+  if (addressing !== undefined && addressing !== "path" && addressing !== "virtual")
+    throw new RangeError('addressing must be "path" or "virtual"');
+  const shown = [
+    endpoint && `endpoint=${endpoint}`,
+    region && `region=${region}`,
+    addressing && `addressing=${addressing}`,
+  ]
+    .filter(Boolean)
+    .join("&");
   const address = `s3://${bucket}/${prefix}${shown && `?${shown}`}`;
-  return { ...options, address, bucket, prefix, endpoint, region };
+  return { ...options, address, bucket, prefix, endpoint, region, addressing };
 }
 
 function httpUrl(name: string, value: unknown): URL {

@@ -12,6 +12,8 @@ export interface BucketEntry {
  * Each call ends in a bounded time without progress. It throws a `BackupError` that names the address and the cause:
  * `ERR_HOLDFAST_BACKUP_REFUSED` if a person must change the address or the rights, and otherwise `ERR_HOLDFAST_BACKUP_UNAVAILABLE`.
  * An unreachable bucket never looks empty.
+ *
+ * Calls with the same signal are one piece of work. Once that has moved much data, its calls to S3 wait out a brief outage.
  */
 export interface Bucket {
   /** The same for all spellings of one place. It has no secret. */

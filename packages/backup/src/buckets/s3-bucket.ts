@@ -18,6 +18,7 @@ import {
   withTransfer,
 } from "@holdfast/origins/internal";
 import type { Bucket, BucketEntry } from "./bucket.ts";
+import { Patience } from "./patience.ts";
 import { backupErrorOf, request, type S3Call } from "./s3-requests.ts";
 import { upload } from "./s3-upload.ts";
 
@@ -41,6 +42,7 @@ export class S3Bucket implements Bucket {
   readonly #client: S3Client;
   readonly #settings: S3Settings;
   readonly #uploads: Set<Promise<number>> = new Set();
+  readonly #patience: WeakMap<AbortSignal, Patience> = new WeakMap();
 
   constructor(client: S3Client, settings: S3Settings) {
     this.address = settings.address;
@@ -59,6 +61,8 @@ export class S3Bucket implements Bucket {
 
   read(key: string, range: Range, signal: AbortSignal): Promise<Uint8Array | undefined> {
     const call = this.#call("read", signal);
+    // It counts in advance: the length of a long range comes from a listing, so the server has just answered.
+    call.patience.add(range.length);
     const input = { ...this.#place(key), Range: `bytes=${range.start}-${range.start + range.length - 1}` };
     return request(call, (sending) =>
       this.#client.getObject(input, sending).then(
@@ -86,7 +90,7 @@ export class S3Bucket implements Bucket {
       for await (const entry of entriesOf(this.#listing(call, folder, query)))
         if (entry.type === "object" && entry.name > after) yield { key: entry.name, sizeBytes: entry.size };
     } catch (error) {
-      throw backupErrorOf(error, call);
+      throw backupErrorOf(error);
     }
   }
 
@@ -97,7 +101,7 @@ export class S3Bucket implements Bucket {
       for await (const { type, name } of entriesOf(this.#listing(call, folder, { Delimiter: "/" })))
         if (type === "folder" && (await this.#hasFile(call, name))) names.push(name.slice(folder.length, -1));
     } catch (error) {
-      throw backupErrorOf(error, call);
+      throw backupErrorOf(error);
     }
     return names.sort();
   }
@@ -150,7 +154,9 @@ export class S3Bucket implements Bucket {
       name: "",
       lead: `cannot ${verb} the backup ${address}`,
     });
-    return { client: this.#client, right: RIGHTS[verb], signal, silenceMs, failures };
+    const patience = this.#patience.get(signal) ?? new Patience();
+    this.#patience.set(signal, patience);
+    return { patience, client: this.#client, right: RIGHTS[verb], signal, silenceMs, failures };
   }
 }
 

@@ -3,22 +3,22 @@ import { checkLive, hasCode, OriginError } from "@holdfast/environment/internal"
 import { monotonicMs } from "@holdfast/environment/real-time";
 import { BackupError } from "@holdfast/member";
 import { ask, type Call, pause, type S3Client, type Sending } from "@holdfast/origins/internal";
+import type { Patience } from "./patience.ts";
 
 /** One call of a bucket. */
 export interface S3Call extends Call {
   readonly client: S3Client;
   /** The action that a policy must allow. */
   readonly right: string;
+  readonly patience: Patience;
 }
-
-/** The pauses between attempts. A longer outage is reported, and the next round tries again. */
-const PAUSES_MS = [50, 250, 900];
 
 const WORK = "the request to the bucket";
 
-/** Runs `send` until it succeeds, is refused, or has used up its attempts. */
+/** Runs `send` until it succeeds, is refused, or has used up its patience. */
 export async function request<T>(call: S3Call, send: (sending: Sending) => Promise<T>): Promise<T> {
-  for (let attempt = 0; ; attempt += 1) {
+  let failedAtMs: number | undefined;
+  for (let failuresCount = 1; ; failuresCount += 1) {
     checkLive(call.signal, WORK);
     let progressAtMs = monotonicMs();
     try {
@@ -33,23 +33,25 @@ export async function request<T>(call: S3Call, send: (sending: Sending) => Promi
       );
     } catch (error) {
       checkLive(call.signal, WORK);
-      const pauseMs = PAUSES_MS[attempt];
-      // Further attempts would multiply the limit on silence.
-      const wasSilent = monotonicMs() - progressAtMs > call.silenceMs / 4;
-      if (pauseMs === undefined || wasSilent || !isOutage(error)) throw backupErrorOf(error, call);
+      if (!isOutage(error)) throw backupErrorOf(error);
+      failedAtMs ??= monotonicMs();
+      const pauseMs = call.patience.pauseAfter({
+        failuresCount,
+        sinceFirstFailureMs: monotonicMs() - failedAtMs,
+        wasSilent: monotonicMs() - progressAtMs > call.silenceMs / 4,
+      });
+      if (pauseMs === undefined) throw backupErrorOf(error);
       await pause(pauseMs, call.signal).catch(() => checkLive(call.signal, WORK));
     }
   }
 }
 
 /** Gives an error of the S3 client the code of a backup. Other errors pass unchanged. */
-export function backupErrorOf(error: unknown, { right }: S3Call): unknown {
+export function backupErrorOf(error: unknown): unknown {
   if (!(error instanceof OriginError)) return error;
-  const { message, facts } = error;
-  if (isOutage(error)) return new BackupError("ERR_HOLDFAST_BACKUP_UNAVAILABLE", message);
   return new BackupError(
-    "ERR_HOLDFAST_BACKUP_REFUSED",
-    facts.status === 403 ? `${message} (the request needs ${right})` : message,
+    isOutage(error) ? "ERR_HOLDFAST_BACKUP_UNAVAILABLE" : "ERR_HOLDFAST_BACKUP_REFUSED",
+    error.message,
   );
 }
 

@@ -1,6 +1,7 @@
 /* Stores a file in S3: with one request if it has one part, and otherwise as a multipart upload. Only an entity tag confirms a write. */
 import { signalWithin } from "@holdfast/environment/internal";
 import { ForeignDocumentError, withTransfer } from "@holdfast/origins/internal";
+import { LONG_BYTES } from "./patience.ts";
 import { type Part, PARTS_MAX, partsOf } from "./s3-parts.ts";
 import { backupErrorOf, request, type S3Call } from "./s3-requests.ts";
 
@@ -26,9 +27,14 @@ export async function upload(call: S3Call, place: Target, bytes: AsyncIterable<U
   try {
     for await (const part of partsOf(bytes)) {
       if (part.number > PARTS_MAX)
-        throw backupErrorOf(call.failures.invalid(`a file needs more than ${PARTS_MAX} parts`), call);
-      if (part.number === 1 && !part.isLast) target = await begin(call, place);
+        throw backupErrorOf(call.failures.invalid(`a file needs more than ${PARTS_MAX} parts`));
+      if (part.number === 1 && !part.isLast) {
+        target = await begin(call, place);
+        // The server has just answered, and much is to come.
+        call.patience.add(LONG_BYTES);
+      }
       tags.push(await sendPart(call, target, part));
+      call.patience.add(part.sizeBytes);
       sizeBytes += part.sizeBytes;
     }
     if (target.UploadId !== undefined) await complete(call, target, tags);

@@ -1,8 +1,14 @@
 /* The S3 bucket on a server that misbehaves. */
 import { createHash } from "node:crypto";
+import dns from "node:dns";
+import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { Readable } from "node:stream";
 import { inspect } from "node:util";
 import { AWS_SETTINGS, type Behaviour, startTestOrigin, type TestOrigin } from "@holdfast/test-origin";
 import { expect, onTestFinished, test, vi } from "vitest";
+import { Patience } from "../../src/buckets/patience.ts";
 import { partBytesOf, PARTS_MAX } from "../../src/buckets/s3-parts.ts";
 import { openBucket } from "../../src/index.ts";
 import {
@@ -20,6 +26,10 @@ import {
 useOwnAwsSettings();
 
 const STORED = { status: 200, headers: { etag: '"tag"' } };
+const BEGUN = {
+  status: 200,
+  body: "<InitiateMultipartUploadResult><UploadId>id</UploadId></InitiateMultipartUploadResult>",
+};
 const PAGE = {
   body: "<!DOCTYPE html><html></html>",
   headers: { "content-type": "text/html", etag: '"page"' },
@@ -45,6 +55,7 @@ test.each([
   [`s3://key:hid/den@bucket/app?${ENDPOINT}`, "no credentials"],
   [`s3://bucket/app?${ENDPOINT}&secretAccessKey=hid`, "no credentials"],
   ["s3://bucket/app?endpoint=http://key:hid@127.0.0.1:1", "no credentials"],
+  [`s3://bucket/app?${ENDPOINT}&addressing=hid`, "addressing"],
   [`s3:/bucket/app?${ENDPOINT}`, "s3://BUCKET"],
   [`s3//bucket/app?${ENDPOINT}`, "s3://BUCKET"],
   [`s3://bucket/a/../b?${ENDPOINT}`, "prefix"],
@@ -169,19 +180,17 @@ test.each([
 });
 
 test.each([failure(200, "InternalError"), { status: 200, body: "<CompleteMultipartUploadResult/>" }])(
-  "an upload that fails behind the status 200 is aborted: $body",
+  "an upload that fails behind the status 200 is tried again, and aborted if that fails: $body",
   { tags: "long" },
   async (ending) => {
-    const begun = {
-      status: 200,
-      body: "<InitiateMultipartUploadResult><UploadId>id</UploadId></InitiateMultipartUploadResult>",
-    };
-    const answers = [begun, STORED, STORED];
+    const answers = [BEGUN, STORED, STORED, ending];
     const { bucket, server } = await served(
-      ({ method }) => answers.shift() ?? (method === "POST" ? ending : { status: 204 }),
+      ({ method }) => answers.shift() ?? (method === "POST" ? failure(400, "InvalidPart") : { status: 204 }),
     );
 
-    await expect(put(bucket, "a/2", Buffer.alloc(16 * MIB + 1))).rejects.toMatchObject(unavailable());
+    await expect(put(bucket, "a/2", Buffer.alloc(16 * MIB + 1))).rejects.toMatchObject(
+      refused("InvalidPart"),
+    );
 
     expect(server.requests.at(-1)).toMatchObject({
       method: "DELETE",
@@ -196,4 +205,134 @@ test("parts are equal for more than 100 GB, and hold 1 TiB within the limits of 
   expect(sizes.lastIndexOf(partBytesOf(1)) * partBytesOf(1)).toBeGreaterThan(100e9);
   expect(sizes.reduce((sum, size) => sum + size)).toBeGreaterThan(MIB * MIB);
   expect(sizes.filter((size) => size < 5 * MIB || size > 5120 * MIB)).toEqual([]);
+});
+
+test.each([
+  [403, "QuotaExceeded"],
+  [400, "XMinioAdminBucketQuotaExceeded"],
+  [403, "PathStyleDomainForbidden"],
+  [501, "NotImplemented"],
+])("%i %s is named, and not blamed on the credentials", async (status, code) => {
+  const { bucket } = await served(() => failure(status, code));
+
+  await expectAllToFail(bucket, refused(`${status} (${code})`));
+  await expect(put(bucket, "a/1")).rejects.not.toThrow(/credentials|needs s3:/);
+});
+
+test("a code that is not one word is left out", async () => {
+  const { bucket } = await served(() => failure(403, "Bad key made-up"));
+
+  await expect(put(bucket, "a/1")).rejects.not.toThrow("made-up");
+});
+
+test("a renewed file of credentials is read, and no call fails", async () => {
+  const folder = await mkdtemp(join(tmpdir(), "holdfast-keys-"));
+  onTestFinished(() => rm(folder, { recursive: true }));
+  vi.stubEnv("AWS_ACCESS_KEY_ID", "");
+  vi.stubEnv("AWS_SHARED_CREDENTIALS_FILE", join(folder, "keys"));
+  const { bucket, server } = await served(() => STORED);
+
+  for (const id of ["made-up-old", "made-up-new"]) {
+    await writeFile(
+      join(folder, "keys"),
+      `[default]\naws_access_key_id=${id}\naws_secret_access_key=made-up\n`,
+    );
+    server.behave = ({ headers }) =>
+      headers.authorization?.includes(id) === true ? STORED : failure(400, "ExpiredToken");
+
+    expect(await Promise.all([put(bucket, "a/1"), put(bucket, "a/2")])).toEqual([4, 4]);
+  }
+});
+
+test.each([failure(301, "PermanentRedirect"), failure(400, "AuthorizationHeaderMalformed")])(
+  "a bucket in another region does not double each request: $status",
+  async (refusal) => {
+    const moved = { ...refusal, headers: { "x-amz-bucket-region": "far-1" } };
+    const { bucket, server } = await served(({ headers }) =>
+      headers.authorization?.includes("/far-1/") === true ? STORED : moved,
+    );
+
+    for (const key of ["a/1", "a/2", "a/3"]) await put(bucket, key);
+
+    expect(server.requests).toHaveLength(4);
+  },
+);
+
+const [IN_PATH, IN_HOST] = ["localhost bucket/app/a/1", "bucket.localhost app/a/1"];
+
+test.each([
+  ["nothing", "", [IN_PATH, IN_PATH]],
+  ["PathStyleDomainForbidden", "", [IN_PATH, IN_HOST, IN_HOST]],
+  ["SecondLevelDomainForbidden", "", [IN_PATH, IN_HOST, IN_HOST]],
+  ["VirtualHostDomainRequired", "", [IN_PATH, IN_HOST, IN_HOST]],
+  ["AccessDenied", "&addressing=virtual", [IN_HOST, IN_HOST]],
+])(
+  "a server that says %s against path style can be used, and the address stays",
+  async (code, more, expected) => {
+    const { server } = await served(({ name }) =>
+      code !== "nothing" && name.startsWith("bucket/") ? failure(403, code) : STORED,
+    );
+    const { lookup } = dns;
+    const onLoopback = vi
+      .spyOn(dns, "lookup")
+      .mockImplementation((_, ...rest) => Reflect.apply(lookup, dns, ["127.0.0.1", ...rest]));
+    onTestFinished(() => onLoopback.mockRestore());
+    const address = `s3://bucket/app/?endpoint=http://localhost:${new URL(server.url).port}${more}`;
+    const bucket = await bucketAt(address);
+
+    await put(bucket, "a/1");
+    await put(bucket, "a/1");
+
+    expect(server.requests.map(({ headers, name }) => `${headers.host?.split(":")[0]} ${name}`)).toEqual(
+      expected,
+    );
+    expect(bucket.address).toBe(address);
+  },
+);
+
+const HICCUP = Array.from({ length: 4 }, () => failure(503, "SlowDown"));
+
+test.each<[string, Behaviour[]]>([
+  ["three seconds of 503 do", HICCUP],
+  ["a stalled GET does", [{ hangsAfterBytes: 2 }]],
+])("%s not end a long download", { tags: "long" }, async (_, faults) => {
+  const answers = [{}, ...faults];
+  const { bucket, server } = await served(() => answers.shift(), 1000);
+  server.put("bucket/app/a/0", "x".repeat(MIB));
+  await textOf(bucket, "a/0", { start: 0, length: MIB });
+
+  expect([await textOf(bucket, "a/1"), answers]).toEqual(["0123456789", []]);
+});
+
+test(
+  "a long upload goes on from the part that failed, and the next work still reports an outage at once",
+  { tags: "long" },
+  async () => {
+    const completed = {
+      status: 200,
+      body: "<CompleteMultipartUploadResult><ETag>1</ETag></CompleteMultipartUploadResult>",
+    };
+    const answers = [BEGUN, STORED, ...HICCUP, STORED, completed, ...HICCUP, STORED];
+    const { bucket, server } = await served(() => answers.shift());
+
+    await put(bucket, "a/2", Buffer.alloc(16 * MIB + 1));
+
+    expect(server.requests.flatMap(({ target }) => /partNumber=(\d)/.exec(target)?.[1] ?? []).join("")).toBe(
+      "122222",
+    );
+    await expect(bucket.put("a/3", Readable.from([]), new AbortController().signal)).rejects.toMatchObject(
+      unavailable("503 (SlowDown)"),
+    );
+  },
+);
+
+test("work of many small files waits for 30 s, and only once in an outage", () => {
+  const patience = new Patience();
+  for (let count = 0; count < 32; count += 1) patience.add(1);
+
+  const pauses = [29_000, 30_000, 0].map((sinceFirstFailureMs) =>
+    patience.pauseAfter({ failuresCount: 4, sinceFirstFailureMs, wasSilent: false }),
+  );
+
+  expect(pauses).toEqual([2000, undefined, undefined]);
 });

@@ -2,8 +2,8 @@
 import { onAbort, unlessAborted } from "@holdfast/environment/internal";
 import { clearTimeout, setTimeout } from "@holdfast/environment/real-time";
 import { type Call, silence } from "../body.ts";
-import { failureOf } from "./s3-failures.ts";
-import type { S3Client, SdkError } from "./sdk.ts";
+import { type Asking, failureOf, type SdkError } from "./s3-failures.ts";
+import type { S3Client } from "./sdk.ts";
 
 /** The options for a call of the SDK. */
 export interface Sending {
@@ -18,7 +18,7 @@ const SKEW_MS_MIN = 60_000;
 /** The SDK takes the server's time from each answer. A request that was signed by a wrong clock is therefore sent once more. */
 export async function ask<T>(
   { config }: S3Client,
-  call: Call,
+  call: Call & Asking,
   send: (sending: Sending) => Promise<T>,
 ): Promise<T> {
   const request = new AbortController();
@@ -36,7 +36,7 @@ export async function ask<T>(
   } catch (error) {
     // A server that has refused an upload may never read the rest of it.
     request.abort();
-    throw failureOf(error as SdkError, call.failures);
+    throw failureOf(error as SdkError, call);
   } finally {
     clearTimeout(timer);
     unwatch();

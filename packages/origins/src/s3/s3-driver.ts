@@ -17,8 +17,9 @@ import { checkName, isLeftOut, staysInside } from "../names.ts";
 import type { S3OriginOptions } from "../origin-options.ts";
 import { ask } from "./ask.ts";
 import { entriesOf } from "./listing.ts";
-import { isWebPage } from "./s3-failures.ts";
-import { listsInOrder, openClient, type S3Client, type SdkError } from "./sdk.ts";
+import type { Addressing } from "./route.ts";
+import { isWebPage, type SdkError } from "./s3-failures.ts";
+import { listsInOrder, openClient, type S3Client } from "./sdk.ts";
 
 /** These have several reasons, and only the body of an answer to GET names one. */
 const VAGUE_FOR_HEAD: ReadonlySet<number | undefined> = new Set([400, 403, 404]);
@@ -29,6 +30,7 @@ export interface S3Settings extends S3OriginOptions {
   readonly bucket: string;
   /** Empty, or ends with a slash. */
   readonly prefix: string;
+  readonly addressing?: Addressing | undefined;
 }
 
 /** Opens the driver behind `s3Origin`. */

@@ -1,25 +1,48 @@
-/* Names what went wrong with a request to S3. The server's own words are left out, since they may repeat a secret. */
+/* Names what went wrong with a request to S3. The server's code is kept. Its message is left out, since it may repeat a secret. */
 import { wallClockMs } from "@holdfast/environment/real-time";
 import type { Failures } from "../failures.ts";
 import { timeOf } from "../header-fields.ts";
 import { ForeignDocumentError } from "./documents.ts";
-import type { SdkError } from "./sdk.ts";
+
+/** What the SDK adds to its errors. */
+export interface SdkError extends Error {
+  readonly $response?: { readonly statusCode: number; readonly headers: Record<string, string> };
+  /** The code in the server's answer. */
+  readonly Code?: unknown;
+  /** The bucket's region, in the answer to a request that was signed for another. */
+  readonly Region?: string;
+}
+
+/** A request that may fail. */
+export interface Asking {
+  readonly failures: Failures;
+  /** The action that a policy must allow. */
+  readonly right?: string;
+}
+
+/** One short word. Other text could be a secret, or control a terminal. */
+const CODE = /^(?=.*[a-z])[A-Z][\w.]{2,63}$/;
+
+const ABOUT_CREDENTIALS =
+  /AccessKey|Signature|Credential|Unauthorized|^(?:Expired|Invalid)?(?:Security)?Token/;
 
 const NO_S3 =
   "the server answers with a web page or another document that is not an S3 response; check the endpoint";
 
 /** The error that a caller gets for one of the SDK. */
-export function failureOf(error: SdkError, failures: Failures): Error {
+export function failureOf(error: SdkError, { failures, right }: Asking): Error {
   if (error instanceof ForeignDocumentError) return failures.invalid(NO_S3);
   if (error.name.endsWith("ProviderError")) return failures.denied("it has no AWS credentials");
   const { statusCode: status = 0, headers = {} } = error.$response ?? {};
   if (status < 300 || error.name === "RequestTimeout") return failures.ofTransfer(error);
   const facts = { status };
+  const code = typeof error.Code === "string" && CODE.test(error.Code) ? error.Code : undefined;
+  const coded = (why: string): string => (code === undefined ? why : `${why} (${code})`);
   // Another process may have another endpoint, so this is no verdict on the object.
-  if (error.name === "NoSuchBucket") return failures.denied("the server has no such bucket", facts);
+  if (error.name === "NoSuchBucket") return failures.denied(coded("the server has no such bucket"), facts);
   if (error.name === "InvalidObjectState")
-    return failures.invalid("it is archived; restore it in the bucket first", facts);
-  if (error.name === "RequestTimeTooSkewed") return failures.denied(skewText(headers["date"]), facts);
+    return failures.invalid(coded("it is archived; restore it in the bucket first"), facts);
+  if (error.name === "RequestTimeTooSkewed") return failures.denied(coded(skewText(headers["date"])), facts);
   if (
     /^(?:BadDigest|IncompleteBody|NoSuchUpload|OperationAborted|XAmzContentSHA256Mismatch)$/.test(error.name)
   )
@@ -27,21 +50,45 @@ export function failureOf(error: SdkError, failures: Failures): Error {
   if (/^(?:EntityToo(?:Large|Small)|InvalidPart)$/.test(error.name))
     return failures.invalid(`the server refuses the parts of the upload (${error.name})`, facts);
   if (/KeyTooLong|InvalidObjectName|InvalidURI/.test(error.name))
-    return failures.notFound("the server allows no such key", facts);
-  if (
-    status === 301 ||
-    status === 307 ||
-    (status === 400 && /^(?:Authorization|IllegalLocation)/.test(error.name))
-  )
-    return failures.denied(regionText(error.Region ?? headers["x-amz-bucket-region"]), facts);
-  if (status === 400)
-    return failures.denied(
-      "the server answered 400; check the region, and whether the credentials have expired",
-      facts,
-    );
+    return failures.notFound(coded("the server allows no such key"), facts);
+  if (isMisdirected(error)) return failures.denied(coded(regionText(regionIn(error))), facts);
+  // Some servers report a rate limit as 403 with a pause.
+  if (status === 400 || status === 401 || (status === 403 && headers["retry-after"] === undefined))
+    return failures.denied(coded(`the server answered ${status}`) + adviceOn(error, code, right), facts);
   if (status === 404 && isWebPage(headers["content-type"]) && headers["x-amz-request-id"] === undefined)
     return failures.invalid(NO_S3, facts);
-  return failures.ofStatus(status, headers);
+  return failures.ofStatus(status, headers, code);
+}
+
+/** The region to which a refusal points, if any. */
+export function regionIn(error: SdkError): string | undefined {
+  const region = error.Region ?? error.$response?.headers["x-amz-bucket-region"] ?? "";
+  return isMisdirected(error) && /^[\w-]{1,64}$/.test(region) ? region : undefined;
+}
+
+/** True for the codes with which Tencent COS, Alibaba OSS and Huawei OBS refuse a bucket's name in the path. */
+export function wantsVirtualHost({ name }: SdkError): boolean {
+  return /^(?:PathStyleDomainForbidden|SecondLevelDomainForbidden|VirtualHostDomainRequired)$/.test(name);
+}
+
+function isMisdirected({ name, $response }: SdkError): boolean {
+  const status = $response?.statusCode;
+  return (
+    status === 301 || status === 307 || (status === 400 && /^(?:Authorization|IllegalLocation)/.test(name))
+  );
+}
+
+/** An unknown code gets no guess. */
+function adviceOn(error: SdkError, code: string | undefined, right: string | undefined): string {
+  const need = right === undefined ? "" : ` (the request needs ${right})`;
+  if (code === undefined)
+    return error.$response?.statusCode === 400
+      ? "; check the region, and whether the credentials have expired"
+      : `; credentials are missing or not accepted${need}`;
+  if (code === "AccessDenied") return `; the credentials may lack a right${need}`;
+  if (wantsVirtualHost(error))
+    return "; the bucket's name must be in the host name, which a dot in that name or an IP address as endpoint prevents";
+  return ABOUT_CREDENTIALS.test(code) ? "; the credentials are invalid or have expired" : "";
 }
 
 /** True for the media type of HTML. */
@@ -55,7 +102,7 @@ function skewText(date: string | undefined): string {
 }
 
 function regionText(region: string | undefined): string {
-  return region !== undefined && /^[\w-]{1,64}$/.test(region)
+  return region !== undefined
     ? `the bucket is in the region ${region}; put region=${region} into the address`
     : "the bucket is in another region or at another endpoint; name it in the address";
 }

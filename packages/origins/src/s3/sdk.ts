@@ -8,6 +8,7 @@ import { DEFAULT_SILENCE_MS } from "../body.ts";
 import { codeOf } from "../failures.ts";
 import type { S3OriginOptions } from "../origin-options.ts";
 import { proxyAgent } from "../proxy/proxy-agent.ts";
+import { type Addressing, type Credentials, Route, usualAddressing } from "./route.ts";
 import { type Middleware, moveBodies, stateDigest } from "./transfer.ts";
 
 const SDK_PACKAGE: string = "@aws-sdk/client-s3";
@@ -28,7 +29,11 @@ type Operation<Output> = (input: object, options: { abortSignal: AbortSignal }) 
 
 /** The part of the SDK's class `S3` that origins and backups use. */
 export interface S3Client {
-  readonly config: { region(): Promise<string>; readonly systemClockOffset: number };
+  readonly config: {
+    region(): Promise<string>;
+    readonly credentials: Credentials;
+    readonly systemClockOffset: number;
+  };
   readonly middlewareStack: { add(middleware: Middleware, place: object): void };
   readonly headObject: Operation<{
     ContentLength: number;
@@ -52,27 +57,15 @@ export interface S3Client {
   destroy(): void;
 }
 
-/** What the SDK adds to its errors. */
-export interface SdkError extends Error {
-  readonly $response?: { readonly statusCode: number; readonly headers: Record<string, string> };
-  /** The bucket's region, in the answer to a request that was signed for another. */
-  readonly Region?: string;
-}
-
 /** True for Amazon's general buckets. No others promise the order of a listing. */
 export function listsInOrder(options: S3OriginOptions & { readonly bucket: string }): boolean {
   return ownEndpoint(options) === undefined && !options.bucket.endsWith("--x-s3");
 }
 
-/** Makes a client that tries each request once. */
-export async function openClient(options: S3OriginOptions): Promise<S3Client> {
-  const client = await newClient(options);
-  client.middlewareStack.add(stateDigest, { step: "build" });
-  client.middlewareStack.add(moveBodies, { step: "deserialize", priority: "low" });
-  return client;
-}
-
-async function newClient(options: S3OriginOptions): Promise<S3Client> {
+/** Makes a client that repeats a request only if its {@link Route} has changed. */
+export async function openClient(
+  options: S3OriginOptions & { readonly addressing?: Addressing | undefined },
+): Promise<S3Client> {
   const { endpoint, region, credentials, proxy, silenceMs = DEFAULT_SILENCE_MS } = options;
   const { S3 } = (await import(
     /* webpackIgnore: true */ /* turbopackIgnore: true */ /* @vite-ignore */ SDK_PACKAGE
@@ -88,23 +81,39 @@ async function newClient(options: S3OriginOptions): Promise<S3Client> {
     requestHandler: { httpAgent: await agentFor("http:"), httpsAgent: await agentFor("https:") },
     ...(endpoint === undefined ? {} : { endpoint }),
     ...(credentials === undefined ? {} : { credentials: { ...credentials } }),
-    // Other servers seldom have a host name for each bucket.
-    forcePathStyle: ownEndpoint(options) !== undefined,
-    followRegionRedirects: true,
+    // The SDK would read the file of credentials only once in a process.
+    ignoreCache: true,
     maxAttempts: 1,
     // Several other servers refuse the checksums that the SDK would add.
     requestChecksumCalculation: "WHEN_REQUIRED",
     // Caches and backups verify whole files.
     responseChecksumValidation: "WHEN_REQUIRED",
   };
-  const client = new S3(region === undefined ? config : { ...config, region });
+  const route = new Route(
+    region ?? (await configuredRegion(new S3(config))),
+    options.addressing ?? usualAddressing(ownEndpoint(options)),
+  );
+  const client = new S3({
+    ...config,
+    region: () => Promise.resolve(route.region),
+    forcePathStyle: () => Promise.resolve(route.addressing === "path"),
+  });
+  const followRoute: Middleware = (next) => (command) =>
+    route.follow(client.config.credentials, () => next(command));
+  client.middlewareStack.add(followRoute, { step: "initialize" });
+  client.middlewareStack.add(stateDigest, { step: "build" });
+  client.middlewareStack.add(moveBodies, { step: "deserialize", priority: "low" });
+  return client;
+}
+
+async function configuredRegion(probe: S3Client): Promise<string> {
   try {
-    await client.config.region();
-    return client;
+    return await probe.config.region();
   } catch {
     // No region is configured. This one redirects to the bucket's own.
-    client.destroy();
-    return new S3({ ...config, region: "us-east-1" });
+    return "us-east-1";
+  } finally {
+    probe.destroy();
   }
 }
 
