@@ -2509,6 +2509,9 @@ importers:
       '@holdfast/test-origin':
         specifier: workspace:*
         version: link:../test-origin
+      '@holdfast/volume-node':
+        specifier: workspace:*
+        version: link:../../packages/volume-node
       better-sqlite3:
         specifier: 'catalog:'
         version: 12.11.1

@@ -24,3 +24,13 @@ test(`a continuous backup under kills and outages restores one moment with all f
 
   expect(printed).toContain("2 passed, 0 failed");
 }, 600_000);
+
+test(`deploys that share an address lose no flushed write, and leave one healthy owner (from seed ${seed})`, async () => {
+  const drill = fileURLToPath(new URL("../dist/soak/backups/deploys/main.js", import.meta.url));
+
+  const printed = await start([process.execPath, drill, "--seed", seed, "--count", "3"], {
+    stdio: "pipe",
+  }).printed();
+
+  expect(printed).toContain("3 passed, 0 failed");
+}, 600_000);

@@ -28,14 +28,18 @@ export const ownUrls: Plugin = {
 };
 
 /** Writes the program of a run's processes into `directory`, and returns its path. */
-export async function bundleActor(directory: string, program: string = PROGRAM): Promise<string> {
+export async function bundleActor(
+  directory: string,
+  program: string = PROGRAM,
+  plugins: readonly Plugin[] = [],
+): Promise<string> {
   // Loaded on demand: the other runs of this package need no bundler.
   const { build } = await import("rolldown");
   const { output } = await build({
     input: program,
     platform: "node",
     external: /^@aws-sdk\//,
-    plugins: [ownUrls],
+    plugins: [ownUrls, ...plugins],
     write: false,
     output: { format: "cjs", strict: true, comments: false, codeSplitting: false, dynamicImportInCjs: false },
   });

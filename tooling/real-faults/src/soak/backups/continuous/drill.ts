@@ -7,16 +7,11 @@ import { hasCode, messageOf } from "@holdfast/environment/internal";
 import { Dice } from "../dice.ts";
 import { type Fault, FaultyBucket } from "./faulty-bucket.ts";
 import { checkMoment } from "./judge.ts";
-import { all, type Cast, MEMBERS, Service } from "./service.ts";
+import type { SeedOptions } from "./run-seeds.ts";
+import { all, MEMBERS, Service } from "./service.ts";
 
-export interface DrillOptions extends Cast {
-  readonly seed: number;
-  readonly directory: string;
+export interface DrillOptions extends SeedOptions {
   readonly folderBucket: Bucket;
-  /** Adds a line to the transcript. */
-  readonly note: (text: string) => void;
-  /** Notes an event, and counts it for the report. */
-  readonly count: (event: string) => void;
 }
 
 /** The process that restores, and that runs the copy. */
@@ -177,6 +172,11 @@ export class Drill {
     if (isOfFile || this.#dice.oneIn(2)) await service.close();
     await mkdir(folder);
     if (isOfFile) await copyFile(join(service.folder, "volume.hf"), join(folder, "volume.hf"));
+    else {
+      // A restoring `open` would be a deploy. The result of the command is a copy once its original has sent again.
+      await guest.call("restoreToKeep", folder);
+      await this.#work();
+    }
     await guest.call("open", folder, { ...this.#backup, keepMs: 0 });
     for (const value of ["first", "second"]) {
       await guest.call("write", { type: "transaction", edits: [{ dataset: "main", key: "copy", value }] });

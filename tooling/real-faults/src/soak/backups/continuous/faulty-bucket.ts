@@ -1,4 +1,4 @@
-/* Executes the processes' calls of the bucket on a folder. A request outlives the process that has sent it, as it does at a server. */
+/* Executes the processes' calls of the bucket. A request outlives the process that has sent it, as it does at a server. */
 import { Readable } from "node:stream";
 import type { Bucket } from "@holdfast/backup";
 
@@ -10,6 +10,9 @@ export interface BucketCalls {
   folders(folder: string): Promise<readonly string[]>;
   delete(key: string): Promise<void>;
 }
+
+/** Where the requests are executed. */
+export type Files = Pick<Bucket, keyof BucketCalls>;
 
 /** A fault decides whether and when a request is executed, and what its caller hears. */
 export type Fault = <T>(execute: () => Promise<T>, caller: string) => Promise<T>;
@@ -23,11 +26,13 @@ export class FaultyBucket {
   /** The callers that have written or deleted files, by the id of the history. */
   readonly authors: Map<string, Set<string>> = new Map();
   lastAuthor = "";
-  readonly #folder: Bucket;
+  /** The callers that have written or deleted any file. */
+  readonly writers: Set<string> = new Set();
+  readonly #folder: Files;
   readonly #note: (text: string) => void;
   readonly #running: Set<Promise<unknown>> = new Set();
 
-  constructor(folder: Bucket, note: (text: string) => void) {
+  constructor(folder: Files, note: (text: string) => void) {
     this.#folder = folder;
     this.#note = note;
   }
@@ -63,6 +68,9 @@ export class FaultyBucket {
     if (history !== undefined) {
       this.authors.set(history, new Set(this.authors.get(history)).add(caller));
       this.lastAuthor = caller;
+    }
+    if (/^(?:put|delete) /.test(call)) {
+      this.writers.add(caller);
       this.#note(request);
     }
     if (trap?.pattern.test(request) !== true) return await execute();

@@ -1,26 +1,46 @@
 /* A process of the service. Its calls of the bucket go to the drill. */
+import { type ClockMove, moveClocks } from "./machine-clock.ts";
 import { rm } from "node:fs/promises";
 import { buffer } from "node:stream/consumers";
-import { type Bucket, openBucket, withMoment } from "@holdfast/backup";
+import { type Bucket, ContinuousBackup, openBucket, withMoment } from "@holdfast/backup";
 import { cancellable, messageOf, SILENT_LOGGER } from "@holdfast/environment/internal";
-import { BackupError, type ContinuousBackupOptions, type Database, open, restoreVolume } from "holdfast";
+import { restoreVolumeBy } from "@holdfast/volume-node/internal";
+import {
+  BackupError,
+  type ContinuousBackupOptions,
+  type Database,
+  open,
+  openVolume,
+  restoreVolume,
+} from "holdfast";
 import { Calls, type Message } from "./calls.ts";
 import type { BucketCalls } from "./faulty-bucket.ts";
 import { execute, type Facts, factsOf, type Write } from "./writes.ts";
 
+/** The result of a restore. */
+export interface Restored {
+  readonly facts: Facts;
+  readonly timeMs: number;
+  /** The histories that its warnings name. */
+  readonly leftOut: readonly string[];
+}
+
 /** What the drill asks of a process. */
 export interface ServiceCalls {
-  open(folder: string, backup: ContinuousBackupOptions): Promise<void>;
+  open(folder: string, backup: ContinuousBackupOptions, more?: { isCopy: boolean }): Promise<void>;
+  moveClocks(move: ClockMove): Promise<void>;
+  problems(): Promise<readonly string[]>;
+  /** As `holdfast backup --take-over`. */
+  takeOver(file: string, address: string): Promise<void>;
+  /** As `holdfast restore`. */
+  restoreToKeep(folder: string): Promise<void>;
   write(write: Write): Promise<void>;
   flush(): Promise<void>;
   isServer(): Promise<boolean>;
   facts(): Promise<Facts>;
   close(): Promise<void>;
   /** Restores into `folder`, reads it, and deletes it. */
-  restore(
-    folder: string,
-    choice: Parameters<typeof withMoment>[1],
-  ): Promise<{ facts: Facts; timeMs: number }>;
+  restore(folder: string, choice: Parameters<typeof withMoment>[1]): Promise<Restored>;
 }
 
 /** A kill is noticed at once. These times keep a busy machine from adding evictions. */
@@ -31,12 +51,26 @@ const timing = {
 };
 const volume = { usesServerThread: false, log: SILENT_LOGGER, timing, name: String(process.pid) };
 
+const NEVER = new AbortController().signal;
+
 let db: Database;
 
 const service: ServiceCalls = {
-  async open(folder, backup) {
+  async open(folder, backup, more) {
     await divertBuckets();
-    db = await open(folder, { backup, volume });
+    db = await open(folder, { backup, volume: { ...volume, ...more } });
+  },
+  moveClocks: async (move) => moveClocks(move),
+  problems: async () => (await db.status()).problems,
+  async takeOver(url, address) {
+    await divertBuckets();
+    const backup = new ContinuousBackup(await openBucket(address), { url, log: SILENT_LOGGER });
+    const opened = await openVolume(url, volume);
+    await backup.takeOver(opened, NEVER).finally(() => opened.close());
+  },
+  async restoreToKeep(folder) {
+    const access = { bucket: await divertBuckets(), signal: NEVER, log: SILENT_LOGGER };
+    await withMoment(access, {}, (found) => restoreVolumeBy(found, `${folder}/`, {}));
   },
   write: async (write) => void (await execute(db, write)),
   flush: () => db.flushBackup(),
@@ -45,17 +79,17 @@ const service: ServiceCalls = {
   facts: () => factsOf(db),
   close: () => db.close(),
   async restore(folder, choice) {
-    const access = {
-      bucket: await divertBuckets(),
-      signal: new AbortController().signal,
-      log: SILENT_LOGGER,
+    const leftOut: string[] = [];
+    const warn = (facts: object): void => {
+      if ("history" in facts) leftOut.push(String(facts.history));
     };
+    const access = { bucket: await divertBuckets(), signal: NEVER, log: { ...SILENT_LOGGER, warn } };
     const info = await withMoment(access, choice, ({ read }) => restoreVolume(read(), `${folder}/`));
     if (info === undefined) throw new Error("the bucket looks empty");
     const restored = await open(folder, { create: false, volume });
     const facts = await factsOf(restored).finally(() => restored.close());
     await rm(folder, { recursive: true });
-    return { facts, timeMs: info.createdMs };
+    return { facts, timeMs: info.createdMs, leftOut };
   },
 };
 

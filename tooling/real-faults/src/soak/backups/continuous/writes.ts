@@ -66,8 +66,9 @@ export async function factsOf(db: Database): Promise<Facts> {
   const facts = new Map<string, string>();
   for (const name of (await db.datasets()).filter((each) => !each.startsWith("queues"))) {
     if (name !== "main") facts.set(`dataset ${name}`, "");
-    for await (const { key, value } of (await db.dataset<string>(name)).scan())
-      facts.set(`${name} ${key}`, value);
+    // A scan that decodes may record the encoding, which is a write.
+    for await (const { key, value } of (await db.dataset(name, { encoding: "bytes" })).scan())
+      facts.set(`${name} ${key}`, JSON.parse(Buffer.from(value).toString()));
   }
   for (const { id, data } of (await (await db.queue<string>("mail")).list("waiting")).jobs)
     facts.set(`${JOBS} ${id}`, data);
