@@ -89,7 +89,7 @@ export { openCursor } from "./datasets/transaction-part.ts";
 export type { VolumeTransaction } from "./datasets/volume-transaction.ts";
 export { refuseForeignBounds, refuseMisnamedValue } from "./datasets/misnamed-fields.ts";
 export { scanOptionsOf } from "./handles/scan-options.ts";
-export { begun, Dataset, viewSoon } from "./datasets/dataset.ts";
+export { begun, Dataset, skipIds, viewSoon } from "./datasets/dataset.ts";
 export type {
   Bytes,
   Change,

@@ -1,3 +1,4 @@
+export { changedNumberIn } from "./changed-numbers.ts";
 export {
   type KeyRule,
   shortened,
@@ -7,4 +8,4 @@ export {
 } from "./source-record.ts";
 export { recordsOf } from "./source-records.ts";
 export { Tallies } from "./tallies.ts";
-export { type ImportedChange, toChange } from "./to-change.ts";
+export { type ImportedChange, type ItemRule, toChange } from "./to-change.ts";

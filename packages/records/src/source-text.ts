@@ -10,8 +10,8 @@ import { UsageError } from "@holdfast/text";
 /** Limit on bytes that wait for a character boundary. It exceeds the longest record. */
 const PENDING_BYTES_MAX: number = 16 * 1024 * 1024;
 
-/** Enough for every mark, and for two characters of UTF-16. */
-const HEAD_BYTES = 4;
+/** Enough for every mark and magic number. */
+const HEAD_BYTES = 16;
 
 /** Bytes below this value are never part of a longer character, except in ISO-2022-JP. */
 const PLAIN_BYTE_MAX = 0x2f;
@@ -30,6 +30,22 @@ const PACKED: readonly { readonly magic: readonly number[]; readonly hint: strin
     hint: 'is compressed: "bzcat FILE | holdfast import URL -" reads it',
   })),
   { magic: [...Buffer.from("HFSTREAM")], hint: 'is a backup: "holdfast restore" reads it' },
+  {
+    magic: [...Buffer.from("SQLite format 3\0")],
+    hint: `is a database of SQLite: "sqlite3 -json FILE 'SELECT * FROM users' | holdfast import URL - --key id --prefix user/" reads a table`,
+  },
+  {
+    magic: [0x37, 0x7f, 0x06],
+    hint: 'is a write-ahead log of SQLite: read its database with "sqlite3 -json"',
+  },
+  {
+    magic: [...Buffer.from("PRAGMA foreign_k")],
+    hint: 'is a dump of SQLite: write each table with "sqlite3 -json" instead',
+  },
+  ...["REDIS00", "VALKEY0", "*2\r\n$6\r\nSELECT"].map((magic) => ({
+    magic: [...Buffer.from(magic)],
+    hint: 'is a data file of Redis or Valkey: load it into a server, and write its items as JSON lines of "key" and "value"',
+  })),
   { magic: [0xd0, 0xcf, 0x11, 0xe0], hint: "is a spreadsheet or another Office file: save it as CSV" },
   { magic: [0x28, 0xb5, 0x2f, 0xfd], hint: 'is compressed: "zstdcat FILE | holdfast import URL -" reads it' },
   {

@@ -38,8 +38,11 @@ export class Tallies {
     ].filter((warning) => warning !== false);
   }
 
-  lookAtKey(key: Uint8Array, where: string): void {
-    if (this.#keys.add(key)) note(this.#repeated, where);
+  /** True if an earlier record had the key. */
+  lookAtKey(key: Uint8Array, where: string): boolean {
+    const isRepeated = this.#keys.add(key);
+    if (isRepeated) note(this.#repeated, where);
+    return isRepeated;
   }
 
   lookAtFields({ expiresAtMs, leftOut }: ImportedChange, where: string): void {

@@ -5,7 +5,17 @@ import { isEncoded, UsageError } from "@holdfast/text";
 import { fieldsOf, type JsonField, textOfString, withoutSpace } from "./json-text.ts";
 import type { KeyRule, SourceRecord } from "./source-record.ts";
 
-const EXPORTED_FIELDS: ReadonlySet<string> = new Set(["key", "value", "encoding", "expiresAtMs"]);
+const EXPORTED_FIELDS: ReadonlySet<string> = new Set([
+  "key",
+  "value",
+  "encoding",
+  "expiresAtMs",
+  "nextId",
+  "readable",
+]);
+
+/** The next id of a dataset that has used all its ids. */
+const IDS_END = 2n ** 63n;
 
 const NUMBER_DIGITS = 8;
 
@@ -19,17 +29,32 @@ export interface ImportedChange {
   readonly expiresAtMs?: number;
   /** The first field of the record that is not stored, if there is one. */
   readonly leftOut?: string;
+  /** The first id that the exported dataset had not allocated. */
+  readonly nextId?: bigint;
+  /** The value was a string or a cell: it is stored as a JSON string, or as its bare text. */
+  readonly stringForm?: "quoted" | "bare";
 }
+
+/** How records become items. */
+export type ItemRule = KeyRule & {
+  /** Stands before every key. */
+  readonly keyPrefix?: Buffer | undefined;
+  /** A string of JSON keeps its quotes. A cell has no type, and the "value" of an export is the stored text, so both stay bare. */
+  readonly keepsStrings?: boolean;
+};
+
+type Value = Pick<ImportedChange, "value" | "stringForm">;
 
 /** The change that a record asks for. @throws {@link UsageError} naming the record. */
 export function toChange(
   record: SourceRecord,
   index: number,
-  rule: KeyRule,
+  rule: ItemRule,
   valueBytesMax?: number,
 ): ImportedChange {
   if (record.problem !== undefined) throw new UsageError(record.problem);
-  const change = changeOf(record, index, rule);
+  const [found, { keyPrefix }] = [changeOf(record, index, rule), rule];
+  const change = keyPrefix === undefined ? found : { ...found, key: Buffer.concat([keyPrefix, found.key]) };
   try {
     checkItem(change.key, change.value, valueBytesMax);
   } catch (error) {
@@ -46,31 +71,34 @@ export function arrayHint(field: string): string {
   return `; --at ${JSON.stringify(field)} imports the elements of that array`;
 }
 
-function changeOf(record: SourceRecord, index: number, rule: KeyRule): ImportedChange {
+function changeOf(record: SourceRecord, index: number, rule: ItemRule): ImportedChange {
   const { name, text, where } = record;
   switch (rule.type) {
     case "exported":
       return name === undefined
         ? exportedChange(record)
-        : { key: encoded(name, where), value: bytesOf(text, where) };
+        : { key: encoded(name, where), ...storedValue(text, where, rule.keepsStrings) };
     case "field":
-      return { key: keyInField(record, rule.field), value: valueOf(record, rule.value) };
+      return { key: keyInField(record, rule.field), ...valueOf(record, rule.value, rule) };
     case "number": {
       const number = Buffer.from(String(index).padStart(NUMBER_DIGITS, "0"));
-      return { key: Buffer.concat([rule.prefix, number]), value: valueOf(record, rule.value) };
+      return { key: Buffer.concat([rule.prefix, number]), ...valueOf(record, rule.value, rule) };
     }
   }
 }
 
-function valueOf(record: SourceRecord, field: string | undefined): Buffer {
-  if (field === undefined) return Buffer.from(record.text);
+function valueOf(record: SourceRecord, field: string | undefined, { keepsStrings }: ItemRule): Value {
+  if (field === undefined) return { value: Buffer.from(record.text) };
   const value = textOfField(fieldsIn(record), field, record.where);
   if (value === undefined) throw new UsageError(`${record.where} has no field "${field}"`);
-  return bytesOf(value, record.where);
+  return storedValue(value, record.where, record.row === undefined && keepsStrings);
 }
 
-function bytesOf(json: string, where: string): Buffer {
-  return json.startsWith('"') ? encoded(json, where) : Buffer.from(withoutSpace(json));
+function storedValue(json: string, where: string, keepsStrings = false): Value {
+  if (!json.startsWith('"')) return { value: Buffer.from(withoutSpace(json)) };
+  return keepsStrings
+    ? { value: Buffer.from(json), stringForm: "quoted" }
+    : { value: encoded(json, where), stringForm: "bare" };
 }
 
 function fieldsIn({ fields, text }: SourceRecord): readonly JsonField[] {
@@ -80,20 +108,35 @@ function fieldsIn({ fields, text }: SourceRecord): readonly JsonField[] {
 function exportedChange(record: SourceRecord): ImportedChange {
   const { where } = record;
   const fields = fieldsIn(record);
-  const [key, value, encoding, end] = [...EXPORTED_FIELDS].map((name) => textOfField(fields, name, where));
+  const [key, value, encoding, end, nextId] = [...EXPORTED_FIELDS].map((name) =>
+    textOfField(fields, name, where),
+  );
   if (key?.startsWith('"') === false && value !== undefined)
     throw new UsageError(`${where}: its "key" is not a string: "--key key --value value" takes numbers too`);
   if (key === undefined || value === undefined)
     throw new UsageError(
       `${where} has no "key" and "value": name the field that is the key with --key, or number the records with --number PREFIX; "--format object" reads an object of keys and values`,
     );
-  const other = fields.find(({ name }) => !EXPORTED_FIELDS.has(name));
-  const rest = { ...(other && { leftOut: other.name }), ...lifetimeOf(end, where) };
-  if (encoding === undefined) return { key: encoded(key, where), value: bytesOf(value, where), ...rest };
+  const ids = record.row === undefined ? idsOf(nextId) : undefined;
+  // Other sources may have fields of these names, with another meaning.
+  const other = fields.find(
+    ({ name }) =>
+      !EXPORTED_FIELDS.has(name) ||
+      (name === "nextId" && ids === undefined) ||
+      (name === "readable" && encoding === undefined),
+  );
+  const rest = { ...(other && { leftOut: other.name }), ...lifetimeOf(end, where), ...ids };
+  if (encoding === undefined) return { key: encoded(key, where), ...storedValue(value, where), ...rest };
   const [keyText, valueText] = [textOfString(key), value.startsWith('"') ? textOfString(value) : "?"];
   if (encoding !== '"base64"' || !isEncoded(keyText, "base64") || !isEncoded(valueText, "base64"))
     throw new UsageError(`${where}: its "encoding" is not "base64", or its key or value is not valid base64`);
   return { key: Buffer.from(keyText, "base64"), value: Buffer.from(valueText, "base64"), ...rest };
+}
+
+function idsOf(json = ""): Pick<ImportedChange, "nextId"> | undefined {
+  if (!/^"\d{1,19}"$/.test(json)) return undefined;
+  const nextId = BigInt(textOfString(json));
+  return nextId <= IDS_END ? { nextId } : undefined;
 }
 
 /** A table has the number as text, and an empty cell for an item without an end. */

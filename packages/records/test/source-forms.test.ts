@@ -347,3 +347,13 @@ describe("JSON in other forms:", () => {
     });
   });
 });
+
+test.each([
+  ["SQLite format 3\0\x10\0\xff", "SQLite"],
+  ["\x37\x7f\x06\x82\0", "SQLite"],
+  ["PRAGMA foreign_keys=OFF;\n", "SQLite"],
+  ["REDIS0011\xfa\tredis-ver", "Redis"],
+  ["*2\r\n$6\r\nSELECT\r\n$1\r\n0\r\n", "Redis"],
+])("%j is named as a file of %s, instead of text in another encoding", async (head, name) => {
+  expect((await read(Buffer.from(head, "latin1"), BY_ID)).error).toContain(name);
+});

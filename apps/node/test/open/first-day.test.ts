@@ -156,10 +156,10 @@ test.skipIf(process.getuid?.() !== 0)(
   },
 );
 
-test("a scan of an empty dataset names the datasets that exist, and a queue's list shows its schedules", async () => {
+test("a scan of an empty dataset names the datasets that have items, and a queue's list shows its schedules", async () => {
   const folder = await usedFolder();
   const db = await openHere(folder);
-  await db.dataset("tickets");
+  await (await db.dataset("tickets")).put("1", "printer");
   await (await db.queue("reports")).schedule("nightly", { cron: "0 3 * * *", timeZone: "UTC", data: {} });
   for (const { key } of await db.page({ limit: 1000 })) await db.delete(key);
 

@@ -27,7 +27,7 @@ export const PROPERTY_NAME_LENGTH_MAX = 128;
 export const PROPERTY_VALUE_BYTES_MAX = 1024;
 
 /** The maximum number of ids that one call allocates. */
-const IDS_PER_CALL_MAX: number = 2 ** 32;
+export const IDS_PER_CALL_MAX: number = 2 ** 32;
 
 const PROPERTY_NAME = /^[A-Za-z0-9][A-Za-z0-9._:-]*$/;
 

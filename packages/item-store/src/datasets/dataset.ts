@@ -79,8 +79,14 @@ export function viewSoon<T>(
   return viewIn(dataset, key, read, signal);
 }
 
+/** Like {@link Dataset.allocateIds}, for any count. An import must catch up with a dataset whose ids have jumped after a restore. */
+export function skipIds(dataset: Dataset, count: number, signal: AbortSignal | undefined): Promise<bigint> {
+  return skipIn(dataset, count, signal);
+}
+
 /** Assigned in the static block of `Dataset`, because only code within the class can reach its private fields. */
 let viewIn: typeof viewSoon;
+let skipIn: typeof skipIds;
 
 /**
  * A named, ordered map from keys to values.
@@ -101,6 +107,10 @@ export class Dataset implements ItemCalls<ByteTypes> {
   readonly #reads: ItemReads;
 
   static {
+    skipIn = async (dataset, count, given) => {
+      const { directory, opened, signal } = dataset.#callWith(given);
+      return await directory.editor().allocateIds(opened, count, signal);
+    };
     viewIn = (dataset, key, read, signal) => dataset.#reads.viewSoon(key, read, signal);
   }
 

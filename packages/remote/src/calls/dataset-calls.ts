@@ -1,5 +1,10 @@
 /* The calls on datasets as a whole: their names, properties, ids and space. */
-import type { DatasetInfo, DatasetProperties } from "@holdfast/item-store";
+import {
+  type DatasetInfo,
+  type DatasetProperties,
+  IDS_PER_CALL_MAX,
+  skipIds,
+} from "@holdfast/item-store/internal";
 import { VolumeSpace, VolumeStatfs } from "@holdfast/volume/internal";
 import { bool, type Kind, message, optional, uint53, uint64 } from "@holdfast/wire-format/internal";
 import { needsDisk } from "../errors.ts";
@@ -118,7 +123,7 @@ export const describeDataset: Call<Named, DatasetInfo> = {
   run: async ({ name, id }, { client, signal }) => (await client.openings.present(name, id)).info(signal),
 };
 
-/** Allocates ids, and returns the first. */
+/** Allocates ids, and returns the first. A count above the limit for programs needs the right to manage, because it could use up all ids. */
 export const allocateIds: Call<{ dataset: DatasetName; count: number; pooled: boolean }, { first: bigint }> =
   {
     command: 173,
@@ -127,10 +132,12 @@ export const allocateIds: Call<{ dataset: DatasetName; count: number; pooled: bo
     reserveBytes: 0,
     request: message("AllocateIds", { dataset: DatasetName, count: uint53, pooled: bool }),
     reply: message("AllocatedIds", { first: uint64 }),
-    needs: ({ dataset }) => [toWrite("dataset", dataset.name)],
-    run: async ({ dataset, count, pooled }, { client, signal }) => ({
-      first: await (await client.openings.dataset(dataset)).allocateIds(count, { pooled, signal }),
-    }),
+    needs: ({ dataset, count }) => [(count > IDS_PER_CALL_MAX ? toManage : toWrite)("dataset", dataset.name)],
+    async run({ dataset, count, pooled }, { client, signal }) {
+      const items = await client.openings.dataset(dataset);
+      if (count > IDS_PER_CALL_MAX) return { first: await skipIds(items, count, signal) };
+      return { first: await items.allocateIds(count, { pooled, signal }) };
+    },
   };
 
 /** Changes properties, and describes the result. */

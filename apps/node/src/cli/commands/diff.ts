@@ -9,9 +9,11 @@ import {
 } from "@holdfast/remote/internal";
 import { type KeyEncoding, LIMIT_MAX, parseKey, parseLimit } from "@holdfast/text";
 import { guidOf } from "../options/find-moments.ts";
-import { toExported, toExportedKey } from "../options/record-format.ts";
+import { toExportedKey, toShown } from "../options/record-format.ts";
+import { strayBounds } from "../options/item-flags.ts";
 import { itemText, keyText } from "../output/item-text.ts";
-import { toJson, writeOut } from "../output/output.ts";
+import { printWarning, toJson, writeOut } from "../output/output.ts";
+import { type ValueReader, valueReaderOf } from "../output/structured-text.ts";
 import { withReadAccess } from "../reach/reach.ts";
 import type { DatasetCommand } from "./dataset.ts";
 
@@ -34,19 +36,21 @@ export function runDiff(
   const to = parseSecondMoment(words.to, from, "@");
   const prefix = boundOf(flags.prefix, flags);
   let after = boundOf(flags.after, flags);
+  for (const doubt of strayBounds(prefix, { after })) printWarning(isJson, doubt);
   let left = parseLimit(flags.limit) ?? Infinity;
-  const lineOf = (change: ChangedEntry): string =>
-    isJson ? toJson(changeRecord(change, flags)) : changeText(change, flags);
+  const lineOf = (change: ChangedEntry, read: ValueReader): string =>
+    isJson ? toJson(changeRecord(change, flags)) : changeText(change, flags, read);
   return withReadAccess(url, reach, async (access) => {
     const [fromGuid, toGuid] = [await guidOf(access, from), await guidOf(access, to)];
     const request = { dataset: to.dataset, from: nameWithin(from), fromGuid, to: to.name, toGuid, prefix };
+    const read = await valueReaderOf(access, to.dataset);
     while (left > 0) {
       const { changes, isLast } = await access.call(readChanges, {
         ...request,
         after,
         limit: Math.min(left, LIMIT_MAX),
       });
-      const isRead = await writeOut(changes.map((change) => `${lineOf(change)}\n`).join(""));
+      const isRead = await writeOut(changes.map((change) => `${lineOf(change, read)}\n`).join(""));
       if (isLast || !isRead) return;
       after = changes.at(-1)?.key;
       left -= changes.length;
@@ -65,14 +69,15 @@ export function boundOf(word: string | undefined, { keyEncoding }: DiffFlags): U
 /** A change for `--json`. */
 export function changeRecord({ key, value }: ChangedEntry, { keysOnly = false }: DiffFlags): object {
   if (value === undefined) return { ...toExportedKey(Buffer.from(key)), isDeleted: true };
-  return keysOnly ? toExportedKey(Buffer.from(key)) : toExported({ key, value });
+  return keysOnly ? toExportedKey(Buffer.from(key)) : toShown({ key, value });
 }
 
 /** A change as a line. */
 export function changeText(
   { key, value }: ChangedEntry,
   { keysOnly = false, keyEncoding }: DiffFlags,
+  read: ValueReader,
 ): string {
-  if (value !== undefined && !keysOnly) return `+\t${itemText({ key, value }, keyEncoding)}`;
+  if (value !== undefined && !keysOnly) return `+\t${itemText({ key, value }, keyEncoding, read)}`;
   return `${value === undefined ? "-" : "+"}\t${keyText(key, keyEncoding)}`;
 }

@@ -9,10 +9,17 @@ import {
 } from "@holdfast/item-store/internal";
 import { type JournalLoss, PRESENT } from "@holdfast/member/internal";
 import { isMemberAddress, needsDisk } from "@holdfast/remote/internal";
-import { hasEarlierFormat, modeOfCopy, writeWholeFile } from "@holdfast/volume-node/light";
+import {
+  type CommandAccess,
+  hasEarlierFormat,
+  modeOfCopy,
+  writeWholeFile,
+} from "@holdfast/volume-node/light";
 import { ExitCode } from "../exit-codes.ts";
+import { nextIdOf } from "../import/next-id.ts";
 import { pinnedSource } from "../options/find-moments.ts";
 import { toExported } from "../options/record-format.ts";
+import { hintAtOthers } from "../output/empty-dataset.ts";
 import { journalDocument, journalLines, lostItemLines, lostItemsDocument } from "../output/loss-text.ts";
 import { print, printWarning, writeOut } from "../output/output.ts";
 import { type ReachOptions, withOwnVolume, withReadAccess } from "../reach/reach.ts";
@@ -37,9 +44,7 @@ export async function runExport(target: ItemsTarget, path: string, options: Expo
   const writeAll = (write: Write): Promise<number> =>
     options.skipsDamage
       ? writeSound(target, options, { write, journals, onDamage: (lost) => void skipped.push(lost) })
-      : withReadAccess(url, options, async (access) =>
-          writePages(access.pages(await pinnedSource(access, dataset), {}), write),
-        );
+      : withReadAccess(url, options, (access) => writeWhole(access, target, write));
   const skippedLines = (): readonly string[] => [
     ...journals.flatMap((loss) => journalLines("skipped", loss)),
     ...skipped.flatMap((lost) => lostItemLines("skipped", dataset, lost)),
@@ -65,6 +70,24 @@ export async function runExport(target: ItemsTarget, path: string, options: Expo
   return skipped.length + journals.length === 0 ? ExitCode.ok : ExitCode.damaged;
 }
 
+async function writeWhole(
+  access: CommandAccess,
+  { dataset, isJson }: ItemsTarget,
+  write: Write,
+): Promise<number> {
+  const nextId = (): Promise<bigint> => nextIdOf(access, dataset.replace(/@.*/, ""));
+  const count = await writePages(access.pages(await pinnedSource(access, dataset), {}), write, nextId);
+  if (count > 0) return count;
+  await hintAtOthers(access, dataset, isJson);
+  const lostId = await nextId();
+  if (lostId > 1n)
+    printWarning(
+      isJson,
+      `an export without records cannot say that allocateIds goes on at ${lostId}: "holdfast backup" keeps that`,
+    );
+  return 0;
+}
+
 /** The output of an export that skips damage, and the damaged journals that keep it from joining. */
 interface SoundOutput {
   readonly write: Write;
@@ -82,7 +105,11 @@ async function writeSound(
   const alone = (): Promise<number> =>
     withSalvage(url, async ({ volume }, signal) => {
       const dataset = await volume.dataset(name, signal);
-      return await writePages(dataset.changePages({ to: given ?? PRESENT, onDamage, signal }), write);
+      return await writePages(
+        dataset.changePages({ to: given ?? PRESENT, onDamage, signal }),
+        write,
+        async () => (await dataset.info()).nextId,
+      );
     });
   if (journals.length > 0 || (await hasEarlierFormat(url))) return await alone();
   const begun = { hasOutput: false };
@@ -92,7 +119,11 @@ async function writeSound(
       const to = given ?? temporarySnapshotName("export", volume.rid, 1);
       if (given === undefined) await dataset.snapshot(to, { ephemeral: true });
       begun.hasOutput = true;
-      return await writePages(dataset.changePages({ to, onDamage, signal }), write);
+      return await writePages(
+        dataset.changePages({ to, onDamage, signal }),
+        write,
+        async () => (await dataset.info()).nextId,
+      );
     });
   } catch (error) {
     if (begun.hasOutput || !isWithoutRoom(error)) throw error;
@@ -101,16 +132,26 @@ async function writeSound(
   }
 }
 
-/** Returns the number of lines. */
-async function writePages(pages: AsyncIterable<readonly ChangedEntry[]>, write: Write): Promise<number> {
+/** Returns the number of lines. The next id is a field of the first record, because scripts take every line for an item. */
+async function writePages(
+  pages: AsyncIterable<readonly ChangedEntry[]>,
+  write: Write,
+  readNextId: () => Promise<bigint>,
+): Promise<number> {
   let count = 0;
   for await (const page of pages) {
+    // It is read after the scan has begun, so it is greater than every id in the items.
+    const nextId = count === 0 ? await readNextId() : 1n;
+    const ids = nextId > 1n ? { nextId: String(nextId) } : undefined;
     const lines = page
       // An ephemeral item would outlive its member if it were imported.
       .filter((entry): entry is Entry => entry.value !== undefined && entry.ephemeral !== true)
-      .map((entry) => `${JSON.stringify({ ...toExported(entry), expiresAtMs: entry.expiresAtMs })}\n`);
-    if (!(await write(lines.join("")))) break;
+      .map(
+        (entry, index) =>
+          `${JSON.stringify({ ...toExported(entry), expiresAtMs: entry.expiresAtMs, ...(index === 0 && ids) })}\n`,
+      );
     count += lines.length;
+    if (!(await write(lines.join("")))) break;
   }
   return count;
 }

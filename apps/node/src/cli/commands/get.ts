@@ -4,9 +4,10 @@ import { checkItem } from "@holdfast/remote/internal";
 import { type KeyEncoding, nameOfKey, NotFoundError } from "@holdfast/text";
 import type { CommandAccess } from "@holdfast/volume-node/light";
 import { pinnedSource } from "../options/find-moments.ts";
-import { toExported } from "../options/record-format.ts";
+import { toShown } from "../options/record-format.ts";
 import { itemText, valueOnTerminal } from "../output/item-text.ts";
 import { toJson, writeOut } from "../output/output.ts";
+import { type ValueReader, valueReaderOf } from "../output/structured-text.ts";
 import { type ReachOptions, withReadAccess } from "../reach/reach.ts";
 import type { ItemsTarget } from "./items.ts";
 
@@ -29,6 +30,7 @@ export function runGet(command: GetCommand, reach: ReachOptions): Promise<void> 
 async function printValues(access: CommandAccess, command: GetCommand): Promise<void> {
   const { dataset, keys } = command;
   const source = keys.length > 1 ? await pinnedSource(access, dataset) : dataset;
+  const read = await valueReaderOf(access, dataset);
   const missing: Buffer[] = [];
   for (let start = 0; start < keys.length; start += WIDTH) {
     const reads = keys
@@ -36,7 +38,7 @@ async function printValues(access: CommandAccess, command: GetCommand): Promise<
       .map(async (key) => ({ key, value: await access.get(source, key) }));
     for (const { key, value } of await Promise.all(reads)) {
       if (value === undefined) missing.push(key);
-      else if (!(await writeOut(shown({ key, value }, command)))) return;
+      else if (!(await writeOut(shown({ key, value }, command, read)))) return;
     }
   }
   const [first] = missing;
@@ -45,9 +47,13 @@ async function printValues(access: CommandAccess, command: GetCommand): Promise<
   throw new NotFoundError(`there is no key ${nameOfKey(first)} in dataset "${dataset}"${others}`);
 }
 
-function shown(entry: Entry, { isJson, keys, keyEncoding }: GetCommand): string | Uint8Array {
+function shown(
+  entry: Entry,
+  { isJson, keys, keyEncoding }: GetCommand,
+  read: ValueReader,
+): string | Uint8Array {
   const isTerminal = process.stdout.isTTY;
-  if (isJson) return `${toJson(toExported(entry))}\n`;
-  if (keys.length > 1) return `${itemText(entry, keyEncoding, isTerminal)}\n`;
-  return isTerminal ? valueOnTerminal(entry.value) : entry.value;
+  if (isJson) return `${toJson(toShown(entry))}\n`;
+  if (keys.length > 1) return `${itemText(entry, keyEncoding, read, isTerminal)}\n`;
+  return isTerminal ? valueOnTerminal(entry.value, read) : entry.value;
 }

@@ -9,6 +9,7 @@ interface ImportFlags extends CommonOptions, FormOptions, Pick<SourceOptions, "f
   readonly dataset: string;
   readonly key?: string;
   readonly number?: string;
+  readonly prefix?: string;
   readonly value?: string;
   readonly encoding?: string;
   readonly separator?: string;
@@ -28,7 +29,7 @@ const BATCH_COUNT_MAX = 8192;
 
 const AFTER_HELP = `
 Examples:
-  holdfast import ./data people.csv --key id --dry-run
+  holdfast import ./data people.csv --key id --prefix user/ --dry-run
   holdfast import ./data world.json.gz --at cities --key name --skip-invalid`;
 
 /** Adds `import` to the program. */
@@ -47,6 +48,7 @@ export function addImportCommand(program: Command): void {
       "--number <prefix>",
       "use this prefix and the record's number as the key; the whole record is the value",
     )
+    .option("--prefix <text>", "put this before every key, e.g. user/")
     .option("--value <field>", "store this field or column in place of the whole record")
     .addOption(
       new Option(
@@ -89,6 +91,7 @@ export function addImportCommand(program: Command): void {
         path,
         encoding,
         dataset,
+        keyPrefix: flags.prefix === undefined ? undefined : bytesOf(flags.prefix),
         form: formOf(flags),
         batchCount: parseCount("--batch", flags.batch, { least: 1, most: BATCH_COUNT_MAX }),
         skipsInvalid: skipInvalid || skipped !== undefined,

@@ -3,6 +3,7 @@ import { HoldfastError } from "@holdfast/environment";
 import { ValueTooLongError } from "@holdfast/item-store";
 import {
   type ImportedChange,
+  type ItemRule,
   recordsOf,
   shortened,
   type SourceNotes,
@@ -13,16 +14,20 @@ import {
 } from "@holdfast/records";
 import { decodeSource } from "@holdfast/records/source-text";
 import { tableLines, UsageError } from "@holdfast/text";
-import type { CommandAccess } from "@holdfast/volume-node/light";
+import { type CommandAccess, writtenDataset } from "@holdfast/volume-node/light";
 import { sizesFor } from "@holdfast/volume/internal";
-import { Importer } from "../import/importer.ts";
+import { Importer, type PendingChange } from "../import/importer.ts";
+import { skipIdsBelow } from "../import/next-id.ts";
+import { ProgramValues } from "../import/program-values.ts";
+import { ReplacedItems } from "../import/replaced-items.ts";
 import { skippedPathFor, SkippedRecords } from "../import/skipped-records.ts";
 import { openFileInput } from "../input/file-input.ts";
-import { itemCheckOf, type ValueForm, valueInForm } from "../input/readable-items.ts";
+import { propertiesIn, type ValueForm } from "../input/readable-items.ts";
 import { valueBytesMaxOf } from "../input/value-input.ts";
-import { type ExportedRecord, toExported } from "../options/record-format.ts";
+import { type ShownRecord, toShown } from "../options/record-format.ts";
 import { withByteProgress } from "../output/byte-progress.ts";
 import { print, printWarning, standardError } from "../output/output.ts";
+import { firstItems } from "../reach/present-items.ts";
 import { type ReachOptions, withAccess, withReadAccess } from "../reach/reach.ts";
 
 /** What to import, and how. */
@@ -32,6 +37,7 @@ export interface ImportCommand extends SourceOptions {
   /** The encoding of the source, unless its first bytes identify one. */
   readonly encoding: string | undefined;
   readonly dataset: string;
+  readonly keyPrefix: Buffer | undefined;
   readonly form: ValueForm;
   /** Records in one transaction. */
   readonly batchCount: number;
@@ -41,6 +47,17 @@ export interface ImportCommand extends SourceOptions {
   readonly isJson: boolean;
   readonly isQuiet: boolean;
 }
+
+/** The dataset as the import finds it. */
+interface Target {
+  readonly values: ProgramValues;
+  readonly replaced: ReplacedItems;
+  /** True if no key has the import's prefix. */
+  readonly isEmpty: boolean;
+}
+
+/** Items that are read to see whether programs write structured values. */
+const FIRST_ITEMS = 32;
 
 /** Small enough for the member of this process to answer between two chunks. */
 const CHUNK_BYTES = 64 * 1024;
@@ -73,9 +90,13 @@ export async function runImport(command: ImportCommand, given: ReachOptions): Pr
   const input = await openFileInput(command.path, CHUNK_BYTES);
   // A program that feeds a pipe knows its own progress, and may parse standard error.
   const isQuiet = command.isQuiet || !(input.isRepeatable || standardError().isTTY);
-  const run = new ImportRun(command, reach);
+  const { path, skippedPath, skipsInvalid, isDryRun } = command;
+  const skipped = new SkippedRecords({
+    source: path,
+    path: skippedPath ?? (skipsInvalid && !isDryRun ? skippedPathFor(path) : undefined),
+  });
   await (command.isDryRun ? withReadAccess : withAccess)(command.url, reach, async (access, signal) => {
-    run.checkItem = await itemCheckOf(access, command);
+    const run = new ImportRun(command, reach, await targetOf(access, command, reach), skipped);
     const [, { seconds }] = await withByteProgress("import", { ...command, isQuiet }, (report) => {
       const text = decodeSource(input.chunks(signal, report), command.encoding);
       return command.isDryRun ? run.rehearse(text, access) : run.store(text, access, signal);
@@ -85,34 +106,40 @@ export async function runImport(command: ImportCommand, given: ReachOptions): Pr
 }
 
 class ImportRun {
-  checkItem: (item: ImportedChange) => void = () => {};
+  readonly #target: Target;
+  readonly #rule: ItemRule;
   readonly #command: ImportCommand;
   readonly #skipped: SkippedRecords;
   readonly #notes: SourceNotes = { warnings: [] };
   readonly #tallies = new Tallies();
-  readonly #sample: ExportedRecord[] = [];
+  readonly #sample: ShownRecord[] = [];
   #count = 0;
   readonly #longestBytes: number;
   /** The limit of this volume, once it is known. */
   #valueBytesMax: number | undefined;
 
-  constructor(command: ImportCommand, reach: ReachOptions) {
-    const { path, skippedPath, skipsInvalid, isDryRun } = command;
+  constructor(command: ImportCommand, reach: ReachOptions, target: Target, skipped: SkippedRecords) {
+    this.#target = target;
+    this.#rule = { ...command.rule, keyPrefix: command.keyPrefix, keepsStrings: target.values.isJson };
     this.#command = command;
     this.#longestBytes = valueBytesMaxOf(reach);
     if (reach.isFolder === true) this.#valueBytesMax = this.#longestBytes;
-    this.#skipped = new SkippedRecords({
-      source: path,
-      path: skippedPath ?? (skipsInvalid && !isDryRun ? skippedPathFor(path) : undefined),
-    });
+    this.#skipped = skipped;
   }
 
   async store(text: AsyncIterable<string>, access: CommandAccess, signal: AbortSignal): Promise<void> {
-    const importer = new Importer(access, this.#command.dataset, this.#command.batchCount);
+    const importer = new Importer(
+      access,
+      this.#command.dataset,
+      this.#command.batchCount,
+      this.#target.replaced,
+    );
     try {
       for await (const record of recordsOf(text, this.#command, this.#notes, this.#longestBytes)) {
         if (record.text.length > SHORT_LENGTH) this.#valueBytesMax ??= await valueLimitOf(access);
         const change = this.#changeOf(record);
+        // Before the items, so that an interrupted import leaves none that a new id would overwrite.
+        if (change?.nextId !== undefined) await skipIdsBelow(access, this.#command.dataset, change.nextId);
         const adding = change && importer.add(change);
         if (adding !== undefined) await adding;
       }
@@ -127,19 +154,24 @@ class ImportRun {
   }
 
   async rehearse(text: AsyncIterable<string>, access: CommandAccess): Promise<void> {
+    const { replaced } = this.#target;
     // Fails if there is no such dataset.
     await access.get(this.#command.dataset, Uint8Array.of(0));
     for await (const record of recordsOf(text, this.#command, this.#notes, this.#longestBytes)) {
       if (record.text.length > SHORT_LENGTH) this.#valueBytesMax ??= await valueLimitOf(access);
       const change = this.#changeOf(record);
-      if (change !== undefined && this.#sample.length < SAMPLE_COUNT) this.#sample.push(toExported(change));
+      if (change !== undefined && this.#sample.length < SAMPLE_COUNT) this.#sample.push(toShown(change));
+      if (change?.mayReplace === true) replaced.add(change.key);
+      if (replaced.isFull) await replaced.read();
     }
+    await replaced.read();
   }
 
   /** Reports the skipped records, even if the import has failed. */
   end(): void {
     this.#skipped.close();
-    for (const warning of this.#notes.warnings) printWarning(this.#command.isJson, warning);
+    for (const warning of [...this.#notes.warnings, ...this.#target.values.warnings])
+      printWarning(this.#command.isJson, warning);
     if (this.#skipped.count > 0) printWarning(this.#command.isJson, this.#skipped.text);
   }
 
@@ -159,6 +191,7 @@ class ImportRun {
       {
         records,
         ...this.#tallies.counts,
+        replacedItems: this.#target.replaced.count,
         skippedRecords: skipped.count,
         skippedPath: skipped.path,
         readAs,
@@ -171,18 +204,24 @@ class ImportRun {
       [
         skipped.count === 0 ? outcome : `${outcome}; skipped ${skipped.count}`,
         ...(readAs === undefined ? [] : [`read as ${readAs}`]),
-        ...tableLines(this.#sample.map(({ key, value }) => ["", shortened(key, 40), shortened(value, 200)])),
+        ...replacedLines(this.#target.replaced.count, isDryRun),
+        ...this.#target.values.notes,
+        ...tableLines(
+          this.#sample
+            .map((item) => item.readable ?? item)
+            .map(({ key, value }) => ["", shortened(key, 40), shortened(value, 200)]),
+        ),
       ],
     );
   }
 
   /** Undefined for a record that is skipped. It keeps its number, so that a corrected source gives the others the same keys. */
-  #changeOf(record: SourceRecord): ImportedChange | undefined {
+  #changeOf(record: SourceRecord): PendingChange | undefined {
     const { rule, skipsInvalid } = this.#command;
     let change: ImportedChange;
     try {
-      change = this.#readable(
-        toChange(record, this.#count + this.#skipped.count, rule, this.#longestBytes),
+      change = this.#target.values.accept(
+        toChange(record, this.#count + this.#skipped.count, this.#rule, this.#longestBytes),
         record,
       );
       const bytesMax = this.#valueBytesMax ?? Infinity;
@@ -196,24 +235,34 @@ class ImportRun {
       return undefined;
     }
     // Numbers never repeat.
-    if (rule.type !== "number") this.#tallies.lookAtKey(change.key, record.where);
+    const isRepeated = rule.type !== "number" && this.#tallies.lookAtKey(change.key, record.where);
     this.#tallies.lookAtFields(change, record.where);
     this.#count += 1;
-    if (change.leftOut === undefined) return change;
-    const { leftOut: _, ...item } = change;
-    return item;
+    return { ...change, mayReplace: !isRepeated && !this.#target.isEmpty };
   }
+}
 
-  #readable(given: ImportedChange, { where }: SourceRecord): ImportedChange {
-    const { form } = this.#command;
-    try {
-      const change = form === "string" ? { ...given, value: valueInForm(given.value, form) } : given;
-      this.checkItem(change);
-      return change;
-    } catch (error) {
-      throw error instanceof UsageError ? new UsageError(`${where}: ${error.message}`) : error;
-    }
-  }
+async function targetOf(
+  access: CommandAccess,
+  command: ImportCommand,
+  { isFolder = false }: ReachOptions,
+): Promise<Target> {
+  const { form, keyPrefix: prefix } = command;
+  const { name: dataset } = writtenDataset(command.dataset);
+  const properties = await propertiesIn(access, command);
+  const first = await firstItems(access, dataset, { limit: FIRST_ITEMS });
+  const inRange = prefix === undefined ? first : await firstItems(access, dataset, { prefix, limit: 1 });
+  return {
+    values: new ProgramValues({ dataset, form, properties, isFolder, sample: first ?? [] }),
+    replaced: new ReplacedItems(access, dataset),
+    isEmpty: inRange?.length === 0,
+  };
+}
+
+function replacedLines(count: number | undefined, isDryRun: boolean): readonly string[] {
+  if (count === 0) return [];
+  if (count === undefined) return ["replaced items are not counted, because some items cannot be read"];
+  return [`${isDryRun ? "would replace" : "replaced"} ${count} existing ${count === 1 ? "item" : "items"}`];
 }
 
 /** Small volumes take shorter values. Their own refusal would name no line, and fail a whole batch. */

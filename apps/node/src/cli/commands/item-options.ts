@@ -4,6 +4,7 @@ import { type Command, Option } from "commander";
 import { reachOf } from "../options/common-options.ts";
 import {
   atSnapshot,
+  type Bounds,
   boundsOf,
   formOf,
   type FormOptions,
@@ -12,14 +13,17 @@ import {
   type KeyOptions,
   onKeys,
   type RangeOptions,
+  strayBounds,
   target,
   withValueForm,
 } from "../options/item-flags.ts";
+import { printWarning } from "../output/output.ts";
 
 interface WriteFlags extends RangeOptions, FormOptions {
   readonly ifAbsent?: boolean;
   readonly ifEquals?: string;
   readonly expires?: string;
+  readonly dryRun?: boolean;
   readonly yes?: boolean;
   readonly quiet?: boolean;
 }
@@ -74,7 +78,8 @@ export function addItemCommands(program: Command): void {
   inRange(onKeys(program.command("del").description("delete keys, all at once, or a range of keys")))
     .argument("[keys...]", "each 1 to 1024 bytes; they need not exist")
     .option("--if-equals <value>", "only if the one key has this value")
-    .option("--yes", 'confirm that --prefix "" means every key')
+    .option("--yes", "confirm an empty --prefix, or a bound outside the prefix")
+    .addOption(new Option("--dry-run", "count the items, and delete nothing").conflicts("ifEquals"))
     .option("--quiet", "show no progress")
     .action(deleteItems);
   onKeys(program.command("incr").description("add to a counter, and print the sum"), "<key>")
@@ -99,19 +104,31 @@ export function addItemCommands(program: Command): void {
     .action(async (url: string, flags: RangeOptions & { quiet?: boolean }) =>
       (await ranges()).runCount(
         { ...target(url, flags), isQuiet: flags.quiet === true },
-        boundsOf(flags),
+        readBounds(flags),
         reachOf(flags),
       ),
     );
   inRange(onKeys(atSnapshot(program.command("scan").description("print items in key order"))))
     .option("--limit <count>", "print at most this many")
     .option("--reverse", "from the greatest key down")
-    .action(async (url: string, flags: RangeOptions & { limit?: string; reverse?: boolean }) => {
-      const { keyEncoding, reverse = false } = flags;
-      const [bounds, limit] = [boundsOf(flags), parseLimit(flags.limit)];
-      const scan = { ...bounds, ...(limit !== undefined && { limit }), isReverse: reverse, keyEncoding };
-      return (await import("./items.ts")).runScan(target(url, flags), scan, reachOf(flags));
-    });
+    .option("--keys-only", "print no values")
+    .action(
+      async (
+        url: string,
+        flags: RangeOptions & { limit?: string; reverse?: boolean; keysOnly?: boolean },
+      ) => {
+        const { keyEncoding, reverse = false, keysOnly = false } = flags;
+        const [bounds, limit] = [readBounds(flags), parseLimit(flags.limit)];
+        const scan = {
+          ...bounds,
+          ...(limit !== undefined && { limit }),
+          isReverse: reverse,
+          keyEncoding,
+          keysOnly,
+        };
+        return (await import("./items.ts")).runScan(target(url, flags), scan, reachOf(flags));
+      },
+    );
 }
 
 async function deleteItems(url: string, words: string[], flags: WriteFlags): Promise<void> {
@@ -126,12 +143,30 @@ async function deleteItems(url: string, words: string[], flags: WriteFlags): Pro
     if (key === undefined || keys.length > 1) throw new UsageError("--if-equals takes exactly one key");
     return (await writes()).runDeleteIf(where, { key, condition }, reachOf(flags));
   }
+  const command = { ...where, isQuiet: flags.quiet === true };
+  if (flags.dryRun === true)
+    return (await ranges()).rehearseDelete(command, { keys, ...readBounds(flags) }, reachOf(flags));
   if (!isRange) return (await writes()).runDelete(where, keys, reachOf(flags));
-  if (flags.prefix === "" && flags.yes !== true)
+  if (flags.yes !== true) checkDeletedRange(bounds);
+  return (await ranges()).runDeleteRange(command, bounds, reachOf(flags));
+}
+
+/** The range of a command that only reads. A doubtful one gets a warning. */
+function readBounds(flags: RangeOptions): Bounds {
+  const bounds = boundsOf(flags);
+  const { prefix, ...ends } = bounds;
+  for (const doubt of strayBounds(prefix, ends)) printWarning(flags.json === true, doubt);
+  return bounds;
+}
+
+/** A warning would come too late for a deletion. */
+function checkDeletedRange({ prefix, ...ends }: Bounds): void {
+  if (prefix?.length === 0)
     throw new UsageError(
       "--prefix is empty and matches every key: confirm that with --yes; is a variable not set?",
     );
-  return (await ranges()).runDeleteRange({ ...where, isQuiet: flags.quiet === true }, bounds, reachOf(flags));
+  const [doubt] = strayBounds(prefix, ends);
+  if (doubt !== undefined) throw new UsageError(`${doubt}; --dry-run shows the range, and --yes confirms it`);
 }
 
 function conditionOf({ ifAbsent, ifEquals }: WriteFlags): { expected: Buffer | undefined } | undefined {

@@ -1,10 +1,12 @@
 /* `holdfast count`, and `del` of a range. The member does one step for each request, so the work ends with the command. */
 import { boundsOf, checkItem, deleteItems, firstRange } from "@holdfast/remote/internal";
+import { nameOfKey } from "@holdfast/text";
 import { type CommandAccess, writtenDataset } from "@holdfast/volume-node/light";
 import { pinnedSource } from "../options/find-moments.ts";
 import type { Bounds } from "../options/item-flags.ts";
 import { print, printWarning, toJson } from "../output/output.ts";
 import { Progress } from "../output/progress.ts";
+import { countPresent, firstItems } from "../reach/present-items.ts";
 import { type ReachOptions, withAccess, withReadAccess } from "../reach/reach.ts";
 import type { ItemsTarget } from "./items.ts";
 
@@ -36,6 +38,28 @@ export function runDeleteRange(command: RangeCommand, bounds: Bounds, reach: Rea
       throw error;
     }
     await print(isJson, { deleted, dataset }, [`deleted ${deleted} ${deleted === 1 ? "item" : "items"}`]);
+  });
+}
+
+/** Prints what `del` would delete: these keys, or without keys the range. */
+export function rehearseDelete(
+  command: RangeCommand,
+  { keys, ...bounds }: Bounds & { readonly keys: readonly Buffer[] },
+  reach: ReachOptions,
+): Promise<void> {
+  const { name: dataset } = writtenDataset(command.dataset);
+  checkBounds(bounds);
+  const distinct = [...new Map(keys.map((key) => [key.toString("latin1"), key])).values()];
+  return withReadAccess(command.url, reach, async (access) => {
+    const isRange = keys.length === 0;
+    const deleted = await (isRange
+      ? access.count(dataset, bounds, progressOf(command))
+      : countPresent(access, dataset, distinct));
+    const parts = [`would delete ${deleted} ${deleted === 1 ? "item" : "items"}`];
+    for (const isReverse of isRange ? [false, true] : [])
+      for (const { key } of (await firstItems(access, dataset, { ...bounds, isReverse, limit: 1 })) ?? [])
+        parts.push(`${isReverse ? "to" : "from"} ${nameOfKey(Buffer.from(key))}`);
+    await print(command.isJson, { deleted, dataset, isDryRun: true }, [parts.join(" ")]);
   });
 }
 

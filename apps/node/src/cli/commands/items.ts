@@ -1,13 +1,15 @@
 /*
  * Commands that print the items of a range.
  */
-import { QUEUES_DATASET } from "@holdfast/job-queue/internal";
+import type { Entry } from "@holdfast/item-store";
 import type { KeyEncoding } from "@holdfast/text";
 import type { AccessScan } from "@holdfast/volume-node";
-import { itemText } from "../output/item-text.ts";
-import { printWarning, toJson, writeOut } from "../output/output.ts";
+import { hintAtOthers } from "../output/empty-dataset.ts";
+import { itemText, keyText } from "../output/item-text.ts";
+import { toJson, writeOut } from "../output/output.ts";
+import { type ValueReader, valueReaderOf } from "../output/structured-text.ts";
 import { type ReachOptions, withReadAccess } from "../reach/reach.ts";
-import { toExported } from "../options/record-format.ts";
+import { toExportedKey, toShown } from "../options/record-format.ts";
 import { pinnedSource } from "../options/find-moments.ts";
 
 /** The volume and dataset that a command works on. */
@@ -20,26 +22,27 @@ export interface ItemsTarget {
 /** Prints items in order: key and value with a tab between, or one JSON record a line. */
 export function runScan(
   { url, dataset, isJson }: ItemsTarget,
-  { keyEncoding, ...scan }: AccessScan & { readonly keyEncoding: KeyEncoding },
+  {
+    keyEncoding,
+    keysOnly,
+    ...scan
+  }: AccessScan & { readonly keyEncoding: KeyEncoding; readonly keysOnly: boolean },
   reach: ReachOptions,
 ): Promise<void> {
+  const lineOf = (entry: Entry, read: ValueReader): string => {
+    if (isJson) return toJson(keysOnly ? toExportedKey(Buffer.from(entry.key)) : toShown(entry));
+    return keysOnly ? keyText(entry.key, keyEncoding) : itemText(entry, keyEncoding, read);
+  };
   return withReadAccess(url, reach, async (access) => {
+    const source = await pinnedSource(access, dataset);
+    const read = await valueReaderOf(access, dataset);
     let isEmpty = true;
-    for await (const page of access.pages(await pinnedSource(access, dataset), scan)) {
+    for await (const page of access.pages(source, scan)) {
       isEmpty &&= page.length === 0;
-      const text = page.map(
-        (entry) => `${isJson ? toJson(toExported(entry)) : itemText(entry, keyEncoding)}\n`,
-      );
+      const text = page.map((entry) => `${lineOf(entry, read)}\n`);
       if (!(await writeOut(text.join("")))) return;
     }
     const isWhole = [scan.prefix, scan.from, scan.to].every((bound) => bound === undefined);
-    if (isEmpty && isWhole && !isJson && dataset === "main") hintAtOthers(await access.datasets());
+    if (isEmpty && isWhole && !isJson && dataset === "main") await hintAtOthers(access, dataset, isJson);
   });
-}
-
-/** A program that keeps everything in other datasets would seem to have stored nothing. */
-function hintAtOthers(datasets: readonly string[]): void {
-  const other = datasets.find((name) => !["main", QUEUES_DATASET].includes(name) && !name.includes("/"));
-  if (other !== undefined)
-    printWarning(false, `the dataset "main" is empty; to read another one, add --dataset ${other}`);
 }

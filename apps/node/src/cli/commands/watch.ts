@@ -6,6 +6,7 @@ import { watchItems, watchThrough } from "@holdfast/remote/internal";
 import { parseLimit, UsageError } from "@holdfast/text";
 import type { CommandAccess } from "@holdfast/volume-node/light";
 import { standardError, formatOutput, toJson, writeOut } from "../output/output.ts";
+import { type ValueReader, valueReaderOf } from "../output/structured-text.ts";
 import { type ReachOptions, withAccess } from "../reach/reach.ts";
 import { boundOf, changeRecord, changeText, type DiffFlags } from "./diff.ts";
 
@@ -78,6 +79,7 @@ class PrintedWatch {
     const { dataset, from } = this.#flags;
     // A quiet dataset must not look like a silent member.
     const waitMsMax = Math.floor(this.#reach.waitMs / 2);
+    const read = await valueReaderOf(access, dataset);
     const watcher = watchThrough(
       async (request) => {
         // The watcher requests the next page when the previous one is printed.
@@ -92,10 +94,10 @@ class PrintedWatch {
     );
     const start = await watcher.ready;
     this.#lostMs = undefined;
-    if (this.#position === undefined && !(await this.#begin(access, start))) return;
+    if (this.#position === undefined && !(await this.#begin(access, start, read))) return;
     for await (const page of watcher.pages()) {
       const events = page.slice(0, this.#leftCount);
-      if (!(await this.#print(events))) return;
+      if (!(await this.#print(events, read))) return;
       this.#position = events.at(-1)?.position;
       this.#leftCount -= events.length;
       if (this.#leftCount === 0) return;
@@ -103,20 +105,23 @@ class PrintedWatch {
   }
 
   /** False if the output's reader is gone. */
-  async #begin(access: CommandAccess, start: string): Promise<boolean> {
+  async #begin(access: CommandAccess, start: string, read: ValueReader): Promise<boolean> {
     const { dataset, initial = false } = this.#flags;
     for await (const page of initial ? access.pages(dataset, { prefix: this.#prefix }) : [])
-      if (!(await this.#print(page))) return false;
+      if (!(await this.#print(page, read))) return false;
     this.#position = start;
     this.#tell("watching");
     return true;
   }
 
-  #print(changes: readonly (ChangedEntry & { readonly position?: string })[]): Promise<boolean> {
+  #print(
+    changes: readonly (ChangedEntry & { readonly position?: string })[],
+    read: ValueReader,
+  ): Promise<boolean> {
     const lines = changes.map((change) =>
       this.#reach.isJson
         ? toJson({ ...changeRecord(change, this.#flags), position: change.position })
-        : changeText(change, this.#flags),
+        : changeText(change, this.#flags, read),
     );
     return writeOut(lines.map((line) => `${line}\n`).join(""));
   }

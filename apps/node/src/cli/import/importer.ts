@@ -5,6 +5,13 @@
  */
 import type { ImportedChange } from "@holdfast/records";
 import type { CommandAccess } from "@holdfast/volume-node/light";
+import type { ReplacedItems } from "./replaced-items.ts";
+
+/** A change on its way to the dataset. */
+export interface PendingChange extends ImportedChange {
+  /** False if the dataset cannot have had the key, or if an earlier record had it. */
+  readonly mayReplace: boolean;
+}
 
 /** Batches under way at a time: the journal writes of several go together. */
 const BATCHES_IN_FLIGHT = 4;
@@ -22,13 +29,15 @@ export class Importer {
   readonly #batchCount: number;
   readonly #flying: Set<Promise<void>> = new Set();
   readonly #keysUnderWay: Set<string> = new Set();
-  #batch: ImportedChange[] = [];
+  readonly #replaced: ReplacedItems;
+  #batch: PendingChange[] = [];
   #batchBytes = 0;
   #acknowledgedCount = 0;
   readonly #failures: unknown[] = [];
 
   /** @param batchCount - Items in one transaction, at most. */
-  constructor(access: CommandAccess, dataset: string, batchCount: number) {
+  constructor(access: CommandAccess, dataset: string, batchCount: number, replaced: ReplacedItems) {
+    this.#replaced = replaced;
     this.#access = access;
     this.#dataset = dataset;
     this.#batchCount = batchCount;
@@ -40,7 +49,7 @@ export class Importer {
   }
 
   /** Adds an item. If it returns a promise, await it before the next call. @throws the error of a failed batch. */
-  add(change: ImportedChange): Promise<void> | undefined {
+  add(change: PendingChange): Promise<void> | undefined {
     const bytes = change.key.length + change.value.length + ITEM_OVERHEAD_BYTES;
     const isFull = this.#batch.length >= this.#batchCount || this.#batchBytes + bytes > BATCH_BYTES_MAX;
     const key = change.key.toString("latin1");
@@ -60,7 +69,7 @@ export class Importer {
     if (this.#failures.length > 0) throw this.#failures[0];
   }
 
-  async #addSlowly(change: ImportedChange, key: string, bytes: number): Promise<void> {
+  async #addSlowly(change: PendingChange, key: string, bytes: number): Promise<void> {
     this.#send();
     if (this.#keysUnderWay.has(key)) await this.settle();
     if (this.#flying.size >= BATCHES_IN_FLIGHT) await Promise.race(this.#flying);
@@ -68,7 +77,7 @@ export class Importer {
     this.#take(change, bytes);
   }
 
-  #take(change: ImportedChange, bytes: number): undefined {
+  #take(change: PendingChange, bytes: number): undefined {
     this.#batch.push(change);
     this.#batchBytes += bytes;
     return undefined;
@@ -79,8 +88,13 @@ export class Importer {
     if (batch.length === 0) return;
     [this.#batch, this.#batchBytes] = [[], 0];
     for (const { key } of batch) this.#keysUnderWay.add(key.toString("latin1"));
-    const flight = this.#access
-      .write(this.#dataset, batch)
+    for (const { key, mayReplace } of batch) if (mayReplace) this.#replaced.add(key);
+    const items = batch.map(({ key, value, expiresAtMs }) =>
+      expiresAtMs === undefined ? { key, value } : { key, value, expiresAtMs },
+    );
+    const flight = this.#replaced
+      .read()
+      .then(() => this.#access.write(this.#dataset, items))
       .then(
         () => {
           this.#acknowledgedCount += batch.length;

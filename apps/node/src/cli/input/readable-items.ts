@@ -5,15 +5,19 @@ import { describeDatasets } from "@holdfast/remote/internal";
 import { UsageError } from "@holdfast/text";
 import {
   type CommandAccess,
+  ENCODING_PROPERTY,
   problemOfItem,
-  type RecordedEncoding,
   recordedEncodingOf,
 } from "@holdfast/volume-node/light";
+import { structuredValueOf } from "../output/structured-text.ts";
 
 /** "checked": as given, if programs can read it. "string": as a string of JSON. "raw": as given, in any case. */
 export type ValueForm = "checked" | "string" | "raw";
 
 type Item = Parameters<typeof problemOfItem>[1];
+
+/** The user properties of a dataset. */
+export type Properties = Readonly<Record<string, string>>;
 
 interface Target {
   readonly dataset: string;
@@ -42,13 +46,22 @@ export async function itemCheckOf(
   access: Pick<CommandAccess, "call">,
   { dataset, form }: Target,
 ): Promise<(item: Item) => void> {
-  const encoding = await encodingIn(access, { dataset, form });
+  const properties = await propertiesIn(access, { dataset, form });
+  return itemCheckFor(dataset, properties);
+}
+
+/** The same for a dataset whose properties are known. */
+export function itemCheckFor(dataset: string, properties: Properties): (item: Item) => void {
+  const encoding = recordedEncodingOf(properties);
   return (item) => {
     const problem = encoding && problemOfItem(encoding, item);
     if (problem === undefined) return;
+    const isStructured =
+      problem === "value" && item.value !== undefined && structuredValueOf(item.value) !== undefined;
+    const cause = isStructured ? 'the value has the encoding "structured"' : PROBLEMS[problem];
     const remedy = problem === "json" ? "--string to store it as a JSON string, or --raw" : "--raw";
     throw new UsageError(
-      `${PROBLEMS[problem]}, and programs read "${dataset}" as ${encoding === "json" ? "JSON" : "text"}: add ${remedy} to store it anyway`,
+      `${cause}, and programs read "${dataset}" as ${encoding === "json" ? "JSON" : "text"}: add ${remedy} to store it anyway`,
     );
   };
 }
@@ -60,15 +73,18 @@ export async function jsonExpectationOf(
   expected: Uint8Array,
 ): Promise<Expectation<unknown> | undefined> {
   if (LONG_NUMBER.test(Buffer.from(expected).toString())) return undefined;
-  return (await encodingIn(access, target)) === "json" ? new Expectation(STRUCTURED, expected) : undefined;
+  return (await propertiesIn(access, target))[ENCODING_PROPERTY] === "json"
+    ? new Expectation(STRUCTURED, expected)
+    : undefined;
 }
 
-async function encodingIn(
+/** The properties that decide what may be written. None do with `--raw`. */
+export async function propertiesIn(
   access: Pick<CommandAccess, "call">,
   { dataset, form }: Target,
-): Promise<RecordedEncoding | undefined> {
+): Promise<Properties> {
   // The write itself refuses the name of a snapshot, with the reason.
-  if (form === "raw" || /[@#]/.test(dataset)) return undefined;
+  if (form === "raw" || /[@#]/.test(dataset)) return {};
   const { infos } = await access.call(describeDatasets, { name: dataset, recursive: false });
-  return recordedEncodingOf(infos[0]?.user ?? {});
+  return infos[0]?.user ?? {};
 }

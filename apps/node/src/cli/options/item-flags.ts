@@ -1,6 +1,6 @@
 /* The arguments and options that the commands on items share. */
 import { sourceOf } from "@holdfast/remote/internal";
-import { type KeyEncoding, parseKey, UsageError } from "@holdfast/text";
+import { type KeyEncoding, nameOfKey, parseKey, UsageError } from "@holdfast/text";
 import { type Command, Option } from "commander";
 import type { ItemsTarget } from "../commands/items.ts";
 import type { ValueForm } from "../input/readable-items.ts";
@@ -83,6 +83,23 @@ export function keyOf(word: string, { keyEncoding, json = false }: KeyOptions): 
   // Programs get the code that they know, ERR_HOLDFAST_KEY_TOO_LONG.
   if (word === "" && !json) throw new UsageError("the key is an empty string; is a variable not set?");
   return parseKey(word, keyEncoding);
+}
+
+/** Names the bounds that lie outside the prefix. Such a bound selects all of the prefix or nothing. */
+export function strayBounds(
+  prefix: Uint8Array | undefined,
+  bounds: Readonly<Record<string, Uint8Array | undefined>>,
+): readonly string[] {
+  if (prefix === undefined) return [];
+  return Object.entries(bounds).flatMap(([option, bound]) =>
+    bound === undefined ||
+    bound.length === 0 ||
+    Buffer.compare(bound.subarray(0, prefix.length), prefix) === 0
+      ? []
+      : [
+          `--${option} does not begin with --prefix, so it selects all of the prefix or nothing: a bound is a whole key, such as ${nameOfKey(Buffer.concat([prefix, bound]))}`,
+        ],
+  );
 }
 
 /** The range in the options. */

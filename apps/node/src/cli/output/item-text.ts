@@ -1,8 +1,9 @@
-/* Keys and values as lines of text. Bytes that are not text are shown in base64, after a mark. */
+/* Keys and values as lines of text. Bytes that are neither text nor a structured value are shown in base64, after a mark. */
 import { isUtf8 } from "node:buffer";
 import { visible } from "@holdfast/environment";
 import type { Entry } from "@holdfast/item-store";
 import type { KeyEncoding } from "@holdfast/text";
+import type { ValueReader } from "./structured-text.ts";
 
 const MARK = "base64:";
 
@@ -10,9 +11,10 @@ const MARK = "base64:";
 export function itemText(
   { key, value }: Entry,
   keyEncoding: KeyEncoding,
+  read: ValueReader,
   isTerminal: boolean = process.stdout.isTTY,
 ): string {
-  return `${keyText(key, keyEncoding, isTerminal)}\t${fieldText(value, isTerminal)}`;
+  return `${keyText(key, keyEncoding, isTerminal)}\t${fieldText(read(value) ?? markedText(value), isTerminal)}`;
 }
 
 /** A key alone. */
@@ -21,19 +23,19 @@ export function keyText(
   encoding: KeyEncoding,
   isTerminal: boolean = process.stdout.isTTY,
 ): string {
-  return encoding === "utf8" ? fieldText(key, isTerminal) : Buffer.from(key).toString(encoding);
+  return encoding === "utf8" ? fieldText(markedText(key), isTerminal) : Buffer.from(key).toString(encoding);
 }
 
 /** A value alone on a terminal, with its lines and tabs. */
-export function valueOnTerminal(value: Uint8Array): string {
-  return `${markedText(value)
+export function valueOnTerminal(value: Uint8Array, read: ValueReader): string {
+  return `${(read(value) ?? markedText(value))
     .split(/\r?\n/)
     .map((line) => line.replaceAll(/[^\t]+/g, visible))
     .join("\n")}\n`;
 }
 
-function fieldText(bytes: Uint8Array, isTerminal: boolean): string {
-  return isTerminal ? visible(markedText(bytes)) : markedText(bytes);
+function fieldText(text: string, isTerminal: boolean): string {
+  return isTerminal ? visible(text) : text;
 }
 
 function markedText(bytes: Uint8Array): string {

@@ -1,0 +1,104 @@
+/* Sees to it that the programs of a dataset read an imported value as the source has it, or that the user hears why not. */
+import { changedNumberIn, type ImportedChange, shortened, type SourceRecord } from "@holdfast/records";
+import { UsageError } from "@holdfast/text";
+import { ENCODING_PROPERTY, problemOfItem } from "@holdfast/volume-node/light";
+import { itemCheckFor, type Properties, type ValueForm, valueInForm } from "../input/readable-items.ts";
+import { structuredValueOf } from "../output/structured-text.ts";
+
+/** What is known of the dataset that an import fills. */
+export interface ImportTarget {
+  readonly dataset: string;
+  readonly form: ValueForm;
+  readonly properties: Properties;
+  readonly isFolder: boolean;
+  /** Its first items. The recorded encoding does not tell "structured" from "json", but they may. */
+  readonly sample: readonly { readonly value: Uint8Array }[];
+}
+
+const DOUBTS = {
+  number: "a number that programs read differently",
+  text: "a cell that is not JSON",
+  structured: 'a value that programs can read only with the encoding "structured"',
+} as const;
+
+/** The values of one import. */
+export class ProgramValues {
+  /** True if programs read JSON. In a folder that is the default, before any program has recorded it. */
+  readonly isJson: boolean;
+  readonly #isRecorded: boolean;
+  readonly #isStructured: boolean;
+  readonly #form: ValueForm;
+  readonly #check: ReturnType<typeof itemCheckFor>;
+  readonly #doubts: Map<keyof typeof DOUBTS, { count: number; readonly first: string }> = new Map();
+  #hasQuoted = false;
+
+  constructor({ dataset, form, properties, isFolder, sample }: ImportTarget) {
+    const encoding = properties[ENCODING_PROPERTY];
+    this.#isRecorded = encoding !== undefined;
+    this.isJson = form === "checked" && (this.#isRecorded ? encoding === "json" : isFolder);
+    this.#isStructured = sample.some(({ value }) => structuredValueOf(value) !== undefined);
+    this.#form = form;
+    this.#check = itemCheckFor(dataset, properties);
+  }
+
+  get warnings(): readonly string[] {
+    return Array.from(
+      this.#doubts,
+      ([kind, { count, first }]) =>
+        `${count === 1 ? "1 record has" : `${count} records have`} ${DOUBTS[kind]}, first ${first}`,
+    );
+  }
+
+  /** Lines for the result. */
+  get notes(): readonly string[] {
+    return this.#hasQuoted
+      ? ["strings keep their quotes, for programs that read JSON; --raw stores their bare text"]
+      : [];
+  }
+
+  /** The change to store. @throws {@link UsageError} naming the record. */
+  accept(given: ImportedChange, record: SourceRecord): ImportedChange {
+    try {
+      const change =
+        this.#form === "string" ? { ...given, value: valueInForm(given.value, "string") } : given;
+      if (this.isJson) this.#checkJson(change, record);
+      else this.#check(change);
+      return change;
+    } catch (error) {
+      throw error instanceof UsageError ? new UsageError(`${record.where}: ${error.message}`) : error;
+    }
+  }
+
+  #checkJson(change: ImportedChange, { where, row }: SourceRecord): void {
+    if (structuredValueOf(change.value) !== undefined) {
+      this.#check({ key: change.key });
+      if (this.#isRecorded && !this.#isStructured) this.#doubt("structured", where);
+      return;
+    }
+    this.#check(change);
+    this.#hasQuoted ||= change.stringForm === "quoted";
+    const isCell = row !== undefined && change.stringForm === "bare";
+    const number = changedNumberIn(change);
+    if (number === undefined && !isCell) return;
+    if (!this.#isRecorded && problemOfItem("json", change) !== undefined) {
+      if (isCell)
+        this.#doubt(
+          "text",
+          `${where}: programs read JSON by default, and --string stores cells as JSON strings`,
+        );
+    } else if (number !== undefined) {
+      const isWhole = change.value.toString().trim() === number;
+      const remedy = isWhole ? "add --string to store values as JSON strings" : "put it in quotes";
+      const problem = `programs that read JSON get ${Number(number)} for ${shortened(number, 40)}: ${remedy}, or add --raw to accept that`;
+      // Any other record may come from an export, which must import.
+      if (isCell && isWhole && this.#isRecorded) throw new UsageError(problem);
+      this.#doubt("number", `${where}: ${problem}`);
+    }
+  }
+
+  #doubt(kind: keyof typeof DOUBTS, first: string): void {
+    const doubt = this.#doubts.get(kind) ?? { count: 0, first };
+    doubt.count += 1;
+    this.#doubts.set(kind, doubt);
+  }
+}

@@ -1,0 +1,94 @@
+/* What a program has written comes through `export` and `import` unchanged. */
+import { all, openHere } from "@holdfast/database/test/stage";
+import { SeededRandom } from "@holdfast/memory-ports";
+import { newFolder, useWorkplace } from "@holdfast/workplace";
+import { expect, test } from "vitest";
+
+const SEED = Number(process.env["SEED"] ?? 1);
+const TEXTS = [
+  "",
+  "1.10",
+  "1234567890123456789",
+  "null",
+  '"a"',
+  "{}",
+  " ",
+  "\r\n",
+  "\0",
+  "\uFEFF",
+  "\u2028",
+  "ä😀",
+  "base64:",
+  "\\",
+];
+
+const place = useWorkplace();
+
+function makersOf(random: SeededRandom) {
+  const below = (count: number): number => random.u32() % count;
+  const some = <T>(make: () => T): T[] => Array.from({ length: below(4) }, make);
+  const oneOf = (...makers: (() => unknown)[]): unknown => makers[below(makers.length)]?.();
+  const text = (): string => some(() => TEXTS[below(TEXTS.length)]).join("");
+  const bytes = (): Uint8Array =>
+    Uint8Array.of(...(below(2) === 0 ? [0xc1] : []), ...random.bytes(below(12)));
+  const containers = (make: () => unknown) => [
+    () => some(make),
+    () => Object.fromEntries(some(() => [text(), make()])),
+  ];
+  const json = (): unknown =>
+    oneOf(
+      text,
+      () => null,
+      () => below(2) === 0,
+      () => below(1000),
+      () => random.u32() * 10 ** (below(400) - 200),
+      ...containers(json),
+    );
+  const structured = (): unknown =>
+    oneOf(
+      json,
+      bytes,
+      () => Buffer.from(bytes()),
+      () => new Date(random.u32()),
+      () => -random.u64(),
+      () => [undefined, Number.NaN, -0, Infinity, /a\n/giu],
+      () => Float64Array.from(some(() => below(99) / 7)),
+      () => new Set(some(structured)),
+      () => new Map(some(() => [text(), structured()])),
+      ...containers(structured),
+    );
+  return { text, bytes, json, structured };
+}
+
+test.each(["json", "structured", "text", "bytes"] as const)(
+  `after export and import, a program reads the %s values that it wrote (seed ${SEED})`,
+  async (encoding) => {
+    const makers = makersOf(new SeededRandom(SEED));
+    const items = Array.from({ length: 300 }, (_, index) => ({
+      key: `${1000 + index}${makers.text()}`,
+      value: makers[encoding](),
+    }));
+    const [source, target, file] = [await newFolder(), await newFolder(), `${encoding}.jsonl`];
+    const db = await openHere(source, { encoding });
+    await db.batch(items);
+    const firstId = await db.allocateIds(300);
+    await db.close();
+
+    await place.succeed(["export", source, file]);
+    await place.succeed(["init", target]);
+
+    // The source has recorded its encoding, and the target has not.
+    for (const folder of [target, source]) {
+      const { code, stdout, stderr } = await place.run(["import", folder, file, "--json"]);
+      expect({ code, stderr }).toEqual({ code: 0, stderr: expect.not.stringContaining("structured") });
+      expect(JSON.parse(stdout)).toMatchObject({
+        records: 300,
+        shortenedRecords: 0,
+        replacedItems: folder === source ? 300 : 0,
+      });
+      const copy = await openHere(folder, { encoding });
+      expect(await all(copy.scan())).toEqual(items);
+      expect(await copy.allocateIds(1)).toBe(firstId + 300n);
+    }
+  },
+);
