@@ -1,4 +1,5 @@
 export { changedNumberIn } from "./changed-numbers.ts";
+export { KeyTally } from "./key-tally.ts";
 export {
   type KeyRule,
   shortened,

@@ -22,11 +22,13 @@ export class KeyTally {
     return this.#isWhole;
   }
 
+  has(key: Uint8Array): boolean {
+    return this.#hashes[this.#slotOf(...hashOf(key))] !== 0;
+  }
+
   /** Remembers a key; true if it came before. */
   add(key: Uint8Array): boolean {
-    const hash = new Uint32Array(hash128(key).slice(0, 8).buffer);
-    // Zeros mean that a slot is free.
-    const [high, low] = [(hash[0] ?? 0) || 1, hash[1] ?? 0];
+    const [high, low] = hashOf(key);
     const slot = this.#slotOf(high, low);
     if (this.#hashes[slot] !== 0) return true;
     if (this.#count >= 0.75 * (this.#hashes.length / 2)) {
@@ -60,4 +62,10 @@ export class KeyTally {
       if (high !== 0) this.#hashes.set([high, low], this.#slotOf(high, low));
     }
   }
+}
+
+function hashOf(key: Uint8Array): [high: number, low: number] {
+  const hash = new Uint32Array(hash128(key).slice(0, 8).buffer);
+  // Zeros mean that a slot is free.
+  return [(hash[0] ?? 0) || 1, hash[1] ?? 0];
 }

@@ -161,10 +161,9 @@ class ImportRun {
       if (record.text.length > SHORT_LENGTH) this.#valueBytesMax ??= await valueLimitOf(access);
       const change = this.#changeOf(record);
       if (change !== undefined && this.#sample.length < SAMPLE_COUNT) this.#sample.push(toShown(change));
-      if (change?.mayReplace === true) replaced.add(change.key);
-      if (replaced.isFull) await replaced.read();
+      if (change?.mayReplace === true) replaced.rehearse(change.key);
     }
-    await replaced.read();
+    await replaced.endRehearsal(this.#command.keyPrefix);
   }
 
   /** Reports the skipped records, even if the import has failed. */
@@ -261,7 +260,8 @@ async function targetOf(
 
 function replacedLines(count: number | undefined, isDryRun: boolean): readonly string[] {
   if (count === 0) return [];
-  if (count === undefined) return ["replaced items are not counted, because some items cannot be read"];
+  if (count === undefined)
+    return ["replaced items are not counted: some cannot be read, or the keys are too many"];
   return [`${isDryRun ? "would replace" : "replaced"} ${count} existing ${count === 1 ? "item" : "items"}`];
 }
 

@@ -123,6 +123,10 @@ test("an import puts its prefix before the keys, and counts each replaced item o
   const call = ["id,n\n1,a\n2,b\n1,c\n2,d\n", "--key", "id", "--prefix", "user/", "--batch", "1"] as const;
 
   expect((await load(...call, "--dry-run")).stdout).toContain("would replace 1 existing item\n");
+  const many = `id,n\n${Array.from({ length: 5000 }, (_, index) => `${5000 - index},a\n`).join("")}`;
+  expect((await load(many, ...call.slice(1), "--dry-run")).stdout).toContain(
+    "would replace 1 existing item\n",
+  );
   expect((await load(...call)).stdout).toContain("replaced 1 existing item\n");
   expect(await printed("scan", "--keys-only")).toBe("2\nuser/1\nuser/2\n");
 });
