@@ -1,5 +1,6 @@
 /* The parts of `open` that `holdfast/level` uses: the folder, its growth, the exit, and rejoining. */
-import { resolve } from "node:path";
+import { existsSync } from "node:fs";
+import { join, resolve } from "node:path";
 import {
   checkBoolean,
   checkFunction,
@@ -23,7 +24,7 @@ import {
   writeByLane,
 } from "@holdfast/item-store/internal";
 import type { OpenVolumeOptions, Volume } from "@holdfast/volume-node";
-import { FIRST_SIZE_BYTES, type Lasting } from "@holdfast/volume-node/light";
+import { FIRST_SIZE_BYTES, type Lasting, VOLUME_NAME } from "@holdfast/volume-node/light";
 import { CallReporter } from "./calls/call-reporter.ts";
 import { lastingWays } from "./lasting-scan.ts";
 import { openWithRoom } from "./opening-room.ts";
@@ -78,7 +79,7 @@ const OPTIONS: OptionChecks<LastingDatasetOptions> = {
 /**
  * For adapters that need a dataset itself, as `holdfast/level` does. Programs use `open`.
  *
- * @param location - A folder, or a volume's path or URL.
+ * @param location - A folder, a volume's path or URL, or ":memory:".
  * @param openDataset - Called for each membership.
  * @throws as `open`.
  */
@@ -110,12 +111,19 @@ export async function openLastingDataset(
       throw error;
     }
   };
-  if (location.startsWith("file:")) return await open({ url: location, isNew: false, grows: false });
-  return await openWithRoom(
-    location === MEMORY ? resolve(location) : location,
-    { create, sizeBytes, signal },
-    open,
+  const place = location === MEMORY ? (folderNamedMemory() ?? MEMORY) : location;
+  return await openWithRoom(place, { create, sizeBytes, signal }, open);
+}
+
+/** Releases up to 0.3 took ":memory:" for the name of a folder. A program that has data there keeps it. */
+function folderNamedMemory(): string | undefined {
+  const folder = resolve(MEMORY);
+  if (!existsSync(join(folder, VOLUME_NAME))) return undefined;
+  process.emitWarning(
+    `"${MEMORY}" opens the existing folder of that name: delete it to get a database in memory, or open "./${MEMORY}"`,
+    { type: "HoldfastWarning", code: "ERR_HOLDFAST_LOCATION" },
   );
+  return folder;
 }
 
 interface Share {

@@ -12,9 +12,6 @@ import { sizeOf } from "./formats.ts";
 import { MAIN, openDataset } from "./open-dataset.ts";
 import type { HoldfastLevelOptions } from "./options.ts";
 
-/** The first size of a volume in a folder. */
-const DEFAULT_SIZE_BYTES = 256 * 1024 * 1024;
-
 /** How a database reaches its dataset. */
 export interface Connection {
   /** For reads from the cache; undefined while the volume is not open. */
@@ -55,7 +52,7 @@ export async function lasting(location: string, options: HoldfastLevelOptions): 
   };
   const handle = await openLastingDataset(location, open, {
     create: options.createIfMissing !== false,
-    sizeBytes: Number(options.sizeBytes ?? DEFAULT_SIZE_BYTES),
+    sizeBytes: options.sizeBytes === undefined ? undefined : Number(options.sizeBytes),
     volume: options.volume,
     onFound(isNew) {
       if (isMain && options.errorIfExists === true && !isNew)

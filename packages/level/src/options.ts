@@ -17,7 +17,7 @@ export interface HoldfastLevelOptions<K = unknown, V = unknown> extends Abstract
    * has `sync: true`. A loss of power may then take about the last second.
    */
   readonly durability?: Durability | undefined;
-  /** The initial size of a volume that is created in a folder; 256 MiB by default. */
+  /** The initial size of a volume that is created in a folder; 16 MiB by default. */
   readonly sizeBytes?: number | bigint | undefined;
   /** How to open the volume, if the location is a path or a URL. */
   readonly volume?: Omit<OpenVolumeOptions, "keepsAlive"> | undefined;
