@@ -157,6 +157,17 @@ export class FreeSpace {
     return this.#spared.blockCount;
   }
 
+  /** True if any block of `extent` is spared. */
+  isSpared(extent: Extent): boolean {
+    return this.#spared.overlaps(extent);
+  }
+
+  /** True if a run of `blocks` can be handed out that has no spared block. */
+  async hasUnsparedRun(blocks: number): Promise<boolean> {
+    checkBlocks("blocks", blocks);
+    return ((await this.#find(blocks, this.#chunkBlocks))?.run.lengthBlocks ?? 0) >= blocks;
+  }
+
   /** Free blocks, the unsettled included. */
   get freeBlocks(): number {
     return this.#counters.freeBlocks;

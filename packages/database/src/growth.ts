@@ -20,14 +20,12 @@ import {
   inSteps,
   type OpeningPlan,
   type Remedy,
+  seriesFrom,
   superOf,
   volumeSizeOf,
 } from "@holdfast/volume-node/light";
 import { FullError, SHORTAGES } from "./errors.ts";
 import { type Growing, withRoom } from "./remedies.ts";
-
-/** The largest growth step. It is limited because a refused write may have to wait while the new space is zeroed. */
-const STEP_BYTES_MAX = 1024 * MIB;
 
 /** Below this share of free space, merges become slow. */
 const FREE_SHARE_MIN = 1 / 4;
@@ -356,11 +354,4 @@ function sizeAfter(
   // The volume is already large enough for that length, so another limit was hit and growing would not help.
   if (fromBytes > 2 * LONGEST_SHARE * lengthBytes) return undefined;
   return Math.max(fromBytes + FIRST_SIZE_BYTES, inSteps(lengthBytes * LONGEST_SHARE));
-}
-
-/** The first size of the series that has at least `bytes`: 16, 32, 48, 64, 96, 128, 192 MiB and so on, and whole GiB from 2 GiB on. */
-function seriesFrom(bytes: number): number {
-  const halfBytes = 2 ** Math.floor(Math.log2(bytes)) / 2;
-  const stepBytes = Math.min(STEP_BYTES_MAX, Math.max(FIRST_SIZE_BYTES, halfBytes));
-  return Math.ceil(bytes / stepBytes) * stepBytes;
 }

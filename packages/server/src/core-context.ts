@@ -15,6 +15,7 @@ import type { Datasets } from "./datasets/datasets.ts";
 import type { LockServerDriver } from "./locks/lock-server-driver.ts";
 import type { Compactor } from "./manifest/compactor.ts";
 import type { Roster } from "./membership/roster.ts";
+import type { Enlarge } from "./space/enlarge.ts";
 import type { RollCall } from "./stalls/roll-call.ts";
 import type { OperationHost } from "./operations/operation-host.ts";
 
@@ -46,6 +47,8 @@ export interface CoreContext {
   readonly onLeases?: ((hasLeases: boolean) => void) | undefined;
   /** Connects to a member's socket. Resolves with true if the member's process has received the connection. */
   readonly knock?: ((rid: bigint) => Promise<boolean>) | undefined;
+  /** Set this if the server may grow the volume, instead of reusing the blocks of a running scan. */
+  readonly enlarge?: Enlarge | undefined;
   readonly sessions: ServerSessions;
   /** The server's process, and its view of the others on its host. */
   readonly process: ProcessRecord;

@@ -51,3 +51,4 @@ export { KnownBases } from "./manifest/known-bases.ts";
 export { streamPair } from "./stream-pair.ts";
 export { ownerProcesses, withLivingOwners } from "./membership/fencing/quarantine-status.ts";
 export { backupStatusAtRest } from "./backup/backup-status.ts";
+export type { Enlarge } from "./space/enlarge.ts";

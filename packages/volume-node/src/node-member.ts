@@ -26,6 +26,7 @@ import { proofOfCopy } from "./files/copy-proof.ts";
 import { processesBeside } from "./files/device-holders.ts";
 import { watchWritesOf } from "./files/write-looks.ts";
 import { hostEvidence, type HostOptions } from "./fencing/host-evidence.ts";
+import { folderEnlarger } from "./growing/folder-enlarger.ts";
 import { createLimiter } from "./limiter.ts";
 import { DEFAULT_LISTEN_ADDRESS } from "./listen-address.ts";
 import { cacheLimitsFor } from "./shared-caches.ts";
@@ -150,6 +151,7 @@ async function join(
     endedMembers,
     merges: sharedMerges(log),
     replayInTurn,
+    enlarge: folderEnlarger(device, superBlock, more),
     processes: processesBeside(device, superBlock, processes),
     ...(sockets === undefined ? {} : { sockets, sharedFiles: sockets.sharedFiles }),
     isCopyOf: settings.isCopy === true ? () => true : await proofOfCopy(device, processes.own),

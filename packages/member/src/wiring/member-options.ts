@@ -11,7 +11,7 @@ import type {
 import type { ItemStoreOptions, JournalDamagedError } from "@holdfast/item-store";
 import type { SessionPorts } from "@holdfast/net-reliable";
 import type { ObjectLimits } from "@holdfast/object-store";
-import type { CompactorLimits } from "@holdfast/server";
+import type { CompactorLimits, Enlarge } from "@holdfast/server/internal";
 import type { JournalRequest, MemberTiming, ProcessRecord, StatusReply } from "@holdfast/volume";
 import type { Awaited } from "../status/awaited-server.ts";
 import type { MergeRunner } from "../manifest/compaction-worker.ts";
@@ -105,6 +105,8 @@ export interface OpenMemberOptions extends Required<SessionPorts>, RetiredOption
   readonly grower?: Grower | undefined;
   /** Set this if the volume grows automatically, in this process or in another. The status then includes the room for growth. */
   readonly growthRoom?: GrowthRoom | undefined;
+  /** Set this if the server may grow the volume, instead of reusing the blocks of a running scan. */
+  readonly enlarge?: Enlarge | undefined;
   /** Called with a function that reports what the opening is currently waiting for. */
   readonly onAwaiting?: ((awaited: () => Awaited) => void) | undefined;
   /** Fences members before joining, because a full volume may have no room for another member; see `confirmEnds`. */

@@ -86,6 +86,7 @@ export class Voting {
         operationHost,
         inTurn: options.replayInTurn,
         onShortage: grower?.onShortage,
+        enlarge: options.enlarge,
         onCompany: onStanding && ((hasCompany) => onStanding(hasCompany ? "needed" : "alone")),
         onLeases: options.onLeases,
         patience,

@@ -8,7 +8,7 @@
 import { deferred, type Deferred, invariant, type Logger, Mutex } from "@holdfast/environment";
 import type { Leadership } from "@holdfast/quorum";
 import { VolumeState } from "@holdfast/volume";
-import type { VolumeTrees } from "./volume-trees.ts";
+import { ScanInTheWaySignal, type VolumeTrees } from "./volume-trees.ts";
 
 /** Options of {@link Committer}. */
 export interface CommitterOptions {
@@ -29,6 +29,8 @@ const RESIGNED_ADDRESS = "";
 
 /** Serialises changes of the volume's metadata and commits them in groups. */
 export class Committer {
+  /** Grows a data area of that size, and resolves with false if it cannot. Undefined if the volume does not grow by itself. */
+  growForScans: ((dataBlocks: number) => Promise<boolean>) | undefined;
   readonly #options: CommitterOptions;
   readonly #mutex: Mutex = new Mutex();
   #pending: Deferred<void> | undefined;
@@ -67,16 +69,19 @@ export class Committer {
   }
 
   /**
-   * Applies a change and resolves when it is committed.
+   * Applies a change and resolves when it is committed. If the blocks that it takes belong to a running scan, it is undone, and applied
+   * again after a growth (W28). Other changes go on meanwhile.
    *
    * @throws the error of `change` or of {@link VolumeTrees.checkFits}, after undoing the change; or the error that ended the reign.
    */
   async mutate<T>(change: (trees: VolumeTrees) => Promise<T>): Promise<T> {
     const { trees } = this.#options;
-    const value = await this.#mutex.run(async () => {
+    let grow = this.growForScans;
+    const apply = async (): Promise<T> => {
       this.#assertAlive();
       if (trees.isCrowded) await this.#commit();
       const before = trees.snapshot();
+      trees.protectsScans = grow !== undefined;
       try {
         const made = await change(trees);
         trees.checkFits();
@@ -85,7 +90,18 @@ export class Committer {
         trees.restore(before);
         throw error;
       }
-    });
+    };
+    let value: T;
+    // Each round enlarges the volume, and the trees stop asking at a limit.
+    for (;;) {
+      try {
+        value = await this.#mutex.run(apply);
+        break;
+      } catch (error) {
+        if (!(error instanceof ScanInTheWaySignal)) throw error;
+        if ((await grow?.(error.dataBlocks)) !== true) grow = undefined;
+      }
+    }
     await this.#nextCommit();
     return value;
   }

@@ -104,9 +104,26 @@ const RESIGNING_BLOCKS = 24;
 /** Shortest run of unused blocks that is worth an entry in the free space. */
 const GIVEN_BACK_BLOCKS_MIN = 16;
 
+/**
+ * Scans are protected only while the data area is below this multiple of the used blocks, plus 256 MiB. One scan holds at most what was
+ * used at its start, but a program may forget any number of scans.
+ */
+const SCAN_ROOM = { factor: 4, extraBlocks: 65_536 } as const;
+
 /** True if the volume has a tree whose size its users decide. Its nodes can outgrow the grants of one server. */
 export function hasGrowingTree(state: VolumeState): boolean {
   return hasObjects(state) || state.datasetsRoot.address !== 0n;
+}
+
+/** Undoes a change that would take the blocks of a running scan, so that the volume can grow first. */
+export class ScanInTheWaySignal extends Error {
+  /** The size of the data area that was too small. */
+  readonly dataBlocks: number;
+
+  constructor(dataBlocks: number) {
+    super("a running scan reads the blocks that are left");
+    this.dataBlocks = dataBlocks;
+  }
 }
 
 /** The trees of one server. */
@@ -116,6 +133,8 @@ export class VolumeTrees {
   readonly free: FreeSpace;
   readonly objects: ObjectTree;
   readonly datasets: DatasetTree;
+  /** While true, taking blocks may throw {@link ScanInTheWaySignal}. The committer sets it for each change. */
+  protectsScans = false;
   readonly #options: VolumeTreesOptions;
   readonly #trees: {
     readonly free: BTree;
@@ -133,6 +152,8 @@ export class VolumeTrees {
   #isStateDirty = false;
   #seq = 1n;
   #isResigning = false;
+  /** The most blocks that were in use since no block was spared. A scan that deletes its items keeps its room that way. */
+  #usedBlocksPeak: number;
   #droppedElsewhere = 0;
   #reachedElsewhereCount = 0;
   /** First blocks of the grants that were retired since {@link reachedElsewhere} ran. */
@@ -159,6 +180,7 @@ export class VolumeTrees {
     this.datasets = new DatasetTree(this.#trees.datasets);
     this.manifest = new WorkingManifest(this.#trees.manifest, reader);
     this.free = new FreeSpace(this.#trees.free, data, opened.free, CHUNK_BLOCKS);
+    this.#usedBlocksPeak = data.lengthBlocks - opened.free.freeBlocks;
     this.#metadata = new MetadataGrant();
     for (const extent of opened.metadataGrants) this.#metadata.addGrant(extent);
     this.#metadata.commitStarted();
@@ -261,7 +283,7 @@ export class VolumeTrees {
   async take(blocks: number, what: string, runBlocks?: number): Promise<Extent> {
     const extent = await this.free.allocate(blocks, this.#options.sizes.keptRunBlocks, runBlocks);
     if (extent === undefined) throw new NoSpaceError(blocks, what);
-    return extent;
+    return this.besideScans(extent);
   }
 
   /**
@@ -276,7 +298,13 @@ export class VolumeTrees {
         : (await this.roomFor("accepted")) >= blocks;
     const extent = hasRoom ? await this.free.allocate(blocks) : undefined;
     if (extent === undefined || extent.lengthBlocks < blocks) throw this.noSpace(blocks, what);
-    return extent;
+    return this.besideScans(extent);
+  }
+
+  /** W28: returns blocks that were just taken, unless the volume should grow for a scan first. @throws {@link ScanInTheWaySignal} */
+  besideScans(taken: Extent): Extent | Promise<Extent> {
+    const mayGrow = this.dataBlocks < SCAN_ROOM.factor * this.#usedBlocksPeak + SCAN_ROOM.extraBlocks;
+    return this.protectsScans && this.free.sparedBlocks > 0 && mayGrow ? this.#checkUnspared(taken) : taken;
   }
 
   /**
@@ -292,7 +320,7 @@ export class VolumeTrees {
       // Deletions that cannot be written out would keep the volume full.
       const splinter =
         use === "accepted" ? await this.free.allocateSplinter(blocks, SEGMENT_BLOCKS_MIN) : undefined;
-      if (splinter !== undefined) return splinter;
+      if (splinter !== undefined) return this.besideScans(splinter);
       throw this.noSpace(blocks, what);
     }
     return await this.take(Math.min(blocks, roomBlocks), what, runBlocks);
@@ -590,6 +618,8 @@ export class VolumeTrees {
     this.#isStateDirty = false;
     this.#metadata.commitDone();
     this.free.commitDone();
+    const usedBlocks = this.dataBlocks - this.free.freeBlocks;
+    this.#usedBlocksPeak = Math.max(usedBlocks, this.free.sparedBlocks > 0 ? this.#usedBlocksPeak : 0);
     this.datasets.bans.commitDone();
     this.datasets.watched.commitDone();
   }
@@ -613,6 +643,14 @@ export class VolumeTrees {
   async #forgetDrained(rid: bigint): Promise<void> {
     const first = await this.quarantined(rid).next();
     if (first.done === true) await this.members.removeOwner(rid);
+  }
+
+  async #checkUnspared(taken: Extent): Promise<Extent> {
+    // A commit cannot wait for a growth, so a run must remain for its next grant of metadata, and for a spare.
+    const leftBlocks = 2 * this.#options.sizes.grantBlocks;
+    if (this.free.isSpared(taken) || !(await this.free.hasUnsparedRun(leftBlocks)))
+      throw new ScanInTheWaySignal(this.dataBlocks);
+    return taken;
   }
 
   /** False if no free run is long enough. */
@@ -685,6 +723,7 @@ export class VolumeTrees {
       const extent = await this.free.allocate(
         Math.min(wanted, mostBlocks),
         this.#options.sizes.keptRunBlocks,
+        grantBlocks,
       );
       if (extent !== undefined) this.#metadata.addGrant(extent);
     }

@@ -125,6 +125,7 @@ export class ServerParts {
       onCompany: options.onCompany,
       onLeases: options.onLeases,
       knock: options.knock,
+      enlarge: options.enlarge,
       sessions,
       clock,
       stillness: options.stillness,

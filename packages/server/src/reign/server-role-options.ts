@@ -17,6 +17,7 @@ import type {
 } from "@holdfast/volume/internal";
 import type { CompactorLimits } from "../manifest/compactor-options.ts";
 import type { OperationHost } from "../operations/operation-host.ts";
+import type { Enlarge } from "../space/enlarge.ts";
 import type { Rescue } from "./borrowing.ts";
 import type { ProbeEnd } from "../membership/end-watch.ts";
 import type { RestingConnectionsOptions } from "./resting-connections.ts";
@@ -70,6 +71,8 @@ export interface ServerRoleOptions extends Required<SessionPorts> {
   readonly inTurn?: EvictionsOptions["inTurn"];
   /** Called when the replay of a journal has to wait for space. */
   readonly onShortage?: (() => void) | undefined;
+  /** Set this if the server may grow the volume, instead of reusing the blocks of a running scan. */
+  readonly enlarge?: Enlarge | undefined;
   /** Called when the connection of a member has ended. */
   readonly onPeerDown?: () => void;
   /** Told whether members of other threads or processes are present, at the opening and after each change. */

@@ -8,6 +8,7 @@ import { blockOffset, hexId, Mutex } from "@holdfast/environment/internal";
 import {
   Command,
   grownLayout,
+  GrowRefusedError,
   GrowReply,
   Growth,
   GROWTH_BLOCKS_MIN,
@@ -16,6 +17,7 @@ import {
   truncationOf,
 } from "@holdfast/volume/internal";
 import type { Handler, Service, ServiceContext } from "../service.ts";
+import type { Enlarge } from "./enlarge.ts";
 
 /** The timeout for a member's answer. A silent member does not block a growth; it measures its device when it first meets a new block. */
 const PATIENCE_MS = 2000;
@@ -29,9 +31,15 @@ export class GrowthService implements Service {
   readonly openCommands: ReadonlySet<number> = new Set([Command.grow]);
   readonly #context: ServiceContext;
   readonly #mutex: Mutex = new Mutex();
+  /** Not `#mutex`: such a growth may wait for the file's lock, whose holder waits for its own commit. */
+  readonly #scansMutex: Mutex = new Mutex();
+  #hasWarned = false;
 
   constructor(context: ServiceContext) {
     this.#context = context;
+    const { committer, enlarge } = context;
+    committer.growForScans =
+      enlarge && ((dataBlocks) => this.#scansMutex.run(() => this.#growForScans(enlarge, dataBlocks)));
   }
 
   /** The member may have missed a growth under an earlier server. */
@@ -42,6 +50,34 @@ export class GrowthService implements Service {
 
   #answer(wanted: Growth): Promise<Uint8Array> {
     return this.#mutex.run(async () => GrowReply.encode(await this.#grow(wanted)));
+  }
+
+  /** W28. Resolves with true if the data area has more than `dataBlocks` now, whoever has grown it. */
+  async #growForScans(enlarge: Enlarge, dataBlocks: number): Promise<boolean> {
+    const { committer, geometry, log } = this.#context;
+    const hasGrown = (): boolean => geometry.layout.dataCount > dataBlocks;
+    if (hasGrown() || committer.isStopped) return hasGrown();
+    try {
+      await enlarge({
+        fromBytes: Number(blockOffset(geometry.layout.blockCount)),
+        commit: (blockCount) => this.#growTo(blockCount),
+        isOver: () => committer.isStopped,
+      });
+      this.#hasWarned = false;
+    } catch (error) {
+      // Whatever has hindered the growth, the waiting write has blocks, and must not fail for the sake of a scan.
+      if (hasGrown() || committer.isStopped || this.#hasWarned) return hasGrown();
+      this.#hasWarned = true;
+      log.warn({ event: "scan.unprotected", err: error }, "writes may take the space of running scans");
+    }
+    return hasGrown();
+  }
+
+  async #growTo(blockCount: bigint): Promise<void> {
+    const addedBlocks = blockCount - this.#context.superBlock.blockCount;
+    const { shortMember } = await this.#mutex.run(() => this.#grow({ addedBlocks }));
+    if (shortMember !== undefined)
+      throw new GrowRefusedError(`member ${shortMember} does not see the new size of the device`);
   }
 
   async #grow(wanted: Growth): Promise<GrowReply> {

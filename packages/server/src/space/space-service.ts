@@ -128,7 +128,7 @@ export class SpaceService implements Service {
     const grants = await trees.members.grants(rid);
     const extent = await trees.free.allocateRest(grants.slice(0, NEIGHBOURS_MAX));
     if (extent === undefined) throw shortage;
-    await trees.members.grant(rid, extent);
+    await trees.members.grant(rid, await trees.besideScans(extent));
     return ExtentMessage.encode(extent);
   }
 

@@ -7,6 +7,16 @@ import { capPathOf, readCap } from "./size-cap.ts";
 /** The size of a new volume, and the smallest growth. */
 export const FIRST_SIZE_BYTES: number = 16 * MIB;
 
+/** The largest growth step. It is limited because a refused write may have to wait while the new space is zeroed. */
+const STEP_BYTES_MAX = 1024 * MIB;
+
+/** The first size of the series that has at least `bytes`: 16, 32, 48, 64, 96, 128, 192 MiB and so on, and whole GiB from 2 GiB on. */
+export function seriesFrom(bytes: number): number {
+  const halfBytes = 2 ** Math.floor(Math.log2(bytes)) / 2;
+  const stepBytes = Math.min(STEP_BYTES_MAX, Math.max(FIRST_SIZE_BYTES, halfBytes));
+  return Math.ceil(bytes / stepBytes) * stepBytes;
+}
+
 /** Rounds a size up to a multiple of {@link FIRST_SIZE_BYTES}, and to at least one. */
 export function inSteps(bytes: number): number {
   return Math.max(1, Math.ceil(bytes / FIRST_SIZE_BYTES)) * FIRST_SIZE_BYTES;

@@ -1,0 +1,14 @@
+/* The port through which a server makes its own device longer. */
+
+/** One growth that a server asks for. */
+export interface Enlargement {
+  /** The size that is too small. */
+  readonly fromBytes: number;
+  /** Records the new size, once the device has it. */
+  readonly commit: (blockCount: bigint) => Promise<void>;
+  /** True once the reign has ended. */
+  readonly isOver: () => boolean;
+}
+
+/** Grows the volume by one step. Rejects with the reason if it cannot. */
+export type Enlarge = (enlargement: Enlargement) => Promise<void>;

@@ -1,0 +1,41 @@
+/*
+ * Lets the server of a folder grow it for a running scan (W28 in docs/protocols/scans.md).
+ *
+ * Any process may serve, also a command or a reader that was given no size limit. So the limit that is recorded beside the volume counts.
+ */
+import { resolve } from "node:path";
+import { devicePath, type OpenedBlockDevice, statPath } from "@holdfast/block-device/internal";
+import type { OpenMemberOptions } from "@holdfast/member";
+import { FOLDER_LABEL, GrowRefusedError, type SuperBlock } from "@holdfast/volume/internal";
+import { growDevice } from "./grow-device.ts";
+import { FIRST_SIZE_BYTES, growthRoomOf, seriesFrom } from "./growth-room.ts";
+
+/** Undefined unless the volume grows by itself. */
+export function folderEnlarger(
+  { url, identity }: OpenedBlockDevice,
+  superBlock: SuperBlock,
+  { grower, growthRoom }: Pick<OpenMemberOptions, "grower" | "growthRoom">,
+): OpenMemberOptions["enlarge"] {
+  const given = devicePath(url);
+  if (given === undefined || (superBlock.label !== FOLDER_LABEL && grower === undefined)) return undefined;
+  // The program may change its working directory.
+  const path = resolve(given);
+  return async ({ fromBytes, commit, isOver }) => {
+    // The file is longer than the volume while another process grows it.
+    const fileBytes = Number((await statPath(path)).size);
+    const mostBytes = fileBytes + Math.min(await growthRoomOf(path), (await growthRoom?.()) ?? Infinity);
+    const leastBytes = fromBytes + FIRST_SIZE_BYTES;
+    if (leastBytes > mostBytes)
+      throw new GrowRefusedError("it has reached maxSizeBytes, or its disk is full");
+    const usualBytes = seriesFrom(leastBytes);
+    const over = new AbortController();
+    await growDevice(
+      { url: path, identity, commit, isOneOfMany: true },
+      {
+        sizeBytes: usualBytes <= mostBytes ? usualBytes : leastBytes,
+        signal: over.signal,
+        onProgress: () => void (isOver() && over.abort()),
+      },
+    );
+  };
+}
