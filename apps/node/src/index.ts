@@ -31,6 +31,7 @@ export {
   type ItemChange,
   type ItemLifetimeOptions,
   type Items,
+  type ItemsHandle,
   type ItemsOptions,
   type Job,
   type JobEvents,

@@ -16,6 +16,7 @@ import { HandleEvents } from "./handle-events.ts";
 import { Items } from "./items.ts";
 import { DatabaseLocks, type LeadOptions, type TakeLockOptions } from "./locks.ts";
 import { MEMORY } from "./location.ts";
+import { outsideBodies } from "./mistakes/watched-bodies.ts";
 import { type Objects, type ObjectsOptions, openObjects } from "./objects.ts";
 import { MAIN, openItems } from "./open-dataset.ts";
 import { ITEMS_OPTIONS, type ItemsOptions, onlySignal } from "./options.ts";
@@ -31,6 +32,7 @@ export type DatabaseListener<Event extends keyof DatabaseEvents> = (...facts: Da
 /** An open database. If its process is paused, calls are delayed but do not fail. */
 export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
   readonly #scope: Scope;
+  readonly #checks: ItemsParts<T>["checks"];
   readonly #locks: DatabaseLocks;
   readonly #events: HandleEvents;
 
@@ -58,6 +60,7 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
   constructor(parts: ItemsParts<T>) {
     super(MAIN, parts, new CallReporter(parts.scope.shared, { collection: MAIN }));
     this.#scope = parts.scope;
+    this.#checks = parts.checks;
     this.#locks = new DatabaseLocks(this.#scope);
     this.#events = new HandleEvents(this.#scope);
   }
@@ -69,6 +72,7 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
   async dataset<Value>(name: string, options?: ItemsOptions<Value>): Promise<Items<Value>> {
     checkText("name", name);
     const own = strictOptionsOf<ItemsOptions<Value>>(options, ITEMS_OPTIONS);
+    if (own.encoding === undefined) this.#checks?.defaultEncoding(Database.prototype);
     const parts = await openItems(this.#scope, name, { durability: this.durability, ...own });
     return new Items(name, parts, new CallReporter(this.#scope.shared, { collection: name }));
   }
@@ -210,7 +214,7 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
   leader(name: string, lead: Lead, options?: LeadOptions): Promise<void>;
   leader(name: string, second?: Lead | LeadOptions, options?: LeadOptions): Promise<DatabaseLock | void> {
     return typeof second === "function"
-      ? this.#locks.lead(name, second, options)
+      ? outsideBodies(() => this.#locks.lead(name, second, options))
       : this.#locks.leader(name, second);
   }
 

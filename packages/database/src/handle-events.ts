@@ -1,5 +1,6 @@
 /* The events of one handle. The membership refers to it only while it has a listener, so a dropped handle without one is freed. */
 import { type Cancel, checkFunction, strictOptionsOf } from "@holdfast/environment/internal";
+import { outsideBodies } from "./mistakes/watched-bodies.ts";
 import { checkReplaces, replacePredecessor, type ReplacingOptions } from "./replacing.ts";
 import type { Scope } from "./scope.ts";
 
@@ -28,7 +29,7 @@ export class HandleEvents {
     if (scope.isClosed) return;
     const hear = (...facts: readonly unknown[]): void => {
       if (verb === "once") stop();
-      Reflect.apply(listener, undefined, facts);
+      outsideBodies(() => Reflect.apply(listener, undefined, facts));
     };
     const stop = (): void => {
       scope.shared.events.off(event, hear);

@@ -51,6 +51,6 @@ export type {
 export type { FailedJob, Queue, QueueTransaction } from "./queue/queue.ts";
 export type { QueueWorker } from "./queue/worker.ts";
 export type { DatabaseEvents } from "./shared-volume.ts";
-export type { DatasetUsage, Joinable, Transaction } from "./transaction-types.ts";
+export type { DatasetUsage, ItemsHandle, Joinable, Transaction } from "./transaction-types.ts";
 export type { TimedCount } from "./writes.ts";
 export type { ContinuousBackupOptions } from "./backup-option.ts";

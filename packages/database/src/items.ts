@@ -51,7 +51,7 @@ import {
   type SetOptions,
   type TimedCountOptions,
 } from "./options.ts";
-import { pageOf, scanOf } from "./scan-of.ts";
+import { keysOfScan, pageOf, scanOf, UNREAD } from "./scan-of.ts";
 import { destroySnapshot, PastItems, rollBack, takeSnapshot } from "./past.ts";
 import { ItemReads } from "./reads.ts";
 import { checkReplaces, type ReplacingOptions } from "./replacing.ts";
@@ -124,6 +124,11 @@ export class Items<T = unknown> {
     this.#writes = new Writes(parts);
   }
 
+  /** For adapters, whose calls a program cannot correct: the same handle without the checks for mistakes. @internal */
+  unchecked(): Items<T> {
+    return new Items(this.name, { ...this.#parts, checks: undefined }, this.#reporter);
+  }
+
   /** The option `durability` of this handle. `db.status()` shows whether "relaxed" is honoured. */
   get durability(): Durability {
     return this.#parts.durability;
@@ -135,6 +140,7 @@ export class Items<T = unknown> {
   get(key: string, options?: SignalOptions): Promise<T | undefined> {
     // Not an async function, which would slow a cached read by a tenth.
     try {
+      this.#parts.checks?.plain(Items.prototype, "get");
       return this.#view.get(keyOf(key), onlySignal(options));
     } catch (error) {
       const refusal = Promise.reject(error);
@@ -149,36 +155,46 @@ export class Items<T = unknown> {
   ): NoInfer<Promise<(Value | undefined)[]>>;
   getMany<_ extends T = T>(keys: readonly string[], options?: SignalOptions): Promise<(T | undefined)[]>;
   async getMany(keys: readonly string[], options?: SignalOptions): Promise<(T | undefined)[]> {
+    this.#parts.checks?.plain(Items.prototype, "getMany");
     return await this.#view.getMany(keysOf(keys), onlySignal(options));
   }
 
   /** True if the key has a value. */
   async has(key: string, options?: SignalOptions): Promise<boolean> {
+    this.#parts.checks?.plain(Items.prototype, "has");
     return (await this.#view.lifetime(keyOf(key), onlySignal(options))) !== undefined;
   }
 
   /** Returns the remaining lifetime of an item, or undefined if the key does not exist. */
   async lifetime(key: string, options?: SignalOptions): Promise<ItemLifetime | undefined> {
+    this.#parts.checks?.plain(Items.prototype, "lifetime");
     return await this.#view.lifetime(keyOf(key), onlySignal(options));
   }
 
   /** Stores a value. */
   put(key: string, value: T, options?: SetOptions): Promise<void> {
-    this.#parts.onDecodedUse?.();
-    return settling(() =>
-      this.#writes.put(keyOf(key), encodeWith(this.#codec, value), setOptionsOf(options)),
-    );
+    return settling(() => {
+      this.#parts.checks?.plain(Items.prototype, "put", options);
+      this.#parts.onDecodedUse?.();
+      return this.#writes.put(keyOf(key), encodeWith(this.#codec, value), setOptionsOf(options));
+    });
   }
 
   /** Deletes a key. It need not exist. */
   delete(key: string, options?: SignalOptions): Promise<void> {
-    return settling(() => this.#writes.delete(keyOf(key), onlySignal(options)));
+    return settling(() => {
+      this.#parts.checks?.plain(Items.prototype, "delete");
+      return this.#writes.delete(keyOf(key), onlySignal(options));
+    });
   }
 
   /** Applies all changes atomically. A change without the field `value` deletes its key. */
   batch(changes: readonly ItemChange<T>[], options?: SignalOptions): Promise<void> {
     return settling(() => {
-      const encoded = changesOf(changes).map((change) => ({ ...change, value: this.#given(change.value) }));
+      this.#parts.checks?.plain(Items.prototype, "batch");
+      const own = changesOf(changes);
+      for (const change of changes) this.#parts.checks?.given(Items.prototype, "batch", change);
+      const encoded = own.map((change) => ({ ...change, value: this.#given(change.value) }));
       return this.#writes.batch(encoded, onlySignal(options));
     });
   }
@@ -194,6 +210,7 @@ export class Items<T = unknown> {
     options?: SetOptions,
   ): Promise<boolean> {
     return settling(() => {
+      this.#parts.checks?.plain(Items.prototype, "compareAndSet", options);
       const values = { expected: expectationOf(this.#codec, expected), encoded: this.#given(value) };
       return this.#writes.compareAndSet(keyOf(key), values, setOptionsOf(options));
     });
@@ -212,6 +229,7 @@ export class Items<T = unknown> {
   increment(key: string, by: number | undefined, options: TimedCountOptions): Promise<TimedCount>;
   increment(key: string, by?: number, options?: CountOptions): Promise<number | TimedCount> {
     return settling<number | TimedCount>(() => {
+      this.#parts.checks?.plain(Items.prototype, "increment", options);
       if (options === undefined) return this.#writes.increment(keyOf(key), by);
       const { withLifetime, ...own } = incrementOptionsOf(options);
       return this.#writes[withLifetime === true ? "incrementTimed" : "increment"](keyOf(key), by, own);
@@ -222,6 +240,7 @@ export class Items<T = unknown> {
   setLifetime(key: string, options: CountOptions): Promise<boolean> {
     return settling(() => {
       objectWith()("options", options);
+      this.#parts.checks?.plain(Items.prototype, "setLifetime", options);
       return this.#writes.setLifetime(keyOf(key), countOptionsOf(options));
     });
   }
@@ -257,7 +276,9 @@ export class Items<T = unknown> {
   scan<_ extends T = T>(options?: KeyRangeOptions): AsyncGenerator<EncodedEntry<T>, void, void>;
   scan(options?: KeyRangeOptions): AsyncGenerator<EncodedEntry<T>, void, void> {
     this.#parts.onDecodedUse?.();
-    const scan = scanOf(this.#view, options);
+    const scan = scanOf(this.#view, options, () =>
+      this.#parts.checks?.plain(Items.prototype, "scan", options),
+    );
     // A wrapping generator costs time for each item, so it is used only for tracing. The scan annotates its errors
     // itself.
     return this.#reporter?.isTraced === true ? this.#reporter.steps("scan", scan) : scan;
@@ -268,17 +289,33 @@ export class Items<T = unknown> {
   page<_ extends T = T>(options: PageOptions): Promise<EncodedEntry<T>[]>;
   page(options: PageOptions): Promise<EncodedEntry<T>[]> {
     this.#parts.onDecodedUse?.();
-    return pageOf({ scan: (range) => scanOf(this.#view, range) }, options);
+    return settling(() => {
+      this.#parts.checks?.plain(Items.prototype, "page", options);
+      return pageOf({ scan: (range) => scanOf(this.#view, range) }, options);
+    });
+  }
+
+  /** Like {@link scan}, but yields only the keys, and decodes no value. */
+  keys(options?: KeyRangeOptions): AsyncGenerator<string, void, void> {
+    const view = readingView(new ItemReads(this.#parts), UNREAD);
+    const keys = keysOfScan(
+      scanOf(view, options, () => this.#parts.checks?.plain(Items.prototype, "keys", options)),
+    );
+    return this.#reporter?.isTraced === true ? this.#reporter.steps("keys", keys) : keys;
   }
 
   /** The number of items that a scan would find. It takes as long as that scan. */
   async count(options?: KeyRangeOptions): Promise<number> {
+    this.#parts.checks?.plain(Items.prototype, "count", options);
     return await this.#view.count(rangeOf(options));
   }
 
   /** Deletes the items that a scan finds, and resolves with their number. It is atomic only within a {@link transaction}. */
   deleteRange(options: KeyRangeOptions): Promise<number> {
-    return settling(() => this.#writes.deleteRange(rangeOf(options)));
+    return settling(() => {
+      this.#parts.checks?.plain(Items.prototype, "deleteRange", options);
+      return this.#writes.deleteRange(rangeOf(options));
+    });
   }
 
   /**
@@ -289,6 +326,7 @@ export class Items<T = unknown> {
     run: (transaction: Transaction<T>) => R | Promise<R>,
     options?: SignalOptions,
   ): Promise<R> {
+    this.#parts.checks?.plain(Items.prototype, "transaction");
     return await transact(this.#parts, run, onlySignal(options));
   }
 

@@ -54,6 +54,7 @@ function keyBefore(key: Uint8Array): Uint8Array | "none" {
   return previous;
 }
 
-function isBelow(one: Bytes, other: Bytes): boolean {
+/** True if `one` sorts before `other`. */
+export function isBelow(one: Bytes, other: Bytes): boolean {
   return Buffer.compare(Buffer.from(one), Buffer.from(other)) < 0;
 }

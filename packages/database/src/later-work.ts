@@ -4,21 +4,41 @@ import { Mutex } from "@holdfast/environment";
 export class LaterWork {
   readonly #mutex: Mutex = new Mutex();
   readonly #endings: (() => Promise<void>)[] = [];
+  readonly #joined: Promise<PromiseSettledResult<void>[]>[] = [];
   #isOver = false;
+
+  /** The number of writes that were added. */
+  get count(): number {
+    return this.#endings.length;
+  }
 
   /** Runs `begin` after the `begin` of all earlier calls, and `end` after the body. An error of either fails the transaction. */
   add<R>(begin: () => Promise<R>, end: (result: R) => Promise<void>): Promise<R> {
-    if (this.#isOver)
-      throw new TypeError("the transaction has ended: make this call inside the transaction's function");
+    this.checkOpen();
     const begun = this.#mutex.run(begin);
     this.#endings.push(async () => await end(await begun));
     return begun;
+  }
+
+  /** @throws TypeError once the transaction has ended. */
+  checkOpen(): void {
+    if (this.#isOver)
+      throw new TypeError("the transaction has ended: make this call inside the transaction's function");
+  }
+
+  /** Makes the body last until `work` has ended. Its error fails the transaction. */
+  extendBody(work: Promise<void>): void {
+    this.#joined.push(Promise.allSettled([work]));
   }
 
   /** Runs the transaction's body, and then all `end` callbacks. */
   async behind<R>(body: () => R | Promise<R>): Promise<R> {
     try {
       const result = await body();
+      for (const work of this.#joined) {
+        const [outcome] = await work;
+        if (outcome?.status === "rejected") throw outcome.reason;
+      }
       for (const end of this.#endings) await end();
       return result;
     } finally {

@@ -15,6 +15,7 @@ import type { Volume } from "@holdfast/volume-node";
 import { isLedgerName } from "./limits/ledger-name.ts";
 import { limitRequestOf, openLimit } from "./limits/open-limit.ts";
 import { encodingRecorder } from "./encoding-record.ts";
+import { CallChecks } from "./mistakes/call-checks.ts";
 import { encodingOf, type ItemsOptions } from "./options.ts";
 import { CallLine } from "./order/call-line.ts";
 import type { Scope } from "./scope.ts";
@@ -43,6 +44,7 @@ export async function openItems<T>(
       ...parts,
       encoding: encodingOf(options.encoding),
       limit,
+      checks: new CallChecks(scope, parts.identity.id, options.encoding),
       onDecodedUse: encodingRecorder(parts, options.encoding),
     };
   });

@@ -26,7 +26,7 @@ const ATTEMPTS_MAX = 2;
  *
  * @param location - A folder, a volume's path or URL, or ":memory:" for a database that is private to the handle.
  * @example
- * const db = await open("./data");
+ * const db = await open("./data", { strict: true });
  * await db.put("user/ada", { born: 1815 });
  * @throws {@link LocationError} when the folder cannot be used; {@link VolumeError} for a file that is not a volume.
  */
@@ -86,7 +86,7 @@ async function openFound<T>(
 ): Promise<Database<T>> {
   const { readOnly = false, signal, maxSizeBytes, volume: member } = options;
   const shared = SharedVolume.take(found, { member, maxSizeBytes, readOnly });
-  const scope = new Scope(shared, { readOnly });
+  const scope = new Scope(shared, { readOnly, strict: options.strict });
   try {
     if (found.grows && !readOnly && maxSizeBytes !== undefined)
       await recordCap(capPathOf(found.url), await shared.capacityBytes());

@@ -73,6 +73,11 @@ export interface OpenOptions<T = unknown> extends ItemsOptions<T> {
    * It needs no write permission while no other process has the database open.
    */
   readonly readOnly?: boolean | undefined;
+  /**
+   * If true, a likely mistake fails with a `TypeError` before it has any effect, such as a write that bypasses its transaction.
+   * By default it causes one warning. The datasets and queues of the handle inherit this option.
+   */
+  readonly strict?: boolean | undefined;
   /** Returns the time in milliseconds since 1970; only for tests on ":memory:". The default is `Date.now`, so fake timers work. */
   readonly clock?: (() => number) | undefined;
   /**
@@ -109,9 +114,9 @@ export interface SetOptions extends CountOptions {
 
 /** Which items a call visits. */
 export interface KeyRangeOptions extends SignalOptions {
-  /** First key, included. */
+  /** The lowest key, included, also with `reverse`. Each bound is a whole key, also with `prefix`. */
   readonly from?: string | undefined;
-  /** Last key, included. */
+  /** The highest key, included. */
   readonly to?: string | undefined;
   /** Only greater keys. For the next page, pass the last key of the page before. */
   readonly after?: string | undefined;
@@ -162,6 +167,7 @@ export const OPEN_OPTIONS: OptionChecks<OpenOptions> = {
   ...ITEMS_OPTIONS,
   maxSizeBytes: numberIn(FIRST_SIZE_BYTES, Infinity),
   readOnly: checkBoolean,
+  strict: checkBoolean,
   clock: checkFunction,
   backup: checkedLater,
   volume(name, value) {

@@ -1,5 +1,5 @@
 /* The snapshots of a database's dataset. A change that is retried after a rejoin may already have been made. */
-import { checkText, type SignalOptions } from "@holdfast/environment/internal";
+import { checkText, settling, type SignalOptions } from "@holdfast/environment/internal";
 import {
   type Dataset,
   type EncodedEntry,
@@ -14,7 +14,7 @@ import { type CallReporter, reportCalls } from "./calls/call-reporter.ts";
 import { lastingPastScan } from "./lasting-scan.ts";
 import { type KeyRangeOptions, onlySignal, type PageOptions, rangeOf } from "./options.ts";
 import { change } from "./remedies.ts";
-import { pageOf, scanOf } from "./scan-of.ts";
+import { keysOfScan, pageOf, scanOf, UNREAD } from "./scan-of.ts";
 import type { DatasetParts, ItemsParts } from "./transaction-types.ts";
 
 /** Takes a snapshot, which is ordered as a read of all keys. */
@@ -65,6 +65,8 @@ export function destroySnapshot(
 /** The items of a snapshot. */
 export class PastItems<T = unknown> {
   readonly #view: EncodedSnapshot<T>;
+  readonly #keys: EncodedSnapshot<unknown>;
+  readonly #checks: ItemsParts<T>["checks"];
   readonly #reporter: CallReporter | undefined;
 
   static {
@@ -74,8 +76,9 @@ export class PastItems<T = unknown> {
   }
 
   /** @internal */
-  constructor({ scope, dataset, encoding }: ItemsParts<T>, name: string, reporter?: CallReporter) {
+  constructor({ scope, dataset, encoding, checks }: ItemsParts<T>, name: string, reporter?: CallReporter) {
     this.#reporter = reporter;
+    this.#checks = checks;
     checkText("snapshot", name);
     let guid: string | undefined;
     // Pins the snapshot by its GUID, because after a rejoin the name may refer to another snapshot.
@@ -87,15 +90,14 @@ export class PastItems<T = unknown> {
     const read = <R>(work: (snapshot: Snapshot) => Promise<R>, signal: unknown): Promise<R> =>
       // The calls of this class pass a bare signal, or options with one.
       scope.call(() => past.repeat(work, signal as AbortSignal | undefined));
-    this.#view = snapshotView(
-      {
-        get: (key, signal) => read((snapshot) => snapshot.get(key, signal), signal),
-        getMany: (keys, signal) => read((snapshot) => snapshot.getMany(keys, signal), signal),
-        count: (options: ScanOptions = {}) => read((snapshot) => snapshot.count(options), options.signal),
-        scan: (options: ScanOptions = {}) => lastingPastScan(scope, past, options),
-      },
-      encoding,
-    );
+    const reads: Parameters<typeof snapshotView>[0] = {
+      get: (key, signal) => read((snapshot) => snapshot.get(key, signal), signal),
+      getMany: (keys, signal) => read((snapshot) => snapshot.getMany(keys, signal), signal),
+      count: (options: ScanOptions = {}) => read((snapshot) => snapshot.count(options), options.signal),
+      scan: (options: ScanOptions = {}) => lastingPastScan(scope, past, options),
+    };
+    this.#view = snapshotView(reads, encoding);
+    this.#keys = snapshotView(reads, UNREAD);
   }
 
   /** The value that a key had. */
@@ -121,7 +123,7 @@ export class PastItems<T = unknown> {
   ): NoInfer<AsyncGenerator<EncodedEntry<Value>, void, void>>;
   scan<_ extends T = T>(options?: KeyRangeOptions): AsyncGenerator<EncodedEntry<T>, void, void>;
   scan(options?: KeyRangeOptions): AsyncGenerator<EncodedEntry<T>, void, void> {
-    const scan = scanOf(this.#view, options);
+    const scan = scanOf(this.#view, options, () => this.#checks?.given(PastItems.prototype, "scan", options));
     return this.#reporter?.steps("scan", scan) ?? scan;
   }
 
@@ -129,11 +131,23 @@ export class PastItems<T = unknown> {
   page<Value extends T = T>(options: PageOptions): NoInfer<Promise<EncodedEntry<Value>[]>>;
   page<_ extends T = T>(options: PageOptions): Promise<EncodedEntry<T>[]>;
   page(options: PageOptions): Promise<EncodedEntry<T>[]> {
-    return pageOf({ scan: (range) => scanOf(this.#view, range) }, options);
+    return settling(() => {
+      this.#checks?.given(PastItems.prototype, "page", options);
+      return pageOf({ scan: (range) => scanOf(this.#view, range) }, options);
+    });
+  }
+
+  /** Like {@link scan}, but yields only the keys, and decodes no value. */
+  keys(options?: KeyRangeOptions): AsyncGenerator<string, void, void> {
+    const keys = keysOfScan(
+      scanOf(this.#keys, options, () => this.#checks?.given(PastItems.prototype, "keys", options)),
+    );
+    return this.#reporter?.steps("keys", keys) ?? keys;
   }
 
   /** The number of items that a scan would find. */
   async count(options?: KeyRangeOptions): Promise<number> {
+    this.#checks?.given(PastItems.prototype, "count", options);
     return await this.#view.count(rangeOf(options));
   }
 }

@@ -1,14 +1,25 @@
 /* Starts a scan without wrapping it in a generator, which would cost time for each item. */
-import type { EncodedDataset, EncodedEntry } from "@holdfast/item-store";
+import type { Codec, EncodedDataset, EncodedEntry } from "@holdfast/item-store";
 import { errorOfCall } from "./calls/call-errors.ts";
 import { type KeyRangeOptions, type PageOptions, rangeOf } from "./options.ts";
 
-/** The scan of a view. A wrong option is reported at its first step. */
+/** The encoding of a scan that needs only the keys. It neither copies nor decodes a value. */
+export const UNREAD: Codec<unknown> = {
+  encode() {
+    throw new TypeError("a view of keys cannot write");
+  },
+  decode: () => undefined,
+  isBorrowing: true,
+};
+
+/** The scan of a view. A wrong option, or an error of `check`, is reported at its first step. */
 export function scanOf<T>(
   view: Pick<EncodedDataset<T>, "scan">,
   options: KeyRangeOptions | undefined,
+  check?: () => void,
 ): AsyncGenerator<EncodedEntry<T>, void, void> {
   try {
+    check?.();
     return view.scan(rangeOf(options));
   } catch (error) {
     return failing(errorOfCall("scan", error));
@@ -25,6 +36,13 @@ export async function pageOf<T>(
   const entries: EncodedEntry<T>[] = [];
   for await (const entry of items.scan(options)) entries.push(entry);
   return entries;
+}
+
+/** The keys of a scan. */
+export async function* keysOfScan(
+  scan: AsyncIterable<EncodedEntry<unknown>>,
+): AsyncGenerator<string, void, void> {
+  for await (const { key } of scan) yield key;
 }
 
 async function* failing(error: unknown): AsyncGenerator<never, void, void> {

@@ -24,6 +24,8 @@ export type LeaderStopper = (impatience: AbortSignal) => Promise<void>;
 export class Scope implements Caller {
   readonly shared: SharedVolume;
   readonly isReadOnly: boolean;
+  /** True if mistakes are refused. Otherwise they cause warnings. */
+  readonly isStrict: boolean;
   readonly #leaders: Set<LeaderStopper> = new Set();
   readonly #watches: Set<Closer> = new Set();
   readonly #holdings: Set<Closer> = new Set();
@@ -36,9 +38,13 @@ export class Scope implements Caller {
   #drained: Deferred<void> | undefined;
   #closing: Promise<void> | undefined;
 
-  constructor(shared: SharedVolume, { readOnly = false }: { readonly readOnly?: boolean | undefined } = {}) {
+  constructor(
+    shared: SharedVolume,
+    { readOnly = false, strict = false }: Partial<Record<"readOnly" | "strict", boolean | undefined>> = {},
+  ) {
     this.shared = shared;
     this.isReadOnly = readOnly;
+    this.isStrict = strict;
   }
 
   /** True once `close` was called. */

@@ -10,6 +10,7 @@ import type {
 } from "@holdfast/item-store/internal";
 import type { Lasting } from "@holdfast/volume-node/light";
 import type { LaterWork } from "./later-work.ts";
+import type { CallChecks } from "./mistakes/call-checks.ts";
 import type { CountOptions, KeyRangeOptions, PageOptions, SetOptions, WhenFull } from "./options.ts";
 import type { CallLine } from "./order/call-line.ts";
 import type { Scope } from "./scope.ts";
@@ -33,6 +34,8 @@ export interface Transaction<T = unknown> {
   scan<_ extends T = T>(options?: KeyRangeOptions): AsyncGenerator<EncodedEntry<T>, void, void>;
   page<Value extends T = T>(options: PageOptions): NoInfer<Promise<EncodedEntry<Value>[]>>;
   page<_ extends T = T>(options: PageOptions): Promise<EncodedEntry<T>[]>;
+  /** Like `scan`, but yields only the keys, and decodes no value. */
+  keys(options?: KeyRangeOptions): AsyncGenerator<string, void, void>;
   count(options?: KeyRangeOptions): Promise<number>;
   put(key: string, value: T, options?: SetOptions): void;
   delete(key: string, options?: SignalOptions): void;
@@ -40,6 +43,14 @@ export interface Transaction<T = unknown> {
   deleteRange(options: KeyRangeOptions): Promise<number>;
   /** Returns a view of this transaction for another dataset or a queue of the same database. */
   in<Calls>(other: Joinable<Calls>): Calls;
+  /** Calls `run` as a part of this transaction. If `run` throws after a write, the whole transaction fails, even if the error is caught. */
+  transaction<R>(run: (transaction: Transaction<T>) => R | Promise<R>, options?: SignalOptions): Promise<R>;
+}
+
+/** A database, a dataset or a transaction, for a helper that takes any of them. It has the calls of `Transaction` except `in`. Await its writes. */
+export interface ItemsHandle<T = unknown> extends Omit<Transaction<T>, "put" | "delete" | "in"> {
+  put(key: string, value: T, options?: SetOptions): void | Promise<void>;
+  delete(key: string, options?: SignalOptions): void | Promise<void>;
 }
 
 /** How a handle reaches a dataset. */
@@ -56,6 +67,8 @@ export interface DatasetParts {
 export interface ItemsParts<T> extends DatasetParts {
   readonly encoding: Encoding<T>;
   readonly limit?: Limit | undefined;
+  /** Absent unless a program makes the calls. */
+  readonly checks?: CallChecks | undefined;
   /** Called when the program writes, scans or watches values in its encoding. */
   readonly onDecodedUse?: (() => void) | undefined;
 }

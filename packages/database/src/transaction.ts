@@ -1,11 +1,17 @@
 /* Transactions of a database. */
-import { checkFunction, hasCode, wrongType } from "@holdfast/environment/internal";
+import {
+  checkFunction,
+  checkLive,
+  deferred,
+  hasCode,
+  type SignalOptions,
+  wrongType,
+} from "@holdfast/environment/internal";
 import {
   ConflictError,
   type Dataset,
   datasetBeside,
   EncodedDataset,
-  type EncodedTransaction,
   type LifetimeOptions,
   TRANSACTION_ATTEMPTS_MAX,
   type VolumeTransaction,
@@ -16,11 +22,12 @@ import { TallyLanes, Tally } from "./limits/tally.ts";
 import { countOptionsOf, keyOf, keysOf, setOptionsOf } from "./arguments.ts";
 import { noteThrownByProgram } from "./calls/call-errors.ts";
 import { SHORTAGES } from "./errors.ts";
+import { JoinedFunctions } from "./joined-functions.ts";
 import { LaterWork } from "./later-work.ts";
 import { onlySignal, rangeOf } from "./options.ts";
 import type { BodyTrace } from "./order/bodies.ts";
 import { change } from "./remedies.ts";
-import { pageOf } from "./scan-of.ts";
+import { keysOfScan, pageOf, UNREAD } from "./scan-of.ts";
 import type { Scope } from "./scope.ts";
 import { TransactionOrder } from "./transaction-order.ts";
 import {
@@ -74,13 +81,15 @@ export async function transact<T, R>(
   signal: AbortSignal | undefined,
 ): Promise<R> {
   checkFunction("run", body);
-  const { scope, line } = home;
+  const { scope, line, checks } = home;
   scope.checkWritable();
   const order = new TransactionOrder(line);
   const { outer } = order.trace;
   scope.begin();
   try {
-    const result = await transactWithin(home, (within) => body(within(home)), { signal, order, outer });
+    const run = (within: Within): R | Promise<R> =>
+      checks === undefined ? body(within(home)) : checks.bodies.run(body, within(home));
+    const result = await transactWithin(home, run, { signal, order, outer });
     order.trace.committed();
     return result;
   } finally {
@@ -148,29 +157,37 @@ class Run {
   /** True once the run has written a value, in any dataset. */
   hasPut = false;
   readonly #options: RunOptions;
+  #joined: JoinedFunctions | undefined;
 
   constructor(options: RunOptions) {
     this.#options = options;
   }
 
-  in<T>(parts: ItemsParts<T>): Transaction<T> {
+  /** @param joined - Given for the view of a function that has joined the transaction. */
+  in<T>(parts: ItemsParts<T>, joined?: JoinedFunctions): Transaction<T> {
     const { inner, bound, order } = this.#options;
-    const { dataset, identity, encoding, limit, line, scope } = parts;
+    const { dataset, identity, limit } = parts;
     const { now } = dataset;
     parts.onDecodedUse?.();
     const present =
       now?.membership === bound.membership
         ? now.value
         : withDurability(datasetBeside(bound.value, identity), parts.durability);
-    const calls = this.#callsOf(inner.in(new EncodedDataset(present, encoding)), scope);
+    const calls = this.#callsOf(present, parts, joined);
     const counted =
       limit === undefined ? calls : (this.tally ??= new Tally(this.within)).noting(calls, limit);
-    return order?.keep(counted, line, inner) ?? counted;
+    return order?.keep(counted, parts, inner) ?? counted;
   }
 
-  #callsOf<T>(part: EncodedTransaction<T>, scope: Scope): OwnTransaction<T> {
+  #callsOf<T>(
+    dataset: Dataset,
+    parts: ItemsParts<T>,
+    joined: JoinedFunctions | undefined,
+  ): OwnTransaction<T> {
     const { inner, bound } = this.#options;
     const { membership } = bound;
+    const { scope, encoding } = parts;
+    const part = inner.in(new EncodedDataset(dataset, encoding));
     return {
       get(key, options) {
         try {
@@ -183,6 +200,7 @@ class Run {
       has: async (key, options) => (await part.lifetime(keyOf(key), onlySignal(options))) !== undefined,
       lifetime: async (key, options) => await part.lifetime(keyOf(key), onlySignal(options)),
       scan: (options) => part.scan(rangeOf(options)),
+      keys: (options) => keysOfScan(inner.in(new EncodedDataset(dataset, UNREAD)).scan(rangeOf(options))),
       page: (options) => pageOf({ scan: (range) => part.scan(rangeOf(range)) }, options),
       count: async (options) => await part.count(rangeOf(options)),
       put: (key, value, options) => {
@@ -196,21 +214,64 @@ class Run {
         return await part.increment(keyOf(key), by, owned(scope, membership, countOptionsOf(options) ?? {}));
       },
       deleteRange: async (options) => await part.deleteRange(rangeOf(options)),
-      in: (other) => this.#enter(other),
+      in: (other) => this.#enter(other, joined),
+      transaction: (run, options) => this.#join({ parts, joined }, run, options),
       [USE_RESERVE]: () => inner.useReserve?.(),
     };
   }
 
-  #enter<Calls>(other: Joinable<Calls>): Calls {
-    if (!(JOIN in Object(other))) throw wrongType("dataset", OF_SAME_LOCATION, other);
-    return other[JOIN]({ in: (parts, handle) => this.#inChecked(parts, handle), later: this.later });
+  async #join<T, R>(
+    { parts, joined }: { readonly parts: ItemsParts<T>; readonly joined: JoinedFunctions | undefined },
+    body: (transaction: Transaction<T>) => R | Promise<R>,
+    options: SignalOptions | undefined,
+  ): Promise<R> {
+    checkFunction("run", body);
+    const signal = onlySignal(options);
+    const { later } = this;
+    later.checkOpen();
+    const countWrites = (): number => (this.#options.order?.writesCount ?? 0) + later.count;
+    let isPartial = false;
+    const outcome = (joined ?? (this.#joined ??= new JoinedFunctions())).run(async (inner) => {
+      checkLive(signal, "the transaction");
+      const [before, calls] = [countWrites(), this.in(parts, inner)];
+      try {
+        const result = await (parts.checks === undefined
+          ? body(calls)
+          : parts.checks.bodies.run(body, calls));
+        checkLive(signal, "the transaction");
+        return result;
+      } catch (error) {
+        isPartial = countWrites() > before;
+        throw error;
+      }
+    });
+    // `outcome` has a single handler, because V8 shows the awaiting functions only then, and `JoinedFunctions` looks for them.
+    const ended = deferred<void>();
+    later.extendBody(ended.promise);
+    try {
+      return await outcome;
+    } catch (error) {
+      // Writes cannot be taken back one by one, and half of the function must not commit.
+      if (isPartial) ended.reject(error);
+      throw error;
+    } finally {
+      ended.resolve();
+    }
   }
 
-  #inChecked<T>(parts: ItemsParts<T>, handle: object): Transaction<T> {
+  #enter<Calls>(other: Joinable<Calls>, joined: JoinedFunctions | undefined): Calls {
+    if (!(JOIN in Object(other))) throw wrongType("dataset", OF_SAME_LOCATION, other);
+    return other[JOIN]({
+      in: (parts, handle) => this.in(this.#checked(parts, handle), joined),
+      later: this.later,
+    });
+  }
+
+  #checked<T>(parts: ItemsParts<T>, handle: object): ItemsParts<T> {
     const { scope } = parts;
     if (scope.shared !== this.#options.home.scope.shared)
       throw wrongType("dataset", OF_SAME_LOCATION, handle);
     scope.check();
-    return this.in(parts);
+    return parts;
   }
 }

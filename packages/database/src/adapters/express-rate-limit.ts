@@ -69,7 +69,7 @@ export class HoldfastStore {
     this.#items = new OwnItems({
       source,
       dataset,
-      open: (db) => db.dataset<number>(dataset, { durability }),
+      open: (db) => db.dataset<number>(dataset, { encoding: "json", durability }),
     });
   }
 

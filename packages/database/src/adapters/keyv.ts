@@ -312,10 +312,10 @@ async function openCache(
   { limitBytes, durability }: KeyvHoldfastOptions,
 ): Promise<Items<Stored>> {
   if (limitBytes !== undefined)
-    return await db.dataset(name, { limitBytes, whenFull: "drop-oldest", durability });
-  const isEmpty = (await (await db.dataset(name)).count({ limit: 1 })) === 0;
+    return await db.dataset(name, { encoding: "json", limitBytes, whenFull: "drop-oldest", durability });
+  const isEmpty = (await (await db.dataset(name, { encoding: "json" })).count({ limit: 1 })) === 0;
   // Another process may have set the limit and written since the first opening.
-  const items = await db.dataset<Stored>(name, { durability });
+  const items = await db.dataset<Stored>(name, { encoding: "json", durability });
   if (!isEmpty || (await items.usage()) !== undefined) return items;
   return await openCache(db, name, {
     limitBytes: Math.min(LIMIT_BYTES, Math.floor((await db.capacityBytes()) * VOLUME_SHARE)),

@@ -10,6 +10,7 @@ import { unlessCode } from "@holdfast/platform-node/internal";
 import { ClosedError } from "@holdfast/volume";
 import type { Database } from "../database.ts";
 import type { Items } from "../items.ts";
+import { outsideBodies } from "../mistakes/watched-bodies.ts";
 import { open } from "../open.ts";
 import { isLocation, mayBeSame, type Source } from "./source.ts";
 
@@ -110,7 +111,9 @@ export class OwnItems<T> {
     const { source } = this.#home;
     const db = await (isLocation(source) ? open(source) : source);
     try {
-      this.#items = await this.#home.open(db);
+      const items = await outsideBodies(() => this.#home.open(db));
+      // A handle from an earlier release of this package has no checks.
+      this.#items = typeof items.unchecked === "function" ? items.unchecked() : items;
       return { db, items: this.#items };
     } catch (error) {
       // The first error is more useful than one from closing.

@@ -17,6 +17,7 @@ const originals: WeakMap<Error, { readonly message: string; readonly stack: stri
 
 const thrownByProgram: WeakSet<Error> = new WeakSet();
 const optional: WeakSet<Promise<unknown>> = new WeakSet();
+const arrivingTwice: WeakSet<Error> = new WeakSet();
 
 /**
  * Matches the internal step in a cancellation message, such as "the commit", so that the call's name can replace it. A
@@ -36,12 +37,19 @@ export function optionalToAwait<R>(promise: Promise<R>): Promise<R> {
   return promise;
 }
 
+/** Marks an error that also fails the surrounding transaction, so the call that it ends need not be awaited. */
+export function noteArrivesTwice<E extends Error>(error: E): E {
+  arrivingTwice.add(error);
+  return error;
+}
+
 /** Returns a promise that settles like `inner`, but whose error is annotated with this call. */
 export function outcomeOfCall<R>(call: string, inner: Promise<R>): Promise<R> {
   const outer: Promise<R> = inner.catch((error: unknown) => {
     const own = errorOfCall(call, error);
     // This handler is attached only now, because V8 builds an async stack only for a promise with a single handler.
-    if (optional.has(inner)) void Promise.allSettled([outer]);
+    if (optional.has(inner) || (isError(error) && arrivingTwice.delete(error)))
+      void Promise.allSettled([outer]);
     throw own;
   });
   return outer;

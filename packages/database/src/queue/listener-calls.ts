@@ -3,6 +3,7 @@
  * themselves.
  */
 import { isCalledFrom } from "../call-stack.ts";
+import { outsideBodies } from "../mistakes/watched-bodies.ts";
 import { Alarm } from "./alarm.ts";
 
 /** The common part of two method names below, by which a listener is recognized in a stack trace. */
@@ -20,7 +21,7 @@ export class ListenerCalls {
 
   /** An exception or a rejection of the listener stays unhandled. */
   callHoldfastListener(listener: () => unknown): void {
-    const result = listener();
+    const result = outsideBodies(listener);
     if (typeof result === "object" && result !== null && "then" in result)
       void this.awaitHoldfastListener(result);
   }

@@ -45,6 +45,7 @@ import {
   TAIL_KEY,
   type NewJob,
 } from "@holdfast/job-queue/internal";
+import { outsideBodies } from "../mistakes/watched-bodies.ts";
 import { inBackground } from "../calls/background.ts";
 import { optionalToAwait, streamOfCall } from "../calls/call-errors.ts";
 import { CallReporter, reportCalls } from "../calls/call-reporter.ts";
@@ -138,6 +139,7 @@ export class Queue<Data = unknown, Result = unknown> {
   readonly name: string;
   readonly #parts: ItemsParts<string>;
   readonly #items: Items<string>;
+  readonly #checks: ItemsParts<string>["checks"];
   readonly #defaults: JobRules;
   readonly #producer: Producer;
   readonly #feed: Feed;
@@ -171,7 +173,8 @@ export class Queue<Data = unknown, Result = unknown> {
   }
 
   /** @internal */
-  constructor(name: string, parts: ItemsParts<string>, defaults: JobRules) {
+  constructor(name: string, { checks, ...parts }: ItemsParts<string>, defaults: JobRules) {
+    this.#checks = checks;
     this.name = name;
     this.#parts = parts;
     this.#items = new Items(parts.identity.name, parts);
@@ -185,7 +188,10 @@ export class Queue<Data = unknown, Result = unknown> {
     if (arguments.length > 2) return Promise.reject(new TypeError(NO_NAME));
     // In a transaction errors are thrown synchronously, because the body may not await the result.
     if (options?.transaction !== undefined) return this.#add(data, options);
-    return new Promise((resolve) => resolve(this.#add(data, options)));
+    return new Promise((resolve) => {
+      this.#checks?.plain(Queue.prototype, "add");
+      resolve(this.#add(data, options));
+    });
   }
 
   /** Starts a worker in this process. The worker runs until it or the database is closed. */
@@ -194,9 +200,10 @@ export class Queue<Data = unknown, Result = unknown> {
     const own = strictOptionsOf<WorkOptions>(options, WORK_OPTIONS);
     this.#parts.scope.check();
     const { shared } = this.#parts.scope;
+    const apart: typeof handler = (...given) => outsideBodies(() => handler(...given));
     return inBackground(
       shared,
-      () => new Worker<Data, Result>(this.#parts, tracedHandler(shared, this.name, handler), own),
+      () => new Worker<Data, Result>(this.#parts, tracedHandler(shared, this.name, apart), own),
     );
   }
 
@@ -278,6 +285,7 @@ export class Queue<Data = unknown, Result = unknown> {
   /** Deletes a job that waits, is delayed or has ended; false if there is no such job, or it is running. */
   async remove(id: string, options?: SignalOptions): Promise<boolean> {
     checkJobId("id", id);
+    this.#checks?.plain(Queue.prototype, "remove");
     return await this.#producer.change({ remove: id }, onlySignal(options));
   }
 

@@ -166,8 +166,17 @@ function itemCall(part: Name, value: fc.Arbitrary<string>): fc.Arbitrary<Call> {
         (model) => within(model, keys).length,
       ),
     ),
+    range.map((keys) =>
+      onItems(
+        part,
+        [`keys(${JSON.stringify(keys)})`, false],
+        (items, options) => keysIn(items.keys({ ...keys, ...options })),
+        (model) => within(model, keys).map(([name]) => name),
+      ),
+    ),
     { weight: 2, arbitrary: range.map((keys) => scan(part, keys)) },
     fc.tuple(key, key, value).map(([read, written, text]) => transaction(part, { read, written, text })),
+    fc.tuple(key, value, range).map(([name, text, keys]) => joined(part, { name, text }, keys)),
     fc.constant(snapshot(part)),
   );
 }
@@ -219,6 +228,28 @@ function transaction(
       return result;
     },
     toString: () => `${part}.transaction(get ${read}, count, put ${written} ${text})`,
+  };
+}
+
+/** Two helpers join one transaction at once, and the second sees the write of the first. */
+function joined(part: Name, { name, text }: Readonly<Record<"name" | "text", string>>, keys: Range): Call {
+  return {
+    part,
+    isWrite: true,
+    isAwaited: true,
+    make: ({ items }) =>
+      items[part].transaction((own) =>
+        Promise.all([
+          own.transaction(async (inner) => {
+            const found = await inner.get(name);
+            inner.put(name, full(text));
+            return short(found);
+          }),
+          own.transaction((inner) => keysIn(inner.keys(keys))),
+        ]),
+      ),
+    apply: (model) => [model.get(name), within(model.set(name, text), keys).map(([each]) => each)],
+    toString: () => `${part}.transaction(join(swap ${name} ${text}), join(keys ${JSON.stringify(keys)}))`,
   };
 }
 
@@ -393,6 +424,12 @@ function within(model: Model, { from, to, limit, reverse }: Range): (readonly [s
 async function listed(entries: AsyncIterable<{ key: string; value: string }>): Promise<unknown[]> {
   const list: unknown[] = [];
   for await (const entry of entries) list.push([entry.key, short(entry.value)]);
+  return list;
+}
+
+async function keysIn(keys: AsyncIterable<string>): Promise<string[]> {
+  const list: string[] = [];
+  for await (const each of keys) list.push(each);
   return list;
 }
 

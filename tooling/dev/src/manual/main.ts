@@ -23,6 +23,9 @@ const PAGES = new Map(
 );
 const EXAMPLES = "examples";
 const PAGE_SECONDS = "120";
+const KEEP_WARNINGS = "export NODE_REDIRECT_WARNINGS=$PWD.warnings; : >$NODE_REDIRECT_WARNINGS";
+/** Only those that blame the program. Others, such as that of a slow opening, depend on the machine. */
+const REFUSE_WARNINGS = "! grep -F -e '[mistake.' -e '[value.' $NODE_REDIRECT_WARNINGS";
 /** What pages import beside Holdfast. It is installed in the versions of these folders. */
 const OTHER_PACKAGES = [
   "apps/bench/node_modules/classic-level",
@@ -96,7 +99,7 @@ async function typePage(name: string): Promise<string | undefined> {
   // A page has no network, and Node.js would parse those certificates at each start.
   machine.write(
     `${name}.sh`,
-    `unset NODE_EXTRA_CA_CERTS; PATH=$PWD/node_modules/.bin:$PATH; cd ${name}; export XDG_RUNTIME_DIR=$PWD XDG_STATE_HOME=$PWD\n${text}\n`,
+    `unset NODE_EXTRA_CA_CERTS; PATH=$PWD/node_modules/.bin:$PATH; cd ${name}; export XDG_RUNTIME_DIR=$PWD XDG_STATE_HOME=$PWD\n${KEEP_WARNINGS}\n${text}\n${REFUSE_WARNINGS}\n`,
   );
   await machine.run("timeout", "--signal=KILL", PAGE_SECONDS, "unshare", ...NAMESPACES, "bash", `${name}.sh`);
   count.passed += 1;

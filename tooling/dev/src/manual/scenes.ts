@@ -80,7 +80,8 @@ holdfast put data.hf ada 1815`,
   "level.md": { standIns: { "npm install classic-level": "npm ls classic-level" } },
   "locks.md": {
     given: VOLUME,
-    before: 'const [db, invoice, send] = [await (await import("holdfast")).open("./data"), 42, console.log];',
+    before:
+      'const [db, invoice, send] = [await (await import("holdfast")).open("./data", { strict: true }), 42, console.log];',
   },
   "nfs.md": {
     standIns: { "/mnt/shared/volume.hf": "volume.hf", "auto:7000": "tls://127.0.0.1:0 &" },

@@ -1,0 +1,47 @@
+/* Tells a programmer of a call that is valid, but almost surely does not do what was meant. */
+import { visible, warnProgrammer } from "@holdfast/environment/internal";
+
+/** What is wrong with a call. */
+export interface Mistake {
+  readonly code: `mistake.${"transaction" | "range" | "encoding" | "lifetime"}`;
+  /** Continues a sentence that begins with the call's name, and ends with the right way. */
+  readonly text: string;
+}
+
+/** Generated code may have any number of lines. */
+const WARNINGS_MAX = 100;
+
+/** Enough to pass built-in callers, such as `Array.map` and an event emitter. */
+const FRAMES_MAX = 8;
+
+const warned: Set<string> = new Set();
+
+/** The error of a strict handle. */
+export function refusalOf({ code, text }: Mistake, call: string): TypeError {
+  return Object.assign(new TypeError(visible(`${call}() ${text}`)), { code });
+}
+
+/** Warns once for each kind of mistake and line of the program. The method `call` of `methods` must be running. */
+export function warnOf({ code, text }: Mistake, methods: object, call: string): void {
+  if (warned.size >= WARNINGS_MAX) return;
+  const line = lineThatCalls(Reflect.get(methods, call));
+  const name = `${code} ${line ?? call}`;
+  if (warned.has(name)) return;
+  warned.add(name);
+  warnProgrammer(code, visible(`${call}() ${line === undefined ? "" : `at ${line} `}${text}`));
+}
+
+/** The stack is cut at the method and not by paths, because a bundler may put the library and the program in one file. */
+function lineThatCalls(method: () => unknown): string | undefined {
+  const { stackTraceLimit } = Error;
+  const here = { stack: "" };
+  Reflect.set(Error, "stackTraceLimit", FRAMES_MAX);
+  Error.captureStackTrace(here, method);
+  Reflect.set(Error, "stackTraceLimit", stackTraceLimit);
+  // A program's `Error.prepareStackTrace` may return anything.
+  if (typeof here.stack !== "string") return undefined;
+  const frames = here.stack.matchAll(/^\s*at (?:async )?(?:.*? \((.+:\d+):\d+\)|(.+:\d+):\d+)$/gm);
+  return Array.from(frames, ([, named, bare = ""]) => named ?? bare).find(
+    (line) => !line.startsWith("node:"),
+  );
+}

@@ -1,0 +1,104 @@
+/*
+ * Tells whether a call comes from the running body of a transaction.
+ *
+ * A body is followed through its promises only. `AsyncLocalStorage` would also follow it into the timers, sockets and servers that it
+ * happens to start, whose calls are not the body's. Promise hooks slow the whole thread, so they are installed only while one of the first
+ * runs of a body lasts. A body is known by its source text, because each request makes a new closure of it.
+ */
+
+/** One run of a body. */
+export interface WatchedRun {
+  readonly bodies: WatchedBodies;
+  /** The run in which this one was started, perhaps on another database. */
+  readonly outer: WatchedRun | undefined;
+  isOver: boolean;
+  /** The first call that a strict handle has refused. It fails the transaction, also if the body has not awaited it. */
+  refusal?: TypeError;
+}
+
+/** A body is trusted after this many runs. They are enough to take its usual branches. */
+export const WATCHED_RUNS_MAX = 32;
+
+/** Further bodies are not watched. Only generated code has so many. */
+export const WATCHED_BODIES_MAX = 1024;
+
+/** These runtimes do not implement the hooks. There a body is followed up to its first `await`. */
+const HAS_HOOKS = !("bun" in process.versions || "deno" in process.versions);
+
+const runsOfPromises: WeakMap<Promise<unknown>, WatchedRun> = new WeakMap();
+let current: WatchedRun | undefined;
+let runningCount = 0;
+let removeHooks: (() => void) | undefined;
+
+/** The bodies of one location's transactions. */
+export class WatchedBodies {
+  /** By source text. A run counts at its end, so all runs of a first burst are watched. */
+  readonly #runsLeft: Map<string, number> = new Map();
+
+  /** The run that makes the present call. */
+  get calling(): WatchedRun | undefined {
+    let run = current;
+    while (run !== undefined && (run.bodies !== this || run.isOver)) run = run.outer;
+    return run;
+  }
+
+  /** Calls a body, and watches it unless it is trusted. */
+  run<A, R>(body: (argument: A) => R | Promise<R>, argument: A): R | Promise<R> {
+    const source = Function.prototype.toString.call(body);
+    const left = this.#runsLeft.get(source);
+    if (left === undefined ? this.#runsLeft.size >= WATCHED_BODIES_MAX : left <= 0) return body(argument);
+    if (left === undefined) this.#runsLeft.set(source, WATCHED_RUNS_MAX);
+    return this.#watch(source, () => body(argument));
+  }
+
+  async #watch<R>(source: string, body: () => R | Promise<R>): Promise<R> {
+    const run: WatchedRun = {
+      bodies: this,
+      outer: current?.isOver === false ? current : undefined,
+      isOver: false,
+    };
+    if ((runningCount += 1) === 1 && HAS_HOOKS) removeHooks = installHooks();
+    try {
+      const result = await within(run, body);
+      if (run.refusal !== undefined) throw run.refusal;
+      return result;
+    } finally {
+      run.isOver = true;
+      // A body that was refused must not succeed by being repeated.
+      this.#runsLeft.set(
+        source,
+        run.refusal === undefined ? (this.#runsLeft.get(source) ?? 0) - 1 : Infinity,
+      );
+      if ((runningCount -= 1) === 0) removeHooks?.();
+    }
+  }
+}
+
+/** Calls code that has a life of its own, such as a job's handler or a listener, whichever body has set it off. */
+export function outsideBodies<R>(work: () => R): R {
+  return within(undefined, work);
+}
+
+function within<R>(run: WatchedRun | undefined, work: () => R): R {
+  const before = current;
+  current = run;
+  try {
+    return work();
+  } finally {
+    current = before;
+  }
+}
+
+function installHooks(): () => void {
+  const stop = process.getBuiltinModule("node:v8").promiseHooks.createHook({
+    init(promise) {
+      if (current !== undefined) runsOfPromises.set(promise, current);
+    },
+    before: (promise) => void (current = runsOfPromises.get(promise)),
+    after: () => void (current = undefined),
+  });
+  return () => {
+    Reflect.apply(stop, undefined, []);
+    current = undefined;
+  };
+}

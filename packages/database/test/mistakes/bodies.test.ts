@@ -1,0 +1,135 @@
+import { setImmediate as nextTurn } from "node:timers/promises";
+import { runInThisContext } from "node:vm";
+import { deferred } from "@holdfast/environment/internal";
+import { newFolder, Program } from "@holdfast/workplace";
+import { expect, test } from "vitest";
+import { KeyvHoldfast } from "../../src/adapters/keyv.ts";
+import type { Database } from "../../src/index.ts";
+import { WATCHED_BODIES_MAX, WATCHED_RUNS_MAX, WatchedBodies } from "../../src/mistakes/watched-bodies.ts";
+import { all, openHere } from "../stage.ts";
+
+const REFUSED = { name: "TypeError", code: "mistake.transaction" };
+const strict = (): Promise<Database> => openHere(":memory:", { strict: true });
+
+test.each<[string, (db: Database) => unknown]>([
+  ["get", (db) => db.get("a")],
+  ["getMany", (db) => db.getMany(["a"])],
+  ["has", (db) => db.has("a")],
+  ["lifetime", (db) => db.lifetime("a")],
+  ["scan", (db) => all(db.scan())],
+  ["keys", (db) => all(db.keys())],
+  ["page", (db) => db.page({ limit: 1 })],
+  ["count", (db) => db.count()],
+  ["put", (db) => db.put("a", 2)],
+  ["delete", (db) => db.delete("a")],
+  ["batch", (db) => db.batch([{ key: "a" }])],
+  ["compareAndSet", (db) => db.compareAndSet("a", 1, 2)],
+  ["increment", (db) => db.increment("a")],
+  ["setLifetime", (db) => db.setLifetime("a", { expiresMs: 1 })],
+  ["deleteRange", (db) => db.deleteRange({ prefix: "" })],
+  ["a second transaction", (db) => db.transaction((tx) => tx.put("a", 2))],
+  ["a put that is not awaited", (db) => void db.put("a", 2)],
+  ["a put whose error is caught", (db) => Promise.allSettled([db.put("a", 2)])],
+  ["a put in a dataset", async (db) => await (await db.dataset("other")).put("a", 2)],
+  [
+    "a put within a transaction of another database",
+    async (db) => await (await strict()).transaction(() => db.put("a", 2)),
+  ],
+  ["a new job", async (db) => await (await db.queue("mail")).add(1)],
+  ["the removal of a job", async (db) => await (await db.queue("mail")).remove("job")],
+])("%s does not silently bypass its transaction, even at the first run", async (_name, call) => {
+  const db = await strict();
+  await db.put("a", 1);
+
+  const outcome = db.transaction(async (tx) => {
+    tx.put("b", 1);
+    await nextTurn();
+    await call(db);
+  });
+
+  await expect(outcome).rejects.toMatchObject(REFUSED);
+  expect(await all(db.scan())).toEqual([{ key: "a", value: 1 }]);
+});
+
+test("a refused body does not succeed in a crowd, or by being repeated", async () => {
+  const db = await strict();
+  const crowd = () =>
+    Array.from({ length: 2 * WATCHED_RUNS_MAX }, () =>
+      db.transaction(() => nextTurn().then(() => db.increment("a"))),
+    );
+
+  await Promise.allSettled(crowd());
+  await Promise.allSettled(crowd());
+
+  expect(await db.get("a")).toBeUndefined();
+});
+
+test("requests, timers, workers, leaders, adapters and other databases are not taken for the body", async () => {
+  const [db, other] = [await strict(), await strict()];
+  const [mail, cache] = [await db.queue("mail"), new KeyvHoldfast(db)];
+  await mail.add(1);
+  const [begun, ended] = [deferred<void>(), deferred<void>()];
+  const request = begun.promise.then(() => db.transaction((tx) => tx.put("request", 1)));
+
+  const { later } = await db.transaction(async () => {
+    begun.resolve();
+    await request;
+    await new Promise((resolve) => setTimeout(() => resolve(db.put("timer", 1)), 0));
+    await new Promise((resolve) => mail.work(() => resolve(db.put("job", 1))));
+    await db.leader("one", () => db.put("leader", 1));
+    await Promise.all([
+      other.transaction((tx) => tx.put("a", 1)),
+      other.get("a"),
+      cache.set("a", "1"),
+      db.allocateIds(1),
+    ]);
+    return { later: ended.promise.then(() => db.put("later", 1)) };
+  });
+  await db.transaction(async () => {
+    ended.resolve();
+    await later;
+  });
+
+  expect(await all(db.keys())).toEqual(["job", "later", "leader", "request", "timer"]);
+});
+
+test("the number of watched bodies is bounded", async () => {
+  const bodies = new WatchedBodies();
+  let watchedCount = 0;
+  const look = (): void => void (watchedCount += Number(bodies.calling !== undefined));
+
+  for (let index = 0; index < WATCHED_BODIES_MAX + 5; index += 1)
+    await bodies.run(runInThisContext(`(look) => look(${index})`), look);
+
+  expect(watchedCount).toBe(WATCHED_BODIES_MAX);
+});
+
+test("the bundle warns once with the caller's line, keeps its results, and stops watching new closures", async () => {
+  const program = new Program(
+    await newFolder(),
+    `const db = await open(":memory:"), warnings = [], hooks = { installed: 0, removed: 0 };
+    process.removeAllListeners("warning").on("warning", ({ code, message }) => code.startsWith("mistake.") && warnings.push(message));
+    const { promiseHooks } = await import("node:v8"), { createHook } = promiseHooks;
+    promiseHooks.createHook = (given) => {
+      const stop = createHook(given);
+      hooks.installed += 1;
+      return () => { hooks.removed += 1; stop(); };
+    };
+    const request = (await import("node:vm")).runInThisContext(\`(db) => db.transaction(async (tx) => {
+      await tx.count({ prefix: "order/", from: "1" });
+      await db.put("a", ((await db.get("a")) ?? 0) + 1);
+    })\`, { filename: "/my app (1)/shop.js" });
+    for (let index = 0; index < 50; index += 1) await request(db);
+    await new Promise(setImmediate);
+    console.log(JSON.stringify({ warnings, hooks, count: await db.get("a") }));`,
+  );
+
+  expect(JSON.parse(String(await program.line()))).toEqual({
+    warnings: [
+      expect.stringContaining("count() at /my app (1)/shop.js:2 has from"),
+      expect.stringMatching(/^get\(\) at .*shop.js:3 .* tx.get\(\)/),
+    ],
+    hooks: { installed: WATCHED_RUNS_MAX, removed: WATCHED_RUNS_MAX },
+    count: 50,
+  });
+});
