@@ -46,3 +46,4 @@ export * from "./term-search.ts";
 export * from "./term-walk.ts";
 export { unlessDamaged } from "./unless-damaged.ts";
 export type { QuorumRemedies } from "./remedies.ts";
+export { statusWithRecords } from "./driver/term-status.ts";

@@ -148,12 +148,18 @@ export interface BeginMomentRequest {
   readonly order: bigint;
   /** True: everything counts as changed. */
   readonly isWhole: boolean;
+  /** The state that the sender would save before its step. If items were written, it is stored with the snapshots. */
+  readonly state?: string | undefined;
 }
 
-export const BeginMomentRequest: MessageCodec<BeginMomentRequest> = message("BeginMomentRequest", {
-  order: uint64,
-  isWhole: bool,
-});
+export const BeginMomentRequest: MessageCodec<BeginMomentRequest> = message<BeginMomentRequest>(
+  "BeginMomentRequest",
+  {
+    order: uint64,
+    isWhole: bool,
+    state: optional(utf8Text(BACKUP_STATE_BYTES_MAX)),
+  },
+);
 
 /** The bounds of all ids that a volume has used, also for things that were destroyed. */
 export interface IdCounters {
@@ -216,6 +222,8 @@ export interface BackupMoment {
   readonly createdMs: number;
   /** True if the server does not know which metadata has changed. It then lists all datasets and stores, and the sender lists the objects. */
   readonly listsAll: boolean;
+  /** True if the state of the request is stored. */
+  readonly hasState?: boolean | undefined;
   readonly tokenEpoch: bigint;
   readonly votes: number;
   readonly sizeBytes: number;
@@ -223,10 +231,11 @@ export interface BackupMoment {
   readonly counters: IdCounters;
 }
 
-export const BackupMoment: MessageCodec<BackupMoment> = message("BackupMoment", {
+export const BackupMoment: MessageCodec<BackupMoment> = message<BackupMoment>("BackupMoment", {
   cut: uint,
   createdMs: uint53,
   listsAll: bool,
+  hasState: optional(bool),
   tokenEpoch: uint64,
   votes: uint,
   sizeBytes: uint53,
@@ -331,13 +340,19 @@ export interface SaveBackupRequest {
   readonly state: string;
   /** True: the target has the moment, so the next changes count from it. */
   readonly isSent: boolean;
+  /** True: the sender does nothing that a loss of this state would spoil, so it may share a later commit. */
+  readonly mayWait?: boolean | undefined;
 }
 
-export const SaveBackupRequest: MessageCodec<SaveBackupRequest> = message("SaveBackupRequest", {
-  order: uint64,
-  state: utf8Text(BACKUP_STATE_BYTES_MAX),
-  isSent: bool,
-});
+export const SaveBackupRequest: MessageCodec<SaveBackupRequest> = message<SaveBackupRequest>(
+  "SaveBackupRequest",
+  {
+    order: uint64,
+    state: utf8Text(BACKUP_STATE_BYTES_MAX),
+    isSent: bool,
+    mayWait: optional(bool),
+  },
+);
 
 /** The state of a continuous backup. */
 export interface ContinuousBackupStatus {

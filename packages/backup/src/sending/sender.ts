@@ -4,6 +4,7 @@
  * Each step leads from the last confirmed moment to a new one. If its fate is unknown, the next step starts at the same moment again. So
  * a crash or a lost answer at any point needs no recovery.
  */
+import { isDeepStrictEqual } from "node:util";
 import {
   type Cancel,
   HoldfastError,
@@ -40,6 +41,7 @@ import { type BucketAccess, DamagedFileError, writeEntries } from "../format/pie
 import { checkBlobs } from "../history/blobs.ts";
 import { findRivals } from "../history/rivals.ts";
 import { identityOf, parseState, type SenderState } from "../history/sender-state.ts";
+import { dueMerge } from "./merging.ts";
 import type { Ownership } from "./ownership.ts";
 import { conflictError, type Position } from "./position.ts";
 import { type OrderContext, SourceMoment } from "./source-moment.ts";
@@ -239,10 +241,15 @@ export class Sender implements BackupSender {
 
   /** False if the bucket lacks the moment that a step would build on. */
   async #sendStep(round: Round, when: "always" | "if changed"): Promise<boolean> {
-    const source = await SourceMoment.take(round, "changes");
+    const known = this.#current(round);
+    const isSteady = known?.standing === "owner" && known.claim?.name === this.#parts.ownership.held;
+    const foreseen = isSteady ? sendingState(round.state, known) : undefined;
+    const source = await SourceMoment.take(round, "changes", foreseen);
+    // A number that the volume has stored is used, so that a clone of this state never takes a later moment for its own.
+    const stored = source.facts.hasState === true ? foreseen : undefined;
     const sent = source.facts.listsAll ? await sentCatalog(round, (await this.#locate(round)).chain) : [];
     const entries = new StepEntries(source, sent);
-    if (when === "if changed" && (await entries.isEmpty())) {
+    if (when === "if changed" && stored === undefined && (await entries.isEmpty())) {
       // A restored volume names its file before its first piece, so that a copy of it is known as one.
       const file = round.state.inode === undefined ? await identityOf(this.#parts.url) : {};
       await source.save(
@@ -254,35 +261,27 @@ export class Sender implements BackupSender {
     if ((await this.#locate(round)).chain.length === 0) return false;
     const position = await this.#secure(round);
     if (position.chain.length === 0) return false;
-    await this.#put(round, position, { source, entries });
+    await this.#put(round, position, { source, entries, stored });
     return true;
   }
 
   async #put(
     round: Round,
     position: Position,
-    { source, entries }: { readonly source: SourceMoment; readonly entries: StepEntries },
+    {
+      source,
+      entries,
+      stored,
+    }: {
+      readonly source: SourceMoment;
+      readonly entries: StepEntries;
+      readonly stored?: SenderState | undefined;
+    },
   ): Promise<void> {
-    const { history, file, claim, supersededMs } = position;
-    const { keepMs, copy } = round.state;
-    const from = position.chain.at(-1)?.to;
-    const to = newMoment({
-      number: nextNumber(round.state, position),
-      timeMs: source.facts.createdMs,
-      owner: claim?.owner,
-    });
-    const state: SenderState = {
-      ...file,
-      history: history.name,
-      // After the attempt to send a base, only a base may follow: pruning takes each base for a moment that later steps build on.
-      moment: from?.name,
-      lastNumber: to.number,
-      claim: claim?.name,
-      supersededMs,
-      copy: copy && "separate",
-      keepMs,
-    };
-    await source.save(state, "sending");
+    const [{ history, claim }, { keepMs = KEEP_MS }] = [position, round.state];
+    const [from, state] = [position.chain.at(-1)?.to, sendingState(round.state, position)];
+    const to = newMoment({ number: state.lastNumber, timeMs: source.facts.createdMs, owner: claim?.owner });
+    if (!isDeepStrictEqual(state, stored)) await source.save(state, "sending");
     if (from === undefined) this.#needsBase = false;
     const place = { level: from === undefined ? "base" : "0", from, to } as const;
     const pages = entries.pages(this.#blobPutter(round, history, place));
@@ -292,13 +291,18 @@ export class Sender implements BackupSender {
       position,
       nodeClock.now() < this.#checkAtMs ? "recent" : "old",
     );
-    await source.save({ ...state, moment: to.name }, "sent");
+    // A merge needs a moment that all later steps build on.
+    const mayBeLost =
+      from !== undefined &&
+      this.#upkeep.running === undefined &&
+      dueMerge([...position.chain, piece], keepMs) === undefined;
+    await source.save({ ...state, moment: to.name }, mayBeLost ? "sent for now" : "sent");
     this.#blobs = undefined;
     // A new history settles the rivalry.
     this.#hasRival &&= history.name === round.state.history;
     position.chain = [...position.chain, piece];
     if (from === undefined) position.bases = [...position.bases, piece];
-    this.#upkeep.start(keepMs ?? KEEP_MS);
+    this.#upkeep.start(keepMs);
   }
 
   #blobPutter(
@@ -320,15 +324,20 @@ export class Sender implements BackupSender {
     };
   }
 
-  /** The position, from memory if this sender has sent the last moment and has listed the bucket lately. */
-  async #locate(round: Round): Promise<Position> {
+  /** The position in memory, if this sender has sent the last moment and has listed the bucket lately. */
+  #current(round: Round): Position | undefined {
     const known = this.#position;
     const isCurrent =
       round.state.moment !== undefined &&
       known?.chain.at(-1)?.to.name === round.state.moment &&
       known.claim?.name === round.state.claim &&
       nodeClock.now() < this.#checkAtMs;
-    if (known !== undefined && (isCurrent || this.#locatedIn === round.order)) return known;
+    return isCurrent ? known : undefined;
+  }
+
+  async #locate(round: Round): Promise<Position> {
+    const known = this.#locatedIn === round.order ? this.#position : this.#current(round);
+    if (known !== undefined) return known;
     const position = await this.#parts.ownership.locate(round, round.state);
     // A copy is a rival only while the owner is silent.
     const histories = position.survey.histories.filter(({ link }) => link?.kind === "leaves");
@@ -357,6 +366,21 @@ export class Sender implements BackupSender {
     this.#warnedOf = problem.code;
     return { problem };
   }
+}
+
+/** The state that is stored before the next piece is sent. */
+function sendingState(state: SenderState, position: Position): SenderState & { readonly lastNumber: number } {
+  return {
+    ...position.file,
+    history: position.history.name,
+    // After the attempt to send a base, only a base may follow: pruning takes each base for a moment that later steps build on.
+    moment: position.chain.at(-1)?.to.name,
+    lastNumber: nextNumber(state, position),
+    claim: position.claim?.name,
+    supersededMs: position.supersededMs,
+    copy: state.copy && "separate",
+    keepMs: state.keepMs,
+  };
 }
 
 /** Only the first moment of a history is number 1 of its claim. That tells a restore whether earlier ones were pruned. */

@@ -42,10 +42,19 @@ export class SourceMoment {
     this.changes = changes;
   }
 
-  static async take(context: OrderContext, extent: "whole" | "changes"): Promise<SourceMoment> {
+  /** @param sending - See `BeginMomentRequest.state`. */
+  static async take(
+    context: OrderContext,
+    extent: "whole" | "changes",
+    sending?: SenderState,
+  ): Promise<SourceMoment> {
     const { parts, order, signal } = context;
     const { server } = parts.continuous;
-    const request = BeginMomentRequest.encode({ order, isWhole: extent === "whole" });
+    const request = BeginMomentRequest.encode({
+      order,
+      isWhole: extent === "whole",
+      state: sending && JSON.stringify(sending),
+    });
     const moment = BackupMoment.decode(
       await server.withRoom(0, () => server.request(BackupCommand.begin, request, signal), signal),
     );
@@ -72,13 +81,14 @@ export class SourceMoment {
     return parts.objects.keep().stream(`#${object.head.store}`, object, { start, signal });
   }
 
-  /** Stores the sender's state. "sent" also makes the next changes count from this moment. */
-  async save(state: SenderState, progress: "sending" | "sent"): Promise<void> {
+  /** Stores the sender's state. "sent" also makes the next changes count from this moment. "sent for now" may be lost in a crash. */
+  async save(state: SenderState, progress: "sending" | "sent" | "sent for now"): Promise<void> {
     const { parts, order, signal } = this.#context;
     const request = SaveBackupRequest.encode({
       order,
       state: JSON.stringify(state),
-      isSent: progress === "sent",
+      isSent: progress !== "sending",
+      mayWait: progress === "sent for now",
     });
     await parts.continuous.server.request(BackupCommand.save, request, signal);
   }

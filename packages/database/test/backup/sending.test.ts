@@ -42,6 +42,26 @@ test("the writes of a process without the option are sent without a flush", asyn
   expect(await (await restored()).get("other")).toBe(1);
 });
 
+test("a round of a few changes does not take six commits", async () => {
+  const { db, folder, files, restored } = await backedUp({ everyMs: 50 });
+  const volume = await openPatientVolume(join(folder, "volume.hf"));
+  onTestFinished(() => volume.close());
+  const counts: number[] = [];
+
+  for (let round = 1; round <= 6; round += 1) {
+    const { commits } = await volume.status();
+    const steps = await files("0");
+    await db.put("round", round);
+    await expect.poll(async () => (await db.status()).backup?.lagMs).toBe(0);
+    await expect.poll(() => files("0")).not.toEqual(steps);
+    counts.push(Number((await volume.status()).commits - commits));
+  }
+
+  // Merges add commits to some rounds.
+  expect(counts).toContain(2);
+  expect(await (await restored()).get("round")).toBe(6);
+});
+
 test("a program that ends without close sends its last writes", async () => {
   const { db, folder, address, restored } = await backedUp();
   await db.close();

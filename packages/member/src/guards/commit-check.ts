@@ -28,6 +28,8 @@ export interface CommitCheckOptions {
   readonly newestSeen: NewestSeen;
   /** Reads the term's slots and newest record, now. */
   readonly readTermStatus: (term: bigint) => TermStatus | Promise<TermStatus>;
+  /** True for the check of reads. Only a write must know on which side of a cut it lies. */
+  readonly isForReads?: boolean;
   /** The last status that passed without a request to the server. The check caches it here. */
   passed?: TermStatus;
 }
@@ -59,7 +61,8 @@ function judge(
   if (link.failure !== undefined) throw link.failure;
   if (!isDamaged) takeSeen(options, term, record);
   if (isSuperseded) return link.termAfter(term).then(() => checkCommitted(options));
-  if (record !== undefined && cutOfState(record.payload) > link.cut) return link.confirm();
+  if (options.isForReads !== true && record !== undefined && cutOfState(record.payload) > link.cut)
+    return link.confirm();
   const generation = record === undefined || isDamaged ? undefined : evictGenerationOf(record.payload);
   return generation === link.evictGeneration ? DONE : link.confirm();
 }

@@ -13,6 +13,7 @@ import {
   type ReadPorts,
   readTermStatus,
   recordBlock,
+  statusWithRecords,
   type TermStatus,
   useOf,
 } from "@holdfast/quorum/internal";
@@ -52,7 +53,7 @@ export class TermStatusReader {
   }
 
   /**
-   * Returns the same as {@link readTermStatus}, without a promise if nothing has changed and the device reads synchronously. Every device
+   * Returns the same as {@link readTermStatus}, without a promise if at most the record has changed and the device reads synchronously. Every device
    * read begins after the call.
    *
    * @param settledSeq - Given if this process serves the term, and has begun no record after this one.
@@ -79,9 +80,26 @@ export class TermStatusReader {
 
   #compare(last: Reading, reads: readonly CachedRead[]): TermStatus | Promise<TermStatus> {
     for (const { words, nextWords } of reads)
-      if (!isSame(words, nextWords)) return this.#readUncached(last.term);
+      if (!isSame(words, nextWords)) return this.#takeRecord(last) ?? this.#readUncached(last.term);
     this.#last = last;
     return last.status;
+  }
+
+  /** A commit changes only the records. They are decoded from the bytes at hand, so that the read after a commit does not wait. */
+  #takeRecord(last: Reading): TermStatus | undefined {
+    const { term, reads, markReads } = last;
+    const copies = reads.filter((read) => !markReads.includes(read));
+    if (copies.length !== 2 || !markReads.every(({ words, nextWords }) => isSame(words, nextWords)))
+      return undefined;
+    const status = statusWithRecords(
+      this.#region,
+      { term, before: last.status },
+      copies.map(({ next }) => next),
+    );
+    if (status === undefined) return undefined;
+    for (const { words, nextWords } of copies) words.set(nextWords);
+    this.#last = { ...last, status };
+    return status;
   }
 
   async #readUncached(term: bigint): Promise<TermStatus> {

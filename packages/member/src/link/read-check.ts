@@ -2,7 +2,7 @@
  * W27: a read without a lease is valid if the check of W1 passes after its data was fetched (docs/protocols/members.md has the proof).
  *
  * Only a check that completes synchronously counts, because no other read can then have fetched its data in the meantime. An asynchronous
- * check only prepares the next one: it decodes a new record, or asks the server about an eviction.
+ * check only prepares the next one: it reads a torn record again, or asks the server about an eviction.
  */
 import { DONE } from "@holdfast/environment/internal";
 
@@ -10,7 +10,7 @@ import { DONE } from "@holdfast/environment/internal";
 const FREQUENT_READS = 32;
 const FREQUENT_MS = 125;
 
-/** The first check after each commit is asynchronous. A second such check within this time switches to a lease, so that no read starves. */
+/** The first check after an eviction is asynchronous. A second such check within this time switches to a lease, so that no read starves. */
 const WAITS_APART_MS = 5000;
 
 /** The check of W1 on one member's volume. */

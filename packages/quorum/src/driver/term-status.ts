@@ -1,6 +1,7 @@
 /*
  * Reads whether a term is over, and its server's last record. A member does this after each journal write.
  */
+import { BLOCK_BYTES } from "@holdfast/environment";
 import { countIds } from "../block-reading.ts";
 import { Check } from "../check.ts";
 import type { CommitRecord } from "../record.ts";
@@ -34,6 +35,29 @@ export async function readTermStatus(
   if (!mayHaveMoved) return status;
   const survey = await surveyTerms({ region, nextId: countIds(), from: firstTerm(region) }, ports);
   return survey === undefined || survey.region === region ? status : readInPlace(survey.region, ports, term);
+}
+
+/**
+ * The status after a reading that found the same marks as for `before`, and these bytes in the two copies of the records. Undefined if
+ * only {@link readTermStatus} can tell: a block is torn, or the record lets candidates go further than before.
+ */
+export function statusWithRecords(
+  region: QuorumRegion,
+  { term, before }: { readonly term: bigint; readonly before: TermStatus },
+  copies: readonly Uint8Array[],
+): TermStatus | undefined {
+  const reading = new TermRecordReading(region, countIds(), term);
+  const blocks = copies.flatMap((copy) => [copy.slice(0, BLOCK_BYTES), copy.slice(BLOCK_BYTES)]);
+  const again = reading.accept({ type: "blocks-read", id: reading.request.id, blocks });
+  const { record, isDamaged } = reading;
+  if (again !== undefined || isDamaged || record === undefined || before.record === undefined)
+    return undefined;
+  const [old, now] = [limitsBy(region, before.record), limitsBy(region, record)];
+  const isSame =
+    old.ready === now.ready &&
+    old.seam === now.seam &&
+    old.extents.at(-1)?.termBase === now.extents.at(-1)?.termBase;
+  return isSame ? { ...before, record } : undefined;
 }
 
 async function readInPlace(region: QuorumRegion, ports: ReadPorts, term: bigint): Promise<TermStatus> {

@@ -2,6 +2,7 @@
 import {
   BACKUP_SNAPSHOT,
   backupBookmarkName,
+  type BackupRecord,
   type BaseRecord,
   type DatasetTree,
   isBackupBase,
@@ -15,10 +16,27 @@ export type Edit = (trees: VolumeTrees) => Promise<unknown>;
 
 /** Applies edits in their order, in as few commits as possible. */
 export async function commitEdits(committer: Committer, edits: readonly Edit[]): Promise<void> {
+  await stageEdits(committer, edits);
+  if (edits.length > 0) await committer.commitStaged();
+}
+
+/** Like {@link commitEdits}, but the last edits wait for the next commit. */
+export async function stageEdits(committer: Committer, edits: readonly Edit[]): Promise<void> {
   let left = edits;
   const step = (trees: VolumeTrees): Promise<readonly Edit[]> =>
     changeSome(trees, left, (edit) => edit(trees));
-  while (left.length > 0) left = await committer.mutate(step);
+  while (left.length > 0) {
+    left = await committer.stage(step);
+    if (left.length > 0) await committer.commitStaged();
+  }
+}
+
+/** Changes the backup's record, if there is one. */
+export function amendRecord(change: Partial<BackupRecord>): Edit {
+  return async ({ datasets: { backup } }) => {
+    const record = await backup.read();
+    await backup.write(record && { ...record, ...change });
+  };
 }
 
 /** The cut from which a dataset's changes are read. A bookmark above `sentCut` is left over from an interrupted confirmation. */

@@ -54,6 +54,11 @@ export class BackupSchedule {
     this.#backup = backup;
   }
 
+  /** True while a flush waits. */
+  get isAwaited(): boolean {
+    return this.#waiters.length > 0;
+  }
+
   /** Resolves with the outcome of a round that begins after this call. */
   flush(target: string | undefined): Promise<BackupOutcome> {
     return new Promise((answer) => {

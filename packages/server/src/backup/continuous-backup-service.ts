@@ -1,5 +1,5 @@
 /* The server's part of a continuous backup: it collects the changes, orders a member to send them, and records the progress. */
-import { type Deferred, deferred, Mutex } from "@holdfast/environment";
+import { type Cancel, type Deferred, deferred, Mutex } from "@holdfast/environment";
 import {
   BackupCommand,
   BackupMoment,
@@ -26,13 +26,16 @@ import type { VolumeTrees } from "../commits/volume-trees.ts";
 import { RefusedError } from "../refusals.ts";
 import type { Handler, Removal, Service, ServiceContext } from "../service.ts";
 import { Writers } from "../snapshots/writers.ts";
-import { baseRemovals, commitEdits } from "./backup-bases.ts";
+import { amendRecord, baseRemovals, commitEdits } from "./backup-bases.ts";
 import { BackupSchedule, type RoundResult } from "./backup-schedule.ts";
 import { lagOf } from "./backup-status.ts";
 import { reservations, resumption } from "./continuation.ts";
 import { Moments, type TakenMoment } from "./moments.ts";
 import { type Sender, Senders } from "./senders.ts";
 import { UnsentChanges } from "./unsent-changes.ts";
+
+/** The end of a round waits this long to share the commit of the next one. If a crash loses it, one step is sent again. */
+const CONFIRMATION_MS = 2000;
 
 /** The continuous backup at one server. */
 export class ContinuousBackupService implements Service {
@@ -59,6 +62,7 @@ export class ContinuousBackupService implements Service {
   readonly #mutex: Mutex = new Mutex();
   /** The senders that wait for the next change. */
   readonly #sleepers: Map<bigint, Deferred<Uint8Array>> = new Map();
+  #cancelCommit: Cancel | undefined;
   #loaded: Promise<void> | undefined;
   /** The backup's record as of the end of the last round. */
   #record: BackupRecord | undefined;
@@ -124,6 +128,7 @@ export class ContinuousBackupService implements Service {
 
   close(error: unknown): void {
     this.#schedule.close();
+    this.#cancelCommit?.();
     this.#senders.cancel();
     this.#writers.close(error);
   }
@@ -236,7 +241,9 @@ export class ContinuousBackupService implements Service {
     let isSent = false;
     await this.#mutex.run(() =>
       this.#tidy(async () => {
-        const record = (this.#record = await this.#readRecord());
+        const record = (this.#record = await this.#context.committer.read(({ datasets }) =>
+          datasets.backup.read(),
+        ));
         if (record?.target === sender.offer.target) this.#address = sender.offer.address;
         isSent = (record?.cut ?? 0) > (before?.cut ?? 0);
         await this.#moments.release();
@@ -249,9 +256,9 @@ export class ContinuousBackupService implements Service {
     return { ...outcome, isSent };
   }
 
-  #begin({ order, isWhole }: BeginMomentRequest): Promise<Uint8Array> {
+  #begin({ order, ...wish }: BeginMomentRequest): Promise<Uint8Array> {
     return this.#mutex.run(async () =>
-      BackupMoment.encode(await this.#moments.take({ ...this.#senders.holderOf(order), isWhole })),
+      BackupMoment.encode(await this.#moments.take({ ...this.#senders.holderOf(order), ...wish })),
     );
   }
 
@@ -262,12 +269,24 @@ export class ContinuousBackupService implements Service {
     return ChangesPage.encode({ changes: changes.slice(from, from + CHANGES_PER_PAGE) });
   }
 
-  #save({ order, state, isSent }: SaveBackupRequest): Promise<Uint8Array> {
+  #save({ order, state, isSent, mayWait = false }: SaveBackupRequest): Promise<Uint8Array> {
     return this.#mutex.run(async () => {
       const moment = this.#momentOf(order);
-      await (isSent ? this.#moments.confirm(moment, state) : this.#amend({ state }));
+      const commit = mayWait && !this.#schedule.isAwaited ? "with the next" : "now";
+      await (isSent ? this.#moments.confirm(moment, state, commit) : this.#amend({ state }));
+      if (commit !== "now") this.#commitSoon();
       return EMPTY_BODY;
     });
+  }
+
+  #commitSoon(): void {
+    const { clock, committer, onFatal } = this.#context;
+    this.#cancelCommit?.();
+    if (committer.isStopped) return;
+    this.#cancelCommit = clock.at(
+      clock.now() + CONFIRMATION_MS,
+      () => void this.#tidy(() => committer.commitStaged()).catch(onFatal),
+    );
   }
 
   #momentOf(order: bigint): TakenMoment {
@@ -281,10 +300,7 @@ export class ContinuousBackupService implements Service {
   }
 
   #amend(change: Partial<BackupRecord>): Promise<void> {
-    return this.#context.committer.mutate(async ({ datasets: { backup } }) => {
-      const record = await backup.read();
-      await backup.write(record && { ...record, ...change });
-    });
+    return commitEdits(this.#context.committer, [amendRecord(change)]);
   }
 
   /** The next round, or the next server, repeats this work if it finds no space or the reign ends. */

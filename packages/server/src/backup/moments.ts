@@ -3,7 +3,7 @@
  *
  *   1. A commit raises the cut. Datasets, stores and objects are read within that change, and dropped objects are kept from then on.
  *   2. All writers enter the cut. Only then is it known which datasets were written before it.
- *   3. Those datasets get a snapshot. Until then, merges assume that every dataset has one.
+ *   3. Those datasets get a snapshot, which shares the commit of their flush. Until then, merges assume that every dataset has one.
  */
 import { BLOCK_BYTES } from "@holdfast/environment";
 import {
@@ -24,11 +24,13 @@ import type { ServiceContext } from "../service.ts";
 import type { Writers } from "../snapshots/writers.ts";
 import {
   addBookmark,
+  amendRecord,
   baseCutOf,
   commitEdits,
   type Edit,
   keepOnlyBookmark,
   snapshotRemovals,
+  stageEdits,
 } from "./backup-bases.ts";
 import type { MetadataChanges, UnsentChanges } from "./unsent-changes.ts";
 
@@ -37,6 +39,8 @@ export interface MomentRequest {
   readonly rid: bigint;
   readonly offer: BackupOffer;
   readonly isWhole: boolean;
+  /** See `BeginMomentRequest.state`. */
+  readonly state?: string | undefined;
 }
 
 /** A moment that is being sent. */
@@ -87,19 +91,21 @@ export class Moments {
       if (this.#writers.evictionCount !== evictionCount)
         throw new RefusedError(Refusal.busy, "a member was evicted");
       const written = new Set([...cut.written, ...this.#unsent.written.keys()]);
+      const state = this.#unsent.written.size > 0 ? request.state : undefined;
+      await stageEdits(committer, [
+        ...Array.from(written, (id) => addSnapshot(id, cut, request.rid)),
+        ...(state === undefined ? [] : [amendRecord({ state })]),
+      ]);
       await this.#writers.ask(SnapshotCommand.flushCut, written, cut);
-      await commitEdits(
-        committer,
-        Array.from(written, (id) => addSnapshot(id, cut, request.rid)),
-      );
-      return (this.current = cut);
+      await committer.commitStaged();
+      return (this.current = { ...cut, hasState: state !== undefined });
     } finally {
       compactor.assumeSnapshot(undefined);
     }
   }
 
   /** Makes the moment the base of the next changes. The record decides which bookmarks count, so it changes while old and new ones exist. */
-  async confirm(moment: TakenMoment, state: string): Promise<void> {
+  async confirm(moment: TakenMoment, state: string, commit: "now" | "with the next"): Promise<void> {
     const { cut, createdMs, changes } = moment;
     const written = changes.flatMap(({ items }) => items?.id ?? []);
     const saveRecord: Edit = async (trees) => {
@@ -113,7 +119,7 @@ export class Moments {
     };
     // If only some of the commits succeed, the lists may no longer count from the recorded moment.
     this.#unsent.earlier.isIncomplete = true;
-    await commitEdits(this.#context.committer, [
+    await (commit === "now" ? commitEdits : stageEdits)(this.#context.committer, [
       ...written.map(addBookmark),
       saveRecord,
       ...written.map((id) => keepOnlyBookmark(id, cut)),

@@ -75,6 +75,13 @@ export class Committer {
    * @throws the error of `change` or of {@link VolumeTrees.checkFits}, after undoing the change; or the error that ended the reign.
    */
   async mutate<T>(change: (trees: VolumeTrees) => Promise<T>): Promise<T> {
+    const value = await this.stage(change);
+    await this.#nextCommit();
+    return value;
+  }
+
+  /** Applies a change for the next commit, without causing one. No answer may rely on it before then. @throws as {@link mutate}. */
+  async stage<T>(change: (trees: VolumeTrees) => Promise<T>): Promise<T> {
     const { trees } = this.#options;
     let grow = this.growForScans;
     const apply = async (): Promise<T> => {
@@ -91,19 +98,20 @@ export class Committer {
         throw error;
       }
     };
-    let value: T;
     // Each round enlarges the volume, and the trees stop asking at a limit.
     for (;;) {
       try {
-        value = await this.#mutex.run(apply);
-        break;
+        return await this.#mutex.run(apply);
       } catch (error) {
         if (!(error instanceof ScanInTheWaySignal)) throw error;
         if ((await grow?.(error.dataBlocks)) !== true) grow = undefined;
       }
     }
-    await this.#nextCommit();
-    return value;
+  }
+
+  /** Resolves when the staged changes are committed. */
+  commitStaged(): Promise<void> {
+    return this.#nextCommit();
   }
 
   /** Commits so that freed blocks can be allocated again. False if no freed block was waiting for a commit. */
