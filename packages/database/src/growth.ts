@@ -45,6 +45,9 @@ const LOOK_EVERY_BYTES = MIB;
  */
 const SLOW_LOOK = { bytes: 64 * 1024, ms: 1000 } as const;
 
+/** Journals and small segments take space too, mostly soon after a start. So any write checks after this time, which doubles. */
+const RARE_LOOK = { firstMs: 5000, maxMs: 300_000 } as const;
+
 /** After a growth has failed, only a refused write tries again within this time. */
 const FAILED_PAUSE_MS = 10_000;
 
@@ -96,6 +99,7 @@ export class Growth implements Growing {
   readonly #tell: (message: string) => void;
   #unseenBytes = Infinity;
   #lookedAtMs = -Infinity;
+  #rareLookMs: number = RARE_LOOK.firstMs;
   #lookNotBeforeMs = -Infinity;
   #hasWarned = false;
   /** Returns the bytes by which the volume can still grow, given `maxSizeBytes` and the free disk space. */
@@ -193,9 +197,12 @@ export class Growth implements Growing {
   /** Notes a write of about `sizeBytes`. */
   wrote(volume: Volume, sizeBytes: number): void {
     this.#unseenBytes += sizeBytes;
-    if (sizeBytes === 0 || this.#unseenBytes < SLOW_LOOK.bytes) return;
-    if (this.#unseenBytes >= LOOK_EVERY_BYTES || nodeClock.now() - this.#lookedAtMs >= SLOW_LOOK.ms)
-      this.#lookSoon(volume, "writes");
+    if (sizeBytes === 0) return;
+    const isRare = this.#unseenBytes < SLOW_LOOK.bytes;
+    const pauseMs = isRare ? this.#rareLookMs : SLOW_LOOK.ms;
+    if (this.#unseenBytes < LOOK_EVERY_BYTES && nodeClock.now() - this.#lookedAtMs < pauseMs) return;
+    if (isRare) this.#rareLookMs = Math.min(2 * pauseMs, RARE_LOOK.maxMs);
+    this.#lookSoon(volume, "writes");
   }
 
   /** Grows ahead of need, in the background. Flushes, sweeps and replays that found no room try again by themselves. */
