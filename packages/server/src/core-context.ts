@@ -41,6 +41,8 @@ export interface CoreContext {
   readonly timing: MemberTiming;
   /** The server's own member. Without it, no range is served. */
   readonly operationHost?: OperationHost | undefined;
+  /** True in a local folder: the server serves whole datasets while several processes are present (D48). */
+  readonly servesDatasets?: boolean | undefined;
   /** Called at the opening and after each change, with true if members of other threads or processes are present. */
   readonly onCompany?: ((hasCompany: boolean) => void) | undefined;
   /** Called after each change, with true if any lease of named locks is recorded. */

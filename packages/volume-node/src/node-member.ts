@@ -161,6 +161,7 @@ async function join(
     longValues: settings.longValues,
     lockLeaseMs: settings.lockLeaseMs,
     rests: rest !== undefined && (rest.isPrivate || canBeWoken),
+    servesDatasets: restingFile !== undefined,
     watchWrites: restingFile === undefined ? undefined : watchWritesOf(restingFile),
     ...(listen === false ? {} : { listenAddress: listen }),
     ...(timing === undefined ? {} : { timing: completeTiming(timing) }),

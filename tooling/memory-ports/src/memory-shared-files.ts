@@ -5,6 +5,7 @@ export class MemorySharedFiles implements SharedFiles {
   readonly named: Map<string, { bytes: Uint8Array }> = new Map();
   /** The files that are not discarded. */
   openCount = 0;
+  readCount = 0;
   isFull = false;
   onWrite: () => void = () => {};
   /** What the next read finds in place of the file. */
@@ -43,6 +44,7 @@ export class MemorySharedFiles implements SharedFiles {
     const read = (offset: number, into: Uint8Array, length: number): boolean => {
       const found = (this.#earlier ?? content?.bytes)?.subarray(offset, offset + length) ?? [];
       this.#earlier = undefined;
+      this.readCount += 1;
       into.set(found);
       return found.length === length;
     };

@@ -79,6 +79,24 @@ export const FOLLOWING_MUTATIONS: readonly Mutation[] = [
     ],
   },
   {
+    rule: "dataset-ends-with-span",
+    omission: "the server lets another member write in a dataset that its followers read whole",
+    edits: [
+      { file: `${STORE}/store/item-store.ts`, text: "this.#parts.publisher.revoked(lock);", replacement: "" },
+    ],
+  },
+  {
+    rule: "dataset-ends-its-ranges",
+    omission: "a follower goes on reading a whole dataset after its end in the feed",
+    edits: [
+      {
+        file: `${FOLLOWING}/overlay.ts`,
+        text: "this.#endWhole(familyNameOf(spanned.start))",
+        replacement: "undefined",
+      },
+    ],
+  },
+  {
     rule: "report-ends-following",
     omission: "a member goes on following a server after it has reported to the next",
     edits: [{ file: `${STORE}/store/item-store.ts`, text: "this.#parts.follower.stop();", replacement: "" }],

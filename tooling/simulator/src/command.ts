@@ -100,7 +100,14 @@ async function run(
 /** Runs the kept plans; the first that fails ends the command. They are of use to whoever runs many seeds as they come. */
 async function runKeptPlans(output: Output, parsed: SimulateArguments): Promise<number> {
   const { seedCount, brokenRules, faults, plan: only, keptPlansPath = PLANS_FOLDER } = parsed;
-  if (parsed.remoteCount > 0 || parsed.cache !== undefined || parsed.hasLane || parsed.isForRest) return 0;
+  if (
+    parsed.remoteCount > 0 ||
+    parsed.cache !== undefined ||
+    parsed.hasLane ||
+    parsed.isFolder ||
+    parsed.isForRest
+  )
+    return 0;
   if (seedCount === 1 || brokenRules.size > 0 || faults !== undefined || only !== undefined) return 0;
   const plans = readPlans(keptPlansPath);
   for (const { name, plan } of plans) {
@@ -252,6 +259,7 @@ function argumentsFor(seed: bigint, parsed: SimulateArguments): string {
     ...(parsed.transactions === undefined ? [] : [`--transactions ${parsed.transactions}`]),
     ...(parsed.cache === undefined ? [] : [`--cache ${parsed.cache}`]),
     ...(parsed.isForRest ? ["--rest"] : []),
+    ...(parsed.isFolder ? ["--folder"] : []),
     ...(parsed.hasLane ? ["--lane"] : []),
     ...(parsed.isForWatchers ? ["--watchers"] : []),
     ...(parsed.isForQueue ? ["--queue"] : []),

@@ -5,13 +5,15 @@
  * Following costs a flush at its start, and then the work of applying each write. So a member follows only while it reads enough. Only
  * {@link Follower.stop} matters for safety here; scans/followed-moment.ts has the order of steps for scans.
  *
- * Reads trigger all maintenance. The only timer is the idle timeout, which reads keep extending.
+ * Reads trigger all maintenance. The only timer is the idle timeout, which reads keep extending. A follower of whole datasets has
+ * no timer, and reports nothing, because its server keeps no history of ranges (D48).
  */
 import { type Cancel, cancellable, copyBytes, HoldfastError } from "@holdfast/environment/internal";
 import type { Key, KeyRange } from "@holdfast/wire-format";
 import type { CacheBudget } from "../caching/cache-budget.ts";
-import type { CachedRange, LockRanges } from "../keys/lock-ranges.ts";
+import { type CachedRange, familyOf, type LockRanges } from "../keys/lock-ranges.ts";
 import type { DatasetKeys } from "../keys/user-key.ts";
+import type { OperateReply } from "../ports/served-messages.ts";
 import type { StorePorts } from "../ports/store-ports.ts";
 import { type Lookup, UNKNOWN } from "../caching/read-cache.ts";
 import { hullOf, overlapOf } from "../keys/key-ranges.ts";
@@ -23,6 +25,18 @@ import type { FollowPorts } from "../ports/follow-ports.ts";
 /** A member starts following after it has sent this many reads to the server within {@link WINDOW_MS}. */
 const SHIPPED_READS_MIN = 8;
 const WINDOW_MS = 1000;
+
+/** A whole dataset is followed after this many shipped reads, in any time. So a script that reads one key causes no flush. */
+const WHOLE_READS_MIN = 3;
+
+/** D50: this many gets from the feed cost about as much as the hand-over of a lock. */
+const QUIET_READS_MIN = 8192;
+
+/** The most datasets or ranges whose reads are counted. Beyond that, counting starts anew. */
+const COUNTED_MAX = 4096;
+
+/** The served ranges of a read, as its answer names them. */
+type Served = Pick<OperateReply, "served" | "isWhole">;
 
 /** The interval at which reads trigger a review of whether following is still worthwhile. */
 const REVIEW_MS = 250;
@@ -73,6 +87,10 @@ export class Follower {
   #stopCount = 0;
   #asking: Promise<void> | undefined;
   #shipped = { sinceMs: -Infinity, count: 0, ranges: new Set<CachedRange>() };
+  /** True if the server serves whole datasets. */
+  #isWhole = false;
+  /** The shipped reads of each such dataset, by the name of its family. */
+  readonly #shippedCounts: Map<string, number> = new Map();
   #use: Use = noUse();
   #cancelIdleEnd: Cancel | undefined;
   #isClosed = false;
@@ -127,11 +145,13 @@ export class Follower {
   }
 
   /** Counts a read that the server has executed in the served ranges that start at these keys. Frequent reads start following. */
-  shipped(served: readonly Key[]): void {
+  shipped({ served, isWhole = false }: Served): void {
+    if (served.length > 0) this.#isWhole = isWhole;
     // Catches up first, because the range may have been added to the feed since the last poll.
     this.#following?.readFile();
     const lacking = this.#lacking(served);
     if (lacking.length === 0) return;
+    if (isWhole) return this.#shippedWhole(lacking);
     const nowMs = this.#sources.ports.clock.now();
     if (nowMs - this.#shipped.sinceMs > WINDOW_MS * this.#slowdown)
       this.#shipped = { sinceMs: nowMs, count: 0, ranges: new Set() };
@@ -144,7 +164,8 @@ export class Follower {
   }
 
   /** Tries to follow these served ranges at once, for a read that is too long to be shipped. */
-  async start(served: readonly Key[], signal: AbortSignal | undefined): Promise<void> {
+  async start({ served, isWhole = false }: Served, signal: AbortSignal | undefined): Promise<void> {
+    this.#isWhole = isWhole;
     const askWhenIdle = async (): Promise<void> => {
       while (this.#asking !== undefined) await this.#asking;
       const lacking = this.#lacking(served);
@@ -172,7 +193,42 @@ export class Follower {
   #lacking(served: readonly Key[]): readonly CachedRange[] {
     const { ports, ranges } = this.#sources;
     if (this.#isClosed || ports.following?.isServing() !== false) return [];
-    return served.map((key) => ranges.of(key)).filter((range) => this.#following?.has(range) !== true);
+    return served
+      .map((key) => ranges.of(key))
+      .filter((range) =>
+        this.#isWhole
+          ? this.#following?.overlay.wholeOf(range.range.start) === undefined
+          : this.#following?.has(range) !== true,
+      );
+  }
+
+  #shippedWhole(lacking: readonly CachedRange[]): void {
+    const counts = this.#shippedCounts;
+    if (counts.size >= COUNTED_MAX) counts.clear();
+    const due = lacking.filter(({ range }) => {
+      const count = (counts.get(familyOf(range)) ?? 0) + 1;
+      counts.set(familyOf(range), count);
+      return count >= WHOLE_READS_MIN;
+    });
+    if (due.length > 0 && this.#asking === undefined) void this.#ask(due, []);
+  }
+
+  /** D50: a followed get costs a system call. So a range that is read very often and not written goes under a cached lock. */
+  #lockIfQuiet(range: CachedRange): void {
+    const quiet = this.#following?.overlay.quietReads;
+    if (quiet === undefined) return;
+    if (quiet.size >= COUNTED_MAX) quiet.clear();
+    const count = (quiet.get(range) ?? 0) + (this.#use.readCount > NOTED_READS ? NOTED_READS : 1);
+    quiet.set(range, count % QUIET_READS_MIN);
+    if (count < QUIET_READS_MIN) return;
+    this.#sources.ports.locks.acquire(range.range, "read").then(
+      (hold) => {
+        range.isReadLocked = true;
+        hold.release();
+      },
+      // The reads go on from the feed. If the membership has ended, they report that.
+      () => {},
+    );
   }
 
   #got(key: Key, range: CachedRange): void {
@@ -180,6 +236,7 @@ export class Follower {
   }
 
   #noteKey(own: Key, range: CachedRange): void {
+    if (this.#isWhole) this.#lockIfQuiet(range);
     this.#note(range, { start: own, end: own });
   }
 
@@ -191,7 +248,8 @@ export class Follower {
 
   #note(range: CachedRange, keys: KeyRange): void {
     const { read, reviewDueMs } = this.#use;
-    if (read.size < ASKED_RANGES_MAX) read.set(range, hullOf(read.get(range) ?? keys, keys));
+    if (!this.#isWhole && read.size < ASKED_RANGES_MAX)
+      read.set(range, hullOf(read.get(range) ?? keys, keys));
     const following = this.#following;
     if (following === undefined || this.#sources.ports.clock.now() < reviewDueMs) return;
     this.#use.reviewDueMs = Infinity;
@@ -214,7 +272,12 @@ export class Follower {
     { wanted, read }: { readonly wanted: readonly Key[]; readonly read: readonly KeyRange[] },
   ): Promise<void> {
     const stopCount = this.#stopCount;
-    const { start } = await link.follow({ feed: this.#following?.feed, wanted, read });
+    const { start } = await link.follow({
+      feed: this.#following?.feed,
+      wanted,
+      read,
+      isWhole: this.#isWhole,
+    });
     // Refreshes the manifest, because under a write load compaction soon reuses the blocks of old segments.
     if (start !== undefined || read.length > 0) await this.#sources.ports.refreshManifest();
     if (stopCount !== this.#stopCount || wanted.length === 0) return;
@@ -248,6 +311,7 @@ export class Follower {
     use.reviewedItems = itemCount;
     use.reviewDueMs = nowMs + REVIEW_MS * this.#slowdown;
     this.#cancelIdleEnd?.();
+    if (this.#isWhole) return;
     this.#cancelIdleEnd = clock.at(nowMs + IDLE_MS * this.#slowdown, leave);
     this.#report(itemCount);
   }
@@ -271,6 +335,7 @@ export class Follower {
     const level = error === undefined || error instanceof HoldfastError ? "debug" : "warn";
     link.log[level]({ event: "follow.ended", reason, err: error }, "this member follows no more");
     this.stop();
+    this.#shippedCounts.clear();
     // A failure means that the membership has ended, which is reported elsewhere.
     link.unfollow().catch(() => {});
   }

@@ -188,7 +188,11 @@ export class Following {
    * they are not valid.
    */
   capture(ranges: readonly CachedRange[], nowMs: number): readonly MomentTable[] | undefined {
-    if (!this.#counts() || this.overlay.dueMs <= nowMs || !ranges.every((range) => this.has(range)))
+    if (
+      !this.#counts() ||
+      this.overlay.dueMs <= nowMs ||
+      !ranges.every((range) => this.overlay.covers(range))
+    )
       return undefined;
     const runs = runsOf(ranges);
     const tables: MomentTable[] = [];

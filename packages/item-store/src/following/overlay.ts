@@ -6,10 +6,12 @@
  *
  * The cache is separate from the one for the member's own locks: nothing that was read under the server's locks outlasts them.
  */
+import { LockRange } from "@holdfast/lock-protocol";
 import { hasLifetime, readLifetime, STORED_VALUE_BYTES_MAX } from "@holdfast/segment/internal";
 import type { Key } from "@holdfast/wire-format";
 import { ItemTable } from "../memtable/item-table.ts";
-import type { CachedRange, LockRanges } from "../keys/lock-ranges.ts";
+import { type CachedRange, familyNameOf, familyOf, type LockRanges } from "../keys/lock-ranges.ts";
+import { keysOfSpan } from "../ports/span-names.ts";
 import { type Lookup, type ReadCache, UNKNOWN } from "../caching/read-cache.ts";
 import { type FeedSink, type FeedState, RecordKind } from "./feed-format.ts";
 import type { FeedStart } from "../ports/follow-messages.ts";
@@ -29,10 +31,14 @@ export class Overlay implements FeedSink {
   /** True once the feed has delivered an ephemeral item. */
   hasOwnedRows = false;
   itemCount = 0;
+  /** How often ranges were read since their last write. The follower counts, and each write removes its range. */
+  readonly quietReads: Map<CachedRange, number> = new Map();
   readonly #ranges: LockRanges;
   readonly #cache: ReadCache;
   /** The ranges in the feed, by lock name. `validFrom` is `Infinity` until a range may be read. */
   readonly #begun: Map<string, CachedRange> = new Map();
+  /** The datasets that are in the feed whole, by the name of their family. Their ranges enter `#begun` at their first use. */
+  readonly #whole: Map<string, CachedRange & { readonly used: Key[] }> = new Map();
   /** The tables whose epochs are not recorded, oldest first. */
   readonly #unrecorded: { readonly epoch: number; readonly table: ItemTable }[] = [];
   readonly #due: Due[] = [];
@@ -54,8 +60,19 @@ export class Overlay implements FeedSink {
 
   /** The cache state of a range, if the range may be read. A range gets a new state each time that it enters the feed. */
   followed({ range }: CachedRange): CachedRange | undefined {
-    const begun = this.#begun.get(range.id);
+    const begun = this.#begun.get(range.id) ?? this.#beginWithin(range);
     return begun?.validFrom === Infinity ? undefined : begun;
+  }
+
+  /** One range with all keys of the dataset of `key`, if they may all be read. */
+  wholeOf(key: Key): CachedRange | undefined {
+    const whole = this.#whole.size === 0 ? undefined : this.#whole.get(familyNameOf(key));
+    return whole?.validFrom === Infinity ? undefined : whole;
+  }
+
+  /** True if a lock range, or a result of {@link wholeOf}, may be read. */
+  covers(range: CachedRange): boolean {
+    return "used" in range ? this.wholeOf(range.range.start) === range : this.followed(range) !== undefined;
   }
 
   /** The newest row of `key`, whose hash is `hash`. */
@@ -86,6 +103,7 @@ export class Overlay implements FeedSink {
     this.hasOwnedRows ||= hasLifetime(value) && readLifetime(value).owner !== undefined;
     const table = this.#activeTable();
     table.put(key, 0n, kind === RecordKind.value ? value : undefined);
+    if (this.quietReads.size > 0) this.quietReads.delete(this.#ranges.of(key));
     const begun = this.#cache.hasTexts ? this.followed(this.#ranges.of(key)) : undefined;
     if (begun !== undefined) this.#cache.forgetText(key, begun, table);
   }
@@ -111,8 +129,10 @@ export class Overlay implements FeedSink {
 
   #begin(key: Key): void {
     this.#end(key);
+    const spanned = keysOfSpan({ start: key, end: key });
+    if (spanned !== undefined) return this.#beginWhole(new LockRange(spanned));
     const { range } = this.#ranges.of(key);
-    const begun = { range, validFrom: Infinity, completeFrom: Infinity, texts: undefined };
+    const begun = stateOf(range, Infinity);
     this.#begun.set(range.id, begun);
     const step = (): void => {
       if (this.#begun.get(range.id) === begun) begun.validFrom = this.#cache.nextStamp();
@@ -120,8 +140,30 @@ export class Overlay implements FeedSink {
     this.#due.push({ version: this.#version, step });
   }
 
+  #beginWhole(range: LockRange): void {
+    const whole = { ...stateOf(range, Infinity), used: [] };
+    this.#whole.set(familyOf(range), whole);
+    this.#due.push({ version: this.#version, step: () => (whole.validFrom = this.#cache.nextStamp()) });
+  }
+
+  #beginWithin(asked: LockRange): CachedRange | undefined {
+    const whole = this.#whole.get(familyOf(asked));
+    if (whole === undefined || whole.validFrom === Infinity) return undefined;
+    const begun = stateOf(asked, whole.validFrom);
+    whole.used.push(asked.start);
+    this.#begun.set(asked.id, begun);
+    return begun;
+  }
+
+  #endWhole(family: string): void {
+    for (const key of this.#whole.get(family)?.used ?? []) this.#end(key);
+    this.#whole.delete(family);
+  }
+
   /** Removes a range. Invalidating it also prevents reads in flight from caching their results. */
   #end(key: Key): void {
+    const spanned = keysOfSpan({ start: key, end: key });
+    if (spanned !== undefined) return this.#endWhole(familyNameOf(spanned.start));
     const { id } = this.#ranges.of(key).range;
     const begun = this.#begun.get(id);
     if (begun === undefined) return;
@@ -129,4 +171,8 @@ export class Overlay implements FeedSink {
     this.#cache.forgetTexts(begun);
     this.#begun.delete(id);
   }
+}
+
+function stateOf(range: LockRange, validFrom: number): CachedRange {
+  return { range, validFrom, completeFrom: Infinity, texts: undefined, isReadLocked: false };
 }

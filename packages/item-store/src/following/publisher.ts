@@ -3,6 +3,7 @@
  *
  * A dataset is *fed* once a follower has asked for one of its ranges: all later writes there enter the feed. A flush then moves the earlier
  * ones to the manifest. From then on a range of the dataset *begins* when the store is seen to hold its lock, and *ends* with that lock.
+ * D49: a whole dataset begins under a span, beside which no other member can write there (W17). It ends with any of the store's locks in it.
  */
 import { invariant } from "@holdfast/environment";
 import type { LockRange } from "@holdfast/lock-protocol";
@@ -12,6 +13,7 @@ import type { Operation } from "../types/operation.ts";
 import type { Journal } from "../journal/journal.ts";
 import { familyOf, keysOfRun, LOCK_RANGES_PER_FAMILY, type LockRanges } from "../keys/lock-ranges.ts";
 import type { Memtables } from "../flushing/memtables.ts";
+import { keysOfSpan, spanLockOf } from "../ports/span-names.ts";
 import type { StorePorts } from "../ports/store-ports.ts";
 import { Feed } from "./feed.ts";
 import { type FeedRecord, RecordKind } from "./feed-format.ts";
@@ -37,6 +39,9 @@ export interface PublisherSources {
   readonly failed: (error: unknown) => void;
 }
 
+/** Beyond this many whole datasets in a feed, the one that began or was written longest ago ends. */
+const WHOLE_DATASETS_MAX = 2048;
+
 /** A feed with its followers, datasets and ranges. */
 interface Publication {
   readonly feed: Feed;
@@ -45,6 +50,8 @@ interface Publication {
   readonly fed: Map<string, { readonly range: KeyRange; isFlushed: boolean }>;
   /** The ranges that followers may read, by lock name. */
   readonly begun: Map<string, LockRange>;
+  /** The spans of the datasets that they may read whole, by the name of their family. No single range of those has begun. */
+  readonly whole: Map<string, LockRange>;
 }
 
 /** The feed of one store. It exists only while it has followers. */
@@ -62,7 +69,7 @@ export class Publisher {
    * Adds a follower, or further ranges for an existing one.
    * @throws the error that ended the store.
    */
-  async follow(rid: bigint, { feed, wanted }: FollowRequest): Promise<FollowReply> {
+  async follow(rid: bigint, { feed, wanted, isWhole }: FollowRequest): Promise<FollowReply> {
     const isNew = feed === undefined || feed !== this.#publication?.feed.id;
     if (this.#isClosed || (isNew && wanted.length === 0)) return { start: undefined };
     const publication = (this.#publication ??= this.#open());
@@ -78,6 +85,8 @@ export class Publisher {
     await Promise.all(unflushed.map(({ range }) => this.#sources.memtables.flushRange(range)));
     if (publication !== this.#publication) return { start: undefined };
     for (const family of unflushed) family.isFlushed = true;
+    if (isWhole === true) for (const range of ranges) await this.#beginWhole(publication, range);
+    if (publication !== this.#publication) return { start: undefined };
     const records: FeedRecord[] = [];
     for (const range of ranges) this.#begin(publication, range, records);
     if (records.length > 0) this.#append(records);
@@ -101,22 +110,26 @@ export class Publisher {
     const publication = this.#publication;
     if (publication === undefined) return;
     const records: FeedRecord[] = [];
+    let last: LockRange | undefined;
     for (const { items } of group)
       for (const { key, value } of items.operations) {
         const { range } = this.#sources.ranges.of(key);
-        if (!publication.begun.has(range.id)) {
+        if (range !== last && !publication.begun.has(range.id)) {
           if (!publication.fed.has(familyOf(range))) continue;
           this.#begin(publication, range, records);
         }
+        last = range;
         records.push({ kind: value === undefined ? RecordKind.deletion : RecordKind.value, key, value });
       }
     if (records.length > 0) this.#append(records);
   }
 
-  /** D35: called when the store releases a lock, after its items were flushed. Ends the range in the feed. */
+  /** D35: called when the store releases a lock, after its items were flushed. Ends the range in the feed, or its whole dataset. */
   revoked(lock: KeyRange): void {
     if (this.#publication === undefined) return;
-    const { range } = this.#sources.ranges.of(lock.start);
+    const spanned = keysOfSpan(lock);
+    const { range } = this.#sources.ranges.of((spanned ?? lock).start);
+    if (this.#endWhole(this.#publication, familyOf(range)) || spanned !== undefined) return;
     if (this.#publication.begun.delete(range.id)) this.#append([{ kind: RecordKind.end, key: range.start }]);
   }
 
@@ -148,29 +161,65 @@ export class Publisher {
     invariant(ports.following !== undefined, "only a store that can follow is asked for a feed");
     const { files, log } = ports.following;
     const feed = new Feed({ sizeBytes: feedBytes, files, log, clock: ports.clock, random: ports.random });
-    return { feed, followers: new Set(), fed: new Map(), begun: new Map() };
+    return { feed, followers: new Set(), fed: new Map(), begun: new Map(), whole: new Map() };
   }
 
-  #startOf({ feed, begun }: Publication): FeedStart {
+  #startOf({ feed, begun, whole }: Publication): FeedStart {
     return {
       feed: feed.id,
       secret: feed.secret,
       sizeBytes: this.#sources.feedBytes,
       position: feed.end,
-      ranges: Array.from(begun.values(), ({ start }) => start),
+      ranges: [...begun.values(), ...whole.values()].map(({ start }) => start),
       dueMs: this.#dueMs === Infinity ? undefined : Math.max(0, Math.floor(this.#dueMs)),
     };
   }
 
   /** Announces a range to followers if the store holds its whole lock. A lock on a part, or one being revoked, is not enough. */
-  #begin({ fed, begun }: Publication, range: LockRange, records: FeedRecord[]): void {
-    if (begun.has(range.id) || begun.size >= FED_RANGES_MAX) return;
-    if (fed.get(familyOf(range))?.isFlushed !== true) return;
+  #begin({ fed, begun, whole }: Publication, range: LockRange, records: FeedRecord[]): void {
+    const family = familyOf(range);
+    const span = whole.get(family);
+    if (span !== undefined) {
+      whole.delete(family);
+      whole.set(family, span);
+    }
+    if (span !== undefined || begun.has(range.id) || begun.size + whole.size >= FED_RANGES_MAX) return;
+    if (fed.get(family)?.isFlushed !== true) return;
     const hold = this.#sources.ports.locks.tryAcquire(range, "read");
     if (hold === undefined) return;
     begun.set(range.id, range);
     records.push({ kind: RecordKind.begin, key: range.start });
     hold.release();
+  }
+
+  /** The span is refused while another member may write in the dataset. Followers then get single ranges, and ask again for the next one. */
+  async #beginWhole(publication: Publication, range: LockRange): Promise<void> {
+    const [{ begun, whole }, family] = [publication, familyOf(range)];
+    if (whole.has(family)) return;
+    const span = spanLockOf(range.start, WHOLE_FAMILY);
+    const hold = await this.#sources.ports.locks.acquireSpan?.(span);
+    if (hold === undefined || "obstacles" in hold) return;
+    if (publication === this.#publication && !whole.has(family) && begun.size + whole.size < FED_RANGES_MAX) {
+      const singles = [...begun.values()].filter((single) => familyOf(single) === family);
+      for (const { id } of singles) begun.delete(id);
+      whole.set(family, span);
+      this.#append([
+        ...singles.map(({ start }) => ({ kind: RecordKind.end, key: start })),
+        { kind: RecordKind.begin, key: span.start },
+      ]);
+      const [oldest = family] = whole.keys();
+      if (whole.size > WHOLE_DATASETS_MAX) this.#endWhole(publication, oldest);
+    }
+    hold.release();
+  }
+
+  /** False if the dataset had not begun whole. */
+  #endWhole({ whole }: Publication, family: string): boolean {
+    const span = whole.get(family);
+    if (span === undefined) return false;
+    whole.delete(family);
+    this.#append([{ kind: RecordKind.end, key: span.start }]);
+    return true;
   }
 
   #append(records: readonly FeedRecord[]): void {

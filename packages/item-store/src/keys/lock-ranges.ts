@@ -90,6 +90,8 @@ export interface CachedRange {
   completeFrom: number;
   /** The read cache's index of this range's items by text key. Undefined until the first get with a string key. */
   texts?: Map<string, number> | undefined;
+  /** A hint: the member has taken the READ lock although it follows the range (D50), so its own cache is the place to look. */
+  isReadLocked?: boolean;
 }
 
 type Family = (CachedRange | undefined)[];
@@ -146,7 +148,13 @@ export class LockRanges {
 
   #make(family: Family, key: Key, byte: number): CachedRange {
     const range = new LockRange(keysOfRun(key, { first: byte, last: byte }));
-    const made = { range, validFrom: this.#nextStamp(), completeFrom: Infinity, texts: undefined };
+    const made = {
+      range,
+      validFrom: this.#nextStamp(),
+      completeFrom: Infinity,
+      texts: undefined,
+      isReadLocked: false,
+    };
     family[byte] = made;
     this.#familyOfRange.set(range, family);
     return made;

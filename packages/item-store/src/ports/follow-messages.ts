@@ -34,6 +34,8 @@ export interface FollowRequest {
   readonly wanted: readonly Key[];
   /** The keys that the member has read since its last request, as the least and the greatest key in each lock range. */
   readonly read: readonly KeyRange[];
+  /** True if the member wants the whole datasets of these ranges. */
+  readonly isWhole?: boolean | undefined;
 }
 
 /** Where a new follower begins. A manifest that it fetches afterwards has all earlier items. */
@@ -42,7 +44,7 @@ export interface FeedStart {
   readonly secret: number;
   readonly sizeBytes: number;
   readonly position: number;
-  /** First keys of the ranges that have begun before `position`, and have not ended. */
+  /** First keys of the ranges that have begun before `position`, and have not ended. The name of a span stands for a whole dataset. */
   readonly ranges: readonly Key[];
   /** The earliest deadline of a commit in flight, in whole milliseconds; undefined if there is none. */
   readonly dueMs: number | undefined;
@@ -78,10 +80,11 @@ export interface LookReply {
   readonly piece: FeedPiece | undefined;
 }
 
-export const FollowRequest: MessageCodec<FollowRequest> = message("FollowRequest", {
+export const FollowRequest: MessageCodec<FollowRequest> = message<FollowRequest>("FollowRequest", {
   feed: optional(uint64),
   wanted: array(keyKind, ASKED_RANGES_MAX),
   read: array(message<KeyRange>("ReadKeys", { start: keyKind, end: keyKind }), ASKED_RANGES_MAX),
+  isWhole: optional(bool),
 });
 
 export const FollowReply: MessageCodec<FollowReply> = message("FollowReply", {

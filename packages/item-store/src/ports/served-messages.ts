@@ -133,6 +133,8 @@ export const OFFERED_PARTS_MAX = 256;
 export interface OperateReply extends ShipmentResult {
   /** First keys of those ranges of the operation that are served. */
   readonly served: readonly Key[];
+  /** True if the whole datasets of these ranges are served (D48). */
+  readonly isWhole?: boolean | undefined;
   /** The caller's parts of the operation's ranges that are split. */
   readonly parts: readonly RangePart[];
 }
@@ -208,7 +210,7 @@ export const OperateRequest: MessageCodec<OperateRequest> = message("OperateRequ
   ),
 });
 
-export const OperateReply: MessageCodec<OperateReply> = message("OperateReply", {
+export const OperateReply: MessageCodec<OperateReply> = message<OperateReply>("OperateReply", {
   outcome: uint,
   items,
   turn: optional(uint64),
@@ -221,6 +223,7 @@ export const OperateReply: MessageCodec<OperateReply> = message("OperateReply", 
     }),
     OFFERED_PARTS_MAX,
   ),
+  isWhole: optional(bool),
 });
 
 /** The most datasets in one {@link WakeReply}. */

@@ -6,7 +6,7 @@
  * takes its locks even in a served range (D5). The log of a watched dataset counts as a served range.
  */
 import { cancellable } from "@holdfast/environment/internal";
-import { type LockMode, type LockRange, lockIdOf } from "@holdfast/lock-protocol";
+import type { LockMode, LockRange } from "@holdfast/lock-protocol";
 import { type Key, rangesOverlap } from "@holdfast/wire-format/internal";
 import type { Follower } from "../following/follower.ts";
 import type { CachedRange, LockRanges } from "../keys/lock-ranges.ts";
@@ -26,6 +26,7 @@ import {
   STARVING_FAILURES,
 } from "../ports/served-messages.ts";
 import type { Operation } from "../types/operation.ts";
+import { KnownAdvice } from "./known-advice.ts";
 import { LastWrites } from "./last-writes.ts";
 import { OwnParts } from "./parts.ts";
 import { RequestBudget } from "./request-budget.ts";
@@ -33,15 +34,6 @@ import { SharedCommits } from "./shared-commits.ts";
 import { SharedReads } from "./shared-reads.ts";
 import type { Departure, Shipping } from "./shipping.ts";
 import type { LogWriter } from "../watch/log-writer.ts";
-
-/** The maximum number of ranges remembered as served. Forgetting one costs a refused request for its lock. */
-const ADVICE_MAX = 4096;
-
-/**
- * After a fail-over, the new server is told which ranges were served within this time. Detecting their contention again
- * would cost lock transfers in each.
- */
-const INHERITED_MS_MAX = 10_000;
 
 /** A call is shipped at most this many times without a result. Then it takes its locks. */
 const ROUNDS_MAX = 4;
@@ -84,8 +76,7 @@ export class Router {
   readonly #shipping: Shipping;
   readonly #logs: LogWriter;
   readonly #follower: Follower;
-  /** The ranges that a server has reported as served, with its term and the time of the report. */
-  readonly #advice: Map<string, { readonly term: bigint; readonly atMs: number }> = new Map();
+  readonly #advice: KnownAdvice;
   readonly #askedAhead: WeakSet<CachedRange> = new WeakSet();
   readonly #budget: RequestBudget = new RequestBudget();
   readonly #sharedReads: SharedReads = new SharedReads((keys, range) => this.#readTogether(keys, range));
@@ -93,6 +84,7 @@ export class Router {
   constructor(ports: StorePorts, { shipping, logs, follower, ranges }: RouterParts) {
     this.#follower = follower;
     this.#logs = logs;
+    this.#advice = new KnownAdvice(ports);
     this.parts = new OwnParts(ports.locks);
     this.spans = new Spans(ports.locks, ranges, this.#budget);
     this.lastWrites = new LastWrites(ports.clock);
@@ -122,7 +114,7 @@ export class Router {
     const following = this.#follower.get(key, range, signal);
     const value = following === UNKNOWN ? UNKNOWN : await following;
     if (value !== UNKNOWN) return { value };
-    if (this.#advice.has(range.range.id)) {
+    if (this.#advice.has(range.range)) {
       const item = await cancellable(this.#sharedReads.read(key, range), signal, "the operation");
       if (item !== undefined) return { value: item.value };
     }
@@ -196,7 +188,7 @@ export class Router {
 
   /** True if the server has said that it serves the range. */
   isServed({ range }: CachedRange): boolean {
-    return this.#advice.has(range.id);
+    return this.#advice.has(range);
   }
 
   /** True if all these ranges are served, and this member has none of their locks. */
@@ -207,7 +199,7 @@ export class Router {
 
   /** True if the range is served, and this member lacks its lock. */
   isShipped({ range }: CachedRange, mode: LockMode): boolean {
-    if (!this.#advice.has(range.id)) return false;
+    if (!this.#advice.has(range)) return false;
     const hold = this.#ports.locks.tryAcquire(range, mode);
     hold?.release();
     return hold === undefined;
@@ -215,7 +207,7 @@ export class Router {
 
   /** False while this member knows of no served range. */
   get hasAdvice(): boolean {
-    return this.#advice.size > 0;
+    return !this.#advice.isEmpty;
   }
 
   /**
@@ -223,7 +215,7 @@ export class Router {
    * should serve it too.
    */
   confirm({ range }: CachedRange): void {
-    if (this.#advice.has(range.id)) this.#advise(range.id);
+    this.#advice.confirm(range);
   }
 
   /** True if the server executes this member's writes to the range. */
@@ -270,9 +262,9 @@ export class Router {
   ): Promise<StoreLockHold | undefined> {
     const { server, locks } = this.#ports;
     if (server === undefined) return await locks.acquire(range, mode, signal);
-    if (this.#advice.has(range.id)) return undefined;
+    if (this.#advice.has(range)) return undefined;
     const hold = await server.acquireUnlessServed(range, mode, signal);
-    if (hold === undefined) this.#advise(range.id);
+    if (hold === undefined) this.#advice.note(range.id);
     return hold;
   }
 
@@ -287,8 +279,8 @@ export class Router {
       signal: undefined,
     });
     if (reply.outcome !== OperateOutcome.done) return undefined;
-    if (reply.served.length > 0) this.#advise(range.range.id);
-    this.#follower.shipped(reply.served);
+    this.#advice.take([range], reply);
+    this.#follower.shipped(reply);
     return reply.items;
   }
 
@@ -303,16 +295,8 @@ export class Router {
     const wanted = new Map<CachedRange, LockMode>();
     for (const range of ranges) wanted.set(range, "write");
     const reply = await this.#ship(server, { wanted, shipment, signal });
-    this.#takeAdvice(wanted, reply);
+    this.#advice.take(wanted.keys(), reply);
     return reply;
-  }
-
-  #takeAdvice(wanted: Call["wanted"], { outcome, served }: OperateReply): void {
-    // An empty list is not always advice: a closing server gives none, nor does one that got a request meant for its
-    // predecessor.
-    const isAdvice = outcome === OperateOutcome.delegated || served.length > 0;
-    if (isAdvice) for (const { range } of wanted.keys()) this.#advice.delete(range.id);
-    for (const start of served) this.#advise(lockIdOf({ start, end: start }));
   }
 
   /** Separate from {@link tryRead}, so that a warm read allocates no closure. */
@@ -367,10 +351,10 @@ export class Router {
       if (held !== undefined && !this.#logs.lacksLock(call.wanted)) return { held };
       if (held !== undefined) releaseAll(held);
       const result = await this.#ship(server, call);
-      this.#takeAdvice(call.wanted, result);
+      this.#advice.take(call.wanted.keys(), result);
       for (const part of result.parts) await this.parts.adopt(server, part, call.signal);
       if (result.outcome === OperateOutcome.declined) return await this.#declined(call, result);
-      if (call.shipment.writes.length === 0) this.#follower.shipped(result.served);
+      if (call.shipment.writes.length === 0) this.#follower.shipped(result);
       if (result.outcome === OperateOutcome.done || result.outcome === OperateOutcome.conflict)
         return { result };
     }
@@ -379,13 +363,13 @@ export class Router {
 
   async #declined({ mayFollow, signal }: Call, result: OperateReply): Promise<Route | undefined> {
     if (mayFollow !== true || result.served.length === 0) return undefined;
-    await this.#follower.start(result.served, signal);
+    await this.#follower.start(result, signal);
     return { result };
   }
 
   #ship(server: StoreServer, call: Call): Promise<OperateReply> {
     const { signal, gather } = call;
-    const answered = this.#shipping.ship(server, call, this.#inherited(call));
+    const answered = this.#shipping.ship(server, call, this.#advice.inherited(call.wanted.keys()));
     return gather === undefined ? cancellable(answered, signal, "the operation") : answered;
   }
 
@@ -395,7 +379,7 @@ export class Router {
    */
   #lacksServed(call: Call): boolean {
     for (const [range, mode] of call.wanted) {
-      if (!this.#advice.has(range.range.id)) continue;
+      if (!this.#advice.has(range.range)) continue;
       const hold = this.tryFor(range.range, mode, () => keysOf(call.shipment, range.range));
       if (hold === undefined) return true;
       hold.release();
@@ -418,21 +402,6 @@ export class Router {
     } finally {
       if (held.size < call.wanted.size) releaseAll(held);
     }
-  }
-
-  #inherited({ wanted }: Call): readonly Key[] {
-    const [term, now] = [this.#ports.term(), this.#ports.clock.now()];
-    return [...wanted.keys()].flatMap(({ range }) => {
-      const advice = this.#advice.get(range.id);
-      return advice !== undefined && advice.term < term && now - advice.atMs < INHERITED_MS_MAX
-        ? [range.start]
-        : [];
-    });
-  }
-
-  #advise(id: string): void {
-    if (this.#advice.size >= ADVICE_MAX) this.#advice.clear();
-    this.#advice.set(id, { term: this.#ports.term(), atMs: this.#ports.clock.now() });
   }
 }
 

@@ -40,8 +40,16 @@ export function followedMoment(
   const { following } = follower;
   if (following === undefined) return undefined;
   const followed = new Set<CachedRange>();
+  const rest: KeyRange[] = [];
   let hasOthers = false;
   for (const keys of read.ranges) {
+    const whole = following.overlay.wholeOf(keys.start);
+    if (whole !== undefined) {
+      followed.add(whole);
+      follower.scanned(whole, keys);
+      continue;
+    }
+    rest.push(keys);
     const { first, last } = runOf(keys);
     const own = ranges.knownWithin(keys).filter((lock) => following.has(lock));
     hasOthers ||= own.length <= last - first;
@@ -51,10 +59,10 @@ export function followedMoment(
     }
   }
   if (followed.size === 0) return undefined;
-  return new Capture(sources, { following, followed: [...followed], hasOthers, read }).take();
+  return new Capture(sources, { following, followed: [...followed], hasOthers, read }).take(rest);
 }
 
-/** A moment of `keys`, which lie in one followed lock range, if the feed can be read synchronously. */
+/** A moment of `keys`, which lie in one followed lock range or dataset, if the feed can be read synchronously. */
 export function tryFollowedMoment(
   sources: MomentSources,
   lock: CachedRange,
@@ -85,9 +93,10 @@ class Capture {
     this.#subject = subject;
   }
 
-  async take(): Promise<Moment | undefined> {
+  /** @param scanned - The ranges whose datasets are not followed whole. */
+  async take(scanned: readonly KeyRange[]): Promise<Moment | undefined> {
     const { followed, hasOthers, read } = this.#subject;
-    const call = { wanted: NO_WANTS, scanned: read.ranges, except: followed, signal: read.signal };
+    const call = { wanted: NO_WANTS, scanned, except: followed, signal: read.signal };
     const held = hasOthers ? await this.#sources.lockUnlessServed(call) : NO_LOCKS;
     if (held === undefined) return undefined;
     try {

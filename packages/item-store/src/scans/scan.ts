@@ -119,7 +119,9 @@ export async function firstPage(
   if (allCount === 0 || limit === 0) return { items: [] };
   const itemsMax = Math.min(limit, pageItemsMax, scan.expectedItems ?? Infinity, SCAN_PAGE_ITEMS_MAX);
   const taker = new MomentTaker(sources, signal);
-  let lockCount = limit <= itemsMax && allCount > 1 ? sources.spans.widened(scan, 0, 1) : allCount;
+  const isWhole = sources.follower.following?.overlay.wholeOf(range.start) !== undefined;
+  let lockCount =
+    limit <= itemsMax && allCount > 1 && !isWhole ? sources.spans.widened(scan, 0, 1) : allCount;
   let singleCount = 1;
   let mayFollow = true;
   for (;;) {

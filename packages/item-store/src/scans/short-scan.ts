@@ -46,10 +46,13 @@ export function tryShortScan(sources: ScanSources, scan: ShortScan): ScanAttempt
   if (limit === 0 || (!isLimited && last > first)) return undefined;
   const lock = sources.ranges.at(range.start, isReverse ? last : first);
   const isFollowed = sources.follower.near(lock) !== undefined;
-  const lockCount = isFollowed || last === first ? 1 : sources.spans.widened(scan, 0, 1);
+  const whole =
+    isFollowed && last > first ? sources.follower.following?.overlay.wholeOf(range.start) : undefined;
+  const followedCount = whole === undefined ? 1 : last - first + 1;
+  const lockCount = isFollowed || last === first ? followedCount : sources.spans.widened(scan, 0, 1);
   const reach = lockCount === 1 ? overlapOf(range, lock.range) : leadingKeys(scan, lockCount);
   const moment = isFollowed
-    ? tryFollowedMoment(sources, lock, reach)
+    ? tryFollowedMoment(sources, whole ?? lock, reach)
     : tryLockedMoment(sources, { scan, reach, lockCount });
   // W5: the lease is checked after the moment was captured.
   if (moment === undefined || !sources.ports.lease.isValid) return undefined;

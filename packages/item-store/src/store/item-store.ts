@@ -200,7 +200,7 @@ export class ItemStore implements LiveStore {
     const range = ranges.at(keys.all.start, firstCode);
     // In a large volume most texts would not be cached, and each of their gets would pay for the attempt.
     if (range.texts === undefined && !isSmallVolume(this.#ports.manifest().view)) return UNKNOWN;
-    let value = follower.findText(keys, text, range);
+    let value: Lookup = range.isReadLocked === true ? UNKNOWN : follower.findText(keys, text, range);
     if (value === UNKNOWN) {
       value = cache.findText(text, range);
       if (value === UNKNOWN || deadlines.hasAny || !this.#ports.lease.isValid) return UNKNOWN;
@@ -246,7 +246,7 @@ export class ItemStore implements LiveStore {
   /** Reads from the file of a feed, or under a cached lock. */
   #atOnce(key: Key): Lookup {
     const range = this.#parts.ranges.of(key);
-    const followed = this.#parts.follower.tryGet(key, range);
+    const followed = range.isReadLocked === true ? UNKNOWN : this.#parts.follower.tryGet(key, range);
     const known = followed === UNKNOWN ? this.#known(key, range) : followed;
     if (known !== UNKNOWN) this.#parts.meter.cachedReadsCount += 1;
     return known;
@@ -541,7 +541,11 @@ export class ItemStore implements LiveStore {
       throw wrongType("to", "a mode of locks", to);
     this.#checkFailure();
     // W19. Nothing is written or cached under a span.
-    if (this.#parts.router.spans.revoked(lock)) return this.#parts.cache.refuseRunningReads();
+    if (this.#parts.router.spans.revoked(lock)) {
+      this.#parts.cache.refuseRunningReads();
+      this.#parts.publisher.revoked(lock);
+      return this.#checkFailure();
+    }
     const range = this.#parts.router.parts.revoked(lock);
     if (to === "null") this.#givingUp(range);
     await this.#parts.memtables.flushRange(range);
@@ -553,6 +557,7 @@ export class ItemStore implements LiveStore {
   }
 
   #givingUp({ start }: KeyRange): void {
+    this.#parts.ranges.of(start).isReadLocked = false;
     this.gates.revoked(start);
     this.#parts.logs.revoked(start);
     const dataset = datasetOfGate({ start });

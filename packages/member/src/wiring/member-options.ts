@@ -73,6 +73,8 @@ export interface OpenMemberOptions extends Required<SessionPorts>, RetiredOption
    * its own socket and the server's are visible. Without `sockets`, the caller must ensure that no other process opens the device.
    */
   readonly rests?: boolean;
+  /** True if all members are on one host. As the server, this member then serves whole datasets; see docs/protocols/served-ranges.md. */
+  readonly servesDatasets?: boolean;
   /** If given, a resting server reads the hints only after a write. */
   readonly watchWrites?: WatchWrites | undefined;
   /** The address on which this member listens, so that it can become the server. A member without an address never votes. */

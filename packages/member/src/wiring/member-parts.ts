@@ -444,7 +444,7 @@ export class MemberParts {
         beforeRenewal: device.isLocal ? () => this.ownDevice.checkName?.() ?? DONE : undefined,
         volumeCheck:
           options.rests === true && device.isLocal
-            ? { isCheap: () => device.isCached === true, run: this.storePorts.makeCheck() }
+            ? { isCheap: () => device.isCached === true, run: this.storePorts.makeCheck("reads") }
             : undefined,
         findServer: (term) => search.findServer(term),
         isForgotten: (term) => isForgotten({ device, clock, region, rid }, term),

@@ -127,7 +127,7 @@ export class MemberStorePorts {
         noteWrite: (key, cut) => parts.notices.note(key, cut),
         reportDamage: (segment) => parts.damage.report(segment),
         spareBlocks: (extents) => parts.spared.replace(extents),
-        checkCommitted: this.makeCheck(),
+        checkCommitted: this.makeCheck("writes"),
         claimReceipt: receipts && ((failure, slots) => this.#claimReceipt(receipts, failure, slots)),
         moveJournal: (half, lengthBlocks) => journal.move(half, lengthBlocks),
         moveJournalTo: (half, run) => journal.moveTo(half, run),
@@ -151,12 +151,13 @@ export class MemberStorePorts {
    * Creates a check of W1. Reads and writes need separate instances, because results that arrive out of order would look like a
    * rolled-back device.
    */
-  makeCheck(): () => Promise<void> {
+  makeCheck(use: "reads" | "writes"): () => Promise<void> {
     let checking: CommitCheckOptions | undefined;
     return () => {
       const { link, termStatus, reign, ownDevice } = this.#parts;
       checking ??= {
         link,
+        isForReads: use === "reads",
         newestSeen: new NewestSeen(),
         readTermStatus: (term) => termStatus.read(term, reign?.settledSeq(term)),
       };

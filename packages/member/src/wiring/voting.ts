@@ -88,6 +88,7 @@ export class Voting {
         onShortage: grower?.onShortage,
         enlarge: options.enlarge,
         onCompany: onStanding && ((hasCompany) => onStanding(hasCompany ? "needed" : "alone")),
+        servesDatasets: options.servesDatasets,
         onLeases: options.onLeases,
         patience,
         knock,

@@ -5,15 +5,19 @@ import { PATIENT, USUAL } from "../member/mixed-times.ts";
 import { textOf } from "../world/member-world.ts";
 import { type Contender, gather } from "./crowd.ts";
 
-/** How a follower looks. */
-export type Way = "file" | "request";
+/** How a follower looks. In a folder, it follows the whole dataset through a file. */
+export type Way = "file" | "request" | "folder";
 
 type Stage = Awaited<ReturnType<typeof gather>> & { readonly kernel: MemorySharedFiles };
 
 /** "counter" is "0", and `one` follows it. */
 export async function followed(way: Way = "file", feedBytes = 65_536, timing = USUAL): Promise<Stage> {
   const kernel = new MemorySharedFiles();
-  const options = { sharedFiles: way === "file" ? kernel : undefined, storeLimits: { feedBytes } };
+  const options = {
+    sharedFiles: way === "request" ? undefined : kernel,
+    servesDatasets: way === "folder",
+    storeLimits: { feedBytes },
+  };
   const stage = await gather(3, 64 * MIB, (number) => (number === 1 ? { ...options, timing } : options));
   await stage.crowd.contend();
   await follow({ ...stage, kernel }, stage.one);
@@ -59,8 +63,8 @@ const STORIES = {
     return textOf(await crowd.finish(other.items.put("counter", "1").then(() => one.items.get("counter"))));
   },
 
-  async scanAfterWrite(): Promise<unknown> {
-    const { crowd, one, other } = await followed();
+  async scanAfterWrite(way: Way): Promise<unknown> {
+    const { crowd, one, other } = await followed(way);
     const put = other.items.put("counter", "1");
     const { value: entry } = await crowd.finish(
       put.then(() => one.items.scan({ from: "c", limit: 1 }).next()),
@@ -68,8 +72,8 @@ const STORIES = {
     return entry && textOf(entry.value);
   },
 
-  async pausedBeyondLease(): Promise<unknown> {
-    const stage = await followed();
+  async pausedBeyondLease(way: Way): Promise<unknown> {
+    const stage = await followed(way);
     stage.one.loop.block();
     stage.server.host.kill();
     await stage.crowd.finish(stage.other.items.put("counter", "1"));
@@ -82,6 +86,13 @@ const STORIES = {
     return (await crowd.read(one))?.length;
   },
 
+  async largeWriteElsewhere(way: Way): Promise<unknown> {
+    const { crowd, one, other } = await followed(way);
+    await crowd.read(one, "unused");
+    await crowd.finish(other.items.put("unused", LARGE));
+    return (await crowd.read(one, "unused"))?.length;
+  },
+
   async servedAgain(): Promise<unknown> {
     const { crowd, server, one, other } = await followed();
     await crowd.finish(other.items.put("counter", LARGE));
@@ -89,8 +100,8 @@ const STORIES = {
     return (await crowd.read(one))?.length;
   },
 
-  async failOver(): Promise<unknown> {
-    const stage = await followed();
+  async failOver(way: Way): Promise<unknown> {
+    const stage = await followed(way);
     const { crowd, server, one, other } = stage;
     await follow(stage, other);
     server.host.kill();
@@ -98,8 +109,8 @@ const STORIES = {
     return [await crowd.read(one), await crowd.read(other)];
   },
 
-  async fullFolder(): Promise<unknown> {
-    const { crowd, kernel, one, other } = await followed();
+  async fullFolder(way: Way): Promise<unknown> {
+    const { crowd, kernel, one, other } = await followed(way);
     kernel.isFull = true;
     await crowd.finish(other.items.put("counter", "1"));
     return await crowd.read(one);

@@ -5,17 +5,19 @@ import { type Crowd, increment } from "./crowd.ts";
 import { follow, followed, play, type Story, type Way } from "./followers.ts";
 
 const FILE: readonly Way[] = ["file"];
+const FILES: readonly Way[] = ["file", "folder"];
+const ALL: readonly Way[] = ["file", "request", "folder"];
 const BOTH: readonly Way[] = ["file", "request"];
 
 const RULES: readonly (readonly [string, Story, readonly Way[], unknown, string])[] = [
   ["D31: a write that a deposed server lands is never read", "lostWrite", FILE, [], "feed-after-check"],
-  ["D32: a write is read as soon as it is answered", "readAfterWrite", BOTH, "1", "feed-before-answer"],
-  ["D33: each short scan has a look of its own", "scanAfterWrite", FILE, "1", "read-needs-look"],
-  ["D33: each read has a look of its own", "readAfterWrite", BOTH, "1", "read-needs-look"],
+  ["D32: a write is read as soon as it is answered", "readAfterWrite", ALL, "1", "feed-before-answer"],
+  ["D33: each short scan has a look of its own", "scanAfterWrite", FILES, "1", "read-needs-look"],
+  ["D33: each read has a look of its own", "readAfterWrite", ALL, "1", "read-needs-look"],
   [
     "D34: a follower that wakes up late reads nothing",
     "pausedBeyondLease",
-    FILE,
+    FILES,
     "waits",
     "followed-read-needs-lease",
   ],
@@ -29,12 +31,12 @@ const RULES: readonly (readonly [string, Story, readonly Way[], unknown, string]
   [
     "D36: a dead server's file is not read after the fail-over",
     "failOver",
-    FILE,
+    FILES,
     ["1", "1"],
     "report-ends-following",
   ],
-  ["D37: a write is read although the file has no room for it", "fullFolder", FILE, "1", "file-is-emptied"],
-  ["D38: a late follower reads what was written before it", "lateFollower", BOTH, "1", "start-flushes"],
+  ["D37: a write is read although the file has no room for it", "fullFolder", FILES, "1", "file-is-emptied"],
+  ["D38: a late follower reads what was written before it", "lateFollower", ALL, "1", "start-flushes"],
   [
     "D38: a range that is served again has what others wrote",
     "servedAgain",
@@ -45,17 +47,31 @@ const RULES: readonly (readonly [string, Story, readonly Way[], unknown, string]
   [
     "D39: an item that is being renewed does not end",
     "renewalUnderWay",
-    BOTH,
+    ALL,
     [true, "renewed"],
     "followers-await-overdue",
   ],
-  ["D40: a follower that was lapped reads the newest value", "lapped", FILE, "30", "only-the-mark-ends"],
+  ["D40: a follower that was lapped reads the newest value", "lapped", FILES, "30", "only-the-mark-ends"],
   [
     "D41: a scan has no own write without the earlier ones",
     "ownWriteAfterLook",
     ["request"],
     ["1", "1"],
     "moment-without-own-writes",
+  ],
+  [
+    "D49: a large write to a followed dataset is read",
+    "largeWrite",
+    ["folder"],
+    300_000,
+    "dataset-ends-its-ranges",
+  ],
+  [
+    "D49: so is one to a range that the server has never used",
+    "largeWriteElsewhere",
+    ["folder"],
+    300_000,
+    "dataset-ends-with-span",
   ],
 ];
 

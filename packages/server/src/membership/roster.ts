@@ -140,6 +140,14 @@ export class Roster {
     return this.workers().every((rid) => rid === this.own);
   }
 
+  /** True if a member is present besides the server's own, and besides the deputy or the principal of that one. */
+  get hasCompany(): boolean {
+    const { own } = this;
+    for (const rid of this.#present)
+      if (rid !== own && this.timesOf(own)?.deputy !== rid && this.timesOf(rid)?.deputy !== own) return true;
+    return false;
+  }
+
   /** The factor by which upkeep and policies are slower than usual (Y14); 1 unless the server is starved and other members are working. */
   get slowdown(): number {
     const starvation = this.#options.patience?.starvation ?? "none";

@@ -27,6 +27,7 @@ import { compareBytes, equalBytes, type Key, type KeyRange } from "@holdfast/wir
 import type { ServiceContext } from "../service.ts";
 import { type HandOver, HandOvers, NO_HAND_OVER } from "./hand-overs.ts";
 import { RangePolicy, type RangeUse, type Serving } from "./range-policy.ts";
+import { ServedDatasets } from "./served-datasets.ts";
 
 /** If a watched dataset is written twice within this time, the written ranges become served. With rarer writes, readers keep their caches. */
 const LOGGED_PAUSE_MS = 300;
@@ -37,6 +38,8 @@ const SAMPLE_MS = 10;
 /** Decides during one reign which ranges are served. */
 export class Advice {
   readonly #context: ServiceContext;
+  /** The rule of a folder. Where it applies, the policy of ranges is not asked. */
+  readonly #datasets: ServedDatasets | undefined;
   readonly #policy: RangePolicy;
   readonly #handOvers: HandOvers;
   /** The members whose requests wait and may be refused as served, by range. */
@@ -50,6 +53,7 @@ export class Advice {
   constructor(context: ServiceContext) {
     const { leadership, roster, locks, log } = context;
     this.#context = context;
+    this.#datasets = context.servesDatasets === true ? new ServedDatasets(context) : undefined;
     this.#handOvers = new HandOvers((rid) => roster.isPresent(rid));
     this.#policy = new RangePolicy(
       leadership.term,
@@ -67,6 +71,7 @@ export class Advice {
 
   /** True if the server executes the operations on this range. */
   isServed(range: LockRange): boolean {
+    if (this.#datasets?.has(range) === true) return true;
     if (this.#policy.isIdle) return false;
     const serving = this.#policy.find(range, this.#context.clock.now());
     return serving !== undefined && serving.parts === undefined;
@@ -81,7 +86,7 @@ export class Advice {
     const ranges = new Map<string, ServedRangeStatus>();
     for (const { range, sinceMs, operationCount } of this.#policy.list(now)) {
       const seconds = Math.floor((now - sinceMs) / 1000);
-      if (this.isServed(range))
+      if (this.isServed(range) && this.#datasets?.has(range) !== true)
         ranges.set(range.id, {
           ...nameOf(range),
           datasetName: "",
@@ -98,7 +103,7 @@ export class Advice {
         seconds: 0,
         operations: 0n,
       });
-    return [...ranges.values()].slice(0, SERVED_RANGES_MAX);
+    return [...ranges.values(), ...(this.#datasets?.status() ?? [])].slice(0, SERVED_RANGES_MAX);
   }
 
   /** Takes a request for a lock that may be refused as served. */
@@ -108,12 +113,17 @@ export class Advice {
     if (request === undefined || request.mode === "null") return locks.handleRequest(rid, body, respond);
     const spanned = keysOfSpan(request);
     if (spanned !== undefined) {
-      const obstacles = this.#policy.within(spanned, clock.now()).map((range) => nameOf(range).firstByte);
+      const obstacles = this.#servedWithin(rid, spanned).map((range) => nameOf(range).firstByte);
       if (obstacles.length > 0) return respond(LOCK_REFUSALS.served, Uint8Array.from(obstacles));
       return locks.handleRequest(rid, body, respond);
     }
     const whole = partOfLock(request)?.whole;
     const range = whole ?? this.#ranges.of(request.start).range;
+    if (
+      this.#datasets?.has(range) === true ||
+      (request.mode === "write" && this.#datasets?.use(range) === true)
+    )
+      return respond(LOCK_REFUSALS.served, EMPTY_BODY);
     const handOver = whole === undefined && request.mode === "write" ? this.#takes(rid, range) : undefined;
     if (whole === undefined && request.mode === "read") this.#handOvers.read(rid, range);
     const stopWaiting = whole === undefined ? this.#wait(rid, range) : undefined;
@@ -133,7 +143,12 @@ export class Advice {
   }
 
   /** Counts an operation. The server should execute it if one of its ranges is served, or if it writes to a watched dataset. */
-  consider(rid: bigint, shipment: Shipment): Pick<OperateReply, "served" | "parts"> & { isLogged: boolean } {
+  consider(
+    rid: bigint,
+    shipment: Shipment,
+  ): Pick<OperateReply, "served" | "parts" | "isWhole"> & { isLogged: boolean } {
+    const served = this.#datasets === undefined ? [] : this.#useDatasets(this.#datasets, shipment);
+    if (served.length > 0) return { served, parts: [], isWhole: true, isLogged: false };
     const now = this.#context.clock.now();
     for (const start of shipment.inherited ?? []) this.#policy.inherit(this.#ranges.of(start).range, now);
     if (shipment.call !== undefined) return this.#considerCall(shipment.call.key, now);
@@ -166,8 +181,9 @@ export class Advice {
 
   /** Like {@link consider}, for one write of the lane. True if the server should execute it. */
   welcomes(rid: bigint, key: Key): boolean {
-    const now = this.#context.clock.now();
     const { range } = this.#ranges.of(key);
+    if (this.#datasets?.use(range) === true) return true;
+    const now = this.#context.clock.now();
     const sample = this.#samples.get(rid);
     if (sample?.serving.range === range && now - sample.atMs < SAMPLE_MS) {
       sample.serving.operationCount += 1;
@@ -185,6 +201,7 @@ export class Advice {
   /** A member is removed. */
   forget(rid: bigint): void {
     this.#samples.delete(rid);
+    this.#datasets?.review();
   }
 
   /** A follower has read these keys. */
@@ -192,6 +209,34 @@ export class Advice {
     const now = this.#context.clock.now();
     for (const keys of read)
       this.#policy.followed(rid, { range: this.#ranges.of(keys.start).range, keys, isWrite: false }, now);
+  }
+
+  /** The served ranges under a span. The server's own member gets a span in a served dataset, which lets others follow all of it (D49). */
+  #servedWithin(rid: bigint, keys: KeyRange): readonly LockRange[] {
+    const { roster, clock } = this.#context;
+    if (this.#datasets?.has(this.#ranges.of(keys.start).range) !== true)
+      return this.#policy.within(keys, clock.now());
+    return rid === roster.own ? [] : this.#ranges.within(keys).map(({ range }) => range);
+  }
+
+  /**
+   * The first keys of the operation's ranges in served datasets. A member ships a plain read only to a dataset that some server has served,
+   * so a new server needs no other word of that. A dataset that is only read along with others stays under cached locks.
+   */
+  #useDatasets(
+    datasets: ServedDatasets,
+    { reads, ranges = [], writes, scan, call }: Shipment,
+  ): readonly Key[] {
+    const [written, read] = [new Set<LockRange>(), new Set<LockRange>()];
+    for (const { key } of call === undefined ? writes : [call]) written.add(this.#ranges.of(key).range);
+    for (const { key } of reads) read.add(this.#ranges.of(key).range);
+    for (const { start } of scan === undefined ? ranges : [scan]) read.add(this.#ranges.of(start).range);
+    const served: Key[] = [];
+    for (const range of written) if (datasets.use(range)) served.push(range.start);
+    for (const range of read)
+      if (!written.has(range) && (written.size === 0 || datasets.has(range)) && datasets.use(range))
+        served.push(range.start);
+    return served;
   }
 
   /** The server executes a procedure in any case. Its range is served so that transactions there do not take the lock away. */
@@ -238,9 +283,7 @@ export class Advice {
     // Y15: hand-overs are too costly for a starved server. Only a sole writer that has got the range back may keep it.
     const isCostly =
       this.#context.roster.slowdown > 1 && (handOver !== NO_HAND_OVER || !this.#policy.knows(range));
-    // D2. With a thread for the server, a shipped write costs far less than a hand-over, so a second writer is evidence enough.
-    const isShared = this.#context.onCompany !== undefined && handOver !== NO_HAND_OVER && rid > 0n;
-    if (handOver.isContended || isCostly || isShared) this.#policy.serve(range, "contended", now);
+    if (handOver.isContended || isCostly) this.#policy.serve(range, "contended", now);
     return handOver;
   }
 

@@ -173,12 +173,12 @@ export class OperationService implements Service, NearServer {
 
   execute(rid: bigint, shipment: Shipment, slot?: OperateRequest): Promise<OperateReply> {
     if (!this.#canServe) return emptyReply(OperateOutcome.declined);
-    const { served, parts, isLogged } = this.#advice.consider(rid, shipment);
+    const { served, parts, isWhole, isLogged } = this.#advice.consider(rid, shipment);
     // A member that acts on stale advice must not take the lock from a member that uses the range alone.
     if (served.length === 0 && !isLogged && shipment.call === undefined)
       return emptyReply(OperateOutcome.delegated, parts);
     return this.#run(this.#callerOf(rid), shipment, slot).then(
-      ({ outcome, items, turn }) => ({ outcome, items, turn, served, parts }),
+      ({ outcome, items, turn }) => ({ outcome, items, turn, served, parts, isWhole }),
       (error: unknown) => {
         // D10: a write with an unknown outcome must not be answered. The end of the reign leaves the request to the next server.
         if (mayWrite(shipment) || this.#executor === undefined) this.#context.onFatal(error);

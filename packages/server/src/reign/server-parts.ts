@@ -123,6 +123,7 @@ export class ServerParts {
       timing,
       operationHost: options.operationHost,
       onCompany: options.onCompany,
+      servesDatasets: options.servesDatasets,
       onLeases: options.onLeases,
       knock: options.knock,
       enlarge: options.enlarge,

@@ -75,6 +75,8 @@ export interface ServerRoleOptions extends Required<SessionPorts> {
   readonly enlarge?: Enlarge | undefined;
   /** Called when the connection of a member has ended. */
   readonly onPeerDown?: () => void;
+  /** True in a local folder: the server serves whole datasets while several processes are present (D48). */
+  readonly servesDatasets?: boolean | undefined;
   /** Told whether members of other threads or processes are present, at the opening and after each change. */
   readonly onCompany?: ((hasCompany: boolean) => void) | undefined;
   /** The server's host as the hints name it, if the server listens on that host only. */

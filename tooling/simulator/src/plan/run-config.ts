@@ -106,6 +106,8 @@ export interface RunConfig {
   readonly cache?: CacheMode;
   /** If it is true, plain writes take the lane, and most members have sockets. No seed draws it. */
   readonly hasLane?: boolean;
+  /** If it is true, the server serves whole datasets. No seed draws it. */
+  readonly isFolder?: boolean;
   /** If it is set, members rest, and the load has silences of this length. No seed draws it. */
   readonly silenceMs?: number;
   /** True: the load kills and pauses nobody, and members keep named locks with the default lease for the whole run. */

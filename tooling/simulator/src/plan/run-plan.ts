@@ -42,6 +42,8 @@ export interface PlanWishes extends ConfigWishes {
   readonly isForQueue?: boolean | undefined;
   /** True: plain writes take the lane. */
   readonly hasLane?: boolean | undefined;
+  /** True: the server serves whole datasets. */
+  readonly isFolder?: boolean | undefined;
   /** True: members rest. Such a run has its own loads. */
   readonly isForRest?: boolean | undefined;
 }
@@ -75,6 +77,11 @@ const CLIENTS_BESIDE_TRANSACTIONS = 2;
 
 /** The run of a seed. */
 export function planRun(seed: bigint, wishes: PlanWishes): RunPlan {
+  const plan = drawRun(seed, wishes);
+  return wishes.isFolder === true ? { ...plan, config: { ...plan.config, isFolder: true } } : plan;
+}
+
+function drawRun(seed: bigint, wishes: PlanWishes): RunPlan {
   const random = new RandomStream(seed, "plan");
   if (wishes.isForRest === true)
     return { seed, ...aroundRest(drawConfig(random.fork("config"), wishes), random.fork("rest"), wishes) };

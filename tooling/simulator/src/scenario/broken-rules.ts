@@ -64,6 +64,7 @@ export const BREAKABLE_RULES: readonly BreakableRule[] = [
   { name: "lost-lock-forgets-text", aim: ["--faults", "wall-jump"] },
   { name: "followed-read-needs-lease", aim: ["--mixed-times", "--faults", "wall-jump", "--chaos", "8000"] },
   { name: "end-before-lock", aim: ["--faults", "wall-jump"] },
+  { name: "dataset-ends-its-ranges", aim: ["--folder", "--faults", "wall-jump"] },
   { name: "report-ends-following", aim: ["--faults", "crash-server"] },
   { name: "file-is-emptied", aim: ["--faults", "wall-jump"] },
   { name: "start-flushes", aim: ["--faults", "wall-jump"] },

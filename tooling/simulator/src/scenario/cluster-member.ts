@@ -277,6 +277,7 @@ export class MemberCluster implements Cluster {
     const member = await openMember({
       ...ports,
       ...(resting && restOptionsOf(resting, ports.clock)),
+      servesDatasets: this.#world?.config.isFolder === true,
       ...(isNear ? { sockets: this.#sockets.socketsOf(ports.transport) } : {}),
       ...(volume?.isFenced === true ? { fenceAgent } : {}),
       log: this.#overheard(ports.log, process),

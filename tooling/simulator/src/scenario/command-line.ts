@@ -35,6 +35,7 @@ export interface SimulateArguments {
   readonly transactions: TransactionLoadKind | undefined;
   readonly cache: CacheMode | undefined;
   readonly hasLane: boolean;
+  readonly isFolder: boolean;
   readonly isForRest: boolean;
   readonly isForWatchers: boolean;
   readonly isForQueue: boolean;
@@ -84,6 +85,7 @@ export const USAGE: string = `simulate [options]
   --transactions LOAD  none, or little else: mainly, cached, served, split, scans (drawn by the seed; none with --break)
   --cache MODE      one host with a page cache: strict, or relaxed for writes of both kinds (no cache)
   --lane            plain writes and increments take the lane, as those of open do
+  --folder          the server serves whole datasets, as in a local folder
   --rest            members rest, as those of open do; pauses and kills strike in long silences
   --watchers        watchers in every run, and little else
   --queue           a queue of jobs in every run, and little else
@@ -137,6 +139,7 @@ export function parseSimulateArguments(args: readonly string[]): SimulateArgumen
     isJson: values.json === true,
     cache: knownLoad("cache", CACHE_MODES, values.cache),
     isForRest: values.rest === true,
+    isFolder: values.folder === true,
     hasLane: values.lane === true,
     isForWatchers: values.watchers === true,
     isForQueue: values.queue === true,
@@ -180,6 +183,7 @@ interface OptionValues {
   readonly transactions?: string | undefined;
   readonly cache?: string | undefined;
   readonly rest?: boolean | undefined;
+  readonly folder?: boolean | undefined;
   readonly lane?: boolean | undefined;
   readonly clients?: string | undefined;
   readonly chaos?: string | undefined;
@@ -217,6 +221,7 @@ function readOptions(args: readonly string[]): OptionValues {
         transactions: { type: "string" },
         cache: { type: "string" },
         rest: { type: "boolean" },
+        folder: { type: "boolean" },
         lane: { type: "boolean" },
         clients: { type: "string" },
         chaos: { type: "string" },
