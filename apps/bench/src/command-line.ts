@@ -1,11 +1,13 @@
 /*
- * `bench SUITE [--json FILE] [--quick] [--count ITEMS] [--shuffled]`, and the options of the suite `mixes`.
+ * `bench SUITE [--json FILE] [--quick] [--count ITEMS] [--shuffled]`, and the options of the suites `mixes` and `shop`.
  */
 import { writeFile } from "node:fs/promises";
 import { parseArgs } from "node:util";
 import { mixesChoicesOf } from "./mixes/choices.ts";
 import type { MixesSizes } from "./mixes/mixes-suite.ts";
 import { type Machine, reportOf, type SuiteReport, tableOf } from "./report.ts";
+import { shopChoicesOf } from "./shop/choices.ts";
+import type { ShopSizes } from "./shop/shop-suite.ts";
 import { FULL_SIZES, QUICK_SIZES, type Sizes } from "./sizes.ts";
 import { SUITE_NAMES, SUITES, type SuiteName } from "./suites.ts";
 
@@ -20,6 +22,8 @@ export interface BenchRequest {
   readonly isShuffled?: boolean | undefined;
   /** What differs from the usual sizes of the suite `mixes`. */
   readonly mixes?: Partial<MixesSizes> | undefined;
+  /** Likewise of the suite `shop`. */
+  readonly shop?: Partial<ShopSizes> | undefined;
 }
 
 /** Where the command says things. */
@@ -29,7 +33,7 @@ export interface Outputs {
 }
 
 /** What to type; shown when something else was. */
-export const USAGE: string = `usage: npm run bench -- SUITE [--json FILE] [--quick]\n       npm run bench -- large [--count ITEMS] [--shuffled]\n       npm run bench -- mixes [--mix NAME]… [--age young|warm] [--store NAME]… [--seconds N] [--warm-up N] [--rounds N] [--processes N] [--profile FOLDER]\nsuites: ${SUITE_NAMES.join(", ")}, all\n`;
+export const USAGE: string = `usage: npm run bench -- SUITE [--json FILE] [--quick]\n       npm run bench -- large [--count ITEMS] [--shuffled]\n       npm run bench -- mixes [--mix NAME]… [--age young|warm] [--store NAME]… [--seconds N] [--warm-up N] [--rounds N] [--processes N] [--profile FOLDER]\n       npm run bench -- shop [--datasets N] [--checkout FOLDER]\nsuites: ${SUITE_NAMES.join(", ")}, all\n`;
 
 /** Reads the arguments; a string is what is wrong with them. */
 export function parseRequest(words: readonly string[]): BenchRequest | string {
@@ -50,6 +54,8 @@ export function parseRequest(words: readonly string[]): BenchRequest | string {
         rounds: { type: "string" },
         processes: { type: "string" },
         profile: { type: "string" },
+        datasets: { type: "string" },
+        checkout: { type: "string" },
       },
     });
     const [name, ...others] = positionals;
@@ -67,6 +73,10 @@ export function parseRequest(words: readonly string[]): BenchRequest | string {
     const mixes = Object.keys(choices).length > 0 ? choices : undefined;
     if (mixes !== undefined && !suites.includes("mixes"))
       return "--mix, --age, --store, --seconds, --warm-up, --rounds, --processes and --profile belong to the suite mixes";
+    const shop = (values.datasets ?? values.checkout) === undefined ? undefined : shopChoicesOf(values);
+    if (typeof shop === "string") return shop;
+    if (shop !== undefined && !suites.includes("shop"))
+      return "--datasets and --checkout belong to the suite shop";
     return {
       suites,
       isQuick: values.quick,
@@ -74,6 +84,7 @@ export function parseRequest(words: readonly string[]): BenchRequest | string {
       count,
       isShuffled: values.shuffled,
       mixes,
+      shop,
     };
   } catch (error) {
     if (error instanceof TypeError) return error.message;
@@ -98,6 +109,7 @@ export async function runCommandLine(
     ...usual,
     large: { ...usual.large, count, isShuffled },
     mixes: { ...usual.mixes, ...request.mixes },
+    shop: { ...usual.shop, ...request.shop },
   };
   const reports: SuiteReport[] = [];
   for (const suite of request.suites) {

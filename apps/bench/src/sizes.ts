@@ -13,6 +13,7 @@ import type { LoadSizes } from "./load/load-suite.ts";
 import type { MixesSizes } from "./mixes/mixes-suite.ts";
 import type { ObjectsSizes } from "./objects/objects-suite.ts";
 import type { OpenSizes } from "./open/open-suite.ts";
+import type { ShopSizes } from "./shop/shop-suite.ts";
 import type { SnapshotsSizes } from "./snapshots/snapshots-suite.ts";
 import type { StartSizes } from "./start/start-suite.ts";
 
@@ -166,6 +167,7 @@ export interface Sizes {
   readonly load: LoadSizes;
   readonly mixes: MixesSizes;
   readonly functions: FunctionsSizes;
+  readonly shop: ShopSizes;
   readonly light: LightSizes;
   readonly backup: BackupSizes;
   readonly relaxed: LightSizes;
@@ -223,6 +225,7 @@ export const FULL_SIZES: Sizes = {
     durationMs: 4000,
   },
   functions: { shortTurns: 100, longTurns: 500, keysCount: 100_000, settleMs: 5000 },
+  shop: { customersCount: 2000, datasetsCount: 4, warmUpCount: 150, requestsCount: 1000, hasSqlite: true },
   light: {
     rounds: 3,
     keysCount: 20_000,
@@ -296,6 +299,7 @@ export const QUICK_SIZES: Sizes = {
     durationMs: 1000,
   },
   functions: { ...FULL_SIZES.functions, writes: ["put"] },
+  shop: { ...FULL_SIZES.shop, requestsCount: 300 },
   light: {
     rounds: 1,
     keysCount: 20_000,

@@ -23,6 +23,7 @@ import { measureQueue } from "./queue/queue-suite.ts";
 import { measureReplication } from "./replication/replication-suite.ts";
 import { measureSessions } from "./sessions/sessions-suite.ts";
 import { measureSegments } from "./segments/segments-suite.ts";
+import { measureShop } from "./shop/shop-suite.ts";
 import type { Sizes } from "./sizes.ts";
 import { measureSnapshots } from "./snapshots/snapshots-suite.ts";
 import { measureStart } from "./start/start-suite.ts";
@@ -53,6 +54,7 @@ export type SuiteName =
   | "load"
   | "mixes"
   | "functions"
+  | "shop"
   | "light"
   | "relaxed"
   | "backup"
@@ -83,6 +85,7 @@ export const SUITES: Readonly<Record<SuiteName, (sizes: Sizes) => Promise<readon
   load: ({ load }) => measureLoad(load),
   mixes: ({ mixes }) => measureMixes(mixes),
   functions: ({ functions }) => measureFunctions(functions),
+  shop: ({ shop }) => measureShop(shop),
   light: ({ light }) => measureLight(light),
   relaxed: ({ relaxed }) => measureRelaxed(relaxed),
   backup: ({ backup }) => measureBackup(backup),
@@ -116,6 +119,7 @@ export const SUITE_NAMES: readonly SuiteName[] = [
   "load",
   "mixes",
   "functions",
+  "shop",
   "light",
   "relaxed",
   "backup",

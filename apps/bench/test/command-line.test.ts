@@ -40,6 +40,9 @@ test.each([
   { words: ["mixes", "--warm-up", "long"], complaint: "--warm-up takes seconds" },
   { words: ["mixes", "--rounds", "1.5"], complaint: "--rounds takes a number" },
   { words: ["mixes", "--processes", "128"], complaint: "--processes takes a number" },
+  { words: ["shop", "--datasets", "6"], complaint: "--datasets takes a multiple of 4" },
+  { words: ["shop", "--checkout", "no-such-clone"], complaint: "--checkout takes a clone" },
+  { words: ["items", "--datasets", "8"], complaint: "belong to the suite shop" },
   { words: ["items", "--quack"], complaint: "--quack" },
 ])("$words ends with exit code 2 and the list of suites", async ({ words, complaint }) => {
   const [said, complained]: [string[], string[]] = [[], []];

@@ -87,6 +87,14 @@ const TINY: Sizes = {
     command: inject("command"),
   },
   functions: { shortTurns: 1, longTurns: 5, keysCount: 100, settleMs: 0, writes: ["put", "job"] },
+  shop: {
+    customersCount: 20,
+    datasetsCount: 8,
+    warmUpCount: 5,
+    requestsCount: 5,
+    hasSqlite: false,
+    command: inject("command"),
+  },
   light: { ...TINY_SERVICE, rare: { fromsMs: [0], durationMs: 500 } },
   backup: {
     contents: [{ keysCount: 30, datasetsCount: 1, objectsCount: 1 }],
@@ -128,6 +136,7 @@ const PEERS: Readonly<Record<SuiteName, readonly string[]>> = {
   mixes: ["lmdb"],
   functions: [],
   backup: ["no backup", "a backup file"],
+  shop: hasRedis() ? ["Redis, fsync always"] : [],
   light: hasRedis() ? ["Redis, fsync always"] : [],
   relaxed: hasRedis() ? ["Redis, fsync everysec"] : [],
   contention: ["separate prefixes", ...(hasRedis() ? ["Redis WATCH, fsync always"] : [])],
@@ -144,7 +153,13 @@ const PEERS: Readonly<Record<SuiteName, readonly string[]>> = {
 
 /** A suite runs without a peer that is not installed, but then it does not count as passed. */
 const MISSING_PEERS: Readonly<Partial<Record<SuiteName, string>>> = {
-  ...(!hasRedis() && { light: "Redis", relaxed: "Redis", contention: "Redis", queue: "Redis" }),
+  ...(!hasRedis() && {
+    shop: "Redis",
+    light: "Redis",
+    relaxed: "Redis",
+    contention: "Redis",
+    queue: "Redis",
+  }),
   ...(!hasNginx() && { cache: "nginx" }),
   ...(!hasEtcd() && { failover: "etcd" }),
   ...(!isInstalled("btrbk") && { replication: "btrbk" }),
@@ -170,6 +185,7 @@ test.for(SUITE_NAMES)("the suite %s measures every row and every peer", async (n
 const LEAST: Readonly<Record<string, number>> = {
   KiB: Number.NEGATIVE_INFINITY,
   "bytes/s": -1,
+  "commits/min": -1,
   requests: -1,
   processes: -1,
 };
@@ -177,7 +193,7 @@ const LEAST: Readonly<Record<string, number>> = {
 function expectShape(row: Row): void {
   expect(row.row).not.toBe("");
   expect(row.unit).toMatch(
-    /^(µs|ms|\w+\/s|bytes|KiB|MiB|ns\/KiB|% of a core|requests|processes|times|functions|commits\/job)$/,
+    /^(µs|ms|\w+\/s|bytes|KiB|MiB|ns\/KiB|% of a core|requests|processes|times|functions|commits\/(job|min))$/,
   );
   expect(row.runs).toBe(1);
   expect(row.spread).toBe(1);

@@ -5,6 +5,7 @@ import type { Machine, SuiteReport } from "../report.ts";
 
 /** The arguments of each run, by its name. */
 export const RUNS: ReadonlyMap<string, string> = new Map([
+  ["shop", "shop --quick"],
   ["young", "mixes --age young --mix 95-5 --mix 50-50 --mix puts --mix single-puts"],
   ["mixes", "mixes --rounds 1"],
   ["light", "light --quick"],

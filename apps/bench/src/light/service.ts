@@ -2,7 +2,7 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { connectRedis, withRedis } from "../peers/redis.ts";
+import { connectRedis, processorUsOfRedis, withRedis } from "../peers/redis.ts";
 import { type Program, startProgram } from "../programs.ts";
 import { withDirectory } from "../scratch.ts";
 import type { Look, Order, Setting } from "./orders.ts";
@@ -45,7 +45,7 @@ export function withRedisService<T>(load: Load, work: Work<T>): Promise<T> {
     const serverUse = async (): Promise<ServerUse> => {
       const info = await redis.info();
       return {
-        processorUs: 1e6 * (fieldOf(info, "used_cpu_user") + fieldOf(info, "used_cpu_sys")),
+        processorUs: processorUsOfRedis(info),
         wakesCount: wakesOf(fieldOf(info, "process_id")),
         residentBytes: fieldOf(info, "used_memory_rss"),
       };

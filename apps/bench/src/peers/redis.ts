@@ -57,6 +57,13 @@ export function withRedis<T>(
   });
 }
 
+/** The processor time that a server has used, from its answer to `INFO`. */
+export function processorUsOfRedis(info: string): number {
+  const seconds = (kind: string): number =>
+    Number(new RegExp(`^used_cpu_${kind}:(.+)$`, "m").exec(info)?.[1]);
+  return 1e6 * (seconds("user") + seconds("sys"));
+}
+
 /** Connects once: a lost connection fails the measurement. */
 export async function connectRedis(url: string): Promise<RedisConnection> {
   const connection: RedisConnection = createClient({ url, socket: { reconnectStrategy: false } });
