@@ -78,7 +78,7 @@ export function addItemCommands(program: Command): void {
   inRange(onKeys(program.command("del").description("delete keys, all at once, or a range of keys")))
     .argument("[keys...]", "each 1 to 1024 bytes; they need not exist")
     .option("--if-equals <value>", "only if the one key has this value")
-    .option("--yes", "confirm an empty --prefix, or a bound outside the prefix")
+    .option("--yes", 'confirm that --prefix "" means every key')
     .addOption(new Option("--dry-run", "count the items, and delete nothing").conflicts("ifEquals"))
     .option("--quiet", "show no progress")
     .action(deleteItems);
@@ -147,26 +147,19 @@ async function deleteItems(url: string, words: string[], flags: WriteFlags): Pro
   if (flags.dryRun === true)
     return (await ranges()).rehearseDelete(command, { keys, ...readBounds(flags) }, reachOf(flags));
   if (!isRange) return (await writes()).runDelete(where, keys, reachOf(flags));
-  if (flags.yes !== true) checkDeletedRange(bounds);
-  return (await ranges()).runDeleteRange(command, bounds, reachOf(flags));
+  if (flags.prefix === "" && flags.yes !== true)
+    throw new UsageError(
+      "--prefix is empty and matches every key: confirm that with --yes; is a variable not set?",
+    );
+  return (await ranges()).runDeleteRange(command, readBounds(flags), reachOf(flags));
 }
 
-/** The range of a command that only reads. A doubtful one gets a warning. */
+/** The range in the flags. A doubtful one gets only a warning, because a script may mean it. */
 function readBounds(flags: RangeOptions): Bounds {
   const bounds = boundsOf(flags);
   const { prefix, ...ends } = bounds;
   for (const doubt of strayBounds(prefix, ends)) printWarning(flags.json === true, doubt);
   return bounds;
-}
-
-/** A warning would come too late for a deletion. */
-function checkDeletedRange({ prefix, ...ends }: Bounds): void {
-  if (prefix?.length === 0)
-    throw new UsageError(
-      "--prefix is empty and matches every key: confirm that with --yes; is a variable not set?",
-    );
-  const [doubt] = strayBounds(prefix, ends);
-  if (doubt !== undefined) throw new UsageError(`${doubt}; --dry-run shows the range, and --yes confirms it`);
 }
 
 function conditionOf({ ifAbsent, ifEquals }: WriteFlags): { expected: Buffer | undefined } | undefined {

@@ -131,7 +131,7 @@ test("an import puts its prefix before the keys, and counts each replaced item o
   expect(await printed("scan", "--keys-only")).toBe("2\nuser/1\nuser/2\n");
 });
 
-test("neither a dry run nor a bound outside the prefix deletes anything", async () => {
+test("a dry run deletes nothing, and a bound outside the prefix does not pass in silence", async () => {
   const { run, printed } = await folderWith({ "order/2026-01": 1, "order/2026-04": 2, z: 3 });
   const stray = ["--prefix", "order/", "--from", "2026-03"];
 
@@ -140,13 +140,19 @@ test("neither a dry run nor a bound outside the prefix deletes anything", async 
   );
   expect(await printed("del", "z", "z", "y", "--dry-run")).toBe("would delete 1 item\n");
   for (const range of [stray, ["--prefix", "order/", "--to", "x"]])
-    expect(await run("del", ...range)).toMatchObject({ code: 2, stderr: expect.stringContaining("--yes") });
+    expect(await run("del", ...range, "--dry-run")).toMatchObject({
+      code: 0,
+      stderr: expect.stringContaining("a bound is a whole key"),
+    });
   for (const command of ["scan", "count"])
     expect(await run(command, ...stray)).toMatchObject({
       code: 0,
       stderr: expect.stringContaining('"order/2026-03"'),
     });
-  expect(await printed("del", ...stray, "--yes")).toBe("deleted 2 items\n");
+  expect(await run("del", ...stray)).toMatchObject({
+    stdout: "deleted 2 items\n",
+    stderr: expect.stringContaining('"order/2026-03"'),
+  });
 });
 
 test("an empty export names the datasets that have items, and the ids that it loses", async () => {
