@@ -221,7 +221,7 @@ describe("quorum", async () => {
     formatHintsAndSlots formatQuorum formatRecordsBehind halfOf lastTerm
     newElectionHeader newestWithin nextGeneration placeOf readBeacon
     readElectionHeader readHint findCurrentRecord readNewestRecord readRecord readRecordToRenew readSlot
-    readTermStatus recordBlock renewQuorum renewalBlocks sealBeacon
+    readTermStatus recordBlock renewQuorum renewalBlocks sealBeacon statusWithRecords
     sealElectionHeader sealHint sealMark sealPristine sealRecord splitterBlock startLeadership
     skippedHeartbeats standbysOf startVoter termUsage termsFor unlessDamaged
     Preparation TermKeeper TermWalk bankOf firstLimits generationOf isLastTerm isOfRenewedSlots keepingStep limitsBy
@@ -432,7 +432,7 @@ describe("item-store", async () => {
     entryItemsBytesMax entrySizeBlocks halfOfEpoch hasUserKey lostItemsOf lostItemsText shownKey spareMoment itemSizeBytes lockRangeOf partHas partLockName partOfLock
     keysOfSpan leadingKeys placeOfLock
     createOptionsOf deletedRangeOf itemRangeOf scanOptionsOf ResumableScan checkStoredLength isWaiting itemsOf ownEntryOf pagesOf
-    changeInBytes isPlaceIn openCursor partOfView partSignalOf putOptionsOf readWith snapshotView spareMoment viewSoon
+    changeInBytes isPlaceIn openCursor partOfView partSignalOf putOptionsOf readWith snapshotView spareMoment viewSoon isEntryWritten skipIds
     EncodedDataset checkDeletedRange checkItemRange checkLifetime refuseMisnamedLifetime storedValueOf userValueOf writeOptionsOf
     ItemCatalog checkDatasetName datasetOfItemLock deleteRemains gateLockOf isDatasetName itemLockOf writeBanOf
     isShortOfSpace parseJournalHalf replayJournal salvageJournal verifyJournal visitItems writeSegments CacheBudget CachePool PastItems unknownBase
